@@ -23,6 +23,11 @@ const TIME_DOUBTS: readonly (readonly [Doubt, (names: string) => string])[] = [
       `_time differs from the timestamp in some lines of ${names}. Pass their zone with --log-tz, or describe them with --format 're:…'.`,
   ],
   [
+    "time-key",
+    (names) =>
+      `The records in ${names} have several timestamps. logmr detect shows which one is _time; to choose another, pass --formats FILE.`,
+  ],
+  [
     "date-order",
     (names) =>
       `The order of day, month and year in ${names} is a guess. If it is wrong, describe the dates with --format 're:…'.`,

@@ -28,7 +28,7 @@ import { prefixWrapper } from "./known/prefixes.js";
 import { CADDY, HAPROXY, HAPROXY_RAW, HAPROXY_TCP, HAPROXY_TCP_RAW, SQUID, TRAEFIK_JSON } from "./known/proxy-logs.js";
 import { STATEMENT_LOGS } from "./known/statement-logs.js";
 import { JOURNAL_FULL, JOURNAL_ISO, JOURNAL_UNIX, SYSLOG_5424, SYSLOG_ISO } from "./known/syslog.js";
-import { ANY_TIMED, SYSTEM_LOGS } from "./known/system-logs.js";
+import { ANY_TIMED, SYSTEM_LOGS, TIMED_REQUESTS } from "./known/system-logs.js";
 import { YEARLESS_LOGS, yearlessFormat } from "./known/yearless-logs.js";
 import { mixedFormat, othersIn } from "./mixed-formats.js";
 import { isModifier, modifiedFormat } from "./modifiers.js";
@@ -79,7 +79,9 @@ export const SAMPLED_FORMATS: readonly { readonly name: string; readonly descrip
   { name: "timestamps", description: "any format in the output of docker logs or kubectl logs with --timestamps" },
 ];
 
-const byName: ReadonlyMap<string, Format> = new Map(FORMATS.map((format) => [format.name, format]));
+const byName: ReadonlyMap<string, Format> = new Map(
+  [...FORMATS, TIMED_REQUESTS].map((format) => [format.name, format]),
+);
 /** Cache of formats built from format strings, since every batch of ranges requests them again. */
 const made = new Map<string, Format>();
 const MAX_MADE = 256;
@@ -166,8 +168,8 @@ export function reachOf(text: string): number {
   return begins === undefined ? 0 : RECORD_REACH_BYTES;
 }
 
-/** Formats whose strings list their columns after the name. */
-const HEADED: ReadonlySet<string> = new Set(["w3c", "zeek", "vpcflow", "ltsv", "plain"]);
+/** Formats whose strings have details after the name, such as their columns. */
+const HEADED: ReadonlySet<string> = new Set(["w3c", "zeek", "vpcflow", "ltsv", "plain", "timed"]);
 
 /** Returns a format's name without its file-specific details, such as `json` or `docker:combined`. */
 export function shortName(text: string): string {

@@ -26,10 +26,12 @@ export type MessageDerivation =
     };
 
 /**
- * How to find a level in the first {@link LEVEL_REACH} bytes of a message. The default is `marked`.
+ * How to find a level in the first {@link LEVEL_REACH} bytes of a message, or in twice as many if those are not prose and the
+ * search is `marked`. The default is `marked`.
  * - `marked`: the first name that is uppercase, is enclosed in `[]`, `<>`, `()`, `||` or tabs, or follows `level=` or
  *   `at=`. A common name also counts as the first word, as the last or padded first word in brackets, or before a colon unless it follows a
  *   word. One of `DIWEF` counts if it is enclosed or padded, or follows nothing but numbers and does not start a sentence.
+ *   etcd's `N |` and `C |` count at the start.
  *   An ordinary word such as `SYSTEM` is the last resort. A part of an identifier, as in `ERR_TIMEOUT`, never counts.
  * - `bare`: a common name counts anywhere.
  * - `strict`: for messages that rarely have a level. Ordinary words never count, nor does a first word such as `Error`.

@@ -39,6 +39,13 @@ export interface PlainSpec {
 /** As in `GET / HTTP/1.1" 200`, `GET /cart 200 12 ms` and `Completed /cart 200 OK`. */
 export const STATUS_AFTER_REQUEST = String.raw`(?: HTTP/[\d.]+"?|(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS|Completed) /[^ \n]*) ([1-5]\d\d)(?:[^\d.]|$)`;
 
+export const FIND_STATUS: Derivation & { readonly field: string } = {
+  kind: "match",
+  from: "message",
+  pattern: `.*?${STATUS_AFTER_REQUEST}`,
+  field: STATUS_IN_MESSAGE,
+};
+
 export const PLAIN_PREFIX = "plain:";
 const NAMED_LAYOUTS = ["iso", "clf", "clf-local", "ctime", "any"] as const;
 
@@ -91,14 +98,7 @@ export function plainFormat(text: string): Format {
   }
   const names = [...derivations.map(({ field }) => field), "message"];
   if (keepsHeader === true) derivations.push({ kind: "copy", from: "message", field: WHOLE_MESSAGE });
-  if (hasRequests === true) {
-    derivations.push({
-      kind: "match",
-      from: "message",
-      pattern: `.*?${STATUS_AFTER_REQUEST}`,
-      field: STATUS_IN_MESSAGE,
-    });
-  }
+  if (hasRequests === true) derivations.push(FIND_STATUS);
   return {
     ...PLAIN,
     name: text,

@@ -32,9 +32,11 @@ test.each([
   ["an unknown zone", ["2026-03-02 10:15:30 ICT ERROR no cart"], /_time differs .* --log-tz/],
   ["zones that change", ["+01:00", "+02:00"].map((zone) => `2026/03/02 10:15:30 ${zone} [INFO] up`), /_time differs/],
   ["a second time in another zone", ["2026-03-02 12:15:30 [2026-03-02 10:15:30] INFO up"], /differ by hours/],
+  ["a zone under a key", ['time="2026-03-02 11:15:30" tz=+0100 level=info msg=up'], /_time differs/],
+  ["several timestamps", ['{"opened":"2026-03-02T10:15:30Z","seen":"2026-03-02T10:16:31Z"}'], /several timestamps/],
   ["a guessed date", ["21-02-03 10:15:30 INFO up"], /order of day, month and year .* guess/],
   ["one missed time", [...many("a 22.03.2026 10:15:30 INFO up"), "10:15:31 INFO up"], /_time is NULL/],
-  ["one missed level", [...many(STARTED), `2026-03-02 10:15:30 [${"a".repeat(100)}] ERROR down`], /_level is NULL/],
+  ["one missed level", [...many(STARTED), `2026-03-02 10:15:30 [${"at a ".repeat(30)}] ERROR down`], /_level is NULL/],
   ["two levels", ["2026-03-02 10:15:30 | TRACE | WARN | slow"], /two levels/],
   ["an unquoted message", ["time=2026-03-02T10:15:30Z level=info msg=cart is gone"], /only a part of the text/],
   ["a line after a stack trace", [FAILED, "shop.GoneException: 7", FRAME, FRAME, "Shutting down"], /appended/],
@@ -62,6 +64,10 @@ test.each([
   ["a later time in a sentence", ["2026-03-02 10:15:30 INFO the token expires at 2026-03-02T11:15:30Z"]],
   ["a duration next to a Unix time", ['{"time":1772446530,"level":"info","msg":"took 00:00:07"}']],
   ["an exception with a long message", [FAILED, "shop.GoneException: 7", "Query was empty", FRAME]],
+  [
+    "an exception in lowercase",
+    [FAILED, "Traceback (most recent call last):", '  File "a.py"', "struct.error: bad size"],
+  ],
   ["an announced value", ["2026-03-02 10:15:30 INFO options:", "fast", "safe", STARTED]],
   [
     "a traceback without indentation",
@@ -96,6 +102,11 @@ test("a labeled line of PostgreSQL keeps its columns and its continuation", asyn
 test.each([
   ["[02-Mar-2026 10:15:30 UTC] PHP Fatal error:  no cart", "fatal"],
   ["2026-03-02T10:15:30Z ERR cart.go:17 > no cart", "error"],
+  [`2026-03-02T10:15:30Z pid=7 class=${"Shop::".repeat(20)}Job WARN: retrying`, "warn"],
+  ["2026-03-02 10:15:30.123456 C | etcdmain: no disk", "fatal"],
+  ['{"created":"2020-01-01T00:00:00Z","logged_at":"2026-03-02T10:15:30Z","level":"info"}', "info"],
+  ["2026-03-02T10:15:30.123Z POST /pay 502 12ms", "error"],
+  ["[Mon Mar 2 11:15:30 AM CET 2026] ERROR no cart", "error"],
   ["=WARNING REPORT==== 2-Mar-2026::10:15:30 ===\nno cart", "warn"],
   ['{"time":"2026-03-02T10:15:30Z","level":4,"levelName":"ERROR","message":"no cart"}', "error"],
   ['{"timestamp":1772446530123,"message":"[ERROR] no cart"}', "error"],
@@ -119,6 +130,12 @@ test.each([
   [[STARTED, " * Restarting with stat", STARTED]],
 ])("the lines of other programs in %j are rows", async (lines) => {
   expect((await query(lines, "SELECT _raw")).rows).toEqual(lines);
+});
+
+test("the output of a launcher is not a part of a two-line record", async () => {
+  const record = ["Mar 02, 2026 10:15:30 AM shop.Cart load", "INFO: loaded"];
+  const lines = ["Running from: /srv/shop.war", ...record, "Shop home directory: /srv", ...record];
+  expect((await query(lines, "SELECT _message")).rows).toEqual([lines[0], "loaded", lines[3], "loaded"]);
 });
 
 test("a traceback continues an error that has no time", async () => {

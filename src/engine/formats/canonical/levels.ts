@@ -20,7 +20,7 @@ export type LevelScale = "common" | "names" | "syslog" | "python" | "otlp" | "go
  * 4. names that count only as the value of a level field.
  */
 const NAMES: Readonly<Record<Level, string>> = {
-  info: "info notice information | inf informational noti notic note " + "| log system success audit config | http i",
+  info: "info notice information | inf informational noti notic note " + "| log system success audit config | http i n",
   warn: "warn warning | wrn wrng warni | | deprecated w",
   error: "error | err erro eror errr severe | fail | failure exception crash e",
   debug: "debug | dbg dbug debu debg | fine | timing d",

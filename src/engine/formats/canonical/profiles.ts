@@ -188,6 +188,7 @@ const APPLICATION_LOGS: readonly Profile[] = [
   { name: "Azure", signature: "resourceId category", time: "time", level: "level Level", scale: "names", message: "resultDescription properties.message properties.log" },
   { name: "GELF", signature: "short_message", time: "timestamp", level: "level", scale: "syslog", message: "short_message" },
   { name: "Nextcloud", signature: "reqId app", level: "level", scale: "nextcloud" },
+  { name: "Kubernetes audit", signature: "stage requestURI", time: "requestReceivedTimestamp" },
   { name: "ECS", signature: "ecs.version", time: "@timestamp", level: "log.level", message: "message" },
   { name: "logstash-logback", signature: "@version", time: "@timestamp", message: "message" },
   { name: "Monolog", signature: "level_name", time: "datetime", level: "level_name", message: "message" },

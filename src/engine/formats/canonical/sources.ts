@@ -72,9 +72,12 @@ function isSampled(source: Source, role: Role, sampled: SampledKeys | undefined)
 }
 
 const OTHER_EVENT = /expir|birth|deadline|until|valid|due|next|last|prev/i;
+const EVENT_TIME = /^(?:(?:event|log|logged|record)_?(?:time|timestamp|date|at)|when)$/i;
 const EPOCH_NAME = /timestamp|epoch|unix|(?:_at|(?:cre|upd)atedAt|_ts|(?:event|start|log|record)_?time)(?:_?[mun]s)?$/i;
 const LEVEL_NAME = /(?:^|[._ ]|log)(?:level|severity|sev|lvl)(?:_?(?:name|text|label))?$/i;
 const MESSAGE_NAME = /(?:^|[._ ]|log)(?:message|msg)$|^(?:content|line|description)$/i;
+
+const isTime = (type: GuessedType): boolean => type === "timestamp" || type === "times";
 
 /** Returns the sampled key that most likely has a role, for a log that has none of the known keys. */
 function guessedSources(role: Role, { types, roles }: SampledKeys): readonly KeySource[] {
@@ -82,7 +85,8 @@ function guessedSources(role: Role, { types, roles }: SampledKeys): readonly Key
     [...types].find(([key, type]) => fits(key, type) && (role !== "time" || !OTHER_EVENT.test(key)))?.[0];
   const key =
     role === "time"
-      ? (find((_, type) => type === "timestamp" || type === "times") ??
+      ? (find((name, type) => isTime(type) && EVENT_TIME.test(name)) ??
+        find((_, type) => isTime(type)) ??
         find((name, type) => EPOCH_NAME.test(name) && !NOT_TIMES.includes(type)))
       : find((name, type) => type === "string" && (role === "level" ? LEVEL_NAME : MESSAGE_NAME).test(name));
   const best = key ?? roles[role];
@@ -161,6 +165,16 @@ export function sourcesOf(format: Format): Sources {
         : []),
     ];
   });
+}
+
+/** Whether `_time` comes from one of several timestamp keys, none of which has a known name. */
+export function isTimeKeyGuessed(format: Format): boolean {
+  const operation = recordOperationOf(format);
+  const sampled = operation && new SampledKeys(operation);
+  if (sampled === undefined || [...sampled.types.values()].filter(isTime).length < 2) return false;
+  const [key = ""] = canonicalOrigins(format)._time;
+  const isKnown = keySources("time", sampled, false).some((source) => source.key === key);
+  return sampled.types.has(key) && !isKnown && !EVENT_TIME.test(key);
 }
 
 /** The names of the keys and fields that supply each canonical column. A list is empty if the log has none. */

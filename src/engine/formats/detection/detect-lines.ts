@@ -14,7 +14,7 @@ import { prefixOf } from "../known/prefixes.js";
 import { CADDY, TRAEFIK_JSON } from "../known/proxy-logs.js";
 import { slowLogText } from "../known/statement-logs.js";
 import { JOURNAL_FULL, JOURNAL_ISO, SYSLOG_5424, SYSLOG_ISO } from "../known/syslog.js";
-import { ANY_TIMED } from "../known/system-logs.js";
+import { ANY_TIMED, TIMED_REQUESTS } from "../known/system-logs.js";
 import { syslogText, yearlessText } from "../known/yearless-logs.js";
 import { ltsvText, pairsText } from "../pairs.js";
 import { isPlain, PLAIN } from "../plain.js";
@@ -26,7 +26,7 @@ import { inferJson, inferLogfmt } from "../records/infer-records.js";
 import { type RecordSpec, recordText } from "../records/record-formats.js";
 import { iisText, W3C_DIRECTIVE, w3cText } from "../w3c.js";
 import { countWrapped, MAX_WRAPPERS, unwrapLines, type Wrapper, wrappedText } from "../wrappers.js";
-import { inferPlain } from "./infer-plain.js";
+import { hasBareRequest, inferPlain } from "./infer-plain.js";
 import { inferTemplate } from "./infer-template.js";
 import { isFrame } from "./line-roles.js";
 import { isIndented, JUDGED_LINES, type SampleLines, spread, withoutRemarks } from "./sample-lines.js";
@@ -47,7 +47,7 @@ export function detectLines(sample: SampleLines, depth = 0): Detection {
   const declared = declaredText(head, depth);
   if (judged.length === 0) return { format: declared ?? PLAIN.name, parsed: 0, reason: () => "the file has no lines" };
   const explained = (format: string, parsed: number): Detection => ({
-    format: PAIRED_LOGS.some(({ name }) => name === format) ? pairsText(format, judged) : format,
+    format: withDetails(format, judged),
     parsed,
     reason: () => {
       const others = allFits(candidateTexts(sample, depth), judged).filter(({ text }) => text !== format);
@@ -76,6 +76,12 @@ export function detectLines(sample: SampleLines, depth = 0): Detection {
     parsed: judged.length,
     reason: () => `no format parses half of the sampled lines${nearest}`,
   };
+}
+
+/** Adds what some of the lines have beyond the format. */
+function withDetails(format: string, lines: readonly Uint8Array[]): string {
+  if (format === ANY_TIMED.name && lines.some(hasBareRequest)) return TIMED_REQUESTS.name;
+  return PAIRED_LOGS.some(({ name }) => name === format) ? pairsText(format, lines) : format;
 }
 
 /** The stack trace of a crash does not count against an application log with one line per record, such as JSON. */

@@ -12,7 +12,7 @@ import { latin1Of } from "../records/column-types.js";
 import { isWrapper, wrappedText } from "../wrappers.js";
 import { lineFormats } from "./detect-lines.js";
 import { CLOCK, inferLevel, inferTimed } from "./infer-plain.js";
-import { isLabeled, looseLines, startsWithBanner, textShapes, tracesAsRecords } from "./line-roles.js";
+import { isLabeled, looseLines, startsWithBanner, strayShapes, tracesAsRecords } from "./line-roles.js";
 import { isIndented, type SampleLines, withoutRemarks } from "./sample-lines.js";
 
 type Lines = readonly Uint8Array[];
@@ -45,7 +45,8 @@ function mixedWith(text: string, supply: Supply, { judged, referenceMs }: Sample
     const all = [...formats, ...(isPlain(main) ? otherLayouts(main, rest, referenceMs) : [])];
     return all.length === 0 ? text : mixedText(all, text);
   }
-  const begins = strays.length > 0 ? textShapes(strays) : supply === "rows" ? traceShapes(main, judged) : undefined;
+  const begins =
+    strays.length > 0 ? strayShapes(strays, judged) : supply === "rows" ? traceShapes(main, judged) : undefined;
   const last = plainText({ level: "marked", ...inferLevel(rest), ...(begins && { begins }) });
   const all = [...formats, ...otherLayouts(formatByName(last), rest, referenceMs, 1), last];
   // A damaged line does not make a file mixed. In syslog, every line is a record of some program.

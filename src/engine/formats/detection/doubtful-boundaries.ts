@@ -3,10 +3,10 @@
 import type { Format } from "../format.js";
 import { innerTexts } from "../interpreter/join-texts.js";
 import { type LogRecord, splitLines } from "../interpreter/lines.js";
-import { isException, isTrace } from "../record-shapes.js";
+import { beginsRecord, isException, isTrace } from "../record-shapes.js";
 import { latin1Of } from "../records/column-types.js";
 import { CLOCK, isIndentedRecord } from "./infer-plain.js";
-import { BEFORE_PHP_FRAMES, HEADER_ONLY, isFrame, isStatusLine, OPEN_END } from "./line-roles.js";
+import { BEFORE_PHP_FRAMES, endsTraceback, HEADER_ONLY, isFrame, isStatusLine, OPEN_END } from "./line-roles.js";
 import { isIndented } from "./sample-lines.js";
 
 interface Entry {
@@ -51,7 +51,8 @@ function hasUnmarkedLine({ lines: [first, ...rest], hasHeader }: Entry): boolean
   if (isOnlyIndented && !CLOCK.test(startOf(first)) && !hasHeader()) return true;
   for (const [index, line] of rest.entries()) {
     if (isIndentedRecord(startOf(line)) && CLOCK.test(startOf(line))) return true;
-    const isMarked = isOpen || isInException || isTrace(line) || /^<\/?[a-z]/i.test(startOf(line));
+    const isMarked =
+      isOpen || isInException || isTrace(line) || endsTraceback(rest, index) || /^<\/?[a-z]/i.test(startOf(line));
     if (!isMarked && !(index === 0 && HEADER_ONLY.test(startOf(first)))) return true;
     isOpen = endsOpen(line) || (isOpen && !isTrace(line));
     isInException = index < lastFrame && !isFrame(line) && (isInException || isException(line));
@@ -60,10 +61,11 @@ function hasUnmarkedLine({ lines: [first, ...rest], hasHeader }: Entry): boolean
 }
 
 /** Whether a record without a header is a stack frame, or looks like the rest of the previous record. */
-function continuesPrevious(previous: Entry | undefined, { lines: [first], hasHeader }: Entry): boolean {
+function continuesPrevious(previous: Entry | undefined, { lines: [first, ...rest], hasHeader }: Entry): boolean {
   const last = previous?.lines.at(-1);
-  if (previous === undefined || first === undefined || last === undefined) return false;
-  const isMarked = endsOpen(last) || (isTrace(first) && !isStatusLine(first));
+  if (previous === undefined || first === undefined || last === undefined || beginsRecord(first, [])) return false;
+  const isInTrace = endsTraceback(previous.lines, previous.lines.length) || (isException(last) && rest.some(isFrame));
+  const isMarked = isInTrace || endsOpen(last) || (isTrace(first) && !isStatusLine(first));
   return (
     isMarked && !CLOCK.test(startOf(first).slice(0, 32)) && !hasHeader() && (isFrame(first) || previous.hasHeader())
   );

@@ -6,7 +6,7 @@
 import { segmentsOf } from "../../../job/format-segments.js";
 import { canonicalValue, RECORD_TIME } from "../canonical/canonical-fields.js";
 import { levelOfText } from "../canonical/levels.js";
-import { canonicalOrigins } from "../canonical/sources.js";
+import { canonicalOrigins, isTimeKeyGuessed } from "../canonical/sources.js";
 import type { Format } from "../format.js";
 import { formatByName } from "../formats.js";
 import { runFieldProgram } from "../interpreter/field-program.js";
@@ -22,6 +22,7 @@ import { isMisread, lacksZone, showsLocalTime } from "./written-times.js";
 /**
  * - `no-time`, `no-level`: many records have none, or one that shows it has none.
  * - `misread`: `_time` is none of the times in its line, for example because a zone was ignored.
+ * - `time-key`: the records have several timestamps, and no name shows which is the time of the event.
  * - `year`: the timestamps have no year, and the modification time is too far from them to be evidence of one.
  * - `date-order`: the dates are also valid in another order of day, month and year.
  * - `zone`: timestamps without a zone differ from those of their container or syslog header by the offset of a zone.
@@ -36,6 +37,7 @@ export type Doubt =
   | "no-time"
   | "no-level"
   | "misread"
+  | "time-key"
   | "year"
   | "date-order"
   | "zone"
@@ -139,6 +141,7 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
     "no-time": lacks(({ time }) => time === undefined, VISIBLE_TIME),
     "no-level": lacks(({ level }) => level === "", VISIBLE_LEVEL),
     misread: someTime(isMisread),
+    "time-key": isTimeKeyGuessed(format),
     year: isYearGuessed(text, sample),
     "date-order": isOrderGuessed(text, rows, sample.referenceMs),
     zone:

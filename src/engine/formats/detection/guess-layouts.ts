@@ -42,6 +42,7 @@ const NAMED = [
   "ctime",
   "%a %b %d %T %Y",
   "%a %b %d %T %Z %Y",
+  "%a %b %d %T %p %Z %Y",
   "%b %d %T %Y",
   ...["T", ":", "-", " "].map((gap) => `%Y%m%d${gap}%H%M%S%z`),
   "%m%d/%H%M%S",

@@ -97,6 +97,10 @@ function startsOf(lines: readonly Uint8Array[]): readonly string[] {
 
 const HAS_STATUS = new RegExp(STATUS_AFTER_REQUEST);
 
+/** Whether a line has the status of a request, but no level. */
+export const hasBareRequest = (line: Uint8Array): boolean =>
+  HAS_STATUS.test(headerOf(line)) && !hasLevel(headerOf(line), false);
+
 const levelOf = (lines: readonly string[], hasTime: boolean): PlainSpec => ({
   ...levelNameOf(lines, hasTime),
   ...(lines.some((line) => HAS_STATUS.test(line)) && { hasRequests: true }),

@@ -1,6 +1,6 @@
 /** Distinguishes the lines that continue a record from the output of other programs, such as an entrypoint script. */
 
-import { beginsRecord, hasShape, isException, isTrace, RULES } from "../record-shapes.js";
+import { beginsRecord, hasShape, isException, isTrace, RULES, SHAPE_CHARACTERS } from "../record-shapes.js";
 import { latin1Of } from "../records/column-types.js";
 
 type Lines = readonly Uint8Array[];
@@ -11,9 +11,12 @@ export const OPEN_END = /[:,{[(\\]\s*$/;
 export const HEADER_ONLY = /^\w{3} \d\d?, \d{4} [\d:]+ [AP]M |^=\w+ REPORT=/;
 /** The name of a program or a level at the start of a line: `entrypoint.sh: `, `[s6-init] `, `SLF4J: `, `WARNING: `, or Lambda's `END RequestId: `. */
 const LABEL =
-  /^(?:[a-z/.\d][\w./-]*[a-z\d](?:\[\d+\]|:\d+)?: +\S+ \S|[A-Z]+\d\w*: |\[[A-Za-z][\w.: -]*\] +\S|\(node:\d+\) |npm [A-Za-z!]+ |[A-Z_]+ (?:RequestId|Runtime Version): |(?:DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|FATAL)\b)/;
+  /^(?:[a-z/.\d][\w./-]*[a-z\d](?:\[\d+\]|:\d+)?: +\S+ \S|[A-Z]+\d\w*: |\[[A-Za-z][\w.: -]*\] +\S|\(node:\d+\) |npm [A-Za-z!]+ |Hibernate: |Flag --|[A-Z_]+ (?:RequestId|Runtime Version): |(?:DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|FATAL)\b)/;
 /** The frames of PHP start with `#`, so a sample omits them as comments. */
 export const BEFORE_PHP_FRAMES = /^(?:\[stacktrace\]|Stack trace:)/;
+
+/** Each shape slows down the scan of continuation lines. */
+const MAX_STRAY_SHAPES = 8;
 
 const textOf = (line: Uint8Array): string => latin1Of(line.subarray(0, 128));
 
@@ -37,6 +40,20 @@ export const textShapes = (lines: Lines): readonly string[] => [
 ];
 
 /**
+ * Returns shapes that separate the stray lines among `lines`. The rule for all text would also separate the second line of
+ * a two-line record, so those logs get the starts of the stray lines themselves.
+ */
+export function strayShapes(strays: Lines, lines: Lines): readonly string[] {
+  if (!lines.some((line) => HEADER_ONLY.test(textOf(line)))) return textShapes(strays);
+  const starts = strays.map((line) =>
+    textOf(line)
+      .slice(0, SHAPE_CHARACTERS)
+      .replace(/[d^%!]|[^ -~]/g, "?"),
+  );
+  return [...new Set(starts.filter((start) => /^(?![A-Z]+: )\w{3}/.test(start)))].slice(0, MAX_STRAY_SHAPES);
+}
+
+/**
  * Divides the lines that neither start a record nor look like a stack trace. A line is `announced` if it follows an open
  * end or the name of an exception in the same record. The others are `stray`. `isInTrace` is true if any of these lines
  * directly follows a frame, or is between the header of a record and its frames.
@@ -57,9 +74,9 @@ export function looseLines(
     } else {
       const previous = lines[index - 1] ?? line.subarray(0, 0);
       isOpen ||= OPEN_END.test(latin1Of(previous));
-      isInTrace ||= isFrame(previous);
+      isInTrace ||= isFrame(previous) || endsTraceback(lines, index);
       hasLooseLine = true;
-      (isOpen || HEADER_ONLY.test(latin1Of(previous)) ? announced : stray).push(line);
+      if (!HEADER_ONLY.test(latin1Of(previous))) (isOpen ? announced : stray).push(line);
     }
   }
   return { announced, stray, isInTrace };
@@ -67,6 +84,11 @@ export function looseLines(
 
 /** Whether a line is a frame of a stack trace in Java, JavaScript, .NET, Python or Go. */
 export const isFrame = (line: Uint8Array): boolean => /^(?:\s+at |\s*File "|\t\S+\.go:\d)/.test(textOf(line));
+
+/** Whether an unindented line follows the last frame of a Python traceback, where it names the exception. */
+export const endsTraceback = (lines: Lines, index: number): boolean =>
+  lines[index - 1]?.[0] === 0x20 &&
+  lines.slice(Math.max(0, index - 3), index).some((line) => /^ +File "/.test(textOf(line)));
 
 /** Whether the lines before a file's first record are a banner, as opposed to the rest of a truncated record. */
 export function startsWithBanner(lines: Lines, begins: readonly string[]): boolean {

@@ -41,6 +41,7 @@ const CLOCKS = new RegExp(
   String.raw`(?<!\d)(\d\d?):(\d\d):(\d\d)(?![:]\d\d\b|\d)(?:[.,:]\d+)?(?:[ \x80-\xff]*([AaPp])\.?[ \x80-\xff]*(?:m\b|M(?![A-Z]{2}|\d)))?(?: \d{4}(?![\w/.-]))?(?:(?: ?\(?|${ZONE_KEY})(${ZONE}))?`,
   "g",
 );
+const ZONE_FIELD = new RegExp(String.raw`\b(?:tz|time_?[zZ]one)"?[=:] ?"?(${ZONE})`);
 /** Timestamps that {@link CLOCKS} does not read: Unix times, and those without colons or seconds. */
 const OTHER_TIME = /\d{10}|\d[-T:/ ]\d{6}(?!\d)|\d[ T-]\d\d([.-])\d\d\1\d\d|\d,? \d\d?:\d\d(?![:\d])|\de\+?\d/;
 
@@ -72,10 +73,11 @@ function leadOf({ seconds, zone }: Pick<Clock, "seconds" | "zone">, micros: bigi
   return ((lead % DAY_SECONDS) + DAY_SECONDS) % DAY_SECONDS;
 }
 
-/** Whether `micros` is none of the times in a line. Times without a zone must have been read as UTC. */
+/** Whether `micros` is none of the times in a line, or ignores a zone under a key such as `tz`. Times without a zone must have been read as UTC. */
 export function isMisread(line: Uint8Array, micros: bigint): boolean {
   const text = textOf(line);
   const clocks = clocksIn(text);
+  if (clocks.length > 0 && minutesEast(ZONE_FIELD.exec(text)?.[1]) !== 0 && lacksZone(line, micros)) return true;
   if (clocks.length === 0 || line.length > REACH_BYTES || clocks.some((clock) => leadOf(clock, micros) === 0))
     return false;
   return ignoredZoneIn(clocks, micros) !== undefined || !OTHER_TIME.test(text);

@@ -24,10 +24,12 @@ function findLevel(text: string, search: LevelSearch = "marked"): FoundLevel | u
   let found: FoundLevel | undefined;
   // The level can start the second line, but is not in a stack trace or a multiline value.
   const [header = ""] = text.split(/\n(?![A-Za-z])/, 1);
+  const isLongHeader = (): boolean => search === "marked" && !hasProse(text.slice(0, LEVEL_REACH));
   for (const { 0: word, index: start } of header.matchAll(/[A-Za-z0-9]+/g)) {
-    if (start + word.length > LEVEL_REACH) break;
+    const end = start + word.length;
+    if (end > LEVEL_REACH && (end > 2 * LEVEL_REACH || !isLongHeader())) break;
     const name = word.toLowerCase().replace(/(?<=^.{5})\d$/, "");
-    if (!LEVEL_NAMES.includes(name) && !/^[DIWEF]$/.test(word)) continue;
+    if (!LEVEL_NAMES.includes(name) && !/^[DIWEF]$/.test(word) && !(start === 0 && /^[NC] \|/.test(text))) continue;
     const [before, after] = [text.slice(0, start), text.slice(start + word.length)];
     // A part of an identifier, as in `ERR_TIMEOUT`.
     if (before.endsWith("_") || after.startsWith("_")) continue;
@@ -41,6 +43,7 @@ function findLevel(text: string, search: LevelSearch = "marked"): FoundLevel | u
     const isLabel = endsBracket || startsBracket || (hasColon && /(?<![A-Za-z]) $/.test(before));
     const isFirst = start === 0 && (search !== "strict" || word.length === 4);
     if (!isMarked && !isLabel && !isFirst && search !== "bare") continue;
+    if (end > LEVEL_REACH && hasProse(before)) break;
     const level = { word, start, isMarked: isMarked || isLabel };
     const isLetter = word.length === 1;
     if (isLetter ? isLetterMarked(before, after, search) : (isMarked ? CLEAR_LEVELS : COMMON_LEVELS).includes(name))
@@ -85,7 +88,7 @@ function afterHeader(
   const stamp = time && findTime(time.layout, text, time.reach);
   let at = stamp === undefined || hasProse(text.slice(0, stamp.start)) ? 0 : stamp.start + stamp.length;
   const level = findLevel(text, search);
-  if (level !== undefined && level.start >= at && !hasProse(text.slice(at, level.start))) {
+  if (level !== undefined && level.start >= at && level.start < LEVEL_REACH && !hasProse(text.slice(at, level.start))) {
     const end = level.start + level.word.length;
     const startsSentence = level.word.length > 4 && /^ [A-Za-z]/.test(text.slice(end));
     // In `health: error: no route`, the text before the level is the subject.

@@ -3,6 +3,7 @@
 import { DETAILS } from "../canonical/levels.js";
 import { WHOLE_MESSAGE } from "../canonical/pick.js";
 import type { Derivation, Format } from "../format.js";
+import { FIND_STATUS } from "../plain.js";
 import {
   bracketed,
   LEVEL,
@@ -238,3 +239,10 @@ export const ANY_TIMED: Format = messageLog({
   unlikely: { message: new RegExp(String.raw`${MERIDIEM.source}|^:\d{3}`, "i") },
   isGeneral: true,
 });
+
+/** The same columns, but a request without a level gets that of its status. Looking for one is too slow for every log. */
+export const TIMED_REQUESTS: Format = {
+  ...ANY_TIMED,
+  name: "timed:requests",
+  derivations: [...ANY_TIMED.derivations, FIND_STATUS],
+};

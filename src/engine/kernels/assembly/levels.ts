@@ -4,7 +4,7 @@ import { i64At, isNull, isWordByte, setI64, setNoToken, setNull, setToken, spanA
 import { isLevelName } from "./message-prefix";
 import { findTime, timeEnd, timeStart } from "./time-layouts";
 
-/** A level must appear within this many bytes of the start of a message. */
+/** A level must appear within this many bytes of the start of a message, or twice as many in a long header. */
 const MAX_SEARCH_BYTES: usize = 100;
 
 /**
@@ -38,6 +38,7 @@ class LevelSearch {
   mode: u32;
 }
 
+const MARKED: u32 = 0;
 const BARE: u32 = 1;
 const STRICT: u32 = 2;
 /** `level=` as a little-endian word. */
@@ -73,7 +74,8 @@ export function findLevels(text: Vector, search: usize, out: Vector, rows: u32):
 function findLevel(start: usize, end: usize, search: LevelSearch): usize {
   let found: usize = 0;
   let at = start;
-  while (at < end && at - start < MAX_SEARCH_BYTES) {
+  let reach = MAX_SEARCH_BYTES;
+  while (at < end && at - start < 2 * MAX_SEARCH_BYTES) {
     const from = at;
     let isUpper = true;
     while (at < end && isWordByte(load<u8>(at))) {
@@ -85,7 +87,10 @@ function findLevel(start: usize, end: usize, search: LevelSearch): usize {
       at++;
       continue;
     }
-    if (at - start > MAX_SEARCH_BYTES) break;
+    if (at - start > reach) {
+      if (at - start > 2 * MAX_SEARCH_BYTES || search.mode != MARKED || hasProse(start, start + MAX_SEARCH_BYTES)) break;
+      reach = 2 * MAX_SEARCH_BYTES;
+    }
     if (!isLetter(load<u8>(from))) continue;
     // The marks are tested first, because that is faster than comparing names.
     const before = byteAt(from - 1, start, end);
@@ -105,6 +110,7 @@ function findLevel(start: usize, end: usize, search: LevelSearch): usize {
       (byteAt(at, start, end) == 0x5d && (before == 0x3a || (isTag && search.mode != STRICT)));
     const isFirst = from == start && (search.mode != STRICT || at - from == 4);
     if (!isMarked && !isLabel && !isFirst && search.mode != BARE) continue;
+    if (at - start > MAX_SEARCH_BYTES && hasProse(start, from)) break;
     // A sublevel, as in `debug2`.
     const length = u32(at - from) - u32(at - from == 6 && u32(load<u8>(at - 1)) - 0x30 < 10);
     const isClear =
@@ -123,6 +129,7 @@ function findLevel(start: usize, end: usize, search: LevelSearch): usize {
 
 function isLevelLetter(start: usize, at: usize, end: usize, mode: u32): bool {
   const letter = load<u8>(at);
+  if (letter == 0x4e || letter == 0x43) return at == start && at + 3 <= end && load<u16>(at, 1) == 0x7c20; // `N |`
   if (letter != 0x44 && letter != 0x49 && letter != 0x57 && letter != 0x45 && letter != 0x46) return false;
   if (isEnclosed(start, at, at + 1, end) && (at == start + 1 || load<u8>(at - 1) != 0x28)) return true;
   const after = byteAt(at + 1, start, end);
@@ -178,7 +185,7 @@ export function skipHeaders(
     let at = start;
     if (findTime(start, end, layout, parameter, reach) != i64.MIN_VALUE && !hasProse(start, timeStart)) at = timeEnd;
     const level = findLevel(start, end, changetype<LevelSearch>(search));
-    const isInHeader = level >= at && level != 0 && !hasProse(at, level) && !hasSubject(at, level);
+    const isInHeader = level >= at && level - start < MAX_SEARCH_BYTES && !hasProse(at, level) && !hasSubject(at, level);
     if (isInHeader && (isLevelMarked || !startsSentence(level, end)) && !isDetailLabel(level, changetype<LevelSearch>(search))) at = levelEnd;
     if (level != 0 && at == levelEnd && at == level + 1 && byteAt(at, start, end) == 0x2f) at++;
     const from = at == start ? afterSeparator(at, end) : afterClosers(isInBracket(start, at) ? afterBracket(at, end) : at, end);
