@@ -18,12 +18,13 @@ interface Entry {
 
 /** See `joined` and `split` in doubts.ts. */
 export function boundaryDoubts(
-  { required: [operation], joins }: Format,
+  { required: [operation], joins, others }: Format,
   records: readonly LogRecord[],
   hasHeader: (record: LogRecord) => boolean,
 ): { readonly joined: boolean; readonly split: boolean } {
-  // In CSV, quotes mark the boundaries.
-  const entries = (operation?.kind === "csv" ? [] : records).map((record): Entry => {
+  // CSV and JSON mark the ends of their records.
+  const isDelimited = joins === undefined && others === undefined && ["csv", "json"].includes(operation?.kind ?? "");
+  const entries = (isDelimited ? [] : records).map((record): Entry => {
     const [text = record.text] = record.inner ? [record.inner.text] : joins ? innerTexts(joins, [record.text]) : [];
     return { lines: splitLines(text).filter(({ length }) => length > 0), hasHeader: () => hasHeader(record) };
   });

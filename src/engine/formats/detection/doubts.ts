@@ -126,10 +126,10 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
     });
   const starts = records.filter(({ first }) => !isIndented(first));
   const typical = rowsOf(spread(starts.length > 0 ? starts : records, PROBED_RECORDS));
-  const rows = [...new Set([...typical, ...rowsOf(oneOfEachKind(records))])];
+  const rows = rowsOf(oneOfEachKind(records));
   const lacks = (isMissing: (row: Row) => boolean, visible: RegExp): boolean =>
     typical.filter(isMissing).length > typical.length * NOTABLE_SHARE ||
-    rows.some((row) => isMissing(row) && visible.test(row.header));
+    [...typical, ...rows].some((row) => isMissing(row) && visible.test(row.header));
   // With a zone, the format converts the times, and they cannot be compared as they are written.
   const someTime = (test: (line: Uint8Array, micros: bigint) => boolean): boolean =>
     format.zone === undefined && rows.some(({ line, time }) => time !== undefined && test(line, time));
@@ -143,7 +143,7 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
     misread: someTime(isMisread),
     "time-key": isTimeKeyGuessed(format),
     year: isYearGuessed(text, sample),
-    "date-order": isOrderGuessed(text, rows, sample.referenceMs),
+    "date-order": isOrderGuessed(text, [...typical, ...rows], sample.referenceMs),
     zone:
       (rows.some(({ line }) => showsLocalTime(line)) && someTime(lacksZone)) ||
       typical.filter(isInOtherZone).length * 2 > typical.length,

@@ -38,7 +38,8 @@ export const NGINX_ERROR: Format = {
     labeled(", host: ", "host"),
     labeled(", referrer: ", "referer"),
     ...REQUEST_PARTS,
-    ...keepUnknown(", client", ': [^,]*(?:, server: [^,]*)?(?:, (?:request|upstream|host|referrer): "[^"]*")*'),
+    // The first letters identify the labels above. Whole names would make the DFA slow to build.
+    ...keepUnknown(", client", ': [^,]*(?:, se[^,]*)?(?:, [hru][^"]*"[^"]*")*'),
   ],
   fields: fieldsNamed(
     ...["time", "severity", "pid", "thread", "message", "connection", "remote_addr", "server", "method", "url", "path"],
