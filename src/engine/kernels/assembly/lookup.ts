@@ -9,6 +9,8 @@ const BOOL: u32 = 3;
 const DOUBLE: u32 = 4;
 /** A smaller table stays in the CPU's caches. */
 const MIN_PREFETCHED_ROWS: u32 = 4096;
+/** Rows whose candidates are prefetched together. Those of a whole batch would leave the cache before they are compared. */
+const PREFETCH_STEP: u32 = 128;
 
 @unmanaged
 export class LookupTable {
@@ -119,8 +121,10 @@ export function findLookupRows(table: LookupTable, keys: usize, live: usize, out
     setI64(out, row, slotOf(table, hash));
     setNull(out, row, missing);
   }
-  if (table.rowCount >= MIN_PREFETCHED_ROWS) prefetchCandidates(table, out.values, rows);
   for (let row: u32 = 0; row < rows; row++) {
+    if (row % PREFETCH_STEP == 0 && table.rowCount >= MIN_PREFETCHED_ROWS) {
+      prefetchCandidates(table, out.values + (usize(row) << 3), min(PREFETCH_STEP, rows - row));
+    }
     let slot = u32(i64At(out, row));
     let entry = isNull(out, row) != 0 ? 0 : load<u32>(table.slots + (usize(slot) << 2));
     while (entry != 0 && !hasKeys(table, entry - 1, keys, row)) {
