@@ -89,13 +89,7 @@ async function storeSmall({ put }: Seaweed, directory: string, count: number, by
     for (const index of queue) {
       const content = contents[index % DISTINCT_OBJECTS] ?? Buffer.alloc(0);
       writeFileSync(join(directory, `${index}.log.gz`), content);
-      // Soon after it starts, SeaweedFS fails some concurrent uploads with status 500.
-      await eventually(() =>
-        put(`small/${index}.log.gz`, content).then(
-          () => ({ found: true, seen: "" }),
-          (error: Error) => ({ seen: error.message }),
-        ),
-      );
+      await put(`small/${index}.log.gz`, content);
     }
   };
   await Promise.all(Array.from({ length: UPLOADS }, upload));

@@ -59,15 +59,18 @@ export async function startSeaweed(processes: Processes): Promise<Seaweed> {
   ];
   processes.adopt(spawn("weed", flags, { cwd: directory, stdio: "ignore" }));
   const [port = 0] = ports;
-  const put: Seaweed["put"] = (key, content) => upload(port, key, content);
-  await eventually(async () => {
-    // Creating the bucket fails if an earlier round has created it.
-    await put("", Buffer.alloc(0)).catch(() => undefined);
-    return await put(".ready", Buffer.alloc(4096)).then(
+  const tryUpload = (...given: Parameters<Seaweed["put"]>): Promise<{ found?: boolean; seen: string }> =>
+    upload(port, ...given).then(
       () => ({ found: true, seen: "" }),
       (error: Error) => ({ seen: error.message }),
     );
+  await eventually(async () => {
+    // Creating the bucket fails if an earlier round has created it.
+    await tryUpload("", Buffer.alloc(0));
+    return await tryUpload(".ready", Buffer.alloc(4096));
   });
+  // Soon after it starts, SeaweedFS fails some uploads with status 500.
+  const put: Seaweed["put"] = async (key, content) => void (await eventually(() => tryUpload(key, content)));
   return { port, put };
 }
 
