@@ -12,11 +12,18 @@ export class ScalarError extends Error {
   }
 }
 
-/** Limit on a computed string, and on the strings that one call computes for a batch. It stops nested calls that double a string. */
-const MAX_STRING_LENGTH = 64 * 2 ** 20;
+const MIB = 2 ** 20;
+/** Limit on a computed string. It stops nested calls that double a string. */
+const MAX_STRING_LENGTH = 64 * MIB;
+/** The strings of a batch may exceed that limit together, if they are at most this long on average. */
+const MAX_AVERAGE_LENGTH = 32 * 1024;
 
-/** Throws a {@link ScalarError} if a result of this length is too long. `name` is the function or operator. */
-export function checkStringLength(name: string, length: number): void {
-  if (length <= MAX_STRING_LENGTH) return;
-  throw new ScalarError("too-long", `the result of ${name} is longer than ${MAX_STRING_LENGTH / 2 ** 20} MiB`);
+/**
+ * Throws a {@link ScalarError} if the results of one call for `rows` rows are too long with this total length. `name` is
+ * the function or operator.
+ */
+export function checkStringLength(name: string, length: number, rows = 1): void {
+  const limit = Math.max(MAX_STRING_LENGTH, rows * MAX_AVERAGE_LENGTH);
+  if (length <= limit) return;
+  throw new ScalarError("too-long", `the result of ${name} is longer than ${Math.floor(limit / MIB)} MiB`);
 }

@@ -195,7 +195,7 @@ export interface KernelExports {
   takePattern(lines: number, rows: number, dfa: number): number;
   takeMatch(lines: number, rows: number, dfa: number, isOptional: number, out: number): number;
   matchTokens(text: number, dfa: number, out: number, rows: number): void;
-  checkpointBytes(text: number, search: number, rows: number): number;
+  checkpointBufferBytes(text: number, search: number, rows: number): number;
   findMatches(text: number, search: number, checkpoints: number, out: number, rows: number): void;
   extractGroups(text: number, search: number, checkpoints: number, out: number, rows: number): void;
   matchBitNfa(text: number, nfa: number, out: number, rows: number): void;

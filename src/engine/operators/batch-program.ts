@@ -29,6 +29,10 @@ import { TextJoiner } from "./text-joiner.js";
 import { collectFindings } from "./type-checks.js";
 import { ZoneMapBuilder } from "./zone-map-builder.js";
 
+/** A program with many columns takes fewer rows per batch, so that its columns use about as much memory as 64 full ones. */
+const MAX_BATCH_VALUES = 64 * BATCH_ROWS;
+const MIN_BATCH_ROWS = BATCH_ROWS / 4;
+
 export class BatchProgram {
   readonly #batch: Batch;
   readonly #fields: FieldColumns;
@@ -54,6 +58,7 @@ export class BatchProgram {
   /** Undefined if every line is its own record. */
   readonly records: RecordRule | undefined;
   readonly csv: RowKind["csv"];
+  readonly batchRows: number;
   readonly joiner: RowKind["joiner"];
   /**
    * Whether a batch may mix lines from several files of one node. Requires single-line records and a plan that reads
@@ -70,6 +75,7 @@ export class BatchProgram {
     const { plan } = first;
     const names = new Set(groupings.flatMap((grouping) => [...fieldsRead(grouping.plan, grouping.schema)]));
     this.#batch = batch;
+    this.batchRows = Math.max(MIN_BATCH_ROWS, Math.min(BATCH_ROWS, Math.floor(MAX_BATCH_VALUES / names.size)));
     const needles = groupings.length > 1 ? undefined : prefilterOf(plan, format);
     this.needle = needles && storeNeedles(batch, needles);
     this.records =

@@ -18,6 +18,8 @@ export interface LineRange {
 
 /** How text is split into rows. The default is one row per line. */
 export interface RowKind {
+  /** Maximum number of rows in a batch, if there is no `joiner`. Defaults to {@link BATCH_ROWS}. */
+  readonly batchRows?: number | undefined;
   /** The prefilter's `NeedleSet` (assembly/needles.ts). Records that contain no needle are only counted. */
   readonly needle?: Address | undefined;
   readonly records?: RecordRule | undefined;
@@ -175,12 +177,12 @@ export class LineSplitter {
     text: SplitText,
     before: number,
     maxBytes: number,
-    needle: RowKind["needle"],
+    { needle, batchRows = BATCH_ROWS }: RowKind,
   ): { readonly rows: number; readonly skipped: number } {
     this.#store(text, text.rangeEnd);
     const { call } = this.#kernels;
     const lines = this.#lines + before * LINE_BYTES;
-    const maxRows = BATCH_ROWS - before;
+    const maxRows = batchRows - before;
     const rows =
       needle === undefined
         ? call.splitLines(this.#split, lines, maxRows, maxBytes)
@@ -217,14 +219,14 @@ export class LineSplitter {
     text.lastLine = this.#word(LINE_SPLIT.lastLine);
   }
 
-  #nextRows({ needle, records, csv }: RowKind): number {
+  #nextRows({ needle, records, csv, batchRows = BATCH_ROWS }: RowKind): number {
     const { call } = this.#kernels;
     const buffers = [this.#split, this.#lines, this.#records] as const;
     let rows: number;
-    if (csv !== undefined) rows = call.splitCsv(...buffers, BATCH_ROWS, BATCH_TEXT_BYTES, csv.delimiter, csv.columns);
-    else if (records !== undefined) rows = call.splitRecords(...buffers, BATCH_ROWS, BATCH_TEXT_BYTES, records.shapes);
-    else if (needle === undefined) return call.splitLines(this.#split, this.#lines, BATCH_ROWS, BATCH_TEXT_BYTES);
-    else return call.prefilterLines(this.#split, this.#lines, BATCH_ROWS, BATCH_TEXT_BYTES, needle);
+    if (csv !== undefined) rows = call.splitCsv(...buffers, batchRows, BATCH_TEXT_BYTES, csv.delimiter, csv.columns);
+    else if (records !== undefined) rows = call.splitRecords(...buffers, batchRows, BATCH_TEXT_BYTES, records.shapes);
+    else if (needle === undefined) return call.splitLines(this.#split, this.#lines, batchRows, BATCH_TEXT_BYTES);
+    else return call.prefilterLines(this.#split, this.#lines, batchRows, BATCH_TEXT_BYTES, needle);
     return needle === undefined ? rows : call.prefilterRecords(...buffers, rows, needle);
   }
 

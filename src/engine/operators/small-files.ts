@@ -47,7 +47,8 @@ export class SmallFiles {
   }
 
   /** Reads files with the given sizes, each at most {@link SMALL_FILE_BYTES}, and emits their lines in order. */
-  read(sizes: readonly number[], { needle }: RowKind, events: SmallFileEvents): void {
+  read(sizes: readonly number[], kind: RowKind, events: SmallFileEvents): void {
+    const { needle, batchRows = BATCH_ROWS } = kind;
     // With a prefilter, most text produces no rows, so a batch can cover more of it.
     const maxBytes = needle === undefined ? BATCH_TEXT_BYTES : BUFFER_BYTES;
     const { address: bufferStart, sizeBytes } = this.#buffer;
@@ -72,9 +73,9 @@ export class SmallFiles {
       // A backward search for the start of the first line must find a newline.
       memory.bytes[text.lineStart - 1] = NEWLINE;
       while (text.lineStart < end) {
-        if (rows === BATCH_ROWS || textBytes >= maxBytes) flush();
+        if (rows === batchRows || textBytes >= maxBytes) flush();
         const { lineStart } = text;
-        const found = this.#splitter.append(text, rows, maxBytes - textBytes, needle);
+        const found = this.#splitter.append(text, rows, maxBytes - textBytes, kind);
         rows += found.rows;
         skipped += found.skipped;
         textBytes += text.lineStart - lineStart;

@@ -32,7 +32,7 @@ export class PatternSearch {
 }
 
 /** Returns the size of the `checkpoints` buffer that a search of this column needs. */
-export function checkpointBytes(text: Vector, search: PatternSearch, rows: u32): u32 {
+export function checkpointBufferBytes(text: Vector, search: PatternSearch, rows: u32): u32 {
   let longest: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
     if (isNull(text, row) == 0) longest = max(longest, spanLength(u64(i64At(text, row))));

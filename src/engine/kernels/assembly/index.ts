@@ -77,7 +77,7 @@ export * from "./pack";
 export * from "./other-formats";
 export * from "./picks";
 export { matchTokens, takeMatch, takePattern } from "./tagged-dfa";
-export { checkpointBytes, extractGroups, findMatches } from "./find-match";
+export { checkpointBufferBytes, extractGroups, findMatches } from "./find-match";
 export { listIllFormed, matchBitNfa } from "./bit-nfa";
 export * from "./rank-rows";
 export * from "./regex";

@@ -68,7 +68,7 @@ function compilePack(compiler: Compilation, call: CallExpression): Column {
   const buffer = new ScratchBuffer(batch);
   compiler.addStep((rows) => {
     const textBytes = texts.reduce((sum, { vector }) => sum + Number(stringBytes(vector, rows)), 0);
-    checkStringLength("pack", textBytes);
+    checkStringLength("pack", textBytes, rows);
     const target = buffer.take(rows * (columns.length * MAX_CELL_BYTES + 1) + MAX_ESCAPE_BYTES * textBytes);
     packColumns(stored, columns.length, batch.live, target, out.vector, rows);
   });

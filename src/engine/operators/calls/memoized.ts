@@ -136,7 +136,7 @@ class MemoizedResults {
     const results = rows.map((row) => {
       const result = this.#evaluate(row, keys);
       if (typeof result.value === "string") length += result.value.length;
-      checkStringLength(this.#definition.name, length);
+      checkStringLength(this.#definition.name, length, count);
       return result;
     });
     rows.forEach((row, index) => {

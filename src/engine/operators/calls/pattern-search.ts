@@ -45,7 +45,8 @@ export function storeSearch(
   const buffer = new ScratchBuffer(batch);
   return {
     address,
-    checkpoints: (text, rows) => buffer.take(batch.kernels.call.checkpointBytes(text.vector, address, rows) >>> 0),
+    checkpoints: (text, rows) =>
+      buffer.take(batch.kernels.call.checkpointBufferBytes(text.vector, address, rows) >>> 0),
   };
 }
 

@@ -159,9 +159,9 @@ function compileReplacement(compiler: Compilation, call: CallExpression): Column
   compiler.addStep((rows) => {
     while (!isDone(rows)) {
       bufferBytes *= 2;
-      checkStringLength("regexp_replace", bufferBytes / MAX_OVERESTIMATE);
+      checkStringLength("regexp_replace", bufferBytes / MAX_OVERESTIMATE, rows);
     }
-    checkStringLength("regexp_replace", Number(batch.kernels.call.stringBytes(out.vector, rows)));
+    checkStringLength("regexp_replace", Number(batch.kernels.call.stringBytes(out.vector, rows)), rows);
   });
   return out;
 }

@@ -79,7 +79,7 @@ function compileReplace(compiler: Compilation, call: CallExpression): Column {
     const added =
       growth > 0 ? Number(kernels.countOccurrences(text.vector, storedFrom, from.length, rows)) * growth : 0;
     const bytes = Number(kernels.stringBytes(text.vector, rows)) + added;
-    checkStringLength("replace", bytes);
+    checkStringLength("replace", bytes, rows);
     const target = buffer.take(bytes);
     kernels.replaceOccurrences(text.vector, storedFrom, from.length, storedTo, to.length, target, out.vector, rows);
   });

@@ -15,7 +15,7 @@ export function joinColumns(compiler: Compilation, left: Column, right: Column):
   const buffer = new ScratchBuffer(compiler.batch);
   compiler.addStep((rows) => {
     const bytes = Number(kernels.stringBytes(left.vector, rows) + kernels.stringBytes(right.vector, rows));
-    checkStringLength("||", bytes);
+    checkStringLength("||", bytes, rows);
     const target = buffer.take(bytes);
     kernels.joinStrings(left.vector, right.vector, target, out.vector, rows);
   });
