@@ -12,7 +12,7 @@ import type { FinishedVertex } from "../job/hash-bucket.js";
 import type { SkippedRange } from "../job/skipped.js";
 import type { Cancel } from "./clock.js";
 import type { DescribeRequest, FileDescription } from "./source-catalog.js";
-import type { PartialDraft, PartialSource } from "./stored-partial.js";
+import type { PartialSource, ReceivingDraft } from "./stored-partial.js";
 
 export interface PullRequest {
   readonly jobId: JobId;
@@ -60,7 +60,7 @@ export interface PartialOrigin {
 export interface PullEvents {
   onProgress(progress: PullProgress): void;
   /** Returns a file to which a large partial may be written as it arrives. Without one, it is collected in memory. */
-  readonly newDraft?: (() => PartialDraft | undefined) | undefined;
+  readonly newDraft?: (() => ReceivingDraft | undefined) | undefined;
   /** Receives the complete sealed partial, with its checksum verified. The receiver must commit or discard a draft. */
   onPartial(partial: PartialSource, origin: PartialOrigin): void;
   /** Receives the locations of the pieces of a partial that exceeds the inline limit. */

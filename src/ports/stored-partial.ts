@@ -30,6 +30,12 @@ export interface PartialDraft {
   readonly leading?: TopKOrder;
 }
 
+/** A file to which a peer's partial may be written as it arrives. */
+export interface ReceivingDraft extends Pick<PartialDraft, "key" | "path"> {
+  /** Reserves disk space for more bytes. Returns false if there is none, in which case they must not be written. */
+  reserve(bytes: number): boolean;
+}
+
 /** A draft that a thread has written. */
 export interface WrittenPartial extends StoredPartial {
   readonly scanned: Pick<ScanCounters, "lines" | "unparsed">;
@@ -68,10 +74,10 @@ export interface VertexFiles {
   /** Reserves a draft for a vertex's next value. */
   draft(key: VertexKey): PartialDraft;
   /**
-   * Reserves a draft, with a key of its own, for a partial from a peer. It counts toward the store's size like a vertex,
-   * but is deleted by its last `release`.
+   * Reserves a draft, with a key of its own, for a partial from a peer. It is limited by disk space and not by
+   * the cache size, and is deleted by its last `release`.
    */
-  receive(): PartialDraft;
+  receive(): ReceivingDraft;
   /**
    * Commits a draft and pins it like {@link hold}. Returns undefined, leaving the draft in place, if the store is full.
    */

@@ -6,7 +6,7 @@ import { NOTHING_SKIPPED, renumberSkipped, type SkippedRange } from "../../job/s
 import type { PartialOrigin, PullResponder } from "../../ports/exchange.js";
 import type { PartialHandle } from "../../ports/executor.js";
 import type { Store } from "../../ports/store.js";
-import type { PartialDraft, PartialSource, StoredPartial } from "../../ports/stored-partial.js";
+import type { PartialDraft, PartialSource, ReceivingDraft, StoredPartial } from "../../ports/stored-partial.js";
 import { PartialLoan } from "./partial-loan.js";
 
 /** A loan represents a vertex whose merge is deferred until it is used. */
@@ -105,7 +105,7 @@ export class VertexValues {
   }
 
   /** Returns a file that a peer's partial may be written to. */
-  readonly newDraft = (): PartialDraft | undefined => (this.#isDurable ? this.#store.files?.receive() : undefined);
+  readonly newDraft = (): ReceivingDraft | undefined => (this.#isDurable ? this.#store.files?.receive() : undefined);
 
   /** Sets a value from a peer. If its draft cannot be committed, the key stays unset and the merge reports the loss. */
   receive(key: VertexKey, partial: PartialSource, skipped: SkippedOf): void {

@@ -10,7 +10,7 @@ import { FRAME_BYTES } from "../../../src/node/adapters/grpc/frames.js";
 import { StreamResponder } from "../../../src/node/adapters/grpc/pull-responder.js";
 import { WINDOW_CHUNKS } from "../../../src/node/adapters/grpc/send-window.js";
 import { openGrpcServer } from "../../../src/node/adapters/grpc/server.js";
-import { openLmdbStore } from "../../../src/node/adapters/lmdb/store.js";
+import { openLmdbStore, type StoreOptions } from "../../../src/node/adapters/lmdb/store.js";
 import { VertexValues } from "../../../src/node/driver/vertex-values.js";
 import type { PullEvents, PullRequest } from "../../../src/ports/exchange.js";
 import type { PartialSource, StoredPartial } from "../../../src/ports/stored-partial.js";
@@ -41,9 +41,9 @@ function sealedFile(path: string): StoredPartial {
   return { key: KEY, path, bytes: PARTIAL.length };
 }
 
-async function openNode(name: string) {
+async function openNode(name: string, options: StoreOptions = {}) {
   mkdirSync(join(directory, name));
-  const { store } = await openLmdbStore(join(directory, name));
+  const { store } = await openLmdbStore(join(directory, name), options);
   closers.push(() => store.close());
   const files = join(directory, name, "vertices");
   return { store, values: new VertexValues(store, true), files, fileNames: () => readdirSync(files) };
@@ -51,7 +51,7 @@ async function openNode(name: string) {
 
 /** Connects a node that has the partial in a file to a node that pulls it. */
 async function openPair(request: PullRequest) {
-  const [sender, receiver] = [await openNode("sender"), await openNode("receiver")];
+  const [sender, receiver] = [await openNode("sender"), await openNode("receiver", { vertexQuotaBytes: FRAME_BYTES })];
   sender.store.files?.keep(sealedFile(join(sender.files, "written")));
   sender.store.files?.release(KEY);
   const [client, server] = [new GrpcExchange(), new GrpcExchange()];
@@ -81,7 +81,7 @@ describe.each([
 ])("$name", ({ request, isEncrypted }) => {
   beforeEach(() => useDataKey(isEncrypted ? randomKey() : undefined));
 
-  test("goes from file to file, and the copy is deleted after its last use", async () => {
+  test("goes from file to file, even if it exceeds the cache size, and the copy is deleted after its last use", async () => {
     const { sender, receiver, pull } = await openPair(request);
     const loaded = vi.spyOn(sender.store, "getVertex");
     receiver.values.receive(KEY, await pull(), NOTHING_MISSING);
@@ -96,14 +96,19 @@ describe.each([
   });
 
   test.each([
-    ["no space", { maxBytes: 0 }],
-    ["space for only a part", { maxBytes: 1.5 * FRAME_BYTES }],
-    ["a disk that fails", { path: "/dev/null/draft" }],
-  ])("arrives in memory with %s", async (_name, change) => {
+    ["no space", 0, {}],
+    ["space for only a part", 1.5 * FRAME_BYTES, {}],
+    ["a disk that fails", Number.POSITIVE_INFINITY, { path: "/dev/null/draft" }],
+  ])("arrives in memory with %s", async (_name, spaceBytes, change) => {
     const { receiver, pull } = await openPair(request);
+    let freeBytes = spaceBytes;
+    const reserve = (bytes: number): boolean => {
+      freeBytes -= bytes;
+      return freeBytes >= 0;
+    };
     const partial = await pull(() => {
       const draft = receiver.values.newDraft();
-      return draft && { ...draft, ...change };
+      return draft && { ...draft, reserve, ...change };
     });
     expect(partial instanceof Uint8Array && sameBytes(partial, PARTIAL)).toBe(true);
     expect(receiver.fileNames()).toEqual([]);
@@ -129,6 +134,14 @@ describe.each([
     });
     expect([filesHalfway, receiver.fileNames()]).toEqual([1, []]);
   });
+});
+
+test("Concurrent pulls share the free disk space", async () => {
+  vi.useFakeTimers({ toFake: ["performance"] });
+  closers.push(() => vi.useRealTimers());
+  const { values } = await openNode("node", { disk: () => ({ freeBytes: 5 * FRAME_BYTES, totalBytes: 0 }) });
+  const drafts = [values.newDraft(), values.newDraft(), values.newDraft()];
+  expect(drafts.map((draft) => draft?.reserve(2 * FRAME_BYTES))).toEqual([true, true, false]);
 });
 
 test("A peer that stops reading holds only a few chunks, however many files it pulls, and delays no other peer", async () => {

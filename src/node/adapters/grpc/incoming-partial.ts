@@ -1,7 +1,7 @@
 /** Collects the chunks of a pulled partial: in memory while it is small, and then in a file of the store. */
 
 import { crc32 } from "node:zlib";
-import type { PartialDraft, PartialSource } from "../../../ports/stored-partial.js";
+import type { PartialSource, ReceivingDraft } from "../../../ports/stored-partial.js";
 import { MIN_FILE_BYTES, SealedFileWriter } from "../../../runtime/sealed-file.js";
 import { MAX_RECORD_BYTES } from "./frames.js";
 
@@ -16,12 +16,12 @@ export class IncomingPartial {
   /** CRC-32 of the bytes so far. */
   checksum = 0;
   /** Unset once it has been called. */
-  #newDraft: (() => PartialDraft | undefined) | undefined;
+  #newDraft: (() => ReceivingDraft | undefined) | undefined;
   /** The chunks that are not in the file. */
   readonly #chunks: Uint8Array[] = [];
-  #file: { readonly draft: PartialDraft; readonly writer: SealedFileWriter } | undefined;
+  #file: { readonly draft: ReceivingDraft; readonly writer: SealedFileWriter } | undefined;
 
-  constructor(newDraft: (() => PartialDraft | undefined) | undefined) {
+  constructor(newDraft: (() => ReceivingDraft | undefined) | undefined) {
     this.#newDraft = newDraft;
   }
 
@@ -29,9 +29,9 @@ export class IncomingPartial {
     this.lengthBytes += chunk.length;
     this.checksum = crc32(chunk, this.checksum);
     this.#chunks.push(chunk);
+    if (this.#file?.draft.reserve(chunk.length) === false) return "no-space";
     if (this.lengthBytes >= MIN_FILE_BYTES) this.#beginFile();
     if (this.#file === undefined) return this.lengthBytes > MAX_RECORD_BYTES ? "too-large" : undefined;
-    if (this.lengthBytes > this.#file.draft.maxBytes) return "no-space";
     try {
       for (const unwritten of this.#chunks.splice(0)) this.#file.writer.write(unwritten);
       return undefined;
@@ -43,7 +43,7 @@ export class IncomingPartial {
   #beginFile(): void {
     const draft = this.#newDraft?.();
     this.#newDraft = undefined;
-    if (draft === undefined || draft.maxBytes < this.lengthBytes) return;
+    if (draft === undefined || !draft.reserve(this.lengthBytes)) return;
     this.#file = { draft, writer: new SealedFileWriter(draft.key, draft.path) };
   }
 

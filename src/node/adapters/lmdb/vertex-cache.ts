@@ -6,7 +6,12 @@
 
 import type { VertexKey } from "../../../base/ids.js";
 import { sealedBytes, sealValue } from "../../../base/sealed-value.js";
-import type { PartialDraft, StoredPartial, VertexFiles as VertexFilesPort } from "../../../ports/stored-partial.js";
+import type {
+  PartialDraft,
+  ReceivingDraft,
+  StoredPartial,
+  VertexFiles as VertexFilesPort,
+} from "../../../ports/stored-partial.js";
 import { dataKey, encryptValue } from "../../../runtime/encryption.js";
 import { removeFile } from "../../../runtime/replace-file.js";
 import type { DiskUse } from "./disk.js";
@@ -113,15 +118,24 @@ export class VertexCache implements VertexFilesPort {
     }
   }
 
-  receive(): PartialDraft {
-    return this.draft(this.#files.draftKey("received"));
+  receive(): ReceivingDraft {
+    const key = this.#files.draftKey("received");
+    const reserve = (bytes: number): boolean => {
+      try {
+        return this.#reserveDisk(bytes);
+      } catch {
+        return false;
+      }
+    };
+    return { key, path: this.#files.draftPath(key), reserve };
   }
 
   keep(draft: StoredPartial): StoredPartial | undefined {
     try {
-      // A received file may exceed the quota until it is merged, because it would otherwise have to be held in memory.
-      if (!this.#evictFor(draft.bytes) && !isReceived(draft.key)) return undefined;
-      this.#currentDiskBudget().bytes -= draft.bytes;
+      if (!isReceived(draft.key)) {
+        if (!this.#evictFor(draft.bytes)) return undefined;
+        this.#currentDiskBudget().bytes -= draft.bytes;
+      }
       this.#files.put(draft);
     } catch {
       return undefined;

@@ -16,6 +16,9 @@ const DRAFT = ".draft";
 /** A received file keeps the name of a draft, so it does not survive a restart. */
 export const isReceived = (key: VertexKey): boolean => key.endsWith(DRAFT);
 
+/** Received files are temporary, so they neither count toward the cache size nor evict vertices. */
+const cachedBytes = (key: VertexKey, bytes = 0): number => (isReceived(key) ? 0 : bytes);
+
 export class VertexFiles {
   readonly #directory: string;
   /** The size of each partial. */
@@ -82,7 +85,7 @@ export class VertexFiles {
     const bytes = this.has(key) ? this.#bytes.get(key) : undefined;
     if (bytes === undefined) return undefined;
     const holds = this.#holds.get(key) ?? 0;
-    if (holds === 0) this.heldBytes += bytes;
+    if (holds === 0) this.heldBytes += cachedBytes(key, bytes);
     this.#holds.set(key, holds + 1);
     const marks = this.#marks.get(key);
     const file = { key, path: this.#pathOf(key), bytes };
@@ -92,7 +95,7 @@ export class VertexFiles {
   release(key: VertexKey): void {
     const holds = this.#holds.get(key) ?? 0;
     if (holds > 1) this.#holds.set(key, holds - 1);
-    else if (this.#holds.delete(key)) this.heldBytes -= this.#bytes.get(key) ?? 0;
+    else if (this.#holds.delete(key)) this.heldBytes -= cachedBytes(key, this.#bytes.get(key));
     if (holds === 1 && isReceived(key)) this.remove(key);
   }
 
@@ -114,8 +117,8 @@ export class VertexFiles {
 
   #add(key: VertexKey, bytes: number): void {
     this.#bytes.set(key, bytes);
-    this.totalBytes += bytes;
-    if (this.#holds.has(key)) this.heldBytes += bytes;
+    this.totalBytes += cachedBytes(key, bytes);
+    if (this.#holds.has(key)) this.heldBytes += cachedBytes(key, bytes);
   }
 
   #forget(key: VertexKey): number {
@@ -123,8 +126,8 @@ export class VertexFiles {
     this.#unverified.delete(key);
     this.#bytes.delete(key);
     this.#marks.delete(key);
-    this.totalBytes -= bytes;
-    if (this.#holds.has(key)) this.heldBytes -= bytes;
+    this.totalBytes -= cachedBytes(key, bytes);
+    if (this.#holds.has(key)) this.heldBytes -= cachedBytes(key, bytes);
     return bytes;
   }
 
