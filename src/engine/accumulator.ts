@@ -61,7 +61,7 @@ export interface MergeAccumulator {
   readonly isDivisible: boolean;
   /** Merges a sealed partial. Throws a `PartialError`, before changing anything, if the partial is invalid. */
   absorb(partial: Uint8Array, share?: GroupBucket): void;
-  /** Makes the checks of `absorb` on a partial in a file, without merging it. Throws a `PartialError`. */
+  /** Runs the checks of `absorb` on a partial in a file, without merging it. Throws a `PartialError`. */
   validate(partial: RowSource): void;
   /** Like `absorb`, for a valid partial in a file. The caller verifies the checksum, and discards the groups if it is wrong. */
   absorbFrom(partial: RowSource, shares?: readonly GroupBucket[]): void;

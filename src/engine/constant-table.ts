@@ -5,14 +5,13 @@
 
 import { isUtf8 } from "node:buffer";
 import type { RowSequence, Value } from "../job/result.js";
-import { doubleOfOrdered, orderedOfDouble } from "./kernels/layout.js";
+import { BATCH_TEXT_BYTES, doubleOfOrdered, orderedOfDouble } from "./kernels/layout.js";
 import type { RowBatches } from "./operators/row-batches.js";
 import type { ValueType } from "./plan.js";
 
 export const CELL_BYTES = 8;
 /** Maximum UTF-8 size of one UTF-16 code unit. */
 const MAX_CHARACTER_BYTES = 3;
-const BATCH_TEXT_BYTES = 1024 * 1024;
 
 export interface ConstantColumn {
   readonly type: ValueType;

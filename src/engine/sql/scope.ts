@@ -56,8 +56,8 @@ export class FieldNames {
   }
 
   /**
-   * Returns the tables of a JOIN that have this column, if there are several. A hidden column counts only in the first, as in
-   * 0.1. That version had no canonical columns, so those count wherever the first is hidden too.
+   * Returns the tables of a JOIN that have this column, if there are several. A hidden column counts only in the first
+   * table, unless it is canonical in both.
    */
   tablesWith(name: string): readonly string[] {
     if (this.get(name)?.isShared === true) return [];

@@ -5,6 +5,7 @@
 
 import { literalValue } from "../functions/literal-value.js";
 import { parseTimestamp } from "../functions/scalar/calendar.js";
+import { castValue } from "../functions/scalar/cast.js";
 import { isDuration, quantityOf } from "../functions/scalar/quantity.js";
 import { type Expression, retyped, type TextContent, type ValueType } from "../plan.js";
 import { call } from "./canonical.js";
@@ -48,11 +49,19 @@ export function comparedExactly(name: string, operands: readonly Expression[]): 
   const text = operands.find((operand) => contentOf(operand) === "numbers");
   const integer = operands.find((operand) => operand.type === "i64" && !isLiteral(operand));
   if (text === undefined || integer === undefined) return undefined;
-  const compared = (ofText: Expression, ofInteger: Expression): Expression =>
+  const comparison = (ofText: Expression, ofInteger: Expression): Expression =>
     call(name, "bool", ...operands.map((operand) => (operand === text ? ofText : ofInteger)));
   const long = longIntegerOr(text, literalOf("i64", null));
-  const asDoubles = compared(call("quantity", "f64", text), call("cast", "f64", integer));
-  return call("case", "bool", call("is_null", "bool", long), asDoubles, compared(long, integer));
+  const asDoubles = comparison(call("quantity", "f64", text), call("cast", "f64", integer));
+  return call("case", "bool", call("is_null", "bool", long), asDoubles, comparison(long, integer));
+}
+
+/** Returns the number in a numeric string as a constant. Long integers stay exact, and any other text is NULL. */
+export function numberOfText(text: string): Expression {
+  const number = quantityOf(text) ?? Number.NaN;
+  if (Number.isNaN(number)) return literalOf("i64", null);
+  const long = Math.abs(number) >= MIN_LONG ? castValue(text, "string", "i64") : null;
+  return long === null ? literalOf("f64", number) : literalOf("i64", long);
 }
 
 /** Whether an expression is an integer constant that a double may not represent, such as a 19-digit ID. */

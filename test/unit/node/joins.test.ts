@@ -195,6 +195,18 @@ describe("a lookup", () => {
   });
 });
 
+test("a joined sum beyond 64 bits becomes a double", async () => {
+  const log = write("wide.json", [
+    '{"k":"a","v":9000000000000000000}',
+    '{"k":"a","v":9000000000000000000}',
+    '{"k":"b","v":5}',
+  ]);
+  const total = `SELECT DISTINCT s FROM '${log}' a CROSS JOIN (SELECT sum(v) AS s FROM '${log}') t`;
+  expect(await rowsOf(total)).toBe("18000000000000000000");
+  const byKey = `SELECT k, s FROM '${log}' a JOIN (SELECT k, sum(v) AS s FROM '${log}' GROUP BY k) t USING (k)`;
+  expect(await rowsOf(byKey)).toBe("a,18000000000000000000\na,18000000000000000000\nb,5");
+});
+
 test("a canonical column needs a qualifier if both sides are logs", async () => {
   const [left, right] = [small("left", "id", "x"), small("right", "id", "y", "x")];
   const codes = write("ids.csv", ["id,name", "x,first"]);
@@ -219,6 +231,7 @@ test.each([
   ["text > id", "above"],
   ["id > text", "fraction negative"],
   ["text BETWEEN id AND id", "same small"],
+  ["id IN (SELECT text FROM LOG WHERE name <> 'small')", "same above"],
   ["text IN (id, 99)", "same small"],
   ["id NOT IN (text, 2)", "above negative"],
   ["text IS DISTINCT FROM id", "above fraction negative word"],
@@ -238,7 +251,9 @@ test.each([
     "ids.json",
     rows.map(([name, text, id]) => `{"name":"${name}","text":"${text}","id":${id}}`),
   );
-  expect(await rowsOf(`SELECT name FROM '${log}' WHERE ${condition}`)).toBe(names.replaceAll(" ", "\n"));
+  expect(await rowsOf(`SELECT name FROM '${log}' WHERE ${condition.replace("LOG", `'${log}'`)}`)).toBe(
+    names.replaceAll(" ", "\n"),
+  );
 });
 
 test("long IDs are compared exactly if one side has them as text", async () => {

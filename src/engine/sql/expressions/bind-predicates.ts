@@ -14,7 +14,7 @@ import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import type { BinaryOperator, SyntaxExpression, SyntaxNode, TextRange } from "../parsing/syntax.js";
 import { likeAlternative } from "../pattern-hints.js";
 import type { Scope } from "../scope.js";
-import { comparedExactly, comparedValues, contentOf, isLongInteger } from "../text-values.js";
+import { comparedExactly, comparedValues, contentOf, isLongInteger, numberOfText } from "../text-values.js";
 import { unifyTimeForms } from "./bind-zone.js";
 import type { Binder } from "./binder.js";
 
@@ -125,7 +125,12 @@ export function bindInQuery(binder: Binder, node: SyntaxNode<"in-query">, scope:
     return binder.invoke("eq", "bool", unify(binder.context.sql, [wanted, { expression: unknown, start, end }]), node);
   }
   if (values.length === 0) return literalOf("bool", false);
-  const listed = [...new Set(values)].map((value) => ({ expression: literalOf(column.type, value), start, end }));
+  // A string constant would be cast to an integer, which rounds fractions.
+  const areNumbers = isIntegers(wanted) && column.holds === "numbers";
+  const listed = [...new Set(values)].map((value) => {
+    const expression = areNumbers && typeof value === "string" ? numberOfText(value) : literalOf(column.type, value);
+    return { expression, start, end };
+  });
   return withoutLongList(bindMembership(binder, node, wanted, listed));
 }
 

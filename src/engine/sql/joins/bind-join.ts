@@ -7,7 +7,7 @@
 import type { RowSequence } from "../../../job/result.js";
 import { ConstantTable } from "../../constant-table.js";
 import { synonymsOf } from "../../formats/synonyms.js";
-import type { MapPlan, QueryPlan, RowStage } from "../../plan.js";
+import { lastStageOf, type MapPlan, type QueryPlan, type RowStage } from "../../plan.js";
 import { TRUE } from "../canonical.js";
 import type { SyntaxJoin } from "../parsing/syntax.js";
 import { QueryError } from "../query-error.js";
@@ -83,6 +83,18 @@ export function startOf(
   };
   const plan = planOf(MAX_TABLE_ROWS);
   return plan.steps === undefined && isLog(plan.from) ? planOf(MAX_LOG_ROWS) : plan;
+}
+
+/**
+ * Like {@link startOf}, for a subquery that ends with GROUP BY or aggregates. Returns undefined for any other. It adds no stage,
+ * because a stage cannot read sums beyond 64 bits.
+ */
+export function startOfGroups(plan: QueryPlan): QueryPlan | undefined {
+  const { map, finish } = lastStageOf(plan);
+  if (map.rows !== undefined) return undefined;
+  const limited = { ...finish, limit: Math.min(finish.limit ?? Number.POSITIVE_INFINITY, MAX_TABLE_ROWS + 1) };
+  const steps = plan.steps?.map((step, index, all) => (index === all.length - 1 ? { ...step, finish: limited } : step));
+  return { ...plan, ...(steps?.length ? { steps } : { finish: limited }), maxPartRows: MAX_TABLE_ROWS };
 }
 
 /** Adds the scans of the right sides of all hash joins to the scan of `plan`. Throws a QueryError. */

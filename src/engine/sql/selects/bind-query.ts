@@ -10,7 +10,7 @@ import { innerName } from "../../plan.js";
 import { type CompileOptions, CUSTOM_COUNTRIES } from "../compile-options.js";
 import { ExpansionBudget } from "../expansion-budget.js";
 import { isUtc } from "../expressions/bind-zone.js";
-import { bindJoin, type JoinedTable, namedColumns, startOf } from "../joins/bind-join.js";
+import { bindJoin, type JoinedTable, namedColumns, startOf, startOfGroups } from "../joins/bind-join.js";
 import { withOwnQualifiers, withPrecedence } from "../joins/join-columns.js";
 import { literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxStatement } from "../parsing/parse-query.js";
@@ -30,7 +30,7 @@ import type { FieldName, OuterScope, Subqueries, SubqueryValues } from "../scope
 import { RowKeys, rowPlans } from "./bind-rows.js";
 import { bindSelect, type StatementContext } from "./bind-select.js";
 import { commonColumn } from "./common-column.js";
-import { constantOf } from "./constant-of.js";
+import { constantOf, withoutWideIntegers } from "./constant-of.js";
 import { markedColumns, setOperationSelects } from "./intersect-except.js";
 import { type BoundQuery, logsRelation, queryRelation, type Relation } from "./relation.js";
 import { shownFields } from "./select-items.js";
@@ -171,16 +171,20 @@ export class QueryBinder implements Subqueries {
     const read = source.kind === "logs" ? namedColumns(columns, this.#statement.columnNames, hasStar) : columns;
     const part = JOIN_PARTS + source.start;
     const table = this.#options.parts?.get(part);
-    if (table === undefined) this.pending ??= { ...startOf(whole, read, (from) => this.#isLog(from)), part };
+    if (table === undefined) {
+      const ofGroups = source.kind === "logs" ? undefined : startOfGroups(this.bind(source.query).plan);
+      this.pending ??= { ...(ofGroups ?? startOf(whole, read, (from) => this.#isLog(from))), part };
+    }
     const rows = table?.rows ?? [];
     const [first] = rows;
     if (first?.length === 0) return { relation: { ...whole, columns } };
     // The columns that the statement does not name are never read. They remain for hints about misspelled names.
     const stored = [...read, ...columns.filter((column) => !read.includes(column))];
-    return {
-      relation: this.#tableOf({ columns: stored.map(({ definition: _, ...column }) => column), rows }, []),
+    const constants = withoutWideIntegers(
+      stored.map(({ definition: _, ...column }) => column),
       rows,
-    };
+    );
+    return { relation: this.#tableOf(constants, []), rows: constants.rows };
   }
 
   #isLog(from: string | null): boolean {
