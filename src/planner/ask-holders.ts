@@ -6,6 +6,7 @@ import type { Member, View } from "../cluster/member.js";
 import { ringOf } from "../cluster/placement/ring.js";
 import type { Clock } from "../ports/clock.js";
 import type { DescribeRequest, FileDescription } from "../ports/source-catalog.js";
+import { askRemoteHolders, type Describe } from "./ask-remote-holders.js";
 import { type HolderAnswer, type MergedFiles, mergeHolders } from "./merge-holders.js";
 
 /** Comparing holders reveals a failed mount, and two of three outvote a stale copy. */
@@ -19,16 +20,6 @@ function queryOrder(view: View, holders: readonly Member[], source: string): rea
     .flatMap((id) => ids.get(id) ?? []);
   const alive = placed.filter(({ state }) => state === "alive");
   return [...alive, ...placed.filter(({ state }) => state !== "alive")];
-}
-
-/**
- * The first holder of a remote source caches its samples. The order therefore ignores load, and prefers nodes that stay. The
- * next holder would sample every object again, so it is queried only if the call fails, as it does if the holder is frozen.
- */
-function remoteOrder(holders: readonly Member[], source: string): readonly Member[] {
-  const rankOf = ({ state, ephemeral }: Member): number => 2 * Number(state !== "alive") + Number(ephemeral === true);
-  const hashOf = ({ id }: Member): number => ringHash(`${source} ${id}`);
-  return [...holders].sort((left, right) => rankOf(left) - rankOf(right) || hashOf(left) - hashOf(right));
 }
 
 /** Returns the holders that every query uses to list a shared source. */
@@ -47,8 +38,6 @@ function mismatchNotes(holders: readonly Member[], source: string): readonly str
 /** How long to wait for the others after the first response. A holder may be frozen but not yet suspected. */
 const GRACE_MS = 2_000;
 
-type Describe = (holder: Member, done: (files: readonly FileDescription[] | "unreachable") => void) => void;
-
 /**
  * Queries the first three holders that respond, in ring order, or one for a remote source. If they disagree, queries them once more, because the
  * logs may have been rotated in between. Calls `done` once.
@@ -56,15 +45,22 @@ type Describe = (holder: Member, done: (files: readonly FileDescription[] | "unr
 export function askHolders(
   view: View,
   holders: readonly Member[],
-  { source }: Pick<DescribeRequest, "source">,
+  request: DescribeRequest,
   describe: Describe,
   clock: Pick<Clock, "nowMs" | "setTimer">,
   done: (files: MergedFiles | "unreachable") => void,
 ): void {
+  const { source } = request;
   const isRemote = holders.every(({ sources }) => sources.some((offer) => offer.name === source && offer.isRemote));
-  const order = isRemote ? remoteOrder(holders, source) : queryOrder(view, holders, source);
+  if (isRemote) {
+    askRemoteHolders(holders, request, describe, clock, (answer) =>
+      done(answer === undefined ? "unreachable" : mergeHolders(source, [answer])),
+    );
+    return;
+  }
+  const order = queryOrder(view, holders, source);
   const ask = (then: (merged: MergedFiles | "unreachable") => void): void =>
-    askFirst(order, isRemote ? 1 : QUERIED_HOLDERS, describe, clock, (answers) => {
+    askFirst(order, request, describe, clock, (answers) => {
       const inOrder = order.flatMap(({ id, name }) => {
         const files = answers.get(id);
         return files === undefined ? [] : [{ id, name, files } satisfies HolderAnswer];
@@ -83,12 +79,12 @@ export function askHolders(
 type Answers = ReadonlyMap<Member["id"], readonly FileDescription[]>;
 
 /**
- * Collects the responses of the first `count` reachable holders. Each is tried twice, because the second call reopens a broken
+ * Collects the responses of the first three reachable holders. Each is tried twice, because the second call reopens a broken
  * channel.
  */
 function askFirst(
   order: readonly Member[],
-  count: number,
+  request: DescribeRequest,
   describe: Describe,
   clock: Pick<Clock, "nowMs" | "setTimer">,
   done: (answers: Answers) => void,
@@ -113,7 +109,7 @@ function askFirst(
     next += 1;
     pending += 1;
     const ask = (attempts: number): void =>
-      describe(holder, (files) => {
+      describe(holder, request, (files) => {
         if (isOver) return;
         if (files === "unreachable" && attempts > 1) {
           ask(attempts - 1);
@@ -125,11 +121,11 @@ function askFirst(
           answers.set(holder.id, files);
           if (answers.size === 1) stopWaiting = clock.setTimer(Math.max(GRACE_MS, clock.nowMs() - startedMs), end);
         }
-        if ((pending === 0 || answers.size === count) && haveAllStarted) end();
+        if ((pending === 0 || answers.size === QUERIED_HOLDERS) && haveAllStarted) end();
       });
     ask(2);
   };
-  for (let started = 0; started < count; started += 1) askNext();
+  for (let started = 0; started < QUERIED_HOLDERS; started += 1) askNext();
   haveAllStarted = true;
   if (pending === 0) end();
 }

@@ -12,6 +12,7 @@ import type { Clock } from "../ports/clock.js";
 import type { Exchange } from "../ports/exchange.js";
 import type { DescribeRequest, FileDescription, SourceCatalog } from "../ports/source-catalog.js";
 import { askHolders } from "./ask-holders.js";
+import type { Describe } from "./ask-remote-holders.js";
 import type { MergedFiles } from "./merge-holders.js";
 
 export interface SourceFile {
@@ -217,9 +218,9 @@ export class SourceFinder {
     request: DescribeRequest,
     done: (files: Pick<MergedFiles, "files" | "readers" | "notes"> | "unreachable") => void,
   ): void {
-    const describe = (holder: Member, answer: (files: readonly FileDescription[] | "unreachable") => void): void => {
-      if (holder.id === view.self) this.#catalog.describe(request, answer);
-      else this.#exchange.describe(holder, request, answer);
+    const describe: Describe = (holder, question, answer) => {
+      if (holder.id === view.self) this.#catalog.describe(question, answer);
+      else this.#exchange.describe(holder, question, answer);
     };
     const running = holders.filter(isRunning);
     const [only] = running;
@@ -229,7 +230,7 @@ export class SourceFinder {
       const answer = (files: readonly FileDescription[] | "unreachable"): void =>
         done(files === "unreachable" ? files : { files, readers: new Map(), notes: [] });
       // The second call reopens a broken channel.
-      describe(only, (files) => (files === "unreachable" ? describe(only, answer) : answer(files)));
+      describe(only, request, (files) => (files === "unreachable" ? describe(only, request, answer) : answer(files)));
     }
   }
 }

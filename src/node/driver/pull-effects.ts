@@ -1,6 +1,6 @@
 /** Pulls vertices from peers, and reports the outcomes to the reduction core. */
 
-import type { JobId } from "../../base/ids.js";
+import type { JobId, NodeId } from "../../base/ids.js";
 import { announcementFor } from "../../cluster/job/job-messages.js";
 import type { JobRecord } from "../../cluster/job/job-record.js";
 import { callableMember, type Member, type View } from "../../cluster/member.js";
@@ -28,6 +28,8 @@ export class PullEffects {
   readonly #view: () => View;
   readonly #recordOf: (id: JobId) => JobRecord | undefined;
   readonly #pulls = new Map<Pull, Cancel>();
+  /** The last announcement to each peer. Pulls that fail together share one. */
+  readonly #introduced = new Map<NodeId, { readonly jobId: JobId; readonly atMs: number }>();
 
   constructor(
     ports: DriverPorts,
@@ -133,12 +135,17 @@ export class PullEffects {
   /** Announces the job to a peer that does not have it. */
   #introduce(member: Member, jobId: JobId): void {
     const record = this.#recordOf(jobId);
-    if (record === undefined) return;
+    const [last, atMs] = [this.#introduced.get(member.id), this.#ports.clock.nowMs()];
+    if (record === undefined || (last?.jobId === jobId && atMs - last.atMs < UNKNOWN_JOB_RETRY_MS)) return;
+    this.#introduced.set(member.id, { jobId, atMs });
     this.#ports.peerNetwork?.send(member.id, encodeControl({ core: "job", message: announcementFor(jobId, record) }));
   }
 
   sendHint({ to, hint }: Extract<ReductionEffect, { kind: "send-hint" }>): void {
-    const bytes = encodeControl({ core: "reduction", message: hint });
+    // The store refuses a value if the disk is full, and is not offered one with skipped ranges.
+    const scanned = hint.scanned.filter((key) => this.#ports.store.hasVertex(key));
+    if (scanned.length + hint.split.length === 0) return;
+    const bytes = encodeControl({ core: "reduction", message: { ...hint, scanned } });
     for (const peer of to) this.#ports.peerNetwork?.send(peer, bytes);
   }
 

@@ -25,7 +25,7 @@ export type FetchReply = { readonly id: number } & (
 );
 
 /** A shorter download finishes even if it is canceled, which is cheaper than a new connection. */
-const MIN_CANCELED_BYTES = 64 * 1024;
+const MIN_CANCELABLE_BYTES = 64 * 1024;
 
 const { port, progress }: FetchThreadStart = workerData;
 const running = new Map<number, AbortController>();
@@ -33,7 +33,7 @@ const onProgress = (): void => void Atomics.add(progress, 0, 1);
 
 port.on("message", async ({ id, range, buffer }: FetchOrder) => {
   if (range === undefined) return running.get(id)?.abort();
-  const controller = range.end - range.start < MIN_CANCELED_BYTES ? undefined : new AbortController();
+  const controller = range.end - range.start < MIN_CANCELABLE_BYTES ? undefined : new AbortController();
   if (controller !== undefined) running.set(id, controller);
   try {
     const startedMs = performance.now();

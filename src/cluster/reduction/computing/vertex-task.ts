@@ -30,7 +30,7 @@ export type Waiter =
       readonly vertex: Vertex;
       readonly want: VertexWant;
       progressAtMs: number;
-      /** The puller has not been told that the scan has started. */
+      /** No start report has been sent. */
       awaitsStart: boolean;
     }
   | { readonly kind: "fetch"; readonly fetch: VertexFetch; readonly attempt: Attempt }

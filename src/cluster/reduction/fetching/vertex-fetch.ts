@@ -54,8 +54,8 @@ export class VertexFetch {
   source: NodeId | undefined;
   /** A node that is known to have the value. */
   readonly #holder: NodeId | undefined;
-  /** The node that has cached the span, and how long no other node is tried. */
-  #cached: { readonly node: NodeId; readonly untilMs: number } | undefined;
+  /** The node that has cached the span, how long no other node is tried, and when the pull may be repeated. */
+  #cached: { readonly node: NodeId; readonly untilMs: number; retryAtMs: number } | undefined;
   /** Bytes scanned by attempts that lost the race. */
   #wastedBytes = 0;
   #spans: number | undefined;
@@ -104,16 +104,16 @@ export class VertexFetch {
   /** Tries this peer first, and waits longer for it, because any other node would have to scan the span. */
   expectCachedAt(node: NodeId, { nowMs, view, protocol }: AttemptContext): void {
     if (node === view.self || !this.candidates(view).includes(node)) return;
-    this.#cached = { node, untilMs: nowMs + protocol.pullStallMs };
+    this.#cached = { node, untilMs: nowMs + protocol.pullStallMs, retryAtMs: nowMs };
   }
 
-  /** Returns that peer, unless it has started to scan or has failed. It may still be fetching the job's record. */
-  #awaitedCache({ nowMs, alive }: AttemptContext): NodeId | undefined {
-    if (this.#cached === undefined) return undefined;
+  /** Tests whether to wait for the hinted peer, which may still be fetching the job's record. Progress means a cache miss. */
+  #awaitsCache({ nowMs, alive }: AttemptContext): boolean {
+    if (this.#cached === undefined) return false;
     const { node, untilMs } = this.#cached;
     const hasFailed = (this.#failures.get(node)?.failure ?? "unknown-job") !== "unknown-job";
-    const isScanning = this.attempts.some(({ progress }) => progress !== undefined);
-    return nowMs < untilMs && alive.has(node) && !hasFailed && !isScanning ? node : undefined;
+    const hasReported = this.attempts.some(({ progress }) => progress !== undefined);
+    return nowMs < untilMs && alive.has(node) && !hasFailed && !hasReported;
   }
 
   /** Number of spans at or below the vertex. */
@@ -238,8 +238,11 @@ export class VertexFetch {
   next(context: AttemptContext, { slow, fast }: SpeedClasses, refusals: FileRefusals): NodeId | undefined {
     const { nowMs, view, protocol } = context;
     if (this.isDone || nowMs < this.#pauseUntilMs) return undefined;
-    const cache = this.#awaitedCache(context);
-    if (cache !== undefined) return this.attempts.length === 0 ? cache : undefined;
+    if (this.#cached !== undefined && this.#awaitsCache(context)) {
+      if (this.attempts.length > 0 || nowMs < this.#cached.retryAtMs) return undefined;
+      this.#cached.retryAtMs = nowMs + protocol.pullProgressMs;
+      return this.#cached.node;
+    }
     if (this.shouldCheckLocally(view)) return view.self;
     if (this.#isHolderFirst(view, slow)) return this.#holder;
     // Slices send no heartbeats, and another node would have to recompute the whole vertex, so wait longer.
