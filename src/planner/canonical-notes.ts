@@ -10,6 +10,15 @@ type NamesWhere = (applies: (format: string, file: number) => boolean) => readon
 
 const DESCRIBE = "If there is one, describe it with --format 're:…' or --formats FILE.";
 
+type MissingTime = "no-date" | "no-column" | "no-time";
+
+/** The reasons why `_time` is NULL. A file gets only one. */
+const MISSING_TIMES: readonly (readonly [MissingTime, (names: string) => string])[] = [
+  ["no-date", (names) => `lines in ${names} have a time of day but no date. Configure the program to log the date.`],
+  ["no-column", (names) => `no time column was detected in ${names}. ${DESCRIBE}`],
+  ["no-time", (names) => `some records in ${names} have none in a known layout. ${DESCRIBE}`],
+];
+
 /** The notes on timestamps that are present, but may be wrong. */
 const TIME_DOUBTS: readonly (readonly [Doubt, (names: string) => string])[] = [
   [
@@ -59,6 +68,12 @@ const ROW_DOUBTS: typeof TIME_DOUBTS = [
       `Some lines in ${names} are rows of their own, but may belong to the previous record. ` +
       "To see them in context, run logmr search with -C.",
   ],
+  [
+    "repeated-header",
+    (names) =>
+      `A stack trace or multiline message in ${names} has a header on every line, so each line is a row. ` +
+      "To see the lines together, run logmr search with -C.",
+  ],
   ["title", (names) => `The lines above the CSV header of ${names} were skipped. To read them, pass --format plain.`],
 ];
 
@@ -87,6 +102,10 @@ export function canonicalNotes({ request, traitsOf, formats }: QueryState, names
   const lacks = (name: "_time" | "_level", format: string): boolean =>
     canonicalOrigins(formatByName(format))[name].length === 0;
   const has = (doubt: Doubt, file: number): boolean => traitsOf(file).doubts?.includes(doubt) === true;
+  const whyNoTime = (format: string, file: number): MissingTime | undefined => {
+    if (has("no-date", file)) return "no-date";
+    return lacks("_time", format) ? "no-column" : has("no-time", file) ? "no-time" : undefined;
+  };
   const effect = hasTimeRange
     ? "--since and --until exclude lines without a time"
     : "_time is NULL for lines without a time";
@@ -94,15 +113,12 @@ export function canonicalNotes({ request, traitsOf, formats }: QueryState, names
     format.includes("or(") ? formatByName(format).others?.supply : undefined;
   const isMixed = (format: string): boolean => supplyOf(format) === "rows";
   return [
-    ...note(
-      usesTime,
-      (format) => lacks("_time", format),
-      (names) => `${effect}: no time column was detected in ${names}. ${DESCRIBE}`,
-    ),
-    ...note(
-      usesTime,
-      (format, file) => has("no-time", file) && !lacks("_time", format),
-      (names) => `${effect}: some records in ${names} have none in a known layout. ${DESCRIBE}`,
+    ...MISSING_TIMES.flatMap(([cause, text]) =>
+      note(
+        usesTime,
+        (format, file) => whyNoTime(format, file) === cause,
+        (names) => `${effect}: ${text(names)}`,
+      ),
     ),
     ...TIME_DOUBTS.flatMap(([doubt, text]) => note(usesTime, (_, file) => has(doubt, file), text)),
     ...note(

@@ -34,7 +34,7 @@ import { mixedFormat, othersIn } from "./mixed-formats.js";
 import { isModifier, modifiedFormat } from "./modifiers.js";
 import { ltsvFormat, pairsFormat } from "./pairs.js";
 import { PATTERN_PREFIX, patternFormat } from "./pattern-format.js";
-import { PLAIN, PLAIN_PREFIX, plainFormat } from "./plain.js";
+import { PLAIN, PLAIN_PREFIX, plainFormat, REQUEST_MESSAGES } from "./plain.js";
 import { RECORD_REACH_BYTES, WRAPPED_REACH_BYTES } from "./record-shapes.js";
 import { recordFormat, recordSpecOf } from "./records/record-formats.js";
 import { templateFormat } from "./templates/template.js";
@@ -80,7 +80,7 @@ export const SAMPLED_FORMATS: readonly { readonly name: string; readonly descrip
 ];
 
 const byName: ReadonlyMap<string, Format> = new Map(
-  [...FORMATS, TIMED_REQUESTS].map((format) => [format.name, format]),
+  [...FORMATS, TIMED_REQUESTS, REQUEST_MESSAGES].map((format) => [format.name, format]),
 );
 /** Cache of formats built from format strings, since every batch of ranges requests them again. */
 const made = new Map<string, Format>();

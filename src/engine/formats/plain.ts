@@ -36,14 +36,28 @@ export interface PlainSpec {
   readonly begins?: readonly string[];
 }
 
-/** As in `GET / HTTP/1.1" 200`, `GET /cart 200 12 ms` and `Completed /cart 200 OK`. */
-export const STATUS_AFTER_REQUEST = String.raw`(?: HTTP/[\d.]+"?|(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS|Completed) /[^ \n]*) ([1-5]\d\d)(?:[^\d.]|$)`;
+/** As in `GET / HTTP/1.1" 200`, `GET /cart 200 12 ms`, `Completed /cart 200 OK` and `method=GET path=/ status=200`. */
+export const STATUS_AFTER_REQUEST = String.raw`(?: HTTP/[\d.]+"? |(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS|Completed) /[^ \n]* |method=[A-Z]+ (?:[^ \n]+ )*?status=)([1-5]\d\d)(?:[^\d.]|$)`;
 
 export const FIND_STATUS: Derivation & { readonly field: string } = {
   kind: "match",
   from: "message",
   pattern: `.*?${STATUS_AFTER_REQUEST}`,
   field: STATUS_IN_MESSAGE,
+};
+
+/** For the messages of a syslog file that has requests. A message without a level gets that of its status. */
+export const REQUEST_MESSAGES: Format = {
+  ...PLAIN,
+  name: "requests",
+  description: "messages that may have a request and its status",
+  optional: [{ kind: "rest", field: "message" }],
+  derivations: [
+    { kind: "level-within", from: "message", search: "strict", field: "level" },
+    { kind: "copy", from: "message", field: WHOLE_MESSAGE },
+    FIND_STATUS,
+  ],
+  fields: [fieldNamed("level"), fieldNamed("message"), ...COMMON_FIELDS],
 };
 
 export const PLAIN_PREFIX = "plain:";

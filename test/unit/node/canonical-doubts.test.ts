@@ -1,11 +1,12 @@
 /** Each way in which a canonical column can be wrong is either prevented or gets a note. */
 
 import { describe, expect, test } from "vitest";
-import { KLOG, POSTGRES, query } from "./query-lines.js";
+import { KLOG, PINO, POSTGRES, query } from "./query-lines.js";
 
 const STARTED = "2026-03-02 10:15:30 INFO started";
 const FAILED = "2026-03-02 10:15:30 ERROR no cart";
 const FRAME = "\tat shop.Cart.load(Cart.java:17)";
+const SYSLOG = "2026-03-02T10:15:30+00:00 web-1 shop[7]: ";
 const many = (line: string): string[] => new Array(70).fill(line);
 
 describe("a zone in the timestamps", () => {
@@ -34,6 +35,19 @@ test.each([
   ["a second time in another zone", ["2026-03-02 12:15:30 [2026-03-02 10:15:30] INFO up"], /differ by hours/],
   ["a zone under a key", ['time="2026-03-02 11:15:30" tz=+0100 level=info msg=up'], /_time differs/],
   ["several timestamps", ['{"opened":"2026-03-02T10:15:30Z","seen":"2026-03-02T10:16:31Z"}'], /several timestamps/],
+  ["a vague time key", ['{"date":"2025-01-02T00:00:00Z","seen":"2026-03-02T10:16:31Z"}'], /several timestamps/],
+  [
+    "a time key that is out of order",
+    [2021, 2019, 2024, 2020].map((year) => `{"time":"${year}-01-02T00:00:00Z","seen":"2026-03-02T10:16:31Z"}`),
+    /several timestamps/,
+  ],
+  ["a time of day", ["10:15:30 INFO up"], /^_time is NULL[^\n]* a time of day but no date[^\n]*$/m],
+  ["an indented record of another program", [STARTED, `  ${PINO}`, STARTED], /appended/],
+  [
+    "a stray line far from the start, the middle and the end",
+    [...many(STARTED), "Shutting down", ...many(STARTED), ...many(STARTED), ...many(STARTED)],
+    /appended/,
+  ],
   ["a guessed date", ["21-02-03 10:15:30 INFO up"], /order of day, month and year .* guess/],
   ["one missed time", [...many("a 22.03.2026 10:15:30 INFO up"), "10:15:31 INFO up"], /_time is NULL/],
   ["one missed level", [...many(STARTED), `2026-03-02 10:15:30 [${"at a ".repeat(30)}] ERROR down`], /_level is NULL/],
@@ -59,7 +73,60 @@ test.each([
   expect((await query(lines)).notes).toMatch(note);
 });
 
+describe("a header on every line of a stack trace", () => {
+  test.each([
+    `${SYSLOG}#011at shop.Cart.load(Cart.java:17)`,
+    `${SYSLOG}  File "shop.py", line 17, in load`,
+    "2026-03-02T10:15:30+00:00 app[web.1]: \tfrom bin/rails:9:in `require'",
+    "2026-03-02T10:15:30+00:00 app[web.1]:     at load (/app/cart.js:17:3)",
+    '2026-03-02 10:15:30.123 7 ERROR shop.cart   File "shop.py", line 17, in load',
+    String.raw`{"__REALTIME_TIMESTAMP":"1772446530000000","PRIORITY":"3","MESSAGE":"\tat shop.Cart.load(Cart.java:17)"}`,
+  ])("gets a note in %s", async (line) => {
+    const { rows, notes } = await query([line, line]);
+    expect(rows).toHaveLength(2);
+    expect(notes).toMatch(/header on every line/);
+  });
+
+  test("gets a note anywhere in the sample", async () => {
+    const ready = many(`${SYSLOG}ready`);
+    expect((await query([...ready, SYSLOG + FRAME, ...ready, ...ready, ...ready])).notes).toMatch(
+      /header on every line/,
+    );
+  });
+
+  test("gets a note for an announced value too", async () => {
+    expect((await query([`${SYSLOG}options: {`, `${SYSLOG}  fast: true`])).notes).toMatch(/header on every line/);
+  });
+});
+
+test("a request in syslog has the level of its status, unless it states one", async () => {
+  const messages = ["[a1] method=GET path=/ status=500", "WARN GET /cart 200", "exited, status=143"];
+  const { rows } = await query(
+    messages.map((message) => SYSLOG + message),
+    "SELECT _level, _message, app",
+  );
+  expect(rows).toEqual(["error", "warn", "null"].map((level, index) => `${level}|${messages[index]}|shop`));
+});
+
 test.each([
+  [123456000, "30.123456"],
+  [5000000, "30.005000"],
+  [0, "30.000000"],
+])("Log4j's nanoOfSecond %i is a part of _time", async (nanoOfSecond, seconds) => {
+  const line = JSON.stringify({ instant: { epochSecond: 1772446530, nanoOfSecond }, level: "INFO", message: "up" });
+  expect((await query([line], "SELECT strftime(_time, '%S.%f')")).rows).toEqual([seconds]);
+});
+
+test("a long panic does not hide the columns of klog", async () => {
+  const trace = ["goroutine 1 [running]:", "main.main()", "\t/src/main.go:17 +0x1b4"];
+  const { rows } = await query([KLOG, "panic: no cart", ...trace], "SELECT source");
+  expect(rows[0]).toBe("main.go:17");
+});
+
+test.each([
+  ["a frame in a sentence", ["2026-03-02 10:15:30 ERROR the cart failed: at shop.Cart.load(Cart.java:17)"]],
+  ["a whole trace under a key", [JSON.stringify({ time: 1772446530, level: 50, msg: "no cart", stack: FRAME })]],
+  ["a list at startup", ["2026-03-02 10:15:30 INFO [main] build:", "2026-03-02 10:15:30 INFO [main]     arch: x64"]],
   ["a host that starts like AM", ["2026-03-02 18:15:30 amber [INFO] up"]],
   ["a later time in a sentence", ["2026-03-02 10:15:30 INFO the token expires at 2026-03-02T11:15:30Z"]],
   ["a duration next to a Unix time", ['{"time":1772446530,"level":"info","msg":"took 00:00:07"}']],

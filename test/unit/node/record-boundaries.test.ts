@@ -160,7 +160,7 @@ test("an audit record has a time", async () => {
 });
 
 test.each([
-  ["SELECT _time", ["16:24:23 box systemd[1]: Stopped."], /_time is NULL .* no time column .* --format/],
+  ["SELECT _time", ["16:24:23 box systemd[1]: Stopped."], /_time is NULL .* a time of day but no date/],
   ["SELECT _time", ["[Nest] 7 - 03/02/2026, 10:15:30 pm LOG started"], /_time is NULL/],
   ["SELECT _time", ["kiosk 22.03.2026 10:15:30 open", "kiosk closed"], /_time is NULL .* some records/],
   ["SELECT _level", [PINO, '{"level":"loud","msg":"hello"}'], /_level is NULL .* some records/],

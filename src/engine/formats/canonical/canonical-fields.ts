@@ -13,6 +13,8 @@ import {
   AUDIT_TIME,
   CONTAINER_TEXT,
   DATE_AND_TIME,
+  INSTANT,
+  INSTANT_KEYS,
   LEVEL_IN_MESSAGE,
   type PickDerivation,
   RECORD_TEXT,
@@ -81,6 +83,7 @@ export function extendLike(format: Format, sampled: Format): Format {
   const derivations: Derivation[] = [
     ...dateAndTimeOf(keys),
     ...(keys?.isAudit === true ? TIME_OF_AUDIT : []),
+    ...(keys?.hasAll(INSTANT_KEYS) === true ? TIME_OF_INSTANT : []),
     ...header,
     ...levelInMessage(sources, keys?.roles.levelWithin),
     { kind: "pick", as: "time", sources: sources.time, field: RECORD_TIME },
@@ -158,6 +161,16 @@ function levelInMessage({ level }: Sources, key: string | undefined): readonly D
 const TIME_OF_AUDIT: readonly Derivation[] = [
   { kind: "pick", as: "text", sources: [{ field: RECORD_TEXT }], field: "audit text" },
   { kind: "match", from: "audit text", pattern: String.raw`.*?audit\(([\d.]+):`, field: AUDIT_TIME },
+];
+
+/** Joins the seconds with the nanoseconds, which are first padded to nine digits. */
+const TIME_OF_INSTANT: readonly Derivation[] = [
+  ...INSTANT_KEYS.map(
+    (key, index): Derivation => ({ kind: "pick", as: "text", sources: [{ key }], field: `instant ${index}` }),
+  ),
+  { kind: "join-url", from: "instant 0", query: "instant 1", separator: "00000000", url: "padded instant" },
+  { kind: "match", from: "padded instant", pattern: String.raw`\d{10,}(\d{9})$`, field: "nine digits" },
+  { kind: "join-url", from: "instant 0", query: "nine digits", separator: ".", url: INSTANT },
 ];
 
 /** Joins a separate date and time of day with a space. */

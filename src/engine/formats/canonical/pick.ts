@@ -47,6 +47,10 @@ export const RECORD_TEXT = "record text";
 /** An intermediate value of a log that has separate keys for the date and the time of day. */
 export const DATE_AND_TIME = "date and time";
 
+/** An intermediate value of Log4j 2's JSON layout, which has separate keys for the seconds and the nanoseconds. */
+export const INSTANT = "instant with nanoseconds";
+export const INSTANT_KEYS: readonly string[] = ["instant.epochSecond", "instant.nanoOfSecond"];
+
 /** An intermediate value of Linux audit records. */
 export const AUDIT_TIME = "audit time";
 

@@ -16,6 +16,8 @@ import {
   AUDIT_TIME,
   DATE_AND_TIME,
   type FieldSource,
+  INSTANT,
+  INSTANT_KEYS,
   type KeySource,
   keysOf,
   LEVEL_IN_MESSAGE,
@@ -157,6 +159,7 @@ export function sourcesOf(format: Format): Sources {
         ? [{ field: STATUS_IN_MESSAGE, scale: "status" } as const]
         : []),
       ...(role === "time" && sampled?.isAudit === true ? [{ field: AUDIT_TIME }] : []),
+      ...(role === "time" && sampled?.hasAll(INSTANT_KEYS) === true ? [{ field: INSTANT }] : []),
       ...(role === "time" && sampled?.dateAndTime !== undefined ? [{ field: DATE_AND_TIME }] : []),
       ...(sampled === undefined ? [] : keySources(role, sampled, own.length + outer.length === 0)),
       ...outer.map((field) => ({ field })),
@@ -167,13 +170,24 @@ export function sourcesOf(format: Format): Sources {
   });
 }
 
-/** Whether `_time` comes from one of several timestamp keys, none of which has a known name. */
+export function hasSeveralTimeKeys(format: Format): boolean {
+  const operation = recordOperationOf(format);
+  return operation !== undefined && [...new SampledKeys(operation).types.values()].filter(isTime).length > 1;
+}
+
+/** Known keys that also name other times, such as the date of an invoice or the start of a process. */
+const VAGUE_TIME_KEY = /^(?:date|start_?time)$/i;
+
+/** Whether `_time` comes from one of several timestamp keys, and its name does not show that it is the time of the event. */
 export function isTimeKeyGuessed(format: Format): boolean {
   const operation = recordOperationOf(format);
-  const sampled = operation && new SampledKeys(operation);
-  if (sampled === undefined || [...sampled.types.values()].filter(isTime).length < 2) return false;
+  if (operation === undefined || !hasSeveralTimeKeys(format)) return false;
+  const sampled = new SampledKeys(operation);
   const [key = ""] = canonicalOrigins(format)._time;
-  const isKnown = keySources("time", sampled, false).some((source) => source.key === key);
+  const isKnown = keySources("time", sampled, false).some(
+    (source) =>
+      source.key === key && (source.when === undefined ? !VAGUE_TIME_KEY.test(key) : sampled.hasAll(source.when)),
+  );
   return sampled.types.has(key) && !isKnown && !EVENT_TIME.test(key);
 }
 

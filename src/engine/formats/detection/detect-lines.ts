@@ -18,7 +18,7 @@ import { ANY_TIMED, TIMED_REQUESTS } from "../known/system-logs.js";
 import { syslogText, yearlessText } from "../known/yearless-logs.js";
 import { ltsvText, pairsText } from "../pairs.js";
 import { isPlain, PLAIN } from "../plain.js";
-import { isException, isTrace } from "../record-shapes.js";
+import { hasShape, isException, isTrace } from "../record-shapes.js";
 import { latin1Of } from "../records/column-types.js";
 import { csvDelimiters } from "../records/csv-head.js";
 import { inferCsv } from "../records/infer-csv.js";
@@ -84,11 +84,13 @@ function withDetails(format: string, lines: readonly Uint8Array[]): string {
   return PAIRED_LOGS.some(({ name }) => name === format) ? pairsText(format, lines) : format;
 }
 
-/** The stack trace of a crash does not count against an application log with one line per record, such as JSON. */
+/** The stack trace of a crash does not count against an application log that cannot join it, such as JSON or klog. */
 function recordLines({ text, hasRequests }: Fit, lines: readonly Uint8Array[]): readonly Uint8Array[] {
   const { begins, joins } = formatByName(text);
-  const hasFrames = !hasRequests && (begins ?? joins) === undefined && lines.some(isFrame);
-  return hasFrames ? lines.filter((line) => isException(line) || !isTrace(line)) : lines;
+  if (hasRequests || joins !== undefined || !lines.some(isFrame)) return lines;
+  // A multiline format joins every trace except a panic of Go, which starts a record.
+  const first = begins === undefined ? 0 : lines.findIndex((line) => hasShape(line, ["panic: ", "fatal error: "]));
+  return first < 0 ? lines : lines.filter((line, index) => index < first || isException(line) || !isTrace(line));
 }
 
 /** Formats that lines of other logs match by accident: a number in brackets, or `key=value` anywhere in a line. */

@@ -16,21 +16,25 @@ interface Entry {
   readonly hasHeader: () => boolean;
 }
 
-/** See `joined` and `split` in doubts.ts. */
+/** See `joined`, `split` and `repeated-header` in doubts.ts. Each run has adjacent records. */
 export function boundaryDoubts(
   { required: [operation], joins, others }: Format,
-  records: readonly LogRecord[],
+  runs: readonly (readonly LogRecord[])[],
   hasHeader: (record: LogRecord) => boolean,
-): { readonly joined: boolean; readonly split: boolean } {
+): Readonly<Record<"joined" | "split" | "isIndentedAfterHeader", boolean>> {
   // CSV and JSON mark the ends of their records.
   const isDelimited = joins === undefined && others === undefined && ["csv", "json"].includes(operation?.kind ?? "");
-  const entries = (isDelimited ? [] : records).map((record): Entry => {
+  const entryOf = (record: LogRecord): Entry => {
     const [text = record.text] = record.inner ? [record.inner.text] : joins ? innerTexts(joins, [record.text]) : [];
     return { lines: splitLines(text).filter(({ length }) => length > 0), hasHeader: () => hasHeader(record) };
-  });
+  };
+  const entries = isDelimited ? [] : runs.map((run) => run.map(entryOf));
+  const somePair = (test: (previous: Entry | undefined, entry: Entry) => boolean): boolean =>
+    entries.some((run) => run.some((entry, index) => test(run[index - 1], entry)));
   return {
-    joined: entries.some(hasUnmarkedLine),
-    split: entries.some((entry, index) => continuesPrevious(entries[index - 1], entry)),
+    joined: entries.flat().some(hasUnmarkedLine),
+    split: somePair(continuesPrevious),
+    isIndentedAfterHeader: somePair(isIndentedAfterHeader),
   };
 }
 
@@ -52,6 +56,7 @@ function hasUnmarkedLine({ lines: [first, ...rest], hasHeader }: Entry): boolean
   if (isOnlyIndented && !CLOCK.test(startOf(first)) && !hasHeader()) return true;
   for (const [index, line] of rest.entries()) {
     if (isIndentedRecord(startOf(line)) && CLOCK.test(startOf(line))) return true;
+    if (!isOpen && lastFrame < 0 && isForeignRecord(line)) return true;
     const isMarked =
       isOpen || isInException || isTrace(line) || endsTraceback(rest, index) || /^<\/?[a-z]/i.test(startOf(line));
     if (!isMarked && !(index === 0 && HEADER_ONLY.test(startOf(first)))) return true;
@@ -59,6 +64,25 @@ function hasUnmarkedLine({ lines: [first, ...rest], hasHeader }: Entry): boolean
     isInException = index < lastFrame && !isFrame(line) && (isInException || isException(line));
   }
   return false;
+}
+
+/** Whether a line would start a record if it were not indented. */
+function isForeignRecord(line: Uint8Array): boolean {
+  const indent = startOf(line).search(/\S/);
+  return indent > 0 && beginsRecord(line.subarray(indent), []);
+}
+
+/**
+ * The header of a collector, such as `shop[7]: ` or the timestamp of a container, and then an indented text. Rails adds a tag
+ * in between, and syslog writes a tab as `#011`. The lists that programs log line by line at startup are not worth a note.
+ */
+const INDENT_AFTER_HEADER = /(?:\w\[[\w.]+\]:|^\S+\.\d{7,}Z) (?:\[\S+\] )?(?:\t|#011| {2,})\S/;
+
+/** Whether a record is indented after its header, and the previous line announces it. Padding would be in both lines. */
+function isIndentedAfterHeader(previous: Entry | undefined, { lines: [first] }: Entry): boolean {
+  const [last, more] = previous?.lines ?? [];
+  if (first === undefined || last === undefined || more !== undefined || !endsOpen(last)) return false;
+  return INDENT_AFTER_HEADER.test(startOf(first)) && !INDENT_AFTER_HEADER.test(startOf(last));
 }
 
 /** Whether a record without a header is a stack frame, or looks like the rest of the previous record. */

@@ -6,7 +6,7 @@
 import { segmentsOf } from "../../../job/format-segments.js";
 import { canonicalValue, RECORD_TIME } from "../canonical/canonical-fields.js";
 import { levelOfText } from "../canonical/levels.js";
-import { canonicalOrigins, isTimeKeyGuessed } from "../canonical/sources.js";
+import { canonicalOrigins, hasSeveralTimeKeys, isTimeKeyGuessed } from "../canonical/sources.js";
 import type { Format } from "../format.js";
 import { formatByName } from "../formats.js";
 import { runFieldProgram } from "../interpreter/field-program.js";
@@ -15,14 +15,17 @@ import type { LogRecord } from "../interpreter/lines.js";
 import { supplyOf } from "../mixed-formats.js";
 import { latin1Of } from "../records/column-types.js";
 import { boundaryDoubts } from "./doubtful-boundaries.js";
+import { excerptsOf } from "./excerpts.js";
 import { edgeTimeMs, isYearless, yearLeadMs, yearlessTimesMs } from "./file-times.js";
+import { FRAME_AFTER_HEADER, FRAME_REACH, isFrameWithHeader } from "./repeated-headers.js";
 import { type FormatSample, isIndented, linesOf, spread } from "./sample-lines.js";
 import { isMisread, lacksZone, showsLocalTime } from "./written-times.js";
 
 /**
  * - `no-time`, `no-level`: many records have none, or one that shows it has none.
+ * - `no-date`: like `no-time`, but the records have a time of day.
  * - `misread`: `_time` is none of the times in its line, for example because a zone was ignored.
- * - `time-key`: the records have several timestamps, and no name shows which is the time of the event.
+ * - `time-key`: the records have several timestamps, and no name shows which is the time of the event, or `_time` is out of order.
  * - `year`: the timestamps have no year, and the modification time is too far from them to be evidence of one.
  * - `date-order`: the dates are also valid in another order of day, month and year.
  * - `zone`: timestamps without a zone differ from those of their container or syslog header by the offset of a zone.
@@ -31,10 +34,12 @@ import { isMisread, lacksZone, showsLocalTime } from "./written-times.js";
  * - `cut`: `_message` ends in the middle of a sentence, as for `msg=not quoted`.
  * - `joined`: a record continues with lines that may be unrelated to it.
  * - `split`: a row may be the rest of the previous record.
+ * - `repeated-header`: each line of a stack trace or of a multiline message has a header, and is a row.
  * - `title`: the lines above the header of a CSV file are skipped.
  */
 export type Doubt =
   | "no-time"
+  | "no-date"
   | "no-level"
   | "misread"
   | "time-key"
@@ -46,6 +51,7 @@ export type Doubt =
   | "cut"
   | "joined"
   | "split"
+  | "repeated-header"
   | "title";
 
 /** The canonical columns of a record. */
@@ -73,7 +79,12 @@ const DAY_MS = 86_400_000;
 const MONTH_MS = 31 * DAY_MS;
 
 const AMBIGUOUS_ZONE = /^.{0,60}\d:\d\d(?:[.,]\d+)? [CI]ST\b/;
+/** A time of day in one of the first four words. */
+const VISIBLE_CLOCK = /^(?:\S+\s+){0,3}\W*\d\d?:\d\d:\d\d(?!:)/;
 const VISIBLE_TIME = /^.{0,60}(?:\d:\d\d:\d\d|\b1\d{9}\b)/;
+/** A date in digits or with the name of a month, or a Unix time. */
+const VISIBLE_DATE =
+  /^.{0,60}(?:\d[-/]\d|(?<![\d.:])\d+\.\d\d?\.\d+[ ,T]\W*\d+:|(?<![.,\d])\d{6}|\d[\d.]\d\d \d\d?:|[A-Za-z]{3}\W+\d{1,4}\W+\d+:\d\d:)/;
 const LEVEL = "(DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|SEVERE|CRITICAL|FATAL)";
 const VISIBLE_LEVEL = new RegExp(String.raw`\b${LEVEL}\b|[[<"=|]${LEVEL.toLowerCase()}[\]>"| ](?!:)|" [1-5]\d\d `);
 const LEADING_LEVEL = new RegExp(String.raw`^\[?${LEVEL}(?![\w:])`);
@@ -126,22 +137,35 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
     });
   const starts = records.filter(({ first }) => !isIndented(first));
   const typical = rowsOf(spread(starts.length > 0 ? starts : records, PROBED_RECORDS));
-  const rows = rowsOf(oneOfEachKind(records));
+  // A line that does not parse is counted, so it needs no second note.
+  const hasHeader = (record: LogRecord): boolean =>
+    rowsOf([record]).every(({ time, containerTime, level }) => time !== containerTime || level !== "");
+  const excerpts = excerptsOf(format, sample, judged).map((lines) => {
+    const all = recordsOfLines(format, lines);
+    // An excerpt can start in the middle of a record.
+    const first = (format.begins ?? format.joins?.begins) === undefined ? 0 : all.findIndex(hasHeader);
+    return first < 0 ? [] : all.slice(first);
+  });
+  const runs = [records, ...excerpts];
+  const rows = rowsOf([...oneOfEachKind(records), ...excerpts.flat()]);
+  const boundaries = boundaryDoubts(format, runs, hasHeader);
+  const hasFrame = ({ first }: LogRecord): boolean => FRAME_AFTER_HEADER.test(latin1Of(first.subarray(0, FRAME_REACH)));
+  const clockOnly = [...typical, ...rows].filter(
+    ({ time, header }) => time === undefined && VISIBLE_CLOCK.test(header),
+  );
   const lacks = (isMissing: (row: Row) => boolean, visible: RegExp): boolean =>
     typical.filter(isMissing).length > typical.length * NOTABLE_SHARE ||
     [...typical, ...rows].some((row) => isMissing(row) && visible.test(row.header));
   // With a zone, the format converts the times, and they cannot be compared as they are written.
   const someTime = (test: (line: Uint8Array, micros: bigint) => boolean): boolean =>
     format.zone === undefined && rows.some(({ line, time }) => time !== undefined && test(line, time));
-  // A line that does not parse is counted, so it needs no second note.
-  const hasHeader = (record: LogRecord): boolean =>
-    rowsOf([record]).every(({ time, containerTime, level }) => time !== containerTime || level !== "");
   const [first] = format.required;
   const found: Readonly<Record<Doubt, boolean>> = {
     "no-time": lacks(({ time }) => time === undefined, VISIBLE_TIME),
+    "no-date": clockOnly.length > 0 && !clockOnly.some(({ header }) => VISIBLE_DATE.test(header)),
     "no-level": lacks(({ level }) => level === "", VISIBLE_LEVEL),
     misread: someTime(isMisread),
-    "time-key": isTimeKeyGuessed(format),
+    "time-key": isTimeKeyGuessed(format) || (isOutOfOrder(typical) && hasSeveralTimeKeys(format)),
     year: isYearGuessed(text, sample),
     "date-order": isOrderGuessed(text, [...typical, ...rows], sample.referenceMs),
     zone:
@@ -150,10 +174,21 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
     abbreviation: rows.some(({ header }) => AMBIGUOUS_ZONE.test(header)),
     "two-levels": format.derivations.some(({ kind }) => kind === "level-within") && rows.some(hasSecondLevel),
     cut: rows.some(isCut),
-    ...boundaryDoubts(format, records, hasHeader),
+    joined: boundaries.joined,
+    split: boundaries.split,
+    "repeated-header":
+      boundaries.isIndentedAfterHeader ||
+      runs.flat().some((record) => hasFrame(record) && rowsOf([record]).some(isFrameWithHeader)),
     title: first?.kind === "csv" && (first.others ?? []).some((line) => /\w/.test(line) && !/^"?sep=/i.test(line)),
   };
   return (Object.keys(found) as Doubt[]).filter((doubt) => found[doubt]);
+}
+
+/** Whether the times repeatedly jump by more than a day in both directions, as those of something other than the event do. */
+function isOutOfOrder(rows: readonly Row[]): boolean {
+  const timesMs = rows.flatMap(({ time }) => (time === undefined ? [] : Number(time / 1000n)));
+  const steps = timesMs.slice(1).map((timeMs, index) => timeMs - (timesMs[index] ?? 0));
+  return [1, -1].every((sign) => steps.filter((step) => sign * step > DAY_MS).length * 5 > steps.length);
 }
 
 function hasSecondLevel({ level, message }: Row): boolean {

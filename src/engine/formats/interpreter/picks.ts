@@ -1,7 +1,7 @@
 /** Reference implementation of the pick kernels. Strings are Latin-1, one character per byte. */
 
 import { levelOfText, withoutColors } from "../canonical/levels.js";
-import { keysOf, type PickDerivation } from "../canonical/pick.js";
+import type { PickDerivation } from "../canonical/pick.js";
 import { timeOfText } from "../canonical/times.js";
 import type { RecordToken } from "./records.js";
 import { bytesOfLatin1, type Converted, decodeByteArray, type FieldValue, textOfToken } from "./values.js";
@@ -18,9 +18,10 @@ export function pick({ as, sources }: PickDerivation, { values, tokenOf, isCsv }
     value: typeof value === "string" ? bytesOfLatin1(value) : value,
     isMalformed: false,
   });
+  const isMissing = (key: string): boolean => (tokenOf(key)?.kind ?? "nothing") === "nothing";
   let isMalformed = false;
   for (const source of sources) {
-    if (keysOf(source).some((key) => (tokenOf(key)?.kind ?? "nothing") === "nothing")) continue;
+    if ("key" in source && (isMissing(source.key) || source.when?.some(isMissing) === true)) continue;
     if ("key" in source && source.implies !== undefined) return found(source.implies);
     const value = "key" in source ? null : (values.get(source.field) ?? null);
     if (as === "time" && typeof value === "bigint") return found(value);
