@@ -125,6 +125,7 @@ test("a long panic does not hide the columns of klog", async () => {
 
 test.each([
   ["a frame in a sentence", ["2026-03-02 10:15:30 ERROR the cart failed: at shop.Cart.load(Cart.java:17)"]],
+  ["many numbers before a frame", [`${STARTED.slice(0, 25)}${"0.1 ".repeat(45)}failed: ${FRAME}`]],
   ["a whole trace under a key", [JSON.stringify({ time: 1772446530, level: 50, msg: "no cart", stack: FRAME })]],
   ["a list at startup", ["2026-03-02 10:15:30 INFO [main] build:", "2026-03-02 10:15:30 INFO [main]     arch: x64"]],
   ["a host that starts like AM", ["2026-03-02 18:15:30 amber [INFO] up"]],

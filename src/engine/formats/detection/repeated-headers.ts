@@ -22,10 +22,9 @@ export const FRAME_AFTER_HEADER = new RegExp(
 );
 
 const BARE_FRAME = new RegExp(String.raw`^\s*(?:${FRAMES.join("|")})`);
-/** `_message` can start with a part of the header, such as the name of a logger. */
-const LEADING_FRAME = new RegExp(
-  String.raw`^(?:(?:\S*[\]:|>)\dA-Z-]|\w+\.[\w.]+)?(?:[ \t]|#011))*(?:${FRAMES.join("|")})`,
-);
+/** `_message` can start with words of the header, such as `app[web.1]:` or the name of a logger. */
+const HEADER_WORD = String.raw`(?=\S*[\]:|>)\dA-Z-]\s|\w+\.[\w.]+\s)\S+`;
+const LEADING_FRAME = new RegExp(String.raw`^\s*(?:${HEADER_WORD}\s+){0,8}(?:#011\s*)*(?:${FRAMES.join("|")})`);
 
 /** The start of the first line of a row, and of its `_message`. */
 interface Start {
