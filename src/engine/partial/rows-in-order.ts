@@ -14,9 +14,9 @@ import type { FrameColumn, GroupRow, OrderedColumn, OrderedColumns } from "./gro
 import { storeOrder } from "./kernel-order.js";
 import type { PartialSchema } from "./partial-schema.js";
 
-/** Size of one array of numbers for a batch, including a leading slot for the previous row. */
 /** Rows per step. They are scattered, and more would leave the caches before all of their columns are read. */
 const STEP_ROWS = 1024;
+/** Size of one array of numbers for a step, including a leading slot for the previous row. */
 const NUMBERS_BYTES = (STEP_ROWS + 1) * 8;
 const NUMBERED = { number: 0, rank: 1, group: 2 } as const;
 const FARTHEST = 2 ** 31 - 1;
