@@ -216,7 +216,8 @@ export class RangeScanner {
     if (known !== undefined) return known;
     const keys = new Map(readers.flatMap(({ plan }) => plan.recordKeys ?? []).map((key) => [key.name, key]));
     const scanned = readers.filter((grouping) => !this.#derived.has(grouping));
-    const program = new BatchProgram(this.#batch, scanned, formatWithKeys(formatName, [...keys.values()]));
+    const format = formatWithKeys(formatName, [...keys.values()]);
+    const program = this.#batch.compileProgram(() => new BatchProgram(this.#batch, scanned, format));
     this.#programs.set(name, program);
     return program;
   }

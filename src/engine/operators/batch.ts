@@ -18,6 +18,11 @@ export interface Column {
   readonly isConstant?: boolean;
 }
 
+interface ColumnBuffers {
+  readonly values: Address;
+  readonly nulls: Address;
+}
+
 const WIDE_BYTES = 8;
 
 export class Batch {
@@ -43,6 +48,10 @@ export class Batch {
   readonly sources: Address;
   readonly #notNull: Address;
   readonly #shared = new Map<string, unknown>();
+  /** The column buffers that programs have in common, by type. */
+  readonly #buffers = new Map<ValueType, ColumnBuffers[]>();
+  /** While a program is compiled: how many of those buffers it uses, by type. */
+  #usedBuffers: Map<ValueType, number> | undefined;
 
   constructor(kernels: Kernels) {
     this.kernels = kernels;
@@ -65,14 +74,27 @@ export class Batch {
    * a time. A name must always be used with the same type.
    */
   shared<Value>(name: string, create: () => Value): Value {
-    if (!this.#shared.has(name)) this.#shared.set(name, create());
+    if (!this.#shared.has(name)) this.#shared.set(name, this.#usingBuffers(undefined, create));
     return this.#shared.get(name) as Value;
   }
 
-  /** Allocates a column with capacity for a full batch. */
+  /**
+   * Compiles a program whose columns use the same memory as those of other programs. A query needs one program for each
+   * format, and a thousand JSON files can have a thousand formats.
+   */
+  compileProgram<Program>(compile: () => Program): Program {
+    return this.#usingBuffers(new Map(), compile);
+  }
+
+  /** Returns a column with capacity for a full batch. Its values do not outlast the batch. */
   newColumn(type: ValueType): Column {
     const stride = type === "bool" ? 1 : WIDE_BYTES;
-    return this.#describe(type, this.#allocate(BATCH_ROWS * stride), stride, this.#allocate(BATCH_ROWS), 1);
+    const buffers = this.#usedBuffers === undefined ? [] : (this.#buffers.get(type) ?? []);
+    const index = this.#usedBuffers?.get(type) ?? 0;
+    buffers[index] ??= { values: this.#allocate(BATCH_ROWS * stride), nulls: this.#allocate(BATCH_ROWS) };
+    if (this.#usedBuffers !== undefined) this.#buffers.set(type, buffers);
+    this.#usedBuffers?.set(type, index + 1);
+    return this.#describe(type, buffers[index].values, stride, buffers[index].nulls, 1);
   }
 
   /** Creates a non-nullable column over an existing buffer. */
@@ -144,6 +166,16 @@ export class Batch {
       this.kernels.memory.view.setUint32(address + index * 4, word, true);
     });
     return address;
+  }
+
+  #usingBuffers<Value>(used: Map<ValueType, number> | undefined, create: () => Value): Value {
+    const outer = this.#usedBuffers;
+    this.#usedBuffers = used;
+    try {
+      return create();
+    } finally {
+      this.#usedBuffers = outer;
+    }
   }
 
   #describe(type: ValueType, values: Address, stride: number, nulls: Address, nullStride: number): Column {

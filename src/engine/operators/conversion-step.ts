@@ -3,7 +3,7 @@
 import { unreachable } from "../../base/assert.js";
 import type { Conversion } from "../formats/format.js";
 import type { Address } from "../kernels/kernel-exports.js";
-import { BATCH_ROWS, LOAD_SLACK_BYTES, VECTOR } from "../kernels/layout.js";
+import { BATCH_ROWS, VECTOR } from "../kernels/layout.js";
 import type { Column } from "./batch.js";
 import { type FieldContext, layoutArguments } from "./field-context.js";
 
@@ -32,7 +32,7 @@ export function conversionStep(
       const buffer = context.newBuffer();
       const arrays = conversion.hasByteArrays === true ? context.newBuffer() : undefined;
       return (rows) => {
-        const target = buffer.take(Number(call.escapedBytes(tokens.vector, kinds, rows)) + LOAD_SLACK_BYTES);
+        const target = buffer.take(Number(call.escapedBytes(tokens.vector, kinds, rows)));
         call.convertStrings(tokens.vector, kinds, isCsv ? 1 : 0, target, out.vector, rows);
         if (arrays !== undefined)
           call.decodeByteArrays(out.vector, kinds, arrays.take(Number(call.stringBytes(out.vector, rows))), rows);

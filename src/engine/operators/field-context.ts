@@ -68,13 +68,10 @@ export class FieldContext {
     return this.batch.kernels.memory.allocate(BATCH_ROWS).address;
   }
 
-  /** Allocates a buffer that starts small, because most fields never need one. */
   newBuffer(): ScratchBuffer {
-    return new ScratchBuffer(this.batch, INITIAL_BUFFER_BYTES);
+    return new ScratchBuffer(this.batch);
   }
 }
-
-const INITIAL_BUFFER_BYTES = 64;
 
 /** Packs a field program literal of 1 to 8 ASCII characters into a little-endian word. */
 export function wordOf(text: string): bigint {

@@ -3,7 +3,7 @@
 import { assert } from "../../base/assert.js";
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
-import { KEY_KIND, LOAD_SLACK_BYTES } from "../kernels/layout.js";
+import { KEY_KIND } from "../kernels/layout.js";
 import type { ValueType } from "../plan.js";
 import type { Batch, Column } from "./batch.js";
 import type { Compilation } from "./calls/call-compiler.js";
@@ -14,7 +14,6 @@ export type GroupLookup = (count: number) => void;
 
 /** Above this size, a table no longer fits in the CPU's inner caches, and a multipass lookup is faster. */
 const LARGE_TABLE_ROWS = 4096;
-const INITIAL_SCRATCH_BYTES = 256 * 1024;
 
 /** `selection` lists the rows to look up. */
 export function compileGroupLookup(
@@ -93,9 +92,9 @@ function composedLookup(
   const columns = batch.storeWords(
     [...fixed, ...strings].flatMap(({ column, position }) => [column.vector, kindOf(column.type), position]),
   );
-  const scratch = new ScratchBuffer(batch, INITIAL_SCRATCH_BYTES);
+  const scratch = new ScratchBuffer(batch);
   return (count) => {
-    const neededBytes = Number(call.composedBytes(columns, keys.length, selection, count)) + LOAD_SLACK_BYTES;
+    const neededBytes = Number(call.composedBytes(columns, keys.length, selection, count));
     call.composeKeys(columns, keys.length, fixed.length, selection, count, scratch.take(neededBytes), batch.probe);
     table.lookup(batch.probe, count);
   };

@@ -1,7 +1,6 @@
 /** Compiles `_pattern` to a kernel call. */
 
 import { MAX_PATTERN_BYTES } from "../functions/scalar/pattern-of.js";
-import { LOAD_SLACK_BYTES } from "../kernels/layout.js";
 import type { Batch, Column } from "./batch.js";
 import { ScratchBuffer } from "./scratch-buffer.js";
 import type { Step } from "./step.js";
@@ -11,7 +10,7 @@ export function maskStep(batch: Batch, message: Column, out: Column, request: re
   const [method = batch.constant("string", null), status = batch.constant("i64", null)] = request;
   const buffer = new ScratchBuffer(batch);
   return (rows) => {
-    const target = buffer.take((rows + 2) * MAX_PATTERN_BYTES + LOAD_SLACK_BYTES);
+    const target = buffer.take((rows + 2) * MAX_PATTERN_BYTES);
     batch.kernels.call.maskPatterns(message.vector, method.vector, status.vector, target, out.vector, rows);
   };
 }

@@ -1,25 +1,24 @@
-/** A buffer for the data that a step produces from one batch. It grows to the next power of two on demand. */
+/** A buffer for the data that a step produces from one batch. It is allocated on first use, and grows in powers of two. */
 
 import type { Address } from "../kernels/kernel-exports.js";
+import { LOAD_SLACK_BYTES } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
 import type { Batch } from "./batch.js";
 
-const INITIAL_BYTES = 64 * 1024;
-
 export class ScratchBuffer {
   readonly #batch: Batch;
-  #region: Region;
+  #region: Region | undefined;
 
-  constructor(batch: Batch, initialBytes = INITIAL_BYTES) {
+  constructor(batch: Batch) {
     this.#batch = batch;
-    this.#region = batch.kernels.memory.allocate(initialBytes);
   }
 
-  /** Returns the address of at least `sizeBytes` bytes. Invalidates the result of the previous call. */
+  /**
+   * Returns the address of `sizeBytes` bytes, followed by slack that vector stores may overwrite. Invalidates the result
+   * of the previous call.
+   */
   take(sizeBytes: number): Address {
-    if (sizeBytes > this.#region.sizeBytes) {
-      this.#region = this.#batch.kernels.memory.allocate(2 ** Math.ceil(Math.log2(sizeBytes)));
-    }
+    this.#region = this.#batch.kernels.memory.enlarge(this.#region, sizeBytes + LOAD_SLACK_BYTES);
     return this.#region.address;
   }
 }

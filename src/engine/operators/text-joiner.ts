@@ -44,7 +44,7 @@ export class TextJoiner implements RowJoiner {
     };
     this.#columns = new FieldColumns(batch, format, names);
     this.#raw = batch.allocateSpans();
-    this.#buffer = new ScratchBuffer(batch, SLACK_BYTES);
+    this.#buffer = new ScratchBuffer(batch);
     this.#join = memory.allocate(TEXT_JOIN.sizeBytes).address;
     assert(streams.length <= KEYS.length, "a wrapper identifies streams by at most four fields");
     const columnOf = (name: string | undefined): VectorAddress =>
