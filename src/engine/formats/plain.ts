@@ -36,8 +36,8 @@ export interface PlainSpec {
   readonly begins?: readonly string[];
 }
 
-/** As in `GET / HTTP/1.1" 200`, `GET /cart 200 12 ms`, `Completed /cart 200 OK` and `method=GET path=/ status=200`. */
-export const STATUS_AFTER_REQUEST = String.raw`(?: HTTP/[\d.]+"? |(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS|Completed) /[^ \n]* |method=[A-Z]+ (?:[^ \n]+ )*?status=)([1-5]\d\d)(?:[^\d.]|$)`;
+/** As in `GET / HTTP/1.1" 200`, `GET /cart 200 12 ms` and `Completed /cart 200 OK`. */
+export const STATUS_AFTER_REQUEST = String.raw`(?: HTTP/[\d.]+"?|(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS|Completed) /[^ \n]*) ([1-5]\d\d)(?:[^\d.]|$)`;
 
 export const FIND_STATUS: Derivation & { readonly field: string } = {
   kind: "match",
@@ -46,7 +46,10 @@ export const FIND_STATUS: Derivation & { readonly field: string } = {
   field: STATUS_IN_MESSAGE,
 };
 
-/** For the messages of a syslog file that has requests. A message without a level gets that of its status. */
+/** As in `method=GET path=/ status=200`. As an alternative in {@link FIND_STATUS}, it would double the time to compile that pattern. */
+export const STATUS_IN_PAIRS = String.raw`method=[A-Z]+ (?:.* )?status=([1-5]\d\d)(?:[^\d.]|$)`;
+
+/** For the messages of a syslog file that has such requests. A message without a level gets that of its status. */
 export const REQUEST_MESSAGES: Format = {
   ...PLAIN,
   name: "requests",
@@ -55,7 +58,7 @@ export const REQUEST_MESSAGES: Format = {
   derivations: [
     { kind: "level-within", from: "message", search: "strict", field: "level" },
     { kind: "copy", from: "message", field: WHOLE_MESSAGE },
-    FIND_STATUS,
+    { kind: "match", from: "message", pattern: `.*?${STATUS_IN_PAIRS}`, field: STATUS_IN_MESSAGE },
   ],
   fields: [fieldNamed("level"), fieldNamed("message"), ...COMMON_FIELDS],
 };

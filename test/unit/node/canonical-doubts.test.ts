@@ -100,7 +100,7 @@ describe("a header on every line of a stack trace", () => {
 });
 
 test("a request in syslog has the level of its status, unless it states one", async () => {
-  const messages = ["[a1] method=GET path=/ status=500", "WARN GET /cart 200", "exited, status=143"];
+  const messages = ["[a1] method=GET path=/ status=500", "WARN method=GET status=200", "exited, status=143"];
   const { rows } = await query(
     messages.map((message) => SYSLOG + message),
     "SELECT _level, _message, app",

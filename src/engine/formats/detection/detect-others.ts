@@ -6,12 +6,12 @@ import { rankOf, recordsAmong } from "../format-fit.js";
 import { formatByName, linesInside, shortName } from "../formats.js";
 import { readLine, runFieldProgram } from "../interpreter/field-program.js";
 import { canMix, isSyslog, MAX_OTHER_FORMATS, mixedText, supplyOf } from "../mixed-formats.js";
-import { isPlain, plainText, REQUEST_MESSAGES } from "../plain.js";
+import { isPlain, plainText, REQUEST_MESSAGES, STATUS_IN_PAIRS } from "../plain.js";
 import { beginsRecord, hasShape } from "../record-shapes.js";
 import { latin1Of } from "../records/column-types.js";
 import { isWrapper, wrappedText } from "../wrappers.js";
 import { lineFormats } from "./detect-lines.js";
-import { CLOCK, hasBareRequest, inferLevel, inferTimed } from "./infer-plain.js";
+import { CLOCK, inferLevel, inferTimed } from "./infer-plain.js";
 import { isLabeled, looseLines, startsWithBanner, strayShapes, tracesAsRecords } from "./line-roles.js";
 import { isIndented, type SampleLines, withoutRemarks } from "./sample-lines.js";
 
@@ -35,9 +35,11 @@ export function withOtherFormats(text: string, { judged, referenceMs }: SampleLi
   return withRows === text && hasBareRequests(judged) ? mixedText([REQUEST_MESSAGES.name], text) : withRows;
 }
 
-/** Whether some syslog lines have the status of a request as their only level. A line that starts with `<` has a severity. */
+const HAS_STATUS = new RegExp(STATUS_IN_PAIRS);
+
+/** Whether syslog lines have requests and no severities. A line that starts with `<` has a severity. */
 const hasBareRequests = (lines: Lines): boolean =>
-  lines.some(hasBareRequest) && lines.every((line) => line[0] !== 0x3c);
+  lines.some((line) => HAS_STATUS.test(latin1Of(line.subarray(0, 512)))) && lines.every((line) => line[0] !== 0x3c);
 
 /** Returns `text` unchanged if no other format has anything to supply. */
 function mixedWith(text: string, supply: Supply, { judged, referenceMs }: SampleLines, isInSyslog: boolean): string {
