@@ -12,7 +12,7 @@ const DESCRIBE = "If there is one, describe it with --format 're:…' or --forma
 
 type MissingTime = "no-date" | "no-column" | "no-time";
 
-/** The reasons why `_time` is NULL. A file gets only one. */
+/** The reasons why `_time` is NULL. A file gets only one. `caveatsOf` in rule-query.ts reads the file names from these notes. */
 const MISSING_TIMES: readonly (readonly [MissingTime, (names: string) => string])[] = [
   ["no-date", (names) => `lines in ${names} have a time of day but no date. Configure the program to log the date.`],
   ["no-column", (names) => `no time column was detected in ${names}. ${DESCRIBE}`],

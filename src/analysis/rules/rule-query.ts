@@ -58,8 +58,8 @@ export function caveatsOf({ status }: RuleResult, text: string): Caveats {
   const { state, absentHolders = [], missing, notes = [] } = status;
   const find = (pattern: RegExp): readonly string[] => pattern.exec(notes.join("\n")) ?? [];
   const [, zoned, offset] = find(/^The timestamps in (.+) have no time zone .* suggests (\S+)\. /m);
-  const [, undated] = find(/without a time: (?:no time column was detected|many records) in (.+?)(?: have none|\. )/);
-  const [, unleveled] = /level/i.test(text) ? find(/without a level: many records in (.+?) have none/) : [];
+  const [, undated] = find(/without a time: .+? in (.+?)(?: have |\. )/);
+  const [, unleveled] = /level/i.test(text) ? find(/without a level: .+? in (.+?) have /) : [];
   const note = [
     undated === undefined ? [] : `records in ${undated} have no timestamp, so the rule ignores them`,
     unleveled === undefined ? [] : `records in ${unleveled} have no level`,

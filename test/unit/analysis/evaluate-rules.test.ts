@@ -86,10 +86,12 @@ describe("evaluateRules", () => {
       value: null,
       unknown: expect.stringContaining("no recognized timestamps"),
     });
-    expect(await evaluate({ undated, dated }, minute(0))).toMatchObject({
-      value: 20,
-      note: expect.stringMatching(/^records in \S+undated have no timestamp, so the rule ignores them$/),
-    });
+    for (const text of [undated, "12:00:00.000 ERROR shop: the job failed\n"]) {
+      expect(await evaluate({ undated: text, dated }, minute(0))).toMatchObject({
+        value: 20,
+        note: expect.stringMatching(/^records in \S+undated have no timestamp, so the rule ignores them$/),
+      });
+    }
     const unleveled = "2026-03-10 12:00:00,000 shop: the job is done\n";
     for (const condition of [{ above: 0 }, { "new-pattern": true }]) {
       expect(await evaluate({ unleveled, dated }, minute(0), { search, ...condition })).toMatchObject({
