@@ -65,6 +65,17 @@ test.each([
     /may belong to the previous/,
   ],
   [
+    "a detail of PostgreSQL",
+    [POSTGRES, "2026-03-02 10:15:31.123 UTC [7] DETAIL:  Key exists."],
+    /may belong to the previous/,
+  ],
+  ["text after an error", ["[info] up", "[error] terminated", "Request: GET /"], /may belong to the previous/],
+  [
+    "the traceback of a crash",
+    [STARTED, "Traceback (most recent call last):", '  File "a.py"', "KeyError: 7"],
+    /appended/,
+  ],
+  [
     "the title of a CSV file",
     ["Export of March", "time,level,message", "2026-03-02T10:15:30Z,info,up"],
     /above the CSV header/,
@@ -185,6 +196,29 @@ test.each([
 ])("%j has a time and the level %s", async (line, level) => {
   const { rows } = await query([line], "SELECT epoch(date_trunc('second', _time)), _level");
   expect(rows).toEqual([`1772446530|${level}`]);
+});
+
+test("a key named info is not a level", async () => {
+  const lines = [`${SYSLOG}check failed, code: 7, info: "refused"`, `${SYSLOG}[WARNING] down`];
+  expect((await query(lines, "SELECT _level")).rows).toEqual(["null", "warn"]);
+});
+
+test.each(["main", "Camel (camel-1) thread #1", "pool(1"])(
+  "JBoss's thread %s is not a part of the message",
+  async (thread) => {
+    const line = `2026-03-02 10:15:30,123 INFO  [shop] (${thread}) up (7 ms) again`;
+    expect((await query([line], "SELECT thread, _message")).rows).toEqual([`${thread}|up (7 ms) again`]);
+  },
+);
+
+test("pairs with an unquoted timestamp keep their time of day and their text", async () => {
+  const line = "level=ERROR ts=2026-03-02 10:15:30,117 message=no cart";
+  expect((await query([line, line])).rows).toEqual(new Array(2).fill("2026-03-02 10:15|error|message=no cart"));
+});
+
+test("an indented line continues a kernel message", async () => {
+  const lines = ["[  503.293880] active_anon:239", "    active_file:7458", "[  503.3] done"];
+  expect((await query(lines, "SELECT message")).rows).toEqual(["active_anon:239\n    active_file:7458", "done"]);
 });
 
 test("a syslog line in a plain file has a time", async () => {

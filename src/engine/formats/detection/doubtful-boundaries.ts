@@ -1,5 +1,6 @@
 /** Finds the places in a sample where lines were joined or separated although the text suggests otherwise. */
 
+import { DETAILS } from "../canonical/levels.js";
 import type { Format } from "../format.js";
 import { innerTexts } from "../interpreter/join-texts.js";
 import { type LogRecord, splitLines } from "../interpreter/lines.js";
@@ -9,11 +10,19 @@ import { CLOCK, isIndentedRecord } from "./infer-plain.js";
 import { BEFORE_PHP_FRAMES, endsTraceback, HEADER_ONLY, isFrame, isStatusLine, OPEN_END } from "./line-roles.js";
 import { isIndented } from "./sample-lines.js";
 
+/** The canonical columns of a record. A missing level is empty. */
+interface Columns {
+  readonly time: bigint | undefined;
+  readonly level: string;
+}
+
 interface Entry {
   /** The nonempty lines of a record, inside any wrappers. */
   readonly lines: readonly Uint8Array[];
   /** Whether the record has a time or a level. This parses it, so it is tested last. */
   readonly hasHeader: () => boolean;
+  /** Parses the record. Returns undefined if that fails. */
+  readonly columns: () => Columns | undefined;
 }
 
 /** See `joined`, `split` and `repeated-header` in doubts.ts. Each run has adjacent records. */
@@ -21,19 +30,24 @@ export function boundaryDoubts(
   { required: [operation], joins, others }: Format,
   runs: readonly (readonly LogRecord[])[],
   hasHeader: (record: LogRecord) => boolean,
+  columnsOf: (record: LogRecord) => Columns | undefined,
 ): Readonly<Record<"joined" | "split" | "isIndentedAfterHeader", boolean>> {
   // CSV and JSON mark the ends of their records.
   const isDelimited = joins === undefined && others === undefined && ["csv", "json"].includes(operation?.kind ?? "");
   const entryOf = (record: LogRecord): Entry => {
     const [text = record.text] = record.inner ? [record.inner.text] : joins ? innerTexts(joins, [record.text]) : [];
-    return { lines: splitLines(text).filter(({ length }) => length > 0), hasHeader: () => hasHeader(record) };
+    return {
+      lines: splitLines(text).filter(({ length }) => length > 0),
+      hasHeader: () => hasHeader(record),
+      columns: () => columnsOf(record),
+    };
   };
   const entries = isDelimited ? [] : runs.map((run) => run.map(entryOf));
   const somePair = (test: (previous: Entry | undefined, entry: Entry) => boolean): boolean =>
     entries.some((run) => run.some((entry, index) => test(run[index - 1], entry)));
   return {
-    joined: entries.flat().some(hasUnmarkedLine),
-    split: somePair(continuesPrevious),
+    joined: entries.flat().some((entry) => hasUnmarkedLine(entry) || hasUnannouncedTraceback(entry)),
+    split: somePair(continuesPrevious) || somePair(isDetailOfPrevious),
     isIndentedAfterHeader: somePair(isIndentedAfterHeader),
   };
 }
@@ -64,6 +78,28 @@ function hasUnmarkedLine({ lines: [first, ...rest], hasHeader }: Entry): boolean
     isInException = index < lastFrame && !isFrame(line) && (isInException || isException(line));
   }
   return false;
+}
+
+/** Selects the lines that may have a level of warn or above, so that the others need not be parsed. */
+const PROBLEM = /warn|wrn|err|fail|exception|fatal|ftl|crit|severe|panic|alert|emerg|^[WEF]\d/i;
+/** PostgreSQL writes each part of a message with a full header and one of these labels. */
+const DETAIL_LABEL = new RegExp(String.raw`\b(?:${DETAILS.join("|").toUpperCase()}): {2}`);
+
+/** Whether a Python traceback follows a routine message, as it does when the program crashes. */
+function hasUnannouncedTraceback({ lines: [first, second], columns }: Entry): boolean {
+  if (first === undefined || second === undefined || !startOf(second).startsWith("Traceback (")) return false;
+  return !PROBLEM.test(startOf(first)) && /^(?:trace|debug|info)$/.test(columns()?.level ?? "");
+}
+
+/** Whether a row without a level is a labeled detail, or follows a warning or an error and has no different time. */
+function isDetailOfPrevious(previous: Entry | undefined, { lines: [first], columns }: Entry): boolean {
+  const [header] = previous?.lines ?? [];
+  if (previous === undefined || header === undefined || first === undefined) return false;
+  if (DETAIL_LABEL.test(startOf(first))) return columns()?.level === "";
+  const row = PROBLEM.test(startOf(header)) ? columns() : undefined;
+  if (row?.level !== "") return false;
+  const { time, level = "" } = previous.columns() ?? {};
+  return /^(?:warn|error|fatal)$/.test(level) && (row.time === undefined || row.time === time);
 }
 
 /** Whether a line would start a record if it were not indented. */

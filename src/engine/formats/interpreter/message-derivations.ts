@@ -40,7 +40,9 @@ function findLevel(text: string, search: LevelSearch = "marked"): FoundLevel | u
     const isTag = (/^[a-z].{0,6}$/.test(word) ? / $/ : /(?<![A-Za-z]) $/).test(before);
     const endsBracket = after.startsWith("]") && (before.endsWith(":") || (search !== "strict" && isTag));
     const startsBracket = before.endsWith("[") && after.startsWith("  ");
-    const isLabel = endsBracket || startsBracket || (hasColon && /(?<![A-Za-z]) $/.test(before));
+    // In `reason: timeout, info: "…"`, the word is a key.
+    const isKey = word === "info" && before.endsWith(", ");
+    const isLabel = endsBracket || startsBracket || (hasColon && !isKey && /(?<![A-Za-z]) $/.test(before));
     const isFirst = start === 0 && (search !== "strict" || word.length === 4);
     if (!isMarked && !isLabel && !isFirst && search !== "bare") continue;
     if (end > LEVEL_REACH && hasProse(before)) break;

@@ -30,6 +30,12 @@ const WITHOUT_DATE: Partial<MessageLog> = {
 /** Formats that were released with a `severity` field keep that name. */
 const SEVERITY: FieldOperation = { kind: "level", field: "severity" };
 const HAS_BLANK = / /;
+/** A thread name can contain parentheses, as in `Camel (camel-1) thread #1`. If they are unbalanced, the first `) ` ends it. */
+const NESTED_THREAD: FieldOperation = {
+  kind: "match",
+  pattern: String.raw`((?:[^()\n]|\([^()\n]*\))*|.*?)\) `,
+  field: "thread",
+};
 
 const JAVA: readonly Format[] = [
   messageLog({
@@ -74,7 +80,7 @@ const JAVA: readonly Format[] = [
     name: "jboss",
     description: "WildFly, JBoss, Keycloak and Quarkus",
     sample: "2026-03-02 10:15:30,123 INFO  [org.jboss.as] (MSC service thread 1-6) WFLYSRV0025: started in 4711ms",
-    required: [TIME, text(" "), LEVEL, SPACES, bracketed("logger"), text("("), until(") ", "thread")],
+    required: [TIME, text(" "), LEVEL, SPACES, bracketed("logger"), text("("), NESTED_THREAD, text(") ")],
   }),
   messageLog({
     name: "log4j-plain",

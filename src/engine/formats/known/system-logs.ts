@@ -183,6 +183,8 @@ const SYSTEMS: readonly Format[] = [
     name: "dmesg",
     description: "Linux kernel messages, with seconds since boot",
     sample: "[    1.234567] usb 1-1: new high-speed USB device number 2 using xhci_hcd",
+    // The kernel indents the continuation lines of a message.
+    begins: ["!"],
     required: [text("["), SPACES, until("] ", "seconds")],
     derivations: [{ kind: "convert", from: "seconds", field: "uptime", conversion: { type: "f64" }, isRequired: true }],
     parts: ["seconds"],

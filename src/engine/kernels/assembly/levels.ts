@@ -45,6 +45,8 @@ const STRICT: u32 = 2;
 const LEVEL_KEY: u64 = 0x3d6c6576656c;
 /** ` at=`, as Heroku writes it. */
 const AT_KEY: u32 = 0x3d746120;
+/** `info` as a little-endian word. */
+const INFO: u32 = 0x6f666e69;
 
 /** The end of the level that {@link findLevel} found, and whether it is set off from the text around it. */
 let levelEnd: usize = 0;
@@ -104,8 +106,10 @@ function findLevel(start: usize, end: usize, search: LevelSearch): usize {
       (from >= start + 4 && load<u32>(from - 4) == AT_KEY);
     const followsWord = isLetter(byteAt(from - 2, start, end));
     const isTag = before == 0x20 && (!followsWord || (load<u8>(from) >= 0x61 && at - from <= 7));
+    // In `reason: timeout, info: "…"`, the word is a key.
+    const isKey = hasColon && at - from == 4 && load<u32>(from) == INFO && byteAt(from - 2, start, end) == 0x2c;
     const isLabel =
-      (hasColon && before == 0x20 && !followsWord) ||
+      (hasColon && !isKey && before == 0x20 && !followsWord) ||
       (before == 0x5b && byteAt(at, start, end) == 0x20 && byteAt(at + 1, start, end) == 0x20) ||
       (byteAt(at, start, end) == 0x5d && (before == 0x3a || (isTag && search.mode != STRICT)));
     const isFirst = from == start && (search.mode != STRICT || at - from == 4);
