@@ -211,11 +211,6 @@ test.each(["main", "Camel (camel-1) thread #1", "pool(1"])(
   },
 );
 
-test("pairs with an unquoted timestamp keep their time of day and their text", async () => {
-  const line = "level=ERROR ts=2026-03-02 10:15:30,117 message=no cart";
-  expect((await query([line, line])).rows).toEqual(new Array(2).fill("2026-03-02 10:15|error|message=no cart"));
-});
-
 test("an indented line continues a kernel message", async () => {
   const lines = ["[  503.293880] active_anon:239", "    active_file:7458", "[  503.3] done"];
   expect((await query(lines, "SELECT message")).rows).toEqual(["active_anon:239\n    active_file:7458", "done"]);

@@ -140,20 +140,12 @@ function* candidateTexts(sample: SampleLines, depth: number): Iterable<string> {
   yield* listOf(yearlessText(isJournal ? "journal" : "syslog", referenceMs));
   yield* listOf(yearlessText("journal-local", referenceMs));
   yield* keyedText(inferJson, sample);
-  if (!hasUnquotedTimes(judged)) yield* keyedText(inferLogfmt, sample);
+  yield* keyedText(inferLogfmt, sample);
   yield* listOf(ltsvText(head));
   for (const delimiter of csvDelimiters(head)) yield* recordTexts(inferCsv(head, delimiter, false));
   yield* prefixedText(sample, depth);
   if (accessLogs.length === 0) yield* listOf(inferTemplate(judged));
   yield ANY_TIMED.name;
-}
-
-/** As in `ts=2026-03-02 10:15:30`. As logfmt, the value would end at the space, and the time would be midnight. */
-const UNQUOTED_TIME = /(?:^| )(?:ts|time|timestamp|asctime)=\d{4}-\d\d-\d\d \d\d:\d\d/;
-
-function hasUnquotedTimes(lines: readonly Uint8Array[]): boolean {
-  const probes = spread(lines, GIVE_UP_LINES);
-  return probes.filter((line) => UNQUOTED_TIME.test(latin1Of(line))).length * 2 > probes.length;
 }
 
 const isObject = (line: Uint8Array): boolean => line[0] === 0x7b && line.at(-1) === 0x7d;
