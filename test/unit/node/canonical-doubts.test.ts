@@ -239,3 +239,10 @@ test("a traceback continues an error that has no time", async () => {
   const lines = ["[ERROR] no cart", "Traceback (most recent call last):", '  File "a.py"', "[INFO] ready"];
   expect((await query(lines, "SELECT _level")).rows).toEqual(["error", "info"]);
 });
+
+test.each([
+  ["2026-03-02 10:15:30.454+0000 [id=55]    SEVERE    shop.Cart#load: no cart", "error|shop.Cart#load: no cart"],
+  ["[----] F, [2026-03-02T10:15:30.524149 #3091:11fe0a4] FATAL -- : no cart", "fatal|no cart"],
+])("the level and the message of %s are found", async (line, expected) => {
+  expect((await query([line, line], "SELECT _level, _message")).rows).toEqual([expected, expected]);
+});

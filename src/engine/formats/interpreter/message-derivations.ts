@@ -80,8 +80,8 @@ export const hasProse = (text: string): boolean =>
 const CLOSERS = /^[\]>)!:|]*/;
 /** The same after the rest of an open bracket, as in `[INFO shop::cart]`. */
 const CLOSERS_OF_BRACKET = new RegExp(String.raw`^(?:[^[\]]{0,${LEVEL_REACH}}\])?[\]>)!:|]*`);
-/** A single separator. Several in a row are text, such as a drawing or the address `::1`. */
-const SEPARATOR = /^[ \t]*(?:[:|>-][ \t]+(?![ \t:|>])|[:|](?=[A-Za-z[]))?/;
+/** A single separator, or Ruby's `-- :`. Several in a row are text, such as a drawing or the address `::1`. */
+const SEPARATOR = /^[ \t]*(?:-- :[ \t]*|[:|>-][ \t]+(?![ \t:|>])|[:|](?=[A-Za-z[]))?/;
 
 function afterHeader(
   { time, search }: Extract<MessageDerivation, { kind: "after-header" }>,

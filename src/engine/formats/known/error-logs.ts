@@ -24,6 +24,8 @@ export const NGINX_ERROR: Format = {
     { kind: "until", delimiter: "#", field: "pid" },
     { kind: "until", delimiter: ": ", field: "thread" },
   ],
+  // Jenkins writes `[id=55] INFO shop.Cart#load: `.
+  unlikely: { pid: /\D/ },
   optional: [
     { kind: "between", open: "*", close: " ", field: "connection" },
     { kind: "until", delimiter: ", client", mayEnd: true, field: "message" },

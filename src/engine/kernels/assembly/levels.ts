@@ -45,6 +45,8 @@ const STRICT: u32 = 2;
 const LEVEL_KEY: u64 = 0x3d6c6576656c;
 /** ` at=`, as Heroku writes it. */
 const AT_KEY: u32 = 0x3d746120;
+/** `-- :` as a little-endian word. */
+const RUBY_SEPARATOR: u32 = 0x3a202d2d;
 /** `info` as a little-endian word. */
 const INFO: u32 = 0x6f666e69;
 
@@ -259,9 +261,10 @@ function afterClosers(start: usize, end: usize): usize {
   return isColonOrBar(byteAt(at - 1, start, end)) ? afterBlanks(at, end) : afterSeparator(at, end);
 }
 
-/** Skips blanks and a single separator. Several in a row are text, such as a drawing or the address `::1`. */
+/** Skips blanks and a single separator, or Ruby's `-- :`. Several in a row are text, such as a drawing or the address `::1`. */
 function afterSeparator(start: usize, end: usize): usize {
   const at = afterBlanks(start, end);
+  if (at + 4 <= end && load<u32>(at) == RUBY_SEPARATOR) return afterBlanks(at + 4, end);
   const byte = byteAt(at, start, end);
   if (!isColonOrBar(byte) && byte != 0x3e && byte != 0x2d) return at;
   const text = afterBlanks(at + 1, end);
