@@ -79,7 +79,7 @@ const cached = {
   entryPoints: { client: "src/cli/launch/client.ts", scan: "src/executor/worker.ts" },
 };
 const product = {
-  decoder: "src/sources/decoder.ts",
+  decoder: "src/sources/reading/decoder.ts",
   fetcher: "src/sources/objects/fetch-thread.ts",
   inspector: "src/sources/catalog/inspector.ts",
   feeds: "src/tail/feed-thread.ts",

@@ -1,7 +1,7 @@
 /** Protects the SQL that commands generate from logs that have their own `_level` or `_time` key. */
 
 import { PREFER_CANONICAL } from "../engine/front/formats.js";
-import { HAS_SHADOWING_KEY } from "../sources/format-fields.js";
+import { HAS_SHADOWING_KEY } from "../sources/model/format-fields.js";
 import type { BufferedQuery, Snapshot } from "./query-client.js";
 
 /** Returns a snapshot in whose queries the names of the canonical columns always denote those columns. */

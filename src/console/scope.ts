@@ -2,8 +2,8 @@
 
 import { CommandError, EXIT } from "../client/exit-codes.js";
 import type { ClientOptions } from "../client/query-client.js";
-import { type Confinement, checkSources } from "../sources/confinement.js";
 import { listInputs } from "../sources/local/inputs.js";
+import { type Confinement, checkSources } from "../sources/model/confinement.js";
 import { displayName, isUrl } from "../sources/objects/object-url.js";
 import type { ClusterView } from "./cluster-watch.js";
 

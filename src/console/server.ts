@@ -7,7 +7,7 @@ import { once } from "node:events";
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { formatByteSize } from "../base/byte-size.js";
 import { serveRequests } from "../runtime/http-requests.js";
-import { confine } from "../sources/confinement.js";
+import { confine } from "../sources/model/confinement.js";
 import { type Access, checkSite, checkToken } from "./access.js";
 import { type Asset, loadAssets } from "./assets.js";
 import { failureOf, HttpError } from "./failure.js";

@@ -2,8 +2,8 @@
 
 import { assert } from "../base/assert.js";
 import { useCountriesOf } from "../client/local/own-countries.js";
-import { confine } from "../sources/confinement.js";
 import { holdsTemporaryFiles } from "../sources/local/file-source.js";
+import { confine } from "../sources/model/confinement.js";
 import { failureOf } from "./failure.js";
 import type { Reply } from "./route.js";
 import { ROUTES } from "./routes.js";

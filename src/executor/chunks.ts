@@ -4,7 +4,7 @@
 
 import { SMALL_FILE_BYTES } from "../engine/front/partials.js";
 import type { ScanRange } from "../ports/executor.js";
-import { isStream } from "../sources/open-reader.js";
+import { isStream } from "../sources/reading/open-reader.js";
 
 /** The fields of a range that determine how it is split and distributed. */
 export type ScanSource = Pick<ScanRange, "locator" | "encoding" | "start" | "end" | "fileName">;

@@ -6,7 +6,7 @@ import { inputOrderLimit, type MapPlan } from "../engine/plan.js";
 import { segmentsOf } from "../job/format-segments.js";
 import type { ScanRange, ScanTask } from "../ports/executor.js";
 import type { SpillFile } from "../runtime/spill-file.js";
-import { isOneShot, isSameFile, isStream, openReader } from "../sources/open-reader.js";
+import { isOneShot, isSameFile, isStream, openReader } from "../sources/reading/open-reader.js";
 
 /** Caches groups between queries. The implementation must ensure that the files have only been appended to. */
 export interface GroupStore {

@@ -25,7 +25,7 @@ import { monotonicMs } from "../runtime/clock.js";
 import { threadMemoryBytes, threadsWithin } from "../runtime/memory-size.js";
 import { MIN_BYTES_PER_THREAD } from "../runtime/prestarted-threads.js";
 import { SpillFile } from "../runtime/spill-file.js";
-import { isOneShot, isSameFile, isStream, openReader } from "../sources/open-reader.js";
+import { isOneShot, isSameFile, isStream, openReader } from "../sources/reading/open-reader.js";
 import { chunksOf, fromTheEnd, joinFiles, type ScanSource } from "./chunks.js";
 import { canGrow, type GroupStore, GrowingGroups } from "./growing-groups.js";
 import { HelperThread } from "./helper-thread.js";

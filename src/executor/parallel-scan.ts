@@ -7,7 +7,7 @@ import type { ByteReader } from "../engine/front/bytes.js";
 import type { ScanRange, ScanTask } from "../ports/executor.js";
 import { monotonicMs } from "../runtime/clock.js";
 import { REQUEST_BYTES } from "../sources/objects/read-ahead.js";
-import { isOneShot, isStream } from "../sources/open-reader.js";
+import { isOneShot, isStream } from "../sources/reading/open-reader.js";
 import { type ChunkLedger, newLedger } from "./chunk-ledger.js";
 import { bytesOf, type Chunk } from "./chunks.js";
 import type { HelperThread } from "./helper-thread.js";

@@ -12,7 +12,7 @@ import type { MapPlan } from "../engine/plan.js";
 import type { RangeStats } from "../engine/plan-time.js";
 import type { ScanRange } from "../ports/executor.js";
 import { expectChunks } from "../sources/objects/read-ahead.js";
-import { isSameFile, isStream, openReader } from "../sources/open-reader.js";
+import { isSameFile, isStream, openReader } from "../sources/reading/open-reader.js";
 import type { ChunkLedger } from "./chunk-ledger.js";
 import { bytesOf, type Chunk, rangesOf } from "./chunks.js";
 import { RowOutput, type RowOutputOrder } from "./row-output.js";

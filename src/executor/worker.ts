@@ -14,7 +14,7 @@ import { monotonicMs } from "../runtime/clock.js";
 import { resultMemoryBytes } from "../runtime/memory-size.js";
 import { SpillFile } from "../runtime/spill-file.js";
 import { lowerThreadPriority } from "../runtime/thread-priority.js";
-import { type HeadTask, helpReadHeads } from "../sources/file-heads.js";
+import { type HeadTask, helpReadHeads } from "../sources/sampling/file-heads.js";
 import { ChunkLedger } from "./chunk-ledger.js";
 import { bytesOf } from "./chunks.js";
 import { encodeResults } from "./encode-results.js";

@@ -7,8 +7,8 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { compileQuery } from "../engine/front/sql.js";
 import { type Executor, type ScanTask, WARM_UP_WORK } from "../ports/executor.js";
-import { fieldsOfFormats } from "../sources/format-fields.js";
-import { fileLocator } from "../sources/open-reader.js";
+import { fieldsOfFormats } from "../sources/model/format-fields.js";
+import { fileLocator } from "../sources/reading/open-reader.js";
 
 const FORMAT = "combined";
 const LINES = 2_000;

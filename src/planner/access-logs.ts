@@ -3,7 +3,7 @@
 import { nameList } from "../base/name-list.js";
 import { shortName } from "../engine/front/formats.js";
 import { type Note, noteOf } from "../job/note.js";
-import { HAS_STRUCTURED_LOG, isAccessFormat, isAccessLog, type TextOfFormat } from "../sources/format-fields.js";
+import { HAS_STRUCTURED_LOG, isAccessFormat, isAccessLog, type TextOfFormat } from "../sources/model/format-fields.js";
 
 /** Whether an access log with these fields may also have records that are not requests. */
 export const mayHaveOtherRecords = (fields: ReadonlySet<string>): boolean =>

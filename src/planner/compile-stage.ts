@@ -11,7 +11,7 @@ import {
 } from "../engine/front/sql.js";
 import { combinePlans, fromClausesOf, hasJoin, type MapPlan, type QueryPlan } from "../engine/plan.js";
 import { inMemory, type LazyResultTable, NO_COUNTERS, type RowSequence, type Value } from "../job/result.js";
-import { fieldsOfFiles } from "../sources/format-fields.js";
+import { fieldsOfFiles } from "../sources/model/format-fields.js";
 import { formatsWithKey, planKeySearch } from "./key-search.js";
 import { withRecordKeys } from "./named-keys.js";
 import { filesOf, type QueryState } from "./query-state.js";

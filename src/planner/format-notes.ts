@@ -4,7 +4,7 @@ import { nameList } from "../base/name-list.js";
 import { isDetected, shortName } from "../engine/front/formats.js";
 import { showsAllColumns, tablesOfQuery } from "../engine/front/sql.js";
 import { limitSimilarNotes, type Note, type NoteCode, noteOf } from "../job/note.js";
-import { hasTime } from "../sources/format-fields.js";
+import { hasTime } from "../sources/model/format-fields.js";
 import { canonicalNotes, isCanonicalEnough } from "./canonical-notes.js";
 import { joinedTables } from "./joined-tables.js";
 import { hasDeclaredColumns, type QueryState } from "./query-state.js";

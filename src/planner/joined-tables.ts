@@ -1,7 +1,7 @@
 /** Finds the files that a query joins as tables of reference data. Neither the time range nor seeking applies to them. */
 
 import { tablesOfQuery } from "../engine/front/sql.js";
-import { isLog } from "../sources/format-fields.js";
+import { isLog } from "../sources/model/format-fields.js";
 import type { FilesByFrom } from "./query-state.js";
 
 /** Returns the indexes of those files. `formatOf` returns undefined for an empty file. */

@@ -9,7 +9,7 @@ import { LEAF_BYTES } from "../job/tree.js";
 import { SAMPLE_PAGE_BYTES } from "../job/vertex-key.js";
 import type { FileDescription } from "../ports/source-catalog.js";
 import { originalNamesOf } from "../sources/duplicates/find-duplicates.js";
-import { unreadableFile } from "../sources/unreadable-file.js";
+import { unreadableFile } from "../sources/model/unreadable-file.js";
 
 /** One holder's file list. */
 export interface HolderAnswer {

@@ -14,7 +14,7 @@ import {
 } from "../engine/front/formats.js";
 import { columnNamesOf, FieldNames, fieldsOfMap } from "../engine/front/sql.js";
 import type { GuessedType, MapPlan, RecordKey } from "../engine/plan.js";
-import { fieldsOfFormats } from "../sources/format-fields.js";
+import { fieldsOfFormats } from "../sources/model/format-fields.js";
 import type { QueryParameters } from "./query-state.js";
 
 /** `formats` are the distinct formats of the files that the plan scans. */

@@ -2,8 +2,8 @@
 
 import { definedOnly } from "../base/defined-only.js";
 import type { Seek } from "../job/request.js";
-import { type SeekResult, seekTime } from "../sources/seek-time.js";
-import type { InputFile } from "../sources/source.js";
+import type { InputFile } from "../sources/model/source.js";
+import { type SeekResult, seekTime } from "../sources/sampling/seek-time.js";
 
 export interface SeekableFile extends SeekResult {
   /** Includes the holder, so that only the files of one machine are compared. */

@@ -8,7 +8,7 @@ import { missingText } from "../client/missing-text.js";
 import type { BufferedQuery, ClientOptions, QueryResult, Snapshot, TimeRange } from "../client/query-client.js";
 import { extentOf } from "../job/extent.js";
 import { mayHaveOtherRecords } from "../planner/access-logs.js";
-import { isAccessLog } from "../sources/format-fields.js";
+import { isAccessLog } from "../sources/model/format-fields.js";
 import type { QueryRunner, ReportOptions } from "./access-report.js";
 import { collectPage } from "./collect-page.js";
 import { collectReport } from "./collect-report.js";

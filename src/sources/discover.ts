@@ -15,8 +15,8 @@ import { type Attempt, type CopiedFile, GrowingCopies, mayBeGrowing } from "./du
 import { identityOf } from "./files/file-identity.js";
 import { readerAt, readRange } from "./files/read-at.js";
 import { type FileStat, mayMissFiles, type Snapshot } from "./files/snapshot.js";
-import { asInputError, InputError } from "./input-error.js";
-import type { DescribedFile, Listing, Source } from "./source.js";
+import { asInputError, InputError } from "./model/input-error.js";
+import type { DescribedFile, Listing, Source } from "./model/source.js";
 
 /** How long discovery waits for rotation to finish. Renames take milliseconds, and copying a large log takes seconds. */
 const TIMEOUT_MS = 5_000;

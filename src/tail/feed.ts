@@ -20,8 +20,8 @@ import {
   withNewlines,
 } from "../sources/follow/line-ends.js";
 import type { LogPlace } from "../sources/follow/log-place.js";
-import { InputError } from "../sources/input-error.js";
-import { SAMPLE_BYTES, sampleOf } from "../sources/sample.js";
+import { InputError } from "../sources/model/input-error.js";
+import { SAMPLE_BYTES, sampleOf } from "../sources/sampling/sample.js";
 import { CONTINUATION_MS, completeBytes, type Outlook } from "./complete-records.js";
 import { RecordMatcher } from "./record-matcher.js";
 

@@ -8,13 +8,13 @@ import { FormatError } from "../engine/front/formats.js";
 import type { LogRecord } from "../engine/front/search.js";
 import { QueryError } from "../engine/front/sql.js";
 import type { FeedBatch, FileGap, FilePosition } from "../generated/logmr/v1/tail.js";
-import { InputError } from "../sources/input-error.js";
 import type { JournalEntry } from "../sources/journal/export-parser.js";
 import { layoutOf, listJournalFiles, stateOf } from "../sources/journal/journal-files.js";
 import { JOURNAL, type JournalSelection } from "../sources/journal/journal-name.js";
 import { journalBytes } from "../sources/journal/journal-source.js";
 import { findEntry, readEntries } from "../sources/journal/journalctl.js";
-import { SAMPLE_BYTES } from "../sources/sample.js";
+import { InputError } from "../sources/model/input-error.js";
+import { SAMPLE_BYTES } from "../sources/sampling/sample.js";
 import { type FeedRequest, recordToWire } from "./feed.js";
 import { RecordMatcher } from "./record-matcher.js";
 

@@ -20,7 +20,7 @@ import { segmentsOf } from "../job/format-segments.js";
 import { inMemory, type ResultTable } from "../job/result.js";
 import { compileStage, resumeAfter } from "../planner/compile-stage.js";
 import { type QueryState, widenFormats } from "../planner/query-state.js";
-import { findDirectives } from "../sources/find-directives.js";
+import { findDirectives } from "../sources/sampling/find-directives.js";
 import { ContextWindow } from "./context-window.js";
 
 /** Complete records of a log. */

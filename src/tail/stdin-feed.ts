@@ -3,9 +3,9 @@
 import type { Readable } from "node:stream";
 import type { FeedBatch, TailQuery } from "../generated/logmr/v1/tail.js";
 import { lineEndOf, withNewlines } from "../sources/follow/line-ends.js";
-import { refuseEncodedStdin } from "../sources/known-bytes.js";
-import { SAMPLE_BYTES } from "../sources/sample.js";
-import { STDIN } from "../sources/stdin-reader.js";
+import { refuseEncodedStdin } from "../sources/reading/known-bytes.js";
+import { STDIN } from "../sources/reading/stdin-reader.js";
+import { SAMPLE_BYTES } from "../sources/sampling/sample.js";
 import { CONTINUATION_MS, completeBytes, type Outlook } from "./complete-records.js";
 import { recordToWire } from "./feed.js";
 import { RecordMatcher } from "./record-matcher.js";

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { runLocalQuery } from "../../src/client/local/local-query.js";
-import { stepOf } from "../../src/sources/known-bytes.js";
+import { stepOf } from "../../src/sources/reading/known-bytes.js";
 import { expectSame, FuzzError, unlessRefused } from "./check.js";
 import type { FuzzTarget } from "./fuzz.js";
 import { mutateBytes } from "./mutate.js";

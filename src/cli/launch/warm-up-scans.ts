@@ -9,8 +9,8 @@ import { compileQuery } from "../../engine/front/sql.js";
 import { newLedger } from "../../executor/chunk-ledger.js";
 import type { ThreadReply, ThreadRequest, ThreadStart } from "../../executor/protocol.js";
 import { makeQuota } from "../../executor/row-quota.js";
-import { fieldsOfFormats } from "../../sources/format-fields.js";
 import { inspectInputs, scanSourceOf } from "../../sources/local/inputs.js";
+import { fieldsOfFormats } from "../../sources/model/format-fields.js";
 
 const MEMORY_BYTES = 64 * 1024 * 1024;
 

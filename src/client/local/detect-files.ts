@@ -10,8 +10,8 @@ import {
 } from "../../engine/front/formats.js";
 import { readRange } from "../../sources/files/read-at.js";
 import { type InputFile, inspectInputs } from "../../sources/local/inputs.js";
-import { withReader } from "../../sources/open-reader.js";
-import { SAMPLE_BYTES, sampleOf } from "../../sources/sample.js";
+import { withReader } from "../../sources/reading/open-reader.js";
+import { SAMPLE_BYTES, sampleOf } from "../../sources/sampling/sample.js";
 import type { DetectedFile } from "../query-client.js";
 import { runLocalQuery } from "./local-query.js";
 

@@ -2,8 +2,8 @@
 
 import type { GroupStore, GrowingGroups } from "../../executor/growing-groups.js";
 import { refuseChanged } from "../../sources/files/file-version.js";
-import { InputError } from "../../sources/input-error.js";
 import type { InputFile } from "../../sources/local/inputs.js";
+import { InputError } from "../../sources/model/input-error.js";
 
 interface Kept {
   readonly groups: GrowingGroups;

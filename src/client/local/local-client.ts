@@ -3,10 +3,10 @@
 import { definedOnly } from "../../base/defined-only.js";
 import { exceedsEncoded, tooLargeMessage } from "../../cluster/job/result-codec.js";
 import type { ResultTable } from "../../job/result.js";
-import { refuseToFollowUrls } from "../../sources/input-error.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
 import { stateOfInputs } from "../../sources/local/inputs.js";
-import { STDIN } from "../../sources/stdin-reader.js";
+import { refuseToFollowUrls } from "../../sources/model/input-error.js";
+import { STDIN } from "../../sources/reading/stdin-reader.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import type { ClientOptions, DetectedFile, QueryClient, QueryRequest, QueryResult, Snapshot } from "../query-client.js";
 import type { GroupCache } from "./group-cache.js";

@@ -3,8 +3,8 @@
 import { statSync } from "node:fs";
 import { type Note, noteOf } from "../../job/note.js";
 import type { JobStatus } from "../../job/status.js";
-import { asInputError } from "../../sources/input-error.js";
 import type { InputFile } from "../../sources/local/inputs.js";
+import { asInputError } from "../../sources/model/input-error.js";
 
 type Status = Pick<JobStatus, "state" | "coverage" | "isMissingSizeUnknown" | "missing">;
 

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { MmdbError, readMmdb } from "../../engine/countries/read-mmdb.js";
 import { NO_COUNTERS, type ResultTable } from "../../job/result.js";
-import { asInputError, InputError } from "../../sources/input-error.js";
+import { asInputError, InputError } from "../../sources/model/input-error.js";
 
 let path: string | undefined;
 let table: ResultTable | undefined;

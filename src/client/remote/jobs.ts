@@ -7,7 +7,7 @@ import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest, jobIdOf
 import type { ResultTable } from "../../job/result.js";
 import { INPUT_CHANGED_ERROR, isTerminal } from "../../job/status.js";
 import type { AbsentMember } from "../../node/node-service.js";
-import { checkSources, confinement } from "../../sources/confinement.js";
+import { checkSources, confinement } from "../../sources/model/confinement.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import type { ClientOptions, QueryObserver, QueryRequest } from "../query-client.js";
 import { bindInputs } from "./bind-inputs.js";

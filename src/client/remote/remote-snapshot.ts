@@ -1,7 +1,7 @@
 /** A snapshot of a cluster's source: each job continues the previous one, so all read the files that the first found. */
 
 import type { JobRequest } from "../../job/request.js";
-import { SUPPLIED_FIELDS } from "../../sources/format-fields.js";
+import { SUPPLIED_FIELDS } from "../../sources/model/format-fields.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import { preferCanonical } from "../prefer-canonical.js";
 import type { BufferedQuery, ClientOptions, Snapshot } from "../query-client.js";

@@ -6,7 +6,7 @@ import { FormatError, resolveFormat } from "../../engine/front/formats.js";
 import { fileKeyOf, type LogRecord, searchPredicate } from "../../engine/front/search.js";
 import type { FeedBatch, FilePosition, FollowResponse } from "../../generated/logmr/v1/tail.js";
 import { isJournalName, JOURNAL, parseJournalName } from "../../sources/journal/journal-name.js";
-import { STDIN } from "../../sources/stdin-reader.js";
+import { STDIN } from "../../sources/reading/stdin-reader.js";
 import { CommandError, EXIT, exitCodeOf } from "../exit-codes.js";
 import type { TailGap } from "../library/types.js";
 import { nodeFor } from "../open-client.js";

@@ -3,7 +3,7 @@
 import type { Backtest } from "../../analysis/rules/backtest.js";
 import { listAlerts } from "../../client/remote/alerts.js";
 import type { ListedRule } from "../../cluster/alerts/listed-rule.js";
-import { permitsSource } from "../../sources/confinement.js";
+import { permitsSource } from "../../sources/model/confinement.js";
 import { HttpError } from "../failure.js";
 import { required, text } from "../parameters.js";
 import { type Emit, eventRoute, jsonRoute } from "../route.js";

@@ -4,7 +4,7 @@ import { withNode } from "../../client/remote/connect.js";
 import type { RoamingClient } from "../../client/remote/roaming-client.js";
 import { lookupsOfQuery, sourcesOfQuery } from "../../engine/front/sql.js";
 import { type JobStatus, withoutContinued } from "../../job/status.js";
-import { permitsSource } from "../../sources/confinement.js";
+import { permitsSource } from "../../sources/model/confinement.js";
 import { HttpError } from "../failure.js";
 import { required, text } from "../parameters.js";
 import { type Emit, eventRoute, jsonRoute } from "../route.js";

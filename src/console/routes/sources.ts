@@ -1,9 +1,9 @@
 import { unreachableNote, withNode } from "../../client/remote/connect.js";
 import { shortName } from "../../engine/front/formats.js";
-import { permitsSource } from "../../sources/confinement.js";
 import { isJournalName, parseJournalName } from "../../sources/journal/journal-name.js";
 import { journalBytes } from "../../sources/journal/journal-source.js";
 import { inspectInputs } from "../../sources/local/inputs.js";
+import { permitsSource } from "../../sources/model/confinement.js";
 import { displayName } from "../../sources/objects/object-url.js";
 import { failureOf } from "../failure.js";
 import { jsonRoute } from "../route.js";

@@ -16,9 +16,9 @@ import { distinctNotes, limitSimilarNotes, type Note, noteOf } from "../../job/n
 import type { LazyResultTable, ScanCounters } from "../../job/result.js";
 import { wholeJobSpan } from "../../job/tree.js";
 import type { PlanJob, Planner } from "../../ports/planner.js";
-import { formatThroughout } from "../../sources/find-directives.js";
-import { KEY_SAMPLE_BYTES, sampleKeys } from "../../sources/sample-keys.js";
-import type { InputFile } from "../../sources/source.js";
+import type { InputFile } from "../../sources/model/source.js";
+import { formatThroughout } from "../../sources/sampling/find-directives.js";
+import { KEY_SAMPLE_BYTES, sampleKeys } from "../../sources/sampling/sample-keys.js";
 import { compileStage, resumeAfter, type Stage } from "../compile-stage.js";
 import { formatNotes } from "../format-notes.js";
 import {

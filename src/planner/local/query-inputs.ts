@@ -1,10 +1,10 @@
 /** Resolves the inputs of a local query: its arguments, or the files that its FROM clauses name. */
 
 import { sourcesOfQuery, tablesOfQuery } from "../../engine/front/sql.js";
-import { hasTime, isLog } from "../../sources/format-fields.js";
-import { InputError } from "../../sources/input-error.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
 import { type InputFile, type InspectionOptions, inspectInputs } from "../../sources/local/inputs.js";
+import { hasTime, isLog } from "../../sources/model/format-fields.js";
+import { InputError } from "../../sources/model/input-error.js";
 import { displayName } from "../../sources/objects/object-url.js";
 import { type FilesByFrom, mergeSelections } from "../query-state.js";
 

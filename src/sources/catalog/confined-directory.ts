@@ -8,8 +8,8 @@ import { join, normalize } from "node:path";
 import { compileGlob, type Glob, splitGlob } from "../../base/glob.js";
 import { snapshotOf } from "../files/snapshot.js";
 import { codeOf, isNotFound, isWithin, skippedLink, walkFiles } from "../files/walk-files.js";
-import { InputError } from "../input-error.js";
-import type { Listing } from "../source.js";
+import { InputError } from "../model/input-error.js";
+import type { Listing } from "../model/source.js";
 
 /** Maximum number of files that one glob may match. */
 const MAX_FILES = 100_000;

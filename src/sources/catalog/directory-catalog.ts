@@ -8,7 +8,7 @@ import { includesSource, type Sources } from "../../job/submitter.js";
 import type { Clock } from "../../ports/clock.js";
 import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
 import { identityOf } from "../files/file-identity.js";
-import { unreadableFile } from "../unreadable-file.js";
+import { unreadableFile } from "../model/unreadable-file.js";
 import { ConfinedDirectory, type SourceScope } from "./confined-directory.js";
 import { FileInspector } from "./file-inspector.js";
 import { HeldFiles, isContentOf } from "./held-files.js";

@@ -9,7 +9,7 @@ import type { ManifestFile } from "../../job/manifest.js";
 import { foldDigests } from "../../job/vertex-key.js";
 import type { OpenOutcome } from "../../ports/source-catalog.js";
 import { identityOf } from "../files/file-identity.js";
-import { fileLocator } from "../open-reader.js";
+import { fileLocator } from "../reading/open-reader.js";
 import type { FileInspector } from "./file-inspector.js";
 import { canReopen } from "./pinned-files.js";
 

@@ -12,7 +12,7 @@ import { memberLocator } from "../archives/open-archive.js";
 import type { TarMember } from "../archives/tar.js";
 import { Discovery } from "../discover.js";
 import { readerAt } from "../files/read-at.js";
-import { InputError } from "../input-error.js";
+import { InputError } from "../model/input-error.js";
 import { ConfinedDirectory, type SourceScope } from "./confined-directory.js";
 import { DescriptionCache } from "./description-cache.js";
 import { type DirectoryRequest, describeDirectory } from "./directory-source.js";

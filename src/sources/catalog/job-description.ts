@@ -6,9 +6,9 @@ import type { Digest } from "../../base/ids.js";
 import { samplePagesOf } from "../../job/vertex-key.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
 import { endOfLastLine, type ReadAt, readRange } from "../files/read-at.js";
-import { withReader } from "../open-reader.js";
-import { sampleKeys } from "../sample-keys.js";
-import type { InputFile } from "../source.js";
+import type { InputFile } from "../model/source.js";
+import { withReader } from "../reading/open-reader.js";
+import { sampleKeys } from "../sampling/sample-keys.js";
 import { DirectiveCache } from "./directive-cache.js";
 
 const directives = new DirectiveCache();

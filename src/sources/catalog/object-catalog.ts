@@ -2,9 +2,9 @@
 
 import { isEncoding, type ManifestFile } from "../../job/manifest.js";
 import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
+import { unreadableFile } from "../model/unreadable-file.js";
 import { displayName, isS3Url, problemWithUrl } from "../objects/object-url.js";
-import { objectLocator } from "../open-reader.js";
-import { unreadableFile } from "../unreadable-file.js";
+import { objectLocator } from "../reading/open-reader.js";
 import { FileInspector } from "./file-inspector.js";
 import { ObjectLocation, parseGeneration } from "./object-location.js";
 

@@ -2,7 +2,7 @@
 
 import { messageOf } from "../../base/message-of.js";
 import { type EncodingStep, isEncoding, stepsOf } from "../../job/manifest.js";
-import { InputError } from "../input-error.js";
+import { InputError } from "../model/input-error.js";
 import { ExpansionError } from "./expansion-guard.js";
 import { MemoryLimitError, MissingKeyError, UNEXPECTED_END, UnsupportedDataError } from "./parts.js";
 

@@ -8,8 +8,8 @@ import type { Encoding, EncodingStep } from "../../job/manifest.js";
 import { decodedText } from "../decoding/decoded-text.js";
 import { DecodingError } from "../decoding/decoding-error.js";
 import { partsOf, readPrefix } from "../decoding/parts.js";
-import { compressionOf, isAge } from "../known-bytes.js";
-import { isBeingWritten } from "../quiet-time.js";
+import { isBeingWritten } from "../model/quiet-time.js";
+import { compressionOf, isAge } from "../reading/known-bytes.js";
 import { CompressedComparison } from "./compressed-comparison.js";
 
 /**

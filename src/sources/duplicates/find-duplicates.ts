@@ -4,8 +4,8 @@ import { closeSync, fstatSync, readSync } from "node:fs";
 import { nameList } from "../../base/name-list.js";
 import { identityOf } from "../files/file-identity.js";
 import type { FileStat, Snapshot } from "../files/snapshot.js";
-import { InputError } from "../input-error.js";
-import { isBeingWritten } from "../quiet-time.js";
+import { InputError } from "../model/input-error.js";
+import { isBeingWritten } from "../model/quiet-time.js";
 import { type CompressedCopies, type CopyVerdict, hasGzipSizeOf } from "./compressed-copies.js";
 
 /** Matches `access.log.1.gz` and captures `access.log.1`. */

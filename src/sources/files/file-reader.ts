@@ -5,7 +5,7 @@
 import { closeSync, openSync } from "node:fs";
 import type { ByteReader } from "../../engine/front/bytes.js";
 import type { ByteWindow, Locator } from "../../ports/executor.js";
-import { asInputError, InputError } from "../input-error.js";
+import { asInputError, InputError } from "../model/input-error.js";
 import { type ReadAt, readerAt } from "./read-at.js";
 
 const WHOLE: ByteWindow = { start: 0, end: Number.POSITIVE_INFINITY };

@@ -5,8 +5,8 @@
 
 import { closeSync, fstatSync, openSync, readSync, type Stats, statSync } from "node:fs";
 import { crc32Of } from "../../base/crc32.js";
-import { asInputError, InputError } from "../input-error.js";
-import { isBeingWritten } from "../quiet-time.js";
+import { asInputError, InputError } from "../model/input-error.js";
+import { isBeingWritten } from "../model/quiet-time.js";
 
 /** Enough to recognize a file that was truncated and has grown again, because its first timestamps differ. */
 export const HEAD_BYTES = 4 * 1024;

@@ -5,8 +5,8 @@ import { readdir, realpath, stat } from "node:fs/promises";
 import { join, sep } from "node:path";
 import { compileGlob } from "../../base/glob.js";
 import { originalOfLeftover } from "../../base/rotated-names.js";
-import { InputError } from "../input-error.js";
-import { isBeingWritten } from "../quiet-time.js";
+import { InputError } from "../model/input-error.js";
+import { isBeingWritten } from "../model/quiet-time.js";
 
 /** All paths are relative to the root of the walk. */
 export interface Walk {

@@ -1,7 +1,7 @@
 /** Decides whether the content of a file can be followed. */
 
 import { isUtf8 } from "node:buffer";
-import { isAge, isBinary, stepOf } from "../known-bytes.js";
+import { isAge, isBinary, stepOf } from "../reading/known-bytes.js";
 import type { FileText } from "./file-text.js";
 
 /**

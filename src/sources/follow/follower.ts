@@ -8,7 +8,7 @@
  */
 
 import { identityOf } from "../files/file-identity.js";
-import { InputError } from "../input-error.js";
+import { InputError } from "../model/input-error.js";
 import { kindOf } from "./file-kind.js";
 import { FileText } from "./file-text.js";
 import type { FileGap, FilePosition, FollowedFile } from "./followed-file.js";

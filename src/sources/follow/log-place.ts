@@ -6,9 +6,9 @@ import { firstWordOf, unrotatedPath } from "../../base/rotated-names.js";
 import { ConfinedDirectory, type SourceScope } from "../catalog/confined-directory.js";
 import { identityOf } from "../files/file-identity.js";
 import { type FileStat, snapshotOf } from "../files/snapshot.js";
-import { asInputError, InputError } from "../input-error.js";
 import { FileSource } from "../local/file-source.js";
-import type { Listing } from "../source.js";
+import { asInputError, InputError } from "../model/input-error.js";
+import type { Listing } from "../model/source.js";
 
 export interface LogPlace {
   /** Returns one listing for each pattern. A pattern that matches nothing is not an error. */

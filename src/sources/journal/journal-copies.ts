@@ -7,7 +7,7 @@ import { statfsSync } from "node:fs";
 import { formatByteSize } from "../../base/byte-size.js";
 import { messageOf } from "../../base/message-of.js";
 import type { Extent } from "../../job/extent.js";
-import { InputError } from "../input-error.js";
+import { InputError } from "../model/input-error.js";
 import { type CopyStorage, DAY_MS, JournalCopy, startOfDay } from "./journal-copy.js";
 import { JOURNAL, type JournalSelection, journalName } from "./journal-name.js";
 import { Spool } from "./spool.js";

@@ -1,6 +1,6 @@
 /** The entries of a journal from some time on, in temporary files. Updating it reads only the entries after its cursor. */
 
-import { InputError } from "../input-error.js";
+import { InputError } from "../model/input-error.js";
 import type { JournalEntry } from "./export-parser.js";
 import { type JournalFiles, listJournalFiles, wasOnlyAppended, wasVacuumed } from "./journal-files.js";
 import { type JournalSelection, journalName } from "./journal-name.js";

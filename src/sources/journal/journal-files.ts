@@ -6,7 +6,7 @@
 import { closeSync, openSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { identityOf } from "../files/file-identity.js";
-import { asInputError, InputError } from "../input-error.js";
+import { asInputError, InputError } from "../model/input-error.js";
 import { type JournalSelection, journalName } from "./journal-name.js";
 
 export interface JournalFile {

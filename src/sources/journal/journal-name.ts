@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { expandBraces } from "../../base/glob-braces.js";
-import { InputError } from "../input-error.js";
+import { InputError } from "../model/input-error.js";
 
 export const JOURNAL = "journal:";
 

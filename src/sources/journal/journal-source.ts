@@ -2,8 +2,8 @@
 
 import { tmpdir } from "node:os";
 import type { Extent } from "../../job/extent.js";
-import { confinement, forbiddenInput } from "../confinement.js";
-import type { InputFile, Source } from "../source.js";
+import { confinement, forbiddenInput } from "../model/confinement.js";
+import type { InputFile, Source } from "../model/source.js";
 import { JournalCopies } from "./journal-copies.js";
 import { noJournal } from "./journal-copy.js";
 import { listJournalFiles, stateOf } from "./journal-files.js";

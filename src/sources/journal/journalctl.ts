@@ -2,7 +2,7 @@
 
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { InputError } from "../input-error.js";
+import { InputError } from "../model/input-error.js";
 import { ExportParser, type JournalEntry } from "./export-parser.js";
 import { isJournalFile, layoutOf, listJournalFiles } from "./journal-files.js";
 import { type JournalSelection, journalName } from "./journal-name.js";

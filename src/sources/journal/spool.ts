@@ -5,9 +5,9 @@ import { closeSync, ftruncateSync } from "node:fs";
 import type { Locator } from "../../ports/executor.js";
 import { FileAppender, openTemporaryFile, type TemporaryFile } from "../../runtime/private-file.js";
 import { readerAt } from "../files/read-at.js";
-import { fileLocator } from "../open-reader.js";
-import { formatOf, sampleOf } from "../sample.js";
-import type { InputFile } from "../source.js";
+import type { InputFile } from "../model/source.js";
+import { fileLocator } from "../reading/open-reader.js";
+import { formatOf, sampleOf } from "../sampling/sample.js";
 
 /** A descriptor number that is closed earlier could be reused while a span waits for a thread; see `held-files.ts`. */
 const CLOSE_DELAY_MS = 3_600_000;

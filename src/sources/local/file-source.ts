@@ -6,17 +6,17 @@ import { join, relative } from "node:path";
 import { compileGlob, preferExactMatch, splitGlob } from "../../base/glob.js";
 import type { Locator } from "../../ports/executor.js";
 import { localArchive, openArchive } from "../archives/open-archive.js";
-import { type Confinement, confinement, forbiddenInput } from "../confinement.js";
-import { describeFile } from "../describe-file.js";
-import { readHeads, sendToHelper } from "../file-heads.js";
 import { type FileVersion, FileVersions, HEAD_BYTES, versionWith } from "../files/file-version.js";
 import { type Snapshot, snapshotOf } from "../files/snapshot.js";
 import { skippedLink, walkFiles } from "../files/walk-files.js";
-import { asInputError, InputError, isLikeSource } from "../input-error.js";
+import { type Confinement, confinement, forbiddenInput } from "../model/confinement.js";
+import { asInputError, InputError, isLikeSource } from "../model/input-error.js";
+import type { InputFile, Listing, Source } from "../model/source.js";
 import { isUrl } from "../objects/object-url.js";
-import { fileLocator } from "../open-reader.js";
-import { formatOf } from "../sample.js";
-import type { InputFile, Listing, Source } from "../source.js";
+import { fileLocator } from "../reading/open-reader.js";
+import { describeFile } from "../sampling/describe-file.js";
+import { readHeads, sendToHelper } from "../sampling/file-heads.js";
+import { formatOf } from "../sampling/sample.js";
 
 /** With more files than this, the small ones are described in a batch. */
 const MANY_FILES = 100;

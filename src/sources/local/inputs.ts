@@ -5,12 +5,12 @@ import { limitNotes } from "../../base/limit-notes.js";
 import type { Extent } from "../../job/extent.js";
 import type { ScanRange } from "../../ports/executor.js";
 import type { OpenedFile } from "../../ports/source-catalog.js";
-import { confinement } from "../confinement.js";
 import { Discovery, listAll } from "../discover.js";
 import { isJournalName } from "../journal/journal-name.js";
+import { confinement } from "../model/confinement.js";
+import type { InputFile, Listing, Source } from "../model/source.js";
 import { isUrl } from "../objects/object-url.js";
-import type { InputFile, Listing, Source } from "../source.js";
-import { STDIN } from "../stdin-reader.js";
+import { STDIN } from "../reading/stdin-reader.js";
 import { FileSource, type SamplingOptions } from "./file-source.js";
 import { stdinSource } from "./stdin-source.js";
 

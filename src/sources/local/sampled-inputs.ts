@@ -1,7 +1,7 @@
 /** Samples large logs in small, evenly spaced pieces, for a quick estimate of their content. */
 
 import { directiveOf } from "../../engine/front/formats.js";
-import { copyOf, type InputFile } from "../source.js";
+import { copyOf, type InputFile } from "../model/source.js";
 
 /** Smaller inputs are read in full just as quickly. */
 const MIN_BYTES = 48 * 1024 * 1024;

@@ -1,11 +1,11 @@
 /** Standard input as a source. */
 
-import { readsJson } from "../encodings.js";
-import { refuseEncodedStdin } from "../known-bytes.js";
-import { STDIN_LOCATOR } from "../open-reader.js";
-import { formatOf, SAMPLE_BYTES } from "../sample.js";
-import type { InputFile, Source } from "../source.js";
-import { openStdin, STDIN } from "../stdin-reader.js";
+import type { InputFile, Source } from "../model/source.js";
+import { readsJson } from "../reading/encodings.js";
+import { refuseEncodedStdin } from "../reading/known-bytes.js";
+import { STDIN_LOCATOR } from "../reading/open-reader.js";
+import { openStdin, STDIN } from "../reading/stdin-reader.js";
+import { formatOf, SAMPLE_BYTES } from "../sampling/sample.js";
 
 /** `format` is the value of `--format`. The sample is read at once, so that waiting for it does not count toward discovery's timeout. */
 export function stdinSource(format: string | undefined): Source<InputFile> {

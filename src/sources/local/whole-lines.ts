@@ -4,8 +4,8 @@
  */
 
 import { endOfLastLine } from "../files/read-at.js";
-import { withReader } from "../open-reader.js";
-import { copyOf, type InputFile } from "../source.js";
+import { copyOf, type InputFile } from "../model/source.js";
+import { withReader } from "../reading/open-reader.js";
 
 /** Smaller inputs are read again just as quickly. */
 const LARGE_LIVE_BYTES = 8 * 1024 * 1024;

@@ -1,4 +1,4 @@
-import { InputError } from "../input-error.js";
+import { InputError } from "../model/input-error.js";
 
 /**
  * - `transient`: the same request may succeed later.

@@ -7,9 +7,9 @@ import { futimesSync, statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import type { Locator } from "../../ports/executor.js";
 import { openTemporaryFile, type TemporaryFile, writeAt } from "../../runtime/private-file.js";
-import type { StoredBytes } from "../describe-file.js";
 import { readerAt } from "../files/read-at.js";
-import { fileLocator } from "../open-reader.js";
+import { fileLocator } from "../reading/open-reader.js";
+import type { StoredBytes } from "../sampling/describe-file.js";
 import { FetchError } from "./fetch-error.js";
 import { fetchWhole } from "./fetch-object.js";
 

@@ -10,7 +10,7 @@ import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { combinePlans, type QueryPlan } from "../../../src/engine/plan.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
-import { fieldsOfFormats } from "../../../src/sources/format-fields.js";
+import { fieldsOfFormats } from "../../../src/sources/model/format-fields.js";
 import { bytesOf, memoryReader, wholeRange } from "../../unit/engine/plans.js";
 
 const KEYS = [

@@ -7,7 +7,7 @@ import { combinePlans, type QueryPlan } from "../../../src/engine/plan.js";
 import type { VertexRange } from "../../../src/engine/range-scanner.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
-import { fieldsOfFormats } from "../../../src/sources/format-fields.js";
+import { fieldsOfFormats } from "../../../src/sources/model/format-fields.js";
 import { bytesOf, memoryReader, wholeRange } from "../../unit/engine/plans.js";
 import { logText } from "./log-text.js";
 

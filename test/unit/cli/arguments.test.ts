@@ -9,7 +9,7 @@ import { FormatError } from "../../../src/engine/formats/format-error.js";
 import { ScalarError } from "../../../src/engine/functions/scalar-error.js";
 import { ScanError } from "../../../src/engine/operators/scan-error.js";
 import { QueryError } from "../../../src/engine/sql/query-error.js";
-import { InputError } from "../../../src/sources/input-error.js";
+import { InputError } from "../../../src/sources/model/input-error.js";
 
 const NOW_MS = Date.UTC(2024, 0, 31, 12);
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { drawScreen } from "../../../src/cli/output/live-screen.js";
 import { followLogs } from "../../../src/cli/report/follow-logs.js";
 import { CommandError, EXIT } from "../../../src/client/exit-codes.js";
-import { InputError } from "../../../src/sources/input-error.js";
+import { InputError } from "../../../src/sources/model/input-error.js";
 
 describe("followLogs", () => {
   it("rebuilds the report once per change, and after a file was missing", async () => {

@@ -7,7 +7,7 @@ import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import type { MapPlan } from "../../../src/engine/plan.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
-import { fieldsOfFormats } from "../../../src/sources/format-fields.js";
+import { fieldsOfFormats } from "../../../src/sources/model/format-fields.js";
 import { memoryReader, wholeRange } from "../engine/plans.js";
 
 const ROWS = 5000;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Member } from "../../../src/cluster/member.js";
 import { askRemoteHolders, type Describe } from "../../../src/planner/ask-remote-holders.js";
-import { unreadableFile } from "../../../src/sources/unreadable-file.js";
+import { unreadableFile } from "../../../src/sources/model/unreadable-file.js";
 import { SimulatedTime } from "../../sim/simulated-time.js";
 
 const HOLDERS = ["a", "b", "c", "d"].map((id) => ({ id, name: id, state: "alive" }) as Member);

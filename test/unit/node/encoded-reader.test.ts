@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
-import { EncodedReader } from "../../../src/sources/encoded-reader.js";
+import { EncodedReader } from "../../../src/sources/reading/encoded-reader.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-encoded-reader-"));
 afterAll(() => rmSync(directory, { recursive: true }));

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { crc32, gzipSync } from "node:zlib";
 import { afterAll, expect, test } from "vitest";
-import { type FileHead, helpReadHeads, readHeads } from "../../../src/sources/file-heads.js";
+import { type FileHead, helpReadHeads, readHeads } from "../../../src/sources/sampling/file-heads.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-heads-"));
 afterAll(() => rmSync(directory, { recursive: true }));

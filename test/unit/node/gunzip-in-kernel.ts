@@ -2,8 +2,8 @@
 
 import { Inflater } from "../../../src/engine/kernels/inflater.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
-import { GzipMembers } from "../../../src/sources/gzip-members.js";
-import { TextCheck } from "../../../src/sources/text-check.js";
+import { GzipMembers } from "../../../src/sources/reading/gzip-members.js";
+import { TextCheck } from "../../../src/sources/reading/text-check.js";
 
 const kernels = Kernels.instantiate();
 const inflater = new Inflater(kernels);

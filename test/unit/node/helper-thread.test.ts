@@ -8,7 +8,7 @@ import { newLedger } from "../../../src/executor/chunk-ledger.js";
 import { HelperThread } from "../../../src/executor/helper-thread.js";
 import { makeQuota } from "../../../src/executor/row-quota.js";
 import { THREAD_PROGRAM } from "../../../src/executor/thread-program.js";
-import { fieldsOfFormats } from "../../../src/sources/format-fields.js";
+import { fieldsOfFormats } from "../../../src/sources/model/format-fields.js";
 
 const plan: QueryPlan = compileQuery("SELECT url, count(*) AS hits GROUP BY url ORDER BY hits DESC LIMIT 1", {
   nowMs: 0,

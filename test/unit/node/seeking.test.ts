@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { type SeekableFile, seekOffsets } from "../../../src/planner/seek-offsets.js";
-import { fileLocator } from "../../../src/sources/open-reader.js";
-import { seekTime } from "../../../src/sources/seek-time.js";
+import { fileLocator } from "../../../src/sources/reading/open-reader.js";
+import { seekTime } from "../../../src/sources/sampling/seek-time.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-seek-"));
 afterAll(() => rmSync(directory, { recursive: true }));

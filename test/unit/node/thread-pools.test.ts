@@ -11,7 +11,7 @@ import { LocalPool } from "../../../src/executor/local-pool.js";
 import { ThreadPool } from "../../../src/executor/thread-pool.js";
 import { THREAD_PROGRAM } from "../../../src/executor/thread-program.js";
 import type { Executor, PartialHandle, ScanRange } from "../../../src/ports/executor.js";
-import { fieldsOfFormats } from "../../../src/sources/format-fields.js";
+import { fieldsOfFormats } from "../../../src/sources/model/format-fields.js";
 
 const FAULTS = join(packageRoot(), "test/faults/deadly-reads.cjs");
 /** Far longer than a step takes on a busy machine, and short enough to wait for four times. */

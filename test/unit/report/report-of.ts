@@ -12,9 +12,9 @@ import { collectLogReport } from "../../../src/report/logs/collect-log-report.js
 import type { LogReport } from "../../../src/report/logs/log-model.js";
 import type { AccessReport } from "../../../src/report/report-model.js";
 import type { LogSample } from "../../../src/report/speculation.js";
-import { fieldsOfFormats } from "../../../src/sources/format-fields.js";
 import { inspectInputs } from "../../../src/sources/local/inputs.js";
 import { samplePieces } from "../../../src/sources/local/sampled-inputs.js";
+import { fieldsOfFormats } from "../../../src/sources/model/format-fields.js";
 
 const FORMAT = "combined";
 

@@ -17,7 +17,7 @@ import {
   selectUnits,
 } from "../../../src/sources/journal/journal-name.js";
 import { Spool } from "../../../src/sources/journal/spool.js";
-import { withReader } from "../../../src/sources/open-reader.js";
+import { withReader } from "../../../src/sources/reading/open-reader.js";
 import { exportField } from "../../e2e/journal-writer.js";
 
 describe("A journal input", () => {

@@ -4,7 +4,7 @@ import { CountryRanges, CountryTable } from "../../../../src/engine/countries/co
 import { CUSTOM_COUNTRIES } from "../../../../src/engine/sql/compile-options.js";
 import { compileQuery } from "../../../../src/engine/sql/compile-query.js";
 import { NO_COUNTERS } from "../../../../src/job/result.js";
-import { fieldsOfFormats } from "../../../../src/sources/format-fields.js";
+import { fieldsOfFormats } from "../../../../src/sources/model/format-fields.js";
 
 const ranges = new CountryRanges();
 ranges.add(0, 0x0a00_0000, "AT");

@@ -4,7 +4,7 @@ import { formatByName, shortName } from "../../../../src/engine/formats/formats.
 import { Kernels } from "../../../../src/engine/kernels/kernels.js";
 import { VertexAccumulator } from "../../../../src/engine/vertex-accumulator.js";
 import { formatOfSegments, formatWithin, segmentsOf } from "../../../../src/job/format-segments.js";
-import { findDirectives } from "../../../../src/sources/find-directives.js";
+import { findDirectives } from "../../../../src/sources/sampling/find-directives.js";
 import { RandomStream } from "../../../sim/random-stream.js";
 import { bytesOf, field, memoryReader, plan, TIME, tableOf, wholeRange } from "../plans.js";
 

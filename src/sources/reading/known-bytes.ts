@@ -1,7 +1,7 @@
 /** Magic numbers of the file types that are decoded, and of those that are rejected with advice. */
 
-import type { EncodingStep } from "../job/manifest.js";
-import { InputError } from "./input-error.js";
+import type { EncodingStep } from "../../job/manifest.js";
+import { InputError } from "../model/input-error.js";
 
 interface FileType {
   /** A string stands for its ASCII bytes. */

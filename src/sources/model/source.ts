@@ -3,10 +3,10 @@
  * {@link Source}, select it in `local/inputs.ts`, and add its kind of locator to `open-reader.ts`.
  */
 
-import type { Encoding } from "../job/manifest.js";
-import type { Locator } from "../ports/executor.js";
-import type { FileVersion } from "./files/file-version.js";
-import type { Snapshot } from "./files/snapshot.js";
+import type { Encoding } from "../../job/manifest.js";
+import type { Locator } from "../../ports/executor.js";
+import type { FileVersion } from "../files/file-version.js";
+import type { Snapshot } from "../files/snapshot.js";
 import type { InputError } from "./input-error.js";
 
 export interface Source<File extends DescribedFile> {

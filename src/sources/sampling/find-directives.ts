@@ -2,10 +2,10 @@
  * Finds lines that may change a file's format, such as `#Fields: …`, in one pass and without splitting the other lines.
  */
 
-import type { ByteReader } from "../engine/front/bytes.js";
-import { type DirectiveLine, directiveOf, formatFrom } from "../engine/front/formats.js";
-import { isOneShot, withReader } from "./open-reader.js";
-import type { InputFile } from "./source.js";
+import type { ByteReader } from "../../engine/front/bytes.js";
+import { type DirectiveLine, directiveOf, formatFrom } from "../../engine/front/formats.js";
+import type { InputFile } from "../model/source.js";
+import { isOneShot, withReader } from "../reading/open-reader.js";
 
 const BLOCK_BYTES = 1024 * 1024;
 /** A longer directive is truncated. */

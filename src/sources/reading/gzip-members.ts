@@ -4,7 +4,7 @@
  */
 
 import { crc32 } from "node:zlib";
-import type { InflatedBlock, Inflater } from "../engine/front/bytes.js";
+import type { InflatedBlock, Inflater } from "../../engine/front/bytes.js";
 import { type MemberCheck, truncationError } from "./text-check.js";
 
 export interface BlockSink {

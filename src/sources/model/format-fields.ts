@@ -10,9 +10,9 @@ import {
   recordSpecOf,
   shadowsCanonical,
   withCanonicalFields,
-} from "../engine/front/formats.js";
-import type { FieldsOfFiles } from "../engine/front/sql.js";
-import { literalOf } from "../engine/front/time.js";
+} from "../../engine/front/formats.js";
+import type { FieldsOfFiles } from "../../engine/front/sql.js";
+import { literalOf } from "../../engine/front/time.js";
 import { withPodColumns } from "./pod-columns.js";
 
 /** A file and the format that it is read in. */

@@ -1,9 +1,9 @@
 /** Decompresses a small gzip file on the calling thread. Handing it to a decoder thread takes several times as long. */
 
 import { gunzipSync } from "node:zlib";
-import type { ByteReader } from "../engine/front/bytes.js";
+import type { ByteReader } from "../../engine/front/bytes.js";
+import { readRange } from "../files/read-at.js";
 import { PADDED_MEMBER } from "./encodings.js";
-import { readRange } from "./files/read-at.js";
 
 const MAX_STORED_BYTES = 32 * 1024;
 const MAX_TEXT_BYTES = 1024 * 1024;

@@ -1,10 +1,10 @@
 /** Samples more of a JSON or logfmt file than format detection does, so that `SELECT *` also shows rare keys. */
 
-import { columnsInLines, keyedSpecOf, MAX_COLUMNS, splitLines, withColumns } from "../engine/front/formats.js";
-import { type ReadAt, readRange } from "./files/read-at.js";
-import { isOneShot, withReader } from "./open-reader.js";
+import { columnsInLines, keyedSpecOf, MAX_COLUMNS, splitLines, withColumns } from "../../engine/front/formats.js";
+import { type ReadAt, readRange } from "../files/read-at.js";
+import type { InputFile, SampledFormat } from "../model/source.js";
+import { isOneShot, withReader } from "../reading/open-reader.js";
 import { SAMPLE_BYTES } from "./sample.js";
-import type { InputFile, SampledFormat } from "./source.js";
 
 /** Total number of bytes sampled for one query, divided evenly among its files. */
 export const KEY_SAMPLE_BYTES = 4 * 1024 * 1024;

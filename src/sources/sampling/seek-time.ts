@@ -3,11 +3,11 @@
  * in time order, and the probes test that assumption (docs/decisions/0091-seeking.md).
  */
 
-import { formatByName, RECORD_TIME, runFieldProgram } from "../engine/front/formats.js";
-import { formatWithin } from "../job/format-segments.js";
-import { type ReadAt, readRange } from "./files/read-at.js";
-import { withReader } from "./open-reader.js";
-import type { InputFile } from "./source.js";
+import { formatByName, RECORD_TIME, runFieldProgram } from "../../engine/front/formats.js";
+import { formatWithin } from "../../job/format-segments.js";
+import { type ReadAt, readRange } from "../files/read-at.js";
+import type { InputFile } from "../model/source.js";
+import { withReader } from "../reading/open-reader.js";
 
 const KIB = 1024;
 /** This much before the start time is read in any case. A file of up to this size is therefore read completely. */

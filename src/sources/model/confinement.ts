@@ -3,10 +3,10 @@
  * files and URLs are checked in `Source.list`, through which every path is found, and sources wherever a job is requested.
  */
 
-import { compileGlob } from "../base/glob.js";
-import { nameList } from "../base/name-list.js";
+import { compileGlob } from "../../base/glob.js";
+import { nameList } from "../../base/name-list.js";
+import { displayName } from "../objects/object-url.js";
 import { InputError } from "./input-error.js";
-import { displayName } from "./objects/object-url.js";
 
 export interface Confinement {
   /** Local files, directories, globs and URLs. */

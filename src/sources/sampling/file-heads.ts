@@ -5,14 +5,14 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
 import { crc32 } from "node:zlib";
-import { builtFile } from "../base/package-root.js";
-import { availableCpus } from "../runtime/cgroup-limits.js";
-import { HELPER_OPTIONS, registerPrestarted, takePrestarted } from "../runtime/prestarted-threads.js";
-import { isTar } from "./archives/tar.js";
-import { hasCarriageReturns } from "./decoding/carriage-returns.js";
-import { jsonFormOf } from "./decoding/json-form.js";
-import { HEAD_BYTES } from "./files/file-version.js";
-import { stepOf } from "./known-bytes.js";
+import { builtFile } from "../../base/package-root.js";
+import { availableCpus } from "../../runtime/cgroup-limits.js";
+import { HELPER_OPTIONS, registerPrestarted, takePrestarted } from "../../runtime/prestarted-threads.js";
+import { isTar } from "../archives/tar.js";
+import { hasCarriageReturns } from "../decoding/carriage-returns.js";
+import { jsonFormOf } from "../decoding/json-form.js";
+import { HEAD_BYTES } from "../files/file-version.js";
+import { stepOf } from "../reading/known-bytes.js";
 import { formatOf, SAMPLE_BYTES } from "./sample.js";
 
 export interface FileHead {

@@ -1,19 +1,19 @@
 /** Describes the logs in an open file: finds its encoding, skips leading NUL bytes, expands an archive and samples the text. */
 
 import { fstatSync } from "node:fs";
-import { nameList } from "../base/name-list.js";
-import type { Locator } from "../ports/executor.js";
-import { memberLocator, type OpenArchive } from "./archives/open-archive.js";
-import { headOf, type OpenFile, sampleText } from "./encodings.js";
-import { versionOf } from "./files/file-version.js";
-import { diskBytesOf, endOfHole } from "./files/leading-hole.js";
-import { endOfLastLine, type ReadAt, readerAt } from "./files/read-at.js";
-import { InputError } from "./input-error.js";
-import { isBinary } from "./known-bytes.js";
-import { fileLocator } from "./open-reader.js";
+import { nameList } from "../../base/name-list.js";
+import type { Locator } from "../../ports/executor.js";
+import { memberLocator, type OpenArchive } from "../archives/open-archive.js";
+import { versionOf } from "../files/file-version.js";
+import { diskBytesOf, endOfHole } from "../files/leading-hole.js";
+import { endOfLastLine, type ReadAt, readerAt } from "../files/read-at.js";
+import { InputError } from "../model/input-error.js";
+import type { InputFile } from "../model/source.js";
+import { headOf, type OpenFile, sampleText } from "../reading/encodings.js";
+import { isBinary } from "../reading/known-bytes.js";
+import { fileLocator } from "../reading/open-reader.js";
 import { formatOf, sampleOf } from "./sample.js";
 import { startOf } from "./seek-time.js";
-import type { InputFile } from "./source.js";
 
 export interface DescribeOptions {
   /** The value of `--format`. */

@@ -1,17 +1,17 @@
 /** Turns a {@link Locator} into a reader. This is the only place that knows how each kind of locator is read. */
 
 import { openSync } from "node:fs";
-import { assert } from "../base/assert.js";
-import type { ByteReader } from "../engine/front/bytes.js";
-import type { ByteWindow, Locator, ScanRange } from "../ports/executor.js";
-import type { OpenedFile } from "../ports/source-catalog.js";
+import { assert } from "../../base/assert.js";
+import type { ByteReader } from "../../engine/front/bytes.js";
+import type { ByteWindow, Locator, ScanRange } from "../../ports/executor.js";
+import type { OpenedFile } from "../../ports/source-catalog.js";
+import { FileReader } from "../files/file-reader.js";
+import type { ReadAt } from "../files/read-at.js";
+import type { InputFile } from "../model/source.js";
+import { openObject } from "../objects/object-reader.js";
+import type { RemoteObject } from "../objects/object-url.js";
 import { EncodedReader } from "./encoded-reader.js";
-import { FileReader } from "./files/file-reader.js";
-import type { ReadAt } from "./files/read-at.js";
-import { openObject } from "./objects/object-reader.js";
-import type { RemoteObject } from "./objects/object-url.js";
 import { openSmallGzip } from "./small-gzip.js";
-import type { InputFile } from "./source.js";
 import { openStdin, STDIN } from "./stdin-reader.js";
 
 /** `scanSize` is how far the caller will read. `fileName` appears in errors. `memoryBytes` limits a decompressor's window. */

@@ -7,14 +7,14 @@ import { randomUUID } from "node:crypto";
 import { closeSync, openSync, readSync, unlinkSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { assert } from "../base/assert.js";
-import type { ByteReader } from "../engine/front/bytes.js";
-import { hasCarriageReturns, replaceCarriageReturns } from "./decoding/carriage-returns.js";
-import { DecodingError, inputErrorOf, serializeError } from "./decoding/decoding-error.js";
-import { type JsonConverter, jsonConverter } from "./decoding/json-converter.js";
-import { jsonFormOf } from "./decoding/json-form.js";
-import { readPastLeadingNuls } from "./decoding/leading-nuls.js";
-import { asInputError, InputError } from "./input-error.js";
+import { assert } from "../../base/assert.js";
+import type { ByteReader } from "../../engine/front/bytes.js";
+import { hasCarriageReturns, replaceCarriageReturns } from "../decoding/carriage-returns.js";
+import { DecodingError, inputErrorOf, serializeError } from "../decoding/decoding-error.js";
+import { type JsonConverter, jsonConverter } from "../decoding/json-converter.js";
+import { jsonFormOf } from "../decoding/json-form.js";
+import { readPastLeadingNuls } from "../decoding/leading-nuls.js";
+import { asInputError, InputError } from "../model/input-error.js";
 
 /** The path that stands for standard input. */
 export const STDIN = "-";

@@ -5,10 +5,10 @@
  *     /var/log/containers/POD_NAMESPACE_CONTAINER-ID.log
  */
 
-import { withoutWrappers } from "../engine/front/formats.js";
-import { call, type FieldName } from "../engine/front/sql.js";
-import { literalOf } from "../engine/front/time.js";
-import type { Expression } from "../engine/plan.js";
+import { withoutWrappers } from "../../engine/front/formats.js";
+import { call, type FieldName } from "../../engine/front/sql.js";
+import { literalOf } from "../../engine/front/time.js";
+import type { Expression } from "../../engine/plan.js";
 
 const NAME = "[^/:_]+";
 const UID = "[0-9a-f-]+";

@@ -4,19 +4,19 @@
  */
 
 import { Worker } from "node:worker_threads";
-import { assert } from "../base/assert.js";
-import { builtFile } from "../base/package-root.js";
-import type { ByteReader } from "../engine/front/bytes.js";
-import { type Encoding, stepsOf } from "../job/manifest.js";
-import type { Locator } from "../ports/executor.js";
-import type { OpenedFile } from "../ports/source-catalog.js";
-import { takePrestarted } from "../runtime/prestarted-threads.js";
+import { assert } from "../../base/assert.js";
+import { builtFile } from "../../base/package-root.js";
+import type { ByteReader } from "../../engine/front/bytes.js";
+import { type Encoding, stepsOf } from "../../job/manifest.js";
+import type { Locator } from "../../ports/executor.js";
+import type { OpenedFile } from "../../ports/source-catalog.js";
+import { takePrestarted } from "../../runtime/prestarted-threads.js";
+import { inputErrorOf, serializeError } from "../decoding/decoding-error.js";
+import { readPastLeadingNuls } from "../decoding/leading-nuls.js";
+import { namingObject } from "../objects/fetch-error.js";
+import { expectedAt, objectOf } from "../objects/read-ahead.js";
 import { newSharedRing, RingReader, type SharedRing } from "./block-ring.js";
 import type { DecoderStart } from "./decoder.js";
-import { inputErrorOf, serializeError } from "./decoding/decoding-error.js";
-import { readPastLeadingNuls } from "./decoding/leading-nuls.js";
-import { namingObject } from "./objects/fetch-error.js";
-import { expectedAt, objectOf } from "./objects/read-ahead.js";
 
 const DECODER_FILE = builtFile("bin/decoder.js");
 /** An idle thread exits after this time. The next file follows at once, and a node has other uses for the memory. */

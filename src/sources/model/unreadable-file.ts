@@ -1,4 +1,4 @@
-import type { FileDescription } from "../ports/source-catalog.js";
+import type { FileDescription } from "../../ports/source-catalog.js";
 
 /** Describes a file that a job cannot read. Messages show `problem` after the file's name and node. */
 export const unreadableFile = (path: string, problem: string): FileDescription => ({

@@ -1,10 +1,10 @@
 /** Samples a file and determines its format. Local queries and nodes both use this, so they reach the same conclusions. */
 
 import { isUtf8 } from "node:buffer";
-import { doubtsOf, type FormatSample, isInferred, resolveFormat, suggestedOffset } from "../engine/front/formats.js";
-import type { ByteWindow } from "../ports/executor.js";
-import { type ReadAt, readRange } from "./files/read-at.js";
-import type { SampledFormat } from "./source.js";
+import { doubtsOf, type FormatSample, isInferred, resolveFormat, suggestedOffset } from "../../engine/front/formats.js";
+import type { ByteWindow } from "../../ports/executor.js";
+import { type ReadAt, readRange } from "../files/read-at.js";
+import type { SampledFormat } from "../model/source.js";
 
 /** Size of the sample from the start of a file. */
 export const SAMPLE_BYTES = 128 * 1024;

@@ -5,21 +5,21 @@
 
 import { closeSync, fstatSync, openSync } from "node:fs";
 import { parentPort } from "node:worker_threads";
-import { compileKernels, Inflater, Kernels } from "../engine/front/bytes.js";
-import type { Encoding } from "../job/manifest.js";
-import type { ByteWindow } from "../ports/executor.js";
-import { contentReader } from "../runtime/private-file.js";
+import { compileKernels, Inflater, Kernels } from "../../engine/front/bytes.js";
+import type { Encoding } from "../../job/manifest.js";
+import type { ByteWindow } from "../../ports/executor.js";
+import { contentReader } from "../../runtime/private-file.js";
+import { decodedText } from "../decoding/decoded-text.js";
+import { DecodingError, serializeError } from "../decoding/decoding-error.js";
+import { ExpansionGuard } from "../decoding/expansion-guard.js";
+import { type Parts, partsFrom } from "../decoding/parts.js";
+import type { ReadAt } from "../files/read-at.js";
+import { isBeingWritten } from "../model/quiet-time.js";
+import { FetchError } from "../objects/fetch-error.js";
+import { ObjectReader, type Piece } from "../objects/object-reader.js";
+import type { RemoteObject } from "../objects/object-url.js";
 import { BLOCKS, RingWriter, type SharedRing } from "./block-ring.js";
-import { decodedText } from "./decoding/decoded-text.js";
-import { DecodingError, serializeError } from "./decoding/decoding-error.js";
-import { ExpansionGuard } from "./decoding/expansion-guard.js";
-import { type Parts, partsFrom } from "./decoding/parts.js";
-import type { ReadAt } from "./files/read-at.js";
 import { type BlockSink, GzipMembers } from "./gzip-members.js";
-import { FetchError } from "./objects/fetch-error.js";
-import { ObjectReader, type Piece } from "./objects/object-reader.js";
-import type { RemoteObject } from "./objects/object-url.js";
-import { isBeingWritten } from "./quiet-time.js";
 
 export interface DecoderStart {
   readonly path: string;

@@ -3,8 +3,8 @@
  * consumer reads in the middle of a scan.
  */
 
-import { INFLATED_BLOCKS, INFLATER_MEMORY_PAGES, type InflatedBlock } from "../engine/front/bytes.js";
-import { DecodingError } from "./decoding/decoding-error.js";
+import { INFLATED_BLOCKS, INFLATER_MEMORY_PAGES, type InflatedBlock } from "../../engine/front/bytes.js";
+import { DecodingError } from "../decoding/decoding-error.js";
 import type { BlockSink } from "./gzip-members.js";
 import { type MemberCheck, TextCheck } from "./text-check.js";
 
