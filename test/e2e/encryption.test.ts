@@ -5,7 +5,7 @@ import { appendFileSync, mkdirSync, readFileSync, realpathSync, symlinkSync, uti
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { tarOf } from "../unit/node/tar-archive.js";
+import { tarOf } from "../unit/sources/tar-archive.js";
 import { MarkerSearch } from "./find-marker.js";
 import { type Finished, type NodeProcess, Processes, runClient, runNode } from "./node-process.js";
 

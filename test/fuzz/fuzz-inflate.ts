@@ -2,7 +2,7 @@
 
 import { constants, gunzipSync, gzipSync } from "node:zlib";
 import type { RandomStream } from "../sim/random-stream.js";
-import { gunzipInKernel } from "../unit/node/gunzip-in-kernel.js";
+import { gunzipInKernel } from "../unit/sources/gunzip-in-kernel.js";
 import { expectSame } from "./check.js";
 import type { FuzzTarget } from "./fuzz.js";
 import { mutateBytes, randomText } from "./mutate.js";

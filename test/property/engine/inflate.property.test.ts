@@ -1,7 +1,7 @@
 import { constants, deflateRawSync, gunzipSync, gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { gunzipInKernel } from "../../unit/node/gunzip-in-kernel.js";
+import { gunzipInKernel } from "../../unit/sources/gunzip-in-kernel.js";
 
 /** Text with near and distant repeats, incompressible bytes, and runs. */
 const piece = fc.oneof(
