@@ -4,7 +4,7 @@
  */
 
 import { isTimeCanonical } from "./formats/canonical/canonical-fields.js";
-import { formatByName } from "./formats/formats.js";
+import { formatByName } from "./formats/definitions/formats.js";
 import { conjunctsOf, mayFail } from "./operators/conditions.js";
 import { fieldsOfMap } from "./operators/expressions.js";
 import type { Expression, MapPlan } from "./plan.js";

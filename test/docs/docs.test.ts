@@ -7,7 +7,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { packageRoot } from "../../src/base/package-root.js";
-import { FORMATS, SAMPLED_FORMATS } from "../../src/engine/formats/formats.js";
+import { FORMATS, SAMPLED_FORMATS } from "../../src/engine/formats/definitions/formats.js";
 import { problemsWith } from "./known-commands.js";
 import { type Step, stepsOf } from "./page-steps.js";
 import { LONGEST_MS, type Outcome, runCommands } from "./shell-session.js";

@@ -5,10 +5,10 @@
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { detectFormat } from "../../src/engine/formats/detect-format.js";
-import { formatByName } from "../../src/engine/formats/formats.js";
-import { splitLines } from "../../src/engine/formats/interpreter/lines.js";
-import { recordText } from "../../src/engine/formats/records/record-formats.js";
+import { formatByName } from "../../src/engine/formats/definitions/formats.js";
+import { recordText } from "../../src/engine/formats/definitions/record-formats.js";
+import { detectFormat } from "../../src/engine/formats/detection/detect-format.js";
+import { splitLines } from "../../src/engine/formats/lines/lines.js";
 import { Kernels } from "../../src/engine/kernels/kernels.js";
 import { VertexAccumulator } from "../../src/engine/vertex-accumulator.js";
 import { naiveMalformed, naiveTable } from "../property/engine/naive-map.js";

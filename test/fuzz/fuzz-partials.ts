@@ -2,7 +2,7 @@
 
 import { crc32 } from "node:zlib";
 import { finishQuery } from "../../src/engine/finish/finish-query.js";
-import { COMBINED } from "../../src/engine/formats/known/access-log.js";
+import { COMBINED } from "../../src/engine/formats/definitions/known/access-log.js";
 import { Kernels } from "../../src/engine/kernels/kernels.js";
 import type { QueryPlan } from "../../src/engine/plan.js";
 import { compileQuery } from "../../src/engine/sql/compile-query.js";

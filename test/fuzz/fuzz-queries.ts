@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { canonicalJson } from "../../src/base/canonical-json.js";
 import { packageRoot } from "../../src/base/package-root.js";
-import { COMBINED } from "../../src/engine/formats/known/access-log.js";
+import { COMBINED } from "../../src/engine/formats/definitions/known/access-log.js";
 import { compileQuery } from "../../src/engine/sql/compile-query.js";
 import { QueryError } from "../../src/engine/sql/query-error.js";
 import type { RandomStream } from "../sim/random-stream.js";

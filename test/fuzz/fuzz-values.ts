@@ -1,8 +1,8 @@
 /** Fuzzes timestamps in every layout, function arguments, and files of unknown format. */
 
-import { detectFormat } from "../../src/engine/formats/detect-format.js";
-import { formatByName } from "../../src/engine/formats/formats.js";
-import { parseTime } from "../../src/engine/formats/interpreter/time-layouts.js";
+import { formatByName } from "../../src/engine/formats/definitions/formats.js";
+import { detectFormat } from "../../src/engine/formats/detection/detect-format.js";
+import { parseTime } from "../../src/engine/formats/time/time-layouts.js";
 import { CALLABLE_FUNCTIONS, scalarFunction } from "../../src/engine/functions/catalog.js";
 import { isoTimestamp } from "../../src/engine/functions/scalar/calendar.js";
 import { castValue } from "../../src/engine/functions/scalar/cast.js";

@@ -5,9 +5,9 @@
 
 import { assert } from "../../base/assert.js";
 import { withCanonicalFields } from "../formats/canonical/canonical-fields.js";
-import type { Format } from "../formats/format.js";
-import { fieldOf } from "../formats/formats.js";
-import { RECORD_REACH_BYTES } from "../formats/record-shapes.js";
+import { fieldOf } from "../formats/definitions/formats.js";
+import { RECORD_REACH_BYTES } from "../formats/lines/record-shapes.js";
+import type { Format } from "../formats/model/format.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
 import type { PlanGroups } from "../partial/plan-groups.js";

@@ -1,6 +1,6 @@
-/** Compiles a format's cleanup to kernel calls. See formats/cleanup.ts. */
+/** Compiles a format's cleanup to kernel calls. See formats/model/cleanup.ts. */
 
-import { CLEANUPS, type Cleanup } from "../formats/cleanup.js";
+import { CLEANUPS, type Cleanup } from "../formats/model/cleanup.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Batch, Column } from "./batch.js";
 import { ScratchBuffer } from "./scratch-buffer.js";

@@ -1,7 +1,7 @@
 /** A column of tokens to convert to typed values. */
 
 import { unreachable } from "../../base/assert.js";
-import type { Conversion } from "../formats/format.js";
+import type { Conversion } from "../formats/model/format.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, VECTOR } from "../kernels/layout.js";
 import type { Column } from "./batch.js";

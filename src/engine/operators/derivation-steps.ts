@@ -1,7 +1,7 @@
 /** Compiles derived fields to kernel calls. */
 
-import type { Derivation } from "../formats/format.js";
-import { FACILITIES, SEVERITIES } from "../formats/syslog-names.js";
+import type { Derivation } from "../formats/model/format.js";
+import { FACILITIES, SEVERITIES } from "../formats/model/syslog-names.js";
 import type { Column } from "./batch.js";
 import { conversionStep } from "./conversion-step.js";
 import { asciiCodes, type FieldContext, layoutArguments, wordOf } from "./field-context.js";

@@ -5,12 +5,19 @@
  */
 
 import { RECORD_OFFSET, RECORD_ZONE, withCanonicalFields } from "../formats/canonical/canonical-fields.js";
-import { keysOf, RECORD_TEXT } from "../formats/canonical/pick.js";
 import { recordOperationOf } from "../formats/canonical/sampled-keys.js";
-import { type Format, isRequired, mayBeEmpty, neededNames, neededOptional, outputsOf } from "../formats/format.js";
-import { fieldOf } from "../formats/formats.js";
-import { inLogZone } from "../formats/interpreter/log-zone.js";
-import { resolveField } from "../formats/synonyms.js";
+import { fieldOf } from "../formats/definitions/formats.js";
+import {
+  type Format,
+  isRequired,
+  mayBeEmpty,
+  neededNames,
+  neededOptional,
+  outputsOf,
+} from "../formats/model/format.js";
+import { keysOf, RECORD_TEXT } from "../formats/model/pick.js";
+import { resolveField } from "../formats/model/synonyms.js";
+import { inLogZone } from "../formats/time/log-zone.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { ValueType } from "../plan.js";
 import type { Batch, Column } from "./batch.js";

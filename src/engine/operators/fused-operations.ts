@@ -3,7 +3,7 @@
  * as much as a typical operation. Fusion changes neither the results nor the failure counts.
  */
 
-import type { FieldOperation } from "../formats/format.js";
+import type { FieldOperation } from "../formats/model/format.js";
 
 type Operation<Kind extends FieldOperation["kind"]> = Extract<FieldOperation, { kind: Kind }>;
 

@@ -1,6 +1,6 @@
 /** Memoizes `levelOfText` in kernel memory, so that JavaScript runs once per distinct token instead of once per row. */
 
-import type { Level } from "../formats/canonical/levels.js";
+import type { Level } from "../formats/model/levels.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Batch } from "./batch.js";
 

@@ -3,8 +3,8 @@
  * be parsed. The filter still runs on the rest, so the prefilter may have false positives but no false negatives.
  */
 
-import { CONTAINER_TEXT } from "../formats/canonical/pick.js";
-import type { Format } from "../formats/format.js";
+import type { Format } from "../formats/model/format.js";
+import { CONTAINER_TEXT } from "../formats/model/pick.js";
 import type { Expression, MapPlan } from "../plan.js";
 import { compilePattern } from "../regex/compiled-pattern.js";
 import { allOf, anyOf, type Needles, needlesOfLike, needlesOfPattern, needlesOfText } from "../regex/needles.js";

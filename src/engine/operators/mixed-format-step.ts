@@ -1,10 +1,10 @@
 /**
- * Parses a batch of a file that mixes formats; see formats/mixed-formats.ts. The main format runs first. Each other format
+ * Parses a batch of a file that mixes formats; see formats/definitions/mixed-formats.ts. The main format runs first. Each other format
  * then parses the rows that are still pending, and its values are copied into the main format's columns.
  */
 
-import type { Format } from "../formats/format.js";
-import { supplies } from "../formats/supplied-columns.js";
+import { supplies } from "../formats/interpreter/supplied-columns.js";
+import type { Format } from "../formats/model/format.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, LINE_BYTES } from "../kernels/layout.js";
 import type { Batch } from "./batch.js";

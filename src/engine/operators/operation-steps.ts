@@ -1,7 +1,7 @@
 /** Compiles the operations of a field program to kernel calls. */
 
 import { assert } from "../../base/assert.js";
-import type { FieldOperation } from "../formats/format.js";
+import type { FieldOperation } from "../formats/model/format.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { ValueType } from "../plan.js";
 import { asciiCodes, type FieldContext, layoutArguments, wordOf } from "./field-context.js";

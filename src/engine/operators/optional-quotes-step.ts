@@ -1,6 +1,6 @@
 /** Compiles the operations for fields that are quoted in only some lines to kernel calls. */
 
-import type { FieldOperation } from "../formats/format.js";
+import type { FieldOperation } from "../formats/model/format.js";
 import { asciiCodes, type FieldContext, wordOf } from "./field-context.js";
 
 /** The step returns the number of lines that failed. */

@@ -1,6 +1,6 @@
 /** Parses lines with a regular expression, using the DFA from {@link storeTaggedDfa}. */
 
-import type { FieldOperation } from "../formats/format.js";
+import type { FieldOperation } from "../formats/model/format.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { compileLinePattern } from "../regex/line-pattern.js";
 import type { Batch } from "./batch.js";

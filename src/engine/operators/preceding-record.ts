@@ -2,7 +2,7 @@
 
 import { markBytes } from "../byte-order-mark.js";
 import type { ByteReader } from "../byte-reader.js";
-import { RECORD_START_BYTES } from "../formats/record-shapes.js";
+import { RECORD_START_BYTES } from "../formats/lines/record-shapes.js";
 import type { Kernels } from "../kernels/kernels.js";
 import type { Region } from "../kernels/linear-memory.js";
 import type { RecordRule } from "./line-splitter.js";

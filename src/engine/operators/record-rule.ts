@@ -1,6 +1,13 @@
 /** Stores a format's record shapes in kernel memory. */
 
-import { COMMON_SHAPES, classesOf, isRule, RULES, SHAPE_CHARACTERS, TRACE_SHAPES } from "../formats/record-shapes.js";
+import {
+  COMMON_SHAPES,
+  classesOf,
+  isRule,
+  RULES,
+  SHAPE_CHARACTERS,
+  TRACE_SHAPES,
+} from "../formats/lines/record-shapes.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { RECORD_SHAPES } from "../kernels/layout.js";
 import type { RecordRule } from "./line-splitter.js";

@@ -1,9 +1,9 @@
 /** Compiles JSON, logfmt and CSV parsing. One kernel splits a line into tokens, and others convert them to values. */
 
-import { pathsOf } from "../formats/canonical/pick.js";
-import type { RecordField, RecordOperation } from "../formats/format.js";
-import { recordFieldsOf } from "../formats/format.js";
 import { hasBlanks, pathKey } from "../formats/interpreter/records.js";
+import type { RecordField, RecordOperation } from "../formats/model/format.js";
+import { recordFieldsOf } from "../formats/model/format.js";
+import { pathsOf } from "../formats/model/pick.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { KEY_GRAPH, RECORD_NONE } from "../kernels/layout.js";
 import type { Column } from "./batch.js";

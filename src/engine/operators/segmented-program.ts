@@ -5,7 +5,7 @@
 
 import { assert } from "../../base/assert.js";
 import type { FormatSegment } from "../../job/format-segments.js";
-import { directiveOf, segmentsFrom } from "../formats/changing-format.js";
+import { directiveOf, segmentsFrom } from "../formats/definitions/changing-format.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { LINE_BYTES } from "../kernels/layout.js";
 import type { Batch } from "./batch.js";

@@ -1,7 +1,7 @@
 /** Compiles fields that are normalized forms of other fields to kernel calls. */
 
 import { unreachable } from "../../base/assert.js";
-import type { TextDerivation } from "../formats/text-derivation.js";
+import type { TextDerivation } from "../formats/model/text-derivation.js";
 import { conversionStep } from "./conversion-step.js";
 import type { FieldContext } from "./field-context.js";
 import { storeTokenPattern } from "./pattern-step.js";

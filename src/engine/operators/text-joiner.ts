@@ -1,9 +1,9 @@
 /** Joins the wrapped lines of a batch into records. See assembly/join-texts.ts. */
 
 import { assert } from "../../base/assert.js";
-import { type Format, keepEmpty, type RecordJoin } from "../formats/format.js";
-import { PLAIN } from "../formats/plain.js";
-import { WRAPPED_REACH_BYTES } from "../formats/record-shapes.js";
+import { PLAIN } from "../formats/definitions/plain.js";
+import { WRAPPED_REACH_BYTES } from "../formats/lines/record-shapes.js";
+import { type Format, keepEmpty, type RecordJoin } from "../formats/model/format.js";
 import type { Address, VectorAddress } from "../kernels/kernel-exports.js";
 import { LINE_BYTES, SPAN_BYTES, TEXT_JOIN } from "../kernels/layout.js";
 import type { Batch } from "./batch.js";

@@ -1,8 +1,8 @@
 /** Compiles a search to a SQL condition. The condition does not depend on the types of the columns. */
 
 import { sqlString } from "../../base/sql-string.js";
-import { LEVELS } from "../formats/canonical/levels.js";
-import { CONTAINER_TEXT } from "../formats/canonical/pick.js";
+import { LEVELS } from "../formats/model/levels.js";
+import { CONTAINER_TEXT } from "../formats/model/pick.js";
 import { isCidrRange } from "../functions/scalar/addresses.js";
 import { QueryError } from "../sql/query-error.js";
 import type { FieldTest, Pattern, Search, SearchNode } from "./parse-search.js";

@@ -2,7 +2,7 @@
 
 import type { Value } from "../../job/result.js";
 import { CANONICAL_FIELDS } from "../formats/canonical/canonical-fields.js";
-import { synonymsOf } from "../formats/synonyms.js";
+import { synonymsOf } from "../formats/model/synonyms.js";
 import type { TimeZone } from "../functions/scalar/time-zone.js";
 import type { AggregateCall, Expression, SortKey, TextContent, ValueType, WindowFrame } from "../plan.js";
 import type { ExpansionBudget } from "./expansion-budget.js";

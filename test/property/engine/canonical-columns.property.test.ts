@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { formatByName } from "../../../src/engine/formats/formats.js";
+import { formatByName } from "../../../src/engine/formats/definitions/formats.js";
+import { mixedText } from "../../../src/engine/formats/definitions/mixed-formats.js";
 import { readLine } from "../../../src/engine/formats/interpreter/field-program.js";
-import { mixedText } from "../../../src/engine/formats/mixed-formats.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { aggregate, field, memoryReader, plan, tableOf, wholeRange } from "../../unit/engine/plans.js";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { cleanText } from "../../../src/engine/formats/cleanup.js";
+import { cleanText } from "../../../src/engine/formats/model/cleanup.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 
 const kernels = Kernels.instantiate();

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { formatByName } from "../../../src/engine/formats/formats.js";
+import { formatByName } from "../../../src/engine/formats/definitions/formats.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { SAMPLES } from "../../unit/engine/formats/sample-lines.js";

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { ColumnTypes } from "../../../src/engine/formats/inference/column-types.js";
+import { inferJson } from "../../../src/engine/formats/inference/infer-records.js";
+import { knownLines } from "../../../src/engine/formats/inference/known-lines.js";
 import { jsonTokens, logfmtTokens } from "../../../src/engine/formats/interpreter/records.js";
-import { ColumnTypes } from "../../../src/engine/formats/records/column-types.js";
-import { inferJson } from "../../../src/engine/formats/records/infer-records.js";
-import { knownLines } from "../../../src/engine/formats/records/known-lines.js";
 
 const key = fc.constantFrom("a", "b", "2", "1", "time", "é", "__proto__", "a.b", 'q"');
 const scalar = fc.oneof(

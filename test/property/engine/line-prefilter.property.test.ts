@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { formatByName } from "../../../src/engine/formats/formats.js";
-import { splitLines } from "../../../src/engine/formats/interpreter/lines.js";
+import { formatByName } from "../../../src/engine/formats/definitions/formats.js";
+import { splitLines } from "../../../src/engine/formats/lines/lines.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { BATCH_ROWS } from "../../../src/engine/kernels/layout.js";
 import { prefilterOf } from "../../../src/engine/operators/line-prefilter.js";

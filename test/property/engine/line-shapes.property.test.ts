@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { inferJson } from "../../../src/engine/formats/records/infer-records.js";
+import { inferJson } from "../../../src/engine/formats/inference/infer-records.js";
 
 const SHAPES = [
   (value: () => string) => `{"a":${value()},"time":${value()}}`,

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { splitLines } from "../../../src/engine/formats/interpreter/lines.js";
+import { splitLines } from "../../../src/engine/formats/lines/lines.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { BATCH_ROWS, LINE_BYTES, LINE_SPLIT } from "../../../src/engine/kernels/layout.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";

@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { detectFormat } from "../../../src/engine/formats/detect-format.js";
+import { detectFormat } from "../../../src/engine/formats/detection/detect-format.js";
 
 const key = fc.constantFrom("a", "time", "stream", "log", "uri", "level", "msg", "request", "é", "2", "a.b");
 const scalar = fc.oneof(

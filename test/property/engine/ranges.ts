@@ -5,8 +5,8 @@
 
 import fc from "fast-check";
 import { expect } from "vitest";
-import type { LogRecord } from "../../../src/engine/formats/interpreter/lines.js";
-import { splitLines } from "../../../src/engine/formats/interpreter/lines.js";
+import type { LogRecord } from "../../../src/engine/formats/lines/lines.js";
+import { splitLines } from "../../../src/engine/formats/lines/lines.js";
 import type { Kernels } from "../../../src/engine/kernels/kernels.js";
 import type { Batch } from "../../../src/engine/operators/batch.js";
 import { LineReader } from "../../../src/engine/operators/line-reader.js";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { FORMATS } from "../../../src/engine/formats/formats.js";
+import { FORMATS } from "../../../src/engine/formats/definitions/formats.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import type { MapPlan } from "../../../src/engine/plan.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";

@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { answerOf } from "../../../src/engine/finish/answer.js";
 import { finishQuery } from "../../../src/engine/finish/finish-query.js";
 import { runStages } from "../../../src/engine/finish/stages.js";
-import { COMBINED } from "../../../src/engine/formats/known/access-log.js";
+import { COMBINED } from "../../../src/engine/formats/definitions/known/access-log.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import type { MapPlan, QueryPlan } from "../../../src/engine/plan.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";

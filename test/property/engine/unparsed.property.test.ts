@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { finishQuery } from "../../../src/engine/finish/finish-query.js";
+import { COMBINED } from "../../../src/engine/formats/definitions/known/access-log.js";
 import { readLine } from "../../../src/engine/formats/interpreter/field-program.js";
-import { splitLines } from "../../../src/engine/formats/interpreter/lines.js";
-import { COMBINED } from "../../../src/engine/formats/known/access-log.js";
+import { splitLines } from "../../../src/engine/formats/lines/lines.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { type Answer, answerOf } from "../../../src/engine/finish/answer.js";
 import { runStages, type StageWorkspaces } from "../../../src/engine/finish/stages.js";
 import { windowsInOrder } from "../../../src/engine/finish/windows-in-order.js";
-import { COMBINED } from "../../../src/engine/formats/known/access-log.js";
+import { COMBINED } from "../../../src/engine/formats/definitions/known/access-log.js";
 import { ScalarError } from "../../../src/engine/functions/scalar-error.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";

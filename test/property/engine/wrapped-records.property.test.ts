@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { formatByName } from "../../../src/engine/formats/formats.js";
+import { formatByName } from "../../../src/engine/formats/definitions/formats.js";
 import { joinWrapped } from "../../../src/engine/formats/interpreter/join-texts.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { Batch } from "../../../src/engine/operators/batch.js";

@@ -5,7 +5,7 @@ import { progressText } from "../../../src/cli/output/progress-bar.js";
 import { COMMANDS } from "../../../src/cli/program/lazy-commands.js";
 import { CommandError, EXIT, exitCodeOf } from "../../../src/client/exit-codes.js";
 import { parseTime, timesOf } from "../../../src/client/time-range.js";
-import { FormatError } from "../../../src/engine/formats/format-error.js";
+import { FormatError } from "../../../src/engine/formats/model/format-error.js";
 import { ScalarError } from "../../../src/engine/functions/scalar-error.js";
 import { ScanError } from "../../../src/engine/operators/scan-error.js";
 import { QueryError } from "../../../src/engine/sql/query-error.js";

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { parseFormatsFile } from "../../../src/cli/options/formats-file.js";
-import { detectionText } from "../../../src/engine/formats/detect-custom.js";
-import { resolveFormat } from "../../../src/engine/formats/detect-format.js";
-import { fieldOf, formatByName, shortName } from "../../../src/engine/formats/formats.js";
+import { fieldOf, formatByName, shortName } from "../../../src/engine/formats/definitions/formats.js";
+import { detectionText } from "../../../src/engine/formats/detection/detect-custom.js";
+import { resolveFormat } from "../../../src/engine/formats/detection/detect-format.js";
 import { bytesOf, field, plan, run } from "../engine/plans.js";
 
 const FILE = String.raw`

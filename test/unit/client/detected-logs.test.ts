@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
-import { requestInZone } from "../../../src/engine/formats/detect-custom.js";
+import { requestInZone } from "../../../src/engine/formats/detection/detect-custom.js";
 import { noteTexts } from "../../../src/job/note.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-detected-"));

@@ -1,6 +1,6 @@
 import { tmpdir } from "node:os";
 import { expect, test } from "vitest";
-import { FORMATS } from "../../../src/engine/formats/formats.js";
+import { FORMATS } from "../../../src/engine/formats/definitions/formats.js";
 import { compileKernels } from "../../../src/engine/kernels/kernels.js";
 import type { QueryPlan } from "../../../src/engine/plan.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";

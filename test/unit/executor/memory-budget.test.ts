@@ -9,7 +9,7 @@ import { digestOf } from "../../../src/base/digest.js";
 import type { VertexKey } from "../../../src/base/ids.js";
 import { runLocalQuery, streamLocalQuery } from "../../../src/client/local/local-query.js";
 import { encodeResult } from "../../../src/cluster/job/result-codec.js";
-import { COMBINED } from "../../../src/engine/formats/known/access-log.js";
+import { COMBINED } from "../../../src/engine/formats/definitions/known/access-log.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { ThreadPool } from "../../../src/executor/thread-pool.js";
 import type { LazyResultTable } from "../../../src/job/result.js";

@@ -5,7 +5,7 @@ import { crc32 } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
 import { DEFAULT_LOG_OPTIONS, generateLog } from "../../../scripts/generate/log/log-generator.js";
 import type { VertexKey } from "../../../src/base/ids.js";
-import { COMBINED } from "../../../src/engine/formats/known/access-log.js";
+import { COMBINED } from "../../../src/engine/formats/definitions/known/access-log.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { ALL_GROUPS, type GroupBucket } from "../../../src/engine/partial/group-bucket.js";
 import { hasSideTables } from "../../../src/engine/partial/partial-schema.js";

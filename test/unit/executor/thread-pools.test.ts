@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { packageRoot } from "../../../src/base/package-root.js";
-import { FORMATS } from "../../../src/engine/formats/formats.js";
+import { FORMATS } from "../../../src/engine/formats/definitions/formats.js";
 import type { MapPlan } from "../../../src/engine/plan.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { LocalPool } from "../../../src/executor/local-pool.js";

@@ -5,7 +5,7 @@ import { setImmediate } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { detectFormat } from "../../../src/engine/formats/detect-format.js";
+import { detectFormat } from "../../../src/engine/formats/detection/detect-format.js";
 import { inspectInputs } from "../../../src/sources/local/inputs.js";
 
 setFlagsFromString("--expose-gc");

@@ -5,10 +5,8 @@
  * `sources.ts` decides where the values come from, based on the data in `profiles.ts`.
  */
 
-import { type Derivation, type FieldSpec, type Format, fieldNamed } from "../format.js";
-import type { MessageDerivation } from "../message-derivations.js";
-import { resolveField } from "../synonyms.js";
-import { withClientAddress } from "./client-address.js";
+import { type Derivation, type FieldSpec, type Format, fieldNamed } from "../model/format.js";
+import type { MessageDerivation } from "../model/message-derivations.js";
 import {
   AUDIT_TIME,
   CONTAINER_TEXT,
@@ -18,7 +16,9 @@ import {
   LEVEL_IN_MESSAGE,
   type PickDerivation,
   RECORD_TEXT,
-} from "./pick.js";
+} from "../model/pick.js";
+import { resolveField } from "../model/synonyms.js";
+import { withClientAddress } from "./client-address.js";
 import { type RequestFields, requestFieldsOf, requestValue } from "./request-fields.js";
 import { recordOperationOf, SampledKeys } from "./sampled-keys.js";
 import { type Sources, sourcesOf } from "./sources.js";

@@ -1,6 +1,6 @@
 /** The `client_addr` field: the address of the client itself, as opposed to a proxy or a list of addresses. */
 
-import { type Derivation, type Format, fieldNamed } from "../format.js";
+import { type Derivation, type Format, fieldNamed } from "../model/format.js";
 
 const CLIENT_ADDR = "client_addr";
 /** The names of the X-Forwarded-For header in nginx, and in Apache and W3C logs. */

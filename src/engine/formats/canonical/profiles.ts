@@ -4,7 +4,7 @@
  * of preference.
  */
 
-import type { Level, LevelScale } from "./levels.js";
+import type { Level, LevelScale } from "../model/levels.js";
 
 export interface RequestKeys {
   readonly status: string;

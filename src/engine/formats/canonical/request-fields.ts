@@ -1,6 +1,6 @@
 /** Derives the standard access log fields from the keys of a JSON, logfmt or CSV access log. */
 
-import type { Derivation } from "../format.js";
+import type { Derivation } from "../model/format.js";
 import { COMMON_KEYS, COMMON_REQUEST_KEYS, listOf, PROFILES, type RequestKeys } from "./profiles.js";
 import type { SampledKeys } from "./sampled-keys.js";
 

@@ -1,8 +1,8 @@
 /** The keys that the sample of a JSON, logfmt or CSV file contains. */
 
 import type { GuessedType } from "../../plan.js";
-import { type Format, type RecordOperation, recordFieldsOf } from "../format.js";
-import type { Roles } from "./pick.js";
+import { type Format, type RecordOperation, recordFieldsOf } from "../model/format.js";
+import type { Roles } from "../model/pick.js";
 import { listOf } from "./profiles.js";
 
 /** Returns the operation that parses a format's own records, as opposed to those of a wrapper such as Docker's. */

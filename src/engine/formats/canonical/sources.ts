@@ -11,7 +11,7 @@
 
 import { lazy } from "../../../base/lazy.js";
 import type { GuessedType } from "../../plan.js";
-import { type Format, namesIn, recordFieldsOf } from "../format.js";
+import { type Format, namesIn, recordFieldsOf } from "../model/format.js";
 import {
   AUDIT_TIME,
   DATE_AND_TIME,
@@ -25,7 +25,7 @@ import {
   type Source,
   STATUS_IN_MESSAGE,
   WHOLE_MESSAGE,
-} from "./pick.js";
+} from "../model/pick.js";
 import { COMMON_KEYS, COMMON_REQUEST_KEYS, listOf, PROFILES, type Profile, SCALED_LEVELS } from "./profiles.js";
 import { normalizedName, recordOperationOf, SampledKeys } from "./sampled-keys.js";
 

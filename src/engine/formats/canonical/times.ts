@@ -2,8 +2,8 @@
 
 import { parseSpelledTime } from "../../functions/scalar/spelled-times.js";
 import { hasOffset } from "../../functions/scalar/time-zone.js";
-import { fromLogZone } from "../interpreter/log-zone.js";
-import { parseTime } from "../interpreter/time-layouts.js";
+import { fromLogZone } from "../time/log-zone.js";
+import { parseTime } from "../time/time-layouts.js";
 
 const NUMBER = /^(\d+)(?:\.(\d+))?(?:[eE]\+?(\d+))?$/;
 /** Digits of a Unix time in seconds, milliseconds, microseconds and nanoseconds. */

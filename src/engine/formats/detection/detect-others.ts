@@ -1,21 +1,21 @@
 /** Finds the formats of the sampled lines that a file's main format does not account for. See mixed-formats.ts. */
 
 import { canonicalValue, RECORD_TIME } from "../canonical/canonical-fields.js";
-import type { Format, OtherFormats } from "../format.js";
-import { rankOf, recordsAmong } from "../format-fit.js";
-import { formatByName, linesInside, shortName } from "../formats.js";
+import { formatByName, linesInside, shortName } from "../definitions/formats.js";
+import { ANY_TIMED, RAILS_REQUEST, TIMED_WITH_ZONE, ZONED_START } from "../definitions/known/system-logs.js";
+import { canMix, isSyslog, MAX_OTHER_FORMATS, mixedText, supplyOf } from "../definitions/mixed-formats.js";
+import { isPlain, plainText, REQUEST_MESSAGES, STATUS_IN_PAIRS } from "../definitions/plain.js";
+import { isWrapper, wrappedText } from "../definitions/wrappers.js";
+import { startsWithBanner, strayShapes, timedShapes, tracesAsRecords } from "../inference/choose-shapes.js";
+import { latin1Of } from "../inference/column-types.js";
+import { CLOCK, inferLevel, inferTimed } from "../inference/infer-plain.js";
 import { readLine, runFieldProgram } from "../interpreter/field-program.js";
-import { ANY_TIMED, RAILS_REQUEST, TIMED_WITH_ZONE, ZONED_START } from "../known/system-logs.js";
-import { canMix, isSyslog, MAX_OTHER_FORMATS, mixedText, supplyOf } from "../mixed-formats.js";
-import { isPlain, plainText, REQUEST_MESSAGES, STATUS_IN_PAIRS } from "../plain.js";
-import { beginsRecord, hasShape } from "../record-shapes.js";
-import { latin1Of } from "../records/column-types.js";
-import { isWrapper, wrappedText } from "../wrappers.js";
-import { startsWithBanner, strayShapes, timedShapes, tracesAsRecords } from "./choose-shapes.js";
+import { isLabeled, startOf } from "../lines/line-roles.js";
+import { beginsRecord, hasShape } from "../lines/record-shapes.js";
+import { isIndented, type SampleLines, withoutRemarks } from "../lines/sample-lines.js";
+import type { Format, OtherFormats } from "../model/format.js";
 import { lineFormats } from "./detect-lines.js";
-import { CLOCK, inferLevel, inferTimed } from "./infer-plain.js";
-import { isLabeled, startOf } from "./line-roles.js";
-import { isIndented, type SampleLines, withoutRemarks } from "./sample-lines.js";
+import { rankOf, recordsAmong } from "./format-fit.js";
 
 type Lines = readonly Uint8Array[];
 type Supply = OtherFormats["supply"];

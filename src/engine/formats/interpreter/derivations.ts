@@ -1,12 +1,12 @@
 /** Reference implementation of the derivation kernels. Strings are Latin-1, one character per byte. */
 
 import { maskMessage, requestPattern } from "../../functions/scalar/pattern-of.js";
-import type { Derivation } from "../format.js";
-import { FACILITIES, SEVERITIES } from "../syslog-names.js";
+import type { Derivation } from "../model/format.js";
+import { FACILITIES, SEVERITIES } from "../model/syslog-names.js";
+import { findTime } from "../time/time-layouts.js";
 import { deriveMessagePart } from "./message-derivations.js";
 import { splitRequest, splitUrl } from "./request.js";
 import { deriveText } from "./text-derivations.js";
-import { findTime } from "./time-layouts.js";
 import { bytesOfLatin1, convertToken, type FieldValue } from "./values.js";
 
 type Values = Map<string, FieldValue>;

@@ -2,8 +2,7 @@
 
 import { compileLinePattern } from "../../regex/line-pattern.js";
 import { withCanonicalFields } from "../canonical/canonical-fields.js";
-import { RECORD_TEXT } from "../canonical/pick.js";
-import { cleanText } from "../cleanup.js";
+import { cleanText } from "../model/cleanup.js";
 import {
   type Derivation,
   type FieldOperation,
@@ -15,14 +14,15 @@ import {
   outputsOf,
   type PatternOperation,
   recordFieldsOf,
-} from "../format.js";
-import { supplies } from "../supplied-columns.js";
+} from "../model/format.js";
+import { RECORD_TEXT } from "../model/pick.js";
+import { inLogZone } from "../time/log-zone.js";
 import { readAccessHead } from "./access-head.js";
 import { derive } from "./derivations.js";
-import { inLogZone } from "./log-zone.js";
 import { latin1OfUtf8, type ParsedRecord, parseRecord } from "./parsed-record.js";
 import { pick } from "./picks.js";
 import type { RecordToken } from "./records.js";
+import { supplies } from "./supplied-columns.js";
 import { take, token } from "./take-token.js";
 import { bytesOfLatin1, convertToken, type FieldValue } from "./values.js";
 

@@ -1,15 +1,15 @@
 /** Reference implementation of the kernels that join lines into records. */
 
 import { withCanonicalFields } from "../canonical/canonical-fields.js";
-import { RECORD_TEXT } from "../canonical/pick.js";
-import { cleanText } from "../cleanup.js";
-import { type Format, inputsOf, outputsOf } from "../format.js";
-import { beginsRecord, RECORD_REACH_BYTES } from "../record-shapes.js";
+import { type LogRecord, splitLines } from "../lines/lines.js";
+import { beginsRecord, RECORD_REACH_BYTES } from "../lines/record-shapes.js";
+import { cleanText } from "../model/cleanup.js";
+import { type Format, inputsOf, outputsOf } from "../model/format.js";
+import { RECORD_TEXT } from "../model/pick.js";
+import { inLogZone } from "../time/log-zone.js";
 import { derive } from "./derivations.js";
 import { type ParsedLine, readLine } from "./field-program.js";
 import { joinWrapped } from "./join-texts.js";
-import { type LogRecord, splitLines } from "./lines.js";
-import { inLogZone } from "./log-zone.js";
 import { pick } from "./picks.js";
 import { joinCsvLines } from "./split-csv.js";
 

@@ -1,10 +1,10 @@
 /** Reference implementation of the kernel that joins wrapped lines by their inner text. */
 
-import { type Format, keepEmpty, type RecordJoin } from "../format.js";
-import { PLAIN } from "../plain.js";
-import { beginsRecord, WRAPPED_REACH_BYTES } from "../record-shapes.js";
+import { PLAIN } from "../definitions/plain.js";
+import type { LogRecord } from "../lines/lines.js";
+import { beginsRecord, WRAPPED_REACH_BYTES } from "../lines/record-shapes.js";
+import { type Format, keepEmpty, type RecordJoin } from "../model/format.js";
 import { runFieldProgram } from "./field-program.js";
-import type { LogRecord } from "./lines.js";
 
 const MAX_LINES = 1000;
 const MAX_LINE_BYTES = 1024 * 1024;

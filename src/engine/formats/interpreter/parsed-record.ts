@@ -1,8 +1,8 @@
 /** Looks up the tokens of one JSON, logfmt or CSV record. */
 
-import { pathsOf } from "../canonical/pick.js";
-import type { KeyedField, RecordField, RecordOperation } from "../format.js";
-import { unicodeOf } from "../records/column-types.js";
+import { unicodeOf } from "../inference/column-types.js";
+import type { KeyedField, RecordField, RecordOperation } from "../model/format.js";
+import { pathsOf } from "../model/pick.js";
 import { csvTokensOf, jsonTokens, logfmtTokens, pathKey, type RecordToken } from "./records.js";
 
 export interface ParsedRecord {

@@ -1,8 +1,8 @@
 /** Reference implementation of the pick kernels. Strings are Latin-1, one character per byte. */
 
-import { levelOfText, withoutColors } from "../canonical/levels.js";
-import type { PickDerivation } from "../canonical/pick.js";
 import { timeOfText } from "../canonical/times.js";
+import { levelOfText, withoutColors } from "../model/levels.js";
+import type { PickDerivation } from "../model/pick.js";
 import type { RecordToken } from "./records.js";
 import { bytesOfLatin1, type Converted, decodeByteArray, type FieldValue, textOfToken } from "./values.js";
 

@@ -1,6 +1,6 @@
 /** Reference implementation of the kernel that splits CSV, where quoted values may contain line breaks. */
 
-import type { LogRecord } from "./lines.js";
+import type { LogRecord } from "../lines/lines.js";
 
 const MAX_RECORD_BYTES = 64 * 1024;
 const MAX_LOOKAHEAD_BYTES = 4 * 1024 * 1024;

@@ -1,9 +1,9 @@
 /** Reference implementation of the conversion kernels. Strings are Latin-1, one character per byte. */
 
 import { unreachable } from "../../../base/assert.js";
-import type { Conversion } from "../format.js";
+import type { Conversion } from "../model/format.js";
+import { parseTime } from "../time/time-layouts.js";
 import type { RecordToken, TokenKind } from "./records.js";
-import { parseTime } from "./time-layouts.js";
 
 /** A string is a byte array. An integer or a timestamp is a bigint. */
 export type FieldValue = Uint8Array | bigint | number | boolean | null;

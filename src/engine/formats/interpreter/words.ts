@@ -1,8 +1,8 @@
 /** Reference implementation of the kernels for message prefixes. Strings are Latin-1, one character per byte. */
 
 import { unreachable } from "../../../base/assert.js";
-import { LEVEL_NAMES } from "../canonical/levels.js";
-import type { WordOperation } from "../word-operations.js";
+import { LEVEL_NAMES } from "../model/levels.js";
+import type { WordOperation } from "../model/word-operations.js";
 
 export interface TakenWord {
   readonly next: number;

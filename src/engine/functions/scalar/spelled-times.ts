@@ -4,7 +4,7 @@
  * not accepted.
  */
 
-import { parseWrittenTime, STRPTIME_LETTERS } from "../../formats/interpreter/strptime.js";
+import { parseWrittenTime, STRPTIME_LETTERS } from "../../formats/time/strptime.js";
 
 /** strftime formats. `%z` accepts an optional offset, and `%T` an optional fraction. */
 const PATTERNS = [

@@ -1,4 +1,4 @@
-/** Removes color codes from text and converts Windows-1252 to UTF-8. See formats/cleanup.ts. */
+/** Removes color codes from text and converts Windows-1252 to UTF-8. See formats/model/cleanup.ts. */
 
 import { copyBytes } from "./bytes";
 import { isIllFormed, pointLength, takePoint } from "./utf8";

@@ -25,7 +25,7 @@ export function expandLetters(text: Vector, names: usize, out: Vector, rows: u32
   }
 }
 
-/** See `LevelSearch` in formats/message-derivations.ts. */
+/** See `LevelSearch` in formats/model/message-derivations.ts. */
 @unmanaged
 class LevelSearch {
   /** Spans of lowercase names. The common ones come first, then ordinary words, and labels such as `detail` last. */
@@ -227,7 +227,7 @@ function isEnclosed(start: usize, from: usize, to: usize, end: usize): bool {
   return (open == 0x7c || open == 0x09) && close == open;
 }
 
-/** See `after-header` in formats/message-derivations.ts. With a `reach` of 0, no timestamp is looked for. */
+/** See `after-header` in formats/model/message-derivations.ts. With a `reach` of 0, no timestamp is looked for. */
 export function skipHeaders(
   text: Vector,
   search: usize,

@@ -1,4 +1,4 @@
-/** Derives normalized fields from raw ones. See formats/text-derivation.ts. */
+/** Derives normalized fields from raw ones. See formats/model/text-derivation.ts. */
 
 import { copyBytes, equalBytes } from "./bytes";
 import { parseTime, timeEnd } from "./time-layouts";

@@ -1,5 +1,5 @@
 /**
- * Fills a column with the first usable value among several sources; see formats/canonical/pick.ts. The column starts as
+ * Fills a column with the first usable value among several sources; see formats/model/pick.ts. The column starts as
  * all NULL. For each source, the host lists the rows that are still NULL, and one of the pick kernels tries to fill them.
  */
 

@@ -4,7 +4,7 @@
  */
 
 import { definedOnly } from "../../../base/defined-only.js";
-import { COMMON_FIELDS } from "../../formats/format.js";
+import { COMMON_FIELDS } from "../../formats/model/format.js";
 import { scalarFunction } from "../../functions/catalog.js";
 import { literalValue } from "../../functions/literal-value.js";
 import { ScalarError } from "../../functions/scalar-error.js";

@@ -1,6 +1,6 @@
 /** Rejects comparisons of `_level` with text that would silently select the wrong rows. */
 
-import { LEVELS, levelOfText } from "../../formats/canonical/levels.js";
+import { LEVELS, levelOfText } from "../../formats/model/levels.js";
 import type { Operand } from "../coerce.js";
 import { isLiteral } from "../literals.js";
 import type { Binder } from "./binder.js";

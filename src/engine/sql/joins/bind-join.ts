@@ -6,7 +6,7 @@
 
 import type { RowSequence } from "../../../job/result.js";
 import { ConstantTable } from "../../constant-table.js";
-import { synonymsOf } from "../../formats/synonyms.js";
+import { synonymsOf } from "../../formats/model/synonyms.js";
 import { lastStageOf, type MapPlan, type QueryPlan, type RowStage } from "../../plan.js";
 import { TRUE } from "../canonical.js";
 import type { SyntaxJoin } from "../parsing/syntax.js";

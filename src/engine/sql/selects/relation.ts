@@ -10,7 +10,7 @@ import {
   PREFER_CANONICAL,
   shadowsCanonical,
 } from "../../formats/canonical/canonical-fields.js";
-import { COMMON_FIELDS } from "../../formats/format.js";
+import { COMMON_FIELDS } from "../../formats/model/format.js";
 import {
   type Expression,
   type FieldExpression,

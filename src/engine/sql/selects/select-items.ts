@@ -1,6 +1,6 @@
 /** Expands `*` in the select list, and names the output columns. */
 
-import { synonymsOf } from "../../formats/synonyms.js";
+import { synonymsOf } from "../../formats/model/synonyms.js";
 import type { Expression, OutputColumn } from "../../plan.js";
 import type { ExpressionBinder } from "../expressions/bind-expression.js";
 import type { SyntaxExpression, SyntaxItem, SyntaxSelect } from "../parsing/syntax.js";

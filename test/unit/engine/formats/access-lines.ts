@@ -1,6 +1,6 @@
 /** Sample lines of the access logs of web servers, proxies and cloud services. */
 
-import { TRAEFIK_JSON } from "../../../../src/engine/formats/known/proxy-logs.js";
+import { TRAEFIK_JSON } from "../../../../src/engine/formats/definitions/known/proxy-logs.js";
 import type { SampleLines } from "./sample-lines.js";
 
 const AGENT = "Mozilla/5.0 (X11; Linux x86_64)";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { detectFormat } from "../../../../src/engine/formats/detect-format.js";
+import { detectFormat } from "../../../../src/engine/formats/detection/detect-format.js";
 import { Kernels } from "../../../../src/engine/kernels/kernels.js";
 import { VertexAccumulator } from "../../../../src/engine/vertex-accumulator.js";
 import { RandomStream } from "../../../sim/random-stream.js";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { detectFormat } from "../../../../src/engine/formats/detect-format.js";
-import { formatByName, shortName } from "../../../../src/engine/formats/formats.js";
+import { formatByName, shortName } from "../../../../src/engine/formats/definitions/formats.js";
+import { detectFormat } from "../../../../src/engine/formats/detection/detect-format.js";
 import { Kernels } from "../../../../src/engine/kernels/kernels.js";
 import { VertexAccumulator } from "../../../../src/engine/vertex-accumulator.js";
 import { formatOfSegments, formatWithin, segmentsOf } from "../../../../src/job/format-segments.js";

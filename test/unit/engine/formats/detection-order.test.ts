@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { detectFormat } from "../../../../src/engine/formats/detect-format.js";
+import { detectFormat } from "../../../../src/engine/formats/detection/detect-format.js";
 import { bytesOf } from "../plans.js";
 
 const COMMON = '1.2.3.4 - bob [10/Oct/2000:13:55:36 -0700] "GET /a?b HTTP/1.0" 200 2326';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { detectFormat } from "../../../../src/engine/formats/detect-format.js";
-import { FORMATS, fieldOf, formatByName } from "../../../../src/engine/formats/formats.js";
+import { FORMATS, fieldOf, formatByName } from "../../../../src/engine/formats/definitions/formats.js";
+import { detectFormat } from "../../../../src/engine/formats/detection/detect-format.js";
 import { bytesOf, field, plan, run, STATUS, scanned } from "../plans.js";
 
 const PREFIX = '1.2.3.4 - bob [10/Oct/2000:13:55:36 -0700] "GET /a?b HTTP/1.0" 200 2326';

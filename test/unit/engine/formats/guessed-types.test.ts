@@ -5,7 +5,7 @@ import {
   TOKEN_CLASS,
   typeOfClasses,
   widened,
-} from "../../../../src/engine/formats/records/guessed-types.js";
+} from "../../../../src/engine/formats/inference/guessed-types.js";
 import type { GuessedType } from "../../../../src/engine/plan.js";
 import { bytesOf, field, plan, scanned } from "../plans.js";
 

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { detectFormat } from "../../../../src/engine/formats/detect-format.js";
-import { inferCsv } from "../../../../src/engine/formats/records/infer-csv.js";
-import { inferJson } from "../../../../src/engine/formats/records/infer-records.js";
-import { recordSpecOf } from "../../../../src/engine/formats/records/record-formats.js";
+import { recordSpecOf } from "../../../../src/engine/formats/definitions/record-formats.js";
+import { detectFormat } from "../../../../src/engine/formats/detection/detect-format.js";
+import { inferCsv } from "../../../../src/engine/formats/inference/infer-csv.js";
+import { inferJson } from "../../../../src/engine/formats/inference/infer-records.js";
 import { bytesOf, field, plan, run, scanned } from "../plans.js";
 
 const linesOf = (texts: readonly string[]): readonly Uint8Array[] => texts.map((text) => Buffer.from(text));

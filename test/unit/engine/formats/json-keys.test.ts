@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { detectFormat } from "../../../../src/engine/formats/detect-format.js";
-import { fieldOf, formatByName } from "../../../../src/engine/formats/formats.js";
+import { fieldOf, formatByName } from "../../../../src/engine/formats/definitions/formats.js";
+import { detectFormat } from "../../../../src/engine/formats/detection/detect-format.js";
 import { bytesOf, field, plan, run } from "../plans.js";
 
 test.each([

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { detectFormat, resolveFormat } from "../../../../src/engine/formats/detect-format.js";
-import { fieldOf, formatByName } from "../../../../src/engine/formats/formats.js";
+import { fieldOf, formatByName } from "../../../../src/engine/formats/definitions/formats.js";
+import { detectFormat, resolveFormat } from "../../../../src/engine/formats/detection/detect-format.js";
 import { bytesOf, field, plan, run, scanned } from "../plans.js";
 
 const LINE = "2026-03-02 10:15:30,123 [main] WARN shop.Cart - order 017 took 9ms";

@@ -2,9 +2,9 @@
 
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { arePlainCombined, COMBINED, validLines } from "../../../../src/engine/formats/definitions/known/access-log.js";
 import { runFieldProgram } from "../../../../src/engine/formats/interpreter/field-program.js";
-import { splitLines } from "../../../../src/engine/formats/interpreter/lines.js";
-import { arePlainCombined, COMBINED, validLines } from "../../../../src/engine/formats/known/access-log.js";
+import { splitLines } from "../../../../src/engine/formats/lines/lines.js";
 import { logText } from "../../../property/engine/log-text.js";
 
 const line = (time: string, agent = "curl"): Uint8Array =>

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { detectFormat, resolveFormat } from "../../../../src/engine/formats/detect-format.js";
-import { fieldOf, formatByName } from "../../../../src/engine/formats/formats.js";
-import { unifyTypes } from "../../../../src/engine/formats/records/unify-types.js";
+import { fieldOf, formatByName } from "../../../../src/engine/formats/definitions/formats.js";
+import { detectFormat, resolveFormat } from "../../../../src/engine/formats/detection/detect-format.js";
+import { unifyTypes } from "../../../../src/engine/formats/inference/unify-types.js";
 import { bytesOf, plan, run, STATUS, scanned } from "../plans.js";
 
 const sampleOf = (...lines: readonly string[]) => ({

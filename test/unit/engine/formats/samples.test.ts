@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { detectFormat } from "../../../../src/engine/formats/detect-format.js";
-import { FORMATS, fieldOf, formatByName, shortName } from "../../../../src/engine/formats/formats.js";
-import { TRAEFIK_JSON } from "../../../../src/engine/formats/known/proxy-logs.js";
-import { splitZone } from "../../../../src/engine/formats/modifiers.js";
+import { FORMATS, fieldOf, formatByName, shortName } from "../../../../src/engine/formats/definitions/formats.js";
+import { TRAEFIK_JSON } from "../../../../src/engine/formats/definitions/known/proxy-logs.js";
+import { splitZone } from "../../../../src/engine/formats/definitions/modifiers.js";
+import { detectFormat } from "../../../../src/engine/formats/detection/detect-format.js";
 import type { Value } from "../../../../src/job/result.js";
 import { bytesOf, field, plan, run } from "../plans.js";
 import { SAMPLES } from "./sample-lines.js";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { FormatError } from "../../../../src/engine/formats/format-error.js";
-import { formatByName } from "../../../../src/engine/formats/formats.js";
+import { formatByName } from "../../../../src/engine/formats/definitions/formats.js";
+import { FormatError } from "../../../../src/engine/formats/model/format-error.js";
 import { field, plan, run, scanned } from "../plans.js";
 
 const NGINX_COMBINED =

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { detectFormat, resolveFormat } from "../../../../src/engine/formats/detect-format.js";
-import { fieldOf, formatByName, shortName } from "../../../../src/engine/formats/formats.js";
+import { fieldOf, formatByName, shortName } from "../../../../src/engine/formats/definitions/formats.js";
+import { detectFormat, resolveFormat } from "../../../../src/engine/formats/detection/detect-format.js";
 import { bytesOf, field, plan, run, scanned } from "../plans.js";
 
 const ACCESS = '192.0.2.7 - - [02/Mar/2026:10:15:30 +0000] "GET /cart HTTP/1.1" 404 153 "-" "curl/8.5.0"';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { FieldOperation } from "../../../../src/engine/formats/format.js";
+import type { FieldOperation } from "../../../../src/engine/formats/model/format.js";
 import { type FusedOperation, fuseOperations } from "../../../../src/engine/operators/fused-operations.js";
 
 const until = (delimiter: string, field: string | null = null): FieldOperation => ({ kind: "until", delimiter, field });

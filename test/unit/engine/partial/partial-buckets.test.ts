@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { COMBINED } from "../../../../src/engine/formats/known/access-log.js";
+import { COMBINED } from "../../../../src/engine/formats/definitions/known/access-log.js";
 import { Kernels } from "../../../../src/engine/kernels/kernels.js";
 import { compileQuery } from "../../../../src/engine/sql/compile-query.js";
 import { VertexAccumulator } from "../../../../src/engine/vertex-accumulator.js";

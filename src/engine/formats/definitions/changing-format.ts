@@ -1,0 +1,60 @@
+/**
+ * Formats that change within a file: a directive such as `#Fields: date time c-ip` defines the columns of the following
+ * lines.
+ */
+
+import { type FormatSegment, formatOfSegments, segmentsOf } from "../../../job/format-segments.js";
+import type { FieldSpec, Format } from "../model/format.js";
+import { nextW3cText, W3C_DIRECTIVE } from "./w3c.js";
+
+/** Returns the prefix of lines that can change the format, or undefined if the format is fixed. */
+export const directiveOf = (format: string): string | undefined =>
+  segmentsOf(format).every((segment) => segment.format.startsWith("w3c:")) ? W3C_DIRECTIVE : undefined;
+
+/** Returns the format after a directive, or undefined if it lists no columns. */
+const formatAfter = (before: string, directive: string): string | undefined => nextW3cText(before, directive);
+
+/** A directive and its offset in the decoded file. */
+export interface DirectiveLine {
+  readonly start: number;
+  readonly text: string;
+}
+
+/** Splits a file into format segments at its directives. */
+export function segmentsFrom(format: string, directives: readonly DirectiveLine[]): readonly FormatSegment[] {
+  const segments = [...segmentsOf(format).slice(0, 1)];
+  for (const { start, text } of directives) {
+    const last = segments.at(-1);
+    const before = last?.format ?? format;
+    // The first line's directive is already part of the format.
+    const after = start === last?.start ? undefined : formatAfter(before, text);
+    if (after !== undefined && after !== before) segments.push({ start, format: after });
+  }
+  return segments;
+}
+
+/** Like {@link segmentsFrom}, but returns a format string. */
+export const formatFrom = (format: string, directives: readonly DirectiveLine[]): string =>
+  formatOfSegments(segmentsFrom(format, directives));
+
+/** Applies the directives in a sample. `lines` must be views into the file's text, starting at its first line. */
+export function withChanges(format: string, lines: readonly Uint8Array[]): string {
+  const directive = directiveOf(format);
+  const [first] = lines;
+  if (directive === undefined || first === undefined) return format;
+  const directives = lines.flatMap((line) => {
+    const text = line[0] === directive.charCodeAt(0) ? Buffer.from(line).toString("latin1") : "";
+    return text.startsWith(directive) ? [{ start: line.byteOffset - first.byteOffset, text }] : [];
+  });
+  return formatFrom(format, directives);
+}
+
+/** Returns the union of all segments' fields. Each line is still parsed with its own segment's format. */
+export function changingFormat(name: string, formats: readonly Format[]): Format {
+  const fields = new Map<string, FieldSpec>();
+  for (const format of formats) {
+    for (const field of format.fields) if (!fields.has(field.name)) fields.set(field.name, field);
+  }
+  const description = `${formats[0]?.description ?? ""}; its columns change`;
+  return { name, description, required: [], optional: [], derivations: [], fields: [...fields.values()] };
+}

@@ -1,0 +1,109 @@
+/** Wrappers that container runtimes and their log viewers put around an application's lines. */
+
+import { type FieldOperation, fieldNamed } from "../../model/format.js";
+import { enterRest, type Wrapper } from "../wrappers.js";
+
+const TIME: FieldOperation = { kind: "time", layout: "iso", field: "container_time" };
+const SPACE: FieldOperation = { kind: "literal", text: " " };
+const until = (delimiter: string, field: string | null): FieldOperation => ({ kind: "until", delimiter, field });
+
+const INSIDE = enterRest("container_line");
+
+/** Compose colors service names on a terminal, and `script` records those codes. */
+const COLOR: FieldOperation = { kind: "between", open: "\x1b[", close: "m", field: null };
+
+/** Compose erases its progress line before it prints a log line. */
+const EMPTIES_LINE: FieldOperation = { kind: "skip", text: "\x1b[2K" };
+
+/** Requires a numbered or padded name, because other logs also contain `|`, often after a level. */
+const COMPOSE_LINE =
+  /^(?:.\[2K)?(?:.\[[\d;]*m)?(?!(?:trace|debug|info|notice|warn|warning|error|fatal|critical) )(?:[a-z][\w.-]*[-_]\d+ +|[a-z][\w.@-]* {2,})\|/i;
+
+export const CONTAINER_WRAPPERS: readonly Wrapper[] = [
+  {
+    name: "docker",
+    description: "Docker's json-file",
+    operations: [
+      {
+        kind: "json",
+        fields: [
+          { field: "container_line", path: ["log"], conversion: { type: "string" }, isRequired: true },
+          { field: "stream", path: ["stream"], conversion: { type: "string" } },
+          {
+            field: "container_time",
+            path: ["time"],
+            conversion: { type: "timestamp", layout: "iso" },
+            isRequired: true,
+          },
+        ],
+      },
+      { kind: "enter", field: "container_line" },
+    ],
+    derivations: [],
+    streams: ["stream"],
+    part: { field: "container_line", kind: "no-line-end" },
+    fields: [fieldNamed("container_time"), fieldNamed("stream")],
+    looksLike: /^\{(?=.*"stream":).*"time":/s,
+  },
+  {
+    name: "cri",
+    description: "CRI",
+    operations: [TIME, SPACE, until(" ", "stream"), until(" ", "tag"), ...INSIDE],
+    derivations: [],
+    streams: ["stream"],
+    part: { field: "tag", kind: "tag" },
+    fields: [fieldNamed("container_time"), fieldNamed("stream")],
+    looksLike: /^[^ ]+ (?:stdout|stderr) [FP]/,
+  },
+  {
+    name: "compose",
+    description: "docker compose logs",
+    operations: [
+      // `docker compose up` starts with "Attaching to" and the names of the services.
+      { kind: "not", text: "Attachin" },
+      EMPTIES_LINE,
+      COLOR,
+      { kind: "until-any", delimiters: " |", field: "service" },
+      { kind: "spaces" },
+      { kind: "literal", text: "|" },
+      COLOR,
+      { kind: "skip", text: " " },
+      COLOR,
+      ...INSIDE,
+    ],
+    derivations: [],
+    streams: ["service"],
+    fields: [fieldNamed("service")],
+    looksLike: COMPOSE_LINE,
+  },
+  {
+    name: "kubectl",
+    description: "kubectl logs --prefix",
+    operations: [{ kind: "literal", text: "[pod/" }, until("/", "pod"), until("] ", "container"), ...INSIDE],
+    derivations: [],
+    streams: ["pod", "container"],
+    fields: [fieldNamed("pod"), fieldNamed("container")],
+    looksLike: /^\[pod\//,
+  },
+  {
+    name: "stern",
+    description: "stern",
+    operations: [until(" ", "pod"), until(" ", "container"), ...INSIDE],
+    derivations: [],
+    streams: ["pod", "container"],
+    fields: [fieldNamed("pod"), fieldNamed("container")],
+    // Pod names end in an ordinal or in five random characters without vowels.
+    looksLike: /^[a-z0-9][a-z0-9.-]*-(?:\d+|[bcdfghjklmnpqrstvwxz2456789]{5}) [a-z0-9-]+ /,
+  },
+];
+
+/** Output of `docker logs --timestamps` and `kubectl logs --timestamps`, recognized by its long fraction. */
+export const TIMESTAMPS: Wrapper = {
+  name: "timestamps",
+  description: "the output of docker logs --timestamps",
+  operations: [TIME, SPACE, ...INSIDE],
+  derivations: [],
+  streams: [],
+  fields: [fieldNamed("container_time")],
+  looksLike: /^[^ ]{19}\.\d{7,9}(?:Z|[+-]\d\d:\d\d) /,
+};

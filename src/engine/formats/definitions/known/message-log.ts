@@ -1,0 +1,107 @@
+/** Helpers for defining message log formats. */
+
+import {
+  type Derivation,
+  type FieldOperation,
+  type Format,
+  fieldsNamed,
+  outputsOf,
+  type TimeLayout,
+} from "../../model/format.js";
+import { NO_LEVEL } from "../../model/levels.js";
+import { WHOLE_MESSAGE } from "../../model/pick.js";
+
+/** Unlike in an access log, a dash is not a missing timestamp. It starts an item of a list or a rule. */
+export const timeIn = (layout: TimeLayout): FieldOperation => ({
+  kind: "time",
+  layout,
+  rejectsDash: true,
+  field: "time",
+});
+
+export const TIME = timeIn("iso");
+export const SPACES: FieldOperation = { kind: "spaces" };
+export const LEVEL: FieldOperation = { kind: "level", field: "level" };
+export const MESSAGE: FieldOperation = { kind: "rest", field: "message" };
+
+export const text = (literal: string): FieldOperation => ({ kind: "literal", text: literal });
+export const skip = (literal: string): FieldOperation => ({ kind: "skip", text: literal });
+export const until = (delimiter: string, field: string | null): FieldOperation => ({ kind: "until", delimiter, field });
+export const word = (delimiters: string, field: string | null): FieldOperation => ({
+  kind: "until-any",
+  delimiters,
+  field,
+});
+export const bracketed = (field: string | null): FieldOperation => ({ kind: "bracketed", field });
+export const optionalBracketed = (field: string | null, follower?: string): FieldOperation => ({
+  kind: "bracketed",
+  mayLack: true,
+  field,
+  ...(follower === undefined ? {} : { follower }),
+});
+/** A timestamp in a strftime pattern. */
+export const written = (pattern: string, lastMonth?: number): FieldOperation =>
+  timeIn(lastMonth === undefined ? { written: pattern } : { written: pattern, lastMonth });
+
+/** Derivations that keep a field at the start of `_message` if it matches `pattern`. {@link LABEL_PARTS} are their outputs. */
+export const keepLabel = (from: string, pattern: string, separator: string): readonly Derivation[] => [
+  { kind: "match", from, pattern, field: "label" },
+  { kind: "join-url", from: "label", query: "message", separator, url: "labeled" },
+  { kind: "either", from: "labeled", other: "message", field: WHOLE_MESSAGE },
+];
+export const LABEL_PARTS = ["label", "labeled", WHOLE_MESSAGE];
+
+/** The definition of a message log format. */
+export interface MessageLog {
+  readonly name: string;
+  readonly description: string;
+  readonly sample: string;
+  readonly required: readonly FieldOperation[];
+  /** Defaults to a possibly empty message. */
+  readonly optional?: readonly FieldOperation[];
+  readonly derivations?: readonly Derivation[];
+  /** Intermediate values that are not exposed as fields. */
+  readonly parts?: readonly string[];
+  readonly unlikely?: Readonly<Record<string, RegExp>>;
+  readonly isGeneral?: boolean;
+  /**
+   * See {@link Format.begins}. If the line starts with a timestamp, optionally in brackets, this defaults to its shape.
+   */
+  readonly begins?: readonly string[];
+}
+
+/** Accepts any date separator, as in `2026/03/02`. */
+const ISO_SHAPE = "dddd?dd?dd?dd:dd";
+
+/** A message that starts like this is the rest of a 12-hour timestamp. */
+export const MERIDIEM = /^[AP]M\b/i;
+
+function shapesOf([first, second]: readonly FieldOperation[]): readonly string[] | undefined {
+  if (first === TIME) return [ISO_SHAPE];
+  return first?.kind === "literal" && first.text === "[" && second === TIME
+    ? [`[${ISO_SHAPE.slice(0, -1)}`]
+    : undefined;
+}
+
+/** Builds a format. Fields are in line order, followed by derived fields and then the message. */
+export function messageLog(log: MessageLog): Format {
+  const { required, optional = [MESSAGE], derivations = [], parts = [], unlikely = {} } = log;
+  const taken = [...required, ...optional].flatMap((operation) =>
+    "field" in operation && operation.field !== null ? [operation.field] : [],
+  );
+  const names = new Set([...taken, ...derivations.flatMap(outputsOf)].filter((name) => !parts.includes(name)));
+  const begins = log.begins ?? shapesOf(required);
+  const hasMessage = names.delete("message");
+  return {
+    name: log.name,
+    description: log.description,
+    sample: log.sample,
+    required,
+    optional,
+    derivations,
+    fields: fieldsNamed(...names, ...(hasMessage ? ["message"] : [])),
+    unlikely: { ...(taken.includes("level") && { level: NO_LEVEL }), severity: NO_LEVEL, ...unlikely },
+    ...(begins === undefined ? {} : { begins }),
+    ...(log.isGeneral === true ? { isGeneral: true } : {}),
+  };
+}

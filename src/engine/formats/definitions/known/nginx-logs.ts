@@ -1,0 +1,121 @@
+/** nginx access logs that extend the combined format. */
+
+import { type Derivation, type FieldOperation, type Format, fieldNamed } from "../../model/format.js";
+import { templateFormat } from "../templates/template.js";
+import { COMBINED } from "./access-log.js";
+
+const word = (field: string | null): FieldOperation => ({ kind: "until", delimiter: " ", field });
+const space: FieldOperation = { kind: "literal", text: " " };
+const number = (from: string, field: string): Derivation => ({
+  kind: "convert",
+  from,
+  field,
+  conversion: { type: field === "received_bytes" ? "i64" : "f64" },
+});
+
+const CLIENT = '192.0.2.7 - - [02/Mar/2026:10:15:30 +0000] "GET /a?b HTTP/1.1" 200 80 "-" "curl/8.5.0"';
+
+const NGINX_MAIN: Format = {
+  ...COMBINED,
+  name: "nginx-main",
+  description: "nginx's log_format main: combined plus X-Forwarded-For",
+  sample: `${CLIENT} "198.51.100.2"`,
+  optional: [...COMBINED.optional, space, { kind: "quoted", field: "http_x_forwarded_for" }],
+  fields: [...COMBINED.fields, fieldNamed("http_x_forwarded_for")],
+};
+
+const NGINX_INGRESS: Format = {
+  ...COMBINED,
+  name: "nginx-ingress",
+  description: "the Kubernetes ingress-nginx controller",
+  sample: `${CLIENT} 494 0.025 [shop-web-80] [] 198.51.100.4:8080 80 0.024 200 3f1c2a5d8e7b49c6a1d0e9f8b7c6d5e4`,
+  optional: [
+    ...COMBINED.optional,
+    ...[space, word("length"), word("seconds")],
+    { kind: "literal", text: "[" },
+    { kind: "until", delimiter: "] [", field: "proxy_upstream_name" },
+    { kind: "until", delimiter: "] ", field: null },
+    { kind: "list", field: "upstream_addr" },
+    ...[space, { kind: "list", field: null } as const],
+    ...[space, { kind: "list", field: "upstream seconds" } as const],
+    ...[space, { kind: "list", field: "upstream_status" } as const, space],
+    { kind: "until", delimiter: " ", mayEnd: true, field: "request_id" },
+  ],
+  derivations: [
+    ...COMBINED.derivations,
+    number("length", "received_bytes"),
+    number("seconds", "request_time"),
+    { kind: "total", from: "upstream seconds", type: "f64", field: "upstream_time" },
+  ],
+  fields: [
+    ...COMBINED.fields,
+    ...["request_time", "upstream_time", "received_bytes", "proxy_upstream_name", "upstream_addr"].map((name) =>
+      fieldNamed(name),
+    ),
+    ...["upstream_status", "request_id"].map((name) => fieldNamed(name)),
+  ],
+};
+
+const PROXY_REQUEST =
+  '$status - $request_method $scheme $host "$request_uri" [Client $remote_addr] [Length $body_bytes_sent] [Gzip $gzip_ratio]';
+const PROXY_SAMPLE = '200 - GET https shop.example "/a?b" [Client 192.0.2.7] [Length 80] [Gzip -]';
+const PROXY_AGENT = '"$http_user_agent" "$http_referer"';
+
+/** Compiles a template on first use, because every thread loads this file and most queries never try these formats. */
+function lazyTemplate(template: string, traits: Pick<Format, "name" | "description" | "sample" | "unlikely">): Format {
+  let compiled: Format | undefined;
+  const program = (): Format => {
+    compiled ??= templateFormat(template);
+    return compiled;
+  };
+  return {
+    ...traits,
+    get required() {
+      return program().required;
+    },
+    get optional() {
+      return program().optional;
+    },
+    get derivations() {
+      return program().derivations;
+    },
+    get fields() {
+      return program().fields;
+    },
+  };
+}
+
+/** Logs whose layout differs from the combined format. */
+export const OTHER_NGINX_LOGS: readonly Format[] = [
+  lazyTemplate(
+    '$remote_addr - $remote_user [$time_iso8601] "$request" $status $body_bytes_sent "$http_referer" "$http_user_agent"',
+    {
+      name: "combined-iso",
+      description: "combined with an ISO 8601 timestamp",
+      sample: CLIENT.replace("02/Mar/2026:10:15:30 +0000", "2026-03-02T10:15:30+00:00"),
+      unlikely: { remote_addr: / / },
+    },
+  ),
+  lazyTemplate(
+    `[$time_local] $upstream_cache_status $upstream_status ${PROXY_REQUEST} [Sent-to $server] ${PROXY_AGENT}`,
+    {
+      name: "nginx-proxy-manager",
+      description: "the proxy hosts of Nginx Proxy Manager",
+      sample: `[02/Mar/2026:10:15:30 +0000] - 200 ${PROXY_SAMPLE} [Sent-to 198.51.100.4] "curl/8.5.0" "-"`,
+    },
+  ),
+  lazyTemplate(`[$time_local] ${PROXY_REQUEST} ${PROXY_AGENT}`, {
+    name: "nginx-proxy-manager-standard",
+    description: "the other hosts of Nginx Proxy Manager",
+    sample: `[02/Mar/2026:10:15:30 +0000] ${PROXY_SAMPLE} "curl/8.5.0" "-"`,
+  }),
+];
+
+export const NGINX_LOGS: readonly Format[] = [NGINX_MAIN, NGINX_INGRESS];
+
+/** Matches the status, bytes, referer and user agent, followed by either extension. */
+const LONGER = /" \d{3} (?:\d+|-) "[^"]*" "(?:[^"\\]|\\.)*" (?:"[^"]*"(?:$| [\w.-]+=)|\d+ [\d.]+ \[)/;
+
+/** Returns the candidate formats, or none if no line continues after the user agent. */
+export const nginxLogsOf = (lines: readonly Uint8Array[]): readonly Format[] =>
+  lines.some((line) => LONGER.test(Buffer.from(line).toString("latin1"))) ? NGINX_LOGS : [];

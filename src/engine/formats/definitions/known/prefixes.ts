@@ -1,0 +1,69 @@
+/**
+ * Text that a platform or a tool puts before each line, such as `heroku logs`, `aws logs tail` and `foreman`.
+ * `prefix(2):json` skips two words, and `prefix(time,2):json` skips a timestamp and two words. `prefix(time,2,info):json`
+ * then also skips the `[info]` of Fly.io.
+ */
+
+import { latin1Of } from "../../inference/column-types.js";
+import { type FieldOperation, fieldNamed } from "../../model/format.js";
+import { LEVEL_NAMES } from "../../model/levels.js";
+import { enterRest, type Wrapper } from "../wrappers.js";
+import { SPACES, skip, TIME, word } from "./message-log.js";
+
+const NAME = /^prefix\((time,)?(\d)(,info)?\)$/;
+
+/** Returns undefined for the name of any other wrapper. */
+export function prefixWrapper(name: string): Wrapper | undefined {
+  const [, time, count, info] = NAME.exec(name) ?? [];
+  if (count === undefined) return undefined;
+  const words = Array.from({ length: Number(count) }, (_, index) => `prefix${index + 1}`);
+  const start: readonly FieldOperation[] =
+    time === undefined ? [] : [SPACES, skip("["), TIME, skip("]"), skip("\t"), skip(" "), ...enterRest("message")];
+  const timed = time === undefined ? [] : [fieldNamed("time"), { ...fieldNamed("message"), isHidden: true }];
+  return {
+    name,
+    description: "a prefix",
+    operations: [
+      ...start,
+      ...words.flatMap((field) => [SPACES, word(" ", field), skip(" ")]),
+      ...(info === undefined ? [] : [skip("[info]"), skip(" ")]),
+      ...enterRest("after prefix"),
+    ],
+    derivations: [],
+    streams: words.slice(0, 1),
+    fields: [...timed, ...words.map((field) => fieldNamed(field))],
+  };
+}
+
+const TIMESTAMP = String.raw`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| ?[+-]\d\d:?\d\d)?`;
+/** JSON, logfmt, an access log line, and a message with a timestamp. */
+const RECORD = String.raw`\{ *"|\w+=\S* .*\b\w+=|\S+ \S+ \S+ \[\d\d/|\[?${TIMESTAMP}|[IWEF]\d{4} \d\d:`;
+const PREFIXED = new RegExp(
+  String.raw`^(?:( *${TIMESTAMP}|\[${TIMESTAMP}\](?= (?:${RECORD})))(?: +|\t)|(?!${RECORD}))((?:\S+ +){0,6}?)((?<=\] \w{3} )\[info\] ?)?(?:${RECORD})`,
+);
+/** Two words of a sentence, or only the name of an event, such as `ACCEPT`. */
+const TEXT = /(?:^| )[A-Za-z]{2,} [a-z]{2,} |^[A-Z][A-Za-z]+ +$/;
+/** The fields of a header such as CEF's, which include the message. */
+const HEADER = /(?:\|[^ |][^|]*){3}/;
+/** In Cloud Foundry's `[APP/0] ERR`, the word is the name of a stream. */
+const LEVEL = new RegExp(String.raw`(?:^|[ [])(?<!\[(?:APP|STG)/\S+\] )(?:${LEVEL_NAMES.join("|")})[\]:]? `, "i");
+
+/** Returns the most common prefix of the lines, and whether it has a level or text, or undefined if few lines have one. */
+export function prefixOf(
+  lines: readonly Uint8Array[],
+): { readonly name: string; readonly hasLevel: boolean; readonly hasText: boolean } | undefined {
+  const found = lines.flatMap((line) => {
+    const [, time, words, info] = PREFIXED.exec(latin1Of(line.subarray(0, 512))) ?? [];
+    if (words === undefined || HEADER.test(words)) return [];
+    const count = words.split(/ +/).length - 1;
+    return {
+      name: `prefix(${time === undefined ? "" : "time,"}${count}${info === undefined ? "" : ",info"})`,
+      hasLevel: LEVEL.test(words),
+      hasText: TEXT.test(words),
+    };
+  });
+  const countOf = (prefix: { readonly name: string }): number =>
+    found.filter(({ name }) => name === prefix.name).length;
+  const [best] = found.toSorted((left, right) => countOf(right) - countOf(left));
+  return best !== undefined && countOf(best) * 4 >= lines.length ? best : undefined;
+}

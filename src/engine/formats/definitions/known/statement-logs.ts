@@ -1,0 +1,116 @@
+/** Database logs of statements: MySQL's slow query log and PostgreSQL's csvlog. */
+
+import { latin1Of } from "../../inference/column-types.js";
+import {
+  type Conversion,
+  type Derivation,
+  type Format,
+  fieldNamed,
+  fieldsNamed,
+  type RecordField,
+} from "../../model/format.js";
+import { MESSAGE, TIME, text } from "./message-log.js";
+
+const FIGURES = { Query_time: "f64", Lock_time: "f64", Rows_sent: "i64", Rows_examined: "i64" } as const;
+
+const match = (field: string, pattern: string): Derivation => ({ kind: "match", from: "message", pattern, field });
+
+const converted = (
+  field: string,
+  pattern: string,
+  conversion: Exclude<Conversion, { type: "string" }>,
+): Derivation[] => [
+  match(`${field} as text`, pattern),
+  { kind: "convert", from: `${field} as text`, field, conversion },
+];
+
+const SLOW_QUERY = {
+  optional: [MESSAGE],
+  derivations: [
+    match("user", String.raw`(?:\n# User@Host: )?([^\[\n]*)`),
+    match("client", String.raw`[^\]]*\] @ [^\[\n]*\[([^\]\n]*)`),
+    ...Object.entries(FIGURES).flatMap(([label, type]) =>
+      converted(label.toLowerCase(), String.raw`.*? ${label}: ([\d.]+)`, { type }),
+    ),
+    match("statement", String.raw`.*?\nSET [^\n]*timestamp=[\d.]+;\r?\n(.*)`),
+  ],
+  fields: [
+    ...["time", "user", "client"].map((name) => fieldNamed(name)),
+    ...Object.entries(FIGURES).map(([label, type]) => fieldNamed(label.toLowerCase(), type)),
+    ...fieldsNamed("statement", "message"),
+  ],
+};
+
+const MYSQL_SLOW: Format = {
+  ...SLOW_QUERY,
+  name: "mysql-slow",
+  description: "MySQL's slow query log",
+  begins: ["# Time: "],
+  required: [text("# Time: "), TIME],
+};
+
+/** These servers omit `# Time:` within the same second, so the time comes from the statement's `SET timestamp`. */
+const MARIADB_SLOW: Format = {
+  ...SLOW_QUERY,
+  name: "mariadb-slow",
+  description: "the slow query log of MariaDB, and of MySQL up to 5.6",
+  begins: ["# User@Host: ", "# Time: "],
+  required: [{ kind: "not", text: "# Time: " }, text("# User@H"), text("ost: ")],
+  derivations: [
+    ...SLOW_QUERY.derivations,
+    ...converted("time", String.raw`.*?\nSET [^\n]*timestamp=([\d.]+);`, { type: "timestamp", layout: { epoch: 1 } }),
+  ],
+};
+
+/** Returns the format of a slow query log. Its records start with `#`, so detection cannot score it like the others. */
+export function slowLogText(lines: readonly Uint8Array[]): string | undefined {
+  const comments = lines.flatMap((line) => (line[0] === 0x23 ? latin1Of(line) : []));
+  if (!comments.some((line) => line.startsWith("# User@Host: "))) return undefined;
+  return (comments.some((line) => /^# Time: \d{4}-/.test(line)) ? MYSQL_SLOW : MARIADB_SLOW).name;
+}
+
+/** In the order of PostgreSQL's manual, "Using CSV-Format Log Output". Versions 13 and 14 added the last three. */
+const CSVLOG_COLUMNS = [
+  ...[
+    "time",
+    "user",
+    "database",
+    "pid",
+    "client",
+    "session_id",
+    "session_line_num",
+    "command_tag",
+    "session_start_time",
+  ],
+  ...["virtual_transaction_id", "transaction_id", "level", "sql_state_code", "message", "detail", "hint"],
+  ...["internal_query", "internal_query_pos", "context", "statement", "query_pos", "location", "application_name"],
+  ...["backend_type", "leader_pid", "query_id"],
+];
+const CSVLOG_SAMPLE =
+  '2026-03-02 10:15:30.606 UTC,"ada","shop",4711,"[local]",69a5633d.137c,4,"SELECT",2026-03-02 10:06:21 UTC,9/7,0,ERROR,42P01,"relation ""carts"" does not exist",,,,,,"select * from carts",15,,"psql"';
+
+function csvlog(name: string, versions: string, count: number, sampleEnd: string): Format {
+  const names = CSVLOG_COLUMNS.slice(0, count);
+  const columns = names.map((field): RecordField => {
+    if (field === "time") return { field, conversion: { type: "timestamp", layout: "iso" }, isRequired: true };
+    return { field, conversion: { type: "string" }, isRequired: field === "level" };
+  });
+  return {
+    name,
+    description: `the csvlog of PostgreSQL ${versions}`,
+    sample: `${CSVLOG_SAMPLE}${sampleEnd}`,
+    required: [{ kind: "csv", delimiter: ",", header: names.join(","), columns }],
+    optional: [],
+    derivations: [],
+    fields: fieldsNamed(...names),
+    unlikely: { level: /^(?![A-Z]{3,9}$)/, sql_state_code: /^(?![\dA-Z]{5}$)/ },
+  };
+}
+
+export const STATEMENT_LOGS: readonly Format[] = [
+  MYSQL_SLOW,
+  MARIADB_SLOW,
+  csvlog("postgresql-csv", "14 and later", 26, ',"client backend",,0'),
+  csvlog("postgresql-csv13", "13", 24, ',"client backend"'),
+  csvlog("postgresql-csv12", "up to 12", 23, ""),
+];

@@ -1,0 +1,102 @@
+/** Syslog formats: RFC 3164, whose timestamps have no year (see yearless-logs.ts), and RFC 5424. */
+
+import { type FieldOperation, type Format, fieldsNamed, type TimeLayout } from "../../model/format.js";
+import { CLEAR_LEVELS } from "../../model/levels.js";
+import { timeIn } from "./message-log.js";
+
+const PRIORITY: FieldOperation = { kind: "between", open: "<", close: ">", field: "priority" };
+/** Such as `-- Boot 3f1c… --` and `-- No entries --`. */
+const JOURNAL_HEADING: FieldOperation = { kind: "not", text: "--" };
+const AFTER_APP: readonly FieldOperation[] = [
+  { kind: "between", open: "[", close: "]", field: "pid" },
+  { kind: "skip", text: ":" },
+  { kind: "spaces" },
+  { kind: "rest", field: "message" },
+];
+const NAMES = ["time", "host", "app", "pid", "severity", "facility", "message"];
+
+/** Builds an RFC 3164 format. The program name may contain spaces, and the host is optional. */
+export function oldSyslog(name: string, description: string, layout: TimeLayout): Format {
+  return {
+    name,
+    description,
+    required: [
+      JOURNAL_HEADING,
+      PRIORITY,
+      timeIn(layout),
+      { kind: "literal", text: " " },
+      { kind: "host", field: "host" },
+      { kind: "program", field: "app" },
+    ],
+    optional: AFTER_APP,
+    derivations: [{ kind: "priority", from: "priority", severity: "severity", facility: "facility" }],
+    fields: fieldsNamed(...NAMES),
+    unlikely: {
+      ...{
+        host: NO_HOST,
+        app: /^[^A-Za-z]*$|[{"=]|^\d{4}-/,
+        message: REST_OF_ACCESS_LINE,
+      },
+      ...(layout === "rfc3339" && { _raw: NO_TAG }),
+    },
+    isGeneral: true,
+  };
+}
+
+/**
+ * What application logs have after a timestamp instead of a host: nothing, a date, a level, brackets, or a name with a colon.
+ */
+const NO_HOST = new RegExp(String.raw`^$|[[\](){}"=]|:$|^\d{4}-\d\d-\d\d|^(?:${CLEAR_LEVELS.join("|")})$`, "i");
+
+/**
+ * A sentence after a timestamp, as from `docker logs --timestamps`: no colon ends a program name among its first words.
+ * Sidekiq has a process ID, a thread and a level there.
+ */
+const NO_TAG = /^\S+ (?:(?!(?:\S+ ){0,3}\S*:)|\d+ \S+ [A-Z]{4,5}: )/;
+
+/** What remains if an access log line follows the timestamp, and its client is taken for the host. */
+const REST_OF_ACCESS_LINE = /^\S+ \[\d\d\/[^\]]*\] "/;
+
+export const SYSLOG_ISO: Format = oldSyslog("syslog-iso", "RFC 3164 syslog with RFC 3339 timestamps", "rfc3339");
+
+/** journalctl indents the continuation lines of a message. Any other line starts a record. */
+export const withIndentedLines = (format: Format): Format => ({ ...format, begins: ["!"] });
+
+export const JOURNAL_ISO: Format = withIndentedLines(
+  oldSyslog("journal-iso", "journalctl -o short-iso, with multiline messages", "rfc3339"),
+);
+
+export const JOURNAL_FULL: Format = withIndentedLines(
+  oldSyslog("journal-full", "journalctl -o short-full and -o with-unit", { written: "%a %F %T %Z" }),
+);
+
+export const JOURNAL_UNIX: Format = {
+  ...oldSyslog("journal-unix", "journalctl -o short-unix", { epoch: 1 }),
+  begins: ["dddddddddd.ddddd"],
+};
+
+export const SYSLOG_5424: Format = {
+  name: "syslog5424",
+  description: "syslog, RFC 5424",
+  required: [
+    { kind: "literal", text: "<" },
+    { kind: "until", delimiter: ">", field: "priority" },
+    { kind: "literal", text: "1 " },
+    { kind: "time", layout: "iso", field: "time" },
+    { kind: "literal", text: " " },
+    { kind: "until", delimiter: " ", field: "host" },
+    { kind: "until", delimiter: " ", field: "app" },
+    { kind: "until", delimiter: " ", field: "pid" },
+    { kind: "until", delimiter: " ", field: "message_id" },
+    { kind: "structured-data", field: "structured_data" },
+  ],
+  optional: [
+    { kind: "literal", text: " " },
+    // A byte order mark announces UTF-8 (RFC 5424, section 6.4).
+    { kind: "skip", text: "\xef\xbb\xbf" },
+    { kind: "rest", field: "message" },
+  ],
+  derivations: [{ kind: "priority", from: "priority", severity: "severity", facility: "facility" }],
+  fields: fieldsNamed(...NAMES, "message_id", "structured_data"),
+  isGeneral: true,
+};

@@ -1,0 +1,272 @@
+/** Logs of databases, operating systems and other services. */
+
+import type { Format } from "../../model/format.js";
+import { DETAILS } from "../../model/levels.js";
+import { WHOLE_MESSAGE } from "../../model/pick.js";
+import { FIND_STATUS } from "../plain.js";
+import {
+  bracketed,
+  keepLabel,
+  LABEL_PARTS,
+  LEVEL,
+  MERIDIEM,
+  MESSAGE,
+  messageLog,
+  optionalBracketed,
+  SPACES,
+  skip,
+  TIME,
+  text,
+  timeIn,
+  until,
+  word,
+  written,
+} from "./message-log.js";
+import { REDIS_MARK, REDIS_MESSAGE, redisShapes } from "./redis-parts.js";
+
+/** A label such as `STATEMENT` is not a level, so it stays in `_message`. */
+const POSTGRES_LABEL = keepLabel("level", `(${DETAILS.join("|").toUpperCase()})`, ":  ");
+
+const DATABASES: readonly Format[] = [
+  messageLog({
+    name: "postgresql",
+    description: "PostgreSQL with the prefixes '%m [%p] ', '%m [%p] %q%u@%d ' and the like",
+    sample: '2026-03-02 10:15:30.123 UTC [4711] ada@shop ERROR:  relation "carts" does not exist at character 15',
+    required: [TIME, text(" ["), word("]-", "pid"), until("]", null), skip(":"), SPACES, until(":  ", "head")],
+    derivations: [
+      { kind: "split-last", from: "head", delimiter: " ", before: "session", after: "level", whole: "after" },
+      ...POSTGRES_LABEL,
+    ],
+    parts: ["head", ...LABEL_PARTS],
+    unlikely: { pid: /\D/ },
+  }),
+  messageLog({
+    name: "postgresql-rds",
+    description: "PostgreSQL with the prefix '%t:%r:%u@%d:[%p]:', as used by Amazon RDS",
+    sample: "2026-03-02 10:15:30 UTC:192.0.2.7(50022):ada@shop:[4711]:ERROR:  division by zero",
+    required: [
+      ...[TIME, text(":"), until(":", "client"), until(":", "session"), text("["), until("]:", "pid")],
+      ...[LEVEL, text(":  ")],
+    ],
+    derivations: POSTGRES_LABEL,
+    parts: LABEL_PARTS,
+  }),
+  messageLog({
+    name: "mysql",
+    description: "MySQL's error log",
+    sample: "2026-03-02T10:15:30.123456Z 8 [Warning] [MY-010055] [Server] IP address '192.0.2.7' could not be resolved",
+    begins: ["dddd-dd-ddTdd:dd"],
+    required: [...[timeIn("rfc3339"), text(" "), word(" ", "thread")], ...[text(" ["), LEVEL, text("] ")]],
+    optional: [optionalBracketed("code", "["), optionalBracketed("subsystem"), MESSAGE],
+    unlikely: { thread: /\D/ },
+  }),
+  messageLog({
+    name: "mariadb",
+    description: "MariaDB's error log",
+    sample: "2026-03-02 10:15:30 0 [Note] InnoDB: Buffer pool(s) load completed",
+    begins: ["dddd-dd-dd ??:dd"],
+    required: [written("%F %T"), text(" "), word(" ", "thread"), text(" ["), LEVEL, text("] ")],
+    unlikely: { thread: /\D/ },
+  }),
+  messageLog({
+    name: "mysql5",
+    description: "MySQL's error log, up to 5.5",
+    sample: "260302 10:15:30 [Note] Event Scheduler: Loaded 0 events",
+    begins: ["dddddd ??:dd:dd"],
+    required: [written("%y%m%d %T"), SPACES, text("["), LEVEL, text("] ")],
+  }),
+  messageLog({
+    name: "mongodb",
+    description: "MongoDB up to 4.2; later versions write JSON",
+    sample: "2026-03-02T10:15:30.123+0000 I NETWORK  [conn17] end connection 192.0.2.7:50022",
+    required: [TIME, text(" "), word(" ", "letter"), SPACES, word(" ", "component"), SPACES, bracketed("thread")],
+    derivations: [
+      {
+        kind: "named",
+        from: "letter",
+        field: "level",
+        names: { F: "FATAL", E: "ERROR", W: "WARNING", I: "INFO", D: "DEBUG" },
+      },
+    ],
+    parts: ["letter"],
+    unlikely: { letter: /^(?![FEWID][1-5]?$)/, component: /^(?:FATAL|ERROR|WARN|INFO|DEBUG|TRACE)$/ },
+  }),
+  messageLog({
+    name: "redis",
+    description: "Redis and Valkey",
+    sample: "4711:M 02 Mar 2026 10:15:30.123 * Ready to accept connections",
+    // The lines of `redis-signal` do not continue a message.
+    begins: redisShapes("", ":^ dd ^", ":signal-"),
+    required: [until(":", "pid"), word(" ", "role"), text(" "), written("%d %b %Y %T"), text(" "), REDIS_MARK],
+    ...REDIS_MESSAGE,
+  }),
+  messageLog({
+    name: "redis-signal",
+    description: "the signal handler of Redis and Valkey",
+    sample: "4711:signal-handler (1772446530) Received SIGTERM scheduling shutdown...",
+    required: [until(":", "pid"), text("signal-"), text("handler"), text(" ("), timeIn({ epoch: 1 }), text(") ")],
+    unlikely: { pid: /\D/ },
+  }),
+  messageLog({
+    name: "rabbitmq",
+    description: "RabbitMQ",
+    sample: "2026-03-02 10:15:30.123456+00:00 [info] <0.229.0> accepting AMQP connection",
+    required: [TIME, text(" ["), LEVEL, text("] <"), until(">", "process"), skip(" ")],
+  }),
+  messageLog({
+    name: "erlang",
+    description: "the reports of Erlang, as written by RabbitMQ up to 3.6; the message starts on the second line",
+    sample: "=ERROR REPORT==== 2-Mar-2026::10:15:30 ===",
+    begins: ["=^^^^"],
+    required: [text("="), until(" REPORT=", "level"), text("=== "), written("%d-%b-%Y::%T"), text(" ===")],
+    unlikely: { level: /[^A-Z]/ },
+  }),
+  messageLog({
+    name: "elasticsearch",
+    description: "Elasticsearch, OpenSearch and Logstash",
+    sample: "[2026-03-02T10:15:30,123][INFO ][o.e.n.Node               ] [node-1] started",
+    required: [text("["), TIME, text("]["), LEVEL, SPACES, text("]"), bracketed("logger")],
+    optional: [optionalBracketed("node"), MESSAGE],
+  }),
+  messageLog({
+    name: "clickhouse",
+    description: "ClickHouse",
+    sample: "2026.03.02 10:15:30.123456 [ 4711 ] {} <Information> Application: Ready for connections.",
+    begins: ["dddd.dd.dd dd:dd"],
+    required: [
+      ...[written("%Y.%m.%d %T"), SPACES, bracketed("thread"), text("{"), until("} ", "query_id")],
+      ...[text("<"), LEVEL, text("> "), until(": ", "logger")],
+    ],
+  }),
+];
+
+const SYSTEMS: readonly Format[] = [
+  messageLog({
+    name: "glog",
+    description: "Google's glog with the year in its timestamps",
+    sample: "E20260302 10:15:30.123456  4711 server.cc:42] cannot open the socket",
+    begins: ["^dddddddd dd:dd:"],
+    required: [word("12", "letter"), written("%Y%m%d %T"), SPACES, word(" ", "thread"), SPACES, until("] ", "source")],
+    derivations: [
+      { kind: "named", from: "letter", field: "level", names: { F: "FATAL", E: "ERROR", W: "WARNING", I: "INFO" } },
+    ],
+    parts: ["letter"],
+    unlikely: { letter: /^(?![FEWI]$)/ },
+  }),
+  messageLog({
+    name: "cockroach",
+    description: "CockroachDB",
+    sample: "W260302 10:15:30.123456 24 gossip/gossip.go:1518  [n1] no incoming or outgoing connections",
+    begins: ["^dddddd dd:dd:dd"],
+    required: [
+      word("123", "letter"),
+      written("%y%m%d %T"),
+      SPACES,
+      word(" ", "thread"),
+      SPACES,
+      word(" ", "source"),
+      SPACES,
+    ],
+    derivations: [
+      { kind: "named", from: "letter", field: "level", names: { F: "FATAL", E: "ERROR", W: "WARNING", I: "INFO" } },
+    ],
+    parts: ["letter"],
+    unlikely: { letter: /^(?![FEWI]$)/, thread: /\D/ },
+  }),
+  messageLog({
+    name: "npm",
+    description: "npm's debug log; no timestamps",
+    sample: "17 verbose cwd /srv/shop",
+    begins: ["d %%%%", "dd %%%%", "ddd %%%%", "dddd %%%%", "ddddd %%%%", "dddddd %%%%"],
+    required: [{ kind: "integer", delimiter: " ", mayEnd: false, field: "number" }, word(" ", "level"), SPACES],
+    parts: ["number"],
+    unlikely: { level: /^(?!(?:silly|verbose|timing|http|info|notice|warn|error)$)/ },
+  }),
+  messageLog({
+    name: "dmesg",
+    description: "Linux kernel messages, with seconds since boot",
+    sample: "[    1.234567] usb 1-1: new high-speed USB device number 2 using xhci_hcd",
+    // The kernel indents the continuation lines of a message.
+    begins: ["!"],
+    required: [text("["), SPACES, until("] ", "seconds")],
+    derivations: [{ kind: "convert", from: "seconds", field: "uptime", conversion: { type: "f64" }, isRequired: true }],
+    parts: ["seconds"],
+    // A whole number is a process ID.
+    unlikely: { seconds: /^\d+$/ },
+  }),
+  messageLog({
+    name: "dmesg-t",
+    description: "Linux kernel messages, as printed by dmesg -T",
+    sample: "[Mon Mar  2 10:15:30 2026] usb 1-1: new high-speed USB device number 2 using xhci_hcd",
+    required: [text("["), timeIn("ctime"), text("] ")],
+  }),
+  messageLog({
+    name: "logread",
+    description: "OpenWrt's logread",
+    sample: "Mon Mar  2 10:15:30 2026 daemon.err dnsmasq[4711]: failed to send packet",
+    required: [
+      ...[timeIn("ctime"), text(" "), word(". ", "facility"), text(".")],
+      ...[LEVEL, text(" "), word(":[", "app"), optionalBracketed("pid"), text(":"), SPACES],
+    ],
+  }),
+  messageLog({
+    name: "cbs",
+    description: "Windows' servicing, CBS.log",
+    sample: "2026-03-02 10:15:30, Info                  CBS    Loaded Servicing Stack v10.0.19041.1",
+    required: [TIME, text(", "), LEVEL, SPACES, word(" ", "component"), SPACES],
+    unlikely: { component: /^\W/ },
+  }),
+  messageLog({
+    name: "fail2ban",
+    description: "Fail2ban",
+    sample: "2026-03-02 10:15:30,123 fail2ban.actions        [4711]: NOTICE  [sshd] Ban 192.0.2.7",
+    required: [TIME, text(" "), word(" ", "logger"), SPACES, text("["), until("]: ", "pid"), LEVEL, SPACES],
+    optional: [{ kind: "rest", field: WHOLE_MESSAGE }],
+    parts: [WHOLE_MESSAGE],
+    derivations: [
+      { kind: "match", from: WHOLE_MESSAGE, pattern: String.raw`\[([^\]]*)\]`, field: "jail" },
+      { kind: "match", from: WHOLE_MESSAGE, pattern: String.raw`(?:\[[^\]]*\] *)?(.*)`, field: "message" },
+    ],
+  }),
+];
+
+export const SYSTEM_LOGS: readonly Format[] = [...DATABASES, ...SYSTEMS];
+
+/** The fallback for lines that start with a timestamp. It is tried last. */
+export const ANY_TIMED: Format = messageLog({
+  name: "timed",
+  description: "any lines that start with a timestamp; the level is the first level name after it",
+  sample: "2026-03-02T10:15:30.123Z (agent) INFO Synced node info",
+  begins: ["dddd?dd?dd?dd:dd", "[dddd?dd?dd?dd:d"],
+  required: [skip("["), TIME, skip("]"), SPACES],
+  derivations: [{ kind: "level-within", from: "message", field: "level" }],
+  // The rest of a timestamp: AM or PM, or a fraction after a colon.
+  unlikely: { message: new RegExp(String.raw`${MERIDIEM.source}|^:\d{3}`, "i") },
+  isGeneral: true,
+});
+
+/** Matches the start of a line whose timestamp has a zone. Its group is empty, so that it consumes nothing. */
+export const ZONED_START = String.raw`()\[?[\d/.-]{10}[T ][\d:.,]+(?:Z| ?[+-]\d\d| UTC)`;
+
+/** Like `timed`, but the timestamp must have a zone. It then takes precedence over a syslog header that has none. */
+export const TIMED_WITH_ZONE: Format = {
+  ...ANY_TIMED,
+  name: "timed:zoned",
+  required: [{ kind: "match", pattern: ZONED_START, field: "before the timestamp" }, ...ANY_TIMED.required],
+};
+
+/** The line with which Rails starts a request. It only supplies the time; see mixed-formats.ts. */
+export const RAILS_REQUEST: Format = messageLog({
+  name: "rails-request",
+  description: "the first line of a request in Rails",
+  sample: 'Started GET "/cart" for 192.0.2.7 at 2026-03-02 10:15:30 +0100',
+  required: [text("Started "), until('" ', null), until(" at ", null), TIME],
+  optional: [],
+});
+
+/** The same columns, but a request without a level gets that of its status. Looking for one is too slow for every log. */
+export const TIMED_REQUESTS: Format = {
+  ...ANY_TIMED,
+  name: "timed:requests",
+  derivations: [...ANY_TIMED.derivations, FIND_STATUS],
+};

@@ -1,0 +1,171 @@
+/**
+ * Formats whose timestamps have no year. Each is read as the latest UTC time in or before the month in the format
+ * string, as in `syslog:2024-11`. For a file, that is the month of the day after its last modification, unless
+ * its timestamps show otherwise (see detection/file-times.ts).
+ */
+
+import type { Format } from "../../model/format.js";
+import { FormatError } from "../../model/format-error.js";
+import { MESSAGE, messageLog, SPACES, skip, text, until, word, written } from "./message-log.js";
+import { REDIS_MARK, REDIS_MESSAGE, redisShapes } from "./redis-parts.js";
+import { oldSyslog, withIndentedLines } from "./syslog.js";
+
+interface YearlessLog {
+  readonly name: string;
+  readonly description: string;
+  /** `text` is the format string. `lastMonth` is counted from year 0. */
+  readonly format: (text: string, lastMonth: number) => Format;
+}
+
+const SYSLOG: YearlessLog = {
+  name: "syslog",
+  description: "syslog, RFC 3164; the year is inferred from the file",
+  format: (name, lastMonth) => oldSyslog(name, "syslog, RFC 3164", { syslog: { lastMonth } }),
+};
+
+const JOURNAL: YearlessLog = {
+  name: "journal",
+  description: "journalctl's default output, with multiline messages; the year is that of the file",
+  format: (name, lastMonth) => withIndentedLines(oldSyslog(name, "journalctl", { syslog: { lastMonth } })),
+};
+
+const JOURNAL_LOCAL: YearlessLog = {
+  name: "journal-local",
+  description: "journalctl's default output with month names in another language; the year is that of the file",
+  format: (name, lastMonth) => withIndentedLines(oldSyslog(name, "journalctl", { written: "%B %d %T", lastMonth })),
+};
+
+const BUSYBOX: YearlessLog = {
+  name: "busybox",
+  description: "BusyBox's syslogd, as in Alpine Linux; the year is inferred from the file",
+  format: (name, lastMonth) => ({
+    ...oldSyslog(name, "BusyBox's syslogd", { syslog: { lastMonth } }),
+    // As in syslog, `app` is the text after the host, such as `auth.info` or `auth.info sshd`.
+    derivations: [
+      { kind: "match", from: "app", pattern: String.raw`\w+\.(\w+)`, field: "severity" },
+      { kind: "match", from: "app", pattern: String.raw`(\w+)\.`, field: "facility" },
+    ],
+  }),
+};
+
+const KLOG: YearlessLog = {
+  name: "klog",
+  description: "Kubernetes' klog and Google's glog; the year is inferred from the file",
+  format: (name, lastMonth) =>
+    messageLog({
+      name,
+      description: "Kubernetes' klog and Google's glog",
+      begins: ["^dddd dd:dd:dd"],
+      sample: "E0302 10:15:30.123456       1 pod_workers.go:190] cannot sync pod 17",
+      required: [
+        ...[word("01", "letter"), written("%m%d %T", lastMonth), SPACES],
+        ...[word(" ", "thread"), text(" "), until("]", "source")],
+      ],
+      optional: [skip(" "), MESSAGE],
+      derivations: [
+        { kind: "named", from: "letter", field: "level", names: { F: "FATAL", E: "ERROR", W: "WARNING", I: "INFO" } },
+      ],
+      parts: ["letter"],
+      unlikely: { letter: /^(?![FEWI]$)/, thread: /\D/ },
+    }),
+};
+
+const LOGCAT: YearlessLog = {
+  name: "logcat",
+  description: "Android's logcat; the year is inferred from the file",
+  format: (name, lastMonth) =>
+    messageLog({
+      name,
+      description: "Android's logcat",
+      sample: "03-02 10:15:30.123  1702  2395 W WindowManager: No window to hide",
+      required: [
+        ...[written("%m-%d %T", lastMonth), SPACES, word(" ", "pid"), SPACES, word(" ", "thread")],
+        ...[text(" "), word(" ", "letter"), text(" "), word(" :", "logger"), SPACES, text(":")],
+      ],
+      optional: [skip(" "), MESSAGE],
+      derivations: [
+        {
+          kind: "named",
+          from: "letter",
+          field: "level",
+          names: { F: "FATAL", E: "ERROR", W: "WARNING", I: "INFO", D: "DEBUG", V: "VERBOSE" },
+        },
+      ],
+      parts: ["letter"],
+      unlikely: { letter: /^(?![FEWIDVS]$)/, pid: /\D/ },
+    }),
+};
+
+const REDIS3: YearlessLog = {
+  name: "redis3",
+  description: "Redis up to 3; the year is inferred from the file",
+  format: (name, lastMonth) =>
+    messageLog({
+      name,
+      description: "Redis up to 3",
+      sample: "4711:M 02 Mar 10:15:30.123 * The server is now ready to accept connections on port 6379",
+      begins: redisShapes("", ":^ dd ^", ":signal-"),
+      required: [
+        ...[until(":", "pid"), word(" ", "role"), text(" "), written("%d %b %T", lastMonth), text(" ")],
+        REDIS_MARK,
+      ],
+      ...REDIS_MESSAGE,
+    }),
+};
+
+const REDIS2: YearlessLog = {
+  name: "redis2",
+  description: "Redis 2.6 and 2.8; the year is inferred from the file",
+  format: (name, lastMonth) =>
+    messageLog({
+      name,
+      description: "Redis 2.6 and 2.8",
+      sample: "[4711] 02 Mar 10:15:30.123 * The server is now ready to accept connections on port 6379",
+      begins: redisShapes("[", "] dd ^", " | sign"),
+      required: [text("["), until("] ", "pid"), written("%d %b %T", lastMonth), text(" "), REDIS_MARK],
+      ...REDIS_MESSAGE,
+    }),
+};
+
+/** In detection order. */
+export const YEARLESS_LOGS: readonly YearlessLog[] = [
+  KLOG,
+  LOGCAT,
+  REDIS3,
+  REDIS2,
+  BUSYBOX,
+  SYSLOG,
+  JOURNAL,
+  JOURNAL_LOCAL,
+];
+
+const DAY_MS = 86_400_000;
+
+export const syslogText = (referenceMs: number): string => `syslog:${monthOf(referenceMs)}`;
+
+/** Returns the month of the following day. */
+export const monthOf = (referenceMs: number): string => new Date(referenceMs + DAY_MS).toISOString().slice(0, 7);
+
+/** Returns the format string for a file with this modification time, or undefined if the format has years. */
+export function yearlessText(name: string, referenceMs: number): string | undefined {
+  if (!YEARLESS_LOGS.some((log) => log.name === name)) return undefined;
+  return `${name}:${monthOf(referenceMs)}`;
+}
+
+/**
+ * Parses such a format string, or returns undefined for any other. Throws a {@link FormatError} if the month is
+ * invalid.
+ */
+export function yearlessFormat(formatText: string): Format | undefined {
+  const [name = "", month = ""] = formatText.split(/:(.*)/s);
+  const log = formatText.includes(":") ? YEARLESS_LOGS.find((known) => known.name === name) : undefined;
+  if (log === undefined) return undefined;
+  const [, year, monthOfYear] = /^(\d{4})-(0[1-9]|1[0-2])$/.exec(month) ?? [];
+  if (year === undefined || monthOfYear === undefined) {
+    throw new FormatError(
+      "bad-text",
+      `"${formatText}" needs the month of its latest possible timestamp, such as 2024-11`,
+    );
+  }
+  return log.format(formatText, Number(year) * 12 + Number(monthOfYear) - 1);
+}

@@ -1,0 +1,77 @@
+/**
+ * Files that mix the output of several programs, as containers and the journal do. In `or(["json","gin"]):logfmt:…`, the
+ * main format defines the columns. The other formats supply the time, the level and the message of their own records.
+ */
+
+import { EXCEPT_TIME, suppliesTime } from "../interpreter/supplied-columns.js";
+import { RULES } from "../lines/record-shapes.js";
+import type { Format, OtherFormats } from "../model/format.js";
+import { FormatError } from "../model/format-error.js";
+import { isPlain } from "./plain.js";
+import { messageWrapper, wrapFormat } from "./wrappers.js";
+
+export const MAX_OTHER_FORMATS = 8;
+
+/** The canonical columns under both of their names. `_offset` does not depend on the format. */
+const CANONICAL = /^(?:_|record )(?:time|level|message|pattern)$/;
+/** Adds the fields of a message log and of its wrappers. */
+const COMMON = new RegExp(
+  `${CANONICAL.source}|^(?:time|level|severity|message|container[_ ]\\w+|stream|service|pod|container|host|app|pid|facility|prefix\\d)$`,
+);
+
+export const mixedText = (others: readonly string[], main: string): string =>
+  `or(${JSON.stringify(others).replaceAll(")", "\\u0029")}):${main}`;
+
+/** Returns the format strings in `or(…)`. Throws a {@link FormatError} if they are invalid. */
+export function othersIn(outer: string): readonly string[] {
+  try {
+    const texts: unknown = JSON.parse(outer.slice("or(".length, -1));
+    const isValid = Array.isArray(texts) && texts.length <= MAX_OTHER_FORMATS;
+    if (isValid && texts.every((text) => typeof text === "string")) return texts;
+  } catch {
+    // Reported below.
+  }
+  throw new FormatError(
+    "bad-text",
+    `"${outer}" needs up to ${MAX_OTHER_FORMATS} formats, as in or(["json","klog"]):gin`,
+  );
+}
+
+/** Whether a format is one of the syslog formats, whose messages can be records of any other. */
+export const isSyslog = ({ fields, isGeneral }: Format): boolean =>
+  isGeneral === true && fields.some(({ name }) => name === "facility");
+
+/** Other records are not rows of an access log, because they would count as requests. */
+export function supplyOf(main: Format): OtherFormats["supply"] {
+  if (isPlain(main) || isSyslog(main)) return "details";
+  const has = (field: string): boolean => main.fields.some(({ name }) => name === field);
+  const isKeyed = main.required.some(({ kind }) => kind === "logfmt" || (kind === "json" && main.sample === undefined));
+  return has("status") && !has("message") && !isKeyed ? "records" : "rows";
+}
+
+/** Whether a format's lines can be parsed without their neighbors and their offsets. */
+export const canMix = ({ required, joins, others }: Format): boolean =>
+  joins === undefined &&
+  others === undefined &&
+  !required.some(({ kind }) => ["csv", "enter", "header", "same-directive"].includes(kind));
+
+/** Throws a {@link FormatError} if one of the formats cannot be mixed. */
+export function mixedFormat(name: string, main: Format, others: readonly Format[]): Format {
+  const unfit = [main, ...others].find((format) => !canMix(format));
+  if (unfit !== undefined) throw new FormatError("bad-text", `or(…) does not support the format "${unfit.name}"`);
+  // Other formats parse the messages of syslog. With `plain` among them, they parse the lines without a header instead.
+  const isInMessages = isSyslog(main) && !others.some(isPlain);
+  const supply = isSyslog(main) && !isInMessages ? "rows" : supplyOf(main);
+  // The lines are joined into records once, for all formats.
+  const shapes = supply === "rows" ? others.flatMap((other) => other.begins ?? []) : [];
+  const isMultiline = main.begins !== undefined || shapes.includes(RULES.text);
+  const begins = isMultiline && { begins: [...new Set([...(main.begins ?? []), ...shapes])] };
+  const formats = others.map(({ begins: _, ...other }) => ({
+    ...(isInMessages ? wrapFormat(messageWrapper(main), other) : other),
+    ...begins,
+  }));
+  // A syslog header with a year and a zone is at least as reliable as the timestamp in its message.
+  const isHeaderComplete = isSyslog(main) && !/:\d{4}-\d\d$/.test(main.name);
+  const details = isHeaderComplete || (isSyslog(main) && !others.some(suppliesTime)) ? EXCEPT_TIME : CANONICAL;
+  return { ...main, name, ...begins, others: { formats, supply, columns: supply === "details" ? details : COMMON } };
+}

@@ -1,0 +1,185 @@
+/**
+ * Labeled values as columns: `key=value` pairs after an access log line, as in `pairs(rt#,upstream):combined`, and LTSV
+ * (ltsv.org), as in `ltsv:time,host,status#`. `#` marks a key whose sampled values are numbers. Among pairs, `#` alone is
+ * a request time without a key.
+ */
+
+import { latin1Of } from "../inference/column-types.js";
+import {
+  COMMON_FIELDS,
+  type Conversion,
+  type Derivation,
+  type FieldSpec,
+  type Format,
+  fieldNamed,
+  fieldsNamed,
+} from "../model/format.js";
+import { FormatError } from "../model/format-error.js";
+import { REQUEST_PARTS } from "./known/access-log.js";
+
+const KEY = String.raw`[A-Za-z_][\w.-]*`;
+const QUOTED = String.raw`"(?:[^"\\]|\\.)*"`;
+/** nginx separates the values of several upstream servers with a comma and a space. */
+const VALUE = String.raw`${QUOTED}|(?:, \d|[^ ])*`;
+const PAIR = new RegExp(`${QUOTED}| (${KEY})=(${VALUE})`, "g");
+const AFTER_BYTES = /" \d{3} (?:\d+|-)( .*=.*)/;
+/** nginx writes `$request_time` with three decimals. By convention, it precedes the times of upstream servers. */
+const BARE_SECONDS = String.raw`(?: ${QUOTED})* "?(\d+\.\d\d\d)(?:[ "].*)?$`;
+const AFTER_AGENT = new RegExp(String.raw`" \d{3} (?:\d+|-) ${QUOTED} ${QUOTED}${BARE_SECONDS}`);
+const LTSV_LINE = new RegExp(`^${KEY}:[^\\t]*(?:\\t${KEY}:[^\\t]*)+\\t?$`);
+const NUMBERS = /^"?(?:-?\d+(?:\.\d+)?(?:[num]?s)?|-|)(?:(?:, | : )[\d.-]+)*[",]?$/;
+/** Limits the size of the format string. */
+const MAX_KEYS = 64;
+const TAIL = "labeled values";
+
+/** The standard fields that well-known keys supply. Durations are in seconds. */
+const PAIR_NAMES: Readonly<Record<string, string>> = {
+  rt: "request_time",
+  urt: "upstream_time",
+  upstream_response_time: "upstream_time",
+  xff: "http_x_forwarded_for",
+};
+const LTSV_NAMES: Readonly<Record<string, string>> = {
+  ...{ host: "remote_addr", vhost: "host", forwardedfor: "http_x_forwarded_for", user: "remote_user" },
+  ...{ req: "request", uri: "url", size: "bytes", ua: "user_agent", cache: "cache_status" },
+  ...{ reqtime: "request_time", apptime: "upstream_time" },
+};
+
+function keyList(pairs: readonly (readonly [key: string, value: string])[]): string {
+  const areNumbers = new Map<string, boolean>();
+  for (const [key, value] of pairs) areNumbers.set(key, areNumbers.get(key) !== false && NUMBERS.test(value));
+  return [...areNumbers]
+    .slice(0, MAX_KEYS)
+    .map(([key, isNumber]) => (isNumber ? `${key}#` : key))
+    .join(",");
+}
+
+/** Returns the format string for access log lines: `base`, with the pairs that follow the fields of any of the lines. */
+export function pairsText(base: string, lines: readonly Uint8Array[]): string {
+  const tails = lines.map((line) => AFTER_BYTES.exec(latin1Of(line))?.[1] ?? "");
+  const pairs = tails.flatMap((tail) =>
+    [...tail.matchAll(PAIR)].flatMap(([, key, value = ""]) => (key === undefined ? [] : [[key, value] as const])),
+  );
+  const hasSeconds = lines.filter((line) => AFTER_AGENT.test(latin1Of(line))).length * 2 > lines.length;
+  const items = [...(pairs.length === 0 ? [] : [keyList(pairs)]), ...(hasSeconds ? ["#"] : [])];
+  return items.length === 0 ? base : `pairs(${items.join(",")}):${base}`;
+}
+
+/** Returns the format string for the LTSV lines of a sample, or undefined if it has none. */
+export function ltsvText(lines: readonly Uint8Array[]): string | undefined {
+  const texts = lines
+    .flatMap((line) => (line.includes(0x09) ? latin1Of(line) : []))
+    .filter((text) => LTSV_LINE.test(text));
+  const items = texts.flatMap((text) => text.trimEnd().split("\t"));
+  const pairs = items.map((item) => [item.slice(0, item.indexOf(":")), item.slice(item.indexOf(":") + 1)] as const);
+  return pairs.length === 0 ? undefined : `ltsv:${keyList(pairs)}`;
+}
+
+interface Column {
+  readonly field: FieldSpec;
+  readonly derivations: readonly Derivation[];
+}
+
+/** Throws a {@link FormatError} for an invalid list. */
+function keysOf(list: string): readonly { readonly key: string; readonly field: FieldSpec }[] {
+  return list.split(",").map((item) => {
+    if (!new RegExp(`^${KEY}#?$`).test(item)) throw new FormatError("bad-text", `"${item}" is not a valid key`);
+    const key = item.replace("#", "");
+    return { key, field: { name: key, type: "string", description: "", ...(key !== item && { holds: "numbers" }) } };
+  });
+}
+
+const literal = (key: string): string => key.replaceAll(".", "\\.");
+
+/** Returns the standard field `name`, computed from the text in `from`. */
+function standardColumn(name: string, from: string): Column {
+  const field = fieldNamed(name);
+  const { type } = field;
+  if (type === "f64" || type === "i64") return { field, derivations: [{ kind: "total", from, type, field: name }] };
+  if (type !== "timestamp") return { field, derivations: [{ kind: "same", from, field: name }] };
+  const conversion: Conversion = { type, layout: "any" };
+  const derivations: readonly Derivation[] = [
+    { kind: "match", from, pattern: String.raw`\[?([^\]]*)`, field: `${name} as text` },
+    { kind: "convert", from: `${name} as text`, field: name, conversion },
+  ];
+  return { field, derivations };
+}
+
+/** `outer` is `pairs(…)`. A key that names a field of `base` is ignored, unless that field is hidden. */
+export function pairsFormat(outer: string, base: Format): Format {
+  const shown = base.fields.filter(({ isHidden }) => isHidden !== true);
+  const hasAgent = shown.some(({ name }) => name === "user_agent");
+  const fields = new Map(shown.map((field) => [field.name, field]));
+  const derivations: Derivation[] = [];
+  const add = (column: Column): void => {
+    if (fields.has(column.field.name)) return;
+    fields.set(column.field.name, column.field);
+    derivations.push(...column.derivations);
+  };
+  const list = outer.slice("pairs(".length, -1);
+  const keys = list.replace(/(?:^|,)#$/, "");
+  for (const { key, field } of list === "#" ? [] : keysOf(keys)) {
+    const [token, value] = [`${key} token`, `${key} value`];
+    derivations.push(
+      { kind: "match", from: TAIL, pattern: `(?:(?:[^ "]|${QUOTED})* )*?${literal(key)}=(${VALUE})`, field: token },
+      { kind: "match", from: token, pattern: '"?(.*?)[",]?$', field: value },
+    );
+    const isTyped = fieldNamed(key).type !== "string" && field.holds === "numbers";
+    add(isTyped ? standardColumn(key, value) : { field, derivations: [{ kind: "same", from: value, field: key }] });
+    const standard = Object.hasOwn(PAIR_NAMES, key) ? PAIR_NAMES[key] : undefined;
+    if (standard !== undefined) add(standardColumn(standard, value));
+  }
+  if (keys !== list) {
+    derivations.push({ kind: "match", from: TAIL, pattern: BARE_SECONDS, field: "bare seconds" });
+    add(standardColumn("request_time", "bare seconds"));
+  }
+  const hidden = base.fields.filter(
+    ({ name }) => !fields.has(name) && (hasAgent || !/^(?:referer|user_agent)$/.test(name)),
+  );
+  return {
+    ...base,
+    name: `${outer}:${base.name}`,
+    optional: [...(hasAgent ? base.optional : []), { kind: "rest", field: TAIL }],
+    derivations: [...base.derivations, ...derivations],
+    fields: [...fields.values(), ...hidden],
+  };
+}
+
+/** In an access log, the labels that ltsv.org recommends get the standard field names. */
+export function ltsvFormat(list: string): Format {
+  const keys = keysOf(list).filter(({ key }) => !COMMON_FIELDS.some(({ name }) => name === key));
+  const has = (name: string): boolean => keys.some(({ key }) => key === name);
+  const isAccessLog = has("status") && (has("req") || has("uri"));
+  const columns = keys.map(({ key, field }): Column => {
+    const value = `${key} value`;
+    const standard = isAccessLog && Object.hasOwn(LTSV_NAMES, key) ? LTSV_NAMES[key] : undefined;
+    const name = standard === undefined || (has(standard) && standard !== "host") ? key : standard;
+    const isStandard =
+      name !== key || name === "time" || (fieldNamed(name).type !== "string" && field.holds === "numbers");
+    const own: Column = { field, derivations: [{ kind: "same", from: value, field: name }] };
+    const column = isStandard ? standardColumn(name, value) : own;
+    const pattern = String.raw`(?:[^\t]*\t)*?${literal(key)}:([^\t]*)`;
+    return { ...column, derivations: [{ kind: "match", from: TAIL, pattern, field: value }, ...column.derivations] };
+  });
+  const fields = columns.map(({ field }) => field);
+  const derivations = columns.flatMap((column) => column.derivations);
+  const partOf = (name: string): string => {
+    if (fields.some((field) => field.name === name)) return `${name} within`;
+    fields.push(fieldNamed(name));
+    return name;
+  };
+  for (const part of isAccessLog ? REQUEST_PARTS : []) {
+    if (part.kind === "url") derivations.push({ ...part, path: partOf("path"), query: partOf("query") });
+    if (part.kind !== "request" || !has("req")) continue;
+    derivations.push({ ...part, method: partOf("method"), url: partOf("url"), protocol: partOf("protocol") });
+  }
+  return {
+    name: `ltsv:${list}`,
+    description: "labeled tab-separated values",
+    required: [{ kind: "match", pattern: `(${KEY}:.*)`, field: TAIL }],
+    optional: [],
+    derivations,
+    fields: [...fields, ...fieldsNamed()],
+    unlikely: { [TAIL]: /^[^\t]*$/ },
+  };
+}

@@ -1,0 +1,195 @@
+/**
+ * Wrappers are prefixes or envelopes added to lines by a container runtime, a log viewer or syslog. A format string
+ * such as `docker:combined` names the wrapper and then the inner format.
+ */
+
+import { innerTexts } from "../interpreter/join-texts.js";
+import {
+  COMMON_FIELDS,
+  type Derivation,
+  type FieldOperation,
+  type FieldSpec,
+  type Format,
+  fieldNamed,
+  keepEmpty,
+  namesIn,
+  type RecordJoin,
+} from "../model/format.js";
+import { FormatError } from "../model/format-error.js";
+import { synonymsOf } from "../model/synonyms.js";
+import { isCustom } from "./custom-formats.js";
+import { isModifier, withCleanup } from "./modifiers.js";
+import { isPlain } from "./plain.js";
+
+export interface Wrapper {
+  /** The prefix in a format string, such as `docker` in `docker:combined`. */
+  readonly name: string;
+  readonly description: string;
+  /** Consumes the wrapper, ending with an `enter` into the inner text. */
+  readonly operations: readonly FieldOperation[];
+  readonly derivations: readonly Derivation[];
+  /** Fields that identify a line's stream. See `RecordJoin`. */
+  readonly streams: readonly string[];
+  readonly part?: RecordJoin["part"];
+  /** The wrapper's own fields. An inner field with the same name or a synonym shadows one. */
+  readonly fields: readonly FieldSpec[];
+  readonly unlikely?: Readonly<Record<string, RegExp>>;
+  /** A pattern that detection tests against the first lines of a file. */
+  readonly looksLike?: RegExp;
+}
+
+/** Wrappers can nest, for example when Docker logs to syslog. */
+export const MAX_WRAPPERS = 4;
+const MAX_MODIFIERS = 6;
+
+/** Tests whether a prefix of a format string stands for text around each line. The others only change the inner format. */
+export const isWrapper = (outer: string): boolean =>
+  !isCustom(outer) && !isModifier(outer) && !/^(?:pairs|or)\(/.test(outer);
+
+const WRAPPED =
+  /^(own:[a-z][a-z0-9_-]*(?:\?[^:]*)?|ansi|windows-1252|(?:tz|pairs|prefix|or)\([^)]*\)|journal-full|docker|cri|compose|kubectl|stern|timestamps|syslog-iso|syslog5424|syslog:\d{4}-\d\d|syslog(?!:\d)):(.*)$/is;
+
+/** A format string, split at its outermost wrapper. */
+export interface WrappedText {
+  /** For example, `docker` or `syslog:2024-11`. Plain `syslog` means that the file has not been sampled yet. */
+  readonly outer: string;
+  readonly inner: string;
+}
+
+/** Returns undefined if the string has no wrapper. `syslog:2024-11` alone is the syslog format. */
+export function wrappedText(text: string): WrappedText | undefined {
+  const [, outer, inner] = WRAPPED.exec(text) ?? [];
+  return outer === undefined || inner === undefined
+    ? undefined
+    : { outer: isCustom(outer) || outer.endsWith(")") ? outer : outer.toLowerCase(), inner };
+}
+
+/** Splits a format string into all its wrappers and the innermost format. */
+export function withoutWrappers(text: string): { readonly wrappers: string; readonly inner: string } {
+  let inner = text;
+  for (let next = wrappedText(inner); next !== undefined; next = wrappedText(inner)) inner = next.inner;
+  return { wrappers: text.slice(0, text.length - inner.length), inner };
+}
+
+/** Throws a {@link FormatError} if there are too many wrappers. */
+export function requireFewWrappers(text: string): void {
+  let inner: string | undefined = text;
+  let wrappers = 0;
+  for (let count = 0; inner !== undefined; count += 1) {
+    if (count > MAX_WRAPPERS + MAX_MODIFIERS || wrappers > MAX_WRAPPERS) {
+      throw new FormatError("bad-text", `A format can have at most ${MAX_WRAPPERS} wrappers`);
+    }
+    const wrapped = wrappedText(inner);
+    if (wrapped !== undefined && isWrapper(wrapped.outer)) wrappers += 1;
+    inner = wrapped?.inner;
+  }
+}
+
+/** Plain text inside a wrapper becomes `message`, since `_raw` includes the wrapper. */
+const withMessage = (plain: Format): Format => ({
+  ...plain,
+  optional: plain.required.length > 0 ? [] : [{ kind: "rest", field: "message" }],
+  fields: [fieldNamed("message"), ...plain.fields.filter(({ name }) => name !== "message")],
+});
+
+/** Wraps a format. The inner format's field names take precedence. */
+export function wrapFormat(wrapper: Wrapper, wrapped: Format): Format {
+  const inner = isPlain(wrapped) ? withMessage(wrapped) : wrapped;
+  const { others } = inner;
+  const taken = namesIn(inner);
+  const isTaken = (name: string): boolean => taken.has(name) || synonymsOf(name).some((other) => taken.has(other));
+  /** Shadowed fields need another name, because the kernels have one column per name. */
+  const renamed = (name: string): string => (isTaken(name) ? `${name} in front` : name);
+  const fields = inner.fields.filter((field) => !COMMON_FIELDS.includes(field));
+  const unlikely = Object.entries(wrapper.unlikely ?? {}).map(([name, pattern]) => [renamed(name), pattern]);
+  const operations = wrapper.operations.map((operation) => renameFields(operation, renamed));
+  const joins = joinOf(wrapper, inner);
+  const isJoined = joins !== undefined && inner.joins === undefined;
+  // A record may start with an empty line.
+  const entered = isJoined ? operations.map(keepEmpty) : operations;
+  const joined: readonly FieldOperation[] = isJoined ? [{ kind: "joined" }] : [];
+  const format: Format = {
+    name: `${wrapper.name}:${inner.name}`,
+    description: `${wrapper.description} around: ${inner.description}`,
+    required: [...entered, ...joined, ...inner.required],
+    ...(joins === undefined ? {} : { joins }),
+    optional: inner.optional,
+    derivations: [...wrapper.derivations.map((derivation) => renameFields(derivation, renamed)), ...inner.derivations],
+    fields: [...fields, ...wrapper.fields.filter(({ name }) => !isTaken(name)), ...COMMON_FIELDS],
+    unlikely: { ...inner.unlikely, ...Object.fromEntries(unlikely) },
+    ...(inner.zone && { zone: inner.zone }),
+    ...(others && { others: { ...others, formats: others.formats.map((other) => wrapFormat(wrapper, other)) } }),
+  };
+  return inner.cleanup === undefined ? format : withCleanup(format, inner.cleanup);
+}
+
+const MAX_STREAM_FIELDS = 4;
+
+/** All nested wrappers are removed before lines are joined. */
+function joinOf(wrapper: Wrapper, inner: Format): RecordJoin | undefined {
+  const { operations, streams, part } = wrapper;
+  const within = inner.joins;
+  if (within !== undefined) {
+    const all = [...within.streams, ...streams].slice(0, MAX_STREAM_FIELDS);
+    return { ...within, wrapper: [...operations, ...within.wrapper], streams: all };
+  }
+  if (part === undefined && inner.begins === undefined) return undefined;
+  return {
+    wrapper: operations,
+    streams,
+    ...(part === undefined ? {} : { part }),
+    ...(inner.begins === undefined ? {} : { begins: inner.begins }),
+  };
+}
+
+/** String properties of operations and derivations that are not field names. */
+const OTHER_TEXTS: ReadonlySet<string> = new Set([
+  ...["kind", "delimiter", "delimiters", "open", "close", "text", "layout", "whole", "follower", "pattern"],
+]);
+
+function renameFields<Part extends FieldOperation | Derivation>(part: Part, renamed: (name: string) => string): Part {
+  const entries = Object.entries(part).map(([key, value]: [string, unknown]) => {
+    if (key === "fields")
+      return [key, (value as readonly FieldOperation[]).map((field) => renameFields(field, renamed))];
+    return [key, typeof value === "string" && !OTHER_TEXTS.has(key) ? renamed(value) : value];
+  });
+  return Object.fromEntries(entries) as Part;
+}
+
+/** Continues parsing the rest of the line as a line of its own. */
+export const enterRest = (field: string): readonly FieldOperation[] => [
+  { kind: "rest", field },
+  { kind: "enter", field },
+];
+
+/**
+ * Turns everything before a format's `message` into a wrapper, since a syslog message can be a line of any other
+ * format.
+ */
+export function messageWrapper(format: Format): Wrapper {
+  const isMessage = (operation: FieldOperation): boolean => operation.kind === "rest" && operation.field === "message";
+  return {
+    name: format.name,
+    description: format.description,
+    operations: [
+      ...format.required,
+      ...format.optional.filter((operation) => !isMessage(operation)),
+      ...enterRest("message"),
+    ],
+    derivations: format.derivations,
+    streams: ["host", "app", "pid"],
+    fields: format.fields.filter((field) => !COMMON_FIELDS.includes(field)),
+    ...(format.unlikely === undefined ? {} : { unlikely: format.unlikely }),
+  };
+}
+
+/** Returns the number of lines that the wrapper parses. */
+export const countWrapped = ({ operations, streams }: Wrapper, lines: readonly Uint8Array[]): number =>
+  innerTexts({ wrapper: operations, streams }, lines).length;
+
+/** Returns the inner lines, dropping those that the wrapper does not parse. */
+export const unwrapLines = (
+  { operations, streams, part }: Wrapper,
+  lines: readonly Uint8Array[],
+): readonly Uint8Array[] =>
+  innerTexts({ wrapper: operations, streams, ...(part === undefined ? {} : { part }) }, lines);

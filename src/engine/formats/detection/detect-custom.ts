@@ -1,0 +1,89 @@
+/** Detection of user-defined formats. They are preferred, because their author knows the files. */
+
+import { customSources, isCustom } from "../definitions/custom-formats.js";
+import { formatByName, linesInside, shortName } from "../definitions/formats.js";
+import { splitZone, zonedText } from "../definitions/modifiers.js";
+import { wrappedText } from "../definitions/wrappers.js";
+import { runFieldProgram } from "../interpreter/field-program.js";
+import { FormatError } from "../model/format-error.js";
+
+const DETECT = "detect:";
+const JUDGED_LINES = 100;
+/** A built-in format must parse this many times as many lines to win. */
+const CUSTOM_LEAD = 1.5;
+
+/** Encodes a request to detect among the built-in formats and these. It is passed like `--format`. */
+export const detectionText = (own: readonly string[]): string => `${DETECT}${JSON.stringify(own)}`;
+
+/** Decodes {@link detectionText}. Returns undefined for any other string. */
+export function detectionAmong(text: string | undefined): readonly string[] | undefined {
+  if (text?.startsWith(DETECT) !== true) return undefined;
+  const parsed: unknown = JSON.parse(text.slice(DETECT.length));
+  return Array.isArray(parsed) ? parsed.map(String) : [];
+}
+
+/** Whether a value of `--format` leaves the choice to detection. */
+export const isDetected = (text: string | undefined): boolean =>
+  text === undefined || splitZone(text).format.startsWith(DETECT);
+
+/** Adds a zone for timestamps that have none to a value of `--format`, unless that already has one. */
+export function requestInZone(requested: string | undefined, zone: string | undefined): string | undefined {
+  if (zone === undefined || splitZone(requested ?? "").zone !== undefined) return requested;
+  return zonedText(requested ?? detectionText([]), zone);
+}
+
+/** A format string, and why it was chosen. */
+interface Choice {
+  readonly format: string;
+  readonly reason: () => string;
+}
+
+/** Resolves a format string for a sample, like `resolveFormat`. */
+type Resolve = (text: string, lines: readonly Uint8Array[]) => string;
+
+/**
+ * Prefers a user-defined format that parses half of the lines and is competitive with `found`, also inside a wrapper
+ * such as Docker's.
+ */
+export function preferCustom(
+  own: readonly string[],
+  lines: readonly Uint8Array[],
+  found: Choice & { readonly parsed: number },
+  resolve: Resolve,
+): Choice {
+  const judged = lines.filter((line) => line.length > 0).slice(0, JUDGED_LINES);
+  let [best, limit] = ["", Math.max(1, judged.length / 2)];
+  for (const text of own) {
+    const resolved = resolvedCustom(text, lines, resolve);
+    const parsed = resolved === undefined ? 0 : judged.filter((line) => isRow(resolved, line)).length;
+    if (resolved !== undefined && (best === "" ? parsed >= limit : parsed > limit)) [best, limit] = [resolved, parsed];
+  }
+  if (best !== "" && (shortName(found.format) === "plain" || limit * CUSTOM_LEAD >= found.parsed)) {
+    return { format: best, reason: () => `reads ${limit} of the first ${judged.length} lines` };
+  }
+  const wrapped = wrappedText(found.format);
+  if (wrapped === undefined || isCustom(wrapped.outer) || wrapped.outer.startsWith("pairs(")) return found;
+  const within = linesInside(wrapped.outer, lines);
+  const inner = preferCustom(
+    own,
+    within,
+    { format: wrapped.inner, parsed: found.parsed, reason: found.reason },
+    resolve,
+  );
+  return { format: `${wrapped.outer}:${inner.format}`, reason: inner.reason };
+}
+
+const isRow = (format: string, line: Uint8Array): boolean => runFieldProgram(formatByName(format), line) !== undefined;
+
+/** Returns undefined if the lines have a different format or lack a mapped key. */
+function resolvedCustom(text: string, lines: readonly Uint8Array[], resolve: Resolve): string | undefined {
+  try {
+    const resolved = resolve(text, lines);
+    const { outer = "", inner = "" } = wrappedText(resolved) ?? {};
+    const names = new Set(formatByName(inner).fields.map(({ name }) => name));
+    return customSources(outer).every(({ from }) => names.has(from)) ? resolved : undefined;
+  } catch (error) {
+    if (error instanceof FormatError) return undefined;
+    throw error;
+  }
+}

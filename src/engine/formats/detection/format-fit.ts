@@ -1,0 +1,170 @@
+/** Scores how well formats parse a sample. */
+
+import { segmentsOf } from "../../../job/format-segments.js";
+import { fieldOf, formatByName } from "../definitions/formats.js";
+import { ANY_TIMED } from "../definitions/known/system-logs.js";
+import { TEMPLATE } from "../definitions/templates/template.js";
+import { latin1Of } from "../inference/column-types.js";
+import { type ParsedLine, readLine } from "../interpreter/field-program.js";
+import { readRecord, recordsOfLines } from "../interpreter/join-records.js";
+import { beginsRecord, hasShape } from "../lines/record-shapes.js";
+import { isIndented, spread } from "../lines/sample-lines.js";
+import type { Format } from "../model/format.js";
+
+export interface Fit {
+  readonly text: string;
+  /** Lines that are records or continue one. */
+  readonly parsed: number;
+  /** Like `parsed`, but continuation lines count half, because another format may parse them properly. */
+  readonly weight: number;
+  /** Records whose optional fields are present too. */
+  readonly whole: number;
+  /** The weights of two fits are multiplied by their ranks before they are compared. */
+  readonly rank: number;
+  readonly hasRequests: boolean;
+  /** Whether the format only finds a time and a message in the lines of one program. */
+  readonly isOneProgram: boolean;
+  /** Lines that the format ignores, such as a header. */
+  readonly remarks: number;
+}
+
+/** A format that parses none of this many lines, from all over the sample, is abandoned. */
+export const GIVE_UP_LINES = 25;
+
+export const parsesHalf = ({ parsed, remarks }: Fit, lines: readonly Uint8Array[]): boolean =>
+  parsed * 2 >= lines.length - remarks;
+
+const isWhole = ({ whole, weight }: Fit): boolean => whole * 2 >= weight;
+
+/** A general format must parse this many times as many lines as a specific one to win. */
+const GENERAL_LEAD = 1.25;
+/** The same for a server that logs other messages among its requests, such as failed handshakes. */
+const REQUEST_LEAD = 2;
+
+function scoreOf(fit: Fit, rival: Fit): number {
+  return fit.weight * (fit.hasRequests && rival.isOneProgram ? REQUEST_LEAD * rival.rank : fit.rank);
+}
+
+export function rankOf({ name, description, isGeneral }: Format): number {
+  if (name === ANY_TIMED.name) return 1 / GENERAL_LEAD;
+  return isGeneral === true || name.startsWith("prefix(") || description === TEMPLATE ? 1 : GENERAL_LEAD;
+}
+
+/** Returns a negative number if `left` is better. */
+function compareFits(left: Fit, right: Fit): number {
+  const difference = scoreOf(right, left) - scoreOf(left, right);
+  if (difference !== 0 || isWhole(left)) return difference || Number(isWhole(right)) - 1;
+  return right.whole - left.whole;
+}
+
+export const allFits = (texts: Iterable<string>, lines: readonly Uint8Array[]): readonly Fit[] =>
+  [...new Set(texts)]
+    .map((text) => fitOf(text, lines, 0))
+    .filter(({ parsed }) => parsed > 0)
+    .sort(compareFits);
+
+/**
+ * Returns the first of {@link allFits}, skipping work that cannot beat the best fit so far. Trying everything would
+ * take longer than a small query.
+ */
+export function bestFit(texts: Iterable<string>, lines: readonly Uint8Array[]): Fit | undefined {
+  let best: Fit | undefined;
+  for (const text of texts) {
+    const fit = fitOf(text, lines, best?.weight ?? 1);
+    if (fit.parsed > 0 && (best === undefined || compareFits(fit, best) < 0)) best = fit;
+    if (best?.weight === lines.length && isWhole(best)) break;
+  }
+  return best;
+}
+
+/** Scores a format. If it cannot reach the minimum, returns some lower score early. */
+export function fitOf(text: string, lines: readonly Uint8Array[], minParsed: number): Fit {
+  const format: Format = formatByName(text);
+  const formats = segmentsOf(text).map((segment) => formatByName(segment.format));
+  const names = new Set(Object.keys(format.unlikely ?? {}));
+  let rows = 0;
+  let joined = 0;
+  let whole = 0;
+  let remarks = 0;
+  // A CSV header counts in favor of CSV. Otherwise "timed" would win on any file whose lines start with a timestamp.
+  let known = 0;
+  let isRow = false;
+  const [first] = format.required;
+  const isJoined = first?.kind === "csv" || format.joins !== undefined;
+  const records = isJoined ? recordsOfLines(format, lines) : undefined;
+  const texts = records?.map(({ first: line }) => line) ?? lines;
+  const { begins } = format;
+  const programs = new Set<string>();
+  const isHopeless =
+    !isJoined && !mayFit(formats, begins === undefined ? lines : lines.filter((line) => hasShape(line, begins)));
+  for (const [index, line] of isHopeless ? [] : texts.entries()) {
+    if (rows + joined + known + lines.length - index < minParsed) break;
+    if (begins !== undefined && !beginsRecord(line, begins)) {
+      if (isRow) joined += 1;
+      continue;
+    }
+    const record = records?.[index];
+    const row = record === undefined ? readAsAny(formats, line, names) : readRecord(format, record, names);
+    if (row === "remark") remarks += 1;
+    if (row === "remark" && first?.kind === "csv") known += 1;
+    isRow = typeof row !== "string" && isLikely(format, row, line);
+    if (typeof row === "string" || !isRow) continue;
+    rows += 1;
+    joined += (record?.lines ?? 1) - 1;
+    if (row.isWhole) whole += 1;
+    const program = row.values.get("app");
+    if (program instanceof Uint8Array) programs.add(latin1Of(program));
+  }
+  // An export without records consists of its header.
+  if (remarks === lines.length) [rows, known] = [remarks, 0];
+  // A general multiline format must start many records, since it accepts any other line as a continuation.
+  const isSparse = format.isGeneral === true && begins !== undefined && rows * 4 < lines.length - traceLines(lines);
+  return {
+    text,
+    remarks,
+    parsed: isSparse ? 0 : rows + joined,
+    weight: isSparse ? 0 : rows + joined / 2 + (rows === 0 ? 0 : known),
+    whole,
+    rank: rankOf(format),
+    hasRequests: ["status", "method"].every((name) => fieldOf(format, name) !== undefined),
+    isOneProgram: format === ANY_TIMED || (format.isGeneral === true && programs.size === 1),
+  };
+}
+
+/** Counts the lines of stack traces: each indented line, and the line before it, where Go names the function. */
+const traceLines = (lines: readonly Uint8Array[]): number =>
+  lines.filter((line, index) => isIndented(line) || isIndented(lines[index + 1] ?? line)).length;
+
+/** Returns the lines that are likely records of a format, each judged on its own. */
+export function recordsAmong(format: Format, lines: readonly Uint8Array[]): readonly Uint8Array[] {
+  const { begins, unlikely = {} } = format;
+  const starts = begins === undefined ? lines : lines.filter((line) => hasShape(line, begins));
+  const names = new Set(Object.keys(unlikely));
+  return (mayFit([format], starts) ? starts : []).filter((line) => {
+    const row = readLine(format, line, names);
+    return typeof row !== "string" && isLikely(format, row, line);
+  });
+}
+
+const NO_NAMES: ReadonlySet<string> = new Set();
+
+const mayFit = (formats: readonly Format[], lines: readonly Uint8Array[]): boolean =>
+  spread(lines, GIVE_UP_LINES).some((line) => readAsAny(formats, line, NO_NAMES) !== "unparsed");
+
+/** Parses a line with the first format that accepts it, or returns the last format's outcome. */
+function readAsAny(formats: readonly Format[], line: Uint8Array, names: ReadonlySet<string>) {
+  let read: ReturnType<typeof readLine> = "unparsed";
+  for (const format of formats) {
+    read = readLine(format, line, names);
+    if (typeof read !== "string") break;
+  }
+  return read;
+}
+
+/** Returns false if the line appears to have a prefix. See {@link Format.unlikely}. */
+function isLikely({ unlikely = {} }: Format, { values }: ParsedLine, line: Uint8Array): boolean {
+  return Object.entries(unlikely).every(([field, pattern]) => {
+    const value = field === "_raw" ? line : values.get(field);
+    return !(value instanceof Uint8Array) || !pattern.test(Buffer.from(value).toString("latin1"));
+  });
+}

@@ -1,0 +1,248 @@
+/**
+ * Compares what a format makes of a file's sample with what its lines visibly contain, so that a query can say what is
+ * missing or guessed. The checks do not depend on the format.
+ */
+
+import { segmentsOf } from "../../../job/format-segments.js";
+import { canonicalValue, RECORD_TIME } from "../canonical/canonical-fields.js";
+import { canonicalOrigins, hasSeveralTimeKeys, isTimeKeyGuessed } from "../canonical/sources.js";
+import { formatByName } from "../definitions/formats.js";
+import { supplyOf } from "../definitions/mixed-formats.js";
+import { latin1Of } from "../inference/column-types.js";
+import { edgeTimeMs, isYearless, yearLeadMs, yearlessTimesMs } from "../inference/file-times.js";
+import { isMisread, lacksZone, showsLocalTime } from "../inference/written-times.js";
+import { runFieldProgram } from "../interpreter/field-program.js";
+import { readRecord, recordsOfLines } from "../interpreter/join-records.js";
+import type { LogRecord } from "../lines/lines.js";
+import { FRAME_AFTER_HEADER, FRAME_REACH, isFrameWithHeader } from "../lines/repeated-headers.js";
+import { type FormatSample, isIndented, linesOf, spread } from "../lines/sample-lines.js";
+import type { Format } from "../model/format.js";
+import { levelOfText } from "../model/levels.js";
+import { boundaryDoubts } from "./doubtful-boundaries.js";
+import { excerptsOf } from "./excerpts.js";
+
+/**
+ * - `no-time`, `no-level`: a record has none.
+ * - `no-date`: like `no-time`, but the records have a time of day.
+ * - `ambiguous-date`: like `no-time`, but the records have a date such as `03/02/2026`.
+ * - `misread`: `_time` is none of the times in its line, for example because a zone was ignored.
+ * - `time-key`: the records have several timestamps, and no name shows which is the time of the event, or `_time` is out of order.
+ * - `year`: the timestamps have no year, and the modification time is too far from them to be evidence of one.
+ * - `date-order`: the dates are also valid in another order of day, month and year.
+ * - `zone`: timestamps without a zone differ by the offset of a zone from those of their container, syslog header or neighbors.
+ * - `abbreviation`: the timestamps name a zone that means different offsets in different countries.
+ * - `two-levels`: the level was searched for, and another one follows it.
+ * - `cut`: `_message` ends in the middle of a sentence, as for `msg=not quoted`.
+ * - `joined`: a record continues with lines that may be unrelated to it.
+ * - `split`: a row may be the rest of the previous record.
+ * - `repeated-header`: each line of a stack trace or of a multiline message has a header, and is a row.
+ * - `title`: the lines above the header of a CSV file are skipped.
+ */
+export type Doubt =
+  | "no-time"
+  | "no-date"
+  | "ambiguous-date"
+  | "no-level"
+  | "misread"
+  | "time-key"
+  | "year"
+  | "date-order"
+  | "zone"
+  | "abbreviation"
+  | "two-levels"
+  | "cut"
+  | "joined"
+  | "split"
+  | "repeated-header"
+  | "title";
+
+/** The canonical columns of a record. */
+interface Row {
+  readonly line: Uint8Array;
+  /** The start of `line`. */
+  readonly header: string;
+  readonly time: bigint | undefined;
+  readonly containerTime: bigint | undefined;
+  readonly level: string;
+  readonly message: string;
+}
+
+const RECORD_LEVEL = canonicalValue("_level");
+const RECORD_MESSAGE = canonicalValue("_message");
+const NAMES = new Set([RECORD_TIME, RECORD_LEVEL, RECORD_MESSAGE, "container_time"]);
+const PROBED_RECORDS = 20;
+const FEW_RECORDS = 50;
+const HEADER_BYTES = 200;
+const MINUTE_MS = 60_000;
+const MAX_OFFSET_MINUTES = 14 * 60;
+const DAY_MS = 86_400_000;
+const MONTH_MS = 31 * DAY_MS;
+
+const AMBIGUOUS_ZONE = /^.{0,60}\d:\d\d(?:[.,]\d+)? [CI]ST\b/;
+const AMBIGUOUS_DATE = /^.{0,40}(?<![\d/-])(?:0?\d|1[0-2])([-/])(?:0?\d|1[0-2])\1(?:\d\d){1,2},? \d\d?:/;
+/** A time of day in one of the first four words. */
+const VISIBLE_CLOCK = /^(?:\S+\s+){0,3}(?:\S*[^\s\d:])?\d\d?:\d\d:\d\d(?!:)/;
+/** A date in digits or with the name of a month, or a Unix time. */
+const VISIBLE_DATE =
+  /^.{0,60}(?:\d[-/]\d|(?<![\d.:])\d+\.\d\d?\.\d+[ ,T]\W*\d+:|(?<![.,\d])\d{6}|\d[\d.]\d\d \d\d?:|[A-Za-z]{3}\W+\d{1,4}\W+\d+:\d\d:)/;
+const LEVEL = "(DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|SEVERE|CRITICAL|FATAL)";
+const UPPERCASE_LEVELS = new RegExp(String.raw`\b${LEVEL}\b`, "g");
+/** A level at the start of a message, after a second timestamp or under a key of logfmt. */
+const SECOND_LEVEL = new RegExp(
+  String.raw`^\[?${LEVEL}(?![\w:])|:\d\d:\d\d[\d.,:Z +[\]|-]* \[?([A-Z]{3,8})\b| level=([a-z]+) msg=`,
+);
+
+/** Returns the part of a line in which a date would be. */
+const aroundClock = (header: string): string => /^.*?\d:\d\d:\d\d\S*(?: [\d/.-]+)?/.exec(header)?.[0] ?? "";
+
+function rowOf(format: Format, record: LogRecord): Row | undefined {
+  const row = readRecord(format, record, NAMES);
+  if (typeof row === "string") return undefined;
+  const [time, containerTime] = [RECORD_TIME, "container_time"].map((name) => {
+    const value = row.values.get(name);
+    return typeof value === "bigint" ? value : undefined;
+  });
+  const [level = "", message = "", header = ""] = [
+    row.values.get(RECORD_LEVEL),
+    row.values.get(RECORD_MESSAGE),
+    record.first,
+  ].map((value) => (value instanceof Uint8Array ? latin1Of(value.subarray(0, HEADER_BYTES)) : ""));
+  return { line: record.first, header, time, containerTime, level, message };
+}
+
+/** Of many records, returns one for each kind of start, such as `0-0-0 0:0:0 [a]`. Parsing all would slow down queries. */
+function oneOfEachKind(records: readonly LogRecord[]): readonly LogRecord[] {
+  if (records.length <= FEW_RECORDS) return records;
+  const kindOf = ({ first }: LogRecord): string =>
+    latin1Of(first.subarray(0, 48))
+      .replace(/\d+/g, "0")
+      .replace(/[a-z]+/g, "a");
+  return [...new Map(records.map((record) => [kindOf(record), record])).values()];
+}
+
+/** If the columns change within a file, each directive shows what its records lack. */
+function doubtsOfSegments(text: string): readonly Doubt[] {
+  const origins = segmentsOf(text).map(({ format }) => canonicalOrigins(formatByName(format)));
+  return (["time", "level"] as const)
+    .filter((role) => origins.some((origin) => origin[`_${role}`].length === 0))
+    .map((role) => `no-${role}` as const);
+}
+
+export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
+  if (segmentsOf(text).length > 1) return doubtsOfSegments(text);
+  const format = formatByName(text);
+  // The time and the status of an access log are required.
+  if (supplyOf(format) === "records" && format.required.some(({ kind }) => kind === "clf-time")) return [];
+  const { judged } = linesOf(sample, format.cleanup);
+  const records = recordsOfLines(format, judged);
+  const known = new Map<LogRecord, Row | undefined>();
+  const rowsOf = (some: readonly LogRecord[]): readonly Row[] =>
+    some.flatMap((record) => {
+      if (!known.has(record)) known.set(record, rowOf(format, record));
+      return known.get(record) ?? [];
+    });
+  const starts = records.filter(({ first }) => !isIndented(first));
+  const typical = rowsOf(spread(starts.length > 0 ? starts : records, PROBED_RECORDS));
+  // A line that does not parse is counted, so it needs no second note.
+  const hasHeader = (record: LogRecord): boolean =>
+    rowsOf([record]).every(({ time, containerTime, level }) => time !== containerTime || level !== "");
+  const excerpts = excerptsOf(format, sample, judged).map((lines) => {
+    const all = recordsOfLines(format, lines);
+    // An excerpt can start in the middle of a record.
+    const first = (format.begins ?? format.joins?.begins) === undefined ? 0 : all.findIndex(hasHeader);
+    return first < 0 ? [] : all.slice(first);
+  });
+  const runs = [records, ...excerpts];
+  const rows = rowsOf([...oneOfEachKind(records), ...excerpts.flat()]);
+  const boundaries = boundaryDoubts(format, runs, hasHeader, (record) => rowsOf([record])[0]);
+  const hasFrame = ({ first }: LogRecord): boolean => FRAME_AFTER_HEADER.test(latin1Of(first.subarray(0, FRAME_REACH)));
+  const probed = [...typical, ...rows];
+  const clockOnly = probed.filter(({ time, header }) => time === undefined && VISIBLE_CLOCK.test(header));
+  // With a zone, the format converts the times, and they cannot be compared as they are written.
+  const someTime = (test: (line: Uint8Array, micros: bigint) => boolean): boolean =>
+    format.zone === undefined && rows.some(({ line, time }) => time !== undefined && test(line, time));
+  const [first] = format.required;
+  const found: Readonly<Record<Doubt, boolean>> = {
+    "no-time": probed.some(({ time }) => time === undefined),
+    "no-date": clockOnly.length > 0 && !clockOnly.some(({ header }) => VISIBLE_DATE.test(aroundClock(header))),
+    "ambiguous-date": probed.some(({ time, header }) => time === undefined && AMBIGUOUS_DATE.test(header)),
+    "no-level": probed.some(({ level }) => level === ""),
+    misread: someTime(isMisread),
+    "time-key": isTimeKeyGuessed(format) || (isOutOfOrder(typical) && hasSeveralTimeKeys(format)),
+    year: isYearGuessed(text, sample),
+    "date-order": isOrderGuessed(text, probed, sample.referenceMs),
+    zone:
+      (rows.some(({ line }) => showsLocalTime(line)) && someTime(lacksZone)) ||
+      typical.filter(isInOtherZone).length * 2 > typical.length ||
+      (format.zone === undefined && format.others !== undefined && changesZone(rowsOf(records))),
+    abbreviation: rows.some(({ header }) => AMBIGUOUS_ZONE.test(header)),
+    "two-levels": format.derivations.some(({ kind }) => kind === "level-within") && rows.some(hasSecondLevel),
+    cut: rows.some(isCut),
+    joined: boundaries.joined,
+    split: boundaries.split,
+    "repeated-header":
+      boundaries.repeatsHeader ||
+      runs.flat().some((record) => hasFrame(record) && rowsOf([record]).some(isFrameWithHeader)),
+    title: first?.kind === "csv" && (first.others ?? []).some((line) => /\w/.test(line) && !/^"?sep=/i.test(line)),
+  };
+  return (Object.keys(found) as Doubt[]).filter((doubt) => found[doubt]);
+}
+
+/** Whether the times repeatedly jump by more than a day in both directions, as those of something other than the event do. */
+function isOutOfOrder(rows: readonly Row[]): boolean {
+  const timesMs = rows.flatMap(({ time }) => (time === undefined ? [] : Number(time / 1000n)));
+  const steps = timesMs.slice(1).map((timeMs, index) => timeMs - (timesMs[index] ?? 0));
+  return [1, -1].every((sign) => steps.filter((step) => sign * step > DAY_MS).length * 5 > steps.length);
+}
+
+function hasSecondLevel({ level, header, message }: Row): boolean {
+  const removed = header.slice(0, Math.max(0, header.indexOf(message.slice(0, 16))));
+  if (removed.match(UPPERCASE_LEVELS)?.some((name) => levelOfText(name, "names") !== level)) return true;
+  const second = levelOfText(SECOND_LEVEL.exec(message)?.slice(1).join("") ?? "", "names");
+  return second !== null && second !== level;
+}
+
+function isCut({ line, message }: Row): boolean {
+  const text = latin1Of(line);
+  const start = message === "" || message.length === HEADER_BYTES ? -1 : text.lastIndexOf(message);
+  return start >= 0 && /^ [A-Za-z]+(?: |$)/.test(text.slice(start + message.length));
+}
+
+function differByOffset(time: bigint | undefined, other: bigint | undefined): boolean {
+  if (time === undefined || other === undefined) return false;
+  const minutes = Math.abs(Math.round(Number((time - other) / 1000n) / MINUTE_MS));
+  return minutes > 0 && minutes <= MAX_OFFSET_MINUTES && minutes % 15 === 0;
+}
+
+const isInOtherZone = ({ time, containerTime }: Row): boolean => differByOffset(time, containerTime);
+
+/** Whether the times jump by the offset of a zone between two records, of which only one has a zone. */
+const changesZone = (rows: readonly Row[]): boolean =>
+  rows.some(({ line, time = 0n }, index) => {
+    const { line: nextLine = line, time: next } = rows[index + 1] ?? {};
+    return differByOffset(time, next) && lacksZone(line, time) !== lacksZone(nextLine, next ?? 0n);
+  });
+
+/** An inferred layout that starts with a day, a month or a short year. With dots, the day is always first. */
+const NUMERIC_DATE = /(?<="time\\*":\\*")%([dmy])([-/])%([dm])\2%([dyY])/;
+
+/** A modification time close to the last timestamp confirms the order. */
+function isOrderGuessed(text: string, rows: readonly Row[], referenceMs: number): boolean {
+  const swapped = text.replace(NUMERIC_DATE, (_, first, mark, second, third) =>
+    (first === "y" ? [third, second, first] : [second, first, third]).map((letter) => `%${letter}`).join(mark),
+  );
+  const timed = swapped === text ? [] : rows.filter(({ time }) => time !== undefined);
+  if (timed.some(({ time = 0n }) => Math.abs(referenceMs - Number(time / 1000n)) < 2 * DAY_MS)) return false;
+  const others = timed.map(({ line }) => runFieldProgram(formatByName(swapped), line, NAMES)?.values.get(RECORD_TIME));
+  return others.every((time) => typeof time === "bigint") && others.some((time, index) => time !== timed[index]?.time);
+}
+
+/** A log is modified when its last line is written. A later modification time is that of a copy. */
+function isYearGuessed(text: string, sample: FormatSample): boolean {
+  const lastMs = isYearless(text) ? edgeTimeMs(formatByName(text), sample, "last") : undefined;
+  if (lastMs === undefined) return false;
+  const ageMs = sample.referenceMs - lastMs;
+  const maxAgeMs = sample.isWhole === true || sample.end !== undefined ? 2 * DAY_MS : MONTH_MS;
+  if (ageMs <= maxAgeMs || ageMs >= 13 * MONTH_MS) return false;
+  return yearlessTimesMs(text, linesOf(sample).judged).length > 0 && yearLeadMs(text, sample) === undefined;
+}

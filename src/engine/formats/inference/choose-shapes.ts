@@ -1,0 +1,143 @@
+/**
+ * Chooses the shapes that start records. The kernels look at one line at a time, so this module reads the sample in context and
+ * picks the shapes that come closest to that reading. See docs/decisions/0126.
+ */
+
+import {
+  BEFORE_PHP_FRAMES,
+  endsTraceback,
+  HEADER_ONLY,
+  isData,
+  isErrorHeader,
+  isFrame,
+  isLabeled,
+  isStatusLine,
+  isUnfinished,
+  STATUS_LINES,
+  startOf,
+} from "../lines/line-roles.js";
+import { beginsRecord, hasShape, isException, isTrace, RULES, SHAPE_CHARACTERS } from "../lines/record-shapes.js";
+import { isIndented } from "../lines/sample-lines.js";
+
+type Lines = readonly Uint8Array[];
+type Shapes = readonly string[];
+
+/** Each shape slows down the scan of continuation lines. */
+const MAX_STRAY_SHAPES = 8;
+
+/** The lines that neither start a record nor look like a stack trace. */
+interface LooseLines {
+  /** Those that look like data, follow an unfinished line or the name of an exception, or follow an error and have no label. */
+  readonly continuing: Lines;
+  readonly stray: Lines;
+  /** Whether one of them directly follows a frame, or is between the header of a record and its frames. */
+  readonly isInTrace: boolean;
+}
+
+function looseLines(lines: Lines, begins: Shapes): LooseLines {
+  const continuing: Uint8Array[] = [];
+  const stray: Uint8Array[] = [];
+  let isInTrace = false;
+  let record = { hasHeader: false, isError: false, isOpen: false, hasLooseLine: false };
+  for (const [index, line] of lines.entries()) {
+    if (beginsRecord(line, begins)) {
+      record = { hasHeader: true, isError: isErrorHeader(line), isOpen: false, hasLooseLine: false };
+    } else if (isTrace(line) && !isStatusLine(line)) {
+      // The message of an exception can span lines, but ends at its first frame.
+      record.isOpen = isException(line) || (record.isOpen && !isFrame(line) && !/^[\]}]/.test(startOf(line)));
+      record.isError &&= !isFrame(line);
+      isInTrace ||= record.hasHeader && record.hasLooseLine && (isFrame(line) || BEFORE_PHP_FRAMES.test(startOf(line)));
+    } else {
+      const previous = lines[index - 1] ?? line.subarray(0, 0);
+      record.isOpen ||= isUnfinished(previous);
+      record.hasLooseLine = true;
+      isInTrace ||= isFrame(previous) || endsTraceback(lines, index);
+      const continues = record.isOpen || isData(line) || (record.isError && !isLabeled(line));
+      if (!continues) record.isError = isErrorHeader(line);
+      if (!HEADER_ONLY.test(startOf(previous))) (continues ? continuing : stray).push(line);
+    }
+  }
+  return { continuing, stray, isInTrace };
+}
+
+const statusShapes = (lines: Lines): Shapes =>
+  STATUS_LINES.filter((shape) => lines.some((line) => hasShape(line, [shape])));
+
+/** Returns shapes that match the starts of these very lines. */
+function literalShapes(lines: Lines): Shapes {
+  const starts = lines.filter((line) => !isStatusLine(line)).map((line) => startOf(line).slice(0, SHAPE_CHARACTERS));
+  const shapes = starts.map((start) => start.replace(/[d^%!]|[^ -~]/g, "?"));
+  return [...new Set([...statusShapes(lines), ...shapes])].slice(0, MAX_STRAY_SHAPES);
+}
+
+/** Returns the shapes with which every line starts a record, unless it belongs to a stack trace or is indented. */
+export const textShapes = (lines: Lines): Shapes => [RULES.text, ...statusShapes(lines)];
+
+/**
+ * Returns shapes for the lines that a format with the shapes `begins` would append to unrelated records. Returns none unless a
+ * label or `isShared` shows that another program writes to the file.
+ */
+export function strayShapes(begins: Shapes, lines: Lines, isShared: boolean): Shapes {
+  const { stray, continuing, isInTrace } = looseLines(lines, begins);
+  if (!isShared && !stray.some(isLabeled)) return [];
+  // The stray lines may then belong to stack traces.
+  if (isInTrace) return statusShapes(stray);
+  // The rule for all text would also separate the second line of a two-line record.
+  if (lines.some((line) => HEADER_ONLY.test(startOf(line))))
+    return literalShapes(stray.filter((line) => /^(?![A-Z]+: )\w{3}/.test(startOf(line))));
+  return stray.length > continuing.length ? textShapes(stray) : literalShapes(stray.filter(isLabeled));
+}
+
+const TIMESTAMP = /^(?:\S+ +){0,2}\[?(?:\d{4}[-/]\d\d[-/]\d\d[ T]|[A-Z][a-z]{2} \d\d?, \d{4} )\d\d:\d\d:\d\d/;
+const LEVEL = /^.{0,64}(?:\b(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL)\b|\[(?:TRC|DBG|INF|WRN|ERR|FTL)\])/;
+
+/** Returns shapes for the lines that have a timestamp and a level of their own, but that `begins` would append to a record. */
+export function timedShapes(begins: Shapes, lines: Lines): Shapes {
+  // An error or an unfinished line may quote the output of another program.
+  const starts = looseLines(lines, begins).stray.map(startOf);
+  const classOf = (character: string): string =>
+    /\d/.test(character) ? "d" : /[A-Z]/.test(character) ? "^" : /[a-z]/.test(character) ? "%" : "?";
+  const shapes = starts
+    .filter((start) => TIMESTAMP.test(start) && LEVEL.test(start))
+    .map((start) => start.slice(0, SHAPE_CHARACTERS).replace(/[\w^%!]|[^ -~]/g, classOf));
+  return [...new Set(shapes)].slice(0, MAX_STRAY_SHAPES);
+}
+
+/** Returns `headers` and the starts of the stray lines, or undefined unless most lines without a header continue a message. */
+export function shapesWith(headers: Shapes, lines: Lines): Shapes | undefined {
+  const { continuing, stray } = looseLines(lines, headers);
+  return continuing.length > stray.length ? [...headers, ...literalShapes(stray)] : undefined;
+}
+
+/** A word or a step of a script, as in `==> Launching`. The rest of a damaged record does not start like this. */
+const BANNER = /^(?!Caused by)(?:[A-Z][A-Za-z]+:? +\S|(?:[=-]*>|\+| \*) \S)/;
+
+/** Whether the lines before a file's first record are a banner, as opposed to the rest of a truncated record. */
+export function startsWithBanner(lines: Lines, begins: Shapes): boolean {
+  const firstRecord = lines.findIndex((line) => hasShape(line, begins));
+  const leading = lines.slice(0, Math.max(0, firstRecord));
+  const [first] = leading;
+  if (first !== undefined && BANNER.test(startOf(first))) return true;
+  const isCut = leading.some((line) => isFrame(line) || /^[\]}]/.test(startOf(line)));
+  return leading.filter((line) => !beginsRecord(line, begins)).length > 1 && !isCut;
+}
+
+/** Whether Python may follow a line with a traceback. The last line of another traceback is not such a message. */
+const introducesTraceback = (line: Uint8Array): boolean =>
+  /^(?![\w.]+(?:Error|Exception):).*(?:error|exception|fail|fatal|critical)/i.test(startOf(line));
+
+/**
+ * Returns the shapes for a log in which a stack trace is a record of its own, unless most of them follow an error message.
+ * Python names the exception last.
+ */
+export function tracesAsRecords(lines: Lines): Shapes {
+  const isTraceback = (line: Uint8Array): boolean => startOf(line).startsWith("Traceback ");
+  const isPython = lines.some(isTraceback);
+  const [startsTrace, isError] = isPython ? [isTraceback, introducesTraceback] : [isException, isErrorHeader];
+  const before = lines.flatMap((line, index) => (startsTrace(line) ? [lines[index - 1]] : []));
+  const errors = before.filter((line) => line !== undefined && line[0] !== 0x7b && !isIndented(line) && isError(line));
+  if (errors.length * 2 > before.length) return textShapes(lines);
+  // Ruby starts an uncaught exception with the path of its first frame.
+  const ruby = lines.some((line) => startOf(line).startsWith("\tfrom ")) ? ["/"] : [];
+  return [...textShapes(lines), ...ruby, isPython ? "Traceback " : RULES.exceptions];
+}

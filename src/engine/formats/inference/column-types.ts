@@ -1,0 +1,78 @@
+/** Collects the columns of a sample of records, and the token classes of their values. */
+
+import { quantityOf } from "../../functions/scalar/quantity.js";
+import { isAmbiguousDate, parseSpelledTime } from "../../functions/scalar/spelled-times.js";
+import type { RecordColumn, RecordKind } from "../definitions/record-formats.js";
+import type { RecordToken } from "../interpreter/records.js";
+import { classOfToken, TOKEN_CLASS, typeOfClasses } from "./guessed-types.js";
+import { refinedType } from "./identifiers.js";
+
+export const latin1Of = ({ buffer, byteOffset, length }: Uint8Array): string =>
+  Buffer.from(buffer, byteOffset, length).toString("latin1");
+export const unicodeOf = (latin1: string): string =>
+  /[\x80-\xff]/.test(latin1) ? Buffer.from(latin1, "latin1").toString("utf8") : latin1;
+
+/** Timestamps that the kernels cannot parse stay strings, which functions convert later. See spelled-times.ts. */
+function classOfText(written: string): number {
+  const text = written.trim();
+  if (!/^[\d-]/.test(text)) return TOKEN_CLASS.text;
+  // CSV may have spaces after its commas.
+  if (text !== written && quantityOf(text) !== null) return TOKEN_CLASS.quantity;
+  if (isAmbiguousDate(text)) return TOKEN_CLASS.date;
+  return parseSpelledTime(text) === undefined ? TOKEN_CLASS.text : TOKEN_CLASS.text | TOKEN_CLASS.time;
+}
+
+export class ColumnTypes {
+  readonly #limit: number;
+  readonly #classes = new Map<string, number>();
+
+  /** `limit` is the maximum number of columns. Further keys are ignored. */
+  constructor(limit: number) {
+    this.#limit = limit;
+  }
+
+  /** The token classes seen for each key. See guessed-types.ts. */
+  get classes(): ReadonlyMap<string, number> {
+    return this.#classes;
+  }
+
+  /** Returns whether the token added a column or a class. */
+  add(key: string, token: RecordToken): boolean {
+    // The members of an object become separate columns. An array is kept as text.
+    if (token.kind === "nested" && token.text.startsWith("{")) return false;
+    const known = this.#classes.get(key);
+    // No further value can change the type of a column with codes.
+    if (known === undefined ? this.#classes.size >= this.#limit : (known & TOKEN_CLASS.code) !== 0) return false;
+    const tokenClass = classOfToken(token);
+    this.note(key, tokenClass === TOKEN_CLASS.text ? classOfText(token.text) : tokenClass);
+    return this.#classes.get(key) !== known;
+  }
+
+  /** Records a token class for a column. */
+  note(key: string, tokenClass: number): void {
+    this.#classes.set(key, (this.#classes.get(key) ?? 0) | tokenClass);
+  }
+
+  /**
+   * Columns with the same name, as in `{"a":{"b":1}}` and `{"a.b":1}`, get the same type. `tokensOf` returns
+   * sampled values of a key.
+   */
+  columns(kind: RecordKind, tokensOf: (key: string) => readonly RecordToken[]): readonly RecordColumn[] {
+    const columns = [...this.#classes].map(([key, classes]) => ({
+      key,
+      path: (JSON.parse(key) as readonly string[]).map(unicodeOf),
+      classes,
+    }));
+    const byName = new Map<string, typeof columns>();
+    for (const column of columns) {
+      const name = column.path.join(".");
+      byName.set(name, [...(byName.get(name) ?? []), column]);
+    }
+    return columns.map(({ path }) => {
+      const namesakes = byName.get(path.join(".")) ?? [];
+      const classes = namesakes.reduce((union, column) => union | column.classes, 0);
+      const sampleTokens = (): readonly RecordToken[] => namesakes.flatMap(({ key }) => tokensOf(key));
+      return { path, type: refinedType(kind, { path, type: typeOfClasses(classes) }, classes, sampleTokens) };
+    });
+  }
+}

@@ -1,0 +1,155 @@
+/** Compares the timestamps of a sample with the file's modification time, to find their year and their zone. */
+
+import type { TimeZone } from "../../functions/scalar/time-zone.js";
+import { RECORD_TIME } from "../canonical/canonical-fields.js";
+import { formatByName } from "../definitions/formats.js";
+import { monthOf, YEARLESS_LOGS } from "../definitions/known/yearless-logs.js";
+import { runFieldProgram } from "../interpreter/field-program.js";
+import { splitLines } from "../lines/lines.js";
+import { type FormatSample, linesOf, partsOf, spread } from "../lines/sample-lines.js";
+import type { Format } from "../model/format.js";
+import { parseTime } from "../time/time-layouts.js";
+import { latin1Of } from "./column-types.js";
+
+const MINUTE_MS = 60_000;
+const DAY_MS = 86_400_000;
+const YEAR_MS = 365.25 * DAY_MS;
+const TIME = new Set([RECORD_TIME]);
+/** Bytes at either end of a sample in which a timestamp is looked for. */
+const EDGE_BYTES = 8 * 1024;
+/** Number of lines that are tried there. */
+const EDGE_LINES = 50;
+
+/** Returns the first or the last timestamp of a sample, in Unix milliseconds. */
+export function edgeTimeMs(format: Format, sample: FormatSample, edge: "first" | "last"): number | undefined {
+  const text = partsOf(sample).at(edge === "first" ? 0 : -1) ?? sample.bytes;
+  const lines =
+    edge === "first" ? splitLines(text.subarray(0, EDGE_BYTES)) : splitLines(text.subarray(-EDGE_BYTES)).toReversed();
+  for (const line of lines.slice(0, EDGE_LINES)) {
+    const time = runFieldProgram(format, line, TIME)?.values.get(RECORD_TIME);
+    if (typeof time === "bigint") return Number(time / 1000n);
+  }
+  return undefined;
+}
+
+const YEARLESS = new RegExp(
+  `(?<=(?:^|[:"])(?:${YEARLESS_LOGS.map(({ name }) => name).join("|")}):|"month\\\\*":\\\\*")\\d{4}-\\d\\d`,
+  "g",
+);
+/** If the first line seems to be this many months before the last, the lines are probably not in order. */
+const MAX_SPAN_MONTHS = 10;
+
+/**
+ * Corrects the latest possible month of a format without years. A copy of a file can be much newer than its lines. The
+ * last line cannot be in the future, and the first line precedes it, even across a year boundary. A timestamp
+ * with a year in the same file overrides both.
+ */
+export function withYearOfSample(format: string, sample: FormatSample): string {
+  if (!isYearless(format)) return format;
+  const reference = monthsOf(sample.referenceMs + DAY_MS);
+  const inMonth = (text: string, from: number, to: number): string =>
+    text.replace(YEARLESS, (found) => (found === monthText(from) ? monthText(to) : found));
+  const latest = Math.min(reference, latestMonth(formatByName(format), sample) ?? reference);
+  const bounded = inMonth(format, reference, latest);
+  const years = Math.round((yearLeadMs(bounded, sample) ?? 0) / YEAR_MS);
+  return years <= 0 ? bounded : inMonth(bounded, latest, latest - 12 * years);
+}
+
+export const isYearless = (format: string): boolean => format.search(YEARLESS) >= 0;
+
+const monthsOf = (ms: number): number => new Date(ms).getUTCFullYear() * 12 + new Date(ms).getUTCMonth();
+const monthText = (months: number): string => monthOf(Date.UTC(Math.floor(months / 12), months % 12));
+
+function latestMonth(format: Format, sample: FormatSample): number | undefined {
+  const [firstMs, lastMs] = (["first", "last"] as const).map((edge) => edgeTimeMs(format, sample, edge));
+  if (firstMs === undefined || lastMs === undefined) return undefined;
+  const last = monthsOf(lastMs) - (lastMs > sample.referenceMs + DAY_MS ? 12 : 0);
+  const span = (((last - monthsOf(firstMs)) % 12) + 12) % 12;
+  const isRecent = monthsOf(sample.referenceMs + DAY_MS) - Math.min(last, monthsOf(firstMs)) < 24;
+  return span < MAX_SPAN_MONTHS && isRecent ? last - span + 11 : undefined;
+}
+
+/** Returns how far the timestamps without a year are ahead of those with one, or undefined if there is no evidence. */
+export const yearLeadMs = (text: string, sample: FormatSample): number | undefined =>
+  headerLeadMs(text, sample) ?? neighborLeadMs(text, sample);
+
+const DATED = /^.{0,120}?(\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:.*|\d\d\/\w{3}\/\d{4}:.*)/;
+const PROBED_LINES = 10;
+
+/** Returns the sampled timestamps that have no year. Only those depend on the month in the format string. */
+export function yearlessTimesMs(text: string, lines: readonly Uint8Array[]): readonly number[] {
+  const timesBy = (name: string): readonly unknown[] => {
+    const format = formatByName(name);
+    return [format, ...(format.others?.formats ?? [])].flatMap((one) =>
+      spread(lines, PROBED_LINES).map((line) => runFieldProgram(one, line, TIME)?.values.get(RECORD_TIME)),
+    );
+  };
+  const shifted = timesBy(text.replace(YEARLESS, "2000-12"));
+  return timesBy(text).flatMap((time, index) =>
+    typeof time === "bigint" && time !== shifted[index] ? Number(time / 1000n) : [],
+  );
+}
+
+/** Compares them with any timestamp of the same day near the start of a line. The latest year counts. */
+function neighborLeadMs(text: string, sample: FormatSample): number | undefined {
+  const { judged } = linesOf(sample);
+  const dated = judged.flatMap((line) => {
+    const time = parseTime("any", DATED.exec(latin1Of(line.subarray(0, 160)))?.[1] ?? "");
+    return time === undefined ? [] : Number(time.micros / 1000n);
+  });
+  if (dated.length === 0) return undefined;
+  const leads = yearlessTimesMs(text, judged)
+    .flatMap((timeMs) => dated.map((datedMs) => timeMs - datedMs))
+    .filter((leadMs) => leadMs > -DAY_MS && Math.abs(leadMs - Math.round(leadMs / YEAR_MS) * YEAR_MS) < 1.5 * DAY_MS);
+  return leads.length === 0 ? undefined : Math.min(...leads);
+}
+
+/**
+ * Returns how far a syslog header is ahead of a timestamp in its own message, if both denote the same moment apart from
+ * the year and the zone. Returns undefined if no message has such a timestamp with a year.
+ */
+function headerLeadMs(text: string, sample: FormatSample): number | undefined {
+  const [header] = /(?<=^|:)(?:syslog|journal):\d{4}-\d\d(?=:|$)/.exec(text) ?? [];
+  if (header === undefined || header === text) return undefined;
+  const format = formatByName(text);
+  const inZone = (one: Format): Format => (format.zone === undefined ? one : { ...one, zone: format.zone });
+  const outer = inZone(formatByName(header));
+  const inner = (format.others?.supply === "details" ? format.others.formats.map(inZone) : [format]).filter(
+    ({ name }) => !isYearless(name.replace(header, "").replace(/or\(.*?\):/, "")),
+  );
+  for (const line of linesOf(sample).judged) {
+    const timeBy = (one: Format): unknown => runFieldProgram(one, line, TIME)?.values.get(RECORD_TIME);
+    const [own, headers] = [inner.map(timeBy).find((time) => time !== undefined), timeBy(outer)];
+    if (typeof own !== "bigint" || typeof headers !== "bigint" || own === headers) continue;
+    const leadMs = Number((headers - own) / 1000n);
+    if (Math.abs(leadMs - Math.round(leadMs / YEAR_MS) * YEAR_MS) < 2 * DAY_MS) return leadMs;
+  }
+  return undefined;
+}
+
+/** Zones in use differ from UTC by a multiple of 15 minutes, but only Nepal's and a few islands' by an odd one. */
+const ZONE_STEP_MS = 30 * MINUTE_MS;
+/** A file is written soon after its last timestamp. */
+const MAX_DELAY_MS = 2 * MINUTE_MS;
+const [MIN_OFFSET_MS, MAX_OFFSET_MS] = [-24 * ZONE_STEP_MS, 28 * ZONE_STEP_MS];
+/** Rules out most files without parsing a line. */
+const WITHOUT_ZONE = /\d\d:\d\d:\d\d(?:[.,]\d+)?(?![\d.,:]*(?:Z| ?[+-]\d\d))/;
+const ANOTHER_ZONE: TimeZone = { name: "+01:00", rules: "0:3600" };
+
+/**
+ * Returns the UTC offset in minutes that explains why a file's last timestamp, which has no zone, differs from its
+ * modification time. Returns undefined if there is no such evidence, or if the end of the file is not in the sample.
+ */
+export function suggestedOffset(formatText: string, sample: FormatSample): number | undefined {
+  const format = formatByName(formatText);
+  if (format.zone !== undefined || (sample.isWhole !== true && sample.end === undefined)) return undefined;
+  const end = latin1Of((sample.end ?? sample.bytes).subarray(-EDGE_BYTES));
+  const lastMs = WITHOUT_ZONE.test(end) ? edgeTimeMs(format, sample, "last") : undefined;
+  if (lastMs === undefined) return undefined;
+  const aheadMs = lastMs - sample.referenceMs;
+  // A timestamp in the future needs an explanation, however long before the modification it was written.
+  const offsetMs = Math.ceil((aheadMs - MAX_DELAY_MS) / ZONE_STEP_MS) * ZONE_STEP_MS;
+  const isEvidence = offsetMs > 0 || (offsetMs < -ZONE_STEP_MS && offsetMs - aheadMs <= MAX_DELAY_MS);
+  if (!isEvidence || offsetMs < MIN_OFFSET_MS || offsetMs > MAX_OFFSET_MS) return undefined;
+  return edgeTimeMs({ ...format, zone: ANOTHER_ZONE }, sample, "last") === lastMs ? undefined : offsetMs / MINUTE_MS;
+}

@@ -1,0 +1,243 @@
+/** Finds the time and the level in lines that have no known format. */
+
+import { monthOf } from "../definitions/known/yearless-logs.js";
+import { layoutOf, type PlainSpec, plainText, STATUS_AFTER_REQUEST, STATUS_OF_RAILS } from "../definitions/plain.js";
+import { deriveMessagePart, hasProse } from "../interpreter/message-derivations.js";
+import { isFrame } from "../lines/line-roles.js";
+import { beginsRecord, isException, isTrace } from "../lines/record-shapes.js";
+import { isIndented, type SampleLines, spread } from "../lines/sample-lines.js";
+import { CLEAR_LEVELS, LEVEL_NAMES } from "../model/levels.js";
+import type { TimeLayout } from "../model/time-layout.js";
+import { findTime } from "../time/time-layouts.js";
+import { shapesWith, textShapes, tracesAsRecords } from "./choose-shapes.js";
+import { latin1Of } from "./column-types.js";
+import { hasNoYear, layoutsIn } from "./guess-layouts.js";
+
+/** A time must start within this many bytes. */
+const MAX_REACH = 120;
+/** Allows for longer host names and the like before the time than the sample has. */
+const REACH_SLACK = 24;
+/** Longer than any date. */
+const DATE_BYTES = 24;
+/** The end of a date and a time of day without separators, as in `0302/101530` and `20260302T101530`. */
+const COMPACT_CLOCK = String.raw`\d{4}[-T:/ ]\d{6}(?!\d)`;
+export const CLOCK = new RegExp(String.raw`\d:\d\d|\d\.\d\d\.\d\d|${COMPACT_CLOCK}`);
+/** Addresses and dates look like a clock with dots, so these are tried first. */
+const FULL_CLOCKS = new RegExp(String.raw`\d:\d\d:\d\d(?!\d)|${COMPACT_CLOCK}`, "g");
+/** A time of day in one of the first two words of a line, or with seconds in its header. */
+const LEADING_CLOCK = /^(?:\S+ +)?\S*\d:\d\d|^.{0,40}\d:\d\d:\d\d/;
+/** Seconds, milliseconds or microseconds from 2001 to 2033. Anywhere else in a line, such a number may be an ID. */
+const EPOCH = /^\[?1\d{9}(?:\d{3}){0,2}(?!\w)/;
+/** Number of lines on which all layouts are tried. */
+const PROBED_LINES = 5;
+const DAY_MS = 86_400_000;
+
+interface Candidate {
+  readonly layout: string;
+  /** For each line that has a time: its offset in the line, and its value. */
+  readonly found: readonly { readonly start: number; readonly micros: bigint }[];
+}
+
+/**
+ * Returns `plain`, with the place of the time if most records have one, and with a level if there is evidence. Stack
+ * traces continue a record if the sample has any, or has recognizable records.
+ */
+export function inferPlain(sample: SampleLines): string {
+  const lines = startsOf(sample.judged);
+  const time = timeOf(lines, sample.referenceMs, lines.length / 2);
+  const spec = { ...time, ...levelOf(lines, time !== undefined) };
+  const begins = beginsOf(sample, spec);
+  const hasClocks = lines.filter((line) => LEADING_CLOCK.test(line)).length * 2 >= lines.length;
+  const keepsHeader = time === undefined && spec.level !== undefined && hasClocks;
+  return plainText({ ...spec, ...(keepsHeader && { keepsHeader }), ...(begins && { begins }) });
+}
+
+export const inferLevel = (lines: readonly Uint8Array[]): PlainSpec => levelOf(startsOf(lines), false);
+
+const RAILS_EXCEPTION = /^[A-Z]\w+::[\w:]+ \(\S/;
+
+function beginsOf({ head, judged }: SampleLines, { time, level }: PlainSpec): readonly string[] | undefined {
+  const isRecord = (text: string): boolean => CLOCK.test(text) || hasLevel(text, level === "bare");
+  const starts = startsOf(judged);
+  const hasRecords = (time ?? level) !== undefined && starts.filter(isRecord).length * 4 >= starts.length;
+  if (!hasRecords && !judged.some(isFrame) && !starts.some((text) => RAILS_EXCEPTION.test(text))) return undefined;
+  // Without timestamps, or among lines such as `Info: …`, a line that starts with `Error: ` is a record.
+  const isAfterHeader = time !== undefined && !starts.some((text) => /^[A-Z][a-z]+:/.test(text) && CLOCK.test(text));
+  const headers = hasRecords ? starts.filter(isRecord) : [];
+  const begins = [
+    ...(headerShapes(headers, judged) ?? (isAfterHeader ? textShapes(judged) : tracesAsRecords(judged))),
+    ...new Set(headers.flatMap((text) => INDENTED_YEAR.exec(text)?.[0].replace(/\d/g, "d") ?? [])),
+  ];
+  const joined = judged.filter((line) => !beginsRecord(line, begins));
+  const isNeeded = joined.length > 0 || head.some((line) => line.length === 0 || isIndented(line));
+  const hidesRecord = (line: Uint8Array): boolean =>
+    isIndented(line)
+      ? isIndentedRecord(headerOf(line))
+      : CLOCK.test(headerOf(line).slice(0, 2 * DATE_BYTES)) && !isException(line);
+  return isNeeded && joined.length < judged.length && !joined.some(hidesRecord) ? begins : undefined;
+}
+
+/** The start of a timestamp in a log that indents its records, and their other lines even more. */
+const INDENTED_YEAR = /^ {1,11}\d{4}-/;
+
+/**
+ * Returns a shape for the first character of the headers, if the other unindented lines mostly continue a message. A longer
+ * shape could miss headers outside the sample.
+ */
+function headerShapes(headers: readonly string[], lines: readonly Uint8Array[]): readonly string[] | undefined {
+  const [initial] =
+    Object.entries({ d: /^\d/, "[": /^\[/ }).find(([, start]) => headers.every((text) => start.test(text))) ?? [];
+  return initial === undefined || headers.length === 0 ? undefined : shapesWith([initial], lines);
+}
+
+/** Returns a format that parses only the lines with the most common layout, if any line has a time in its header. */
+export function inferTimed({ judged, referenceMs }: SampleLines): string | undefined {
+  const lines = startsOf(judged).filter((line) => CLOCK.test(line));
+  const time = timeOf(lines, referenceMs, 1, true);
+  return time && plainText({ ...time, level: "marked", ...levelOf(lines, true), needsTime: true });
+}
+
+const headerOf = (line: Uint8Array): string => latin1Of(line.subarray(0, 2 * MAX_REACH));
+
+const INDENTED_RECORD = new RegExp(
+  String.raw`^\s+(?:(?:\S+ )?\[?\d[\d/.-]+[ T]\d\d:\d\d|\[?\d[\d:]*${COMPACT_CLOCK}|\[?(?:INFO|WARN|DEBUG|ERROR)\b)`,
+);
+
+/** Some logs pad their first field, such as a level or a process ID. */
+export const isIndentedRecord = (text: string): boolean => INDENTED_RECORD.test(text) && !/^\s+\S*["=]/.test(text);
+
+/** Returns the headers of the lines that may start a record. If no line does, returns those of all lines. */
+function startsOf(lines: readonly Uint8Array[]): readonly string[] {
+  const starts = lines.filter((line) => {
+    const text = headerOf(line);
+    return isIndented(line) ? isIndentedRecord(text) : !isTrace(line) || CLOCK.test(text) || /^Error\b/.test(text);
+  });
+  return (starts.length === 0 ? lines : starts).map(headerOf);
+}
+
+const HAS_STATUS = new RegExp(STATUS_AFTER_REQUEST);
+const HAS_RAILS_STATUS = new RegExp(STATUS_OF_RAILS);
+
+/** Whether a line has the status of a request, but no level. */
+export const hasBareRequest = (line: Uint8Array): boolean =>
+  HAS_STATUS.test(headerOf(line)) && !hasLevel(headerOf(line), false);
+
+const levelOf = (lines: readonly string[], hasTime: boolean): PlainSpec => ({
+  ...levelNameOf(lines, hasTime),
+  ...(lines.some((line) => HAS_STATUS.test(line)) && { hasRequests: true }),
+  ...(lines.some((line) => HAS_RAILS_STATUS.test(line)) && { hasRequests: "rails" }),
+});
+
+const LEADING_LEVEL = /^\[(?:error|warn|warning|fatal)\] /i;
+
+function levelNameOf(lines: readonly string[], hasTime: boolean): PlainSpec {
+  const share = (isBare: boolean): number =>
+    lines.filter((line) => hasLevel(line, isBare)).length / Math.max(1, lines.length);
+  const marked = share(false);
+  // Some logs capitalize only some of their levels.
+  const isBare = marked < 0.5 ? share(true) >= 0.8 : marked < 1 && share(true) === 1 && lines.every(hasOneLevel);
+  if (isBare) return { level: "bare" };
+  return marked >= 0.1 || hasTime || lines.some((line) => LEADING_LEVEL.test(line)) ? { level: "marked" } : {};
+}
+
+const levelIn = (line: string, isBare: boolean): string | null =>
+  deriveMessagePart({ kind: "level-within", from: "", search: isBare ? "bare" : "marked", field: "" }, line);
+
+const hasOneLevel = (line: string): boolean => [null, levelIn(line, true)].includes(levelIn(line, false));
+
+function hasLevel(line: string, isBare: boolean): boolean {
+  const level = levelIn(line, isBare);
+  // NestJS writes `LOG` for most lines.
+  return (
+    level !== null &&
+    (level === "LOG" || CLEAR_LEVELS.includes(level.toLowerCase()) || !LEVEL_NAMES.includes(level.toLowerCase()))
+  );
+}
+
+/** Whether the text before a timestamp is a header, as opposed to a sentence or a key with its value, such as a build date. */
+const isHeader = (text: string): boolean => !hasProse(text) && !/^[a-z]+: (?:\S+ ){2}/.test(text);
+
+/** With `isInHeader`, a timestamp that follows words of a sentence does not count. */
+function timeOf(
+  lines: readonly string[],
+  referenceMs: number,
+  minLines: number,
+  isInHeader = false,
+): PlainSpec | undefined {
+  const isEnough = (count: number): boolean => count > 0 && count >= minLines;
+  if (isEnough(lines.filter((line) => EPOCH.test(line)).length)) return { time: "any", reach: 2 };
+  const timed = lines.filter((line) => CLOCK.test(line));
+  if (!isEnough(timed.length)) return undefined;
+  const month = monthOf(referenceMs);
+  const timesIn = (texts: readonly string[], layout: string): Candidate["found"] =>
+    texts.flatMap((text) => {
+      const time = timeAtClock(text, layoutOf(layout, month));
+      return time === undefined || (isInHeader && !isHeader(text.slice(0, time.start))) ? [] : time;
+    });
+  const probes = spread(timed, PROBED_LINES);
+  const [best, ...others] = layoutsIn(probes)
+    .filter((layout) => timesIn(probes, layout).length > 0)
+    .map((layout): Candidate => ({ layout, found: timesIn(timed, layout) }))
+    .filter(({ found }) => isEnough(found.length))
+    // Without `%p`, a layout would also match afternoon times, and read them as morning times.
+    .sort(
+      (left, right) =>
+        Number(right.layout.includes("%p")) - Number(left.layout.includes("%p")) ||
+        right.found.length - left.found.length,
+    );
+  const isAmerican = probes.some((line) => /[^A-Z][AP]M\b/.test(line));
+  const chosen = best && disambiguate(best, others, referenceMs, isAmerican);
+  if (chosen === undefined) return undefined;
+  const reach = reachOf(timed, layoutOf(chosen.layout, month), isInHeader);
+  return { time: chosen.layout, reach, ...(hasNoYear(chosen.layout) && { month }) };
+}
+
+/** Returns a reach that covers the timestamps in headers, and stops before those in a sentence such as `Built on …`. */
+function reachOf(lines: readonly string[], layout: TimeLayout, isInHeader: boolean): number {
+  const [headers, sentences]: [number[], number[]] = [[], []];
+  for (const line of lines) {
+    const start = timeAtClock(line, layout)?.start;
+    if (start === undefined) continue;
+    const before = line.slice(0, start);
+    (hasProse(before) && (isInHeader || / [a-z]{2,}:? +$/.test(before)) ? sentences : headers).push(start);
+  }
+  if (!isInHeader && sentences.length >= headers.length) return Math.max(...headers, ...sentences) + REACH_SLACK;
+  const last = Math.max(...headers);
+  return Math.min(last + REACH_SLACK, ...sentences.filter((start) => start > last));
+}
+
+/** Finds a timestamp at the first time of day or, since that may have no date, at the second. */
+function timeAtClock(text: string, layout: TimeLayout): Candidate["found"][number] | undefined {
+  const [first = text.search(CLOCK), second] = Array.from(text.matchAll(FULL_CLOCKS), ({ index }) => index);
+  const from = text.lastIndexOf(" ", first - DATE_BYTES - 1) + 1;
+  const last = second === undefined || hasProse(text.slice(first, second)) ? first : second;
+  const time = findTime(layout, text.slice(from), Math.min(last + 1, MAX_REACH) - from);
+  return time && { start: from + time.start, micros: time.micros };
+}
+
+/**
+ * `03/02/2026` is ambiguous if no sampled day is above 12. Uppercase AM or PM then implies the US order. Otherwise the file's
+ * modification time must single out one order, except that `26-03-02` starts with the year, and `02/03/2026, 15:00:00` with the day,
+ * as in JavaScript's locales with a 24-hour clock. A guess gets a note; see doubts.ts.
+ */
+function disambiguate(
+  best: Candidate,
+  others: readonly Candidate[],
+  referenceMs: number,
+  isAmerican: boolean,
+): Candidate | undefined {
+  const shapeOf = ({ layout }: Candidate): string => layout.replace(/%[dmy]/g, "%n");
+  const rivals = others.filter(
+    (other) =>
+      shapeOf(other) === shapeOf(best) &&
+      other.found.length === best.found.length &&
+      other.found.some(({ micros }, index) => micros !== best.found[index]?.micros),
+  );
+  if (rivals.length === 0) return best;
+  const ageMs = ({ found }: Candidate): number => referenceMs - Number((found.at(-1)?.micros ?? 0n) / 1000n);
+  const past = [best, ...rivals].filter((candidate) => ageMs(candidate) > -2 * DAY_MS);
+  const recent = past.filter((candidate) => ageMs(candidate) < 2 * DAY_MS);
+  if (recent.length === 1) return recent[0];
+  if (isAmerican && best.layout.includes("%p")) return best;
+  return past.length === 1 ? past[0] : past.find(({ layout }) => /^(?:%y-|%d\/%m\/%Y, )/.test(layout));
+}

@@ -1,0 +1,94 @@
+/** Infers the columns of JSON lines and logfmt, and their types, from a sample. For CSV, see infer-csv.ts. */
+
+import type { RecordColumn, RecordSpec } from "../definitions/record-formats.js";
+import { jsonTokens, logfmtTokens, type RecordToken } from "../interpreter/records.js";
+import { spread, withoutRemarks } from "../lines/sample-lines.js";
+import { ColumnTypes, latin1Of } from "./column-types.js";
+import { inferRoles } from "./infer-roles.js";
+import { knownLines } from "./known-lines.js";
+
+/** Maximum number of columns inferred from one sample. A query can still name the other keys. */
+export const MAX_COLUMNS = 1000;
+
+/** Inference stops early unless a quarter of this many lines, from all over the sample, are records. */
+const PROBED_LINES = 20;
+
+const probesOf = (lines: readonly Uint8Array[]): readonly Uint8Array[] => spread(withoutRemarks(lines), PROBED_LINES);
+
+const TOKENIZERS = { json: jsonTokens, logfmt: logfmtTokens } as const;
+
+type Kind = keyof typeof TOKENIZERS;
+
+/** The pattern of known lines is built after this many parsed lines added nothing, and again after four times as many. */
+const FIRST_WASTED_LINES = 4;
+/** With more columns, compiling the pattern takes longer than parsing a sample. */
+const MAX_PATTERN_COLUMNS = 200;
+
+/** Lines are Latin-1 strings. If `isStrict`, one line that is not a record makes the result empty. */
+export function inferColumns(
+  kind: Kind,
+  lines: readonly string[],
+  maxColumns: number,
+  isStrict = false,
+): readonly RecordColumn[] {
+  const types = new ColumnTypes(maxColumns);
+  let known: RegExp | undefined;
+  let wasted = 0;
+  let maxWasted = FIRST_WASTED_LINES;
+  for (const line of lines) {
+    if (known?.test(line) === true) continue;
+    const tokens = TOKENIZERS[kind](line);
+    if (tokens === undefined && isStrict) return [];
+    let isNew = false;
+    for (const [key, token] of tokens ?? []) if (types.add(key, token)) isNew = true;
+    if (!isNew) wasted += 1;
+    if (wasted < maxWasted || types.classes.size === 0 || types.classes.size > MAX_PATTERN_COLUMNS) continue;
+    known = knownLines(kind, types.classes);
+    maxWasted *= 4;
+  }
+  return types.columns(kind, tokenSampler(kind, lines));
+}
+
+/** The number of values of one key that are examined to tell identifiers from measurements. */
+const SAMPLED_VALUES = 200;
+
+/** Returns a function that samples the tokens of a key. It parses each line at most once. */
+function tokenSampler(kind: Kind, lines: readonly string[]): (key: string) => readonly RecordToken[] {
+  const parsed = new Map<string, ReadonlyMap<string, RecordToken> | undefined>();
+  return (key) => {
+    const name = (JSON.parse(key) as readonly string[]).at(-1) ?? "";
+    const candidates = lines.filter((line) => line.includes(kind === "json" ? `"${name}"` : `${name}=`));
+    return spread(candidates, SAMPLED_VALUES).flatMap((line) => {
+      if (!parsed.has(line)) parsed.set(line, TOKENIZERS[kind](line));
+      return parsed.get(line)?.get(key) ?? [];
+    });
+  };
+}
+
+function specOf(kind: Kind, lines: readonly string[], isStrict: boolean): RecordSpec | undefined {
+  const columns = inferColumns(kind, lines, MAX_COLUMNS, isStrict);
+  if (columns.length === 0) return undefined;
+  const roles = inferRoles(columns, lines, TOKENIZERS[kind]);
+  return { kind, columns, ...(roles && { roles }) };
+}
+
+function inferKeyed(kind: Kind, lines: readonly Uint8Array[]): RecordSpec | undefined {
+  const probes = probesOf(lines);
+  const records = probes.filter((line) => TOKENIZERS[kind](latin1Of(line)) !== undefined);
+  if (records.length * 4 < probes.length) return undefined;
+  return specOf(kind, lines.map(latin1Of), false);
+}
+
+export const inferJson = (lines: readonly Uint8Array[]): RecordSpec | undefined => inferKeyed("json", lines);
+
+/** Like {@link inferJson}, but returns undefined unless every line is a JSON object. */
+export const inferJsonLines = (lines: readonly string[]): RecordSpec | undefined => specOf("json", lines, true);
+
+/** Returns undefined if most lines have only one pair, which is common in plain sentences. */
+export function inferLogfmt(lines: readonly Uint8Array[]): RecordSpec | undefined {
+  const pairs = probesOf(lines)
+    .map((line) => logfmtTokens(latin1Of(line))?.size ?? 0)
+    .filter((count) => count > 0);
+  const hasEnoughPairs = pairs.filter((count) => count > 1).length * 2 >= pairs.length;
+  return hasEnoughPairs ? inferKeyed("logfmt", lines) : undefined;
+}

@@ -1,0 +1,100 @@
+/**
+ * Keys of JSON and logfmt records that a file's sample does not contain. Every record names its own keys, so the columns
+ * inferred from the sample are only a subset.
+ */
+
+import type { RecordKey } from "../../plan.js";
+import { extendLike, withCanonicalFields } from "../canonical/canonical-fields.js";
+import { customSources, isCustom } from "../definitions/custom-formats.js";
+import { formatByName, linesInside } from "../definitions/formats.js";
+import {
+  columnName,
+  type RecordColumn,
+  type RecordSpec,
+  recordSpecOf,
+  recordText,
+} from "../definitions/record-formats.js";
+import { withoutWrappers, wrappedText } from "../definitions/wrappers.js";
+import type { Format, KeyedField } from "../model/format.js";
+import { pathsOf } from "../model/pick.js";
+import { resolveField } from "../model/synonyms.js";
+import { latin1Of } from "./column-types.js";
+import { inferColumns, MAX_COLUMNS } from "./infer-records.js";
+
+type KeyedSpec = RecordSpec & { readonly kind: "json" | "logfmt" };
+
+/** Returns the spec of the JSON or logfmt format inside any wrappers, or undefined for other formats. */
+export function keyedSpecOf(format: string): KeyedSpec | undefined {
+  const spec = recordSpecOf(withoutWrappers(format).inner);
+  return spec === undefined || spec.kind === "csv" ? undefined : { ...spec, kind: spec.kind };
+}
+
+/** Whether a file may have keys that its format does not list. `isFullySampled`: inference saw all of its records. */
+export function hasUnlistedKeys(format: string, isFullySampled: boolean): boolean {
+  const spec = keyedSpecOf(format);
+  return spec !== undefined && (!isFullySampled || spec.columns.length >= MAX_COLUMNS);
+}
+
+/** Appends the columns whose names the format does not have yet. */
+export function withColumns(format: string, columns: readonly RecordColumn[]): string {
+  const spec = keyedSpecOf(format);
+  const known = new Set(spec?.columns.map(columnName));
+  const added = columns.filter((column) => !known.has(columnName(column)));
+  if (spec === undefined || added.length === 0) return format;
+  return `${withoutWrappers(format).wrappers}${recordText({ ...spec, columns: [...spec.columns, ...added] })}`;
+}
+
+/** Infers up to `maxColumns` columns from lines taken from anywhere in a file of the given format. */
+export function columnsInLines(
+  format: string,
+  lines: readonly Uint8Array[],
+  maxColumns = MAX_COLUMNS,
+): readonly RecordColumn[] {
+  const wrapped = wrappedText(format);
+  if (wrapped !== undefined) {
+    const { outer, inner } = wrapped;
+    return columnsInLines(inner, linesInside(outer, lines), maxColumns);
+  }
+  const kind = keyedSpecOf(format)?.kind;
+  return kind === undefined ? [] : inferColumns(kind, lines.map(latin1Of), maxColumns);
+}
+
+/** Returns the format that a scan runs: `text`, extended to look up each of `keys` in every JSON or logfmt record. */
+export function formatWithKeys(text: string, keys: readonly RecordKey[] = []): Format {
+  const sampled = withCanonicalFields(formatByName(text));
+  const kind = keys.length === 0 ? undefined : keyedSpecOf(text)?.kind;
+  if (kind === undefined) return sampled;
+  const listed = new Set(sampled.fields.map(({ name }) => name));
+  const missing = keys.filter(({ name }) => !listed.has(name) && resolveField(sampled.fields, name) === undefined);
+  const sourceKeys = sourceKeysOf(text);
+  const columns = missing.map(({ name, type }): RecordColumn => {
+    const source = sourceKeys.get(name);
+    return source === undefined ? { path: [name], type } : { path: [source], type: "string" };
+  });
+  const format = formatByName(withColumns(text, columns));
+  const names = new Set(format.fields.map(({ name }) => name));
+  const spellings = new Map(
+    keys.map(({ name, aliases = [] }) => {
+      const field = names.has(name) ? name : (resolveField(format.fields, name)?.name ?? name);
+      return [field, [field, ...[name, ...aliases].filter((spelling) => !names.has(spelling))]];
+    }),
+  );
+  const withPaths = (keyed: KeyedField): KeyedField => {
+    const paths = (spellings.get(keyed.field) ?? []).flatMap((name) => (kind === "json" ? pathsOf(name) : [[name]]));
+    return { ...keyed, others: [...(keyed.others ?? []), ...paths] };
+  };
+  // A wrapper such as Docker's is JSON too; the record's own operation comes last.
+  const record = format.required.findLast((operation) => operation.kind === kind);
+  const required = format.required.map((operation) =>
+    operation === record && operation.kind === kind ? { kind, fields: operation.fields.map(withPaths) } : operation,
+  );
+  return extendLike({ ...format, required }, formatByName(text));
+}
+
+/** Maps each field that a user-defined format renames to the key that it is read from. */
+function sourceKeysOf(text: string): ReadonlyMap<string, string> {
+  const wrapped = wrappedText(text);
+  if (wrapped === undefined) return new Map();
+  if (!isCustom(wrapped.outer)) return sourceKeysOf(wrapped.inner);
+  return new Map(customSources(wrapped.outer).map(({ field, from }) => [field, from]));
+}

@@ -1,0 +1,91 @@
+/**
+ * Gives each field of a query one type across all files. Inferred types can disagree: one log may have integers where
+ * another has fractions. A type that a format declares overrides inferred types. Two inferred types are widened to one
+ * that fits both.
+ */
+
+import type { Finding } from "../../../job/findings.js";
+import type { GuessedType } from "../../plan.js";
+import { CANONICAL_FIELDS, withCanonicalFields } from "../canonical/canonical-fields.js";
+import { formatByName } from "../definitions/formats.js";
+import {
+  columnName,
+  type RecordColumn,
+  type RecordKind,
+  recordSpecOf,
+  recordText,
+} from "../definitions/record-formats.js";
+import { withoutWrappers } from "../definitions/wrappers.js";
+import { synonymsOf } from "../model/synonyms.js";
+import { FINAL_TYPES, widened, widerType } from "./guessed-types.js";
+import { typeForName } from "./identifiers.js";
+
+/** Whether a format's fields and types were inferred from a sample. */
+export const isInferred = (text: string): boolean => recordSpecOf(withoutWrappers(text).inner) !== undefined;
+
+/** Whether a scan checks any of these columns for values that require a wider type. */
+export function mayWiden(text: string, names: ReadonlySet<string>): boolean {
+  const columns = recordSpecOf(withoutWrappers(text).inner)?.columns ?? [];
+  return columns.some((column) => names.has(columnName(column)) && !FINAL_TYPES.has(column.type));
+}
+
+/** Replaces the inferred column types in a format string. */
+function retyped(text: string, typeOf: (column: RecordColumn, kind: RecordKind) => GuessedType): string {
+  const { inner, wrappers } = withoutWrappers(text);
+  const spec = recordSpecOf(inner);
+  if (spec === undefined) return text;
+  const columns = spec.columns.map((column) => ({ ...column, type: typeOf(column, spec.kind) }));
+  return `${wrappers}${recordText({ ...spec, columns })}`;
+}
+
+/** Returns the types of a format's fields, including their synonyms. */
+function typesOf(text: string): ReadonlyMap<string, GuessedType> {
+  const own = new Map<string, GuessedType>();
+  const format = formatByName(text);
+  // The access log fields of a structured log are hidden too, but other files must be able to hold their values.
+  const derived = isInferred(text) ? withCanonicalFields(format).fields.slice(format.fields.length) : [];
+  for (const field of [...format.fields.filter(({ isHidden }) => isHidden !== true), ...derived]) {
+    if (field.type !== "interval" && !CANONICAL_FIELDS.includes(field)) own.set(field.name, field.type);
+  }
+  for (const column of recordSpecOf(withoutWrappers(text).inner)?.columns ?? [])
+    own.set(columnName(column), column.type);
+  const others = [...own].flatMap(([name, type]) => synonymsOf(name).map((other) => [other, type] as const));
+  return new Map([...others, ...own]);
+}
+
+/** Rewrites format strings so that their types agree, preserving their order. */
+export function unifyTypes(texts: readonly string[]): readonly string[] {
+  const distinct = [...new Set(texts)];
+  if (distinct.length < 2) return texts;
+  const fixed = new Map<string, GuessedType>();
+  const inferred = new Map<string, GuessedType>();
+  for (const text of distinct) {
+    for (const [name, type] of typesOf(text)) {
+      if (isInferred(text)) inferred.set(name, widerType(inferred.get(name) ?? type, type));
+      else fixed.set(name, type);
+    }
+  }
+  const typeOf = (column: RecordColumn): GuessedType => {
+    const name = columnName(column);
+    return fixed.get(name) ?? inferred.get(name) ?? column.type;
+  };
+  const unified = new Map(distinct.map((text) => [text, retyped(text, typeOf)]));
+  return texts.map((text) => unified.get(text) ?? text);
+}
+
+/**
+ * Widens the types in format strings to fit a scan's findings. Returns undefined if nothing changes. A declared type is
+ * never widened.
+ */
+export function widenTypes(texts: readonly string[], findings: readonly Finding[]): readonly string[] | undefined {
+  const classes = new Map<string, number>();
+  for (const { field, tokenClass } of findings) classes.set(field, (classes.get(field) ?? 0) | tokenClass);
+  const typeOf = (column: RecordColumn, kind: RecordKind): GuessedType => {
+    const type = widened(column.type, classes.get(columnName(column)) ?? 0);
+    return type === column.type ? type : typeForName(kind, { ...column, type });
+  };
+  // Even thousands of files have few distinct formats.
+  const wider = new Map([...new Set(texts)].map((text) => [text, retyped(text, typeOf)]));
+  const widenedTexts = unifyTypes(texts.map((text) => wider.get(text) ?? text));
+  return widenedTexts.every((text, index) => text === texts[index]) ? undefined : widenedTexts;
+}

@@ -1,0 +1,137 @@
+/**
+ * Shapes of the lines that start a multiline record. A shape has up to 16 characters, one per leading byte: `d` is a
+ * digit, `^` is an uppercase letter, `%` is a lowercase letter, `!` is any byte above the space, `?` is any byte, and
+ * anything else is literal. For example, `dddd-dd-dd?dd:dd`
+ * matches a date and time.
+ */
+
+import { assert } from "../../../base/assert.js";
+import { cleanText } from "../model/cleanup.js";
+
+export const SHAPE_CHARACTERS = 16;
+
+/** Only this many bytes of a line determine whether it starts a record. */
+export const RECORD_START_BYTES = 256;
+
+/**
+ * The starts of records in common formats. Such a line never continues a record of another format, where it would be
+ * hidden in a message. It is counted as unparsed instead.
+ */
+export const COMMON_SHAPES: readonly string[] = [
+  ...["dddd?dd?dd?dd:dd", "[dddd?dd?dd?dd:d", "dd/dd/dd dd:dd:d", "dd-^%%-dddd dd:d", "[dd-^%%-dddd dd:"],
+  ...["^%% ?d dd:dd:dd", "[^%% ^%% ?d dd:d", "<d>", "<dd>", "<ddd>", "dd:dd:dd.ddd [", "[dd:dd:dd ^^^]"],
+  ...["^dddd dd:dd:dd", "^dddddddd dd:dd:", "^, [dddd-dd-dd?d", "^^^^? [dddd-dd-d", "[GIN] dddd"],
+  ...["dd:dd:dd.ddd ^^^", "[dd:dd:dd] ^^^^"],
+  ...["time=", "ts=", "t=dddd", "level=", "INFO:%", "WARNING:%", "ERROR:%", "INFO:     ", "ERROR:    "],
+  ...["dd?dd?dddd dd:dd", "[dd?dd?dddd dd:d", "[dd/^%%/dddd dd:", "dd ^%% dddd dd:d", "^%% ^%% ?d dd:dd"],
+  ...["dd-dd dd:dd:dd", "^dddddd dd:dd:dd", "[dd:dd:dd] [", "^^^^[dddd"],
+  // `INFO: ` and `Error: ` are absent: they continue a record of java.util.logging, or start a stack trace.
+  ...["DEBUG", "INFO", "WARN", "WARNING", "ERROR", "FATAL", "CRITICAL"].flatMap((level) => [`${level} `, `[${level}]`]),
+  ...["Warning: ", "Notice: ", "Fatal error: ", "Trace: ", "panic: ", "fatal error: ", "FATAL: ", "CRITICAL:"],
+  // The console logger of .NET.
+  ...["trce: ^", "dbug: ^", "info: ^", "warn: ^", "fail: ^", "crit: ^"],
+  ...["START RequestI", "END RequestI", "REPORT RequestI"],
+];
+
+/**
+ * The same for records without a fixed start: a JSON object with a key that logs have, and a line with an access log's
+ * timestamp. Other JSON, such as the body of a response, may be part of a message.
+ */
+const OTHER_RECORD = [
+  /^\{.*"(?:time|level|msg"|ts"|@t|\$date|severity)/is,
+  /^(?!\{).*\[..\/(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)\/....:/s,
+];
+
+/**
+ * Rules that a format can list among its shapes. Their order is that of the flags in kernels/assembly/join-records.ts.
+ * - `text`: an unindented line starts a record, unless it belongs to a stack trace or closes a bracket.
+ * - `exceptions`: with `text`, the first line of a stack trace starts a record too.
+ */
+export const RULES = { text: "<text>", exceptions: "<exceptions>" } as const;
+
+export const isRule = (shape: string): boolean => shape === RULES.text || shape === RULES.exceptions;
+
+/** The starts of unindented lines in stack traces and in multiline values. A literal `d` is written as `?`. */
+export const TRACE_SHAPES: readonly string[] = [
+  ...["}", "]", ")", "#d", "at ", 'File "', "... ", "goroutine d", "create? by ", "[signal ", "--- En? of ", "** ("],
+  ...["Cause? by", "Cause? By", "Suppresse?: ", "Wrappe? by: ", "Require stack:", "Stacktrace:", "Backtrace:"],
+  ...["During han?ling ", "The above except", "Stack trace:", "stack traceback:", "stack backtrace:", "[stacktrace]"],
+  ...["Keyboar?Interrup", "SystemExit", "StopIteration", "socket.%", "Cause?: ", "Also:   ", "Di? you mean? "],
+  // The end of a JSON string that holds a stack trace, and a cause in it, as Monolog writes them.
+  ...['"}', "[previous except"],
+  // Rules, tables and trees, in ASCII or with the box-drawing characters of UTF-8.
+  ...["----", "====", "| ", "+-", "\xe2\x94", "\xe2\x95"],
+];
+
+/** A function or a file in a Go stack trace, a frame of Ruby, or an opening bracket on a line of its own. */
+const FRAME = /^(?:[a-z][^ (]*\.[^ (]*(?:$|\((?![1-9]))|[{[]$|\/[^ ]*\.go:\d)|\d:in /;
+/** The first line of a stack trace or, in Python, also the last. A class with a package can have any suffix. */
+const EXCEPTION = /^(?:Traceback |[\w.$\\]*(?:Error|Exception)(?:$|:| [[(])|[a-z][\w.$\\]*\.[A-Z][\w$\\]*:)/;
+
+export const isException = (line: Uint8Array): boolean => EXCEPTION.test(startOf(line));
+
+/** Whether a line is empty, is indented, or belongs to a stack trace. */
+export const isTrace = (line: Uint8Array): boolean =>
+  (line[0] ?? 0) <= 0x20 || hasShape(line, TRACE_SHAPES) || FRAME.test(startOf(line)) || isException(line);
+
+const startOf = (line: Uint8Array): string =>
+  Buffer.from(line.buffer, line.byteOffset, Math.min(line.length, RECORD_START_BYTES)).toString("latin1");
+
+/** A line that starts more than this many bytes after the start of a record is not part of it. */
+export const RECORD_REACH_BYTES = 1024 * 1024;
+
+/** The same limit for wrapped lines, where the records of several streams are interleaved. */
+export const WRAPPED_REACH_BYTES = 128 * 1024;
+
+/** The byte range from `lowest` through `lowest + width`. */
+interface ByteClass {
+  readonly lowest: number;
+  readonly width: number;
+}
+
+const ANY: ByteClass = { lowest: 0, width: 255 };
+const CLASSES: Readonly<Record<string, ByteClass>> = {
+  d: { lowest: 0x30, width: 9 },
+  "^": { lowest: 0x41, width: 25 },
+  "%": { lowest: 0x61, width: 25 },
+  "!": { lowest: 0x21, width: 0xde },
+  "?": ANY,
+};
+
+/** Returns a class for each of the first 16 bytes. */
+export function classesOf(shape: string): readonly ByteClass[] {
+  assert(shape.length > 0 && shape.length <= SHAPE_CHARACTERS, `the shape "${shape}" has 1 to 16 characters`);
+  return Array.from({ length: SHAPE_CHARACTERS }, (_, index) => {
+    const character = shape[index];
+    if (character === undefined) return ANY;
+    return CLASSES[character] ?? { lowest: character.charCodeAt(0), width: 0 };
+  });
+}
+
+/** Cache of the classes of each shape. */
+const knownClasses = new Map<string, readonly ByteClass[]>();
+
+/** Tests whether a line starts a record, either in the format with these shapes or in another one. */
+export function beginsRecord(line: Uint8Array, shapes: readonly string[]): boolean {
+  const hasAnyShape = (text: Uint8Array): boolean => hasShape(text, shapes) || hasShape(text, COMMON_SHAPES);
+  if (line[0] === 0 || hasAnyShape(line)) return true;
+  if (line[0] === 0x20 || line[0] === 0x09) return false;
+  const first = line.subarray(0, RECORD_START_BYTES);
+  const start = first.includes(0x1b) ? cleanText(first, ["ansi"]) : first;
+  const text = startOf(start);
+  if (hasAnyShape(start) || OTHER_RECORD.some((pattern) => pattern.test(text))) return true;
+  return shapes.includes(RULES.text) && (isException(start) ? shapes.includes(RULES.exceptions) : !isTrace(start));
+}
+
+export function hasShape(line: Uint8Array, shapes: readonly string[]): boolean {
+  return shapes.some((shape) => {
+    if (isRule(shape)) return false;
+    const classes = knownClasses.get(shape) ?? classesOf(shape).slice(0, shape.length);
+    knownClasses.set(shape, classes);
+    if (line.length < classes.length) return false;
+    return classes.every(({ lowest, width }, index) => {
+      const byte = line[index] ?? 0;
+      return byte >= lowest && byte <= lowest + width;
+    });
+  });
+}

@@ -1,0 +1,96 @@
+/** Chooses the lines of a file by which its format is detected. */
+
+import { markBytes } from "../../byte-order-mark.js";
+import { type Cleanup, cleanText } from "../model/cleanup.js";
+import { splitLines } from "./lines.js";
+
+/** Parts of a file, and its modification time, which supplies the year for timestamps without one. */
+export interface FormatSample {
+  /** The start of the file. */
+  readonly bytes: Uint8Array;
+  /** The sample is the whole file, so its last line is complete even without a newline. */
+  readonly isWhole?: boolean;
+  /** Bytes from the middle and from the end of a longer file. They start mid-line. */
+  readonly middle?: Uint8Array;
+  readonly end?: Uint8Array;
+  readonly referenceMs: number;
+}
+
+export interface SampleLines {
+  /** All lines at the start of the file. Columns are inferred from these, so that appending does not change them. */
+  readonly head: readonly Uint8Array[];
+  /** The lines that formats are tested on, in file order and without empty lines and comments. */
+  readonly judged: readonly Uint8Array[];
+  readonly referenceMs: number;
+}
+
+/** Maximum number of judged lines. */
+export const JUDGED_LINES = 100;
+/** Number of judged lines from the middle and from the end. The rest come from the start. */
+const PART_LINES = 33;
+/** If lines are long, the middle and the end have few. The start then contributes as few, but at least this many. */
+const MIN_START_LINES = 10;
+const NEWLINE = 0x0a;
+
+/** Returns the start, middle and end of a sample, without truncated lines. A sample of one line keeps that line. */
+export function partsOf({ bytes, isWhole = false, middle, end }: FormatSample): readonly Uint8Array[] {
+  const head = bytes.subarray(markBytes(bytes), isWhole ? undefined : bytes.lastIndexOf(NEWLINE) + 1 || undefined);
+  const later = [middle, end].flatMap((part) =>
+    part === undefined ? [] : [part.subarray(part.indexOf(NEWLINE) + 1, part.lastIndexOf(NEWLINE) + 1)],
+  );
+  return [head, ...later];
+}
+
+export function linesOf(sample: FormatSample, cleanup: readonly Cleanup[] = []): SampleLines {
+  const [head = [], ...later] = partsOf(sample).map((part) => splitLines(cleanText(part, cleanup)));
+  const start = withoutRemarks(head);
+  const [middle = [], end = []] = later.map(withoutRemarks);
+  const count = Math.min(PART_LINES, Math.max(middle.length, end.length));
+  const first = count === PART_LINES ? JUDGED_LINES - 2 * PART_LINES : Math.max(count, MIN_START_LINES);
+  const judged =
+    count === 0 ? thirdsOf(start) : [...start.slice(0, first), ...middle.slice(0, count), ...end.slice(-count)];
+  return { head, judged: inOneBuffer(judged), referenceMs: sample.referenceMs };
+}
+
+/** Judges only the start of the file. Appending then does not change the result, which would invalidate cached work. */
+export const startOf = (lines: SampleLines): SampleLines => ({
+  ...lines,
+  judged: thirdsOf(withoutRemarks(lines.head)),
+});
+
+/** Returns the complete lines at the start of a sample. */
+export const sampleLines = (sample: FormatSample): readonly Uint8Array[] =>
+  splitLines(partsOf(sample)[0] ?? sample.bytes);
+
+/** Empty lines and `#` comments, such as W3C directives, count neither for nor against a format. */
+export const withoutRemarks = (lines: readonly Uint8Array[]): readonly Uint8Array[] =>
+  lines.filter((line) => line.length > 0 && line[0] !== 0x23);
+
+export const isIndented = (line: Uint8Array): boolean => line[0] === 0x20 || line[0] === 0x09;
+
+function thirdsOf(lines: readonly Uint8Array[]): readonly Uint8Array[] {
+  if (lines.length <= JUDGED_LINES) return lines;
+  const middle = Math.ceil((lines.length - PART_LINES) / 2);
+  return [
+    ...lines.slice(0, JUDGED_LINES - 2 * PART_LINES),
+    ...lines.slice(middle, middle + PART_LINES),
+    ...lines.slice(-PART_LINES),
+  ];
+}
+
+/** Lines can be joined into records only if they are adjacent in one buffer. */
+function inOneBuffer(lines: readonly Uint8Array[]): readonly Uint8Array[] {
+  const buffer = new Uint8Array(lines.reduce((sum, { length }) => sum + length + 1, 0)).fill(NEWLINE);
+  let end = -1;
+  return lines.map((line) => {
+    buffer.set(line, end + 1);
+    end += 1 + line.length;
+    return buffer.subarray(end - line.length, end);
+  });
+}
+
+/** Returns up to `count` items from all over a list. The spacing varies, so that it cannot match a period of the list. */
+export function spread<Item>(items: readonly Item[], count: number): readonly Item[] {
+  const step = Math.ceil(items.length / count);
+  return items.filter((_, index) => index % step === Math.floor(index / step) % step);
+}

@@ -1,0 +1,392 @@
+/** A format is data: a program for the tokenizer, and the fields that it produces. */
+
+import type { TimeZone } from "../../functions/scalar/time-zone.js";
+import type { GuessedType, TextContent, ValueType } from "../../plan.js";
+import type { Cleanup } from "./cleanup.js";
+import type { MessageDerivation } from "./message-derivations.js";
+import type { PickDerivation, Roles } from "./pick.js";
+import { STANDARD_FIELDS } from "./standard-fields.js";
+import type { TextDerivation } from "./text-derivation.js";
+import type { TimeLayout } from "./time-layout.js";
+import type { WordOperation } from "./word-operations.js";
+
+export interface FieldSpec {
+  readonly name: string;
+  readonly type: ValueType;
+  readonly description: string;
+  /** What a string field contains, if known. */
+  readonly holds?: TextContent;
+  /** Omitted from `SELECT *`, because few files of the format have it. */
+  readonly isHidden?: boolean;
+}
+
+export type { TimeLayout } from "./time-layout.js";
+
+/**
+ * The type of a value. A double is divided by `divisor`: 1000 converts milliseconds to seconds. `wholeDivisor` applies
+ * only to numbers without a fraction: with 1000, both `13` and `0.013` become 0.013.
+ */
+export type Conversion =
+  /** With `hasByteArrays`, an array such as `[104,105]` becomes the text with those bytes. */
+  | { readonly type: "string"; readonly hasByteArrays?: boolean }
+  | { readonly type: "i64" }
+  | { readonly type: "f64"; readonly divisor?: number; readonly wholeDivisor?: number }
+  | { readonly type: "bool" }
+  | { readonly type: "timestamp"; readonly layout: TimeLayout };
+
+/** A field of a record. With `isRequired`, a line is unparsed if the value is missing or does not convert. */
+export interface RecordField {
+  readonly field: string;
+  readonly conversion: Conversion;
+  readonly isRequired?: boolean;
+  /** The type inferred from the sample. Absent if the format defines the field's type. */
+  readonly guessed?: GuessedType;
+}
+
+export interface KeyedField extends RecordField {
+  /** The key, followed by the keys of nested objects. */
+  readonly path: readonly string[];
+  /** Other paths with the same name, as in `{"a":{"b":1}}` and `{"a.b":1}`. The last one in a line wins. */
+  readonly others?: readonly (readonly string[])[];
+}
+
+/** A regular expression that matches a whole line. See `regex/line-pattern.ts`. */
+export interface PatternOperation {
+  readonly kind: "pattern";
+  readonly pattern: string;
+  readonly groups: readonly { readonly field: string; readonly index: number }[];
+}
+
+/** Operations that consume a whole line. */
+export type RecordOperation =
+  /** A JSON object. Escapes are decoded, and an array or object becomes its JSON text. */
+  | { readonly kind: "json"; readonly fields: readonly KeyedField[]; readonly roles?: Roles }
+  /** logfmt pairs, as in `level=info msg="it works"`. The first word must be a pair. */
+  | { readonly kind: "logfmt"; readonly fields: readonly KeyedField[]; readonly roles?: Roles }
+  /** One value per entry of `columns`; null skips a value. Lines equal to `header` or `others` are ignored. */
+  | {
+      readonly kind: "csv";
+      readonly delimiter: string;
+      readonly header: string;
+      readonly others?: readonly string[];
+      readonly columns: readonly (RecordField | null)[];
+    };
+
+/**
+ * One operation of a field program, applied where the previous one stopped. `field` names the field or intermediate
+ * value to fill, or is null to skip the token. Outside records, the token `-` is NULL.
+ */
+export type FieldOperation =
+  | RecordOperation
+  | PatternOperation
+  | WordOperation
+  /**
+   * Reads up to `delimiter` (1 to 8 ASCII characters) and skips it. With `mayEnd`, the end of the line also ends the
+   * token.
+   */
+  | { readonly kind: "until"; readonly delimiter: string; readonly mayEnd?: boolean; readonly field: string | null }
+  /** Reads at least one character, up to any of 1 to 4 ASCII characters or the end of the line. */
+  | { readonly kind: "until-any"; readonly delimiters: string; readonly field: string | null }
+  /** Reads values separated by `, ` or ` : `, up to any other space: `0.1, 0.2 200` gives `0.1, 0.2`. */
+  | { readonly kind: "list"; readonly field: string | null }
+  /**
+   * Reads an optional token between two strings of 1 to 8 characters, such as `[pid ` and `] `. Without `open`, the
+   * field is NULL and nothing is consumed.
+   */
+  | { readonly kind: "between"; readonly open: string; readonly close: string; readonly field: string | null }
+  /** Reads the rest of the line. */
+  | { readonly kind: "rest"; readonly field: string | null }
+  /** Skips any number of spaces. */
+  | { readonly kind: "spaces" }
+  /** Skips an optional string of 1 to 8 ASCII characters. */
+  | { readonly kind: "skip"; readonly text: string }
+  /** Requires exactly this string of 1 to 8 ASCII characters. */
+  | { readonly kind: "literal"; readonly text: string }
+  /**
+   * Reads the start of an access log line through the timestamp's opening bracket: an optional virtual host, the client
+   * or clients, and the user. See `formats/interpreter/access-head.ts`.
+   */
+  | { readonly kind: "access-head"; readonly host: string; readonly client: string; readonly user: string }
+  /** Reads `dd/Mon/yyyy:hh:mm:ss +hhmm`. */
+  | { readonly kind: "clf-time"; readonly field: string }
+  /** Reads a timestamp in this layout, or `-` unless `rejectsDash` is set. */
+  | { readonly kind: "time"; readonly layout: TimeLayout; readonly rejectsDash?: true; readonly field: string }
+  /** Reads an i64 or `-`, followed by the one-character `delimiter` or, with `mayEnd`, the end of the line. */
+  | { readonly kind: "integer"; readonly delimiter: string; readonly mayEnd: boolean; readonly field: string }
+  /** Reads a double-quoted string, in which a backslash escapes the next byte. */
+  | { readonly kind: "quoted"; readonly field: string | null }
+  /** Reads an optionally quoted value up to the one-character `delimiter` or, with `mayEnd`, the end of the line. */
+  | { readonly kind: "value"; readonly delimiter: string; readonly mayEnd?: boolean; readonly field: string | null }
+  /**
+   * Reads an unquoted request such as `GET /a b HTTP/1.1`, up to the delimiter after `HTTP/…` or else the first
+   * delimiter.
+   */
+  | {
+      readonly kind: "bare-request";
+      readonly delimiter: string;
+      readonly mayEnd?: boolean;
+      readonly field: string | null;
+    }
+  /** Reads RFC 5424 structured data: `[id key="value"]` or `-`. */
+  | { readonly kind: "structured-data"; readonly field: string | null }
+  /** Ignores a line with these 1 to 8 characters here as a comment. It does not count as unparsed. */
+  | { readonly kind: "not"; readonly text: string }
+  /** Reads through the first group of a pattern, which is the token. The pattern may look past that group. */
+  | { readonly kind: "match"; readonly pattern: string; readonly field: string | null }
+  /** Ignores a line equal to this header. It does not count as unparsed. */
+  | { readonly kind: "header"; readonly text: string }
+  /**
+   * Requires a line that starts with `prefix` to equal `whole`, ignoring spaces. Any other such line fails the scan,
+   * because the columns have changed.
+   */
+  | { readonly kind: "same-directive"; readonly prefix: string; readonly whole: string }
+  /** Continues parsing inside a field of the record, which must be present in every row. */
+  | { readonly kind: "enter"; readonly field: string; readonly keepsEmpty?: boolean }
+  /** Continues parsing in the joined text of the record's lines. See {@link RecordJoin}. */
+  | { readonly kind: "joined" };
+
+/** Describes how wrapped lines are joined into multiline records. */
+export interface RecordJoin {
+  /** Consumes the wrapper, ending with an `enter`. */
+  readonly wrapper: readonly FieldOperation[];
+  /** Up to four fields that identify interleaved streams. */
+  readonly streams: readonly string[];
+  /** Marks a partial line that continues in its stream's next line: the tag `P`, or a long text without a newline. */
+  readonly part?: { readonly field: string; readonly kind: "tag" | "no-line-end" };
+  /** {@link Format.begins} of the inner format. */
+  readonly begins?: readonly string[];
+  readonly cleanup?: readonly Cleanup[];
+}
+
+/** Fields computed from other fields, for every row. */
+export type Derivation =
+  | TextDerivation
+  | MessageDerivation
+  | PickDerivation
+  /**
+   * Splits `METHOD URL PROTOCOL`. The protocol may be missing if the URL has no spaces. Otherwise the parts are NULL.
+   */
+  | {
+      readonly kind: "request";
+      readonly from: string;
+      readonly method: string;
+      readonly url: string;
+      readonly protocol: string;
+    }
+  /** Splits a URL at its first `?`. */
+  | { readonly kind: "url"; readonly from: string; readonly path: string; readonly query: string }
+  /** Splits at the last `delimiter`. Without one, the side named by `whole` gets the text and the other is NULL. */
+  | {
+      readonly kind: "split-last";
+      readonly from: string;
+      readonly delimiter: string;
+      readonly before: string;
+      readonly after: string;
+      readonly whole: "before" | "after";
+    }
+  /** Joins a path and a query with `separator` (1 to 8 ASCII characters), which defaults to `?`. */
+  | {
+      readonly kind: "join-url";
+      readonly from: string;
+      readonly query: string;
+      readonly separator?: string;
+      readonly url: string;
+    }
+  /** Decodes a syslog priority. */
+  | { readonly kind: "priority"; readonly from: string; readonly severity: string; readonly facility: string }
+  /**
+   * Sums durations in seconds, to the microsecond. NULL if any is missing or negative, which means that it never
+   * started.
+   */
+  | { readonly kind: "duration"; readonly from: string; readonly others: readonly string[]; readonly field: string }
+  /** The first timestamp that starts a word within `reach` bytes, or NULL. */
+  | {
+      readonly kind: "time-within";
+      readonly from: string;
+      readonly layout: TimeLayout;
+      readonly reach: number;
+      readonly field: string;
+      /** A line without a timestamp is unparsed. */
+      readonly isRequired?: boolean;
+    }
+  /** `_pattern` of the message. `request` names the method and the integer status, if the format has them. */
+  | { readonly kind: "mask"; readonly from: string; readonly request: readonly string[]; readonly field: string }
+  /** The same column under another name. */
+  | { readonly kind: "copy"; readonly from: string; readonly field: string }
+  /** The first string of a JSON array. */
+  | { readonly kind: "first"; readonly from: string; readonly field: string }
+  /**
+   * Converts a token. On failure, the field is NULL and counted as malformed, or with `isRequired` the line is
+   * unparsed.
+   */
+  | {
+      readonly kind: "convert";
+      readonly from: string;
+      readonly field: string;
+      readonly conversion: Exclude<Conversion, { readonly type: "string" }>;
+      readonly isRequired?: boolean;
+    };
+
+export interface Format {
+  /** A known name or the format string that it was built from. `formatByName` accepts both. */
+  readonly name: string;
+  readonly description: string;
+  /** A line parses if and only if these operations and the required derivations succeed. */
+  readonly required: readonly FieldOperation[];
+  /** Run after the required operations. If one fails, its field and all later ones are NULL. */
+  readonly optional: readonly FieldOperation[];
+  /** In evaluation order. */
+  readonly derivations: readonly Derivation[];
+  readonly fields: readonly FieldSpec[];
+  /**
+   * Values suggesting that the line has a prefix, such as a container name. Detection does not count such lines, but
+   * queries do.
+   */
+  readonly unlikely?: Readonly<Record<string, RegExp>>;
+  /**
+   * Shapes of the lines that start a record; see record-shapes.ts. Other lines are appended to the previous record's
+   * `_raw` and to its `rest` field. If absent, each line is a record.
+   */
+  readonly begins?: readonly string[];
+  /** Replaces `begins` for wrapped lines, such as those of a container log. */
+  readonly joins?: RecordJoin;
+  /** Applied to each record before it is parsed, and to `_raw`. */
+  readonly cleanup?: readonly Cleanup[];
+  /** The zone of timestamps that have none. The default is UTC. */
+  readonly zone?: TimeZone;
+  /** A typical line, used by `logmr formats NAME`. */
+  readonly sample?: string;
+  /** Lines of a more specific format may match this one too, as with syslog and JSON. */
+  readonly isGeneral?: boolean;
+  /** Set if the file has records of other formats too. See mixed-formats.ts. */
+  readonly others?: OtherFormats;
+}
+
+export interface OtherFormats {
+  /** The first one that parses a record applies. */
+  readonly formats: readonly Format[];
+  /**
+   * - `rows`: they parse the records that the main format rejects, and those become rows.
+   * - `records`: the same, but only for `FROM records()`. The records remain unparsed.
+   * - `details`: they supply the canonical columns of rows that the main format has parsed.
+   */
+  readonly supply: "rows" | "records" | "details";
+  /** The columns that they supply. */
+  readonly columns: RegExp;
+}
+
+/** Fields that every format has. */
+export const COMMON_FIELDS: readonly FieldSpec[] = [
+  { name: "_raw", type: "string", description: "the whole line" },
+  { name: "_file", type: "string", description: "the source file; NAME:path on a cluster" },
+  { name: "_node", type: "string", description: "the node that holds the file; NULL for shared sources" },
+];
+
+/** Returns the fields that an operation fills. */
+function filledBy(operation: FieldOperation): readonly string[] {
+  switch (operation.kind) {
+    case "json":
+    case "logfmt":
+    case "csv":
+      return recordFieldsOf(operation).map(({ field }) => field);
+    case "pattern":
+      return operation.groups.map(({ field }) => field);
+    case "literal":
+    case "spaces":
+    case "skip":
+    case "not":
+    case "header":
+    case "same-directive":
+    case "joined":
+    case "enter":
+      return [];
+    case "access-head":
+      return [operation.host, operation.client, operation.user];
+    default:
+      return operation.field === null ? [] : [operation.field];
+  }
+}
+
+/** Returns every column name that a format uses, including intermediate values. */
+export const namesIn = ({ fields, required, optional, derivations }: Format): ReadonlySet<string> =>
+  new Set([
+    ...fields.map(({ name }) => name),
+    ...[...required, ...optional].flatMap(filledBy),
+    ...derivations.flatMap(outputsOf),
+  ]);
+
+/** Returns the fields to extract for a plan that reads `names`, including their inputs and the required fields. */
+export function neededNames(format: Format, names: ReadonlySet<string>): ReadonlySet<string> {
+  const needed = new Set(names);
+  for (const operation of format.required) {
+    if (operation.kind === "enter") needed.add(operation.field);
+    for (const { field, isRequired } of recordFieldsOf(operation)) if (isRequired === true) needed.add(field);
+  }
+  for (const derivation of format.derivations.toReversed()) {
+    if (isRequired(derivation) || outputsOf(derivation).some((name) => needed.has(name))) {
+      for (const input of inputsOf(derivation)) needed.add(input);
+    }
+  }
+  return needed;
+}
+
+/** Tests whether empty lines are ignored. They are rows in plain text and in single-column CSV. */
+export function mayBeEmpty({ required: [first] }: Format): boolean {
+  return first !== undefined && !(first.kind === "csv" && first.columns.length === 1);
+}
+
+export const isRequired = (derivation: Derivation): boolean =>
+  "isRequired" in derivation && derivation.isRequired === true;
+
+export function recordFieldsOf(operation: FieldOperation): readonly RecordField[] {
+  if (operation.kind === "json" || operation.kind === "logfmt") return operation.fields;
+  return operation.kind === "csv" ? operation.columns.filter((column) => column !== null) : [];
+}
+
+/** Returns how many leading optional operations are needed to fill `needed`. */
+export function neededOptional(format: Format, needed: ReadonlySet<string>): number {
+  return format.optional.findLastIndex((operation) => filledBy(operation).some((name) => needed.has(name))) + 1;
+}
+
+/** Returns the fields that a derivation reads. */
+export function inputsOf(derivation: Derivation): readonly string[] {
+  if (derivation.kind === "pick")
+    return derivation.sources.flatMap((source) => ("field" in source ? source.field : []));
+  if (derivation.kind === "either") return [derivation.from, derivation.other];
+  if (derivation.kind === "mask") return [derivation.from, ...derivation.request];
+  if (derivation.kind === "date-time") return [derivation.from, derivation.clock];
+  if (derivation.kind === "duration") return [derivation.from, ...derivation.others];
+  return derivation.kind === "join-url" ? [derivation.from, derivation.query] : [derivation.from];
+}
+
+export function outputsOf(derivation: Derivation): readonly string[] {
+  switch (derivation.kind) {
+    case "request":
+      return [derivation.method, derivation.url, derivation.protocol];
+    case "url":
+      return [derivation.path, derivation.query];
+    case "split-last":
+      return [derivation.before, derivation.after];
+    case "join-url":
+      return [derivation.url];
+    case "priority":
+      return [derivation.severity, derivation.facility];
+    default:
+      return [derivation.field];
+  }
+}
+
+export function fieldNamed(name: string, type?: ValueType): FieldSpec {
+  const [knownType, description] = STANDARD_FIELDS[name] ?? ["string", ""];
+  return { name, type: type ?? knownType, description };
+}
+
+/** Returns the named fields, followed by the common ones. */
+export const fieldsNamed = (...names: readonly string[]): readonly FieldSpec[] => [
+  ...names.map((name) => fieldNamed(name)),
+  ...COMMON_FIELDS,
+];
+
+/** Makes an `enter` accept an empty remainder. */
+export const keepEmpty = (operation: FieldOperation): FieldOperation =>
+  operation.kind === "enter" ? { ...operation, keepsEmpty: true } : operation;
