@@ -37,7 +37,7 @@ export class ObjectServer {
   pageSize = 1000;
   /** Runs first. It may change the request's headers, and returns true if it has responded. */
   intercept: ((request: SeenRequest, response: ServerResponse) => boolean) | undefined;
-  readonly #objects = new Map<string, { readonly bytes: Buffer; readonly etag: string }>();
+  readonly #objects = new Map<string, { readonly bytes: Buffer; readonly etag: string; readonly listed: string }>();
   readonly #server = createServer((request, response) => this.#serve(request, response));
 
   async start(): Promise<void> {
@@ -58,10 +58,10 @@ export class ObjectServer {
     return this.requests.flatMap(({ name }) => name ?? []);
   }
 
-  /** `name` is `bucket/key`. */
-  put(name: string, content: Uint8Array | string): void {
+  /** `name` is `bucket/key`. `listed` is more XML for its entry in a listing. */
+  put(name: string, content: Uint8Array | string, listed = ""): void {
     const bytes = Buffer.from(content);
-    this.#objects.set(name, { bytes, etag: etagOf(bytes) });
+    this.#objects.set(name, { bytes, etag: etagOf(bytes), listed });
   }
 
   delete(name: string): void {
@@ -116,9 +116,9 @@ export class ObjectServer {
       .sort((left, right) => compareKeys(left.key, right.key));
     const page = matching.slice(0, this.pageSize);
     const contents = page.map(
-      ({ key, bytes, etag }) =>
+      ({ key, bytes, etag, listed }) =>
         `<Contents><Key>${escaped(key)}</Key><LastModified>2026-03-03T00:00:00.000Z</LastModified>` +
-        `<ETag>${escaped(etag)}</ETag><Size>${bytes.length}</Size></Contents>`,
+        `<ETag>${escaped(etag)}</ETag><Size>${bytes.length}</Size>${listed}</Contents>`,
     );
     const token = `<NextContinuationToken>${escaped(page.at(-1)?.key ?? "")}</NextContinuationToken>`;
     const paging = page.length < matching.length ? `<IsTruncated>true</IsTruncated>${token}` : "";

@@ -98,12 +98,12 @@ describe("A faulty server", () => {
 
   test("that keeps failing gives an error that names the object", async () => {
     server.intercept = ({ name }, response) =>
-      name?.endsWith("20/2.gz") === true && sendError(response, 503, "SlowDown");
+      name?.endsWith("20/2.gz") === true && sendError(response, 500, "InternalError");
     expect(await logmr("query", SUM, "s3://logs/AWSLogs/")).toMatchObject({
       code: 3,
       stdout: "",
       stderr: expect.stringMatching(
-        /"s3:.*20\/2.gz": 127\.0\.0\.1:\d+ responded with 503 SlowDown, in the last of 8 attempts/,
+        /"s3:.*20\/2.gz": 127\.0\.0\.1:\d+ responded with 500 InternalError, in the last of 8 attempts/,
       ),
     });
   });

@@ -29,6 +29,10 @@ test.skipIf(!hasSeaweed())("A real S3 server accepts the requests (skipped witho
     stdout: '{"n":1}\n',
     stderr: "",
   });
+  await put("lambda/[$LATEST]a1/0.log", Buffer.from(line("02").repeat(2000)));
+  for (const input of ["lambda/[$LATEST]a1/", "lambda/*/"]) {
+    expect(await count([`s3://logs/${input}`])).toEqual({ code: 0, stdout: '{"n":2000}\n', stderr: "" });
+  }
   expect(await count(["s3://logs/days/"])).toEqual({ code: 0, stdout: '{"n":1053}\n', stderr: "" });
   expect(await count(["s3://logs/days/", "--since", "2026-03-09"])).toEqual({
     code: 0,

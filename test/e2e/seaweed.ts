@@ -6,6 +6,7 @@ import { request } from "node:http";
 import { join } from "node:path";
 import aws4 from "aws4";
 import { addressOf } from "../../src/sources/objects/s3-get.js";
+import { s3SettingsOf } from "../../src/sources/objects/s3-settings.js";
 import { eventually, freePort, type Processes } from "./node-process.js";
 import { awsEnvironment } from "./object-server.js";
 
@@ -75,7 +76,7 @@ export async function startSeaweed(processes: Processes): Promise<Seaweed> {
 }
 
 function upload(port: number, key: string, content: Parameters<Seaweed["put"]>[1]): Promise<void> {
-  const { origin, path } = addressOf({ bucket: BUCKET, key }, "us-east-1", seaweedEnvironment(port));
+  const { origin, path } = addressOf({ bucket: BUCKET, key }, s3SettingsOf(seaweedEnvironment(port)));
   const size = "file" in content ? statSync(content.file).size : content.length;
   const headers = { "Content-Length": size, "X-Amz-Content-Sha256": "UNSIGNED-PAYLOAD" };
   const signed = aws4.sign({ service: "s3", method: "PUT", host: origin.host, path, headers }, KEYS);

@@ -14,7 +14,7 @@ export function problemWithObjects(url: string, isShared: boolean): string | und
   const problem =
     problemWithUrl(url) ??
     (isS3Url(url)
-      ? /[*?[{]/.test(url) && "has a wildcard; declare a prefix, and put the glob in the query"
+      ? /[*?{]/.test(url) && "has a wildcard; declare a prefix, and put the glob in the query"
       : new URL(url).pathname.endsWith("/") && "is not a file; HTTP directories cannot be listed");
   return problem === false ? undefined : `is ${displayName(url)}, which ${problem}`;
 }

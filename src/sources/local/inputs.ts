@@ -54,8 +54,10 @@ export async function inspectInputs(
   const { files, problems } = await new Discovery().discover(request);
   const [first] = files;
   const notes: string[] = [];
-  for (const problem of problems) {
-    if (problem.code === "skipped" && first !== undefined) notes.push(problem.message);
+  // Without any file, a note is an error too, but a real error is more likely to be the cause.
+  const isNote = (problem: (typeof problems)[number]): boolean => problem.code === "skipped";
+  for (const problem of [...problems.filter((one) => !isNote(one)), ...problems.filter(isNote)]) {
+    if (isNote(problem) && first !== undefined) notes.push(problem.message);
     else if (onUnreadable === undefined) throw problem;
     else onUnreadable(problem, problem.path);
   }

@@ -32,6 +32,8 @@ const LAYOUTS: readonly Layout[] = [
   // Hive: year=2026/month=3/day=2/, and dt=2026-03-02/.
   layout(`(?:^|/)year=(${YEAR}/)(?:month=(\\d\\d?/)(?:day=(\\d\\d?/)(?:hour=(\\d\\d?/))?)?)?`, ZONE_MS),
   layout(`(?:^|/)(?:dt|date|day)=(${YEAR}-)(${MONTH}-)(${DAY}/)`, ZONE_MS),
+  // S3's access logs: PREFIX2026-03-02-10-15-30-0A1B2C3D4E5F6A7B, in UTC. It is last because in a directory per day, the time may be 00-00-00.
+  layout(`(${YEAR}-)(${MONTH}-)(${DAY}-)(${HOUR}-)\\d\\d-\\d\\d-[0-9A-F]{8,}$`, HOUR_MS),
 ];
 
 /** Returns the shortest prefix of `key` that is a year, month, day or hour outside the extent, if there is one. */

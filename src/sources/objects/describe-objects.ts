@@ -51,7 +51,10 @@ export async function describeObject(listed: ListedObject, path: string, options
 type Sampled = StoredBytes & { readonly close?: () => void };
 
 /** Downloads what detection usually reads. Anything else is downloaded on demand, which blocks the thread. */
-async function fetchSample({ url, size, version }: ListedObject, spool: Spool | undefined): Promise<Sampled> {
+async function fetchSample(listed: ListedObject, spool: Spool | undefined): Promise<Sampled> {
+  const { url, size, version, ignoresRanges } = listed;
+  // One request needs no version, which a generated page may change each time.
+  if (spool !== undefined && ignoresRanges === true) return await spool.download(url);
   try {
     if (version === undefined) throw new FetchError("no-ranges", "the server reports no size, or no ETag or date");
     const object = { url, size, version };

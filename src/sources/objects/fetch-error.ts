@@ -15,9 +15,12 @@ export class FetchError extends Error {
   readonly fault: FetchFault;
   /** The HTTP status, if that is the failure. */
   readonly status: number | undefined;
+  /** Set if the server throttles: how long it asks the client to wait, or 0 if it does not say. */
+  readonly retryAfterMs: number | undefined;
 
-  constructor(fault: FetchFault, message: string, status?: number) {
+  constructor(fault: FetchFault, message: string, status?: number, retryAfterMs?: number) {
     super(message);
+    this.retryAfterMs = retryAfterMs;
     this.status = status;
     this.fault = fault;
   }

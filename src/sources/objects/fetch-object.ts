@@ -1,18 +1,19 @@
 /** Downloads objects from S3 and HTTP servers. All functions retry, and throw a {@link FetchError}. */
 
-import { unescape as unescapeUrl } from "node:querystring";
 import { FetchError } from "./fetch-error.js";
 import {
+  basicAuthorization,
   changedError,
-  errorCodeOf,
   type Headers,
   httpGet,
+  isSuccess,
   type Response,
   readBody,
+  readFailure,
   statusError,
-  withRetries,
 } from "./http-get.js";
 import { isS3Url, type ListedObject, type RemoteObject, splitS3Url } from "./object-url.js";
+import { withRetries } from "./retries.js";
 import { s3Get } from "./s3-get.js";
 
 const MAX_REDIRECTS = 5;
@@ -22,7 +23,7 @@ const READABLE_ENCODINGS = /^(?:(?:identity|(?:x-)?gzip|zstd|aws-chunked|utf-?8)
 
 /** Returns the size and version of an object. Does not use HEAD, which a presigned URL does not permit. */
 export const probeObject = (url: string): Promise<ListedObject & { readonly isHtml: boolean }> =>
-  withRetries(async () => {
+  withRetries(url, async () => {
     // No range of an empty object is valid.
     const response = await get(url, { range: "bytes=0-0" }).catch((error: unknown) => {
       if (error instanceof FetchError && error.status === 416) return get(url, {});
@@ -33,7 +34,8 @@ export const probeObject = (url: string): Promise<ListedObject & { readonly isHt
     else response.destroy();
     const mtimeMs = Date.parse(response.headers["last-modified"] ?? "") || Date.now();
     const isHtml = /^text\/html\b/i.test(response.headers["content-type"] ?? "");
-    return { url, size: size || 0, version: Number.isNaN(size) ? undefined : versionOf(response), mtimeMs, isHtml };
+    const version = Number.isNaN(size) ? undefined : versionOf(response);
+    return { url, size: size || 0, version, mtimeMs, isHtml, ignoresRanges: response.statusCode !== 206 && size > 0 };
   });
 
 interface RangeOptions {
@@ -58,8 +60,8 @@ export async function fetchRange(
     // Weak ETags and dates never match.
     ...(version.startsWith('"') && { "if-match": version }),
   };
-  await withRetries(async () => {
-    const response = await get(url, headers, signal).catch((error: unknown) => {
+  await withRetries(url, async () => {
+    const response = await get(url, headers, signal, size).catch((error: unknown) => {
       if (!(error instanceof FetchError)) throw error;
       if (error.status === 416) throw changedError();
       throw error.fault === "missing" ? new FetchError("missing", "it was deleted while it was being read") : error;
@@ -87,7 +89,7 @@ export async function fetchRange(
 
 /** Downloads whichever version is current, in one request. A retry starts again at offset 0. Returns the size. */
 export const fetchWhole = (url: string, write: (part: Buffer, offset: number) => void): Promise<number> =>
-  withRetries(async () => {
+  withRetries(url, async () => {
     let offset = 0;
     await readBody(await get(url, {}), (part) => {
       write(part, offset);
@@ -108,9 +110,24 @@ function contentRangeOf({ headers }: Response): Readonly<Record<"start" | "end" 
   return first === undefined ? undefined : { start: Number(first), end: Number(last) + 1, size: Number(size) };
 }
 
-async function get(url: string, headers: Headers, signal?: AbortSignal): Promise<Response> {
+/**
+ * Requests the bytes as they are stored, whose number is `size`. Cloud Storage and R2 decompress a gzip object unless the
+ * request accepts gzip, and then other servers compress a plain one.
+ */
+async function getStored(url: string, headers: Headers, signal?: AbortSignal, size?: number): Promise<Response> {
+  const accepting = (encoding: string): Promise<Response> =>
+    s3Get({ ...splitS3Url(url), headers, unsignedHeaders: { "accept-encoding": encoding }, signal });
+  const response = await accepting("gzip");
+  const length = contentRangeOf(response)?.size ?? Number(response.headers["content-length"]);
+  const isStored = size === undefined ? response.statusCode === 206 : length === size;
+  if (isStored || response.headers["content-encoding"] !== "gzip") return response;
+  response.destroy();
+  return await accepting("identity");
+}
+
+async function get(url: string, headers: Headers, signal?: AbortSignal, size?: number): Promise<Response> {
   const response = isS3Url(url)
-    ? await s3Get({ ...splitS3Url(url), headers, signal })
+    ? await getStored(url, headers, signal, size)
     : await getFollowing(new URL(url), { ...headers, "accept-encoding": "identity", "user-agent": "logmr" }, signal);
   const encoding = response.headers["content-encoding"] ?? "";
   if (READABLE_ENCODINGS.test(encoding)) return response;
@@ -120,18 +137,17 @@ async function get(url: string, headers: Headers, signal?: AbortSignal): Promise
 
 /** Follows redirects. The URL's user and password go only to its own origin. */
 async function getFollowing(first: URL, headers: Headers, signal?: AbortSignal): Promise<Response> {
-  const user = Buffer.from(unescapeUrl(`${first.username}:${first.password}`)).toString("base64");
+  const authorization = basicAuthorization(first);
   let url = first;
   for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects += 1) {
-    const signsIn = first.username + first.password !== "" && url.origin === first.origin;
-    const all = signsIn ? { ...headers, authorization: `Basic ${user}` } : headers;
+    const all = authorization && url.origin === first.origin ? { ...headers, authorization } : headers;
     const response = await httpGet(url, url.pathname + url.search, all, signal);
     const { statusCode: status = 0 } = response;
-    if (status < 300) return response;
-    const code = await errorCodeOf(response);
+    if (isSuccess(response)) return response;
+    const { code } = await readFailure(response);
     const { location = "" } = response.headers;
     if (!REDIRECTS.includes(status) || location === "" || !URL.canParse(location, url.href)) {
-      throw statusError(url, status, code);
+      throw statusError(url, response, code);
     }
     const next = new URL(location, url);
     if (next.protocol !== "https:" && next.protocol !== url.protocol) {

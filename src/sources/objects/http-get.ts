@@ -1,47 +1,88 @@
-/** GET requests over pooled connections, with timeouts and retries. `fetch` takes several times the CPU time, and decodes bodies. */
+/** GET requests over pooled connections, with timeouts. `fetch` takes several times the CPU time, and decodes bodies. */
 
 import * as http from "node:http";
-import { setTimeout } from "node:timers/promises";
+import { unescape as unescapeUrl } from "node:querystring";
 import { FetchError } from "./fetch-error.js";
+import { bareHost, proxyFor } from "./proxy.js";
 
 export type Response = http.IncomingMessage;
 export type Headers = Readonly<Record<string, string>>;
 
 /** A connection that is silent for this long is dropped. */
 const IDLE_TIMEOUT_MS = 20_000;
-/** The delays add up to between 3 and 6 seconds. */
-const MAX_ATTEMPTS = 8;
-const FIRST_BACKOFF_MS = 50;
-/** No attempt starts later than this, so that a request fails before its scan thread is considered hung. */
-const RETRY_WINDOW_MS = 50_000;
 /** Only the start of an error page is read. */
 const MAX_ERROR_BYTES = 16 * 1024;
 
 /** Errors of the network that a retry can fix, unlike an unknown host or a bad certificate. */
 const TRANSIENT = /^(?:ECONN|EPIPE|ETIMEDOUT|EAI_AGAIN|E(?:HOST|NET)UNREACH|EADDRNOTAVAIL|HPE_|ERR_STREAM_PREMATURE)/;
 
-const agents = new Map<string, http.Agent>();
+const AGENT_OPTIONS = { keepAlive: true, timeout: IDLE_TIMEOUT_MS };
+/** By protocol, and by proxy for tunnels. */
+const agents = new Map<string, Promise<http.Agent>>();
+
+const clientFor = async (protocol: string) => (protocol === "https:" ? await import("node:https") : http);
+
+function agentFor(protocol: string, tunnel: URL | undefined): Promise<http.Agent> {
+  const key = tunnel?.href ?? protocol;
+  const agent =
+    agents.get(key) ??
+    (tunnel === undefined
+      ? clientFor(protocol).then(({ Agent }) => new Agent(AGENT_OPTIONS))
+      : import("https-proxy-agent").then(({ HttpsProxyAgent }) => new HttpsProxyAgent(tunnel, AGENT_OPTIONS)));
+  agents.set(key, agent);
+  return agent;
+}
+
+/** Returns the value of an authorization header for the user and password of a URL, if it has any. */
+export const basicAuthorization = ({ username, password }: URL): string | undefined =>
+  username + password === ""
+    ? undefined
+    : `Basic ${Buffer.from(unescapeUrl(`${username}:${password}`)).toString("base64")}`;
+
+/** A proxy tunnels HTTPS, and forwards plain HTTP requests that name the whole URL. */
+async function routeOf(
+  origin: URL,
+  path: string,
+  headers: Headers,
+  proxy: URL | undefined,
+): Promise<http.RequestOptions> {
+  const isForwarded = proxy !== undefined && origin.protocol === "http:";
+  const { protocol, hostname, port } = isForwarded ? proxy : origin;
+  const agent = await agentFor(protocol, isForwarded ? undefined : proxy);
+  const route = { agent, protocol, hostname: bareHost(hostname), port, timeout: IDLE_TIMEOUT_MS };
+  if (!isForwarded) return { ...route, path, headers };
+  const authorization = basicAuthorization(proxy);
+  const added = { host: origin.host, ...(authorization && { "proxy-authorization": authorization }) };
+  return { ...route, path: origin.origin + path, headers: { ...headers, ...added } };
+}
 
 /** `path` is sent as it is. Resolves when the headers arrive; the caller must read or destroy the body. Throws a {@link FetchError}. */
 export async function httpGet(origin: URL, path: string, headers: Headers, signal?: AbortSignal): Promise<Response> {
-  const { protocol, hostname, port } = origin;
-  const client = protocol === "https:" ? await import("node:https") : http;
-  const agent = agents.get(protocol) ?? new client.Agent({ keepAlive: true, timeout: IDLE_TIMEOUT_MS });
-  agents.set(protocol, agent);
-  const options = { agent, hostname: hostname.replace(/^\[|\]$/g, ""), port, path, headers, signal };
+  const proxy = proxyFor(origin, process.env);
+  const route = await routeOf(origin, path, headers, proxy);
+  const client = await clientFor(route.protocol ?? "");
+  const server = proxy === undefined ? origin.host : `${origin.host} through the proxy ${proxy.host}`;
   return await new Promise((resolve, reject) => {
     let response: Response | undefined;
-    const request = client.get(options, (received) => {
+    const request = client.get({ ...route, signal }, (received) => {
       response = received;
       resolve(received);
     });
-    request.on("timeout", () => {
-      const problem = `${origin.host} sent nothing for ${IDLE_TIMEOUT_MS / 1000} s`;
-      (response ?? request).destroy(new FetchError("transient", problem));
-    });
-    request.on("error", (error) => reject(networkError(error, `the request to ${origin.host} failed`)));
+    const timeOut = (): void => {
+      const error = new FetchError("transient", `${server} sent nothing for ${IDLE_TIMEOUT_MS / 1000} s`);
+      reject(error);
+      (response ?? request).destroy(error);
+    };
+    // A request has no socket, and so no timeout, until its tunnel is open.
+    const tunnelTimer = proxy && setTimeout(timeOut, IDLE_TIMEOUT_MS).unref();
+    request.once("socket", () => clearTimeout(tunnelTimer));
+    request.on("timeout", timeOut);
+    request.on("error", (error) => reject(networkError(error, `the request to ${server} failed`)));
   });
 }
+
+/** Status 202 means that the content is not ready, and its body is something else. */
+export const isSuccess = ({ statusCode = 0 }: Response): boolean => statusCode < 300 && statusCode !== 202;
 
 function networkError(error: NodeJS.ErrnoException, problem: string): FetchError {
   if (error instanceof FetchError) return error;
@@ -76,36 +117,35 @@ export async function readText(response: Response, maxBytes: number): Promise<st
   return Buffer.concat(parts).toString();
 }
 
-/** Consumes an error response. Returns its S3 error code, such as `NoSuchKey`, or "". The rest may quote secrets. */
-export async function errorCodeOf(response: Response): Promise<string> {
+/** Consumes an error response. Returns its S3 error code, such as `NoSuchKey`, or "", and its region. The rest may quote secrets. */
+export async function readFailure(response: Response): Promise<{ code: string; region: string | undefined }> {
   const text = await readText(response, MAX_ERROR_BYTES).catch(() => "");
-  return /<Code>([\w.]{1,64})<\/Code>/.exec(text)?.[1] ?? "";
+  const region = /<Region>([a-z0-9-]{1,64})<\/Region>/.exec(text)?.[1];
+  return { code: /<Code>([\w.]{1,64})<\/Code>/.exec(text)?.[1] ?? "", region };
 }
 
 export const changedError = (): FetchError =>
   new FetchError("changed", "it was replaced while it was being read. Run the query again");
 
-/** Returns the error for an unsuccessful status. `advice` is a sentence without its period. */
-export function statusError({ host }: URL, status: number, code: string, advice?: string): FetchError {
+const STATUS_ADVICE: Readonly<Record<number, string>> = {
+  202: "The server is still preparing the content",
+  407: "Put the proxy's user and password in its URL, as in https_proxy=http://USER:PASSWORD@proxy:3128",
+};
+
+/** Returns the error for an unsuccessful response. `advice` is a sentence without its period. */
+export function statusError({ host }: URL, response: Response, code: string, advice?: string): FetchError {
+  const { statusCode: status = 0, headers } = response;
   if (status === 412) return changedError();
-  const isTransient = [408, 429, 500, 502, 503, 504].includes(status) || code === "RequestTimeout";
+  const isTransient = [202, 408, 429, 500, 502, 503, 504].includes(status) || code === "RequestTimeout";
   const fault = isTransient ? "transient" : status === 404 || status === 410 ? "missing" : "refused";
   const problem = `${host} responded with ${status} ${code || (http.STATUS_CODES[status] ?? "")}`.trim();
-  return new FetchError(fault, advice === undefined ? problem : `${problem}. ${advice}`, status);
+  const help = STATUS_ADVICE[status] ?? advice;
+  const retryAfterMs = retryAfterMsOf(headers) ?? (status === 429 || code === "SlowDown" ? 0 : undefined);
+  return new FetchError(fault, help ? `${problem}. ${help}` : problem, status, isTransient ? retryAfterMs : undefined);
 }
 
-/** Repeats `attempt` after transient failures, with exponential backoff and jitter. */
-export async function withRetries<Result>(attempt: () => Promise<Result>): Promise<Result> {
-  const startedMs = performance.now();
-  for (let count = 1; ; count += 1) {
-    try {
-      return await attempt();
-    } catch (error) {
-      if (!(error instanceof FetchError) || error.fault !== "transient") throw error;
-      if (count === MAX_ATTEMPTS || performance.now() - startedMs > RETRY_WINDOW_MS) {
-        throw new FetchError("transient", `${error.message}, in the last of ${count} attempts`);
-      }
-      await setTimeout(FIRST_BACKOFF_MS * 2 ** (count - 1) * (0.5 + Math.random() / 2));
-    }
-  }
+/** `Retry-After` is a number of seconds, or a date on the server's clock. */
+function retryAfterMsOf({ "retry-after": text = "", date = "" }: Response["headers"]): number | undefined {
+  const delayMs = /^\d+$/.test(text) ? Number(text) * 1000 : Date.parse(text) - (Date.parse(date) || Date.now());
+  return Number.isNaN(delayMs) ? undefined : Math.max(0, delayMs);
 }

@@ -3,11 +3,13 @@
 import { compileGlob, type Glob, preferExactMatch, splitGlob } from "../../base/glob.js";
 import { nameList } from "../../base/name-list.js";
 import type { Extent } from "../../job/extent.js";
+import { ARCHIVE_CLASSES, ArchivedObjects } from "./archived-objects.js";
 import { partitionOutside } from "./date-partitions.js";
 import { FetchError } from "./fetch-error.js";
 import { probeObject, quotedEtag } from "./fetch-object.js";
-import { readText, withRetries } from "./http-get.js";
+import { readText } from "./http-get.js";
 import { displayName, isS3Url, type ListedObject, splitS3Url } from "./object-url.js";
+import { withRetries } from "./retries.js";
 import { s3Get } from "./s3-get.js";
 
 export interface ObjectListing {
@@ -23,15 +25,28 @@ const MAX_PAGE_BYTES = 16 * 1024 * 1024;
 /** Sorts after every other character. */
 const LAST_CHARACTER = "\u{10ffff}";
 const WILDCARD = /[*?[{]/;
+/** Load balancers and CloudWatch exports write these to test their permissions. */
+const TEST_OBJECT = /(?:^|\/)(?:ELB\w+LogTestFile|aws-logs-write-test)$/;
 
 /** Lists an input of a local query. Throws a {@link FetchError}. */
 export async function listUrl(url: string, extent: Extent): Promise<ObjectListing> {
   if (!isS3Url(url)) return await listHttp(url);
   const { bucket, key } = splitS3Url(url);
-  if (WILDCARD.test(key)) {
-    const { directory, below } = splitGlob(key);
-    return await listBucket(bucket, directory, below, extent);
-  }
+  if (!WILDCARD.test(key)) return await listLiteral(url, extent);
+  // Brackets and braces are common in keys, as in Lambda's `[$LATEST]`.
+  const literal = /[*?]/.test(key)
+    ? undefined
+    : await listLiteral(url, extent).catch((error: unknown) => {
+        const isAbsent = error instanceof FetchError && (error.fault === "missing" || error.status === 403);
+        if (!isAbsent) throw error;
+      });
+  if (literal !== undefined && literal.objects.length > 0) return literal;
+  const { directory, below } = splitGlob(key);
+  return await listBucket(bucket, directory, below, extent);
+}
+
+async function listLiteral(url: string, extent: Extent): Promise<ObjectListing> {
+  const { bucket, key } = splitS3Url(url);
   if (key === "" || key.endsWith("/")) return await listBucket(bucket, key, "**", extent);
   // Reading one object needs no permission to list the bucket. Some servers present a prefix as an empty object.
   const object = await probeObject(url).catch((error: unknown) => {
@@ -69,17 +84,33 @@ async function listHttp(url: string): Promise<ObjectListing> {
   return { objects: [object], note };
 }
 
-/** Lists the keys under `directory`, which is empty or ends in a slash, whose rest matches `glob`. Throws a {@link FetchError}. */
+/**
+ * Lists the keys under `directory`, which is empty or ends in a slash, whose rest matches `glob`. A glob that ends in a slash
+ * matches everything below. Brackets are a character class only if nothing matches them as text. Throws a {@link FetchError}.
+ */
 export async function listBucket(
   bucket: string,
   directory: string,
   glob: string,
   extent: Extent,
 ): Promise<ObjectListing> {
+  const whole = glob.endsWith("/") ? `${glob}**` : glob;
+  if (whole.includes("[")) {
+    const [literal = ""] = whole.split(/[*?{]/);
+    const asText = await listMatches({ bucket, directory, glob: whole.replaceAll("[", "[[]"), literal }, extent);
+    if (asText.objects.length > 0) return asText;
+  }
+  return await listMatches({ bucket, directory, glob: whole, literal: whole.split(WILDCARD)[0] ?? "" }, extent);
+}
+
+/** `literal` is the text with which every match of `glob` starts. */
+type Selection = Readonly<Record<"bucket" | "directory" | "glob" | "literal", string>>;
+
+async function listMatches({ bucket, directory, glob, literal }: Selection, extent: Extent): Promise<ObjectListing> {
   const pattern = compileGlob(glob);
-  const [literal = ""] = glob.split(WILDCARD);
   const isFlat = !/\/|\*\*/.test(glob.slice(literal.length));
   const query = { "list-type": "2", prefix: directory + literal, ...(isFlat && { delimiter: "/" }) };
+  const archived = new ArchivedObjects();
   const hasExtent = (extent.sinceMs ?? extent.untilMs) !== undefined;
   const objects = new Map<string, ListedObject>();
   const skipped = new Set<string>();
@@ -89,17 +120,18 @@ export async function listBucket(
   while (next !== undefined) {
     const { entries, token } = await fetchPage(bucket, { ...query, ...next });
     let unneeded: string | undefined;
-    for (const [key, object] of entries) {
+    for (const [key, object, archiveClass] of entries) {
       const path = key.slice(directory.length);
       const partition = hasExtent ? partitionOutside(key, extent) : undefined;
       unneeded = partition;
       // A key that ends in a slash is the marker of a folder.
       if (!key.startsWith(directory) || key.endsWith("/") || !pattern.matches(path)) continue;
-      if (partition === undefined) objects.set(key, object);
-      else {
-        skipped.add(partition);
-        lastSkipped = object;
-      }
+      if (TEST_OBJECT.test(key) && path !== literal) continue;
+      if (partition !== undefined) skipped.add(partition);
+      if (archiveClass !== undefined && (await archived.isUnreadable(object, archiveClass))) {
+        if (partition === undefined) archived.omit(key);
+      } else if (partition === undefined) objects.set(key, object);
+      else if (object.size > 0 || lastSkipped === undefined) lastSkipped = object;
     }
     if (objects.size > MAX_OBJECTS) {
       throw new FetchError("refused", `more than ${MAX_OBJECTS} objects match. Narrow the prefix, or pass --since`);
@@ -116,8 +148,10 @@ export async function listBucket(
   }
   const found = preferExactMatch(glob, [...objects], ([key]) => key.slice(directory.length)).map(([, one]) => one);
   // Keep one skipped object, so that an empty result has a schema.
-  const listing = { objects: found.length === 0 && lastSkipped !== undefined ? [lastSkipped] : found };
-  return skipped.size === 0 ? listing : { ...listing, note: noteOnPartitions([...skipped]) };
+  const kept = lastSkipped !== undefined && found.every(({ size }) => size === 0) ? [...found, lastSkipped] : found;
+  archived.requireReadable(kept.length > 0, found.length > 0);
+  const notes = [archived.note, skipped.size > 0 && noteOnPartitions([...skipped])].filter(Boolean);
+  return notes.length === 0 ? { objects: kept } : { objects: kept, note: notes.join(" ") };
 }
 
 function noteOnPartitions(prefixes: readonly string[]): string {
@@ -133,17 +167,21 @@ function unmatchedDirectory(directory: string, key: string, glob: Glob): string 
   return undefined;
 }
 
+/** `archiveClass` is the storage class of an object that is archived and not restored. */
+type Entry = readonly [key: string, object: ListedObject, archiveClass: string | undefined];
+
 interface Page {
   /** By key, in the server's order. */
-  readonly entries: readonly (readonly [string, ListedObject])[];
+  readonly entries: readonly Entry[];
   /** Continues the listing. Undefined on the last page. */
   readonly token: string | undefined;
 }
 
 /** Calls ListObjectsV2. */
 const fetchPage = (bucket: string, query: Readonly<Record<string, string>>): Promise<Page> =>
-  withRetries(async () => {
-    const xml = await readText(await s3Get({ bucket, key: "", query }), MAX_PAGE_BYTES);
+  withRetries(`s3://${bucket}`, async () => {
+    const headers = { "x-amz-optional-object-attributes": "RestoreStatus" };
+    const xml = await readText(await s3Get({ bucket, key: "", query, headers }), MAX_PAGE_BYTES);
     if (!xml.includes("<ListBucketResult")) {
       throw new FetchError("refused", "the response is not a bucket listing. Check AWS_ENDPOINT_URL");
     }
@@ -154,10 +192,13 @@ const fetchPage = (bucket: string, query: Readonly<Record<string, string>>): Pro
     return { entries: entries.map((entry) => entryOf(bucket, entry)), token };
   });
 
-function entryOf(bucket: string, xml: string): readonly [string, ListedObject] {
+function entryOf(bucket: string, xml: string): Entry {
   const [key, etag] = [textOf(xml, "Key"), textOf(xml, "ETag")];
   const [size, mtimeMs] = [Number(textOf(xml, "Size")), Date.parse(textOf(xml, "LastModified")) || 0];
-  return [key, { url: `s3://${bucket}/${key}`, size, mtimeMs, version: etag === "" ? undefined : quotedEtag(etag) }];
+  const object = { url: `s3://${bucket}/${key}`, size, mtimeMs, version: etag === "" ? undefined : quotedEtag(etag) };
+  const storageClass = textOf(xml, "StorageClass");
+  const isArchived = ARCHIVE_CLASSES.includes(storageClass) && textOf(xml, "RestoreExpiryDate") === "";
+  return [key, object, isArchived ? storageClass : undefined];
 }
 
 const ENTITIES: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };

@@ -15,6 +15,8 @@ export interface RemoteObject {
 export interface ListedObject extends Omit<RemoteObject, "version"> {
   readonly version: string | undefined;
   readonly mtimeMs: number;
+  /** Set if the server is known to send the whole object instead of a range. */
+  readonly ignoresRanges?: boolean;
 }
 
 export const URL_SCHEME = /^(?:s3|https?):\/\//i;

@@ -1,9 +1,9 @@
-/** Signed requests to Amazon S3, or to the compatible server that `AWS_ENDPOINT_URL_S3` or `AWS_ENDPOINT_URL` names. */
+/** Signed requests to Amazon S3, or to the compatible server that the settings name. */
 
 import aws4 from "aws4";
 import { awsCredentials, type Credentials } from "./aws-credentials.js";
-import { FetchError } from "./fetch-error.js";
-import { errorCodeOf, type Headers, httpGet, type Response, statusError } from "./http-get.js";
+import { type Headers, httpGet, isSuccess, type Response, readFailure, statusError } from "./http-get.js";
+import { loadS3Settings, type S3Settings } from "./s3-settings.js";
 
 export interface S3Request {
   readonly bucket: string;
@@ -11,9 +11,12 @@ export interface S3Request {
   readonly key: string;
   readonly query?: Readonly<Record<string, string>>;
   readonly headers?: Headers;
+  /** Headers that a gateway may rewrite, which would invalidate the signature. */
+  readonly unsignedHeaders?: Headers;
   readonly signal?: AbortSignal | undefined;
 }
 
+let settings: S3Settings | undefined;
 /** The regions that servers have reported, by bucket. */
 const regions = new Map<string, string>();
 
@@ -32,26 +35,27 @@ const ADVICE: Readonly<Record<string, string>> = {
   RequestTimeTooSkewed: "Set this machine's clock",
 };
 
-/** Returns a successful response. Throws a {@link FetchError}. */
+/** Returns a successful response. Throws a FetchError. */
 export async function s3Get(request: S3Request): Promise<Response> {
   const { bucket, headers = {}, signal } = request;
+  settings ??= await loadS3Settings(process.env);
   let credentials = await awsCredentials();
   for (let corrections = 0; ; corrections += 1) {
-    const region = regions.get(bucket) ?? (process.env.AWS_REGION || process.env.AWS_DEFAULT_REGION || "us-east-1");
-    const { origin, path } = addressOf(request, region);
+    const region = regions.get(bucket) ?? settings.region;
+    const { origin, path } = addressOf(request, { ...settings, region });
     const { keys } = credentials;
     const unsigned = { service: "s3", region, host: origin.host, path, headers: { ...headers, ...EMPTY_BODY } };
     const signed = keys === undefined ? headers : (aws4.sign(unsigned, keys).headers as Headers);
-    const response = await httpGet(origin, path, signed, signal);
+    const response = await httpGet(origin, path, { ...signed, ...request.unsignedHeaders }, signal);
     const { statusCode: status = 0 } = response;
-    if (status < 300) return response;
-    const code = await errorCodeOf(response);
-    const error = statusError(origin, status, code, adviceOn(status, code, credentials));
+    if (isSuccess(response)) return response;
+    const { code, region: named = region } = await readFailure(response);
+    const error = statusError(origin, response, code, adviceOn(status, code, credentials));
     if (corrections === MAX_CORRECTIONS) throw error;
-    const actual = String(response.headers["x-amz-bucket-region"] ?? region);
+    const actual = String(response.headers["x-amz-bucket-region"] ?? named);
     if (actual !== region && /^[a-z0-9-]+$/.test(actual)) regions.set(bucket, actual);
     else if (CREDENTIAL_ERRORS.test(code) || (status === 403 && keys === undefined)) {
-      credentials = await awsCredentials(true);
+      credentials = await awsCredentials(credentials);
       if (credentials.keys === undefined || JSON.stringify(credentials.keys) === JSON.stringify(keys)) throw error;
     } else throw error;
   }
@@ -69,29 +73,16 @@ function adviceOn(status: number, code: string, credentials: Credentials): strin
 const encode = (text: string): string =>
   encodeURIComponent(text).replace(/[!'()*]/g, (mark) => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`);
 
-/** Returns where a request goes. Throws a {@link FetchError} if the endpoint is invalid. */
+/** Returns where a request goes. */
 export function addressOf(
   { bucket, key, query = {} }: S3Request,
-  region: string,
-  environment: NodeJS.ProcessEnv = process.env,
+  { region, endpoint }: S3Settings,
 ): { readonly origin: URL; readonly path: string } {
   const parameters = Object.entries(query).map(([name, value]) => `${name}=${encode(value)}`);
   const rest = `/${key.split("/").map(encode).join("/")}${parameters.length > 0 ? "?" : ""}${parameters.join("&")}`;
-  const custom = environment.AWS_ENDPOINT_URL_S3 || environment.AWS_ENDPOINT_URL;
   const host = `s3.${region}.amazonaws.com${region.startsWith("cn-") ? ".cn" : ""}`;
   // Amazon's wildcard certificate does not cover a name with dots.
-  if (!custom && /^[a-z0-9-]+$/.test(bucket)) return { origin: parseEndpoint(`https://${bucket}.${host}`), path: rest };
-  const origin = parseEndpoint(custom || `https://${host}`);
+  if (!endpoint && /^[a-z0-9-]+$/.test(bucket)) return { origin: new URL(`https://${bucket}.${host}`), path: rest };
+  const origin = endpoint ?? new URL(`https://${host}`);
   return { origin, path: `${origin.pathname.replace(/\/$/, "")}/${bucket}${rest}` };
-}
-
-let lastEndpoint: { readonly text: string; readonly url: URL } | undefined;
-
-function parseEndpoint(text: string): URL {
-  if (lastEndpoint?.text === text) return lastEndpoint.url;
-  if (!/^https?:\/\//.test(text) || !URL.canParse(text)) {
-    throw new FetchError("refused", "AWS_ENDPOINT_URL or AWS_ENDPOINT_URL_S3 is not a URL such as http://host:9000");
-  }
-  lastEndpoint = { text, url: new URL(text) };
-  return lastEndpoint.url;
 }

@@ -3,6 +3,7 @@ import { ObjectLocation } from "../../../src/sources/catalog/object-location.js"
 import { partitionOutside } from "../../../src/sources/objects/date-partitions.js";
 import { displayName } from "../../../src/sources/objects/object-url.js";
 import { addressOf } from "../../../src/sources/objects/s3-get.js";
+import { s3SettingsOf } from "../../../src/sources/objects/s3-settings.js";
 
 const EXTENT = { sinceMs: Date.parse("2026-03-10T02:00:00Z"), untilMs: Date.parse("2026-03-11T00:00:00Z") };
 const ALB = "p/AWSLogs/123456789012/elasticloadbalancing/us-east-1/";
@@ -23,6 +24,10 @@ test.each([
   ["year=2026/month=3/day=9/hour=04/a", "year=2026/month=3/day=9/hour=04/"],
   ["year=2026/month=03/a", undefined],
   ["dt=2026-01-05/a", "dt=2026-01-"],
+  ["s3/log2026-03-09-23-59-59-0A1B2C3D4E5F6A7B", "s3/log2026-03-09-"],
+  ["s3/log2026-03-10-02-00-01-0A1B2C3D4E5F6A7B", undefined],
+  // Partitioned by event time: the object has records of the whole day.
+  ["s3/2026/03/10/2026-03-10-00-00-00-0A1B2C3D4E5F6A7B", undefined],
   // Not partitions: the logs of a backup or a rotated file are older than its date.
   ["backup/2026-05-01/access.log", undefined],
   ["access.log-20260501.gz", undefined],
@@ -52,7 +57,7 @@ test.each([
     "http://b:9/s3/logs/a%20b%2B/c",
   ],
 ])("The bucket %s in %s has the right address", (bucket, region, environment, address) => {
-  const { origin, path } = addressOf({ bucket, key: "a b+/c" }, region, environment);
+  const { origin, path } = addressOf({ bucket, key: "a b+/c" }, s3SettingsOf({ ...environment, AWS_REGION: region }));
   expect(origin.origin + path).toBe(address);
 });
 
