@@ -15,14 +15,24 @@ import {
   type RunRuleQuery,
   type TickSpan,
 } from "./rule-query.js";
-import { atTick, measurementTest, sourcesOfRuleSql, windowedSql, withLimit, withoutSource } from "./rule-sql.js";
+import {
+  atTick,
+  everyGroupSql,
+  isCountColumn,
+  measurementTest,
+  sourcesOfRuleSql,
+  windowedSql,
+  withLimit,
+  withoutSource,
+} from "./rule-sql.js";
+import { type KnownGroups, knownGroups, MAX_KNOWN_GROUPS } from "./silent-groups.js";
 
 type Row = readonly Value[];
 
 /** With more rows, an alert that is absent from the result may still be active, so none is resolved. */
 const MAX_ROWS = 10_000;
 /** A backtest that needs one query per tick skips ticks to stay within this number. */
-const MAX_QUERIES = 500;
+export const MAX_QUERIES = 500;
 const QUERIES_PER_SCAN = 60;
 
 export async function observeSql(
@@ -32,6 +42,7 @@ export async function observeSql(
   run: RunRuleQuery,
 ): Promise<Observer> {
   const query = new SqlRule(rule, condition, run);
+  await query.findGroups(span);
   return (span.lastMs > span.firstMs && (await query.allWindows(span))) || (await query.eachWindow(span));
 }
 
@@ -42,6 +53,8 @@ class SqlRule {
   readonly #sql: string;
   readonly #inputs: readonly string[];
   readonly #isMeasurement: (column: string) => boolean;
+  /** Set if a group that disappears raises an alert. */
+  #groups: KnownGroups | undefined;
 
   constructor(rule: AlertRule, condition: SqlCondition, run: RunRuleQuery) {
     this.#rule = rule;
@@ -50,6 +63,16 @@ class SqlRule {
     this.#sql = withoutSource(condition.sql);
     this.#inputs = sourcesOfRuleSql(this.#sql).length === 0 ? rule.sources : [];
     this.#isMeasurement = measurementTest(this.#sql);
+  }
+
+  /** Finds the groups to expect, if a count of 0 meets the condition. */
+  async findGroups({ firstMs }: TickSpan): Promise<void> {
+    const windowed = (this.#condition.below ?? 0) > 0 ? everyGroupSql(this.#sql) : undefined;
+    if (windowed === undefined) return;
+    const groups = await knownGroups(this.#rule, windowed, { firstMs, inputs: this.#inputs }, this.#run);
+    const { labeled, valueColumn } = this.#rolesOf(groups.result.table.columns.slice(0, -2));
+    const hasTimeKey = labeled.some(({ type }) => type === "timestamp");
+    if (!hasTimeKey && valueColumn !== undefined && isCountColumn(this.#sql, valueColumn.name)) this.#groups = groups;
   }
 
   /** Runs one query per tick. */
@@ -63,7 +86,7 @@ class SqlRule {
       const result = await this.#run({ sql, inputs: this.#inputs, ...since, untilMs: tickMs });
       observations.push({
         tickMs,
-        ...this.#observe(result.table.columns, result.table.rows, caveatsOf(result, this.#sql)),
+        ...this.#observeAt(tickMs, result.table.columns, result.table.rows, caveatsOf(result, this.#sql)),
       });
     }
     const note = strideMs > everyMs && {
@@ -112,17 +135,46 @@ class SqlRule {
         }
       }
     }
-    return (tickMs) => ({ tickMs, ...this.#observe(columns, rowsByTick.get(tickMs) ?? [], caveats) });
+    return (tickMs) => ({ tickMs, ...this.#observeAt(tickMs, columns, rowsByTick.get(tickMs) ?? [], caveats) });
+  }
+
+  #rolesOf(columns: readonly ResultColumn[]) {
+    const indexed = columns.map((column, index) => ({ ...column, index }));
+    const measured = indexed.filter(({ name }) => this.#isMeasurement(name));
+    const labeled = indexed.filter((column) => !measured.includes(column));
+    const numeric = measured.filter(({ type }) => isNumeric(type));
+    return { measured, labeled, valueColumn: numeric.find(({ name }) => name.toLowerCase() === "value") ?? numeric[0] };
+  }
+
+  /** Like `#observe`, with a row of value 0 for each expected group that the window lacks. */
+  #observeAt(
+    tickMs: number,
+    columns: readonly ResultColumn[],
+    rows: readonly Row[],
+    caveats: Caveats,
+  ): Omit<Observation, "tickMs"> {
+    const groups = this.#groups;
+    if (groups === undefined || rows.length > MAX_ROWS) return this.#observe(columns, rows, caveats);
+    const { measured, labeled, valueColumn } = this.#rolesOf(columns);
+    const keyOf = (row: Row): string =>
+      JSON.stringify(labeled.map(({ index, type }) => plainText(row[index] ?? null, type)));
+    const absent = new Map(groups.before(tickMs).map((row) => [keyOf(row), row]));
+    for (const row of rows) absent.delete(keyOf(row));
+    const zeros = [...absent.values()].slice(0, MAX_ROWS - rows.length).map((row) => {
+      const zero = [...row];
+      for (const { index } of measured) zero[index] = index === valueColumn?.index ? 0 : null;
+      return zero;
+    });
+    const note = groups.result.table.rows.length >= MAX_KNOWN_GROUPS && {
+      note: "the logs have too many groups to notice every group that disappears",
+    };
+    return this.#observe(columns, [...rows, ...zeros], { ...note, ...caveatsOf(groups.result, this.#sql), ...caveats });
   }
 
   #observe(columns: readonly ResultColumn[], rows: readonly Row[], caveats: Caveats): Omit<Observation, "tickMs"> {
     // Missing records could change any row.
     if (caveats.unknown !== undefined) return { value: null, breaches: [], ...caveats };
-    const indexed = columns.map((column, index) => ({ ...column, index }));
-    const measured = indexed.filter(({ name }) => this.#isMeasurement(name));
-    const labeled = indexed.filter((column) => !measured.includes(column));
-    const numeric = measured.filter(({ type }) => isNumeric(type));
-    const valueColumn = numeric.find(({ name }) => name.toLowerCase() === "value") ?? numeric[0];
+    const { measured, labeled, valueColumn } = this.#rolesOf(columns);
     const isBounded = (this.#condition.above ?? this.#condition.below) !== undefined;
     if (isBounded && valueColumn === undefined) {
       throw new Error('"above" and "below" need a numeric aggregate, or a numeric column named value');
@@ -134,7 +186,7 @@ class SqlRule {
     const breaches = rows.flatMap((row): Breach[] => {
       const value = valueIn(row);
       if (isBounded && (value === null || !exceeds(value, this.#condition))) return [];
-      const textOf = ({ index, type }: (typeof indexed)[number]): string => plainText(row[index] ?? null, type);
+      const textOf = ({ index, type }: (typeof measured)[number]): string => plainText(row[index] ?? null, type);
       const labels = Object.fromEntries(labeled.map((column) => [column.name, labelValue(textOf(column))]));
       const detail = labelValue(measured.map((column) => `${column.name}=${textOf(column)}`).join(", "));
       return [{ labels, value, ...(detail !== "" && { detail }) }];

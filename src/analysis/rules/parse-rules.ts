@@ -7,7 +7,7 @@ import { suggestion } from "../../engine/front/display.js";
 import { parseSearch, searchPredicate } from "../../engine/front/search.js";
 import { QueryError } from "../../engine/front/sql.js";
 import type { AlertRule, Bounds, Labels, Receiver, RuleCondition, RuleSet } from "../../job/alert-rule.js";
-import { checkRuleSql, sourcesOfRuleSql, usesCurrentTime } from "./rule-sql.js";
+import { awaitsEmptyGroup, checkRuleSql, sourcesOfRuleSql, usesCurrentTime } from "./rule-sql.js";
 
 export interface ParseOptions {
   /** The receivers that the cluster already has. Without them, `notify` is checked only if the file has receivers. */
@@ -189,6 +189,14 @@ function conditionOf(rule: Mapping): RuleCondition {
       throw rule.mistake(kind, `"${kind}" needs "search" instead of "sql"`);
     const sql = rule.required("sql");
     check(rule, "sql", () => checkRuleSql(sql));
+    if (awaitsEmptyGroup(sql, bounds)) {
+      const form = '"SELECT host, count(*) GROUP BY host" with "below: 1" and a "window"';
+      const problem = "a group without records has no row, so this rule could never fire";
+      throw rule.mistake(
+        "sql",
+        `${problem}; write ${form}, without HAVING, LIMIT, now(), subqueries or keys that are times`,
+      );
+    }
     const ignoresWindow = rule.get("window") === undefined && usesCurrentTime(sql);
     return { kind: "sql", sql, ...bounds, ...(ignoresWindow && { ignoresWindow }) };
   }

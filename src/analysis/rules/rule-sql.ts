@@ -13,7 +13,7 @@ import {
   sourcesOfQuery,
   tokenize,
 } from "../../engine/front/sql.js";
-import type { Labels } from "../../job/alert-rule.js";
+import type { Bounds, Labels } from "../../job/alert-rule.js";
 
 /** Replaces the text from `start` up to `end`. */
 type Edit = readonly [start: number, end: number, text: string];
@@ -119,8 +119,8 @@ function itemsOf(node: SyntaxQuery | SyntaxSource, seen = new Set<unknown>()): r
 
 /** A query that computes the results of many windows at once. */
 export interface WindowedSql {
-  /** Returns the query with `key` as one more group key and last column, and without its LIMIT. */
-  readonly keyedBy: (key: string) => string;
+  /** Returns the query with `key` as one more group key and column, then `aggregates`, and without its LIMIT. */
+  readonly keyedBy: (key: string, ...aggregates: readonly string[]) => string;
   readonly limit: number | null;
   /** False if the query has no GROUP BY, and so may return a row for a window without records. */
   readonly isGrouped: boolean;
@@ -143,10 +143,52 @@ export function windowedSql(sql: string): WindowedSql | undefined {
   const grouping = groupBy === "all" ? " " : isGrouped ? `\n, ${position} ` : `\nGROUP BY ${position} `;
   const tail = sql.slice(groupEnd, startOf("limit"));
   return {
-    keyedBy: (key) => `${sql.slice(0, listEnd)}\n, ${key} ${sql.slice(listEnd, groupEnd)}${grouping}${tail}`,
+    keyedBy: (...columns) =>
+      `${sql.slice(0, listEnd)}\n, ${columns.join(", ")} ${sql.slice(listEnd, groupEnd)}${grouping}${tail}`,
     limit,
     isGrouped: isGrouped && aggregates.includes(false),
   };
+}
+
+const COUNTING_CALL = /^(?:count|count_if|countif|approx_count_distinct|sum)\(/;
+
+/** Tests whether a column of the outermost SELECT is a count or a sum, and so is 0 for a group without records. */
+export function isCountColumn(sql: string, column: string): boolean {
+  const { query } = parseStatement(sql);
+  return (query.kind === "select" ? query.items : []).some(({ alias, start, end }) => {
+    const expression = compact(sql.slice(start, end));
+    return compact(alias ?? expression) === compact(column) && COUNTING_CALL.test(expression);
+  });
+}
+
+/** Returns the query's windowed form if every group that has records is in its result, and no key is a time. */
+export function everyGroupSql(sql: string): WindowedSql | undefined {
+  const windowed = windowedSql(sql);
+  const { query } = parseStatement(sql);
+  if (windowed?.isGrouped !== true || windowed.limit !== null || query.kind !== "select") return undefined;
+  const keys = query.items.map(({ start, end }) => sql.slice(start, end)).filter((item) => !callsAggregate(item));
+  const hasTimeKey = keys.flatMap(tokenize).some(({ text }) => /^[_@]?(?:time|timestamp|ts)$/i.test(text));
+  const hasHaving = clausesOf(sql, query.items).some(({ keyword }) => keyword === "having");
+  return hasTimeKey || hasHaving ? undefined : windowed;
+}
+
+/**
+ * Tests whether a grouped query waits for `count(*)` to be 0 where it cannot be, because a group without records has no
+ * row: in HAVING, or through `below` in a query that {@link everyGroupSql} does not support.
+ */
+export function awaitsEmptyGroup(sql: string, { above, below }: Bounds): boolean {
+  const { query } = parseStatement(sql);
+  if (query.kind !== "select" || (query.groupBy !== "all" && query.groupBy.length === 0)) return false;
+  const items = query.items.map(({ alias, start, end }) => ({ alias, expression: sql.slice(start, end) }));
+  const isRowCount = (expression: string): boolean => /^count\([*1]?\)$/.test(compact(expression));
+  const clauses = clausesOf(sql, query.items);
+  const index = clauses.findIndex(({ keyword }) => keyword === "having");
+  const having = index < 0 ? "" : compact(sql.slice(clauses[index]?.end, clauses[index + 1]?.start));
+  const [, operand = ""] = /^(.+?)(?:==?0|<=0|<1)$/.exec(having) ?? [];
+  if (isRowCount(items.find(({ alias }) => alias?.toLowerCase() === operand)?.expression ?? operand)) return true;
+  const measured = items.filter(({ alias, expression }) => alias === "value" || callsAggregate(expression));
+  const isCounted = measured.length === 1 && measured.every(({ expression }) => isRowCount(expression));
+  return isCounted && above === undefined && (below ?? 2) <= 1 && everyGroupSql(sql) === undefined;
 }
 
 /** Returns a condition for the records that make up the row with these labels, or undefined if the query reads no logs directly. */

@@ -1,0 +1,38 @@
+/**
+ * Finds the groups of a SQL rule that have disappeared from its window, so that their count is 0 instead of absent. A
+ * group is expected if it has had a record since the start of the previous day, so the query stays the same for a day.
+ */
+
+import type { AlertRule } from "../../job/alert-rule.js";
+import type { Value } from "../../job/result.js";
+import { DAY_MS, msOf } from "../time-units.js";
+import { floorTo, type RuleResult, type RunRuleQuery, type TickSpan } from "./rule-query.js";
+import type { WindowedSql } from "./rule-sql.js";
+
+/** Of groups and days. */
+export const MAX_KNOWN_GROUPS = 30_000;
+
+export interface KnownGroups {
+  readonly result: RuleResult;
+  /** Returns a row of the rule's query for each group and day before a tick's window. */
+  readonly before: (tickMs: number) => readonly (readonly Value[])[];
+}
+
+export async function knownGroups(
+  { windowMs }: AlertRule,
+  { keyedBy }: WindowedSql,
+  { firstMs, inputs }: Pick<TickSpan, "firstMs"> & { readonly inputs: readonly string[] },
+  run: RunRuleQuery,
+): Promise<KnownGroups> {
+  const baselineMs = (tickMs: number): number => floorTo(tickMs - windowMs, DAY_MS) - DAY_MS;
+  const sql = `${keyedBy("date_trunc('day', _time)", "min(_time)")}\nLIMIT ${MAX_KNOWN_GROUPS}`;
+  const result = await run({ sql, inputs, sinceMs: baselineMs(firstMs) });
+  const sightings = result.table.rows.map((row) => ({ row, timeMs: msOf(row.at(-1)) }));
+  return {
+    result,
+    before: (tickMs) =>
+      sightings
+        .filter(({ timeMs }) => timeMs >= baselineMs(tickMs) && timeMs < tickMs - windowMs)
+        .map(({ row }) => row),
+  };
+}
