@@ -1,3 +1,4 @@
+import { DiscardPolicy, jetstreamManager } from "@nats-io/jetstream";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { publishOnce } from "../../src/node/adapters/nats/client.js";
 import { hasNats, QueueCluster } from "./queue-cluster.js";
@@ -46,6 +47,21 @@ describe.skipIf(!hasNats)("a NATS server (skipped without the nats-server progra
     expect(messages).toEqual([["id-firing", "{}"]]);
     const url = cluster.url.replace("//", "//wrong");
     await expect(publishOnce({ url, subject: "alerts.logs" }, "id", "{}", 60_000)).rejects.toThrow(/authorization/i);
+  });
+
+  test("a notification fails without a subscriber, and if its stream is full", async () => {
+    const publish = (id: string) => publishOnce({ url: cluster.url, subject: "alerts.stored" }, id, "{}", 60_000);
+    await expect(publish("1")).rejects.toThrow("no subscriber or stream receives the subject alerts.stored");
+    const { streams } = await jetstreamManager(cluster.connection);
+    await streams.add({ name: "alerts", subjects: ["alerts.stored"], max_msgs: 1, discard: DiscardPolicy.New });
+    // The reply of a subscriber is not the stream's acknowledgment.
+    cluster.connection.subscribe("alerts.stored", { callback: (_, message) => void message.respond("{}") });
+    await publish("1");
+    await publish("1");
+    await expect(publish("2")).rejects.toThrow("the stream alerts refused the message: maximum messages exceeded");
+    await streams.purge("alerts");
+    await publish("2");
+    expect((await streams.info("alerts")).state.messages).toBe(1);
   });
 
   test("each job has its one right result although a node is killed", async () => {

@@ -4,11 +4,14 @@ import { setTimeout as delay } from "node:timers/promises";
 import { AckPolicy, JetStreamApiCodes, JetStreamApiError, jetstreamManager, RetentionPolicy } from "@nats-io/jetstream";
 import {
   connect,
+  createInbox,
   credsAuthenticator,
   headers,
+  type Msg,
   type NatsConnection,
   type NodeConnectionOptions,
   nanos,
+  PermissionViolationError,
 } from "@nats-io/transport-node";
 import type { Broker, BrokerOptions } from "../../queue/broker.js";
 
@@ -20,7 +23,15 @@ function connectTo(url: string, options: NodeConnectionOptions): Promise<NatsCon
   return connect({ servers: host, name: "logmr", ...credentials, ...(protocol === "tls:" && { tls: {} }), ...options });
 }
 
-/** Resolves when the server has accepted the message. A stream on the subject drops duplicates with the same `id`. */
+/** How long to wait for the list of streams, and for an acknowledgment if the server does not reveal that list. */
+const LOOKUP_MS = 2_000;
+const NO_RESPONDERS = 503;
+
+/**
+ * Resolves when a stream has stored the message or, if no stream covers the subject, when the subject has a subscriber.
+ * A stream drops duplicates with the same `id`. A user who may not subscribe to an inbox gets neither confirmation, so
+ * for that user it is enough that the server accepts the message.
+ */
 export async function publishOnce(
   { url, subject }: { readonly url: string; readonly subject: string },
   id: string,
@@ -32,19 +43,60 @@ export async function publishOnce(
   let refusal: Error | undefined;
   const watching = (async () => {
     // The server reports a missing permission without closing the connection.
-    for await (const status of connection.status()) if (status.type === "error") refusal = status.error;
+    for await (const status of connection.status()) {
+      const error = status.type === "error" ? status.error : undefined;
+      if (error && !(error instanceof PermissionViolationError && error.subject !== subject)) refusal = error;
+    }
   })();
   try {
+    const hasStream = await isStreamSubject(connection, subject);
+    const reply = createInbox();
+    const verdict = new Promise<Error | "stored">((resolve) => {
+      connection.subscribe(reply, {
+        callback: (error, message) => {
+          const found = error === null ? verdictOf(message, subject) : undefined;
+          if (found !== undefined) resolve(found);
+        },
+      });
+    });
     const header = headers();
     header.set("Nats-Msg-Id", id);
-    connection.publish(subject, body, { headers: header });
+    connection.publish(subject, body, { headers: header, reply });
+    // The server reports a subject without subscribers before it answers the flush.
     await connection.flush();
+    const waitMs = refusal !== undefined || hasStream === false ? 0 : hasStream ? timeoutMs : LOOKUP_MS;
+    const outcome = await Promise.race([verdict, connection.closed(), delay(waitMs, undefined, { ref: false })]);
+    if (outcome instanceof Error) refusal ??= outcome;
+    else if (hasStream && outcome !== "stored") refusal ??= new Error("JetStream did not acknowledge the message");
   } finally {
     clearTimeout(timer);
     await connection.close();
     await watching;
   }
   if (refusal !== undefined) throw refusal;
+}
+
+/** Whether a stream that sends acknowledgments covers a subject. Undefined if the user may not list the streams. */
+async function isStreamSubject(connection: NatsConnection, subject: string): Promise<boolean | undefined> {
+  try {
+    const { streams } = await jetstreamManager(connection, { checkAPI: false, timeout: LOOKUP_MS });
+    return (await streams.list(subject).next()).some(({ config }) => config.no_ack !== true);
+  } catch {
+    return connection.info?.jetstream === true ? undefined : false;
+  }
+}
+
+/** Interprets a reply to a published message. Returns undefined for the reply of an ordinary subscriber. */
+function verdictOf(reply: Msg, subject: string): Error | "stored" | undefined {
+  if (reply.headers?.code === NO_RESPONDERS)
+    return new Error(`no subscriber or stream receives the subject ${subject}`);
+  try {
+    const { stream, error } = reply.json<{ stream?: unknown; error?: { description?: string } }>();
+    if (typeof stream !== "string") return undefined;
+    return error === undefined ? "stored" : new Error(`the stream ${stream} refused the message: ${error.description}`);
+  } catch {
+    return undefined;
+  }
 }
 
 /** A message whose node stops reporting progress for this long is delivered to another node. */
