@@ -46,9 +46,7 @@ async function main(): Promise<void> {
   const failed = sum(({ violations }) => violations.length > 0);
   const faults = ALERT_FAULTS.map((fault) => `${fault} ${sum((outcome) => outcome.faults.includes(fault))}`);
   console.log(`seeds with each fault: ${faults.join(", ")}`);
-  console.log(
-    `${sum(({ incidents }) => incidents)} incidents, ${sum(({ fired }) => fired)} of them reported as firing`,
-  );
+  console.log(`${sum(({ episodes }) => episodes)} episodes, ${sum(({ fired }) => fired)} of them reported as firing`);
   console.log(`${failed} of ${outcomes.length} seeds failed`);
   process.exitCode = failed === 0 ? 0 : 1;
 }

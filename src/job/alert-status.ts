@@ -37,8 +37,12 @@ export interface Alert extends Breach {
   readonly activeMs?: number;
   /** The tick at which it fired. */
   readonly firingMs?: number;
-  /** The tick at which receivers were notified that the rule is unknown. */
+  /** The latest tick at which receivers were notified that the rule is unknown. */
   readonly unknownMs?: number;
+  /** The tick at which `firing` followed that notification. */
+  readonly resumedMs?: number;
+  /** How often `firing` has followed another state. It distinguishes the notifications that repeat a state. */
+  readonly round?: number;
 }
 
 export interface RuleStatus extends Pick<Observation, "tickMs" | "value" | "unknown" | "note"> {
@@ -48,51 +52,81 @@ export interface RuleStatus extends Pick<Observation, "tickMs" | "value" | "unkn
   readonly alerts: readonly Alert[];
 }
 
-/** A change that receivers are notified of. `alert.id` and `state` identify it. */
+/** A change that receivers are notified of. `alert.id`, `alert.round` and `state` identify it. */
 export interface AlertEvent {
   readonly state: "firing" | "resolved" | "unknown";
   readonly tickMs: number;
   readonly alert: Alert;
   /** Why the rule's logs are incomplete at this tick. */
   readonly unknown?: string;
+  /** Set if a backfill found the event: the tick at which the backfill ran, and the event's position in its results. */
+  readonly backfill?: { readonly tickMs: number; readonly index: number };
+  /** Set on a resolution that directly follows its `firing`, because one backfill found both. */
+  readonly isImmediate?: true;
+}
+
+/** The outcome of applying observations to a status. */
+export interface Transition {
+  readonly status: RuleStatus;
+  readonly events: readonly AlertEvent[];
 }
 
 /** Further breaches are dropped until an alert resolves. */
 export const MAX_ALERTS_PER_RULE = 100;
 
-interface Timing extends Pick<AlertRule, "name" | "everyMs" | "forMs"> {
+export interface Timing extends Pick<AlertRule, "name" | "everyMs" | "forMs"> {
   /** Distinguishes a rule from a deleted one of the same name, which may have used the same tick for an ID. */
   readonly epoch?: number;
 }
 
-const keyOf = ({ labels }: Pick<Breach, "labels">): string => JSON.stringify(Object.entries(labels).sort());
+/** Identifies an alert within its rule, across episodes. */
+export const alertKeyOf = ({ labels }: Pick<Breach, "labels">): string => JSON.stringify(Object.entries(labels).sort());
 
 /** The alert without labels also reports that its rule is unknown, so that an outage and its cause are one episode. */
-const OWN_KEY = keyOf({ labels: {} });
+const OWN_KEY = alertKeyOf({ labels: {} });
+
+/** Whether the alert's latest notification is `unknown`. */
+export const isReportedUnknown = ({ unknownMs, resumedMs }: Alert): boolean =>
+  unknownMs !== undefined && resumedMs === undefined;
+
+/** Returns the alert as it is notified as `firing` after a notification of another state. */
+export const repeated = (alert: Alert, tickMs: number): Alert => ({
+  ...alert,
+  resumedMs: tickMs,
+  round: (alert.round ?? 0) + 1,
+});
+
+/** Returns the alert as it is notified as `firing`, for the first time or after `unknown`. */
+export const firedAt = (alert: Alert, tickMs: number): Alert => ({
+  firingMs: tickMs,
+  ...(isReportedUnknown(alert) ? repeated(alert, tickMs) : alert),
+});
+
+/** Returns the alert as it is notified as `unknown`. */
+const unknownAt = ({ resumedMs: _, ...alert }: Alert, tickMs: number): Alert => ({
+  ...alert,
+  unknownMs: tickMs,
+});
 
 /**
  * Applies the next observation. `previous` is undefined for a new rule. An incomplete observation never resolves an
  * alert. `unknown` is notified once it has lasted for `forMs`, and at least two ticks, so a restart does not page.
  */
-export function advanceRule(
-  rule: Timing,
-  previous: RuleStatus | undefined,
-  observation: Observation,
-): { readonly status: RuleStatus; readonly events: readonly AlertEvent[] } {
+export function advanceRule(rule: Timing, previous: RuleStatus | undefined, observation: Observation): Transition {
   const { tickMs, breaches, ...rest } = observation;
   const isUnknown = observation.unknown !== undefined;
-  const alerts = new Map(previous?.alerts.map((alert) => [keyOf(alert), alert]));
-  const breached = new Map(breaches.map((breach) => [keyOf(breach), breach]));
+  const alerts = new Map(previous?.alerts.map((alert) => [alertKeyOf(alert), alert]));
+  const breached = new Map(breaches.map((breach) => [alertKeyOf(breach), breach]));
   const events: AlertEvent[] = [];
   const notify = (state: AlertEvent["state"], alert: Alert): Alert => {
     events.push({ state, tickMs, alert, ...(isUnknown && { unknown: observation.unknown }) });
     return alert;
   };
-  const episode = (key: string): Pick<Alert, "id" | "startMs"> & Partial<Alert> =>
-    alerts.get(key) ?? {
-      id: digestOf(JSON.stringify([rule.name, rule.epoch, key, tickMs])).slice(0, 20),
-      startMs: tickMs,
-    };
+  const newEpisode = (key: string): Pick<Alert, "id" | "startMs"> => ({
+    id: digestOf(JSON.stringify([rule.name, rule.epoch, key, tickMs])).slice(0, 20),
+    startMs: tickMs,
+  });
+  const episode = (key: string): Pick<Alert, "id" | "startMs"> & Partial<Alert> => alerts.get(key) ?? newEpisode(key);
 
   for (const [key, alert] of alerts) {
     if (isUnknown || breached.has(key)) continue;
@@ -104,16 +138,22 @@ export function advanceRule(
   for (const [key, breach] of breached) {
     if (!alerts.has(key) && alerts.size >= MAX_ALERTS_PER_RULE) continue;
     const alert = { activeMs: tickMs, ...episode(key), ...breach };
-    const fires = alert.firingMs === undefined && tickMs - alert.activeMs >= rule.forMs;
-    alerts.set(key, fires ? notify("firing", { ...alert, firingMs: tickMs }) : alert);
-    isFiring ||= fires || alert.firingMs !== undefined;
+    const holds = alert.firingMs !== undefined || tickMs - alert.activeMs >= rule.forMs;
+    isFiring ||= holds;
+    if (holds && (alert.firingMs === undefined || isReportedUnknown(alert))) {
+      alerts.set(key, notify("firing", firedAt(alert, tickMs)));
+    } else if (!isUnknown && isReportedUnknown(alert)) {
+      // `pending` has no notification, so the outage ends as an episode of its own.
+      notify("resolved", alert);
+      alerts.set(key, { ...newEpisode(key), activeMs: alert.activeMs, ...breach });
+    } else alerts.set(key, alert);
   }
   const state = isFiring ? "firing" : isUnknown ? "unknown" : alerts.size > 0 ? "pending" : "ok";
   const sinceMs = previous?.state === state ? previous.sinceMs : tickMs;
   if (state === "unknown") {
     const own = { labels: {}, ...episode(OWN_KEY), value: observation.value };
-    const isDue = own.unknownMs === undefined && tickMs - sinceMs >= Math.max(rule.forMs, rule.everyMs);
-    alerts.set(OWN_KEY, isDue ? notify("unknown", { ...own, unknownMs: tickMs }) : own);
+    const isDue = !isReportedUnknown(own) && tickMs - sinceMs >= Math.max(rule.forMs, rule.everyMs);
+    alerts.set(OWN_KEY, isDue ? notify("unknown", unknownAt(own, tickMs)) : own);
   }
   return { status: { ...rest, tickMs, state, sinceMs, alerts: [...alerts.values()] }, events };
 }
@@ -123,5 +163,5 @@ export const openEvents = ({ alerts, tickMs, state, unknown }: RuleStatus): read
   alerts.flatMap((alert): AlertEvent[] => {
     const event = { tickMs, alert, ...(unknown !== undefined && { unknown }) };
     const firing = alert.firingMs === undefined ? [] : [{ ...event, state: "firing" as const }];
-    return alert.unknownMs === undefined || state !== "unknown" ? firing : [...firing, { ...event, state }];
+    return !isReportedUnknown(alert) || state !== "unknown" ? firing : [...firing, { ...event, state }];
   });

@@ -49,7 +49,9 @@ export class AlertCluster {
   readonly incidents: Incident[] = [];
   readonly observed: (Observation & { readonly rule: string })[] = [];
   readonly received: (AlertEvent & { readonly rule: string; readonly atMs: number })[] = [];
-  isReceiverUp = true;
+  /** The notifications that the receiver has rejected permanently. */
+  readonly rejected: AlertEvent[] = [];
+  receiver: "up" | "down" | "rejecting" = "up";
   readonly #setup: AlertSetup;
   readonly #random: RandomStream;
   readonly #drivers = new Map<SimulatedNode, AlertDriver>();
@@ -100,6 +102,12 @@ export class AlertCluster {
     if (node.driver !== undefined) this.#drivers.get(node)?.start(node.driver);
   }
 
+  /** Shuts a node down gracefully. */
+  stop(node: SimulatedNode): void {
+    this.alertsOf(node)?.stop();
+    node.leave();
+  }
+
   /** Returns undefined for a node that is down or has no alerts. */
   alertsOf(node: SimulatedNode): AlertDriver | undefined {
     return node.isUp ? this.#drivers.get(node) : undefined;
@@ -137,15 +145,33 @@ export class AlertCluster {
   #workerOf(node: SimulatedNode, clock: Clock): RuleWorker {
     const after = (maxMs: number, run: () => void) => clock.setTimer(this.#random.between(1, maxMs), run);
     return {
-      evaluate: ({ rules, tickMs }, done) =>
+      evaluate: ({ rules, tickMs, backfillFromMs }, done) =>
         after(300, () => {
-          const observations = rules.map((rule) => this.#observe(node, rule, tickMs));
-          after(300, () => done(observations, ["web"]));
+          const latest = rules.map((rule) => [rule, this.#observe(node, rule, tickMs)] as const);
+          after(300, () => {
+            const observed = latest.map(([rule, observation], index) => {
+              const fromMs = observation.unknown === undefined ? (backfillFromMs[index] ?? tickMs) : tickMs;
+              const ticks = Array.from(
+                { length: (tickMs - fromMs) / rule.everyMs },
+                (_, at) => fromMs + at * rule.everyMs,
+              );
+              return { latest: observation, earlier: ticks.map((ms) => this.#observe(node, rule, ms)) };
+            });
+            done(observed, ["web"]);
+          });
         }),
-      notify: ({ applied, event }, done) => {
+      notify: ({ applied, event }, onAttempt) => {
         const attempt = (): void => {
-          if (this.isReceiverUp) this.received.push({ ...event, rule: applied.rule.name, atMs: this.wallMs });
-          cancel = this.isReceiverUp ? after(300, () => done(true)) : after(3000, attempt);
+          if (this.receiver === "down") {
+            cancel = after(3000, attempt);
+            onAttempt({ outcome: "pending", error: "connection refused" });
+          } else if (this.receiver === "rejecting") {
+            this.rejected.push(event);
+            onAttempt({ outcome: "failed", error: "status 404" });
+          } else {
+            this.received.push({ ...event, rule: applied.rule.name, atMs: this.wallMs });
+            cancel = after(300, () => onAttempt({ outcome: "sent" }));
+          }
         };
         let cancel = after(300, attempt);
         return () => cancel();

@@ -1,16 +1,30 @@
-/** Runs alert rules through crashes, freezes, partitions and wrong clocks, and checks what the receiver got. */
+/** Runs alert rules through restarts, freezes, partitions, wrong clocks and failing receivers, and checks the notifications. */
 
 import { canonicalJson } from "../../src/base/canonical-json.js";
 import { keyOf } from "../../src/cluster/alerts/entries.js";
+import { isPending } from "../../src/cluster/alerts/notifications.js";
 import { applyRules, deleteRule, type Editor } from "../../src/cluster/alerts/rule-changes.js";
 import type { Protocol } from "../../src/cluster/protocol.js";
 import type { AlertRule } from "../../src/job/alert-rule.js";
-import { AlertCluster, type Incident, START_MS } from "./alert-cluster.js";
+import { type AlertEvent, advanceRule, type RuleStatus } from "../../src/job/alert-status.js";
+import { AlertCluster, START_MS } from "./alert-cluster.js";
 import { RandomStream } from "./random-stream.js";
 import { type Direction, NO_NUISANCE } from "./simulated-network.js";
 import type { SimulatedNode } from "./simulated-node.js";
 
-export const ALERT_FAULTS = ["crash", "blackout", "freeze", "partition", "loss", "skew", "receiver", "older"] as const;
+export const ALERT_FAULTS = [
+  "crash",
+  "blackout",
+  "freeze",
+  "partition",
+  "loss",
+  "skew",
+  "receiver",
+  "older",
+  "restart",
+  "late",
+  "rejection",
+] as const;
 export type AlertFault = (typeof ALERT_FAULTS)[number];
 
 export const ADMIN: Editor = { applier: undefined, isAdmin: true };
@@ -18,9 +32,11 @@ export const EVERY_MS = 5_000;
 const FAULTS_FROM_MS = 15_000;
 const FAULTS_UNTIL_MS = 100_000;
 const MAX_FAULT_MS = 20_000;
+/** A late node misses more ticks than are replayed one by one. */
+const LATE_MS = 60_000;
 /** A run ends between these times, as soon as everything has converged. */
 const MIN_END_MS = 140_000;
-const END_MS = 190_000;
+const END_MS = 250_000;
 const DAY_MS = 86_400_000;
 
 export const ruleOf = (name: string, changes: Partial<AlertRule> = {}): AlertRule => ({
@@ -43,9 +59,17 @@ export function apply(cluster: AlertCluster, node: SimulatedNode, rules: readonl
 export interface AlertOutcome {
   readonly violations: readonly string[];
   readonly faults: readonly AlertFault[];
-  readonly incidents: number;
-  /** The incidents that were reported as firing. The others lacked logs, and were reported as unknown. */
+  /** The episodes of a backtest over all logs. */
+  readonly episodes: number;
+  /** Those that the receiver accepted as firing. */
   readonly fired: number;
+}
+
+/** An episode of a backtest. It lasts from its first tick in breach up to, but not including, `untilMs`. */
+interface Episode {
+  readonly rule: string;
+  readonly fromMs: number;
+  readonly untilMs: number;
 }
 
 export const simulateAlerts = (seed: number, protocol: Partial<Protocol> = {}): AlertOutcome =>
@@ -58,11 +82,13 @@ class AlertSimulation {
   readonly #cluster: AlertCluster;
   readonly #violations = new Set<string>();
   #isDeleted = false;
+  /** The number of faults in progress. */
+  #active = 0;
 
   constructor(seed: number, protocol: Partial<Protocol>) {
     const random = new RandomStream(seed, "alerts");
     this.#random = random;
-    this.#faults = ALERT_FAULTS.filter(() => random.chance(0.45));
+    this.#faults = ALERT_FAULTS.filter(() => random.chance(0.35));
     const count = random.integer(3, 5);
     const wrong = this.#has("skew") ? random.integer(0, count - 1) : -1;
     const skewOf = (index: number): number =>
@@ -79,9 +105,10 @@ class AlertSimulation {
       for (
         let fromMs = random.between(15_000, 35_000);
         fromMs < FAULTS_UNTIL_MS;
-        fromMs += random.between(45_000, 60_000)
+        fromMs += random.between(15_000, 45_000)
       ) {
-        const untilMs = fromMs + random.between(3, 5) * EVERY_MS;
+        // A single line is in the window of only one tick.
+        const untilMs = fromMs + (random.chance(0.5) ? 1 : random.between(3, 8) * EVERY_MS);
         const holder = isPrivate ? random.pick(this.#cluster.nodes) : undefined;
         this.#cluster.incidents.push({ rule: name, fromMs: START_MS + fromMs, untilMs: START_MS + untilMs, holder });
       }
@@ -90,7 +117,7 @@ class AlertSimulation {
 
   run(): AlertOutcome {
     const cluster = this.#cluster;
-    const { time, nodes, incidents } = cluster;
+    const { time, nodes } = cluster;
     for (const node of nodes) cluster.start(node);
     time.schedule(5_000, () => nodes[0] && apply(cluster, nodes[0], [...RULES, ruleOf(DOOMED)]));
     for (const fault of this.#faults) this.#schedule(fault);
@@ -98,13 +125,15 @@ class AlertSimulation {
     for (let atMs = 1000; atMs <= END_MS; atMs += 1000) {
       time.runUntil(atMs);
       this.#checkStates();
-      if (atMs >= MIN_END_MS && this.#unsettled().length === 0) break;
+      this.#checkLastNotifications();
+      if (atMs >= MIN_END_MS && this.#active === 0 && this.#unsettled().length === 0) break;
     }
-    const fired = incidents.filter((incident) => this.#checkIncident(incident)).length;
+    const episodes = RULES.flatMap((rule) => this.#backtest(rule));
+    const fired = episodes.filter((episode) => this.#checkEpisode(episode)).length;
     return {
       violations: [...this.#violations, ...this.#unsettled()],
       faults: this.#faults,
-      incidents: incidents.length,
+      episodes: episodes.length,
       fired,
     };
   }
@@ -115,10 +144,16 @@ class AlertSimulation {
 
   #schedule(fault: AlertFault): void {
     const { time } = this.#cluster;
-    for (let count = fault === "blackout" ? 1 : this.#random.integer(1, 4); count > 0; count -= 1) {
-      const durationMs = this.#random.between(500, MAX_FAULT_MS);
+    const isSingle = fault === "blackout" || fault === "late";
+    for (let count = isSingle ? 1 : this.#random.integer(1, 4); count > 0; count -= 1) {
+      const durationMs = this.#random.between(500, MAX_FAULT_MS) + (fault === "late" ? LATE_MS : 0);
       time.schedule(this.#random.between(FAULTS_FROM_MS, FAULTS_UNTIL_MS), () => {
-        time.schedule(durationMs, this.#begin(fault));
+        const end = this.#begin(fault);
+        this.#active += 1;
+        time.schedule(durationMs, () => {
+          end();
+          this.#active -= 1;
+        });
       });
     }
   }
@@ -132,6 +167,18 @@ class AlertSimulation {
       case "crash":
         node.crash();
         return () => cluster.start(node);
+      case "restart":
+      case "late": {
+        const stopped = fault === "late" && this.#random.chance(0.3) ? nodes : [node];
+        for (const each of stopped) if (each.isReachable) cluster.stop(each);
+        return () => {
+          for (const each of stopped) {
+            // A shutdown that takes too long ends with SIGKILL.
+            each.crash();
+            cluster.start(each);
+          }
+        };
+      }
       case "blackout":
         for (const each of nodes) each.crash();
         return () => {
@@ -151,8 +198,9 @@ class AlertSimulation {
         network.options = { loss: 0.1, duplication: 0.05, reordering: 0.05, slowTailMs: 50 };
         return () => (network.options = NO_NUISANCE);
       case "receiver":
-        cluster.isReceiverUp = false;
-        return () => (cluster.isReceiverUp = true);
+      case "rejection":
+        cluster.receiver = fault === "receiver" ? "down" : "rejecting";
+        return () => (cluster.receiver = "up");
       default:
         return () => undefined;
     }
@@ -197,32 +245,71 @@ class AlertSimulation {
     }
   }
 
-  /** Returns whether the incident was reported as firing. */
-  #checkIncident({ rule, fromMs, untilMs }: Incident): boolean {
-    const { received, observed } = this.#cluster;
-    const name = `the incident of ${rule} at ${Math.round(fromMs - START_MS)}`;
-    const lastTickMs = untilMs + EVERY_MS;
-    const endOf = (id: string): number =>
-      Math.max(...received.map((event) => (event.alert.id === id && event.state === "resolved" ? event.tickMs : 0)));
-    const reports = received.filter((event) => {
-      return (
-        event.rule === rule && event.state !== "resolved" && event.tickMs < lastTickMs && endOf(event.alert.id) > fromMs
+  /** Whether a node may have used a wrong clock, for lack of others to compare with. */
+  get #mayLackTime(): boolean {
+    return this.#has("skew") && (["crash", "blackout", "restart", "late"] as const).some((fault) => this.#has(fault));
+  }
+
+  /** Whether the nodes always agree on the time and on the owner of a rule. */
+  get #agree(): boolean {
+    return !(["partition", "loss", "freeze"] as const).some((fault) => this.#has(fault)) && !this.#mayLackTime;
+  }
+
+  /** Once the outbox of a firing rule is empty, the receiver's last notification is `firing`. */
+  #checkLastNotifications(): void {
+    const cluster = this.#cluster;
+    if (!this.#agree || this.#active > 0 || this.#has("rejection")) return;
+    const tables = cluster.nodes.flatMap((node) => cluster.alertsOf(node)?.table ?? []);
+    for (const { name } of RULES) {
+      const isSettled = tables.every(
+        (table) =>
+          table.get("evaluation", name)?.value.status.state === "firing" &&
+          table.get("notifications", name)?.value.some(isPending) === false,
       );
-    });
-    const firing = new Set(reports.flatMap(({ state, alert }) => (state === "firing" ? [alert.id] : [])));
-    const lacksLogs = observed.some(({ tickMs, unknown }) => unknown && tickMs > fromMs && tickMs < lastTickMs);
-    const mayLackTime = this.#has("skew") && (this.#has("crash") || this.#has("blackout"));
-    if (firing.size === 0 && !(reports.length > 0 && (lacksLogs || mayLackTime)))
-      this.#violations.add(`${name} was missed`);
-    const agree = !(["partition", "loss", "freeze"] as const).some((fault) => this.#has(fault)) && !mayLackTime;
-    if (agree && firing.size > 1) this.#violations.add(`${name} has ${firing.size} IDs`);
-    return firing.size > 0;
+      const last = cluster.received.findLast(({ rule }) => rule === name)?.state;
+      if (tables.length > 0 && isSettled && last !== "firing")
+        this.#violations.add(`${name} is firing, but was last sent ${last}`);
+    }
+  }
+
+  #backtest(rule: AlertRule): readonly Episode[] {
+    const episodes: Episode[] = [];
+    let status: RuleStatus | undefined;
+    for (let tickMs = START_MS; tickMs <= START_MS + END_MS; tickMs += EVERY_MS) {
+      const value = this.#cluster.incidentsAt(rule, tickMs).length;
+      const step = advanceRule(rule, status, { tickMs, value, breaches: value > 0 ? [{ labels: {}, value }] : [] });
+      status = step.status;
+      for (const { state, alert } of step.events) {
+        if (state === "resolved") episodes.push({ rule: rule.name, fromMs: alert.startMs, untilMs: tickMs });
+      }
+    }
+    return episodes;
+  }
+
+  /** Every episode is notified as firing, or listed as rejected by the receiver. Returns whether it was notified. */
+  #checkEpisode({ rule, fromMs, untilMs }: Episode): boolean {
+    const cluster = this.#cluster;
+    const name = `the episode of ${rule} at ${fromMs - START_MS}`;
+    const isFiring = ({ state, tickMs }: AlertEvent): boolean =>
+      state === "firing" && tickMs >= fromMs && tickMs < untilMs;
+    const received = cluster.received.filter((event) => event.rule === rule);
+    const ids = new Set(received.filter(isFiring).map(({ alert }) => alert.id));
+    const [alerts] = cluster.nodes.flatMap((node) => cluster.alertsOf(node) ?? []);
+    const isListedAsFailed = (alerts?.table.get("notifications", rule)?.value ?? []).some(
+      ({ event, deliveries }) => isFiring(event) && deliveries.some(({ error }) => error?.message === "status 404"),
+    );
+    if (ids.size === 0 && !isListedAsFailed) this.#violations.add(`${name} was missed`);
+    const first = new Set(
+      received.filter((event) => isFiring(event) && !event.alert.round).map(({ alert }) => alert.id),
+    );
+    if (this.#agree && first.size > 1) this.#violations.add(`${name} has ${first.size} IDs`);
+    return ids.size > 0;
   }
 
   /** Returns what has not converged yet. */
   #unsettled(): readonly string[] {
     const problems = new Set<string>();
-    const { nodes, received } = this.#cluster;
+    const { nodes, received, rejected } = this.#cluster;
     const tables = nodes.flatMap((node) => this.#cluster.alertsOf(node)?.table ?? []);
     // Each tick replaces the evaluations, so they can be in transit.
     const contents = tables.map((table) => {
@@ -237,7 +324,11 @@ class AlertSimulation {
       if (statuses.some((status) => status?.state !== "ok" || !isCurrent(status.tickMs)))
         problems.add(`${name} does not end ok`);
     }
-    const resolved = new Set(received.flatMap(({ state, alert }) => (state === "resolved" ? [alert.id] : [])));
+    if (tables.some((table) => RULES.some(({ name }) => table.get("notifications", name)?.value.some(isPending))))
+      problems.add("a notification stays pending");
+    const resolved = new Set(
+      [...received, ...rejected].flatMap(({ state, alert }) => (state === "resolved" ? [alert.id] : [])),
+    );
     for (const { rule, state, tickMs, alert } of received) {
       if (rule !== DOOMED && !resolved.has(alert.id)) problems.add(`${rule} stays ${state} since ${tickMs - START_MS}`);
     }

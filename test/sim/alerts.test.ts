@@ -3,7 +3,8 @@
 import { expect, test } from "vitest";
 import { deleteRule, type Planned, silenceRule } from "../../src/cluster/alerts/rule-changes.js";
 import { RULES_SUBMITTER } from "../../src/job/submitter.js";
-import { AlertCluster, START_MS } from "./alert-cluster.js";
+import { listedRule, shownState } from "../../src/node/alerts/rule-listing.js";
+import { AlertCluster, type AlertSetup, START_MS } from "./alert-cluster.js";
 import { ADMIN, apply, ruleOf, simulateAlerts } from "./alert-simulation.js";
 import { FaultFreeCluster } from "./fault-free-cluster.js";
 
@@ -13,15 +14,15 @@ test("No alert is missed, no rule is ok without its logs, and no deleted rule co
   expect(seeds(10).flatMap((seed) => simulateAlerts(seed).violations)).toEqual([]);
 });
 
-test("Without the replay of missed ticks, the simulation finds a missed alert", () => {
+test("Without the backfill of ticks, the simulation finds a missed alert", () => {
   const isMissed = (seed: number): boolean =>
-    simulateAlerts(seed, { alertReplayTicks: 0 }).violations.some((violation) => violation.includes("missed"));
+    simulateAlerts(seed, { alertBackfillTicks: 0 }).violations.some((violation) => violation.includes("missed"));
   expect(seeds(60).some(isMissed)).toBe(true);
 });
 
 /** Starts two nodes with the rule `a`, whose logs have errors in these periods, in seconds. */
-function clusterWith(incidents: readonly (readonly [number, number])[], skewsMs = [0, 0]) {
-  const cluster = new AlertCluster(1, { skewsMs });
+function clusterWith(incidents: readonly (readonly [number, number])[], setup: Partial<AlertSetup> = {}) {
+  const cluster = new AlertCluster(1, { skewsMs: [0, 0], ...setup });
   const [first, second] = cluster.nodes;
   if (first === undefined || second === undefined) throw new Error("two nodes are needed");
   for (const [from, until] of incidents) {
@@ -29,7 +30,7 @@ function clusterWith(incidents: readonly (readonly [number, number])[], skewsMs 
       rule: "a",
       fromMs: START_MS + from * 1000,
       untilMs: START_MS + until * 1000,
-      holder: undefined,
+      holder: setup.isPrivate ? second : undefined,
     });
   }
   for (const node of cluster.nodes) cluster.start(node);
@@ -47,6 +48,54 @@ function clusterWith(incidents: readonly (readonly [number, number])[], skewsMs 
   };
   return { cluster, first, second, table: alerts.table, change, statesAt };
 }
+
+test.each([
+  ["a match in a tick that it missed is notified", [16, 17], 24, ["firing", "resolved"]],
+  ["a rule that is still firing says so again", [10, 200], 60, ["firing", "unknown", "firing"]],
+  ["a burst in the logs that were missing is notified", [30, 31], 60, ["unknown", "resolved", "firing", "resolved"]],
+] as const)("When a node returns, %s", (_, incident, returnsAt, expected) => {
+  const { cluster, second, statesAt } = clusterWith([incident], { isPrivate: true });
+  statesAt(19);
+  cluster.stop(second);
+  statesAt(returnsAt);
+  second.crash();
+  cluster.start(second);
+  expect(statesAt(90)).toEqual(expected);
+});
+
+test("A tick that lacked logs is evaluated again before the next tick", () => {
+  const { cluster, first, second, statesAt } = clusterWith([[90, 91]], { isPrivate: true });
+  // The ticks are at 100 s and 400 s.
+  apply(cluster, first, [ruleOf("a", { everyMs: 300_000, windowMs: 300_000 })]);
+  statesAt(95);
+  second.crash();
+  expect(statesAt(160)).toEqual([]);
+  cluster.start(second);
+  expect(statesAt(180)).toEqual(["firing"]);
+});
+
+test("Every node lists a failing delivery until the receiver accepts a notification", () => {
+  const { cluster, statesAt } = clusterWith([
+    [10, 30],
+    [60, 90],
+  ]);
+  const failingAt = (second: number) => {
+    statesAt(second);
+    return cluster.nodes.flatMap((node) => {
+      const table = cluster.alertsOf(node)?.table;
+      const rule = table?.rule("a");
+      if (table === undefined || rule === undefined) return [];
+      return [[shownState(table, rule, cluster.wallMs).failing, listedRule(table, rule, cluster.wallMs).failing]];
+    });
+  };
+  const onBoth = (count: number, failing: readonly object[]) => cluster.nodes.map(() => [count, failing]);
+  cluster.receiver = "down";
+  expect(failingAt(25)).toMatchObject(onBoth(1, [{ receiver: "hook", isRetrying: true, error: "connection refused" }]));
+  cluster.receiver = "rejecting";
+  expect(failingAt(55)).toMatchObject(onBoth(2, [{ isRetrying: false, error: "status 404" }]));
+  cluster.receiver = "up";
+  expect(failingAt(80)).toMatchObject(onBoth(0, []));
+});
 
 test("A silence drops the alerts that resolve during it, and delays the others", () => {
   const { cluster, table, change, statesAt } = clusterWith([
@@ -97,7 +146,7 @@ test("A resolution that is pruned as soon as it is delivered is not sent again",
 });
 
 test("Rules are unknown if two nodes disagree about the time", () => {
-  const { table, statesAt } = clusterWith([], [0, 3_600_000]);
+  const { table, statesAt } = clusterWith([], { skewsMs: [0, 3_600_000] });
   expect(statesAt(30)).toEqual(["unknown"]);
   expect(table.get("evaluation", "a")?.value.status.unknown).toMatch(/clocks differ by 1 h/);
 });

@@ -5,7 +5,7 @@ import type { AlertRule } from "../../job/alert-rule.js";
 import type { Observation } from "../../job/alert-status.js";
 import { type CountRule, observeCounts, scanKeyOf } from "./observe-counts.js";
 import { observePatterns } from "./observe-patterns.js";
-import { observeSql } from "./observe-sql.js";
+import { MAX_QUERIES, observeSql } from "./observe-sql.js";
 import { type Observer, type RunRuleQuery, reasonOf, type TickSpan } from "./rule-query.js";
 
 export type { RunRuleQuery } from "./rule-query.js";
@@ -17,10 +17,43 @@ export async function evaluateRules(
   run: RunRuleQuery,
 ): Promise<readonly Observation[]> {
   const observers = await observeRules(rules, () => ({ firstMs: tickMs, lastMs: tickMs }), run);
-  return observers.map((observer) =>
-    observer instanceof Error ? { tickMs, value: null, breaches: [], unknown: reasonOf(observer) } : observer(tickMs),
-  );
+  return observers.map((observer) => observationAt(observer, tickMs));
 }
+
+/**
+ * Returns each rule's observations from its tick in `firstTicksMs` up to, but not including, `untilMs`. A query that
+ * fails makes its ticks unknown, and ends the rule's backfill.
+ */
+export async function backfillRules(
+  rules: readonly AlertRule[],
+  firstTicksMs: readonly number[],
+  untilMs: number,
+  run: RunRuleQuery,
+): Promise<readonly (readonly Observation[])[]> {
+  const results = new Map(rules.map((rule): [AlertRule, Observation[]] => [rule, []]));
+  const nextMs = new Map(rules.map((rule, index) => [rule, firstTicksMs[index] ?? untilMs]));
+  // A longer span would skip ticks of the SQL that needs one query per tick.
+  const spanOf = (rule: AlertRule): TickSpan => {
+    const firstMs = nextMs.get(rule) ?? untilMs;
+    return { firstMs, lastMs: Math.min(untilMs, firstMs + MAX_QUERIES * rule.everyMs) - rule.everyMs };
+  };
+  for (;;) {
+    const remaining = rules.filter((rule) => spanOf(rule).firstMs < untilMs);
+    if (remaining.length === 0) return [...results.values()];
+    const observers = await observeRules(remaining, spanOf, run);
+    for (const [index, rule] of remaining.entries()) {
+      const observer = observers[index] ?? new Error("the rule was not evaluated");
+      const { firstMs, lastMs } = spanOf(rule);
+      for (let tickMs = firstMs; tickMs <= lastMs; tickMs += rule.everyMs) {
+        results.get(rule)?.push(observationAt(observer, tickMs));
+      }
+      nextMs.set(rule, observer instanceof Error ? untilMs : lastMs + rule.everyMs);
+    }
+  }
+}
+
+const observationAt = (observer: Observer | Error, tickMs: number): Observation =>
+  observer instanceof Error ? { tickMs, value: null, breaches: [], unknown: reasonOf(observer) } : observer(tickMs);
 
 /** Returns an observer or an error for each rule, in order. Rules that count matches in the same sources share a scan. */
 export async function observeRules(

@@ -11,7 +11,7 @@ import { describeRule, ruleDuration } from "./describe-rule.js";
 import { atTick, sourcesOfRuleSql } from "./rule-sql.js";
 
 export interface Notification {
-  /** Identifies the episode. Receivers deduplicate by `id` and `state`. */
+  /** Identifies the episode. A duplicate has the same `id` and `state` as the notification before it. */
   readonly id: string;
   readonly rule: string;
   readonly state: AlertEvent["state"];
@@ -48,6 +48,17 @@ export const inertText = (text: string): string =>
 /** A code span turns off Markdown and links. */
 export const quoted = (text: string): string => `\`${fitWidth(inertText(text), MAX_QUOTED_COLUMNS) || " "}\``;
 
+/** Adds an alert's labels to `fixed`. As in Prometheus, a label whose name is taken gets the prefix `exported_`. */
+export function combineLabels(own: readonly (readonly [string, string])[], fixed: Labels): Labels {
+  const labels = new Map<string, string>();
+  for (const [name, value] of own) {
+    let free = name;
+    while (labels.has(free) || Object.hasOwn(fixed, free)) free = `exported_${free}`;
+    labels.set(free, value);
+  }
+  return { ...Object.fromEntries(labels), ...fixed };
+}
+
 export function notificationOf(rule: AlertRule, event: AlertEvent, evidence: Evidence): Notification {
   const { state, alert, tickMs, unknown } = event;
   const { samples = [], nodes = [], finding = null, lines = null } = evidence;
@@ -56,6 +67,9 @@ export function notificationOf(rule: AlertRule, event: AlertEvent, evidence: Evi
   const sample = samples.at(-1);
   const sentences = [
     headlineOf(rule, event),
+    state === "firing" &&
+      tickMs < (event.backfill?.tickMs ?? tickMs) &&
+      `This happened at ${isoTime(tickMs)}, and was found late.`,
     rule.description !== undefined && safeText(rule.description.replace(/\s+/g, " ")),
     state === "firing" && `Rule: ${quoted(describeRule(rule))}.`,
     state === "firing" && unknown !== undefined && `The logs are incomplete: ${quoted(unknown)}.`,
@@ -69,7 +83,14 @@ export function notificationOf(rule: AlertRule, event: AlertEvent, evidence: Evi
   return {
     ...{ id: alert.id, rule: rule.name, state, value, since: isoTime(alert.startMs), time: isoTime(tickMs) },
     text: sentences.filter((sentence) => sentence !== false).join(" "),
-    ...{ samples, nodes, finding, labels: { ...alert.labels, ...rule.labels }, reason: unknown ?? null, command },
+    ...{
+      samples,
+      nodes,
+      finding,
+      labels: combineLabels(Object.entries(alert.labels), rule.labels),
+      reason: unknown ?? null,
+      command,
+    },
   };
 }
 

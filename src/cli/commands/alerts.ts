@@ -5,6 +5,7 @@ import { describeRule } from "../../analysis/rules/describe-rule.js";
 import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
 import type { AlertCalls } from "../../client/remote/alerts-client.js";
+import { failureText } from "../../cluster/alerts/failure-text.js";
 import type { ListedRule } from "../../cluster/alerts/listed-rule.js";
 import type { RuleReplication } from "../../generated/logmr/v1/alerts.js";
 import { parseDuration } from "../options/durations.js";
@@ -32,7 +33,8 @@ const COLUMNS: readonly ListingColumn<ListedRule>[] = [
   {
     name: "state",
     type: "string",
-    value: ({ state, silencedUntil }) => (silencedUntil ? `${state}, silenced` : state),
+    value: ({ state, silencedUntil, failing = [] }) =>
+      [state, silencedUntil ? "silenced" : [], failing.length > 0 ? "delivery failing" : []].flat().join(", "),
   },
   { name: "value", type: "f64", value: ({ value }) => value },
   { name: "since", type: "string", value: ({ since }) => timeText(since) },
@@ -90,10 +92,11 @@ async function list({ output, node }: Flags & { readonly output?: ListingFormat 
   printNotes(rules.flatMap((rule) => problemsOf(rule).map((problem) => `${rule.name}: ${problem}`)));
 }
 
-function problemsOf({ reason, note, history: [latest] }: ListedRule): readonly string[] {
+function problemsOf({ reason, note, failing, history: [latest] }: ListedRule): readonly string[] {
+  // A node of version 0.2 reports only the outcomes.
   const undelivered = (latest?.deliveries ?? []).filter(({ outcome }) => outcome === "failed");
   const failures = undelivered.map(({ receiver }) => `its latest notification could not be delivered to ${receiver}`);
-  return [reason ?? [], note ?? [], failures].flat();
+  return [reason ?? [], note ?? [], failing?.map(failureText) ?? failures].flat();
 }
 
 async function remove(name: string, flags: Flags & { readonly receiver?: boolean }): Promise<void> {

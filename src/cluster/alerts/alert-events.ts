@@ -2,9 +2,10 @@
 
 import type { NodeId } from "../../base/ids.js";
 import type { AlertRule, Receiver } from "../../job/alert-rule.js";
-import type { AlertEvent, Observation } from "../../job/alert-status.js";
+import type { AlertEvent } from "../../job/alert-status.js";
 import type { View } from "../member.js";
 import type { AppliedRule, Applier, Entry } from "./entries.js";
+import type { Observed } from "./rule-progress.js";
 
 /** The node's situation when it handles an input. */
 export interface AlertContext {
@@ -17,6 +18,14 @@ export interface AlertContext {
   readonly view: View;
   readonly isReady: boolean;
 }
+
+export const nodeNameOf = ({ view }: AlertContext): string =>
+  view.members.find(({ id }) => id === view.self)?.name ?? "";
+
+/** The result of an attempt to deliver a notification. After `pending`, another attempt follows. */
+export type AttemptResult =
+  | { readonly outcome: "sent" }
+  | { readonly outcome: "pending" | "failed"; readonly error: string };
 
 export type AlertMessage =
   /** Starts a sync. A peer with a different digest replies with its index. */
@@ -56,10 +65,10 @@ export type AlertInput =
       readonly kind: "evaluated";
       readonly group: string;
       /** In the order of the effect's rules. */
-      readonly observations: readonly Observation[];
+      readonly observed: readonly Observed[];
       readonly sources: readonly string[];
     }
-  | { readonly kind: "delivered"; readonly delivery: string; readonly isSent: boolean };
+  | { readonly kind: "attempted"; readonly delivery: string; readonly result: AttemptResult };
 
 export type AlertEffect =
   | { readonly kind: "send"; readonly to: NodeId; readonly message: AlertMessage }
@@ -71,6 +80,10 @@ export type AlertEffect =
       readonly rules: readonly AlertRule[];
       readonly applier: Applier | undefined;
       readonly tickMs: number;
+      /** For each rule, the first tick to evaluate as well if `tickMs` has all logs. */
+      readonly backfillFromMs: readonly number[];
+      /** Set if the tick is evaluated again, to a value that differs from that of earlier attempts. */
+      readonly retry?: number;
     }
   | {
       readonly kind: "notify";

@@ -106,8 +106,9 @@ export class AlertReplication {
     }
   }
 
-  /** Syncs with each member that has become alive. */
-  observe({ nowMs, view: { self, members } }: AlertContext): void {
+  /** Syncs with each member that has become alive, and returns whether there was one. */
+  observe({ nowMs, view: { self, members } }: AlertContext): boolean {
+    let hasNewPeer = false;
     const alive = members.filter(({ id, state }) => id !== self && state === "alive");
     const ids = new Set(alive.map(({ id }) => id));
     for (const id of this.#peers.keys()) if (!ids.has(id)) this.#peers.delete(id);
@@ -116,7 +117,9 @@ export class AlertReplication {
       if (this.#peers.get(id)?.generation === generation) continue;
       this.#peers.set(id, { generation, sinceMs: nowMs, hasResponded: false });
       this.#sync(id);
+      hasNewPeer = true;
     }
+    return hasNewPeer;
   }
 
   /** Syncs with the peers in turn. A cluster without rules sends nothing. */

@@ -39,6 +39,16 @@ export interface Evaluation {
   /** The name of the evaluating node. */
   readonly node: string;
   readonly elapsedMs: number;
+  /** Set while ticks await a backfill. Version 0.2 drops it when it evaluates the rule. */
+  readonly gap?: Gap;
+}
+
+/** The ticks up to the latest one that lacked logs or were skipped. */
+export interface Gap {
+  /** The first of them. */
+  readonly fromMs: number;
+  /** The number of consecutive backfills that failed although the latest tick had all logs. */
+  readonly failures: number;
 }
 
 /** The value of each kind of entry. Null is a tombstone. The last three kinds have the name and epoch of a rule. */
@@ -71,6 +81,12 @@ export const RULE_PARTS = ["silence", "evaluation", "notifications"] as const;
 const KINDS: readonly unknown[] = ["receiver", "rule", ...RULE_PARTS] satisfies readonly EntryKind[];
 
 export const keyOf = ({ kind, name }: Pick<Entry, "kind" | "name">): string => `${kind}/${name}`;
+
+export const notificationsEntry = (
+  name: string,
+  epoch: number,
+  value: EntryValues["notifications"],
+): EntryOf<"notifications"> => ({ kind: "notifications", name, epoch, version: 0, value });
 
 /** Rejects the kinds of later releases. Members are trusted to send well-formed values. */
 export function isEntry(value: unknown): value is Entry {

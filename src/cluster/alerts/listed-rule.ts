@@ -2,7 +2,7 @@
 
 import type { AlertRule, Labels } from "../../job/alert-rule.js";
 import type { AlertEvent, RuleState } from "../../job/alert-status.js";
-import type { Delivery } from "./notifications.js";
+import type { DeliveryOutcome } from "./notifications.js";
 
 export interface ListedRule {
   readonly name: string;
@@ -27,6 +27,8 @@ export interface ListedRule {
   readonly evaluatedBy: string | null;
   readonly elapsedMs: number | null;
   readonly alerts: readonly ListedAlert[];
+  /** The receivers that do not accept the rule's notifications. Nodes of version 0.2 omit it. */
+  readonly failing?: readonly FailingReceiver[];
   /** Newest first. */
   readonly history: readonly ListedEvent[];
   /** The values of the latest ticks, oldest first. */
@@ -47,5 +49,24 @@ export interface ListedAlert extends Episode {
 interface ListedEvent extends Episode {
   readonly time: string;
   readonly state: AlertEvent["state"];
-  readonly deliveries: readonly Delivery[];
+  readonly deliveries: readonly ListedDelivery[];
+}
+
+interface ListedDelivery {
+  readonly receiver: string;
+  readonly outcome: DeliveryOutcome;
+  /** Why an attempt failed, with the start of the receiver's response. */
+  readonly error?: string;
+}
+
+export interface FailingReceiver {
+  readonly receiver: string;
+  /** The number of notifications that it has not accepted. */
+  readonly notifications: number;
+  /** False if the latest one was given up. */
+  readonly isRetrying: boolean;
+  /** Why an attempt failed, with the start of the receiver's response. */
+  readonly error: string | null;
+  /** The name of the node that made the attempt. */
+  readonly node: string | null;
 }

@@ -5,11 +5,13 @@ import { compare } from "../../base/compare.js";
 import type { AlertRule } from "../../job/alert-rule.js";
 import {
   type AlertEvent,
-  advanceRule,
+  alertKeyOf,
+  isReportedUnknown,
   MAX_ALERTS_PER_RULE,
-  type Observation,
   openEvents,
   type RuleStatus,
+  repeated,
+  type Transition,
 } from "../../job/alert-status.js";
 
 /** An outcome only advances, in this order. */
@@ -19,6 +21,17 @@ export type DeliveryOutcome = (typeof OUTCOMES)[number];
 export interface Delivery {
   readonly receiver: string;
   readonly outcome: DeliveryOutcome;
+  /** Why an attempt failed. Only a delivery that is pending or has failed has one. */
+  readonly error?: DeliveryError;
+}
+
+export interface DeliveryError {
+  /** One line without the receiver's URL, such as `the receiver responded with status 404: no_service`. */
+  readonly message: string;
+  /** The name of the node that made the attempt. */
+  readonly node: string;
+  /** Unix milliseconds. */
+  readonly timeMs: number;
 }
 
 export interface Notification {
@@ -30,8 +43,14 @@ export interface Notification {
 const MAX_SETTLED_EPISODES = 20;
 /** Bounds the outbox while a receiver is down. The oldest resolved episodes are dropped first. */
 const MAX_RESOLVED_EPISODES = 3 * MAX_ALERTS_PER_RULE;
+/** Bounds the history of an episode that keeps alternating between `firing` and `unknown`. */
+const MAX_ROUNDS = 5;
 
-export const eventKeyOf = ({ alert, state }: AlertEvent): string => `${alert.id} ${state}`;
+const roundOf = ({ alert }: AlertEvent): number => alert.round ?? 0;
+
+/** Version 0.2 ignores the round, so it merges a repeated state into the first notification of that state. */
+export const eventKeyOf = (event: AlertEvent): string =>
+  `${event.alert.id} ${event.state} ${event.state === "resolved" ? 0 : roundOf(event)}`;
 
 const compareEvents = ({ event: left }: Notification, { event: right }: Notification): number =>
   left.tickMs - right.tickMs || compare(canonicalJson(left), canonicalJson(right));
@@ -55,13 +74,29 @@ export function mergeNotifications(
   const resolved = all.filter(isResolution).map(idOf);
   const settled = resolved.filter((id) => !undelivered.has(id));
   const dropped = new Set([...settled.slice(0, -MAX_SETTLED_EPISODES), ...resolved.slice(0, -MAX_RESOLVED_EPISODES)]);
-  return all.filter((notification) => !dropped.has(idOf(notification)));
+  const rounds = new Map<string, number>();
+  for (const { event } of all) rounds.set(event.alert.id, Math.max(rounds.get(event.alert.id) ?? 0, roundOf(event)));
+  const isRecent = ({ event }: Notification): boolean =>
+    event.state === "resolved" || roundOf(event) > (rounds.get(event.alert.id) ?? 0) - MAX_ROUNDS;
+  return all.filter((notification) => !dropped.has(idOf(notification)) && isRecent(notification));
 }
+
+/** Sorts a list by when its events were found. The events of a backfill follow the others of the tick at which it ran. */
+export const inDeliveryOrder = (notifications: readonly Notification[]): readonly Notification[] =>
+  notifications.toSorted(
+    ({ event: left }, { event: right }) =>
+      (left.backfill ?? left).tickMs - (right.backfill ?? right).tickMs ||
+      (left.backfill?.index ?? -1) - (right.backfill?.index ?? -1) ||
+      roundOf(left) - roundOf(right),
+  );
 
 function mergeDeliveries(deliveries: readonly Delivery[]): readonly Delivery[] {
   const sorted = deliveries.toSorted(
     (left, right) =>
-      compare(left.receiver, right.receiver) || OUTCOMES.indexOf(left.outcome) - OUTCOMES.indexOf(right.outcome),
+      compare(left.receiver, right.receiver) ||
+      OUTCOMES.indexOf(left.outcome) - OUTCOMES.indexOf(right.outcome) ||
+      (left.error?.timeMs ?? 0) - (right.error?.timeMs ?? 0) ||
+      compare(canonicalJson(left), canonicalJson(right)),
   );
   return sorted.filter(({ receiver }, index) => sorted[index + 1]?.receiver !== receiver);
 }
@@ -78,48 +113,127 @@ export function unresolved(notifications: readonly Notification[]): readonly Not
 const pendingFor = (receivers: readonly string[]): readonly Delivery[] =>
   receivers.map((receiver) => ({ receiver, outcome: "pending" }));
 
-/**
- * Applies an observation, and returns the notifications to add. After a partition, the list can contain episodes of a
- * status that lost the merge. They are resolved together with the alert that has their labels.
- */
-export function observe(
-  rule: AlertRule & { readonly epoch: number },
-  previous: RuleStatus | undefined,
-  known: readonly Notification[],
-  observation: Observation,
-): { readonly status: RuleStatus; readonly added: readonly Notification[] } {
+/** Adjusts a status to the notifications, which after a partition include those of a status that lost the merge. */
+export function reconcile(status: RuleStatus, known: readonly Notification[]): RuleStatus {
   // Receivers ignore an ID that has resolved, so a breach that continues needs a new episode.
   const resolved = new Set(known.filter(isResolution).map(idOf));
-  const current = previous && { ...previous, alerts: previous.alerts.filter(({ id }) => !resolved.has(id)) };
-  const { status, events } = advanceRule(rule, current, observation);
-  const opened = openEvents(status).map((event) => ({ event, deliveries: pendingFor(rule.notify) }));
-  const active = new Set(status.alerts.map(({ labels }) => canonicalJson(labels)));
-  const ended = observation.unknown === undefined ? unresolved(known) : [];
-  const closed = ended
-    .filter(({ event }) => !active.has(canonicalJson(event.alert.labels)))
-    .map(({ event: { alert }, deliveries }): Notification => {
-      const own = events.find((event) => event.alert.id === alert.id);
-      const event = own ?? { state: "resolved", tickMs: status.tickMs, alert };
-      return { event, deliveries: pendingFor(deliveries.map(({ receiver }) => receiver)) };
+  const latest = new Map(inDeliveryOrder(known).map(({ event }) => [alertKeyOf(event.alert), event]));
+  const alerts = status.alerts
+    .filter(({ id }) => !resolved.has(id))
+    .map((alert) => {
+      const last = latest.get(alertKeyOf(alert));
+      const isContradicted = last !== undefined && last.state !== "firing" && last.tickMs < status.tickMs;
+      const mustRepeat = isContradicted && alert.firingMs !== undefined && !isReportedUnknown(alert);
+      return mustRepeat && status.state === "firing" ? repeated(alert, status.tickMs) : alert;
     });
-  return { status, added: [...opened, ...closed] };
+  return { ...status, alerts };
 }
 
 /**
- * Decides what to do with a pending delivery. A silence holds back the start of an episode until the silence ends, and
- * drops the episode if it resolves first. A resolution follows only a start that was not dropped.
+ * Returns the notifications to add after a transition. The episodes of a status that lost a merge are resolved together
+ * with the alert that has their labels.
  */
-export function nextStep(
+export function notificationsOf(
+  { notify }: Pick<AlertRule, "notify">,
+  { status, events }: Transition,
+  known: readonly Notification[],
+): readonly Notification[] {
+  const byKey = new Map(known.map(({ event }) => [eventKeyOf(event), event]));
+  const starts = events.filter(({ state }) => state !== "resolved");
+  const found = new Set(starts.map(eventKeyOf));
+  // Open events are repeated, so that a receiver that was added to the rule gets them too.
+  const open = openEvents(status).filter((event) => !found.has(eventKeyOf(event)));
+  const opened = [...starts, ...open].map((event) => ({
+    event: byKey.get(eventKeyOf(event)) ?? event,
+    deliveries: pendingFor(notify),
+  }));
+  const active = new Set(status.alerts.map(alertKeyOf));
+  const ended = status.unknown === undefined ? unresolved([...known, ...opened]) : [];
+  const closed = ended.flatMap(({ event: { alert }, deliveries }): Notification[] => {
+    const own = events.find((event) => event.state === "resolved" && event.alert.id === alert.id);
+    if (own === undefined && active.has(alertKeyOf(alert))) return [];
+    const event = own ?? { state: "resolved", tickMs: status.tickMs, alert };
+    return [{ event, deliveries: pendingFor(deliveries.map(({ receiver }) => receiver)) }];
+  });
+  return [...opened, ...closed];
+}
+
+/** What to do now with a pending delivery. */
+export interface DeliveryStep {
+  readonly action: "send" | "drop";
+  readonly event: AlertEvent;
+  readonly receiver: string;
+}
+
+/** Returns the steps that are due. Each receiver gets the notifications of an alert one at a time, in order. */
+export function dueSteps(notifications: readonly Notification[], isSilenced: boolean): readonly DeliveryStep[] {
+  if (!notifications.some(isPending)) return [];
+  const all = inDeliveryOrder(notifications);
+  const busy = new Set<string>();
+  return all.flatMap((notification) =>
+    notification.deliveries.flatMap(({ receiver, outcome }): DeliveryStep[] => {
+      const { event } = notification;
+      const sequence = `${receiver} ${alertKeyOf(event.alert)}`;
+      if (outcome !== "pending" || busy.has(sequence)) return [];
+      const action = actionOf(all, notification, receiver, isSilenced);
+      if (action === "send") busy.add(sequence);
+      return action === "wait" ? [] : [{ action, event, receiver }];
+    }),
+  );
+}
+
+const outcomeFor = ({ deliveries }: Notification, receiver: string): DeliveryOutcome | undefined =>
+  deliveries.find((delivery) => delivery.receiver === receiver)?.outcome;
+
+/**
+ * A silence holds back the start of an episode until the silence ends, and drops the episode if it resolves first. A
+ * resolution follows only a start that was not dropped.
+ */
+function actionOf(
   all: readonly Notification[],
   notification: Notification,
   receiver: string,
   isSilenced: boolean,
-): "send" | "wait" | "drop" {
+): DeliveryStep["action"] | "wait" {
   const episode = all.filter((other) => idOf(other) === idOf(notification));
-  if (!isResolution(notification)) return !isSilenced ? "send" : episode.some(isResolution) ? "drop" : "wait";
-  const starts = episode
-    .filter((other) => !isResolution(other))
-    .flatMap(({ deliveries }) => deliveries.filter((delivery) => delivery.receiver === receiver));
-  if (starts.some(({ outcome }) => outcome === "pending")) return "wait";
-  return starts.every(({ outcome }) => outcome === "silenced") ? "drop" : "send";
+  if (!isResolution(notification)) {
+    // A node of version 0.2 can resolve an episode without having sent its repeated states.
+    const isOutdated = episode.some((other) => isResolution(other) && outcomeFor(other, receiver) === "sent");
+    if (isOutdated && roundOf(notification.event) > 0) return "drop";
+    return !isSilenced ? "send" : episode.some(isResolution) ? "drop" : "wait";
+  }
+  const starts = episode.flatMap((other) => (isResolution(other) ? [] : (outcomeFor(other, receiver) ?? [])));
+  if (starts.includes("pending")) return "wait";
+  return starts.every((outcome) => outcome === "silenced") ? "drop" : "send";
+}
+
+/** The notifications of a rule that a receiver has not accepted. */
+export interface FailingDeliveries {
+  readonly receiver: string;
+  readonly count: number;
+  /** The latest of them. */
+  readonly latest: Delivery;
+}
+
+/**
+ * Returns the deliveries to a receiver that have failed at least once, and those that wait for them. A delivery that was
+ * given up counts until the receiver accepts a later one, which must be of the same episode while that episode is open.
+ */
+export function failingDeliveries(
+  notifications: readonly Notification[],
+  receiver: string,
+): FailingDeliveries | undefined {
+  const open = new Set(unresolved(notifications).map(idOf));
+  const accepted = new Set<string>();
+  const undelivered: Delivery[] = [];
+  for (const notification of inDeliveryOrder(notifications).toReversed()) {
+    const id = idOf(notification);
+    const delivery = notification.deliveries.find((each) => each.receiver === receiver);
+    const isSuperseded = open.has(id) ? accepted.has(id) : accepted.size > 0;
+    if (delivery?.outcome === "sent") accepted.add(id);
+    if (delivery?.outcome === "pending" || (delivery?.outcome === "failed" && !isSuperseded))
+      undelivered.push(delivery);
+  }
+  const latest = undelivered.find(({ outcome, error }) => outcome === "failed" || error !== undefined);
+  return latest && { receiver, count: undelivered.length, latest };
 }

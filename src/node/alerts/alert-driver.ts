@@ -2,11 +2,11 @@
 
 import { decodeJson, encodeJson } from "../../base/json-bytes.js";
 import { AlertCore } from "../../cluster/alerts/alert-core.js";
-import type { AlertEffect, AlertInput, Replicated } from "../../cluster/alerts/alert-events.js";
+import type { AlertEffect, AlertInput, AttemptResult, Replicated } from "../../cluster/alerts/alert-events.js";
 import type { AlertTable } from "../../cluster/alerts/alert-table.js";
 import { type Entry, isEntry } from "../../cluster/alerts/entries.js";
+import type { Observed } from "../../cluster/alerts/rule-progress.js";
 import type { Protocol } from "../../cluster/protocol.js";
-import type { Observation } from "../../job/alert-status.js";
 import type { Cancel, Clock } from "../../ports/clock.js";
 import type { PeerNetwork } from "../../ports/peer-network.js";
 import type { Store } from "../../ports/store.js";
@@ -19,13 +19,12 @@ const ALERTS_STATE_KEY = "alerts";
 
 export type EffectOf<Kind extends AlertEffect["kind"]> = Extract<AlertEffect, { kind: Kind }>;
 
-/** Runs the queries of rules and contacts their receivers. Each `done` is called once. */
+/** Runs the queries of rules and contacts their receivers. */
 export interface RuleWorker {
-  evaluate(
-    task: EffectOf<"evaluate">,
-    done: (observations: readonly Observation[], sources: readonly string[]) => void,
-  ): void;
-  notify(task: EffectOf<"notify">, done: (isSent: boolean) => void): Cancel;
+  /** Calls `done` once. */
+  evaluate(task: EffectOf<"evaluate">, done: (observed: readonly Observed[], sources: readonly string[]) => void): void;
+  /** Reports each attempt, until one has an outcome other than `pending`. */
+  notify(task: EffectOf<"notify">, onAttempt: (result: AttemptResult) => void): Cancel;
   refresh(task: EffectOf<"refresh">): void;
 }
 
@@ -129,10 +128,10 @@ export class AlertDriver {
         this.#callers.delete(effect.caller);
         return;
       case "evaluate":
-        worker.evaluate(effect, (observations, sources) => {
+        worker.evaluate(effect, (observed, sources) => {
           // A query can return NaN or infinity, which JSON turns into null on the other replicas.
-          const plain = JSON.parse(JSON.stringify(observations)) as readonly Observation[];
-          this.#take({ kind: "evaluated", group: effect.group, observations: plain, sources });
+          const plain = JSON.parse(JSON.stringify(observed)) as readonly Observed[];
+          this.#take({ kind: "evaluated", group: effect.group, observed: plain, sources });
         });
         return;
       case "notify":
@@ -154,10 +153,10 @@ export class AlertDriver {
       isOpen = false;
       this.#deliveries.delete(delivery);
     };
-    const cancel = this.#ports.worker.notify(effect, (isSent) => {
+    const cancel = this.#ports.worker.notify(effect, (result) => {
       if (!isOpen) return;
-      close();
-      this.#take({ kind: "delivered", delivery, isSent });
+      if (result.outcome !== "pending") close();
+      this.#take({ kind: "attempted", delivery, result });
     });
     if (!isOpen) return;
     this.#deliveries.set(delivery, () => {

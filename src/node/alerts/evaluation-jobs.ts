@@ -27,6 +27,8 @@ export interface Occasion {
   readonly applier: Applier | undefined;
   readonly tickMs: number;
   readonly everyMs: number;
+  /** Distinguishes a repeated evaluation, which must not find the incomplete job of an earlier one. */
+  readonly retry?: number | undefined;
 }
 
 export interface RuleQueryResult extends RuleResult {
@@ -42,7 +44,8 @@ export class EvaluationJobs {
   }
 
   /** Rejects with the reason if the job is refused or fails. Nodes that run the same query for a tick share one job. */
-  async run({ inputs, ...query }: RuleRequest, { applier, tickMs, everyMs }: Occasion): Promise<RuleQueryResult> {
+  async run({ inputs, ...query }: RuleRequest, occasion: Occasion): Promise<RuleQueryResult> {
+    const { applier, tickMs, everyMs, retry } = occasion;
     const request: JobRequest = {
       ...query,
       ...(inputs.length > 0 && { inputs }),
@@ -51,7 +54,8 @@ export class EvaluationJobs {
       maxResultBytes: MAX_RESULT_BYTES,
       submitter: { name: RULES_SUBMITTER, sources: applier?.sources ?? "all" },
     };
-    return await this.#slots.run(() => this.#run(`${digestOf(canonicalJson(request))} ${tickMs}`, request));
+    const clientKey = [digestOf(canonicalJson(request)), tickMs, retry ?? []].flat().join(" ");
+    return await this.#slots.run(() => this.#run(clientKey, request));
   }
 
   async #run(clientKey: string, request: JobRequest): Promise<RuleQueryResult> {

@@ -1,8 +1,8 @@
 /** Describes rules for clients and metrics. */
 
 import type { AlertTable, LiveRule } from "../../cluster/alerts/alert-table.js";
-import type { ListedAlert, ListedRule } from "../../cluster/alerts/listed-rule.js";
-import { isPending } from "../../cluster/alerts/notifications.js";
+import type { FailingReceiver, ListedAlert, ListedRule } from "../../cluster/alerts/listed-rule.js";
+import { failingDeliveries, inDeliveryOrder, isPending } from "../../cluster/alerts/notifications.js";
 
 /** A rule whose evaluation is overdue by one interval plus this time is no longer reported as ok. */
 const OVERDUE_MS = 30_000;
@@ -14,13 +14,26 @@ export interface ShownState extends Pick<ListedRule, "name" | "state" | "value">
   readonly isSilenced: boolean;
   /** The number of notifications that await delivery. */
   readonly undelivered: number;
+  /** The number of deliveries that are failing or were given up. */
+  readonly failing: number;
 }
 
 export function shownState(table: AlertTable, entry: LiveRule, wallMs: number, stopped?: string): ShownState {
   const { name } = entry;
   const undelivered = table.get("notifications", name)?.value.filter(isPending).length ?? 0;
   const isSilenced = table.silencedUntilMs(name, wallMs) !== undefined;
-  return { name, ...stateOf(table, entry, wallMs, stopped), isSilenced, undelivered };
+  const failing = failingReceivers(table, entry).reduce((sum, { notifications }) => sum + notifications, 0);
+  return { name, ...stateOf(table, entry, wallMs, stopped), isSilenced, undelivered, failing };
+}
+
+function failingReceivers(table: AlertTable, { name, value: { rule } }: LiveRule): readonly FailingReceiver[] {
+  const notifications = table.get("notifications", name)?.value ?? [];
+  return rule.notify
+    .flatMap((receiver) => failingDeliveries(notifications, receiver) ?? [])
+    .map(({ receiver, count, latest: { outcome, error } }) => ({
+      ...{ receiver, notifications: count, isRetrying: outcome === "pending" },
+      ...{ error: error?.message ?? null, node: error?.node ?? null },
+    }));
 }
 
 /** `stopped` is the reason why the rule may no longer run, if there is one. */
@@ -61,10 +74,24 @@ export function listedRule(table: AlertTable, entry: LiveRule, wallMs: number, s
         { id, labels, value, state: firingMs === undefined ? "pending" : "firing", since: iso(firingMs ?? activeMs) },
       ];
     }),
-    history: (table.get("notifications", name)?.value ?? []).toReversed().map(({ event, deliveries }) => {
-      const { id, labels, value } = event.alert;
-      return { time: iso(event.tickMs), state: event.state, id, labels, value, deliveries };
-    }),
+    failing: failingReceivers(table, entry),
+    history: inDeliveryOrder(table.get("notifications", name)?.value ?? [])
+      .toReversed()
+      .map((notification) => {
+        const { tickMs: eventMs, state: eventState, alert } = notification.event;
+        const deliveries = notification.deliveries.map(({ error, ...rest }) => ({
+          ...rest,
+          ...(error && { error: error.message }),
+        }));
+        return {
+          time: iso(eventMs),
+          state: eventState,
+          id: alert.id,
+          labels: alert.labels,
+          value: alert.value,
+          deliveries,
+        };
+      }),
     recent: recent.map((value, index) => ({ time: iso(tickMs - (recent.length - 1 - index) * rule.everyMs), value })),
   };
 }

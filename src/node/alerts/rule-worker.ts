@@ -1,7 +1,8 @@
 /** Connects the alert driver to the queries of rules and to their receivers. */
 
-import { evaluateRules, type RunRuleQuery } from "../../analysis/rules/evaluate-rules.js";
+import { backfillRules, evaluateRules, type RunRuleQuery } from "../../analysis/rules/evaluate-rules.js";
 import type { Applier } from "../../cluster/alerts/entries.js";
+import type { Observed } from "../../cluster/alerts/rule-progress.js";
 import type { Notifier } from "../adapters/notify/notifier.js";
 import type { RuleWorker } from "./alert-driver.js";
 import type { EvaluationJobs, Occasion } from "./evaluation-jobs.js";
@@ -23,18 +24,36 @@ export function ruleWorker(
       return result;
     };
   return {
-    evaluate: ({ rules, applier, tickMs }, done) => {
+    evaluate: ({ rules, applier, tickMs, backfillFromMs, retry }, done) => {
       const sources = new Set<string>();
-      const run = runner({ applier, tickMs, everyMs: rules[0]?.everyMs ?? 0 }, sources);
+      const run = runner({ applier, tickMs, everyMs: rules[0]?.everyMs ?? 0, retry }, sources);
+      const observe = async (): Promise<readonly Observed[]> => {
+        const observations = await evaluateRules(rules, tickMs, run);
+        const firstTicksMs = observations.map(({ unknown }, index) =>
+          unknown === undefined ? (backfillFromMs[index] ?? tickMs) : tickMs,
+        );
+        const earlier = await backfillRules(rules, firstTicksMs, tickMs, run);
+        return observations.map((latest, index) => ({ latest, earlier: earlier[index] ?? [] }));
+      };
       // A rule is replicated, so an exception that ended this process would end the next owner too.
-      void evaluateRules(rules, tickMs, run)
-        .catch((error: unknown) => rules.map(() => ({ tickMs, value: null, breaches: [], unknown: String(error) })))
-        .then((observations) => done(observations, [...sources]));
+      void observe()
+        .catch((error: unknown) =>
+          rules.map(() => ({ latest: { tickMs, value: null, breaches: [], unknown: String(error) }, earlier: [] })),
+        )
+        .then((observed) => done(observed, [...sources]));
     },
-    notify: ({ applied: { rule, applier }, event, receiver }, done) => {
+    notify: ({ applied: { rule, applier }, event, receiver }, onAttempt) => {
       const withdrawn = new AbortController();
       const run = runner({ applier, tickMs: event.tickMs, everyMs: rule.everyMs });
-      void notifier.send(rule, event, receiver, run, withdrawn.signal).then(done, () => done(false));
+      let error = "the notification could not be sent";
+      const onError = (message: string, willRetry: boolean): void => {
+        error = message;
+        if (willRetry) onAttempt({ outcome: "pending", error });
+      };
+      void notifier
+        .send(rule, event, receiver, run, { signal: withdrawn.signal, onError })
+        .catch(() => false)
+        .then((isSent) => onAttempt(isSent ? { outcome: "sent" } : { outcome: "failed", error }));
       return () => withdrawn.abort();
     },
     refresh: ({ applied: { rule, applier }, events, receiver }) => {

@@ -2,7 +2,12 @@ import { utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { backtestRules } from "../../../src/analysis/rules/backtest.js";
-import { evaluateRules, observeRules, type RunRuleQuery } from "../../../src/analysis/rules/evaluate-rules.js";
+import {
+  backfillRules,
+  evaluateRules,
+  observeRules,
+  type RunRuleQuery,
+} from "../../../src/analysis/rules/evaluate-rules.js";
 import { backtestLogs } from "../../../src/client/backtest-logs.js";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { incidentRecords, logOf, minute, ruleOf } from "./rule-logs.js";
@@ -162,6 +167,46 @@ describe("evaluateRules", () => {
     const ticks = [30, 32, 34, 36, 38, 54, 56].map(minute);
     for (const tickMs of ticks) expect([observe(tickMs)]).toEqual(await evaluateRules([rule], tickMs, run));
     expect(ticks.some((tickMs) => observe(tickMs).breaches.length > 0)).toBe(true);
+  });
+});
+
+test("a backfill observes what live evaluations do, from each rule's own first tick", async () => {
+  const rules = [ERRORS, { below: 1 }, { sql: BY_PATH }].map(ruleOf);
+  const [errors, none, paths] = await backfillRules(rules, [minute(32), minute(35), minute(34)], minute(35), run);
+  const live = await Promise.all([32, 33, 34].map((count) => evaluateRules(rules, minute(count), run)));
+  expect([errors, none, paths]).toEqual([live.map(([first]) => first), [], [live[2]?.[2]]]);
+});
+
+describe("a group that disappears", () => {
+  // pc-2 stops after 10 minutes, and pc-3 starts after 40.
+  const heartbeats = logOf(
+    Array.from({ length: 60 }, (_, at) =>
+      ["pc-1", at < 10 ? "pc-2" : [], at >= 40 ? "pc-3" : []]
+        .flat()
+        .map((host) => ({ timeMs: minute(at), host, load: 9 })),
+    ).flat(),
+  );
+  const silent = [{ firedAt: "2026-03-10T12:20:00.000Z", resolvedAt: null, labels: { host: "pc-2" }, peak: 0 }];
+
+  test.each([
+    ["SELECT host, count(*) AS n GROUP BY host", silent],
+    ["SELECT sum(load), host, max(time) WHERE load > 0 GROUP BY ALL ORDER BY host;", silent],
+    ["SELECT host, avg(load) GROUP BY host", []],
+    ["SELECT date_trunc('minute', time), sum(load) GROUP BY 1", []],
+  ])("counts as 0 only where it has a count: %s", async (sql, episodes) => {
+    const rule = ruleOf({ sql, below: 1, every: "5m", window: "10m" });
+    expect(await backtestRules([rule], {}, heartbeats.run)).toMatchObject([{ episodes, error: null }]);
+    const [live] = await evaluateRules([rule], minute(30), heartbeats.run);
+    expect(live?.breaches).toMatchObject(episodes.map(({ labels }) => ({ labels, value: 0 })));
+  });
+
+  test.each([
+    { sql: "SELECT host, count(*) AS n GROUP BY host HAVING n < 1" },
+    { sql: "SELECT host GROUP BY host HAVING count(*) = 0" },
+    { sql: "SELECT host, count(*) GROUP BY host LIMIT 5", below: 1 },
+    { sql: "SELECT host, count(*) WHERE _time > now() - INTERVAL 1 HOUR GROUP BY host", below: 1 },
+  ])("cannot be found by %j, so that rule is refused", (keys) => {
+    expect(() => ruleOf(keys)).toThrow(/could never fire; write "SELECT host, count/);
   });
 });
 

@@ -1,6 +1,8 @@
 import { describe, expect, test } from "vitest";
+import { backfillRule } from "../../../src/job/alert-backfill.js";
 import type { RuleSet } from "../../../src/job/alert-rule.js";
 import {
+  type AlertEvent,
   advanceRule,
   MAX_ALERTS_PER_RULE,
   type Observation,
@@ -19,6 +21,12 @@ const OUTCOMES: Readonly<Record<string, Outcome>> = {
   "!": { value: 30, breaches: [BREACH], unknown: "no logs from web-3" },
 };
 
+/** Describes events by episode, state and tick. */
+function sentOf(events: readonly AlertEvent[]): readonly string[] {
+  const ids = [...new Set(events.map(({ alert }) => alert.id))];
+  return events.map(({ state, tickMs, alert }) => `${"ABC"[ids.indexOf(alert.id)]} ${state} ${tickMs / 1000}`);
+}
+
 function replay(outcomes: readonly Outcome[], forTicks = 0) {
   const rule: Pick<RuleSet["rules"][number], "name" | "everyMs" | "forMs"> = {
     name: "errors",
@@ -31,9 +39,7 @@ function replay(outcomes: readonly Outcome[], forTicks = 0) {
     statuses.push(step.status);
     return step.events;
   });
-  const ids = [...new Set(events.map(({ alert }) => alert.id))];
-  const sent = events.map(({ state, tickMs, alert }) => `${"ABC"[ids.indexOf(alert.id)]} ${state} ${tickMs / 1000}`);
-  return { statuses, events, sent, states: statuses.map(({ state }) => state[0]).join("") };
+  return { statuses, events, sent: sentOf(events), states: statuses.map(({ state }) => state[0]).join("") };
 }
 
 const outcomesOf = (text: string): readonly Outcome[] => [...text].flatMap((symbol) => OUTCOMES[symbol] ?? []);
@@ -49,7 +55,9 @@ describe("advanceRule", () => {
     [".?.", 0, "ouo", []],
     [".???.", 0, "ouuuo", ["A unknown 2", "A resolved 4"]],
     [".???.", 3, "ouuuo", []],
-    ["#??#.", 0, "fuufo", ["A firing 0", "A unknown 2", "A resolved 4"]],
+    ["#??#.", 0, "fuufo", ["A firing 0", "A unknown 2", "A firing 3", "A resolved 4"]],
+    ["#??#??#", 0, "fuufuuf", ["A firing 0", "A unknown 2", "A firing 3", "A unknown 5", "A firing 6"]],
+    ["???###", 2, "uuuppf", ["A unknown 2", "A resolved 3", "B firing 5"]],
     ["??!?.", 0, "uufuo", ["A unknown 1", "A firing 2", "A resolved 4"]],
     ["#?#", 2, "puf", ["A firing 2"]],
     ["!!!", 2, "uuf", ["A firing 2"]],
@@ -68,5 +76,33 @@ describe("advanceRule", () => {
     const { events } = replay([rows(...paths), rows(...paths.toReversed())]);
     expect(events).toHaveLength(MAX_ALERTS_PER_RULE);
     expect(events.every(({ state, tickMs }) => state === "firing" && tickMs === 0)).toBe(true);
+  });
+});
+
+describe("backfillRule", () => {
+  // The live ticks, the same ticks with all logs and one more, and `for`. A space is a tick that cannot be evaluated.
+  test.each([
+    [".?", ".#.", 0, "ok", ["A firing 1", "A resolved 2"]],
+    [".?", "...", 0, "ok", []],
+    [".???", ".....", 0, "ok", ["A unknown 2", "A resolved 4"]],
+    [".???", "..#..", 0, "ok", ["A unknown 2", "A resolved 4", "B firing 2", "B resolved 3"]],
+    [".???", "...##", 0, "firing", ["A unknown 2", "A firing 3"]],
+    ["#??", "####", 0, "firing", ["A firing 0", "A unknown 2", "A firing 3"]],
+    ["#??", "#.##", 0, "firing", ["A firing 0", "A unknown 2", "A resolved 1", "B firing 2"]],
+    [".??!", ".#.##", 0, "firing", ["A unknown 2", "A firing 3", "B firing 1", "B resolved 2", "A firing 4"]],
+    [".!?", ".##.", 0, "ok", ["A firing 1", "A resolved 3"]],
+    ["#?", "#.#", 2, "pending", []],
+    ["#?", "###", 2, "firing", ["A firing 2"]],
+    [".?", ". .", 0, "ok", ["A unknown 2", "A resolved 2"]],
+  ])("%s that turns out to be %s, with for = %d ticks, ends %s", (live, actual, forTicks, state, expected) => {
+    const { statuses, events } = replay(outcomesOf(live), forTicks);
+    const fromMs = live.search(/[?!]/) * 1000;
+    const earlier = [...actual]
+      .flatMap((symbol, tick) => outcomesOf(symbol).map((outcome) => ({ ...outcome, tickMs: tick * 1000 })))
+      .filter(({ tickMs }) => tickMs >= fromMs);
+    const latest = earlier.pop() as Observation;
+    const rule = { name: "errors", everyMs: 1000, forMs: forTicks * 1000 };
+    const backfill = backfillRule(rule, statuses.at(-1), { fromMs, earlier, latest });
+    expect([backfill.status.state, sentOf([...events, ...backfill.events])]).toEqual([state, expected]);
   });
 });

@@ -3,10 +3,12 @@ import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { evaluateRules } from "../../../src/analysis/rules/evaluate-rules.js";
-import type { Notification } from "../../../src/analysis/rules/notification.js";
+import { type Notification, notificationOf } from "../../../src/analysis/rules/notification.js";
 import type { AlertRule, Receiver } from "../../../src/job/alert-rule.js";
 import { type AlertEvent, advanceRule } from "../../../src/job/alert-status.js";
+import { postableAlerts } from "../../../src/node/adapters/notify/alertmanager.js";
 import { Notifier } from "../../../src/node/adapters/notify/notifier.js";
+import { webhookBody } from "../../../src/node/adapters/notify/webhook-body.js";
 import { incidentRecords, logOf, minute, ruleOf } from "../analysis/rule-logs.js";
 
 const { run } = logOf(incidentRecords());
@@ -148,8 +150,51 @@ describe("a webhook", () => {
     const late = notifier.send(RULE, RESOLVED, receiver, run);
     await fire(1000, 3_600_000);
     expect(await late).toBe(false);
-    expect(await notifier.send(RULE, RESOLVED, receiver, run, AbortSignal.abort())).toBe(false);
+    expect(await notifier.send(RULE, RESOLVED, receiver, run, { signal: AbortSignal.abort() })).toBe(false);
     expect(log.error).toHaveBeenCalledTimes(2);
+  });
+
+  test.each([
+    ...[301, 401, 403, 404, 410].map((status) => [status, false] as const),
+    ...[408, 429, 502].map((status) => [status, true] as const),
+  ])("that responds with %d is quoted without its URL; retried: %s", async (status, isRetried) => {
+    const { notifier, receiver } = await setUp(
+      (response) => void response.writeHead(status).end(`Cannot POST\n/secret as p@ss ${"x".repeat(10_000)}`),
+    );
+    const [message, willRetry] = await new Promise<[string, boolean]>((resolve) => {
+      void notifier.send(RULE, RESOLVED, receiver, run, { onError: (...error) => resolve(error) });
+    });
+    expect(message).toMatch(new RegExp(`status ${status}: Cannot POST \\*{3} as \\*{3} x{10,250}.$`));
+    expect(willRetry).toBe(isRetried);
+  });
+
+  test.each([
+    ["https://chat.googleapis.com/v1/spaces/A/messages?key=k", ["text"]],
+    ["https://discord.com/api/webhooks/1/t", ["content", "allowed_mentions"]],
+    ["https://discord.com/api/webhooks/1/t/slack", expect.arrayContaining(["id", "text"])],
+  ])("at %s gets the keys that the service accepts", (url, keys) => {
+    expect(Object.keys(webhookBody(url, notificationOf(RULE, FIRING, {})))).toEqual(keys);
+  });
+});
+
+describe("an alert for Alertmanager", () => {
+  const postable = (event: AlertEvent) => postableAlerts(RULE, event, notificationOf(RULE, event, {}), minute(60));
+
+  test.each([
+    [{ severity: "low" }, { exported_severity: "low" }],
+    [{ alertname: "disk" }, { exported_alertname: "disk" }],
+    [
+      { "a.b": "1", a_b: "2" },
+      { a_b: "1", exported_a_b: "2" },
+    ],
+    [{ state: "unknown" }, { exported_state: "unknown" }],
+  ])("keeps the labels %j of a SQL row", (labels, expected) => {
+    const [alert] = postable({ ...FIRING, alert: { ...FIRING.alert, labels } });
+    expect(alert?.labels).toEqual({ ...expected, alertname: "rule", severity: "page" });
+  });
+
+  test("that is found after it has resolved stays open long enough to be routed", () => {
+    expect(postable({ ...RESOLVED, isImmediate: true })).toMatchObject([{ endsAt: "2026-03-10T13:01:00.000Z" }]);
   });
 });
 

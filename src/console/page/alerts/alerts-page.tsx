@@ -2,6 +2,7 @@
 
 import type { JSX } from "preact";
 import { describeRule } from "../../../analysis/rules/describe-rule.js";
+import { failureText } from "../../../cluster/alerts/failure-text.js";
 import type { ListedRule } from "../../../cluster/alerts/listed-rule.js";
 import { clock, count, counted, listed } from "../format.js";
 import { href, params, setParams } from "../location.js";
@@ -19,6 +20,11 @@ export function AlertsPage(): JSX.Element {
     <div class="page">
       {error === undefined && sorted.length > 0 ? <Summary sorted={sorted} /> : <h1>Alerts</h1>}
       <Problem text={error} />
+      {sorted.flatMap(({ name, failing = [] }) =>
+        failing.map((failure) => (
+          <Problem key={`${name} ${failure.receiver}`} text={`${name}: ${failureText(failure)}`} />
+        )),
+      )}
       {sorted.length > 0 && (
         <div class="card alert-rules">
           <Grid label="Alert rules">
@@ -75,7 +81,7 @@ function Summary({ sorted }: { readonly sorted: readonly ListedRule[] }): JSX.El
 }
 
 function RuleRow({ listed: row }: { readonly listed: ListedRule }): JSX.Element {
-  const { name, state, since, value, reason, silencedUntil, evaluatedAt, evaluatedBy } = row;
+  const { name, state, since, value, reason, silencedUntil, evaluatedAt, evaluatedBy, failing = [] } = row;
   const isOpen = params.value.get("rule") === name;
   return (
     <>
@@ -83,6 +89,7 @@ function RuleRow({ listed: row }: { readonly listed: ListedRule }): JSX.Element 
         <td>
           <State state={state} />
           <small>{silencedUntil === null ? `since ${clock(since)}` : `silenced until ${clock(silencedUntil)}`}</small>
+          {failing.length > 0 && <small class="bad">delivery failing</small>}
         </td>
         <td class="wide">
           <button

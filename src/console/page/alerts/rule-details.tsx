@@ -72,7 +72,13 @@ export function RuleDetails({ listed }: { readonly listed: ListedRule }): JSX.El
           <p key={`${id} ${state} ${time}`} class="alert-event">
             {clock(time)} <State state={state} />
             <span class="muted">
-              {[describe(labels, value), ...deliveries.map(({ receiver, outcome }) => `${receiver}: ${outcome}`)]
+              {[
+                describe(labels, value),
+                ...deliveries.map(
+                  ({ receiver, outcome, error }) =>
+                    `${receiver}: ${outcome}${error === undefined ? "" : ` (${error})`}`,
+                ),
+              ]
                 .filter(Boolean)
                 .join("; ")}
             </span>

@@ -1,4 +1,4 @@
-/** The value and state of each alert rule. There are seven series per rule, however many alerts it has. */
+/** The value and state of each alert rule. There are eight series per rule, however many alerts it has. */
 
 import { Gauge, Registry } from "prom-client";
 import type { RuleState } from "../../../job/alert-status.js";
@@ -15,11 +15,16 @@ export function alertMetrics(rules: readonly ShownState[]): Registry {
   const values = gauge("logmr_alert_value", "Latest value of an alert rule: its count, or its number of alerts.");
   const silenced = gauge("logmr_alert_silenced", "1 if an alert rule is silenced.");
   const pending = gauge("logmr_alert_pending_notifications", "Notifications of an alert rule that await delivery.");
-  for (const { name: rule, state: current, value, isSilenced, undelivered } of rules) {
+  const failures = gauge(
+    "logmr_alert_failing_notifications",
+    "Notifications of an alert rule that a receiver has not accepted after an error.",
+  );
+  for (const { name: rule, state: current, value, isSilenced, undelivered, failing } of rules) {
     for (const state of STATES) states.set({ rule, state }, Number(state === current));
     if (value !== null) values.set({ rule }, value);
     silenced.set({ rule }, Number(isSilenced));
     pending.set({ rule }, undelivered);
+    failures.set({ rule }, failing);
   }
   return registry;
 }

@@ -1,6 +1,6 @@
 /** Converts notifications to Alertmanager's API v2. See https://prometheus.io/docs/alerting/latest/alerts_api. */
 
-import { inertText, type Notification, quoted } from "../../../analysis/rules/notification.js";
+import { combineLabels, inertText, type Notification, quoted } from "../../../analysis/rules/notification.js";
 import { isoTime } from "../../../base/iso-time.js";
 import type { AlertRule, Labels } from "../../../job/alert-rule.js";
 import type { AlertEvent } from "../../../job/alert-status.js";
@@ -15,6 +15,8 @@ interface PostableAlert {
 /** As with Prometheus, an alert outlives several missed refreshes before it expires. */
 const VALID_TICKS = 4;
 const MIN_VALID_MS = 240_000;
+/** Alertmanager sends nothing for an alert that resolves within `group_wait`, which is 30 s by default. */
+const MIN_OPEN_MS = 60_000;
 
 /** Accepts the address of Alertmanager with or without the path of the API. */
 export function alertsUrl(url: string): string {
@@ -29,30 +31,31 @@ export function alertsUrl(url: string): string {
  */
 export function postableAlerts(
   rule: AlertRule,
-  { state, alert, tickMs }: AlertEvent,
+  { state, alert, tickMs, backfill, isImmediate }: AlertEvent,
   { id, text, value, samples, nodes, command }: Notification,
   nowMs: number,
 ): readonly PostableAlert[] {
   // Notification templates insert labels and annotations without escaping them.
-  const own = Object.entries(alert.labels).map(([name, label]) => [
-    name.replace(/\W|^(?=\d)|^$/g, "_"),
-    inertText(label),
-  ]);
-  const labels: Labels = { ...Object.fromEntries(own), ...rule.labels, alertname: rule.name };
+  const own = Object.entries(alert.labels).map(([column, value]): [string, string] => {
+    const name = column.replace(/\W|^(?=\d)|^$/g, "_");
+    return [name === "state" && value === "unknown" ? "exported_state" : name, inertText(value)];
+  });
+  const labels = combineLabels(own, { ...rule.labels, alertname: rule.name });
   const annotations = {
     ...{ id, summary: text, value: `${value ?? ""}`, command },
     ...{ samples: samples.map(quoted).join("\n"), nodes: inertText(nodes.join(", ")) },
   };
   const expiryMs = nowMs + Math.max(MIN_VALID_MS, VALID_TICKS * rule.everyMs);
+  const endMs = isImmediate === true ? nowMs + MIN_OPEN_MS : (backfill?.tickMs ?? tickMs);
   const postable = (kind: AlertEvent["state"], startMs: number): PostableAlert => ({
     labels: kind === "unknown" ? { ...labels, state: kind } : labels,
     annotations,
     startsAt: isoTime(startMs),
-    endsAt: isoTime(state === kind ? expiryMs : tickMs),
+    endsAt: isoTime(state === kind ? expiryMs : Math.max(startMs, endMs)),
   });
-  const { firingMs, unknownMs } = alert;
+  const { firingMs, unknownMs, resumedMs } = alert;
   // While the logs are incomplete, both alerts may be open.
-  const endsUnknown = state === "resolved" || firingMs === tickMs;
+  const endsUnknown = state === "resolved" || resumedMs !== undefined;
   return [
     ...(firingMs !== undefined && state !== "unknown" ? [postable("firing", firingMs)] : []),
     ...(unknownMs !== undefined && (state === "unknown" || endsUnknown) ? [postable("unknown", unknownMs)] : []),

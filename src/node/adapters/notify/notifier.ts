@@ -2,15 +2,16 @@
 
 import { notificationOf } from "../../../analysis/rules/notification.js";
 import type { RunRuleQuery } from "../../../analysis/rules/rule-query.js";
-import { messageOf } from "../../../base/message-of.js";
 import type { AlertRule, Receiver } from "../../../job/alert-rule.js";
 import type { AlertEvent } from "../../../job/alert-status.js";
 import type { Clock } from "../../../ports/clock.js";
 import type { Log } from "../../../ports/log.js";
 import { alertsUrl, postableAlerts } from "./alertmanager.js";
+import { describeFailure } from "./describe-failure.js";
 import { EvidenceCache } from "./evidence-cache.js";
 import { postJson, RefusedError } from "./post-json.js";
 import { Slots } from "./slots.js";
+import { webhookBody } from "./webhook-body.js";
 
 const TIMEOUT_MS = 30_000;
 /** The delay doubles after each failure. */
@@ -32,14 +33,19 @@ interface ReceiverQueue {
   isFailing: boolean;
 }
 
-interface Delivery {
+interface SendOptions {
+  readonly signal?: AbortSignal;
+  /** Called after each attempt that fails. The message is one line without the receiver's URL. */
+  readonly onError?: (message: string, willRetry: boolean) => void;
+}
+
+interface Delivery extends SendOptions {
   readonly rule: AlertRule;
   readonly events: readonly AlertEvent[];
   readonly receiver: Receiver;
   readonly run: RunRuleQuery | undefined;
   /** There is no retry after this time. */
   readonly giveUpMs: number;
-  readonly signal?: AbortSignal | undefined;
 }
 
 export class Notifier {
@@ -66,11 +72,18 @@ export class Notifier {
     event: AlertEvent,
     receiver: Receiver,
     run: RunRuleQuery,
-    signal?: AbortSignal,
+    options: SendOptions = {},
   ): Promise<boolean> {
     // The deadline for the evidence starts here, not when the event reaches the front of its queue.
     void this.#evidence.get(rule, event, run);
-    return this.#enqueue({ rule, events: [event], receiver, run, signal, giveUpMs: this.#clock.nowMs() + GIVE_UP_MS });
+    return this.#enqueue({
+      rule,
+      events: [event],
+      receiver,
+      run,
+      ...options,
+      giveUpMs: this.#clock.nowMs() + GIVE_UP_MS,
+    });
   }
 
   /** Keeps a rule's open alerts from expiring in Alertmanager. Call it after every tick. It makes a single attempt. */
@@ -122,7 +135,7 @@ export class Notifier {
         return isSent;
       } catch (error) {
         if (isStopped()) break;
-        const reason = messageOf(error);
+        const reason = describeFailure(error, receiver.url);
         if (!queue.isFailing)
           this.#log.warn({ receiver: receiver.name, reason }, "Cannot deliver a notification; retrying");
         queue.isFailing = true;
@@ -133,6 +146,7 @@ export class Notifier {
           nowMs + Math.min(refused?.retryAfterMs ?? 0, MAX_RETRY_AFTER_MS),
         );
         if (refused?.isPermanent === true || nowMs >= giveUpMs) return giveUpMs > 0 && this.#drop(delivery, reason);
+        delivery.onError?.(reason, true);
         await this.#sleep(delayMs);
       }
     }
@@ -152,11 +166,18 @@ export class Notifier {
       );
       await this.#post(alertsUrl(receiver.url), alerts);
     }
-    for (const { content } of notified) {
-      if (receiver.kind === "webhook") await this.#post(receiver.url, content);
+    for (const { event, content } of notified) {
+      if (receiver.kind === "webhook") await this.#post(receiver.url, webhookBody(receiver.url, content));
       if (receiver.kind !== "nats") continue;
       const { publishOnce } = await import("../nats/client.js");
-      await publishOnce(receiver, `${content.id}-${content.state}`, JSON.stringify(content), TIMEOUT_MS);
+      // A stream must not drop a repeated state as a duplicate.
+      const round = event.state === "resolved" ? [] : (event.alert.round ?? []);
+      await publishOnce(
+        receiver,
+        [content.id, content.state, round].flat().join("-"),
+        JSON.stringify(content),
+        TIMEOUT_MS,
+      );
     }
     return true;
   }
@@ -186,7 +207,8 @@ export class Notifier {
     return stop;
   }
 
-  #drop({ rule, events, receiver }: Delivery, reason: string): false {
+  #drop({ rule, events, receiver, onError }: Delivery, reason: string): false {
+    onError?.(reason, false);
     this.#log.error(
       { rule: rule.name, id: events[0]?.alert.id, receiver: receiver.name, reason },
       "Gave up on a notification",

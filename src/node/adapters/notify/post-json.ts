@@ -3,16 +3,24 @@
 import { request as httpRequest, type IncomingMessage } from "node:http";
 import { request as httpsRequest } from "node:https";
 
+/** The client errors that can pass: timeout, conflict, locked, too early, and too many requests. */
+const TEMPORARY_STATUSES = [408, 409, 423, 425, 429];
+const PERMANENT_REDIRECTS = [301, 308];
+/** An error response is read up to these limits. */
+const MAX_BODY_CHARACTERS = 4096;
+const BODY_TIMEOUT_MS = 2_000;
+
 /** A response with a status other than 2xx. */
 export class RefusedError extends Error {
-  /** Whether the receiver objects to this message, so that a retry is pointless. */
+  /** Whether the receiver rejects the message or the URL, so that a retry is pointless. */
   readonly isPermanent: boolean;
   /** The value of the Retry-After header, or 0. */
   readonly retryAfterMs: number;
 
-  constructor({ statusCode = 0, headers }: IncomingMessage) {
-    super(`the receiver responded with status ${statusCode}`);
-    this.isPermanent = [400, 413, 415, 422].includes(statusCode);
+  constructor({ statusCode = 0, headers }: IncomingMessage, body: string) {
+    super(`the receiver responded with status ${statusCode}${body.trim() === "" ? "" : `: ${body}`}`);
+    const isClientError = statusCode >= 400 && statusCode < 500 && !TEMPORARY_STATUSES.includes(statusCode);
+    this.isPermanent = (isClientError && !("retry-after" in headers)) || PERMANENT_REDIRECTS.includes(statusCode);
     const after = headers["retry-after"] ?? "";
     this.retryAfterMs = (/^\d+$/.test(after) ? Number(after) * 1000 : Date.parse(after) - Date.now()) || 0;
   }
@@ -20,7 +28,7 @@ export class RefusedError extends Error {
 
 /**
  * Resolves on a 2xx status. Credentials in the URL become basic authentication, and redirects are not followed. Unlike
- * `fetch`, this accepts every port. An error never contains the URL's path or credentials.
+ * `fetch`, this accepts every port. A {@link RefusedError} quotes the response, which may repeat the URL.
  */
 export function postJson(url: string, value: unknown, signal: AbortSignal): Promise<void> {
   const body = JSON.stringify(value);
@@ -33,11 +41,31 @@ export function postJson(url: string, value: unknown, signal: AbortSignal): Prom
   return new Promise((resolve, reject) => {
     request(url, { method: "POST", headers, signal, agent: false }, (response) => {
       const status = response.statusCode ?? 0;
-      if (status >= 200 && status < 300) resolve();
-      else reject(new RefusedError(response));
-      response.destroy();
+      if (status >= 200 && status < 300) {
+        resolve();
+        response.destroy();
+      } else void startOf(response).then((text) => reject(new RefusedError(response, text)));
     })
       .on("error", (error) => reject(signal.aborted ? signal.reason : error))
       .end(body);
+  });
+}
+
+/** Returns the start of a response's body, and closes the connection. Never rejects. */
+function startOf(response: IncomingMessage): Promise<string> {
+  let text = "";
+  const timer = setTimeout(() => response.destroy(), BODY_TIMEOUT_MS);
+  return new Promise((resolve) => {
+    response
+      .setEncoding("utf8")
+      .on("data", (chunk: string) => {
+        text += chunk;
+        if (text.length >= MAX_BODY_CHARACTERS) response.destroy();
+      })
+      .on("error", () => undefined)
+      .on("close", () => {
+        clearTimeout(timer);
+        resolve(text);
+      });
   });
 }

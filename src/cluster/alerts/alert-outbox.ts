@@ -1,0 +1,107 @@
+/** Delivers the pending notifications of the rules that a node owns, and records the outcomes in the table. */
+
+import { canonicalJson } from "../../base/canonical-json.js";
+import type { Receiver } from "../../job/alert-rule.js";
+import { type AlertEvent, openEvents, type RuleStatus } from "../../job/alert-status.js";
+import { type AlertContext, type AlertEffect, type AlertInput, nodeNameOf } from "./alert-events.js";
+import type { AlertTable, LiveRule } from "./alert-table.js";
+import { type Entry, notificationsEntry } from "./entries.js";
+import { type Delivery, type DeliveryError, dueSteps, eventKeyOf, unresolved } from "./notifications.js";
+
+/** Each error is replicated and stored, so a delivery records a different one at most this often. */
+const ERROR_INTERVAL_MS = 30_000;
+
+interface Sending {
+  readonly rule: LiveRule;
+  readonly event: AlertEvent;
+  readonly receiver: Receiver;
+  /** The latest error that was recorded. */
+  error?: DeliveryError;
+}
+
+export class AlertOutbox {
+  readonly #table: AlertTable;
+  readonly #write: (nowMs: number, entries: readonly Entry[]) => void;
+  readonly #emit: (effect: AlertEffect) => void;
+  readonly #sending = new Map<string, Sending>();
+
+  constructor(
+    table: AlertTable,
+    write: (nowMs: number, entries: readonly Entry[]) => void,
+    emit: (effect: AlertEffect) => void,
+  ) {
+    this.#table = table;
+    this.#write = write;
+    this.#emit = emit;
+  }
+
+  /** Starts the due deliveries of `own`, except for the rules named in `held`, and withdraws all others. */
+  deliver({ nowMs, wallMs }: AlertContext, own: readonly LiveRule[], held: ReadonlySet<string>): void {
+    const wanted = new Map<string, Sending>();
+    for (const rule of own) {
+      const all = this.#table.get("notifications", rule.name)?.value ?? [];
+      const isSilenced = this.#table.silencedUntilMs(rule.name, wallMs) !== undefined;
+      for (const { action, event, receiver: name } of dueSteps(all, isSilenced)) {
+        // A receiver that is not known yet arrives with the next sync.
+        const receiver = this.#table.get("receiver", name)?.value;
+        if (action === "drop") this.#record(nowMs, rule, event, { receiver: name, outcome: "silenced" });
+        else if (receiver === null) this.#record(nowMs, rule, event, { receiver: name, outcome: "failed" });
+        else if (receiver !== undefined) wanted.set(`${eventKeyOf(event)} ${name}`, { rule, event, receiver });
+      }
+    }
+    for (const [delivery, { receiver }] of this.#sending) {
+      // A receiver whose URL was corrected gets the pending notifications at the new URL.
+      const current = wanted.get(delivery)?.receiver;
+      if (current !== undefined && canonicalJson(current) === canonicalJson(receiver)) continue;
+      this.#sending.delete(delivery);
+      this.#emit({ kind: "withdraw", delivery });
+    }
+    for (const [delivery, sending] of wanted) {
+      const { rule, event, receiver } = sending;
+      if (this.#sending.has(delivery) || held.has(rule.name)) continue;
+      this.#sending.set(delivery, sending);
+      this.#emit({ kind: "notify", delivery, applied: rule.value, event, receiver });
+    }
+  }
+
+  attempted(context: AlertContext, { delivery, result }: AlertInput & { kind: "attempted" }): void {
+    const sending = this.#sending.get(delivery);
+    if (sending === undefined) return;
+    const { nowMs, wallMs } = context;
+    const { rule, event, receiver, error: recorded } = sending;
+    if (result.outcome !== "pending") this.#sending.delete(delivery);
+    else if (recorded && (recorded.message === result.error || wallMs - recorded.timeMs < ERROR_INTERVAL_MS)) return;
+    const error = "error" in result && { message: result.error, node: nodeNameOf(context), timeMs: Math.round(wallMs) };
+    if (error) sending.error = error;
+    this.#record(nowMs, rule, event, { receiver: receiver.name, outcome: result.outcome, ...(error && { error }) });
+  }
+
+  /** Repeats a rule's open events. Those that are not in the table yet are left out, because they are not replicated. */
+  refresh({ name, value: applied }: LiveRule, status: RuleStatus): void {
+    const keys = new Set(this.#table.get("notifications", name)?.value.map(({ event }) => eventKeyOf(event)));
+    const events = openEvents(status).filter((event) => keys.has(eventKeyOf(event)));
+    for (const receiverName of events.length === 0 ? [] : applied.rule.notify) {
+      const receiver = this.#table.get("receiver", receiverName)?.value;
+      if (receiver) this.#emit({ kind: "refresh", applied, events, receiver });
+    }
+  }
+
+  /** Resolves the open episodes of a rule that is being deleted. No other node takes these deliveries over. */
+  resolveAll(tickMs: number, name: string): void {
+    const applied = this.#table.rule(name)?.value;
+    const tasks = new Map<string, AlertEffect>();
+    for (const { event: start, deliveries } of unresolved(this.#table.get("notifications", name)?.value ?? [])) {
+      const event = { state: "resolved", tickMs, alert: start.alert } as const;
+      for (const sent of deliveries.filter(({ outcome }) => outcome === "sent")) {
+        const receiver = this.#table.get("receiver", sent.receiver)?.value;
+        const delivery = `${eventKeyOf(event)} ${sent.receiver}`;
+        if (applied && receiver) tasks.set(delivery, { kind: "notify", delivery, applied, event, receiver });
+      }
+    }
+    for (const task of tasks.values()) this.#emit(task);
+  }
+
+  #record(nowMs: number, { name, epoch }: LiveRule, event: AlertEvent, delivery: Delivery): void {
+    this.#write(nowMs, [notificationsEntry(name, epoch, [{ event, deliveries: [delivery] }])]);
+  }
+}
