@@ -1,6 +1,8 @@
 import { DiscardPolicy, jetstreamManager } from "@nats-io/jetstream";
+import { nanos } from "@nats-io/transport-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { publishOnce } from "../../src/node/adapters/nats/client.js";
+import { eventually } from "./node-process.js";
 import { hasNats, QueueCluster } from "./queue-cluster.js";
 
 describe.skipIf(!hasNats)("a NATS server (skipped without the nats-server program)", () => {
@@ -36,6 +38,23 @@ describe.skipIf(!hasNats)("a NATS server (skipped without the nats-server progra
     expect(
       cases.map(([id]) => results.find((result) => (id === undefined ? /^2-\d+$/.test(result.id) : result.id === id))),
     ).toMatchObject(cases.map(([, , result]) => result));
+  });
+
+  test("a repeated ID is the same job if its request is the same, and a conflict otherwise", async () => {
+    const manager = await jetstreamManager(cluster.connection);
+    expect((await manager.streams.info("logmr-jobs")).config.duplicate_window).toBe(nanos(100));
+    const run = async (sql: string) => {
+      const body = JSON.stringify({ sql, inputs: ["web:"], since: "50y" });
+      await eventually(async () => {
+        const seen = await manager.jetstream().publish("logmr.jobs", body, { msgID: "repeated" });
+        return { ...(!seen.duplicate && { found: true }), seen };
+      });
+      return await cluster.takeResults();
+    };
+    const original = await run("SELECT count(*) AS lines");
+    expect(original).toMatchObject([{ rows: [{ lines: 2000 }] }]);
+    expect(await run("SELECT count(*) AS lines")).toEqual(original);
+    expect(await run("SELECT max(n)")).toMatchObject([{ error: { code: "key-conflict" } }]);
   });
 
   test("a notification reaches a subject, and wrong credentials are an error", async () => {

@@ -5,17 +5,18 @@
 
 import { isoTime } from "../../base/iso-time.js";
 import { messageOf } from "../../base/message-of.js";
-import type { JobRequest } from "../../job/request.js";
+import { type JobRequest, jobIdOf } from "../../job/request.js";
+import type { JobStatus } from "../../job/status.js";
 import type { Clock } from "../../ports/clock.js";
 import type { Log } from "../../ports/log.js";
 import type { AuditEntry } from "../data-dir/audit-log.js";
 import type { FinishedJob, NodeService, SubmitRefusal, Submitted } from "../node-service.js";
 import type { QueueConfig } from "../settings/config.js";
 import type { Broker, QueueMessage } from "./broker.js";
-import { errorText, QueueError, requestOf, resultText, subjectToken } from "./queue-messages.js";
+import { errorText, QueueError, requestOf, requestOfRetry, resultText, subjectToken } from "./queue-messages.js";
 
 export interface QueuePorts {
-  readonly node: Pick<NodeService, "submit" | "result" | "isReady">;
+  readonly node: Pick<NodeService, "submit" | "status" | "result" | "isReady">;
   readonly openBroker: () => Promise<Broker>;
   readonly isRevoked: (user: string) => boolean;
   readonly audit: (entry: AuditEntry) => void;
@@ -128,7 +129,10 @@ export class JobQueue {
     }
     const request = { ...requestOf(message), submitter };
     for (let attempt = 1; ; attempt += 1) {
-      const { status, table } = await this.#runJob(attempt === 1 ? id : `${id}\n${attempt}`, request);
+      const key = attempt === 1 ? id : `${id}\n${attempt}`;
+      const { status, table } = await this.#runJob(key, request).catch((error: unknown) =>
+        this.#joinOriginal(key, message, error),
+      );
       if (table !== undefined) return resultText(id, status, table, maxResultBytes);
       if (status.state === "CANCELLED") throw new QueueError("canceled", "the job was canceled", status.id);
       if (status.isQueryInvalid === true || attempt === MAX_JOBS_PER_MESSAGE) {
@@ -139,6 +143,19 @@ export class JobQueue {
         );
       }
     }
+  }
+
+  /** A publisher's retry conflicts with its original if the request has an age. Rethrows every other error. */
+  async #joinOriginal(clientKey: string, message: QueueMessage, error: unknown): Promise<FinishedJob> {
+    if (!(error instanceof QueueError && error.code === "key-conflict")) throw error;
+    const { submitter } = this.#config;
+    const jobId = jobIdOf(clientKey, submitter.name);
+    const original = await new Promise<JobStatus | undefined>((resolve) => this.#ports.node.status(jobId, resolve));
+    // The original is still being planned.
+    if (original === undefined) throw new QueueError("job-lost", error.message);
+    const request = requestOfRetry(message, original.selection ?? {});
+    if (request === undefined) throw error;
+    return await this.#runJob(clientKey, { ...request, submitter });
   }
 
   async #runJob(clientKey: string, request: JobRequest): Promise<FinishedJob> {

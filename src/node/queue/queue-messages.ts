@@ -6,7 +6,7 @@ import { jsonLabels, jsonObject, suggestion } from "../../engine/front/display.j
 import { parseInZone } from "../../engine/front/time.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest } from "../../job/request.js";
 import type { LazyResultTable } from "../../job/result.js";
-import type { JobStatus } from "../../job/status.js";
+import type { JobSelection, JobStatus } from "../../job/status.js";
 import type { QueueMessage } from "./broker.js";
 
 /** Becomes the `error` of a result. */
@@ -25,6 +25,9 @@ const KEYS = ["sql", "inputs", "since", "until", "format", "allowIncomplete"];
 const MAX_BODY_BYTES = 128 * 1024;
 /** Leaves room for the number of an attempt in a client key. */
 const MAX_ID_BYTES = 200;
+
+/** A message that is repeated within this time is a retry. This is JetStream's default duplicate window. */
+const RETRY_WINDOW_MS = 120_000;
 
 const malformed = (problem: string): QueueError => new QueueError("malformed-message", problem);
 
@@ -61,6 +64,14 @@ export function requestOf({
     ...{ sql, allowIncomplete, deadlineMs: DEFAULT_DEADLINE_MS, maxResultBytes: DEFAULT_MAX_RESULT_BYTES },
     ...definedOnly({ format, sinceMs, untilMs, inputs: inputs.length === 0 ? undefined : inputs }),
   };
+}
+
+/** Returns the request with its ages counted as in `original`, or undefined if the message cannot be a retry of it. */
+export function requestOfRetry(message: QueueMessage, original: JobSelection): JobRequest | undefined {
+  const request = requestOf(message);
+  const shiftsMs = (["sinceMs", "untilMs"] as const).map((key) => Number(request[key]) - Number(original[key]));
+  const shiftMs = shiftsMs.find((ms) => ms !== 0 && Math.abs(ms) <= RETRY_WINDOW_MS);
+  return shiftMs === undefined ? undefined : requestOf({ ...message, publishedMs: message.publishedMs - shiftMs });
 }
 
 function fieldsOf(body: string): Readonly<Record<string, unknown>> {

@@ -44,6 +44,7 @@ async function deliver({ outcomes = [], deliveries = 1, isRevoked = false, canPu
     {
       node: {
         isReady: () => true,
+        status: vi.fn(),
         submit(key, _, done) {
           const outcome = outcomes[keys.push(key) - 1] ?? FAILED;
           done("code" in outcome ? outcome : { jobId: key as JobId, copies: 1 });

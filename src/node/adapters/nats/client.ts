@@ -106,6 +106,8 @@ const FLUSH_MS = 1_000;
 const RESULT_RETENTION_MS = 7 * 86_400_000;
 /** A result that is published again within this time, because its node died before the acknowledgment, is dropped. */
 const RESULT_DUPLICATE_WINDOW_MS = 3_600_000;
+/** The shortest that the server allows. It drops a repeated ID even with another request, which must get `key-conflict`. */
+const JOB_DUPLICATE_WINDOW_MS = 100;
 /** The part of the server's maximum payload that is left for headers. */
 const HEADER_BYTES = 1024;
 
@@ -136,7 +138,10 @@ export async function openBroker({ url, name, credentials }: BrokerOptions): Pro
       }),
     );
     await unlessFound(streams.info(jobs), () =>
-      streams.add({ name: jobs, subjects: [`${name}.jobs`], retention: RetentionPolicy.Workqueue }),
+      streams.add({
+        ...{ name: jobs, subjects: [`${name}.jobs`], retention: RetentionPolicy.Workqueue },
+        duplicate_window: nanos(JOB_DUPLICATE_WINDOW_MS),
+      }),
     );
     await unlessFound(consumers.info(jobs, name), () =>
       consumers.add(jobs, { durable_name: name, ack_policy: AckPolicy.Explicit, ack_wait: nanos(ACK_WAIT_MS) }),
