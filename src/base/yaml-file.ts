@@ -17,7 +17,35 @@ export class YamlError extends Error {
   override readonly name = "YamlError";
 }
 
+/** A Markdown code fence. Inside a YAML value, it would be indented. */
+const FENCE = /^(?:```|~~~)/;
+/** The no-break, typographic and ideographic spaces, which web pages and word processors substitute for spaces. */
+const UNUSUAL_SPACE = /[\u00a0\u2000-\u200a\u202f\u205f\u3000]/g;
+/** A line's indentation, list markers and key, with the space after them. `\s` includes the unusual spaces. */
+const STRUCTURE = /^\s*(?:-\s+)*(?:[\w.-]+\s*:(?:\s+|$))?/;
+const QUOTED_OR_SPACE = /"(?:[^"\\]|\\.)*"|'[^']*'|\s/g;
+
+/** Undoes what copying does to YAML: a code fence around it, and unusual spaces outside values. Keeps line numbers. */
+function withoutPasteDamage(text: string): string {
+  const lines = text.replace(/^\uFEFF/, "").split(/\r\n?|\n/);
+  const hasText = (line: string): boolean => line.trim() !== "";
+  const ends = [lines.findIndex(hasText), lines.findLastIndex(hasText)];
+  const plain = (part: string): string => part.replace(UNUSUAL_SPACE, " ");
+  const repaired = lines.map((line, index) => {
+    if (ends.includes(index) && FENCE.test(line)) return "";
+    const [start, end] = [STRUCTURE.exec(line)?.[0].length ?? 0, line.trimEnd().length];
+    if (start >= end) return plain(line);
+    const value = line.slice(start, end);
+    const isFlow = /^[[{].*[\]}]$/.test(value);
+    const flow = isFlow && value.replace(QUOTED_OR_SPACE, (part) => (part.length === 1 ? plain(part) : part));
+    return plain(line.slice(0, start)) + (flow || value) + plain(line.slice(end));
+  });
+  return repaired.join("\n");
+}
+
 export class YamlFile {
+  /** The text to which the ranges of nodes refer. */
+  readonly source: string;
   /** Null for an empty file. */
   readonly contents: Node | null;
   readonly #path: string;
@@ -27,11 +55,19 @@ export class YamlFile {
   /** Throws a {@link YamlError} for invalid YAML. */
   constructor(path: string, content: string) {
     this.#path = path;
-    const document = parseDocument(content, { lineCounter: this.#lines });
+    this.source = withoutPasteDamage(content);
+    const document = parseDocument(this.source, { lineCounter: this.#lines });
     this.#document = document;
+    const fence = this.source.search(new RegExp(FENCE, "m"));
+    if (fence >= 0) throw this.mistake(fence, "this line is a Markdown code fence; keep only the YAML in the file");
     const [error] = document.errors;
     if (error !== undefined) throw this.mistake(error.pos[0], error.message.split("\n")[0] ?? "");
     this.contents = document.contents;
+  }
+
+  /** Returns the whole file as JavaScript values. */
+  toJs(): unknown {
+    return this.#document.toJS();
   }
 
   /** Returns the entries of a mapping. `expected` describes the mapping in an error. */

@@ -9,8 +9,8 @@ import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { CommanderError } from "commander";
-import { parse as parseYaml } from "yaml";
 import { messageOf } from "../base/message-of.js";
+import { YamlError, YamlFile } from "../base/yaml-file.js";
 import { EXIT } from "../client/exit-codes.js";
 import { type LeveledLog, openStderrLog } from "../node/adapters/log/stderr-log.js";
 import { RetiredError } from "../node/data-dir/retired-node.js";
@@ -59,9 +59,10 @@ function fileSettings(path: string): SettingSource {
   const label = (name: string): string => `"${name}" in ${path}`;
   let content: unknown;
   try {
-    content = parseYaml(readFileSync(path, "utf8"));
+    content = new YamlFile(path, readFileSync(path, "utf8")).toJs();
   } catch (error) {
-    throw new ConfigError("unreadable", `cannot read the configuration file ${path}: ${messageOf(error)}`);
+    const place = error instanceof YamlError ? "" : `${path}: `;
+    throw new ConfigError("unreadable", `cannot read the configuration file ${place}${messageOf(error)}`);
   }
   if (content === null) return { label, values: {} };
   if (typeof content === "object" && "token" in content && (statSync(path).mode & 0o004) !== 0) {

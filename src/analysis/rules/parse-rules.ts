@@ -37,9 +37,8 @@ const RULE_KEYS = [
 
 /** Throws a YamlError with the line of the first mistake. */
 export function parseRules(path: string, text: string, options: ParseOptions = {}): RuleSet {
-  const content = text.replace(/^\uFEFF/, "").replace(/\r\n?/g, "\n");
-  const isTooLarge = content.length > MAX_FILE_CHARACTERS;
-  const yaml = new YamlFile(path, isTooLarge ? "" : content);
+  const isTooLarge = text.length > MAX_FILE_CHARACTERS;
+  const yaml = new YamlFile(path, isTooLarge ? "" : text);
   if (isTooLarge) throw yaml.mistake(0, "the file is larger than 1 MiB; split it");
   if (yaml.contents === null) throw yaml.mistake(0, 'the file is empty; expected "rules" or "receivers"');
   const file = new Mapping(yaml, yaml.contents, "a rules file", ["rules", "receivers"]);
@@ -49,7 +48,7 @@ export function parseRules(path: string, text: string, options: ParseOptions = {
   const known = knownReceivers === undefined && names.length === 0 ? undefined : names;
   const rules = namedItems(file, "rules", "a rule", RULE_KEYS).map((rule) => ({
     ...parseRule(rule, known, hasInputs),
-    yaml: linesOf(content, rule.node),
+    yaml: linesOf(yaml.source, rule.node),
   }));
   return { rules, receivers };
 }
