@@ -1,13 +1,15 @@
 /**
  * `npm test`: builds, runs tests, and prints the totals on one line. Runs the quick suite unless the arguments name test files
- * or start with `--suite=slow` or `--suite=full`. All other arguments go to vitest.
+ * or start with `--suite=slow` or `--suite=full`. All other arguments go to vitest. If `LOGMR_EXPECTED_SKIPS` names a
+ * list, any other skipped test is a failure.
  */
 
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { root, setUp } from "./build/setup.mjs";
+import { slowestFiles, unexpectedSkips } from "./build/test-report.mjs";
 
 setUp();
 const args = process.argv.slice(2);
@@ -31,12 +33,26 @@ const outcome = spawnSync(process.execPath, [...vitest, ...args], {
   env: { ...process.env, LOGMR_SUITE: suite },
   stdio: "inherit",
 });
-try {
-  const { numPassedTests, numFailedTests, numPendingTests } = JSON.parse(readFileSync(summary, "utf8"));
-  process.stdout.write(`${numPassedTests} passed, ${numFailedTests} failed, ${numPendingTests} skipped\n`);
-} catch {
+const report = existsSync(summary) ? JSON.parse(readFileSync(summary, "utf8")) : undefined;
+rmSync(results, { recursive: true, force: true });
+if (report === undefined) {
   process.stderr.write("The test runner did not write a summary.\n");
-} finally {
-  rmSync(results, { recursive: true, force: true });
+  process.exit(outcome.status || 1);
+}
+
+if (suite !== undefined) process.stdout.write(`The slowest files:\n${slowestFiles(report, root).join("\n")}\n`);
+process.stdout.write(
+  `${report.numPassedTests} passed, ${report.numFailedTests} failed, ${report.numPendingTests} skipped\n`,
+);
+const list = process.env.LOGMR_EXPECTED_SKIPS;
+const conditions = [
+  process.getuid?.() === 0 ? "root" : "not root",
+  existsSync(process.env.LOGMR_REAL_LOGS ?? join(root, "../shared/data")) ? "real logs" : "no real logs",
+];
+const unexpected =
+  list === undefined ? [] : unexpectedSkips(report, root, JSON.parse(readFileSync(list, "utf8")), conditions);
+if (unexpected.length > 0) {
+  process.stderr.write(`These tests were skipped, but ${list} does not list them:\n${unexpected.join("\n")}\n`);
+  process.exit(1);
 }
 process.exit(outcome.status ?? 1);

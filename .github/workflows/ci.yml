@@ -1,20 +1,52 @@
+# A push runs every stage on one version of Node, and the quick suite on the others.
+# The nightly run and a tag run every stage on every version.
 name: ci
 on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 3 * * *"
   workflow_call:
+permissions:
+  contents: read
 jobs:
-  check:
+  stages:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        node: ${{ fromJSON((github.event_name == 'schedule' || github.ref_type == 'tag') && '["20", "22", "24", "26"]' || '["24"]') }}
+        job:
+          - { stages: static quick release, shard: 1/1 }
+          - { stages: e2e, shard: 1/2 }
+          - { stages: e2e, shard: 2/2 }
+          - { stages: long, shard: 1/1 }
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+        with:
+          node-version: ${{ matrix.node }}
+          cache: npm
+      - name: Install micromamba with the runner's Miniconda
+        run: |
+          "$CONDA/bin/conda" create --quiet --yes --prefix "$RUNNER_TEMP/mamba" --override-channels --channel conda-forge micromamba
+          echo "$RUNNER_TEMP/mamba/bin" >>"$GITHUB_PATH"
+      - run: bash .ci/run ${{ matrix.job.stages }}
+        env:
+          SHARD: ${{ matrix.job.shard }}
+  quick:
+    if: github.event_name != 'schedule' && github.ref_type != 'tag'
     runs-on: ubuntu-latest
     strategy:
       fail-fast: false
       matrix:
-        node: ["20", "22", "24", "26"]
+        node: ["20", "22", "26"]
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      - run: bash .ci/run
+      - run: bash .ci/run quick

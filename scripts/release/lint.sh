@@ -23,4 +23,4 @@ helm lint --quiet --strict --kube-version 1.30.0 $chart --values deploy/helm/all
 # Unlike helm lint, this fails if a required value is missing.
 helm template --kube-version 1.30.0 $chart --values deploy/helm/all-features.yaml >/dev/null
 actionlint
-shellcheck --severity=warning scripts/release/*.sh deploy/packages/hooks.sh deploy/systemd/logmr-join
+shellcheck --severity=warning scripts/release/*.sh deploy/packages/hooks.sh deploy/systemd/logmr-join .ci/run .ci/tools.sh

@@ -1,6 +1,6 @@
 /**
- * Runs alongside nodes of a released version, and on their data directories. Needs a build of that version:
- * `LOGMR_RELEASED=/path/to/it npx vitest run test/e2e/released-nodes.test.ts`.
+ * Runs alongside nodes of release 0.1, and on their data directories. Needs a build of that version:
+ * `LOGMR_RELEASED_0_1=/path/to/it npx vitest run test/e2e/nodes-of-0.1.test.ts`.
  */
 
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { eventually, type NodeProcess, Processes, runClient } from "./node-process.js";
 
-const RELEASED = process.env.LOGMR_RELEASED;
+const RELEASED = process.env.LOGMR_RELEASED_0_1;
 const LINE = '10.0.0.1 - - [10/Oct/2024:13:55:36 +0000] "GET / HTTP/1.1" 200 7 "-" "agent"\n';
 const COUNT = "SELECT count(*) AS lines FROM 'web:*.log'";
 const LINES = { one: 100, two: 20, three: 3, alone: 100 } as const;
@@ -49,7 +49,7 @@ async function stop(node: NodeProcess): Promise<void> {
   await node.ended;
 }
 
-describe.skipIf(RELEASED === undefined)("With nodes of a released version (skipped without LOGMR_RELEASED)", () => {
+describe.skipIf(RELEASED === undefined)("With nodes of release 0.1 (skipped without LOGMR_RELEASED_0_1)", () => {
   test(
     "no result is incomplete during an upgrade, even if the first new node restarts",
     async () => {

@@ -1,0 +1,75 @@
+# shellcheck shell=bash
+# Installs the programs that tests use. Sourced by .ci/run, which sets $tools to a temporary directory.
+: "${tools:?}"
+export PATH="$PATH:/usr/sbin:$tools/usr/bin:$tools/usr/sbin:$tools/conda/bin"
+servers=(prometheus promtool prometheus-alertmanager nats-server)
+
+works() { "$1" --version >/dev/null 2>&1; }
+has_browser() { works chromium || works chromium-browser || works google-chrome; }
+as_root() { if [ "$(id -u)" = 0 ]; then "$@"; else sudo --non-interactive "$@"; fi; }
+apt_get() { as_root env DEBIAN_FRONTEND=noninteractive timeout 600 apt-get -qq -o Acquire::Retries=3 "$@"; }
+fail() { echo "CI needs $1, but it could not be installed" >&2; exit 1; }
+
+install_debian_tools() {
+  packages=()
+  has_browser || packages+=(chromium fonts-dejavu-core)
+  works goaccess || packages+=(goaccess)
+  works logrotate || packages+=(logrotate)
+  works age || packages+=(age)
+  works zstd || packages+=(zstd)
+  works curl || packages+=(curl)
+  works xz || packages+=(xz-utils)
+  command -v bzip2 >/dev/null || packages+=(bzip2)
+  missing=${#packages[@]}
+  for tool in "${servers[@]}" systemd-journal-remote; do works "$tool" || missing=1; done
+  if [ "$missing" -gt 0 ]; then apt_get update; fi
+  if [ ${#packages[@]} -gt 0 ]; then apt_get install --yes --no-install-recommends "${packages[@]}" >/dev/null; fi
+  for tool in "${servers[@]}"; do
+    # Extracted instead of installed, because the package would start a server. Some distributions ship promtool with prometheus.
+    works "$tool" || (cd "$tools" && apt-get -qq download "$tool" && dpkg-deb --extract "$tool"_*.deb .)
+  done
+  # Debian's Alertmanager does not start without its templates at this fixed path.
+  local templates=/usr/share/prometheus/alertmanager
+  if [ -d "$tools$templates" ] && [ ! -f "$templates/default.tmpl" ]; then
+    as_root install -D --mode=644 --target-directory="$templates" "$tools$templates"/*.tmpl
+  fi
+  works systemd-journal-remote || extract_journal_tools
+}
+
+# Extracted with their missing dependencies, because installing them may upgrade the machine's systemd.
+extract_journal_tools() {
+  local root=$tools/systemd libraries program
+  mkdir -p "$root" "$tools/usr/bin"
+  apt-get --simulate install --reinstall --no-install-recommends systemd systemd-journal-remote | awk '$1 == "Inst" { print $2 }' |
+    (cd "$root" && xargs apt-get -qq download)
+  for package in "$root"/*.deb; do dpkg-deb --extract "$package" "$root"; done
+  libraries=$(find "$root" -name 'lib*.so*' -printf '%h\n' | sort -u | paste -sd:)
+  for program in journalctl systemd-journal-remote; do
+    printf '#!/bin/sh\nLD_LIBRARY_PATH=%s exec %s "$@"\n' "$libraries" "$(find "$root" -type f -name "$program" -perm -u+x)" >"$tools/usr/bin/$program"
+    chmod +x "$tools/usr/bin/$program"
+  done
+}
+
+# Debian has neither SeaweedFS nor Consul.
+install_conda_tools() {
+  local packages=()
+  command -v weed >/dev/null || packages+=(seaweedfs)
+  command -v consul >/dev/null || packages+=(consul)
+  [ ${#packages[@]} -gt 0 ] || return 0
+  command -v micromamba >/dev/null || fail "${packages[*]} (install micromamba first)"
+  timeout 600 micromamba create --quiet --yes --prefix "$tools/conda" --channel conda-forge "${packages[@]}" >/dev/null
+}
+
+install_python_grpc() {
+  python3 -m venv "$tools/python"
+  timeout 600 "$tools/python/bin/pip" install --quiet --disable-pip-version-check --only-binary :all: grpcio
+}
+export LOGMR_TEST_PYTHON=$tools/python/bin/python
+
+install_tools() {
+  install_conda_tools
+  install_debian_tools
+  install_python_grpc
+  has_browser || fail Chromium
+  for tool in goaccess logrotate age zstd journalctl systemd-journal-remote consul "${servers[@]}"; do works "$tool" || fail "$tool"; done
+}
