@@ -13,10 +13,17 @@ export interface AnalysisRequest {
   readonly untilMs?: number;
 }
 
+export interface QueryAnswer {
+  readonly table: ResultTable;
+  /** The number of groups before HAVING and LIMIT. */
+  readonly groups: number;
+}
+
 export interface AnalysisResult {
   readonly table: ResultTable;
-  /** The results of {@link AnalysisRequest.also}, in order. `groups` is counted before HAVING and LIMIT. */
-  readonly also: readonly { readonly table: ResultTable; readonly groups: number }[];
+  readonly stats: Pick<QueryAnswer, "groups">;
+  /** The results of {@link AnalysisRequest.also}, in order. */
+  readonly also: readonly QueryAnswer[];
 }
 
 /** @public Runs a query over the inputs of an analysis and buffers its rows. The caller keeps track of notes and coverage. */

@@ -1,12 +1,13 @@
 /**
  * The access report. Every panel is a SQL query. This directory defines the queries, shapes their results into one
- * model, and renders the model for a terminal, as HTML or as JSON. The caller supplies a {@link QueryRunner} that
+ * model, and renders the model for a terminal, as HTML or as JSON. The caller supplies a {@link RunQuery} that
  * executes them.
  */
 
+import { runNamed } from "../analysis/run-named.js";
+import type { QueryAnswer, RunQuery } from "../analysis/run-query.js";
 import type { WhyRequest, WhyResult } from "../analysis/why/why-model.js";
 import { assert } from "../base/assert.js";
-import type { ResultTable } from "../job/result.js";
 import { type AnswerRow, rowsOf } from "./answer-rows.js";
 import type { AccessReport, Panel, PanelRow } from "./report-model.js";
 import { type QueryName, type QueryParameters, reportQueries } from "./report-queries.js";
@@ -15,18 +16,6 @@ import { type HourOfTraffic, hoursOfDayPanel, timelinePanel } from "./timeline.j
 import type { MissingEvidence } from "./verdict/evidence.js";
 import { visitorFigures } from "./visitor-panels.js";
 
-export interface QueryAnswer {
-  readonly table: ResultTable;
-  /** Number of groups before HAVING and LIMIT. */
-  readonly groups: number;
-}
-
-/**
- * Runs several queries over the same files and returns their results in order. `isTimeless` ignores the report's time
- * range.
- */
-export type QueryRunner = (queries: readonly string[], isTimeless?: boolean) => Promise<readonly QueryAnswer[]>;
-
 export interface ReportOptions extends QueryParameters {
   /** Display names of the files. */
   readonly files: readonly string[];
@@ -34,6 +23,8 @@ export interface ReportOptions extends QueryParameters {
   readonly areExamplesBare?: boolean;
   /** Returns the display name of a file. Defaults to its path. */
   readonly nameOfFile?: (path: string) => string;
+  /** Ignores the report's time range. By default, the report's own runner is used. */
+  readonly runAllTime?: RunQuery;
   /** Runs `why` for an anomaly. Without it, findings name no cause. */
   readonly explain?: ((request: WhyRequest) => Promise<WhyResult>) | undefined;
   /** SQL for a message log's duration field, in milliseconds. */
@@ -44,16 +35,12 @@ export interface ReportOptions extends QueryParameters {
 
 /** Collects the report without its verdict, and runs additional queries in the same scan. */
 export async function collectWith<Name>(
-  run: QueryRunner,
+  run: RunQuery,
   options: ReportOptions,
   more: ReadonlyMap<Name, string>,
 ): Promise<{ readonly report: Omit<AccessReport, "verdict">; readonly more: ReadonlyMap<Name, QueryAnswer> }> {
-  const queries = reportQueries(options);
-  const answers = await run([...queries.values(), ...more.values()]);
-  const named = <Key>(names: Iterable<Key>, found: readonly QueryAnswer[]): ReadonlyMap<Key, QueryAnswer> =>
-    new Map([...names].flatMap((name, index) => (found[index] ? [[name, found[index]] as const] : [])));
-  const report = shapeReport(named(queries.keys(), answers), options);
-  return { report, more: named(more.keys(), answers.slice(queries.size)) };
+  const answers = await runNamed(run, { panels: reportQueries(options), more });
+  return { report: shapeReport(answers.panels, options), more: answers.more };
 }
 
 type Answers = ReadonlyMap<QueryName, QueryAnswer>;

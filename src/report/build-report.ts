@@ -9,7 +9,7 @@ import type { BufferedQuery, ClientOptions, QueryResult, Snapshot, TimeRange } f
 import { extentOf } from "../job/extent.js";
 import { mayHaveOtherRecords } from "../planner/access-logs.js";
 import { isAccessLog } from "../sources/model/format-fields.js";
-import type { QueryRunner, ReportOptions } from "./access-report.js";
+import type { ReportOptions } from "./access-report.js";
 import { collectPage } from "./collect-page.js";
 import { collectReport } from "./collect-report.js";
 import type { Cube } from "./cube/cube.js";
@@ -68,12 +68,14 @@ export async function buildReport(snapshot: Snapshot, request: ReportRequest): P
   const isCostly = request.isLive && bytes >= MAX_LIVE_BYTES_FOR_CONTEXT;
   let missing: readonly MissingEvidence[] = [];
   let omissions: readonly string[] = [];
+  const query = isMixed ? notingOtherRecords(snapshot.query, request.where) : snapshot.query;
   const options: ReportOptions = {
     ...{ fields, top, where, isAnonymous },
     files: snapshot.names,
     nameOfFile: snapshot.nameOfFile,
     timeZone: usesLogZone ? await offsetOfLog(snapshot.peek) : timeZone,
     areExamplesBare: isCostly,
+    runAllTime: runnerOf(query, {}),
     // A cause may be a personal name or an address.
     explain:
       isAnonymous || isCostly
@@ -88,7 +90,6 @@ export async function buildReport(snapshot: Snapshot, request: ReportRequest): P
     areVisitorsEstimated: bytes > MAX_BYTES_FOR_EXACT_VISITORS,
     missingInput: () => missing,
   };
-  const query = isMixed ? notingOtherRecords(snapshot.query, request.where) : snapshot.query;
   const run = runnerOf(query, range, (result) => {
     missing = missingInput(missingText(result.status), result.notes);
     omissions = omissionNotes(result.notes);
@@ -138,22 +139,22 @@ async function durationOf(query: BufferedQuery): Promise<string | undefined> {
   return durationsOf(columns.filter(({ type }) => type !== "string"))[0]?.sql;
 }
 
-function runnerOf(query: BufferedQuery, range: TimeRange, onFirst?: (result: QueryResult) => void): QueryRunner {
+function runnerOf(query: BufferedQuery, range: TimeRange, onFirst?: (result: QueryResult) => void): RunQuery {
   let isFirst = true;
-  return async ([sql = "", ...also], ignoresRange = false) => {
-    const result = await query({ sql, also, ...(ignoresRange ? {} : range) });
+  return async ({ sql, also = [] }) => {
+    const result = await query({ sql, also, ...range });
     if (isFirst) onFirst?.(result);
     isFirst = false;
-    return [{ table: result.table, groups: result.stats.groups }, ...result.also];
+    return result;
   };
 }
 
 /** Runs each panel in its own scan, so that an error can be attributed to it. */
-async function runPanels(run: QueryRunner, panels: readonly PanelQuery[]): Promise<readonly CustomPanel[]> {
+async function runPanels(run: RunQuery, panels: readonly PanelQuery[]): Promise<readonly CustomPanel[]> {
   const results: CustomPanel[] = [];
   for (const { title, sql, chart, locate } of panels) {
-    const [result] = await run([sql]).catch((error: unknown) => Promise.reject(locate(error)));
-    if (result !== undefined) results.push({ title, chart, table: result.table });
+    const { table } = await run({ sql }).catch((error: unknown) => Promise.reject(locate(error)));
+    results.push({ title, chart, table });
   }
   return results;
 }

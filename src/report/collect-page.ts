@@ -1,7 +1,9 @@
 /** Collects the data of the HTML page: the report, and the cube that is used to filter its panels. */
 
+import { runNamed, runnerFrom } from "../analysis/run-named.js";
+import type { QueryAnswer, RunQuery } from "../analysis/run-query.js";
 import { fitWidth } from "../base/safe-text.js";
-import { collectWith, type QueryRunner, type ReportOptions } from "./access-report.js";
+import { collectWith, type ReportOptions } from "./access-report.js";
 import { rowsOf } from "./answer-rows.js";
 import { collectCube } from "./cube/collect-cube.js";
 import type { Cube } from "./cube/cube.js";
@@ -19,7 +21,7 @@ const LONGEST_UNPARSED_LINE = 2000;
  * without timestamps has no cube. Rethrows errors of the runners.
  */
 export async function collectPage(
-  run: QueryRunner,
+  run: RunQuery,
   options: ReportOptions,
   command: Pick<Cube, "arguments" | "range" | "from">,
   sample?: LogSample,
@@ -30,7 +32,7 @@ export async function collectPage(
   const sql = `SELECT _raw FROM unparsed() LIMIT ${Math.min(MAX_UNPARSED_LINES, report.summary.unparsed)}`;
   // Unparsed lines cannot be anonymized.
   const areLinesShown = report.summary.unparsed > 0 && options.isAnonymous !== true;
-  const [unparsed] = !areLinesShown ? [] : await run([sql], true);
+  const unparsed = areLinesShown ? await (options.runAllTime ?? run)({ sql }) : undefined;
   const unparsedLines =
     unparsed === undefined
       ? []
@@ -53,18 +55,18 @@ export async function collectPage(
 }
 
 /** Returns a runner that batches concurrent calls into one scan. */
-function scanTogether(run: QueryRunner): QueryRunner {
+function scanTogether(run: RunQuery): RunQuery {
   let queries: string[] = [];
-  let answers: ReturnType<QueryRunner> | undefined;
-  return async (some) => {
+  let answers: Promise<readonly QueryAnswer[]> | undefined;
+  return runnerFrom(async (some) => {
     const from = queries.length;
     queries.push(...some);
     answers ??= Promise.resolve().then(() => {
       const all = queries;
       queries = [];
       answers = undefined;
-      return run(all);
+      return runNamed(run, all);
     });
     return (await answers).slice(from, from + some.length);
-  };
+  });
 }

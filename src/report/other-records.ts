@@ -1,5 +1,6 @@
 /** A structured access log can also contain records that are not requests, such as the server's start-up messages. */
 
+import { IS_ERROR } from "../analysis/error-conditions.js";
 import type { BufferedQuery, Snapshot } from "../client/query-client.js";
 import { noteOf } from "../job/note.js";
 import { rowsOf } from "./answer-rows.js";
@@ -26,7 +27,7 @@ export async function hasEnoughRequests({ query }: Snapshot): Promise<boolean> {
 
 /** Makes each scan also count the records that are not requests and satisfy `where`, and adds a note on them. */
 export function notingOtherRecords(query: BufferedQuery, where: string | undefined): BufferedQuery {
-  const columns = ["count(*) AS records", "count_if(_level IN ('error', 'fatal')) AS errors"];
+  const columns = ["count(*) AS records", `count_if(${IS_ERROR}) AS errors`];
   const counts = select({ where }, columns, { where: `NOT (${IS_REQUEST})`, tail: "" });
   let isFirst = true;
   return async (request) => {

@@ -4,21 +4,23 @@
  * if the whole log leads to the identical query.
  */
 
-import { collectWith, type QueryAnswer, type QueryRunner, type ReportOptions } from "./access-report.js";
+import { listQueries, runNamed, runnerFrom } from "../analysis/run-named.js";
+import type { QueryAnswer, RunQuery } from "../analysis/run-query.js";
+import { collectWith, type ReportOptions } from "./access-report.js";
 import type { CellShape } from "./cube/cube-queries.js";
 import { cubeQueries, shapeOf } from "./cube/cube-shape.js";
 import { rankingQueries } from "./cube/notable-members.js";
 import { verdictQueries } from "./verdict/collect-verdict.js";
 
 export interface LogSample {
-  readonly run: QueryRunner;
+  readonly run: RunQuery;
   /** Fraction of the log in the sample, from 0 to 1. */
   readonly share: number;
 }
 
 interface Speculation {
   /** A runner that includes the predicted queries in its first scan. */
-  readonly run: QueryRunner;
+  readonly run: RunQuery;
   /** The predicted cube shape. */
   readonly shape?: CellShape | undefined;
 }
@@ -28,7 +30,7 @@ const MIN_REQUESTS = 5000;
 
 /** `isPage` also predicts the cube's queries. Rethrows errors of the runners. */
 export async function speculate(
-  run: QueryRunner,
+  run: RunQuery,
   sample: LogSample | undefined,
   options: ReportOptions,
   isPage: boolean,
@@ -43,23 +45,22 @@ export async function speculate(
   if (summary.requests < MIN_REQUESTS) return { run };
   const source = { parameters: options, summary, members };
   const shape = isPage ? shapeOf(source, sample.share) : undefined;
-  const queries = [...verdictQueries(options, summary), ...(shape === undefined ? [] : cubeQueries(options, shape))];
+  const queries = listQueries({
+    verdict: verdictQueries(options, summary),
+    cube: shape && cubeQueries(options, shape),
+  });
   return { run: withExtraQueries(run, queries), shape };
 }
 
 /** Returns a runner that adds `more` to its first scan and caches their results. */
-function withExtraQueries(run: QueryRunner, more: readonly string[]): QueryRunner {
+function withExtraQueries(run: RunQuery, more: readonly string[]): RunQuery {
   const known = new Map<string, QueryAnswer>();
   let ahead = more;
-  return async (queries) => {
-    const scanParameters = [...queries.filter((sql) => !known.has(sql)), ...ahead];
-    const answers = scanParameters.length === 0 ? [] : await run(scanParameters);
-    const found = new Map(answers.map((answer, index) => [scanParameters[index] ?? "", answer]));
-    for (const sql of ahead) {
-      const answer = found.get(sql);
-      if (answer !== undefined) known.set(sql, answer);
-    }
+  return runnerFrom(async (queries) => {
+    const needed = [...queries.filter((sql) => !known.has(sql)), ...ahead];
+    const found = await runNamed(run, new Map(needed.map((sql) => [sql, sql])));
+    for (const [sql, answer] of found) if (ahead.includes(sql)) known.set(sql, answer);
     ahead = [];
     return queries.flatMap((sql) => found.get(sql) ?? known.get(sql) ?? []);
-  };
+  });
 }

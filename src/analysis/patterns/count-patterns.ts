@@ -2,6 +2,7 @@
 
 import { sqlString } from "../../base/sql-string.js";
 import type { Value } from "../../job/result.js";
+import { IS_ERROR } from "../error-conditions.js";
 import { groupBy } from "./group-by.js";
 import { mergePatterns } from "./merge-patterns.js";
 import { countAbsent, countWords, type Wildcard, wildcardRegex } from "./pattern-search.js";
@@ -21,7 +22,7 @@ export type Folded = ReadonlyMap<string, Wildcard>;
  * which the templates of the others can be learned.
  */
 export const groupByPattern = (key: string): string =>
-  `GROUP BY 1, 2 ORDER BY count(*) DESC, count_if(_level IN ('error', 'fatal')) DESC, hash(${key}), 1, 2 LIMIT ${MAX_GROUPS}`;
+  `GROUP BY 1, 2 ORDER BY count(*) DESC, count_if(${IS_ERROR}) DESC, hash(${key}), 1, 2 LIMIT ${MAX_GROUPS}`;
 
 /**
  * Calls `scan` with SQL to use in place of `_pattern`, until its {@link groupByPattern} query returns all groups or no more can

@@ -8,6 +8,7 @@ import { definedOnly } from "../../base/defined-only.js";
 import { sqlName } from "../../engine/front/search.js";
 import type { ResultColumn } from "../../job/result.js";
 import { originsQuery } from "../anomaly/silence.js";
+import { IS_ERROR, IS_ERROR_BY_WORDS } from "../error-conditions.js";
 import type { RunQuery } from "../run-query.js";
 import { HOUR_MS } from "../time-units.js";
 import { compareWindow, type Subject, type WindowComparison } from "./compare-window.js";
@@ -28,16 +29,14 @@ import {
   riseSentence,
   silenceSentence,
 } from "./summary.js";
-import { ERRORS, isoOf, readTimeline, type Timeline, textOf } from "./timeline.js";
+import { isoOf, readTimeline, type Timeline, textOf } from "./timeline.js";
 import type { TimeWindow, WhyRequest, WhyResult } from "./why-model.js";
 
 /** Of a longer rise, only the beginning is compared. */
 const MAX_WINDOW_MS = 3 * HOUR_MS;
 const MAX_TIMELINE_BUCKETS = 360;
-/** If fewer than this share of the records have a level, errors are also recognized by their words. */
+/** If fewer than this share of the records have a level, errors are always recognized by their words too. */
 const MIN_LEVEL_SHARE = 0.1;
-const ERROR_WORDS = String.raw`(?i)(\b(err|fatal|panic|fail(ed|ure|ing)?|timeout|timed out|refused)|error|exception)\b`;
-const ERRORS_BY_WORDS = `(${ERRORS} OR _level IS NULL AND _message ~ '${ERROR_WORDS}')`;
 const HOST_FIELDS = ["hostname", "host.name", "node", "host"];
 
 /** The request cannot be answered for these logs. */
@@ -61,7 +60,7 @@ export async function explainWhy(unbounded: RunQuery, request: WhyRequest = {}):
   const { columns } = (await unbounded({ sql: "SELECT * FROM logs LIMIT 0" })).table;
   const question = await askQuestion(run, columns, request);
   if (question === undefined || question.timeline.lastMs < (request.window?.fromMs ?? Number.NEGATIVE_INFINITY)) {
-    return { ...NOTHING, summary: [emptySentence(request)], condition: request.condition ?? ERRORS, timeline: null };
+    return { ...NOTHING, summary: [emptySentence(request)], condition: request.condition ?? IS_ERROR, timeline: null };
   }
   const { timeline, noun, condition } = question;
   const files = (timeline.origins?.rows ?? []).map(([path, node]) => ({ path: String(path), node: textOf(node) }));
@@ -146,10 +145,15 @@ async function askQuestion(
     return { condition: `(${scope} AND ${slow.condition})`, noun, timeline, rise: slow.rise, isSlow: true };
   }
   if (given !== undefined) return await count(given, "matches");
-  const errors = await count(ERRORS, "errors");
-  const hasLevels =
-    errors === undefined || errors.timeline.recordsWithLevel >= MIN_LEVEL_SHARE * errors.timeline.records;
-  return hasLevels ? errors : await count(ERRORS_BY_WORDS, 'messages with a word like "error" or "failed"');
+  const errors = await count(IS_ERROR, "errors");
+  if (errors === undefined) return undefined;
+  const { records, recordsWithLevel } = errors.timeline;
+  const hasLevels = recordsWithLevel >= MIN_LEVEL_SHARE * records;
+  if (recordsWithLevel === records || (hasLevels && (errors.rise !== undefined || request.window !== undefined)))
+    return errors;
+  // Among logs with levels, one without them may still have the only rise.
+  const byWords = await count(IS_ERROR_BY_WORDS, 'messages with a word like "error" or "failed"');
+  return hasLevels && byWords?.rise === undefined ? errors : byWords;
 }
 
 type Explanation = Partial<WhyResult> & Pick<WhyResult, "summary">;

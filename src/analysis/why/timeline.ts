@@ -13,7 +13,6 @@ export const MAX_SPAN_MS = 28 * 24 * HOUR_MS;
 const MIN_BUCKETS = 20;
 const SHORT_STEPS_MS = [1000, 5000, 10_000];
 
-export const ERRORS = "_level IN ('error', 'fatal')";
 /** Warnings and errors often rise together, so only the other records measure the traffic. */
 const TROUBLE = "_level IN ('warn', 'error', 'fatal')";
 

@@ -1,5 +1,6 @@
 /** Limits live records to what a person can follow, and counts the rest. */
 
+import { isErrorLevel } from "../../analysis/error-conditions.js";
 import type { LogRecord } from "../../engine/front/search.js";
 
 /** A burst of this size, such as the lines of a node that has returned, is shown in full. */
@@ -22,7 +23,7 @@ export class RateLimit {
     this.#updatedAtMs = nowMs;
     const skipped = records.slice(shown.length);
     this.#skipped += skipped.length;
-    this.#errors += skipped.filter(({ level }) => level === "error" || level === "fatal").length;
+    this.#errors += skipped.filter(({ level }) => isErrorLevel(level)).length;
     return shown;
   }
 

@@ -1,5 +1,6 @@
 /** Counts the matches of a search by time and level, and by the values of some columns, in one scan. */
 
+import { IS_ERROR, isErrorLevel } from "../../analysis/error-conditions.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { placeTimeless, type TimelessRow } from "../../client/search/histogram.js";
 import type { MatchQuery } from "../../client/search/match-query.js";
@@ -34,7 +35,7 @@ export async function countLines(
   const { request } = query;
   const grid = span === null ? undefined : gridOf(span);
   const range = rangeCondition(request);
-  const measures = "count(*), count_if(_level IN ('error', 'fatal')), min(_time)";
+  const measures = `count(*), count_if(${IS_ERROR}), min(_time)`;
   const selection = {
     columns: `time_bucket('${Math.min(grid?.stepMs ?? DAY_MS, DAY_MS) / 1000} seconds', _time), _level, count(*)`,
     condition: orTimeless(range),
@@ -84,7 +85,7 @@ function facetOf(
     const [level, value] = [values[0], values[index]];
     if (typeof value !== "string" || (groups > MAX_VALUES && !counted.has(value))) continue;
     const { lines, errors, firstMs } = counted.get(value) ?? { lines: 0, errors: 0, firstMs: null };
-    counted.set(value, { lines: lines + 1, errors: errors + Number(level === "error" || level === "fatal"), firstMs });
+    counted.set(value, { lines: lines + 1, errors: errors + Number(isErrorLevel(level)), firstMs });
   }
   const all = [...counted.keys()];
   const values = [...counted]

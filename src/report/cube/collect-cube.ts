@@ -1,7 +1,8 @@
 /** Collects a report's cube in one scan, once the members of its tables are known. */
 
+import { runNamed } from "../../analysis/run-named.js";
+import type { QueryAnswer, RunQuery } from "../../analysis/run-query.js";
 import { assert } from "../../base/assert.js";
-import type { QueryAnswer, QueryRunner } from "../access-report.js";
 import { type AnswerRow, rowsOf } from "../answer-rows.js";
 import { NO_COUNTRY } from "../country-names.js";
 import type { Panel } from "../report-model.js";
@@ -10,7 +11,7 @@ import { cellRows } from "./cell-rows.js";
 import { type Grid, slotOf, tableOf } from "./cell-table.js";
 import type { Cube, CubeTable, CubeVisitors, TableName } from "./cube.js";
 import { type CellShape, MEMBERS } from "./cube-queries.js";
-import { chosenShape, cubeQueries, type ShapeSource, shapeOf, tablesOf, timesOf } from "./cube-shape.js";
+import { chosenShape, cubeQueries, type ShapeSource, shapeOf, timesOf } from "./cube-shape.js";
 
 export interface CubeSource extends ShapeSource {
   readonly panels: readonly Panel[];
@@ -21,21 +22,15 @@ export interface CubeSource extends ShapeSource {
 }
 
 /** Returns the cube without its verdict, or undefined if no request has a timestamp. Rethrows errors of the runner. */
-export async function collectCube(run: QueryRunner, source: CubeSource): Promise<Omit<Cube, "verdict"> | undefined> {
+export async function collectCube(run: RunQuery, source: CubeSource): Promise<Omit<Cube, "verdict"> | undefined> {
   const { parameters, summary, members, unparsedLines } = source;
   const { ownSites } = summary;
   const [times, exact] = [timesOf(source), shapeOf(source)];
   if (times === undefined || exact === undefined) return undefined;
   const { shape, names: known } = chosenShape(source, exact, source.predicted);
   const { timeZone } = parameters;
-  const answers = await run(cubeQueries(parameters, shape));
-  const rows = new Map(
-    tablesOf(parameters, shape).map((name, index) => {
-      const answer = answers[index];
-      assert(answer !== undefined, `the runner returns the cells of ${name}`);
-      return [name, cellRows(answer.table)];
-    }),
-  );
+  const answers = await runNamed(run, cubeQueries(parameters, shape));
+  const rows = new Map([...answers.cells].map(([name, { table }]) => [name, cellRows(table)]));
   // Every request is in exactly one cell of the status table.
   const all = rows.get("status");
   assert(all !== undefined, "there is a table by status");
@@ -79,7 +74,7 @@ export async function collectCube(run: QueryRunner, source: CubeSource): Promise
     areVisitorsEstimated: summary.areVisitorsEstimated,
     ...(parameters.where === undefined ? {} : { where: parameters.where }),
     tables: cells,
-    who: visitorsOf(placed(answers.at(-1)), grid, cells, 1 / shape.visitorStep),
+    who: visitorsOf(placed(answers.visitors), grid, cells, 1 / shape.visitorStep),
   };
 }
 
@@ -101,8 +96,8 @@ interface PlacedRow extends CellPlace {
   readonly row: AnswerRow;
 }
 
-const placed = (answer: QueryAnswer | undefined): readonly PlacedRow[] =>
-  (answer === undefined ? [] : rowsOf(answer.table)).flatMap((row) => {
+const placed = ({ table }: QueryAnswer): readonly PlacedRow[] =>
+  rowsOf(table).flatMap((row) => {
     const cell = row.integer("cell");
     return cell === null ? [] : [{ row, ...placeOfCell(cell) }];
   });

@@ -1,6 +1,6 @@
 /** Chooses a cube's dimensions: time slots, directories and the named members of each table. */
 
-import type { QueryAnswer } from "../access-report.js";
+import type { QueryAnswer } from "../../analysis/run-query.js";
 import { rowsOf } from "../answer-rows.js";
 import { localTime } from "../local-time.js";
 import type { ReportSummary } from "../report-model.js";
@@ -117,16 +117,20 @@ function likelyMembers(all: readonly Counted[], fitting: number, share: number):
 }
 
 /** Returns the tables that have members in these logs. */
-export const tablesOf = (parameters: QueryParameters, { slotSeconds, members }: CellShape): readonly MemberTable[] =>
+const tablesOf = (parameters: QueryParameters, { slotSeconds, members }: CellShape): readonly MemberTable[] =>
   // A format may define a field that this log never fills.
   tablesFor(parameters, slotSeconds > HOUR_SECONDS).filter(
     (name) => MEMBERS[name].needs === undefined || members.get(name)?.length !== 0,
   );
 
 /** Returns the cell query of each table, followed by the visitor query. */
-export function cubeQueries(parameters: QueryParameters, shape: CellShape): readonly string[] {
+export function cubeQueries(
+  parameters: QueryParameters,
+  shape: CellShape,
+): { readonly cells: ReadonlyMap<MemberTable, string>; readonly visitors: string } {
   const tables = tablesOf(parameters, shape);
-  return [...tables.map((name) => cellQuery(parameters, shape, name)), visitorQuery(parameters, shape, tables)];
+  const cells = new Map(tables.map((name) => [name, cellQuery(parameters, shape, name)]));
+  return { cells, visitors: visitorQuery(parameters, shape, tables) };
 }
 
 /**

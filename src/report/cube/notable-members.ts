@@ -3,7 +3,7 @@
  * log, the paths that scanners probe and a broken endpoint are far from the busiest.
  */
 
-import type { QueryAnswer } from "../access-report.js";
+import type { QueryAnswer } from "../../analysis/run-query.js";
 import { rowsOf } from "../answer-rows.js";
 import { ERROR_COUNTS, MIN_TIMED_REQUESTS, type QueryParameters, select, sent } from "../report-queries.js";
 import { asScanned, MEMBERS, type MemberTable, memberQueries } from "./cube-queries.js";

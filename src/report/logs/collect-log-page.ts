@@ -1,6 +1,7 @@
 /** Collects the HTML report of a message log, with the cells that are used to filter its panels. */
 
-import type { QueryRunner, ReportOptions } from "../access-report.js";
+import type { RunQuery } from "../../analysis/run-query.js";
+import type { ReportOptions } from "../access-report.js";
 import { type AnswerRow, rowsOf } from "../answer-rows.js";
 import type { SlotGrid } from "../cube/time-slots.js";
 import type { PanelRow } from "../report-model.js";
@@ -20,7 +21,7 @@ const MAX_LINES = 300;
  * runner.
  */
 export async function collectLogPage(
-  run: QueryRunner,
+  run: RunQuery,
   options: ReportOptions,
   command?: LogCells["command"],
 ): Promise<{ readonly report: LogReport; readonly cells: LogCells | undefined }> {

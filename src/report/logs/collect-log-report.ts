@@ -2,8 +2,10 @@
 
 import { countPatterns } from "../../analysis/patterns/count-patterns.js";
 import { mergePatterns } from "../../analysis/patterns/merge-patterns.js";
+import { runNamed } from "../../analysis/run-named.js";
+import type { QueryAnswer, RunQuery } from "../../analysis/run-query.js";
 import { withoutStrays } from "../../analysis/strays.js";
-import type { QueryAnswer, QueryRunner, ReportOptions } from "../access-report.js";
+import type { ReportOptions } from "../access-report.js";
 import { type AnswerRow, rowsOf } from "../answer-rows.js";
 import type { SlotGrid } from "../cube/time-slots.js";
 import { isoTime } from "../figures.js";
@@ -46,51 +48,49 @@ export interface LogAnswers<Name> {
 }
 
 /** Rethrows errors of the runner. */
-export const collectLogReport = async (run: QueryRunner, options: ReportOptions): Promise<LogReport> =>
+export const collectLogReport = async (run: RunQuery, options: ReportOptions): Promise<LogReport> =>
   (await collectLogWith(run, options, MAX_BARS.text, () => new Map<never, string>())).report;
 
 /** Collects the report, and runs additional queries in the same scan. */
 export async function collectLogWith<Name>(
-  run: QueryRunner,
+  run: RunQuery,
   options: ReportOptions,
   maxBars: number,
   extraQueries: (fields: LogFields, grid: SlotGrid | undefined, pattern: string) => ReadonlyMap<Name, string>,
 ): Promise<LogAnswers<Name>> {
   const fields = logFieldsOf(options.fields);
   const { timeZone } = options;
-  const [range] = await run([rangeQuery(options)]);
-  const row = range && rowsOf(range.table)[0];
+  const [row] = rowsOf((await run({ sql: rangeQuery(options) })).table);
   const times = { firstTime: row?.integer("first_time") ?? null, lastTime: row?.integer("last_time") ?? null };
   const grid = gridOf({ ...times, firstTime: await startOf(run, options, times) }, options);
   const periods = (row?.number("with_time") ?? 0) < MIN_COMPARED_RECORDS ? undefined : grid && periodsOf(grid);
   const [now, before] = [periods?.now, periods?.before].map((slots) =>
     grid === undefined || slots === undefined ? "false" : isWithin(options, grid, slots),
   ) as [string, string];
-  const more = extraQueries(fields, grid, "_pattern");
   const span = spanOf(times, grid, periods);
   const scope = span && incidentScope(span, options);
-  const watched = scope === undefined ? [] : incidentQueries(scope);
   const scan = (pattern: string) =>
-    run([
-      ...watched,
-      levelsQuery(options, grid),
-      templatesQuery(options, pattern, now, before),
-      ...[fields.host, fields.app].flatMap((field) => (field === undefined ? [] : writersQuery(options, field))),
-      filesQuery(options, now),
-      ...extraQueries(fields, grid, pattern).values(),
-    ]);
-  const { result: results } = await countPatterns(scan, (all) => all[watched.length + 1]?.table.rows ?? []);
-  const [levels, templates, ...writers] = results.slice(watched.length);
-  const found = templates === undefined ? [] : rowsOf(templates.table);
+    runNamed(run, {
+      incidents: scope && incidentQueries(scope),
+      levels: levelsQuery(options, grid),
+      templates: templatesQuery(options, pattern, now, before),
+      hosts: fields.host === undefined ? undefined : writersQuery(options, fields.host),
+      apps: fields.app === undefined ? undefined : writersQuery(options, fields.app),
+      files: filesQuery(options, now),
+      more: extraQueries(fields, grid, pattern),
+    });
+  const { result: answers } = await countPatterns(scan, ({ templates }) => templates.table.rows);
+  const { levels, incidents } = answers;
+  const found = rowsOf(answers.templates.table);
   const kindOf = kindsOf(found, options.isAnonymous ? maskNames : (template) => template);
   const messages = messagesOf(found, kindOf);
-  const counted = levels === undefined ? [] : rowsOf(levels.table);
+  const counted = rowsOf(levels.table);
   const totals = countLevels(counted, () => "all").get("all") ?? { hits: 0, errors: 0, warnings: 0 };
   const summary: LogSummary = {
     files: options.files,
-    logBytes: levels?.table.counters.bytes ?? 0,
-    lines: levels?.table.counters.lines ?? 0,
-    unparsed: levels?.table.counters.unparsed ?? 0,
+    logBytes: levels.table.counters.bytes,
+    lines: levels.table.counters.lines,
+    unparsed: levels.table.counters.unparsed,
     records: totals.hits,
     errors: totals.errors,
     warnings: totals.warnings,
@@ -101,9 +101,8 @@ export async function collectLogWith<Name>(
   const present = { time: row?.number("with_time") ?? 0, level: row?.number("with_level") ?? 0 };
   const hasLevels = present.level >= summary.records * MIN_SHARE;
   const compared = logFindings({ messages, periods, hasLevels, lines: summary.lines, unparsed: summary.unparsed });
-  const ofTotals = scope ? await withIncidents(compared, run, options, scope, results) : compared;
-  const ofFiles = results.at(-1 - more.size);
-  const files = logFilesOf(ofFiles === undefined ? [] : rowsOf(ofFiles.table), options.nameOfFile);
+  const ofTotals = scope && incidents ? await withIncidents(compared, run, options, scope, incidents) : compared;
+  const files = logFilesOf(rowsOf(answers.files.table), options.nameOfFile);
   const missing = [...(options.missingInput?.() ?? []), ...missingEvidence({ ...summary, present, byFile: files })];
   const remarks = logFileRemarks(files, periods, { ofTotals, missing });
   const findings = [...ofTotals, ...remarks.flatMap((remark) => remark.findings)];
@@ -120,35 +119,34 @@ export async function collectLogWith<Name>(
     panels: [
       ...(bars === undefined ? [] : [levelsPanel(counted, bars, summary.records)]),
       ...(await messagePanels(run, options, messages, periods, summary)),
-      ...writerTitles(fields).map(([id, title], index) => writersPanel(id, title, writers[index], summary, options)),
+      ...WRITER_PANELS.flatMap(([id, title]) => {
+        const answer = answers[id];
+        return answer === undefined ? [] : writersPanel(id, title, answer, summary, options);
+      }),
     ],
   };
-  const extraResults = results.slice(results.length - more.size);
-  const named = [...more.keys()].flatMap((name, index) =>
-    extraResults[index] ? [[name, extraResults[index]] as const] : [],
-  );
-  return { report, bars, periods, messages, kindOf, more: new Map(named) };
+  return { report, bars, periods, messages, kindOf, more: answers.more };
 }
 
-/** The IDs and titles of the panels by origin, in the order of their queries. */
-const writerTitles = (fields: LogFields): readonly (readonly [Panel["id"], string])[] => [
-  ...(fields.host === undefined ? [] : [["hosts", "Hosts"] as const]),
-  ...(fields.app === undefined ? [] : [["apps", "Applications"] as const]),
-  ["files", "Files"] as const,
-];
+/** The IDs and titles of the panels by origin. */
+const WRITER_PANELS = [
+  ["hosts", "Hosts"],
+  ["apps", "Applications"],
+  ["files", "Files"],
+] as const;
 
 /** Only a log that spans more than a month is checked, because that takes a scan. */
 const SUSPICIOUS_MICROS = 31n * 86_400_000_000n;
 
 /** Skips a few records that are dated long before all others. They would make everything else look new. */
 async function startOf(
-  run: QueryRunner,
+  run: RunQuery,
   options: ReportOptions,
   { firstTime, lastTime }: Pick<LogSummary, "firstTime" | "lastTime">,
 ): Promise<bigint | null> {
   if (firstTime === null || lastTime === null || lastTime - firstTime < SUSPICIOUS_MICROS) return firstTime;
-  const [days] = await run([daysQuery(options)]);
-  const [[start] = []] = withoutStrays(days?.table.rows ?? []);
+  const days = await run({ sql: daysQuery(options) });
+  const [[start] = []] = withoutStrays(days.table.rows);
   return typeof start === "bigint" ? start : firstTime;
 }
 
@@ -206,7 +204,7 @@ function messagesOf(rows: readonly AnswerRow[], kindOf: KindOf): readonly Messag
 const NO_CONTEXT = { before: [], after: [] };
 
 async function messagePanels(
-  run: QueryRunner,
+  run: RunQuery,
   options: ReportOptions,
   messages: readonly Message[],
   periods: ReturnType<typeof periodsOf>,
@@ -217,7 +215,10 @@ async function messagePanels(
   const lists = [errors, newMessages, messages].map((list) => list.slice(0, options.top));
   const shown = [...new Set(lists.flat())];
   const areLinesShown = options.isAnonymous !== true;
-  const contexts = await contextsOf(run, areLinesShown && options.areExamplesBare !== true ? shown : []);
+  const contexts = await contextsOf(
+    options.runAllTime ?? run,
+    areLinesShown && options.areExamplesBare !== true ? shown : [],
+  );
   const rowOf = (message: Message): PanelRow => ({
     label: message.template,
     hits: message.hits,
@@ -247,11 +248,11 @@ async function messagePanels(
 function writersPanel(
   id: Panel["id"],
   title: string,
-  result: QueryAnswer | undefined,
+  result: QueryAnswer,
   { records }: LogSummary,
   { top, nameOfFile = (path: string) => path }: ReportOptions,
 ): Panel {
-  const found = countLevels(result === undefined ? [] : rowsOf(result.table), (row) => {
+  const found = countLevels(rowsOf(result.table), (row) => {
     const label = row.text("label");
     return label === null || id !== "files" ? label : nameOfFile(label);
   });

@@ -1,11 +1,12 @@
 /** Groups the values of `_level` into the three classes that a report shows. */
 
+import { isErrorLevel } from "../../analysis/error-conditions.js";
 import type { AnswerRow } from "../answer-rows.js";
 
 export type LevelClass = "error" | "warning" | "other";
 
 export const levelClassOf = (level: string | null): LevelClass =>
-  level === "error" || level === "fatal" ? "error" : level === "warn" ? "warning" : "other";
+  isErrorLevel(level) ? "error" : level === "warn" ? "warning" : "other";
 
 export interface LevelCounts {
   hits: number;

@@ -1,7 +1,7 @@
 /** Finds the context of a record using only a query, so that it also works for compressed and remote files. */
 
+import type { RunQuery } from "../../analysis/run-query.js";
 import { sqlString } from "../../base/sql-string.js";
-import type { QueryRunner } from "../access-report.js";
 import { rowsOf } from "../answer-rows.js";
 
 /** The location of a record. */
@@ -27,8 +27,8 @@ const MAX_RECORDS = 30;
 const between = ({ file, node }: RecordLocation, from: number, to: number): string =>
   `_file = ${sqlString(file)}${node === null ? "" : ` AND _node = ${sqlString(node)}`} AND _offset BETWEEN ${from} AND ${to}`;
 
-/** Returns the context of the first {@link MAX_RECORDS} records, regardless of the report's filters. */
-export async function contextsOf(run: QueryRunner, wanted: readonly RecordLocation[]): Promise<readonly LineContext[]> {
+/** Returns the context of the first {@link MAX_RECORDS} records, regardless of the report's filters. `run` must have no time range. */
+export async function contextsOf(run: RunQuery, wanted: readonly RecordLocation[]): Promise<readonly LineContext[]> {
   const records = wanted.slice(0, MAX_RECORDS);
   if (records.length === 0) return [];
   const sides = records.flatMap((record) => [
@@ -36,8 +36,8 @@ export async function contextsOf(run: QueryRunner, wanted: readonly RecordLocati
     between(record, record.offset + 1, record.offset + MAX_CONTEXT_BYTES),
   ]);
   const lists = sides.map((side, index) => `list(_raw ORDER BY _offset) FILTER (WHERE ${side}) AS side_${index}`);
-  const [result] = await run([`SELECT ${lists.join(", ")} FROM logs WHERE (${sides.join(") OR (")})`], true);
-  const row = result && rowsOf(result.table)[0];
+  const { table } = await run({ sql: `SELECT ${lists.join(", ")} FROM logs WHERE (${sides.join(") OR (")})` });
+  const [row] = rowsOf(table);
   const side = (index: number): readonly string[] => JSON.parse(row?.text(`side_${index}`) ?? "[]");
   return records.map((_, index) => ({
     before: side(2 * index).slice(-CONTEXT_RECORDS),

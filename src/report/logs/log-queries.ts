@@ -1,5 +1,6 @@
 /** The queries for logs other than access logs: levels, messages and their origins. */
 
+import { IS_ERROR_BY_WORDS, LEVEL_OR_WORDS } from "../../analysis/error-conditions.js";
 import { groupByPattern } from "../../analysis/patterns/count-patterns.js";
 import type { ReportOptions } from "../access-report.js";
 import type { SlotGrid } from "../cube/time-slots.js";
@@ -29,16 +30,7 @@ export function logFieldsOf(fields: ReadonlySet<string>): LogFields {
   return { host: find(FIELDS.host)[0], app: apps.length < 2 ? apps[0] : `coalesce(${apps.join(", ")})` };
 }
 
-/** Keywords that classify messages without a level. */
-const ERROR_WORDS = "error|errors|fail|failed|failure|fatal|panic|exception|critical|refused|denied|crashed|killed";
-const WARNING_WORDS = "warn|warning|timeout|timed out|retrying|deprecated";
-
 const asText = (field: string): string => `CAST(${field} AS text)`;
-
-/** SQL for the level, falling back to keywords. Patterns repeat, so each is tested only once. */
-const LEVEL =
-  `coalesce(_level, CASE WHEN _pattern ~ '(?i)\\b(${ERROR_WORDS})\\b' THEN 'error' ` +
-  `WHEN _pattern ~ '(?i)\\b(${WARNING_WORDS})\\b' THEN 'warn' END)`;
 
 const LABELS = {
   records: { subject: "The log's volume", panel: "levels" },
@@ -49,7 +41,7 @@ const LABELS = {
 export function incidentScope(span: VerdictSpan, { where, fields, duration }: ReportOptions): IncidentScope {
   const { host } = logFieldsOf(fields);
   const machines = { hasNodes: fields.has("_node"), host: host === '"_node"' ? undefined : host };
-  return { ...span, ...machines, where, duration, isError: `${LEVEL} IN ('error', 'fatal')`, labels: LABELS };
+  return { ...span, ...machines, where, duration, isError: IS_ERROR_BY_WORDS, labels: LABELS };
 }
 
 const PRESENT = ["count(_time) AS with_time", "count(_level) AS with_level"];
@@ -71,7 +63,7 @@ const slotOf = (parameters: QueryParameters, grid: SlotGrid | undefined): string
 
 /** Returns a query with rows of `slot, level, hits`. */
 export function levelsQuery(parameters: QueryParameters, grid: SlotGrid | undefined): string {
-  return select(parameters, [`${slotOf(parameters, grid)} AS slot`, `${LEVEL} AS level`, "count(*) AS hits"], {
+  return select(parameters, [`${slotOf(parameters, grid)} AS slot`, `${LEVEL_OR_WORDS} AS level`, "count(*) AS hits"], {
     tail: "GROUP BY 1, 2",
   });
 }
@@ -86,7 +78,7 @@ const latest = (column: string): string => `max_by(${column}, coalesce(epoch_us(
 export function templatesQuery(parameters: QueryParameters, pattern: string, now: string, before: string): string {
   const columns = [
     `${pattern} AS template`,
-    `${LEVEL} AS level`,
+    `${LEVEL_OR_WORDS} AS level`,
     "count(*) AS hits",
     `count_if(${now}) AS now`,
     `count_if(${before}) AS before`,
@@ -101,13 +93,13 @@ export function templatesQuery(parameters: QueryParameters, pattern: string, now
 
 /** Returns a query with rows of `label, level, hits` for a field. */
 export const writersQuery = (parameters: QueryParameters, field: string): string =>
-  select(parameters, [`${asText(field)} AS label`, `${LEVEL} AS level`, "count(*) AS hits"], {
+  select(parameters, [`${asText(field)} AS label`, `${LEVEL_OR_WORDS} AS level`, "count(*) AS hits"], {
     tail: "GROUP BY 1, 2",
   });
 
 /** Returns a query with the columns of {@link writersQuery} and {@link rangeQuery} for `_file`, and `now, with_text`. */
 export function filesQuery(parameters: QueryParameters, now: string): string {
-  const columns = ["_file AS label", `${LEVEL} AS level`, "count(*) AS hits", `count_if(${now}) AS now`];
+  const columns = ["_file AS label", `${LEVEL_OR_WORDS} AS level`, "count(*) AS hits", `count_if(${now}) AS now`];
   return select(parameters, [...columns, "count_if(_raw <> '') AS with_text", ...PRESENT, ...TIME_RANGE], {
     tail: "GROUP BY 1, 2",
   });
@@ -119,6 +111,11 @@ export const MAX_CELLS = 200_000;
 /** Returns a query with rows of `slot, label, level, hits` for a field, or for the SQL of a template. */
 export function cellsQuery(parameters: QueryParameters, grid: SlotGrid | undefined, field: string): string {
   const label = asText(field);
-  const columns = [`${slotOf(parameters, grid)} AS slot`, `${label} AS label`, `${LEVEL} AS level`, "count(*) AS hits"];
+  const columns = [
+    `${slotOf(parameters, grid)} AS slot`,
+    `${label} AS label`,
+    `${LEVEL_OR_WORDS} AS level`,
+    "count(*) AS hits",
+  ];
   return select(parameters, columns, { tail: `GROUP BY 1, 2, 3 LIMIT ${MAX_CELLS}` });
 }

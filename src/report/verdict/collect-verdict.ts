@@ -1,6 +1,8 @@
 /** Computes the verdict on an access log, with its own queries for the compared periods. */
 
-import type { QueryAnswer, QueryRunner, ReportOptions } from "../access-report.js";
+import { type Answers, type Queries, runNamed } from "../../analysis/run-named.js";
+import type { RunQuery } from "../../analysis/run-query.js";
+import type { ReportOptions } from "../access-report.js";
 import { type AnswerRow, rowsOf } from "../answer-rows.js";
 import { asScanned, MEMBERS, tablesFor } from "../cube/cube-queries.js";
 import { type SlotGrid, slotSecondsOf } from "../cube/time-slots.js";
@@ -19,7 +21,7 @@ import {
   type Totals,
   type Traffic,
 } from "./findings.js";
-import { type IncidentScope, incidentQueries, spanOf, withIncidents } from "./incident.js";
+import { type IncidentQueries, type IncidentScope, incidentQueries, spanOf, withIncidents } from "./incident.js";
 import { MIN_COMPARED_RECORDS, type Periods, periodsOf, type SlotRange } from "./periods.js";
 import { type FileShare, fileRemarks } from "./single-files.js";
 import { sqlTime } from "./times.js";
@@ -36,14 +38,14 @@ const MAX_ROUTES = 100;
 
 /** `summary` belongs to the same report. Rethrows errors of the runner. */
 export async function collectVerdict(
-  run: QueryRunner,
+  run: RunQuery,
   parameters: ReportOptions,
   summary: ReportSummary,
 ): Promise<Verdict> {
   const source = sourceOf(parameters, summary);
   const periods = source?.periods;
-  const answers = source === undefined ? [] : await run(verdictQueries(parameters, summary));
-  const { traffic, moves } = source === undefined ? NOTHING : collect(answers, source);
+  const answers = source && (await runNamed(run, queriesOf(source)));
+  const { traffic, moves } = source && answers ? collect(answers, source) : NOTHING;
   const compared = findingsOf({
     ...traffic,
     lines: summary.lines,
@@ -51,8 +53,9 @@ export async function collectVerdict(
     ...(source === undefined ? {} : { requests: summary.requests }),
   });
   const scope = source?.incidents;
-  const ofTotals = scope ? await withIncidents(compared, run, parameters, scope, answers.slice(-2)) : compared;
-  const ofFiles = source && mayHaveSeveralFiles(source) ? answers[queriesOf(source).queries.length] : undefined;
+  const ofTotals =
+    scope && answers?.incidents ? await withIncidents(compared, run, parameters, scope, answers.incidents) : compared;
+  const ofFiles = answers?.files;
   const files = ofFiles !== undefined && ofFiles.groups > 1 ? rowsOf(ofFiles.table) : [];
   const byFile = files.map((row) => evidenceOf(row, parameters));
   const status = Object.values(summary.statusClasses).reduce((sum, count) => sum + count, 0);
@@ -73,14 +76,9 @@ export async function collectVerdict(
 }
 
 /** Returns the queries that {@link collectVerdict} runs. */
-export function verdictQueries(parameters: QueryParameters, summary: ReportSummary): readonly string[] {
+export function verdictQueries(parameters: QueryParameters, summary: ReportSummary): Queries {
   const source = sourceOf(parameters, summary);
-  if (source === undefined) return [];
-  return [
-    ...queriesOf(source).queries,
-    ...(mayHaveSeveralFiles(source) ? [filesQuery(source)] : []),
-    ...(source.incidents ? incidentQueries(source.incidents) : []),
-  ];
+  return source && queriesOf(source);
 }
 
 interface Collected {
@@ -154,42 +152,46 @@ function sourceOf(parameters: QueryParameters, summary: ReportSummary): Source |
 
 type Changing = (typeof CHANGING)[number];
 
-/** `changing` gives the table of each query after the first three. */
-function queriesOf(source: Source): { readonly queries: readonly string[]; readonly changing: readonly Changing[] } {
+type VerdictQueries = {
+  readonly totals: string;
+  readonly errors: string;
+  readonly failing: string;
+  readonly moves: ReadonlyMap<Changing, readonly string[]>;
+  readonly files: string | undefined;
+  readonly incidents: IncidentQueries | undefined;
+};
+
+function queriesOf(source: Source): VerdictQueries {
   const { parameters, grid, periods } = source;
   const now = isWithin(parameters, grid, periods?.now ?? [0, grid.slotCount]);
   const before = periods === undefined ? "false" : isWithin(parameters, grid, periods.before);
   const tables = tablesFor(parameters, false);
   const compared = periods === undefined ? [] : CHANGING.filter(({ table }) => tables.includes(table));
-  const moves = compared.flatMap((changing) =>
-    movesQueries(source, changing.table, now, before).map((sql) => ({ changing, sql })),
-  );
-  const first = [
-    totalsQuery(parameters, now, before),
-    errorsQuery(parameters, grid, now),
-    failingQuery(parameters, now),
-  ];
-  return { queries: [...first, ...moves.map(({ sql }) => sql)], changing: moves.map(({ changing }) => changing) };
+  return {
+    totals: totalsQuery(parameters, now, before),
+    errors: errorsQuery(parameters, grid, now),
+    failing: failingQuery(parameters, now),
+    moves: new Map(compared.map((changing) => [changing, movesQueries(source, changing.table, now, before)])),
+    files: mayHaveSeveralFiles(source) ? filesQuery(source) : undefined,
+    incidents: source.incidents && incidentQueries(source.incidents),
+  };
 }
 
-function collect(answers: readonly QueryAnswer[], source: Source): Collected {
-  const { grid, periods } = source;
-  const { changing } = queriesOf(source);
-  const [totals, errors, failing, ...members] = answers;
+function collect(answers: Answers<VerdictQueries>, { grid, periods }: Source): Collected {
+  const { totals, errors, failing } = answers;
   const totalsOf = (isNow: boolean): Totals | undefined => {
-    const row = totals && rowsOf(totals.table).find((found) => found.isTrue("is_now") === isNow);
+    const row = rowsOf(totals.table).find((found) => found.isTrue("is_now") === isNow);
     if (row === undefined) return undefined;
     const times = row.has("p95") ? { p95Seconds: row.number("p95") } : {};
     const [clientErrors, serverErrors] = [row.number("client_errors"), row.number("server_errors")];
     return { hits: row.number("hits"), clientErrors, serverErrors, ...times };
   };
-  const moves = [...new Set(changing)].flatMap((one) => {
+  const moves = [...answers.moves].flatMap(([one, own]) => {
     const { nameOf = (cell: string) => cell } = MEMBERS[one.table];
-    const own = members.filter((_, index) => changing[index] === one);
     const rows = own.flatMap(({ table }) => rowsOf(table));
     return addedUp(rows, nameOf).map((move) => ({ panel: one.panel, what: one.what, ...move }));
   });
-  const routes = errors && failing ? failingRoutes(rowsOf(failing.table), rowsOf(errors.table), grid) : [];
+  const routes = failingRoutes(rowsOf(failing.table), rowsOf(errors.table), grid);
   const compared = periods === undefined ? undefined : (totalsOf(false) ?? NO_TOTALS);
   return { traffic: { grid, now: totalsOf(true) ?? NO_TOTALS, before: compared, routes }, moves };
 }

@@ -11,10 +11,10 @@ import {
   trustedSpan,
 } from "../../analysis/anomaly/log-anomalies.js";
 import { findSilence, originsQuery, type SilenceScope, type SilentOrigin } from "../../analysis/anomaly/silence.js";
+import type { Answers } from "../../analysis/run-named.js";
 import type { RunQuery } from "../../analysis/run-query.js";
 import type { WhyRequest, WhyResult } from "../../analysis/why/why-model.js";
-import { assert } from "../../base/assert.js";
-import type { QueryAnswer, QueryRunner, ReportOptions } from "../access-report.js";
+import type { ReportOptions } from "../access-report.js";
 import type { SlotGrid } from "../cube/time-slots.js";
 import { formatCount, formatSeconds } from "../figures.js";
 import { localTime } from "../local-time.js";
@@ -55,23 +55,27 @@ export function spanOf(
   return { firstMs: Number(firstTime / 1000n), lastMs: Number(lastTime / 1000n), periodMs };
 }
 
+export type IncidentQueries = Readonly<Record<"series" | "origins", string>>;
+
 /** Returns the queries whose results {@link withIncidents} needs. */
-export const incidentQueries = (scope: IncidentScope): readonly string[] => [seriesQuery(scope), originsQuery(scope)];
+export const incidentQueries = (scope: IncidentScope): IncidentQueries => ({
+  series: seriesQuery(scope),
+  origins: originsQuery(scope),
+});
 
 /** Returns the findings with anomalies first. Scans again only to explain an anomaly. Rethrows errors of the runner. */
 export async function withIncidents(
   findings: readonly Finding[],
-  run: QueryRunner,
+  run: RunQuery,
   options: ReportOptions,
   whole: IncidentScope,
-  [first, origins]: readonly QueryAnswer[],
+  { series: first, origins }: Answers<IncidentQueries>,
 ): Promise<readonly Finding[]> {
-  assert(first !== undefined && origins !== undefined, "the runner returns a result for each query");
   const scope = { ...whole, ...trustedSpan(first.table) };
-  const series = seriesQuery(scope) === seriesQuery(whole) ? first : await asRunQuery(run)({ sql: seriesQuery(scope) });
+  const series = seriesQuery(scope) === seriesQuery(whole) ? first : await run({ sql: seriesQuery(scope) });
   // The verdict's period was chosen for the whole time range.
   const periodMs = Math.min(whole.periodMs, (scope.lastMs - scope.firstMs) / (scope.lastMs === whole.lastMs ? 2 : 4));
-  const silent = await findSilence(asRunQuery(run), scope, origins.table);
+  const silent = await findSilence(run, scope, origins.table);
   const anomalies = findLogAnomalies(seriesOf(series.table, scope), scope.lastMs - periodMs).filter(
     (anomaly) => isNotable(anomaly) && (anomaly.direction === "up" || silent.length === 0),
   );
@@ -90,14 +94,6 @@ export async function withIncidents(
   const others = findings.filter((finding) => !isRepeated(finding));
   return [...found, ...others].toSorted((one, other) => Number(other.tone === "bad") - Number(one.tone === "bad"));
 }
-
-const asRunQuery =
-  (run: QueryRunner): RunQuery =>
-  async ({ sql, also = [] }) => {
-    const [first, ...others] = await run([sql, ...also]);
-    assert(first !== undefined, "the runner returns a result for each query");
-    return { table: first.table, also: others };
-  };
 
 /** Returns undefined for a drop, which has no records to explain. */
 function whyRequestOf(anomaly: LogAnomaly, { where, isError, duration }: IncidentScope): WhyRequest | undefined {

@@ -3,8 +3,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { RunQuery } from "../../../src/analysis/run-query.js";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
-import type { QueryRunner, ReportOptions } from "../../../src/report/access-report.js";
+import type { ReportOptions } from "../../../src/report/access-report.js";
 import { collectPage } from "../../../src/report/collect-page.js";
 import { collectReport } from "../../../src/report/collect-report.js";
 import { collectLogPage } from "../../../src/report/logs/collect-log-page.js";
@@ -52,19 +53,19 @@ export const sampledPageOf = async (text: Uint8Array): ReturnType<typeof countSc
   await withRunner(text, {}, async (run, all, log) => {
     const sampled = samplePieces(await inspectInputs([log], { format: FORMAT }));
     if (sampled === undefined) throw new Error("The log is too small to sample.");
-    const runSample: QueryRunner = ([sql = "", ...also]) => resultsOf({ sql, also, files: [], inputs: sampled.inputs });
+    const runSample: RunQuery = ({ sql, also }) => resultsOf({ sql, also, files: [], inputs: sampled.inputs });
     return await countScans(run, all, { run: runSample, share: sampled.share });
   });
 
 async function countScans(
-  run: QueryRunner,
+  run: RunQuery,
   options: ReportOptions,
   sample: LogSample,
 ): Promise<Awaited<ReturnType<typeof collectPage>> & { readonly scans: number }> {
   let scans = 0;
-  const counting: QueryRunner = async (queries) => {
+  const counting: RunQuery = async (request) => {
     scans += 1;
-    return await run(queries);
+    return await run(request);
   };
   const page = await collectPage(counting, options, { arguments: "access.log" }, sample);
   return { ...page, scans };
@@ -80,12 +81,12 @@ export const logPageOf = async (
 async function withRunner<Collected>(
   text: string | Uint8Array,
   options: Partial<ReportOptions>,
-  collect: (run: QueryRunner, options: ReportOptions, log: string) => Promise<Collected>,
+  collect: (run: RunQuery, options: ReportOptions, log: string) => Promise<Collected>,
   format = FORMAT,
 ): Promise<Collected> {
   const directory = mkdtempSync(join(tmpdir(), "logmr-report-of-"));
   const log = join(directory, "access.log");
-  const run: QueryRunner = ([sql = "", ...also]) => resultsOf({ sql, also, files: [log], format });
+  const run: RunQuery = ({ sql, also }) => resultsOf({ sql, also, files: [log], format });
   try {
     writeFileSync(log, text);
     return await collect(
@@ -104,7 +105,4 @@ async function withRunner<Collected>(
   }
 }
 
-async function resultsOf(request: Parameters<typeof runLocalQuery>[0]): ReturnType<QueryRunner> {
-  const result = await runLocalQuery({ ...request, threads: 1 });
-  return [{ table: result.table, groups: result.stats.groups }, ...result.also];
-}
+const resultsOf = (request: Parameters<typeof runLocalQuery>[0]) => runLocalQuery({ ...request, threads: 1 });

@@ -2,8 +2,8 @@
 
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
+import { IS_ERROR } from "../../../analysis/error-conditions.js";
 import { percentText } from "../../../analysis/why/summary.js";
-import { ERRORS } from "../../../analysis/why/timeline.js";
 import type { Baseline, Finding, PatternFinding, WhyResult } from "../../../analysis/why/why-model.js";
 import type { WhyEvent } from "../../explore/analysis-routes.js";
 import type { Interval } from "../../explore/model.js";
@@ -188,7 +188,7 @@ export function WhyTab({ question: { focus, interval, body }, spikes, range, sty
   const other = spikes.find((spike) => spike.focus !== focus && spike.interval.sinceMs !== interval?.sinceMs);
   const { baseline } = view.value;
   // Without a search, the analysis may select errors by their words or narrow them, which no search text expresses.
-  const isSearchable = body.text !== undefined || result?.condition === ERRORS;
+  const isSearchable = body.text !== undefined || result?.condition === IS_ERROR;
   const isEarlier = result?.window && range && Date.parse(result.window.until) <= range.sinceMs;
   return (
     <div class={`scroller why is-${focus}`}>

@@ -1,0 +1,22 @@
+/** What counts as an error or a warning, in every command, report and page. */
+
+const ERROR_WORDS = String.raw`(?i)(\b(err|errors|fatal|panic|critical|fail(ed|ure|ing)?|timeout|timed out|refused|denied|crashed|killed)|error|exception)\b`;
+const WARNING_WORDS = String.raw`(?i)\b(warn|warning|retrying|deprecated)\b`;
+
+/** Returns a SQL condition for a level of `error` or `fatal`. */
+const errorCondition = (level = "_level"): string => `${level} IN ('error', 'fatal')`;
+
+export const IS_ERROR = errorCondition();
+
+/** The same test for a value of `_level`. */
+export const isErrorLevel = (level: unknown): boolean => level === "error" || level === "fatal";
+
+/**
+ * SQL for a record's level, inferred from words such as "failed" if it has none. The words must be in the template, so
+ * that a request for `/error.html` is not an error. Templates repeat, so each is tested only once.
+ */
+export const LEVEL_OR_WORDS =
+  `coalesce(_level, CASE WHEN _pattern ~ '${ERROR_WORDS}' THEN 'error' ` +
+  `WHEN _pattern ~ '${WARNING_WORDS}' THEN 'warn' END)`;
+
+export const IS_ERROR_BY_WORDS = errorCondition(LEVEL_OR_WORDS);

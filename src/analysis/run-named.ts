@@ -1,0 +1,65 @@
+/** Runs several queries in one scan, and returns each result under the name of its query. */
+
+import { assert } from "../base/assert.js";
+import type { QueryAnswer, RunQuery } from "./run-query.js";
+
+/** SQL by name, alone or in lists. An undefined query is not run. */
+export type Queries =
+  | string
+  | undefined
+  | readonly string[]
+  | ReadonlyMap<unknown, string | readonly string[]>
+  | QueryGroup;
+type QueryGroup = { readonly [name: string]: Queries };
+
+/** The same nesting, with a result in place of each query. */
+export type Answers<Given> = Given extends string
+  ? QueryAnswer
+  : Given extends undefined
+    ? undefined
+    : Given extends ReadonlyMap<infer Name, infer Query>
+      ? ReadonlyMap<Name, Answers<Query>>
+      : Given extends readonly string[]
+        ? readonly QueryAnswer[]
+        : { readonly [Name in keyof Given]: Answers<Given[Name]> };
+
+/** All queries must be aggregates over the same table, unless there is only one. Rethrows errors of `run`. */
+export async function runNamed<Given extends Queries>(run: RunQuery, queries: Given): Promise<Answers<Given>> {
+  const distinct = [...new Set(listQueries(queries))];
+  const [sql, ...also] = distinct;
+  const results = new Map<string | undefined, QueryAnswer>();
+  if (sql !== undefined) {
+    const result = await run({ sql, also });
+    results.set(sql, { table: result.table, groups: result.stats.groups });
+    for (const [index, answer] of result.also.entries()) results.set(also[index], answer);
+  }
+  return mapQueries(queries, (query) => {
+    const answer = results.get(query);
+    assert(answer !== undefined, "the runner returns a result for each query");
+    return answer;
+  }) as Answers<Given>;
+}
+
+/** Returns the SQL of all queries, in order. */
+export function listQueries(queries: Queries): readonly string[] {
+  const all: string[] = [];
+  mapQueries(queries, (sql) => all.push(sql));
+  return all;
+}
+
+/** Returns a runner that answers each call with the results that `answer` has for its queries. It ignores time ranges. */
+export const runnerFrom =
+  (answer: (queries: readonly string[]) => Promise<readonly QueryAnswer[]>): RunQuery =>
+  async ({ sql, also = [] }) => {
+    const [first, ...others] = await answer([sql, ...also]);
+    assert(first !== undefined, "there is a result for each query");
+    return { table: first.table, stats: { groups: first.groups }, also: others };
+  };
+
+function mapQueries(queries: Queries, convert: (sql: string) => unknown): unknown {
+  if (queries === undefined) return undefined;
+  if (typeof queries === "string") return convert(queries);
+  if (Array.isArray(queries)) return queries.map((query) => mapQueries(query, convert));
+  if (queries instanceof Map) return new Map([...queries].map(([name, query]) => [name, mapQueries(query, convert)]));
+  return Object.fromEntries(Object.entries(queries).map(([name, query]) => [name, mapQueries(query, convert)]));
+}
