@@ -6,17 +6,21 @@ import { defineConfig } from "vitest/config";
 const IN_PROCESS =
   /^test\/(?:unit|property|contract|query-cases|interaction|fuzz|corpus)\/|^test\/(?:sim\/healthy-job|docs\/decisions)\.test/;
 /** Tests of the development scripts, and those that take too long for the quick suite. */
-const TOO_SLOW = /^test\/unit\/scripts\//;
+const TOO_SLOW = [
+  /^test\/unit\/scripts\//,
+  /\/(?:scan|formats|spill|regex|expressions|key-graph|kept-groups|lines|buckets)\.property\.test/,
+  /\/(?:memory-budget|encoded-files|thread-pools|many-files|lmdb-store|encrypted-store|expansion)\.test/,
+];
 /** Source text of a test that starts a process or a server. */
 const STARTS_PROCESSES = /node:child_process|\bcreateServer\b/;
-/** Source text of a test that replaces modules or changes the state of its process. */
+/** Source text of a test that replaces modules, changes the state of its process, or imports a fixture's hooks. */
 const CHANGES_PROCESS =
-  /\bvi\.(?:mock|doMock|stubEnv|stubGlobal|useFakeTimers|spyOn)\b|\bprocess\.(?:env|chdir|on)\b|losing-power/;
+  /\bvi\.(?:mock|doMock|stubEnv|stubGlobal|useFakeTimers|spyOn)\b|\bprocess\.(?:env|chdir|on)\b|losing-power|-fixture\.js/;
 
 const root = import.meta.dirname;
 const sourceOf = (file: string) => readFileSync(join(root, file), "utf8");
 const isQuick = (file: string) =>
-  IN_PROCESS.test(file) && !TOO_SLOW.test(file) && !STARTS_PROCESSES.test(sourceOf(file));
+  IN_PROCESS.test(file) && !TOO_SLOW.some((slow) => slow.test(file)) && !STARTS_PROCESSES.test(sourceOf(file));
 
 /** Set by scripts/test.mjs. Without it, any test file can be selected. */
 const suite = process.env.LOGMR_SUITE;

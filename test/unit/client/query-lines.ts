@@ -3,16 +3,15 @@
 import { mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll } from "vitest";
+import { onTestFinished } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { noteTexts } from "../../../src/job/note.js";
-
-const directory = mkdtempSync(join(tmpdir(), "logmr-mixed-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 export const CANONICAL = "SELECT strftime(_time, '%Y-%m-%d %H:%M'), _level, _message";
 
 export async function query(lines: readonly string[], sql = CANONICAL, format?: string) {
+  const directory = mkdtempSync(join(tmpdir(), "logmr-mixed-"));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const path = join(directory, "test.log");
   writeFileSync(path, `${lines.join("\n")}\n`);
   utimesSync(path, new Date("2026-06-01"), new Date("2026-06-01"));

@@ -95,17 +95,19 @@ describe.each(PLANS)("A partial of %s in a file", (name, map) => {
     expect(Buffer.compare(merged(share, unmarked), expected)).toBe(0);
   });
 
-  test.runIf(isSliceable(map) && !hasSideTables(map))("gives the same few groups out of many as in memory", () => {
-    const part = { ...ALL_BUCKETS, only: [0, 900, 7, 8, 300, 1023, 16, 512] };
-    const { marks: _, ...unmarked } = written;
-    const [expected, ...others] = [inMemory, written, unmarked].map((partial) => {
-      accumulator.reset();
-      absorbBucket(accumulator, [partial], part);
-      expect(accumulator.groupCount).toBeGreaterThan(0);
-      return accumulator.seal();
+  if (isSliceable(map) && !hasSideTables(map)) {
+    test("gives the same few groups out of many as in memory", () => {
+      const part = { ...ALL_BUCKETS, only: [0, 900, 7, 8, 300, 1023, 16, 512] };
+      const { marks: _, ...unmarked } = written;
+      const [expected, ...others] = [inMemory, written, unmarked].map((partial) => {
+        accumulator.reset();
+        absorbBucket(accumulator, [partial], part);
+        expect(accumulator.groupCount).toBeGreaterThan(0);
+        return accumulator.seal();
+      });
+      for (const other of others) expect(Buffer.compare(other, expected ?? inMemory)).toBe(0);
     });
-    for (const other of others) expect(Buffer.compare(other, expected ?? inMemory)).toBe(0);
-  });
+  }
 
   test("is reported lost by any reader of a corrupt byte", () => {
     const path = join(directory, `${key}-damaged`);
