@@ -79,6 +79,8 @@ export interface QueryObserver {
   onIdle?(): void;
   /** A note that is not part of a query result. */
   onNote?(note: string): void;
+  /** The notes of a result that the caller does not receive, such as the search that precedes a live tail. */
+  onNotes?(notes: readonly Note[]): void;
 }
 
 export interface TimeRange {
@@ -149,6 +151,10 @@ export interface DetectedFile {
   readonly parsed: number;
   /** Why this format was chosen. */
   readonly reason: string;
+  /** Whether `reason` counts other lines than `lines` and `parsed` do. */
+  readonly hasOtherSampleCounts: boolean;
+  /** The notes that a query of the canonical columns would have. */
+  readonly notes: readonly Note[];
   readonly columns: readonly Pick<FieldExample, "name" | "type" | "holds" | "example">[];
   readonly canonical: CanonicalOrigins;
   readonly leftOut: UnparsedLines | undefined;

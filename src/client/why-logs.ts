@@ -7,6 +7,7 @@ import type { WhyRequest, WhyResult } from "../analysis/why/why-model.js";
 import { fieldTestsOf, type Search } from "../engine/front/search.js";
 import { timeZoneNamed } from "../engine/front/time.js";
 import { extentOf } from "../job/extent.js";
+import { excludesByTime, type Note } from "../job/note.js";
 import { type AnalysisOptions, type Analyzed, analyzeLogs } from "./analyze-logs.js";
 import { CommandError, EXIT } from "./exit-codes.js";
 import type { ClientOptions, Snapshot } from "./query-client.js";
@@ -25,7 +26,12 @@ export async function whyLogs(options: ClientOptions, request: WhyLogsRequest): 
   const extent = extentOf({ sinceMs, untilMs });
   const analyzed = await analyzeLogs({ ...options, extent }, { ...request, title: "why" }, whyAnalysis(request));
   // The analysis also finds the keys that `SELECT *` omits.
-  return { ...analyzed, notes: analyzed.notes.filter(({ code }) => code !== "sampled-columns") };
+  const notes = analyzed.notes.filter(({ code }) => code !== "sampled-columns");
+  // Its later queries have time ranges of their own, which repeat a note as if the user had passed --since.
+  const unranged = new Set(notes.flatMap((note) => (excludesByTime(note) ? [] : note.code)));
+  const isRepeated = (note: Note): boolean =>
+    (request.sinceMs ?? untilMs) === undefined && excludesByTime(note) && unranged.has(note.code);
+  return { ...analyzed, notes: notes.filter((note) => !isRepeated(note)) };
 }
 
 /** The result as `--output json` and the library show it. */

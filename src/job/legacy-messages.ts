@@ -67,3 +67,19 @@ export function parseLegacyQueryError(message: string): QueryErrorDetails | unde
   if (name !== undefined) return { code: "type-mismatch", operand: name };
   return literal === undefined ? { code: "syntax" } : { code: "bad-literal", operand: literal };
 }
+
+/**
+ * Returns the cause of a refusal, if a client acts on it.
+ *
+ * - `INPUT_CHANGED`: as in the metadata of `NO_RESULT`.
+ * - `NO_USER_CODE`: the node ignores the field that has the query of a job with user code.
+ * - `NO_JOINED_SOURCES`: the node cannot scan the right side of a JOIN itself.
+ */
+export function parseLegacyRefusal(message: string): string | undefined {
+  if (message.includes("changed while the job was reading it")) return "INPUT_CHANGED";
+  if (message.includes("request.sql is empty")) return "NO_USER_CODE";
+  return message.includes("of this JOIN did not come with the query") ? "NO_JOINED_SOURCES" : undefined;
+}
+
+/** Whether the detail of a failed pull says that the job's own code is at fault. */
+export const isLegacyCodeFailure = (detail: string): boolean => detail.includes("the job's code failed");

@@ -10,28 +10,29 @@ import { nameList } from "../base/name-list.js";
  *
  * - `missing`: the result lacks nodes, files, lines or values. Always printed.
  * - `warning`: the request or the cluster needs attention. Always printed.
- * - `guess`: a guess about a log can change this result. Printed as one short line per code.
- * - `detail`: only counted.
+ * - `guess`: a guess about a log can change this result. The first few codes get one line each, and the others are counted.
  * - `normal`: expected for the format. Not printed.
  */
-export type Importance = "missing" | "warning" | "guess" | "detail" | "normal";
+export type Importance = "missing" | "warning" | "guess" | "normal";
 
 /**
- * Every note code. To add one, add a line here and a row to docs/notes.md, and call {@link noteOf}. Codes are public: never
- * rename one. Within an importance, earlier codes are printed first.
+ * Every note code. To add one, add a line here and a row to docs/notes.md, and call {@link noteOf}. A guess also needs its
+ * wording in note-wording.ts. Codes are public: never rename one. Earlier codes are printed first.
  */
 export const NOTE_IMPORTANCE = {
+  incomplete: "missing",
+  preview: "missing",
   "waiting-for-nodes": "missing",
   "node-skipped": "missing",
   "node-alone": "missing",
   "source-empty": "missing",
   "source-differs": "missing",
   "file-unreadable": "missing",
+  "unparsed-lines": "missing",
   "file-remark": "missing",
   "not-access-logs": "missing",
   "not-requests": "missing",
   "undated-matches": "missing",
-  "unparsed-lines": "missing",
   "malformed-values": "missing",
   "no-time": "missing",
   "partial-time": "missing",
@@ -43,6 +44,10 @@ export const NOTE_IMPORTANCE = {
   "range-skips-table": "warning",
   "range-limits-join": "warning",
   "sampled-columns": "warning",
+  "seek-skipped": "warning",
+  "empty-range": "warning",
+  "several-offsets": "warning",
+  "suspect-condition": "warning",
   /** A note from a node of another version, with a code or text that this version does not know. */
   other: "warning",
 
@@ -64,6 +69,9 @@ export const NOTE_IMPORTANCE = {
   "csv-title": "guess",
   "not-utf8": "guess",
   "read-as-plain": "guess",
+
+  "level-optional": "normal",
+  "detail-rows": "normal",
 } as const satisfies Readonly<Record<string, Importance>>;
 
 export type NoteCode = keyof typeof NOTE_IMPORTANCE;
@@ -76,6 +84,14 @@ export interface Note {
   readonly parameters: Readonly<Record<string, string>>;
   /** The whole note, in English. The wording may change between releases. */
   readonly text: string;
+}
+
+/** The notes of a result, as a reader sees them. Notes on what is normal for a format are in neither list. */
+export interface NoteLines {
+  /** What is shown by default, most important first. */
+  readonly shown: readonly string[];
+  /** The whole text of the notes that did not fit. */
+  readonly more: readonly string[];
 }
 
 export const noteOf = (

@@ -66,6 +66,8 @@ export interface JobStatus {
   readonly error: string | null;
   /** Set if the job failed because a scan showed the query to be invalid. It is not sent to clients. */
   readonly isQueryInvalid?: boolean;
+  /** Set if the job failed because its input was truncated, rewritten or deleted. A new job may succeed. */
+  readonly hasInputChanged?: boolean;
   /** The mistake in such a query. Clients receive it with the error of `GetResult`. */
   readonly queryError?: QueryErrorDetails;
   /** Null for the node's own user, and on nodes without credentials. */
@@ -87,15 +89,9 @@ export interface NodeProgress {
   readonly bytesTotal: number;
 }
 
-/** Part of the `error` of a job whose input was truncated, rewritten or deleted. A new job may succeed. */
-export const INPUT_CHANGED_ERROR = "changed while the job was reading it";
-
 /** Hides jobs that were continued by the same submitter, so that a report takes one row. */
 export function withoutContinued(jobs: readonly JobStatus[]): readonly JobStatus[] {
   const nameOf = (id: string | null, { submitter }: JobStatus): string => `${id} ${submitter}`;
   const continued = new Set(jobs.map((job) => nameOf(job.continues, job)));
   return jobs.filter((job) => !continued.has(nameOf(job.id, job)));
 }
-
-/** Part of the `error` of a job whose user code threw, timed out or ran out of memory. It would do the same on any node. */
-export const CODE_FAILED_ERROR = "the job's code failed";

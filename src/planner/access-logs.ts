@@ -1,5 +1,6 @@
 /** Selects the access logs in a directory or source that also has other logs. Used by local and cluster queries alike. */
 
+import { rotatedFamilies } from "../base/log-names.js";
 import { nameList } from "../base/name-list.js";
 import { shortName } from "../engine/front/formats.js";
 import { type Note, noteOf } from "../job/note.js";
@@ -24,9 +25,13 @@ export function selectAccessLogs<File extends TextOfFormat>(
 
 export function noteOnSkipped(skipped: readonly Pick<TextOfFormat, "path" | "format">[]): readonly Note[] {
   if (skipped.length === 0) return [];
-  const names = new Set(skipped.map(({ path, format }) => `${path} (${shortName(format)})`));
-  const noun = names.size === 1 ? "file that is not an access log" : "files that are not access logs";
-  const list = `${names.size} ${noun}: ${nameList([...names])}`;
-  const files = [...new Set(skipped.map(({ path }) => path))];
+  const formats = new Map(skipped.map(({ path, format }) => [path, format]));
+  const files = [...formats.keys()];
+  const names = rotatedFamilies(files).map(([path, ...rotated]) => {
+    const format = shortName(formats.get(path) ?? "");
+    return `${path} (${format}${rotated.length === 0 ? "" : `, +${rotated.length} rotated`})`;
+  });
+  const noun = files.length === 1 ? "file that is not an access log" : "files that are not access logs";
+  const list = `${files.length} ${noun}: ${nameList(names)}`;
   return [noteOf("not-access-logs", `skipped ${list}`, files, { skipped: list })];
 }

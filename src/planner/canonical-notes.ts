@@ -1,199 +1,148 @@
 /** Notes for a query that uses a canonical column whose values are missing or guessed in some of its files. */
 
-import { nameList } from "../base/name-list.js";
-import { canonicalOrigins, type Doubt, formatByName, isDetected, shortName } from "../engine/front/formats.js";
-import { columnNamesOf, showsAllColumns } from "../engine/front/sql.js";
-import { type Note, type NoteCode, noteOf } from "../job/note.js";
+import { logList } from "../base/log-names.js";
+import {
+  canonicalOrigins,
+  type Doubt,
+  formatByName,
+  isDetected,
+  isInferred,
+  shortName,
+} from "../engine/front/formats.js";
+import { type QueryFacts, queryFactsOf, showsAllColumns } from "../engine/front/sql.js";
+import { type Note, noteOf } from "../job/note.js";
+import { type MissingTime, type Remedy, sentencesOf, type WordedCode } from "../job/note-wording.js";
 import type { QueryState } from "./query-state.js";
+
+/** The part of a query's state that its notes depend on. */
+export type NotedState = Pick<QueryState, "request" | "formats" | "traitsOf" | "filesByFrom">;
 
 /** Returns the names of the files to which a condition applies. */
 type NamesWhere = (applies: (format: string, file: number) => boolean) => readonly string[];
 
-const DESCRIBE = "If there is one, describe it with --format 're:…' or --formats FILE.";
+/** A query that has every note on the canonical columns of a file. */
+export const FULLY_NOTED_SQL = "SELECT _raw, _level, _message, _time < now()";
 
-type MissingTime = "no-date" | "ambiguous-date" | "no-column" | "no-time";
-
-/** The reasons why `_time` is NULL. A file gets only one. */
-const MISSING_TIMES: readonly (readonly [MissingTime, (names: string) => string])[] = [
-  ["no-date", (names) => `lines in ${names} have a time of day but no date. Configure the program to log the date.`],
-  [
-    "ambiguous-date",
-    (names) =>
-      `dates in ${names} have an ambiguous order of day and month. Describe them with --format 're:…' or --formats FILE.`,
-  ],
-  ["no-column", (names) => `no time column was detected in ${names}. ${DESCRIBE}`],
-  ["no-time", (names) => `some records in ${names} have none in a known layout. ${DESCRIBE}`],
-];
+const MISSING_TIMES: readonly MissingTime[] = ["no-date", "ambiguous-date", "no-column"];
 
 /** The notes on timestamps that are present, but may be wrong. */
-const TIME_DOUBTS: readonly (readonly [Doubt, NoteCode, (names: string) => string])[] = [
-  [
-    "year",
-    "year-guessed",
-    (names) =>
-      `The timestamps in ${names} have no year. It was guessed from the modification time; to change that, run touch -d DATE FILE.`,
-  ],
-  [
-    "misread",
-    "time-misread",
-    (names) =>
-      `_time differs from the timestamp in some lines of ${names}. Pass their zone with --log-tz, or describe them with --format 're:…'.`,
-  ],
-  [
-    "time-key",
-    "time-key",
-    (names) =>
-      `The records in ${names} have several timestamps. logmr detect shows which one is _time; to choose another, pass --formats FILE.`,
-  ],
-  [
-    "date-order",
-    "date-order",
-    (names) =>
-      `The order of day, month and year in ${names} is a guess. If it is wrong, describe the dates with --format 're:…'.`,
-  ],
-  [
-    "zone",
-    "zone-conflict",
-    (names) =>
-      `The timestamps in ${names} differ by hours from others in the same or adjacent lines. Pass their zone with --log-tz.`,
-  ],
-  [
-    "abbreviation",
-    "zone-ambiguous",
-    (names) =>
-      `The time zone in ${names} is ambiguous. CST is read as US Central (-06:00), not China, and IST as India (+05:30). ` +
-      "For another zone, shift the times with an INTERVAL.",
-  ],
+const TIME_DOUBTS: readonly (readonly [Doubt, WordedCode])[] = [
+  ["year", "year-guessed"],
+  ["misread", "time-misread"],
+  ["time-key", "time-key"],
+  ["date-order", "date-order"],
+  ["zone", "zone-conflict"],
+  ["abbreviation", "zone-ambiguous"],
 ];
 
 /** The notes on which lines form a row. */
 const ROW_DOUBTS: typeof TIME_DOUBTS = [
-  [
-    "joined",
-    "lines-joined",
-    (names) =>
-      `Some lines in ${names} were appended to the previous record, but may be unrelated to it. ` +
-      "To read each line as a row, pass --format plain.",
-  ],
-  [
-    "split",
-    "lines-split",
-    (names) =>
-      `Some lines in ${names} are rows of their own, but may belong to the previous record. ` +
-      "To see them in context, run logmr search with -C.",
-  ],
-  [
-    "repeated-header",
-    "repeated-header",
-    (names) =>
-      `A stack trace or multiline message in ${names} has a header on every line, so each line is a row. ` +
-      "To see the lines together, run logmr search with -C.",
-  ],
-  [
-    "title",
-    "csv-title",
-    (names) => `The lines above the CSV header of ${names} were skipped. To read them, pass --format plain.`,
-  ],
+  ["joined", "lines-joined"],
+  ["repeated-header", "repeated-header"],
+  ["title", "csv-title"],
 ];
 
+/** Returns a note on the files, or none if there are no files. */
+export function wordedNote(code: WordedCode, files: readonly string[], parameters: Note["parameters"] = {}): Note[] {
+  if (files.length === 0) return [];
+  return [noteOf(code, sentencesOf(code, logList(files), parameters, files.length > 1).join(" "), files, parameters)];
+}
+
 /** Whether {@link canonicalNotes} may report doubts for a request. If not, the samples need not be checked for them. */
-export const mayReportDoubts = ({
+export function mayReportDoubts({
   sql,
   sinceMs,
   untilMs,
-}: Pick<QueryState["request"], "sql" | "sinceMs" | "untilMs">): boolean =>
-  sinceMs !== undefined || untilMs !== undefined || /\b_(?:time|level|message)\b/i.test(sql);
+}: Pick<QueryState["request"], "sql" | "sinceMs" | "untilMs">): boolean {
+  if (sinceMs !== undefined || untilMs !== undefined) return true;
+  const { columns } = queryFactsOf(sql);
+  return ["_time", "_level", "_message"].some((name) => columns.has(name));
+}
 
-export function canonicalNotes({ request, traitsOf, formats }: QueryState, namesWhere: NamesWhere): readonly Note[] {
-  const { sql, sinceMs, untilMs } = request;
-  const hasTimeRange = sinceMs !== undefined || untilMs !== undefined;
+export function canonicalNotes(
+  { request, traitsOf, formats }: NotedState,
+  facts: QueryFacts,
+  namesWhere: NamesWhere,
+): readonly Note[] {
+  const hasTimeRange = request.sinceMs !== undefined || request.untilMs !== undefined;
   // Commands such as `search` select these columns from `records()` only to show them, and have notes of their own.
-  const uses = (name: string): boolean => !readsRecords(sql) && new RegExp(`\\b${name}\\b`, "i").test(sql);
-  const [usesTime, usesLevel] = [hasTimeRange || uses("_time"), uses("_level")];
+  const uses = (name: string): boolean => !facts.readsRecords && facts.columns.has(name);
+  const [usesTime, usesLevel, usesMessage] = [hasTimeRange || uses("_time"), uses("_level"), uses("_message")];
+  const usesRows = usesTime || usesLevel || usesMessage;
   const note = (
-    code: NoteCode,
+    code: WordedCode,
     isUsed: boolean,
     applies: Parameters<NamesWhere>[0],
-    text: (names: string) => string,
     parameters: Note["parameters"] = {},
   ): readonly Note[] => {
-    const names = isUsed ? namesWhere(applies) : [];
-    return names.length === 0 ? [] : [noteOf(code, text(nameList(names)), names, parameters)];
+    const noted = new Set<string>();
+    const names = isUsed ? namesWhere((format, file) => applies(format, file) && noted.add(format).size > 0) : [];
+    return wordedNote(code, names, { ...parameters, remedy: commonRemedy([...noted]) });
   };
   const has = (doubt: Doubt, file: number): boolean => traitsOf(file).doubts?.includes(doubt) === true;
   const whyNoTime = (format: string, file: number): MissingTime | undefined => {
     if (has("no-date", file)) return "no-date";
     if (has("ambiguous-date", file)) return "ambiguous-date";
-    return lacks("_time", format) ? "no-column" : has("no-time", file) ? "no-time" : undefined;
+    return lacks("_time", format) ? "no-column" : undefined;
   };
-  const effect = `${hasTimeRange ? "--since and --until exclude" : "_time is NULL for"} lines without a time`;
-  const mainFormat = shortName(formats.find(isMixed) ?? "");
+  const lacksLevels = (format: string, file: number): boolean => has("no-level", file) || lacks("_level", format);
+  const range = hasTimeRange ? { excludedBy: "--since" } : {};
   return [
-    ...MISSING_TIMES.flatMap(([cause, text]) =>
-      note(
-        cause === "no-time" ? "partial-time" : "no-time",
-        usesTime,
-        (format, file) => whyNoTime(format, file) === cause,
-        (names) => `${effect}: ${text(names)}`,
-        { cause, ...(hasTimeRange && { excludedBy: "--since" }) },
-      ),
+    ...MISSING_TIMES.flatMap((cause) =>
+      note("no-time", usesTime, (format, file) => whyNoTime(format, file) === cause, { cause, ...range }),
     ),
-    ...TIME_DOUBTS.flatMap(([doubt, code, text]) => note(code, usesTime, (_, file) => has(doubt, file), text)),
-    ...note(
-      "no-level",
-      usesLevel,
-      (format, file) => has("no-level", file) || lacks("_level", format),
-      (names) =>
-        `_level is NULL for lines without a level: some records in ${names} have none that is known. ${DESCRIBE}`,
+    ...note("partial-time", usesTime, (format, file) => has("no-time", file) && !whyNoTime(format, file), range),
+    ...TIME_DOUBTS.flatMap(([doubt, code]) => note(code, usesTime, (_, file) => has(doubt, file))),
+    ...note("no-level", usesLevel, (format, file) => lacksLevels(format, file) && !isLevelOptional(format)),
+    ...note("level-optional", usesLevel, (format, file) =>
+      lacksLevels(format, file) ? isLevelOptional(format) : has("details", file),
     ),
-    ...note(
-      "two-levels",
-      usesLevel,
-      (_, file) => has("two-levels", file),
-      (names) =>
-        `Some lines in ${names} have two levels, and _level is the first. To use the other, pass --format 're:…'.`,
+    ...note("two-levels", usesLevel, (_, file) => has("two-levels", file)),
+    ...note("message-cut", usesMessage, (_, file) => has("cut", file)),
+    ...ROW_DOUBTS.flatMap(([doubt, code]) => note(code, usesRows, (_, file) => has(doubt, file))),
+    ...note("lines-split", usesRows, (format, file) => has("split", file) && !isSystemLog(format)),
+    ...note("detail-rows", usesRows, (format, file) =>
+      has("split", file) ? isSystemLog(format) : has("details", file),
     ),
-    ...note(
-      "message-cut",
-      uses("_message"),
-      (_, file) => has("cut", file),
-      (names) => `_message has only a part of the text of some lines in ${names}. The whole line is in _raw.`,
-    ),
-    ...ROW_DOUBTS.flatMap(([doubt, code, text]) =>
-      note(code, usesTime || usesLevel || uses("_message"), (_, file) => has(doubt, file), text),
-    ),
-    ...note(
-      "only-requests",
-      usesLevel || uses("_message"),
-      (format) => supplyOf(format) === "records",
-      (names) =>
-        `Only requests are rows of the access log in ${names}. To include its other records, query FROM records() or run logmr search.`,
-    ),
+    ...note("only-requests", usesLevel || usesMessage, (format) => supplyOf(format) === "records"),
     ...note(
       "mixed-formats",
-      isDetected(request.format) && formats.some(isMixed) && readsOwnFields(sql),
+      isDetected(request.format) && formats.some(isMixed) && readsOwnFields(request.sql, facts),
       isMixed,
-      (names) =>
-        `Several formats are mixed in ${names}. Records of the less common ones are rows with only a time, a level and a message. ` +
-        `To skip them, pass --format ${mainFormat}.`,
-      { format: mainFormat },
+      { format: shortName(formats.find(isMixed) ?? "") },
     ),
   ];
 }
 
 /** Whether a query reads only canonical columns, and a format has a time and a level. */
-export function isCanonicalEnough(sql: string, format: string): boolean {
-  const { _time, _level } = canonicalOrigins(formatByName(format));
-  return _time.length > 0 && _level.length > 0 && !readsRecords(sql) && !readsOwnFields(sql);
+export function isCanonicalEnough(sql: string, facts: QueryFacts, format: string): boolean {
+  return !lacks("_time", format) && !lacks("_level", format) && !facts.readsRecords && !readsOwnFields(sql, facts);
 }
 
-const readsRecords = (sql: string): boolean => /\brecords\(/i.test(sql);
-
-const readsOwnFields = (sql: string): boolean =>
-  !readsRecords(sql) && (showsAllColumns(sql) || columnNamesOf(sql).some((name) => !name.startsWith("_")));
+const readsOwnFields = (sql: string, { readsRecords, columns }: QueryFacts): boolean =>
+  !readsRecords && (showsAllColumns(sql) || [...columns].some((name) => !name.startsWith("_")));
 
 const lacks = (name: "_time" | "_level", format: string): boolean =>
   canonicalOrigins(formatByName(format))[name].length === 0;
+
+/** Returns the short name of a format without its wrappers: `json` for `docker:json`. */
+const innerName = (format: string): string => shortName(format).split(":").at(-1) ?? "";
+
+function remedyOf(format: string): Remedy {
+  if (isInferred(format)) return "mapping";
+  return ["plain", "timed"].includes(innerName(format)) || shortName(format).startsWith("re:") ? "pattern" : "none";
+}
+
+function commonRemedy(formats: readonly string[]): Remedy {
+  const remedies = formats.map(remedyOf);
+  return remedies.includes("none") ? "none" : remedies.includes("mapping") ? "mapping" : "pattern";
+}
+
+/** Syslog and the text of `journalctl` have one line per write of any program, with or without a level. */
+const isSystemLog = (format: string): boolean => /^(?:syslog|journal)\b/.test(innerName(format));
+
+const isLevelOptional = (format: string): boolean =>
+  isSystemLog(format) || (lacks("_level", format) && remedyOf(format) === "none");
 
 const supplyOf = (format: string): string | undefined =>
   format.includes("or(") ? formatByName(format).others?.supply : undefined;

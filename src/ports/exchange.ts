@@ -45,7 +45,14 @@ export interface PullProgress {
  * - `input-changed`: the file no longer matches the manifest.
  * - `failed`: any other error.
  */
-export type PullFailure = "unknown-job" | "not-holder" | "declined" | "input-changed" | "failed" | "unreachable";
+export type PullFailure =
+  | "unknown-job"
+  | "not-holder"
+  | "declined"
+  | "input-changed"
+  | "failed"
+  | "code-failed"
+  | "unreachable";
 
 export interface PartialOrigin {
   /** The partial was cached. */

@@ -9,7 +9,6 @@ import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { timesOf } from "../../client/time-range.js";
 import { isoTimestamp } from "../../engine/front/time.js";
 import type { AlertRule } from "../../job/alert-rule.js";
-import { noteTexts } from "../../job/note.js";
 import { localTime } from "../../report/local-time.js";
 import { withCustomFormats } from "../options/formats-option.js";
 import { GROUP } from "../options/option-groups.js";
@@ -19,9 +18,10 @@ import {
   clientOptionsOf,
   INPUTS_HELP,
   type QueryFlags,
+  verboseOption,
 } from "../options/query-options.js";
 import { jsonLine, type ListingFormat, listingOutputOption, nodeOption } from "../output/listing.js";
-import { noteUnparsedLines, printNotes } from "../output/result-notes.js";
+import { noteInputs, printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 
 interface Flags extends Omit<QueryFlags, "output"> {
@@ -40,7 +40,8 @@ export function alertsTestCommand(): Command {
   withCustomFormats(addInputOptions(command))
     .addOption(listingOutputOption())
     .optionsGroup(GROUP.output)
-    .option("--quiet", "suppress notes and progress");
+    .option("--quiet", "suppress notes and progress")
+    .addOption(verboseOption());
   return addResourceOptions(command).addOption(nodeOption());
 }
 
@@ -79,11 +80,11 @@ async function runTest(path: string, inputs: readonly string[], flags: Flags): P
     );
     output.write(sections.map((lines) => `${lines.map(safeText).join("\n")}\n`).join("\n"));
   }
+  noteInputs({ ...unparsed, notes }, flags);
   printNotes(
-    [...noteTexts(notes), ...backtests.flatMap(({ name, note }) => (note === null ? [] : `${name}: ${note}`))],
+    backtests.flatMap(({ name, note }) => (note === null ? [] : `${name}: ${note}`)),
     flags,
   );
-  if (unparsed !== undefined) noteUnparsedLines(unparsed, flags);
   for (const { name, unknown, error } of backtests) {
     if (error !== null) printNotes([`${name} cannot be evaluated: ${error}`]);
     else if (unknown !== null) printNotes([`${name} may have fired more often: ${unknown}`]);

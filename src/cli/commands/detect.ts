@@ -8,11 +8,11 @@ import { jsonText, plainText } from "../../engine/front/display.js";
 import type { TextContent } from "../../engine/plan.js";
 import { NO_COUNTERS, type ResultTable } from "../../job/result.js";
 import { GROUP } from "../options/option-groups.js";
-import { clientOptionsOf, INPUTS_HELP, type QueryFlags } from "../options/query-options.js";
+import { clientOptionsOf, INPUTS_HELP, type QueryFlags, verboseOption } from "../options/query-options.js";
 import { oneOf } from "../options/value-parsers.js";
 import { nodeOption } from "../output/listing.js";
 import { printTable } from "../output/print-table.js";
-import { noteUnparsedLines } from "../output/result-notes.js";
+import { noteInputs } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 
 /** Maximum width of an example in a table. JSON has the whole value. */
@@ -24,16 +24,16 @@ export function detectCommand(): Command {
     .optionsGroup(GROUP.output)
     .option("--output <format>", "print as table or json", oneOf(["table", "json"]), "table")
     .option("--quiet", "suppress notes and progress")
+    .addOption(verboseOption())
     .addOption(nodeOption())
     .action(async (inputs: readonly string[], flags: QueryFlags) => {
       const client = await openClient(clientOptionsOf(inputs, flags));
       const detected = await client.detect();
       if (flags.output === "json") standardOutput().write(`[\n${detected.map(jsonOf).join(",\n")}\n]\n`);
       else await printTables(detected);
-      noteUnparsedLines(
-        { leftOut: totalUnparsed(detected), patterns: inputs },
-        { ...flags, node: client.node, format: undefined },
-      );
+      const notes = detected.flatMap((file) => file.notes);
+      const read = { ...flags, node: client.node, format: undefined };
+      noteInputs({ notes, leftOut: totalUnparsed(detected), patterns: inputs }, read, true);
     });
 }
 
@@ -58,13 +58,10 @@ const SAMPLE_LEGEND = `
 "reason" counts only the sample from which the format was chosen.
 `;
 
-const hasOtherSampleCounts = ({ lines, parsed, reason }: DetectedFile): boolean =>
-  reason.includes("sampled lines") && !reason.includes(` ${parsed} of ${lines} sampled`);
-
 /** Prints the files, then the columns of each group of files that have the same columns. */
 async function printTables(detected: readonly DetectedFile[]): Promise<void> {
   await printTable(filesTable(detected), "table", standardOutput());
-  if (detected.some(hasOtherSampleCounts)) standardOutput().write(SAMPLE_LEGEND);
+  if (detected.some((file) => file.hasOtherSampleCounts)) standardOutput().write(SAMPLE_LEGEND);
   const groups = new Map<string, DetectedFile[]>();
   for (const file of detected) {
     const key = JSON.stringify([file.format, file.columns.map(({ name, type }) => [name, type])]);

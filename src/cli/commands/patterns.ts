@@ -14,10 +14,11 @@ import {
   clientOptionsOf,
   INPUTS_HELP,
   maxResultOption,
+  verboseOption,
 } from "../options/query-options.js";
 import { wholeNumber } from "../options/value-parsers.js";
 import { jsonLine, type ListingFormat, listingOutputOption, nodeOption } from "../output/listing.js";
-import { noteUnparsedLines, noteWarnings, printNotes } from "../output/result-notes.js";
+import { noteWarnings, printNotes } from "../output/result-notes.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
 import { patternRows, patternSummary } from "../search/pattern-table.js";
 import { printerFor } from "../search/record-printer.js";
@@ -49,7 +50,8 @@ export function patternsCommand(): Command {
   addInputOptions(command)
     .addOption(listingOutputOption())
     .optionsGroup(GROUP.output)
-    .option("--quiet", "suppress notes, progress and the summary");
+    .option("--quiet", "suppress notes, progress and the summary")
+    .addOption(verboseOption());
   return addResourceOptions(command)
     .addOption(nodeOption())
     .addOption(maxResultOption().helpGroup(GROUP.cluster))
@@ -63,9 +65,8 @@ async function runPatterns(inputs: readonly string[], flags: Flags): Promise<voi
   const { output = standardOutput().isTTY === true ? "table" : "json" } = flags;
   if (output === "json") standardOutput().write(jsonLine(result.value.patterns.slice(0, flags.lines), 2));
   else printTable(result.value, flags, times.timeZone);
+  noteWarnings(result.value.includesUnparsed ? { ...result, leftOut: undefined } : result, flags);
   printNotes(skippedNotes(result.skippedBytes), flags);
-  if (!result.value.includesUnparsed) noteUnparsedLines(result, flags);
-  noteWarnings(result, flags);
 }
 
 function printTable(result: PatternResult, { lines, all, quiet }: Flags, timeZone: string | undefined): void {

@@ -3,11 +3,13 @@
 import { existsSync } from "node:fs";
 import { extname } from "node:path";
 import { Command } from "commander";
+import { safeJson } from "../../base/safe-text.js";
 import { shellWord } from "../../base/shell-word.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { openClient } from "../../client/open-client.js";
 import type { ClientOptions, QueryClient, QueryRequest, QueryResult, TimeRange } from "../../client/query-client.js";
 import { timesOf } from "../../client/time-range.js";
+import { type Note, noteOf, noteTexts } from "../../job/note.js";
 import { inMemory, type LazyResultTable } from "../../job/result.js";
 import { monotonicMs } from "../../runtime/clock.js";
 import { parseDuration } from "../options/durations.js";
@@ -26,12 +28,12 @@ import { nodeOption } from "../output/listing.js";
 import { checkNotRead, writeOutputFile } from "../output/output-file.js";
 import { defaultFormat, type OutputFormat, printTable, tableBlocks } from "../output/print-table.js";
 import {
-  noteEmpty,
-  noteNetworks,
-  noteSkipped,
-  noteUnparsedLines,
+  emptyResultNotes,
+  networkNotes,
+  notesJson,
   noteWarnings,
   printNotes,
+  seekNotes,
 } from "../output/result-notes.js";
 import { endWithOutput, standardError, standardOutput } from "../output/standard-streams.js";
 
@@ -97,22 +99,35 @@ export async function runRequest(
   if (client.node === undefined) rejectClusterFlags(flags);
   // The query for the time zone is a job of its own, so it must not use the key of --id.
   const usesLogZone = flags.tz === "log" && !inputs.includes("-");
+  const requestNotes: Note[] = [];
+  const onOffsets = (text: string): void => void requestNotes.push(noteOf("several-offsets", text));
   const zone = usesLogZone
-    ? await logZone(await openClient({ ...options, clientKey: undefined }, sql), sql, flags)
+    ? await logZone(await openClient({ ...options, clientKey: undefined }, sql), sql, onOffsets)
     : undefined;
   const times = timesOf(flags, zone);
-  noteEmptyRange(times, flags);
-  if (flags.explain) return await print(await client.explain({ sql, ...times }), flags);
+  requestNotes.push(...emptyRangeNotes(times));
+  if (flags.explain) {
+    printNotes(noteTexts(requestNotes), flags);
+    return await print(await client.explain({ sql, ...times }), flags);
+  }
   try {
     await client.query({ ...request, ...times, ...directOutput(flags) }, async (result) => {
       if (flags.o !== undefined) checkNotRead(flags.o, result.paths);
-      noteWarnings(result, flags);
-      noteSkipped(result.stats.skippedBytes, flags);
+      const notes = [
+        ...result.notes,
+        ...requestNotes,
+        ...seekNotes(result.stats.skippedBytes),
+        ...(await networkNotes(sql)),
+        ...(result.isWritten ? [] : await emptyResultNotes(sql, result.table)),
+      ];
+      const report = (): readonly Note[] => noteWarnings({ ...result, notes }, { ...flags, node: client.node });
+      // On a terminal, the rows would scroll the notes away. In a pipe, a reader that exits early ends this process, so
+      // the notes come first, unless they only count unparsed lines.
+      const isUrgent = notes.length > 0 || result.status.state !== "COMPLETED";
+      const reported = isUrgent && standardOutput().isTTY !== true ? report() : undefined;
       if (!result.isWritten) await print(shown(result.table, formatOf(flags)), flags);
-      await noteNetworks(sql, flags);
-      if (!result.isWritten) await noteEmpty(sql, result.table, flags);
-      noteUnparsedLines(result, { ...flags, node: client.node });
-      if (flags.stats) standardError().write(`${statsLine(result, monotonicMs() - startedMs)}\n`);
+      const all = reported ?? report();
+      if (flags.stats) standardError().write(`${statsLine(result, all, monotonicMs() - startedMs)}\n`);
     });
   } catch (error) {
     if (error instanceof Error && "code" in error && error.code === "output-failed") endWithOutput(error.message);
@@ -120,17 +135,17 @@ export async function runRequest(
   }
 }
 
-async function logZone(client: QueryClient, sql: string, flags: Flags): Promise<string> {
+async function logZone(client: QueryClient, sql: string, onNote: (text: string) => void): Promise<string> {
   const { zoneOfLog } = await import("../../client/log-zone.js");
   const { sourcesOfQuery } = await import("../../engine/front/sql.js");
   const peek = (request: QueryRequest) => client.query(request, async ({ table }) => ({ table: inMemory(table) }));
-  return await zoneOfLog(peek, sourcesOfQuery(sql)[0] ?? null, (note) => printNotes([note], flags));
+  return await zoneOfLog(peek, sourcesOfQuery(sql)[0] ?? null, onNote);
 }
 
 /** An empty range is not an error, because scripts that poll may pass one. */
-function noteEmptyRange({ sinceMs, untilMs }: TimeRange, flags: Flags): void {
-  if (sinceMs === undefined || untilMs === undefined || sinceMs < untilMs) return;
-  printNotes(["--until is not later than --since, so the time range is empty"], flags);
+function emptyRangeNotes({ sinceMs, untilMs }: TimeRange): readonly Note[] {
+  if (sinceMs === undefined || untilMs === undefined || sinceMs < untilMs) return [];
+  return [noteOf("empty-range", "--until is not later than --since, so the time range is empty")];
 }
 
 function rejectClusterFlags(flags: Flags): void {
@@ -157,9 +172,14 @@ async function print(table: LazyResultTable, flags: Flags): Promise<void> {
   await writeOutputFile(flags.o, (isTTY) => tableBlocks(table, formatOf(flags), { isTTY }));
 }
 
-function statsLine({ table, stats, status: { coverage } }: QueryResult, elapsedMs: number): string {
+function statsLine(
+  { table, stats, status: { coverage } }: QueryResult,
+  notes: readonly Note[],
+  elapsedMs: number,
+): string {
   const { lines, bytes, unparsed, malformedFields } = table.counters;
   const { threads, groups, spilledBytes, skippedBytes } = stats;
   const scanned = { lines, bytes, unparsed, malformedFields, skippedBytes };
-  return JSON.stringify({ ...scanned, elapsedMs: Math.round(elapsedMs), threads, groups, spilledBytes, coverage });
+  const line = { ...scanned, elapsedMs: Math.round(elapsedMs), threads, groups, spilledBytes, coverage };
+  return safeJson(JSON.stringify({ ...line, notes: notesJson(notes) }));
 }

@@ -11,7 +11,7 @@ import { isTerminal } from "../../job/status.js";
 import { addNoteOptions, type QueryFlags, tableFormatOption } from "../options/query-options.js";
 import { nodeOption } from "../output/listing.js";
 import { printTable } from "../output/print-table.js";
-import { noteUnparsedLines, noteWarnings } from "../output/result-notes.js";
+import { noteWarnings } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 import { stderrObserver } from "../output/stderr-observer.js";
 
@@ -47,7 +47,6 @@ async function showPreviews(client: RoamingClient, job: string, flags: QueryFlag
 export async function printResult(job: ResultOfJob, node: string, flags: QueryFlags): Promise<void> {
   const result = await queryResultOf(job);
   await printTable(result.table, flags.output, standardOutput());
-  noteWarnings(result, flags);
-  if (isTerminal(job.status.state))
-    noteUnparsedLines(result, { ...flags, node, format: job.status.format ?? undefined });
+  const leftOut = isTerminal(job.status.state) ? result.leftOut : undefined;
+  noteWarnings({ ...result, leftOut }, { ...flags, node, format: job.status.format ?? undefined });
 }

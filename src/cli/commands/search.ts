@@ -1,7 +1,7 @@
 /** `logmr search`: prints the matching records of local files or a cluster's sources, merged by time. */
 
 import { type Command, Option } from "commander";
-import { safeLines } from "../../base/safe-text.js";
+import { safeJson, safeLines } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { parseCursor } from "../../client/search/cursor.js";
 import type { MatchCount } from "../../client/search/histogram.js";
@@ -14,7 +14,7 @@ import { GROUP } from "../options/option-groups.js";
 import { addResourceOptions, clientOptionsOf, INPUTS_HELP, maxResultOption } from "../options/query-options.js";
 import { wholeNumber } from "../options/value-parsers.js";
 import { nodeOption } from "../output/listing.js";
-import { noteWarnings } from "../output/result-notes.js";
+import { notesJson, noteWarnings } from "../output/result-notes.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
 import type { Pager } from "../search/pager.js";
 import { printerFor, type RecordPrinter, shortNames } from "../search/record-printer.js";
@@ -152,7 +152,7 @@ class SearchOutput implements SearchEvents {
       const rise = footer?.riseFooter(this.#counts ?? [], this.#request, inputs, this.#flags) ?? "";
       errors.write([isText && !this.#isFirst ? "\n" : "", histogram, ...lines, rise].join(""));
     }
-    noteWarnings(summary, this.#flags);
+    const notes = noteWarnings(summary, this.#flags);
     if (stats !== true) return;
     const { matches, lines, bytes, skippedBytes, cursor, status } = summary;
     const line = {
@@ -163,7 +163,8 @@ class SearchOutput implements SearchEvents {
       elapsedMs: Math.round(elapsedMs),
       coverage: status.coverage,
       cursor,
+      notes: notesJson(notes),
     };
-    errors.write(`${JSON.stringify(line)}\n`);
+    errors.write(`${safeJson(JSON.stringify(line))}\n`);
   }
 }

@@ -9,11 +9,13 @@ import type { JobStatus } from "../../job/status.js";
 import { JOB_COLUMNS } from "../cluster/job-listing.js";
 import { LiveStatus } from "../cluster/live-status.js";
 import { GROUP } from "../options/option-groups.js";
+import { verboseOption } from "../options/query-options.js";
 import { jsonLine, type ListingFormat, listingOutputOption, listingText, nodeOption } from "../output/listing.js";
-import { noteUnparsedLines, printNotes } from "../output/result-notes.js";
+import { noteInputs } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 
 interface StatusFlags {
+  readonly verbose?: boolean;
   readonly node?: string;
   readonly output?: ListingFormat;
   readonly follow?: boolean;
@@ -26,6 +28,7 @@ export function statusCommand(): Command {
     .optionsGroup(GROUP.output)
     .option("--follow", "show progress until the job ends: a live view on a terminal, else one line of JSON per change")
     .addOption(nodeOption())
+    .addOption(verboseOption())
     .action(runStatus);
 }
 
@@ -41,8 +44,7 @@ async function runStatus(job: string | undefined, flags: StatusFlags): Promise<v
     const status = await client.status(job);
     if (!flags.follow) show(status, flags.output, false);
     const warnings = await warningsOf(status);
-    printNotes(status.notes);
-    noteUnparsedLines(warnings, { node: client.address, format: status.format ?? undefined });
+    noteInputs(warnings, { ...flags, node: client.address, format: status.format ?? undefined });
   });
 }
 

@@ -7,10 +7,16 @@ import { timesOf } from "../../client/time-range.js";
 import { type WhyLogsRequest, whyJson, whyLogs, windowOf } from "../../client/why-logs.js";
 import { parseSearch } from "../../engine/front/search.js";
 import { GROUP } from "../options/option-groups.js";
-import { addInputOptions, addResourceOptions, clientOptionsOf, INPUTS_HELP } from "../options/query-options.js";
+import {
+  addInputOptions,
+  addResourceOptions,
+  clientOptionsOf,
+  INPUTS_HELP,
+  verboseOption,
+} from "../options/query-options.js";
 import { oneOf } from "../options/value-parsers.js";
 import { nodeOption } from "../output/listing.js";
-import { noteUnparsedLines, noteWarnings } from "../output/result-notes.js";
+import { noteWarnings } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 import { reportTerminal } from "../report/report-terminal.js";
 import { inputWords, SearchCommand, type SearchFlags, splitOptionalText } from "../search/search-arguments.js";
@@ -46,7 +52,8 @@ export function whyCommand(): Command {
   addInputOptions(command)
     .optionsGroup(GROUP.output)
     .addOption(output.argParser(oneOf(["text", "json"], { table: "text" })))
-    .option("--quiet", "suppress notes and progress");
+    .option("--quiet", "suppress notes and progress")
+    .addOption(verboseOption());
   return addResourceOptions(command)
     .addOption(nodeOption())
     .addOption(new Option("--allow-incomplete", "has no effect, because this command always does").hideHelp());
@@ -72,6 +79,5 @@ async function runWhy(first: string | undefined, others: readonly string[], flag
     const words = { matchWords, inputWords: inputWords(inputs, flags), undatedFlag: undated && `--${undated}` };
     stream.write(whyText(analyzed.value, { ...reportTerminal(stream), timeZone, ...words }));
   }
-  noteUnparsedLines(analyzed, flags);
   noteWarnings(analyzed, flags);
 }

@@ -27,6 +27,7 @@ export interface QueryFlags extends TimeFlags {
   readonly maxResult?: number;
   readonly explain?: boolean;
   readonly quiet?: boolean;
+  readonly verbose?: boolean;
   readonly strict?: boolean;
   readonly threads?: number;
   readonly memory?: number;
@@ -109,11 +110,14 @@ export const addOutputFileOption = (command: Command): Command =>
       } else if (o !== undefined) checkOutputFile(o);
     });
 
+export const verboseOption = (): Option => new Option("--verbose", "print all notes in full");
+
 export const addNoteOptions = (command: Command): Command =>
   command
     .optionsGroup(GROUP.output)
     .option("--strict", "print the result, then exit with code 3 if any line did not parse")
-    .option("--quiet", "suppress notes and progress");
+    .option("--quiet", "suppress notes and progress")
+    .addOption(verboseOption());
 
 export const addResourceOptions = (command: Command): Command =>
   command

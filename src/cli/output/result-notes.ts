@@ -1,13 +1,16 @@
 /** Reports on stderr, and in the exit code, what a result is missing. */
 
 import { formatByteSize } from "../../base/byte-size.js";
+import { logList } from "../../base/log-names.js";
+import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
 import { shellWord } from "../../base/shell-word.js";
 import { EXIT } from "../../client/exit-codes.js";
 import { missingText } from "../../client/missing-text.js";
-import type { FirstUnparsedLine, QueryResult } from "../../client/query-client.js";
+import { noteLines, rankNotes } from "../../client/note-lines.js";
+import type { FirstUnparsedLine, QueryResult, UnparsedLines } from "../../client/query-client.js";
 import { coverageText } from "../../job/coverage-text.js";
-import { noteTexts } from "../../job/note.js";
+import { type Note, noteOf, noteTexts } from "../../job/note.js";
 import type { LazyResultTable } from "../../job/result.js";
 import { standardError } from "./standard-streams.js";
 
@@ -19,6 +22,7 @@ const CLUSTER_EXAMPLES = 10;
 
 export interface NoteFlags {
   readonly quiet?: boolean;
+  readonly verbose?: boolean;
   readonly strict?: boolean;
 }
 
@@ -32,58 +36,88 @@ export function printNotes(notes: readonly string[], { quiet }: NoteFlags = {}):
   if (!quiet) for (const note of notes) standardError().write(`logmr: ${safeText(note)}\n`);
 }
 
-/** Prints a result's notes. A preview or an incomplete result is reported even with `--quiet`, and sets the exit code. */
-export function noteWarnings({ notes, status }: Pick<QueryResult, "notes" | "status">, flags: NoteFlags): void {
-  printNotes(noteTexts(notes), flags);
-  if (status.state !== "RUNNING" && status.state !== "INCOMPLETE") return;
-  printNotes([coverageNote(status)]);
-  process.exitCode = EXIT.incomplete;
+/** Without `leftOut`, unparsed lines are not reported. */
+type NotedResult = Pick<QueryResult, "notes" | "status"> & Partial<Pick<QueryResult, "leftOut" | "patterns">>;
+
+/**
+ * Prints the notes of a result that matter, or all of them with `--verbose`, and returns all of them. A preview or an
+ * incomplete result is reported even with `--quiet`. It sets the exit code, as do unparsed lines with `--strict`.
+ */
+export function noteWarnings(result: NotedResult, flags: ReadFlags): readonly Note[] {
+  const coverage = coverageNotes(result.status, flags);
+  printNotes(noteTexts(coverage));
+  if (coverage.length > 0) process.exitCode = EXIT.incomplete;
+  return [...coverage, ...noteInputs(result, flags)];
 }
 
-function coverageNote(status: QueryResult["status"]): string {
-  if (status.state === "RUNNING") return `preview: ${coverageText(status)}; the job is running`;
-  const missing = missingText(status, (files) => files.join(", "));
-  return `incomplete result: ${coverageText(status)}. The rest is missing: ${missing}`;
+/** Like {@link noteWarnings}, without the status. With `isUnlimited`, no guess is only counted. */
+export function noteInputs(
+  { notes, leftOut, patterns = [] }: Omit<NotedResult, "status">,
+  flags: ReadFlags,
+  isUnlimited = false,
+): readonly Note[] {
+  if (leftOut !== undefined && flags.strict) process.exitCode ??= EXIT.input;
+  const all = rankNotes(leftOut === undefined ? notes : [...notes, unparsedNote(leftOut, patterns, flags)]);
+  if (flags.quiet) return all;
+  const { shown, more } = flags.verbose ? { shown: noteTexts(all), more: [] } : noteLines(all, isUnlimited);
+  // A command gets a line of its own, so that it can be copied.
+  const commands = new Map(all.map(({ text, parameters }) => [text, parameters.command]));
+  for (const line of shown) {
+    const command = commands.get(line);
+    printNotes([command === undefined ? line : line.slice(0, -command.length - 1)]);
+    if (command !== undefined) standardError().write(`  ${safeText(command)}\n`);
+  }
+  if (more.length > 0)
+    printNotes([`${more.length} more ${more.length === 1 ? "note" : "notes"}; --verbose prints all.`]);
+  return all;
 }
 
-/** Reports what `--seek` skipped, because a log that is out of order may have rows there. */
-export function noteSkipped(skippedBytes: number, flags: NoteFlags): void {
-  const note = `skipped ${formatByteSize(skippedBytes)}, assuming that the logs are in time order; omit --seek to read everything`;
-  if (skippedBytes > 0) printNotes([note], flags);
+/** Returns the `notes` of `--stats`. */
+export const notesJson = (notes: readonly Note[]): readonly Pick<Note, "code" | "text" | "files">[] =>
+  notes.map(({ code, text, files }) => ({ code, text, files }));
+
+function coverageNotes(status: QueryResult["status"], { verbose }: NoteFlags): readonly Note[] {
+  if (status.state === "RUNNING") return [noteOf("preview", `preview: ${coverageText(status)}; the job is running`)];
+  if (status.state !== "INCOMPLETE") return [];
+  const nodes = [...new Set(status.absentHolders)];
+  const cause = nodes.length === 0 ? "" : `${nameList(nodes)} ${nodes.length === 1 ? "is" : "are"} unavailable, so `;
+  const missing = missingText(status, verbose ? (files) => files.join(", ") : logList);
+  const text = `incomplete result: ${cause}${coverageText(status)}. The rest is missing: ${missing}`;
+  return [noteOf("incomplete", text, [...new Set(status.missing)])];
+}
+
+/** Says what `--seek` skipped, because a log that is out of order may have rows there. */
+export function seekNotes(skippedBytes: number): readonly Note[] {
+  const text = `skipped ${formatByteSize(skippedBytes)}, assuming that the logs are in time order; omit --seek to read everything`;
+  return skippedBytes > 0 ? [noteOf("seek-skipped", text)] : [];
 }
 
 /** If a result has no rows, or one row of zeros and NULLs, points out conditions that may be mistakes. */
-export async function noteEmpty(sql: string, { rows }: Pick<LazyResultTable, "rows">, flags: NoteFlags): Promise<void> {
-  if (flags.quiet || rows.length > 1) return;
+export async function emptyResultNotes(sql: string, { rows }: Pick<LazyResultTable, "rows">): Promise<readonly Note[]> {
+  if (rows.length > 1) return [];
   const [first = []] = rows;
-  if (!first.every((value) => value === null || value === 0n)) return;
+  if (!first.every((value) => value === null || value === 0n)) return [];
   // Most results have rows, so the hints are loaded only here.
   const { hintsOnConditions } = await import("../../engine/front/sql.js");
-  printNotes(hintsOnConditions(sql).map((hint) => `nothing found: ${hint}`));
+  return hintsOnConditions(sql).map((hint) => noteOf("suspect-condition", `nothing found: ${hint}`));
 }
 
 /** Points out conditions that compare an address range as text. */
-export async function noteNetworks(sql: string, flags: NoteFlags): Promise<void> {
-  if (flags.quiet || !/'\d+\.\d+\.\d+\.|:[\da-f]*\/\d/i.test(sql)) return;
+export async function networkNotes(sql: string): Promise<readonly Note[]> {
+  // Most queries have no address, and need not load the parser.
+  if (!/'\d+\.\d+\.\d+\.|:[\da-f]*\/\d/i.test(sql)) return [];
   const { hintsOnNetworks } = await import("../../engine/front/sql.js");
-  printNotes(hintsOnNetworks(sql));
+  return hintsOnNetworks(sql).map((hint) => noteOf("suspect-condition", hint));
 }
 
-/** Reports how many lines did not parse, why the first did not, and the command that shows them. */
-export function noteUnparsedLines(
-  { leftOut, patterns }: Pick<QueryResult, "leftOut" | "patterns">,
-  flags: ReadFlags,
-): void {
-  if (leftOut === undefined) return;
-  if (flags.strict) process.exitCode ??= EXIT.input;
-  if (flags.quiet) return;
-  const { lines, unparsed, first } = leftOut;
+/** Says how many lines did not parse, why the first did not, and which command shows them. */
+function unparsedNote({ lines, unparsed, first }: UnparsedLines, patterns: readonly string[], flags: ReadFlags): Note {
   const amount = lines === undefined ? `${unparsed}` : `${unparsed} of ${lines}`;
   const noun = (lines ?? unparsed) === 1 ? "line" : "lines";
   const text = `skipped ${amount} ${noun} that did not parse (counted as unparsed).${first === undefined ? "" : ` ${describe(first)}`}`;
   const isWrongFormat = givenFormat(flags) !== undefined && unparsed * 2 > (lines ?? Number.POSITIVE_INFINITY);
-  const advice = isWrongFormat ? detectCommand(patterns, flags) : showCommand(patterns, first?.path, flags);
-  standardError().write(`logmr: ${safeText(text)}\n  ${safeText(advice)}\n`);
+  const command = isWrongFormat ? detectCommand(patterns, flags) : showCommand(patterns, first?.path, flags);
+  return noteOf("unparsed-lines", `${text} ${command}`, first === undefined ? [] : [first.path], { command });
 }
 
 const describe = ({ place, path, format, reason }: FirstUnparsedLine): string =>

@@ -1,7 +1,7 @@
 import type { QueryObserver } from "../../client/query-client.js";
 import { WaitingNote } from "../cluster/waiting-note.js";
 import { ProgressBar } from "./progress-bar.js";
-import { type NoteFlags, printNotes } from "./result-notes.js";
+import { type NoteFlags, noteInputs, printNotes } from "./result-notes.js";
 import { standardError } from "./standard-streams.js";
 
 /** Shows a query's progress and notes on stderr. `waitMs` is the value of `--wait`. */
@@ -13,6 +13,7 @@ export function stderrObserver(flags: NoteFlags, waitMs?: number): QueryObserver
     onProgress: stream.isTTY ? (doneBytes, totalBytes) => progress.update(doneBytes, totalBytes) : undefined,
     onWaiting: (members) => waiting.show(members),
     onNote: (note) => printNotes([note], flags),
+    onNotes: (notes) => void noteInputs({ notes }, flags),
     onIdle() {
       progress.clear();
       waiting.clear();

@@ -8,13 +8,14 @@ import type { QueryClient, Snapshot } from "../../client/query-client.js";
 import { timesOf } from "../../client/time-range.js";
 import { hintsOnConditions } from "../../engine/front/sql.js";
 import { extentOf } from "../../job/extent.js";
+import { noteTexts } from "../../job/note.js";
 import { buildReport, type PanelQuery } from "../../report/build-report.js";
 import { queryArguments } from "../../report/query-arguments.js";
 import type { Report } from "../../report/report-texts.js";
 import { displayName } from "../../sources/objects/object-url.js";
 import { clientOptionsOf, type QueryFlags } from "../options/query-options.js";
 import { checkNotRead } from "../output/output-file.js";
-import { noteNetworks, noteSkipped, noteUnparsedLines, noteWarnings, printNotes } from "../output/result-notes.js";
+import { networkNotes, noteWarnings, printNotes, seekNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 import { REPORT_FORMATS, type ReportFormat } from "./report-formats.js";
 import { reportTerminal } from "./report-terminal.js";
@@ -50,15 +51,15 @@ export async function reportText(client: QueryClient, settings: ReportSettings):
         : undefined,
       command: queryArguments({ ...snapshot.equivalent, node, countries, allowIncomplete }, times),
       onFirstResult(result) {
-        noteWarnings(result, settings);
-        noteSkipped(result.stats.skippedBytes, settings);
-        noteUnparsedLines(result, { ...settings, node });
+        const notes = [...result.notes, ...seekNotes(result.stats.skippedBytes)];
+        noteWarnings({ ...result, notes }, { ...settings, node });
       },
     });
   };
   const { report, ...pageData } = await client.snapshot("report", build, extent);
   printNotes(notesOnNoMatch(report, settings), settings);
-  if (settings.where !== undefined) await noteNetworks(`SELECT 1 WHERE (${settings.where}\n)`, settings);
+  if (settings.where !== undefined)
+    printNotes(noteTexts(await networkNotes(`SELECT 1 WHERE (${settings.where}\n)`)), settings);
   const { tone, missing } = report.verdict;
   // Missing files have their own exit code.
   const hasAllFiles = missing.every(({ evidence }) => evidence !== "files");

@@ -8,7 +8,7 @@ import { MAX_LIMIT } from "../../client/search/search-request.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
 import { displayName, isS3Url, isUrl } from "../../sources/objects/object-url.js";
 import { GROUP } from "../options/option-groups.js";
-import { addInputOptions, type QueryFlags } from "../options/query-options.js";
+import { addInputOptions, type QueryFlags, verboseOption } from "../options/query-options.js";
 import { oneOf, wholeNumber } from "../options/value-parsers.js";
 import { printNotes } from "../output/result-notes.js";
 import { RECORD_OUTPUTS, type RecordOutput } from "./record-printer.js";
@@ -54,7 +54,8 @@ export function addSearchOptions(command: Command, defaultLines: string): Comman
   return addInputOptions(command)
     .optionsGroup(GROUP.output)
     .addOption(output.argParser(oneOf(RECORD_OUTPUTS, { table: "text" })))
-    .option("--quiet", "suppress notes, progress and the summary");
+    .option("--quiet", "suppress notes, progress and the summary")
+    .addOption(verboseOption());
 }
 
 /** The first argument is the search text, unless `-e` gives it. */

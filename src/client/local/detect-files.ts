@@ -4,10 +4,14 @@ import {
   type FormatSample,
   fieldExamples,
   formatByName,
+  JUDGED_LINES,
   resolveFormat,
   sampleLines,
   shortName,
 } from "../../engine/front/formats.js";
+import type { Note } from "../../job/note.js";
+import { FULLY_NOTED_SQL } from "../../planner/canonical-notes.js";
+import { formatNotes } from "../../planner/format-notes.js";
 import { readRange } from "../../sources/files/read-at.js";
 import { type InputFile, inspectInputs } from "../../sources/local/inputs.js";
 import { withReader } from "../../sources/reading/open-reader.js";
@@ -28,9 +32,24 @@ export async function detectFiles(files: readonly string[], given: string | unde
     const columns = fieldExamples(formatByName(format), sampleLines(sample));
     const canonical = canonicalOrigins(formatByName(format));
     const parsed = lines - unparsed;
-    detected.push({ file: input.path, format: shortName(format), lines, parsed, reason, columns, canonical, leftOut });
+    const isMixed = formatByName(format).others !== undefined;
+    const hasOtherSampleCounts = lines > 0 && (isMixed || lines > JUDGED_LINES);
+    const counts = { lines, parsed, leftOut, hasOtherSampleCounts };
+    const notes = notesOf(input, format, given);
+    detected.push({ file: input.path, format: shortName(format), ...counts, reason, columns, canonical, notes });
   }
   return detected;
+}
+
+function notesOf(input: InputFile, format: string, given: string | undefined): readonly Note[] {
+  const { path: name, isEmpty, offsetMinutes, doubts, hasInvalidUtf8 } = input;
+  const state = {
+    request: { sql: FULLY_NOTED_SQL, ...definedOnly({ format: given }) },
+    formats: [format],
+    filesByFrom: undefined,
+    traitsOf: () => ({ name, isEmpty, offsetMinutes, doubts, hasUnlistedKeys: false }),
+  };
+  return formatNotes(state, { nameOf: () => name, hasInvalidUtf8: () => hasInvalidUtf8 });
 }
 
 /** Inputs do not keep their samples, which would take too much memory. */

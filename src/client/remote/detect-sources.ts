@@ -1,6 +1,13 @@
 import { compileGlob, preferExactMatch } from "../../base/glob.js";
 import { nameList } from "../../base/name-list.js";
-import { canonicalOrigins, fieldExamples, formatByName, shortName } from "../../engine/front/formats.js";
+import {
+  canonicalOrigins,
+  fieldExamples,
+  formatByName,
+  PREFER_CANONICAL,
+  shortName,
+} from "../../engine/front/formats.js";
+import { FULLY_NOTED_SQL } from "../../planner/canonical-notes.js";
 import type { ClientOptions, DetectedFile } from "../query-client.js";
 import { sourceOfInput } from "./bind-inputs.js";
 import { runJob } from "./jobs.js";
@@ -25,8 +32,8 @@ export async function detectSources(client: RoamingClient, options: ClientOption
       const file = `${name}:${path}`;
       const copies = matching.filter((copy) => copy.path === path);
       const { lines, unparsed } = (await run(file, "SELECT count(*)")).table.counters;
-      const { rows } = (await run(file, `SELECT _raw LIMIT ${EXAMPLE_ROWS}`)).table;
-      const sample = rows.map(([line]) => Buffer.from(String(line)));
+      const { table, status } = await run(file, `${FULLY_NOTED_SQL} LIMIT ${EXAMPLE_ROWS}${PREFER_CANONICAL}`);
+      const sample = table.rows.map(([line]) => Buffer.from(String(line)));
       detected.push({
         file,
         format: [...new Set(copies.map(({ format }) => shortName(format)))].join(", "),
@@ -36,6 +43,8 @@ export async function detectSources(client: RoamingClient, options: ClientOption
         columns: fieldExamples(formatByName(copies[0]?.format ?? "plain"), sample),
         canonical: canonicalOrigins(formatByName(copies[0]?.format ?? "plain")),
         leftOut: undefined,
+        hasOtherSampleCounts: false,
+        notes: status.typedNotes,
       });
     }
   }

@@ -5,7 +5,7 @@ import { setTimeout } from "node:timers/promises";
 import { definedOnly } from "../../base/defined-only.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest, jobIdOf } from "../../job/request.js";
 import type { ResultTable } from "../../job/result.js";
-import { INPUT_CHANGED_ERROR, isTerminal } from "../../job/status.js";
+import { isTerminal } from "../../job/status.js";
 import type { AbsentMember } from "../../node/node-service.js";
 import { checkSources, confinement } from "../../sources/model/confinement.js";
 import { CommandError, EXIT } from "../exit-codes.js";
@@ -22,10 +22,6 @@ const CHANGED_INPUT_RETRIES = 2;
 const RETRY_AFTER_MS = 500;
 /** An error reason from proto/logmr/v1/jobs.proto. */
 const TOO_FEW_COPIES = "TOO_FEW_COPIES";
-/** How an older node refuses a job with user code, whose query is in a field that it ignores. */
-const NO_SQL = "request.sql is empty";
-/** How an older node refuses a JOIN with a source, which it cannot scan itself. */
-const TABLE_NOT_SENT = "of this JOIN did not come with the query";
 /** The exit code that a shell reports after Ctrl-C. */
 const EXIT_AFTER_INTERRUPT = 130;
 
@@ -83,11 +79,11 @@ export async function submitJob(
     try {
       return await client.submit(clientKey, request, { ...definedOnly({ waitMs }), onWaiting });
     } catch (error) {
-      if (request.code !== undefined && error instanceof NodeClientError && error.message.includes(NO_SQL)) {
+      if (request.code !== undefined && error instanceof NodeClientError && error.causeCode === "NO_USER_CODE") {
         const problem = `the node at ${error.node} runs a version of logmr without logmr run`;
         throw new CommandError(EXIT.usage, `${problem}; upgrade it, and start it with --allow-code`, error);
       }
-      if (error instanceof NodeClientError && error.message.includes(TABLE_NOT_SENT) && retries === 0) {
+      if (error instanceof NodeClientError && error.causeCode === "NO_JOINED_SOURCES" && retries === 0) {
         request = { ...request, ...(await lookupsOf([request.sql], tableReader(client, waitMs))) };
         continue;
       }
@@ -137,7 +133,7 @@ export async function runJob(client: RoamingClient, options: ClientOptions, quer
       return await runOnce(client, options, query, request);
     } catch (error) {
       const hasFailed = error instanceof NodeClientError && error.reason === "NO_RESULT";
-      if (!hasFailed || !error.message.includes(INPUT_CHANGED_ERROR) || retries === maxRetries) throw error;
+      if (!hasFailed || error.causeCode !== "INPUT_CHANGED" || retries === maxRetries) throw error;
     }
   }
 }

@@ -18,7 +18,7 @@ import {
   type JobStatus as WireStatus,
 } from "../../generated/logmr/v1/jobs.js";
 import { type FollowRequest, type FollowResponse, TailClient } from "../../generated/logmr/v1/tail.js";
-import { parseLegacyQueryError } from "../../job/legacy-messages.js";
+import { parseLegacyQueryError, parseLegacyRefusal } from "../../job/legacy-messages.js";
 import type { QueryErrorDetails } from "../../job/query-error-details.js";
 import type { JobRequest } from "../../job/request.js";
 import type { ResultTable, Value } from "../../job/result.js";
@@ -60,6 +60,8 @@ export class NodeClientError extends Error {
   readonly node: string;
   /** The node's error reason, such as `LEAVING`; see proto/logmr/v1/jobs.proto. */
   readonly reason: string | undefined;
+  /** A cause that is more specific than `reason`, such as `INPUT_CHANGED`. */
+  readonly causeCode: string | undefined;
   /** `HOST:PORT` of a node to try instead, if this node suggested one. */
   readonly elsewhere: string | undefined;
   /** Set if the query has a mistake. Read it with `queryErrorOf`, which also accepts local errors. */
@@ -69,6 +71,7 @@ export class NodeClientError extends Error {
     super(message, { cause });
     const info = cause instanceof Error ? errorInfoOf((cause as Partial<ServiceError>).metadata) : undefined;
     this.reason = info?.reason;
+    this.causeCode = info?.metadata?.cause ?? parseLegacyRefusal(message);
     this.elsewhere = info?.metadata?.elsewhere;
     this.queryError =
       queryErrorFromMetadata(info?.metadata) ?? (refusal === "invalid" ? parseLegacyQueryError(message) : undefined);

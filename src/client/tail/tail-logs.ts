@@ -129,7 +129,7 @@ export class Tail {
       const { notes, status } = await searchLogs({ ...this.#options, node: this.#node, inputs }, request, {
         onRecords,
       });
-      for (const { text } of notes) this.#options.observer?.onNote?.(text);
+      this.#options.observer?.onNotes?.(notes);
       if (status.missing.length > 0) problem = `cannot read ${nameList(status.missing)}`;
     } catch (error) {
       // Following must go on if a node dies or a file is rotated during the search.

@@ -84,6 +84,7 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
     root: entry.root,
     error: entry.shown.failure?.message ?? null,
     ...invalidQueryOf(entry.shown.failure),
+    ...(entry.shown.failure?.code === "INPUT_CHANGED" && { hasInputChanged: true }),
     submitter: manifest.request.submitter?.name ?? null,
     sources: sourcesOfJob(manifest),
     nodeProgress: entry.rootHere && !ended ? progressByNode(entry, view, doneByNode(entry.id)) : [],

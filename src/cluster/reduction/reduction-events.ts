@@ -24,7 +24,14 @@ export interface VertexProgress {
   readonly activity: number;
 }
 
-export type VertexFailure = "unknown-job" | "not-holder" | "declined" | "input-changed" | "failed" | "unreachable";
+export type VertexFailure =
+  | "unknown-job"
+  | "not-holder"
+  | "declined"
+  | "input-changed"
+  | "failed"
+  | "code-failed"
+  | "unreachable";
 
 /** The requests that a peer can send over the network. */
 export type PulledWant =

@@ -1,5 +1,6 @@
 /** Prepares records for the rows of a list, and reads them a page at a time. */
 
+import { noteLines } from "../../client/note-lines.js";
 import { cursorOf } from "../../client/search/cursor.js";
 import type { MatchQuery, SearchCoverage } from "../../client/search/match-query.js";
 import { newestMatches } from "../../client/search/newest-matches.js";
@@ -56,6 +57,7 @@ export function coverageOf({ status, bytes, skippedBytes, notes }: Omit<SearchCo
     bytes,
     skippedBytes,
     notes: noteTexts(notes),
+    noteLines: noteLines(notes),
   };
 }
 

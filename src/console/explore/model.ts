@@ -1,5 +1,7 @@
 /** The events that the Explore routes send. Times are milliseconds since 1970 UTC. */
 
+import type { NoteLines } from "../../job/note.js";
+
 export interface Interval {
   /** Inclusive. */
   readonly sinceMs: number;
@@ -36,6 +38,7 @@ export interface Coverage {
   readonly bytes: number;
   readonly skippedBytes: number;
   readonly notes: readonly string[];
+  readonly noteLines: NoteLines;
 }
 
 export interface Histogram {

@@ -13,7 +13,6 @@ import { timesOf } from "../../client/time-range.js";
 import { parseSearch, type Search, searchPredicate } from "../../engine/front/search.js";
 import { QueryError } from "../../engine/front/sql.js";
 import { extentOf } from "../../job/extent.js";
-import { noteTexts } from "../../job/note.js";
 import type { ResultTable } from "../../job/result.js";
 import { integer, SELECTION, text } from "../parameters.js";
 import { type Emit, eventRoute } from "../route.js";
@@ -126,9 +125,9 @@ async function emitCounts(
     }
   }
   const counts = await countLines(query, span, columns);
-  const coverage = coverageOf(query.coverage);
-  const notes = [...coverage.notes, ...noteTexts(await fieldNotes(snapshot, request.search))];
-  await emit({ type: "counts", counts, coverage: { ...coverage, notes }, condition: query.predicate });
+  const notes = [...query.coverage.notes, ...(await fieldNotes(snapshot, request.search))];
+  const coverage = coverageOf({ ...query.coverage, notes });
+  await emit({ type: "counts", counts, coverage, condition: query.predicate });
   return counts.lines;
 }
 

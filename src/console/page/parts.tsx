@@ -1,6 +1,7 @@
 /** Small components that several pages use. */
 
 import type { ComponentChildren, JSX } from "preact";
+import type { NoteLines } from "../../job/note.js";
 import { bytes, duration, percent } from "./format.js";
 import { params, setParams } from "./location.js";
 import { status } from "./status.js";
@@ -86,24 +87,36 @@ export const Problem = ({ text }: { readonly text: string | undefined }): JSX.El
 
 interface CaveatsProps {
   readonly missing?: string | undefined;
-  readonly notes?: readonly string[] | undefined;
+  readonly noteLines?: NoteLines | undefined;
 }
 
 /** What a command would print on stderr. */
-export const Caveats = ({ missing, notes = [] }: CaveatsProps): JSX.Element => (
+export const Caveats = ({ missing, noteLines }: CaveatsProps): JSX.Element => (
   <>
     {missing !== undefined && (
       <p class="page-note">
         <b class="warn">Incomplete.</b> This result lacks {missing}.
       </p>
     )}
-    {notes.map((note) => (
+    {noteLines?.shown.map((note) => (
       <p key={note} class="page-note">
         {note}
       </p>
     ))}
+    <MoreNotes class="page-note" notes={noteLines?.more ?? []} />
   </>
 );
+
+/** The notes that a command would only count. */
+export const MoreNotes = (props: { readonly class?: string; readonly notes: readonly string[] }): JSX.Element | null =>
+  props.notes.length === 0 ? null : (
+    <details class={props.class}>
+      <summary>{props.notes.length === 1 ? "1 more note" : `${props.notes.length} more notes`}</summary>
+      {props.notes.map((note) => (
+        <p key={note}>{note}</p>
+      ))}
+    </details>
+  );
 
 /** `isStalled` hatches the part that cannot be read. */
 export const Meter = ({ share, isStalled }: { readonly share: number; readonly isStalled?: boolean }): JSX.Element => (

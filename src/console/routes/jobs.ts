@@ -1,8 +1,10 @@
 /** The routes for a cluster's jobs. A console sees only the jobs that read nothing but its own inputs. */
 
+import { noteLines } from "../../client/note-lines.js";
 import { withNode } from "../../client/remote/connect.js";
 import type { RoamingClient } from "../../client/remote/roaming-client.js";
 import { lookupsOfQuery, sourcesOfQuery } from "../../engine/front/sql.js";
+import type { NoteLines } from "../../job/note.js";
 import { type JobStatus, withoutContinued } from "../../job/status.js";
 import { permitsSource } from "../../sources/model/confinement.js";
 import { HttpError } from "../failure.js";
@@ -42,6 +44,7 @@ export const jobsRoute = jsonRoute({
 export interface JobResultEvent extends ShownTable {
   readonly type: "result";
   readonly status: JobStatus;
+  readonly noteLines: NoteLines;
 }
 
 export const jobResultRoute = eventRoute({
@@ -52,7 +55,7 @@ export const jobResultRoute = eventRoute({
     withNode(nodeOf(scope), async (client) => {
       await checkVisible(scope, client, id);
       const { table, status } = await client.result(id, true);
-      await emit({ type: "result", ...shownTable(table), status });
+      await emit({ type: "result", ...shownTable(table), status, noteLines: noteLines(status.typedNotes) });
     }),
 });
 

@@ -1,11 +1,13 @@
 /** The routes that run SQL. */
 
+import { logList } from "../../base/log-names.js";
 import { missingText } from "../../client/missing-text.js";
+import { noteLines } from "../../client/note-lines.js";
 import { openClient } from "../../client/open-client.js";
 import type { ClientOptions, QueryObserver, QueryResult } from "../../client/query-client.js";
 import { timesOf } from "../../client/time-range.js";
 import { AGGREGATE_NAMES, SCALAR_NAMES, sourcesOfQuery } from "../../engine/front/sql.js";
-import { noteTexts } from "../../job/note.js";
+import { type NoteLines, noteTexts } from "../../job/note.js";
 import { type BodyOf, flag, required, SELECTION, text } from "../parameters.js";
 import { type Emit, eventRoute, route } from "../route.js";
 import { optionsOf } from "../scope.js";
@@ -53,6 +55,7 @@ export interface QueryOutcome extends ShownTable {
   readonly unparsed: number;
   readonly missing: string | undefined;
   readonly notes: readonly string[];
+  readonly noteLines: NoteLines;
   /** The inputs to name in a command. Empty if the SQL names them. */
   readonly inputs: readonly string[];
   /** The time range that was read, in ISO 8601. */
@@ -84,12 +87,17 @@ export const queryEventsRoute = eventRoute({
     const [since, until] = [sinceMs, untilMs].map((ms) => (ms === undefined ? undefined : new Date(ms).toISOString()));
     const inputs = sourcesOfQuery(body.sql).includes(null) ? options.inputs : [];
     await runQuery({ ...body, since, until }, { ...options, observer }, ({ table, status, notes, leftOut }) => {
-      const caveats = { unparsed: leftOut?.unparsed ?? 0, missing: missingText(status), notes: noteTexts(notes) };
+      const caveats = {
+        unparsed: leftOut?.unparsed ?? 0,
+        missing: missingText(status, logList),
+        notes: noteTexts(notes),
+      };
       return emit({
         type: "result",
         ...shownTable(table),
         bytes: table.counters.bytes,
         ...caveats,
+        noteLines: noteLines(notes),
         inputs,
         since,
         until,

@@ -1,8 +1,10 @@
+import { logList } from "../../base/log-names.js";
 import { missingText } from "../../client/missing-text.js";
+import { noteLines } from "../../client/note-lines.js";
 import { openClient } from "../../client/open-client.js";
 import { timesOf } from "../../client/time-range.js";
 import { extentOf } from "../../job/extent.js";
-import { noteTexts } from "../../job/note.js";
+import { type NoteLines, noteTexts } from "../../job/note.js";
 import { flag, SELECTION } from "../parameters.js";
 import { type Emit, eventRoute } from "../route.js";
 import { progressObserver, type QueryProgress } from "./query.js";
@@ -12,7 +14,12 @@ const TOP = 10;
 
 export type ReportEvent =
   | QueryProgress
-  | { readonly type: "caveats"; readonly missing: string | undefined; readonly notes: readonly string[] }
+  | {
+      readonly type: "caveats";
+      readonly missing: string | undefined;
+      readonly notes: readonly string[];
+      readonly noteLines: NoteLines;
+    }
   | { readonly type: "report"; readonly html: string; readonly since: string | undefined };
 
 export const reportRoute = eventRoute({
@@ -33,7 +40,12 @@ export const reportRoute = eventRoute({
         ...{ kind: "page", times, top: TOP, isLive: false, panels: undefined },
         command: queryArguments({ ...snapshot.equivalent, ...flags }, times),
         onFirstResult: ({ status, notes }) =>
-          void emit({ type: "caveats", missing: missingText(status), notes: noteTexts(notes) }),
+          void emit({
+            type: "caveats",
+            missing: missingText(status, logList),
+            notes: noteTexts(notes),
+            noteLines: noteLines(notes),
+          }),
       }),
     );
     const since = times.sinceMs === undefined ? undefined : new Date(times.sinceMs).toISOString();

@@ -41,6 +41,7 @@ export { recordsOf } from "../formats/interpreter/join-records.js";
 export type { FieldValue } from "../formats/interpreter/values.js";
 export { whyUnparsed } from "../formats/interpreter/why-unparsed.js";
 export { splitLines } from "../formats/lines/lines.js";
+export { JUDGED_LINES } from "../formats/lines/sample-lines.js";
 export { COMMON_FIELDS, fieldNamed } from "../formats/model/format.js";
 export { FormatError } from "../formats/model/format-error.js";
 export { CONTAINER_TEXT } from "../formats/model/pick.js";

@@ -11,7 +11,6 @@ import { ALL_BUCKETS } from "../../job/hash-bucket.js";
 import { type Manifest, manifestDigest, totalCountersOf } from "../../job/manifest.js";
 import type { LazyResultTable, ScanCounters } from "../../job/result.js";
 import type { SkippedRange } from "../../job/skipped.js";
-import { INPUT_CHANGED_ERROR } from "../../job/status.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { PullResponder } from "../../ports/exchange.js";
 import { RESULT_TOO_LARGE } from "../../ports/executor.js";
@@ -385,7 +384,7 @@ function failureOf(failure: VertexFailure, detail: string): JobFailure {
   if (failure === "input-changed") {
     return {
       code: "INPUT_CHANGED",
-      message: `${detail} ${INPUT_CHANGED_ERROR}; resubmit with a new --id`,
+      message: `${detail} changed while the job was reading it; resubmit with a new --id`,
     };
   }
   if (failure === "not-holder") {

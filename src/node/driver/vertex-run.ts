@@ -74,3 +74,6 @@ export class VertexRun {
     return isFirst;
   }
 }
+
+/** Returns the kind of failure for an error of the executor. */
+export const failureOfError = ({ name }: Error): VertexFailure => (name === "CodeError" ? "code-failed" : "failed");

@@ -11,6 +11,7 @@ import type { JobPlans } from "./job-plans.js";
 import { bytesIn, neededRanges } from "./needed-ranges.js";
 import { VertexFiles } from "./vertex-files.js";
 import type { VertexRun } from "./vertex-run.js";
+import { failureOfError } from "./vertex-run.js";
 import type { VertexValues } from "./vertex-values.js";
 import { ZoneMaps } from "./zone-maps.js";
 
@@ -82,7 +83,7 @@ export class VertexScanner {
             // If a file was truncated or replaced, report that as the cause of the failure.
             this.#files.check(manifest, vertex, (problem) => {
               if (problem !== undefined) run.fail(problem.failure, problem.detail);
-              else run.fail("failed", namingFile(error.message, name));
+              else run.fail(failureOfError(error), namingFile(error.message, name));
             });
           },
         },

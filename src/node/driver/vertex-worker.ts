@@ -11,7 +11,14 @@ import { lostKeysOf, type PartialDraft, type PartialSource } from "../../ports/s
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
 import { JobPlans } from "./job-plans.js";
 import type { PartialLoan } from "./partial-loan.js";
-import { type CutEvents, type FinishEvents, type MergeEvents, VertexRun, type WorkEvents } from "./vertex-run.js";
+import {
+  type CutEvents,
+  type FinishEvents,
+  failureOfError,
+  type MergeEvents,
+  VertexRun,
+  type WorkEvents,
+} from "./vertex-run.js";
 import { VertexScanner } from "./vertex-scanner.js";
 import { type SkippedOf, VertexValues } from "./vertex-values.js";
 
@@ -225,7 +232,7 @@ export class VertexWorker {
       onDone: (handle: PartialHandle) => (run.isOver ? this.values.discard(handle) : run.done(handle, skipped)),
       onFailed: (error: Error) => {
         const lost = lostKeysOf(error);
-        if (lost === undefined) return run.fail("failed", error.message);
+        if (lost === undefined) return run.fail(failureOfError(error), error.message);
         const vertices = this.values.lose(loan, lost);
         if (run.end()) events.onLost(vertices);
       },

@@ -36,6 +36,8 @@ type LogFile = OpenFile &
   Pick<InputFile, "mtimeMs" | "version" | "versionPath"> & {
     /** The disk space of a file that may be sparse. */
     readonly diskBytes?: number;
+    /** See `FormatSample.createdMs`. */
+    readonly createdMs?: number;
   };
 
 /**
@@ -51,7 +53,7 @@ export async function describeFile(
   const stats = fstatSync(descriptor);
   const whole = { path, read: readerAt(descriptor), size: stats.size, mtimeMs: stats.mtimeMs };
   const head = headOf(whole);
-  const place = { locator: fileLocator(options.realPath), diskBytes: diskBytesOf(stats) };
+  const place = { locator: fileLocator(options.realPath), diskBytes: diskBytesOf(stats), createdMs: stats.birthtimeMs };
   return await describeStored({ ...whole, ...place, version: versionOf(stats, head) }, options, head);
 }
 
@@ -66,7 +68,7 @@ export async function describeStored(
 }
 
 async function describeLog(file: LogFile, head: Uint8Array, options: DescribeOptions): Promise<InputFile | "archive"> {
-  const { read: readStored, size, diskBytes, ...origin } = file;
+  const { read: readStored, size, diskBytes, createdMs, ...origin } = file;
   const { format, findsDoubts, excludesPartialLine = false } = options;
   const { encoding, bytes, isWhole, isArchive } = await sampleText(file, head, format);
   if (isArchive) return "archive";
@@ -80,7 +82,7 @@ async function describeLog(file: LogFile, head: Uint8Array, options: DescribeOpt
   const read: ReadAt = (target, position) => readStored(target, holeSize + position);
   const textSize = excludesPartialLine ? endOfLastLine(read, size - holeSize) : size - holeSize;
   const sample = sampleOf(read, textSize, file.mtimeMs, holeSize === 0 ? head : undefined);
-  return { ...origin, ...hole, size: textSize, ...formatOf(sample, format, findsDoubts) };
+  return { ...origin, ...hole, size: textSize, ...formatOf({ ...sample, createdMs }, format, findsDoubts) };
 }
 
 async function describeMembers(

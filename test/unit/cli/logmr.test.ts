@@ -34,9 +34,14 @@ describe.skipIf(!existsSync(CLIENT))("logmr (skipped without a build)", () => {
     const stats = JSON.parse(stderr.trimEnd().split("\n").at(-1) ?? "");
     expect(status).toBe(0);
     expect(Object.keys(stats)).toEqual(
-      "lines bytes unparsed malformedFields skippedBytes elapsedMs threads groups spilledBytes coverage".split(" "),
+      "lines bytes unparsed malformedFields skippedBytes elapsedMs threads groups spilledBytes coverage notes".split(
+        " ",
+      ),
     );
     expect(stats).toMatchObject({ lines: 9, unparsed: 1, groups: 1, threads: 1, coverage: 1, spilledBytes: 0 });
+    expect(stats.notes).toEqual([
+      { code: "unparsed-lines", text: expect.stringMatching(/^skipped 1 of 9 lines/), files: [LOG] },
+    ]);
   });
 
   it.skipIf(!existsSync("/proc/version"))("rejects a file that reports no size, but not an empty one", () => {

@@ -12,7 +12,7 @@ afterEach(() => {
 test.each<[QueryResult["status"], string]>([
   [
     { state: "INCOMPLETE", coverage: 0.99, missing: ["web:a.log"], absentHolders: ["web-2"] },
-    "incomplete result: 99.0% of the input was read. The rest is missing: web:a.log on web-2",
+    "incomplete result: web-2 is unavailable, so 99.0% of the input was read. The rest is missing: web:a.log on web-2",
   ],
   [
     { state: "INCOMPLETE", coverage: 1, missing: ["empty.log"] },
@@ -26,7 +26,16 @@ test.each<[QueryResult["status"], string]>([
       missing: ["web:*.log"],
       absentHolders: ["web-2"],
     },
-    "incomplete result: only part of the input was read. The rest is missing: the logs on web-2, which may include web:*.log",
+    "incomplete result: web-2 is unavailable, so only part of the input was read. The rest is missing: the logs on web-2, which may include web:*.log",
+  ],
+  [
+    {
+      state: "INCOMPLETE",
+      coverage: 0.5,
+      missing: ["web:a.log.1", "web:a.log", "web:a.log.2.gz"],
+      absentHolders: ["web-2", "web-3"],
+    },
+    "incomplete result: web-2, web-3 are unavailable, so 50.0% of the input was read. The rest is missing: web:a.log (+2 rotated) on web-2, web-3",
   ],
   [
     { state: "RUNNING", coverage: 0.25, missing: [] },

@@ -49,8 +49,8 @@ test("names files without timestamps among others", async () => {
   const { table, notes } = await runQuery([access, timeless, ambiguous]);
   expect(table.rows).toEqual([[2n]]);
   expect(noteTexts(notes)).toEqual([
-    `--since and --until exclude lines without a time: dates in ${ambiguous} have an ambiguous order of day and month. Describe them with --format 're:…' or --formats FILE.`,
-    `--since and --until exclude lines without a time: no time column was detected in ${timeless}. If there is one, describe it with --format 're:…' or --formats FILE.`,
+    `--since and --until exclude lines without a time: dates in ${ambiguous} have an ambiguous order of day and month. Describe them with --formats FILE.`,
+    `--since and --until exclude lines without a time: no time column was detected in ${timeless}. If there is one, describe it with --formats FILE.`,
     expect.stringMatching(/^3 values do not fit/),
   ]);
 });

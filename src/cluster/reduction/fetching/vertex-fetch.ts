@@ -7,7 +7,6 @@
 import type { NodeId, VertexKey } from "../../../base/ids.js";
 import type { FinishedVertex } from "../../../job/hash-bucket.js";
 import type { ManifestFile } from "../../../job/manifest.js";
-import { CODE_FAILED_ERROR } from "../../../job/status.js";
 import { filesOf, spansOf, type Vertex } from "../../../job/tree.js";
 import type { View } from "../../member.js";
 import type { JobContext } from "../job-context.js";
@@ -349,7 +348,7 @@ export class VertexFetch {
   /** Tests whether the node refused the vertex. Being unreachable is not a refusal. */
   isRefusedBy(node: NodeId): boolean {
     const failure = this.#failures.get(node)?.failure;
-    return failure === "not-holder" || failure === "input-changed" || failure === "failed";
+    return failure === "not-holder" || failure === "input-changed" || failure === "failed" || failure === "code-failed";
   }
 
   /**
@@ -364,7 +363,7 @@ export class VertexFetch {
    * - The job's own code has failed on any node.
    */
   verdict(view: View, failFast: boolean): ReportedFailure | undefined {
-    const ofCode = [...this.#failures.values()].find(({ detail }) => detail.includes(CODE_FAILED_ERROR));
+    const ofCode = [...this.#failures.values()].find(({ failure }) => failure === "code-failed");
     if (ofCode !== undefined && this.context.manifest.request.code !== undefined) return ofCode;
     const failures = this.candidates(view).map((node) => this.#failures.get(node));
     const first = failures.find((reported) => reported !== undefined);

@@ -140,11 +140,11 @@ export function JobRows({ id }: { readonly id: string }): JSX.Element {
     return () => controller.abort();
   }, [id]);
   if (value === undefined) return <p class="page-empty">{error ?? "Loading…"}</p>;
-  const { state, missing, notes } = value.status;
+  const { state, missing } = value.status;
   return (
     <div>
       {state === "RUNNING" && <p class="page-empty">Preview: {coverageText(value.status)}. Counts will grow.</p>}
-      <Caveats missing={state === "INCOMPLETE" ? listed(missing) : undefined} notes={notes} />
+      <Caveats missing={state === "INCOMPLETE" ? listed(missing) : undefined} noteLines={value.noteLines} />
       <ResultTable table={{ ...value, rows: value.rows.slice(0, PREVIEW_ROWS) }} />
     </div>
   );

@@ -27,7 +27,7 @@ export function SourcesPage(): JSX.Element {
     <div class="page">
       <h1>Sources</h1>
       <Problem text={error} />
-      <Caveats notes={value?.notes} />
+      <Caveats noteLines={{ shown: value?.notes ?? [], more: [] }} />
       {sources.length === 0 && (
         <p class="page-empty">
           There are no logs yet. <a href={href("overview")}>Overview</a> shows how to add some.

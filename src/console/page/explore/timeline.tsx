@@ -5,6 +5,7 @@ import { nameList } from "../../../base/name-list.js";
 import type { CountsEvent, Interval } from "../../explore/model.js";
 import { bytes, counted, duration, visible } from "../format.js";
 import { setParams } from "../location.js";
+import { MoreNotes } from "../parts.js";
 import { HistogramView, LEVELS, levelName } from "./histogram.js";
 import { Mark, Popover } from "./parts.js";
 import { dayOf, numberOf, stampOf, zoneName } from "./times.js";
@@ -62,7 +63,7 @@ function CoverageLine({ result }: { readonly result: SearchResult }): JSX.Elemen
       </div>
     );
   }
-  const { absentNodes, skippedBytes, notes } = counts.coverage;
+  const { absentNodes, skippedBytes, noteLines } = counts.coverage;
   const nodes = nodesOfView();
   const present = nodes.filter((node) => !absentNodes.includes(node)).length;
   const who =
@@ -86,11 +87,12 @@ function CoverageLine({ result }: { readonly result: SearchResult }): JSX.Elemen
       <Popover class="summary" label={label}>
         <CoverageDetails {...counts} />
       </Popover>
-      {[...endNote, ...new Set(notes)].map((note) => (
+      {[...endNote, ...noteLines.shown].map((note) => (
         <p key={note}>
           <Mark tone="warn" /> {visible(note)}
         </p>
       ))}
+      <MoreNotes notes={noteLines.more.map(visible)} />
     </div>
   );
 }

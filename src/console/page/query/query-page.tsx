@@ -133,7 +133,7 @@ interface ResultProps {
 }
 
 function Result({ sql, outcome, elapsedMs }: ResultProps): JSX.Element {
-  const { inputs, since, until, missing, unparsed, notes } = outcome;
+  const { inputs, since, until, missing, unparsed, noteLines } = outcome;
   const [view, setView] = useState(outcome.columns[0]?.type === "timestamp" ? "Chart" : "Table");
   const range = { since, until, allowIncomplete: selection().allowIncomplete };
   const link = new URL(href("query", { since, until }, params.value), location.href).href;
@@ -163,7 +163,7 @@ function Result({ sql, outcome, elapsedMs }: ResultProps): JSX.Element {
         <Button onClick={() => copy(link, "Link")}>Copy link</Button>
         <Button onClick={() => copy(command, "Command")}>Copy command</Button>
       </div>
-      <Caveats missing={missing} notes={notes} />
+      <Caveats missing={missing} noteLines={noteLines} />
       {unparsed > 0 && (
         <p class="page-note">
           Skipped {counted(unparsed, "line")} that did not parse. To see them, query <code>FROM unparsed()</code>.

@@ -98,7 +98,7 @@ function hasUnmarkedLine({ lines: [first, ...rest], hasHeader }: Entry): boolean
 /** A collector stamps the lines of one message within this time. */
 const SAME_WRITE_MICROS = 100_000n;
 /** PostgreSQL writes each part of a message with a full header and one of these labels. */
-const DETAIL_LABEL = new RegExp(String.raw`\b(?:${DETAILS.join("|").toUpperCase()}): {2}`);
+export const DETAIL_LABEL = new RegExp(String.raw`\b(?:${DETAILS.join("|").toUpperCase()}): {2}`);
 
 /** A line like this has a level, which saves parsing it. */
 const SHOWS_LEVEL = /^.{0,60} \[?(?:DEBUG|INFO|WARN|ERROR)\]? /;
@@ -114,11 +114,11 @@ function hasUnannouncedTrace({ lines: [first, second], columns }: Entry): boolea
   return !PROBLEM.test(startOf(first)) && /^(?:trace|debug|info)$/.test(columns()?.level ?? "");
 }
 
-/** Whether a row without a level is a labeled detail, or immediately follows a row with a level. */
+/** Whether a row without a level immediately follows a row with a level. A labeled detail leaves no doubt. */
 function isDetailOfPrevious(previous: Entry | undefined, { lines: [first], columns }: Entry): boolean {
   const [header] = previous?.lines ?? [];
   if (previous === undefined || header === undefined || first === undefined) return false;
-  if (DETAIL_LABEL.test(startOf(first))) return columns()?.level === "";
+  if (DETAIL_LABEL.test(startOf(first))) return false;
   // Timestamps in whole seconds coincide too often to be evidence after a routine message.
   const mayContinue = PROBLEM.test(startOf(header)) || PRECISE_INFO.test(startOf(header));
   const row = mayContinue && !SHOWS_LEVEL.test(startOf(first)) ? columns() : undefined;

@@ -18,7 +18,7 @@ import { FRAME_AFTER_HEADER, FRAME_REACH, isFrameWithHeader } from "../lines/rep
 import { type FormatSample, isIndented, linesOf, spread } from "../lines/sample-lines.js";
 import type { Format } from "../model/format.js";
 import { levelOfText } from "../model/levels.js";
-import { boundaryDoubts } from "./doubtful-boundaries.js";
+import { boundaryDoubts, DETAIL_LABEL } from "./doubtful-boundaries.js";
 import { excerptsOf } from "./excerpts.js";
 
 /**
@@ -35,6 +35,7 @@ import { excerptsOf } from "./excerpts.js";
  * - `cut`: `_message` ends in the middle of a sentence, as for `msg=not quoted`.
  * - `joined`: a record continues with lines that may be unrelated to it.
  * - `split`: a row may be the rest of the previous record.
+ * - `details`: rows without a level are labeled parts of the previous message, such as PostgreSQL's `DETAIL`.
  * - `repeated-header`: each line of a stack trace or of a multiline message has a header, and is a row.
  * - `title`: the lines above the header of a CSV file are skipped.
  */
@@ -53,6 +54,7 @@ export type Doubt =
   | "cut"
   | "joined"
   | "split"
+  | "details"
   | "repeated-header"
   | "title";
 
@@ -166,7 +168,7 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
     "no-time": probed.some(({ time }) => time === undefined),
     "no-date": clockOnly.length > 0 && !clockOnly.some(({ header }) => VISIBLE_DATE.test(aroundClock(header))),
     "ambiguous-date": probed.some(({ time, header }) => time === undefined && AMBIGUOUS_DATE.test(header)),
-    "no-level": probed.some(({ level }) => level === ""),
+    "no-level": probed.some((row) => row.level === "" && !isDetail(row)),
     misread: someTime(isMisread),
     "time-key": isTimeKeyGuessed(format) || (isOutOfOrder(typical) && hasSeveralTimeKeys(format)),
     year: isYearGuessed(text, sample),
@@ -180,6 +182,7 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
     cut: rows.some(isCut),
     joined: boundaries.joined,
     split: boundaries.split,
+    details: probed.some(isDetail),
     "repeated-header":
       boundaries.repeatsHeader ||
       runs.flat().some((record) => hasFrame(record) && rowsOf([record]).some(isFrameWithHeader)),
@@ -194,6 +197,8 @@ function isOutOfOrder(rows: readonly Row[]): boolean {
   const steps = timesMs.slice(1).map((timeMs, index) => timeMs - (timesMs[index] ?? 0));
   return [1, -1].every((sign) => steps.filter((step) => sign * step > DAY_MS).length * 5 > steps.length);
 }
+
+const isDetail = ({ level, header }: Row): boolean => level === "" && DETAIL_LABEL.test(header);
 
 function hasSecondLevel({ level, header, message }: Row): boolean {
   const removed = header.slice(0, Math.max(0, header.indexOf(message.slice(0, 16))));

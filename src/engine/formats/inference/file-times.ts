@@ -134,7 +134,17 @@ const MAX_DELAY_MS = 2 * MINUTE_MS;
 const [MIN_OFFSET_MS, MAX_OFFSET_MS] = [-24 * ZONE_STEP_MS, 28 * ZONE_STEP_MS];
 /** Rules out most files without parsing a line. */
 const WITHOUT_ZONE = /\d\d:\d\d:\d\d(?:[.,]\d+)?(?![\d.,:]*(?:Z| ?[+-]\d\d))/;
+/** A file that is modified this soon after its creation was written at once. */
+const AT_ONCE_MS = 2000;
 const ANOTHER_ZONE: TimeZone = { name: "+01:00", rules: "0:3600" };
+
+/** Whether a file was written at once, or faster than its lines were logged, as by `cp` or a download. */
+function isCopy(format: Format, sample: FormatSample, lastMs: number): boolean {
+  const writingMs = sample.referenceMs - (sample.createdMs ?? 0);
+  // A copy that is created after its modification time has kept that of the original.
+  if (writingMs < -AT_ONCE_MS) return false;
+  return writingMs < AT_ONCE_MS || lastMs - (edgeTimeMs(format, sample, "first") ?? lastMs) > writingMs + MAX_DELAY_MS;
+}
 
 /**
  * Returns the UTC offset in minutes that explains why a file's last timestamp, which has no zone, differs from its
@@ -151,5 +161,7 @@ export function suggestedOffset(formatText: string, sample: FormatSample): numbe
   const offsetMs = Math.ceil((aheadMs - MAX_DELAY_MS) / ZONE_STEP_MS) * ZONE_STEP_MS;
   const isEvidence = offsetMs > 0 || (offsetMs < -ZONE_STEP_MS && offsetMs - aheadMs <= MAX_DELAY_MS);
   if (!isEvidence || offsetMs < MIN_OFFSET_MS || offsetMs > MAX_OFFSET_MS) return undefined;
+  // A copy is modified later than its original, which explains timestamps in the past, but not those in the future.
+  if (offsetMs < 0 && isCopy(format, sample, lastMs)) return undefined;
   return edgeTimeMs({ ...format, zone: ANOTHER_ZONE }, sample, "last") === lastMs ? undefined : offsetMs / MINUTE_MS;
 }

@@ -13,6 +13,8 @@ export interface FormatSample {
   /** Bytes from the middle and from the end of a longer file. They start mid-line. */
   readonly middle?: Uint8Array;
   readonly end?: Uint8Array;
+  /** When the file was created, in Unix milliseconds, if the file system records that. */
+  readonly createdMs?: number | undefined;
   readonly referenceMs: number;
 }
 

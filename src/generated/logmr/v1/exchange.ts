@@ -40,6 +40,8 @@ export const PullFailureCode = {
   /** INPUT_CHANGED - The file no longer matches the manifest. */
   INPUT_CHANGED: 4,
   FAILED: 5,
+  /** CODE_FAILED - The job's own code threw, timed out or ran out of memory, as it would on any node. */
+  CODE_FAILED: 6,
   UNRECOGNIZED: -1,
 } as const;
 
@@ -52,6 +54,7 @@ export namespace PullFailureCode {
   export type DECLINED = typeof PullFailureCode.DECLINED;
   export type INPUT_CHANGED = typeof PullFailureCode.INPUT_CHANGED;
   export type FAILED = typeof PullFailureCode.FAILED;
+  export type CODE_FAILED = typeof PullFailureCode.CODE_FAILED;
   export type UNRECOGNIZED = typeof PullFailureCode.UNRECOGNIZED;
 }
 

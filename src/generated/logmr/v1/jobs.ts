@@ -2813,6 +2813,8 @@ export const ListResponse: MessageFns<ListResponse> = {
  *   NO_RESULT (job_id, state), QUERY_TOO_LONG
  * Secured nodes add FORBIDDEN (PERMISSION_DENIED), CERTIFICATE_ENDED (UNAUTHENTICATED) and TOO_MANY_JOBS.
  *
+ * NO_RESULT adds the metadata cause, with the value INPUT_CHANGED, if a file changed or disappeared. A new job may succeed.
+ *
  * If the SQL has a mistake, INVALID_QUERY and NO_RESULT add the metadata code (such as unknown-column or syntax) and
  * position (an offset into the SQL, in UTF-16 code units). Where they apply, they also add column (the unknown name),
  * suggestion (a similar name), operand (the column or string that does not fit) and lacks_time ("true" if the request

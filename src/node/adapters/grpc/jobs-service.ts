@@ -257,9 +257,10 @@ function submitRefusal(refused: SubmitRefusal): Refusal {
   return refusal(CODES[refused.code], `${refused.message} (job ${jobId})`, { reason, metadata });
 }
 
-function noResult({ id, state, error, isQueryInvalid, queryError }: JobStatus): Refusal {
+function noResult({ id, state, error, isQueryInvalid, queryError, hasInputChanged }: JobStatus): Refusal {
   const why = error === null ? "" : `: ${error}`;
-  const info = { reason: "NO_RESULT", metadata: { job_id: id, state, ...queryErrorToMetadata(queryError) } };
+  const cause = hasInputChanged === true && { cause: "INPUT_CHANGED" };
+  const info = { reason: "NO_RESULT", metadata: { job_id: id, state, ...cause, ...queryErrorToMetadata(queryError) } };
   if (isQueryInvalid === true && error !== null) return refusal(status.INVALID_ARGUMENT, error, info);
   return refusal(status.FAILED_PRECONDITION, `job ${id} is ${state} and has no result${why}`, info);
 }

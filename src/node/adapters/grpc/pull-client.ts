@@ -9,6 +9,7 @@ import {
   type PullRequest as WirePull,
 } from "../../../generated/logmr/v1/exchange.js";
 import type { FinishedVertex } from "../../../job/hash-bucket.js";
+import { isLegacyCodeFailure } from "../../../job/legacy-messages.js";
 import type { Cancel } from "../../../ports/clock.js";
 import type { PullEvents, PullFailure, PullProgress, PullRequest } from "../../../ports/exchange.js";
 import { FRAME_BYTES, MAX_RECORD_BYTES } from "./frames.js";
@@ -95,7 +96,7 @@ export class Pull {
         return true;
       }
       case "failure":
-        this.#fail(pullFailureOf(event.value.code), event.value.detail);
+        this.#fail(failureOf(event.value), event.value.detail);
         return true;
       case undefined:
         return true;
@@ -162,3 +163,14 @@ const UNREACHABLE: ReadonlySet<status> = new Set([
   status.DEADLINE_EXCEEDED,
   status.INTERNAL,
 ]);
+
+function failureOf({
+  code,
+  detail,
+}: {
+  readonly code: Parameters<typeof pullFailureOf>[0];
+  readonly detail: string;
+}): PullFailure {
+  const failure = pullFailureOf(code);
+  return failure === "failed" && isLegacyCodeFailure(detail) ? "code-failed" : failure;
+}

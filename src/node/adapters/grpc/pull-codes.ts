@@ -9,6 +9,7 @@ const CODES = {
   declined: PullFailureCode.DECLINED,
   "input-changed": PullFailureCode.INPUT_CHANGED,
   failed: PullFailureCode.FAILED,
+  "code-failed": PullFailureCode.CODE_FAILED,
   unreachable: PullFailureCode.FAILED,
 } as const satisfies Record<PullFailure, PullFailureCode>;
 

@@ -74,7 +74,7 @@ function meteredPull(events: PullEvents, metrics: NodeMetrics): PullEvents {
           },
         }),
     onFailure: (failure, detail) => {
-      ended(failure);
+      ended(failure === "code-failed" ? "failed" : failure);
       events.onFailure(failure, detail);
     },
   };

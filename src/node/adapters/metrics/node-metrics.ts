@@ -29,6 +29,9 @@ export interface DiskFigures {
 const WORK = ["scan", "merge", "finish"] as const;
 export type Work = (typeof WORK)[number];
 
+/** A failure of a job's own code is counted as `failed`. */
+type CountedFailure = Exclude<PullFailure, "code-failed">;
+
 const PULL_FAILURES = {
   "unknown-job": true,
   "not-holder": true,
@@ -36,10 +39,10 @@ const PULL_FAILURES = {
   "input-changed": true,
   failed: true,
   unreachable: true,
-} as const satisfies Record<PullFailure, true>;
+} as const satisfies Record<CountedFailure, true>;
 
 /** `partial`, `places` for a value too large to send inline, or the reason for a failure. */
-const PULL_OUTCOMES = ["partial", "places", ...(Object.keys(PULL_FAILURES) as PullFailure[])] as const;
+const PULL_OUTCOMES = ["partial", "places", ...(Object.keys(PULL_FAILURES) as CountedFailure[])] as const;
 export type PullOutcome = (typeof PULL_OUTCOMES)[number];
 
 /** How a peer's pull was served: `found` in the cache, `computed` on demand, with `places`, or `failed`. */
