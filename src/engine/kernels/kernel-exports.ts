@@ -230,6 +230,7 @@ export interface KernelExports {
   readKeys(order: number, table: number, rows: number, count: number, type: number, keyIndex: number, bit: number, values: number, nulls: number, texts: number, base: number): number;
   readAccumulators(rows: number, count: number, kind: number, offset: number, values: number, nulls: number): number;
   aggregateFrames(frame: number, partition: number, order: number, table: number, rows: number, from: number, count: number, total: number, numbers: number, values: number, nulls: number): number;
+  decodeEscapes(text: number, target: number, out: number, rows: number): void;
   keepCandidates(text: number, needles: number, out: number, rows: number): void;
   prefilterLines(split: number, lines: number, maxLines: number, batchBytes: number, needles: number): number;
   prefilterRecords(split: number, lines: number, records: number, rows: number, needles: number): number;

@@ -29,6 +29,12 @@ function needlesOf(condition: Expression): Needles {
   if (condition.function === "and") return allOf(condition.arguments.map(needlesOf));
   if (condition.function === "or") return anyOf(condition.arguments.map(needlesOf));
   const [subject, operand] = condition.arguments;
+  if (subject?.kind === "call" && subject.function === "decode_escapes") {
+    const needles = needlesOf({ ...condition, arguments: [...subject.arguments, ...condition.arguments.slice(1)] });
+    // Text that is decoded twice can have escapes of escapes.
+    if (needles?.some(({ mayBeEscaped }) => mayBeEscaped === true)) return undefined;
+    return needles?.map((needle) => ({ ...needle, mayBeEscaped: true }));
+  }
   // The container text is NULL in a format that has a prefilter, so any needles will do.
   const isRawLine = subject?.kind === "field" && (subject.name === "_raw" || subject.name === CONTAINER_TEXT);
   if (!isRawLine || operand?.kind !== "literal" || typeof operand.value !== "string") return undefined;

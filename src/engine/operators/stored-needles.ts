@@ -1,5 +1,6 @@
 /** Stores a set of needles in the layout of assembly/needles.ts. */
 
+import { SHORT_ESCAPED } from "../functions/scalar/escapes.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { MAX_NEEDLE_BYTES, type Needle } from "../regex/needles.js";
 import type { Batch } from "./batch.js";
@@ -7,15 +8,21 @@ import type { Batch } from "./batch.js";
 const BYTES_AT = 16;
 const MASKS_AT = BYTES_AT + MAX_NEEDLE_BYTES;
 const CASE_BIT = 0x20;
+const ESCAPE = 0x1b;
+const NON_ASCII = 0x80;
 const HASH_BITS = 14;
 const HASH_FACTOR = 0x9e37_79b9_7f4a_7c15n;
 /** Limits the number of grams per needle, and so the load of the hash table. */
 const MAX_STRIDE = 12;
 
 /** Returns the address of a `NeedleSet`. */
-export function storeNeedles(batch: Batch, needles: readonly Needle[]): Address {
+export function storeNeedles(batch: Batch, all: readonly Needle[]): Address {
+  const escaped = all.filter(({ mayBeEscaped }) => mayBeEscaped === true);
+  const alphabet = escaped.length === 0 ? 0 : storeAlphabet(batch, escaped);
+  // A single needle is found much faster than two equal ones.
+  const needles = [...new Map(all.map((needle) => [`${needle.ignoresCase} ${needle.bytes}`, needle])).values()];
   const stored = needles.map((needle) => ({ bytes: needle.bytes, address: storeNeedle(batch, needle) }));
-  if (stored.length === 1) return batch.storeWords([stored[0]?.address ?? 0]);
+  if (stored.length === 1) return batch.storeWords([alphabet, stored[0]?.address ?? 0]);
   const shortest = needles.reduce((min, { bytes }) => Math.min(min, bytes.length), MAX_NEEDLE_BYTES);
   // A longer gram has fewer false matches, but needs a shorter stride.
   const gramBytes = Math.min(shortest, 8, Math.max(4, Math.ceil(shortest * 0.6)));
@@ -28,7 +35,21 @@ export function storeNeedles(batch: Batch, needles: readonly Needle[]): Address 
     }
   }
   const occupied = batch.storeBytes(Uint8Array.from(chains, (chain) => Math.sign(chain)));
-  return batch.storeWords([0, gramBytes, stride, occupied, batch.storeBytes(new Uint8Array(chains.buffer))]);
+  return batch.storeWords([alphabet, 0, gramBytes, stride, occupied, batch.storeBytes(new Uint8Array(chains.buffer))]);
+}
+
+/** Returns the address of a `NeedleAlphabet` (assembly/escapes.ts). */
+function storeAlphabet(batch: Batch, needles: readonly Needle[]): Address {
+  const members = new Uint8Array(NON_ASCII + 1);
+  members[ESCAPE] = 1;
+  for (const { bytes, ignoresCase } of needles) {
+    for (const byte of bytes) {
+      members[Math.min(byte, NON_ASCII)] = 1;
+      if (ignoresCase && /[a-z]/i.test(String.fromCharCode(byte))) members[byte ^ CASE_BIT] = 1;
+    }
+  }
+  const hasShortEscapes = [...SHORT_ESCAPED].some((character) => members[character.charCodeAt(0)] === 1);
+  return batch.storeWords([batch.storeBytes(members), Number(hasShortEscapes)]);
 }
 
 function hashOf(gram: Uint8Array): number {

@@ -8,6 +8,8 @@ export interface Needle {
   readonly bytes: Uint8Array;
   /** Whether ASCII letters match in either case. */
   readonly ignoresCase: boolean;
+  /** Whether the text may also spell it with the escapes and color codes that `decode_escapes` handles. */
+  readonly mayBeEscaped?: boolean;
 }
 
 /** Undefined if no useful set is known. */

@@ -3,6 +3,7 @@
 import { hash } from "node:crypto";
 import type { ScalarFunction } from "../scalar-function.js";
 import { documented, strictFunction, stringFunction } from "./define-function.js";
+import { DECODE_ESCAPES } from "./escapes.js";
 
 /** `hash` uses this many hex digits of the MD5 digest: 60 bits, so that it is never negative. */
 const HASH_DIGITS = 15;
@@ -119,6 +120,7 @@ export const ENCODINGS: readonly ScalarFunction[] = [
     ...stringFunction("url_decode", "string", decodeUrl),
     inKernels: true,
   }),
+  DECODE_ESCAPES,
   documented(
     ["format_bytes(count)", "Formats a byte count in binary units.", "format_bytes(1536000)", "1.4 MiB"],
     strictFunction("format_bytes", ["i64"], "string", (count) => readableBytes(BigInt(count), 1024n, BINARY_UNITS)),

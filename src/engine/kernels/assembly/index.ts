@@ -87,6 +87,7 @@ export { replaceMatches } from "./replace-matches";
 export * from "./request";
 export * from "./normalize-fields";
 export { aggregateFrames, numberRows, readAccumulators, readKeys, rowsAtOffset, keyStringBytes } from "./window-rows";
+export { decodeEscapes } from "./escapes";
 export { keepCandidates } from "./needles";
 export * from "./prefilter-lines";
 export * from "./sort-rows";

@@ -7,6 +7,7 @@
  * contains a sampled gram, so the cost does not depend on the number of needles.
  */
 
+import { findEscape, NeedleAlphabet } from "./escapes";
 import { copyNulls, i64At, isNull, setI64, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 /** Followed by the needle's bytes at {@link BYTES_AT} and a mask of the significant bits of each at {@link MASKS_AT}. */
@@ -33,6 +34,8 @@ class Gram {
 
 @unmanaged
 export class NeedleSet {
+  /** The characters of the needles that may be written with escapes, or 0 if none may. */
+  alphabet: NeedleAlphabet;
   /** The only needle, or 0 if there are several. */
   only: Needle;
   /** Length of a gram, at most 8. */
@@ -50,8 +53,30 @@ const HASH_BITS: u64 = 14;
 const HASH_FACTOR: u64 = 0x9e3779b97f4a7c15;
 const LOWERCASE: u64 = 0x2020202020202020;
 
-/** Returns the address of an occurrence in [from, end), or 0. No occurrence ends before the returned one starts. */
+const MAX_NEEDLE_BYTES: usize = 64;
+/** Both searches read a window while it is in the L1 cache. It starts small, because a match may be near. */
+const FIRST_WINDOW_BYTES: usize = 256;
+const MAX_WINDOW_BYTES: usize = 8192;
+
+/**
+ * Returns the address of an occurrence in [from, end), or 0. No occurrence ends before the returned one starts. An escape
+ * that may be part of a needle counts as an occurrence.
+ */
 export function findNeedles(from: usize, end: usize, needles: NeedleSet): usize {
+  if (changetype<usize>(needles.alphabet) == 0) return findLiterally(from, end, needles);
+  let windowBytes = FIRST_WINDOW_BYTES;
+  for (let at = from; at < end; windowBytes = min(windowBytes << 1, MAX_WINDOW_BYTES)) {
+    const until = at + min(windowBytes, end - at);
+    const escape = findEscape(at, until, end, needles.alphabet);
+    const match = findLiterally(at - min(at - from, MAX_NEEDLE_BYTES), escape != 0 ? escape : until, needles);
+    if ((match | escape) != 0) return match != 0 ? match : escape;
+    at = until;
+  }
+  return 0;
+}
+
+@inline
+function findLiterally(from: usize, end: usize, needles: NeedleSet): usize {
   return changetype<usize>(needles.only) != 0 ? findOne(from, end, needles.only) : findAny(from, end, needles);
 }
 

@@ -96,12 +96,26 @@ function compileHash(compiler: Compilation, call: CallExpression): Column {
   return out;
 }
 
+/** Invalid UTF-8 is not repaired first, because most strings have no escapes and are not copied. */
+function compileUnescaped(compiler: Compilation, call: CallExpression): Column {
+  const { batch } = compiler;
+  const { decodeEscapes, stringBytes } = batch.kernels.call;
+  const text = compiler.compile(argumentOf(call, 0));
+  const out = batch.newColumn("string");
+  const buffer = new ScratchBuffer(batch);
+  compiler.addStep((rows) =>
+    decodeEscapes(text.vector, buffer.take(Number(stringBytes(text.vector, rows))), out.vector, rows),
+  );
+  return out;
+}
+
 export const URLS: Readonly<Record<string, CallCompiler>> = {
   url_host: compileHost,
   url_route: compileRoute,
   url_path: compilePath,
   url_param: compileParameter,
   url_decode: compileDecoded,
+  decode_escapes: compileUnescaped,
   hash: compileHash,
   md5: compileDigest,
 };
