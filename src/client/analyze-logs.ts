@@ -2,11 +2,11 @@
 
 import type { RunQuery } from "../analysis/run-query.js";
 import { definedOnly } from "../base/defined-only.js";
-import { type Search, searchPredicate } from "../engine/front/search.js";
+import { checkSearch, type Search } from "../engine/front/search.js";
 import { distinctNotes, type Note } from "../job/note.js";
 import type { ClientOptions, QueryResult, Snapshot } from "./query-client.js";
-import { withPredicate } from "./search/resolve-fields.js";
 import { withReachableLogs } from "./search/search-logs.js";
+import { withPredicate } from "./search/with-predicate.js";
 
 export interface AnalysisOptions {
   readonly search?: Search | undefined;
@@ -34,7 +34,7 @@ export function analyzeLogs<Value>(
   analyze: Analyze<Value>,
 ): Promise<Analyzed<Value>> {
   // Mistakes in the search are reported before any input is opened.
-  if (analysis.search !== undefined) searchPredicate(analysis.search);
+  if (analysis.search !== undefined) checkSearch(analysis.search);
   const extent = analysis.seeks === false ? undefined : options.extent;
   return withReachableLogs({ ...options, extent }, title, (snapshot) => analyzeSnapshot(snapshot, analysis, analyze));
 }

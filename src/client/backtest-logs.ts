@@ -1,11 +1,14 @@
 /** Replays alert rules over local files or a cluster's sources, for `logmr alerts test` and the console. */
 
 import { type Backtest, type BacktestRange, backtestRules } from "../analysis/rules/backtest.js";
+import type { RunRuleQuery } from "../analysis/rules/rule-query.js";
+import { clusterScope, parseSearch, type SearchScope } from "../engine/front/search.js";
 import type { AlertRule } from "../job/alert-rule.js";
 import { distinctNotes, type Note } from "../job/note.js";
 import { inMemory } from "../job/result.js";
 import { openClient } from "./open-client.js";
 import type { BufferedQuery, ClientOptions, QueryResult } from "./query-client.js";
+import { searchScopeOf } from "./search/with-predicate.js";
 
 export interface LogsBacktest {
   readonly backtests: readonly Backtest[];
@@ -31,26 +34,39 @@ export async function backtestLogs(
   const notes: Note[] = [];
   let unparsed: LogsBacktest["unparsed"];
   const replay = async (
-    isCluster: boolean,
+    scope: SearchScope,
     queryOf: (inputs: readonly string[]) => BufferedQuery,
   ): Promise<LogsBacktest> => {
-    const untilMs = range.untilMs ?? (isCluster ? Date.now() : undefined);
-    const sinceMs = range.sinceMs ?? (isCluster && untilMs !== undefined ? untilMs - CLUSTER_PERIOD_MS : undefined);
+    const untilMs = range.untilMs ?? (scope.hasNodes ? Date.now() : undefined);
+    const sinceMs =
+      range.sinceMs ?? (scope.hasNodes && untilMs !== undefined ? untilMs - CLUSTER_PERIOD_MS : undefined);
     const bound = options.inputs.length === 0 ? rules : rules.map((rule) => ({ ...rule, sources: options.inputs }));
-    const backtests = await backtestRules(bound, { sinceMs, untilMs }, async ({ inputs, ...request }) => {
+    const run: RunRuleQuery = async ({ inputs, ...request }) => {
       const result = await queryOf(inputs)(request);
       notes.push(...result.notes);
       if (result.leftOut !== undefined) unparsed ??= { leftOut: result.leftOut, patterns: result.patterns };
       return result;
-    });
+    };
+    const backtests = await backtestRules(bound, { sinceMs, untilMs }, Object.assign(run, { scope }));
     return { backtests, notes: distinctNotes(notes), unparsed };
   };
   if (options.inputs.length > 0) {
     const client = await openClient(tolerant);
-    return await client.snapshot("backtest", (snapshot) => replay(client.node !== undefined, () => snapshot.query));
+    const searches = rules.flatMap(({ condition }) => (condition.kind === "sql" ? [] : parseSearch(condition.search)));
+    return await client.snapshot("backtest", async (snapshot) =>
+      replay(await searchScopeOf(snapshot, searches), () => snapshot.query),
+    );
   }
-  return await replay(true, (inputs) => async (request) => {
+  return await replay(await scopeOfCluster(options), (inputs) => async (request) => {
     const client = await openClient({ ...tolerant, inputs }, request.sql);
     return await client.query(request, async (result) => ({ ...result, table: inMemory(result.table) }));
   });
+}
+
+async function scopeOfCluster({ node }: ClientOptions): Promise<SearchScope> {
+  const address = node ?? (await import("./remote/default-node.js")).defaultNode();
+  // Without a cluster, the first query explains what to do.
+  if (address === undefined) return clusterScope([]);
+  const { withNode } = await import("./remote/connect.js");
+  return clusterScope(await withNode(address, (client) => client.members()));
 }

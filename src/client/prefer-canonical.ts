@@ -1,12 +1,11 @@
 /** Protects the SQL that commands generate from logs that have their own `_level` or `_time` key. */
 
 import { PREFER_CANONICAL } from "../engine/front/formats.js";
-import { HAS_SHADOWING_KEY } from "../sources/model/format-fields.js";
 import type { BufferedQuery, Snapshot } from "./query-client.js";
 
 /** Returns a snapshot in whose queries the names of the canonical columns always denote those columns. */
 export function preferCanonical(snapshot: Snapshot): Snapshot {
-  if (!snapshot.fields.has(HAS_SHADOWING_KEY)) return snapshot;
+  if (!snapshot.traits.hasShadowingKey) return snapshot;
   const marked =
     (query: BufferedQuery): BufferedQuery =>
     ({ sql, also = [], ...request }) =>

@@ -6,12 +6,15 @@
 import type { AnalysisRequest, AnalysisResult } from "../analysis/run-query.js";
 import type { RowFormat } from "../engine/front/execution.js";
 import type { CanonicalOrigins, FieldExample } from "../engine/front/formats.js";
+import type { SearchScope } from "../engine/front/search.js";
+import type { FollowResponse, TailQuery } from "../generated/logmr/v1/tail.js";
 import type { Extent } from "../job/extent.js";
 import type { Note } from "../job/note.js";
 import type { JobCode, JobPriority, Seek } from "../job/request.js";
 import type { LazyResultTable, ResultTable } from "../job/result.js";
 import type { JobStatus } from "../job/status.js";
 import type { AbsentMember } from "../node/node-service.js";
+import type { FormatTraits } from "../sources/model/format-fields.js";
 
 export interface QueryClient {
   /** gRPC addresses of the cluster, separated by commas. Undefined for local files. */
@@ -32,6 +35,24 @@ export interface QueryClient {
   snapshot<Output>(title: string, use: (snapshot: Snapshot) => Promise<Output>, extent?: Extent): Promise<Output>;
   /** Returns a token that changes when the inputs may have changed. Later snapshots follow log rotation. */
   poll(): Promise<string>;
+  /**
+   * Follows the inputs from their current ends, and passes on the records that match. Runs until the process exits or
+   * standard input ends. Nothing more is read until a handler has finished.
+   */
+  follow(request: FollowRequest, events: FollowEvents): Promise<void>;
+}
+
+/** The text of a search, and the number of context records on each side of a match. */
+export interface FollowRequest extends Pick<TailQuery, "search" | "before" | "after"> {
+  /** The identities of the local files to which the records are written. They are not followed. */
+  readonly outputs?: ReadonlySet<string> | undefined;
+}
+
+export interface FollowEvents {
+  /** Receives the starting positions, then the list of feeds, and then batches of records. See tail.proto. */
+  onResponse(response: FollowResponse): Promise<void>;
+  /** Called repeatedly while no node of a cluster responds. */
+  onDisconnected(): Promise<void>;
 }
 
 /** Settings that apply to all queries of a client. */
@@ -163,6 +184,8 @@ export interface DetectedFile {
 /** Runs a query and buffers its rows. */
 export type BufferedQuery = (request: QueryRequest) => Promise<QueryResult<ResultTable>>;
 
+export type SnapshotTraits = FormatTraits & Pick<SearchScope, "hasNodes" | "decodesEscapes">;
+
 /** The inputs of a client at one point in time. */
 export interface Snapshot {
   /** The input arguments, without those that were skipped entirely. */
@@ -171,7 +194,9 @@ export interface Snapshot {
   readonly paths: readonly string[];
   /** The arguments with which `logmr query` reads the same files in the same way. */
   readonly equivalent: Pick<ClientOptions, "inputs" | "format" | "accessLogsOnly">;
+  /** The columns that the samples of the logs have, including hidden ones. */
   readonly fields: ReadonlySet<string>;
+  readonly traits: SnapshotTraits;
   readonly bytes: number;
   readonly query: BufferedQuery;
   /** Like `query`, but streams the rows as {@link QueryClient.query} does. */

@@ -39,6 +39,7 @@ export const NOTE_IMPORTANCE = {
 
   "clock-skew": "warning",
   "not-a-field": "warning",
+  "ambiguous-node": "warning",
   "no-such-zone": "warning",
   "unleveled-records": "warning",
   "range-skips-table": "warning",

@@ -4,11 +4,7 @@ import { rotatedFamilies } from "../base/log-names.js";
 import { nameList } from "../base/name-list.js";
 import { shortName } from "../engine/front/formats.js";
 import { type Note, noteOf } from "../job/note.js";
-import { HAS_STRUCTURED_LOG, isAccessFormat, isAccessLog, type TextOfFormat } from "../sources/model/format-fields.js";
-
-/** Whether an access log with these fields may also have records that are not requests. */
-export const mayHaveOtherRecords = (fields: ReadonlySet<string>): boolean =>
-  isAccessLog(fields) && fields.has(HAS_STRUCTURED_LOG);
+import { isAccessFormat, type TextOfFormat } from "../sources/model/format-fields.js";
 
 /**
  * Splits files into access logs and others. If no file is an access log, none is skipped. Empty files are kept, because their

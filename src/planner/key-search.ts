@@ -7,6 +7,7 @@
 import { murmur3 } from "../base/ring-hash.js";
 import {
   COMMON_FIELDS,
+  CONTAINER_TEXT,
   columnName,
   columnsInLines,
   keyedSpecOf,
@@ -22,6 +23,8 @@ const MAX_SUFFIX_LENGTH = 32;
 
 /** Returns the plan of the next search for `key`, or undefined if there is nowhere left to search. */
 export function planKeySearch(state: QueryState, key: string): QueryPlan | undefined {
+  // A search tries this column without knowing whether a log has it.
+  if (key === CONTAINER_TEXT) return undefined;
   if (hasDeclaredColumns(state.request) || readsUnparsed(state.request.sql)) return undefined;
   const clauses = [...(state.filesByFrom?.keys() ?? [null])];
   for (const [index, from] of clauses.entries()) {

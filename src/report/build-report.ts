@@ -7,8 +7,6 @@ import { offsetOfLog } from "../client/log-zone.js";
 import { missingText } from "../client/missing-text.js";
 import type { BufferedQuery, ClientOptions, QueryResult, Snapshot, TimeRange } from "../client/query-client.js";
 import { extentOf } from "../job/extent.js";
-import { mayHaveOtherRecords } from "../planner/access-logs.js";
-import { isAccessLog } from "../sources/model/format-fields.js";
 import type { ReportOptions } from "./access-report.js";
 import { collectPage } from "./collect-page.js";
 import { collectReport } from "./collect-report.js";
@@ -59,8 +57,10 @@ export interface BuiltReport {
 export async function buildReport(snapshot: Snapshot, request: ReportRequest): Promise<BuiltReport> {
   const { fields, bytes } = snapshot;
   const { kind, top, isAnonymous = false } = request;
-  const isMixed = mayHaveOtherRecords(fields) && (await hasEnoughRequests(snapshot));
-  const isAccess = isMixed || (isAccessLog(fields) && !mayHaveOtherRecords(fields));
+  const { hasAccessLog, hasStructuredLog } = snapshot.traits;
+  // A structured access log may also have records that are not requests.
+  const isMixed = hasAccessLog && hasStructuredLog && (await hasEnoughRequests(snapshot));
+  const isAccess = isMixed || (hasAccessLog && !hasStructuredLog);
   const requests = request.where === undefined ? IS_REQUEST : `(${IS_REQUEST}) AND (\n${request.where}\n)`;
   const where = isMixed ? requests : request.where;
   const { timeZone, ...range } = request.times;

@@ -4,8 +4,9 @@
  */
 
 import { setImmediate, setTimeout } from "node:timers/promises";
+import { machineOf } from "../analysis/why/dimensions.js";
 import { FormatError } from "../engine/front/formats.js";
-import type { LogRecord } from "../engine/front/search.js";
+import { type LogRecord, parseSearch, testsNode } from "../engine/front/search.js";
 import { QueryError } from "../engine/front/sql.js";
 import type { FeedBatch, FileGap, FollowFeedRequest, TailQuery, TailRecord } from "../generated/logmr/v1/tail.js";
 import type { FileText } from "../sources/follow/file-text.js";
@@ -92,10 +93,14 @@ class Feed {
   readonly #request: FeedRequest;
   readonly #parsings = new WeakMap<FollowedFile, Parsing>();
   readonly #gaps: FileGap[] = [];
+  /** Whether the search tests the machine of local files, which depends on all of their paths. */
+  readonly #needsMachine: boolean;
+  #machine: { readonly paths: string; readonly sql?: string | undefined } = { paths: "" };
 
   constructor(follower: Follower, request: FeedRequest) {
     this.#follower = follower;
     this.#request = request;
+    this.#needsMachine = request.source === undefined && testsNode(parseSearch(request.query.search));
   }
 
   async *batches(signal?: AbortSignal): AsyncGenerator<FeedBatch, void> {
@@ -108,6 +113,7 @@ class Feed {
         const problem = `the inputs have ${length} files, and tail follows at most ${MAX_FILES}; name fewer files`;
         throw new InputError("unreadable", "", problem);
       }
+      if (this.#needsMachine) this.#findMachine();
       const changes = this.#batchOf("", []);
       if (isFirst || changes.gaps.length + changes.positions.length + changes.removed.length > 0) yield changes;
       const isCaughtUp = yield* this.#readUntil(performance.now() + MAX_READ_MS);
@@ -115,11 +121,17 @@ class Feed {
     }
   }
 
+  #findMachine(): void {
+    const files = this.#follower.files.map(({ position: { path } }) => ({ node: null, path }));
+    const paths = files.map(({ path }) => path).join("\0");
+    if (paths !== this.#machine.paths) this.#machine = { paths, sql: machineOf(files)?.sql };
+  }
+
   /** Returns whether all complete records have been read. */
   async *#readUntil(deadlineMs: number): AsyncGenerator<FeedBatch, boolean> {
     for (const file of this.#follower.unread()) {
       for (let records = this.#next(file); records !== undefined; records = this.#next(file)) {
-        yield this.#batchOf(file.position.path, records);
+        yield { ...this.#batchOf(file.position.path, records), ...this.#parsings.get(file)?.matcher.takeNotes() };
         // Other feeds share the thread.
         await setImmediate();
         if (performance.now() > deadlineMs) return false;
@@ -152,6 +164,7 @@ class Feed {
         file: source ? `${source}:${path}` : path,
         node,
         zone,
+        scope: { hasNodes: source !== undefined, machine: this.#machine.sql },
       };
       const records = isDetected ? this.#attempt(file, parsing, () => parsing.matcher.match(chunk)) : [];
       if (!isAtEnd && bytes[count - 1] !== NEWLINE) {

@@ -147,7 +147,7 @@ class JournalFeed {
     }
     this.#last = last;
     this.#offset += bytes.length;
-    yield this.#batchOf(records);
+    yield { ...this.#batchOf(records), ...this.#matcher.takeNotes() };
   }
 
   #match(bytes: Buffer): readonly LogRecord[] {
@@ -162,6 +162,7 @@ class JournalFeed {
       file: source ? `${source}:${this.#path}` : this.#path,
       node,
       zone,
+      scope: { hasNodes: source !== undefined },
     });
   }
 

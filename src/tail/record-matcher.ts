@@ -1,65 +1,44 @@
-/** Runs a search over the new bytes of one log. It is planned and scanned like any other query. */
+/** Runs a search over the new bytes of one log, and adds the context of the matches. */
 
-import { type ByteReader, Kernels } from "../engine/front/bytes.js";
-import { answerOf } from "../engine/front/execution.js";
-import { directiveOf, type FormatSample, formatFrom, hasUnlistedKeys, resolveFormat } from "../engine/front/formats.js";
-import {
-  fieldNamesOf,
-  type LogRecord,
-  parseSearch,
-  RECORD_COLUMNS,
-  recordOf,
-  type Search,
-  searchPredicate,
-} from "../engine/front/search.js";
-import { QueryError } from "../engine/front/sql.js";
-import type { QueryPlan } from "../engine/plan.js";
-import { ThreadAccumulator } from "../executor/scanning.js";
-import type { TailQuery } from "../generated/logmr/v1/tail.js";
-import { segmentsOf } from "../job/format-segments.js";
-import { inMemory, type ResultTable } from "../job/result.js";
-import { compileStage, resumeAfter } from "../planner/compile-stage.js";
-import { type QueryState, widenFormats } from "../planner/query-state.js";
-import { findDirectives } from "../sources/sampling/find-directives.js";
+import type { ByteReader } from "../engine/front/bytes.js";
+import { type FormatSample, keyedSpecOf, resolveFormat } from "../engine/front/formats.js";
+import { type LogRecord, parseSearch, type Search } from "../engine/front/search.js";
+import type { FeedBatch, TailQuery } from "../generated/logmr/v1/tail.js";
+import type { Note } from "../job/note.js";
+import { type Chunk, ChunkScanner } from "./chunk-scanner.js";
 import { ContextWindow } from "./context-window.js";
+import { type KeyedKind, type Lines, splitKeyedLines } from "./keyed-lines.js";
 
-/** Complete records of a log. */
-export interface Chunk {
-  readonly bytes: Buffer;
-  /** The offset of the first byte in the log. */
-  readonly offset: number;
-  /** The values of `_file` and `_node`. */
-  readonly file: string;
-  readonly node: string | null;
-  /** The value of `_zone`. Absent for NULL. */
-  readonly zone?: string | undefined;
+/** The scanners for one format: one for the search, and one for every record, which only context needs. */
+interface Scanners {
+  readonly matches: ChunkScanner;
+  readonly all: ChunkScanner;
 }
 
-/** All matchers of a thread take turns with its kernels. */
-let accumulators: ThreadAccumulator | undefined;
+/** The records of a chunk, in file order. `all` is empty unless there is context. */
+type Scanned = Readonly<Record<keyof Scanners, readonly LogRecord[]>>;
 
 export class RecordMatcher {
   readonly #query: TailQuery;
   readonly #search: Search;
-  /** Only with context. `all` matches every record. */
-  readonly #context: { readonly window: ContextWindow; readonly all: RecordMatcher } | undefined;
-  #format = "plain";
-  /** Set once every name in the search is a field of the format. Until then, any chunk may have a new JSON key. */
-  #plan: QueryPlan | undefined;
+  readonly #window: ContextWindow | undefined;
+  readonly #scanners: Scanners;
+  /** The notes about the latest chunk, and those that {@link takeNotes} has returned. */
+  #notes: readonly Note[] = [];
+  readonly #taken = new Set<string>();
 
   /** Throws a QueryError. */
   constructor(query: TailQuery) {
     this.#query = query;
     this.#search = parseSearch(query.search);
+    this.#scanners = this.#newScanners();
     const { before, after } = query;
-    if (before + after === 0) return;
-    const all = new RecordMatcher({ ...query, search: "", before: 0, after: 0 });
-    this.#context = { window: new ContextWindow(before, after), all };
+    this.#window = before + after === 0 ? undefined : new ContextWindow(before, after);
   }
 
   /** The format of the next chunk. */
   get format(): string {
-    return this.#format;
+    return this.#scanners.matches.format;
   }
 
   /**
@@ -67,116 +46,62 @@ export class RecordMatcher {
    * format is unknown or does not fit.
    */
   detect(sample: FormatSample, before: Pick<ByteReader, "read">): void {
-    const { format } = resolveFormat(this.#query.format, sample);
-    this.#setFormat(lastOf(withDirectives(format, before)));
+    this.#scanners.matches.useFormat(resolveFormat(this.#query.format, sample).format, before);
   }
 
   /** Returns the matches and their context in file order. Throws a QueryError if the search does not fit the format's types. */
   match(chunk: Chunk): readonly LogRecord[] {
-    if (this.#context === undefined) return this.#matchesOf(chunk);
-    const { window, all } = this.#context;
-    all.#setFormat(this.#format);
-    return window.select(all.#matchesOf(chunk), this.#matchesOf(chunk));
+    const scanned = this.#scan(this.#scanners, chunk);
+    const apart = this.#scanKeyedLinesApart(chunk);
+    this.#notes = (apart?.compiler ?? this.#scanners.matches.compiler)?.notes(this.#search) ?? [];
+    const { all, matches } = apart ?? scanned;
+    return this.#window?.select(all, matches) ?? matches;
   }
 
-  #matchesOf(chunk: Chunk): readonly LogRecord[] {
-    const format = withDirectives(this.#format, readerOf(chunk.bytes));
-    if (format !== this.#format) this.#setFormat(format);
-    let table = this.#run(chunk);
-    const widened = widenFormats(this.#stateOf(""), [null], table.counters.findings ?? [])?.[0];
-    if (widened !== undefined) table = this.#runWidened(chunk, widened) ?? table;
-    this.#setFormat(lastOf(this.#format));
-    return table.rows.map((row) => {
-      const record = recordOf(row);
-      return { ...record, offset: chunk.offset + record.offset };
-    });
+  /** Returns the new notes about the search, as a part of the batch with the latest matches. */
+  takeNotes(): Pick<FeedBatch, "notes"> {
+    const notes = this.#notes.filter(({ text }) => !this.#taken.has(text)).map((note) => ({ ...note, files: [] }));
+    for (const { text } of notes) this.#taken.add(text);
+    return notes.length === 0 ? {} : { notes: { notes } };
   }
 
-  /** Returns undefined if the search does not fit the wider types. The odd values then stay NULL. */
-  #runWidened(chunk: Chunk, widened: string): ResultTable | undefined {
-    const narrow = this.#format;
-    try {
-      this.#setFormat(widened);
-      return this.#run(chunk);
-    } catch (error) {
-      if (!(error instanceof QueryError)) throw error;
-      this.#setFormat(narrow);
-      return undefined;
-    }
-  }
-
-  #run(chunk: Chunk): ResultTable {
-    const plan = this.#plan ?? this.#compile(chunk);
-    return scan(plan, this.#format, chunk);
-  }
-
-  /** Searches the chunk for the keys that the format lacks. A name that is not a field is searched for as text. */
-  #compile(chunk: Chunk): QueryPlan {
-    const names = fieldNamesOf(this.#search);
-    const fields = new Set(names);
-    const start = (): QueryState => this.#stateOf(searchPredicate(this.#search, (name) => fields.has(name)));
-    for (let state = start(); ; ) {
-      try {
-        const stage = compileStage(state);
-        if (stage.searchedKey === undefined) {
-          if (fields.size === names.length || !state.traitsOf(0).hasUnlistedKeys) this.#plan = stage.plan;
-          return stage.plan;
-        }
-        const next = resumeAfter(state, stage, scan(stage.plan, this.#format, chunk));
-        if ("formats" in next) this.#setFormat(next.formats[0] ?? this.#format);
-        const { results } = state;
-        state =
-          "result" in next ? { ...state, results: new Map(results).set(stage.plan.part ?? 0, next.result) } : start();
-      } catch (error) {
-        if (!(error instanceof QueryError && fields.delete(error.column ?? ""))) throw error;
-        state = start();
-      }
-    }
-  }
-
-  #stateOf(predicate: string): QueryState {
+  #newScanners(): Scanners {
     const { format } = this.#query;
-    const traits = { name: "", isEmpty: false, hasUnlistedKeys: hasUnlistedKeys(this.#format, false) };
-    return {
-      request: { sql: `SELECT ${RECORD_COLUMNS} FROM records() WHERE ${predicate}`, ...(format && { format }) },
-      nowMs: Date.now(),
-      formats: [this.#format],
-      traitsOf: () => traits,
-      filesByFrom: undefined,
-      lookups: new Map(),
-      results: new Map(),
-    };
+    return { matches: new ChunkScanner(this.#search, format), all: new ChunkScanner(parseSearch(""), format) };
   }
 
-  #setFormat(format: string): void {
-    if (format !== this.#format) this.#plan = undefined;
-    this.#format = format;
+  #scan({ matches, all }: Scanners, chunk: Chunk): Scanned {
+    all.useFormat(matches.format);
+    return { all: this.#window === undefined ? [] : all.match(chunk), matches: matches.match(chunk) };
+  }
+
+  /**
+   * A log may turn to JSON or logfmt long before its samples show it. So lines of those kinds that have a key which the
+   * search tests and the format lacks are scanned in a format of their own. Returns undefined if there are none.
+   */
+  #scanKeyedLinesApart(chunk: Chunk): (Scanned & Pick<ChunkScanner, "compiler">) | undefined {
+    const names = this.#scanners.matches.compiler?.namesTakenAsText(this.#search) ?? [];
+    if (names.length === 0 || this.#query.format !== undefined) return undefined;
+    const ownKind = keyedSpecOf(this.format)?.kind;
+    const kinds = (["json", "logfmt"] satisfies KeyedKind[]).filter((kind) => kind !== ownKind);
+    const split = splitKeyedLines(chunk.bytes, kinds, names);
+    if (split === undefined) return undefined;
+    const keyed = this.#newScanners();
+    const sample = { bytes: split.keyed.bytes, isWhole: true, referenceMs: Date.now() };
+    keyed.matches.useFormat(resolveFormat(split.kind, sample).format);
+    const parts = [this.#scanLines(keyed, chunk, split.keyed), this.#scanLines(this.#scanners, chunk, split.others)];
+    const merged = (key: keyof Scanned): readonly LogRecord[] =>
+      parts.flatMap((part) => part[key]).sort((left, right) => left.offset - right.offset);
+    return { all: merged("all"), matches: merged("matches"), compiler: keyed.matches.compiler };
+  }
+
+  #scanLines(scanners: Scanners, chunk: Chunk, { bytes, offsets }: Lines): Scanned {
+    if (bytes.length === 0) return { all: [], matches: [] };
+    const { all, matches } = this.#scan(scanners, { ...chunk, bytes, offset: 0 });
+    const placed = (record: LogRecord): LogRecord => ({
+      ...record,
+      offset: chunk.offset + (offsets.get(record.offset) ?? 0),
+    });
+    return { all: all.map(placed), matches: matches.map(placed) };
   }
 }
-
-/** Scans a chunk as if it were a whole file, so that each of its lines is in exactly one record. */
-function scan(plan: QueryPlan, format: string, { bytes, file, node, zone }: Chunk): ResultTable {
-  accumulators ??= new ThreadAccumulator(Kernels.instantiate());
-  const accumulator = accumulators.begin(plan.map);
-  const range = { start: 0, end: bytes.length, scanSize: bytes.length, format, fileName: file, nodeName: node };
-  accumulator.scan(readerOf(bytes), { ...range, nodeZone: zone });
-  return inMemory(answerOf(plan, accumulator).table);
-}
-
-const readerOf = (bytes: Buffer): ByteReader => ({
-  read: (target, position) => bytes.copy(target, 0, Math.min(position, bytes.length)),
-  close: () => undefined,
-});
-
-/** Applies the directives in the text, such as `#Fields:`. */
-function withDirectives(format: string, text: Pick<ByteReader, "read">): string {
-  const directive = directiveOf(format);
-  if (directive === undefined) return format;
-  // `formatFrom` assumes that a directive at offset 0 is already part of the format.
-  const directives = findDirectives(text, directive);
-  const [first] = directives;
-  const opening = first?.start === 0 ? lastOf(formatFrom(format, [{ ...first, start: 1 }])) : format;
-  return formatFrom(opening, directives);
-}
-
-const lastOf = (format: string): string => segmentsOf(format).at(-1)?.format ?? format;

@@ -30,7 +30,15 @@ export async function* followStream(input: Readable, query: TailQuery): AsyncGen
     if (count === 0) continue;
     const records = matcher.match({ bytes: pending.subarray(0, count), offset, file: STDIN, node: null });
     [pending, offset] = [pending.subarray(count), offset + count];
-    yield { feed: "", path: STDIN, records: records.map(recordToWire), gaps: [], positions: [], removed: [] };
+    yield {
+      feed: "",
+      path: STDIN,
+      records: records.map(recordToWire),
+      gaps: [],
+      positions: [],
+      removed: [],
+      ...matcher.takeNotes(),
+    };
   }
 }
 

@@ -4,7 +4,7 @@
  * partials and reads only the bytes that were appended since the previous tick.
  */
 
-import { parseSearch, searchPredicate } from "../../engine/front/search.js";
+import { MAX_PREDICATE_BYTES, parseSearch, SearchCompiler } from "../../engine/front/search.js";
 import type { AlertRule, AnomalyCondition, ThresholdCondition } from "../../job/alert-rule.js";
 import { canJudge, findAnomalies, type Series } from "../anomaly/detector.js";
 import { DAY_MS, msOf } from "../time-units.js";
@@ -19,6 +19,7 @@ import {
   type Observer,
   type RunRuleQuery,
   runSearches,
+  scopeOf,
   type TickSpan,
   testsLevel,
   UNLEVELED,
@@ -27,8 +28,6 @@ import {
 
 export type CountRule = AlertRule & { readonly condition: ThresholdCondition | AnomalyCondition };
 
-/** Leaves room for the rest of the query within its limit of 64 KiB. */
-const MAX_PREDICATE_BYTES = 48 * 1024;
 /** The lower bound of a query stays the same for at least this many ticks. */
 const MIN_STABLE_TICKS = 60;
 /** Longer windows get their own scan, so that they do not make every rule read far back. */
@@ -61,7 +60,9 @@ export async function observeCounts(
     ...(await observeCounts(rules.slice(0, rules.length >> 1), span, run)),
     ...(await observeCounts(rules.slice(rules.length >> 1), span, run)),
   ];
-  const predicates = rules.map(({ condition }) => searchPredicate(parseSearch(condition.search)));
+  const searches = rules.map(({ condition }) => parseSearch(condition.search));
+  const compiler = new SearchCompiler(searches, scopeOf(run));
+  const predicates = searches.map((search) => compiler.predicate(search));
   if (rules.length > 1 && Buffer.byteLength(predicates.join(FILTER)) > MAX_PREDICATE_BYTES) return await inHalves();
   try {
     return await scan(rules, span, run);

@@ -4,7 +4,7 @@ import { isSeq, type Node } from "yaml";
 import { durationMs } from "../../base/duration.js";
 import { YamlFile } from "../../base/yaml-file.js";
 import { suggestion } from "../../engine/front/display.js";
-import { parseSearch, searchPredicate } from "../../engine/front/search.js";
+import { checkSearch, parseSearch } from "../../engine/front/search.js";
 import { QueryError } from "../../engine/front/sql.js";
 import type { AlertRule, Bounds, Labels, Receiver, RuleCondition, RuleSet } from "../../job/alert-rule.js";
 import { awaitsEmptyGroup, checkRuleSql, sourcesOfRuleSql, usesCurrentTime } from "./rule-sql.js";
@@ -206,7 +206,7 @@ function conditionOf(rule: Mapping): RuleCondition {
   if (search.length > MAX_SEARCH_CHARACTERS) {
     throw rule.mistake("search", `the search is longer than ${MAX_SEARCH_CHARACTERS} characters; split the rule`);
   }
-  check(rule, "search", () => searchPredicate(parseSearch(search)));
+  check(rule, "search", () => checkSearch(parseSearch(search)));
   if ((bounds.below ?? 1) <= 0)
     throw rule.mistake("below", 'a count is never below 0; to alert on absence, write "below: 1"');
   return { kind, search, ...bounds };

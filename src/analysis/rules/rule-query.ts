@@ -4,10 +4,10 @@ import { digestOf } from "../../base/digest.js";
 import { messageOf } from "../../base/message-of.js";
 import { nameList } from "../../base/name-list.js";
 import { PREFER_CANONICAL } from "../../engine/front/formats.js";
-import { fieldTestsOf, parseSearch, searchPredicate, ZONE } from "../../engine/front/search.js";
+import { fieldTestsOf, parseSearch, SearchCompiler, type SearchScope } from "../../engine/front/search.js";
 import type { Bounds } from "../../job/alert-rule.js";
 import type { Observation } from "../../job/alert-status.js";
-import { type Note, type NoteCode, noteFileList } from "../../job/note.js";
+import { type Note, type NoteCode, noteFileList, noteTexts } from "../../job/note.js";
 import { queryErrorOf } from "../../job/query-error-details.js";
 import type { Seek } from "../../job/request.js";
 import type { JobStatus } from "../../job/status.js";
@@ -24,8 +24,14 @@ export interface RuleResult extends AnalysisResult {
   readonly status: Pick<JobStatus, "state" | "missing"> & Partial<Pick<JobStatus, "absentHolders" | "typedNotes">>;
 }
 
-/** Runs a query, allowing an incomplete result. */
-export type RunRuleQuery = (request: RuleRequest) => Promise<RuleResult>;
+export interface RunRuleQuery {
+  /** Runs a query, allowing an incomplete result. */
+  (request: RuleRequest): Promise<RuleResult>;
+  /** Describes the logs that the queries read. The default is a cluster that may have nodes of release 0.2. */
+  readonly scope?: SearchScope | undefined;
+}
+
+export const scopeOf = (run: RunRuleQuery): SearchScope => run.scope ?? { hasNodes: true, decodesEscapes: false };
 
 /** The first and the last tick to observe. They are equal in a live evaluation. */
 export interface TickSpan {
@@ -103,7 +109,7 @@ export const reasonOf = (error: unknown): string =>
 
 /** The result of a query that was built from searches. */
 export interface SearchResult extends RuleResult {
-  /** For each search, a warning if a term was taken as text. */
+  /** For each search, a warning if a term may not mean what the user expects. */
   readonly notes: readonly Pick<Observation, "note">[];
 }
 
@@ -117,21 +123,15 @@ export async function runSearches(
   requestOf: (predicates: readonly string[]) => RuleRequest,
 ): Promise<SearchResult> {
   const searches = texts.map(parseSearch);
-  const tests = searches.map(({ root }) => fieldTestsOf(root));
-  const fields = new Set(tests.flat().map(({ name }) => name));
-  for (;;) {
-    const request = requestOf(searches.map((search) => searchPredicate(search, (name) => fields.has(name))));
-    try {
-      const result = await run({ ...request, sql: request.sql + PREFER_CANONICAL });
-      const notes = tests.map((own) => {
-        const test = own.find(({ name }) => !fields.has(name) && name !== ZONE);
-        return test === undefined ? {} : { note: `"${test.name}" is not a field, so the term is searched for as text` };
-      });
-      return { ...result, notes };
-    } catch (error) {
-      const unknown = queryErrorOf(error)?.column ?? "";
-      const isCompared = tests.flat().some(({ name, operator }) => name === unknown && operator !== ":");
-      if (isCompared || !fields.delete(unknown)) throw error;
-    }
-  }
+  const compiler = new SearchCompiler(searches, scopeOf(run));
+  const compared = searches.flatMap(({ root }) => fieldTestsOf(root)).filter((test) => test.operator !== ":");
+  const result = await compiler.run(
+    () => {
+      const request = requestOf(searches.map((search) => compiler.predicate(search)));
+      return run({ ...request, sql: request.sql + PREFER_CANONICAL });
+    },
+    compared.map(({ name }) => name),
+  );
+  const notes = searches.map((search) => noteTexts(compiler.notes(search)).join("; "));
+  return { ...result, notes: notes.map((note) => (note === "" ? {} : { note })) };
 }

@@ -113,12 +113,7 @@ export function columnDimensions(columns: readonly ResultColumn[], files: readon
   const own = names.flatMap((name): readonly Dimension[] => {
     const isText = columns.some((column) => column.name === name && column.type === "string");
     const sql = isText ? sqlName(name) : `CAST(${sqlName(name)} AS VARCHAR)`;
-    // In a search, `node:` means the cluster's node.
-    const plain = {
-      field: name,
-      sql,
-      search: name === "node" ? phraseTerm : (value: string) => fieldTerm(name, value),
-    };
+    const plain = { field: name, sql, search: (value: string) => fieldTerm(name, value) };
     if (name === "url" && names.includes("path")) return [];
     if (/(?:^|[._])(?:path|url|uri)$/i.test(name)) {
       const search = (route: string): string =>

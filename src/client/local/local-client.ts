@@ -8,7 +8,16 @@ import { stateOfInputs } from "../../sources/local/inputs.js";
 import { refuseToFollowUrls } from "../../sources/model/input-error.js";
 import { STDIN } from "../../sources/reading/stdin-reader.js";
 import { CommandError, EXIT } from "../exit-codes.js";
-import type { ClientOptions, DetectedFile, QueryClient, QueryRequest, QueryResult, Snapshot } from "../query-client.js";
+import type {
+  ClientOptions,
+  DetectedFile,
+  FollowEvents,
+  FollowRequest,
+  QueryClient,
+  QueryRequest,
+  QueryResult,
+  Snapshot,
+} from "../query-client.js";
 import type { GroupCache } from "./group-cache.js";
 import type { LiveInputs } from "./live-inputs.js";
 import type { LocalQueryOptions } from "./local-options.js";
@@ -76,6 +85,15 @@ export class LocalQueryClient implements QueryClient {
     };
     this.#files = await this.#followed.logs.files();
     return await stateOfInputs(this.#files);
+  }
+
+  async follow({ outputs, ...request }: FollowRequest, { onResponse }: FollowEvents): Promise<void> {
+    const { inputs, format } = this.#options;
+    if (inputs.length === 0) {
+      throw new CommandError(EXIT.usage, 'no input; name files, directories, globs, "-", or a source such as web:');
+    }
+    const { tailLocal } = await import("../tail/local-tail.js");
+    await tailLocal({ ...request, inputs: [...inputs], format }, onResponse, outputs);
   }
 
   #optionsFor({ writing, ...request }: QueryRequest): LocalQueryOptions {

@@ -8,7 +8,7 @@ import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { type InputFile, inspectInputs } from "../../sources/local/inputs.js";
 import { samplePieces } from "../../sources/local/sampled-inputs.js";
 import { withWholeLines } from "../../sources/local/whole-lines.js";
-import { suppliedFields } from "../../sources/model/format-fields.js";
+import { parseSuppliedFields, suppliedFields } from "../../sources/model/format-fields.js";
 import { asInputError } from "../../sources/model/input-error.js";
 import { displayName } from "../../sources/objects/object-url.js";
 import { STDIN } from "../../sources/reading/stdin-reader.js";
@@ -67,6 +67,7 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
     return running.finally(() => observer?.onIdle?.());
   };
   const formats = [...new Set(logs.flatMap((log) => (log.isEmpty ? [] : log.format)))];
+  const { fields, traits } = parseSuppliedFields(suppliedFields(formats).filter((name) => name !== "_node"));
   const firstLog = logs.find(({ isEmpty }) => !isEmpty);
   return {
     names,
@@ -76,7 +77,8 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
       inputs: skipped.every(({ path }) => files.includes(path)) ? names : logs.map(({ path }) => nameOfFile(path)),
       format,
     },
-    fields: new Set(suppliedFields(formats).filter((name) => name !== "_node")),
+    fields,
+    traits: { ...traits, hasNodes: false, decodesEscapes: true },
     bytes: logs.reduce((sum, { size = 0 }) => sum + size, 0),
     nameOfFile,
     peek: overPart(firstLog === undefined ? logs : [firstLog]),

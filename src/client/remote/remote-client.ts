@@ -2,7 +2,16 @@
 
 import type { ResultTable } from "../../job/result.js";
 import { CommandError, EXIT } from "../exit-codes.js";
-import type { ClientOptions, DetectedFile, QueryClient, QueryRequest, QueryResult, Snapshot } from "../query-client.js";
+import type {
+  ClientOptions,
+  DetectedFile,
+  FollowEvents,
+  FollowRequest,
+  QueryClient,
+  QueryRequest,
+  QueryResult,
+  Snapshot,
+} from "../query-client.js";
 import { unreachableNote, withNode } from "./connect.js";
 import { queryResultOf } from "./job-result.js";
 import { jobRequestOf, runJob } from "./jobs.js";
@@ -59,6 +68,12 @@ export class RemoteQueryClient implements QueryClient {
     const { remoteSnapshot } = await import("./remote-snapshot.js");
     const options = { ...this.#options, extent };
     return await withNode(this.node, async (client) => await use(await remoteSnapshot(client, options, title)));
+  }
+
+  async follow({ search, before, after }: FollowRequest, events: FollowEvents): Promise<void> {
+    const { inputs, format } = this.#options;
+    const { tailCluster } = await import("./remote-tail.js");
+    await tailCluster(this.node, { search, before, after, inputs: [...inputs], format }, events);
   }
 
   async poll(): Promise<string> {

@@ -1,7 +1,8 @@
 /** A snapshot of a cluster's source: each job continues the previous one, so all read the files that the first found. */
 
+import { clusterScope } from "../../engine/front/search.js";
 import type { JobRequest } from "../../job/request.js";
-import { SUPPLIED_FIELDS } from "../../sources/model/format-fields.js";
+import { parseSuppliedFields, SUPPLIED_FIELDS } from "../../sources/model/format-fields.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import { preferCanonical } from "../prefer-canonical.js";
 import type { BufferedQuery, ClientOptions, Snapshot } from "../query-client.js";
@@ -28,13 +29,15 @@ export async function remoteSnapshot(client: RoamingClient, options: ClientOptio
   const { table, status } = await run({ sql: `SELECT "${SUPPLIED_FIELDS}", * FROM logs LIMIT 1` });
   const [[listed] = []] = table.rows;
   // Without any row, only the columns of the result are known.
-  const fields: readonly string[] =
+  const supplied: readonly string[] =
     typeof listed === "string" ? JSON.parse(listed) : table.columns.slice(1).map(({ name }) => name);
+  const { fields, traits } = parseSuppliedFields([...supplied, "_node"]);
   return preferCanonical({
     names: options.inputs,
     paths: [],
     equivalent: options,
-    fields: new Set([...fields, "_node"]),
+    fields,
+    traits: { ...traits, ...clusterScope(await client.members()) },
     bytes: status.bytesTotal,
     query,
     stream: async (request, consume) => await consume(await query(request)),

@@ -3,19 +3,14 @@
 import { setTimeout } from "node:timers/promises";
 import type { FollowRequest, FollowResponse, TailQuery } from "../../generated/logmr/v1/tail.js";
 import { Cursors } from "../../tail/cursors.js";
+import type { FollowEvents } from "../query-client.js";
 import { withNode } from "./connect.js";
 import { NodeClientError } from "./node-client.js";
 
 const RETRY_MS = 500;
 
-export interface RemoteTailEvents {
-  onResponse(response: FollowResponse): Promise<void>;
-  /** Called repeatedly while no node responds. */
-  onDisconnected(): Promise<void>;
-}
-
 /** Runs until the process exits. Once it has started, it waits for unreachable nodes indefinitely. */
-export function tailCluster(node: string, query: TailQuery, events: RemoteTailEvents): Promise<void> {
+export function tailCluster(node: string, query: TailQuery, events: FollowEvents): Promise<void> {
   const cursors = new Cursors();
   let startedAtMs: number | undefined;
   const requests = (): readonly FollowRequest[] => [

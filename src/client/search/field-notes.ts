@@ -1,7 +1,7 @@
 /** Points out records that a field test cannot match, because they would otherwise be missing silently. */
 
 import { nameList } from "../../base/name-list.js";
-import { fieldTestsOf, type Search, searchPredicate, ZONE } from "../../engine/front/search.js";
+import { fieldTestsOf, type Search, SearchCompiler, ZONE } from "../../engine/front/search.js";
 import { type Note, type NoteCode, noteOf } from "../../job/note.js";
 import type { Snapshot } from "../query-client.js";
 
@@ -17,10 +17,10 @@ export const fieldNotes = async (snapshot: Snapshot, search: Search): Promise<re
 async function zoneNotes(snapshot: Snapshot, search: Search): Promise<readonly Note[]> {
   const isZone = (name: string): boolean => name === "_zone" || (name === ZONE && !snapshot.fields.has(ZONE));
   const tests = fieldTestsOf(search.root).filter(({ name }) => isZone(name));
-  if (tests.length === 0 || !snapshot.fields.has("_node")) return [];
-  const counts = tests.map(
-    (test) => `count(*) FILTER (WHERE ${searchPredicate({ ...search, root: { ...test, name: "_zone" } })})`,
-  );
+  if (tests.length === 0 || !snapshot.traits.hasNodes) return [];
+  const searches = tests.map((test) => ({ ...search, root: { ...test, name: "_zone" } }));
+  const compiler = new SearchCompiler(searches, snapshot.traits);
+  const counts = searches.map((zone) => `count(*) FILTER (WHERE ${compiler.predicate(zone)})`);
   const sql = `SELECT _zone, ${counts.join(", ")} FROM records() WHERE _zone IS NOT NULL GROUP BY 1 ORDER BY 1`;
   const { table } = await snapshot.query({ sql, seek: { newestBytes: SAMPLE_BYTES } });
   const rows = [...table.rows];

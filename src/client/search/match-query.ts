@@ -13,8 +13,8 @@ import {
 import { type Note, noteOf } from "../../job/note.js";
 import type { Seek } from "../../job/request.js";
 import type { QueryResult, Snapshot } from "../query-client.js";
-import { withPredicate } from "./resolve-fields.js";
 import { allOf, isInRange, type Match, type SearchRequest } from "./search-request.js";
+import { withPredicate } from "./with-predicate.js";
 
 export interface MatchSelection {
   /** Combined with the search by AND. */

@@ -1,6 +1,6 @@
 /** Runs a search as a series of SQL queries, over local files or a cluster's sources. */
 
-import { type LogRecord, searchPredicate } from "../../engine/front/search.js";
+import { checkSearch, type LogRecord } from "../../engine/front/search.js";
 import { type Extent, extentOf } from "../../job/extent.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
 import { CommandError, EXIT, exitCodeOf } from "../exit-codes.js";
@@ -14,8 +14,8 @@ import { countMatches, countsOf, type MatchCount } from "./histogram.js";
 import { MatchQuery, matchSql, type SearchCoverage } from "./match-query.js";
 import { newestMatches, newestSelection } from "./newest-matches.js";
 import { withRecentStart } from "./recent-start.js";
-import { withPredicate } from "./resolve-fields.js";
 import { hasRange, type Match, type SearchRequest } from "./search-request.js";
+import { withPredicate } from "./with-predicate.js";
 
 export interface SearchEvents {
   /** Receives the records in order. With context, each call has one run of consecutive records of one file. */
@@ -50,7 +50,7 @@ export async function searchLogs(
   events: SearchEvents,
 ): Promise<SearchSummary> {
   // Mistakes in the search are reported before any input is opened.
-  searchPredicate(request.search);
+  checkSearch(request.search);
   const { readsJournal = options.inputs.some(isJournalName) } = request;
   const hasOlder = async (recent: SearchRequest): Promise<boolean> =>
     (await runSearch({ ...options, observer: undefined }, recent, { onRecords: () => undefined })).cursor !== null;

@@ -3,13 +3,13 @@
 import { compileGlob } from "../../base/glob.js";
 import { nameList } from "../../base/name-list.js";
 import { FormatError, resolveFormat } from "../../engine/front/formats.js";
-import { fileKeyOf, type LogRecord, searchPredicate } from "../../engine/front/search.js";
+import { checkSearch, fileKeyOf, type LogRecord } from "../../engine/front/search.js";
 import type { FeedBatch, FilePosition, FollowResponse } from "../../generated/logmr/v1/tail.js";
 import { isJournalName, JOURNAL, parseJournalName } from "../../sources/journal/journal-name.js";
 import { STDIN } from "../../sources/reading/stdin-reader.js";
-import { CommandError, EXIT, exitCodeOf } from "../exit-codes.js";
+import { EXIT, exitCodeOf } from "../exit-codes.js";
 import type { TailGap } from "../library/types.js";
-import { nodeFor } from "../open-client.js";
+import { nodeFor, openClient } from "../open-client.js";
 import type { ClientOptions } from "../query-client.js";
 import type { SearchRequest } from "../search/search-request.js";
 import { FeedStates } from "./feed-states.js";
@@ -45,6 +45,10 @@ export class Tail {
   #opening: FeedBatch[] | undefined = [];
   #node: string | undefined;
   #hasLostLines = false;
+  /** Whether a search for earlier matches has given its notes. Unlike those of a feed, they are about all files. */
+  #hasSearched = false;
+  /** Each note of the feeds is shown for only one file. */
+  readonly #noted = new Set<string>();
 
   constructor(options: ClientOptions, request: TailRequest, events: TailEvents) {
     this.#options = options;
@@ -62,18 +66,17 @@ export class Tail {
     const { inputs, format } = this.#options;
     const { search, before = 0, after = 0, outputs } = this.#request;
     // Mistakes in the search are reported before any input is opened.
-    searchPredicate(search);
+    checkSearch(search);
     if (format !== undefined) checkFormat(format);
-    const query = { search: search.text, inputs: [...inputs], format, before, after };
-    const onResponse = (response: FollowResponse): Promise<void> => this.#take(response);
-    this.#node = await nodeFor(this.#options);
-    if (inputs.length === 0) this.#node ??= (await import("../remote/default-node.js")).defaultNode();
-    if (this.#node !== undefined) {
-      const onDisconnected = (): Promise<void> => this.#emit(this.#states.disconnect());
-      const { tailCluster } = await import("../remote/remote-tail.js");
-      await tailCluster(this.#node, query, { onResponse, onDisconnected });
-    } else if (inputs.length > 0) await (await import("./local-tail.js")).tailLocal(query, onResponse, outputs);
-    else throw new CommandError(EXIT.usage, 'no input; name files, directories, globs, "-", or a source such as web:');
+    // Without inputs, a tail follows every source of the default cluster.
+    const isDefault = inputs.length === 0 && (await nodeFor(this.#options)) === undefined;
+    const node = isDefault ? (await import("../remote/default-node.js")).defaultNode() : this.#options.node;
+    const client = await openClient({ ...this.#options, node });
+    this.#node = client.node;
+    await client.follow(
+      { search: search.text, before, after, outputs },
+      { onResponse: (response) => this.#take(response), onDisconnected: () => this.#emit(this.#states.disconnect()) },
+    );
   }
 
   async #take({ part }: FollowResponse): Promise<void> {
@@ -130,6 +133,7 @@ export class Tail {
         onRecords,
       });
       this.#options.observer?.onNotes?.(notes);
+      this.#hasSearched = true;
       if (status.missing.length > 0) problem = `cannot read ${nameList(status.missing)}`;
     } catch (error) {
       // Following must go on if a node dies or a file is rotated during the search.
@@ -164,7 +168,7 @@ export class Tail {
     });
   }
 
-  async #deliver({ feed, path, records, gaps }: FeedBatch): Promise<void> {
+  async #deliver({ feed, path, records, gaps, notes }: FeedBatch): Promise<void> {
     await this.#emit(
       gaps.map(({ kind, path, message }) => {
         const { node, file } = this.#originOf(feed, path);
@@ -172,6 +176,10 @@ export class Tail {
       }),
     );
     const origin = this.#originOf(feed, path);
+    for (const { text } of this.#hasSearched ? [] : (notes?.notes ?? [])) {
+      if (!this.#noted.has(text)) this.#options.observer?.onNote?.(`in ${origin.file}, ${text}`);
+      this.#noted.add(text);
+    }
     const { sinceMs } = this.#request;
     // For files, the search has applied the start time.
     const since = sinceMs !== undefined && this.#options.inputs.includes(STDIN) ? BigInt(sinceMs) * 1000n : undefined;

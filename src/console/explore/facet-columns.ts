@@ -13,8 +13,8 @@ const MAX_DISTINCT = 50;
 /** These come first, in this order, however many values they have. */
 const PREFERRED = [/version$/i, /status(?:_?code)?$/i, /^(?:service|app|container|logger)$/i, /^(?:route|path)$/i];
 
-/** In a search, `level:` and `node:` always mean the canonical columns. */
-export const isSearchable = (name: string): boolean => !/^(?:level|node)$|\p{Cc}/u.test(name);
+/** In a search, `level:` always means the canonical column. */
+export const isSearchable = (name: string): boolean => !/^level$|\p{Cc}/u.test(name);
 
 const preferredOf = (columns: ResultTable["columns"]): readonly string[] =>
   columns.flatMap(({ name }) => (PREFERRED.some((known) => known.test(name)) ? name : []));
@@ -42,6 +42,6 @@ export async function facetColumns(
     .flatMap(({ name, rank }) => (rank === undefined ? [] : { name, rank }))
     .sort((left, right) => left.rank - right.rank);
   const chosen = ranked.slice(0, MAX_FIELDS).map(({ name }) => name);
-  const origin = snapshot.fields.has("_node") ? ["_node", "_file"] : ["_file"];
+  const origin = snapshot.traits.hasNodes ? ["_node", "_file"] : ["_file"];
   return [...new Set([...origin, "_level", ...chosen, ...searched.slice(0, MAX_FIELDS)])];
 }

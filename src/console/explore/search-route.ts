@@ -10,7 +10,7 @@ import { MatchQuery } from "../../client/search/match-query.js";
 import { withReachableLogs } from "../../client/search/search-logs.js";
 import { rangeCondition } from "../../client/search/search-request.js";
 import { timesOf } from "../../client/time-range.js";
-import { parseSearch, type Search, searchPredicate } from "../../engine/front/search.js";
+import { checkSearch, parseSearch, type Search } from "../../engine/front/search.js";
 import { QueryError } from "../../engine/front/sql.js";
 import { extentOf } from "../../job/extent.js";
 import type { ResultTable } from "../../job/result.js";
@@ -40,7 +40,7 @@ export const searchRoute = eventRoute({
   async run({ text = "", limit = DEFAULT_LIMIT, since, until, tz }, { options }, emit: Emit<SearchEvent>) {
     try {
       const search = parseSearch(text);
-      searchPredicate(search);
+      checkSearch(search);
       await withRange(withProgress(options, emit), { since, until, tz }, async (snapshot, resolved) => {
         const query = new MatchQuery(snapshot, { search, ...resolved.range });
         const page = limit === 0 ? undefined : await pageOfLines(query, limit);
@@ -142,7 +142,7 @@ async function spanOfMatches(query: MatchQuery): Promise<Interval | null> {
 /** Finds the nodes and files that stopped logging, since their silence lowers the count of errors. */
 async function silenceIn(snapshot: Snapshot, { sinceMs, untilMs }: Interval): Promise<SearchEvent> {
   const run: RunQuery = (request) => snapshot.query({ ...request, sinceMs, untilMs, seek: { sinceMs } });
-  const silent = await findSilence(run, { firstMs: sinceMs, lastMs: untilMs, hasNodes: snapshot.fields.has("_node") });
+  const silent = await findSilence(run, { firstMs: sinceMs, lastMs: untilMs, hasNodes: snapshot.traits.hasNodes });
   const origins = silent.map(({ value, lastMs, expected }) => ({ name: value, lastMs, perMinute: expected.typical }));
   return { type: "silence", origins };
 }
@@ -176,7 +176,7 @@ async function relax(
   const found: Relaxation[] = shorter.map((change, index) => ({ ...change, lines: counts[index] ?? 0 }));
   if (range !== null) {
     // The snapshot has only a part of a journal.
-    const isLarge = snapshot.bytes > LARGE_BYTES || snapshot.fields.has("__CURSOR");
+    const isLarge = snapshot.bytes > LARGE_BYTES || snapshot.traits.hasJournal;
     const since = range.untilMs - range.sinceMs < DAY_MS && isLarge ? "24h" : "all";
     const [lines = 0] = await withRange(options, { since }, (longer, resolved) =>
       count(longer, [search], resolved.range ?? {}),

@@ -1,5 +1,6 @@
 /** The search syntax, and its translation to SQL. */
 
+export { checkSearch, SearchCompiler, testsNode } from "../search/compile-search.js";
 export { type FieldFilter, fieldFilterOf, fieldTerm, phraseTerm, withTerm, withValue } from "../search/edit-search.js";
 export {
   compareRecords,
@@ -14,4 +15,5 @@ export {
 } from "../search/log-record.js";
 export { type MatchRange, matchFinder } from "../search/match-ranges.js";
 export { parseSearch, type Search } from "../search/parse-search.js";
-export { fieldNamesOf, fieldTestsOf, searchPredicate, sqlName, ZONE } from "../search/search-sql.js";
+export { clusterScope, NODE, type SearchScope, ZONE } from "../search/search-scope.js";
+export { fieldNamesOf, fieldTestsOf, MAX_PREDICATE_BYTES, sqlName } from "../search/search-sql.js";

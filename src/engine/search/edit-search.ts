@@ -1,7 +1,8 @@
 /** Builds search text from the names and values in a log. Whatever they contain, they never become search syntax. */
 
-import { parseSearch, type Search, type SearchNode } from "./parse-search.js";
+import { type FieldTest, parseSearch, type Search, type SearchNode } from "./parse-search.js";
 import { regexOfParts } from "./pattern-regex.js";
+import { isNodeTest, NODE } from "./search-scope.js";
 
 const SHORT_NAMES: ReadonlyMap<string, string> = new Map([
   ["_level", "level"],
@@ -16,7 +17,8 @@ const CONTROL = /\p{Cc}/gu;
 export const phraseTerm = (text: string): string => `"${text.replace(/["\\]/g, "\\$&")}"`;
 
 function nameText(name: string): string {
-  return SHORT_NAMES.get(name) ?? (PLAIN_NAME.test(name) ? name : `\`${name.replaceAll("`", "``")}\``);
+  const isPlain = PLAIN_NAME.test(name) && name !== NODE;
+  return SHORT_NAMES.get(name) ?? (isPlain ? name : `\`${name.replaceAll("`", "``")}\``);
 }
 
 function valueText(value: string, matchesCase: boolean): string {
@@ -42,13 +44,15 @@ export interface FieldFilter {
   readonly isExcluded: boolean;
 }
 
+const columnOf = (test: FieldTest): string => (isNodeTest(test) ? "_node" : test.name);
+
 /** Returns undefined for any other term. */
 export function fieldFilterOf(node: SearchNode): FieldFilter | undefined {
   const inner = node.kind === "not" ? node.operand : node;
   const tests = inner.kind === "or" ? inner.operands : [inner];
-  const name = tests[0]?.kind === "field" ? tests[0].name : "";
+  const name = tests[0]?.kind === "field" ? columnOf(tests[0]) : "";
   const terms = tests.flatMap((test) => {
-    if (test.kind !== "field" || test.name !== name || test.operator !== ":") return [];
+    if (test.kind !== "field" || columnOf(test) !== name || test.operator !== ":") return [];
     const { kind, text } = test.value;
     if (kind === "regex") return `${nameText(name)}:/${text}/`;
     return kind === "word" && text.includes("*") ? [] : fieldTerm(name, text);

@@ -1,6 +1,6 @@
 /**
  * Parses the search syntax, which is the core of Lucene's: words, "phrases", /regexes/, `field:value`, AND, OR, NOT and
- * parentheses. `search-sql.ts` compiles the result to a SQL condition.
+ * parentheses. `compile-search.ts` compiles the result to a SQL condition.
  */
 
 import { compilePattern } from "../regex/compiled-pattern.js";
@@ -18,6 +18,8 @@ export type Comparison = "<" | "<=" | ">" | ">=";
 export interface FieldTest {
   readonly kind: "field";
   readonly name: string;
+  /** Whether the name is in backticks. */
+  readonly isQuoted: boolean;
   readonly operator: ":" | Comparison;
   readonly value: Pattern;
   /** What to search for if `name` is not a field. URLs and addresses have colons too. */
@@ -63,7 +65,7 @@ const REGEX = /\/(?:[^/\\[]|\\.|\[(?:[^\]\\]|\\.)*\])+\/(?=[\s)]|$)/y;
 const RANGE = /\[[^\s\]]+\s+TO\s+[^\s\]]+\]/y;
 
 /** The part of a field test before its value. */
-interface FieldPrefix extends Pick<FieldTest, "name" | "operator"> {
+interface FieldPrefix extends Pick<FieldTest, "name" | "isQuoted" | "operator"> {
   readonly written: string;
 }
 
@@ -121,7 +123,8 @@ class SearchParser {
     if (written === undefined) return undefined;
     const operator = (["<=", ">=", "<", ">"] as const).find((symbol) => written.endsWith(symbol)) ?? ":";
     const name = written.replace(/[:<>=]+$/, "");
-    return { name: name.startsWith("`") ? name.slice(1, -1).replaceAll("``", "`") : name, operator, written };
+    const isQuoted = name.startsWith("`");
+    return { name: isQuoted ? name.slice(1, -1).replaceAll("``", "`") : name, isQuoted, operator, written };
   }
 
   #term(field: FieldPrefix | undefined): SearchNode {
@@ -133,7 +136,8 @@ class SearchParser {
     if (field === undefined) return value;
     const written = value.kind === "regex" ? `/${value.text}/` : value.text;
     const asText: Pattern = { kind: value.kind === "word" ? "word" : "phrase", text: field.written + written };
-    return { kind: "field", name: field.name, operator: field.operator, value, asText, position };
+    const { name, isQuoted, operator } = field;
+    return { kind: "field", name, isQuoted, operator, value, asText, position };
   }
 
   #group(field: FieldPrefix | undefined): SearchNode {
@@ -215,12 +219,12 @@ const connect = (kind: "and" | "or", operands: readonly SearchNode[]): SearchNod
   operands.length === 1 && operands[0] !== undefined ? operands[0] : { kind, operands };
 
 /** Expands `status:[500 TO 599]` to two comparisons. */
-function rangeTest({ name, written }: FieldPrefix, range: string, position: number): SearchNode {
+function rangeTest({ name, isQuoted, written }: FieldPrefix, range: string, position: number): SearchNode {
   const [low = "", , high = ""] = range.slice(1, -1).split(/\s+/);
   const asText: Pattern = { kind: "phrase", text: written + range };
   const bound = (operator: Comparison, text: string): FieldTest => {
     const value: Pattern = { kind: "word", text };
-    return { kind: "field", name, operator: text === "*" ? ":" : operator, value, asText, position };
+    return { kind: "field", name, isQuoted, operator: text === "*" ? ":" : operator, value, asText, position };
   };
   return { kind: "and", operands: [bound(">=", low), bound("<=", high)] };
 }

@@ -15,11 +15,19 @@ export const regexOfParts = (parts: readonly string[], isCaseIgnored: boolean): 
   return isCaseIgnored ? `(?i)${withBothCases(source)}` : source;
 };
 
-/** Returns a regex that finds the pattern anywhere. As in grep, `^` and `$` match at the ends of each line. */
-export function regexOf(pattern: Pattern): string {
+/** Returns a regex that finds the pattern anywhere. By default, `^` and `$` match at the ends of each line, as in grep. */
+export function regexOf(pattern: Pattern, anchors: "lines" | "text" = "lines"): string {
   if (pattern.kind !== "regex") return regexOfParts(partsOf(pattern), ignoresCase(pattern));
-  return ignoresCase(pattern) ? `(?im)${withBothCases(pattern.text)}` : `(?m)${pattern.text}`;
+  const flags = (ignoresCase(pattern) ? "i" : "") + (anchors === "lines" ? "m" : "");
+  const source = withCrlf(ignoresCase(pattern) ? withBothCases(pattern.text) : pattern.text);
+  return flags === "" ? source : `(?${flags})${source}`;
 }
+
+/** The lines within a record keep their endings, so `$` and `\n` must also match where a line ends with CRLF. */
+const withCrlf = (source: string): string =>
+  source.replace(/\\.|\[\^?\]?(?:\[:\^?\w+:\]|[^\]\\]|\\.)*\]|\$/gu, (found) =>
+    found === "$" || found === "\\n" ? `(?:\\r?${found})` : found,
+  );
 
 /** `(?i)` covers only ASCII, so other letters outside of a class become a class, such as `[éÉ]`. */
 const withBothCases = (source: string): string =>

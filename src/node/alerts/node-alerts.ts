@@ -19,6 +19,7 @@ import {
   sourcesOfRule,
 } from "../../cluster/alerts/rule-changes.js";
 import type { Protocol } from "../../cluster/protocol.js";
+import { clusterScope } from "../../engine/front/search.js";
 import type { RuleSet } from "../../job/alert-rule.js";
 import type { Sources } from "../../job/submitter.js";
 import { sourceNames } from "../../planner/source-files.js";
@@ -64,7 +65,12 @@ export class NodeAlerts {
   constructor(options: NodeAlertsOptions) {
     this.#options = options;
     this.#notifier = new Notifier(options);
-    const worker = ruleWorker(new EvaluationJobs(options.node), this.#notifier, (user) => this.#revocationOf(user));
+    const worker = ruleWorker(
+      new EvaluationJobs(options.node),
+      this.#notifier,
+      (user) => this.#revocationOf(user),
+      () => clusterScope(options.node().view().members),
+    );
     this.#driver = new AlertDriver({ ...options, worker }, options.protocol);
   }
 

@@ -3,26 +3,29 @@
 import { backfillRules, evaluateRules, type RunRuleQuery } from "../../analysis/rules/evaluate-rules.js";
 import type { Applier } from "../../cluster/alerts/entries.js";
 import type { Observed } from "../../cluster/alerts/rule-progress.js";
+import type { SearchScope } from "../../engine/front/search.js";
 import type { Notifier } from "../adapters/notify/notifier.js";
 import type { RuleWorker } from "./alert-driver.js";
 import type { EvaluationJobs, Occasion } from "./evaluation-jobs.js";
 
-/** `revocationOf` returns why a user's rules may no longer read logs, or undefined if they may. */
+/** `revocationOf` returns why a user's rules may no longer read logs, or undefined if they may. `scopeOf` describes the cluster. */
 export function ruleWorker(
   jobs: Pick<EvaluationJobs, "run">,
   notifier: Pick<Notifier, "send" | "refresh">,
   revocationOf: (applier: Applier | undefined) => string | undefined,
+  scopeOf?: () => SearchScope,
 ): RuleWorker {
   /** Adds the sources that the queries read to `sources`. */
-  const runner =
-    (occasion: Occasion, sources = new Set<string>()): RunRuleQuery =>
-    async (query) => {
+  const runner = (occasion: Occasion, sources = new Set<string>()): RunRuleQuery => {
+    const run: RunRuleQuery = async (query) => {
       const revocation = revocationOf(occasion.applier);
       if (revocation !== undefined) throw new Error(revocation);
       const result = await jobs.run(query, occasion);
       for (const source of result.status.sources) sources.add(source);
       return result;
     };
+    return Object.assign(run, { scope: scopeOf?.() });
+  };
   return {
     evaluate: ({ rules, applier, tickMs, backfillFromMs, retry }, done) => {
       const sources = new Set<string>();

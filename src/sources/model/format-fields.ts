@@ -2,6 +2,7 @@
 
 import {
   type CanonicalOrigins,
+  CONTAINER_TEXT,
   canonicalOrigins,
   type FieldSpec,
   FORMATS,
@@ -55,20 +56,16 @@ const orAllFormats = (formats: readonly string[]): readonly string[] =>
 export const SUPPLIED_FIELDS = "supplied fields";
 
 /** In {@link suppliedFields}, marks that a log's own key has the name of a canonical column. */
-export const HAS_SHADOWING_KEY = "(a key shadows a canonical column)";
+const HAS_SHADOWING_KEY = "(a key shadows a canonical column)";
 /** In {@link suppliedFields}, marks a JSON, logfmt or CSV log, in which any record parses regardless of its keys. */
-export const HAS_STRUCTURED_LOG = "(a log is structured)";
+const HAS_STRUCTURED_LOG = "(a log is structured)";
 /** In {@link suppliedFields}, marks logs that have the fields of an access log between them, although none is one. */
 const HAS_NO_ACCESS_LOG = "(no log is an access log)";
 
 const ACCESS_LOG_FIELDS = ["time", "remote_addr", "url", "status"];
 
-/** Whether the logs with these {@link suppliedFields} include an access log. */
-export const isAccessLog = (fields: ReadonlySet<string>): boolean =>
-  ACCESS_LOG_FIELDS.every((name) => fields.has(name)) && !fields.has(HAS_NO_ACCESS_LOG);
-
 const haveAccessFields = (fields: readonly FieldSpec[]): boolean =>
-  isAccessLog(new Set(fields.map(({ name }) => name)));
+  ACCESS_LOG_FIELDS.every((name) => fields.some((field) => field.name === name));
 
 export const isAccessFormat = (format: string): boolean => haveAccessFields(fieldsOfFormats([format]));
 
@@ -88,6 +85,35 @@ export function suppliedFields(given: readonly string[]): readonly string[] {
     ...(formats.some(isInferred) ? [HAS_STRUCTURED_LOG] : []),
     ...(haveAccessFields(fields) && !formats.some(isAccessFormat) ? [HAS_NO_ACCESS_LOG] : []),
   ];
+}
+
+/** What the formats of some logs have in common, apart from their fields. */
+export interface FormatTraits {
+  readonly hasAccessLog: boolean;
+  /** Whether a log is JSON, logfmt or CSV, in which any record parses regardless of its keys. */
+  readonly hasStructuredLog: boolean;
+  /** Whether a log's own key has the name of a canonical column. */
+  readonly hasShadowingKey: boolean;
+  /** Whether a log is wrapped, as by a container runtime, so that it has the column {@link CONTAINER_TEXT}. */
+  readonly hasContainerText: boolean;
+  /** Whether a log has the entries of a systemd journal. */
+  readonly hasJournal: boolean;
+}
+
+/** Separates the names in a list of {@link suppliedFields} from its markers, which nodes of release 0.2 also send. */
+export function parseSuppliedFields(supplied: readonly string[]): {
+  readonly fields: ReadonlySet<string>;
+  readonly traits: FormatTraits;
+} {
+  const fields = new Set(supplied);
+  const traits = {
+    hasAccessLog: !fields.delete(HAS_NO_ACCESS_LOG) && ACCESS_LOG_FIELDS.every((name) => fields.has(name)),
+    hasStructuredLog: fields.delete(HAS_STRUCTURED_LOG),
+    hasShadowingKey: fields.delete(HAS_SHADOWING_KEY),
+    hasContainerText: fields.delete(CONTAINER_TEXT),
+    hasJournal: fields.has("__CURSOR"),
+  };
+  return { fields, traits };
 }
 
 /** Returns the union of the formats' fields. Throws a FormatError for an unknown format. */

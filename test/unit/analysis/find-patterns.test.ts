@@ -6,7 +6,8 @@ import { MAX_GROUPS } from "../../../src/analysis/patterns/count-patterns.js";
 import type { Pattern } from "../../../src/analysis/patterns/find-patterns.js";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { logPatterns } from "../../../src/client/log-patterns.js";
-import { parseSearch, searchPredicate } from "../../../src/engine/front/search.js";
+import { parseSearch } from "../../../src/engine/front/search.js";
+import { searchPredicate } from "../../../src/engine/search/search-sql.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-patterns-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -20,7 +20,7 @@ export function ruleOf(keys: Readonly<Record<string, unknown>>): AlertRule {
   return rule;
 }
 
-/** Writes a JSON log and returns a function that queries it, with the requests that it has received. */
+/** Writes a JSON log and returns a function that queries it, with the requests that it has answered. */
 export function logOf(records: readonly { readonly timeMs: number; readonly [key: string]: unknown }[]) {
   const directory = mkdtempSync(join(tmpdir(), "logmr-rules-"));
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -32,15 +32,16 @@ export function logOf(records: readonly { readonly timeMs: number; readonly [key
   const files = [path];
   const results = new Map<string, ReturnType<RunRuleQuery>>();
   let inspected: Promise<QueryInputs> | undefined;
-  const run: RunRuleQuery = (request) => {
+  const run: RunRuleQuery = async (request) => {
     const { inputs: _, ...query } = request;
-    requests.push(request);
     inspected ??= inspectQuery({ sql: "SELECT count(*)", files }, { threads: 1 });
     const key = JSON.stringify(query);
     const result =
       results.get(key) ?? inspected.then(({ inputs }) => runLocalQuery({ ...query, files, inputs, threads: 1 }));
     results.set(key, result);
-    return result;
+    const answered = await result;
+    requests.push(request);
+    return answered;
   };
   return { path, run, requests };
 }

@@ -3,8 +3,23 @@ import { matchFinder } from "../../../src/engine/search/match-ranges.js";
 import { parseSearch } from "../../../src/engine/search/parse-search.js";
 import { fieldNamesOf, searchPredicate } from "../../../src/engine/search/search-sql.js";
 
+/** Omits the second test of each term, on the decoded text. */
 const sqlOf = (text: string): string =>
-  searchPredicate(parseSearch(text), (name) => !["db", "container text"].includes(name));
+  searchPredicate(parseSearch(text), (name) => !["db", "node", "container text"].includes(name), {
+    hasNodes: true,
+    decodesEscapes: false,
+  });
+
+test("a term is also tested on the decoded text, where an escaped line break does not start a line", () => {
+  expect(searchPredicate(parseSearch("Pool /^A/"))).toBe(
+    "(contains(_raw, 'Pool') OR contains(decode_escapes(_raw), 'Pool')) AND (_raw ~ '(?m)^A' OR decode_escapes(_raw) ~ '^A')",
+  );
+});
+
+test("a search for a thousand IDs still fits in a query", () => {
+  const ids = Array.from({ length: 1000 }, (_, index) => `123e4567-e89b-12d3-a456-4266141${10_000 + index}`);
+  expect(searchPredicate(parseSearch(ids.join(" OR "))).length).toBeLessThan(63 * 1024);
+});
 
 test.each([
   ["", "true"],
@@ -12,18 +27,18 @@ test.each([
   ['"pool exhausted"', "_raw ILIKE '%pool exhausted%'"],
   ["1 2 OR 3", "((contains(_raw, '1') AND contains(_raw, '2')) OR contains(_raw, '3'))"],
   ["1 AND (2 OR 3)", "contains(_raw, '1') AND (contains(_raw, '2') OR contains(_raw, '3'))"],
-  ["-1 NOT(2)", "NOT (contains(_raw, '1')) AND NOT (contains(_raw, '2'))"],
+  ["-1 NOT(2)", "(contains(_raw, '1')) IS NOT TRUE AND (contains(_raw, '2')) IS NOT TRUE"],
   ["--Force", "contains(_raw, '--Force')"],
   ["or", "_raw ILIKE '%or%'"],
-  ["It's", "contains(_raw, 'It''s')"],
+  ["It's", String.raw`_raw ~ 'It(?:''|\\u0027|\\x27)s'`],
   ["user_id", "_raw ~ '(?i)user_id'"],
   ["100%", "contains(_raw, '100%')"],
   ["a.b*c*", String.raw`_raw ~ '(?i)a\.b.*c'`],
   ['"A*"', "contains(_raw, 'A*')"],
   ["(Run(1))", "contains(_raw, 'Run(1)')"],
-  [String.raw`/\Sa+$/`, String.raw`_raw ~ '(?im)\Sa+$'`],
+  [String.raw`/\Sa+$/`, String.raw`_raw ~ '(?im)\Sa+(?:\r?$)'`],
   ["/A b/", "_raw ~ '(?m)A b'"],
-  ["/A/b", String.raw`(contains(_raw, '/A/b') OR contains(_raw, '\/A\/b'))`],
+  ["/A/b", String.raw`_raw ~ '(?:/|\\/|\\u002f|\\u002F|\\x2F)A(?:/|\\/|\\u002f|\\u002F|\\x2F)b'`],
   ["Error: std::Map", "contains(_raw, 'Error:') AND contains(_raw, 'std::Map')"],
   ["db:5432", "_raw ILIKE '%db:5432%'"],
   ["status:500", `"status" = '500'`],

@@ -145,6 +145,16 @@ export interface Member {
   version: string;
   /** The member is a stateless worker, which is no longer listed once it stops or dies. */
   ephemeral: boolean;
+  /**
+   * The functions and formats that the member has added or changed since its semantics version, such as "function:lower".
+   * Empty if the node that lists it has release 0.2 or older.
+   */
+  revisions: { [key: string]: number };
+}
+
+export interface Member_RevisionsEntry {
+  key: string;
+  value: number;
 }
 
 export interface ListMembersRequest {
@@ -747,6 +757,7 @@ function createBaseMember(): Member {
     clockSkewMs: 0n,
     version: "",
     ephemeral: false,
+    revisions: {},
   };
 }
 
@@ -827,6 +838,9 @@ export const Member: MessageFns<Member> = {
     if (message.ephemeral !== false) {
       writer.uint32(192).bool(message.ephemeral);
     }
+    globalThis.Object.entries(message.revisions).forEach(([key, value]: [string, number]) => {
+      Member_RevisionsEntry.encode({ key: key as any, value }, writer.uint32(202).fork()).join();
+    });
     return writer;
   },
 
@@ -1009,6 +1023,74 @@ export const Member: MessageFns<Member> = {
             }
 
             message.ephemeral = reader.bool();
+            continue;
+          }
+          case 25: {
+            if (tag !== 202) {
+              break;
+            }
+
+            const entry25 = Member_RevisionsEntry.decode(reader, reader.uint32());
+            if (entry25.value !== undefined) {
+              message.revisions[entry25.key] = entry25.value;
+            }
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseMember_RevisionsEntry(): Member_RevisionsEntry {
+  return { key: "", value: 0 };
+}
+
+export const Member_RevisionsEntry: MessageFns<Member_RevisionsEntry> = {
+  encode(message: Member_RevisionsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== 0) {
+      writer.uint32(16).int32(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Member_RevisionsEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMember_RevisionsEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.value = reader.int32();
             continue;
           }
         }

@@ -20,6 +20,7 @@ import {
   type UntypedServiceImplementation,
 } from "@grpc/grpc-js";
 import { Submitter } from "./exchange.js";
+import { Note } from "./jobs.js";
 
 export const protobufPackage = "logmr.v1";
 
@@ -110,6 +111,13 @@ export interface FeedBatch {
   positions: FilePosition[];
   /** The ids of positions to delete. */
   removed: number[];
+  /** Set when the search first has a note for the file at `path`. */
+  notes?: SearchNotes | undefined;
+}
+
+export interface SearchNotes {
+  /** For example, that a name in the search is not a field. */
+  notes: Note[];
 }
 
 /** The columns _time, _offset, _raw, _level and _message. */
@@ -711,7 +719,7 @@ export const Feed: MessageFns<Feed> = {
 };
 
 function createBaseFeedBatch(): FeedBatch {
-  return { feed: "", path: "", records: [], gaps: [], positions: [], removed: [] };
+  return { feed: "", path: "", records: [], gaps: [], positions: [], removed: [], notes: undefined };
 }
 
 export const FeedBatch: MessageFns<FeedBatch> = {
@@ -737,6 +745,9 @@ export const FeedBatch: MessageFns<FeedBatch> = {
         writer.uint32(v);
       }
       writer.join();
+    }
+    if (message.notes !== undefined) {
+      SearchNotes.encode(message.notes, writer.uint32(58).fork()).join();
     }
     return writer;
   },
@@ -811,6 +822,60 @@ export const FeedBatch: MessageFns<FeedBatch> = {
             }
 
             break;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.notes = SearchNotes.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSearchNotes(): SearchNotes {
+  return { notes: [] };
+}
+
+export const SearchNotes: MessageFns<SearchNotes> = {
+  encode(message: SearchNotes, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.notes) {
+      Note.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SearchNotes {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSearchNotes();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.notes.push(Note.decode(reader, reader.uint32()));
+            continue;
           }
         }
         if ((tag & 7) === 4 || tag === 0) {

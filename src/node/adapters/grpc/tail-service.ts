@@ -4,7 +4,7 @@ import { type EventEmitter, setMaxListeners } from "node:events";
 import { Metadata, type ServiceError, status } from "@grpc/grpc-js";
 import { messageOf } from "../../../base/message-of.js";
 import type { Member } from "../../../cluster/member.js";
-import { parseSearch, searchPredicate } from "../../../engine/front/search.js";
+import { checkSearch, parseSearch } from "../../../engine/front/search.js";
 import {
   type FeedBatch,
   type FollowFeedResponse,
@@ -202,7 +202,7 @@ function checkRequest(
 function searchProblem({ search }: TailQuery): string | undefined {
   if (Buffer.byteLength(search) > MAX_SEARCH_BYTES) return `the search is longer than ${MAX_SEARCH_BYTES} bytes`;
   try {
-    searchPredicate(parseSearch(search));
+    checkSearch(parseSearch(search));
     return undefined;
   } catch (error) {
     return messageOf(error);

@@ -43,7 +43,8 @@ export class EvidenceCache {
     const runInTime: RunRuleQuery = (request) =>
       this.#slots.run(() => (isLate ? Promise.reject(new Error("timed out")) : run(request)));
     const collect = async (): Promise<void> => {
-      for await (const more of collectEvidence(rule, event, runInTime)) evidence = { ...evidence, ...more };
+      for await (const more of collectEvidence(rule, event, Object.assign(runInTime, { scope: run.scope })))
+        evidence = { ...evidence, ...more };
     };
     let cancel = (): void => undefined;
     const deadline = new Promise<void>((_, reject) => {

@@ -1,0 +1,34 @@
+/** What the meaning of a search depends on, apart from its text and the fields of the logs. */
+
+import { FUNCTION_PREFIX, type Semantics } from "../../job/revisions.js";
+import type { FieldTest } from "./parse-search.js";
+
+export interface SearchScope {
+  /** Whether the logs are sources of a cluster, so that `node:` and `zone:` refer to its members. */
+  readonly hasNodes: boolean;
+  /** For local files, the SQL for the name that `logmr why` gives to a record's machine. Undefined if there is none. */
+  readonly machine?: string | undefined;
+  /** Whether every node that may scan the logs has `decode_escapes`. */
+  readonly decodesEscapes: boolean;
+  /** Whether any log is wrapped by a container runtime. If undefined, the first query finds out. */
+  readonly hasContainerText?: boolean | undefined;
+  /** Whether any log has its own field `node`. If undefined, the first query finds out. */
+  readonly hasNodeField?: boolean | undefined;
+}
+
+/** Returns the scope of a cluster with these members. Those of release 0.2 would decline a job with `decode_escapes`. */
+export function clusterScope(
+  members: readonly (Pick<Semantics, "revisions"> & { readonly state: string })[],
+): Pick<SearchScope, "hasNodes" | "decodesEscapes"> {
+  const decodesEscapes = members.every(
+    ({ state, revisions = {} }) => state === "left" || `${FUNCTION_PREFIX}decode_escapes` in revisions,
+  );
+  return { hasNodes: true, decodesEscapes };
+}
+
+/** Many logs have a field of this name. In the others it means `_zone`, or text where that is NULL. */
+export const ZONE = "zone";
+/** Without backticks, this name means the machine that wrote a record. */
+export const NODE = "node";
+
+export const isNodeTest = ({ name, isQuoted }: FieldTest): boolean => name === NODE && !isQuoted;

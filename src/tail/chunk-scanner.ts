@@ -1,0 +1,170 @@
+/** Runs a search over chunks of one format. It is planned and scanned like any other query. */
+
+import { type ByteReader, Kernels } from "../engine/front/bytes.js";
+import { answerOf } from "../engine/front/execution.js";
+import { directiveOf, formatFrom, hasUnlistedKeys } from "../engine/front/formats.js";
+import {
+  type LogRecord,
+  RECORD_COLUMNS,
+  recordOf,
+  type Search,
+  SearchCompiler,
+  type SearchScope,
+} from "../engine/front/search.js";
+import { QueryError } from "../engine/front/sql.js";
+import type { QueryPlan } from "../engine/plan.js";
+import { ThreadAccumulator } from "../executor/scanning.js";
+import { segmentsOf } from "../job/format-segments.js";
+import { inMemory, type ResultTable } from "../job/result.js";
+import { compileStage, resumeAfter } from "../planner/compile-stage.js";
+import { type QueryState, widenFormats } from "../planner/query-state.js";
+import { findDirectives } from "../sources/sampling/find-directives.js";
+
+/** Complete records of a log. */
+export interface Chunk {
+  readonly bytes: Buffer;
+  /** The offset of the first byte in the log. */
+  readonly offset: number;
+  /** The values of `_file` and `_node`. */
+  readonly file: string;
+  readonly node: string | null;
+  /** The value of `_zone`. Absent for NULL. */
+  readonly zone?: string | undefined;
+  /** What `node:` means in this chunk. The default is a local log without a machine. */
+  readonly scope?: Pick<SearchScope, "hasNodes" | "machine">;
+}
+
+/** All scanners of a thread take turns with its kernels. */
+let accumulators: ThreadAccumulator | undefined;
+
+export class ChunkScanner {
+  readonly #search: Search;
+  /** The value of `--format`. */
+  readonly #requested: string | undefined;
+  #format = "plain";
+  /** Set once no other chunk of the format can change it. While a name is unknown, any chunk may have that JSON key. */
+  #plan: QueryPlan | undefined;
+  /** The machine that `#plan` was compiled for. It changes when files appear in other directories. */
+  #machine: string | undefined;
+  /** The compiler of the latest chunk's plan. */
+  compiler: SearchCompiler | undefined;
+
+  constructor(search: Search, requestedFormat: string | undefined) {
+    this.#search = search;
+    this.#requested = requestedFormat;
+  }
+
+  /** The format of the next chunk. */
+  get format(): string {
+    return this.#format;
+  }
+
+  /** `before` reads the text that precedes the next chunk, which may have directives. */
+  useFormat(format: string, before?: Pick<ByteReader, "read">): void {
+    this.#setFormat(before === undefined ? format : lastOf(withDirectives(format, before)));
+  }
+
+  /** Returns the matches in file order. Throws a QueryError if the search does not fit the format's types. */
+  match(chunk: Chunk): readonly LogRecord[] {
+    const format = withDirectives(this.#format, readerOf(chunk.bytes));
+    if (format !== this.#format) this.#setFormat(format);
+    let table = this.#run(chunk);
+    const widened = widenFormats(this.#stateOf(""), [null], table.counters.findings ?? [])?.[0];
+    if (widened !== undefined) table = this.#runWidened(chunk, widened) ?? table;
+    this.#setFormat(lastOf(this.#format));
+    return table.rows.map((row) => {
+      const record = recordOf(row);
+      return { ...record, offset: chunk.offset + record.offset };
+    });
+  }
+
+  /** Returns undefined if the search does not fit the wider types. The odd values then stay NULL. */
+  #runWidened(chunk: Chunk, widened: string): ResultTable | undefined {
+    const narrow = this.#format;
+    try {
+      this.#setFormat(widened);
+      return this.#run(chunk);
+    } catch (error) {
+      if (!(error instanceof QueryError)) throw error;
+      this.#setFormat(narrow);
+      return undefined;
+    }
+  }
+
+  #run(chunk: Chunk): ResultTable {
+    if (chunk.scope?.machine !== this.#machine) this.#plan = undefined;
+    this.#machine = chunk.scope?.machine;
+    const plan = this.#plan ?? this.#compile(chunk);
+    return scan(plan, this.#format, chunk);
+  }
+
+  /** Searches the chunk for the keys that the format lacks. A name that is not a field is searched for as text. */
+  #compile(chunk: Chunk): QueryPlan {
+    const compiler = new SearchCompiler([this.#search], { hasNodes: false, ...chunk.scope, decodesEscapes: true });
+    this.compiler = compiler;
+    const start = (): QueryState => this.#stateOf(compiler.predicate(this.#search));
+    for (let state = start(); ; ) {
+      try {
+        const stage = compileStage(state);
+        if (stage.searchedKey === undefined) {
+          if (compiler.unknownNames.length === 0 || !state.traitsOf(0).hasUnlistedKeys) this.#plan = stage.plan;
+          return stage.plan;
+        }
+        const next = resumeAfter(state, stage, scan(stage.plan, this.#format, chunk));
+        if ("formats" in next) this.#setFormat(next.formats[0] ?? this.#format);
+        const { results } = state;
+        state =
+          "result" in next ? { ...state, results: new Map(results).set(stage.plan.part ?? 0, next.result) } : start();
+      } catch (error) {
+        if (!compiler.recover(error)) throw error;
+        state = start();
+      }
+    }
+  }
+
+  #stateOf(predicate: string): QueryState {
+    const format = this.#requested;
+    const traits = { name: "", isEmpty: false, hasUnlistedKeys: hasUnlistedKeys(this.#format, false) };
+    return {
+      request: { sql: `SELECT ${RECORD_COLUMNS} FROM records() WHERE ${predicate}`, ...(format && { format }) },
+      nowMs: Date.now(),
+      formats: [this.#format],
+      traitsOf: () => traits,
+      filesByFrom: undefined,
+      lookups: new Map(),
+      results: new Map(),
+    };
+  }
+
+  #setFormat(format: string): void {
+    if (format !== this.#format) this.#plan = undefined;
+    this.#format = format;
+  }
+}
+
+/** Scans a chunk as if it were a whole file, so that each of its lines is in exactly one record. */
+function scan(plan: QueryPlan, format: string, { bytes, file, node, zone }: Chunk): ResultTable {
+  accumulators ??= new ThreadAccumulator(Kernels.instantiate());
+  const accumulator = accumulators.begin(plan.map);
+  const range = { start: 0, end: bytes.length, scanSize: bytes.length, format, fileName: file, nodeName: node };
+  accumulator.scan(readerOf(bytes), { ...range, nodeZone: zone });
+  return inMemory(answerOf(plan, accumulator).table);
+}
+
+const readerOf = (bytes: Buffer): ByteReader => ({
+  read: (target, position) => bytes.copy(target, 0, Math.min(position, bytes.length)),
+  close: () => undefined,
+});
+
+/** Applies the directives in the text, such as `#Fields:`. */
+function withDirectives(format: string, text: Pick<ByteReader, "read">): string {
+  const directive = directiveOf(format);
+  if (directive === undefined) return format;
+  // `formatFrom` assumes that a directive at offset 0 is already part of the format.
+  const directives = findDirectives(text, directive);
+  const [first] = directives;
+  const opening = first?.start === 0 ? lastOf(formatFrom(format, [{ ...first, start: 1 }])) : format;
+  return formatFrom(opening, directives);
+}
+
+const lastOf = (format: string): string => segmentsOf(format).at(-1)?.format ?? format;
