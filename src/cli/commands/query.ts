@@ -113,17 +113,16 @@ export async function runRequest(
   try {
     await client.query({ ...request, ...times, ...directOutput(flags) }, async (result) => {
       if (flags.o !== undefined) checkNotRead(flags.o, result.paths);
-      const notes = [
-        ...result.notes,
-        ...requestNotes,
-        ...seekNotes(result.stats.skippedBytes),
+      const warnings = [...result.notes, ...requestNotes, ...seekNotes(result.stats.skippedBytes)];
+      const hints = [
         ...(await networkNotes(sql)),
         ...(result.isWritten ? [] : await emptyResultNotes(sql, result.table)),
       ];
+      const notes = [...warnings, ...hints];
       const report = (): readonly Note[] => noteWarnings({ ...result, notes }, { ...flags, node: client.node });
       // On a terminal, the rows would scroll the notes away. In a pipe, a reader that exits early ends this process, so
-      // the notes come first, unless they only count unparsed lines.
-      const isUrgent = notes.length > 0 || result.status.state !== "COMPLETED";
+      // the notes come first, unless they are only hints or a count of unparsed lines.
+      const isUrgent = warnings.length > 0 || result.status.state !== "COMPLETED";
       const reported = isUrgent && standardOutput().isTTY !== true ? report() : undefined;
       if (!result.isWritten) await print(shown(result.table, formatOf(flags)), flags);
       const all = reported ?? report();
