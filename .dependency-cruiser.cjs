@@ -15,6 +15,7 @@ const LAYERS = [
   ["client"],
   ["report"],
   ["console"],
+  ["mcp"],
   ["cli"],
 ];
 

@@ -17,6 +17,7 @@ import {
   LMDB,
   loadRedeeming,
   loadSplitBundles,
+  MCP_SDK,
   NATS,
   prepareLmdb,
   RARELY_USED,
@@ -131,7 +132,7 @@ const built = await Promise.all([
   build({ ...node, outdir: "dist/bin", entryPoints: { redeeming: REDEEMING } }),
   build({ ...node, outdir: "dist/bin", entryPoints: { "logmr-node": "src/cli/logmr-node.ts" } }),
   build({ ...commonJs, outdir: "dist/library", entryPoints: { query: "src/client/library/query.ts" } }),
-  build({ ...whole, outdir: "dist/bin", entryPoints: { ...rarelyUsed, nats: NATS } }),
+  build({ ...whole, outdir: "dist/bin", entryPoints: { ...rarelyUsed, nats: NATS, "mcp-sdk": MCP_SDK } }),
   // Where there is `fetch`, the zstd package loads its embedded module through it, which costs each thread 40 ms.
   build({ ...whole, define: { ...whole.define, fetch: "undefined" }, outdir: "dist/bin", entryPoints: { zstd } }),
   // It is read from standard input, where it has no file name.

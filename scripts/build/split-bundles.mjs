@@ -44,6 +44,8 @@ export const loadRedeeming = {
 /** The NATS packages share their error classes, so they must be in one bundle. */
 export const NATS = "src/node/adapters/nats/client.ts";
 
+export const MCP_SDK = "src/mcp/sdk.ts";
+
 /** lmdb's ES modules hang when bundled, so its CommonJS build is used. */
 export const LMDB = "node_modules/lmdb/dist/index.cjs";
 
@@ -55,6 +57,9 @@ export const loadSplitBundles = {
       SPLIT_BUNDLES.has(path) ? { path: SPLIT_BUNDLES.get(path), external: true } : undefined,
     );
     build.onResolve({ filter: /\/nats\/client\.js$/ }, () => ({ path: "./nats.js", external: true }));
+    build.onResolve({ filter: /^\.\/sdk\.js$/ }, ({ resolveDir }) =>
+      resolveDir === join(root, "src/mcp") ? { path: "./mcp-sdk.js", external: true } : undefined,
+    );
   },
 };
 

@@ -32,7 +32,8 @@ const FORBIDDEN_IMPORTS: Readonly<Record<string, string>> = {
   node: "client",
   client: "report",
   report: "console",
-  console: "cli",
+  console: "mcp",
+  mcp: "cli",
 };
 
 /** One violation of each rule, by rule name. */

@@ -1,6 +1,7 @@
 /** Describes the routes in OpenAPI 3.1. */
 
 import { packageVersion } from "../base/package-root.js";
+import { jsonSchemaOf } from "./parameters.js";
 import { MEDIA_TYPES, type Route } from "./route.js";
 
 const STRING = { type: "string" };
@@ -20,20 +21,14 @@ const ERROR = {
 };
 
 function pathItem({ name, summary, body, outputs }: Route): object {
-  const parameters = Object.entries(body);
   const content = Object.fromEntries(outputs.map((output) => [MEDIA_TYPES[output], {}]));
   const operation = {
     operationId: name.replace(/\W/g, "-"),
     summary,
     responses: { 200: { description: "The result.", content }, default: { $ref: "#/components/responses/Error" } },
   };
-  if (parameters.length === 0) return { get: operation };
-  const schema = {
-    type: "object",
-    properties: Object.fromEntries(parameters.map(([key, parameter]) => [key, parameter.schema])),
-    required: parameters.filter(([, { isRequired }]) => isRequired).map(([key]) => key),
-    additionalProperties: false,
-  };
+  if (Object.keys(body).length === 0) return { get: operation };
+  const schema = jsonSchemaOf(body);
   return { post: { ...operation, requestBody: { required: true, content: { [MEDIA_TYPES.json]: { schema } } } } };
 }
 

@@ -38,7 +38,7 @@ const isText = (value: unknown): boolean => typeof value === "string";
 export const text = (description: string): Parameter<string | undefined> =>
   optional({ type: "string", description }, "a string", isText);
 
-const texts = (description: string): Parameter<readonly string[] | undefined> =>
+export const texts = (description: string): Parameter<readonly string[] | undefined> =>
   optional(
     { type: "array", items: { type: "string" }, description },
     "an array of strings",
@@ -71,6 +71,14 @@ export const SELECTION = {
   until: text("Read only records before this time."),
   tz: text("The time zone for days and for times without an offset. The default is UTC."),
 };
+
+/** Returns the JSON Schema of a body. */
+export const jsonSchemaOf = (parameters: Parameters): { readonly type: "object"; readonly [key: string]: unknown } => ({
+  type: "object",
+  properties: Object.fromEntries(Object.entries(parameters).map(([name, { schema }]) => [name, schema])),
+  required: Object.keys(parameters).filter((name) => parameters[name]?.isRequired),
+  additionalProperties: false,
+});
 
 /** Returns a valid body without its null values. Throws a {@link CommandError} that names the wrong parameter. */
 export function parseBody<Given extends Parameters>(parameters: Given, json: unknown): BodyOf<Given> {

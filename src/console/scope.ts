@@ -1,4 +1,4 @@
-/** What a console was started with, and the client options that follow from it for one request. */
+/** What a console or an MCP server was started with, and the client options that follow from it for one request. */
 
 import { CommandError, EXIT } from "../client/exit-codes.js";
 import type { ClientOptions } from "../client/query-client.js";
@@ -9,7 +9,8 @@ import type { ClusterView } from "./cluster-watch.js";
 
 /** It is sent to the workers as JSON. */
 export interface Scope extends Pick<ClientOptions, "format" | "threads" | "memoryBytes"> {
-  /** The arguments of `logmr ui`. Empty for a whole cluster. */
+  readonly command: Confinement["command"];
+  /** The command's arguments. Empty for a whole cluster. */
   readonly inputs: readonly string[];
   /** The path of the user's country database. */
   readonly countries: string | undefined;
@@ -17,8 +18,10 @@ export interface Scope extends Pick<ClientOptions, "format" | "threads" | "memor
   readonly cluster: ClusterView | undefined;
 }
 
-export const confinementOf = ({ inputs, cluster }: Pick<Scope, "inputs" | "cluster">): Confinement =>
-  cluster === undefined ? { files: inputs, sources: [] } : { files: [], sources: inputs.length === 0 ? "all" : inputs };
+export const confinementOf = ({ command, inputs, cluster }: Scope): Confinement =>
+  cluster === undefined
+    ? { command, files: inputs, sources: [] }
+    : { command, files: [], sources: inputs.length === 0 ? "all" : inputs };
 
 /** Returns the arguments without their secrets, or else every source that the user may read. */
 export function inputsOf({ inputs, cluster }: Scope): readonly string[] {

@@ -49,7 +49,7 @@ interface Services {
 export function serveConsole(server: Server, settings: ConsoleSettings): void {
   const scope = settings.scope();
   confine(confinementOf(scope));
-  const workers = new WorkerPool(scope.cluster === undefined ? "local" : "cluster");
+  const workers = new WorkerPool(scope);
   process.once("exit", () => workers.close());
   const services = { settings, workers, assetAt: loadAssets() };
   server.keepAliveTimeout = KEEP_ALIVE_MS;

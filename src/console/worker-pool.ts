@@ -7,24 +7,25 @@ import { type ChildProcess, fork } from "node:child_process";
 import { builtFile } from "../base/package-root.js";
 import { failureOf, HttpError } from "./failure.js";
 import type { Reply } from "./route.js";
+import type { Scope } from "./scope.js";
 import type { Assignment, FromWorker, ToWorker } from "./worker-messages.js";
 
-/** A page sends up to three requests at once. */
-const INITIAL_WORKERS = 3;
+/** A page sends up to three requests at once, and an assistant usually one. */
+const INITIAL_WORKERS = { ui: 3, mcp: 1 };
 const MAX_IDLE_WORKERS = 4;
 const MAX_BUSY_WORKERS = 32;
 /** Time before an interrupted worker is killed. It first cancels its job, which can hang if the node is unhealthy. */
 const KILL_TIMEOUT_MS = 30_000;
 
 export class WorkerPool {
-  readonly #kind: "local" | "cluster";
+  readonly #arguments: readonly string[];
   /** The most recently used worker is last. */
   #idle: ChildProcess[] = [];
   readonly #busy = new Set<ChildProcess>();
 
-  constructor(kind: "local" | "cluster") {
-    this.#kind = kind;
-    this.#idle = Array.from({ length: INITIAL_WORKERS }, () => this.#start());
+  constructor({ command, cluster }: Scope) {
+    this.#arguments = [command, cluster === undefined ? "local" : "cluster"];
+    this.#idle = Array.from({ length: INITIAL_WORKERS[command] }, () => this.#start());
   }
 
   /** Throws an {@link HttpError} if the request fails. Aborting `signal` stops the worker and cancels its job. */
@@ -53,7 +54,7 @@ export class WorkerPool {
   }
 
   #start(): ChildProcess {
-    const worker = fork(builtFile("bin/console-worker.js"), [this.#kind], {
+    const worker = fork(builtFile("bin/console-worker.js"), this.#arguments, {
       execArgv: [],
       stdio: ["ignore", "ignore", "inherit", "ipc"],
       // Only the scope decides whether a query goes to a cluster.

@@ -1,12 +1,11 @@
-/** A worker process of the console. It can read only the console's inputs. */
+/** A worker process of the console or the MCP server. It can read only their inputs. */
 
 import { assert } from "../base/assert.js";
 import { useCountriesOf } from "../client/local/own-countries.js";
 import { holdsTemporaryFiles } from "../sources/local/file-source.js";
 import { confine } from "../sources/model/confinement.js";
 import { failureOf } from "./failure.js";
-import type { Reply } from "./route.js";
-import { ROUTES } from "./routes.js";
+import type { Reply, Route } from "./route.js";
 import { confinementOf } from "./scope.js";
 import type { Assignment, FromWorker, ToWorker } from "./worker-messages.js";
 
@@ -16,7 +15,7 @@ const MAX_IDLE_BYTES = 300 * 2 ** 20;
 const send = (message: FromWorker): void => void process.send?.(message, undefined, undefined, () => undefined);
 
 /** Serves requests until the server exits or interrupts this process. */
-export async function serveRequests(): Promise<void> {
+export async function serveRequests(routes: readonly Route[]): Promise<void> {
   // SIGINT lets a running query cancel its job.
   process.once("disconnect", () => process.kill(process.pid, "SIGINT"));
   const unacknowledged: (() => void)[] = [];
@@ -32,7 +31,7 @@ export async function serveRequests(): Promise<void> {
         await new Promise<void>((resolve) => unacknowledged.push(resolve));
       },
     };
-    const failure = await run(message, reply).then(() => undefined, failureOf);
+    const failure = await run(routes, message, reply).then(() => undefined, failureOf);
     hasEnded = true;
     // Any failure other than a mistake in the request may have left work running.
     const isClean = failure === undefined || failure.status === 400;
@@ -47,10 +46,10 @@ export async function serveRequests(): Promise<void> {
   else await import("../client/remote/remote-client.js");
 }
 
-async function run({ name, json, scope }: Assignment, reply: Reply): Promise<void> {
+async function run(routes: readonly Route[], { name, json, scope }: Assignment, reply: Reply): Promise<void> {
   confine(confinementOf(scope));
   useCountriesOf(scope.countries);
-  const route = ROUTES.find((candidate) => candidate.name === name);
+  const route = routes.find((candidate) => candidate.name === name);
   assert(route !== undefined, `unknown route ${name}`);
   await route.handle(json, scope, reply);
 }

@@ -8,22 +8,18 @@ import { createSecureContext } from "node:tls";
 import { Command, InvalidArgumentError } from "commander";
 import { formatHostPort, type HostPort, isHostPort, isLoopback, parseHostPort } from "../../base/host-port.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
-import { nodeFor } from "../../client/open-client.js";
-import { defaultNode } from "../../client/remote/default-node.js";
-import { ClusterWatch } from "../../console/cluster-watch.js";
 import { serveConsole } from "../../console/server.js";
-import { stateOfInputs } from "../../sources/local/inputs.js";
 import { asInputError } from "../../sources/model/input-error.js";
-import { isUrl } from "../../sources/objects/object-url.js";
 import { openBrowser } from "../console/open-browser.js";
+import { openScope, type ScopeFlags } from "../console/open-scope.js";
 import { tokenOf } from "../console/token.js";
 import { GROUP } from "../options/option-groups.js";
-import { addFormatOptions, addResourceOptions, type QueryFlags } from "../options/query-options.js";
+import { addFormatOptions, addResourceOptions } from "../options/query-options.js";
 import { nodeOption } from "../output/listing.js";
 import { printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 
-interface Flags extends Pick<QueryFlags, "node" | "format" | "countries" | "threads" | "memory"> {
+interface Flags extends ScopeFlags {
   readonly listen?: HostPort;
   readonly tokenFile?: string;
   readonly tlsCert?: string;
@@ -51,17 +47,14 @@ export function uiCommand(): Command {
 }
 
 async function runUi(inputs: readonly string[], flags: Flags): Promise<void> {
-  const { listen: address = DEFAULT_ADDRESS, format, threads, memory: memoryBytes, tokenFile } = flags;
+  const { listen: address = DEFAULT_ADDRESS, tokenFile } = flags;
   const { host } = address;
   const tls = readTls(flags);
   const token = tokenOf(tokenFile, !isLoopback(host) || flags.url !== undefined);
-  const watch = await checkInputs(inputs, flags);
-  const countries = flags.countries ?? (process.env.LOGMR_COUNTRIES || undefined);
-  const scope = () => ({ inputs, format, threads, memoryBytes, countries, cluster: watch?.view });
+  const scope = await openScope("ui", inputs, flags);
   const server = tls === undefined ? createServer() : createTlsServer(tls);
   const port = await listen(server, address, flags.listen === undefined);
   serveConsole(server, { token, host, publicUrl: flags.url, scope });
-  void watch?.watch();
   for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(EXIT.done));
   const reachable = formatHostPort({ host: host === "0.0.0.0" || host === "::" ? "localhost" : host, port });
   const base = flags.url?.href ?? `${tls === undefined ? "http" : "https"}://${reachable}/`;
@@ -78,26 +71,6 @@ async function runUi(inputs: readonly string[], flags: Flags): Promise<void> {
   }
   // Unlike `once`, this ignores the errors that leave the server listening.
   await new Promise((resolve) => server.once("close", resolve));
-}
-
-/** Fails early if the inputs cannot be read. Returns the watch of the cluster, or undefined for local files. */
-async function checkInputs(inputs: readonly string[], flags: Flags): Promise<ClusterWatch | undefined> {
-  if (inputs.includes("-")) {
-    throw new CommandError(EXIT.usage, "the console rereads its inputs, so it cannot read standard input; name files");
-  }
-  const node = inputs.length === 0 ? (flags.node ?? defaultNode()) : await nodeFor({ inputs, node: flags.node });
-  if (node !== undefined) {
-    const watch = new ClusterWatch(node);
-    await watch.start();
-    return watch;
-  }
-  if (inputs.length === 0) {
-    throw new CommandError(EXIT.usage, "no input; name files or directories, such as /var/log, or pass --node");
-  }
-  const { checkInput } = await import("../../client/tail/local-tail.js");
-  for (const input of inputs) if (!isUrl(input)) checkInput(input);
-  await stateOfInputs(inputs.filter(isUrl));
-  return undefined;
 }
 
 /** Returns the port. With `mayMove`, a port that is in use is replaced by a free one. */

@@ -10,7 +10,13 @@ export const serveQuery = async (): Promise<void> => (await import("../../client
 
 export const loadLocalQuery = () => import("../../client/local/local-query.js");
 
-export const serveConsole = async (): Promise<void> => (await import("../../console/worker.js")).serveRequests();
+/** Runs a worker of `logmr ui` or `logmr mcp`. */
+export async function serveConsole(): Promise<void> {
+  const routes = process.argv.includes("mcp")
+    ? (await import("../../mcp/tools.js")).TOOLS
+    : (await import("../../console/routes.js")).ROUTES;
+  await (await import("../../console/worker.js")).serveRequests(routes);
+}
 
 export const loadWarmUpScans = () => import("./warm-up-scans.js");
 

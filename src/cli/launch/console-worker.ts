@@ -1,4 +1,4 @@
-/** Entry point of the child processes that run the requests of `logmr ui`. */
+/** Entry point of the child processes that run the requests of `logmr ui` and `logmr mcp`. */
 
 import { loadBundle } from "./code-cache.js";
 

@@ -84,6 +84,15 @@ export const COMMANDS: readonly LazyCommand[] = [
     load: async () => (await import("../commands/ui.js")).uiCommand(),
   },
   {
+    name: "mcp",
+    usage: "[INPUT...]",
+    description: "let an AI assistant investigate logs, through the Model Context Protocol",
+    examples: ["logmr mcp /var/log", "logmr mcp web: app: --node localhost:7401"],
+    readsFormats: true,
+    usesNode: true,
+    load: async () => (await import("../commands/mcp.js")).mcpCommand(),
+  },
+  {
     name: "run",
     usage: "JOB [INPUT...]",
     description: "run your own map and reduce functions, written in TypeScript",

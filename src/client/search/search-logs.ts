@@ -54,7 +54,7 @@ export async function searchLogs(
   const { readsJournal = options.inputs.some(isJournalName) } = request;
   const hasOlder = async (recent: SearchRequest): Promise<boolean> =>
     (await runSearch({ ...options, observer: undefined }, recent, { onRecords: () => undefined })).cursor !== null;
-  const recent = readsJournal ? await withRecentStart(request, hasOlder) : request;
+  const recent = readsJournal && !request.countsAll ? await withRecentStart(request, hasOlder) : request;
   if (recent.sinceMs === request.sinceMs) return await runSearch(options, request, events);
   // Counts would cover only the recent period, although the user gave no start time.
   return await runSearch(options, recent, {
@@ -150,9 +150,10 @@ async function searchSnapshot(snapshot: Snapshot, given: SearchRequest, events: 
   if (limit === undefined) await streamAllMatches(query, onMatches);
   else await onMatches(newest.slice(Number(hasOlder)));
   for (const hunk of await withContext(snapshot, request, held)) await events.onRecords(hunk.map(named));
-  if (events.onCounts !== undefined && limit !== undefined && cursor === undefined) {
-    if (!hasOlder && limit > 0) events.onCounts(countsOf(newest));
-    else if (sinceMs !== undefined || snapshot.bytes <= MAX_COUNTED_BYTES) events.onCounts(await countMatches(query));
+  if (events.onCounts !== undefined && limit !== undefined) {
+    const isCheap = cursor === undefined && (sinceMs !== undefined || snapshot.bytes <= MAX_COUNTED_BYTES);
+    if (cursor === undefined && !hasOlder && limit > 0) events.onCounts(countsOf(newest));
+    else if (isCheap || request.countsAll) events.onCounts(await countMatches(query));
   }
   const advice = await fieldNotes(snapshot, request.search).catch((error: unknown) => {
     // The matches are complete, even if a file has since been rotated or a node has stopped.

@@ -22,6 +22,8 @@ export interface SearchRequest extends Omit<TimeRange, "seek"> {
   readonly seeks?: boolean | undefined;
   /** Whether the inputs include a journal, whose old entries are costly to read. By default, their names decide. */
   readonly readsJournal?: boolean | undefined;
+  /** Makes `onCounts` receive all matches in the time range, whatever the size of the input and the cursor. */
+  readonly countsAll?: boolean | undefined;
   /** Omits the level and message, which saves parsing. */
   readonly isRawOnly?: boolean | undefined;
 }

@@ -2,9 +2,9 @@
 
 import { machineOf } from "../../analysis/why/dimensions.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
-import type { ClientOptions, Snapshot } from "../../client/query-client.js";
+import type { Snapshot } from "../../client/query-client.js";
 import { withContext } from "../../client/search/context.js";
-import { MatchQuery } from "../../client/search/match-query.js";
+import { MatchQuery, type SearchCoverage } from "../../client/search/match-query.js";
 import { withNeighborTimes } from "../../client/search/neighbor-times.js";
 import { cursorCondition, newestMatches } from "../../client/search/newest-matches.js";
 import { fieldsOfRecord } from "../../client/search/record-fields.js";
@@ -15,8 +15,7 @@ import { compareRecords, fieldTerm, parseSearch, RECORD_COLUMNS, recordOf } from
 import { extentOf } from "../../job/extent.js";
 import type { ResultTable, Value } from "../../job/result.js";
 import { type BodyOf, choice, integer, required, SELECTION, text } from "../parameters.js";
-import { type Emit, eventRoute } from "../route.js";
-import type { Scope } from "../scope.js";
+import { type Emit, type EventContext, eventRoute } from "../route.js";
 import { isSearchable } from "./facet-columns.js";
 import { coverageOf, lineMaker, msOf } from "./lines.js";
 import type { LinesEvent, RecordEvent } from "./model.js";
@@ -62,27 +61,30 @@ async function readRecord(snapshot: Snapshot, position: Position, more: string):
 }
 
 /** Calls `use` with the record, and with a snapshot that has at least the hour before and after it. */
-async function withRecord(
-  { options, scope }: { readonly options: ClientOptions; readonly scope: Scope },
+async function withRecord<Output>(
+  { options, scope }: EventContext,
   position: Position,
   more: string,
-  use: (found: FoundRecord, snapshot: Snapshot) => Promise<void>,
-): Promise<void> {
+  use: (found: FoundRecord, snapshot: Snapshot) => Promise<Output>,
+): Promise<Output> {
   const { node, file, timeMs } = position;
   const near = timeMs === undefined ? [] : [extentOf({ sinceMs: timeMs, untilMs: timeMs + 1 }, HOUR_MS, HOUR_MS)];
   // A record can be far from the date of its partition.
   for (const extent of [...near, undefined]) {
-    const isFound = await withReachableLogs({ ...options, extent }, "explore", async (snapshot) => {
+    const used = await withReachableLogs({ ...options, extent }, "explore", async (snapshot) => {
       const found = await readRecord(snapshot, position, more);
-      if (found !== undefined) await use(found, snapshot);
-      return found !== undefined;
+      return found && { output: await use(found, snapshot) };
     });
-    if (isFound) return;
+    if (used !== undefined) return used.output;
   }
   const holders = scope.cluster?.members.filter(({ name }) => name === node) ?? [];
   if (holders.length > 0 && holders.every(({ state }) => state !== "alive"))
     throw new CommandError(EXIT.input, `${node} is not responding, so its lines are unavailable until it is back`);
-  throw new CommandError(EXIT.input, `"${file}" was rotated or is unavailable; search again`);
+  const cause =
+    scope.command === "ui"
+      ? "was rotated or is unavailable"
+      : "is not among the inputs, or has no record at this node and offset";
+  throw new CommandError(EXIT.input, `"${file}" ${cause}; search again`);
 }
 
 export const recordRoute = eventRoute({
@@ -124,21 +126,32 @@ export const contextRoute = eventRoute({
     scope: choice("Where the lines come from. The default is the record's file.", ["file", "node", "all"]),
     count: integer("The number of lines on each side. The default is 50.", 1, 2000),
   },
-  run: ({ scope = "file", count = 50, ...position }, context, emit: Emit<LinesEvent>) =>
-    withRecord(context, position, "", async ({ row }, snapshot) => {
-      const record = recordOf(row);
-      const [anchor = matchOf(record)] = await withNeighborTimes(snapshot, [record]);
-      const files = [record.file, ...snapshot.paths].map((path) => ({ path, node: record.node }));
-      const search = parseSearch((scope === "node" && position.node && machineOf(files)?.search(position.node)) || "");
-      const query = new MatchQuery(snapshot, { search, before: count, after: count });
-      const matches =
-        scope === "file" || anchor.time === null
-          ? (await withContext(snapshot, query.request, [anchor])).flat().map((one) => matchOf(one))
-          : await aroundInTime(query, anchor, count);
-      const lines = matches.map(lineMaker(parseSearch("")));
-      await emit({ type: "lines", lines, cursor: null, coverage: coverageOf(query.coverage) });
-    }),
+  async run({ scope = "file", count = 50, ...position }, context, emit: Emit<LinesEvent>) {
+    const { matches, coverage } = await readContext(context, position, scope, count);
+    const lines = matches.map(lineMaker(parseSearch("")));
+    await emit({ type: "lines", lines, cursor: null, coverage: coverageOf(coverage) });
+  },
 });
+
+/** Returns a record and up to `count` records on each side, oldest first. Throws if there is no such record. */
+export const readContext = (
+  context: EventContext,
+  position: Position,
+  within: "file" | "node" | "all",
+  count: number,
+): Promise<{ readonly matches: readonly Match[]; readonly coverage: SearchCoverage }> =>
+  withRecord(context, position, "", async ({ row }, snapshot) => {
+    const record = recordOf(row);
+    const [anchor = matchOf(record)] = await withNeighborTimes(snapshot, [record]);
+    const files = [record.file, ...snapshot.paths].map((path) => ({ path, node: record.node }));
+    const search = parseSearch((within === "node" && position.node && machineOf(files)?.search(position.node)) || "");
+    const query = new MatchQuery(snapshot, { search, before: count, after: count });
+    const matches =
+      within === "file" || anchor.time === null
+        ? (await withContext(snapshot, query.request, [anchor])).flat().map((one) => matchOf(one))
+        : await aroundInTime(query, anchor, count);
+    return { matches, coverage: query.coverage };
+  });
 
 /** Returns up to `count` matches on each side of the anchor, and none that are more than an hour before it. */
 async function aroundInTime(query: MatchQuery, anchor: Match, count: number): Promise<readonly Match[]> {

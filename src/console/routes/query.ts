@@ -21,15 +21,15 @@ const QUERY = {
 
 const PROGRESS_INTERVAL_MS = 200;
 
-async function runQuery(
+export async function runQuery<Output>(
   body: BodyOf<typeof QUERY>,
   options: ClientOptions,
-  consume: (result: QueryResult) => Promise<void>,
-): Promise<void> {
+  consume: (result: QueryResult) => Promise<Output>,
+): Promise<Output> {
   const { sql, allowIncomplete } = body;
   const hasFrom = sourcesOfQuery(sql).some((from) => from !== null);
   const client = await openClient({ ...options, allowIncomplete, ...(hasFrom && { inputs: body.inputs ?? [] }) });
-  await client.query({ sql, ...timesOf(body, undefined, "") }, consume);
+  return await client.query({ sql, ...timesOf(body, undefined, "") }, consume);
 }
 
 export const queryRoute = route({

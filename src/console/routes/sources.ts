@@ -71,10 +71,12 @@ async function listCluster(scope: Scope, node: string): Promise<SourceListing> {
   };
 }
 
+export const listSources = (scope: Scope): Promise<SourceListing> =>
+  scope.cluster === undefined ? listLocal(scope) : listCluster(scope, scope.cluster.addresses.join());
+
 export const sourcesRoute = jsonRoute({
   name: "sources",
   summary: "List the log files, with their sizes, formats and nodes.",
   body: {},
-  run: (_body, scope) =>
-    scope.cluster === undefined ? listLocal(scope) : listCluster(scope, scope.cluster.addresses.join()),
+  run: (_body, scope) => listSources(scope),
 });

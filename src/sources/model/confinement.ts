@@ -1,5 +1,5 @@
 /**
- * Restricts what this process may read. `logmr ui` runs other people's SQL, which must not reach any other input. Local
+ * Restricts what this process may read. `logmr ui` and `logmr mcp` run SQL that must not reach any other input. Local
  * files and URLs are checked in `Source.list`, through which every path is found, and sources wherever a job is requested.
  */
 
@@ -9,6 +9,8 @@ import { displayName } from "../objects/object-url.js";
 import { InputError } from "./input-error.js";
 
 export interface Confinement {
+  /** The command whose arguments these are. */
+  readonly command: "ui" | "mcp";
   /** Local files, directories, globs and URLs. */
   readonly files: readonly string[];
   /** Cluster sources, as `NAME:` or `NAME:glob`, or `all` that the user's certificate permits. */
@@ -25,10 +27,11 @@ export function confine(confinement: Confinement): void {
 export const confinement = (): Confinement | undefined => current;
 
 /** The message is the same whether or not the input exists. */
-export function forbiddenInput(name: string, { files, sources }: Confinement): InputError {
+export function forbiddenInput(name: string, { command, files, sources }: Confinement): InputError {
   const permitted = sources === "all" ? "the cluster's sources" : nameList([...files.map(displayName), ...sources]);
-  const problem = `"${name}" is not among the inputs of this console, which reads only ${permitted}.`;
-  return new InputError("forbidden", name, `${problem} To read it, pass it to logmr ui.`);
+  const server = command === "ui" ? "console" : "server";
+  const problem = `"${name}" is not among the inputs of this ${server}, which reads only ${permitted}.`;
+  return new InputError("forbidden", name, `${problem} To read it, pass it to logmr ${command}.`);
 }
 
 /** Whether every file that `input` can match is permitted. Below a glob, only literal paths and the same glob are. */

@@ -1,0 +1,26 @@
+/** `logmr mcp`: serves read-only tools for an assistant, over local files or a cluster. */
+
+import { Command } from "commander";
+import { EXIT } from "../../client/exit-codes.js";
+import { openScope, type ScopeFlags } from "../console/open-scope.js";
+import { GROUP } from "../options/option-groups.js";
+import { addFormatOptions, addResourceOptions } from "../options/query-options.js";
+import { nodeOption } from "../output/listing.js";
+import { printNotes } from "../output/result-notes.js";
+
+export function mcpCommand(): Command {
+  const command = new Command("mcp")
+    .argument("[inputs...]", "files, directories, globs, URLs, or cluster sources such as web: (default: all sources)")
+    .optionsGroup(GROUP.input)
+    .action(runMcp);
+  return addResourceOptions(addFormatOptions(command)).addOption(nodeOption());
+}
+
+async function runMcp(inputs: readonly string[], flags: ScopeFlags): Promise<void> {
+  const scope = await openScope("mcp", inputs, flags);
+  if (process.stdin.isTTY)
+    printNotes(["waiting for an MCP client; add this command to your assistant's configuration"]);
+  const { serveTools } = await import("../../mcp/server.js");
+  await serveTools(scope);
+  process.exit(EXIT.done);
+}

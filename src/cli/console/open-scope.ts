@@ -1,0 +1,57 @@
+/** Checks the inputs of `logmr ui` and `logmr mcp`, which serve requests about them until they are stopped. */
+
+import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { nodeFor } from "../../client/open-client.js";
+import { defaultNode } from "../../client/remote/default-node.js";
+import { ClusterWatch } from "../../console/cluster-watch.js";
+import type { Scope } from "../../console/scope.js";
+import { stateOfInputs } from "../../sources/local/inputs.js";
+import { isUrl } from "../../sources/objects/object-url.js";
+import type { QueryFlags } from "../options/query-options.js";
+
+export type ScopeFlags = Pick<QueryFlags, "node" | "format" | "countries" | "threads" | "memory">;
+
+/**
+ * Fails early if the inputs cannot be read. Returns a function that gives the current scope. Its first call starts
+ * watching the cluster, which keeps the process alive.
+ */
+export async function openScope(
+  command: Scope["command"],
+  inputs: readonly string[],
+  flags: ScopeFlags,
+): Promise<() => Scope> {
+  const { format, threads, memory: memoryBytes } = flags;
+  const watch = await checkInputs(command, inputs, flags);
+  const countries = flags.countries ?? (process.env.LOGMR_COUNTRIES || undefined);
+  let isWatching = false;
+  return () => {
+    if (!isWatching) void watch?.watch();
+    isWatching = true;
+    return { command, inputs, format, threads, memoryBytes, countries, cluster: watch?.view };
+  };
+}
+
+/** Returns the watch of the cluster, or undefined for local files. */
+async function checkInputs(
+  command: Scope["command"],
+  inputs: readonly string[],
+  flags: ScopeFlags,
+): Promise<ClusterWatch | undefined> {
+  if (inputs.includes("-")) {
+    const server = command === "ui" ? "the console" : "the server";
+    throw new CommandError(EXIT.usage, `${server} rereads its inputs, so it cannot read standard input; name files`);
+  }
+  const node = inputs.length === 0 ? (flags.node ?? defaultNode()) : await nodeFor({ inputs, node: flags.node });
+  if (node !== undefined) {
+    const watch = new ClusterWatch(node);
+    await watch.start();
+    return watch;
+  }
+  if (inputs.length === 0) {
+    throw new CommandError(EXIT.usage, "no input; name files or directories, such as /var/log, or pass --node");
+  }
+  const { checkInput } = await import("../../client/tail/local-tail.js");
+  for (const input of inputs) if (!isUrl(input)) checkInput(input);
+  await stateOfInputs(inputs.filter(isUrl));
+  return undefined;
+}

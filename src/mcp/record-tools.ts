@@ -1,0 +1,102 @@
+/** The tools that return records: `search` and `context`. */
+
+import { parseCursor } from "../client/search/cursor.js";
+import { searchLogs } from "../client/search/search-logs.js";
+import { timesOf } from "../client/time-range.js";
+import { readContext } from "../console/explore/record-routes.js";
+import { choice, integer, required, text } from "../console/parameters.js";
+import { optionsOf } from "../console/scope.js";
+import { type LogRecord, parseSearch } from "../engine/front/search.js";
+import { isoTimestamp } from "../engine/front/time.js";
+import { SEARCH_TEXT, SELECTION } from "./selection.js";
+import { type Shorten, tool } from "./tool.js";
+
+const DEFAULT_MATCHES = 10;
+const DEFAULT_CONTEXT = 10;
+
+/** Groups the records by file, so that each name appears once. */
+function byFile(records: readonly LogRecord[], shorten: Shorten): readonly object[] {
+  const groups = new Map<string, { node: string | undefined; file: string; records: object[] }>();
+  for (const { node, file, offset, time, raw } of records) {
+    const key = JSON.stringify([node, file]);
+    const group = groups.get(key) ?? { node: node ?? undefined, file, records: [] };
+    groups.set(key, group);
+    group.records.push({ offset, time: time === null ? undefined : isoTimestamp(time), text: shorten(raw) });
+  }
+  return [...groups.values()];
+}
+
+export const searchTool = tool({
+  name: "search",
+  summary: "Count the records that match a search, and return the newest. Pass a record's position to `context`.",
+  body: {
+    text: required(SEARCH_TEXT),
+    ...SELECTION,
+    limit: integer(`The number of records to return. The default is ${DEFAULT_MATCHES}.`, 0, 100),
+    cursor: text("The cursor of an earlier answer to the same search, to get older matches."),
+  },
+  async run({ text, inputs, limit = DEFAULT_MATCHES, cursor, ...times }, scope) {
+    const request = {
+      ...timesOf({ ...times, seek: false }, undefined, ""),
+      search: parseSearch(text),
+      limit,
+      cursor: cursor === undefined ? undefined : parseCursor(cursor),
+      countsAll: true,
+    };
+    const records: LogRecord[] = [];
+    let matches = 0;
+    const summary = await searchLogs(await optionsOf(scope, inputs), request, {
+      onRecords: (found) => void records.push(...found),
+      onCounts(counts) {
+        matches = counts.reduce((sum, [, count]) => sum + count, 0);
+      },
+    });
+    return {
+      ...summary,
+      items: records.length,
+      content(shown, shorten) {
+        const paging =
+          shown < records.length
+            ? { advice: "The answer is full. Pass a lower limit to get a cursor, or narrow the search." }
+            : { cursor: summary.cursor ?? undefined };
+        return {
+          facts: { matches, shown, omitted: matches - shown, ...paging },
+          logData: byFile(records.slice(records.length - shown), shorten),
+        };
+      },
+    };
+  },
+});
+
+export const contextTool = tool({
+  name: "context",
+  summary: "Return the records around one that `search`, `patterns` or `why` returned, given its position.",
+  body: {
+    file: required(text("The file of the record.")),
+    offset: required(integer("The offset of the record.", 0, Number.MAX_SAFE_INTEGER)),
+    node: text("The node of the record, if it has one."),
+    count: integer(`The number of records on each side. The default is ${DEFAULT_CONTEXT}.`, 0, 100),
+    scope: choice("Take them from the same file (the default), the same machine, or all logs.", [
+      "file",
+      "node",
+      "all",
+    ]),
+  },
+  async run({ count = DEFAULT_CONTEXT, scope: within = "file", ...position }, scope) {
+    const context = { options: await optionsOf(scope), scope };
+    const { matches, coverage } = await readContext(context, { ...position, timeMs: undefined }, within, count);
+    const records = matches.map(({ record }) => record);
+    const anchor = records.findIndex(({ file, offset }) => file === position.file && offset === position.offset);
+    return {
+      ...coverage,
+      items: records.length,
+      content(shown, shorten) {
+        const start = Math.max(0, Math.min(anchor - (shown >> 1), records.length - shown));
+        return {
+          facts: { records: records.length, shown, omitted: records.length - shown },
+          logData: byFile(records.slice(start, start + shown), shorten),
+        };
+      },
+    };
+  },
+});
