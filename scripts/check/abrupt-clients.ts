@@ -1,0 +1,67 @@
+/**
+ * Runs clients that stall, cancel and disconnect at random against every RPC and HTTP route of a node and its console,
+ * on loopback, with and without TLS. Exits with code 1 if a process exits, logs an error, or leaks. Needs Linux.
+ *
+ *     node scripts/run.mjs abrupt-clients --seconds 600 --seed 1
+ */
+
+import { Processes } from "../../test/e2e/node-process.js";
+import { choice, onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
+import { runCampaign } from "./abrupt-clients/campaign.js";
+import { MODES, type Mode, startTarget } from "./abrupt-clients/target.js";
+import { MemoryWatch } from "./load/memory-watch.js";
+
+const HELP = `Usage: node scripts/run.mjs abrupt-clients [options]
+
+  --seconds N    how long the clients run (default 600); memory is judged from 360 s on
+  --rate N       new connections per second and node (default 10)
+  --seed N       seed of the clients' choices (default 1)
+  --mode NAME    run only tls or plaintext (default: both at once)
+`;
+
+const WARM_UP_MS = 110_000;
+/** The largest ratio of the final memory to the memory after the warm-up that counts as flat. */
+const MAX_GROWTH = 1.1;
+
+const mebibytes = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MiB`;
+
+await run("abrupt-clients", async () => {
+  const flags = readFlags(HELP, {
+    seconds: { type: "string", default: "600" },
+    rate: { type: "string", default: "10" },
+    seed: { type: "string", default: "1" },
+    mode: { type: "string" },
+  });
+  const durationMs = 1000 * wholeNumber("--seconds", flags.seconds, 1);
+  const [rate, seed] = [wholeNumber("--rate", flags.rate, 1), wholeNumber("--seed", flags.seed, 0)];
+  const modes = choice("--mode", flags.mode, MODES, (mode) => mode);
+  const processes = new Processes();
+  onSignals((code) => void processes.close().then(() => process.exit(code)));
+
+  const check = async (mode: Mode): Promise<readonly string[]> => {
+    const target = await startTarget(processes, mode);
+    const watches = Object.entries(target.pids).map(([name, pid]) => ({ name, memory: new MemoryWatch([pid]) }));
+    const endMs = performance.now() + durationMs;
+    const isOver = (): boolean => performance.now() >= endMs;
+    const report = await runCampaign(target, { seed, rate, isOver }).finally(() => {
+      for (const { memory } of watches) memory.stop();
+    });
+    const problems = [...report.problems];
+    console.log(`${mode}: ${report.connections} connections, ${report.requests} requests, ${report.freezes} freezes`);
+    console.log(`  routes   ${report.unusedRoutes.length === 0 ? "all" : `all but ${report.unusedRoutes.join(", ")}`}`);
+    for (const { name, memory } of watches) {
+      const growth = memory.growthSince(WARM_UP_MS);
+      const verdict = Number.isNaN(growth) ? "too short to judge" : `growth ${growth.toFixed(3)}x`;
+      const byMinute = memory.series().filter((_, sample) => sample % 30 === 0);
+      console.log(
+        `  ${name.padEnd(7)}  ${verdict}, peak ${mebibytes(memory.peakBytes)}, by minute ${byMinute.join(" ")}`,
+      );
+      if (growth > MAX_GROWTH) problems.push(`the memory of the ${name} grew by more than ${MAX_GROWTH}x`);
+    }
+    return problems.map((problem) => `${mode}: ${problem}`);
+  };
+
+  const problems = (await Promise.all(modes.map(check)).finally(() => processes.close())).flat();
+  if (problems.length > 0) throw new ScriptError(problems.join("\n"));
+  console.log("Every process stayed up, logged no error, and closed the clients' connections.");
+});
