@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { RIGHTS } from "../../../src/node/security/rights.js";
 import { eventually } from "../../../test/e2e/node-process.js";
 import { RandomStream } from "../../../test/sim/random-stream.js";
-import { type Client, runGrpcClient, runHttpClient } from "./clients.js";
+import { type Client, openIdleSession, runGrpcClient, runHttpClient } from "./clients.js";
 import { CONSOLE_PATHS, consoleRequest, HTTP_PATHS, httpRequest, RPC_PATHS, rpcMessage } from "./requests.js";
 import type { Target } from "./target.js";
 
@@ -102,6 +102,7 @@ class Clients {
 }
 
 export async function runCampaign(target: Target, { seed, rate, isOver }: CampaignOptions): Promise<CampaignReport> {
+  const bystander = await openIdleSession({ address: target.node.grpc, tls: target.tls?.reader });
   const processes = Object.entries(target.pids).map(([name, pid]) => ({ name, pid, sockets: socketsOf(pid) ?? 0 }));
   const exited = () => processes.filter(({ pid }) => socketsOf(pid) === undefined);
   const clients = new Clients(target);
@@ -125,6 +126,8 @@ export async function runCampaign(target: Target, { seed, rate, isOver }: Campai
       return seen <= sockets + SPARE_SOCKETS ? { found: true, seen } : { seen };
     }).catch(() => problems.push(`the ${name} has ${socketsOf(pid)} sockets open, and had ${sockets} at the start`));
   }
+  if (bystander.closed || bystander.destroyed) problems.push("the node closed the connection of a well-behaved client");
+  bystander.destroy();
   const queryProblem = await target.queryProblem();
   if (queryProblem !== undefined) problems.push(queryProblem);
   problems.push(...exited().map(({ name }) => `the ${name} exited`));

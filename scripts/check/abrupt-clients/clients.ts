@@ -98,6 +98,13 @@ export const runGrpcClient = (client: Client, calls: readonly Rpc[]): Promise<vo
     });
   });
 
+/** Opens a well-behaved connection, which only answers the server's pings. */
+export async function openIdleSession({ address, tls }: Pick<Client, "address" | "tls">): Promise<ClientHttp2Session> {
+  const session = connectHttp2(`${tls === undefined ? "http" : "https"}://${address}`, { ...tls }).on("error", ignore);
+  await untilEvent(session, "remoteSettings");
+  return session;
+}
+
 function startCall(session: ClientHttp2Session, { path, message }: Rpc, random: RandomStream): void {
   const stream = session.request({
     ...{ ":method": "POST", ":path": path, te: "trailers" },

@@ -18,10 +18,12 @@ const BOTH_SIDES: ChannelOptions = {
  * Without keepalive, a server would keep working for an unreachable client until TCP times out after 15 minutes. The
  * timeout is long enough for a client on an overloaded machine.
  */
+export const SERVER_KEEPALIVE = { intervalMs: 5_000, timeoutMs: 15_000 } as const;
+
 export const SERVER_OPTIONS: ChannelOptions = {
   ...BOTH_SIDES,
-  "grpc.keepalive_time_ms": 5_000,
-  "grpc.keepalive_timeout_ms": 15_000,
+  "grpc.keepalive_time_ms": SERVER_KEEPALIVE.intervalMs,
+  "grpc.keepalive_timeout_ms": SERVER_KEEPALIVE.timeoutMs,
 };
 
 /**

@@ -19,6 +19,7 @@ import { jobsService } from "./jobs-service.js";
 import { pullManyResponseToBytes, pullResponseToBytes } from "./pull-messages.js";
 import { addReflection } from "./reflection.js";
 import { NodeServerCredentials } from "./secure-channel.js";
+import { closeSilentConnections } from "./silent-connections.js";
 import { tailService } from "./tail-service.js";
 
 const SERVICES = ["logmr.v1.Jobs", "logmr.v1.Cluster", "logmr.v1.Exchange", "logmr.v1.Tail", "logmr.v1.Alerts"];
@@ -67,6 +68,7 @@ export async function openGrpcServer(
     trust ? new NodeServerCredentials(trust) : ServerCredentials.createInsecure(),
   );
   const address = formatHostPort({ host: parseHostPort(listen).host, port });
+  const stopSweeping = closeSilentConnections(port);
   trust?.onRenewed(() => server.drain(address, DRAIN_MS));
   return {
     address,
@@ -77,6 +79,7 @@ export async function openGrpcServer(
     reportNotServing: () => setHealth("NOT_SERVING"),
     stop: (graceMs) => {
       setHealth("NOT_SERVING");
+      stopSweeping();
       return stopServer(server, graceMs);
     },
   };
