@@ -3,10 +3,10 @@
  * quote logs, so with a data key, each line is encrypted and written as base64.
  */
 
-import { appendFileSync, existsSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
+import { appendFileSync, existsSync, readFileSync, renameSync, rmSync, statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { dataKey, decryptValue, encryptValue, type Key } from "../../runtime/encryption.js";
-import { replaceFile } from "../../runtime/replace-file.js";
+import { removeFile, replaceFile } from "../../runtime/replace-file.js";
 import type { DataKeys } from "./key-file.js";
 
 export interface AuditEntry {
@@ -31,9 +31,19 @@ export interface AuditEntry {
   readonly sources: "all" | readonly string[] | null;
   /** The name of the gRPC status code, such as `OK`. A tail has an earlier entry with `STARTED`. */
   readonly outcome: string;
+  /** Only for the call `AuditLog.Gap`: the number of entries that are missing before this one. */
+  readonly missing?: number;
 }
 
+const gapEntry = (time: string, missing: number): AuditEntry => ({
+  ...{ time, name: null, from: null, call: "AuditLog.Gap", job: null, sql: null, sources: null },
+  ...{ outcome: "DATA_LOSS", missing },
+});
+
 const FILE = "audit.log";
+/** Its length is the number of entries that could not be written. A sparse file can grow while the disk is full. */
+const MISSING_FILE = "audit.missing";
+const NEWLINE = 0x0a;
 const FILE_BYTES = 16 * 1024 * 1024;
 /** Number of files to keep: `audit.log`, `audit.log.1` and so on, newest first. */
 const FILES = 8;
@@ -41,20 +51,56 @@ const FILES = 8;
 export class AuditLog {
   readonly #path: string;
   readonly #fileBytes: number;
+  readonly #missingPath: string;
+  /** The size of the complete lines. */
   #bytes: number;
+  /** Whether part of a line may follow them. */
+  #isTorn = false;
+  #missing: number;
 
   constructor(dataDir: string, fileBytes = FILE_BYTES) {
     this.#path = join(dataDir, FILE);
     this.#fileBytes = fileBytes;
-    this.#bytes = statSync(this.#path, { throwIfNoEntry: false })?.size ?? 0;
+    this.#missingPath = join(dataDir, MISSING_FILE);
+    this.#missing = sizeOf(this.#missingPath);
+    this.#bytes = completeBytesOf(this.#path);
+    if (this.#bytes < sizeOf(this.#path)) this.#recordFailure();
   }
 
-  /** Throws if the disk is full. */
+  /** Throws if the disk is full. The next write that succeeds first records how many entries are missing. */
   write(entry: AuditEntry): void {
-    const line = Buffer.from(`${encryptLine(JSON.stringify(entry), dataKey())}\n`);
-    if (this.#bytes > 0 && this.#bytes + line.length > this.#fileBytes) this.#rotate();
-    appendFileSync(this.#path, line, { mode: 0o600 });
-    this.#bytes += line.length;
+    const entries = this.#missing > 0 ? [gapEntry(entry.time, this.#missing), entry] : [entry];
+    const lines = Buffer.from(entries.map((each) => `${encryptLine(JSON.stringify(each), dataKey())}\n`).join(""));
+    try {
+      this.#removeTornLine();
+      // Another program may have moved or truncated the file.
+      this.#bytes = sizeOf(this.#path);
+      if (this.#bytes > 0 && this.#bytes + lines.length > this.#fileBytes) this.#rotate();
+      appendFileSync(this.#path, lines, { mode: 0o600 });
+    } catch (error) {
+      this.#recordFailure();
+      throw error;
+    }
+    this.#bytes += lines.length;
+    if (this.#missing > 0) removeFile(this.#missingPath);
+    this.#missing = 0;
+  }
+
+  #recordFailure(): void {
+    this.#missing += 1;
+    this.#isTorn = true;
+    try {
+      this.#removeTornLine();
+      appendFileSync(this.#missingPath, "", { mode: 0o600 });
+      truncateSync(this.#missingPath, this.#missing);
+    } catch {
+      // The next write removes the line, and the count is still in memory.
+    }
+  }
+
+  #removeTornLine(): void {
+    if (this.#isTorn && sizeOf(this.#path) > this.#bytes) truncateSync(this.#path, this.#bytes);
+    this.#isTorn = false;
   }
 
   #rotate(): void {
@@ -64,6 +110,17 @@ export class AuditLog {
       if (statSync(pathOf(age), { throwIfNoEntry: false })) renameSync(pathOf(age), pathOf(age + 1));
     }
     this.#bytes = 0;
+  }
+}
+
+const sizeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+
+/** Returns the size of a file without a last line that a crash cut off. */
+function completeBytesOf(path: string): number {
+  try {
+    return readFileSync(path).lastIndexOf(NEWLINE) + 1;
+  } catch {
+    return sizeOf(path);
   }
 }
 
