@@ -4,7 +4,7 @@ import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
-import { isHostPort } from "../../base/host-port.js";
+import { formatHostPort, isHostPort, parseHostPort } from "../../base/host-port.js";
 import { shellWord } from "../../base/shell-word.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { withNode } from "../../client/remote/connect.js";
@@ -50,9 +50,12 @@ export function loginCommand(): Command {
         standardOutput().write(writeFiles(files, credential, principal, answer.grpc));
         return;
       }
-      saveSignedIn(principal.cluster, credential, [answer.grpc]);
+      const loginAddress = formatHostPort({ ...parseHostPort(answer.grpc), host: parseHostPort(address).host });
+      saveSignedIn(principal.cluster, credential, [answer.grpc], loginAddress);
       // Listing the members also saves their addresses. It fails for a user who has only the metrics role.
-      await withNode(answer.grpc, (client) => client.members()).catch(() => undefined);
+      await withNode([...new Set([answer.grpc, loginAddress])].join(), (client) => client.members()).catch(
+        () => undefined,
+      );
       const until = new Date(certificate.validTo).toISOString().slice(0, 10);
       standardOutput().write(
         `Signed in to ${principal.cluster} as ${principal.name} until ${until}: ${permissionsText(principal)}.\n`,

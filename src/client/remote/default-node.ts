@@ -10,7 +10,7 @@ import { socketAddress } from "../../node/adapters/grpc/node-address.js";
 import { adminSocket } from "../../node/data-dir/admin-socket.js";
 import { defaultDataDir } from "../../node/settings/default-data-dir.js";
 import { CommandError, EXIT } from "../exit-codes.js";
-import { allSignedIn } from "./signed-in.js";
+import { addressesOf, allSignedIn } from "./signed-in.js";
 
 /** The data directory of the systemd service in deploy/systemd. */
 export const SERVICE_DATA_DIR = "/var/lib/logmr";
@@ -21,7 +21,7 @@ export function defaultNode(): string | undefined {
   // A data directory that was named explicitly never falls back to another cluster.
   if (process.env.LOGMR_DATA_DIR || hasOwnNode()) return localNode();
   const [signedIn, another] = allSignedIn();
-  if (another === undefined) return signedIn?.nodes.join(",");
+  if (another === undefined) return signedIn && addressesOf(signedIn).join(",");
   const clusters = allSignedIn().map(({ cluster, nodes }) => `${cluster} (${nodes.join(",")})`);
   throw new CommandError(EXIT.usage, `you are signed in to ${nameList(clusters)}; choose a cluster with --node`);
 }

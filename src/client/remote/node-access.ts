@@ -9,7 +9,7 @@ import { hasOwnNode } from "./default-node.js";
 import { findNode } from "./find-node.js";
 import { NodeClient } from "./node-client.js";
 import type { NodeAccess } from "./roaming-client.js";
-import { allSignedIn, markSuperseded, type SignedIn, saveNodes } from "./signed-in.js";
+import { addressesOf, allSignedIn, markSuperseded, type SignedIn, saveNodes } from "./signed-in.js";
 
 const ISSUER_REPLACED = "your certificate is no longer valid because the cluster replaced its issuer; sign in again";
 const MAX_ATTEMPTS = 3;
@@ -65,7 +65,7 @@ export class SignedAccess implements NodeAccess {
 
   async #problemAt(address: string, signal: AbortSignal): Promise<string | undefined> {
     if (isSocketAddress(address)) return await nodeProblem(address, signal);
-    const known = this.#chosen ?? this.#signedIn.find(({ nodes }) => nodes.includes(address));
+    const known = this.#chosen ?? this.#signedIn.find((signedIn) => addressesOf(signedIn).includes(address));
     if (known !== undefined) return await this.#secureProblem(address, known, signal);
     const problem = await nodeProblem(address, signal);
     if (problem !== certificateRequiredText(address) || this.#signedIn.length === 0) return problem;

@@ -1,6 +1,6 @@
 /**
- * The user's credentials, one file per cluster. `~/.config/logmr/CLUSTER.pem` contains the gRPC addresses of the nodes,
- * followed by the private key, the certificate and the issuer.
+ * The user's credentials, one file per cluster. `~/.config/logmr/CLUSTER.pem` contains the gRPC addresses of the nodes
+ * and of the host that the user signed in to, followed by the private key, the certificate and the issuer.
  */
 
 import { X509Certificate } from "node:crypto";
@@ -16,6 +16,8 @@ export interface SignedIn extends Credential {
   readonly name: string;
   /** gRPC addresses, as `HOST:PORT`. */
   readonly nodes: readonly string[];
+  /** The gRPC address on the host that the user signed in to. It may be a load balancer, which outlives every node. */
+  readonly loginAddress: string | undefined;
   readonly expiresAt: Date;
   readonly issuerNumber: number;
   /** Whether a node has presented a newer issuer. The old issuer's key may be on a stolen machine. */
@@ -23,21 +25,29 @@ export interface SignedIn extends Credential {
 }
 
 const NODE_LINE = "node ";
+const LOGIN_LINE = "login ";
 const SUPERSEDED_LINE = "superseded\n";
 const PEM = /-----BEGIN ([A-Z ]+)-----[^-]+-----END \1-----\n?/g;
 
 const directory = (): string => join(process.env.XDG_CONFIG_HOME || join(homedir(), ".config"), "logmr");
 const pathOf = (cluster: string): string => join(directory(), `${cluster}.pem`);
 
+/** Returns the addresses to try, in order. The login address is second, because each dead node before it costs a second. */
+export const addressesOf = ({ nodes, loginAddress }: SignedIn): readonly string[] => [
+  ...new Set(nodes.toSpliced(1, 0, ...(loginAddress === undefined ? [] : [loginAddress]))),
+];
+
 /** Replaces the credentials for the cluster, and returns the file's path. */
 export function saveSignedIn(
   cluster: string,
   { key, certificate, issuer }: Credential,
   nodes: readonly string[],
+  loginAddress?: string,
 ): string {
   mkdirSync(directory(), { recursive: true, mode: 0o700 });
   const lines = nodes.map((node) => `${NODE_LINE}${node}\n`).join("");
-  replaceFile(pathOf(cluster), `${lines}${key}${certificate}${issuer}`, 0o600);
+  const login = loginAddress === undefined ? "" : `${LOGIN_LINE}${loginAddress}\n`;
+  replaceFile(pathOf(cluster), `${lines}${login}${key}${certificate}${issuer}`, 0o600);
   return pathOf(cluster);
 }
 
@@ -50,7 +60,7 @@ export function saveNodes({ cluster, certificate }: SignedIn, nodes: readonly st
     const known = existsSync(pathOf(cluster)) ? read(pathOf(cluster)) : undefined;
     if (known === undefined || known.certificate !== certificate || known.isSuperseded) return;
     const next = [...new Set([...known.nodes.filter((node) => nodes.includes(node)), ...nodes])];
-    if (next.join() !== known.nodes.join()) saveSignedIn(cluster, known, next);
+    if (next.join() !== known.nodes.join()) saveSignedIn(cluster, known, next, known.loginAddress);
   } catch {
     // The saved addresses remain usable.
   }
@@ -85,10 +95,21 @@ function read(path: string): SignedIn {
     const parsed = new X509Certificate(certificate);
     const principal = principalOf(parsed);
     if (principal?.kind !== "user") throw new Error("not a user certificate");
-    const nodes = text.split("\n").flatMap((line) => (line.startsWith(NODE_LINE) ? line.slice(NODE_LINE.length) : []));
+    const valuesOf = (prefix: string): readonly string[] =>
+      text.split("\n").flatMap((line) => (line.startsWith(prefix) ? line.slice(prefix.length) : []));
+    const addresses = { nodes: valuesOf(NODE_LINE), loginAddress: valuesOf(LOGIN_LINE)[0] };
     const { cluster, name } = principal;
     const issuerState = { issuerNumber: issuerNumberOf(parsed), isSuperseded: text.startsWith(SUPERSEDED_LINE) };
-    return { key, certificate, issuer, cluster, name, nodes, expiresAt: new Date(parsed.validTo), ...issuerState };
+    return {
+      key,
+      certificate,
+      issuer,
+      cluster,
+      name,
+      ...addresses,
+      expiresAt: new Date(parsed.validTo),
+      ...issuerState,
+    };
   } catch (cause) {
     throw new CommandError(EXIT.usage, `${path} is damaged; delete it and sign in again with logmr login`, cause);
   }
