@@ -1,14 +1,15 @@
 /** A snapshot of a cluster's source: each job continues the previous one, so all read the files that the first found. */
 
 import { clusterScope } from "../../engine/front/search.js";
+import { queryErrorOf } from "../../job/query-error-details.js";
 import type { JobRequest } from "../../job/request.js";
 import { parseSuppliedFields, SUPPLIED_FIELDS } from "../../sources/model/format-fields.js";
-import { CommandError, EXIT } from "../exit-codes.js";
 import { preferCanonical } from "../prefer-canonical.js";
 import type { BufferedQuery, ClientOptions, Snapshot } from "../query-client.js";
 import { queryResultOf } from "./job-result.js";
 import { type JobQuery, runJob } from "./jobs.js";
 import type { ResultOfJob } from "./node-client.js";
+import { olderNodeError } from "./older-node.js";
 import type { RoamingClient } from "./roaming-client.js";
 
 /** Maximum number of characters of a source in a job title. Nodes accept titles of up to 256 bytes. */
@@ -22,11 +23,14 @@ export async function remoteSnapshot(client: RoamingClient, options: ClientOptio
     const job = await runJob(client, options, { ...request, title, ...previous });
     previous = { continues: job.status.id };
     if ((job.table.also?.length ?? 0) === (request.also?.length ?? 0)) return job;
-    const problem = `the node at ${client.address} runs an older version, which cannot combine queries in one job`;
-    throw new CommandError(EXIT.failed, `${problem}; upgrade it`);
+    throw await olderNodeError(client, "combine queries in one job");
   };
   const query: BufferedQuery = async (request) => await queryResultOf(await run(request), options.inputs);
-  const { table, status } = await run({ sql: `SELECT "${SUPPLIED_FIELDS}", * FROM logs LIMIT 1` });
+  const { table, status } = await run({ sql: `SELECT "${SUPPLIED_FIELDS}", * FROM logs LIMIT 1` }).catch(
+    async (error: unknown) => {
+      throw queryErrorOf(error)?.column === SUPPLIED_FIELDS ? await olderNodeError(client, "run this command") : error;
+    },
+  );
   const [[listed] = []] = table.rows;
   // Without any row, only the columns of the result are known.
   const supplied: readonly string[] =
