@@ -95,3 +95,6 @@ export function withoutContinued(jobs: readonly JobStatus[]): readonly JobStatus
   const continued = new Set(jobs.map((job) => nameOf(job.continues, job)));
   return jobs.filter((job) => !continued.has(nameOf(job.id, job)));
 }
+
+/** Whether a job has ended at an unknown time, because a node of 0.2 stored it without one. */
+export const isEndUnknown = ({ state, ended }: JobStatus): boolean => isTerminal(state) && ended === null;

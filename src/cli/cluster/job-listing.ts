@@ -2,14 +2,14 @@
 
 import { shortDuration } from "../../base/duration.js";
 import { percent } from "../../base/percent.js";
-import type { JobStatus } from "../../job/status.js";
+import { isEndUnknown, type JobStatus } from "../../job/status.js";
 import type { ListingColumn } from "../output/listing.js";
 
 export const JOB_COLUMNS: readonly ListingColumn<JobStatus>[] = [
   { name: "id", type: "string", value: (job) => job.id },
   { name: "state", type: "string", value: (job) => job.state },
   { name: "submitted (UTC)", type: "string", value: (job) => job.submitted?.slice(0, 19).replace("T", " ") ?? null },
-  { name: "took", type: "string", value: (job) => elapsedOf(job, Date.now()) },
+  { name: "took", type: "string", value: (job) => (isEndUnknown(job) ? null : elapsedOf(job, Date.now())) },
   { name: "coverage", type: "string", value: (job) => percent(job.coverage) },
   { name: "chunks", type: "string", value: (job) => `${job.chunksDone} of ${job.chunksTotal}` },
   { name: "bytes", type: "i64", value: (job) => BigInt(job.bytesTotal) },

@@ -209,6 +209,7 @@ export class JobCore {
     for (const record of records) {
       const entry = this.#table.adopt(nowMs, record);
       entry.kept = true;
+      if (record.state !== "RUNNING") entry.endedWallMs = null;
       entry.agedMs = memory?.ages.get(entry.id) ?? 0;
       entry.copies.set(this.#table.view.self, { version: recordVersion(record), incarnation: 0 });
       this.#table.settle(nowMs, entry);

@@ -58,8 +58,11 @@ export interface JobEntry {
   readonly sentAtMs: Map<NodeId, number>;
   /** When the terminal record became visible here. */
   endedAtMs: number | undefined;
-  /** The same as Unix milliseconds, cached because each clock conversion can give a different value. */
-  endedWallMs: number | undefined;
+  /**
+   * The same as Unix milliseconds, for a record without an end time. Cached because each clock conversion can give a
+   * different value. Null if the job ended before this node started.
+   */
+  endedWallMs: number | null | undefined;
   /** How long the finished job was retained before this node restarted. */
   agedMs: number;
   doneBytes: number;

@@ -47,6 +47,11 @@ export interface JobRecord {
   readonly missing: readonly number[];
   /** Ranges of other files that were omitted because reading them crashes the reader. */
   readonly skipped: readonly SkippedRange[];
+  /**
+   * When the job ended, in Unix milliseconds. Absent while it runs, and in records from nodes of 0.2. It is not part of
+   * the record's version, so two roots with the same outcome still produce the same version.
+   */
+  readonly endedMs?: number | undefined;
 }
 
 export const jobIdOfRecord = (record: JobRecord): JobId => record.manifest.jobId;

@@ -41,6 +41,7 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
   const bytesTotal = bytesOf(shape, rootOf(shape));
   const bytesSkipped = manifest.files.reduce((sum, file) => sum + seekOffsetOf(manifest, file), 0);
   const ended = isTerminal(state);
+  const endedMs = entry.shown.endedMs ?? entry.endedWallMs;
   const hasAll = state === "COMPLETED" || (state === "INCOMPLETE" && entry.shown.missing.length === 0);
   const { skipped } = entry.shown;
   const bytesDone = (hasAll ? bytesTotal : Math.min(entry.doneBytes, bytesTotal)) - skippedBytes(skipped);
@@ -57,7 +58,7 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
     title: manifest.request.title ?? null,
     continues: manifest.request.continues ?? null,
     submitted: isoTime(submittedMsOf(manifest)),
-    ended: ended && entry.endedWallMs !== undefined ? isoTime(entry.endedWallMs) : null,
+    ended: ended && typeof endedMs === "number" ? isoTime(endedMs) : null,
     format: manifest.request.format ?? null,
     coverage: ended ? coverage : doneShare,
     ...(isMissingSizeUnknown(manifest) && { isMissingSizeUnknown: true }),

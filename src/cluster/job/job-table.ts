@@ -140,7 +140,7 @@ export class JobTable {
 
   statusOf(entry: JobEntry): JobStatus {
     const shown = this.#records.read(entry.shown);
-    if (isTerminal(shown.state)) entry.endedWallMs ??= this.#wallMsAt(entry.endedAtMs);
+    if (isTerminal(shown.state) && entry.endedWallMs === undefined) entry.endedWallMs = this.#wallMsAt(entry.endedAtMs);
     return statusOf(shown === entry.shown ? entry : { ...entry, shown }, this.view, this.#doneByNode);
   }
 
@@ -222,7 +222,8 @@ export class JobTable {
   }
 
   /** Applies a record version that originated here, then stores and replicates it. */
-  originate(nowMs: number, entry: JobEntry, record: JobRecord): void {
+  originate(nowMs: number, entry: JobEntry, version: JobRecord): void {
+    const record = isTerminal(version.state) ? { ...version, endedMs: Math.round(this.#wallMsAt(nowMs)) } : version;
     this.merge(nowMs, entry, record);
     entry.kept = true;
     entry.isOriginator = entry.record === record;

@@ -33,6 +33,7 @@ interface Header {
   readonly missing: readonly number[];
   /** Absent if nothing was skipped. */
   readonly skipped?: readonly SkippedRange[];
+  readonly endedMs?: number;
 }
 
 export function encodeRecord(record: JobRecord): Uint8Array {
@@ -47,6 +48,7 @@ export function encodeRecord(record: JobRecord): Uint8Array {
     hasResult: record.result !== null,
     missing: record.missing,
     ...(record.skipped.length === 0 ? {} : { skipped: record.skipped }),
+    ...(record.endedMs !== undefined && { endedMs: record.endedMs }),
   };
   const text = encodeJson(header);
   const result = record.result?.encoded() ?? new Uint8Array();
@@ -84,6 +86,7 @@ const recordOf = (header: Header, digest: Digest, result: Uint8Array): JobRecord
   failure: header.failure,
   missing: header.missing,
   skipped: header.skipped ?? NOTHING_SKIPPED,
+  ...(typeof header.endedMs === "number" && { endedMs: header.endedMs }),
   result: header.hasResult ? { encoded: () => result, sizeBytes: result.length } : null,
 });
 
@@ -96,6 +99,7 @@ class CompactRecord implements JobRecord {
   readonly manifestDigest: Digest;
   readonly state: JobState;
   readonly coverage: number;
+  readonly endedMs: number | undefined;
   readonly #hasResult: boolean;
 
   constructor(record: JobRecord, bytes: Uint8Array) {
@@ -104,6 +108,7 @@ class CompactRecord implements JobRecord {
     this.manifestDigest = record.manifestDigest;
     this.state = record.state;
     this.coverage = record.coverage;
+    this.endedMs = record.endedMs;
   }
 
   get manifest(): Manifest {

@@ -40,6 +40,10 @@ describe("A finished job", () => {
     expect(node.core.statuses()).toEqual([]);
   });
 
+  it("has no end time after a restart if its record has none", () => {
+    expect(kept().core.statuses()).toMatchObject([{ state: "COMPLETED", ended: null }]);
+  });
+
   it("is not accepted again afterward, and nodes that still have it are notified", () => {
     const node = kept();
     node.at(DAY_MS);

@@ -3,7 +3,7 @@
 import { Fragment, type JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { coverageText } from "../../../job/coverage-text.js";
-import type { JobSelection, JobStatus } from "../../../job/status.js";
+import { isEndUnknown, type JobSelection, type JobStatus } from "../../../job/status.js";
 import type { JobResultEvent } from "../../routes/jobs.js";
 import { messageOf, request, stream } from "../api.js";
 import { bytes, clock, count, duration, listed } from "../format.js";
@@ -217,7 +217,7 @@ function FinishedJobs({ jobs }: { readonly jobs: readonly JobStatus[] }): JSX.El
                     <Outcome job={job} />
                   </td>
                   <td class="right">{bytes(job.bytesTotal)}</td>
-                  <td class="right">{duration(elapsedMsOf(job))}</td>
+                  <td class="right">{isEndUnknown(job) ? "" : duration(elapsedMsOf(job))}</td>
                   <td class="right">{job.submitted !== null && clock(job.submitted)}</td>
                 </tr>
                 {isOpen && (
