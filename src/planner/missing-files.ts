@@ -2,6 +2,7 @@
 
 import type { NodeId } from "../base/ids.js";
 import { nameList } from "../base/name-list.js";
+import { shellWord } from "../base/shell-word.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
 import type { Member } from "../cluster/member.js";
 import { type MissingFileSet, type MissingInput, SEMANTICS_VERSION } from "../job/manifest.js";
@@ -90,7 +91,7 @@ function missingMessage({ source, found }: FoundInput, unknown: number, allowInc
   const silent = holdersThatAre("silent");
   const incompatible = holdersThatAre("version");
   const unreadable = noteOnUnreadable(found.files);
-  const absent = found.unreachable.find(({ why }) => why === "silent")?.members[0]?.name;
+  const absent = found.unreachable.flatMap(({ why, members }) => (why === "silent" ? members : []));
   const unavailable = (holders: readonly string[], singular: string, plural: string): string =>
     holders.length === 1
       ? `${holders[0]} ${singular}, so its "${source}" logs are unavailable`
@@ -118,10 +119,18 @@ function missingMessage({ source, found }: FoundInput, unknown: number, allowInc
         ? "check that the source's server is running and that the nodes can access it"
         : "make the files readable by the nodes"),
     !allowIncomplete && "pass --allow-incomplete",
-    absent !== undefined && `run: logmr members retire ${absent}`,
+    absent.length > 0 && `run: ${retireCommandFor(absent)}`,
   ].filter((remedy) => remedy !== false);
   const advice = new Intl.ListFormat("en-US", { type: "disjunction" }).format(remedies);
   return `${problems.join("; ")}. ${advice.charAt(0).toUpperCase()}${advice.slice(1)}`;
+}
+
+/** A longer command might not fit in an error message, whose size is limited. */
+const MAX_NAMES_TO_RETIRE = 10;
+
+function retireCommandFor(members: readonly Member[]): string {
+  const names = [...new Set(members.map(({ name }) => shellWord(name)))];
+  return `logmr members retire ${names.length > MAX_NAMES_TO_RETIRE ? "--dead" : names.join(" ")}`;
 }
 
 function describeHolder(source: string, holder: UnreachableHolder): readonly string[] {

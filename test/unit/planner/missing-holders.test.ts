@@ -24,6 +24,12 @@ describe("a plan with a missing holder", () => {
     );
   });
 
+  test("suggests one command that retires every dead holder", async () => {
+    const another: FakeNode = { name: "rack 3", own: ["web"], files: { web: [file("d.log", 1)] }, state: "dead" };
+    const outcome = await clusterOf([...dead(), another]).plan(COUNT);
+    expect(outcome).toHaveProperty("message", expect.stringMatching(/members retire (two 'rack 3'|'rack 3' two)$/));
+  });
+
   test("says which port of the holder is blocked", async () => {
     const ports = [{ port: "gRPC", address: "two:7401", why: "timeout", from: ["one" as NodeId] }] as const;
     const blocked = nodes.map((node, index) => (index === 1 ? { ...node, silent: true, blocked: ports } : node));

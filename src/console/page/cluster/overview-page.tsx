@@ -68,7 +68,8 @@ function Summary(): JSX.Element {
       {down.length > 0 && (
         <p class="overview-advice">
           Start <code>logmr-node</code> on {listed(down)} with the same data directory, and the cluster recovers by
-          itself. If a node is gone for good, run <code>logmr members retire {shellWord(down[0] ?? "")}</code>.
+          itself. If {down.length === 1 ? "the node is" : "the nodes are"} gone for good, run{" "}
+          <code>logmr members retire {down.map(shellWord).join(" ")}</code>.
         </p>
       )}
     </Verdict>
