@@ -82,6 +82,10 @@ async function checkInstall(): Promise<void> {
 async function checkReload(): Promise<void> {
   await sh(`sed -i 's|^logs:$|&\\n  - added=/var/log|' /etc/logmr/node.yaml; systemctl reload logmr-node`);
   await eventually(() => sh(`logmr query "SELECT count(*) FROM 'added:logmr-check.log'"`));
+  await sh("echo 'no-such-setting: 1' >>/etc/logmr/node.yaml");
+  await expectRefusal("systemctl reload logmr-node", /failed/);
+  await sh("sed -i /no-such-setting/d /etc/logmr/node.yaml");
+  await expectCount(3);
 }
 
 async function checkJoin(): Promise<void> {
@@ -92,7 +96,7 @@ async function checkJoin(): Promise<void> {
   await sh(`logmr-join ${PEER} --token ${token}`);
   await expectCount(5);
   expectMatch("repeated join", await sh(`logmr-join ${PEER} --token ${token}`), /already joined/);
-  await expectRefusal(`logmr-join 127.0.0.3:7400 --token ${token}`, /other members/);
+  await expectRefusal(`logmr-join 127.0.0.3:7400 --token ${token}`, /other members; .* retire \S+/);
 }
 
 async function checkUpgrade(): Promise<string> {

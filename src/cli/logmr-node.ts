@@ -126,13 +126,13 @@ function fail(error: unknown): never {
   process.exit(error instanceof ConfigError ? EXIT.usage : EXIT.internal);
 }
 
-/** Retries indefinitely while no seed's name resolves, because its DNS record may not exist yet. */
+/** Retries indefinitely while no seed has a route, because the network or a DNS record may not be up yet. */
 async function listenersOf(config: NodeConfig, log: Log): Promise<Listeners> {
   for (;;) {
     const seeds = new Seeds(config, log);
     const found = await resolveListeners(config, () => seeds.routeTargets());
     if (!("unresolved" in found)) return found;
-    log.warn({ unresolved: found.unresolved }, "Cannot resolve any address to join; retrying");
+    log.warn({ unresolved: found.unresolved }, "Cannot resolve any address to join, or find a route to it; retrying");
     await setTimeout(RESOLVE_RETRY_MS);
   }
 }
@@ -163,6 +163,11 @@ async function main(): Promise<void> {
   // The reader of stdout may close the pipe after the help text or the ready line.
   process.stdout.on("error", () => undefined);
   const config = readConfig(process.argv.slice(2));
+  if (nodeCommand().parse(process.argv.slice(2), { from: "user" }).opts().checkConfig === true) {
+    const { checkSources } = await import("../node/settings/check-sources.js");
+    checkSources(config.sources);
+    return;
+  }
   hideToken(config.token);
   const log = openStderrLog(config.logLevel, config.logFormat);
   const listeners = await listenersOf(config, log);

@@ -1,6 +1,5 @@
 /** Builds a running node from its configuration. `stop` closes everything that was opened. */
 
-import { statSync } from "node:fs";
 import { hostname } from "node:os";
 import type { JobId } from "../base/ids.js";
 import { packageVersion } from "../base/package-root.js";
@@ -28,7 +27,7 @@ import { DIALED_SELF, type PeerNetwork } from "../ports/peer-network.js";
 import type { Store } from "../ports/store.js";
 import { processClock, processRandom } from "../runtime/clock.js";
 import { openFilesWarning } from "../runtime/open-files.js";
-import { type DeclaredSource, NodeCatalog } from "../sources/catalog/node-catalog.js";
+import { NodeCatalog } from "../sources/catalog/node-catalog.js";
 import { sourceTypeOf } from "../sources/catalog/source-types.js";
 import { JOURNAL } from "../sources/journal/journal-name.js";
 import { NodeFeeds } from "../tail/node-feeds.js";
@@ -47,7 +46,7 @@ import { NodeAlerts, type NodeAlertsOptions } from "./alerts/node-alerts.js";
 import { ClockSkew } from "./clock-skew.js";
 import { AuditLog } from "./data-dir/audit-log.js";
 import { lockDataDir } from "./data-dir/data-dir-lock.js";
-import { resolveName } from "./data-dir/node-name.js";
+import { deleteDefaultName, resolveName } from "./data-dir/node-name.js";
 import { deleteIdentity, refuseRetired, saveRetirement } from "./data-dir/retired-node.js";
 import { NodeDriver } from "./driver/node-driver.js";
 import { FirstCall } from "./first-call.js";
@@ -62,6 +61,7 @@ import { type ObtainedTrust, obtainTrust } from "./security/obtain-trust.js";
 import { Revocations } from "./security/revocations.js";
 import type { Trust } from "./security/trust.js";
 import { Seeds } from "./seeds.js";
+import { checkSources } from "./settings/check-sources.js";
 import { ConfigError, type NodeConfig, refusePrivateSources } from "./settings/config.js";
 import { provisionedClusterFile } from "./settings/credentials.js";
 import { advertised, type Listeners } from "./settings/listeners.js";
@@ -136,15 +136,15 @@ async function assemble(
   closers: (() => unknown)[],
   { onRetired, onUnusable }: ExitHandlers,
 ): Promise<Pick<RunningNode, "self" | "founded" | "reload">> {
-  for (const source of config.sources) checkSource(source);
+  checkSources(config.sources);
   const opened = await openDataDir(config, log, closers);
   const { store, identity, name, trust, isFounder, audit } = opened;
   const { exchange, grpc, http, network, listen } = await openListeners(listeners, opened, () => self.grpc, closers);
-  const addresses = { listen, grpc: grpc.address, http: http.address };
+  const bound = { listen, grpc: grpc.address, http: http.address };
 
   const executor = openThreadPool(config, log);
   closers.push(() => executor.close());
-  const self = await describeSelf(config, identity, name, addresses, executor.threads);
+  const self = await describeSelf(config, opened, bound, executor.threads);
   const catalog = new NodeCatalog(config.sources, config.followLinks, { clock: processClock, dataDir: config.dataDir });
   closers.push(() => catalog.close());
   await warmThreads(executor, config.dataDir);
@@ -229,7 +229,7 @@ const reloader =
   (config: NodeConfig, catalog: NodeCatalog, driver: NodeDriver): RunningNode["reload"] =>
   ({ sources, followLinks }) => {
     if (config.ephemeral) refusePrivateSources(sources);
-    for (const source of sources) checkSource(source);
+    checkSources(sources);
     catalog.offer(sources, followLinks);
     driver.updateDescription({ sources: offersOf(sources) });
   };
@@ -296,7 +296,10 @@ async function openDataDir(config: NodeConfig, log: Log, closers: (() => unknown
   const { oldKey } = await loadKeys(config, log);
   const lock = await lockDataDir(dataDir);
   closers.push(() => lock.release());
-  if (newIdentity) deleteIdentity(dataDir);
+  if (newIdentity) {
+    deleteIdentity(dataDir);
+    deleteDefaultName(dataDir);
+  }
   refuseRetired(dataDir);
   const { store, damaged, wasConverted, unconverted } = await openLmdbStore(dataDir, {
     ...vertexQuota(cacheBytes),
@@ -335,15 +338,17 @@ const offersOf = (sources: NodeConfig["sources"]): readonly SourceOffer[] =>
 
 const describeSelf = async (
   config: NodeConfig,
-  { id }: Identity,
-  name: string,
-  addresses: Listeners,
+  { identity, name, store, log }: DataDir,
+  bound: Listeners,
   threads: number,
 ): Promise<NodeDescription> => ({
-  id,
+  id: identity.id,
   name,
   incarnation: nextIncarnation(config.dataDir),
-  ...(await advertised(addresses, config)),
+  ...(await advertised(bound, config, {
+    formerPeers: formerMembers(store, identity)?.map(({ listen }) => listen) ?? [],
+    log,
+  })),
   threads,
   zone: config.zone,
   sources: offersOf(config.sources),
@@ -386,14 +391,3 @@ function detectDuplicates(
 
 const vertexQuota = (bytes: number | undefined): { readonly vertexQuotaBytes?: number } =>
   bytes === undefined ? {} : { vertexQuotaBytes: bytes };
-
-function checkSource(source: DeclaredSource): void {
-  const problem =
-    "location" in source ? sourceTypeOf(source.location)?.problemWith(source) : directoryProblem(source.directory);
-  if (problem !== undefined) throw new ConfigError("bad-value", `the source "${source.name}" ${problem}`);
-}
-
-const directoryProblem = (directory: string): string | undefined =>
-  statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true
-    ? undefined
-    : `is ${directory}, which is not a directory`;

@@ -1,7 +1,8 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { eventually, Processes, runClient } from "./node-process.js";
+import { packageRoot } from "../../src/base/package-root.js";
+import { eventually, Processes, runClient, runNode } from "./node-process.js";
 
 const processes = new Processes();
 afterAll(() => processes.close());
@@ -31,4 +32,18 @@ test("SIGHUP reloads a node's sources, and keeps the old ones if the file is inv
 
   await reload("logs: [other=/nowhere]\n", "which is not a directory");
   expect(await count("new")).toMatchObject({ code: 0, stdout: '{"n":2}\n' });
+});
+
+test.each([
+  ["logs: [web=/]", 0, /^$/],
+  ["logs: [web=/nowhere]", 2, /which is not a directory/],
+  ["logz: [web=/]", 2, /is not a node setting/],
+  ["logs: [", 2, /cannot read the configuration file/],
+])("The service's first reload command, for %j, exits with code %i", async (settings, code, message) => {
+  const config = join(processes.directory, "checked.yaml");
+  writeFileSync(config, settings);
+  const unit = readFileSync(join(packageRoot(), "deploy/systemd/logmr-node.service"), "utf8");
+  const [, ...flags] = /^ExecReload=(.*)$/m.exec(unit)?.[1]?.split(" ") ?? [];
+  const checked = await runNode(flags.map((flag) => flag.replace("/etc/logmr/node.yaml", config)));
+  expect(checked).toEqual({ code, stdout: "", stderr: expect.stringMatching(message) });
 });

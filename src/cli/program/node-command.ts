@@ -22,7 +22,9 @@ export function nodeCommand(): Command {
     .exitOverride()
     .addHelpText("after", EXAMPLES);
   for (const name of SETTING_NAMES) command.addOption(optionOf(name, NODE_SETTINGS[name]));
-  return command.option("--config <FILE>", "read settings from this YAML file (default: $LOGMR_CONFIG)");
+  return command
+    .option("--config <FILE>", "read settings from this YAML file (default: $LOGMR_CONFIG)")
+    .option("--check-config", "validate the settings and the sources, and exit without starting a node");
 }
 
 function optionOf(name: string, setting: Setting): Option {

@@ -2,7 +2,7 @@ import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { resolveName } from "../../../src/node/data-dir/node-name.js";
+import { deleteDefaultName, resolveName } from "../../../src/node/data-dir/node-name.js";
 import { readPeersFile, watchPeersFile } from "../../../src/node/data-dir/peers-file.js";
 import { ConfigError } from "../../../src/node/settings/config.js";
 
@@ -58,4 +58,10 @@ test("A node keeps the last name that it was given, and uses the fallback until 
     resolveName(directory, given, "host"),
   );
   expect(names).toEqual(["host", "first", "first", "second", "second"]);
+});
+
+test("A node keeps its default name when the hostname changes, unless it gets a new identity", () => {
+  expect(["old", "new"].map((host) => resolveName(directory, undefined, host))).toEqual(["old", "old"]);
+  deleteDefaultName(directory);
+  expect(resolveName(directory, undefined, "copy")).toBe("copy");
 });
