@@ -5,6 +5,7 @@
  *     node scripts/run.mjs abrupt-clients --seconds 600 --seed 1
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { Processes } from "../../test/e2e/node-process.js";
 import { choice, onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
 import { runCampaign } from "./abrupt-clients/campaign.js";
@@ -22,8 +23,10 @@ const HELP = `Usage: node scripts/run.mjs abrupt-clients [options]
 const WARM_UP_MS = 110_000;
 /** The largest ratio of the final memory to the memory after the warm-up that counts as flat. */
 const MAX_GROWTH = 1.1;
+/** V8 enlarges its young generation under load, up to this size, however little of it is live. */
+const YOUNG_GENERATION_BYTES = 32 * 2 ** 20;
 
-const mebibytes = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MiB`;
+const mebibytes = (bytes: number): string => `${(bytes / 2 ** 20).toFixed(1)} MiB`;
 
 await run("abrupt-clients", async () => {
   const flags = readFlags(HELP, {
@@ -40,7 +43,12 @@ await run("abrupt-clients", async () => {
 
   const check = async (mode: Mode): Promise<readonly string[]> => {
     const target = await startTarget(processes, mode);
-    const watches = Object.entries(target.pids).map(([name, pid]) => ({ name, memory: new MemoryWatch([pid]) }));
+    const watches = Object.entries(target.pids).map(([name, pid]) => ({ name, pid, memory: new MemoryWatch([pid]) }));
+    const liveHeapsAfter = async (delayMs: number): Promise<readonly number[]> => {
+      await sleep(delayMs);
+      return await Promise.all(watches.map(({ pid }) => target.heap.liveBytes(pid).catch(() => Number.NaN)));
+    };
+    const heaps = Promise.all([liveHeapsAfter(durationMs / 3), liveHeapsAfter(durationMs)]);
     const endMs = performance.now() + durationMs;
     const isOver = (): boolean => performance.now() >= endMs;
     const report = await runCampaign(target, { seed, rate, isOver }).finally(() => {
@@ -49,14 +57,21 @@ await run("abrupt-clients", async () => {
     const problems = [...report.problems];
     console.log(`${mode}: ${report.connections} connections, ${report.requests} requests, ${report.freezes} freezes`);
     console.log(`  routes   ${report.unusedRoutes.length === 0 ? "all" : `all but ${report.unusedRoutes.join(", ")}`}`);
-    for (const { name, memory } of watches) {
+    const [earlyHeaps, finalHeaps] = await heaps;
+    for (const [index, { name, memory }] of watches.entries()) {
+      const [early = Number.NaN, final = Number.NaN] = [earlyHeaps[index], finalHeaps[index]];
       const growth = memory.growthSince(WARM_UP_MS);
       const verdict = Number.isNaN(growth) ? "too short to judge" : `growth ${growth.toFixed(3)}x`;
       const byMinute = memory.series().filter((_, sample) => sample % 30 === 0);
       console.log(
         `  ${name.padEnd(7)}  ${verdict}, peak ${mebibytes(memory.peakBytes)}, by minute ${byMinute.join(" ")}`,
       );
-      if (growth > MAX_GROWTH) problems.push(`the memory of the ${name} grew by more than ${MAX_GROWTH}x`);
+      console.log(`           live heap ${mebibytes(early)} after a third of the run, ${mebibytes(final)} at the end`);
+      if (Number.isNaN(growth)) continue;
+      if (!(final <= MAX_GROWTH * early))
+        problems.push(`the live heap of the ${name} grew by more than ${MAX_GROWTH}x`);
+      if (growth > MAX_GROWTH + YOUNG_GENERATION_BYTES / memory.peakBytes)
+        problems.push(`the memory of the ${name} grew by more than ${MAX_GROWTH}x plus V8's young generation`);
     }
     return problems.map((problem) => `${mode}: ${problem}`);
   };

@@ -15,6 +15,7 @@ import { memberAt } from "../../../test/contract/exchange-pair.js";
 import { type RunningConsole, startConsole } from "../../../test/e2e/console-process.js";
 import { type NodeProcess, type Processes, runClient } from "../../../test/e2e/node-process.js";
 import { credentialOf, removeTrusts, trustOf } from "../../../test/unit/node/rights/secured-node.js";
+import { HeapProbe } from "./heap-probe.js";
 
 export const MODES = ["tls", "plaintext"] as const;
 export type Mode = (typeof MODES)[number];
@@ -27,6 +28,7 @@ export interface Target {
   readonly node: NodeProcess;
   readonly console: RunningConsole;
   readonly pids: { readonly node: number; readonly console: number };
+  readonly heap: HeapProbe;
   readonly adminSocket: string;
   /** The TLS options of each kind of caller. Undefined for a node without credentials. */
   readonly tls: Readonly<Record<"admin" | "reader" | "node" | "stranger", ConnectionOptions>> | undefined;
@@ -48,7 +50,12 @@ export async function startTarget(processes: Processes, mode: Mode): Promise<Tar
   writeFileSync(path("logs/access.log"), Array.from({ length: LINES }, (_, number) => lineOf(number)).join(""));
   writeFileSync(path("logs/live.log"), lineOf(0));
   const flags = ["--data-dir", dataDir, "--logs", `web=${path("logs")}`, "--threads", "1", "--log-format", "json"];
-  const node = await processes.node([...flags, ...(mode === "tls" ? ["--new-cluster"] : [])]);
+  const heap = new HeapProbe(path(""));
+  const node = await processes.node(
+    [...flags, ...(mode === "tls" ? ["--new-cluster"] : [])],
+    "127.0.0.1",
+    heap.variables,
+  );
   const variables = { LOGMR_DATA_DIR: dataDir, XDG_CONFIG_HOME: path("config") };
 
   const file = mode === "tls" ? readClusterFile(join(dataDir, "trust/cluster.json")) : undefined;
@@ -69,9 +76,9 @@ export async function startTarget(processes: Processes, mode: Mode): Promise<Tar
     writeFileSync(path("key.pem"), peer.credential.key);
   }
   const consoleFlags = peer === undefined ? [] : ["--tls-cert", path("cert.pem"), "--tls-key", path("key.pem")];
-  const console = await startConsole(processes, consoleFlags, variables);
+  const console = await startConsole(processes, consoleFlags, { ...variables, ...heap.variables });
   return {
-    ...{ node, console, pids: { node: node.process.pid ?? 0, console: console.pid } },
+    ...{ node, console, heap, pids: { node: node.process.pid ?? 0, console: console.pid } },
     adminSocket: adminSocket(dataDir) ?? "",
     tls: file &&
       peer && {
