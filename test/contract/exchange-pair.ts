@@ -3,6 +3,7 @@
 import type { JobId, NodeId } from "../../src/base/ids.js";
 import type { Member } from "../../src/cluster/member.js";
 import type { Exchange, ExchangeHandlers, PartialOrigin, PullProgress, PullRequest } from "../../src/ports/exchange.js";
+import type { PartialSource } from "../../src/ports/stored-partial.js";
 
 /** Two nodes of one cluster: `caller` sends requests, and `server` responds at `member`. */
 export interface ExchangePair {
@@ -51,7 +52,7 @@ export const refuseAll: ExchangeHandlers = {
 };
 
 export type PullOutcome =
-  | { readonly kind: "partial"; readonly partial: Uint8Array; readonly origin: PartialOrigin }
+  | { readonly kind: "partial"; readonly partial: PartialSource; readonly origin: PartialOrigin }
   | { readonly kind: "failure"; readonly failure: string; readonly detail: string };
 
 export function pull(
