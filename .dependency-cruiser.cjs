@@ -11,6 +11,7 @@ const LAYERS = [
   ["planner"],
   ["executor"],
   ["tail"],
+  ["keep"],
   ["node"],
   ["client"],
   ["report"],

@@ -84,6 +84,7 @@ const product = {
   fetcher: "src/sources/objects/fetch-thread.ts",
   inspector: "src/sources/catalog/inspector.ts",
   feeds: "src/tail/feed-thread.ts",
+  keeper: "src/keep/keeper-thread.ts",
   relay: "src/engine/code/relay-thread.ts",
   solo: "src/executor/isolation/solo.ts",
 };
@@ -148,6 +149,8 @@ for (const [name, file] of [
   await build({ ...page, entryPoints: { [name]: `src/report/page/${file}` } });
 }
 copyFileSync(join(root, "src/engine/countries/countries.bin"), join(root, "dist/countries.bin"));
+// The package reads its module from the directory of its bundle.
+copyFileSync(join(root, "node_modules/@bokuweb/zstd-wasm/dist/common/zstd.wasm"), join(root, "dist/bin/zstd.wasm"));
 writeLicenses(built.map(({ metafile }) => metafile));
 writeLibraryTypes();
 prepareLmdb();

@@ -16,6 +16,7 @@ export const RARELY_USED = {
   grpc: "@grpc/grpc-js",
   yaml: "yaml",
   zstd: "zstddec/stream",
+  "zstd-codec": "@bokuweb/zstd-wasm",
   xz: "xz-decompress",
   age: "age-encryption",
   sucrase: "sucrase",

@@ -19,6 +19,8 @@ export function unrotatedPath(path: string): string {
 
 export const isRotatedPath = (path: string): boolean => basename(unrotatedPath(path)) !== basename(path);
 
+export const uncompressedPath = (path: string): string => path.replace(COMPRESSION_SUFFIX, "");
+
 export const isCompressedPath = (path: string): boolean => COMPRESSION_SUFFIX.test(path);
 
 /** Matches `0.log.20260302-101010.tmp`, to which the kubelet compresses a rotated log before it renames the result. */

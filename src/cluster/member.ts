@@ -25,6 +25,8 @@ export interface SourceOffer {
   readonly isRemote?: boolean;
   /** True for a journal. Each glob lists files of its own, so two globs can have the same records under different paths. */
   readonly isJournal?: boolean;
+  /** A digest of `--keep-in`, if the source is kept there. Nodes with the same value can stand in for each other. */
+  readonly keptIn?: string;
 }
 
 /** A node's description of itself. A higher incarnation replaces a lower one. */

@@ -14,6 +14,7 @@ import { monotonicMs } from "../runtime/clock.js";
 import { resultMemoryBytes } from "../runtime/memory-size.js";
 import { SpillFile } from "../runtime/spill-file.js";
 import { lowerThreadPriority } from "../runtime/thread-priority.js";
+import { isZstdLoaded, loadZstd } from "../sources/kept/zstd-codec.js";
 import { type HeadTask, helpReadHeads } from "../sources/sampling/file-heads.js";
 import { ChunkLedger } from "./chunk-ledger.js";
 import { bytesOf } from "./chunks.js";
@@ -229,7 +230,11 @@ export function serveThread(port: MessagePort): void {
     port.off("message", begin);
     if (message.yields === true) lowerThreadPriority();
     const handler = new RequestHandler(message, message.replies ?? port);
-    port.on("message", (request: ThreadRequest) => {
+    port.on("message", async (request: ThreadRequest) => {
+      const readsSegments =
+        request.kind === "scan" && request.chunks.some(({ locator }) => locator.frames !== undefined);
+      // The pool sends no other request until this one is answered.
+      if (readsSegments && !isZstdLoaded()) await loadZstd();
       handler.handle(request);
       if (request.kind === "finish-task") port.close();
     });

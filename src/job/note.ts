@@ -24,6 +24,7 @@ export const NOTE_IMPORTANCE = {
   preview: "missing",
   "waiting-for-nodes": "missing",
   "node-skipped": "missing",
+  "kept-until": "missing",
   "node-alone": "missing",
   "source-empty": "missing",
   "source-differs": "missing",

@@ -1,6 +1,7 @@
 /** Builds a running node from its configuration. `stop` closes everything that was opened. */
 
 import { hostname } from "node:os";
+import { digestOf } from "../base/digest.js";
 import type { JobId } from "../base/ids.js";
 import { packageVersion } from "../base/package-root.js";
 import {
@@ -18,6 +19,7 @@ import { openThreadPool } from "../executor/open-thread-pool.js";
 import { SEMANTICS_VERSION } from "../job/manifest.js";
 import { type Note, noteOf } from "../job/note.js";
 import { USER_CODE_REVISIONS } from "../job/revisions.js";
+import { KeptCatalog } from "../keep/kept-catalog.js";
 import { SourcePlanner } from "../planner/planner.js";
 import { OWN_REVISIONS } from "../planner/revisions/own-revisions.js";
 import { watchSharedSources } from "../planner/shared-source-watch.js";
@@ -81,7 +83,7 @@ export interface RunningNode {
   /** Shuts down gracefully. Idempotent. */
   stop(): Promise<void>;
   /** Applies new source settings; other settings need a restart. Throws a {@link ConfigError}. */
-  reload(config: Pick<NodeConfig, "sources" | "followLinks">): void;
+  reload(config: Pick<NodeConfig, "sources" | "followLinks" | "keep">): void;
 }
 
 /**
@@ -145,8 +147,7 @@ async function assemble(
   const executor = openThreadPool(config, log);
   closers.push(() => executor.close());
   const self = await describeSelf(config, opened, bound, executor.threads);
-  const catalog = new NodeCatalog(config.sources, config.followLinks, { clock: processClock, dataDir: config.dataDir });
-  closers.push(() => catalog.close());
+  const { files, catalog } = openCatalogs(config, name, log, closers);
   await warmThreads(executor, config.dataDir);
   const metrics = new NodeMetrics(packageVersion(), () => store.diskUse());
   const discovery = new Seeds(config, log);
@@ -195,11 +196,11 @@ async function assemble(
     return Promise.all([stopDiscovery(), new Promise<void>((resolve) => driver.stop(resolve))]);
   });
   alerts.start();
-  closers.push(() => alerts.stop(), watchSharedSources(driver, catalog, watched, processClock));
+  closers.push(() => alerts.stop(), watchSharedSources(driver, files, watched, processClock));
   const diskUse = (): ReturnType<typeof store.diskUse> => store.diskUse();
   closers.push(startJournal(journal, driver, diskUse));
   const stopping = new AbortController();
-  const tails = { feeds: new NodeFeeds(catalog, config.dataDir, config.zone), trust, stopping: stopping.signal };
+  const tails = { feeds: new NodeFeeds(files, config.dataDir, config.zone), trust, stopping: stopping.signal };
   const clearCache = clearCacheHandler(driver, store, trust, log);
   const served = { node: driver, finder, revocations, clocks, diskUse, tails, alerts, clearCache };
   grpc.serve(served);
@@ -208,7 +209,17 @@ async function assemble(
   metrics.serve(driver, clocks, alerts);
   http.serve(metrics, driver);
   if (config.queue !== undefined) closers.push(startQueue(config.queue, driver, opened, log));
-  return { self, founded: isFounder ? trust : undefined, reload: reloader(config, catalog, driver) };
+  return { self, founded: isFounder ? trust : undefined, reload: reloader(config, files, catalog, driver) };
+}
+
+/** `files` has the declared sources, and `catalog` adds their kept logs. */
+function openCatalogs(config: NodeConfig, node: string, log: Log, closers: (() => unknown)[]) {
+  const { sources, followLinks, dataDir, zone } = config;
+  const files = new NodeCatalog(sources, followLinks, { clock: processClock, dataDir });
+  const catalog = new KeptCatalog(files, { node, zone, dataDir, log });
+  catalog.configure(config.keep);
+  closers.push(() => Promise.all([files.close(), catalog.close()]));
+  return { files, catalog };
 }
 
 /** Returns the other members of this node's previous run, or undefined on its first start. */
@@ -226,12 +237,13 @@ function openSideChannels(options: Omit<NodeAlertsOptions, "clocks">) {
 }
 
 const reloader =
-  (config: NodeConfig, catalog: NodeCatalog, driver: NodeDriver): RunningNode["reload"] =>
-  ({ sources, followLinks }) => {
+  (config: NodeConfig, files: NodeCatalog, catalog: KeptCatalog, driver: NodeDriver): RunningNode["reload"] =>
+  ({ sources, followLinks, keep }) => {
     if (config.ephemeral) refusePrivateSources(sources);
     checkSources(sources);
-    catalog.offer(sources, followLinks);
-    driver.updateDescription({ sources: offersOf(sources) });
+    files.offer(sources, followLinks);
+    catalog.configure(keep);
+    driver.updateDescription({ sources: offersOf({ sources, keep }) });
   };
 
 /** Logs failed dials. A new node that is refused for lack of credentials exits rather than serve only its own logs. */
@@ -328,12 +340,17 @@ const protocolOf = ({ goneAfterMs, partBytes, maxResultBytes, maxJobs, memoryByt
     ...(maxJobs === undefined ? {} : { jobsPerUser: maxJobs }),
   });
 
-const offersOf = (sources: NodeConfig["sources"]): readonly SourceOffer[] =>
+const offersOf = ({
+  sources,
+  keep: { rules, destination },
+}: Pick<NodeConfig, "sources" | "keep">): readonly SourceOffer[] =>
   sources.map((source) => ({
     name: source.name,
     shared: source.shared,
     ...("location" in source && sourceTypeOf(source.location)?.isRemote === true && { isRemote: true }),
     ...("location" in source && source.location.startsWith(JOURNAL) && { isJournal: true }),
+    ...(destination !== undefined &&
+      rules.some((rule) => rule.source === source.name) && { keptIn: digestOf(destination).slice(0, 16) }),
   }));
 
 const describeSelf = async (
@@ -351,7 +368,7 @@ const describeSelf = async (
   })),
   threads,
   zone: config.zone,
-  sources: offersOf(config.sources),
+  sources: offersOf(config),
   protocolVersion: PROTOCOL_VERSION,
   semanticsVersion: SEMANTICS_VERSION,
   revisions: { ...OWN_REVISIONS, ...(config.allowCode && USER_CODE_REVISIONS) },

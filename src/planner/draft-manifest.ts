@@ -1,5 +1,6 @@
 /** Builds the manifest of a new job from the files that the holders described. */
 
+import { compare } from "../base/compare.js";
 import { definedOnly } from "../base/defined-only.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
 import { hasUnlistedKeys, isInferred, reachOf } from "../engine/front/formats.js";
@@ -51,8 +52,11 @@ export function draftManifest(
     request.inputs === undefined
       ? inputs.map(({ from }) => ({ from, files: logs.filter((file) => file.from === from) }))
       : [{ from: "logs", files: logs }],
-    (file) => JSON.stringify(identityOf(file)),
-    (left, right) => compareFiles(identityOf(left), identityOf(right)),
+    // A stand-in has files with the same path from several nodes.
+    (file) => JSON.stringify([identityOf(file), file.description.keptNode]),
+    (left, right) =>
+      compareFiles(identityOf(left), identityOf(right)) ||
+      compare(left.description.keptNode ?? "", right.description.keptNode ?? ""),
   );
   const sizes = found.map(({ description }) => description.scanSize);
   const spanLevel = chooseSpanLevel(sizes, threadsOf(found));
@@ -109,7 +113,7 @@ const identityOf = ({ source, node, description: { path } }: SourceFile): Parame
 
 const seekableFile = ({ source, node, description }: SourceFile): SeekableFile => ({
   ...description,
-  path: [source, node, description.path].join("\0"),
+  path: [source, description.keptNode ?? node, description.path].join("\0"),
   size: description.scanSize,
   isEncoded: description.encoding !== undefined,
 });

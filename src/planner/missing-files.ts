@@ -11,6 +11,7 @@ import { USER_CODE } from "../job/revisions.js";
 import type { PlanJob } from "../ports/planner.js";
 import type { FoundFiles, SourceFile, UnreachableHolder } from "./source-files.js";
 import type { SourceGlob } from "./source-glob.js";
+import { watermarkText } from "./stand-ins.js";
 
 /** A FROM clause and its files. */
 export interface FoundInput extends SourceGlob {
@@ -118,6 +119,7 @@ function missingMessage({ source, found }: FoundInput, unknown: number, allowInc
       (found.files.some(isRemote)
         ? "check that the source's server is running and that the nodes can access it"
         : "make the files readable by the nodes"),
+    found.unreachable.some(({ watermarkMs = 0 }) => watermarkMs > 0) && "pass --until with that time",
     !allowIncomplete && "pass --allow-incomplete",
     absent.length > 0 && `run: ${retireCommandFor(absent)}`,
   ].filter((remedy) => remedy !== false);
@@ -140,7 +142,8 @@ function describeHolder(source: string, holder: UnreachableHolder): readonly str
     if (disagreements !== undefined) return `${name} (${grpc}, version ${release})`;
     const version = why === "version" ? `, semantics version ${semanticsVersion}` : "";
     const ports = blocked.map((port) => `, its ${port.port} port is blocked: ${port.why}`).join("");
-    return `${name} (${grpc}${version}${ports}${files === "" ? "" : `, last seen with ${files}`})`;
+    const kept = holder.watermarkMs ? `, kept up to ${watermarkText(holder.watermarkMs)}` : "";
+    return `${name} (${grpc}${version}${ports}${kept}${files === "" ? "" : `, last seen with ${files}`})`;
   });
 }
 

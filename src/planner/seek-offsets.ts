@@ -12,6 +12,7 @@ export interface SeekableFile extends SeekResult {
   readonly size: number | undefined;
   readonly isEncoded: boolean;
   readonly mtimeMs: number;
+  readonly isKept?: boolean;
 }
 
 /** A timestamp without a zone can differ from the file's modification time by almost this much. */
@@ -22,6 +23,8 @@ const MTIME_PRECISION_MS = 1_000;
 const ROTATION_OVERLAP_MS = 10 * 60_000;
 /** Approximate ratio of decompressed to compressed size. */
 const COMPRESSION_RATIO = 10;
+/** A search for the newest records begins with this many kept logs, because reading the end of each costs a whole frame. */
+const NEWEST_KEPT_FILES = 16;
 /** logrotate appends a number or a date to the name, and then the extension of the compressor. */
 const ROTATED_NAME =
   /^(.*\.[a-z]+|.*[/\0][a-z_-]+|[a-z_-]+)(?:\.(\d{1,4})|-(\d{8}(?:-?\d+)?|\d{4}-\d\d-\d\d))(?:\.(?:gz|zst|xz|bz2))?$/i;
@@ -30,8 +33,11 @@ const ROTATED_NAME =
 export function seekOffsets(files: readonly SeekableFile[], { sinceMs, newestBytes }: Seek): readonly number[] {
   const old = new Set(sinceMs === undefined ? [] : oldArchives(files, sinceMs));
   const newest = newestBytes === undefined ? undefined : new Set(newestArchives(files, newestBytes));
+  const kept = newestBytes === undefined ? [] : files.filter(({ isKept }) => isKept);
+  const oldKept = new Set(kept.sort((left, right) => right.mtimeMs - left.mtimeMs).slice(NEWEST_KEPT_FILES));
   return files.map((file) => {
     const { size = 0, seekOffset = 0 } = file;
+    if (oldKept.has(file)) return size;
     if (file.isEncoded) return old.has(file) || newest?.has(file) === false ? size : 0;
     return Math.max(seekOffset, size - (newestBytes ?? size));
   });

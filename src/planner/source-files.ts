@@ -16,6 +16,7 @@ import type { DescribeRequest, FileDescription, SourceCatalog } from "../ports/s
 import { askHolders } from "./ask-holders.js";
 import type { Describe } from "./ask-remote-holders.js";
 import type { MergedFiles } from "./merge-holders.js";
+import { askStandIns, endsBefore, watermarkNote, watermarksOf } from "./stand-ins.js";
 
 export interface SourceFile {
   readonly source: string;
@@ -48,6 +49,8 @@ export interface UnreachableHolder {
   readonly why: "silent" | "version";
   /** The functions and formats on which they differ from this node. Absent if the semantics version differs. */
   readonly disagreements?: readonly string[];
+  /** Set if a stand-in has described the logs that the holder kept before this time, in Unix milliseconds. */
+  readonly watermarkMs?: number;
 }
 
 export interface CachedFile {
@@ -82,7 +85,7 @@ export function offersOf(view: View, source: string): SourceOffers {
 }
 
 /** Returns a note about the members that `--gone-after` excludes from the result. */
-function goneNotes({ members }: View, source: string): readonly Note[] {
+function goneNotes(members: View["members"], source: string): readonly Note[] {
   const gone = members.filter(
     (member) => member.gone === true && member.sources.some(({ name, shared }) => name === source && !shared),
   );
@@ -134,16 +137,19 @@ export class SourceFinder {
     ];
     const files: SourceFile[] = [];
     const unreachable: UnreachableHolder[] = [];
-    const notes = [...goneNotes(view, source)];
-    const found = (): FoundFiles => ({
-      files: preferExactMatch(glob, files, ({ description }) => description.path),
-      unreachable,
-      holders: listings.length - untriedHolders,
-      notes: notes.sort((left, right) => compare(left.text, right.text)),
-    });
+    const notes: Note[] = [];
+    const present: Member[] = [];
+    const finish = (): void =>
+      this.#addStandIns(
+        view,
+        request,
+        present,
+        { files, unreachable, holders: listings.length - untriedHolders, notes },
+        done,
+      );
     let untriedHolders = 0;
     let waiting = listings.length;
-    if (waiting === 0) done(found());
+    if (waiting === 0) finish();
     for (const { node, holders: offering } of listings) {
       const holders = offering.filter(computes);
       this.#describe(view, node, holders, request, (described) => {
@@ -167,7 +173,14 @@ export class SourceFinder {
         } else {
           if (described.files.length === 0) notes.push(...this.#noteEmpty(source, node, glob, holders));
           notes.push(...described.notes);
-          this.#cacheListing(source, node, glob, described.files);
+          if (node !== null) present.push(...holders);
+          // Which kept logs are listed depends on the time range.
+          this.#cacheListing(
+            source,
+            node,
+            glob,
+            described.files.filter(({ isKept }) => isKept !== true),
+          );
           for (const description of described.files) {
             const reader = described.readers.get(description.path);
             if (reader === undefined) files.push({ source, node, holders, description });
@@ -175,9 +188,55 @@ export class SourceFinder {
           }
         }
         waiting -= 1;
-        if (waiting === 0) done(found());
+        if (waiting === 0) finish();
       });
     }
+  }
+
+  /** Completes the files with those that absent nodes have kept. `present` are the nodes that described private files. */
+  #addStandIns(
+    view: View,
+    request: DescribeRequest,
+    present: readonly Member[],
+    found: FoundFiles,
+    done: (found: FoundFiles) => void,
+  ): void {
+    const { source, glob, extent } = request;
+    const membersThatAre = (why: UnreachableHolder["why"]): readonly Member[] =>
+      found.unreachable.flatMap((holder) => (holder.node !== null && holder.why === why ? holder.members : []));
+    const dead = membersThatAre("silent");
+    askStandIns(
+      { present, dead, alsoRunning: membersThatAre("version") },
+      request,
+      this.#describerFor(view),
+      (answers) => {
+        const watermarks = watermarksOf(answers);
+        const kept = answers.flatMap(({ holder, files }) =>
+          files.flatMap((description) =>
+            description.watermarkMs === undefined ? { source, node: holder.id, holders: [holder], description } : [],
+          ),
+        );
+        const unreachable = found.unreachable.flatMap((holder) => {
+          const watermarkMs = holder.node === null ? undefined : watermarks.get(holder.members[0]?.name ?? "");
+          if (watermarkMs === undefined) return holder;
+          return endsBefore(extent, watermarkMs) ? [] : { ...holder, remembered: undefined, watermarkMs };
+        });
+        const keptNotes = [...watermarks].flatMap(([node, watermarkMs]) => {
+          const isDead = dead.some(({ name }) => name === node);
+          // A node that was gone before the range began is not expected to have lines in it.
+          const isAffected = !endsBefore(extent, watermarkMs) && (isDead || (extent?.sinceMs ?? 0) <= watermarkMs);
+          return isAffected ? watermarkNote(node, source, watermarkMs, isDead) : [];
+        });
+        const skipped = view.members.filter(({ name }) => (watermarks.get(name) ?? -1) < (extent?.sinceMs ?? 0));
+        const notes = [...goneNotes(skipped, source), ...found.notes, ...keptNotes];
+        done({
+          files: preferExactMatch(glob, [...found.files, ...kept], ({ description }) => description.path),
+          unreachable,
+          holders: found.holders,
+          notes: notes.sort((left, right) => compare(left.text, right.text)),
+        });
+      },
+    );
   }
 
   /** Returns the size of a node's private source as last listed, or undefined if it was never listed. */
@@ -237,6 +296,13 @@ export class SourceFinder {
     return [...known].filter(([path]) => matches(path)).map(([path, bytes]) => ({ path, bytes }));
   }
 
+  #describerFor({ self }: View): Describe {
+    return (holder, question, answer) => {
+      if (holder.id === self) this.#catalog.describe(question, answer);
+      else this.#exchange.describe(holder, question, answer);
+    };
+  }
+
   #describe(
     view: View,
     node: NodeId | null,
@@ -244,10 +310,7 @@ export class SourceFinder {
     request: DescribeRequest,
     done: (files: Pick<MergedFiles, "files" | "readers" | "notes"> | "unreachable") => void,
   ): void {
-    const describe: Describe = (holder, question, answer) => {
-      if (holder.id === view.self) this.#catalog.describe(question, answer);
-      else this.#exchange.describe(holder, question, answer);
-    };
+    const describe = this.#describerFor(view);
     const running = holders.filter(isRunning);
     const [only] = running;
     if (node === null) askHolders(view, running, request, describe, this.#clock, done);

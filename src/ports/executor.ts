@@ -26,6 +26,14 @@ export interface Locator {
   readonly within?: ByteWindow;
   /** Set if `path` is a URL: the version that must be read, and its size. */
   readonly object?: { readonly version: string; readonly size: number };
+  /** Set for a kept log, whose `path` only identifies the locator. */
+  readonly frames?: FrameTable;
+}
+
+/** The zstd frames that have the text of a kept log. See `frame-reader.ts` for the rows. */
+export interface FrameTable {
+  readonly segments: readonly Locator[];
+  readonly rows: readonly number[];
 }
 
 /** A byte range of a file. The scan reads the records that start in it. */

@@ -4,7 +4,7 @@ import type { Digest } from "../base/ids.js";
 import type { Extent } from "../job/extent.js";
 import type { Encoding, ManifestFile } from "../job/manifest.js";
 import type { Submitter } from "../job/submitter.js";
-import type { Locator } from "./executor.js";
+import type { Locator, ScanRange } from "./executor.js";
 
 /** The current state of a file on its holder. See `ManifestFile` for the sizes. */
 export interface FileDescription {
@@ -45,6 +45,12 @@ export interface FileDescription {
    * complete.
    */
   readonly note?: string;
+  /** Whether the text is read from segments. */
+  readonly isKept?: boolean;
+  /** In the response of a stand-in, the name of the node that kept the file. */
+  readonly keptNode?: string;
+  /** Marks an entry that is not a file. The logs of `keptNode` are kept up to this time, in Unix milliseconds. */
+  readonly watermarkMs?: number;
 }
 
 /**
@@ -54,6 +60,10 @@ export interface FileDescription {
 export interface OpenedFile {
   readonly locator: Locator;
   readonly encoding?: Encoding;
+  /** If set, only these ranges of the file are scanned. A record may extend to the `scanSize` of its range. */
+  readonly parts?: readonly Pick<ScanRange, "start" | "end" | "scanSize">[];
+  /** The values of `_node` and `_zone`, if another node kept the file. */
+  readonly origin?: { readonly node: string; readonly zone: string | undefined };
 }
 
 /**
@@ -81,6 +91,11 @@ export interface DescribeRequest {
   readonly samplesKeys?: boolean;
   /** Absent under the same conditions as in `JobRequest`. */
   readonly submitter?: Submitter;
+  /**
+   * Asks for the logs that other nodes have kept, instead of the holder's own. Both lists have names of nodes: those that
+   * describe their own logs, and those that should but cannot.
+   */
+  readonly standIn?: { readonly present: readonly string[]; readonly dead: readonly string[] };
 }
 
 export interface SourceCatalog {

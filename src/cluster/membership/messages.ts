@@ -206,4 +206,5 @@ const isOffer = (value: unknown): boolean =>
   typeof value.shared === "boolean" &&
   isOptionalFlag(value.isUnlike) &&
   isOptionalFlag(value.isRemote) &&
-  isOptionalFlag(value.isJournal);
+  isOptionalFlag(value.isJournal) &&
+  (value.keptIn === undefined || isText(value.keptIn));

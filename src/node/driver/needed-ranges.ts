@@ -5,6 +5,7 @@ import { intersect, matchingRanges } from "../../engine/plan-ranges.js";
 import { type Manifest, seekOffsetOf } from "../../job/manifest.js";
 import { NO_COUNTERS } from "../../job/result.js";
 import type { ScanRange } from "../../ports/executor.js";
+import type { FileParts } from "./vertex-files.js";
 import type { Remaining } from "./zone-maps.js";
 
 /**
@@ -24,6 +25,24 @@ export function neededRanges(manifest: Manifest, map: MapPlan, all: readonly Sca
     return intersect(matching, [{ start, end: range.end }]).map((part) => ({ ...range, ...part }));
   });
   return { ranges, passedOver: { counters: NO_COUNTERS, coverageBytes: bytesIn(all) - bytesIn(ranges) } };
+}
+
+/** Leaves out the parts of kept logs that have expired, or that planning has ruled out. */
+export function withinParts(remaining: Remaining, parts: FileParts): Remaining {
+  if (parts.size === 0) return remaining;
+  const ranges = remaining.ranges.flatMap(
+    (range) =>
+      parts
+        .get(range.fileIndex)
+        ?.flatMap(({ scanSize, ...part }) =>
+          intersect([part], [range]).map((own) => ({ ...range, ...own, scanSize })),
+        ) ?? range,
+  );
+  const { counters = NO_COUNTERS, coverageBytes = 0 } = remaining.passedOver ?? {};
+  return {
+    ranges,
+    passedOver: { counters, coverageBytes: coverageBytes + bytesIn(remaining.ranges) - bytesIn(ranges) },
+  };
 }
 
 export const bytesIn = (ranges: readonly ScanRange[]): number =>

@@ -13,6 +13,9 @@ export interface FileProblem {
   readonly detail: string;
 }
 
+/** `OpenedFile.parts` by file index, for the files that have them. */
+export type FileParts = ReadonlyMap<number, NonNullable<OpenedFile["parts"]>>;
+
 /** A byte range of a manifest file. */
 type FileRange = Pick<ScanRange, "fileIndex" | "start" | "end">;
 /** `index` is the range's position among those of the vertex. */
@@ -29,16 +32,22 @@ export class VertexFiles {
   }
 
   /** Resolves the ranges to scan. Calls `done` once, with the ranges or the first problem. */
-  open(manifest: Manifest, vertex: Vertex, done: (opened: readonly ScanRange[] | FileProblem) => void): void {
+  open(
+    manifest: Manifest,
+    vertex: Vertex,
+    done: (opened: readonly ScanRange[] | FileProblem, parts: FileParts) => void,
+  ): void {
     const ranges: ScanRange[] = [];
+    const parts = new Map<number, NonNullable<OpenedFile["parts"]>>();
     const take: Take = (opened, file, { fileIndex, start, end }, index) => {
-      const { format, scanSize, node, zone } = file;
-      const nodeName = node === null ? null : this.#localName;
-      const { locator, encoding } = opened;
+      const { format, scanSize, node } = file;
+      const { locator, encoding, origin } = opened;
+      const { node: nodeName, zone } = origin ?? { node: node === null ? null : this.#localName, zone: file.zone };
+      if (opened.parts !== undefined) parts.set(fileIndex, opened.parts);
       const range = { locator, format, scanSize, fileName: fileName(file), nodeName, start, end, fileIndex };
       ranges[index] = { ...range, ...(encoding && { encoding }), ...(zone !== undefined && { nodeZone: zone }) };
     };
-    this.check(manifest, vertex, (problem) => done(problem ?? ranges), take);
+    this.check(manifest, vertex, (problem) => done(problem ?? ranges, parts), take);
   }
 
   /** Verifies the files without collecting their ranges. */

@@ -8,7 +8,7 @@ import type { ScanRange, ScanTask } from "../../ports/executor.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
 import { FileCheckSchedule } from "./file-check-schedule.js";
 import type { JobPlans } from "./job-plans.js";
-import { bytesIn, neededRanges } from "./needed-ranges.js";
+import { bytesIn, neededRanges, withinParts } from "./needed-ranges.js";
 import { VertexFiles } from "./vertex-files.js";
 import type { VertexRun } from "./vertex-run.js";
 import { failureOfError } from "./vertex-run.js";
@@ -38,7 +38,7 @@ export class VertexScanner {
 
   /** Ends `run` with the partial of the vertex, or with a failure. */
   scan(run: VertexRun, key: VertexKey, manifest: Manifest, vertex: Vertex): void {
-    this.#files.open(manifest, vertex, (opened) => {
+    this.#files.open(manifest, vertex, (opened, parts) => {
       if (run.isOver) return;
       if ("failure" in opened) {
         run.fail(opened.failure, opened.detail);
@@ -48,8 +48,8 @@ export class VertexScanner {
       const count = this.#scanCounter();
       const checks = new FileCheckSchedule(this.#ports.clock);
       const all = { ranges: opened, passedOver: undefined };
-      const { ranges, passedOver } =
-        neededRanges(manifest, map, opened) ?? this.#zoneMaps?.prune(manifest, map, vertex, opened) ?? all;
+      const needed = neededRanges(manifest, map, opened) ?? this.#zoneMaps?.prune(manifest, map, vertex, opened) ?? all;
+      const { ranges, passedOver } = withinParts(needed, parts);
       // With many files the ranges are large, so the callbacks must not capture them.
       const scannedBytes = bytesIn(ranges);
       const name = onlyFileOf(opened);

@@ -7,11 +7,13 @@ import { isHost, isHostPort } from "../../base/host-port.js";
 import { nearestName } from "../../engine/front/display.js";
 import { timeZoneNamed } from "../../engine/front/time.js";
 import type { Submitter } from "../../job/submitter.js";
+import { KEEP_RULE_HINT, type KeepSettings, parseKeepRule } from "../../keep/keep-settings.js";
 import type { LogFormat, LogLevel } from "../../ports/log.js";
 import { MEMORY_SIZE_HINT, parseMemorySize } from "../../runtime/memory-size.js";
 import type { DeclaredSource } from "../../sources/catalog/node-catalog.js";
 import { sourceTypeOf } from "../../sources/catalog/source-types.js";
 import { defaultDataDir } from "./default-data-dir.js";
+import { keepSettingsOf, problemWithDestination, problemWithKeeping, segmentDirectories } from "./keeping.js";
 import { NODE_SETTINGS, SETTING_NAMES, type Setting, type SettingName, type SettingType } from "./node-settings.js";
 import { PART_SIZE_HINT, parsePartSize } from "./part-size.js";
 import { parseResultCap, RESULT_CAP_HINT } from "./result-cap.js";
@@ -41,6 +43,7 @@ export interface NodeConfig {
   readonly ageIdentity: string | undefined;
   readonly sources: readonly DeclaredSource[];
   readonly followLinks: readonly string[];
+  readonly keep: KeepSettings;
   readonly allowCode: boolean;
   readonly cacheBytes: number | undefined;
   readonly zone: string;
@@ -134,11 +137,16 @@ export function parseNodeConfig(sources: readonly SettingSource[]): NodeConfig {
   const maxJobs = first("max-jobs");
   const ephemeral = first("ephemeral") === "true";
   const keyPaths = KEY_SETTINGS.flatMap(given).flatMap(absolutePathsOf);
+  const dataDir = resolve(first("data-dir") ?? defaultDataDir());
+  const keep = keepSettingsOf(given);
+  const keptPaths = segmentDirectories(keep, dataDir).flatMap(absolutePathsOf);
   const sourceDirectories = withLogZones(
-    declaredSources(given("logs"), given("shared-logs"), [...given("exclude"), ...keyPaths]),
+    declaredSources(given("logs"), given("shared-logs"), [...given("exclude"), ...keyPaths, ...keptPaths]),
     given("log-tz"),
   );
   if (ephemeral) refusePrivateSources(sourceDirectories);
+  const keepProblem = problemWithKeeping(keep, sourceDirectories, dataDir);
+  if (keepProblem !== undefined) throw new ConfigError("bad-value", keepProblem);
   return Object.freeze({
     listen: first("listen"),
     grpc: first("grpc"),
@@ -150,12 +158,13 @@ export function parseNodeConfig(sources: readonly SettingSource[]): NodeConfig {
     consulService: first("consul-service") ?? "logmr",
     consulTokenFile: first("consul-token-file"),
     name: first("name"),
-    dataDir: resolve(first("data-dir") ?? defaultDataDir()),
+    dataDir,
     encryptionKeyFile: first("encryption-key-file"),
     oldEncryptionKeyFile: first("old-encryption-key-file"),
     ageIdentity: first("age-identity"),
     sources: sourceDirectories,
     followLinks: given("follow-links").map((directory) => resolve(directory)),
+    keep,
     allowCode: first("allow-code") === "true",
     cacheBytes: cache === undefined ? undefined : parseMemorySize(cache),
     zone: first("zone") ?? "",
@@ -277,6 +286,12 @@ function problemWith(type: SettingType, text: string, choices: readonly string[]
       return timeZoneNamed(namedZone(text).zone) === undefined || namedZone(text).name === ""
         ? "expected NAME=ZONE, such as web=Europe/Berlin, web=+02:00 or web=local"
         : undefined;
+    case "keep-rule":
+      return parseKeepRule(text) === undefined ? KEEP_RULE_HINT : undefined;
+    case "destination":
+      return problemWithDestination(text);
+    case "percent":
+      return /^\d{1,2}%?$/.test(text) ? undefined : "expected a percentage from 0 to 99, such as 10%";
     case "text":
     case "directory":
       return text === "" ? "expected a non-empty value" : undefined;

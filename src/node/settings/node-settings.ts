@@ -20,6 +20,9 @@ export type SettingType =
   | "switch"
   | "choice"
   | "source-zone"
+  | "keep-rule"
+  | "destination"
+  | "percent"
   | "source";
 
 export interface Setting {
@@ -122,6 +125,18 @@ export const NODE_SETTINGS = {
     "DIR",
     "also follow symlinks that point into DIR, such as /var/log/pods (default: only into source directories)",
   ),
+  keep: repeated(
+    "keep-rule",
+    "NAME=AGE[:SIZE]",
+    "copy the source's logs into segments and keep them for AGE, such as web=30d (default SIZE: 2GiB, or no limit in a bucket)",
+  ),
+  "keep-in": setting(
+    "destination",
+    "DIR",
+    "store the segments in DIR or s3://BUCKET/PREFIX, where other nodes read them if this one dies (default: in --data-dir)",
+  ),
+  "keep-delay": setting("duration", "TIME", "store new lines at least this often (default: 10s)"),
+  "keep-min-free": setting("percent", "PERCENT", "pause keeping while less of the disk is free (default: 20%)"),
   "allow-code": setting("switch", "", "run the map and reduce functions of logmr run, for users with the role code"),
   "cache-size": setting("size", "SIZE", "limit the size of the query cache in --data-dir (default: 16GiB)"),
   zone: setting(

@@ -68,7 +68,7 @@ export class ConfinedDirectory {
     const start = directory === "" ? this.#root : this.#resolve(directory.slice(0, -1));
     if (typeof start !== "string") return failed(start);
     const walk = await walkFiles(start, below, (link) => typeof this.#resolve(directory + link) === "string");
-    const isIncluded = (path: string): boolean => !this.#excludes(directory + path);
+    const isIncluded = (path: string): boolean => !this.excludes(directory + path);
     const paths = walk.paths.filter(isIncluded).map((path) => directory + path);
     if (paths.length > MAX_FILES) {
       return failed(unreadable(glob, `matches ${paths.length} files; the limit is ${MAX_FILES}`));
@@ -89,7 +89,7 @@ export class ConfinedDirectory {
   namesIn(directory: string): readonly string[] {
     const resolved = directory === "." ? this.#root : this.#resolve(directory);
     const names = typeof resolved === "string" ? readdirSync(resolved) : [];
-    return names.filter((name) => !this.#excludes(join(directory, name)));
+    return names.filter((name) => !this.excludes(join(directory, name)));
   }
 
   /** False for a root that is missing or empty, as when its file system is not mounted yet. */
@@ -139,7 +139,7 @@ export class ConfinedDirectory {
 
   /** Resolves symlinks and checks where they lead. Returns undefined if the path does not exist. */
   #resolve(path: string): string | InputError | undefined {
-    if (!isRelative(path) || this.#excludes(path)) return undefined;
+    if (!isRelative(path) || this.excludes(path)) return undefined;
     try {
       const resolved = realpathSync(join(this.#root, path));
       if (this.#isExcluded(resolved)) return skipped(path, "to an excluded path");
@@ -152,7 +152,8 @@ export class ConfinedDirectory {
     }
   }
 
-  #excludes(path: string): boolean {
+  /** Whether a path within the source is excluded. */
+  excludes(path: string): boolean {
     return (
       this.#excluded.length > 0 && [this.#root, this.#declaredRoot].some((root) => this.#isExcluded(join(root, path)))
     );

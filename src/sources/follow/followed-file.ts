@@ -30,6 +30,8 @@ export interface FilePosition {
   readonly lastCrc32: number;
   /** The file is not read, because it is compressed, is not text, or was rotated before following began. */
   readonly isIgnored: boolean;
+  /** A name that the caller has given to the text. Unlike `id`, it passes to the file that replaces this one. */
+  readonly stream?: string;
 }
 
 /** Lines of a file may be missing. `message` is a sentence that names the file. */

@@ -19,8 +19,10 @@ export class FollowedFiles implements Iterable<FollowedFile> {
   readonly #open = new Set<FollowedFile>();
   #removed: number[] = [];
   #lastId = 0;
+  readonly #maxOpenFiles: number;
 
-  constructor(positions: readonly FilePosition[]) {
+  constructor(positions: readonly FilePosition[], maxOpenFiles = MAX_OPEN_FILES) {
+    this.#maxOpenFiles = maxOpenFiles;
     for (const position of positions) {
       this.#files.set(new FollowedFile(position), position);
       this.#lastId = Math.max(this.#lastId, position.id);
@@ -56,7 +58,7 @@ export class FollowedFiles implements Iterable<FollowedFile> {
       return;
     }
     for (const other of this.#open) {
-      if (this.#open.size < MAX_OPEN_FILES) break;
+      if (this.#open.size < this.#maxOpenFiles) break;
       if (other.missing !== undefined) continue;
       other.close();
       this.#open.delete(other);

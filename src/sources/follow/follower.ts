@@ -21,8 +21,12 @@ export interface FollowerStart {
   readonly positions?: readonly FilePosition[] | undefined;
   /** How long ago following began, if it did not begin now. */
   readonly ageMs?: number | undefined;
-  /** Where the unread part of a compressed file is stored while it is read. */
-  readonly temporaryDirectory: string;
+  /**
+   * Where the unread part of a compressed file is stored while it is read. Without it, a compressed file replaces its
+   * original as an ignored file, which the caller can read by itself.
+   */
+  readonly temporaryDirectory: string | undefined;
+  readonly maxOpenFiles?: number;
 }
 
 /** A removed file stays open until it has been idle this long, because its writer may not have reopened the log yet. */
@@ -44,10 +48,10 @@ export class Follower {
   /** The current problems by message, with the time when each appeared, or `reported`. */
   #problems = new Map<string, number | "reported">();
 
-  constructor(place: LogPlace, { positions, ageMs, temporaryDirectory }: FollowerStart) {
+  constructor(place: LogPlace, { positions, ageMs, temporaryDirectory, maxOpenFiles }: FollowerStart) {
     const startedAtMs = Date.now() - (ageMs ?? 0);
     this.#place = place;
-    this.#files = new FollowedFiles(positions ?? []);
+    this.#files = new FollowedFiles(positions ?? [], maxOpenFiles);
     this.#isFirstPoll = positions === undefined;
     this.#newFiles = new NewFiles({
       ...{ place, files: this.#files, temporaryDirectory },

@@ -23,7 +23,7 @@ export interface FollowerParts {
   readonly files: FollowedFiles;
   /** When following began, in milliseconds since the epoch. Undefined during the poll with which it begins. */
   readonly startedAtMs: () => number | undefined;
-  readonly temporaryDirectory: string;
+  readonly temporaryDirectory: string | undefined;
   /** Returns undefined if the file cannot be opened or has been rotated since it was listed. */
   open(file: ListedFile): FileText | undefined;
   onGap(gap: FileGap): void;
@@ -146,8 +146,11 @@ export class NewFiles {
       if (failure !== undefined) throw failure.problem;
       const head =
         isFirst && isOld ? undefined : (await readPrefix(text.decompressed(compression), CHECKED_BYTES)).bytes;
-      const spool = (offset: number): Promise<FileText> =>
-        spoolText(text.decompressed(compression), offset - MAX_LINE_BYTES, this.#follower.temporaryDirectory);
+      const directory = this.#follower.temporaryDirectory;
+      const spool =
+        directory === undefined
+          ? undefined
+          : (offset: number) => spoolText(text.decompressed(compression), offset - MAX_LINE_BYTES, directory);
       const files = head === undefined || head.length === 0 ? [] : [...this.#follower.files];
       for (const file of files.filter((one) => head !== undefined && one.hasHead(head) && mayContinue(one, entry))) {
         const outcome = await this.#compareWithOriginal(file, spool);
@@ -157,7 +160,7 @@ export class NewFiles {
         return outcome === "read";
       }
       if (relation === "nearby") return false;
-      if (isOld || head === undefined || head.length === 0 || isTar(head)) {
+      if (isOld || spool === undefined || head === undefined || head.length === 0 || isTar(head)) {
         this.#add(entry, text, { offset: 0, isIgnored: true }).isPrior = isOld;
         return true;
       }
@@ -180,10 +183,10 @@ export class NewFiles {
   /** Compares an archive with a file that starts alike. If the archive has unread lines of it, the file continues there. */
   async #compareWithOriginal(
     file: FollowedFile,
-    spool: (offset: number) => Promise<FileText>,
+    spool: ((offset: number) => Promise<FileText>) | undefined,
   ): Promise<"read" | "reading" | "different"> {
     if (!file.isLost) return "reading";
-    if (file.position.isIgnored || (file.isFinal && file.unreadBytes === 0)) return "read";
+    if (spool === undefined || file.position.isIgnored || (file.isFinal && file.unreadBytes === 0)) return "read";
     const text = await spool(file.position.offset);
     const fit = file.fitOf(text);
     if (fit === "continues") {
@@ -222,6 +225,8 @@ export class NewFiles {
   #replace(file: FollowedFile, entry: ListedFile, text: FileText, start: Start): void {
     this.#follower.files.delete(file);
     const successor = this.#add(entry, text, start, file.position.log);
+    const { stream } = file.position;
+    if (stream !== undefined) successor.position = { ...successor.position, stream };
     successor.isPrior = file.isPrior;
     if (isCopyOf(file, entry)) successor.copiedBytes = successor.state?.size;
   }

@@ -8,6 +8,12 @@ import { bareHost, proxyFor } from "./proxy.js";
 export type Response = http.IncomingMessage;
 export type Headers = Readonly<Record<string, string>>;
 
+/** Turns a request into one that changes an object. */
+export interface Write {
+  readonly method: "PUT" | "DELETE";
+  readonly body?: Uint8Array;
+}
+
 /** A connection that is silent for this long is dropped. */
 const IDLE_TIMEOUT_MS = 20_000;
 /** Only the start of an error page is read. */
@@ -57,14 +63,20 @@ async function routeOf(
 }
 
 /** `path` is sent as it is. Resolves when the headers arrive; the caller must read or destroy the body. Throws a {@link FetchError}. */
-export async function httpGet(origin: URL, path: string, headers: Headers, signal?: AbortSignal): Promise<Response> {
+export async function httpGet(
+  origin: URL,
+  path: string,
+  headers: Headers,
+  signal?: AbortSignal,
+  write?: Write,
+): Promise<Response> {
   const proxy = proxyFor(origin, process.env);
   const route = await routeOf(origin, path, headers, proxy);
   const client = await clientFor(route.protocol ?? "");
   const server = proxy === undefined ? origin.host : `${origin.host} through the proxy ${proxy.host}`;
   return await new Promise((resolve, reject) => {
     let response: Response | undefined;
-    const request = client.get({ ...route, signal }, (received) => {
+    const request = client.request({ ...route, signal, method: write?.method ?? "GET" }, (received) => {
       response = received;
       resolve(received);
     });
@@ -78,6 +90,7 @@ export async function httpGet(origin: URL, path: string, headers: Headers, signa
     request.once("socket", () => clearTimeout(tunnelTimer));
     request.on("timeout", timeOut);
     request.on("error", (error) => reject(networkError(error, `the request to ${server} failed`)));
+    request.end(write?.body);
   });
 }
 

@@ -170,7 +170,28 @@ function unmatchedDirectory(directory: string, key: string, glob: Glob): string 
 /** `archiveClass` is the storage class of an object that is archived and not restored. */
 type Entry = readonly [key: string, object: ListedObject, archiveClass: string | undefined];
 
+/** Returns the names of the prefixes directly below `directory`, which is empty or ends in a slash. Throws a {@link FetchError}. */
+export async function listDirectories(bucket: string, directory: string): Promise<readonly string[]> {
+  const names = new Set<string>();
+  const tokens = new Set<string>();
+  for (let next: Readonly<Record<string, string>> = {}; ; ) {
+    const { prefixes, token } = await fetchPage(bucket, {
+      "list-type": "2",
+      prefix: directory,
+      delimiter: "/",
+      ...next,
+    });
+    for (const prefix of prefixes) names.add(prefix.slice(directory.length, -1));
+    if (token === undefined) return [...names];
+    if (tokens.has(token)) throw new FetchError("refused", "the server repeats a page of the listing");
+    tokens.add(token);
+    next = { "continuation-token": token };
+  }
+}
+
 interface Page {
+  /** The common prefixes, if the query has a delimiter. */
+  readonly prefixes: readonly string[];
   /** By key, in the server's order. */
   readonly entries: readonly Entry[];
   /** Continues the listing. Undefined on the last page. */
@@ -189,7 +210,11 @@ const fetchPage = (bucket: string, query: Readonly<Record<string, string>>): Pro
     const token = textOf(xml, "IsTruncated") === "true" ? textOf(xml, "NextContinuationToken") : undefined;
     if (token === "") throw new FetchError("refused", "the server does not support ListObjectsV2");
     const entries = xml.split("<Contents>").slice(1);
-    return { entries: entries.map((entry) => entryOf(bucket, entry)), token };
+    const prefixes = xml
+      .split("<CommonPrefixes>")
+      .slice(1)
+      .map((entry) => textOf(entry, "Prefix"));
+    return { entries: entries.map((entry) => entryOf(bucket, entry)), prefixes, token };
   });
 
 function entryOf(bucket: string, xml: string): Entry {

@@ -2,7 +2,7 @@
 
 import aws4 from "aws4";
 import { awsCredentials, type Credentials } from "./aws-credentials.js";
-import { type Headers, httpGet, isSuccess, type Response, readFailure, statusError } from "./http-get.js";
+import { type Headers, httpGet, isSuccess, type Response, readFailure, statusError, type Write } from "./http-get.js";
 import { loadS3Settings, type S3Settings } from "./s3-settings.js";
 
 export interface S3Request {
@@ -14,6 +14,8 @@ export interface S3Request {
   /** Headers that a gateway may rewrite, which would invalidate the signature. */
   readonly unsignedHeaders?: Headers;
   readonly signal?: AbortSignal | undefined;
+  /** With a body, `headers` must have its `x-amz-content-sha256`. */
+  readonly write?: Write;
 }
 
 let settings: S3Settings | undefined;
@@ -37,20 +39,31 @@ const ADVICE: Readonly<Record<string, string>> = {
 
 /** Returns a successful response. Throws a FetchError. */
 export async function s3Get(request: S3Request): Promise<Response> {
-  const { bucket, headers = {}, signal } = request;
+  const { bucket, headers = {}, signal, write } = request;
   settings ??= await loadS3Settings(process.env);
   let credentials = await awsCredentials();
   for (let corrections = 0; ; corrections += 1) {
     const region = regions.get(bucket) ?? settings.region;
     const { origin, path } = addressOf(request, { ...settings, region });
     const { keys } = credentials;
-    const unsigned = { service: "s3", region, host: origin.host, path, headers: { ...headers, ...EMPTY_BODY } };
+    const unsigned = {
+      service: "s3",
+      region,
+      host: origin.host,
+      path,
+      method: write?.method ?? "GET",
+      headers: { ...EMPTY_BODY, ...headers },
+    };
     const signed = keys === undefined ? headers : (aws4.sign(unsigned, keys).headers as Headers);
-    const response = await httpGet(origin, path, { ...signed, ...request.unsignedHeaders }, signal);
+    const response = await httpGet(origin, path, { ...signed, ...request.unsignedHeaders }, signal, write);
     const { statusCode: status = 0 } = response;
     if (isSuccess(response)) return response;
     const { code, region: named = region } = await readFailure(response);
-    const error = statusError(origin, response, code, adviceOn(status, code, credentials));
+    const isWriteDenied = write !== undefined && code === "AccessDenied" && keys !== undefined;
+    const advice = isWriteDenied
+      ? "The credentials need s3:PutObject and s3:DeleteObject"
+      : adviceOn(status, code, credentials);
+    const error = statusError(origin, response, code, advice);
     if (corrections === MAX_CORRECTIONS) throw error;
     const actual = String(response.headers["x-amz-bucket-region"] ?? named);
     if (actual !== region && /^[a-z0-9-]+$/.test(actual)) regions.set(bucket, actual);

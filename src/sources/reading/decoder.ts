@@ -7,13 +7,15 @@ import { closeSync, fstatSync, openSync } from "node:fs";
 import { parentPort } from "node:worker_threads";
 import { compileKernels, Inflater, Kernels } from "../../engine/front/bytes.js";
 import type { Encoding } from "../../job/manifest.js";
-import type { ByteWindow } from "../../ports/executor.js";
+import type { ByteWindow, FrameTable } from "../../ports/executor.js";
 import { contentReader } from "../../runtime/private-file.js";
 import { decodedText } from "../decoding/decoded-text.js";
 import { DecodingError, serializeError } from "../decoding/decoding-error.js";
 import { ExpansionGuard } from "../decoding/expansion-guard.js";
 import { type Parts, partsFrom } from "../decoding/parts.js";
 import type { ReadAt } from "../files/read-at.js";
+import { FrameReader } from "../kept/frame-reader.js";
+import { loadZstd } from "../kept/zstd-codec.js";
 import { isBeingWritten } from "../model/quiet-time.js";
 import { FetchError } from "../objects/fetch-error.js";
 import { ObjectReader, type Piece } from "../objects/object-reader.js";
@@ -29,6 +31,8 @@ export interface DecoderStart {
   readonly within?: ByteWindow | undefined;
   /** Limit on the window of a decompressor, in bytes. */
   readonly memoryBytes?: number | undefined;
+  /** Set for a kept log. */
+  readonly frames?: FrameTable | undefined;
   /** Set if `path` is a URL. */
   readonly remote?: { readonly object: RemoteObject; readonly known: readonly Piece[] } | undefined;
 }
@@ -51,6 +55,7 @@ async function decode(start: DecoderStart): Promise<void> {
   const writer = new RingWriter(start.ring);
   let input: Input | undefined;
   try {
+    if (start.frames !== undefined) await loadZstd();
     input = openInput(start);
     if (start.encoding === "gzip") inflate(input.read, start, writer);
     else await decodeAny(input, start, writer);
@@ -69,7 +74,8 @@ interface Input {
   close(): void;
 }
 
-function openInput({ path, within, remote }: DecoderStart): Input {
+function openInput({ path, within, remote, frames }: DecoderStart): Input {
+  if (frames !== undefined) return new FrameReader({ frames }, path);
   if (remote !== undefined) return new ObjectReader(remote.object, remote.known);
   const descriptor = openSync(path, "r");
   return { read: contentReader(descriptor, within?.key), descriptor, close: () => closeSync(descriptor) };

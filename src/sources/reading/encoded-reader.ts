@@ -86,11 +86,11 @@ export class EncodedReader implements ByteReader {
 
   /** `name` appears in errors. */
   constructor({ locator, encoding }: EncodedFile, name = locator.path, memoryBytes?: number) {
-    const { path, within } = locator;
+    const { path, within, frames } = locator;
     const remote = remoteStart(locator, name);
     this.#decoder = takeDecoder();
     const { ring, worker } = this.#decoder;
-    const start: DecoderStart = { path, encoding, ring, within, memoryBytes, remote };
+    const start: DecoderStart = { path, encoding, ring, within, memoryBytes, remote, frames };
     this.#name = name;
     this.#mayRunProgram = stepsOf(encoding).some((step) => step === "xz" || step === "bzip2");
     this.#ring = new RingReader(ring, encoding === "gzip");

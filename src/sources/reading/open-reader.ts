@@ -7,6 +7,7 @@ import type { ByteWindow, Locator, ScanRange } from "../../ports/executor.js";
 import type { OpenedFile } from "../../ports/source-catalog.js";
 import { FileReader } from "../files/file-reader.js";
 import type { ReadAt } from "../files/read-at.js";
+import { FrameReader } from "../kept/frame-reader.js";
 import type { InputFile } from "../model/source.js";
 import { openObject } from "../objects/object-reader.js";
 import type { RemoteObject } from "../objects/object-url.js";
@@ -38,6 +39,7 @@ const KINDS: Readonly<Record<string, LocatorKind>> = {
     isOneShot: false,
   },
   object: { open: (target) => decoded(target, () => openObject(target.locator, target.fileName)), isOneShot: false },
+  kept: { open: (target) => decoded(target, () => new FrameReader(target.locator, target.fileName)), isOneShot: false },
   stdin: { open: () => openStdin(0), isOneShot: true },
 };
 

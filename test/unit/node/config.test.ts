@@ -90,12 +90,16 @@ describe("a node's configuration", () => {
           "result-cap": "1GiB",
           switch: "true",
           duration: "90s",
+          "keep-rule": "logs=30d:1GiB",
+          destination: "s3://bucket/logs/",
+          percent: "10%",
           source: `${name}=/logs`,
           choice: (NODE_SETTINGS[name] as Setting).choices?.at(-1),
         };
         return [`LOGMR_${name.toUpperCase().replaceAll("-", "_")}`, samples[NODE_SETTINGS[name].type]];
       }),
     );
+    const excluded = ["/d/*", ...Array(3).fill(resolve("text")), "/d/kept", "/d/kept-footers"];
     expect(parseNodeConfig([flags({ ephemeral: false }), environmentSettings(variables)])).toEqual({
       listen: "10.0.0.1:7",
       grpc: "10.0.0.1:7",
@@ -114,12 +118,12 @@ describe("a node's configuration", () => {
       oldEncryptionKeyFile: "text",
       ageIdentity: "text",
       sources: [
-        { name: "logs", directory: "/logs", shared: false, excluded: ["/d/*", ...Array(3).fill(resolve("text"))] },
+        { name: "logs", directory: "/logs", shared: false, excluded },
         {
           name: "shared-logs",
           directory: "/logs",
           shared: true,
-          excluded: ["/d/*", ...Array(3).fill(resolve("text"))],
+          excluded,
         },
       ],
       memoryBytes: 512_000_000,
@@ -139,6 +143,12 @@ describe("a node's configuration", () => {
       backWithinMs: 90_000,
       cacheBytes: 512_000_000,
       followLinks: ["/d"],
+      keep: {
+        rules: [{ source: "logs", ageMs: 30 * 86_400_000, maxBytes: 2 ** 30 }],
+        destination: "s3://bucket/logs",
+        delayMs: 90_000,
+        minFreeShare: 0.1,
+      },
       allowCode: true,
       goneAfterMs: 90_000,
       newIdentity: true,
@@ -167,6 +177,14 @@ describe("a node's configuration", () => {
     [{ grpc: "::1:7401" }, /HOST:PORT/],
     [{ join: ["a:1", "b"] }, /^--join is "b"; expected HOST:PORT/],
     [{ exclude: "btmp" }, /^--exclude is "btmp"; expected an absolute path/],
+    [{ logs: "web=/a", keep: "web" }, /^--keep is "web"; expected NAME=AGE or NAME=AGE:SIZE/],
+    [{ logs: "web=/a", keep: "web=3M" }, /expected NAME=AGE/],
+    [{ logs: "web=/a", keep: "web=3d:200" }, /a size of 1MiB or more/],
+    [{ logs: "web=/a", keep: "wbe=3d" }, /"wbe", which logs does not declare/],
+    [{ logs: "web=/a", keep: ["web=3d", "web=4d"] }, /twice/],
+    [{ "shared-logs": "web=/a", keep: "web=3d" }, /every node would keep a copy/],
+    [{ logs: "web=/a/b", keep: "web=3d", "keep-in": "/a" }, /contains the source "web"/],
+    [{ "keep-in": "https://example.com/logs" }, /expected a directory or s3:/],
     [{ memory: "1MB" }, /a size of 64MiB or more, such as 512MB/],
     [{ "part-size": "100" }, /a size from 1KiB to 1GiB, such as 16MiB/],
     [{ "max-result": "63MiB" }, /a size from 64MiB to 1GiB, such as 256MiB/],

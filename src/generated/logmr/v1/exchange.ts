@@ -297,7 +297,18 @@ export interface DescribeRequest {
     | undefined;
   /** The source may omit the records outside this range of Unix milliseconds. */
   extentSinceMs?: bigint | undefined;
-  extentUntilMs?: bigint | undefined;
+  extentUntilMs?:
+    | bigint
+    | undefined;
+  /** Describe the logs that other nodes have kept in a bucket or shared directory, instead of the holder's own. */
+  standIn: StandInRequest | undefined;
+}
+
+export interface StandInRequest {
+  /** The names of the nodes that describe their own logs. */
+  present: string[];
+  /** The names of the nodes that should, but cannot. */
+  dead: string[];
 }
 
 /** Describe fails with PERMISSION_DENIED if the submitter may not read the source. */
@@ -354,6 +365,12 @@ export interface FileDescription {
   offsetMinutes: number;
   /** What is missing or guessed in the canonical columns of the sample, such as "no-level". */
   doubts: string[];
+  /** Whether the text is read from segments. */
+  isKept: boolean;
+  /** In the response of a stand-in, the name of the node that kept the file. Paths are unique only within a node. */
+  keptNode: string;
+  /** Marks an entry that is not a file: the logs of kept_node are kept up to this time, as Unix milliseconds. */
+  watermarkMs?: number | undefined;
 }
 
 function createBaseWhoRequest(): WhoRequest {
@@ -2067,6 +2084,7 @@ function createBaseDescribeRequest(): DescribeRequest {
     seekMs: undefined,
     extentSinceMs: undefined,
     extentUntilMs: undefined,
+    standIn: undefined,
   };
 }
 
@@ -2107,6 +2125,9 @@ export const DescribeRequest: MessageFns<DescribeRequest> = {
         throw new globalThis.Error("value provided for field message.extentUntilMs of type int64 too large");
       }
       writer.uint32(120).int64(message.extentUntilMs);
+    }
+    if (message.standIn !== undefined) {
+      StandInRequest.encode(message.standIn, writer.uint32(402).fork()).join();
     }
     return writer;
   },
@@ -2194,6 +2215,71 @@ export const DescribeRequest: MessageFns<DescribeRequest> = {
             }
 
             message.extentUntilMs = reader.int64() as bigint;
+            continue;
+          }
+          case 50: {
+            if (tag !== 402) {
+              break;
+            }
+
+            message.standIn = StandInRequest.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseStandInRequest(): StandInRequest {
+  return { present: [], dead: [] };
+}
+
+export const StandInRequest: MessageFns<StandInRequest> = {
+  encode(message: StandInRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.present) {
+      writer.uint32(10).string(v!);
+    }
+    for (const v of message.dead) {
+      writer.uint32(18).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): StandInRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseStandInRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.present.push(reader.string());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.dead.push(reader.string());
             continue;
           }
         }
@@ -2346,6 +2432,9 @@ function createBaseFileDescription(): FileDescription {
     seekOffset: 0n,
     offsetMinutes: 0,
     doubts: [],
+    isKept: false,
+    keptNode: "",
+    watermarkMs: undefined,
   };
 }
 
@@ -2428,6 +2517,15 @@ export const FileDescription: MessageFns<FileDescription> = {
     }
     for (const v of message.doubts) {
       writer.uint32(330).string(v!);
+    }
+    if (message.isKept !== false) {
+      writer.uint32(400).bool(message.isKept);
+    }
+    if (message.keptNode !== "") {
+      writer.uint32(410).string(message.keptNode);
+    }
+    if (message.watermarkMs !== undefined) {
+      writer.uint32(417).double(message.watermarkMs);
     }
     return writer;
   },
@@ -2611,6 +2709,30 @@ export const FileDescription: MessageFns<FileDescription> = {
             }
 
             message.doubts.push(reader.string());
+            continue;
+          }
+          case 50: {
+            if (tag !== 400) {
+              break;
+            }
+
+            message.isKept = reader.bool();
+            continue;
+          }
+          case 51: {
+            if (tag !== 410) {
+              break;
+            }
+
+            message.keptNode = reader.string();
+            continue;
+          }
+          case 52: {
+            if (tag !== 417) {
+              break;
+            }
+
+            message.watermarkMs = reader.double();
             continue;
           }
         }

@@ -94,12 +94,13 @@ export function exchangeServer(handlers: () => ExchangeHandlers | undefined): Ex
         call.emit("error", NOT_STARTED);
         return;
       }
-      const { source, glob, namesOnly, format, samplesKeys, seekMs } = call.request;
+      const { source, glob, namesOnly, format, samplesKeys, seekMs, standIn } = call.request;
       const sampling = {
         ...(format !== "" && { format }),
         ...(samplesKeys && { samplesKeys }),
         ...(seekMs !== undefined && { seekMs: Number(seekMs) }),
         ...extentFromWire(call.request),
+        ...(standIn && { standIn }),
       };
       const submitter = submitterFromWire(call.request.submitter);
       const request = { source, glob, detail: namesOnly ? "names" : "versions", ...sampling, ...submitter } as const;

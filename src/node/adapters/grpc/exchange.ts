@@ -112,7 +112,7 @@ export class GrpcExchange implements Exchange {
 
   describe(
     from: Member,
-    { source, glob, detail, format = "", samplesKeys = false, seekMs, extent, submitter }: DescribeRequest,
+    { source, glob, detail, format = "", samplesKeys = false, seekMs, extent, submitter, standIn }: DescribeRequest,
     done: (files: readonly FileDescription[] | "unreachable") => void,
   ): void {
     const joiner = new DescriptionJoiner();
@@ -124,6 +124,7 @@ export class GrpcExchange implements Exchange {
       seekMs: seekMs === undefined ? undefined : BigInt(seekMs),
       ...extentToWire(extent),
       namesOnly: detail === "names",
+      standIn: standIn && { present: [...standIn.present], dead: [...standIn.dead] },
       submitter: submitterToWire(submitter),
     };
     const { client } = this.#channel(from);

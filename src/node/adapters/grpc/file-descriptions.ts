@@ -45,6 +45,9 @@ function* messagesOf(file: FileDescription): Generator<WireDescription, void> {
       offsetMinutes: file.offsetMinutes ?? 0,
       doubts: [...(file.doubts ?? [])],
       hasFormatError: file.hasFormatError === true,
+      isKept: file.isKept === true,
+      keptNode: file.keptNode ?? "",
+      watermarkMs: file.watermarkMs,
     };
     first += DIGESTS_PER_MESSAGE;
   } while (first < file.leafDigests.length);
@@ -62,8 +65,9 @@ export class DescriptionJoiner {
   push(message: WireDescription | undefined): boolean {
     if (message === undefined) return true;
     if (this.#files.size >= MAX_FILES) return false;
-    const earlier = this.#files.get(message.path)?.leafDigests ?? [];
-    this.#files.set(message.path, {
+    const key = `${message.keptNode}\0${message.path}`;
+    const earlier = this.#files.get(key)?.leafDigests ?? [];
+    this.#files.set(key, {
       path: message.path,
       size: Number(message.size),
       ...(message.holeSize === 0n ? {} : { holeSize: Number(message.holeSize) }),
@@ -85,6 +89,9 @@ export class DescriptionJoiner {
       ...(message.startMs !== undefined && { startMs: message.startMs }),
       ...(message.seekOffset > 0n && { seekOffset: Number(message.seekOffset) }),
       ...(message.hasFormatError && { hasFormatError: true }),
+      ...(message.isKept && { isKept: true }),
+      ...(message.keptNode !== "" && { keptNode: message.keptNode }),
+      ...(message.watermarkMs !== undefined && { watermarkMs: message.watermarkMs }),
     });
     return true;
   }

@@ -1,0 +1,53 @@
+/** Watches the directories of a source while its logs are idle, so that they need not be polled often. */
+
+import { type FSWatcher, readdirSync, statSync, watch } from "node:fs";
+import { join } from "node:path";
+
+/** Each takes one of the user's inotify watches. */
+const MAX_DIRECTORIES = 4096;
+
+/** Returns the root and the directories below it, or undefined if there are too many. */
+function directoriesIn(root: string, excluded: readonly string[]): readonly string[] | undefined {
+  const found = [root];
+  for (const directory of found) {
+    try {
+      for (const entry of readdirSync(directory, { withFileTypes: true })) {
+        const path = join(directory, entry.name);
+        if (entry.isDirectory() && !excluded.includes(path)) found.push(path);
+      }
+    } catch {
+      // The follower reports a directory that cannot be listed.
+    }
+    if (found.length > MAX_DIRECTORIES) return undefined;
+  }
+  return found;
+}
+
+/** Whether a file may have been created, renamed or removed since a time, in Unix milliseconds. */
+export function hasChangedSince(root: string, excluded: readonly string[], sinceMs: number): boolean {
+  const isChanged = (path: string): boolean =>
+    (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? sinceMs) >= sinceMs;
+  return directoriesIn(root, excluded)?.some(isChanged) ?? true;
+}
+
+/**
+ * Calls `onChange` once, at the first change, because a busy log would cause an event for every line. Returns a function that
+ * stops watching, or undefined if the directories cannot be watched.
+ */
+export function watchOnce(root: string, excluded: readonly string[], onChange: () => void): (() => void) | undefined {
+  const watchers: FSWatcher[] = [];
+  const stop = (): void => {
+    for (const watcher of watchers.splice(0)) watcher.close();
+  };
+  const fire = (): void => {
+    stop();
+    onChange();
+  };
+  try {
+    for (const directory of directoriesIn(root, excluded) ?? [])
+      watchers.push(watch(directory, fire).on("error", fire));
+  } catch {
+    stop();
+  }
+  return watchers.length === 0 ? undefined : stop;
+}

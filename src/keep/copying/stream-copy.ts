@@ -1,0 +1,170 @@
+/** The copy of one stream: its followed file, and the text that has been read but not committed. */
+
+import { randomBytes } from "node:crypto";
+import { FormatError } from "../../engine/front/formats.js";
+import type { FollowedFile } from "../../sources/follow/followed-file.js";
+import { lineEndOf, NEWLINE, withNewlines } from "../../sources/follow/line-ends.js";
+import { InputError } from "../../sources/model/input-error.js";
+import { isBeingWritten } from "../../sources/model/quiet-time.js";
+import { CONTINUATION_MS, completeBytes, type Outlook } from "../../tail/complete-records.js";
+import {
+  type Fingerprint,
+  FRAME_BYTES,
+  type KeptFile,
+  type Stream,
+  type StreamFormat,
+} from "../segments/segment-format.js";
+import { type EncodedFrame, encodeFrame } from "../segments/write-segment.js";
+import { boundsOf, detectFormat, type StreamText, succeeding } from "./stream-format.js";
+
+/** Text is compressed once less than this remains of a frame. */
+const MIN_READ_BYTES = FRAME_BYTES / 8;
+/** How far before the end of some lines the start of their last record is searched. */
+const RECORD_SEARCH_BYTES = 8 * 1024;
+/** The year of a syslog timestamp depends on when the format was detected. */
+const REDETECT_MS = 3_600_000;
+
+export const newStreamId = (): string => randomBytes(8).toString("hex");
+
+export class StreamCopy {
+  readonly id: string;
+  file: FollowedFile;
+  /** The fields of {@link KeptFile}. `keptBytes` includes the text that is not committed. */
+  keptBytes: number;
+  readAtMs: number;
+  isSettled: boolean;
+  archive: KeptFile["archive"];
+  covers: string | undefined;
+  /** The fields of {@link Stream}. */
+  isGone: boolean;
+  path: string;
+  mtimeMs: number;
+  fingerprint: Fingerprint | undefined;
+  format: StreamFormat | undefined;
+  /** Whether the next segment needs an entry for the stream. */
+  isChanged = false;
+  /** Compressed, but not committed. */
+  frames: EncodedFrame[] = [];
+  #parts: Buffer[] = [];
+  #partBytes = 0;
+  #detectedAtMs = Number.NEGATIVE_INFINITY;
+
+  /** `stream` is what the segments have of it, if anything. */
+  constructor(id: string, file: FollowedFile, saved: Omit<KeptFile, "position">, stream?: Stream) {
+    this.id = id;
+    this.file = file;
+    file.position = { ...file.position, stream: id };
+    this.keptBytes = saved.keptBytes;
+    this.readAtMs = saved.readAtMs;
+    this.isSettled = saved.isSettled;
+    this.archive = saved.archive;
+    this.covers = saved.covers;
+    this.isGone = stream?.isGone ?? false;
+    this.path = stream?.path ?? file.position.path;
+    this.mtimeMs = stream?.mtimeMs ?? file.state?.mtimeMs ?? 0;
+    this.fingerprint = stream?.fingerprint;
+    this.format = stream?.format;
+  }
+
+  get stream(): Stream {
+    const { id, path, isGone, mtimeMs, fingerprint, format } = this;
+    return { id, log: this.file.position.log, path, isGone, mtimeMs, fingerprint, format };
+  }
+
+  get saved(): KeptFile {
+    const { keptBytes, readAtMs, isSettled, archive, covers } = this;
+    return { position: { ...this.file.position, stream: this.id }, keptBytes, readAtMs, isSettled, archive, covers };
+  }
+
+  /** The memory that the next commit frees. */
+  get pendingBytes(): number {
+    return this.frames.reduce((sum, { storedBytes }) => sum + storedBytes, this.#partBytes);
+  }
+
+  /** Reads the next complete records of the open file. Returns false if there are none. */
+  async read(requested: string | undefined): Promise<boolean> {
+    const { file } = this;
+    if (file.unreadBytes === 0 || file.text === undefined) return false;
+    await this.#detectIfDue(requested);
+    for (;;) {
+      const maxBytes = FRAME_BYTES - this.#partBytes;
+      const outlook = file.unreadBytes > maxBytes ? "more" : outlookOf(file);
+      const read = file.read(maxBytes);
+      if (read === undefined || file.text === undefined) return false;
+      const lines = withNewlines(read.bytes, lineEndOf(file.text, outlook !== "more"));
+      const count = this.completeBytes(lines, outlook);
+      if (count > 0) {
+        const { offset } = file.position;
+        read.advance(count);
+        const { headBytes, headCrc32, lastCrc32 } = file.position;
+        // A short text must not hold on to the larger buffer that it was read into.
+        const text =
+          count < MIN_READ_BYTES ? Buffer.from(read.bytes.subarray(0, count)) : read.bytes.subarray(0, count);
+        this.append(text, offset, { offset: offset + count, headBytes, headCrc32, lastCrc32 });
+        this.mtimeMs = file.state?.mtimeMs ?? this.mtimeMs;
+        return true;
+      }
+      if (file.unreadBytes <= maxBytes || this.#partBytes === 0) return false;
+      this.compress();
+    }
+  }
+
+  /** Returns how many of `bytes` belong to complete records. Parsing all of them would cost more than compressing them. */
+  completeBytes(bytes: Buffer, outlook: Outlook): number {
+    const format = this.format?.encoding === undefined ? (this.format?.format ?? "plain") : "plain";
+    const lineBytes = bytes.lastIndexOf(NEWLINE) + 1;
+    const from = lineBytes > RECORD_SEARCH_BYTES ? bytes.lastIndexOf(NEWLINE, lineBytes - RECORD_SEARCH_BYTES) + 1 : 0;
+    const count = completeBytes(bytes.subarray(from), format, outlook);
+    return count > 0 || from === 0 ? from + count : completeBytes(bytes, format, outlook);
+  }
+
+  /** `offset` is the text's position in the file. It is less than `keptBytes` if a shorter file has replaced the original. */
+  append(text: Buffer, offset: number, fingerprint: Fingerprint): void {
+    if (offset > this.keptBytes || this.#partBytes + text.length > FRAME_BYTES) this.compress();
+    this.#parts.push(text);
+    this.#partBytes += text.length;
+    this.keptBytes = Math.max(offset, this.keptBytes) + text.length;
+    this.fingerprint = fingerprint;
+    this.isChanged = true;
+    if (this.#partBytes > FRAME_BYTES - MIN_READ_BYTES) this.compress();
+  }
+
+  /** Turns the text that has been read into a frame. */
+  compress(): void {
+    const [first] = this.#parts;
+    if (first === undefined) return;
+    const text = this.#parts.length === 1 ? first : Buffer.concat(this.#parts);
+    const times = boundsOf(text, this.format);
+    this.frames.push(encodeFrame(text, { stream: this.id, offset: this.keptBytes - text.length, times }));
+    this.#parts = [];
+    this.#partBytes = 0;
+  }
+
+  async detect(text: StreamText, requested: string | undefined): Promise<void> {
+    this.#detectedAtMs = performance.now();
+    try {
+      const format = await detectFormat(text, requested);
+      this.format = succeeding(this.format, format, text, this.keptBytes - this.#partBytes);
+      this.isChanged = true;
+    } catch (error) {
+      // The text is kept all the same. A query detects the format again, and reports the error.
+      if (!(error instanceof InputError || error instanceof FormatError)) throw error;
+    }
+  }
+
+  /** The first lines may not be typical, so the format is detected again whenever the file has doubled. */
+  async #detectIfDue(requested: string | undefined): Promise<void> {
+    const { file, format } = this;
+    const { size = 0, mtimeMs = 0 } = file.state ?? {};
+    const isStale = performance.now() - this.#detectedAtMs > REDETECT_MS;
+    if (!isStale && format !== undefined && size < 2 * format.sampledBytes) return;
+    const read = (target: Uint8Array, at: number): number => file.text?.read(at, target.length).copy(target) ?? 0;
+    await this.detect({ path: file.position.path, read, size, mtimeMs }, requested);
+  }
+}
+
+/** As in a query, an unterminated last line counts once the file has been idle for a while. */
+function outlookOf({ isFinal, idleMs, state, missing }: FollowedFile): Outlook {
+  if (isFinal || !isBeingWritten(state?.mtimeMs ?? 0, Date.now())) return "ended";
+  return idleMs >= CONTINUATION_MS || missing !== undefined ? "idle" : "more";
+}

@@ -1,0 +1,61 @@
+/** Detects the format of a stream, which is stored with it, so that planning a query reads no kept text. */
+
+import { directiveOf } from "../../engine/front/formats.js";
+import { type ReadAt, readRange } from "../../sources/files/read-at.js";
+import { headOf, sampleText } from "../../sources/reading/encodings.js";
+import { formatOf, sampleOf } from "../../sources/sampling/sample.js";
+import type { StreamFormat, TimeBounds } from "../segments/segment-format.js";
+import { timeBoundsOf } from "./time-bounds.js";
+
+/** How much text shows whether two formats read the same times. */
+const COMPARED_BYTES = 16 * 1024;
+const NEWLINE = 0x0a;
+
+/** The text of a stream, or its start. */
+export interface StreamText {
+  readonly path: string;
+  readonly read: ReadAt;
+  readonly size: number;
+  readonly mtimeMs: number;
+}
+
+export const textInMemory = (bytes: Buffer): Pick<StreamText, "read" | "size"> => ({
+  read: (target, position) => bytes.copy(target, 0, Math.min(position, bytes.length)),
+  size: bytes.length,
+});
+
+/** Throws an InputError if the text cannot be decoded, and a FormatError if `requested` does not fit it. */
+export async function detectFormat(text: StreamText, requested: string | undefined): Promise<StreamFormat> {
+  const { size, mtimeMs } = text;
+  const read: ReadAt = (target, position) => text.read(target.subarray(0, Math.max(0, size - position)), position);
+  const head = headOf({ ...text, read });
+  const { encoding, bytes, isWhole } = await sampleText({ ...text, read }, head, requested);
+  const sample =
+    encoding === undefined ? sampleOf(read, size, mtimeMs, head) : { bytes, isWhole, referenceMs: mtimeMs };
+  const { isEmpty: _isEmpty, ...format } = formatOf(sample, requested);
+  return { ...format, encoding, requested, sampledBytes: size, timedFrom: 0 };
+}
+
+/** Returns `format`, which replaces `before` at `offset`. The earlier time bounds stay valid if both read the same times. */
+export function succeeding(
+  before: StreamFormat | undefined,
+  format: StreamFormat,
+  text: StreamText,
+  offset: number,
+): StreamFormat {
+  if (before === undefined) return { ...format, timedFrom: 0 };
+  if (before.format === format.format) return { ...format, timedFrom: before.timedFrom };
+  const head = readRange(text.read, 0, Math.min(text.size, COMPARED_BYTES));
+  const lines = head.subarray(0, head.lastIndexOf(NEWLINE) + 1);
+  const [old, current] = [boundsOf(lines, before), boundsOf(lines, format)];
+  // Without bounds, a frame is never skipped.
+  const isAlike = old === undefined || String(old) === String(current);
+  return { ...format, timedFrom: isAlike ? before.timedFrom : offset };
+}
+
+/** Whether a frame can be parsed without the text before it. */
+const isSelfContained = ({ format, encoding }: StreamFormat): boolean =>
+  encoding === undefined && directiveOf(format) === undefined;
+
+export const boundsOf = (text: Buffer, format: StreamFormat | undefined): TimeBounds | undefined =>
+  format !== undefined && isSelfContained(format) ? timeBoundsOf(text, format.format) : undefined;

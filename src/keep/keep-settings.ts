@@ -1,0 +1,48 @@
+/** What a node keeps, and where. */
+
+import { join } from "node:path";
+import { parseByteSize } from "../base/byte-size.js";
+import { durationMs } from "../base/duration.js";
+
+/** One value of `--keep`. */
+export interface KeepRule {
+  readonly source: string;
+  readonly ageMs: number;
+  /** The limit for this node's segments. Undefined for the default. */
+  readonly maxBytes: number | undefined;
+}
+
+export interface KeepSettings {
+  readonly rules: readonly KeepRule[];
+  /** An absolute path or an `s3://` URL. Undefined keeps the segments in the data directory. */
+  readonly destination: string | undefined;
+  /** New lines are committed at least this often. */
+  readonly delayMs: number;
+  /** Keeping pauses while less of a disk is free, from 0 to 1. */
+  readonly minFreeShare: number;
+}
+
+export const DEFAULT_DELAY_MS = 10_000;
+export const DEFAULT_MIN_FREE_PERCENT = 20;
+/** The default size in a directory, and the most that awaits its upload. */
+export const DISK_BYTES = 2 * 2 ** 30;
+const MIN_BYTES = 2 ** 20;
+const MIN_AGE_MS = 1_000;
+
+/** Has the segments, or with `--keep-in` those that are not yet merged or uploaded. */
+export const keptDirectory = (dataDir: string): string => join(dataDir, "kept");
+/** Has copies of the footers at the destination. */
+export const footersDirectory = (dataDir: string): string => join(dataDir, "kept-footers");
+
+export const KEEP_RULE_HINT =
+  "expected NAME=AGE or NAME=AGE:SIZE, such as web=30d or web=90d:200GiB, with a size of 1MiB or more";
+
+/** Parses `NAME=AGE[:SIZE]`. Returns undefined if it is invalid. */
+export function parseKeepRule(text: string): KeepRule | undefined {
+  const [, source = "", age = "", size] = /^([^=]+)=([^:]+)(?::(.*))?$/.exec(text.trim()) ?? [];
+  const ageMs = durationMs(age.trim().toLowerCase()) ?? 0;
+  const maxBytes = size === undefined ? undefined : (parseByteSize(size) ?? 0);
+  // `3M` may mean months, and three minutes would delete nearly everything.
+  if (ageMs < MIN_AGE_MS || age.trim().endsWith("M") || (maxBytes ?? MIN_BYTES) < MIN_BYTES) return undefined;
+  return { source: source.trim(), ageMs, maxBytes };
+}

@@ -1,0 +1,27 @@
+import type { Gap } from "./segments/segment-format.js";
+
+/** The state of one kept source on one node. Times are Unix milliseconds. */
+export interface KeeperStatus {
+  readonly source: string;
+  /** The directory or URL with this node's segments. */
+  readonly location: string;
+  /** The retention that is in effect. `maxBytes` is undefined for no limit. */
+  readonly ageMs: number;
+  readonly maxBytes: number | undefined;
+  /** The earliest time of a kept record. Undefined if nothing is kept. */
+  readonly oldestMs: number | undefined;
+  readonly segments: number;
+  /** The size of the segments, and of the text in them. */
+  readonly storedBytes: number;
+  readonly textBytes: number;
+  /** Everything that was written before this time is at the destination, or in a gap. Undefined before the first commit. */
+  readonly watermarkMs: number | undefined;
+  /** The size of the segments that await their upload. */
+  readonly spoolBytes: number;
+  /** Why nothing is being copied. Until then, the logs themselves are the buffer. */
+  readonly pause: "disk-full" | "spool-full" | "starting" | undefined;
+  /** The current failures to write, upload or delete, as sentences. */
+  readonly problems: readonly string[];
+  /** Within the retained segments, oldest first. */
+  readonly gaps: readonly Gap[];
+}

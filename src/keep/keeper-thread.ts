@@ -1,0 +1,44 @@
+/** The thread that runs a node's keepers, so that copying and compressing never delay its event loop. */
+
+import { parentPort, workerData } from "node:worker_threads";
+import { assert } from "../base/assert.js";
+import { messageOf } from "../base/message-of.js";
+import type { Log } from "../ports/log.js";
+import { loadZstd } from "../sources/kept/zstd-codec.js";
+import { KeptSources } from "./kept-sources.js";
+import type { ThreadCall, ThreadMessage, ThreadStart } from "./thread-protocol.js";
+
+/** A status is sent at most this often. */
+const STATUS_MS = 500;
+
+assert(parentPort !== null, "this module runs in a worker thread");
+const port = parentPort;
+const send = (message: ThreadMessage): void => port.postMessage(message);
+
+const writerAt =
+  (level: keyof Log): Log["info"] =>
+  (fields, message) =>
+    send({ kind: "log", level, fields, message });
+
+let isStatusDue = false;
+
+const sources: Promise<KeptSources> = loadZstd().then(() => {
+  const log = { info: writerAt("info"), warn: writerAt("warn"), error: writerAt("error") };
+  const kept: KeptSources = new KeptSources(workerData as ThreadStart, log, () => {
+    if (isStatusDue) return;
+    isStatusDue = true;
+    setTimeout(() => {
+      isStatusDue = false;
+      send({ kind: "status", statuses: kept.statuses });
+    }, STATUS_MS);
+  });
+  return kept;
+});
+
+port.on("message", async ({ number, operation, request }: ThreadCall) => {
+  try {
+    send({ kind: "reply", number, result: await (await sources)[operation](request as never) });
+  } catch (error) {
+    send({ kind: "reply", number, result: new Error(messageOf(error)) });
+  }
+});

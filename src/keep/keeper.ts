@@ -1,0 +1,364 @@
+/**
+ * Keeps one source: copies its logs into segments as they are written. Text and positions are committed in one file, so after
+ * a crash the keeper goes on exactly where the segments end. See docs/keeping.md.
+ */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { shortDuration } from "../base/duration.js";
+import { messageOf } from "../base/message-of.js";
+import type { Log } from "../ports/log.js";
+import type { SourceScope } from "../sources/catalog/confined-directory.js";
+import { type LogPlace, sourcePlace } from "../sources/follow/log-place.js";
+import { SourceCopier } from "./copying/source-copier.js";
+import { hasChangedSince, watchOnce } from "./copying/source-watch.js";
+import { DISK_BYTES, type KeepSettings } from "./keep-settings.js";
+import type { KeeperStatus } from "./keeper-status.js";
+import { type Limits, mergedBytesOf, retentionAt } from "./retention.js";
+import type { SegmentArchive } from "./segments/segment-archive.js";
+import type { Gap, Retention } from "./segments/segment-format.js";
+import { writeSegment } from "./segments/write-segment.js";
+import type { SegmentStore } from "./stores/segment-store.js";
+import { Upkeep } from "./upkeep.js";
+
+/** While logs are written, polls are at least this far apart, and take at most this share of the time. */
+const ACTIVE = { intervalMs: 200, share: 0.05, maxMs: 1_000 };
+/** After {@link IDLE_AFTER_MS} the directories are watched. Polls go on, because network file systems send no events. */
+const IDLE = { intervalMs: 2_000, share: 0.003, maxMs: 10_000 };
+const IDLE_AFTER_MS = 12_000;
+/** After a longer pause between polls, files may have come and gone unseen. */
+const DOWNTIME_MS = 20_000;
+/** Queries wait for a round to end. */
+const ROUND_MS = 200;
+const MAX_PENDING_BYTES = 8 * 2 ** 20;
+/** An idle keeper commits this often, which advances the watermark. */
+const HEARTBEAT_MS = 60_000;
+const RETRY_MS = 2_000;
+/** File times come from a coarser clock than `Date.now()`. */
+const CLOCK_MARGIN_MS = 1_000;
+
+export interface KeeperOptions extends Limits, Pick<KeepSettings, "delayMs" | "minFreeShare"> {
+  readonly source: string;
+  readonly node: string;
+  readonly zone: string;
+  readonly scope: SourceScope;
+  /** The format to detect with, which has the source's time zone. */
+  readonly requested: string | undefined;
+  readonly archive: SegmentArchive;
+  /** The archive's local store. */
+  readonly local: SegmentStore;
+  readonly log: Log;
+  nextChange(): number;
+  onStatus(): void;
+}
+
+export class Keeper {
+  readonly options: KeeperOptions;
+  readonly #upkeep: Upkeep;
+  /** Undefined until the newest segment is known. */
+  #copier: SourceCopier | undefined;
+  #retention: Retention;
+  #sinceMs = Date.now();
+  #watermarkMs = 0;
+  #committedAtMs = 0;
+  /** When the last poll began, or undefined before the first one. */
+  #polledAtMs: number | undefined;
+  #pollMs = 0;
+  #activeAtMs = Date.now();
+  #pause: KeeperStatus["pause"] = "starting";
+  readonly #problems = new Map<string, string>();
+  #queue: Promise<unknown> = Promise.resolve();
+  #unwatch: (() => void) | undefined;
+  #wake: () => void = () => undefined;
+  #isStopped = false;
+  /** Resolves after the first attempt to load the segments. */
+  readonly #loaded: Promise<void>;
+
+  constructor(options: KeeperOptions) {
+    this.options = options;
+    this.#retention = { ageMs: options.ageMs };
+    this.#upkeep = new Upkeep({
+      archive: options.archive,
+      limits: () => this.#limits,
+      hasRoom: (side) => this.#hasRoom(side),
+      onOutcome: (task, problem) => this.#report(task, problem),
+    });
+    this.#loaded = this.#attempt("start", () => options.archive.load());
+    void this.#run();
+  }
+
+  get #limits(): Limits {
+    return { ageMs: this.#retention.ageMs, maxBytes: this.options.maxBytes };
+  }
+
+  get gaps(): readonly Gap[] {
+    return [...this.options.archive.set.gaps, ...(this.#copier?.gaps ?? [])];
+  }
+
+  get status(): KeeperStatus {
+    const { source, archive, maxBytes, local } = this.options;
+    const { segments, streams, storedBytes } = archive.set;
+    let oldestMs = Number.POSITIVE_INFINITY;
+    for (const { times, stream } of streams.values())
+      oldestMs = Math.min(oldestMs, Number.isFinite(times[0]) ? times[0] : stream.mtimeMs);
+    return {
+      ...{ source, location: (archive.stores.remote ?? local).location, ageMs: this.#retention.ageMs },
+      maxBytes: Number.isFinite(maxBytes) ? maxBytes : undefined,
+      oldestMs: Number.isFinite(oldestMs) ? oldestMs : undefined,
+      ...{ segments: segments.length, storedBytes, spoolBytes: archive.spoolBytes },
+      textBytes: segments.reduce((sum, { textBytes }) => sum + textBytes, 0),
+      watermarkMs: archive.newestStored?.watermarkMs,
+      ...{ pause: this.#pause, problems: [...this.#problems.values()], gaps: this.gaps },
+    };
+  }
+
+  /**
+   * Polls, commits the text that only the segments will have, and passes the copier to `inspect` before anything changes
+   * again. Throws if the segments are not known, or if the commit fails.
+   */
+  async inspect<Result>(inspect: (copier: SourceCopier) => Result): Promise<Result> {
+    await this.#loaded;
+    const askedAtMs = Date.now();
+    return await this.#exclusively(async () => {
+      const copier = this.#copier ?? this.#begin();
+      if (copier === undefined)
+        throw new Error(this.#problems.get("start") ?? "the destination has not been listed yet");
+      if ((this.#polledAtMs ?? 0) <= askedAtMs && (await this.#poll(copier))) this.#activate();
+      for (let isDone = false; !isDone; ) {
+        if (this.#pause === undefined)
+          await copier.copy(
+            () => !this.#isFull(copier),
+            ({ isGone }) => isGone,
+          );
+        isDone = !this.#isFull(copier);
+        if (!isDone || [...copier.copies].some(({ isGone, pendingBytes }) => isGone && pendingBytes > 0))
+          await this.#commit(copier);
+      }
+      return inspect(copier);
+    });
+  }
+
+  async loadedArchive(): Promise<SegmentArchive> {
+    await this.#loaded;
+    return this.options.archive;
+  }
+
+  /** Commits and uploads what has been written so far. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#unwatch?.();
+    this.#wake();
+    await this.#attempt("copy", () => this.#exclusively(() => this.#round(true)));
+    this.#copier?.close();
+    await this.#attempt("upload", () => this.#upkeep.stop());
+  }
+
+  #exclusively<Result>(work: () => Promise<Result>): Promise<Result> {
+    const result = this.#queue.then(work);
+    this.#queue = result.catch(() => undefined);
+    return result;
+  }
+
+  async #run(): Promise<void> {
+    const { archive } = this.options;
+    await this.#loaded;
+    while (!this.#isStopped && (this.#problems.has("start") || !archive.isListed)) {
+      await this.#attempt("start", async () => {
+        if (archive.set.segments.length === 0) await archive.load();
+        await archive.sync(true);
+      });
+      if (this.#problems.has("start")) await sleep(RETRY_MS);
+    }
+    while (!this.#isStopped) {
+      let hasBacklog = false;
+      await this.#attempt("copy", async () => {
+        hasBacklog = await this.#exclusively(() => this.#round(false));
+      });
+      await this.#attempt("delete", () => this.#upkeep.run());
+      this.options.onStatus();
+      if (!hasBacklog) await this.#wait();
+    }
+  }
+
+  /** Resumes from the newest segment. Returns undefined if that is not known. */
+  #begin(): SourceCopier | undefined {
+    const { archive, ageMs, scope, requested, nextChange, log, source } = this.options;
+    if (!archive.isListed || this.#isStopped) return undefined;
+    const { state, segments } = archive.set;
+    this.#sinceMs = state?.sinceMs ?? this.#sinceMs;
+    this.#watermarkMs = segments.at(-1)?.watermarkMs ?? 0;
+    this.#retention = retentionAt(state?.retention, ageMs, Date.now());
+    if (this.#retention.shorter !== undefined) {
+      const [from, age] = [
+        new Date(this.#retention.shorter.fromMs).toISOString(),
+        shortDuration(this.#retention.ageMs),
+      ];
+      log.warn(
+        { source, from },
+        `The shorter age in --keep takes effect at ${from}; until then, "${source}" is kept for ${age}`,
+      );
+    }
+    this.#copier = new SourceCopier({
+      ...{ place: keptPlace(scope), segments: archive.set, requested, nextChange },
+      state: { sinceMs: this.#sinceMs, retention: this.#retention, files: state?.files ?? [] },
+      importsOldArchives: () => archive.set.storedBytes < this.options.maxBytes / 2,
+      onProblem: (reason) => log.warn({ source, reason }, "A file is not kept"),
+    });
+    return this.#copier;
+  }
+
+  /** Returns whether there is more to copy at once. */
+  async #round(isLast: boolean): Promise<boolean> {
+    const copier = this.#copier ?? this.#begin();
+    if (copier === undefined || (this.#isStopped && !isLast)) return false;
+    if (await this.#poll(copier)) this.#activate();
+    const wasPaused = this.#pause !== undefined;
+    await this.#updatePause();
+    if (this.#pause !== undefined) {
+      // Removed files must not occupy a disk that is nearly full.
+      copier.close();
+      if (!wasPaused) await this.#commit(copier);
+      return false;
+    }
+    const deadlineMs = performance.now() + ROUND_MS;
+    const readAtMs = await copier.copy(() => performance.now() < deadlineMs && !this.#isFull(copier));
+    this.#watermarkMs = readAtMs ?? this.#watermarkMs;
+    const isFull = this.#isFull(copier);
+    const sinceCommitMs = Date.now() - this.#committedAtMs;
+    const isDue = sinceCommitMs >= (this.#hasNews(copier) ? this.options.delayMs : this.#heartbeatMs);
+    if (isFull || isDue || isLast) await this.#commit(copier);
+    return isFull || performance.now() >= deadlineMs;
+  }
+
+  get #heartbeatMs(): number {
+    return Math.max(this.options.delayMs, Math.min(HEARTBEAT_MS, this.#retention.ageMs / 2));
+  }
+
+  #hasNews(copier: SourceCopier): boolean {
+    // One more commit after the last lines moves the watermark past them.
+    const hadFrames = (this.options.archive.set.segments.at(-1)?.frames.length ?? 0) > 0;
+    return hadFrames || copier.gaps.length > 0 || [...copier.copies].some(({ isChanged }) => isChanged);
+  }
+
+  #isFull(copier: SourceCopier): boolean {
+    let bytes = 0;
+    for (const { pendingBytes } of copier.copies) bytes += pendingBytes;
+    return bytes >= Math.min(MAX_PENDING_BYTES, mergedBytesOf(this.#limits));
+  }
+
+  async #poll(copier: SourceCopier): Promise<boolean> {
+    const { scope, archive } = this.options;
+    const [nowMs, startMs] = [Date.now(), performance.now()];
+    const newest = archive.set.segments.at(-1);
+    const seenMs = this.#polledAtMs ?? (newest?.watermarkMs || newest?.endMs);
+    const wasDown = this.#polledAtMs === undefined || nowMs - this.#polledAtMs > DOWNTIME_MS + this.#pollMs;
+    if (
+      seenMs !== undefined &&
+      wasDown &&
+      hasChangedSince(scope.directory, scope.excluded ?? [], seenMs - CLOCK_MARGIN_MS)
+    )
+      copier.gaps.push({ kind: "downtime", fromMs: seenMs - CLOCK_MARGIN_MS, toMs: nowMs });
+    this.#polledAtMs = nowMs;
+    const hasChanged = await copier.poll();
+    this.#pollMs = performance.now() - startMs;
+    return hasChanged;
+  }
+
+  async #commit(copier: SourceCopier): Promise<void> {
+    const { source, node, zone, archive, local, ageMs } = this.options;
+    const nowMs = Date.now();
+    const number = archive.set.lastCommit + 1;
+    this.#retention = retentionAt(this.#retention, ageMs, nowMs);
+    await copier.commit(async ({ frames, streams, gaps, files }) => {
+      const header = {
+        ...{ source, node, zone, first: number, last: number, revision: 0, isMerged: false },
+        ...{ startMs: nowMs, endMs: nowMs, watermarkMs: this.#watermarkMs, streams, gaps },
+        state: { sinceMs: this.#sinceMs, retention: this.#retention, files },
+      };
+      archive.addOwn(await writeSegment(local, header, frames));
+    });
+    this.#committedAtMs = nowMs;
+  }
+
+  async #hasRoom(side: "local" | "remote"): Promise<boolean> {
+    const { archive, minFreeShare } = this.options;
+    return ((await archive.stores[side]?.freeShare()) ?? 1) >= minFreeShare;
+  }
+
+  async #updatePause(): Promise<void> {
+    const { archive, source, log, local } = this.options;
+    const before = this.#pause;
+    const isSpoolFull = archive.spoolBytes >= Math.min(DISK_BYTES, this.options.maxBytes / 2);
+    this.#pause = (await this.#hasRoom("local")) ? (isSpoolFull ? "spool-full" : undefined) : "disk-full";
+    if (this.#pause === before) return;
+    if (this.#pause === "disk-full")
+      log.warn(
+        { source, path: local.location },
+        "Keeping is paused, because the disk has less free space than --keep-min-free",
+      );
+    else if (this.#pause === "spool-full") log.warn({ source }, "Keeping is paused until segments have been uploaded");
+    else if (before !== "starting") log.info({ source }, "Keeping has resumed");
+  }
+
+  #activate(): void {
+    this.#activeAtMs = Date.now();
+    if (this.#unwatch === undefined) return;
+    this.#unwatch();
+    this.#unwatch = undefined;
+    this.#wake();
+  }
+
+  async #wait(): Promise<void> {
+    const { scope, delayMs, archive } = this.options;
+    if (this.#isStopped) return;
+    const isIdle = Date.now() - this.#activeAtMs > IDLE_AFTER_MS;
+    if (isIdle && this.#unwatch === undefined) {
+      this.#unwatch = watchOnce(scope.directory, scope.excluded ?? [], () => this.#activate());
+      // One more poll finds what was written before the watch began.
+      if (this.#unwatch !== undefined) return;
+      this.#activeAtMs = Date.now();
+    }
+    const hasNews = this.#copier !== undefined && this.#hasNews(this.#copier) && this.#pause === undefined;
+    const { intervalMs, share, maxMs } = isIdle && archive.spoolBytes === 0 ? IDLE : ACTIVE;
+    const commitMs = this.#committedAtMs + (hasNews ? delayMs : this.#heartbeatMs) - Date.now();
+    const waitMs = Math.min(Math.max(intervalMs, this.#pollMs / share), maxMs, commitMs > 0 ? commitMs : maxMs);
+    await new Promise<void>((resolve) => {
+      const timer = setTimeout(resolve, this.#problems.has("copy") ? RETRY_MS : waitMs);
+      this.#wake = () => {
+        clearTimeout(timer);
+        resolve();
+      };
+    });
+  }
+
+  async #attempt(task: string, work: () => Promise<unknown>): Promise<void> {
+    try {
+      await work();
+      this.#report(task, undefined);
+    } catch (error) {
+      if (task === "copy") this.#copier?.close();
+      this.#report(task, messageOf(error));
+    }
+  }
+
+  /** Logs a problem once, and its end. */
+  #report(task: string, reason: string | undefined): void {
+    const { log, source } = this.options;
+    const isKnown = this.#problems.has(task);
+    if (reason === undefined) this.#problems.delete(task);
+    else this.#problems.set(task, reason);
+    if (reason !== undefined && !isKnown) log.error({ source, task, reason }, "Keeping has failed; retrying");
+    if (reason === undefined && isKnown) log.info({ source, task }, "Keeping has recovered");
+    if (isKnown !== (reason !== undefined) || task === "upload") this.options.onStatus();
+  }
+}
+
+/** Symlinks into other sources are left to those sources, whose readers may differ. */
+function keptPlace(scope: SourceScope): LogPlace {
+  const place = sourcePlace(scope, ["**"]);
+  const list: LogPlace["list"] = async () =>
+    (await place.list()).map(({ files, problems }) => ({
+      files,
+      problems: problems.filter(({ code }) => code !== "skipped"),
+    }));
+  return { ...place, list };
+}

@@ -1,0 +1,197 @@
+/**
+ * Adds kept logs to a node's catalog. This is the entry point of `src/keep`, and the only part that runs on the main thread.
+ *
+ * A stream is read from its file or from its segments, never from both. The directory is listed first, and the keeper then says
+ * which streams have no file. If that changed in between, both steps are repeated.
+ */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { Worker } from "node:worker_threads";
+import { builtFile } from "../base/package-root.js";
+import type { ManifestFile } from "../job/manifest.js";
+import type { Log } from "../ports/log.js";
+import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../ports/source-catalog.js";
+import { THREAD_OPTIONS } from "../runtime/prestarted-threads.js";
+import type { NodeCatalog } from "../sources/catalog/node-catalog.js";
+import { unreadableFile } from "../sources/model/unreadable-file.js";
+import type { KeepSettings } from "./keep-settings.js";
+import type { KeeperStatus } from "./keeper-status.js";
+import type { KeptSources } from "./kept-sources.js";
+import { isKeptGeneration } from "./serving/kept-version.js";
+import { COUNTERS, type Operation, type ThreadMessage, type ThreadStart } from "./thread-protocol.js";
+
+/** How long the listing is repeated while files come and go. */
+const SETTLE_MS = 5_000;
+const RESTART_MS = 5_000;
+/** How long a shutdown waits for the last commit and upload. */
+const STOP_MS = 4_000;
+/** The keeper must be told now and then that a job still reads its segments. */
+const OPENED_MS = 30_000;
+
+export interface KeptCatalogOptions extends Pick<ThreadStart, "node" | "zone" | "dataDir"> {
+  readonly log: Log;
+}
+
+type Inner = SourceCatalog & Pick<NodeCatalog, "scopeOf" | "formatFor">;
+
+export class KeptCatalog implements SourceCatalog {
+  readonly #inner: Inner;
+  readonly #options: KeptCatalogOptions;
+  readonly #counters = new Int32Array(new SharedArrayBuffer(8));
+  /** Undefined while nothing is kept. */
+  #start: ThreadStart | undefined;
+  #thread: Worker | undefined;
+  /** Resolves when the thread has the latest settings. */
+  #configured: Promise<void> = Promise.resolve();
+  #statuses: readonly KeeperStatus[] = [];
+  #nextNumber = 1;
+  readonly #pending = new Map<number, (result: unknown) => void>();
+  /** By generation. All entries are from the same value of `COUNTERS.removals`. */
+  #opened = { removals: 0, files: new Map<string, Promise<OpenOutcome>>() };
+
+  constructor(inner: Inner, options: KeptCatalogOptions) {
+    this.#inner = inner;
+    this.#options = options;
+  }
+
+  /** The latest status of each kept source. */
+  get statuses(): readonly KeeperStatus[] {
+    return this.#statuses;
+  }
+
+  /** Starts, restarts or stops the keepers. The inner catalog must already have the sources. */
+  configure({ rules, ...settings }: KeepSettings): void {
+    const { node, zone, dataDir } = this.#options;
+    const sources = rules.flatMap((rule) => {
+      const scope = this.#inner.scopeOf(rule.source, []);
+      if (scope === undefined) return [];
+      const excluded = [...(scope.excluded ?? []), dataDir];
+      return { ...rule, scope: { ...scope, excluded }, requested: this.#inner.formatFor(rule.source, undefined) };
+    });
+    const start = { ...settings, node, zone, dataDir, sources, counters: this.#counters };
+    this.#restartWith(sources.length === 0 ? undefined : start);
+  }
+
+  /** Commits what has been written, and ends the thread. */
+  close(): Promise<void> {
+    this.#restartWith(undefined);
+    return this.#configured;
+  }
+
+  describe(request: DescribeRequest, done: (files: readonly FileDescription[]) => void): void {
+    const isKept = this.#start?.sources.some(({ source }) => source === request.source) === true;
+    if (isKept) void (request.standIn === undefined ? this.#describeOwn(request) : this.#standIn(request)).then(done);
+    else if (request.standIn === undefined) this.#inner.describe(request, done);
+    else done([]);
+  }
+
+  open(file: ManifestFile, done: (outcome: OpenOutcome) => void, isCheck?: boolean): void {
+    const { source, generation, scanSize, encoding } = file;
+    if (!isKeptGeneration(generation)) {
+      this.#inner.open(file, done, isCheck);
+      return;
+    }
+    const removals = Atomics.load(this.#counters, COUNTERS.removals);
+    if (removals !== this.#opened.removals) this.#opened = { removals, files: new Map() };
+    const { files } = this.#opened;
+    if (files.size === 0) setTimeout(() => files.clear(), OPENED_MS).unref();
+    const key = [source, scanSize, encoding, generation].join("\0");
+    const open = async (): Promise<OpenOutcome> => {
+      const outcome = await this.#call("open", { source, generation, scanSize, ...(encoding && { encoding }) });
+      if (typeof outcome === "string" || outcome instanceof Error) files.delete(key);
+      return outcome instanceof Error ? "not-holder" : outcome;
+    };
+    const opened = files.get(key) ?? open();
+    files.set(key, opened);
+    void opened.then(done);
+  }
+
+  #inZone(request: DescribeRequest): DescribeRequest {
+    const format = this.#inner.formatFor(request.source, request.format);
+    return { ...request, ...(format !== undefined && { format }) };
+  }
+
+  async #describeOwn(request: DescribeRequest): Promise<readonly FileDescription[]> {
+    for (const deadlineMs = performance.now() + SETTLE_MS; ; ) {
+      const seenChange = Atomics.load(this.#counters, COUNTERS.changes);
+      const own = await new Promise<readonly FileDescription[]>((resolve) => this.#inner.describe(request, resolve));
+      const listed = own.flatMap(({ path, problem }) => (problem === undefined ? path : []));
+      const kept = await this.#call("describe", { request: this.#inZone(request), listed, seenChange });
+      if (kept instanceof Error) return [...own, unreadableFile("(kept logs)", kept.message)];
+      if (kept.unsettled.length > 0 && performance.now() < deadlineMs) continue;
+      const replaced = new Set(kept.replaced);
+      const notes = new Map(own.map(({ path, note }) => [path, note]));
+      const withNote = (file: FileDescription): FileDescription => {
+        const note = replaced.has(file.path) ? notes.get(file.path) : undefined;
+        return note === undefined ? file : { ...file, note };
+      };
+      return [
+        ...own.filter(({ path }) => !replaced.has(path)),
+        ...kept.files.map(withNote),
+        ...kept.unsettled
+          .slice(0, 1)
+          .map((path) => unreadableFile("(kept logs)", `"${path}" changed while it was listed. Run the query again.`)),
+      ];
+    }
+  }
+
+  async #standIn(request: DescribeRequest): Promise<readonly FileDescription[]> {
+    const files = await this.#call("standIn", this.#inZone(request));
+    return files instanceof Error ? [unreadableFile("(kept logs)", files.message)] : files;
+  }
+
+  async #call<Name extends Operation>(
+    operation: Name,
+    request: Parameters<KeptSources[Name]>[0],
+  ): Promise<Awaited<ReturnType<KeptSources[Name]>> | Error> {
+    await this.#configured;
+    return (await this.#send(operation, request)) as Awaited<ReturnType<KeptSources[Name]>> | Error;
+  }
+
+  #send(operation: Operation, request: unknown): Promise<unknown> {
+    const thread = this.#thread;
+    if (thread === undefined) return Promise.resolve(new Error("the keeper is not running"));
+    const number = this.#nextNumber++;
+    thread.postMessage({ number, operation, request });
+    return new Promise((resolve) => this.#pending.set(number, resolve));
+  }
+
+  #restartWith(start: ThreadStart | undefined): void {
+    const textOf = (one: ThreadStart | undefined): string => JSON.stringify({ ...one, counters: undefined });
+    if (textOf(start) === textOf(this.#start)) return;
+    this.#start = start;
+    this.#configured = this.#configured.then(async () => {
+      const thread = this.#thread;
+      if (thread !== undefined)
+        await Promise.race([this.#send("stop", undefined), sleep(STOP_MS, undefined, { ref: false })]);
+      this.#thread = undefined;
+      await thread?.terminate();
+      this.#statuses = [];
+      this.#startThread();
+    });
+  }
+
+  #startThread(): void {
+    if (this.#start === undefined || this.#thread !== undefined) return;
+    const { log } = this.#options;
+    const thread = new Worker(builtFile("bin/keeper.js"), { ...THREAD_OPTIONS, workerData: this.#start });
+    this.#thread = thread;
+    Atomics.add(this.#counters, COUNTERS.removals, 1);
+    thread.on("message", (message: ThreadMessage) => {
+      if (message.kind === "status") this.#statuses = message.statuses;
+      else if (message.kind === "log") log[message.level](message.fields, message.message);
+      else {
+        this.#pending.get(message.number)?.(message.result);
+        this.#pending.delete(message.number);
+      }
+    });
+    thread.on("error", (error) => log.error({ reason: error.stack }, "The keeper has crashed; restarting it"));
+    thread.on("exit", () => {
+      for (const resolve of this.#pending.values()) resolve(new Error("the keeper has stopped"));
+      this.#pending.clear();
+      if (this.#thread !== thread) return;
+      this.#thread = undefined;
+      setTimeout(() => this.#startThread(), RESTART_MS).unref();
+    });
+  }
+}

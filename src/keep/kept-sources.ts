@@ -1,0 +1,119 @@
+/** The kept sources of a node, as the keeper thread has them. Its public methods are the operations of that thread. */
+
+import { digestOf } from "../base/digest.js";
+import type { ManifestFile } from "../job/manifest.js";
+import type { Log } from "../ports/log.js";
+import type { DescribeRequest, FileDescription, OpenOutcome } from "../ports/source-catalog.js";
+import { dataKey } from "../runtime/encryption.js";
+import { ConfinedDirectory } from "../sources/catalog/confined-directory.js";
+import { isS3Url } from "../sources/objects/object-url.js";
+import { DISK_BYTES, footersDirectory, keptDirectory } from "./keep-settings.js";
+import { Keeper } from "./keeper.js";
+import type { KeeperStatus } from "./keeper-status.js";
+import { SegmentArchive } from "./segments/segment-archive.js";
+import { describeKept } from "./serving/describe-kept.js";
+import { parseGeneration } from "./serving/kept-version.js";
+import { openKept } from "./serving/open-kept.js";
+import {
+  gapNotes,
+  type Selection,
+  type StreamFilter,
+  selectStreams,
+  unreadableSegments,
+} from "./serving/select-streams.js";
+import { StandIn } from "./serving/stand-in.js";
+import { openDestination } from "./stores/destination.js";
+import { DirectoryStore } from "./stores/directory-store.js";
+import { nodeDirectory } from "./stores/segment-store.js";
+import { COUNTERS, type ThreadStart } from "./thread-protocol.js";
+
+/** A request for which the source's directory has just been listed. */
+export interface ListedRequest {
+  readonly request: DescribeRequest;
+  /** The paths of the readable files. */
+  readonly listed: readonly string[];
+  /** The value of `COUNTERS.changes` before the listing. */
+  readonly seenChange: number;
+}
+
+export class KeptSources {
+  readonly #keepers = new Map<string, Keeper>();
+  readonly #standIns = new Map<string, StandIn>();
+
+  constructor(start: ThreadStart, log: Log, onStatus: () => void) {
+    const { node, zone, dataDir, destination, counters, delayMs, minFreeShare } = start;
+    const spool = new DirectoryStore(keptDirectory(dataDir), { key: dataKey() });
+    const remote = destination === undefined ? undefined : openDestination(destination);
+    const footers = new DirectoryStore(footersDirectory(dataDir), { key: dataKey() }).below(
+      digestOf(destination ?? ""),
+    );
+    const onRemoved = (): void => void Atomics.add(counters, COUNTERS.removals, 1);
+    const nextChange = (): number => Atomics.add(counters, COUNTERS.changes, 1) + 1;
+    for (const { source, scope, requested, ageMs, maxBytes: given } of start.sources) {
+      const own = `${source}/${nodeDirectory(node)}`;
+      const local = spool.below(own);
+      const archive = new SegmentArchive({ local, remote: remote?.below(own), footers: footers.below(own) }, onRemoved);
+      const maxBytes = given ?? (isS3Url(destination ?? "") ? Number.POSITIVE_INFINITY : DISK_BYTES);
+      const options = { source, node, zone, scope, requested, archive, local, ageMs, maxBytes, delayMs, minFreeShare };
+      this.#keepers.set(source, new Keeper({ ...options, log, nextChange, onStatus }));
+      if (remote === undefined) continue;
+      const stores = { remote: remote.below(source), footers: footers.below(source) };
+      this.#standIns.set(source, new StandIn({ ...stores, node, ageMs, onRemoved }));
+    }
+  }
+
+  get statuses(): readonly KeeperStatus[] {
+    return [...this.#keepers.values()].map(({ status }) => status);
+  }
+
+  /** Returns what the segments add to a listing of the source's directory. */
+  async describe({
+    request,
+    listed,
+    seenChange,
+  }: ListedRequest): Promise<Omit<Selection, "streams"> & { readonly files: readonly FileDescription[] }> {
+    const { glob, extent } = request;
+    const keeper = this.#keeperOf(request.source);
+    const { set } = keeper.options.archive;
+    const { streams, replaced, unsettled } = await keeper.inspect((copier) =>
+      selectStreams(set, copier, filterOf(keeper, glob), { listed: new Set(listed), seenChange }),
+    );
+    const files = await describeKept(streams, request, { needsColumns: listed.length === replaced.length });
+    return {
+      files: [...files, ...unreadableSegments(set, extent), ...gapNotes(keeper.gaps, glob, extent)],
+      replaced,
+      unsettled,
+    };
+  }
+
+  /** Describes the logs that absent nodes have kept. */
+  async standIn(request: DescribeRequest): Promise<readonly FileDescription[]> {
+    const filter = filterOf(this.#keeperOf(request.source), request.glob);
+    return (await this.#standIns.get(request.source)?.describe(request, filter)) ?? [];
+  }
+
+  async open(file: Pick<ManifestFile, "source" | "generation" | "scanSize" | "encoding">): Promise<OpenOutcome> {
+    const version = parseGeneration(file.generation ?? "");
+    if (version === undefined) return "not-holder";
+    const archive =
+      version.node === undefined
+        ? await this.#keepers.get(file.source)?.loadedArchive()
+        : await this.#standIns.get(file.source)?.archiveOf(version.node);
+    return archive?.isListed === true ? openKept(archive, version, file) : "not-holder";
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([...this.#keepers.values()].map((keeper) => keeper.stop()));
+  }
+
+  #keeperOf(source: string): Keeper {
+    const keeper = this.#keepers.get(source);
+    if (keeper === undefined) throw new Error(`"${source}" is not kept`);
+    return keeper;
+  }
+}
+
+function filterOf({ options }: Keeper, glob: string): StreamFilter {
+  const directory = new ConfinedDirectory(options.scope);
+  return { glob, excludes: (path) => directory.excludes(path) };
+}

@@ -1,0 +1,98 @@
+/** Merges the small segments of consecutive commits. Their short frames become long ones, which compress better. */
+
+import { setImmediate } from "node:timers/promises";
+import { assert } from "../../base/assert.js";
+import type { SegmentStore } from "../stores/segment-store.js";
+import { type Footer, FRAME_BYTES, type TimeBounds } from "./segment-format.js";
+import { type KeptFrame, readStored, type Segment, verifiedText } from "./segment-set.js";
+import { type EncodedFrame, encodeFrame, type WrittenSegment, writeSegment } from "./write-segment.js";
+
+/** A frame of this size is copied as it is. Joining it with others would gain a few percent. */
+const LONG_FRAME_BYTES = FRAME_BYTES / 2;
+
+interface MergedFrame extends EncodedFrame {
+  readonly text: Buffer;
+}
+
+/** Writes a merged segment. Frames must be grouped by stream, and in the order of their offsets. Throws like `writeSegment`. */
+function writeMergedSegment(
+  store: SegmentStore,
+  header: Omit<Footer, "frames" | "index" | "isMerged">,
+  frames: AsyncIterable<MergedFrame>,
+): Promise<WrittenSegment> {
+  async function* content(): AsyncGenerator<EncodedFrame> {
+    for await (const { text: _text, ...frame } of frames) yield frame;
+  }
+  return writeSegment(store, { ...header, isMerged: true }, content());
+}
+
+/** `segments` must have consecutive numbers. Throws if one is damaged, or if a store fails. */
+export async function mergeSegments(
+  store: SegmentStore,
+  segments: readonly Segment[],
+  footerOf: (segment: Segment) => Promise<Footer>,
+): Promise<WrittenSegment> {
+  const streams = new Map<string, Footer["streams"][number]>();
+  let newest: Footer | undefined;
+  for (const segment of segments) {
+    newest = await footerOf(segment);
+    for (const stream of newest.streams) streams.set(stream.id, stream);
+  }
+  const [oldest] = segments;
+  assert(oldest !== undefined && newest !== undefined, "there is a segment to merge");
+  const header = {
+    ...newest,
+    first: oldest.first,
+    // A single segment keeps its numbers.
+    revision: segments.length === 1 ? newest.revision + 1 : 0,
+    startMs: oldest.startMs,
+    streams: [...streams.values()],
+    gaps: segments.flatMap(({ gaps }) => gaps),
+  };
+  return await writeMergedSegment(store, header, joinedFrames(segments.flatMap(({ frames }) => frames)));
+}
+
+async function* joinedFrames(frames: readonly KeptFrame[]): AsyncGenerator<MergedFrame> {
+  for (const run of runsOf(frames)) {
+    const parts: MergedFrame[] = [];
+    for (const frame of run) {
+      const { segment: _segment, at: _at, ...rest } = frame;
+      const stored = await readStored(frame);
+      parts.push({ ...rest, stored, text: verifiedText(frame, stored) });
+    }
+    const [first] = parts;
+    if (first === undefined) continue;
+    if (parts.length === 1) yield first;
+    else {
+      const text = Buffer.concat(parts.map((part) => part.text));
+      yield { ...encodeFrame(text, { stream: first.stream, offset: first.offset, times: unionOf(run) }), text };
+    }
+    // The keeper and the queries share this thread.
+    await setImmediate();
+  }
+}
+
+/** Groups the frames that become one. */
+function runsOf(frames: readonly KeptFrame[]): readonly (readonly KeptFrame[])[] {
+  const byStream = new Map<string, KeptFrame[][]>();
+  for (const frame of frames) {
+    const runs = byStream.get(frame.stream) ?? [];
+    byStream.set(frame.stream, runs);
+    const run = runs.at(-1) ?? [];
+    const [first, last] = [run[0], run.at(-1)];
+    const isJoined =
+      first !== undefined &&
+      last !== undefined &&
+      last.offset + last.bytes === frame.offset &&
+      Math.max(last.bytes, frame.bytes) < LONG_FRAME_BYTES &&
+      frame.offset + frame.bytes - first.offset <= FRAME_BYTES;
+    if (isJoined) run.push(frame);
+    else runs.push([frame]);
+  }
+  return [...byStream.values()].flat();
+}
+
+function unionOf(frames: readonly KeptFrame[]): TimeBounds | undefined {
+  const times = frames.flatMap((frame) => frame.times ?? []);
+  return times.length === 0 ? undefined : [Math.min(...times), Math.max(...times)];
+}

@@ -1,0 +1,325 @@
+/**
+ * The segments of one source on one node, with their stores. A segment is committed to the `local` store, and then uploaded to
+ * the `remote` one if there is any. A stand-in has only the remote store.
+ */
+
+import { isNotFound } from "../../sources/files/walk-files.js";
+import { damagedSegment } from "../../sources/kept/frame-reader.js";
+import type { SegmentStore, StoredObject } from "../stores/segment-store.js";
+import {
+  encodeFooter,
+  type Footer,
+  type FooterProblem,
+  numbersOf,
+  readFooter,
+  type SegmentNumbers,
+} from "./segment-format.js";
+import { copyOf, type Segment, type SegmentCopy, SegmentSet } from "./segment-set.js";
+import type { WrittenSegment } from "./write-segment.js";
+
+/** A scan reads a segment for at most this long after it has located it. */
+const IN_USE_MS = 300_000;
+const PARALLEL_READS = 16;
+const UPLOAD_PART_BYTES = 1024 * 1024;
+
+export interface ArchiveStores {
+  readonly local?: SegmentStore | undefined;
+  readonly remote?: SegmentStore | undefined;
+  /** Local copies of the remote footers, so that a restart needs no request. */
+  readonly footers?: SegmentStore | undefined;
+}
+
+/** A copy that is no longer served. */
+interface Discarded extends SegmentCopy {
+  readonly dueMs: number;
+  /** What must have been uploaded first. */
+  readonly successor?: Segment | undefined;
+}
+
+type Listed = StoredObject & SegmentNumbers;
+
+/** Another process writes under this node's name. */
+class SecondWriterError extends Error {
+  override readonly name = "SecondWriterError";
+
+  constructor(location: string) {
+    super(
+      `${location} was written by another node with the same name. Give each node its own --name, and each cluster its own --keep-in`,
+    );
+  }
+}
+
+const footerAt = ({ store, object }: SegmentCopy): Promise<Footer | FooterProblem> =>
+  readFooter(object.bytes, (start, end) => store.read(object, start, end));
+
+/** Throws if the footer cannot be read. */
+export async function footerOf(segment: Segment): Promise<Footer> {
+  const copy = copyOf(segment);
+  const footer = await footerAt(copy);
+  if (typeof footer === "string") throw damagedSegment(`${copy.store.location}/${segment.name}`);
+  return footer;
+}
+
+/** Returns the objects that are named like segments. Each precedes those that it supersedes. */
+async function listSegments(store: SegmentStore): Promise<readonly Listed[]> {
+  const listed = (await store.list()).flatMap((object) => {
+    const numbers = numbersOf(object.name);
+    return numbers === undefined ? [] : [{ ...object, ...numbers }];
+  });
+  return listed.sort(
+    (left, right) => left.first - right.first || right.last - left.last || right.revision - left.revision,
+  );
+}
+
+export class SegmentArchive {
+  readonly set = new SegmentSet();
+  readonly stores: ArchiveStores;
+  /** Whether the set is known to have all segments. */
+  isListed = false;
+  /** When a scan last located a segment, in Unix milliseconds. */
+  usedAtMs = 0;
+  readonly #onRemoved: () => void;
+  #discarded: Discarded[] = [];
+  /** The first commit of this process. */
+  #firstOwn = Number.POSITIVE_INFINITY;
+
+  /** `onRemoved` is called whenever earlier locators become outdated. */
+  constructor(stores: ArchiveStores, onRemoved: () => void) {
+    this.stores = stores;
+    this.#onRemoved = onRemoved;
+  }
+
+  /** The size of the segments that await their upload. */
+  get spoolBytes(): number {
+    return this.#unsent.reduce((sum, { storedBytes }) => sum + storedBytes, 0);
+  }
+
+  /** The size of the local copies that await their deletion. */
+  get discardedBytes(): number {
+    return this.#discarded.reduce(
+      (sum, { store, object }) => sum + (store === this.stores.local ? object.bytes : 0),
+      0,
+    );
+  }
+
+  /** The newest segment that would outlive this machine, together with all earlier ones. */
+  get newestStored(): Segment | undefined {
+    const { segments } = this.set;
+    const [unsent] = this.#unsent;
+    return unsent === undefined ? segments.at(-1) : segments[segments.indexOf(unsent) - 1];
+  }
+
+  get #unsent(): readonly Segment[] {
+    return this.stores.remote === undefined ? [] : this.set.segments.filter(({ remote }) => remote === undefined);
+  }
+
+  /** Reads the footers that are on this machine. */
+  async load(): Promise<void> {
+    const { local, remote, footers } = this.stores;
+    if (local !== undefined) await this.#addListed(local, await listSegments(local), true);
+    let isCached = false;
+    for (const cached of footers === undefined || remote === undefined ? [] : await listSegments(footers)) {
+      if (footers === undefined || remote === undefined || this.set.isSuperseded(cached)) continue;
+      const footer = (await footerAt({ store: footers, object: cached })) as
+        | (Footer & { object: StoredObject })
+        | FooterProblem;
+      if (typeof footer === "string") {
+        await footers.delete(cached.name);
+        continue;
+      }
+      const { object, ...rest } = footer;
+      const known = this.set.segments.findLast(({ name }) => name === cached.name);
+      if (known === undefined) this.#add(rest, { local: undefined, remote: { store: remote, object } });
+      else known.remote = { store: remote, object };
+      isCached = true;
+    }
+    this.isListed = remote === undefined || isCached || this.set.segments[0]?.first === 1;
+  }
+
+  /**
+   * Lists the remote store, and updates the set. With `cleansUp`, superseded segments are discarded. Throws a
+   * {@link SecondWriterError}, or what the store throws.
+   */
+  async sync(cleansUp: boolean): Promise<void> {
+    const { remote } = this.stores;
+    if (remote === undefined) return;
+    const listed = await this.#dropMissing("remote", remote);
+    const known = new Map(this.set.segments.map((segment) => [segment.name, segment]));
+    const discarded = new Set(this.#discarded.flatMap(({ store, object }) => (store === remote ? object.name : [])));
+    const unknown: Listed[] = [];
+    for (const object of listed) {
+      const segment = known.get(object.name);
+      if (segment?.storedBytes === object.bytes) segment.remote = { store: remote, object };
+      else if (segment !== undefined && segment.remote === undefined)
+        throw new SecondWriterError(`${remote.location}/${object.name}`);
+      else if (!discarded.has(object.name)) {
+        if (
+          object.last >= this.#firstOwn &&
+          segment === undefined &&
+          !this.set.isSuperseded(object) &&
+          !this.#wasExpired(object)
+        )
+          throw new SecondWriterError(`${remote.location}/${object.name}`);
+        if (segment !== undefined) this.#remove([segment]);
+        unknown.push(object);
+      }
+    }
+    await this.#addListed(remote, unknown, cleansUp);
+    this.isListed = true;
+  }
+
+  #wasExpired({ last }: SegmentNumbers): boolean {
+    return last < (this.set.segments[0]?.first ?? 0);
+  }
+
+  /** Notices local segments that something else has deleted. */
+  async checkLocal(): Promise<void> {
+    if (this.stores.local !== undefined) await this.#dropMissing("local", this.stores.local);
+  }
+
+  /** Adds a segment that has been written to the local store. */
+  addOwn({ footer, object }: WrittenSegment): void {
+    const store = this.stores.local;
+    this.#firstOwn = Math.min(this.#firstOwn, footer.last);
+    if (store !== undefined) this.#add(footer, { local: { store, object }, remote: undefined });
+  }
+
+  /** Stops serving the segments, and deletes them once no scan reads them. */
+  expire(segments: readonly Segment[]): void {
+    this.#remove(segments);
+    for (const segment of segments) this.#discard(segment);
+  }
+
+  /** Uploads the oldest segment that the destination lacks. Returns false if there is none. Throws like `sync`. */
+  async uploadNext(): Promise<boolean> {
+    const [segment] = this.#unsent;
+    const { remote } = this.stores;
+    const local = segment?.local;
+    if (segment === undefined || local === undefined || remote === undefined) return false;
+    const object = await remote.put(segment.name, partsOf(local));
+    // The response to an earlier attempt may have been lost.
+    if (object === "exists") await this.sync(true);
+    else segment.remote = { store: remote, object };
+    if (segment.remote === undefined && this.set.segments.includes(segment))
+      throw new Error(`${remote.location}/${segment.name} is not listed`);
+    // It was merged or has expired in the meantime.
+    if (!this.set.segments.includes(segment))
+      this.#discard({ local: undefined, remote: segment.remote }, this.#successorOf(segment));
+    return true;
+  }
+
+  /** Frees the local copies of merged segments that have been uploaded. Small ones stay, because they will be merged. */
+  async dropUploaded(): Promise<void> {
+    for (const segment of this.set.segments) {
+      const { local, remote, isMerged } = segment;
+      if (local === undefined || remote === undefined || !isMerged) continue;
+      await this.#cacheFooter(await footerOf(segment), remote.object);
+      this.#discard({ local, remote: undefined });
+      segment.local = undefined;
+      this.#onRemoved();
+    }
+  }
+
+  /** Deletes the discarded copies in one store that are due, or all of them if space `isNeeded`. */
+  async deleteDiscarded(side: "local" | "remote", isNeeded = false): Promise<void> {
+    const store = this.stores[side];
+    for (const discarded of this.#discarded.filter((one) => one.store === store)) {
+      const { object, dueMs, successor } = discarded;
+      const isAwaited =
+        side === "remote" && successor?.remote === undefined && this.#unsent.some((one) => one === successor);
+      if (isAwaited || (dueMs > Date.now() && !isNeeded)) continue;
+      if (side === "remote") await this.stores.footers?.delete(object.name);
+      await store?.delete(object.name);
+      this.#discarded = this.#discarded.filter((one) => one !== discarded);
+    }
+  }
+
+  #successorOf({ first, last }: SegmentNumbers): Segment | undefined {
+    return this.set.segments.findLast((segment) => segment.first <= first && segment.last >= last);
+  }
+
+  #discard({ local, remote }: Pick<Segment, "local" | "remote">, successor?: Segment): void {
+    if (local !== undefined) this.#discarded.push({ ...local, dueMs: this.usedAtMs + IN_USE_MS });
+    // A stand-in may be reading a segment that has been replaced.
+    const usedAtMs = successor === undefined ? this.usedAtMs : Date.now();
+    if (remote !== undefined) this.#discarded.push({ ...remote, dueMs: usedAtMs + IN_USE_MS, successor });
+  }
+
+  #remove(segments: readonly Segment[]): void {
+    this.set.remove(segments);
+    if (segments.length > 0) this.#onRemoved();
+  }
+
+  #add(footer: Footer, copies: Pick<Segment, "local" | "remote">): void {
+    const superseded = this.set.add(footer, copies);
+    if (superseded.length > 0) this.#onRemoved();
+    if (this.stores.local !== undefined)
+      for (const segment of superseded) this.#discard(segment, this.#successorOf(footer));
+  }
+
+  async #dropMissing(side: "local" | "remote", store: SegmentStore): Promise<readonly Listed[]> {
+    const before = this.set.segments.filter((segment) => segment[side] !== undefined);
+    const listed = await listSegments(store);
+    const names = new Set(listed.map(({ name }) => name));
+    const missing = before.filter((segment) => !names.has(segment.name) && segment[side] !== undefined);
+    const lost = missing.filter(({ local, remote }) => local === undefined || remote === undefined);
+    this.#remove(lost);
+    for (const segment of missing) if (!lost.includes(segment)) segment[side] = undefined;
+    if (missing.length > 0) this.#onRemoved();
+    if (side === "remote") for (const { name } of missing) await this.stores.footers?.delete(name);
+    const locations = new Set(listed.map(({ name }) => `${store.location}/${name}`));
+    for (const location of this.set.unreadable.keys()) {
+      if (location.startsWith(`${store.location}/`) && !locations.has(location)) this.set.unreadable.delete(location);
+    }
+    return listed;
+  }
+
+  async #addListed(store: SegmentStore, listed: readonly Listed[], cleansUp: boolean): Promise<void> {
+    const isLocal = store === this.stores.local;
+    for (let rest = listed; rest.length > 0; rest = rest.slice(PARALLEL_READS)) {
+      if (!cleansUp) rest = rest.filter((object) => !this.set.isSuperseded(object));
+      const batch = rest.slice(0, PARALLEL_READS);
+      const read = batch.map((object) => footerAt({ store, object }).catch(undefinedIfDeleted));
+      for (const [index, footer] of (await Promise.all(read)).entries()) {
+        const listedObject = batch[index];
+        if (footer === undefined || listedObject === undefined) continue;
+        const { first, last, revision, ...object } = listedObject;
+        const location = `${store.location}/${object.name}`;
+        const copies = {
+          local: isLocal ? { store, object } : undefined,
+          remote: isLocal ? undefined : { store, object },
+        };
+        const isNamedAlike = typeof footer === "object" && footer.first === first && footer.last === last;
+        this.set.unreadable.delete(location);
+        if (this.set.isSuperseded(listedObject)) {
+          if (isNamedAlike && cleansUp) this.#discard(copies, this.#successorOf(footer));
+        } else if (isNamedAlike) {
+          this.#add(footer, copies);
+          if (!isLocal && footer.isMerged) await this.#cacheFooter(footer, object).catch(() => undefined);
+        } else {
+          const problem = typeof footer === "string" ? footer : "damaged";
+          this.set.unreadable.set(location, { first, last, revision, location, problem });
+        }
+      }
+    }
+  }
+
+  async #cacheFooter(footer: Footer, { name, bytes, version }: StoredObject): Promise<void> {
+    const cached = { ...footer, object: { name, bytes, version } };
+    await this.stores.footers?.put(name, [encodeFooter(cached)]);
+  }
+}
+
+function undefinedIfDeleted(error: unknown): undefined {
+  if (isNotFound(error)) return undefined;
+  throw error;
+}
+
+async function* partsOf({ store, object }: SegmentCopy): AsyncGenerator<Uint8Array> {
+  for (let start = 0; start < object.bytes; start += UPLOAD_PART_BYTES) {
+    const end = Math.min(object.bytes, start + UPLOAD_PART_BYTES);
+    const part = await store.read(object, start, end);
+    // The damage stays detectable at the destination, and does not hold up later segments.
+    yield part.length === end - start ? part : Buffer.alloc(end - start);
+  }
+}

@@ -1,0 +1,207 @@
+/**
+ * The segment format, which docs/segment-format.md specifies. A segment is a series of zstd frames with log text, followed by
+ * skippable frames: an optional index, and the footer.
+ */
+
+import { crc32 } from "node:zlib";
+import type { Encoding } from "../../job/manifest.js";
+import type { FilePosition } from "../../sources/follow/followed-file.js";
+import type { FramePlace } from "../../sources/kept/frame-reader.js";
+import { compressFrame, decompressFrame } from "../../sources/kept/zstd-codec.js";
+import type { SampledFormat } from "../../sources/model/source.js";
+
+/** Raise it for a change that older readers must not ignore. New keys in the footer need no new version. */
+const FORMAT_VERSION = 1;
+/** The most text in one frame. */
+export const FRAME_BYTES = 1024 * 1024;
+
+/** zstd skips the frames whose magic number is from 0x184D2A50 to 0x184D2A5F. */
+export const SKIPPABLE_MAGIC = { footer: 0x184d2a5a, index: 0x184d2a5b } as const;
+export const SKIPPABLE_HEADER_BYTES = 8;
+const SIGNATURE = "LMRS";
+/** Four 32-bit numbers and the signature. */
+const TRAILER_BYTES = 20;
+/** Most footers are read with one request. */
+const FIRST_READ_BYTES = 64 * 1024;
+
+/** The earliest and latest `_time`, in Unix milliseconds, both inclusive. */
+export type TimeBounds = readonly [number, number];
+
+export interface Frame extends FramePlace {
+  /** The ID of its stream. */
+  readonly stream: string;
+  readonly lines: number;
+  /** Absent if no record has a time. */
+  readonly times?: TimeBounds | undefined;
+}
+
+/** Checksums that recognize the text of a stream in any file. */
+export type Fingerprint = Pick<FilePosition, "offset" | "headBytes" | "headCrc32" | "lastCrc32">;
+
+export interface StreamFormat extends Omit<SampledFormat, "isEmpty"> {
+  readonly encoding?: Encoding | undefined;
+  /** The format that detection was asked for, which has the source's time zone. */
+  readonly requested?: string | undefined;
+  /** The size of the stream when it was sampled. */
+  readonly sampledBytes: number;
+  /** The time bounds of the frames before this offset were computed with a format that reads times differently. */
+  readonly timedFrom: number;
+}
+
+/** A stream is the text of one log file from its creation, wherever rotation moves it. The newest segment's entry counts. */
+export interface Stream {
+  /** Random, in hex. */
+  readonly id: string;
+  /** The path of the log before rotation, and the last path of its file. Both are relative to the source. */
+  readonly log: string;
+  readonly path: string;
+  /** Whether no file in the source has the text anymore. */
+  readonly isGone: boolean;
+  readonly mtimeMs: number;
+  /** Absent until text has been kept. */
+  readonly fingerprint?: Fingerprint | undefined;
+  readonly format?: StreamFormat | undefined;
+}
+
+/** What the keeper needs to resume with a file. */
+export interface KeptFile {
+  readonly position: FilePosition & { readonly stream: string };
+  /** The end of the stream's text in the segments. */
+  readonly keptBytes: number;
+  /** When the file was last seen with nothing left to copy, in Unix milliseconds. */
+  readonly readAtMs: number;
+  /** The file has been rotated, copied and idle, so that its removal loses nothing. */
+  readonly isSettled: boolean;
+  /** Set for a compressed file. It is `skipped` if it is too old, or not a log. */
+  readonly archive?: "pending" | "imported" | "skipped" | undefined;
+  /** For an encrypted file, the stream whose text it has. */
+  readonly covers?: string | undefined;
+}
+
+/**
+ * Lines that were written in this interval may be missing:
+ *
+ * - `truncated`, `removed`: that happened to a file that may have had unread lines.
+ * - `downtime`: files were created or removed while the keeper did not run.
+ * - `segment-missing`: something other than retention deleted a segment.
+ */
+export interface Gap {
+  readonly kind: "truncated" | "removed" | "downtime" | "segment-missing";
+  /** Relative to the source. Absent if any file may be affected. */
+  readonly path?: string | undefined;
+  /** Unix milliseconds, both inclusive. */
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** The age after which segments are deleted. */
+export interface Retention {
+  readonly ageMs: number;
+  /** A shorter age that has been configured, and when it takes effect. */
+  readonly shorter?: { readonly ageMs: number; readonly fromMs: number } | undefined;
+}
+
+/** What a keeper resumes from. Only that of the newest segment is used. */
+export interface KeeperState {
+  /** When keeping began, in Unix milliseconds. */
+  readonly sinceMs: number;
+  readonly retention: Retention;
+  readonly files: readonly KeptFile[];
+}
+
+/** A segment has the text of the commits from `first` to `last`. Of two with the same numbers, the higher revision counts. */
+export interface SegmentNumbers {
+  readonly first: number;
+  readonly last: number;
+  readonly revision: number;
+}
+
+export interface Footer extends SegmentNumbers {
+  readonly source: string;
+  readonly node: string;
+  /** The node's zone, or empty. */
+  readonly zone: string;
+  /** When the first and the last commit were made, in Unix milliseconds. */
+  readonly startMs: number;
+  readonly endMs: number;
+  /** Everything that was written before this time is in this segment, in an earlier one, or in a gap. */
+  readonly watermarkMs: number;
+  readonly isMerged: boolean;
+  /** In the order in which they are stored. */
+  readonly frames: readonly Frame[];
+  /** The streams that have frames, or that have changed since the previous segment. */
+  readonly streams: readonly Stream[];
+  readonly gaps: readonly Gap[];
+  readonly state: KeeperState;
+  /** The content of the index frame, if there is one. */
+  readonly index?: { readonly at: number; readonly bytes: number } | undefined;
+}
+
+const NAME = /^\d{4}\/\d\d\/\d\d\/(\d{12})-(\d{12})(?:\.r(\d{1,6}))?\.zst$/;
+
+/** Returns `YYYY/MM/DD/FIRST-LAST.zst`, which is relative to `SOURCE/NODE/`. */
+export function segmentName({ first, last, revision, startMs }: SegmentNumbers & Pick<Footer, "startMs">): string {
+  const day = new Date(startMs).toISOString().slice(0, 10).replaceAll("-", "/");
+  const numbers = [first, last].map((number) => String(number).padStart(12, "0")).join("-");
+  return `${day}/${numbers}${revision === 0 ? "" : `.r${revision}`}.zst`;
+}
+
+/** Returns undefined if the name is not that of a segment. */
+export function numbersOf(name: string): SegmentNumbers | undefined {
+  const [, first, last, revision = 0] = NAME.exec(name) ?? [];
+  return first === undefined ? undefined : { first: Number(first), last: Number(last), revision: Number(revision) };
+}
+
+/** Whether `one` makes `other` obsolete. */
+export const supersedes = (one: SegmentNumbers, other: SegmentNumbers): boolean =>
+  one.first <= other.first &&
+  one.last >= other.last &&
+  (one.last - one.first > other.last - other.first || one.revision > other.revision);
+
+/** Returns a frame that zstd skips. */
+export function skippableFrame(magic: number, ...content: readonly Uint8Array[]): Buffer {
+  const frame = Buffer.concat([Buffer.alloc(SKIPPABLE_HEADER_BYTES), ...content]);
+  frame.writeUInt32LE(magic, 0);
+  frame.writeUInt32LE(frame.length - SKIPPABLE_HEADER_BYTES, 4);
+  return frame;
+}
+
+/** Returns the last frame of a segment. */
+export function encodeFooter(footer: Footer): Buffer {
+  const json = Buffer.from(JSON.stringify(footer));
+  const stored = compressFrame(json);
+  const trailer = Buffer.alloc(TRAILER_BYTES);
+  for (const [index, number] of [stored.length, json.length, crc32(stored), FORMAT_VERSION].entries())
+    trailer.writeUInt32LE(number, 4 * index);
+  trailer.write(SIGNATURE, TRAILER_BYTES - SIGNATURE.length);
+  return skippableFrame(SKIPPABLE_MAGIC.footer, stored, trailer);
+}
+
+export const hasSignature = (end: Buffer): boolean => end.subarray(-SIGNATURE.length).toString() === SIGNATURE;
+
+/** Why a file with the name of a segment has no footer. */
+export type FooterProblem = "damaged" | "newer-version";
+
+/** Reads the footer of a segment of `size` bytes. Throws what `read` throws. */
+export async function readFooter(
+  size: number,
+  read: (start: number, end: number) => Promise<Buffer>,
+): Promise<Footer | FooterProblem> {
+  if (size < TRAILER_BYTES) return "damaged";
+  let end = await read(Math.max(0, size - FIRST_READ_BYTES), size);
+  if (end.length < TRAILER_BYTES || !hasSignature(end)) return "damaged";
+  const [storedBytes = 0, jsonBytes = 0, sum, version = 0] = [0, 4, 8, 12].map((at) =>
+    end.readUInt32LE(end.length - TRAILER_BYTES + at),
+  );
+  if (version > FORMAT_VERSION) return "newer-version";
+  const bytes = storedBytes + TRAILER_BYTES;
+  if (bytes > size) return "damaged";
+  if (bytes > end.length) end = await read(size - bytes, size);
+  const stored = end.subarray(-bytes, -TRAILER_BYTES);
+  if (crc32(stored) !== sum) return "damaged";
+  try {
+    return JSON.parse(decompressFrame(stored, jsonBytes).toString()) as Footer;
+  } catch {
+    return "damaged";
+  }
+}

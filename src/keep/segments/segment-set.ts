@@ -1,0 +1,185 @@
+/** The segments of one source on one node, and the streams in them. It holds their footers in memory, and does no I/O. */
+
+import { assert } from "../../base/assert.js";
+import { damagedSegment, textOfFrame } from "../../sources/kept/frame-reader.js";
+import type { SegmentStore, StoredObject } from "../stores/segment-store.js";
+import {
+  type Footer,
+  type FooterProblem,
+  type Frame,
+  type Gap,
+  type KeeperState,
+  type SegmentNumbers,
+  type Stream,
+  supersedes,
+  type TimeBounds,
+} from "./segment-format.js";
+
+export interface SegmentCopy {
+  readonly store: SegmentStore;
+  readonly object: StoredObject;
+}
+
+export interface Segment extends Omit<Footer, "frames" | "streams" | "state"> {
+  readonly name: string;
+  readonly storedBytes: number;
+  readonly textBytes: number;
+  readonly frames: readonly KeptFrame[];
+  readonly streamIds: readonly string[];
+  /** The copy in the data directory, and the one at the destination. At least one is set. */
+  local: SegmentCopy | undefined;
+  remote: SegmentCopy | undefined;
+}
+
+export interface KeptFrame extends Frame {
+  readonly segment: Segment;
+}
+
+export interface KeptStream {
+  stream: Stream;
+  /** The last commit of the segment that `stream` is from. */
+  commit: number;
+  /** In the order of their offsets. Never empty. */
+  frames: KeptFrame[];
+  /** The union of the frames' bounds, which is unlimited if one has none. */
+  times: TimeBounds;
+}
+
+export interface UnreadableSegment extends SegmentNumbers {
+  readonly location: string;
+  readonly problem: FooterProblem;
+}
+
+export const ALL_TIMES: TimeBounds = [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
+
+export function copyOf({ local, remote }: Segment): SegmentCopy {
+  const copy = local ?? remote;
+  assert(copy !== undefined, "a segment has a copy");
+  return copy;
+}
+
+/** Returns the compressed bytes of a frame, unverified. */
+export function readStored({ segment, at, storedBytes }: KeptFrame): Promise<Buffer> {
+  const { store, object } = copyOf(segment);
+  return store.read(object, at, at + storedBytes);
+}
+
+/** Throws an InputError if the frame is damaged. */
+export function verifiedText(frame: KeptFrame, stored: Buffer): Buffer {
+  const text = textOfFrame(frame, stored);
+  if (text === undefined) throw damagedSegment(`${copyOf(frame.segment).store.location}/${frame.segment.name}`);
+  return text;
+}
+
+export class SegmentSet {
+  /** Files that have the name of a segment, but no footer that this version can read. They are never deleted. */
+  readonly unreadable = new Map<string, UnreadableSegment>();
+  /** In order, without superseded ones. */
+  #segments: Segment[] = [];
+  readonly #streams = new Map<string, KeptStream>();
+  #state: KeeperState | undefined;
+
+  get segments(): readonly Segment[] {
+    return this.#segments;
+  }
+
+  get streams(): ReadonlyMap<string, Readonly<KeptStream>> {
+    return this.#streams;
+  }
+
+  /** The state in the newest segment. */
+  get state(): KeeperState | undefined {
+    return this.#state;
+  }
+
+  /** The number of the newest commit, or 0. */
+  get lastCommit(): number {
+    return Math.max(this.#segments.at(-1)?.last ?? 0, ...[...this.unreadable.values()].map(({ last }) => last));
+  }
+
+  get storedBytes(): number {
+    return this.#segments.reduce((sum, { storedBytes }) => sum + storedBytes, 0);
+  }
+
+  isSuperseded(numbers: SegmentNumbers): boolean {
+    return this.#segments.some((segment) => supersedes(segment, numbers));
+  }
+
+  /** Adds a segment that is not superseded. Returns those that it supersedes, which are removed. */
+  add(footer: Footer, copies: Pick<Segment, "local" | "remote">): readonly Segment[] {
+    const { frames: listed, streams, state, ...rest } = footer;
+    const { name = "", bytes = 0 } = (copies.local ?? copies.remote)?.object ?? {};
+    const frames: KeptFrame[] = [];
+    const textBytes = listed.reduce((sum, frame) => sum + frame.bytes, 0);
+    const segment: Segment = {
+      ...rest,
+      ...copies,
+      name,
+      storedBytes: bytes,
+      textBytes,
+      frames,
+      streamIds: streams.map(({ id }) => id),
+    };
+    const entries = new Map(streams.map((stream) => [stream.id, stream]));
+    const touched = new Set<KeptStream>();
+    for (const { stream: id, offset, bytes, at, storedBytes, crc32, lines, times } of listed) {
+      const stream = entries.get(id);
+      if (stream === undefined) continue;
+      const frame = { stream: stream.id, offset, bytes, at, storedBytes, crc32, lines, times, segment };
+      const kept = this.#streams.get(id) ?? { stream, commit: 0, frames: [], times: ALL_TIMES };
+      this.#streams.set(id, kept);
+      frames.push(frame);
+      kept.frames.push(frame);
+      touched.add(kept);
+    }
+    for (const stream of streams) {
+      const kept = this.#streams.get(stream.id);
+      if (kept !== undefined && kept.commit <= footer.last) Object.assign(kept, { stream, commit: footer.last });
+    }
+    if (footer.last >= (this.#segments.at(-1)?.last ?? 0)) this.#state = state;
+    const superseded = this.#segments.filter((other) => supersedes(segment, other));
+    this.#segments.splice(this.#segments.findLastIndex(({ first }) => first <= segment.first) + 1, 0, segment);
+    this.remove(superseded);
+    for (const kept of touched) summarize(kept);
+    return superseded;
+  }
+
+  remove(segments: readonly Segment[]): void {
+    if (segments.length === 0) return;
+    const removed = new Set(segments);
+    this.#segments = this.#segments.filter((segment) => !removed.has(segment));
+    for (const id of new Set(segments.flatMap(({ streamIds }) => streamIds))) {
+      const kept = this.#streams.get(id);
+      if (kept === undefined) continue;
+      kept.frames = kept.frames.filter(({ segment }) => !removed.has(segment));
+      if (kept.frames.length === 0) this.#streams.delete(id);
+      else summarize(kept);
+    }
+  }
+
+  /** The recorded gaps, and one for each break in the numbers of the segments. */
+  get gaps(): readonly Gap[] {
+    return this.#segments.flatMap((segment, index): readonly Gap[] => {
+      const before = this.#segments[index - 1];
+      if (before === undefined || before.last + 1 >= segment.first) return segment.gaps;
+      return [{ kind: "segment-missing", fromMs: before.watermarkMs, toMs: segment.startMs }, ...segment.gaps];
+    });
+  }
+
+  /** Returns the times at which the lines of a segment without a footer were written. */
+  timesAround({ first, last }: SegmentNumbers): TimeBounds {
+    const before = this.#segments.findLast((segment) => segment.last < first);
+    const after = this.#segments.find((segment) => segment.first > last);
+    return [before?.watermarkMs ?? ALL_TIMES[0], after?.startMs ?? ALL_TIMES[1]];
+  }
+}
+
+function summarize(kept: KeptStream): void {
+  kept.frames.sort((left, right) => left.offset - right.offset);
+  let [max, min] = ALL_TIMES;
+  for (const { times = ALL_TIMES } of kept.frames) {
+    min = Math.min(min, times[0]);
+    max = Math.max(max, times[1]);
+  }
+  kept.times = [min, max];
+}

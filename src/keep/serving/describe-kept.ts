@@ -1,0 +1,131 @@
+/**
+ * Describes streams as plain files of their source. Offsets are those of the original file. Frames that a query does not need
+ * are left out here, so that planning costs little however much is kept.
+ */
+
+import { definedOnly } from "../../base/defined-only.js";
+import { digestOf } from "../../base/digest.js";
+import { messageOf } from "../../base/message-of.js";
+import { FormatError } from "../../engine/front/formats.js";
+import { intersect } from "../../engine/plan-ranges.js";
+import type { Extent } from "../../job/extent.js";
+import { type ByteRange, LEAF_BYTES } from "../../job/tree.js";
+import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
+import { unreadableFile } from "../../sources/model/unreadable-file.js";
+import type { StreamFormat, TimeBounds } from "../segments/segment-format.js";
+import { ALL_TIMES, type KeptFrame, type KeptStream } from "../segments/segment-set.js";
+import { formatOfKept } from "./kept-format.js";
+import { contentOf, coverageOf, generationOf } from "./kept-version.js";
+
+/** Limits the size of a manifest. */
+const MAX_RANGES = 64;
+
+/** A stream, and the path under which a query sees it. */
+export interface NamedStream {
+  readonly path: string;
+  readonly kept: Readonly<KeptStream>;
+}
+
+export const overlaps = ([min, max]: TimeBounds, { sinceMs, untilMs }: Extent = {}): boolean =>
+  max >= (sinceMs ?? ALL_TIMES[0]) && min < (untilMs ?? ALL_TIMES[1]);
+
+/**
+ * Returns the streams that have something for the request. If none has and the query `needsColumns`, returns the newest one
+ * with nothing to read. `node` is the node for which this one stands in.
+ */
+export async function describeKept(
+  streams: readonly NamedStream[],
+  request: DescribeRequest,
+  { needsColumns, node }: { readonly needsColumns: boolean; readonly node?: string },
+): Promise<readonly FileDescription[]> {
+  const files: FileDescription[] = [];
+  for (const stream of streams) {
+    const {
+      times,
+      stream: { format },
+    } = stream.kept;
+    const isTimed = format !== undefined && format.requested === request.format && format.timedFrom === 0;
+    const file =
+      isTimed && !overlaps(times, request.extent) ? undefined : await describeStream(stream, request, node, false);
+    if (file !== undefined) files.push(file);
+  }
+  if (files.length > 0 || !needsColumns || streams.length === 0) return files;
+  const newest = streams.reduce((left, right) => (right.kept.stream.mtimeMs > left.kept.stream.mtimeMs ? right : left));
+  return [(await describeStream(newest, request, node, true)) ?? []].flat();
+}
+
+/** Returns the frames that a query must read. */
+async function neededFrames(
+  frames: readonly KeptFrame[],
+  format: StreamFormat,
+  { extent }: DescribeRequest,
+): Promise<readonly KeptFrame[]> {
+  // An encoded text can only be read as a whole.
+  if (format.encoding !== undefined) return frames;
+  return frames.filter((_, index) => overlaps(timesAt(frames, index, format), extent));
+}
+
+/** A search dates a record without a timestamp by the one before it, so the bounds reach back to the previous frame. */
+function timesAt(frames: readonly KeptFrame[], index: number, { timedFrom }: StreamFormat): TimeBounds {
+  const { offset = 0, times } = frames[index] ?? {};
+  if (times === undefined || offset < timedFrom) return ALL_TIMES;
+  return [Math.min(times[0], frames[index - 1]?.times?.[1] ?? times[0]), times[1]];
+}
+
+async function describeStream(
+  { path, kept }: NamedStream,
+  request: DescribeRequest,
+  node: string | undefined,
+  mayBeEmpty: boolean,
+): Promise<FileDescription | undefined> {
+  const origin = { isKept: true, ...definedOnly({ keptNode: node }) };
+  const { stream } = kept;
+  const frames = [...kept.frames];
+  let format: StreamFormat;
+  let needed: readonly KeptFrame[];
+  try {
+    format = await formatOfKept(kept, request.format);
+    needed = await neededFrames(frames, format, request);
+  } catch (error) {
+    return {
+      ...unreadableFile(path, messageOf(error)),
+      ...origin,
+      ...(error instanceof FormatError && { hasFormatError: true }),
+    };
+  }
+  if (needed.length === 0 && !mayBeEmpty) return undefined;
+  const coverage = coverageOf(frames);
+  const ranges = fewRanges(coverageOf(needed));
+  const [start = 0, end = 0] = [coverage[0]?.start, coverage.at(-1)?.end];
+  const size = format.encoding === undefined ? end : end - start;
+  const generation = generationOf({ stream: stream.id, node, ranges, content: contentOf(intersect(ranges, coverage)) });
+  const { encoding, offsetMinutes, doubts } = format;
+  const { seekMs } = request;
+  const sought =
+    seekMs === undefined ? undefined : frames.find((_, index) => timesAt(frames, index, format)[1] >= seekMs);
+  return {
+    ...{ path, size, scanSize: size, sealedSize: encoding === undefined ? size : 0, mtimeMs: stream.mtimeMs },
+    ...{ format: format.format, generation, ...origin },
+    // The generation identifies the content.
+    leafDigests: request.detail === "names" ? [] : new Array(Math.ceil(size / LEAF_BYTES)).fill(digestOf(generation)),
+    ...definedOnly({ encoding, offsetMinutes, doubts }),
+    ...(format.isFullySampled && format.sampledBytes >= size && { isFullySampled: true }),
+    ...(format.hasInvalidUtf8 && { hasInvalidUtf8: true }),
+    ...(seekMs !== undefined && encoding === undefined && { seekOffset: sought?.offset ?? size }),
+  };
+}
+
+/** Joins the closest ranges if there are too many. */
+function fewRanges(ranges: readonly ByteRange[]): readonly ByteRange[] {
+  if (ranges.length <= MAX_RANGES) return ranges;
+  const holes = ranges.slice(1).map(({ start }, index) => ({ start: ranges[index]?.end ?? 0, end: start }));
+  const widest = holes
+    .sort((left, right) => right.end - right.start - (left.end - left.start))
+    .slice(0, MAX_RANGES - 1);
+  widest.sort((left, right) => left.start - right.start);
+  const [start = 0, end = 0] = [ranges[0]?.start, ranges.at(-1)?.end];
+  return [start, ...widest.map((hole) => hole.end)].map((from, index) => ({
+    start: from,
+    end: widest[index]?.start ?? end,
+  }));
+}

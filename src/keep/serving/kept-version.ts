@@ -1,0 +1,54 @@
+/**
+ * What a job reads of a kept log. It is the file's `generation`, which other nodes treat as opaque. Nodes that cannot keep logs
+ * can therefore still plan the job and merge its partials.
+ */
+
+import { digestOf } from "../../base/digest.js";
+import type { ByteRange } from "../../job/tree.js";
+import type { FramePlace } from "../../sources/kept/frame-reader.js";
+
+export interface KeptVersion {
+  readonly stream: string;
+  /** The node that kept it, if this node is its stand-in. */
+  readonly node?: string | undefined;
+  /** Sorted and disjoint. */
+  readonly ranges: readonly ByteRange[];
+  /** See {@link contentOf}. */
+  readonly content: string;
+}
+
+const PREFIX = "kept:";
+
+export const generationOf = ({ stream, node, ranges, content }: KeptVersion): string =>
+  PREFIX + JSON.stringify([stream, node ?? null, content, ...ranges.flatMap(({ start, end }) => [start, end])]);
+
+export const isKeptGeneration = (generation: string | undefined): generation is string =>
+  generation?.startsWith(PREFIX) === true;
+
+/** Returns undefined if the text is not from {@link generationOf}. */
+export function parseGeneration(generation: string): KeptVersion | undefined {
+  try {
+    const [stream, node, content, ...bounds] = JSON.parse(generation.slice(PREFIX.length)) as unknown[];
+    const ranges = bounds.flatMap((start, at) =>
+      at % 2 === 0 ? { start: Number(start), end: Number(bounds[at + 1]) } : [],
+    );
+    return { stream: String(stream), node: node === null ? undefined : String(node), content: String(content), ranges };
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns the ranges of a stream that the frames have, joining adjacent ones. */
+export function coverageOf(frames: readonly Pick<FramePlace, "offset" | "bytes">[]): ByteRange[] {
+  const ranges: ByteRange[] = [];
+  for (const { offset, bytes } of frames) {
+    const last = ranges.at(-1);
+    if (last?.end === offset) ranges[ranges.length - 1] = { start: last.start, end: offset + bytes };
+    else ranges.push({ start: offset, end: offset + bytes });
+  }
+  return ranges;
+}
+
+/** Identifies the kept parts of some ranges. It changes if text is deleted, but not if frames are merged. */
+export const contentOf = (parts: readonly ByteRange[]): string =>
+  digestOf(parts.map(({ start, end }) => `${start}-${end}`).join()).slice(0, 16);

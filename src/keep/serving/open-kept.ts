@@ -1,0 +1,50 @@
+/** Finds the frames of a manifest's file. They may have been merged or uploaded since the job was planned. */
+
+import { randomUUID } from "node:crypto";
+import { intersect } from "../../engine/plan-ranges.js";
+import type { ManifestFile } from "../../job/manifest.js";
+import type { Locator } from "../../ports/executor.js";
+import type { OpenOutcome } from "../../ports/source-catalog.js";
+import { keptLocator } from "../../sources/kept/frame-reader.js";
+import type { SegmentArchive } from "../segments/segment-archive.js";
+import { copyOf, type Segment } from "../segments/segment-set.js";
+import { contentOf, coverageOf, type KeptVersion } from "./kept-version.js";
+
+/** A scan looks this far beyond its range, for the ends of a multiline record. */
+const REACH_BYTES = 2 * 1024 * 1024;
+
+export function openKept(
+  archive: SegmentArchive,
+  version: KeptVersion,
+  file: Pick<ManifestFile, "scanSize" | "encoding">,
+): OpenOutcome {
+  const { ranges, node } = version;
+  const all = archive.set.streams.get(version.stream)?.frames ?? [];
+  const frames = all.filter(({ offset, bytes }) =>
+    ranges.some(({ start, end }) => offset + bytes > start - REACH_BYTES && offset < end + REACH_BYTES),
+  );
+  const runs = coverageOf(frames);
+  if (contentOf(intersect(ranges, runs)) !== version.content) return "input-changed";
+  archive.usedAtMs = Date.now();
+  const locators = new Map<Segment, Locator>();
+  const locatorOf = (segment: Segment): Locator => {
+    const { store, object } = copyOf(segment);
+    const locator = locators.get(segment) ?? store.locate(object);
+    locators.set(segment, locator);
+    return locator;
+  };
+  const locator = keptLocator(
+    randomUUID(),
+    frames.map((frame) => [frame, locatorOf(frame.segment)]),
+  );
+  const origin = node === undefined ? {} : { origin: { node, zone: archive.set.segments.at(-1)?.zone || undefined } };
+  const { encoding, scanSize } = file;
+  if (encoding !== undefined) {
+    const within = { start: ranges[0]?.start ?? 0, end: ranges.at(-1)?.end ?? 0 };
+    return { locator: { ...locator, within }, encoding, ...origin };
+  }
+  const parts = runs.flatMap((run) =>
+    intersect(ranges, [run]).map((part) => ({ ...part, scanSize: Math.min(scanSize, run.end) })),
+  );
+  return { locator, parts, ...origin };
+}

@@ -1,0 +1,47 @@
+/** Where segments are: a directory, or a prefix in a bucket. */
+
+import type { Locator } from "../../ports/executor.js";
+
+export interface StoredObject {
+  /** Relative to the store, with slashes. */
+  readonly name: string;
+  /** The size of the content. */
+  readonly bytes: number;
+  /** The ETag in a bucket. Empty in a directory. */
+  readonly version: string;
+}
+
+/** Objects are immutable. Every method throws if the storage fails. */
+export interface SegmentStore {
+  /** The path or URL, for messages. */
+  readonly location: string;
+  /** Returns the store for a subdirectory, which need not exist. */
+  below(name: string): SegmentStore;
+  /** Returns the names of the subdirectories. */
+  directories(): Promise<readonly string[]>;
+  /** Returns all objects, at any depth. */
+  list(): Promise<readonly StoredObject[]>;
+  /** Returns the bytes from `start` up to `end`. They are fewer if the object is damaged. */
+  read(object: StoredObject, start: number, end: number): Promise<Buffer>;
+  /** Creates an object atomically and durably, unless the name is taken. */
+  put(name: string, content: Iterable<Uint8Array> | AsyncIterable<Uint8Array>): Promise<StoredObject | "exists">;
+  /** Succeeds if there is no such object. */
+  delete(name: string): Promise<void>;
+  /** Returns where scan threads read the object. */
+  locate(object: StoredObject): Locator;
+  /** Returns the share of the disk that is free, from 0 to 1. It is 1 for a bucket. */
+  freeShare(): Promise<number>;
+}
+
+/** Returns the name of a node's directory. A node's name can be any text. */
+export const nodeDirectory = (node: string): string => encodeURIComponent(node).replace(/^\./, "%2E");
+
+/** Returns undefined if the name is not from {@link nodeDirectory}. */
+export function nodeOfDirectory(name: string): string | undefined {
+  try {
+    const node = decodeURIComponent(name);
+    return nodeDirectory(node) === name ? node : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,47 @@
+/** The messages between a node's main thread and its keeper thread. */
+
+import type { Log } from "../ports/log.js";
+import type { SourceScope } from "../sources/catalog/confined-directory.js";
+import type { KeepRule, KeepSettings } from "./keep-settings.js";
+import type { KeeperStatus } from "./keeper-status.js";
+
+export interface KeptSource extends KeepRule {
+  readonly scope: SourceScope;
+  /** The format to detect with, which has the source's time zone. */
+  readonly requested: string | undefined;
+}
+
+/** Indexes into {@link ThreadStart.counters}. */
+export const COUNTERS = {
+  /** Counts the changes in whether a stream is read from its file or from segments. */
+  changes: 0,
+  /** Counts the changes that outdate a locator. */
+  removals: 1,
+} as const;
+
+export interface ThreadStart extends Omit<KeepSettings, "rules"> {
+  readonly node: string;
+  readonly zone: string;
+  readonly dataDir: string;
+  readonly sources: readonly KeptSource[];
+  /** Shared with the main thread. */
+  readonly counters: Int32Array;
+}
+
+export type Operation = "describe" | "standIn" | "open" | "stop";
+
+export interface ThreadCall {
+  readonly number: number;
+  readonly operation: Operation;
+  readonly request: unknown;
+}
+
+export type ThreadMessage =
+  | { readonly kind: "reply"; readonly number: number; readonly result: unknown }
+  | { readonly kind: "status"; readonly statuses: readonly KeeperStatus[] }
+  | {
+      readonly kind: "log";
+      readonly level: keyof Log;
+      readonly fields: Record<string, unknown>;
+      readonly message: string;
+    };

@@ -1,0 +1,111 @@
+/** Merges, uploads and deletes the segments of a keeper in the background. A destination that is down delays only uploads. */
+
+import { messageOf } from "../base/message-of.js";
+import { InputError } from "../sources/model/input-error.js";
+import { expiredSegments, type Limits, mergedBytesOf, nextMerge } from "./retention.js";
+import { mergeSegments } from "./segments/merge-segments.js";
+import { footerOf, type SegmentArchive } from "./segments/segment-archive.js";
+import type { Segment } from "./segments/segment-set.js";
+
+/** How often the stores are listed, to notice segments that something else has deleted. */
+const LOCAL_CHECK_MS = 60_000;
+const REMOTE_CHECK_MS = 3_600_000;
+const RETRY_MS = { merge: 30_000, upload: 2_000 } as const;
+
+type Task = keyof typeof RETRY_MS;
+
+export interface UpkeepOptions {
+  readonly archive: SegmentArchive;
+  limits(): Limits;
+  /** Whether a store's disk has room for another segment. */
+  hasRoom(side: "local" | "remote"): Promise<boolean>;
+  /** Called after each run of a task, with undefined if it succeeded. */
+  onOutcome(task: Task, problem: string | undefined): void;
+}
+
+export class Upkeep {
+  readonly #options: UpkeepOptions;
+  readonly #running = new Map<Task, Promise<void>>();
+  readonly #retryAtMs = { merge: 0, upload: 0 };
+  readonly #checkedAtMs = { local: Date.now(), remote: 0 };
+  /** Segments that are damaged, or were to be merged with a damaged one. */
+  readonly #unmergeable = new WeakSet<Segment>();
+  #isStopped = false;
+
+  constructor(options: UpkeepOptions) {
+    this.#options = options;
+  }
+
+  /** Applies retention to the local store, and starts whichever tasks are not running. Throws if a file cannot be deleted. */
+  async run(): Promise<void> {
+    const { archive } = this.#options;
+    const limits = this.#options.limits();
+    archive.expire(expiredSegments(archive.set.segments, limits, Date.now()));
+    const usedBytes = archive.set.storedBytes + archive.discardedBytes;
+    await archive.deleteDiscarded("local", usedBytes + 2 * mergedBytesOf(limits) > limits.maxBytes);
+    this.#start("merge", () => this.#merge());
+    if (archive.stores.remote !== undefined) this.#start("upload", () => this.#upload());
+  }
+
+  /** Ends merging, and uploads what remains. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await Promise.all(this.#running.values());
+    while (await this.#options.archive.uploadNext());
+  }
+
+  #start(task: Task, work: () => Promise<void>): void {
+    if (this.#running.has(task) || this.#isStopped || Date.now() < this.#retryAtMs[task]) return;
+    const end = (problem: string | undefined): void => {
+      this.#running.delete(task);
+      if (problem !== undefined) this.#retryAtMs[task] = Date.now() + RETRY_MS[task];
+      this.#options.onOutcome(task, problem);
+    };
+    this.#running.set(
+      task,
+      work().then(
+        () => end(undefined),
+        (error: unknown) => end(messageOf(error)),
+      ),
+    );
+  }
+
+  async #merge(): Promise<void> {
+    const { archive, limits, hasRoom } = this.#options;
+    const { local } = archive.stores;
+    if (Date.now() - this.#checkedAtMs.local > LOCAL_CHECK_MS) {
+      this.#checkedAtMs.local = Date.now();
+      await archive.checkLocal();
+    }
+    while (local !== undefined && !this.#isStopped) {
+      const candidates = archive.set.segments.filter((segment) => !this.#unmergeable.has(segment));
+      const segments = nextMerge(candidates, limits(), Date.now());
+      if (segments.length === 0 || !(await hasRoom("local"))) return;
+      const areRetained = (): boolean => segments.every((segment) => archive.set.segments.includes(segment));
+      try {
+        const merged = await mergeSegments(local, segments, footerOf);
+        if (areRetained()) archive.addOwn(merged);
+        else await local.delete(merged.object.name);
+      } catch (error) {
+        if (!areRetained()) continue;
+        if (error instanceof InputError && error.code === "corrupt")
+          for (const one of segments) this.#unmergeable.add(one);
+        throw error;
+      }
+      await this.run();
+    }
+  }
+
+  async #upload(): Promise<void> {
+    const { archive, hasRoom } = this.#options;
+    if (Date.now() - this.#checkedAtMs.remote > REMOTE_CHECK_MS) {
+      await archive.sync(true);
+      this.#checkedAtMs.remote = Date.now();
+    }
+    while (archive.spoolBytes > 0 && (await hasRoom("remote")) && (await archive.uploadNext()));
+    await archive.dropUploaded();
+    await archive.deleteDiscarded("remote");
+    if (archive.spoolBytes > 0 && !(await hasRoom("remote")))
+      throw new Error(`the disk of ${archive.stores.remote?.location} has less free space than --keep-min-free`);
+  }
+}

@@ -1,0 +1,65 @@
+/** Parses and validates `--keep` and its companions. */
+
+import { resolve } from "node:path";
+import { durationMs } from "../../base/duration.js";
+import {
+  DEFAULT_DELAY_MS,
+  DEFAULT_MIN_FREE_PERCENT,
+  footersDirectory,
+  type KeepSettings,
+  keptDirectory,
+  parseKeepRule,
+} from "../../keep/keep-settings.js";
+import type { DeclaredSource } from "../../sources/catalog/node-catalog.js";
+import { isWithin } from "../../sources/files/walk-files.js";
+import { isS3Url, problemWithUrl } from "../../sources/objects/object-url.js";
+import type { SettingName } from "./node-settings.js";
+
+const MIN_DELAY_MS = 100;
+
+export function problemWithDestination(text: string): string | undefined {
+  if (!isS3Url(text))
+    return text === "" || /^\w+:\/\//.test(text) ? "expected a directory or s3://BUCKET/PREFIX" : undefined;
+  const problem = problemWithUrl(text) ?? (/[*?[{]/.test(text) ? "must not have a wildcard" : undefined);
+  return problem && `the URL ${problem}`;
+}
+
+/** `given` returns the validated values of a setting. */
+export function keepSettingsOf(given: (name: SettingName) => readonly string[]): KeepSettings {
+  const [[destination], [delay = ""], [minFree]] = [given("keep-in"), given("keep-delay"), given("keep-min-free")];
+  return {
+    rules: given("keep").flatMap((text) => parseKeepRule(text) ?? []),
+    destination: destination && (isS3Url(destination) ? destination.replace(/\/+$/, "") : resolve(destination)),
+    delayMs: Math.max(MIN_DELAY_MS, durationMs(delay) ?? DEFAULT_DELAY_MS),
+    minFreeShare: (minFree === undefined ? DEFAULT_MIN_FREE_PERCENT : Number.parseInt(minFree, 10)) / 100,
+  };
+}
+
+/** Returns the directories that no source may list, because their segments would count as logs of their own. */
+export function segmentDirectories({ rules, destination }: KeepSettings, dataDir: string): readonly string[] {
+  const shared = destination === undefined || isS3Url(destination) ? [] : [destination];
+  return rules.length === 0 ? [] : [keptDirectory(dataDir), footersDirectory(dataDir), ...shared];
+}
+
+export function problemWithKeeping(
+  { rules, destination }: KeepSettings,
+  sources: readonly DeclaredSource[],
+  dataDir: string,
+): string | undefined {
+  for (const [index, { source: name }] of rules.entries()) {
+    const source = sources.find((one) => one.name === name);
+    if (source === undefined) return `keep names the source "${name}", which logs does not declare`;
+    if (rules.findIndex((rule) => rule.source === name) !== index) return `keep names the source "${name}" twice`;
+    if (source.shared)
+      return `keep names the shared source "${name}", of which every node would keep a copy; declare it with --logs on one node`;
+    if (!("directory" in source)) return `keep names the source "${name}", which is not a directory`;
+    if (isWithin(source.directory, dataDir)) return `keep names the source "${name}", which is within --data-dir`;
+  }
+  if (rules.length === 0 || destination === undefined || isS3Url(destination)) return undefined;
+  const hidden = sources.find((source) => "directory" in source && isWithin(source.directory, destination));
+  if (hidden !== undefined)
+    return `keep-in is ${destination}, which contains the source "${hidden.name}"; choose a directory of its own`;
+  return isWithin(destination, dataDir)
+    ? `keep-in is ${destination}, which is within --data-dir; omit it to keep the logs there`
+    : undefined;
+}

@@ -1,0 +1,81 @@
+/**
+ * Finds the logs that absent nodes have kept in a bucket or shared directory. A running node with the same `--keep-in` stands in
+ * for them. It is asked after all other holders have responded, so no node's logs are described twice.
+ */
+
+import { ringHash } from "../base/ring-hash.js";
+import type { Member } from "../cluster/member.js";
+import type { Extent } from "../job/extent.js";
+import { type Note, noteOf } from "../job/note.js";
+import type { DescribeRequest, FileDescription } from "../ports/source-catalog.js";
+import { unreadableFile } from "../sources/model/unreadable-file.js";
+import type { Describe } from "./ask-remote-holders.js";
+
+export interface StandInAnswer {
+  readonly holder: Member;
+  readonly files: readonly FileDescription[];
+}
+
+const destinationOf = ({ sources }: Member, source: string): string | undefined =>
+  sources.find(({ name }) => name === source)?.keptIn;
+
+/**
+ * `present` are the holders that described their own logs, and `dead` those that did not respond. `alsoRunning` were not asked,
+ * because of their version. Calls `done` once, with an answer for each destination.
+ */
+export function askStandIns(
+  holders: Readonly<Record<"present" | "dead" | "alsoRunning", readonly Member[]>>,
+  request: DescribeRequest,
+  describe: Describe,
+  done: (answers: readonly StandInAnswer[]) => void,
+): void {
+  const { source } = request;
+  const hashOf = ({ name }: Member): number => ringHash(`${source} ${name}`);
+  // The order is the same for every query, so that one node caches the footers and the vertices.
+  const candidates = [...holders.present].sort((left, right) => hashOf(left) - hashOf(right));
+  const destinations = new Set(candidates.flatMap((holder) => destinationOf(holder, source) ?? []));
+  const answers: StandInAnswer[] = [];
+  if (destinations.size === 0) done(answers);
+  for (const destination of destinations) {
+    const isThere = (holder: Member): boolean => destinationOf(holder, source) === destination;
+    const standIn = {
+      present: [...holders.present, ...holders.alsoRunning].map(({ name }) => name),
+      dead: holders.dead.filter(isThere).map(({ name }) => name),
+    };
+    const ask = ([holder, ...others]: readonly Member[]): void => {
+      if (holder === undefined) return;
+      describe(holder, { ...request, standIn }, (files) => {
+        if (files === "unreachable" && others.length > 0) return ask(others);
+        const failure = unreadableFile("(kept logs)", "no node has described the logs of absent nodes");
+        answers.push({ holder, files: files === "unreachable" ? [failure] : files });
+        if (answers.length === destinations.size) done(answers);
+      });
+    };
+    ask(candidates.filter(isThere));
+  }
+}
+
+/** Returns the time up to which each absent node's logs are kept, by its name. */
+export const watermarksOf = (answers: readonly StandInAnswer[]): ReadonlyMap<string, number> =>
+  new Map(
+    answers.flatMap(({ files }) =>
+      files.flatMap(({ keptNode, watermarkMs }) =>
+        keptNode === undefined || watermarkMs === undefined ? [] : [[keptNode, watermarkMs] as const],
+      ),
+    ),
+  );
+
+/** Whether the query needs nothing from after the watermark. */
+export const endsBefore = (extent: Extent | undefined, watermarkMs: number | undefined): boolean =>
+  watermarkMs !== undefined && extent?.untilMs !== undefined && extent.untilMs <= watermarkMs;
+
+/** The time is rounded down to a second, so that it can be passed to `--until`. */
+export const watermarkText = (watermarkMs: number): string => `${new Date(watermarkMs).toISOString().slice(0, 19)}Z`;
+
+export function watermarkNote(node: string, source: string, watermarkMs: number, isDead: boolean): Note {
+  const time = watermarkText(watermarkMs);
+  // The watermark is 0 until the keeper has caught up with the existing files.
+  const kept = watermarkMs === 0 ? "were only partly kept" : `are kept up to ${time}; later lines are missing`;
+  const text = `${node} is ${isDead ? "down" : "gone"}. Its "${source}" logs ${kept}.`;
+  return noteOf("kept-until", text, [], { node, source, time });
+}

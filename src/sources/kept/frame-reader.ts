@@ -1,0 +1,116 @@
+/** Reads a kept log from its segments as if it were a plain file. See docs/segment-format.md. */
+
+import { crc32 } from "node:zlib";
+import { assert } from "../../base/assert.js";
+import type { ByteReader } from "../../engine/front/bytes.js";
+import type { FrameTable, Locator } from "../../ports/executor.js";
+import { FileReader } from "../files/file-reader.js";
+import { readRange } from "../files/read-at.js";
+import { InputError } from "../model/input-error.js";
+import { openObject } from "../objects/object-reader.js";
+import { decompressFrame } from "./zstd-codec.js";
+
+/** One zstd frame of a segment, with consecutive bytes of one log. */
+export interface FramePlace {
+  /** The position and size of its text in the log. */
+  readonly offset: number;
+  readonly bytes: number;
+  /** The position, size and CRC-32 of the compressed frame in its segment. */
+  readonly at: number;
+  readonly storedBytes: number;
+  readonly crc32: number;
+}
+
+const NEWLINE = 0x0a;
+/** The fields of {@link FramePlace}, and the index of the segment. */
+const COLUMNS = 6;
+
+/** `frames` must be in the order of their offsets. `name` must differ between locators that have different frames. */
+export function keptLocator(name: string, frames: readonly (readonly [FramePlace, Locator])[]): Locator {
+  const segments = new Map<Locator, number>();
+  const rows = frames.flatMap(([frame, segment]) => {
+    const index = segments.get(segment) ?? segments.size;
+    segments.set(segment, index);
+    return [frame.offset, frame.bytes, frame.at, frame.storedBytes, frame.crc32, index];
+  });
+  return { kind: "kept", path: name, frames: { segments: [...segments.keys()], rows } };
+}
+
+/** Returns the text of a frame, or undefined if the stored bytes are damaged. */
+export function textOfFrame(frame: FramePlace, stored: Uint8Array): Buffer | undefined {
+  if (stored.length !== frame.storedBytes || crc32(stored) !== frame.crc32) return undefined;
+  // A newline may have been appended to the last line.
+  const text = decompressFrame(stored, frame.bytes).subarray(0, frame.bytes);
+  return text.length === frame.bytes ? text : undefined;
+}
+
+export const damagedSegment = (segment: string, name = segment): InputError =>
+  new InputError(
+    "corrupt",
+    name,
+    `The segment "${segment}" is damaged. Restore it, or delete it to go on without its lines.`,
+  );
+
+/** Bytes that no frame has read as newlines. A scan only looks at them to find where its first record starts. */
+export class FrameReader implements ByteReader {
+  readonly #table: FrameTable;
+  readonly #name: string;
+  /** The two most recent frames by row, because a scan looks back across the start of a frame. */
+  readonly #texts = new Map<number, Buffer>();
+  #segment: { readonly locator: Locator; readonly reader: ByteReader } | undefined;
+
+  /** `name` appears in errors. `read` throws an InputError. */
+  constructor({ frames }: Pick<Locator, "frames">, name: string) {
+    assert(frames !== undefined, "the locator of a kept log has its frames");
+    this.#table = frames;
+    this.#name = name;
+  }
+
+  readonly read = (target: Uint8Array, position: number): number => {
+    const { rows } = this.#table;
+    let [row, high] = [0, rows.length / COLUMNS];
+    while (row < high) {
+      const middle = (row + high) >>> 1;
+      if ((rows[middle * COLUMNS] ?? 0) + (rows[middle * COLUMNS + 1] ?? 0) <= position) row = middle + 1;
+      else high = middle;
+    }
+    const offset = rows[row * COLUMNS];
+    if (offset === undefined || target.length === 0) return 0;
+    if (offset > position) return target.subarray(0, offset - position).fill(NEWLINE).length;
+    const part = this.#textOf(row).subarray(position - offset, position - offset + target.length);
+    // Unlike `set`, `fill` copies into shared memory at full speed from any address.
+    return Buffer.from(target.buffer, target.byteOffset, part.length).fill(part).length;
+  };
+
+  close(): void {
+    this.#segment?.reader.close();
+    this.#segment = undefined;
+  }
+
+  #textOf(row: number): Buffer {
+    const known = this.#texts.get(row);
+    if (known !== undefined) return known;
+    const { rows, segments } = this.#table;
+    const [offset = 0, bytes = 0, at = 0, storedBytes = 0, sum = 0, index = 0] = rows.slice(
+      row * COLUMNS,
+      (row + 1) * COLUMNS,
+    );
+    const locator = segments[index];
+    assert(locator !== undefined, "every frame has a segment");
+    const reader = this.#open(locator);
+    const stored = readRange((target, position) => reader.read(target, position), at, storedBytes);
+    const text = textOfFrame({ offset, bytes, at, storedBytes, crc32: sum }, stored);
+    if (text === undefined) throw damagedSegment(locator.path, this.#name);
+    for (const old of this.#texts.keys()) if (this.#texts.size > 1) this.#texts.delete(old);
+    this.#texts.set(row, text);
+    return text;
+  }
+
+  #open(locator: Locator): ByteReader {
+    if (this.#segment?.locator === locator) return this.#segment.reader;
+    this.close();
+    const reader = locator.object === undefined ? new FileReader(locator, 0) : openObject(locator, locator.path);
+    this.#segment = { locator, reader };
+    return reader;
+  }
+}
