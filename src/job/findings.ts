@@ -8,7 +8,7 @@ import { type Note, noteOf } from "./note.js";
 
 export interface Finding {
   readonly field: string;
-  /** The value's class, as a bit defined in formats/inference/guessed-types.ts. */
+  /** The value's class, as a bit defined in formats/model/guessed-types.ts. */
   readonly tokenClass: number;
   /**
    * Position of the first row with such a value, encoded like the key of a row query and rounded above 2^53. It is 0 if

@@ -26,7 +26,8 @@ export function completeBytes(bytes: Buffer, format: string, outlook: Outlook): 
 /** Returns the offset of the record that further lines could continue, or the length if the format has no such records. */
 function startOfOpenRecord(lines: Buffer, name: string): number {
   const format = formatByName(name);
-  const isMultiline = format.begins !== undefined || format.joins !== undefined || format.required[0]?.kind === "csv";
+  const isMultiline =
+    format.startShapes !== undefined || format.joins !== undefined || format.required[0]?.kind === "csv";
   const last = isMultiline ? recordsOf(format, lines).at(-1) : undefined;
   return last === undefined ? lines.length : last.first.byteOffset - lines.byteOffset;
 }

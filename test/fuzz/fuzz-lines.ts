@@ -6,7 +6,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { formatByName } from "../../src/engine/formats/definitions/formats.js";
-import { recordText } from "../../src/engine/formats/definitions/record-formats.js";
+import { recordFormatString } from "../../src/engine/formats/definitions/record-formats.js";
 import { detectFormat } from "../../src/engine/formats/detection/detect-format.js";
 import { splitLines } from "../../src/engine/formats/lines/lines.js";
 import { Kernels } from "../../src/engine/kernels/kernels.js";
@@ -140,7 +140,7 @@ const LOGFMT = ["a", "b=", "c=1", 'd="x y"', 'e="\\"', "=", " ", "  ", '"', "a=b
 const CSV = ["1", "-2.5", "x", '"a,b"', '"a""b"', '"', ",", ",", ",", "", "true", " "];
 
 const RECORD_FORMATS = [
-  recordText({
+  recordFormatString({
     kind: "json",
     columns: [
       { path: ["a"], type: "i64" },
@@ -151,7 +151,7 @@ const RECORD_FORMATS = [
       { path: ["x.y"], type: "timestamp" },
     ],
   }),
-  recordText({
+  recordFormatString({
     kind: "logfmt",
     columns: [
       { path: ["a"], type: "string" },
@@ -160,7 +160,7 @@ const RECORD_FORMATS = [
       { path: ["e"], type: "f64" },
     ],
   }),
-  recordText({
+  recordFormatString({
     kind: "csv",
     delimiter: ",",
     header: "a,b,c",

@@ -7,7 +7,7 @@ import { isScalar, type Node } from "yaml";
 import { YamlFile } from "../../base/yaml-file.js";
 import {
   CUSTOM_NAME,
-  customText,
+  customFormatString,
   type FieldSource,
   type FieldValue,
   FormatError,
@@ -64,7 +64,7 @@ class FormatsFile {
       fields === undefined
         ? []
         : this.#yaml.entries(fields, "a mapping from field names to keys").map((entry) => this.#source(entry));
-    const text = customText({ name, sources, inner: this.#yaml.text(definition) });
+    const text = customFormatString({ name, sources, inner: this.#yaml.text(definition) });
     const samples = parts.get("samples");
     const listed =
       samples === undefined

@@ -39,8 +39,8 @@ export function withCustomFormats(command: Command): Command {
         action.setOptionValue("format", await withText(format, own));
         return;
       }
-      const { detectionText } = await import("../../engine/front/formats.js");
-      action.setOptionValue("format", detectionText(own.map(({ text }) => text)));
+      const { detectionRequest } = await import("../../engine/front/formats.js");
+      action.setOptionValue("format", detectionRequest(own.map(({ text }) => text)));
     })
     .hook("preAction", async (_program, action) => {
       const { format, logTz } = action.opts<{ format?: string; logTz?: string }>();

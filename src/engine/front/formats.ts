@@ -11,7 +11,7 @@ export { type CanonicalOrigins, canonicalOrigins } from "../formats/canonical/so
 export { type DirectiveLine, directiveOf, formatFrom } from "../formats/definitions/changing-format.js";
 export {
   CUSTOM_NAME,
-  customText,
+  customFormatString,
   type FieldSource,
   isTimeUnit,
   TIME_UNITS,
@@ -27,11 +27,10 @@ export {
 export { splitZone } from "../formats/definitions/modifiers.js";
 export { columnName, recordSpecOf } from "../formats/definitions/record-formats.js";
 export { withoutWrappers, wrappedText } from "../formats/definitions/wrappers.js";
-export { detectionText, isDetected, requestInZone } from "../formats/detection/detect-custom.js";
+export { detectionRequest, isDetected, requestInZone } from "../formats/detection/detect-custom.js";
 export { type FormatSample, resolveFormat, sampleLines } from "../formats/detection/detect-format.js";
 export { type Doubt, doubtsOf } from "../formats/doubts/doubts.js";
 export { suggestedOffset } from "../formats/inference/file-times.js";
-export { valueTypeOf } from "../formats/inference/guessed-types.js";
 export { MAX_COLUMNS } from "../formats/inference/infer-records.js";
 export { columnsInLines, hasUnlistedKeys, keyedSpecOf, withColumns } from "../formats/inference/record-keys.js";
 export { isInferred, mayWiden, unifyTypes, widenTypes } from "../formats/inference/unify-types.js";
@@ -44,4 +43,5 @@ export { splitLines } from "../formats/lines/lines.js";
 export { JUDGED_LINES } from "../formats/lines/sample-lines.js";
 export { COMMON_FIELDS, fieldNamed } from "../formats/model/format.js";
 export { FormatError } from "../formats/model/format-error.js";
+export { valueTypeOf } from "../formats/model/guessed-types.js";
 export { CONTAINER_TEXT } from "../formats/model/pick.js";

@@ -79,7 +79,7 @@ export class BatchProgram {
     const needles = groupings.length > 1 ? undefined : prefilterOf(plan, format);
     this.needle = needles && storeNeedles(batch, needles);
     this.records =
-      format.begins === undefined ? undefined : recordRule(batch.kernels, format.begins, RECORD_REACH_BYTES);
+      format.startShapes === undefined ? undefined : recordRule(batch.kernels, format.startShapes, RECORD_REACH_BYTES);
     this.joiner = format.joins === undefined ? undefined : new TextJoiner(batch, format.joins);
     const [start] = format.required;
     this.csv =

@@ -80,7 +80,7 @@ export class FieldColumns {
     this.raw = isNested || format.cleanup !== undefined || names.has("_raw") ? this.#addRaw() : 0;
     this.#zone = format.zone && storeZone(batch, format.zone.rules);
     this.#addCleanup(names.has("_raw"));
-    if (needed.has(RECORD_TEXT) && !isNested) this.#addRecordText(format.begins !== undefined);
+    if (needed.has(RECORD_TEXT) && !isNested) this.#addRecordText(format.startShapes !== undefined);
     const lateSteps = this.#addRequired();
     this.#steps.push((rows) => batch.kernels.call.markParsed(batch.lines, rows, batch.live));
     if (this.#hasRecords || format.required[0]?.kind === "csv") {
@@ -149,7 +149,7 @@ export class FieldColumns {
 
   /** Whether a record may span several lines. */
   get #hasRecords(): boolean {
-    return this.#format.begins !== undefined || this.#format.joins !== undefined;
+    return this.#format.startShapes !== undefined || this.#format.joins !== undefined;
   }
 
   #addRaw(): Address {
@@ -158,7 +158,7 @@ export class FieldColumns {
     this.#context.columns.set("_raw", this.#batch.newColumnOver("string", values));
     const { lines, records } = this.#batch;
     if (this.#format.joins !== undefined) return values;
-    const isLine = this.#format.begins === undefined;
+    const isLine = this.#format.startShapes === undefined;
     this.#steps.push((rows) =>
       isLine ? call.copyLines(lines, rows, values) : call.copyRecords(lines, records, rows, values),
     );
@@ -178,14 +178,14 @@ export class FieldColumns {
   }
 
   #addCleanup(readsRaw: boolean): void {
-    const { cleanup, begins } = this.#format;
+    const { cleanup, startShapes } = this.#format;
     if (cleanup === undefined) return;
     if (readsRaw) {
       const [column, step] = cleanColumn(this.#batch, cleanup, this.raw);
       this.#context.columns.set("_raw", column);
       this.#steps.push(step);
     }
-    this.#steps.push(cleanLinesStep(this.#batch, cleanup, begins === undefined ? 0 : this.#batch.records));
+    this.#steps.push(cleanLinesStep(this.#batch, cleanup, startShapes === undefined ? 0 : this.#batch.records));
   }
 
   /** Returns the steps that count malformed fields, which must wait until it is known which lines parsed. */

@@ -93,8 +93,8 @@ export function layoutArguments(
   layout: TimeLayout,
 ): { readonly code: number; readonly parameter: bigint } {
   if (typeof layout === "string") return { code: TIME_LAYOUT[layout], parameter: 0n };
-  if ("written" in layout) {
-    const pattern = batch.storeBytes(patternBytes(layout.written));
+  if ("strptime" in layout) {
+    const pattern = batch.storeBytes(patternBytes(layout.strptime));
     return { code: TIME_LAYOUT.written, parameter: (BigInt(layout.lastMonth ?? 0) << 32n) | BigInt(pattern) };
   }
   if ("syslog" in layout) return { code: TIME_LAYOUT.syslog, parameter: BigInt(layout.syslog.lastMonth) };

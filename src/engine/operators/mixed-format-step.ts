@@ -30,7 +30,7 @@ export function mixedFormatStep(
 ): Step | undefined {
   const { call, memory } = batch.kernels;
   const { lines, records, live } = batch;
-  const { others, cleanup, zone, begins, joins } = format;
+  const { others, cleanup, zone, startShapes, joins } = format;
   if (others === undefined || (others.supply === "records" && !readsAll)) return undefined;
   const supplied = new Set([...names].filter((name) => others.columns.test(name)));
   if (others.supply === "details" && supplied.size === 0) return undefined;
@@ -48,7 +48,7 @@ export function mixedFormatStep(
   const [savedLines, savedRecords] = [allocate(LINE_BYTES), allocate(LINE_BYTES)];
   const [pending, parsed] = [allocate(1), allocate(1)];
   const clearUnparsed = clearUnparsedStep(batch, main.parsedColumns);
-  const lineCounts = begins === undefined && joins === undefined ? 0 : records;
+  const lineCounts = startShapes === undefined && joins === undefined ? 0 : records;
   const hasPending = (rows: number): boolean => memory.bytes.subarray(pending, pending + rows).includes(1);
   const restore = (rows: number): void => {
     call.copyMemory(lines, savedLines, rows * LINE_BYTES);

@@ -29,7 +29,11 @@ export class TextJoiner implements RowJoiner {
   /** Bytes of output per byte of input: the inner texts and the raw lines. */
   readonly #growth: number;
 
-  constructor(batch: Batch, { wrapper, streams, part, begins, cleanup }: RecordJoin, reachBytes = WRAPPED_REACH_BYTES) {
+  constructor(
+    batch: Batch,
+    { wrapper, streams, part, startShapes, cleanup }: RecordJoin,
+    reachBytes = WRAPPED_REACH_BYTES,
+  ) {
     this.reachBytes = reachBytes;
     const { memory } = batch.kernels;
     this.#batch = batch;
@@ -54,7 +58,7 @@ export class TextJoiner implements RowJoiner {
     for (const [index, key] of KEYS.entries()) this.#set(key, columnOf(streams[index]));
     this.#set(TEXT_JOIN.part, columnOf(part?.field));
     this.#set(TEXT_JOIN.partKind, part === undefined ? 0 : PART_KINDS[part.kind]);
-    const shapes = begins === undefined ? 0 : recordRule(batch.kernels, begins, this.reachBytes).shapes;
+    const shapes = startShapes === undefined ? 0 : recordRule(batch.kernels, startShapes, this.reachBytes).shapes;
     this.#set(TEXT_JOIN.shapes, shapes);
     this.#set(TEXT_JOIN.reach, this.reachBytes);
     this.#set(TEXT_JOIN.texts, batch.joinedTexts);

@@ -2,7 +2,7 @@
 
 import type { Finding } from "../../job/findings.js";
 import { mergeFindings } from "../../job/findings.js";
-import { TOKEN_CLASS, widened } from "../formats/inference/guessed-types.js";
+import { TOKEN_CLASS, widened } from "../formats/model/guessed-types.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { VECTOR } from "../kernels/layout.js";
 import type { GuessedType } from "../plan.js";

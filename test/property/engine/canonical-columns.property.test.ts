@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { formatByName } from "../../../src/engine/formats/definitions/formats.js";
-import { mixedText } from "../../../src/engine/formats/definitions/mixed-formats.js";
+import { mixedFormatString } from "../../../src/engine/formats/definitions/mixed-formats.js";
 import { readLine } from "../../../src/engine/formats/interpreter/field-program.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
@@ -61,9 +61,9 @@ test.each([
   [FORMAT, line],
   [plain({}), words],
   [plain({ level: "bare" }), words],
-  [mixedText([FORMAT, plain({ needsTime: true })], "plain"), prefixed("")],
-  [mixedText([FORMAT, "timed"], "syslog:2026-03"), prefixed(SYSLOG, SYSLOG, "")],
-  [`ansi:compose:${mixedText(["timed", plain({})], FORMAT)}`, prefixed("web-1  | ", "\x1b[33mdb-1  | ", "")],
+  [mixedFormatString([FORMAT, plain({ needsTime: true })], "plain"), prefixed("")],
+  [mixedFormatString([FORMAT, "timed"], "syslog:2026-03"), prefixed(SYSLOG, SYSLOG, "")],
+  [`ansi:compose:${mixedFormatString(["timed", plain({})], FORMAT)}`, prefixed("web-1  | ", "\x1b[33mdb-1  | ", "")],
 ])("the kernels compute the canonical columns of %s like the reference implementation", (format, line) => {
   const names = ["_time", "_level", "_message", "_pattern"];
   const keys = [

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { recordText } from "../../../src/engine/formats/definitions/record-formats.js";
+import { recordFormatString } from "../../../src/engine/formats/definitions/record-formats.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { LEAF_BYTES } from "../../../src/job/tree.js";
@@ -9,7 +9,7 @@ import { naiveTable } from "./naive-map.js";
 
 const kernels = Kernels.instantiate();
 
-const CSV = recordText({
+const CSV = recordFormatString({
   kind: "csv",
   delimiter: ",",
   header: "id,note,by",

@@ -17,7 +17,7 @@ const value = fc.oneof(
 );
 const line = fc.oneof(
   { weight: 20, arbitrary: fc.dictionary(key, value, { maxKeys: 6 }).map((object) => JSON.stringify(object)) },
-  fc.constantFrom("{}", '{"a":{}}', '{"a":null}', '{"a": 1}', '{"a":1,"a":2}', "some words", "", "# remark", '{"a":'),
+  fc.constantFrom("{}", '{"a":{}}', '{"a":null}', '{"a": 1}', '{"a":1,"a":2}', "some words", "", "# ignored", '{"a":'),
 );
 
 it("for any lines", () => {

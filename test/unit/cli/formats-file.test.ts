@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { parseFormatsFile } from "../../../src/cli/options/formats-file.js";
 import { fieldOf, formatByName, shortName } from "../../../src/engine/formats/definitions/formats.js";
-import { detectionText } from "../../../src/engine/formats/detection/detect-custom.js";
+import { detectionRequest } from "../../../src/engine/formats/detection/detect-custom.js";
 import { resolveFormat } from "../../../src/engine/formats/detection/detect-format.js";
 import { bytesOf, field, plan, run } from "../engine/plans.js";
 
@@ -25,7 +25,7 @@ const SHOP_LINE = "2026-03-02 10:15:31 <error> payment 18 refused";
 const WORKER_LINE = '{"ts":1772446531250,"lvl":"info","took":7.5}';
 
 const own = parseFormatsFile("own.yaml", FILE);
-const requested = detectionText(own.map(({ text }) => text));
+const requested = detectionRequest(own.map(({ text }) => text));
 const resolved = (text: string, line: string): string =>
   resolveFormat(text, { bytes: bytesOf(`${line}\n${line}\n`), referenceMs: 0 }).format;
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { PlanRefusal } from "../../../src/cluster/job/job-events.js";
-import { TOKEN_CLASS } from "../../../src/engine/formats/inference/guessed-types.js";
+import { TOKEN_CLASS } from "../../../src/engine/formats/model/guessed-types.js";
 import type { Finding } from "../../../src/job/findings.js";
 import { type Manifest, SEMANTICS_VERSION, treeShapeOf } from "../../../src/job/manifest.js";
 import { missingNames } from "../../../src/job/missing-input.js";

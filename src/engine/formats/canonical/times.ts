@@ -29,7 +29,7 @@ export function timeOfText(text: string): bigint | null {
     if (!/^[1-4]/.test(whole) || !EPOCH_DIGITS.includes(whole.length + Number(exponent))) return null;
     return BigInt((whole + fraction).slice(0, MICROSECOND_DIGITS).padEnd(MICROSECOND_DIGITS, "0"));
   }
-  if (JAVASCRIPT.test(text)) return parseTime({ written: "%a %b %d %Y %T GMT%z" }, text)?.micros ?? null;
+  if (JAVASCRIPT.test(text)) return parseTime({ strptime: "%a %b %d %Y %T GMT%z" }, text)?.micros ?? null;
   const bare = text.replace(ZONE_SUFFIX, "").replace(WEEKDAY, "");
   const time = /^[\d,.]+$/.test(bare) ? undefined : parseTime("any", bare);
   if (time?.length === bare.length) return time.micros;

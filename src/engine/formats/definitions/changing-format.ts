@@ -5,14 +5,14 @@
 
 import { type FormatSegment, formatOfSegments, segmentsOf } from "../../../job/format-segments.js";
 import type { FieldSpec, Format } from "../model/format.js";
-import { nextW3cText, W3C_DIRECTIVE } from "./w3c.js";
+import { nextW3cFormatString, W3C_DIRECTIVE } from "./w3c.js";
 
 /** Returns the prefix of lines that can change the format, or undefined if the format is fixed. */
 export const directiveOf = (format: string): string | undefined =>
   segmentsOf(format).every((segment) => segment.format.startsWith("w3c:")) ? W3C_DIRECTIVE : undefined;
 
 /** Returns the format after a directive, or undefined if it lists no columns. */
-const formatAfter = (before: string, directive: string): string | undefined => nextW3cText(before, directive);
+const formatAfter = (before: string, directive: string): string | undefined => nextW3cFormatString(before, directive);
 
 /** A directive and its offset in the decoded file. */
 export interface DirectiveLine {

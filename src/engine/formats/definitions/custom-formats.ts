@@ -32,7 +32,7 @@ export const isCustom = (outer: string): boolean => outer.startsWith("own:");
 /** Returns the display name of an `outer` string. */
 export const customName = (outer: string): string => /^own:([^?]*)/.exec(outer)?.[1] ?? outer;
 
-export function customText({ name, sources, inner }: CustomFormat): string {
+export function customFormatString({ name, sources, inner }: CustomFormat): string {
   const parameters = sources.map(({ field, from, unit }) =>
     [field, [from, ...(unit === undefined ? [] : [unit])].map(encodeURIComponent).join(",")].join("="),
   );

@@ -163,9 +163,9 @@ export const fieldOf = (format: Format, name: string): FieldSpec | undefined =>
 
 /** Returns how many bytes after the start of a record its last line may start, or 0 for single-line records. */
 export function reachOf(text: string): number {
-  const { begins, joins } = formatByName(text);
+  const { startShapes, joins } = formatByName(text);
   if (joins !== undefined) return WRAPPED_REACH_BYTES;
-  return begins === undefined ? 0 : RECORD_REACH_BYTES;
+  return startShapes === undefined ? 0 : RECORD_REACH_BYTES;
 }
 
 /** Formats whose strings have details after the name, such as their columns. */

@@ -78,7 +78,7 @@ const ZEEK_CONVERSIONS: Readonly<Record<string, Conversion>> = {
 };
 
 /** Returns the format string for a Zeek sample, or undefined for any other. */
-export function zeekText(lines: readonly Uint8Array[]): string | undefined {
+export function zeekFormatString(lines: readonly Uint8Array[]): string | undefined {
   const texts = lines.slice(0, HEADER_LINES).map(latin1);
   const valuesOf = (prefix: string): readonly string[] =>
     texts
@@ -125,7 +125,7 @@ const FLOW_COLUMNS =
 const DEFAULT_FLOW = /^2 \d{12} eni-\S+(?: \S+){11}$/;
 
 /** Returns the format string for a flow log sample, or undefined for any other. */
-export function flowText([first]: readonly Uint8Array[]): string | undefined {
+export function flowFormatString([first]: readonly Uint8Array[]): string | undefined {
   const header = first === undefined ? "" : latin1(first);
   if (DEFAULT_FLOW.test(header)) return `vpcflow:${FLOW_COLUMNS}`;
   return FLOW_HEADER.test(header) ? `vpcflow:${header}` : undefined;

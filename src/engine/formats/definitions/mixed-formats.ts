@@ -19,7 +19,7 @@ const COMMON = new RegExp(
   `${CANONICAL.source}|^(?:time|level|severity|message|container[_ ]\\w+|stream|service|pod|container|host|app|pid|facility|prefix\\d)$`,
 );
 
-export const mixedText = (others: readonly string[], main: string): string =>
+export const mixedFormatString = (others: readonly string[], main: string): string =>
   `or(${JSON.stringify(others).replaceAll(")", "\\u0029")}):${main}`;
 
 /** Returns the format strings in `or(…)`. Throws a {@link FormatError} if they are invalid. */
@@ -63,15 +63,20 @@ export function mixedFormat(name: string, main: Format, others: readonly Format[
   const isInMessages = isSyslog(main) && !others.some(isPlain);
   const supply = isSyslog(main) && !isInMessages ? "rows" : supplyOf(main);
   // The lines are joined into records once, for all formats.
-  const shapes = supply === "rows" ? others.flatMap((other) => other.begins ?? []) : [];
-  const isMultiline = main.begins !== undefined || shapes.includes(RULES.text);
-  const begins = isMultiline && { begins: [...new Set([...(main.begins ?? []), ...shapes])] };
-  const formats = others.map(({ begins: _, ...other }) => ({
+  const shapes = supply === "rows" ? others.flatMap((other) => other.startShapes ?? []) : [];
+  const isMultiline = main.startShapes !== undefined || shapes.includes(RULES.text);
+  const startShapes = isMultiline && { startShapes: [...new Set([...(main.startShapes ?? []), ...shapes])] };
+  const formats = others.map(({ startShapes: _, ...other }) => ({
     ...(isInMessages ? wrapFormat(messageWrapper(main), other) : other),
-    ...begins,
+    ...startShapes,
   }));
   // A syslog header with a year and a zone is at least as reliable as the timestamp in its message.
   const isHeaderComplete = isSyslog(main) && !/:\d{4}-\d\d$/.test(main.name);
   const details = isHeaderComplete || (isSyslog(main) && !others.some(suppliesTime)) ? EXCEPT_TIME : CANONICAL;
-  return { ...main, name, ...begins, others: { formats, supply, columns: supply === "details" ? details : COMMON } };
+  return {
+    ...main,
+    name,
+    ...startShapes,
+    others: { formats, supply, columns: supply === "details" ? details : COMMON },
+  };
 }

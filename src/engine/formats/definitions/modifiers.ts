@@ -38,14 +38,14 @@ export const withCleanup = (format: Format, cleanup: readonly Cleanup[]): Format
 /** W3C logs take no modifiers: their directives are located by byte offset, and their timestamps are UTC by definition. */
 const takesModifiers = (format: string): boolean => directiveOf(format) === undefined;
 
-export const cleanedText = (format: string, cleanup: readonly Cleanup[]): string =>
+export const withCleanupPrefixes = (format: string, cleanup: readonly Cleanup[]): string =>
   cleanup.length > 0 && takesModifiers(format) ? [...cleanup, format].join(":") : format;
 
 /** Returns the format string that reads timestamps without a zone in `zone`. */
-export const zonedText = (format: string, zone: string | undefined): string =>
+export const withZone = (format: string, zone: string | undefined): string =>
   zone !== undefined && takesModifiers(format) ? `tz(${zone}):${format}` : format;
 
-/** The inverse of {@link zonedText}. */
+/** The inverse of {@link withZone}. */
 export function splitZone(text: string): { readonly zone: string | undefined; readonly format: string } {
   const [prefix, zone] = ZONE.exec(text) ?? [];
   return { zone, format: prefix === undefined ? text : text.slice(prefix.length + 1) };

@@ -4,7 +4,6 @@
  * a request time without a key.
  */
 
-import { latin1Of } from "../inference/column-types.js";
 import {
   COMMON_FIELDS,
   type Conversion,
@@ -15,6 +14,7 @@ import {
   fieldsNamed,
 } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";
+import { latin1Of } from "../model/latin1.js";
 import { REQUEST_PARTS } from "./known/access-log.js";
 
 const KEY = String.raw`[A-Za-z_][\w.-]*`;
@@ -55,7 +55,7 @@ function keyList(pairs: readonly (readonly [key: string, value: string])[]): str
 }
 
 /** Returns the format string for access log lines: `base`, with the pairs that follow the fields of any of the lines. */
-export function pairsText(base: string, lines: readonly Uint8Array[]): string {
+export function withPairs(base: string, lines: readonly Uint8Array[]): string {
   const tails = lines.map((line) => AFTER_BYTES.exec(latin1Of(line))?.[1] ?? "");
   const pairs = tails.flatMap((tail) =>
     [...tail.matchAll(PAIR)].flatMap(([, key, value = ""]) => (key === undefined ? [] : [[key, value] as const])),
@@ -66,7 +66,7 @@ export function pairsText(base: string, lines: readonly Uint8Array[]): string {
 }
 
 /** Returns the format string for the LTSV lines of a sample, or undefined if it has none. */
-export function ltsvText(lines: readonly Uint8Array[]): string | undefined {
+export function ltsvFormatString(lines: readonly Uint8Array[]): string | undefined {
   const texts = lines
     .flatMap((line) => (line.includes(0x09) ? latin1Of(line) : []))
     .filter((text) => LTSV_LINE.test(text));
@@ -180,6 +180,6 @@ export function ltsvFormat(list: string): Format {
     optional: [],
     derivations,
     fields: [...fields, ...fieldsNamed()],
-    unlikely: { [TAIL]: /^[^\t]*$/ },
+    rejections: { [TAIL]: /^[^\t]*$/ },
   };
 }

@@ -32,7 +32,7 @@ export interface PlainSpec {
   readonly hasRequests?: boolean | "rails";
   /** Lines without the time do not parse. It lets a file have several layouts; see mixed-formats.ts. */
   readonly needsTime?: boolean;
-  /** See {@link Format.begins}. */
+  /** See {@link Format.startShapes}. */
   readonly begins?: readonly string[];
 }
 
@@ -69,12 +69,12 @@ export const REQUEST_MESSAGES: Format = {
 export const PLAIN_PREFIX = "plain:";
 const NAMED_LAYOUTS = ["iso", "clf", "clf-local", "ctime", "any"] as const;
 
-export const plainText = (spec: PlainSpec): string =>
+export const plainFormatString = (spec: PlainSpec): string =>
   Object.keys(spec).length === 0 ? PLAIN.name : `${PLAIN_PREFIX}${JSON.stringify(spec)}`;
 
 export function layoutOf(time: string, month = "0000-01"): TimeLayout {
   const [year = 0, monthOfYear = 1] = month.split("-").map(Number);
-  return NAMED_LAYOUTS.find((name) => name === time) ?? { written: time, lastMonth: year * 12 + monthOfYear - 1 };
+  return NAMED_LAYOUTS.find((name) => name === time) ?? { strptime: time, lastMonth: year * 12 + monthOfYear - 1 };
 }
 
 const isShape = (shape: unknown): boolean => typeof shape === "string" && /^[ -~]{1,16}$/.test(shape);
@@ -123,7 +123,7 @@ export function plainFormat(text: string): Format {
   return {
     ...PLAIN,
     name: text,
-    ...(begins && { begins }),
+    ...(begins && { startShapes: begins }),
     [isRequired ? "required" : "optional"]: [{ kind: "rest", field: "message" }],
     derivations,
     fields: [...names.map((name) => ({ ...fieldNamed(name), isHidden: true })), ...COMMON_FIELDS],

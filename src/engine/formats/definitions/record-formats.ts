@@ -6,9 +6,9 @@
 
 import { canonicalJson } from "../../../base/canonical-json.js";
 import type { GuessedType } from "../../plan.js";
-import { contentOfType, GUESSED_TYPES, valueTypeOf } from "../inference/guessed-types.js";
 import { COMMON_FIELDS, type Conversion, type FieldSpec, type Format, type RecordOperation } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";
+import { contentOfType, GUESSED_TYPES, valueTypeOf } from "../model/guessed-types.js";
 import type { Roles } from "../model/pick.js";
 
 export type RecordKind = "json" | "logfmt" | "csv";
@@ -35,7 +35,7 @@ export interface RecordSpec {
 const DESCRIPTIONS = { json: "JSON, one object per line", logfmt: "key=value pairs", csv: "delimited values" };
 
 /** Returns the canonical format string, which {@link recordSpecOf} parses. */
-export function recordText({ kind, columns, roles = {}, delimiter, header, above }: RecordSpec): string {
+export function recordFormatString({ kind, columns, roles = {}, delimiter, header, above }: RecordSpec): string {
   const listed = [
     ...columns.map(({ path, type }) => [...path, type]),
     ...Object.entries(roles).map(([role, key]) => [key, `_${role}`]),
@@ -127,7 +127,7 @@ export function recordFormat(spec: RecordSpec): Format {
       ? { kind: "csv", delimiter: spec.delimiter ?? ",", header: spec.header ?? "", others: otherLines(spec), columns }
       : { kind: spec.kind, fields: kept, ...(spec.roles && { roles: spec.roles }) };
   return {
-    name: recordText(spec),
+    name: recordFormatString(spec),
     description: DESCRIPTIONS[spec.kind],
     required: [operation],
     optional: [],

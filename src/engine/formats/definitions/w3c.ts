@@ -30,7 +30,7 @@ interface Layout {
  * Returns the format string for a sample with a `#Fields:` line. Returns undefined without one, and for CloudFront's
  * standard log, which has its own format.
  */
-export function w3cText(lines: readonly Uint8Array[]): string | undefined {
+export function w3cFormatString(lines: readonly Uint8Array[]): string | undefined {
   const texts = lines.map((line) => Buffer.from(line).toString("latin1"));
   for (const text of texts) {
     const columns = columnsIn(text);
@@ -48,7 +48,7 @@ const IIS_ROW =
   /^[\d-]{10} [\d:]{8} \S+ [A-Z_]+ \S+ \S+ \d+ \S+ [\da-f.:%]+ \S+ (-|\S*:\S*)? ?[1-5]\d\d \d+ \d+ \d+\s*$/;
 
 /** Returns the format string for an excerpt of an IIS log that has the default fields, but no `#Fields:` line. */
-export function iisText(lines: readonly Uint8Array[]): string | undefined {
+export function iisFormatString(lines: readonly Uint8Array[]): string | undefined {
   const rowOf = (line: Uint8Array): RegExpExecArray | null => IIS_ROW.exec(Buffer.from(line).toString("latin1"));
   const first = lines[0] && rowOf(lines[0]);
   if (!first || !lines.every(rowOf)) return undefined;
@@ -56,7 +56,7 @@ export function iisText(lines: readonly Uint8Array[]): string | undefined {
 }
 
 /** Returns the format after a later `#Fields:` line, keeping the layout. Returns undefined if it lists no columns. */
-export function nextW3cText(before: string, directive: string): string | undefined {
+export function nextW3cFormatString(before: string, directive: string): string | undefined {
   const columns = columnsIn(directive);
   return columns.length === 0 ? undefined : textOf(columns, layoutIn(before));
 }

@@ -33,7 +33,7 @@ export interface Wrapper {
   readonly part?: RecordJoin["part"];
   /** The wrapper's own fields. An inner field with the same name or a synonym shadows one. */
   readonly fields: readonly FieldSpec[];
-  readonly unlikely?: Readonly<Record<string, RegExp>>;
+  readonly rejections?: Readonly<Record<string, RegExp>>;
   /** A pattern that detection tests against the first lines of a file. */
   readonly looksLike?: RegExp;
 }
@@ -101,7 +101,7 @@ export function wrapFormat(wrapper: Wrapper, wrapped: Format): Format {
   /** Shadowed fields need another name, because the kernels have one column per name. */
   const renamed = (name: string): string => (isTaken(name) ? `${name} in front` : name);
   const fields = inner.fields.filter((field) => !COMMON_FIELDS.includes(field));
-  const unlikely = Object.entries(wrapper.unlikely ?? {}).map(([name, pattern]) => [renamed(name), pattern]);
+  const rejections = Object.entries(wrapper.rejections ?? {}).map(([name, pattern]) => [renamed(name), pattern]);
   const operations = wrapper.operations.map((operation) => renameFields(operation, renamed));
   const joins = joinOf(wrapper, inner);
   const isJoined = joins !== undefined && inner.joins === undefined;
@@ -116,7 +116,7 @@ export function wrapFormat(wrapper: Wrapper, wrapped: Format): Format {
     optional: inner.optional,
     derivations: [...wrapper.derivations.map((derivation) => renameFields(derivation, renamed)), ...inner.derivations],
     fields: [...fields, ...wrapper.fields.filter(({ name }) => !isTaken(name)), ...COMMON_FIELDS],
-    unlikely: { ...inner.unlikely, ...Object.fromEntries(unlikely) },
+    rejections: { ...inner.rejections, ...Object.fromEntries(rejections) },
     ...(inner.zone && { zone: inner.zone }),
     ...(others && { others: { ...others, formats: others.formats.map((other) => wrapFormat(wrapper, other)) } }),
   };
@@ -133,12 +133,12 @@ function joinOf(wrapper: Wrapper, inner: Format): RecordJoin | undefined {
     const all = [...within.streams, ...streams].slice(0, MAX_STREAM_FIELDS);
     return { ...within, wrapper: [...operations, ...within.wrapper], streams: all };
   }
-  if (part === undefined && inner.begins === undefined) return undefined;
+  if (part === undefined && inner.startShapes === undefined) return undefined;
   return {
     wrapper: operations,
     streams,
     ...(part === undefined ? {} : { part }),
-    ...(inner.begins === undefined ? {} : { begins: inner.begins }),
+    ...(inner.startShapes === undefined ? {} : { startShapes: inner.startShapes }),
   };
 }
 
@@ -179,7 +179,7 @@ export function messageWrapper(format: Format): Wrapper {
     derivations: format.derivations,
     streams: ["host", "app", "pid"],
     fields: format.fields.filter((field) => !COMMON_FIELDS.includes(field)),
-    ...(format.unlikely === undefined ? {} : { unlikely: format.unlikely }),
+    ...(format.rejections === undefined ? {} : { rejections: format.rejections }),
   };
 }
 

@@ -2,20 +2,20 @@
 
 import { customSources, isCustom } from "../definitions/custom-formats.js";
 import { formatByName, linesInside, shortName } from "../definitions/formats.js";
-import { splitZone, zonedText } from "../definitions/modifiers.js";
+import { splitZone, withZone } from "../definitions/modifiers.js";
 import { wrappedText } from "../definitions/wrappers.js";
 import { runFieldProgram } from "../interpreter/field-program.js";
 import { FormatError } from "../model/format-error.js";
 
 const DETECT = "detect:";
-const JUDGED_LINES = 100;
+const SAMPLED_LINES = 100;
 /** A built-in format must parse this many times as many lines to win. */
 const CUSTOM_LEAD = 1.5;
 
 /** Encodes a request to detect among the built-in formats and these. It is passed like `--format`. */
-export const detectionText = (own: readonly string[]): string => `${DETECT}${JSON.stringify(own)}`;
+export const detectionRequest = (own: readonly string[]): string => `${DETECT}${JSON.stringify(own)}`;
 
-/** Decodes {@link detectionText}. Returns undefined for any other string. */
+/** Decodes {@link detectionRequest}. Returns undefined for any other string. */
 export function detectionAmong(text: string | undefined): readonly string[] | undefined {
   if (text?.startsWith(DETECT) !== true) return undefined;
   const parsed: unknown = JSON.parse(text.slice(DETECT.length));
@@ -29,7 +29,7 @@ export const isDetected = (text: string | undefined): boolean =>
 /** Adds a zone for timestamps that have none to a value of `--format`, unless that already has one. */
 export function requestInZone(requested: string | undefined, zone: string | undefined): string | undefined {
   if (zone === undefined || splitZone(requested ?? "").zone !== undefined) return requested;
-  return zonedText(requested ?? detectionText([]), zone);
+  return withZone(requested ?? detectionRequest([]), zone);
 }
 
 /** A format string, and why it was chosen. */
@@ -51,15 +51,15 @@ export function preferCustom(
   found: Choice & { readonly parsed: number },
   resolve: Resolve,
 ): Choice {
-  const judged = lines.filter((line) => line.length > 0).slice(0, JUDGED_LINES);
-  let [best, limit] = ["", Math.max(1, judged.length / 2)];
+  const sampled = lines.filter((line) => line.length > 0).slice(0, SAMPLED_LINES);
+  let [best, limit] = ["", Math.max(1, sampled.length / 2)];
   for (const text of own) {
     const resolved = resolvedCustom(text, lines, resolve);
-    const parsed = resolved === undefined ? 0 : judged.filter((line) => isRow(resolved, line)).length;
+    const parsed = resolved === undefined ? 0 : sampled.filter((line) => isRow(resolved, line)).length;
     if (resolved !== undefined && (best === "" ? parsed >= limit : parsed > limit)) [best, limit] = [resolved, parsed];
   }
   if (best !== "" && (shortName(found.format) === "plain" || limit * CUSTOM_LEAD >= found.parsed)) {
-    return { format: best, reason: () => `reads ${limit} of the first ${judged.length} lines` };
+    return { format: best, reason: () => `reads ${limit} of the first ${sampled.length} lines` };
   }
   const wrapped = wrappedText(found.format);
   if (wrapped === undefined || isCustom(wrapped.outer) || wrapped.outer.startsWith("pairs(")) return found;

@@ -2,17 +2,16 @@
 
 import { withChanges } from "../definitions/changing-format.js";
 import { formatByName, linesInside, SAMPLED_FORMATS } from "../definitions/formats.js";
-import { flowText, zeekText } from "../definitions/headed-logs.js";
+import { flowFormatString, zeekFormatString } from "../definitions/headed-logs.js";
 import { COMBINED, validLines } from "../definitions/known/access-log.js";
 import { CONTAINER_WRAPPERS, TIMESTAMPS } from "../definitions/known/container-logs.js";
-import { syslogText, yearlessText } from "../definitions/known/yearless-logs.js";
-import { cleanedText, splitZone, zonedText } from "../definitions/modifiers.js";
-import { ltsvText } from "../definitions/pairs.js";
+import { syslogFormatString, yearlessFormatString } from "../definitions/known/yearless-logs.js";
+import { splitZone, withCleanupPrefixes, withZone } from "../definitions/modifiers.js";
+import { ltsvFormatString } from "../definitions/pairs.js";
 import { PLAIN } from "../definitions/plain.js";
-import { recordText } from "../definitions/record-formats.js";
-import { w3cText } from "../definitions/w3c.js";
+import { recordFormatString } from "../definitions/record-formats.js";
+import { w3cFormatString } from "../definitions/w3c.js";
 import { wrappedText } from "../definitions/wrappers.js";
-import { latin1Of } from "../inference/column-types.js";
 import { csvDelimiter } from "../inference/csv-head.js";
 import { withYearOfSample } from "../inference/file-times.js";
 import { inferCsv } from "../inference/infer-csv.js";
@@ -20,16 +19,17 @@ import { inferJson, inferJsonLines, inferLogfmt } from "../inference/infer-recor
 import { unparsedZone } from "../inference/written-times.js";
 import {
   type FormatSample,
-  JUDGED_LINES,
   linesOf,
   partsOf,
+  SAMPLED_LINES,
   type SampleLines,
   sampleLines,
   startOf,
-  withoutRemarks,
+  withoutComments,
 } from "../lines/sample-lines.js";
 import { type Cleanup, cleanupOf } from "../model/cleanup.js";
 import { FormatError } from "../model/format-error.js";
+import { latin1Of } from "../model/latin1.js";
 import { detectionAmong, preferCustom } from "./detect-custom.js";
 import { detectLines } from "./detect-lines.js";
 import { withOtherFormats } from "./detect-others.js";
@@ -57,8 +57,11 @@ export function detectFormat(sample: FormatSample): DetectedFormat {
   const { format, parsed, reason } = detectLines(lines);
   const dated = withYearOfSample(withOtherFormats(format, startOf(lines)), sample);
   return {
-    format: zonedText(cleanedText(dated, neededCleanup(format, sample, cleanup)), unparsedZone(dated, lines.judged)),
-    lines: lines.judged.length,
+    format: withZone(
+      withCleanupPrefixes(dated, neededCleanup(format, sample, cleanup)),
+      unparsedZone(dated, lines.sampled),
+    ),
+    lines: lines.sampled.length,
     parsed,
     reason,
   };
@@ -68,8 +71,8 @@ export function detectFormat(sample: FormatSample): DetectedFormat {
 function neededCleanup(format: string, sample: FormatSample, cleanup: readonly Cleanup[]): readonly Cleanup[] {
   if (!cleanup.includes("ansi")) return cleanup;
   const others = cleanup.filter((name) => name !== "ansi");
-  const cleaned = fitOf(format, linesOf(sample, cleanup).judged, 0);
-  const isData = cleaned.hasRequests && fitOf(format, linesOf(sample, others).judged, 0).weight >= cleaned.weight;
+  const cleaned = fitOf(format, linesOf(sample, cleanup).sampled, 0);
+  const isData = cleaned.hasRequests && fitOf(format, linesOf(sample, others).sampled, 0).weight >= cleaned.weight;
   return isData ? others : cleanup;
 }
 
@@ -85,14 +88,14 @@ function commonFormatOf(sample: FormatSample): string | undefined {
     const lineAt = (offset: number): Uint8Array => head.subarray(head.lastIndexOf(NEWLINE, offset) + 1);
     const others = sample.isWhole === true ? [lineAt(head.length >> 1), lineAt(-2)] : [];
     const isCombined =
-      validLines(head, JUDGED_LINES) !== undefined && others.every((text) => validLines(text, 1) !== undefined);
+      validLines(head, SAMPLED_LINES) !== undefined && others.every((text) => validLines(text, 1) !== undefined);
     return isCombined && others.length > 0 ? COMBINED.name : undefined;
   }
   const text = latin1Of(head);
   if (UNUSUAL_JSON.some((unusual) => text.includes(unusual)) || later.some((part) => part[0] !== OPEN_BRACE))
     return undefined;
   const spec = inferJsonLines(text.replace(/\n$/, "").split("\n"));
-  return spec && recordText(spec);
+  return spec && recordFormatString(spec);
 }
 
 const OPEN_BRACE = 0x7b;
@@ -109,10 +112,10 @@ export function resolveFormat(
   const { zone, format: text } = splitZone(requested ?? "");
   const custom = requested === undefined ? [] : detectionAmong(text);
   const common = custom?.length === 0 ? commonFormatOf(sample) : undefined;
-  if (common !== undefined) return { format: zonedText(common, zone), reason: () => detectFormat(sample).reason() };
+  if (common !== undefined) return { format: withZone(common, zone), reason: () => detectFormat(sample).reason() };
   const { format, reason } = custom === undefined ? givenFormat(text, sample) : detectAmong(custom, sample);
   // A zone that the timestamps name takes precedence, as it does in every format.
-  return { format: zonedText(format, splitZone(format).zone === undefined ? zone : undefined), reason };
+  return { format: withZone(format, splitZone(format).zone === undefined ? zone : undefined), reason };
 }
 
 function detectAmong(custom: readonly string[], sample: FormatSample): Pick<DetectedFormat, "format" | "reason"> {
@@ -131,12 +134,12 @@ function givenFormat(requested: string, sample: FormatSample): Pick<DetectedForm
   const { head } = linesOf(sample, cleanup);
   const format = withChanges(resolveOfLines(requested, head, sample.referenceMs), sampleLines(sample));
   const dated = format === requested ? format : withYearOfSample(format, sample);
-  return { format: cleanedText(dated, neededCleanup(format, sample, cleanup)), reason: () => "as asked" };
+  return { format: withCleanupPrefixes(dated, neededCleanup(format, sample, cleanup)), reason: () => "as asked" };
 }
 
 const startOnly = (head: readonly Uint8Array[], referenceMs: number): SampleLines => ({
   head,
-  judged: withoutRemarks(head).slice(0, JUDGED_LINES),
+  sampled: withoutComments(head).slice(0, SAMPLED_LINES),
   referenceMs,
 });
 
@@ -144,14 +147,14 @@ function resolveOfLines(requested: string, lines: readonly Uint8Array[], referen
   const name = requested.toLowerCase();
   const wrapped = wrappedText(requested);
   if (wrapped !== undefined) {
-    const outer = wrapped.outer === "syslog" ? syslogText(referenceMs) : wrapped.outer;
+    const outer = wrapped.outer === "syslog" ? syslogFormatString(referenceMs) : wrapped.outer;
     return formatByName(`${outer}:${resolveOfLines(wrapped.inner, linesInside(outer, lines), referenceMs)}`).name;
   }
   if ([...CONTAINER_WRAPPERS, TIMESTAMPS].some((wrapper) => wrapper.name === name)) {
     return formatByName(`${name}:${detectLines(startOnly(linesInside(name, lines), referenceMs), 1).format}`).name;
   }
   if (!SAMPLED_FORMATS.some((format) => format.name === name)) return formatByName(requested).name;
-  const text = yearlessText(name, referenceMs) ?? sampledText(name, lines);
+  const text = yearlessFormatString(name, referenceMs) ?? sampledText(name, lines);
   if (text !== undefined) return text;
   if (lines.length === 0) return PLAIN.name;
   throw new FormatError(
@@ -161,11 +164,11 @@ function resolveOfLines(requested: string, lines: readonly Uint8Array[], referen
 }
 
 function sampledText(name: string, head: readonly Uint8Array[]): string | undefined {
-  if (name === "w3c") return w3cText(head);
-  if (name === "zeek") return zeekText(head);
-  if (name === "vpcflow") return flowText(head);
-  if (name === "ltsv") return ltsvText(head);
+  if (name === "w3c") return w3cFormatString(head);
+  if (name === "zeek") return zeekFormatString(head);
+  if (name === "vpcflow") return flowFormatString(head);
+  if (name === "ltsv") return ltsvFormatString(head);
   const infer = name === "json" ? inferJson : name === "logfmt" ? inferLogfmt : undefined;
   const spec = infer ? infer(head) : inferCsv(head, name === "tsv" ? "\t" : csvDelimiter(head), true);
-  return spec && recordText(spec);
+  return spec && recordFormatString(spec);
 }

@@ -4,22 +4,21 @@ import { canonicalValue, RECORD_TIME } from "../canonical/canonical-fields.js";
 import { canonicalOrigins } from "../canonical/sources.js";
 import { withChanges } from "../definitions/changing-format.js";
 import { FORMATS, formatByName, PAIRED_LOGS, shortName, wrapperByName } from "../definitions/formats.js";
-import { flowText, zeekText } from "../definitions/headed-logs.js";
+import { flowFormatString, zeekFormatString } from "../definitions/headed-logs.js";
 import { ACCESS_LOGS, accessLogsOf, arePlainCombined, COMBINED, TRAEFIK } from "../definitions/known/access-log.js";
 import { CONTAINER_WRAPPERS, TIMESTAMPS } from "../definitions/known/container-logs.js";
 import { NGINX_LOGS, nginxLogsOf } from "../definitions/known/nginx-logs.js";
 import { prefixOf } from "../definitions/known/prefixes.js";
 import { CADDY, TRAEFIK_JSON } from "../definitions/known/proxy-logs.js";
-import { slowLogText } from "../definitions/known/statement-logs.js";
+import { slowLogFormatString } from "../definitions/known/statement-logs.js";
 import { JOURNAL_FULL, JOURNAL_ISO, SYSLOG_5424, SYSLOG_ISO } from "../definitions/known/syslog.js";
 import { ANY_TIMED, TIMED_REQUESTS } from "../definitions/known/system-logs.js";
-import { syslogText, yearlessText } from "../definitions/known/yearless-logs.js";
-import { ltsvText, pairsText } from "../definitions/pairs.js";
+import { syslogFormatString, yearlessFormatString } from "../definitions/known/yearless-logs.js";
+import { ltsvFormatString, withPairs } from "../definitions/pairs.js";
 import { isPlain, PLAIN } from "../definitions/plain.js";
-import { type RecordSpec, recordText } from "../definitions/record-formats.js";
-import { iisText, W3C_DIRECTIVE, w3cText } from "../definitions/w3c.js";
+import { type RecordSpec, recordFormatString } from "../definitions/record-formats.js";
+import { iisFormatString, W3C_DIRECTIVE, w3cFormatString } from "../definitions/w3c.js";
 import { countWrapped, MAX_WRAPPERS, unwrapLines, type Wrapper, wrappedText } from "../definitions/wrappers.js";
-import { latin1Of } from "../inference/column-types.js";
 import { csvDelimiters } from "../inference/csv-head.js";
 import { inferCsv } from "../inference/infer-csv.js";
 import { hasBareRequest, inferPlain } from "../inference/infer-plain.js";
@@ -28,12 +27,13 @@ import { inferTemplate } from "../inference/infer-template.js";
 import { runFieldProgram } from "../interpreter/field-program.js";
 import { isFrame } from "../lines/line-roles.js";
 import { hasShape, isException, isTrace } from "../lines/record-shapes.js";
-import { isIndented, JUDGED_LINES, type SampleLines, spread, withoutRemarks } from "../lines/sample-lines.js";
+import { isIndented, SAMPLED_LINES, type SampleLines, spread, withoutComments } from "../lines/sample-lines.js";
+import { latin1Of } from "../model/latin1.js";
 import { allFits, bestFit, type Fit, fitOf, GIVE_UP_LINES, parsesHalf } from "./format-fit.js";
 
 export interface Detection {
   readonly format: string;
-  /** Number of judged lines that the format parses. */
+  /** Number of sampled lines that the format parses. */
   readonly parsed: number;
   readonly reason: () => string;
 }
@@ -43,37 +43,37 @@ const NEAR_FORMATS = 3;
 
 /** `depth` is the number of wrappers around the lines. */
 export function detectLines(sample: SampleLines, depth = 0): Detection {
-  const { head, judged } = sample;
+  const { head, sampled } = sample;
   const declared = declaredText(head, depth);
-  if (judged.length === 0) return { format: declared ?? PLAIN.name, parsed: 0, reason: () => "the file has no lines" };
+  if (sampled.length === 0) return { format: declared ?? PLAIN.name, parsed: 0, reason: () => "the file has no lines" };
   const explained = (format: string, parsed: number): Detection => ({
-    format: withDetails(format, judged),
+    format: withDetails(format, sampled),
     parsed,
     reason: () => {
-      const others = allFits(candidateTexts(sample, depth), judged).filter(({ text }) => text !== format);
+      const others = allFits(candidateTexts(sample, depth), sampled).filter(({ text }) => text !== format);
       const near = others.slice(0, NEAR_FORMATS).map(({ text, parsed: count }) => `${shortName(text)} ${count}`);
-      return `parses ${parsed} of ${judged.length} sampled lines${near.length === 0 ? "" : `; others: ${near.join(", ")}`}`;
+      return `parses ${parsed} of ${sampled.length} sampled lines${near.length === 0 ? "" : `; others: ${near.join(", ")}`}`;
     },
   });
-  const { areAll, valid } = arePlainCombined(judged);
-  if (areAll && valid === judged.length) return explained(COMBINED.name, valid);
-  const slowLog = slowLogText(head);
-  if (slowLog !== undefined) return explained(slowLog, judged.length);
+  const { areAll, valid } = arePlainCombined(sampled);
+  if (areAll && valid === sampled.length) return explained(COMBINED.name, valid);
+  const slowLog = slowLogFormatString(head);
+  if (slowLog !== undefined) return explained(slowLog, sampled.length);
   // A later header may change the columns, so only the lines after the first one are evidence.
-  const start = declared === undefined ? [] : withoutRemarks(head).slice(0, JUDGED_LINES);
+  const start = declared === undefined ? [] : withoutComments(head).slice(0, SAMPLED_LINES);
   if (declared !== undefined && parsesHalf(fitOf(declared, start, 0), start)) {
-    return explained(declared, fitOf(declared, judged, 0).parsed);
+    return explained(declared, fitOf(declared, sampled, 0).parsed);
   }
-  const container = bestFit(containerTexts(sample, depth), judged);
-  const isContainer = container !== undefined && (parsesHalf(container, judged) || RUNTIME.test(container.text));
+  const container = bestFit(containerTexts(sample, depth), sampled);
+  const isContainer = container !== undefined && (parsesHalf(container, sampled) || RUNTIME.test(container.text));
   const best = isContainer ? container : bestCandidate(sample, depth);
-  if (best !== undefined && (isContainer || parsesHalf(best, recordLines(best, judged))))
+  if (best !== undefined && (isContainer || parsesHalf(best, recordLines(best, sampled))))
     return explained(best.text, best.parsed);
   const nearest =
-    best === undefined ? "" : `; nearest: ${shortName(best.text)} with ${best.parsed} of ${judged.length}`;
+    best === undefined ? "" : `; nearest: ${shortName(best.text)} with ${best.parsed} of ${sampled.length}`;
   return {
     format: inferPlain(sample),
-    parsed: judged.length,
+    parsed: sampled.length,
     reason: () => `no format parses half of the sampled lines${nearest}`,
   };
 }
@@ -86,15 +86,15 @@ const hasSelector = (line: Uint8Array): boolean =>
 function withDetails(format: string, lines: readonly Uint8Array[]): string {
   if (format === ANY_TIMED.name && lines.some(hasBareRequest)) return TIMED_REQUESTS.name;
   if (/^syslog:[\d-]+$/.test(format) && lines.every(hasSelector)) return format.replace("syslog", "busybox");
-  return PAIRED_LOGS.some(({ name }) => name === format) ? pairsText(format, lines) : format;
+  return PAIRED_LOGS.some(({ name }) => name === format) ? withPairs(format, lines) : format;
 }
 
 /** The stack trace of a crash does not count against an application log that cannot join it, such as JSON or klog. */
 function recordLines({ text, hasRequests }: Fit, lines: readonly Uint8Array[]): readonly Uint8Array[] {
-  const { begins, joins } = formatByName(text);
+  const { startShapes, joins } = formatByName(text);
   if (hasRequests || joins !== undefined || !lines.some(isFrame)) return lines;
   // A multiline format joins every trace except a panic of Go, which starts a record.
-  const first = begins === undefined ? 0 : lines.findIndex((line) => hasShape(line, ["panic: ", "fatal error: "]));
+  const first = startShapes === undefined ? 0 : lines.findIndex((line) => hasShape(line, ["panic: ", "fatal error: "]));
   return first < 0 ? lines : lines.filter((line, index) => index < first || isException(line) || !isTrace(line));
 }
 
@@ -103,17 +103,17 @@ const LOOSE = /^(?:dmesg$|prefix\([^)]*\):logfmt)/;
 
 /** Returns the best fit, unless it is a loose format that misses a time or a level that most lines have. */
 function bestCandidate(sample: SampleLines, depth: number): Fit | undefined {
-  const best = bestFit(candidateTexts(sample, depth), sample.judged);
+  const best = bestFit(candidateTexts(sample, depth), sample.sampled);
   if (best === undefined || !LOOSE.test(best.text)) return best;
   // Heroku's router writes only pairs, with the level under `at`.
-  const probes = spread(sample.judged, GIVE_UP_LINES).filter((line) => !latin1Of(line).includes(" at="));
+  const probes = spread(sample.sampled, GIVE_UP_LINES).filter((line) => !latin1Of(line).includes(" at="));
   const countOf = (text: string, name: string): number =>
     probes.filter((line) => runFieldProgram(formatByName(text), line, new Set([name]))?.values.get(name)).length;
   const plain = inferPlain(sample);
   const names = best.text === "dmesg" ? [RECORD_TIME] : [RECORD_TIME, canonicalValue("_level")];
   if (!names.some((name) => (countOf(plain, name) - countOf(best.text, name)) * 2 > probes.length)) return best;
   const others = [...candidateTexts(sample, depth)].filter((text) => !LOOSE.test(text));
-  return bestFit(others, sample.judged);
+  return bestFit(others, sample.sampled);
 }
 
 /** The wrappers that cannot be mistaken for anything else, even if a record is too long to be joined. */
@@ -126,30 +126,30 @@ export function* lineFormats(sample: SampleLines): Iterable<string> {
 
 /** Lazily yields the candidate formats, most specific first. */
 function* candidateTexts(sample: SampleLines, depth: number): Iterable<string> {
-  const { head, judged, referenceMs } = sample;
-  if (judged.every(isObject)) {
-    if (judged.some((line) => latin1Of(line).includes('"uri"'))) yield CADDY.name;
+  const { head, sampled, referenceMs } = sample;
+  if (sampled.every(isObject)) {
+    if (sampled.some((line) => latin1Of(line).includes('"uri"'))) yield CADDY.name;
     yield* keyedText(inferJson, sample);
   }
-  const accessLogs = accessLogsOf(judged);
-  yield* [...nginxLogsOf(judged), ...accessLogs].map(({ name }) => name);
+  const accessLogs = accessLogsOf(sampled);
+  yield* [...nginxLogsOf(sampled), ...accessLogs].map(({ name }) => name);
   const formats = FORMATS.filter(({ name }) => !TRIED_APART.has(name));
   for (const { name, isGeneral } of formats) if (isGeneral !== true) yield name;
-  for (const name of ["klog", "logcat", "redis3", "redis2"]) yield* listOf(yearlessText(name, referenceMs));
-  for (const name of [syslogText(referenceMs), SYSLOG_ISO.name, SYSLOG_5424.name, JOURNAL_FULL.name]) {
+  for (const name of ["klog", "logcat", "redis3", "redis2"]) yield* listOf(yearlessFormatString(name, referenceMs));
+  for (const name of [syslogFormatString(referenceMs), SYSLOG_ISO.name, SYSLOG_5424.name, JOURNAL_FULL.name]) {
     yield* distinctiveText(wrapperByName(name), sample, depth);
   }
   for (const { name, isGeneral } of formats) if (isGeneral === true) yield name;
-  const isJournal = [head, judged].some((lines) => lines.some(isIndented));
+  const isJournal = [head, sampled].some((lines) => lines.some(isIndented));
   yield (isJournal ? JOURNAL_ISO : SYSLOG_ISO).name;
-  yield* listOf(yearlessText(isJournal ? "journal" : "syslog", referenceMs));
-  yield* listOf(yearlessText("journal-local", referenceMs));
+  yield* listOf(yearlessFormatString(isJournal ? "journal" : "syslog", referenceMs));
+  yield* listOf(yearlessFormatString("journal-local", referenceMs));
   yield* keyedText(inferJson, sample);
   yield* keyedText(inferLogfmt, sample);
-  yield* listOf(ltsvText(head));
+  yield* listOf(ltsvFormatString(head));
   for (const delimiter of csvDelimiters(head)) yield* recordTexts(inferCsv(head, delimiter, false));
   yield* prefixedText(sample, depth);
-  if (accessLogs.length === 0) yield* listOf(inferTemplate(judged));
+  if (accessLogs.length === 0) yield* listOf(inferTemplate(sampled));
   yield ANY_TIMED.name;
 }
 
@@ -164,20 +164,22 @@ const TRIED_APART: ReadonlySet<string> = new Set(
 
 const listOf = (text: string | undefined): readonly string[] => (text === undefined ? [] : [text]);
 
-const recordTexts = (spec: RecordSpec | undefined): readonly string[] => listOf(spec && recordText(spec));
+const recordTexts = (spec: RecordSpec | undefined): readonly string[] => listOf(spec && recordFormatString(spec));
 
 /** Infers JSON or logfmt columns from the start of the file or, if that is in another format, from all sampled lines. */
-const keyedText = (infer: typeof inferJson, { head, judged }: SampleLines): readonly string[] =>
-  recordTexts(infer(head) ?? infer(judged));
+const keyedText = (infer: typeof inferJson, { head, sampled }: SampleLines): readonly string[] =>
+  recordTexts(infer(head) ?? infer(sampled));
 
 /**
  * Returns the format that a header defines. Directives inside a wrapper are ignored, because their offsets are not file
  * offsets.
  */
 function declaredText(head: readonly Uint8Array[], depth: number): string | undefined {
-  const text = head.some((line) => line[0] === 0x23) ? w3cText(head) : undefined;
+  const text = head.some((line) => line[0] === 0x23) ? w3cFormatString(head) : undefined;
   if (text !== undefined) return depth === 0 ? withChanges(text, head) : text;
-  return zeekText(head) ?? flowText(head) ?? iisText(withoutRemarks(head.slice(0, JUDGED_LINES)));
+  return (
+    zeekFormatString(head) ?? flowFormatString(head) ?? iisFormatString(withoutComments(head.slice(0, SAMPLED_LINES)))
+  );
 }
 
 /**
@@ -191,12 +193,12 @@ const containerTexts = (sample: SampleLines, depth: number): readonly string[] =
 
 /** A level or a message in the prefix would be lost, so the inner format must then have one of its own. */
 function prefixedText(sample: SampleLines, depth: number): readonly string[] {
-  const prefix = prefixOf(spread(sample.judged, GIVE_UP_LINES));
+  const prefix = prefixOf(spread(sample.sampled, GIVE_UP_LINES));
   if (prefix === undefined) return [];
   const hasLevel = (text: string): boolean =>
     formatByName(text).fields.some(({ name }) => /^(?:level|severity)$/.test(name));
   const joinsLines = (text: string): boolean => {
-    const { weight, parsed } = fitOf(text, sample.judged, 0);
+    const { weight, parsed } = fitOf(text, sample.sampled, 0);
     return weight < parsed;
   };
   const losesText = (text: string): boolean =>
@@ -214,7 +216,7 @@ function distinctiveText(wrapper: Wrapper, sample: SampleLines, depth: number): 
   const isDistinctive = (text: string | undefined): boolean =>
     text !== undefined && !isMessage(shortName(wrappedText(text)?.inner ?? ""));
   // Unwrapping all lines is slow and usually finds plain messages. The first ones settle that, unless a later one lists columns.
-  const brief = { ...sample, head: sample.head.slice(0, 2 * JUDGED_LINES) };
+  const brief = { ...sample, head: sample.head.slice(0, 2 * SAMPLED_LINES) };
   const first = wrappedTextOf(wrapper, brief, depth);
   const namesColumns = (line: Uint8Array): boolean => latin1Of(line).includes(W3C_DIRECTIVE);
   if (first === undefined || (!isDistinctive(first) && !sample.head.some(namesColumns))) return [];
@@ -232,18 +234,18 @@ const isMessage = (name: string): boolean =>
 /** Returns undefined if the wrapper parses fewer than half of the lines. */
 function wrappedTextOf(wrapper: Wrapper, sample: SampleLines, depth: number): string | undefined {
   if (depth === MAX_WRAPPERS) return undefined;
-  const { judged, referenceMs } = sample;
+  const { sampled, referenceMs } = sample;
   const alike = (lines: readonly Uint8Array[]): readonly Uint8Array[] =>
     lines.filter((line) => wrapper.looksLike?.test(latin1Of(line)) !== false);
-  const probes = spread(judged, GIVE_UP_LINES);
+  const probes = spread(sampled, GIVE_UP_LINES);
   const candidates = alike(probes);
   const isHalf = (count: number): boolean => count * 2 >= probes.length;
   if (!isHalf(candidates.length) || !isHalf(countWrapped(wrapper, candidates))) return undefined;
-  const [head = [], inner = []] = [sample.head, judged].map((lines) => unwrapLines(wrapper, alike(lines)));
-  const inside = { head, judged: withoutRemarks(inner), referenceMs };
+  const [head = [], inner = []] = [sample.head, sampled].map((lines) => unwrapLines(wrapper, alike(lines)));
+  const inside = { head, sampled: withoutComments(inner), referenceMs };
   const { format } = detectLines(inside, depth + 1);
   const text = `${wrapper.name}:${format}`;
-  if (formatByName(format).begins === undefined || isPlain(formatByName(format))) return text;
+  if (formatByName(format).startShapes === undefined || isPlain(formatByName(format))) return text;
   // A stack trace is part of one record in the inner format, but the wrapper has a separate line for each frame.
-  return parsesHalf(fitOf(text, judged, 0), judged) ? text : `${wrapper.name}:${inferPlain(inside)}`;
+  return parsesHalf(fitOf(text, sampled, 0), sampled) ? text : `${wrapper.name}:${inferPlain(inside)}`;
 }

@@ -3,17 +3,17 @@
 import { canonicalValue, RECORD_TIME } from "../canonical/canonical-fields.js";
 import { formatByName, linesInside, shortName } from "../definitions/formats.js";
 import { ANY_TIMED, RAILS_REQUEST, TIMED_WITH_ZONE, ZONED_START } from "../definitions/known/system-logs.js";
-import { canMix, isSyslog, MAX_OTHER_FORMATS, mixedText, supplyOf } from "../definitions/mixed-formats.js";
-import { isPlain, plainText, REQUEST_MESSAGES, STATUS_IN_PAIRS } from "../definitions/plain.js";
+import { canMix, isSyslog, MAX_OTHER_FORMATS, mixedFormatString, supplyOf } from "../definitions/mixed-formats.js";
+import { isPlain, plainFormatString, REQUEST_MESSAGES, STATUS_IN_PAIRS } from "../definitions/plain.js";
 import { isWrapper, wrappedText } from "../definitions/wrappers.js";
 import { startsWithBanner, strayShapes, timedShapes, tracesAsRecords } from "../inference/choose-shapes.js";
-import { latin1Of } from "../inference/column-types.js";
 import { CLOCK, inferLevel, inferTimed } from "../inference/infer-plain.js";
 import { readLine, runFieldProgram } from "../interpreter/field-program.js";
 import { isLabeled, startOf } from "../lines/line-roles.js";
-import { beginsRecord, hasShape } from "../lines/record-shapes.js";
-import { isIndented, type SampleLines, withoutRemarks } from "../lines/sample-lines.js";
+import { hasShape, startsRecord } from "../lines/record-shapes.js";
+import { isIndented, type SampleLines, withoutComments } from "../lines/sample-lines.js";
 import type { Format, OtherFormats } from "../model/format.js";
+import { latin1Of } from "../model/latin1.js";
 import { lineFormats } from "./detect-lines.js";
 import { rankOf, recordsAmong } from "./format-fit.js";
 
@@ -21,22 +21,22 @@ type Lines = readonly Uint8Array[];
 type Supply = OtherFormats["supply"];
 
 /** Returns the format string with `or(…)` inside its wrappers, if the sample has records of other formats. */
-export function withOtherFormats(text: string, { judged, referenceMs }: SampleLines, isInSyslog = false): string {
+export function withOtherFormats(text: string, { sampled, referenceMs }: SampleLines, isInSyslog = false): string {
   const wrapped = wrappedText(text);
   if (wrapped !== undefined && isWrapper(wrapped.outer)) {
     const { outer, inner } = wrapped;
-    const lines = withoutRemarks(linesInside(outer, judged));
+    const lines = withoutComments(linesInside(outer, sampled));
     const mixed = withOtherFormats(inner, sampleOf(lines, referenceMs), /^(?:syslog|journal)/.test(outer));
-    const isShared = mixed === inner && outer === "compose" && hasOtherService(text, formatByName(inner), judged);
-    return `${outer}:${isShared ? mixedText([plainText({ level: "marked" })], inner) : mixed}`;
+    const isShared = mixed === inner && outer === "compose" && hasOtherService(text, formatByName(inner), sampled);
+    return `${outer}:${isShared ? mixedFormatString([plainFormatString({ level: "marked" })], inner) : mixed}`;
   }
   const main = formatByName(text);
   if (!canMix(main) || /^(?:w3c|zeek|vpcflow)$/.test(shortName(text))) return text;
-  const mixed = mixedWith(text, supplyOf(main), sampleOf(judged, referenceMs), isInSyslog);
+  const mixed = mixedWith(text, supplyOf(main), sampleOf(sampled, referenceMs), isInSyslog);
   // If syslog messages contain no records, the lines without a syslog header can be rows, as in an application log.
   if (mixed !== text || !isSyslog(main)) return mixed;
-  const withRows = mixedWith(text, "rows", sampleOf(judged, referenceMs), isInSyslog);
-  return withRows === text && hasBareRequests(judged) ? mixedText([REQUEST_MESSAGES.name], text) : withRows;
+  const withRows = mixedWith(text, "rows", sampleOf(sampled, referenceMs), isInSyslog);
+  return withRows === text && hasBareRequests(sampled) ? mixedFormatString([REQUEST_MESSAGES.name], text) : withRows;
 }
 
 /** Whether Compose shows a service without any record of the application log `inner`. Its lines are not damaged records. */
@@ -60,17 +60,17 @@ const ZONED = new RegExp(`^${ZONED_START}`);
 const hasZone = (line: Uint8Array): boolean => ZONED.test(latin1Of(line.subarray(0, HEADER_BYTES)));
 
 /** Returns `text` unchanged if no other format has anything to supply. */
-function mixedWith(text: string, supply: Supply, { judged, referenceMs }: SampleLines, isInSyslog: boolean): string {
+function mixedWith(text: string, supply: Supply, { sampled, referenceMs }: SampleLines, isInSyslog: boolean): string {
   const main = formatByName(text);
-  const own = supply === "rows" ? main.begins : undefined;
-  const hasBanner = own !== undefined && startsWithBanner(judged, own);
+  const own = supply === "rows" ? main.startShapes : undefined;
+  const hasBanner = own !== undefined && startsWithBanner(sampled, own);
   // .NET indents every line of a message.
   const isShared = hasBanner || isInSyslog || main.name === "dotnet";
-  const strayStarts = own === undefined ? [] : [...strayShapes(own, judged, isShared), ...timedShapes(own, judged)];
-  const strays = judged.filter(
-    (line) => strayStarts.length > 0 && beginsRecord(line, strayStarts) && !beginsRecord(line, own ?? []),
+  const strayStarts = own === undefined ? [] : [...strayShapes(own, sampled, isShared), ...timedShapes(own, sampled)];
+  const strays = sampled.filter(
+    (line) => strayStarts.length > 0 && startsRecord(line, strayStarts) && !startsRecord(line, own ?? []),
   );
-  const lines = [...new Set([...otherLines(main, supply, judged), ...strays])];
+  const lines = [...new Set([...otherLines(main, supply, sampled), ...strays])];
   if (lines.length === 0 && !hasBanner) return text;
   const { formats, rest } = formatsOf(lines, referenceMs);
   if (supply === "details") {
@@ -79,10 +79,10 @@ function mixedWith(text: string, supply: Supply, { judged, referenceMs }: Sample
     const all = isPlain(main)
       ? [...formats, ...rails, ...otherLayouts(main, rest, referenceMs, 2 - rails.length)]
       : formats.flatMap((format) => (format === ANY_TIMED.name ? [...zoned, format] : format));
-    return all.length === 0 ? text : mixedText(all, text);
+    return all.length === 0 ? text : mixedFormatString(all, text);
   }
-  const begins = strays.length > 0 ? strayStarts : supply === "rows" ? traceShapes(main, judged) : undefined;
-  const last = plainText({ level: "marked", ...inferLevel(rest), ...(begins && { begins }) });
+  const startShapes = strays.length > 0 ? strayStarts : supply === "rows" ? traceShapes(main, sampled) : undefined;
+  const last = plainFormatString({ level: "marked", ...inferLevel(rest), ...(startShapes && { begins: startShapes }) });
   const all = [...formats, ...otherLayouts(formatByName(last), rest, referenceMs, 1), last];
   // A damaged line does not make a file mixed. In syslog, every line is a record of some program.
   const isMixed =
@@ -90,15 +90,15 @@ function mixedWith(text: string, supply: Supply, { judged, referenceMs }: Sample
     lines.some(isLabeled) ||
     formats.some((format) => format !== ANY_TIMED.name) ||
     all.some((format) => lines.some((line) => isRecord(formatByName(format), line, main)));
-  return isMixed ? mixedText(all, text) : text;
+  return isMixed ? mixedFormatString(all, text) : text;
 }
 
 /** For a format with one line per record, returns shapes that join the stack traces of other programs, if there are any. */
 function traceShapes(main: Format, lines: Lines): readonly string[] | undefined {
-  if (main.begins !== undefined) return undefined;
+  if (main.startShapes !== undefined) return undefined;
   const shapes = tracesAsRecords(lines);
   const isOwn = (line: Uint8Array | undefined): boolean => line !== undefined && readLine(main, line) !== "unparsed";
-  const joined = [...lines.entries()].filter(([, line]) => !beginsRecord(line, shapes));
+  const joined = [...lines.entries()].filter(([, line]) => !startsRecord(line, shapes));
   // The message of a record such as a JSON object cannot show the lines that are appended to it.
   const hidesLines = joined.some(([index, line]) => isOwn(line) || isOwn(lines[index - 1]));
   return joined.length === 0 || hidesLines ? undefined : shapes;
@@ -113,7 +113,7 @@ function otherLayouts(main: Format, lines: Lines, referenceMs: number, count = 2
   return text === undefined ? [] : [text, ...otherLayouts(formatByName(text), untimed, referenceMs, count - 1)];
 }
 
-const sampleOf = (lines: Lines, referenceMs: number): SampleLines => ({ head: lines, judged: lines, referenceMs });
+const sampleOf = (lines: Lines, referenceMs: number): SampleLines => ({ head: lines, sampled: lines, referenceMs });
 
 /** A record's timestamp is within this many bytes. */
 const HEADER_BYTES = 64;
@@ -123,15 +123,15 @@ const REQUEST = /\[\d\d\/\w{3}\/\d{4}:| HTTP\/[\d.]+" \S/;
 
 /** Returns the texts that may be records of another format. */
 function otherLines(main: Format, supply: Supply, lines: Lines): Lines {
-  if (isSyslog(main) && supply === "details") return withoutRemarks(linesInside(main.name, lines));
-  const { begins, required } = main;
+  if (isSyslog(main) && supply === "details") return withoutComments(linesInside(main.name, lines));
+  const { startShapes, required } = main;
   const isJson = required[0]?.kind === "json";
   const isAccessLog = supply === "records";
   const areAllIndented = lines.every(isIndented);
   return lines.filter((line) => {
     if ((isIndented(line) && !areAllIndented) || (isJson && line[0] === 0x7b)) return false;
     if (isAccessLog && REQUEST.test(latin1Of(line))) return false;
-    const continues = begins !== undefined && !beginsRecord(line, begins);
+    const continues = startShapes !== undefined && !startsRecord(line, startShapes);
     if (continues && !CLOCK.test(latin1Of(line.subarray(0, HEADER_BYTES)))) return false;
     return isPlain(main) || readLine(main, line) === "unparsed";
   });
@@ -146,8 +146,9 @@ function foundIn(format: Format, line: Uint8Array): number {
 }
 
 /** Whether a line has a level and at least a time of day, or a timestamp and another start than the main format's lines. */
-function isRecord(format: Format, line: Uint8Array, { begins }: Format): boolean {
-  const isForeign = begins !== undefined && (!hasShape(line, begins) || /^[A-Z][a-z]+: /.test(latin1Of(line)));
+function isRecord(format: Format, line: Uint8Array, { startShapes }: Format): boolean {
+  const isForeign =
+    startShapes !== undefined && (!hasShape(line, startShapes) || /^[A-Z][a-z]+: /.test(latin1Of(line)));
   return foundIn(format, line) >= (isForeign || /^\[?\d\d:\d\d:/.test(latin1Of(line)) ? 1 : 2);
 }
 

@@ -4,12 +4,12 @@ import { segmentsOf } from "../../../job/format-segments.js";
 import { fieldOf, formatByName } from "../definitions/formats.js";
 import { ANY_TIMED } from "../definitions/known/system-logs.js";
 import { TEMPLATE } from "../definitions/templates/template.js";
-import { latin1Of } from "../inference/column-types.js";
 import { type ParsedLine, readLine } from "../interpreter/field-program.js";
 import { readRecord, recordsOfLines } from "../interpreter/join-records.js";
-import { beginsRecord, hasShape } from "../lines/record-shapes.js";
+import { hasShape, startsRecord } from "../lines/record-shapes.js";
 import { isIndented, spread } from "../lines/sample-lines.js";
 import type { Format } from "../model/format.js";
+import { latin1Of } from "../model/latin1.js";
 
 export interface Fit {
   readonly text: string;
@@ -25,14 +25,14 @@ export interface Fit {
   /** Whether the format only finds a time and a message in the lines of one program. */
   readonly isOneProgram: boolean;
   /** Lines that the format ignores, such as a header. */
-  readonly remarks: number;
+  readonly ignored: number;
 }
 
 /** A format that parses none of this many lines, from all over the sample, is abandoned. */
 export const GIVE_UP_LINES = 25;
 
-export const parsesHalf = ({ parsed, remarks }: Fit, lines: readonly Uint8Array[]): boolean =>
-  parsed * 2 >= lines.length - remarks;
+export const parsesHalf = ({ parsed, ignored }: Fit, lines: readonly Uint8Array[]): boolean =>
+  parsed * 2 >= lines.length - ignored;
 
 const isWhole = ({ whole, weight }: Fit): boolean => whole * 2 >= weight;
 
@@ -81,11 +81,11 @@ export function bestFit(texts: Iterable<string>, lines: readonly Uint8Array[]): 
 export function fitOf(text: string, lines: readonly Uint8Array[], minParsed: number): Fit {
   const format: Format = formatByName(text);
   const formats = segmentsOf(text).map((segment) => formatByName(segment.format));
-  const names = new Set(Object.keys(format.unlikely ?? {}));
+  const names = new Set(Object.keys(format.rejections ?? {}));
   let rows = 0;
   let joined = 0;
   let whole = 0;
-  let remarks = 0;
+  let ignored = 0;
   // A CSV header counts in favor of CSV. Otherwise "timed" would win on any file whose lines start with a timestamp.
   let known = 0;
   let isRow = false;
@@ -93,20 +93,21 @@ export function fitOf(text: string, lines: readonly Uint8Array[], minParsed: num
   const isJoined = first?.kind === "csv" || format.joins !== undefined;
   const records = isJoined ? recordsOfLines(format, lines) : undefined;
   const texts = records?.map(({ first: line }) => line) ?? lines;
-  const { begins } = format;
+  const { startShapes } = format;
   const programs = new Set<string>();
   const isHopeless =
-    !isJoined && !mayFit(formats, begins === undefined ? lines : lines.filter((line) => hasShape(line, begins)));
+    !isJoined &&
+    !mayFit(formats, startShapes === undefined ? lines : lines.filter((line) => hasShape(line, startShapes)));
   for (const [index, line] of isHopeless ? [] : texts.entries()) {
     if (rows + joined + known + lines.length - index < minParsed) break;
-    if (begins !== undefined && !beginsRecord(line, begins)) {
+    if (startShapes !== undefined && !startsRecord(line, startShapes)) {
       if (isRow) joined += 1;
       continue;
     }
     const record = records?.[index];
     const row = record === undefined ? readAsAny(formats, line, names) : readRecord(format, record, names);
-    if (row === "remark") remarks += 1;
-    if (row === "remark" && first?.kind === "csv") known += 1;
+    if (row === "ignored") ignored += 1;
+    if (row === "ignored" && first?.kind === "csv") known += 1;
     isRow = typeof row !== "string" && isLikely(format, row, line);
     if (typeof row === "string" || !isRow) continue;
     rows += 1;
@@ -116,12 +117,13 @@ export function fitOf(text: string, lines: readonly Uint8Array[], minParsed: num
     if (program instanceof Uint8Array) programs.add(latin1Of(program));
   }
   // An export without records consists of its header.
-  if (remarks === lines.length) [rows, known] = [remarks, 0];
+  if (ignored === lines.length) [rows, known] = [ignored, 0];
   // A general multiline format must start many records, since it accepts any other line as a continuation.
-  const isSparse = format.isGeneral === true && begins !== undefined && rows * 4 < lines.length - traceLines(lines);
+  const isSparse =
+    format.isGeneral === true && startShapes !== undefined && rows * 4 < lines.length - traceLines(lines);
   return {
     text,
-    remarks,
+    ignored,
     parsed: isSparse ? 0 : rows + joined,
     weight: isSparse ? 0 : rows + joined / 2 + (rows === 0 ? 0 : known),
     whole,
@@ -135,11 +137,11 @@ export function fitOf(text: string, lines: readonly Uint8Array[], minParsed: num
 const traceLines = (lines: readonly Uint8Array[]): number =>
   lines.filter((line, index) => isIndented(line) || isIndented(lines[index + 1] ?? line)).length;
 
-/** Returns the lines that are likely records of a format, each judged on its own. */
+/** Returns the lines that are likely records of a format, each tested on its own. */
 export function recordsAmong(format: Format, lines: readonly Uint8Array[]): readonly Uint8Array[] {
-  const { begins, unlikely = {} } = format;
-  const starts = begins === undefined ? lines : lines.filter((line) => hasShape(line, begins));
-  const names = new Set(Object.keys(unlikely));
+  const { startShapes, rejections = {} } = format;
+  const starts = startShapes === undefined ? lines : lines.filter((line) => hasShape(line, startShapes));
+  const names = new Set(Object.keys(rejections));
   return (mayFit([format], starts) ? starts : []).filter((line) => {
     const row = readLine(format, line, names);
     return typeof row !== "string" && isLikely(format, row, line);
@@ -161,9 +163,9 @@ function readAsAny(formats: readonly Format[], line: Uint8Array, names: Readonly
   return read;
 }
 
-/** Returns false if the line appears to have a prefix. See {@link Format.unlikely}. */
-function isLikely({ unlikely = {} }: Format, { values }: ParsedLine, line: Uint8Array): boolean {
-  return Object.entries(unlikely).every(([field, pattern]) => {
+/** Returns false if the line appears to have a prefix. See {@link Format.rejections}. */
+function isLikely({ rejections = {} }: Format, { values }: ParsedLine, line: Uint8Array): boolean {
+  return Object.entries(rejections).every(([field, pattern]) => {
     const value = field === "_raw" ? line : values.get(field);
     return !(value instanceof Uint8Array) || !pattern.test(Buffer.from(value).toString("latin1"));
   });

@@ -1,6 +1,5 @@
 /** Finds the places in a sample where lines were joined or separated although the text suggests otherwise. */
 
-import { latin1Of } from "../inference/column-types.js";
 import { CLOCK, isIndentedRecord } from "../inference/infer-plain.js";
 import { innerTexts } from "../interpreter/join-texts.js";
 import {
@@ -13,10 +12,11 @@ import {
   UNFINISHED_END,
 } from "../lines/line-roles.js";
 import { type LogRecord, splitLines } from "../lines/lines.js";
-import { beginsRecord, isException, isTrace } from "../lines/record-shapes.js";
+import { isException, isTrace, startsRecord } from "../lines/record-shapes.js";
 import { continuesUnfinished, introducesLines, isListedAfterHeader } from "../lines/repeated-headers.js";
 import { isIndented } from "../lines/sample-lines.js";
 import type { Format } from "../model/format.js";
+import { latin1Of } from "../model/latin1.js";
 import { DETAILS } from "../model/levels.js";
 
 /** The canonical columns of a record. A missing level is empty. */
@@ -131,7 +131,7 @@ function isDetailOfPrevious(previous: Entry | undefined, { lines: [first], colum
 /** Whether a line would start a record if it were not indented. */
 function isForeignRecord(line: Uint8Array): boolean {
   const indent = startOf(line).search(/\S/);
-  return indent > 0 && beginsRecord(line.subarray(indent), []);
+  return indent > 0 && startsRecord(line.subarray(indent), []);
 }
 
 /** Whether a record continues the message of the previous one, although both have a header. */
@@ -153,7 +153,7 @@ function continuesPrevious(
   { lines: [first, ...rest], hasHeader, columns }: Entry,
 ): boolean {
   const last = previous?.lines.at(-1);
-  if (previous === undefined || first === undefined || last === undefined || beginsRecord(first, [])) return false;
+  if (previous === undefined || first === undefined || last === undefined || startsRecord(first, [])) return false;
   const isInTrace = endsTraceback(previous.lines, previous.lines.length) || (isException(last) && rest.some(isFrame));
   const isForeign = isLabeled(first) && !isInTrace && !endsUnfinished(last) && !isTrace(first);
   if (isForeign || CLOCK.test(startOf(first).slice(0, 32))) return false;

@@ -8,7 +8,6 @@ import { canonicalValue, RECORD_TIME } from "../canonical/canonical-fields.js";
 import { canonicalOrigins, hasSeveralTimeKeys, isTimeKeyGuessed } from "../canonical/sources.js";
 import { formatByName } from "../definitions/formats.js";
 import { supplyOf } from "../definitions/mixed-formats.js";
-import { latin1Of } from "../inference/column-types.js";
 import { edgeTimeMs, isYearless, yearLeadMs, yearlessTimesMs } from "../inference/file-times.js";
 import { isMisread, lacksZone, showsLocalTime } from "../inference/written-times.js";
 import { runFieldProgram } from "../interpreter/field-program.js";
@@ -17,6 +16,7 @@ import type { LogRecord } from "../lines/lines.js";
 import { FRAME_AFTER_HEADER, FRAME_REACH, isFrameWithHeader } from "../lines/repeated-headers.js";
 import { type FormatSample, isIndented, linesOf, spread } from "../lines/sample-lines.js";
 import type { Format } from "../model/format.js";
+import { latin1Of } from "../model/latin1.js";
 import { levelOfText } from "../model/levels.js";
 import { boundaryDoubts, DETAIL_LABEL } from "./doubtful-boundaries.js";
 import { excerptsOf } from "./excerpts.js";
@@ -135,8 +135,8 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
   const format = formatByName(text);
   // The time and the status of an access log are required.
   if (supplyOf(format) === "records" && format.required.some(({ kind }) => kind === "clf-time")) return [];
-  const { judged } = linesOf(sample, format.cleanup);
-  const records = recordsOfLines(format, judged);
+  const { sampled } = linesOf(sample, format.cleanup);
+  const records = recordsOfLines(format, sampled);
   const known = new Map<LogRecord, Row | undefined>();
   const rowsOf = (some: readonly LogRecord[]): readonly Row[] =>
     some.flatMap((record) => {
@@ -148,10 +148,10 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
   // A line that does not parse is counted, so it needs no second note.
   const hasHeader = (record: LogRecord): boolean =>
     rowsOf([record]).every(({ time, containerTime, level }) => time !== containerTime || level !== "");
-  const excerpts = excerptsOf(format, sample, judged).map((lines) => {
+  const excerpts = excerptsOf(format, sample, sampled).map((lines) => {
     const all = recordsOfLines(format, lines);
     // An excerpt can start in the middle of a record.
-    const first = (format.begins ?? format.joins?.begins) === undefined ? 0 : all.findIndex(hasHeader);
+    const first = (format.startShapes ?? format.joins?.startShapes) === undefined ? 0 : all.findIndex(hasHeader);
     return first < 0 ? [] : all.slice(first);
   });
   const runs = [records, ...excerpts];
@@ -249,5 +249,5 @@ function isYearGuessed(text: string, sample: FormatSample): boolean {
   const ageMs = sample.referenceMs - lastMs;
   const maxAgeMs = sample.isWhole === true || sample.end !== undefined ? 2 * DAY_MS : MONTH_MS;
   if (ageMs <= maxAgeMs || ageMs >= 13 * MONTH_MS) return false;
-  return yearlessTimesMs(text, linesOf(sample).judged).length > 0 && yearLeadMs(text, sample) === undefined;
+  return yearlessTimesMs(text, linesOf(sample).sampled).length > 0 && yearLeadMs(text, sample) === undefined;
 }

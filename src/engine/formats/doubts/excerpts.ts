@@ -1,11 +1,11 @@
 /** Detection judges only 100 lines of a sample. This module finds the unusual lines among the others, for doubts.ts. */
 
-import { latin1Of } from "../inference/column-types.js";
 import { splitLines } from "../lines/lines.js";
 import { FRAME_AFTER_HEADER, FRAME_REACH } from "../lines/repeated-headers.js";
-import { type FormatSample, JUDGED_LINES, partsOf } from "../lines/sample-lines.js";
+import { type FormatSample, partsOf, SAMPLED_LINES } from "../lines/sample-lines.js";
 import { cleanText } from "../model/cleanup.js";
 import type { Format } from "../model/format.js";
+import { latin1Of } from "../model/latin1.js";
 
 const MAX_EXCERPTS = 4;
 /** Number of lines before and after an unusual line. */
@@ -16,14 +16,14 @@ const FRAME_HINT = /[ \tt1"]at [\w/]|", line |:in [`']|\+0x|#0 /;
 /** `2026-03` and `2025-12` are of one kind, and so are `Mar  2` and `Dec 26`. */
 const kindOf = (line: string): string => line.slice(0, 3).replace(/\d/g, "0").replace(/[a-z]/g, "a");
 
-/** Returns runs of adjacent lines around those that start unlike any `judged` line, or have a header and a frame. */
+/** Returns runs of adjacent lines around those that start unlike any `sampled` line, or have a header and a frame. */
 export function excerptsOf(
   { cleanup = [] }: Format,
   sample: FormatSample,
-  judged: readonly Uint8Array[],
+  sampled: readonly Uint8Array[],
 ): readonly (readonly Uint8Array[])[] {
-  if (sample.end === undefined && judged.length < JUDGED_LINES) return [];
-  const starts = new Set(judged.map((line) => latin1Of(line.subarray(0, 3))));
+  if (sample.end === undefined && sampled.length < SAMPLED_LINES) return [];
+  const starts = new Set(sampled.map((line) => latin1Of(line.subarray(0, 3))));
   const kinds = new Set([...starts].map(kindOf));
   const isNew = (kind: string): boolean => !kinds.has(kind) && kinds.add(kind).has(kind);
   const excerpts: (readonly Uint8Array[])[] = [];

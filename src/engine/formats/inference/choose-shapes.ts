@@ -16,7 +16,7 @@ import {
   STATUS_LINES,
   startOf,
 } from "../lines/line-roles.js";
-import { beginsRecord, hasShape, isException, isTrace, RULES, SHAPE_CHARACTERS } from "../lines/record-shapes.js";
+import { hasShape, isException, isTrace, RULES, SHAPE_CHARACTERS, startsRecord } from "../lines/record-shapes.js";
 import { isIndented } from "../lines/sample-lines.js";
 
 type Lines = readonly Uint8Array[];
@@ -34,13 +34,13 @@ interface LooseLines {
   readonly isInTrace: boolean;
 }
 
-function looseLines(lines: Lines, begins: Shapes): LooseLines {
+function looseLines(lines: Lines, startShapes: Shapes): LooseLines {
   const continuing: Uint8Array[] = [];
   const stray: Uint8Array[] = [];
   let isInTrace = false;
   let record = { hasHeader: false, isError: false, isOpen: false, hasLooseLine: false };
   for (const [index, line] of lines.entries()) {
-    if (beginsRecord(line, begins)) {
+    if (startsRecord(line, startShapes)) {
       record = { hasHeader: true, isError: isErrorHeader(line), isOpen: false, hasLooseLine: false };
     } else if (isTrace(line) && !isStatusLine(line)) {
       // The message of an exception can span lines, but ends at its first frame.
@@ -74,11 +74,11 @@ function literalShapes(lines: Lines): Shapes {
 export const textShapes = (lines: Lines): Shapes => [RULES.text, ...statusShapes(lines)];
 
 /**
- * Returns shapes for the lines that a format with the shapes `begins` would append to unrelated records. Returns none unless a
+ * Returns shapes for the lines that a format with the shapes `startShapes` would append to unrelated records. Returns none unless a
  * label or `isShared` shows that another program writes to the file.
  */
-export function strayShapes(begins: Shapes, lines: Lines, isShared: boolean): Shapes {
-  const { stray, continuing, isInTrace } = looseLines(lines, begins);
+export function strayShapes(startShapes: Shapes, lines: Lines, isShared: boolean): Shapes {
+  const { stray, continuing, isInTrace } = looseLines(lines, startShapes);
   if (!isShared && !stray.some(isLabeled)) return [];
   // The stray lines may then belong to stack traces.
   if (isInTrace) return statusShapes(stray);
@@ -91,10 +91,10 @@ export function strayShapes(begins: Shapes, lines: Lines, isShared: boolean): Sh
 const TIMESTAMP = /^(?:\S+ +){0,2}\[?(?:\d{4}[-/]\d\d[-/]\d\d[ T]|[A-Z][a-z]{2} \d\d?, \d{4} )\d\d:\d\d:\d\d/;
 const LEVEL = /^.{0,64}(?:\b(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL)\b|\[(?:TRC|DBG|INF|WRN|ERR|FTL)\])/;
 
-/** Returns shapes for the lines that have a timestamp and a level of their own, but that `begins` would append to a record. */
-export function timedShapes(begins: Shapes, lines: Lines): Shapes {
+/** Returns shapes for the lines that have a timestamp and a level of their own, but that `startShapes` would append to a record. */
+export function timedShapes(startShapes: Shapes, lines: Lines): Shapes {
   // An error or an unfinished line may quote the output of another program.
-  const starts = looseLines(lines, begins).stray.map(startOf);
+  const starts = looseLines(lines, startShapes).stray.map(startOf);
   const classOf = (character: string): string =>
     /\d/.test(character) ? "d" : /[A-Z]/.test(character) ? "^" : /[a-z]/.test(character) ? "%" : "?";
   const shapes = starts
@@ -113,13 +113,13 @@ export function shapesWith(headers: Shapes, lines: Lines): Shapes | undefined {
 const BANNER = /^(?!Caused by)(?:[A-Z][A-Za-z]+:? +\S|(?:[=-]*>|\+| \*) \S)/;
 
 /** Whether the lines before a file's first record are a banner, as opposed to the rest of a truncated record. */
-export function startsWithBanner(lines: Lines, begins: Shapes): boolean {
-  const firstRecord = lines.findIndex((line) => hasShape(line, begins));
+export function startsWithBanner(lines: Lines, startShapes: Shapes): boolean {
+  const firstRecord = lines.findIndex((line) => hasShape(line, startShapes));
   const leading = lines.slice(0, Math.max(0, firstRecord));
   const [first] = leading;
   if (first !== undefined && BANNER.test(startOf(first))) return true;
   const isCut = leading.some((line) => isFrame(line) || /^[\]}]/.test(startOf(line)));
-  return leading.filter((line) => !beginsRecord(line, begins)).length > 1 && !isCut;
+  return leading.filter((line) => !startsRecord(line, startShapes)).length > 1 && !isCut;
 }
 
 /** Whether Python may follow a line with a traceback. The last line of another traceback is not such a message. */

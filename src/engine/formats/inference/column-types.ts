@@ -4,13 +4,10 @@ import { quantityOf } from "../../functions/scalar/quantity.js";
 import { isAmbiguousDate, parseSpelledTime } from "../../functions/scalar/spelled-times.js";
 import type { RecordColumn, RecordKind } from "../definitions/record-formats.js";
 import type { RecordToken } from "../interpreter/records.js";
-import { classOfToken, TOKEN_CLASS, typeOfClasses } from "./guessed-types.js";
+import { TOKEN_CLASS, typeOfClasses } from "../model/guessed-types.js";
+import { unicodeOf } from "../model/latin1.js";
 import { refinedType } from "./identifiers.js";
-
-export const latin1Of = ({ buffer, byteOffset, length }: Uint8Array): string =>
-  Buffer.from(buffer, byteOffset, length).toString("latin1");
-export const unicodeOf = (latin1: string): string =>
-  /[\x80-\xff]/.test(latin1) ? Buffer.from(latin1, "latin1").toString("utf8") : latin1;
+import { classOfToken } from "./token-classes.js";
 
 /** Timestamps that the kernels cannot parse stay strings, which functions convert later. See spelled-times.ts. */
 function classOfText(written: string): number {

@@ -4,7 +4,7 @@
  */
 
 import { csvTokens } from "../interpreter/records.js";
-import { latin1Of, unicodeOf } from "./column-types.js";
+import { latin1Of, unicodeOf } from "../model/latin1.js";
 
 /** Number of leading lines to inspect. */
 const FIRST_LINES = 20;

@@ -8,8 +8,8 @@ import { runFieldProgram } from "../interpreter/field-program.js";
 import { splitLines } from "../lines/lines.js";
 import { type FormatSample, linesOf, partsOf, spread } from "../lines/sample-lines.js";
 import type { Format } from "../model/format.js";
+import { latin1Of } from "../model/latin1.js";
 import { parseTime } from "../time/time-layouts.js";
-import { latin1Of } from "./column-types.js";
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
@@ -92,13 +92,13 @@ export function yearlessTimesMs(text: string, lines: readonly Uint8Array[]): rea
 
 /** Compares them with any timestamp of the same day near the start of a line. The latest year counts. */
 function neighborLeadMs(text: string, sample: FormatSample): number | undefined {
-  const { judged } = linesOf(sample);
-  const dated = judged.flatMap((line) => {
+  const { sampled } = linesOf(sample);
+  const dated = sampled.flatMap((line) => {
     const time = parseTime("any", DATED.exec(latin1Of(line.subarray(0, 160)))?.[1] ?? "");
     return time === undefined ? [] : Number(time.micros / 1000n);
   });
   if (dated.length === 0) return undefined;
-  const leads = yearlessTimesMs(text, judged)
+  const leads = yearlessTimesMs(text, sampled)
     .flatMap((timeMs) => dated.map((datedMs) => timeMs - datedMs))
     .filter((leadMs) => leadMs > -DAY_MS && Math.abs(leadMs - Math.round(leadMs / YEAR_MS) * YEAR_MS) < 1.5 * DAY_MS);
   return leads.length === 0 ? undefined : Math.min(...leads);
@@ -117,7 +117,7 @@ function headerLeadMs(text: string, sample: FormatSample): number | undefined {
   const inner = (format.others?.supply === "details" ? format.others.formats.map(inZone) : [format]).filter(
     ({ name }) => !isYearless(name.replace(header, "").replace(/or\(.*?\):/, "")),
   );
-  for (const line of linesOf(sample).judged) {
+  for (const line of linesOf(sample).sampled) {
     const timeBy = (one: Format): unknown => runFieldProgram(one, line, TIME)?.values.get(RECORD_TIME);
     const [own, headers] = [inner.map(timeBy).find((time) => time !== undefined), timeBy(outer)];
     if (typeof own !== "bigint" || typeof headers !== "bigint" || own === headers) continue;

@@ -6,7 +6,8 @@
 import type { GuessedType } from "../../plan.js";
 import type { RecordColumn, RecordKind } from "../definitions/record-formats.js";
 import type { RecordToken } from "../interpreter/records.js";
-import { classOfToken, TOKEN_CLASS } from "./guessed-types.js";
+import { TOKEN_CLASS } from "../model/guessed-types.js";
+import { classOfToken } from "./token-classes.js";
 
 /** Splits `http.appVersion` into `http app version`. */
 const wordsOf = (path: readonly string[]): string =>

@@ -3,9 +3,10 @@
 import type { RecordSpec } from "../definitions/record-formats.js";
 import { csvTokens, hasBlanks, type RecordToken } from "../interpreter/records.js";
 import { joinCsvLines } from "../interpreter/split-csv.js";
-import { ColumnTypes, latin1Of, unicodeOf } from "./column-types.js";
+import { TOKEN_CLASS, typeOfClasses, valueTypeOf } from "../model/guessed-types.js";
+import { latin1Of, unicodeOf } from "../model/latin1.js";
+import { ColumnTypes } from "./column-types.js";
 import { csvHead } from "./csv-head.js";
-import { TOKEN_CLASS, typeOfClasses, valueTypeOf } from "./guessed-types.js";
 
 /** Makes names unique by appending a number to duplicates. */
 function distinctNames(names: readonly string[]): readonly string[] {

@@ -1,16 +1,22 @@
 /** Finds the time and the level in lines that have no known format. */
 
 import { monthOf } from "../definitions/known/yearless-logs.js";
-import { layoutOf, type PlainSpec, plainText, STATUS_AFTER_REQUEST, STATUS_OF_RAILS } from "../definitions/plain.js";
+import {
+  layoutOf,
+  type PlainSpec,
+  plainFormatString,
+  STATUS_AFTER_REQUEST,
+  STATUS_OF_RAILS,
+} from "../definitions/plain.js";
 import { deriveMessagePart, hasProse } from "../interpreter/message-derivations.js";
 import { isFrame } from "../lines/line-roles.js";
-import { beginsRecord, isException, isTrace } from "../lines/record-shapes.js";
+import { isException, isTrace, startsRecord } from "../lines/record-shapes.js";
 import { isIndented, type SampleLines, spread } from "../lines/sample-lines.js";
+import { latin1Of } from "../model/latin1.js";
 import { CLEAR_LEVELS, LEVEL_NAMES } from "../model/levels.js";
 import type { TimeLayout } from "../model/time-layout.js";
 import { findTime } from "../time/time-layouts.js";
 import { shapesWith, textShapes, tracesAsRecords } from "./choose-shapes.js";
-import { latin1Of } from "./column-types.js";
 import { hasNoYear, layoutsIn } from "./guess-layouts.js";
 
 /** A time must start within this many bytes. */
@@ -43,38 +49,42 @@ interface Candidate {
  * traces continue a record if the sample has any, or has recognizable records.
  */
 export function inferPlain(sample: SampleLines): string {
-  const lines = startsOf(sample.judged);
+  const lines = startsOf(sample.sampled);
   const time = timeOf(lines, sample.referenceMs, lines.length / 2);
   const spec = { ...time, ...levelOf(lines, time !== undefined) };
-  const begins = beginsOf(sample, spec);
+  const startShapes = inferStartShapes(sample, spec);
   const hasClocks = lines.filter((line) => LEADING_CLOCK.test(line)).length * 2 >= lines.length;
   const keepsHeader = time === undefined && spec.level !== undefined && hasClocks;
-  return plainText({ ...spec, ...(keepsHeader && { keepsHeader }), ...(begins && { begins }) });
+  return plainFormatString({
+    ...spec,
+    ...(keepsHeader && { keepsHeader }),
+    ...(startShapes && { begins: startShapes }),
+  });
 }
 
 export const inferLevel = (lines: readonly Uint8Array[]): PlainSpec => levelOf(startsOf(lines), false);
 
 const RAILS_EXCEPTION = /^[A-Z]\w+::[\w:]+ \(\S/;
 
-function beginsOf({ head, judged }: SampleLines, { time, level }: PlainSpec): readonly string[] | undefined {
+function inferStartShapes({ head, sampled }: SampleLines, { time, level }: PlainSpec): readonly string[] | undefined {
   const isRecord = (text: string): boolean => CLOCK.test(text) || hasLevel(text, level === "bare");
-  const starts = startsOf(judged);
+  const starts = startsOf(sampled);
   const hasRecords = (time ?? level) !== undefined && starts.filter(isRecord).length * 4 >= starts.length;
-  if (!hasRecords && !judged.some(isFrame) && !starts.some((text) => RAILS_EXCEPTION.test(text))) return undefined;
+  if (!hasRecords && !sampled.some(isFrame) && !starts.some((text) => RAILS_EXCEPTION.test(text))) return undefined;
   // Without timestamps, or among lines such as `Info: …`, a line that starts with `Error: ` is a record.
   const isAfterHeader = time !== undefined && !starts.some((text) => /^[A-Z][a-z]+:/.test(text) && CLOCK.test(text));
   const headers = hasRecords ? starts.filter(isRecord) : [];
-  const begins = [
-    ...(headerShapes(headers, judged) ?? (isAfterHeader ? textShapes(judged) : tracesAsRecords(judged))),
+  const startShapes = [
+    ...(headerShapes(headers, sampled) ?? (isAfterHeader ? textShapes(sampled) : tracesAsRecords(sampled))),
     ...new Set(headers.flatMap((text) => INDENTED_YEAR.exec(text)?.[0].replace(/\d/g, "d") ?? [])),
   ];
-  const joined = judged.filter((line) => !beginsRecord(line, begins));
+  const joined = sampled.filter((line) => !startsRecord(line, startShapes));
   const isNeeded = joined.length > 0 || head.some((line) => line.length === 0 || isIndented(line));
   const hidesRecord = (line: Uint8Array): boolean =>
     isIndented(line)
       ? isIndentedRecord(headerOf(line))
       : CLOCK.test(headerOf(line).slice(0, 2 * DATE_BYTES)) && !isException(line);
-  return isNeeded && joined.length < judged.length && !joined.some(hidesRecord) ? begins : undefined;
+  return isNeeded && joined.length < sampled.length && !joined.some(hidesRecord) ? startShapes : undefined;
 }
 
 /** The start of a timestamp in a log that indents its records, and their other lines even more. */
@@ -91,10 +101,10 @@ function headerShapes(headers: readonly string[], lines: readonly Uint8Array[]):
 }
 
 /** Returns a format that parses only the lines with the most common layout, if any line has a time in its header. */
-export function inferTimed({ judged, referenceMs }: SampleLines): string | undefined {
-  const lines = startsOf(judged).filter((line) => CLOCK.test(line));
+export function inferTimed({ sampled, referenceMs }: SampleLines): string | undefined {
+  const lines = startsOf(sampled).filter((line) => CLOCK.test(line));
   const time = timeOf(lines, referenceMs, 1, true);
-  return time && plainText({ ...time, level: "marked", ...levelOf(lines, true), needsTime: true });
+  return time && plainFormatString({ ...time, level: "marked", ...levelOf(lines, true), needsTime: true });
 }
 
 const headerOf = (line: Uint8Array): string => latin1Of(line.subarray(0, 2 * MAX_REACH));

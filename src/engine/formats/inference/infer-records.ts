@@ -2,8 +2,9 @@
 
 import type { RecordColumn, RecordSpec } from "../definitions/record-formats.js";
 import { jsonTokens, logfmtTokens, type RecordToken } from "../interpreter/records.js";
-import { spread, withoutRemarks } from "../lines/sample-lines.js";
-import { ColumnTypes, latin1Of } from "./column-types.js";
+import { spread, withoutComments } from "../lines/sample-lines.js";
+import { latin1Of } from "../model/latin1.js";
+import { ColumnTypes } from "./column-types.js";
 import { inferRoles } from "./infer-roles.js";
 import { knownLines } from "./known-lines.js";
 
@@ -13,7 +14,7 @@ export const MAX_COLUMNS = 1000;
 /** Inference stops early unless a quarter of this many lines, from all over the sample, are records. */
 const PROBED_LINES = 20;
 
-const probesOf = (lines: readonly Uint8Array[]): readonly Uint8Array[] => spread(withoutRemarks(lines), PROBED_LINES);
+const probesOf = (lines: readonly Uint8Array[]): readonly Uint8Array[] => spread(withoutComments(lines), PROBED_LINES);
 
 const TOKENIZERS = { json: jsonTokens, logfmt: logfmtTokens } as const;
 

@@ -1,8 +1,8 @@
 /** Infers an nginx template for an access log whose fields are in an unknown order. */
 
 import { spread } from "../lines/sample-lines.js";
+import { latin1Of } from "../model/latin1.js";
 import { NO_LEVEL } from "../model/levels.js";
-import { latin1Of } from "./column-types.js";
 
 const CLF_TIME = String.raw`\d\d/[A-Z][a-z]{2}/\d{4}:\d\d:\d\d:\d\d [+-]\d{4}`;
 const ISO_TIME = String.raw`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| ?[+-]\d\d:?\d\d)?`;
@@ -32,8 +32,8 @@ const PROBED_LINES = 20;
  * Returns a template if most lines have a time, a request line and a status, and no level. The other values become
  * `field1`, `field2` and so on, by position.
  */
-export function inferTemplate(judged: readonly Uint8Array[]): string | undefined {
-  const probes = spread(judged, PROBED_LINES).map(latin1Of);
+export function inferTemplate(sampled: readonly Uint8Array[]): string | undefined {
+  const probes = spread(sampled, PROBED_LINES).map(latin1Of);
   const lines = probes.filter((line) => HAS_REQUEST.test(line));
   const [first] = lines;
   if (first === undefined || lines.length * 2 < probes.length) return undefined;

@@ -5,7 +5,8 @@
  * omit unusual values. They must not overlap, or a failing match would take exponential time.
  */
 
-import { PLAIN_TIME_PATTERN, TOKEN_CLASS } from "./guessed-types.js";
+import { TOKEN_CLASS } from "../model/guessed-types.js";
+import { PLAIN_TIME_PATTERN } from "./token-classes.js";
 
 const { whole, fraction, truth, time, quantity, placeholder, text, code } = TOKEN_CLASS;
 

@@ -11,14 +11,14 @@ import {
   columnName,
   type RecordColumn,
   type RecordSpec,
+  recordFormatString,
   recordSpecOf,
-  recordText,
 } from "../definitions/record-formats.js";
 import { withoutWrappers, wrappedText } from "../definitions/wrappers.js";
 import type { Format, KeyedField } from "../model/format.js";
+import { latin1Of } from "../model/latin1.js";
 import { pathsOf } from "../model/pick.js";
 import { resolveField } from "../model/synonyms.js";
-import { latin1Of } from "./column-types.js";
 import { inferColumns, MAX_COLUMNS } from "./infer-records.js";
 
 type KeyedSpec = RecordSpec & { readonly kind: "json" | "logfmt" };
@@ -41,7 +41,7 @@ export function withColumns(format: string, columns: readonly RecordColumn[]): s
   const known = new Set(spec?.columns.map(columnName));
   const added = columns.filter((column) => !known.has(columnName(column)));
   if (spec === undefined || added.length === 0) return format;
-  return `${withoutWrappers(format).wrappers}${recordText({ ...spec, columns: [...spec.columns, ...added] })}`;
+  return `${withoutWrappers(format).wrappers}${recordFormatString({ ...spec, columns: [...spec.columns, ...added] })}`;
 }
 
 /** Infers up to `maxColumns` columns from lines taken from anywhere in a file of the given format. */

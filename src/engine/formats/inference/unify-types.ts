@@ -12,12 +12,12 @@ import {
   columnName,
   type RecordColumn,
   type RecordKind,
+  recordFormatString,
   recordSpecOf,
-  recordText,
 } from "../definitions/record-formats.js";
 import { withoutWrappers } from "../definitions/wrappers.js";
+import { FINAL_TYPES, widened, widerType } from "../model/guessed-types.js";
 import { synonymsOf } from "../model/synonyms.js";
-import { FINAL_TYPES, widened, widerType } from "./guessed-types.js";
 import { typeForName } from "./identifiers.js";
 
 /** Whether a format's fields and types were inferred from a sample. */
@@ -35,7 +35,7 @@ function retyped(text: string, typeOf: (column: RecordColumn, kind: RecordKind) 
   const spec = recordSpecOf(inner);
   if (spec === undefined) return text;
   const columns = spec.columns.map((column) => ({ ...column, type: typeOf(column, spec.kind) }));
-  return `${wrappers}${recordText({ ...spec, columns })}`;
+  return `${wrappers}${recordFormatString({ ...spec, columns })}`;
 }
 
 /** Returns the types of a format's fields, including their synonyms. */

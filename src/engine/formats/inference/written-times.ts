@@ -9,8 +9,8 @@ import { formatByName } from "../definitions/formats.js";
 import { runFieldProgram } from "../interpreter/field-program.js";
 import { hasProse } from "../interpreter/message-derivations.js";
 import { spread } from "../lines/sample-lines.js";
+import { latin1Of } from "../model/latin1.js";
 import { ZONE_MINUTES } from "../time/zone-names.js";
-import { latin1Of } from "./column-types.js";
 
 interface Clock {
   /** Seconds since midnight, as written. */

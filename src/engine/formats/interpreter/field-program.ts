@@ -206,7 +206,7 @@ export function runFieldProgram(
 }
 
 /**
- * Like {@link runFieldProgram}, but distinguishes ignored lines (`remark`) from `unparsed` ones. `joined` is the inner
+ * Like {@link runFieldProgram}, but distinguishes ignored lines (`ignored`) from `unparsed` ones. `joined` is the inner
  * text of a record joined from several wrapped lines.
  */
 export function readLine(
@@ -214,7 +214,7 @@ export function readLine(
   line: Uint8Array,
   names: ReadonlySet<string> = NO_NAMES,
   joined?: Uint8Array,
-): ParsedLine | "remark" | "unparsed" {
+): ParsedLine | "ignored" | "unparsed" {
   const clean = cleanText(line, format.cleanup);
   return readMixed(format, (one) => inLogZone(format.zone, () => readCleanLine(one, clean, names, joined)));
 }
@@ -223,7 +223,7 @@ export function readLine(
 function readMixed(format: Format, read: (format: Format) => ReturnType<typeof readLine>): ReturnType<typeof readLine> {
   const own = read(format);
   const { others } = format;
-  if (others === undefined || others.supply !== (own === "unparsed" ? "rows" : own !== "remark" && "details"))
+  if (others === undefined || others.supply !== (own === "unparsed" ? "rows" : own !== "ignored" && "details"))
     return own;
   for (const other of others.formats) {
     const parsed = read(other);
@@ -240,13 +240,13 @@ function readCleanLine(
   line: Uint8Array,
   names: ReadonlySet<string>,
   joined: Uint8Array | undefined,
-): ParsedLine | "remark" | "unparsed" {
-  if (line.length === 0 && mayBeEmpty(format)) return "remark";
+): ParsedLine | "ignored" | "unparsed" {
+  if (line.length === 0 && mayBeEmpty(format)) return "ignored";
   const wanted = latest?.format === format && latest.names === names ? latest : wantedOf(format, names);
   latest = wanted;
   const run = new LineRun(line, wanted.needed, joined);
   for (const operation of format.required) {
-    if (!run.run(operation)) return run.isIgnoredLine ? "remark" : "unparsed";
+    if (!run.run(operation)) return run.isIgnoredLine ? "ignored" : "unparsed";
   }
   for (const derivation of format.derivations) {
     if (isRequired(derivation) && !run.derive(derivation)) return "unparsed";

@@ -2,7 +2,7 @@
 
 import { withCanonicalFields } from "../canonical/canonical-fields.js";
 import { type LogRecord, splitLines } from "../lines/lines.js";
-import { beginsRecord, RECORD_REACH_BYTES } from "../lines/record-shapes.js";
+import { RECORD_REACH_BYTES, startsRecord } from "../lines/record-shapes.js";
 import { cleanText } from "../model/cleanup.js";
 import { type Format, inputsOf, outputsOf } from "../model/format.js";
 import { RECORD_TEXT } from "../model/pick.js";
@@ -23,7 +23,7 @@ export function joinRecords(
   let isOpen = false;
   for (const line of lines) {
     const last = records.at(-1);
-    const isFirst = beginsRecord(line, shapes);
+    const isFirst = startsRecord(line, shapes);
     if (isFirst || !isOpen || last === undefined || line.byteOffset - last.first.byteOffset > reachBytes) {
       records.push({ first: line, text: line, lines: 1 });
       isOpen = isFirst;
@@ -43,14 +43,14 @@ export const recordsOf = (format: Format, text: Uint8Array): readonly LogRecord[
 
 /** Like {@link recordsOf}, for lines that are views into one buffer. */
 export function recordsOfLines(
-  { begins, joins, required: [first] }: Format,
+  { startShapes, joins, required: [first] }: Format,
   lines: readonly Uint8Array[],
 ): readonly LogRecord[] {
   if (joins !== undefined) return joinWrapped(joins, lines);
   if (first?.kind === "csv") return joinCsvLines(lines, first.delimiter, first.columns.length);
-  return begins === undefined
+  return startShapes === undefined
     ? lines.map((line) => ({ first: line, text: line, lines: 1 }))
-    : joinRecords(lines, begins, RECORD_REACH_BYTES);
+    : joinRecords(lines, startShapes, RECORD_REACH_BYTES);
 }
 
 /** Like `readLine`, for a record. The `rest` field and its derivations include the continuation lines. */
@@ -58,7 +58,7 @@ export function readRecord(
   format: Format,
   { first, text, inner }: LogRecord,
   names: ReadonlySet<string>,
-): ParsedLine | "remark" | "unparsed" {
+): ParsedLine | "ignored" | "unparsed" {
   const parsed = readLine(format, first, names, inner?.text.subarray(0, inner.firstLength));
   const rest = format.optional.find((operation) => operation.kind === "rest")?.field;
   const [all, firstLength] =

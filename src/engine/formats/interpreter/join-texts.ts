@@ -2,7 +2,7 @@
 
 import { PLAIN } from "../definitions/plain.js";
 import type { LogRecord } from "../lines/lines.js";
-import { beginsRecord, WRAPPED_REACH_BYTES } from "../lines/record-shapes.js";
+import { startsRecord, WRAPPED_REACH_BYTES } from "../lines/record-shapes.js";
 import { type Format, keepEmpty, type RecordJoin } from "../model/format.js";
 import { runFieldProgram } from "./field-program.js";
 
@@ -27,7 +27,10 @@ export const joinWrapped = (
 ): readonly LogRecord[] => openRecords(join, lines, reachBytes).map(recordOf);
 
 /** Returns the inner text of each line, with partial lines joined. Drops lines that the wrapper does not parse. */
-export const innerTexts = ({ begins: _, ...join }: RecordJoin, lines: readonly Uint8Array[]): readonly Uint8Array[] =>
+export const innerTexts = (
+  { startShapes: _, ...join }: RecordJoin,
+  lines: readonly Uint8Array[],
+): readonly Uint8Array[] =>
   openRecords(join, lines, WRAPPED_REACH_BYTES).flatMap(({ texts }) =>
     texts.length === 0 ? [] : [concatenated(texts.map(({ text }) => text))],
   );
@@ -42,7 +45,7 @@ function openRecords(join: RecordJoin, lines: readonly Uint8Array[], reachBytes:
       records.push({ lines: [line], texts: [], isOpen: false });
       continue;
     }
-    const isFirst = join.begins !== undefined && beginsRecord(row.text, join.begins);
+    const isFirst = join.startShapes !== undefined && startsRecord(row.text, join.startShapes);
     const last = streams.get(row.stream);
     const distance = last === undefined ? 0 : line.byteOffset - (last.lines[0]?.byteOffset ?? 0);
     const mayGoOn = distance <= reachBytes && line.length <= MAX_LINE_BYTES;

@@ -1,7 +1,7 @@
 /** Looks up the tokens of one JSON, logfmt or CSV record. */
 
-import { unicodeOf } from "../inference/column-types.js";
 import type { KeyedField, RecordField, RecordOperation } from "../model/format.js";
+import { unicodeOf } from "../model/latin1.js";
 import { pathsOf } from "../model/pick.js";
 import { csvTokensOf, jsonTokens, logfmtTokens, pathKey, type RecordToken } from "./records.js";
 

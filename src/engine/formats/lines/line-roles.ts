@@ -1,6 +1,6 @@
 /** Tests for what a line without a header is: the rest of a message, a stack frame, or the output of another program. */
 
-import { latin1Of } from "../inference/column-types.js";
+import { latin1Of } from "../model/latin1.js";
 import { hasShape, isException } from "./record-shapes.js";
 
 type Lines = readonly Uint8Array[];

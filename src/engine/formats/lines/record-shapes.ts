@@ -112,7 +112,7 @@ export function classesOf(shape: string): readonly ByteClass[] {
 const knownClasses = new Map<string, readonly ByteClass[]>();
 
 /** Tests whether a line starts a record, either in the format with these shapes or in another one. */
-export function beginsRecord(line: Uint8Array, shapes: readonly string[]): boolean {
+export function startsRecord(line: Uint8Array, shapes: readonly string[]): boolean {
   const hasAnyShape = (text: Uint8Array): boolean => hasShape(text, shapes) || hasShape(text, COMMON_SHAPES);
   if (line[0] === 0 || hasAnyShape(line)) return true;
   if (line[0] === 0x20 || line[0] === 0x09) return false;

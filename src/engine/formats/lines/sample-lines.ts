@@ -22,13 +22,13 @@ export interface SampleLines {
   /** All lines at the start of the file. Columns are inferred from these, so that appending does not change them. */
   readonly head: readonly Uint8Array[];
   /** The lines that formats are tested on, in file order and without empty lines and comments. */
-  readonly judged: readonly Uint8Array[];
+  readonly sampled: readonly Uint8Array[];
   readonly referenceMs: number;
 }
 
-/** Maximum number of judged lines. */
-export const JUDGED_LINES = 100;
-/** Number of judged lines from the middle and from the end. The rest come from the start. */
+/** Maximum number of sampled lines. */
+export const SAMPLED_LINES = 100;
+/** Number of sampled lines from the middle and from the end. The rest come from the start. */
 const PART_LINES = 33;
 /** If lines are long, the middle and the end have few. The start then contributes as few, but at least this many. */
 const MIN_START_LINES = 10;
@@ -45,19 +45,19 @@ export function partsOf({ bytes, isWhole = false, middle, end }: FormatSample): 
 
 export function linesOf(sample: FormatSample, cleanup: readonly Cleanup[] = []): SampleLines {
   const [head = [], ...later] = partsOf(sample).map((part) => splitLines(cleanText(part, cleanup)));
-  const start = withoutRemarks(head);
-  const [middle = [], end = []] = later.map(withoutRemarks);
+  const start = withoutComments(head);
+  const [middle = [], end = []] = later.map(withoutComments);
   const count = Math.min(PART_LINES, Math.max(middle.length, end.length));
-  const first = count === PART_LINES ? JUDGED_LINES - 2 * PART_LINES : Math.max(count, MIN_START_LINES);
-  const judged =
+  const first = count === PART_LINES ? SAMPLED_LINES - 2 * PART_LINES : Math.max(count, MIN_START_LINES);
+  const sampled =
     count === 0 ? thirdsOf(start) : [...start.slice(0, first), ...middle.slice(0, count), ...end.slice(-count)];
-  return { head, judged: inOneBuffer(judged), referenceMs: sample.referenceMs };
+  return { head, sampled: inOneBuffer(sampled), referenceMs: sample.referenceMs };
 }
 
 /** Judges only the start of the file. Appending then does not change the result, which would invalidate cached work. */
 export const startOf = (lines: SampleLines): SampleLines => ({
   ...lines,
-  judged: thirdsOf(withoutRemarks(lines.head)),
+  sampled: thirdsOf(withoutComments(lines.head)),
 });
 
 /** Returns the complete lines at the start of a sample. */
@@ -65,16 +65,16 @@ export const sampleLines = (sample: FormatSample): readonly Uint8Array[] =>
   splitLines(partsOf(sample)[0] ?? sample.bytes);
 
 /** Empty lines and `#` comments, such as W3C directives, count neither for nor against a format. */
-export const withoutRemarks = (lines: readonly Uint8Array[]): readonly Uint8Array[] =>
+export const withoutComments = (lines: readonly Uint8Array[]): readonly Uint8Array[] =>
   lines.filter((line) => line.length > 0 && line[0] !== 0x23);
 
 export const isIndented = (line: Uint8Array): boolean => line[0] === 0x20 || line[0] === 0x09;
 
 function thirdsOf(lines: readonly Uint8Array[]): readonly Uint8Array[] {
-  if (lines.length <= JUDGED_LINES) return lines;
+  if (lines.length <= SAMPLED_LINES) return lines;
   const middle = Math.ceil((lines.length - PART_LINES) / 2);
   return [
-    ...lines.slice(0, JUDGED_LINES - 2 * PART_LINES),
+    ...lines.slice(0, SAMPLED_LINES - 2 * PART_LINES),
     ...lines.slice(middle, middle + PART_LINES),
     ...lines.slice(-PART_LINES),
   ];

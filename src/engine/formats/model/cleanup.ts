@@ -4,6 +4,7 @@
  */
 
 import { isUtf8 } from "node:buffer";
+import { latin1Of } from "./latin1.js";
 
 export const CLEANUPS = ["ansi", "windows-1252"] as const;
 export type Cleanup = (typeof CLEANUPS)[number];
@@ -24,9 +25,6 @@ const NON_ASCII = new RegExp(
 );
 /** The characters of bytes 0x80 to 0x9f. Some versions of Node decode them as Latin-1. */
 const HIGH_CHARACTERS = "€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”•–—˜™š›œ\x9džŸ";
-
-const latin1Of = (bytes: Uint8Array): string =>
-  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
 
 const toUtf8 = (found: string): string =>
   found.length > 1 ? found : latin1Of(Buffer.from(HIGH_CHARACTERS[found.charCodeAt(0) - 0x80] ?? found));

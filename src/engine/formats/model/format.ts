@@ -153,8 +153,8 @@ export interface RecordJoin {
   readonly streams: readonly string[];
   /** Marks a partial line that continues in its stream's next line: the tag `P`, or a long text without a newline. */
   readonly part?: { readonly field: string; readonly kind: "tag" | "no-line-end" };
-  /** {@link Format.begins} of the inner format. */
-  readonly begins?: readonly string[];
+  /** {@link Format.startShapes} of the inner format. */
+  readonly startShapes?: readonly string[];
   readonly cleanup?: readonly Cleanup[];
 }
 
@@ -242,13 +242,13 @@ export interface Format {
    * Values suggesting that the line has a prefix, such as a container name. Detection does not count such lines, but
    * queries do.
    */
-  readonly unlikely?: Readonly<Record<string, RegExp>>;
+  readonly rejections?: Readonly<Record<string, RegExp>>;
   /**
    * Shapes of the lines that start a record; see record-shapes.ts. Other lines are appended to the previous record's
    * `_raw` and to its `rest` field. If absent, each line is a record.
    */
-  readonly begins?: readonly string[];
-  /** Replaces `begins` for wrapped lines, such as those of a container log. */
+  readonly startShapes?: readonly string[];
+  /** Replaces `startShapes` for wrapped lines, such as those of a container log. */
   readonly joins?: RecordJoin;
   /** Applied to each record before it is parsed, and to `_raw`. */
   readonly cleanup?: readonly Cleanup[];

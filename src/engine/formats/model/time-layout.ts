@@ -16,6 +16,6 @@ export type TimeLayout =
    * one. `%f` is the digits of a fraction. `%z` is an optional offset, and `%Z` is an offset or a name such as `CET`. Without a year, `lastMonth` works
    * as for syslog.
    */
-  | { readonly written: string; readonly lastMonth?: number }
+  | { readonly strptime: string; readonly lastMonth?: number }
   /** An epoch number with this many units per second. Only seconds may have a fraction. */
   | { readonly epoch: 1 | 1000 | 1_000_000 };

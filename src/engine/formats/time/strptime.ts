@@ -102,7 +102,7 @@ function takeOffset(reading: Reading): boolean {
 }
 
 /** Parses the timestamp at the start of a Latin-1 string. Returns Unix microseconds and the length consumed. */
-export function parseWrittenTime(
+export function parseStrptime(
   pattern: string,
   lastMonth: number,
   text: string,

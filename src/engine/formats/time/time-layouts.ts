@@ -4,7 +4,7 @@ import { unreachable } from "../../../base/assert.js";
 import type { TimeLayout } from "../model/format.js";
 import { parseClfTime } from "./clf-time.js";
 import { fromLogZone } from "./log-zone.js";
-import { parseWrittenTime } from "./strptime.js";
+import { parseStrptime } from "./strptime.js";
 import { ZONE_MINUTES } from "./zone-names.js";
 
 export interface ParsedTime {
@@ -30,7 +30,7 @@ const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "
 /** Parses the timestamp at the start of a Latin-1 string. Returns undefined if there is none. */
 export function parseTime(layout: TimeLayout, text: string): ParsedTime | undefined {
   if (typeof layout === "object") {
-    if ("written" in layout) return parseWrittenTime(layout.written, layout.lastMonth ?? 0, text);
+    if ("strptime" in layout) return parseStrptime(layout.strptime, layout.lastMonth ?? 0, text);
     return "syslog" in layout ? parseSyslog(text, layout.syslog.lastMonth) : parseEpoch(text, layout.epoch);
   }
   switch (layout) {

@@ -4,7 +4,7 @@
  * not accepted.
  */
 
-import { parseWrittenTime, STRPTIME_LETTERS } from "../../formats/time/strptime.js";
+import { parseStrptime, STRPTIME_LETTERS } from "../../formats/time/strptime.js";
 
 /** strftime formats. `%z` accepts an optional offset, and `%T` an optional fraction. */
 const PATTERNS = [
@@ -28,7 +28,7 @@ const SPELLED = /^(?:\d{4}-\d\d-\d\d|\d{1,2}\.\d{1,2}\.\d{4}|\d{1,2}([/ -])[A-Z]
 export function parseSpelledTime(text: string): bigint | undefined {
   if (!SPELLED.test(text)) return undefined;
   for (const pattern of PATTERNS) {
-    const time = parseWrittenTime(pattern, 0, text);
+    const time = parseStrptime(pattern, 0, text);
     if (time?.length === text.length) return time.micros;
   }
   return undefined;
@@ -57,6 +57,6 @@ const asRead = (pattern: string): string =>
 /** Parses a whole string with a strftime format. Returns null if it does not match. */
 export function timeByPattern(text: string, pattern: string): bigint | null {
   const written = /%[AB]/.test(pattern) ? text.replace(LONG_NAMES, (name) => name.slice(0, 3)) : text;
-  const time = parseWrittenTime(asRead(pattern), 0, written);
+  const time = parseStrptime(asRead(pattern), 0, written);
   return time?.length === written.length ? time.micros : null;
 }

@@ -39,7 +39,7 @@ const START_BYTES: usize = 256;
 const UNCOLORED = memory.data(256 + 16);
 
 @inline
-export function beginsRecord(start: usize, end: usize, shapes: RecordShapes): bool {
+export function startsRecord(start: usize, end: usize, shapes: RecordShapes): bool {
   return hasShape(start, end, shapes) || beginsOtherwise(start, min(end, start + START_BYTES), shapes);
 }
 
@@ -190,7 +190,7 @@ export function splitRecords(
       const line = load<u64>(lines + (usize(row) << 3));
       const start = usize(u32(line));
       const end = usize(line >> 32);
-      const isFirst = beginsRecord(start, end, shapes);
+      const isFirst = startsRecord(start, end, shapes);
       if (isFirst || !isOpen || start - usize(load<u32>(lines + (usize(rows - 1) << 3))) > usize(shapes.reach)) {
         if (start >= rangeEnd) {
           split.lineStart = start;
@@ -245,7 +245,7 @@ export function skipRecord(split: LineSplit, until: usize, shapes: RecordShapes)
       split.searchFrom = newline;
       return 0;
     }
-    if (beginsRecord(split.lineStart, withoutReturn(split.lineStart, newline), shapes)) {
+    if (startsRecord(split.lineStart, withoutReturn(split.lineStart, newline), shapes)) {
       split.searchFrom = split.lineStart;
       return 1;
     }
@@ -264,7 +264,7 @@ export function lastRecordStart(from: usize, to: usize, textEnd: usize, shapes: 
   while (start > from) {
     start--;
     if (start > from && load<u8>(start - 1) != 0x0a) continue;
-    if (beginsRecord(start, withoutReturn(start, findNewline(start, min(start + START_BYTES + 2, textEnd))), shapes)) return start;
+    if (startsRecord(start, withoutReturn(start, findNewline(start, min(start + START_BYTES + 2, textEnd))), shapes)) return start;
   }
   return 0;
 }

@@ -4,7 +4,7 @@
  * stream's current record if the previous line was a partial line, or if its unwrapped text does not start a record.
  */
 
-import { beginsRecord, RecordShapes } from "./join-records";
+import { startsRecord, RecordShapes } from "./join-records";
 import { isNull, i64At, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const FAILED: u32 = 0xffffffff;
@@ -141,7 +141,7 @@ function linkRows(join: TextJoin, rows: u32): u32 {
     const inner = load<u64>(join.inner + (usize(row) << 3));
     if (u32(inner) == FAILED) continue;
     const hash = hashOf(join.key3, row, hashOf(join.key2, row, hashOf(join.key1, row, hashOf(join.key0, row, 1))));
-    const isFirst = join.shapes != 0 && beginsRecord(usize(u32(inner)), usize(inner >> 32), shapes);
+    const isFirst = join.shapes != 0 && startsRecord(usize(u32(inner)), usize(inner >> 32), shapes);
     const isPart = u32(isPartOfLine(join, row)) * IS_PART;
     let stream = streamOf(hash, streams);
     if (stream == 0) {

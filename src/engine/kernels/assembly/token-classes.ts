@@ -1,6 +1,6 @@
 /**
  * Classifies tokens that do not fit their column's inferred type. Each class is a bit, and the host uses the bits to
- * widen the type. `classOfToken` in formats/inference/guessed-types.ts is the reference implementation.
+ * widen the type. `classOfToken` in formats/inference/token-classes.ts is the reference implementation.
  */
 
 import { isIntegerSyntax, parseDouble, parseInteger, parsedInteger } from "./numbers";

@@ -5,7 +5,7 @@
  */
 
 import type { Value } from "../../../job/result.js";
-import { isPlaceholder } from "../../formats/inference/guessed-types.js";
+import { isPlaceholder } from "../../formats/inference/token-classes.js";
 import { scalarFunction } from "../../functions/catalog.js";
 import { literalValue } from "../../functions/literal-value.js";
 import { checkStringLength } from "../../functions/scalar-error.js";

@@ -1,11 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import {
-  classOfToken,
-  TOKEN_CLASS,
-  typeOfClasses,
-  widened,
-} from "../../../../src/engine/formats/inference/guessed-types.js";
+import { classOfToken } from "../../../../src/engine/formats/inference/token-classes.js";
+import { TOKEN_CLASS, typeOfClasses, widened } from "../../../../src/engine/formats/model/guessed-types.js";
 import type { GuessedType } from "../../../../src/engine/plan.js";
 import { bytesOf, field, plan, scanned } from "../plans.js";
 

@@ -65,7 +65,7 @@ function accessFormat(name: string, description: string, shown: readonly string[
     optional: REFERER_AND_AGENT,
     derivations: [CLIENT_WITHOUT_PORT, ...REQUEST_PARTS],
     fields: [...fieldsNamed(...shown), ...others.map((field) => ({ ...fieldNamed(field), isHidden: true }))],
-    unlikely: { remote_addr: /\||^$/, remote_user: /: |^[[|]/, host: /^\d{4}-\d\d-\d\dT/ },
+    rejections: { remote_addr: /\||^$/, remote_user: /: |^[[|]/, host: /^\d{4}-\d\d-\d\dT/ },
   };
 }
 
@@ -133,7 +133,7 @@ export function arePlainCombined(lines: readonly Uint8Array[]): { readonly areAl
 
 const PLAIN_COMBINED_LINE = /^[\w.:-]+ [^ ]+ [^ ]+ \[[^\]]+\] "[^"]*" \d+ (?:\d+|-) "[^"]*" "[^"]*"$/;
 const QUOTED = '"[^"\\\\\n]*(?:\\\\.[^"\\\\\n]*)*"';
-/** Like `PLAIN_COMBINED_LINE`, with a valid date, a user that `unlikely` does not match, and escaped quotes allowed. */
+/** Like `PLAIN_COMBINED_LINE`, with a valid date, a user that `rejections` does not match, and escaped quotes allowed. */
 const VALID = `[\\w.:-]+ [^ \n]+ [^ [|\n][^ \n]* \\[(?:${[
   "(?:0[1-9]|1\\d|2[0-8])/(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)",
   "(?:29|30)/(?:Jan|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)",

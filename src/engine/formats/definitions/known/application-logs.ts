@@ -15,19 +15,19 @@ import {
   optionalBracketed,
   SPACES,
   skip,
+  strptime,
   TIME,
   text,
   timeIn,
   until,
   word,
-  written,
 } from "./message-log.js";
 
 /** A time of day without a date cannot be `_time`, so it stays in `_message`. */
 const WITHOUT_DATE: Partial<MessageLog> = {
   parts: [WHOLE_MESSAGE],
   derivations: [{ kind: "join-url", from: "clock", query: "message", separator: " ", url: WHOLE_MESSAGE }],
-  unlikely: { clock: /^(?!\d\d:\d\d:\d\d)/ },
+  rejections: { clock: /^(?!\d\d:\d\d:\d\d)/ },
 };
 
 /** Formats that were released with a `severity` field keep that name. */
@@ -90,18 +90,18 @@ const JAVA: readonly Format[] = [
     description: "Log4j with the patterns %d %-5p %c - %m and %d %-5p [%t] %c - %m",
     sample: "2026-03-02 10:15:30,123 INFO  CartController:42 - cart 17 saved",
     required: [TIME, text(" "), LEVEL, SPACES, optionalBracketed("thread"), until(" - ", "logger")],
-    unlikely: { logger: HAS_BLANK },
+    rejections: { logger: HAS_BLANK },
   }),
   messageLog({
     name: "tracing",
     description: "Rust's tracing",
     sample: "2026-03-02T10:15:30.123456Z  INFO shop::stock: 17 items loaded",
-    begins: ["dddd-dd-ddTdd:dd"],
+    startShapes: ["dddd-dd-ddTdd:dd"],
     required: [timeIn("rfc3339"), SPACES, LEVEL, text(" "), until(": ", "logger")],
     // An uppercase word, as in Istio's `FLAG: --domain=""`, is not the name of a module, so it stays in `_message`.
     derivations: keepLabel("logger", "([A-Z]+)$", ": "),
     parts: LABEL_PARTS,
-    unlikely: { logger: /[ [\]]/ },
+    rejections: { logger: /[ [\]]/ },
   }),
   messageLog({
     name: "hadoop",
@@ -109,22 +109,22 @@ const JAVA: readonly Format[] = [
     sample: "2026-03-02 10:15:30,123 INFO org.apache.hadoop.hdfs.server.namenode.NameNode: createNameNode []",
     required: [TIME, SPACES, LEVEL, SPACES, optionalBracketed("thread"), until(": ", "logger")],
     // PostgreSQL has two spaces after its level, and no logger.
-    unlikely: { logger: HAS_BLANK, _raw: /^[^a-z]* [A-Z]+: {2}/ },
+    rejections: { logger: HAS_BLANK, _raw: /^[^a-z]* [A-Z]+: {2}/ },
   }),
   messageLog({
     name: "spark",
     description: "Spark",
     sample: "26/03/02 10:15:30 INFO SparkContext: Running Spark version 3.5.1",
-    begins: ["dd/dd/dd dd:dd:d"],
-    required: [written("%y/%m/%d %T"), text(" "), LEVEL, SPACES, until(": ", "logger")],
+    startShapes: ["dd/dd/dd dd:dd:d"],
+    required: [strptime("%y/%m/%d %T"), text(" "), LEVEL, SPACES, until(": ", "logger")],
   }),
   messageLog({
     name: "hdfs",
     description: "HDFS with times as 260302 101530",
     sample: "260302 101530 148 INFO dfs.DataNode$PacketResponder: PacketResponder 1 for block blk_38 terminating",
-    begins: ["dddddd dddddd "],
+    startShapes: ["dddddd dddddd "],
     required: [
-      written("%y%m%d %H%M%S"),
+      strptime("%y%m%d %H%M%S"),
       text(" "),
       word(" ", "thread"),
       text(" "),
@@ -138,37 +138,37 @@ const JAVA: readonly Format[] = [
     description: "Tomcat's catalina.out",
     sample:
       "02-Mar-2026 10:15:30.123 INFO [main] org.apache.catalina.startup.Catalina.start Server startup in [1234] milliseconds",
-    begins: ["dd-^??-dddd dd:d"],
-    required: [written("%d-%b-%Y %T"), text(" "), LEVEL, text(" "), bracketed("thread"), word(" ", "logger")],
+    startShapes: ["dd-^??-dddd dd:d"],
+    required: [strptime("%d-%b-%Y %T"), text(" "), LEVEL, text(" "), bracketed("thread"), word(" ", "logger")],
     optional: [SPACES, MESSAGE],
   }),
   messageLog({
     name: "jul",
     description: "java.util.logging, which writes two lines per message",
     sample: "Mar 02, 2026 10:15:30 AM org.apache.catalina.startup.Catalina start",
-    begins: ["^?? dd, dddd d", "^?? d, dddd d"],
-    required: [written("%b %d, %Y %T %p"), text(" ")],
+    startShapes: ["^?? dd, dddd d", "^?? d, dddd d"],
+    required: [strptime("%b %d, %Y %T %p"), text(" ")],
     derivations: [{ kind: "level-within", from: "message", field: "level" }],
   }),
   messageLog({
     name: "cassandra",
     description: "Cassandra",
     sample: "INFO  [main] 2026-03-02 10:15:30,123 StorageService.java:653 - Cassandra version: 4.1.3",
-    begins: ["^^^^^ [", "^^^^  ["],
+    startShapes: ["^^^^^ [", "^^^^  ["],
     required: [LEVEL, SPACES, bracketed("thread"), TIME, text(" "), until(" - ", "logger")],
   }),
   messageLog({
     name: "dropwizard",
     description: "Dropwizard",
     sample: "INFO  [2026-03-02 10:15:30,123] org.eclipse.jetty.server.Server: Started @1234ms",
-    begins: ["^^^^^ [dddd-dd-d", "^^^^  [dddd-dd-d"],
+    startShapes: ["^^^^^ [dddd-dd-d", "^^^^  [dddd-dd-d"],
     required: [LEVEL, SPACES, text("["), TIME, text("] "), until(": ", "logger")],
   }),
   messageLog({
     name: "java-console",
     description: "the default format of Logback and Log4j; times have no date",
     sample: "10:15:30.123 [main] INFO  com.example.Shop - started",
-    begins: ["dd:dd:dd"],
+    startShapes: ["dd:dd:dd"],
     required: [word(" ", "clock"), text(" "), bracketed("thread"), LEVEL, SPACES, until(" - ", "logger")],
     ...WITHOUT_DATE,
   }),
@@ -191,16 +191,16 @@ const PYTHON: readonly Format[] = [
     name: "python-basic",
     description: "the default format of Python's logging; no timestamps",
     sample: "INFO:shop.stock:17 items loaded",
-    begins: ["DEBUG:", "INFO:", "WARNING:", "ERROR:", "CRITICAL:"],
+    startShapes: ["DEBUG:", "INFO:", "WARNING:", "ERROR:", "CRITICAL:"],
     required: [LEVEL, text(":"), until(":", "logger")],
     // Rust's env_logger wrote `INFO:shop::stock: …`.
-    unlikely: { logger: /^$|[ "]/, message: /^:\w/ },
+    rejections: { logger: /^$|[ "]/, message: /^:\w/ },
   }),
   messageLog({
     name: "uvicorn",
     description: "Uvicorn and FastAPI; no timestamps",
     sample: "INFO:     Started server process [4711]",
-    begins: ["TRACE:  ", "DEBUG:  ", "INFO:  ", "WARNING:  ", "ERROR:  ", "CRITICAL:  "],
+    startShapes: ["TRACE:  ", "DEBUG:  ", "INFO:  ", "WARNING:  ", "ERROR:  ", "CRITICAL:  "],
     required: [LEVEL, text(":  "), SPACES],
     derivations: [
       { kind: "match", from: "message", pattern: '([^ ]+):\\d+ - "', field: "remote_addr" },
@@ -222,14 +222,14 @@ const PYTHON: readonly Format[] = [
     description: "Python's logging, [%(asctime)s] %(levelname)s %(name)s: %(message)s, common in Django projects",
     sample: "[2026-03-02 10:15:30,123] WARNING django.request: Not Found: /cart",
     required: [text("["), TIME, text("] "), LEVEL, text(" "), until(": ", "logger")],
-    unlikely: { logger: /[ [\]]/ },
+    rejections: { logger: /[ [\]]/ },
   }),
   messageLog({
     name: "python-brackets",
     description: "Python's logging, [%(asctime)s] [%(levelname)s] [%(name)s] %(message)s",
     sample: "[2026-03-02 10:15:30,123] [INFO] [shop.stock] 17 items loaded",
     required: [text("["), TIME, text("] ["), LEVEL, text("] ["), until("] ", "logger")],
-    unlikely: { logger: HAS_BLANK },
+    rejections: { logger: HAS_BLANK },
   }),
   messageLog({
     name: "gunicorn",
@@ -260,7 +260,7 @@ const PYTHON: readonly Format[] = [
     description: "Scrapy",
     sample: "2026-03-02 10:15:30 [scrapy.core.engine] INFO: Spider opened",
     required: [TIME, text(" ["), until("] ", "logger"), LEVEL, text(": ")],
-    unlikely: { logger: /^\d+$/ },
+    rejections: { logger: /^\d+$/ },
   }),
   messageLog({
     name: "odoo",
@@ -270,7 +270,7 @@ const PYTHON: readonly Format[] = [
       ...[TIME, text(" "), word(" ", "pid"), text(" "), LEVEL],
       ...[text(" "), word(" ", "database"), text(" "), until(": ", "logger")],
     ],
-    unlikely: { logger: /[ [\]]/, pid: /\D/ },
+    rejections: { logger: /[ [\]]/, pid: /\D/ },
   }),
   messageLog({
     name: "openstack",
@@ -279,15 +279,15 @@ const PYTHON: readonly Format[] = [
       '2026-03-02 10:15:30.123 4711 INFO nova.osapi_compute.wsgi.server [req-38101a0b - - -] 192.0.2.7 "GET /v2/servers HTTP/1.1" status: 200',
     required: [TIME, text(" "), word(" ", "pid"), text(" "), LEVEL, text(" "), word(" ", "logger"), SPACES],
     optional: [optionalBracketed("request_id"), MESSAGE],
-    unlikely: { pid: /\D/ },
+    rejections: { pid: /\D/ },
   }),
 ];
 
 const PHP_ERROR: Partial<MessageLog> = {
-  begins: ["[dd-^??-dddd dd:", "Error: ", "Deprecate?: ", "Parse error: "],
+  startShapes: ["[dd-^??-dddd dd:", "Error: ", "Deprecate?: ", "Parse error: "],
   optional: [{ kind: "between", open: "PHP ", close: ":  ", field: "level" }, MESSAGE],
   // For example, `Fatal error`.
-  unlikely: { level: /^$/ },
+  rejections: { level: /^$/ },
 };
 
 const OTHERS: readonly Format[] = [
@@ -303,20 +303,20 @@ const OTHERS: readonly Format[] = [
       { kind: "match", from: WHOLE_MESSAGE, pattern: "([^\\n]*?): ", field: "logger" },
       { kind: "match", from: WHOLE_MESSAGE, pattern: "(?:[^\\n]*?: )?(.*)", field: "message" },
     ],
-    unlikely: { [WHOLE_MESSAGE]: /^(?![a-z][^ <]*: )/ },
+    rejections: { [WHOLE_MESSAGE]: /^(?![a-z][^ <]*: )/ },
   }),
   messageLog({
     name: "serilog",
     description: "Serilog's files",
     sample: "2026-03-02 10:15:30.123 +01:00 [INF] Now listening on: http://localhost:5000",
     required: [TIME, text(" ["), LEVEL, text("] ")],
-    unlikely: { level: /^(?!(?:VRB|DBG|INF|WRN|ERR|FTL)$)/ },
+    rejections: { level: /^(?!(?:VRB|DBG|INF|WRN|ERR|FTL)$)/ },
   }),
   messageLog({
     name: "serilog-console",
     description: "Serilog's console: times have no date",
     sample: "[10:15:30 INF] Now listening on: http://localhost:5000",
-    begins: ["[dd:dd:dd "],
+    startShapes: ["[dd:dd:dd "],
     required: [text("["), word(" ", "clock"), text(" "), LEVEL, text("] ")],
     ...WITHOUT_DATE,
   }),
@@ -330,15 +330,15 @@ const OTHERS: readonly Format[] = [
     name: "dotnet",
     description: ".NET's console logger; no timestamps, and the message starts on the second line",
     sample: "info: Microsoft.Hosting.Lifetime[14]",
-    begins: ["????: "],
+    startShapes: ["????: "],
     required: [LEVEL, text(": "), until("[", "logger"), until("]", "event_id")],
-    unlikely: { logger: HAS_BLANK, event_id: /\D/ },
+    rejections: { logger: HAS_BLANK, event_id: /\D/ },
   }),
   messageLog({
     name: "ruby",
     description: "Ruby's Logger, as used by Rails",
     sample: 'I, [2026-03-02T10:15:30.123456 #4711]  INFO -- : Started GET "/" for 192.0.2.7',
-    begins: ["^, [dddd-dd-dd?d"],
+    startShapes: ["^, [dddd-dd-dd?d"],
     required: [
       // Every file starts with "# Logfile created on".
       { kind: "not", text: "# Logfil" },
@@ -351,22 +351,22 @@ const OTHERS: readonly Format[] = [
     description: "Monolog, as used by Laravel and Symfony",
     sample: "[2026-03-02 10:15:30] production.ERROR: payment 17 refused",
     required: [text("["), TIME, text("] "), until(".", "logger"), LEVEL, text(": ")],
-    unlikely: { logger: HAS_BLANK },
+    rejections: { logger: HAS_BLANK },
   }),
   messageLog({
     ...PHP_ERROR,
     name: "php-error",
     description: "PHP's error log",
     sample: "[02-Mar-2026 10:15:30 UTC] PHP Warning:  Undefined variable $cart in /srv/shop/cart.php on line 12",
-    required: [text("["), written("%d-%b-%Y %T %Z"), text("] ")],
+    required: [text("["), strptime("%d-%b-%Y %T %Z"), text("] ")],
   }),
   messageLog({
     ...PHP_ERROR,
     name: "php-error-local",
     description: "PHP's error log with the name of a region; with --format, pass that name to --log-tz",
     sample: "[02-Mar-2026 10:15:30 Europe/Berlin] PHP Warning:  Undefined variable $cart",
-    required: [text("["), written("%d-%b-%Y %T"), text(" "), until("/", null), until("] ", null)],
-    unlikely: { ...PHP_ERROR.unlikely, _raw: /^(?!\S+ \S+ \w+\/)/ },
+    required: [text("["), strptime("%d-%b-%Y %T"), text(" "), until("/", null), until("] ", null)],
+    rejections: { ...PHP_ERROR.rejections, _raw: /^(?!\S+ \S+ \w+\/)/ },
   }),
   messageLog({
     name: "kafka",
@@ -378,10 +378,10 @@ const OTHERS: readonly Format[] = [
     name: "go",
     description: "Go's standard log",
     sample: "2026/03/02 10:15:30 listening on :8080",
-    begins: ["dddd/dd/dd dd:dd"],
-    required: [written("%Y/%m/%d %T"), text(" ")],
+    startShapes: ["dddd/dd/dd dd:dd"],
+    required: [strptime("%Y/%m/%d %T"), text(" ")],
     derivations: [{ kind: "level-within", from: "message", field: "level" }],
-    unlikely: { message: MERIDIEM },
+    rejections: { message: MERIDIEM },
     // nginx error logs start with the same timestamp.
     isGeneral: true,
   }),

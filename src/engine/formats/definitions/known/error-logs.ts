@@ -25,7 +25,7 @@ export const NGINX_ERROR: Format = {
     { kind: "until", delimiter: ": ", field: "thread" },
   ],
   // Jenkins writes `[id=55] INFO shop.Cart#load: `.
-  unlikely: { pid: /\D/ },
+  rejections: { pid: /\D/ },
   optional: [
     { kind: "between", open: "*", close: " ", field: "connection" },
     { kind: "until", delimiter: ", client", mayEnd: true, field: "message" },

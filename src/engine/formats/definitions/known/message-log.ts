@@ -40,8 +40,8 @@ export const optionalBracketed = (field: string | null, follower?: string): Fiel
   ...(follower === undefined ? {} : { follower }),
 });
 /** A timestamp in a strftime pattern. */
-export const written = (pattern: string, lastMonth?: number): FieldOperation =>
-  timeIn(lastMonth === undefined ? { written: pattern } : { written: pattern, lastMonth });
+export const strptime = (pattern: string, lastMonth?: number): FieldOperation =>
+  timeIn(lastMonth === undefined ? { strptime: pattern } : { strptime: pattern, lastMonth });
 
 /** Derivations that keep a field at the start of `_message` if it matches `pattern`. {@link LABEL_PARTS} are their outputs. */
 export const keepLabel = (from: string, pattern: string, separator: string): readonly Derivation[] => [
@@ -62,12 +62,12 @@ export interface MessageLog {
   readonly derivations?: readonly Derivation[];
   /** Intermediate values that are not exposed as fields. */
   readonly parts?: readonly string[];
-  readonly unlikely?: Readonly<Record<string, RegExp>>;
+  readonly rejections?: Readonly<Record<string, RegExp>>;
   readonly isGeneral?: boolean;
   /**
-   * See {@link Format.begins}. If the line starts with a timestamp, optionally in brackets, this defaults to its shape.
+   * See {@link Format.startShapes}. If the line starts with a timestamp, optionally in brackets, this defaults to its shape.
    */
-  readonly begins?: readonly string[];
+  readonly startShapes?: readonly string[];
 }
 
 /** Accepts any date separator, as in `2026/03/02`. */
@@ -85,12 +85,12 @@ function shapesOf([first, second]: readonly FieldOperation[]): readonly string[]
 
 /** Builds a format. Fields are in line order, followed by derived fields and then the message. */
 export function messageLog(log: MessageLog): Format {
-  const { required, optional = [MESSAGE], derivations = [], parts = [], unlikely = {} } = log;
+  const { required, optional = [MESSAGE], derivations = [], parts = [], rejections = {} } = log;
   const taken = [...required, ...optional].flatMap((operation) =>
     "field" in operation && operation.field !== null ? [operation.field] : [],
   );
   const names = new Set([...taken, ...derivations.flatMap(outputsOf)].filter((name) => !parts.includes(name)));
-  const begins = log.begins ?? shapesOf(required);
+  const startShapes = log.startShapes ?? shapesOf(required);
   const hasMessage = names.delete("message");
   return {
     name: log.name,
@@ -100,8 +100,8 @@ export function messageLog(log: MessageLog): Format {
     optional,
     derivations,
     fields: fieldsNamed(...names, ...(hasMessage ? ["message"] : [])),
-    unlikely: { ...(taken.includes("level") && { level: NO_LEVEL }), severity: NO_LEVEL, ...unlikely },
-    ...(begins === undefined ? {} : { begins }),
+    rejections: { ...(taken.includes("level") && { level: NO_LEVEL }), severity: NO_LEVEL, ...rejections },
+    ...(startShapes === undefined ? {} : { startShapes }),
     ...(log.isGeneral === true ? { isGeneral: true } : {}),
   };
 }

@@ -62,7 +62,10 @@ const PROXY_SAMPLE = '200 - GET https shop.example "/a?b" [Client 192.0.2.7] [Le
 const PROXY_AGENT = '"$http_user_agent" "$http_referer"';
 
 /** Compiles a template on first use, because every thread loads this file and most queries never try these formats. */
-function lazyTemplate(template: string, traits: Pick<Format, "name" | "description" | "sample" | "unlikely">): Format {
+function lazyTemplate(
+  template: string,
+  traits: Pick<Format, "name" | "description" | "sample" | "rejections">,
+): Format {
   let compiled: Format | undefined;
   const program = (): Format => {
     compiled ??= templateFormat(template);
@@ -93,7 +96,7 @@ export const OTHER_NGINX_LOGS: readonly Format[] = [
       name: "combined-iso",
       description: "combined with an ISO 8601 timestamp",
       sample: CLIENT.replace("02/Mar/2026:10:15:30 +0000", "2026-03-02T10:15:30+00:00"),
-      unlikely: { remote_addr: / / },
+      rejections: { remote_addr: / / },
     },
   ),
   lazyTemplate(

@@ -4,8 +4,8 @@
  * then also skips the `[info]` of Fly.io.
  */
 
-import { latin1Of } from "../../inference/column-types.js";
 import { type FieldOperation, fieldNamed } from "../../model/format.js";
+import { latin1Of } from "../../model/latin1.js";
 import { LEVEL_NAMES } from "../../model/levels.js";
 import { enterRest, type Wrapper } from "../wrappers.js";
 import { SPACES, skip, TIME, word } from "./message-log.js";

@@ -58,7 +58,7 @@ export const SQUID: Format = {
     ...["cache_status", "mime_type", "hierarchy", "server_addr"],
   ),
   // The year of a date would be read as a Unix time.
-  unlikely: { _raw: /^(?!\d{9})/ },
+  rejections: { _raw: /^(?!\d{9})/ },
 };
 
 const SYSLOG_HEADER: FieldOperation = { kind: "until", delimiter: "]: ", field: null };
@@ -158,7 +158,7 @@ export const HAPROXY_TCP: Format = {
 /** Returns the variant without a syslog header, which `format raw` writes to standard output. */
 function rawLog(format: Format, name: string, description: string): Format {
   const sample = format.sample?.replace(/^.*?\]: /, "") ?? "";
-  return { ...format, name, description, sample, required: format.required.slice(1), unlikely: { client: / / } };
+  return { ...format, name, description, sample, required: format.required.slice(1), rejections: { client: / / } };
 }
 
 export const HAPROXY_RAW = rawLog(HAPROXY, "haproxyraw", "HAProxy's HTTP log without syslog");

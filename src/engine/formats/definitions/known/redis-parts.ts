@@ -8,11 +8,11 @@ export const REDIS_MARK: FieldOperation = { kind: "match", pattern: "-?([ .*#])"
 
 const LEVELS = { ".": "debug", " ": "verbose", "*": "notice", "#": "warning" };
 
-export const REDIS_MESSAGE: Pick<MessageLog, "optional" | "derivations" | "parts" | "unlikely"> = {
+export const REDIS_MESSAGE: Pick<MessageLog, "optional" | "derivations" | "parts" | "rejections"> = {
   optional: [skip(" "), MESSAGE],
   derivations: [{ kind: "named", from: "mark", field: "level", names: LEVELS }],
   parts: ["mark"],
-  unlikely: { pid: /\D/ },
+  rejections: { pid: /\D/ },
 };
 
 /** Returns the shapes of lines that have a process ID between `open` and one of `rests`. */

@@ -1,6 +1,5 @@
 /** Database logs of statements: MySQL's slow query log and PostgreSQL's csvlog. */
 
-import { latin1Of } from "../../inference/column-types.js";
 import {
   type Conversion,
   type Derivation,
@@ -9,6 +8,7 @@ import {
   fieldsNamed,
   type RecordField,
 } from "../../model/format.js";
+import { latin1Of } from "../../model/latin1.js";
 import { MESSAGE, TIME, text } from "./message-log.js";
 
 const FIGURES = { Query_time: "f64", Lock_time: "f64", Rows_sent: "i64", Rows_examined: "i64" } as const;
@@ -45,7 +45,7 @@ const MYSQL_SLOW: Format = {
   ...SLOW_QUERY,
   name: "mysql-slow",
   description: "MySQL's slow query log",
-  begins: ["# Time: "],
+  startShapes: ["# Time: "],
   required: [text("# Time: "), TIME],
 };
 
@@ -54,7 +54,7 @@ const MARIADB_SLOW: Format = {
   ...SLOW_QUERY,
   name: "mariadb-slow",
   description: "the slow query log of MariaDB, and of MySQL up to 5.6",
-  begins: ["# User@Host: ", "# Time: "],
+  startShapes: ["# User@Host: ", "# Time: "],
   required: [{ kind: "not", text: "# Time: " }, text("# User@H"), text("ost: ")],
   derivations: [
     ...SLOW_QUERY.derivations,
@@ -63,7 +63,7 @@ const MARIADB_SLOW: Format = {
 };
 
 /** Returns the format of a slow query log. Its records start with `#`, so detection cannot score it like the others. */
-export function slowLogText(lines: readonly Uint8Array[]): string | undefined {
+export function slowLogFormatString(lines: readonly Uint8Array[]): string | undefined {
   const comments = lines.flatMap((line) => (line[0] === 0x23 ? latin1Of(line) : []));
   if (!comments.some((line) => line.startsWith("# User@Host: "))) return undefined;
   return (comments.some((line) => /^# Time: \d{4}-/.test(line)) ? MYSQL_SLOW : MARIADB_SLOW).name;
@@ -103,7 +103,7 @@ function csvlog(name: string, versions: string, count: number, sampleEnd: string
     optional: [],
     derivations: [],
     fields: fieldsNamed(...names),
-    unlikely: { level: /^(?![A-Z]{3,9}$)/, sql_state_code: /^(?![\dA-Z]{5}$)/ },
+    rejections: { level: /^(?![A-Z]{3,9}$)/, sql_state_code: /^(?![\dA-Z]{5}$)/ },
   };
 }
 

@@ -31,7 +31,7 @@ export function oldSyslog(name: string, description: string, layout: TimeLayout)
     optional: AFTER_APP,
     derivations: [{ kind: "priority", from: "priority", severity: "severity", facility: "facility" }],
     fields: fieldsNamed(...NAMES),
-    unlikely: {
+    rejections: {
       ...{
         host: NO_HOST,
         app: /^[^A-Za-z]*$|[{"=]|^\d{4}-/,
@@ -60,19 +60,19 @@ const REST_OF_ACCESS_LINE = /^\S+ \[\d\d\/[^\]]*\] "/;
 export const SYSLOG_ISO: Format = oldSyslog("syslog-iso", "RFC 3164 syslog with RFC 3339 timestamps", "rfc3339");
 
 /** journalctl indents the continuation lines of a message. Any other line starts a record. */
-export const withIndentedLines = (format: Format): Format => ({ ...format, begins: ["!"] });
+export const withIndentedLines = (format: Format): Format => ({ ...format, startShapes: ["!"] });
 
 export const JOURNAL_ISO: Format = withIndentedLines(
   oldSyslog("journal-iso", "journalctl -o short-iso, with multiline messages", "rfc3339"),
 );
 
 export const JOURNAL_FULL: Format = withIndentedLines(
-  oldSyslog("journal-full", "journalctl -o short-full and -o with-unit", { written: "%a %F %T %Z" }),
+  oldSyslog("journal-full", "journalctl -o short-full and -o with-unit", { strptime: "%a %F %T %Z" }),
 );
 
 export const JOURNAL_UNIX: Format = {
   ...oldSyslog("journal-unix", "journalctl -o short-unix", { epoch: 1 }),
-  begins: ["dddddddddd.ddddd"],
+  startShapes: ["dddddddddd.ddddd"],
 };
 
 export const SYSLOG_5424: Format = {

@@ -6,7 +6,7 @@
 
 import type { Format } from "../../model/format.js";
 import { FormatError } from "../../model/format-error.js";
-import { MESSAGE, messageLog, SPACES, skip, text, until, word, written } from "./message-log.js";
+import { MESSAGE, messageLog, SPACES, skip, strptime, text, until, word } from "./message-log.js";
 import { REDIS_MARK, REDIS_MESSAGE, redisShapes } from "./redis-parts.js";
 import { oldSyslog, withIndentedLines } from "./syslog.js";
 
@@ -32,7 +32,7 @@ const JOURNAL: YearlessLog = {
 const JOURNAL_LOCAL: YearlessLog = {
   name: "journal-local",
   description: "journalctl's default output with month names in another language; the year is that of the file",
-  format: (name, lastMonth) => withIndentedLines(oldSyslog(name, "journalctl", { written: "%B %d %T", lastMonth })),
+  format: (name, lastMonth) => withIndentedLines(oldSyslog(name, "journalctl", { strptime: "%B %d %T", lastMonth })),
 };
 
 const BUSYBOX: YearlessLog = {
@@ -55,10 +55,10 @@ const KLOG: YearlessLog = {
     messageLog({
       name,
       description: "Kubernetes' klog and Google's glog",
-      begins: ["^dddd dd:dd:dd"],
+      startShapes: ["^dddd dd:dd:dd"],
       sample: "E0302 10:15:30.123456       1 pod_workers.go:190] cannot sync pod 17",
       required: [
-        ...[word("01", "letter"), written("%m%d %T", lastMonth), SPACES],
+        ...[word("01", "letter"), strptime("%m%d %T", lastMonth), SPACES],
         ...[word(" ", "thread"), text(" "), until("]", "source")],
       ],
       optional: [skip(" "), MESSAGE],
@@ -66,7 +66,7 @@ const KLOG: YearlessLog = {
         { kind: "named", from: "letter", field: "level", names: { F: "FATAL", E: "ERROR", W: "WARNING", I: "INFO" } },
       ],
       parts: ["letter"],
-      unlikely: { letter: /^(?![FEWI]$)/, thread: /\D/ },
+      rejections: { letter: /^(?![FEWI]$)/, thread: /\D/ },
     }),
 };
 
@@ -79,7 +79,7 @@ const LOGCAT: YearlessLog = {
       description: "Android's logcat",
       sample: "03-02 10:15:30.123  1702  2395 W WindowManager: No window to hide",
       required: [
-        ...[written("%m-%d %T", lastMonth), SPACES, word(" ", "pid"), SPACES, word(" ", "thread")],
+        ...[strptime("%m-%d %T", lastMonth), SPACES, word(" ", "pid"), SPACES, word(" ", "thread")],
         ...[text(" "), word(" ", "letter"), text(" "), word(" :", "logger"), SPACES, text(":")],
       ],
       optional: [skip(" "), MESSAGE],
@@ -92,7 +92,7 @@ const LOGCAT: YearlessLog = {
         },
       ],
       parts: ["letter"],
-      unlikely: { letter: /^(?![FEWIDVS]$)/, pid: /\D/ },
+      rejections: { letter: /^(?![FEWIDVS]$)/, pid: /\D/ },
     }),
 };
 
@@ -104,9 +104,9 @@ const REDIS3: YearlessLog = {
       name,
       description: "Redis up to 3",
       sample: "4711:M 02 Mar 10:15:30.123 * The server is now ready to accept connections on port 6379",
-      begins: redisShapes("", ":^ dd ^", ":signal-"),
+      startShapes: redisShapes("", ":^ dd ^", ":signal-"),
       required: [
-        ...[until(":", "pid"), word(" ", "role"), text(" "), written("%d %b %T", lastMonth), text(" ")],
+        ...[until(":", "pid"), word(" ", "role"), text(" "), strptime("%d %b %T", lastMonth), text(" ")],
         REDIS_MARK,
       ],
       ...REDIS_MESSAGE,
@@ -121,8 +121,8 @@ const REDIS2: YearlessLog = {
       name,
       description: "Redis 2.6 and 2.8",
       sample: "[4711] 02 Mar 10:15:30.123 * The server is now ready to accept connections on port 6379",
-      begins: redisShapes("[", "] dd ^", " | sign"),
-      required: [text("["), until("] ", "pid"), written("%d %b %T", lastMonth), text(" "), REDIS_MARK],
+      startShapes: redisShapes("[", "] dd ^", " | sign"),
+      required: [text("["), until("] ", "pid"), strptime("%d %b %T", lastMonth), text(" "), REDIS_MARK],
       ...REDIS_MESSAGE,
     }),
 };
@@ -141,13 +141,13 @@ export const YEARLESS_LOGS: readonly YearlessLog[] = [
 
 const DAY_MS = 86_400_000;
 
-export const syslogText = (referenceMs: number): string => `syslog:${monthOf(referenceMs)}`;
+export const syslogFormatString = (referenceMs: number): string => `syslog:${monthOf(referenceMs)}`;
 
 /** Returns the month of the following day. */
 export const monthOf = (referenceMs: number): string => new Date(referenceMs + DAY_MS).toISOString().slice(0, 7);
 
 /** Returns the format string for a file with this modification time, or undefined if the format has years. */
-export function yearlessText(name: string, referenceMs: number): string | undefined {
+export function yearlessFormatString(name: string, referenceMs: number): string | undefined {
   if (!YEARLESS_LOGS.some((log) => log.name === name)) return undefined;
   return `${name}:${monthOf(referenceMs)}`;
 }

@@ -46,14 +46,14 @@ function layoutOf(directives: string): TimeLayout | undefined {
   const text = directives.replace(/%\{(?:begin:|end:)?([^}]*)\}t/g, "$1");
   const number = NUMBERS.find(([pattern]) => pattern.test(text));
   if (number !== undefined) return number[1];
-  const written = text
+  const strptime = text
     .replace(/%[A-Za-z]/g, (directive) => LONGER[directive] ?? directive)
     // `%S` accepts a fraction and `%i` does not, since a comma and another number may follow.
     .replace(/%S(?:([.,][mu]sec_frac)|)/g, (_, fraction?: string) => (fraction === undefined ? "%i" : "%S"))
     .replace(/%I(?=.*%p)/, "%H");
-  if (written === CLF) return "clf";
-  const parts: readonly string[] = written.match(/%./g) ?? [];
+  if (strptime === CLF) return "clf";
+  const parts: readonly string[] = strptime.match(/%./g) ?? [];
   const isKnown = parts.every((part, index) => /%[YymbdaHMSipzZ]/.test(part) && parts.indexOf(part) === index);
-  const isWhole = [/%[Yy]/, /%[mb]/, /%d/, /%H/].every((part) => part.test(written));
-  return isKnown && isWhole && !written.includes("sec_frac") ? { written } : undefined;
+  const isWhole = [/%[Yy]/, /%[mb]/, /%d/, /%H/].every((part) => part.test(strptime));
+  return isKnown && isWhole && !strptime.includes("sec_frac") ? { strptime } : undefined;
 }
