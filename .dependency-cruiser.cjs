@@ -29,6 +29,16 @@ const layerRules = LAYERS.flatMap((layer, index) =>
   })),
 );
 
+/** Each directory of `src/engine/formats` may import only those before it. */
+const FORMAT_LAYERS = "model lines time canonical interpreter definitions inference detection doubts".split(" ");
+
+const formatRules = FORMAT_LAYERS.slice(0, -1).map((directory, index) => ({
+  name: `formats-${directory}`,
+  severity: "error",
+  from: { path: `^src/engine/formats/${directory}/` },
+  to: { path: `^src/engine/formats/(${FORMAT_LAYERS.slice(index + 1).join("|")})/` },
+}));
+
 const IO_PACKAGES =
   "node_modules/(libp2p|@libp2p|@chainsafe|@multiformats|@grpc|@peculiar|grpc-health-check|lmdb|pino)/";
 
@@ -36,6 +46,21 @@ const IO_PACKAGES =
 module.exports = {
   forbidden: [
     ...layerRules,
+    ...formatRules,
+    {
+      name: "detection-names-no-format",
+      comment: "Give the definition a trait or a detector. Only the entry point, which resolves --format, needs names.",
+      severity: "error",
+      from: { path: "^src/engine/formats/detection/", pathNot: "/detect-format[.]ts$" },
+      to: { path: "^src/engine/formats/definitions/(known|templates)/" },
+    },
+    {
+      name: "sources-building-blocks",
+      comment: "These directories serve every kind of source, so they know neither discovery nor its callers.",
+      severity: "error",
+      from: { path: "^src/sources/(model|files|decoding|reading|sampling)/" },
+      to: { path: "^src/sources/(discover[.]ts|(catalog|duplicates|follow|journal|local)/)" },
+    },
     {
       name: "engine-front",
       comment: "Export what you need from a file in src/engine/front. Each one loads only a part of the engine.",

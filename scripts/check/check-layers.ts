@@ -36,6 +36,9 @@ const FORBIDDEN_IMPORTS: Readonly<Record<string, string>> = {
   mcp: "cli",
 };
 
+const FORMATS = "src/engine/formats";
+const FORMAT_LAYERS = ["model", "lines", "time", "canonical", "interpreter", "definitions", "inference", "detection"];
+
 /** One violation of each rule, by rule name. */
 const CANARY: Readonly<Record<string, { readonly file: string; readonly source: string }>> = {
   ...Object.fromEntries(
@@ -44,6 +47,17 @@ const CANARY: Readonly<Record<string, { readonly file: string; readonly source: 
       { file: `src/${from}/layer-canary.ts`, source: `import "../${to}/target.js";` },
     ]),
   ),
+  ...Object.fromEntries(
+    FORMAT_LAYERS.map((layer) => [
+      `formats-${layer}`,
+      { file: `${FORMATS}/${layer}/canary.ts`, source: 'import "../doubts/target.js";' },
+    ]),
+  ),
+  "detection-names-no-format": {
+    file: `${FORMATS}/detection/name-canary.ts`,
+    source: 'import "../definitions/known/target.js";',
+  },
+  "sources-building-blocks": { file: "src/sources/reading/canary.ts", source: 'import "../local/target.js";' },
   "cores-import-no-packages": { file: "src/cluster/npm-canary.ts", source: 'import "lmdb";' },
   "cores-import-no-node-modules": { file: "src/cluster/fs-canary.ts", source: 'import "node:fs";' },
   "driver-imports-only-ports": { file: "src/node/driver/canary.ts", source: 'import "../adapters/target.js";' },
@@ -52,7 +66,13 @@ const CANARY: Readonly<Record<string, { readonly file: string; readonly source: 
   "no-cycles": { file: "src/job/back.ts", source: 'import type { canary as other } from "./cycle.js";' },
   "engine-front": { file: "src/cli/engine-canary.ts", source: 'import "../engine/target.js";' },
 };
-const CANARY_TARGETS = [...Object.values(FORBIDDEN_IMPORTS), "node/adapters"].map((path) => `src/${path}/target.ts`);
+const CANARY_TARGETS = [
+  ...Object.values(FORBIDDEN_IMPORTS),
+  "node/adapters",
+  "sources/local",
+  "engine/formats/doubts",
+  "engine/formats/definitions/known",
+].map((path) => `src/${path}/target.ts`);
 
 const AMBIENT =
   /\bDate\b|\bMath\.random\b|\bset(?:Timeout|Interval|Immediate)\b|\bqueueMicrotask\b|\bprocess\.|\bPromise\b|\basync\b/;

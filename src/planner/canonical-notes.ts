@@ -7,6 +7,7 @@ import {
   formatByName,
   isDetected,
   isInferred,
+  parseSpec,
   shortName,
 } from "../engine/front/formats.js";
 import { type QueryFacts, queryFactsOf, showsAllColumns } from "../engine/front/sql.js";
@@ -145,6 +146,6 @@ const isLevelOptional = (format: string): boolean =>
   isSystemLog(format) || (lacks("_level", format) && remedyOf(format) === "none");
 
 const supplyOf = (format: string): string | undefined =>
-  format.includes("or(") ? formatByName(format).others?.supply : undefined;
+  parseSpec(format).prefixes.some(({ kind }) => kind === "mixed") ? formatByName(format).others?.supply : undefined;
 
 const isMixed = (format: string): boolean => supplyOf(format) === "rows";

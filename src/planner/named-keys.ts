@@ -10,7 +10,6 @@ import {
   keyedSpecOf,
   recordSpecOf,
   valueTypeOf,
-  withoutWrappers,
 } from "../engine/front/formats.js";
 import { columnNamesOf, FieldNames, fieldsOfMap } from "../engine/front/sql.js";
 import type { GuessedType, MapPlan, RecordKey } from "../engine/plan.js";
@@ -38,6 +37,6 @@ export function withRecordKeys(map: MapPlan, { sql, also = [] }: QueryParameters
 
 /** The formats are unified, so all of them agree on the type of a column. */
 function inferredTypes(formats: readonly string[]): ReadonlyMap<string, GuessedType> {
-  const columns = formats.flatMap((format) => recordSpecOf(withoutWrappers(format).inner)?.columns ?? []);
+  const columns = formats.flatMap((format) => recordSpecOf(format)?.columns ?? []);
   return new Map(columns.map((column) => [columnName(column), column.type]));
 }

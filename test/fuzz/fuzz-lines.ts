@@ -6,9 +6,9 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { formatByName } from "../../src/engine/formats/definitions/formats.js";
-import { recordFormatString } from "../../src/engine/formats/definitions/record-formats.js";
 import { detectFormat } from "../../src/engine/formats/detection/detect-format.js";
 import { splitLines } from "../../src/engine/formats/lines/lines.js";
+import { recordFormatString } from "../../src/engine/formats/model/record-spec.js";
 import { Kernels } from "../../src/engine/kernels/kernels.js";
 import { VertexAccumulator } from "../../src/engine/vertex-accumulator.js";
 import { naiveMalformed, naiveTable } from "../property/engine/naive-map.js";

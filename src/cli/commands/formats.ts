@@ -8,7 +8,7 @@ import {
   formatByName,
   resolveFormat,
   SAMPLED_FORMATS,
-  wrappedText,
+  splitPrefix,
 } from "../../engine/front/formats.js";
 import { NO_COUNTERS, type ResultTable } from "../../job/result.js";
 import type { NamedFormat } from "../options/formats-file.js";
@@ -30,7 +30,7 @@ export function formatsCommand(): Command {
 
 /** Returns a row for each field of each format. A format whose fields depend on the file has a single row. */
 export function formatsTable(own: readonly NamedFormat[] = []): ResultTable {
-  const defined = own.map(({ name, text }) => [name, null, null, wrappedText(text)?.inner ?? text]);
+  const defined = own.map(({ name, text }) => [name, null, null, splitPrefix(text).inner]);
   const fixed = FORMATS.flatMap((format) =>
     format.fields.map((field) => [format.name, field.name, field.type, field.description]),
   );

@@ -61,8 +61,10 @@ function contentOf(path: string): string {
 
 /** Replaces a user-defined name, as in `shop` or `compose:shop`, with its definition. */
 async function withText(requested: string, own: readonly NamedFormat[]): Promise<string> {
-  const { withoutWrappers } = await import("../../engine/front/formats.js");
-  const { wrappers, inner } = withoutWrappers(requested);
-  const named = own.find(({ name }) => name === inner);
-  return named === undefined ? requested : `${wrappers}${named.text}`;
+  const { parseSpec, withPrefix } = await import("../../engine/front/formats.js");
+  const { prefixes, base } = parseSpec(requested);
+  const named = own.find(({ name }) => base.kind === "named" && name === base.name);
+  return named === undefined
+    ? requested
+    : prefixes.reduceRight((inner, prefix) => withPrefix(prefix, inner), named.text);
 }

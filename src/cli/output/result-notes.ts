@@ -9,6 +9,7 @@ import { EXIT } from "../../client/exit-codes.js";
 import { missingText } from "../../client/missing-text.js";
 import { noteLines, rankNotes } from "../../client/note-lines.js";
 import type { FirstUnparsedLine, QueryResult, UnparsedLines } from "../../client/query-client.js";
+import { parseSpec, printSpec } from "../../engine/front/format-spec.js";
 import { coverageText } from "../../job/coverage-text.js";
 import { type Note, noteOf, noteTexts } from "../../job/note.js";
 import type { LazyResultTable } from "../../job/result.js";
@@ -135,8 +136,10 @@ function showCommand(patterns: readonly string[], firstPath: string | undefined,
 
 /** Returns the value of `--format` without what `--log-tz` added to it. */
 function givenFormat({ format }: ReadFlags): string | undefined {
-  const given = format?.replace(/^tz\([^)]*\):/, "");
-  return given === "detect:[]" ? undefined : given;
+  if (format === undefined) return undefined;
+  const { prefixes, base } = parseSpec(format);
+  if (base.kind === "detect" && base.custom.length === 0) return undefined;
+  return printSpec({ prefixes: prefixes.slice(prefixes[0]?.kind === "zone" ? 1 : 0), base });
 }
 
 const detectCommand = (patterns: readonly string[], { node }: ReadFlags): string =>

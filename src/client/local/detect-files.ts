@@ -4,8 +4,8 @@ import {
   type FormatSample,
   fieldExamples,
   formatByName,
-  JUDGED_LINES,
   resolveFormat,
+  SAMPLED_LINES,
   sampleLines,
   shortName,
 } from "../../engine/front/formats.js";
@@ -33,7 +33,7 @@ export async function detectFiles(files: readonly string[], given: string | unde
     const canonical = canonicalOrigins(formatByName(format));
     const parsed = lines - unparsed;
     const isMixed = formatByName(format).others !== undefined;
-    const hasOtherSampleCounts = lines > 0 && (isMixed || lines > JUDGED_LINES);
+    const hasOtherSampleCounts = lines > 0 && (isMixed || lines > SAMPLED_LINES);
     const counts = { lines, parsed, leftOut, hasOtherSampleCounts };
     const notes = notesOf(input, format, given);
     detected.push({ file: input.path, format: shortName(format), ...counts, reason, columns, canonical, notes });

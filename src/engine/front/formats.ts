@@ -9,13 +9,7 @@ export {
 } from "../formats/canonical/canonical-fields.js";
 export { type CanonicalOrigins, canonicalOrigins } from "../formats/canonical/sources.js";
 export { type DirectiveLine, directiveOf, formatFrom } from "../formats/definitions/changing-format.js";
-export {
-  CUSTOM_NAME,
-  customFormatString,
-  type FieldSource,
-  isTimeUnit,
-  TIME_UNITS,
-} from "../formats/definitions/custom-formats.js";
+export { CUSTOM_NAME, customFormatString } from "../formats/definitions/custom-formats.js";
 export {
   type FieldSpec,
   FORMATS,
@@ -24,9 +18,7 @@ export {
   SAMPLED_FORMATS,
   shortName,
 } from "../formats/definitions/formats.js";
-export { splitZone } from "../formats/definitions/modifiers.js";
 export { columnName, recordSpecOf } from "../formats/definitions/record-formats.js";
-export { withoutWrappers, wrappedText } from "../formats/definitions/wrappers.js";
 export { detectionRequest, isDetected, requestInZone } from "../formats/detection/detect-custom.js";
 export { type FormatSample, resolveFormat, sampleLines } from "../formats/detection/detect-format.js";
 export { type Doubt, doubtsOf } from "../formats/doubts/doubts.js";
@@ -40,8 +32,10 @@ export { recordsOf } from "../formats/interpreter/join-records.js";
 export type { FieldValue } from "../formats/interpreter/values.js";
 export { whyUnparsed } from "../formats/interpreter/why-unparsed.js";
 export { splitLines } from "../formats/lines/lines.js";
-export { JUDGED_LINES } from "../formats/lines/sample-lines.js";
+export { SAMPLED_LINES } from "../formats/lines/sample-lines.js";
 export { COMMON_FIELDS, fieldNamed } from "../formats/model/format.js";
 export { FormatError } from "../formats/model/format-error.js";
+export { type FieldSource, isTimeUnit, TIME_UNITS } from "../formats/model/format-spec.js";
 export { valueTypeOf } from "../formats/model/guessed-types.js";
 export { CONTAINER_TEXT } from "../formats/model/pick.js";
+export { parseSpec, splitPrefix, withPrefix } from "../formats/model/spec-syntax.js";

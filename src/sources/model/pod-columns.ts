@@ -5,7 +5,7 @@
  *     /var/log/containers/POD_NAMESPACE_CONTAINER-ID.log
  */
 
-import { withoutWrappers } from "../../engine/front/formats.js";
+import { parseSpec } from "../../engine/front/formats.js";
 import { call, type FieldName } from "../../engine/front/sql.js";
 import { literalOf } from "../../engine/front/time.js";
 import type { Expression } from "../../engine/plan.js";
@@ -36,7 +36,12 @@ function fromPath(pattern: string): Expression {
  * its values, so each column also exists with a leading underscore.
  */
 export function withPodColumns(fields: readonly FieldName[], formats: readonly string[]): readonly FieldName[] {
-  if (!formats.some((format) => /(?:^|:)cri:/.test(withoutWrappers(format).wrappers))) return fields;
+  if (
+    !formats.some((format) =>
+      parseSpec(format).prefixes.some((prefix) => prefix.kind === "wrapper" && prefix.name === "cri"),
+    )
+  )
+    return fields;
   const columns = new Map(fields.map((one) => [one.name, one]));
   for (const [short, pattern] of Object.entries(PATTERNS)) {
     const definition = fromPath(pattern);

@@ -1,7 +1,7 @@
 /** Detects the encoding of a file from its content, and decodes the start of its text. */
 
 import { constants, gunzipSync } from "node:zlib";
-import { isDetected, splitZone } from "../../engine/front/formats.js";
+import { isDetected, parseSpec } from "../../engine/front/formats.js";
 import { type Encoding, type EncodingStep, isEncoding } from "../../job/manifest.js";
 import { isTar } from "../archives/tar.js";
 import { hasCarriageReturns, replaceCarriageReturns } from "../decoding/carriage-returns.js";
@@ -45,8 +45,12 @@ const MAX_STEPS = 4;
 const SAMPLING = { isBeingWritten: true };
 
 /** JSON documents are converted to JSON lines, unless `--format` names a format other than JSON. */
-export const readsJson = (format: string | undefined): boolean =>
-  isDetected(format) || /^json\b/.test(splitZone(format ?? "").format);
+export function readsJson(format: string | undefined): boolean {
+  if (isDetected(format)) return true;
+  const { prefixes, base } = parseSpec(format ?? "");
+  const name = base.kind === "records" ? base.records.kind : base.kind === "named" ? base.name : undefined;
+  return name === "json" && prefixes.every(({ kind }) => kind === "zone");
+}
 
 /**
  * Decodes up to {@link SAMPLE_BYTES} of a file whose first bytes are `head`. `format` is the value of `--format`. Throws an

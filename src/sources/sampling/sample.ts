@@ -1,7 +1,14 @@
 /** Samples a file and determines its format. Local queries and nodes both use this, so they reach the same conclusions. */
 
 import { isUtf8 } from "node:buffer";
-import { doubtsOf, type FormatSample, isInferred, resolveFormat, suggestedOffset } from "../../engine/front/formats.js";
+import {
+  doubtsOf,
+  type FormatSample,
+  isInferred,
+  parseSpec,
+  resolveFormat,
+  suggestedOffset,
+} from "../../engine/front/formats.js";
 import type { ByteWindow } from "../../ports/executor.js";
 import { type ReadAt, readRange } from "../files/read-at.js";
 import type { SampledFormat } from "../model/source.js";
@@ -31,7 +38,7 @@ export function formatOf(sample: FormatSample, requested: string | undefined, fi
   // The last line of a partial sample can end within a character.
   const hasInvalidUtf8 =
     isInferred(format) &&
-    !format.includes("windows-1252:") &&
+    !parseSpec(format).prefixes.some((prefix) => prefix.kind === "cleanup" && prefix.cleanup === "windows-1252") &&
     !isUtf8(isWhole ? bytes : bytes.subarray(0, bytes.lastIndexOf(NEWLINE) + 1));
   const offsetMinutes = suggestedOffset(format, sample);
   const doubts = findsDoubts ? doubtsOf(format, sample) : [];

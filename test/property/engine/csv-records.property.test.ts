@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { recordFormatString } from "../../../src/engine/formats/definitions/record-formats.js";
+import { recordFormatString } from "../../../src/engine/formats/model/record-spec.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { LEAF_BYTES } from "../../../src/job/tree.js";

@@ -4,12 +4,22 @@
  */
 
 import { type FormatSegment, formatOfSegments, segmentsOf } from "../../../job/format-segments.js";
+import type { Detector } from "../model/detector.js";
 import type { FieldSpec, Format } from "../model/format.js";
-import { nextW3cFormatString, W3C_DIRECTIVE } from "./w3c.js";
+import type { FormatSpec } from "../model/format-spec.js";
+import { latin1Of } from "../model/latin1.js";
+import { parseSpec } from "../model/spec-syntax.js";
+import { nextW3cFormatString, W3C_DIRECTIVE, w3cFormatString } from "./w3c.js";
 
 /** Returns the prefix of lines that can change the format, or undefined if the format is fixed. */
 export const directiveOf = (format: string): string | undefined =>
-  segmentsOf(format).every((segment) => segment.format.startsWith("w3c:")) ? W3C_DIRECTIVE : undefined;
+  segmentsOf(format).every((segment) => isW3c(parseSpec(segment.format))) ? W3C_DIRECTIVE : undefined;
+
+const isW3c = ({ prefixes, base }: FormatSpec): boolean =>
+  prefixes.length === 0 && base.kind === "columns" && base.name === "w3c";
+
+/** Whether a line has a directive anywhere, for example after a wrapper. */
+export const containsDirective = (line: Uint8Array): boolean => latin1Of(line).includes(W3C_DIRECTIVE);
 
 /** Returns the format after a directive, or undefined if it lists no columns. */
 const formatAfter = (before: string, directive: string): string | undefined => nextW3cFormatString(before, directive);
@@ -56,5 +66,22 @@ export function changingFormat(name: string, formats: readonly Format[]): Format
     for (const field of format.fields) if (!fields.has(field.name)) fields.set(field.name, field);
   }
   const description = `${formats[0]?.description ?? ""}; its columns change`;
-  return { name, description, required: [], optional: [], derivations: [], fields: [...fields.values()] };
+  return {
+    name,
+    description,
+    mixing: "none",
+    required: [],
+    optional: [],
+    derivations: [],
+    fields: [...fields.values()],
+  };
 }
+
+/** Later directives inside a wrapper are ignored, because their offsets are not file offsets. */
+export const W3C_HEADER: Detector = {
+  priority: "declared",
+  formats: ({ head }, isWrapped) => {
+    const format = head.some((line) => line[0] === 0x23) ? w3cFormatString(head) : undefined;
+    return [format === undefined || isWrapped ? format : withChanges(format, head)];
+  },
+};

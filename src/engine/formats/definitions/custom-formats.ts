@@ -5,18 +5,8 @@
 
 import type { Conversion, Derivation, FieldOperation, FieldSpec, Format, KeyedField } from "../model/format.js";
 import { COMMON_FIELDS, fieldNamed } from "../model/format.js";
-import { FormatError } from "../model/format-error.js";
-
-/** Units per second. */
-export const TIME_UNITS = { s: 1, ms: 1000, us: 1_000_000 } as const;
-export type TimeUnit = keyof typeof TIME_UNITS;
-
-/** Maps a key of the file to a standard field. */
-export interface FieldSource {
-  readonly field: string;
-  readonly from: string;
-  readonly unit?: TimeUnit;
-}
+import { type FieldSource, TIME_UNITS, type TimeUnit } from "../model/format-spec.js";
+import { withPrefix } from "../model/spec-syntax.js";
 
 export interface CustomFormat {
   readonly name: string;
@@ -27,41 +17,15 @@ export interface CustomFormat {
 
 export const CUSTOM_NAME = /^[a-z][a-z0-9_-]*$/;
 
-export const isCustom = (outer: string): boolean => outer.startsWith("own:");
+export const customFormatString = ({ name, sources, inner }: CustomFormat): string =>
+  withPrefix({ kind: "custom", name, sources }, inner);
 
-/** Returns the display name of an `outer` string. */
-export const customName = (outer: string): string => /^own:([^?]*)/.exec(outer)?.[1] ?? outer;
-
-export function customFormatString({ name, sources, inner }: CustomFormat): string {
-  const parameters = sources.map(({ field, from, unit }) =>
-    [field, [from, ...(unit === undefined ? [] : [unit])].map(encodeURIComponent).join(",")].join("="),
-  );
-  return `own:${name}${parameters.length === 0 ? "" : `?${parameters.join("&")}`}:${inner}`;
-}
-
-/** `outer` is the format string up to the colon before the inner format. Throws a {@link FormatError}. */
-export function customFormat(outer: string, inner: Format): Format {
-  const mapped = customSources(outer).reduce(addField, inner);
-  return { ...mapped, name: `${outer}:${inner.name}`, description: `${customName(outer)}, a user-defined format` };
-}
-
-/** Parses the field mappings of an `outer` string. Throws a {@link FormatError}. */
-export function customSources(outer: string): readonly FieldSource[] {
-  const [, parameters = ""] = /^[^?]*\?(.*)$/s.exec(outer) ?? [];
-  return parameters.split("&").flatMap((parameter) => sourceOf(outer, parameter));
-}
-
-function sourceOf(outer: string, parameter: string): readonly FieldSource[] {
-  if (parameter === "") return [];
-  const [, field = "", from = "", unit] = /^(\w+)=([^,]+)(?:,(\w+))?$/.exec(parameter) ?? [];
-  if (field === "" || (unit !== undefined && !isTimeUnit(unit))) {
-    throw new FormatError("bad-text", `"${outer}" names no field in "${parameter}"`);
-  }
-  return [{ field, from: decodeURIComponent(from), ...(unit === undefined ? {} : { unit }) }];
-}
-
-export const isTimeUnit = (text: unknown): text is TimeUnit =>
-  typeof text === "string" && Object.hasOwn(TIME_UNITS, text);
+export const customFormat = (name: string, sources: readonly FieldSource[], inner: Format): Format => ({
+  ...sources.reduce(addField, inner),
+  name: customFormatString({ name, sources, inner: inner.name }),
+  description: `${name}, a user-defined format`,
+  isPlain: false,
+});
 
 /** Adds a mapped field. The source field remains available as a string. */
 function addField(format: Format, source: FieldSource): Format {

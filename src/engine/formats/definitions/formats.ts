@@ -3,24 +3,27 @@
  * reference implementation in `formats/interpreter/` defines its meaning. A format that depends on a file is fully
  * described by a format string.
  *
- * `known/` has the fixed formats, `templates/` builds formats from server log templates, and `records/` infers the
+ * `known/` has the fixed formats, `templates/` builds formats from server log templates, and `../inference` finds the
  * columns of JSON, logfmt and CSV.
  */
 
-import { segmentsOf } from "../../../job/format-segments.js";
+import { unreachable } from "../../../base/assert.js";
 import { nearestName } from "../../sql/nearest-name.js";
 import { RECORD_REACH_BYTES, WRAPPED_REACH_BYTES } from "../lines/record-shapes.js";
-import { CLEANUPS, cleanText } from "../model/cleanup.js";
+import { cleanText } from "../model/cleanup.js";
 import type { FieldSpec, Format } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";
+import { type BaseSpec, type FormatSpec, innerSpec, type Prefix } from "../model/format-spec.js";
+import { parseSpec, printBase, printPrefix, printSpec } from "../model/spec-syntax.js";
+import type { Wrapper } from "../model/wrapper.js";
 import { changingFormat } from "./changing-format.js";
-import { customFormat, customName, isCustom } from "./custom-formats.js";
+import { customFormat } from "./custom-formats.js";
 import { flowFormat, zeekFormat } from "./headed-logs.js";
 import { ACCESS_LOGS, TRAEFIK } from "./known/access-log.js";
 import { GIN, UWSGI } from "./known/app-server-logs.js";
 import { APPLICATION_LOGS } from "./known/application-logs.js";
 import { AWS_ALB, AWS_ELB, AWS_NLB, AWS_S3, CLOUD_STORAGE, CLOUDFRONT } from "./known/cloud-logs.js";
-import { CONTAINER_WRAPPERS, TIMESTAMPS } from "./known/container-logs.js";
+import { CONTAINER_WRAPPERS } from "./known/container-logs.js";
 import { ENVOY, ISTIO } from "./known/envoy-logs.js";
 import { APACHE_ERROR, NGINX_ERROR } from "./known/error-logs.js";
 import { XFERLOG } from "./known/ftp-logs.js";
@@ -31,27 +34,19 @@ import { STATEMENT_LOGS } from "./known/statement-logs.js";
 import { JOURNAL_FULL, JOURNAL_ISO, JOURNAL_UNIX, SYSLOG_5424, SYSLOG_ISO } from "./known/syslog.js";
 import { ANY_TIMED, RAILS_REQUEST, SYSTEM_LOGS, TIMED_REQUESTS, TIMED_WITH_ZONE } from "./known/system-logs.js";
 import { YEARLESS_LOGS, yearlessFormat } from "./known/yearless-logs.js";
-import { mixedFormat, othersIn } from "./mixed-formats.js";
-import { isModifier, modifiedFormat } from "./modifiers.js";
+import { mixedFormat } from "./mixed-formats.js";
+import { cleanedFormat, zonedFormat } from "./modifiers.js";
 import { ltsvFormat, pairsFormat } from "./pairs.js";
-import { PATTERN_PREFIX, patternFormat } from "./pattern-format.js";
-import { PLAIN, PLAIN_PREFIX, plainFormat, REQUEST_MESSAGES } from "./plain.js";
-import { recordFormat, recordSpecOf } from "./record-formats.js";
+import { patternFormat } from "./pattern-format.js";
+import { PLAIN, plainFormat, REQUEST_MESSAGES } from "./plain.js";
+import { recordFormat } from "./record-formats.js";
 import { templateFormat } from "./templates/template.js";
 import { w3cFormat } from "./w3c.js";
-import {
-  isWrapper,
-  messageWrapper,
-  requireFewWrappers,
-  unwrapLines,
-  type Wrapper,
-  wrapFormat,
-  wrappedText,
-} from "./wrappers.js";
+import { messageWrapper, unwrapLines, wrapFormat } from "./wrappers.js";
 
 export type { FieldSpec, Format } from "../model/format.js";
 
-/** The fixed formats. Among formats that parse a line equally well, the first wins. */
+/** The fixed formats. Those with the same priority are scored in this order. */
 export const FORMATS: readonly Format[] = [
   ...[TRAEFIK, ...NGINX_LOGS, ...ACCESS_LOGS, ...OTHER_NGINX_LOGS],
   ...[AWS_ALB, AWS_ELB, AWS_NLB, AWS_S3, CLOUDFRONT, CLOUD_STORAGE, SQUID, CADDY, TRAEFIK_JSON],
@@ -92,37 +87,71 @@ const MAX_MADE = 256;
 export function formatByName(text: string): Format {
   const known = byName.get(text) ?? made.get(text) ?? byName.get(text.toLowerCase());
   if (known !== undefined) return known;
-  const format = formatOfText(text);
+  const format = buildFormat(parseSpec(text));
   if (made.size >= MAX_MADE) made.clear();
   made.set(text, format);
   return format;
 }
 
-function formatOfText(text: string): Format {
-  const formats = segmentsOf(text).map(({ format }) => format);
-  if (formats.length > 1) return changingFormat(text, formats.map(formatByName));
-  requireFewWrappers(text);
-  const wrapped = wrappedText(text);
-  if (wrapped !== undefined && isCustom(wrapped.outer)) return customFormat(wrapped.outer, formatByName(wrapped.inner));
-  if (wrapped !== undefined && isModifier(wrapped.outer))
-    return modifiedFormat(wrapped.outer, formatByName(wrapped.inner));
-  if (wrapped?.outer.startsWith("or(") === true)
-    return mixedFormat(text, formatByName(wrapped.inner), othersIn(wrapped.outer).map(formatByName));
-  if (wrapped?.outer.startsWith("pairs(") === true) return pairsFormat(wrapped.outer, accessLogByName(wrapped.inner));
-  if (wrapped !== undefined) return wrapFormat(wrapperByName(wrapped.outer), formatByName(wrapped.inner));
-  const spec = recordSpecOf(text);
-  if (spec !== undefined) return recordFormat(spec);
-  if (text.startsWith(PLAIN_PREFIX)) return plainFormat(text);
-  if (text.startsWith("ltsv:")) return ltsvFormat(text.slice("ltsv:".length));
-  if (text.startsWith("zeek:")) return zeekFormat(text.slice("zeek:".length));
-  if (text.startsWith("vpcflow:")) return flowFormat(text.slice("vpcflow:".length));
-  const yearless = yearlessFormat(text);
-  if (yearless !== undefined) return yearless;
-  if (text.startsWith("w3c:")) return w3cFormat(text.slice("w3c:".length));
-  if (text.startsWith(PATTERN_PREFIX)) return patternFormat(text.slice(PATTERN_PREFIX.length));
-  if (/[$%]/.test(text)) return templateFormat(text);
-  const sampled = SAMPLED_FORMATS.find(({ name }) => name === text.toLowerCase());
-  if (sampled !== undefined) {
+function buildFormat(spec: FormatSpec): Format {
+  const [prefix] = spec.prefixes;
+  if (prefix === undefined || spec.base.kind === "invalid") return buildBase(spec.base);
+  const inner = buildFormat(innerSpec(spec));
+  switch (prefix.kind) {
+    case "wrapper":
+      return wrapFormat(wrapperByName(printPrefix(prefix)), inner);
+    case "cleanup":
+      return cleanedFormat(prefix.cleanup, inner);
+    case "zone":
+      return zonedFormat(prefix.zone, inner);
+    case "custom":
+      return customFormat(prefix.name, prefix.sources, inner);
+    case "pairs":
+      if (inner.takesPairs === true && FORMATS.includes(inner)) return pairsFormat(prefix.keys, inner);
+      throw new FormatError("bad-text", `pairs(…) must precede a format such as combined, not "${inner.name}"`);
+    case "mixed":
+      return mixedFormat(printSpec(spec), inner, prefix.others.map(buildFormat));
+    default:
+      return unreachable(prefix);
+  }
+}
+
+const FROM_COLUMNS = { w3c: w3cFormat, zeek: zeekFormat, vpcflow: flowFormat, ltsv: ltsvFormat };
+
+function buildBase(base: BaseSpec): Format {
+  switch (base.kind) {
+    case "named":
+    case "yearless":
+    case "detect":
+      return namedFormat(printBase(base));
+    case "plain":
+      return plainFormat(base.options);
+    case "records":
+      return recordFormat(base.records);
+    case "columns":
+      return FROM_COLUMNS[base.name](base.columns);
+    case "pattern":
+      return patternFormat(base.pattern);
+    case "template":
+      return templateFormat(base.template);
+    case "changing":
+      return changingFormat(
+        printBase(base),
+        base.segments.map(({ format }) => formatByName(format)),
+      );
+    case "invalid":
+      throw new FormatError("bad-text", base.problem);
+    default:
+      return unreachable(base);
+  }
+}
+
+/** Returns a fixed format or, for a name with a month, a yearless one. */
+function namedFormat(text: string): Format {
+  const [head = "", month] = text.split(/:(.*)/s);
+  const known = byName.get(text.toLowerCase()) ?? (month === undefined ? undefined : yearlessFormat(head, month));
+  if (known !== undefined) return known;
+  if (SAMPLED_FORMATS.some(({ name }) => name === text.toLowerCase())) {
     throw new FormatError("needs-sample", `The fields of "${text}" depend on the file, and no file is available here`);
   }
   const names = [...FORMATS, ...SAMPLED_FORMATS].map(({ name }) => name);
@@ -134,27 +163,16 @@ function formatOfText(text: string): Format {
   );
 }
 
-/** The formats that may be followed by pairs. */
-export const PAIRED_LOGS: readonly Format[] = [...NGINX_LOGS, ...ACCESS_LOGS, ...OTHER_NGINX_LOGS];
-
-function accessLogByName(name: string): Format {
-  const format = PAIRED_LOGS.find((known) => known.name === name);
-  if (format === undefined)
-    throw new FormatError("bad-text", `pairs(…) must precede a format such as combined, not "${name}"`);
-  return format;
-}
-
 /** Returns a container wrapper or a syslog wrapper such as `syslog:2024-11`. Throws a {@link FormatError}. */
 export const wrapperByName = (name: string): Wrapper =>
-  [...CONTAINER_WRAPPERS, TIMESTAMPS].find((wrapper) => wrapper.name === name) ??
+  CONTAINER_WRAPPERS.find((wrapper) => wrapper.name === name) ??
   prefixWrapper(name) ??
   messageWrapper(formatByName(name));
 
-/** Returns the lines as the format after a prefix of a format string, such as `docker` or `ansi`, sees them. */
-export function linesInside(outer: string, lines: readonly Uint8Array[]): readonly Uint8Array[] {
-  if (isWrapper(outer)) return unwrapLines(wrapperByName(outer), lines);
-  const cleanup = CLEANUPS.filter((name) => name === outer);
-  return lines.map((line) => cleanText(line, cleanup));
+/** Returns the lines as the format after a prefix, such as `docker` or `ansi`, sees them. */
+export function linesInside(prefix: Prefix, lines: readonly Uint8Array[]): readonly Uint8Array[] {
+  if (prefix.kind === "wrapper") return unwrapLines(wrapperByName(printPrefix(prefix)), lines);
+  return prefix.kind === "cleanup" ? lines.map((line) => cleanText(line, [prefix.cleanup])) : lines;
 }
 
 /** Looks up a field by name. */
@@ -168,19 +186,22 @@ export function reachOf(text: string): number {
   return startShapes === undefined ? 0 : RECORD_REACH_BYTES;
 }
 
-/** Formats whose strings have details after the name, such as their columns. */
-const HEADED: ReadonlySet<string> = new Set(["w3c", "zeek", "vpcflow", "ltsv", "plain", "timed"]);
-
 /** Returns a format's name without its file-specific details, such as `json` or `docker:combined`. */
-export function shortName(text: string): string {
-  const [first] = segmentsOf(text);
-  if (first !== undefined && first.format !== text) return shortName(first.format);
-  const wrapped = wrappedText(text);
-  if (wrapped !== undefined && isCustom(wrapped.outer)) return customName(wrapped.outer);
-  if (wrapped !== undefined && !isWrapper(wrapped.outer)) return shortName(wrapped.inner);
-  if (wrapped !== undefined) return `${shortName(wrapped.outer)}:${shortName(wrapped.inner)}`;
-  const { delimiter, kind: record } = recordSpecOf(text) ?? {};
-  if (record !== undefined) return delimiter === "\t" ? "tsv" : record;
-  const [head = ""] = text.split(":", 1);
-  return HEADED.has(head) || YEARLESS_LOGS.some(({ name }) => name === head) ? head : text;
+export function shortName(format: string): string {
+  const { prefixes, base } = parseSpec(format);
+  const names: string[] = [];
+  for (const prefix of prefixes) {
+    if (prefix.kind === "custom") return [...names, prefix.name].join(":");
+    if (prefix.kind === "wrapper") names.push(prefix.name);
+  }
+  return [...names, baseName(base)].join(":");
+}
+
+function baseName(base: BaseSpec): string {
+  if (base.kind === "changing") return shortName(base.segments[0]?.format ?? "");
+  if (base.kind === "records") return base.records.delimiter === "\t" ? "tsv" : base.records.kind;
+  if (base.kind === "yearless" || base.kind === "columns") return base.name;
+  if (base.kind === "plain") return PLAIN.name;
+  // A variant such as `timed:requests` is shown as its format.
+  return base.kind === "named" && byName.has(base.name) ? base.name.replace(/:.*/, "") : printBase(base);
 }

@@ -3,6 +3,7 @@
  * time,uid string` or `vpcflow:version account-id …`.
  */
 
+import type { Detector } from "../model/detector.js";
 import {
   type Conversion,
   type Derivation,
@@ -57,6 +58,7 @@ function headedFormat(
   }
   return {
     ...base,
+    mixing: "none",
     required: [...base.required, ...operations],
     optional: [],
     derivations,
@@ -144,3 +146,7 @@ function flowConversion(name: string): Conversion {
   if (name === "start" || name === "end") return { type: "timestamp", layout: { epoch: 1 } };
   return { type: FLOW_NUMBERS.has(name) || name.startsWith("packets-") ? "i64" : "string" };
 }
+
+export const ZEEK_HEADER: Detector = { priority: "declared", formats: ({ head }) => [zeekFormatString(head)] };
+
+export const FLOW_LOG_HEADER: Detector = { priority: "declared", formats: ({ head }) => [flowFormatString(head)] };

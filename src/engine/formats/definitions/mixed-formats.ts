@@ -7,10 +7,8 @@ import { EXCEPT_TIME, suppliesTime } from "../interpreter/supplied-columns.js";
 import { RULES } from "../lines/record-shapes.js";
 import type { Format, OtherFormats } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";
-import { isPlain } from "./plain.js";
+import { parseSpec, withPrefix } from "../model/spec-syntax.js";
 import { messageWrapper, wrapFormat } from "./wrappers.js";
-
-export const MAX_OTHER_FORMATS = 8;
 
 /** The canonical columns under both of their names. `_offset` does not depend on the format. */
 const CANONICAL = /^(?:_|record )(?:time|level|message|pattern)$/;
@@ -20,22 +18,7 @@ const COMMON = new RegExp(
 );
 
 export const mixedFormatString = (others: readonly string[], main: string): string =>
-  `or(${JSON.stringify(others).replaceAll(")", "\\u0029")}):${main}`;
-
-/** Returns the format strings in `or(…)`. Throws a {@link FormatError} if they are invalid. */
-export function othersIn(outer: string): readonly string[] {
-  try {
-    const texts: unknown = JSON.parse(outer.slice("or(".length, -1));
-    const isValid = Array.isArray(texts) && texts.length <= MAX_OTHER_FORMATS;
-    if (isValid && texts.every((text) => typeof text === "string")) return texts;
-  } catch {
-    // Reported below.
-  }
-  throw new FormatError(
-    "bad-text",
-    `"${outer}" needs up to ${MAX_OTHER_FORMATS} formats, as in or(["json","klog"]):gin`,
-  );
-}
+  withPrefix({ kind: "mixed", others: others.map(parseSpec) }, main);
 
 /** Whether a format is one of the syslog formats, whose messages can be records of any other. */
 export const isSyslog = ({ fields, isGeneral }: Format): boolean =>
@@ -43,9 +26,11 @@ export const isSyslog = ({ fields, isGeneral }: Format): boolean =>
 
 /** Other records are not rows of an access log, because they would count as requests. */
 export function supplyOf(main: Format): OtherFormats["supply"] {
-  if (isPlain(main) || isSyslog(main)) return "details";
+  if (main.isPlain === true || isSyslog(main)) return "details";
   const has = (field: string): boolean => main.fields.some(({ name }) => name === field);
-  const isKeyed = main.required.some(({ kind }) => kind === "logfmt" || (kind === "json" && main.sample === undefined));
+  const isKeyed = main.required.some(
+    ({ kind }) => kind === "logfmt" || (kind === "json" && main.hasFixedKeys !== true),
+  );
   return has("status") && !has("message") && !isKeyed ? "records" : "rows";
 }
 
@@ -60,7 +45,7 @@ export function mixedFormat(name: string, main: Format, others: readonly Format[
   const unfit = [main, ...others].find((format) => !canMix(format));
   if (unfit !== undefined) throw new FormatError("bad-text", `or(…) does not support the format "${unfit.name}"`);
   // Other formats parse the messages of syslog. With `plain` among them, they parse the lines without a header instead.
-  const isInMessages = isSyslog(main) && !others.some(isPlain);
+  const isInMessages = isSyslog(main) && !others.some(({ isPlain }) => isPlain);
   const supply = isSyslog(main) && !isInMessages ? "rows" : supplyOf(main);
   // The lines are joined into records once, for all formats.
   const shapes = supply === "rows" ? others.flatMap((other) => other.startShapes ?? []) : [];
@@ -71,7 +56,7 @@ export function mixedFormat(name: string, main: Format, others: readonly Format[
     ...startShapes,
   }));
   // A syslog header with a year and a zone is at least as reliable as the timestamp in its message.
-  const isHeaderComplete = isSyslog(main) && !/:\d{4}-\d\d$/.test(main.name);
+  const isHeaderComplete = isSyslog(main) && parseSpec(main.name).base.kind !== "yearless";
   const details = isHeaderComplete || (isSyslog(main) && !others.some(suppliesTime)) ? EXCEPT_TIME : CANONICAL;
   return {
     ...main,

@@ -7,26 +7,20 @@ import { timeZoneNamed } from "../../functions/scalar/time-zone.js";
 import { CLEANUPS, type Cleanup } from "../model/cleanup.js";
 import type { Format } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";
+import { parseSpec, splitPrefix, withPrefix } from "../model/spec-syntax.js";
 import { directiveOf } from "./changing-format.js";
 
-const ZONE = /^tz\(([^)]*)\)/;
-
-/** Tests whether the prefix of a format string, without its colon, is a modifier. */
-export const isModifier = (outer: string): boolean => ZONE.test(outer) || CLEANUPS.some((name) => name === outer);
+export const cleanedFormat = (cleanup: Cleanup, inner: Format): Format =>
+  withCleanup(
+    { ...inner, name: withPrefix({ kind: "cleanup", cleanup }, inner.name) },
+    CLEANUPS.filter((one) => one === cleanup || inner.cleanup?.includes(one)),
+  );
 
 /** Throws a {@link FormatError} for an unknown zone. */
-export function modifiedFormat(outer: string, inner: Format): Format {
-  const name = `${outer}:${inner.name}`;
-  const [, zoneName] = ZONE.exec(outer) ?? [];
-  if (zoneName === undefined) {
-    return withCleanup(
-      { ...inner, name },
-      CLEANUPS.filter((one) => one === outer || inner.cleanup?.includes(one)),
-    );
-  }
+export function zonedFormat(zoneName: string, inner: Format): Format {
   const zone = timeZoneNamed(zoneName);
   if (zone === undefined) throw new FormatError("bad-text", `"${zoneName}" is not a known time zone`);
-  return { ...inner, name, zone };
+  return { ...inner, name: withPrefix({ kind: "zone", zone: zoneName }, inner.name), zone };
 }
 
 export const withCleanup = (format: Format, cleanup: readonly Cleanup[]): Format => ({
@@ -39,14 +33,18 @@ export const withCleanup = (format: Format, cleanup: readonly Cleanup[]): Format
 const takesModifiers = (format: string): boolean => directiveOf(format) === undefined;
 
 export const withCleanupPrefixes = (format: string, cleanup: readonly Cleanup[]): string =>
-  cleanup.length > 0 && takesModifiers(format) ? [...cleanup, format].join(":") : format;
+  cleanup.length > 0 && takesModifiers(format)
+    ? cleanup.reduceRight((inner, one) => withPrefix({ kind: "cleanup", cleanup: one }, inner), format)
+    : format;
 
 /** Returns the format string that reads timestamps without a zone in `zone`. */
 export const withZone = (format: string, zone: string | undefined): string =>
-  zone !== undefined && takesModifiers(format) ? `tz(${zone}):${format}` : format;
+  zone !== undefined && takesModifiers(format) ? withPrefix({ kind: "zone", zone }, format) : format;
 
 /** The inverse of {@link withZone}. */
-export function splitZone(text: string): { readonly zone: string | undefined; readonly format: string } {
-  const [prefix, zone] = ZONE.exec(text) ?? [];
-  return { zone, format: prefix === undefined ? text : text.slice(prefix.length + 1) };
+export function splitZone(format: string): { readonly zone: string | undefined; readonly format: string } {
+  const [prefix] = parseSpec(format).prefixes;
+  return prefix?.kind === "zone"
+    ? { zone: prefix.zone, format: splitPrefix(format).inner }
+    : { zone: undefined, format };
 }

@@ -15,6 +15,7 @@ import {
 } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";
 import { latin1Of } from "../model/latin1.js";
+import { withPrefix } from "../model/spec-syntax.js";
 import { REQUEST_PARTS } from "./known/access-log.js";
 
 const KEY = String.raw`[A-Za-z_][\w.-]*`;
@@ -62,7 +63,7 @@ export function withPairs(base: string, lines: readonly Uint8Array[]): string {
   );
   const hasSeconds = lines.filter((line) => AFTER_AGENT.test(latin1Of(line))).length * 2 > lines.length;
   const items = [...(pairs.length === 0 ? [] : [keyList(pairs)]), ...(hasSeconds ? ["#"] : [])];
-  return items.length === 0 ? base : `pairs(${items.join(",")}):${base}`;
+  return items.length === 0 ? base : withPrefix({ kind: "pairs", keys: items.join(",") }, base);
 }
 
 /** Returns the format string for the LTSV lines of a sample, or undefined if it has none. */
@@ -105,8 +106,8 @@ function standardColumn(name: string, from: string): Column {
   return { field, derivations };
 }
 
-/** `outer` is `pairs(…)`. A key that names a field of `base` is ignored, unless that field is hidden. */
-export function pairsFormat(outer: string, base: Format): Format {
+/** `list` is the text in `pairs(…)`. A key that names a field of `base` is ignored, unless that field is hidden. */
+export function pairsFormat(list: string, base: Format): Format {
   const shown = base.fields.filter(({ isHidden }) => isHidden !== true);
   const hasAgent = shown.some(({ name }) => name === "user_agent");
   const fields = new Map(shown.map((field) => [field.name, field]));
@@ -116,7 +117,6 @@ export function pairsFormat(outer: string, base: Format): Format {
     fields.set(column.field.name, column.field);
     derivations.push(...column.derivations);
   };
-  const list = outer.slice("pairs(".length, -1);
   const keys = list.replace(/(?:^|,)#$/, "");
   for (const { key, field } of list === "#" ? [] : keysOf(keys)) {
     const [token, value] = [`${key} token`, `${key} value`];
@@ -138,7 +138,7 @@ export function pairsFormat(outer: string, base: Format): Format {
   );
   return {
     ...base,
-    name: `${outer}:${base.name}`,
+    name: withPrefix({ kind: "pairs", keys: list }, base.name),
     optional: [...(hasAgent ? base.optional : []), { kind: "rest", field: TAIL }],
     derivations: [...base.derivations, ...derivations],
     fields: [...fields.values(), ...hidden],
@@ -176,6 +176,7 @@ export function ltsvFormat(list: string): Format {
   return {
     name: `ltsv:${list}`,
     description: "labeled tab-separated values",
+    mixing: "main",
     required: [{ kind: "match", pattern: `(${KEY}:.*)`, field: TAIL }],
     optional: [],
     derivations,

@@ -18,7 +18,7 @@ import {
 import { FormatError } from "../model/format-error.js";
 import { REQUEST_PARTS } from "./known/access-log.js";
 
-export const PATTERN_PREFIX = "re:";
+const PATTERN_PREFIX = "re:";
 
 const TYPES: ReadonlyMap<string, ValueType> = new Map(
   (["string", "i64", "f64", "bool", "timestamp"] as const).map((type) => [type, type]),

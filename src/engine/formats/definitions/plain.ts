@@ -1,8 +1,11 @@
 /** The fallback for files in no known format: one row per line, or per line and its stack trace. */
 
+import { hasLevel } from "../interpreter/find-level.js";
 import { COMMON_FIELDS, type Derivation, type Format, fieldNamed, type TimeLayout } from "../model/format.js";
-import { FormatError } from "../model/format-error.js";
+import type { PlainSpec } from "../model/format-spec.js";
+import { latin1Of } from "../model/latin1.js";
 import { STATUS_IN_MESSAGE, WHOLE_MESSAGE } from "../model/pick.js";
+import { printBase } from "../model/spec-syntax.js";
 
 export const PLAIN: Format = {
   name: "plain",
@@ -11,33 +14,20 @@ export const PLAIN: Format = {
   optional: [],
   derivations: [],
   fields: COMMON_FIELDS,
+  priority: "none",
+  isPlain: true,
+  matchesProse: true,
 };
 
-/** Whether a format is `plain`, with or without a time and a level, and has no wrapper. */
-export const isPlain = ({ description }: Format): boolean => description === PLAIN.description;
-
-/** Where the lines of a plain file have a time and a level. */
-export interface PlainSpec {
-  /** A named layout such as `iso`, or a strftime pattern. */
-  readonly time?: string;
-  /** The time starts within this many bytes. */
-  readonly reach?: number;
-  /** For a pattern without a year: the latest possible month, such as `2024-11`. */
-  readonly month?: string;
-  /** See `LevelSearch` in message-derivations.ts. */
-  readonly level?: "marked" | "bare";
-  /** The lines have a time of day that cannot be `_time`, so their header stays in `_message`. */
-  readonly keepsHeader?: boolean;
-  /** Some lines have a request line and a status, which then determines `_level`. */
-  readonly hasRequests?: boolean | "rails";
-  /** Lines without the time do not parse. It lets a file have several layouts; see mixed-formats.ts. */
-  readonly needsTime?: boolean;
-  /** See {@link Format.startShapes}. */
-  readonly begins?: readonly string[];
-}
-
 /** As in `GET / HTTP/1.1" 200`, `GET /cart 200 12 ms`, `GET /cart (12 ms) 200` and `Completed /cart 200 OK`. */
-export const STATUS_AFTER_REQUEST = String.raw`(?: HTTP/[\d.]+"?|(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS|Completed) /[^ \n]*(?: \(\d+ ms\))?) ([1-5]\d\d)(?:[^\d.]|$)`;
+const STATUS_AFTER_REQUEST = String.raw`(?: HTTP/[\d.]+"?|(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS|Completed) /[^ \n]*(?: \(\d+ ms\))?) ([1-5]\d\d)(?:[^\d.]|$)`;
+export const HAS_STATUS = new RegExp(STATUS_AFTER_REQUEST);
+
+/** Whether the start of a line has the status of a request, but no level. */
+export function hasBareRequest(line: Uint8Array): boolean {
+  const start = latin1Of(line.subarray(0, 240));
+  return HAS_STATUS.test(start) && !hasLevel(start, false);
+}
 
 export const FIND_STATUS: Extract<Derivation, { kind: "match" }> = {
   kind: "match",
@@ -50,12 +40,19 @@ export const FIND_STATUS: Extract<Derivation, { kind: "match" }> = {
 export const STATUS_OF_RAILS = String.raw`Completed ([1-5]\d\d) [A-Za-z ]*in [\d.]+ms`;
 
 /** As in `method=GET path=/ status=200`. As an alternative in {@link FIND_STATUS}, it would double the time to compile that pattern. */
-export const STATUS_IN_PAIRS = String.raw`method=[A-Z]+ (?:.* )?status=([1-5]\d\d)(?:[^\d.]|$)`;
+const STATUS_IN_PAIRS = String.raw`method=[A-Z]+ (?:.* )?status=([1-5]\d\d)(?:[^\d.]|$)`;
+const HAS_STATUS_IN_PAIRS = new RegExp(STATUS_IN_PAIRS);
 
 /** For the messages of a syslog file that has such requests. A message without a level gets that of its status. */
 export const REQUEST_MESSAGES: Format = {
   ...PLAIN,
   name: "requests",
+  isPlain: false,
+  priority: "syslog-details",
+  // A line that starts with `<` has a severity.
+  isCandidate: ({ sampled }) =>
+    sampled.some((line) => HAS_STATUS_IN_PAIRS.test(latin1Of(line.subarray(0, 512)))) &&
+    sampled.every((line) => line[0] !== 0x3c),
   description: "messages that may have a request and its status",
   optional: [{ kind: "rest", field: "message" }],
   derivations: [
@@ -66,43 +63,26 @@ export const REQUEST_MESSAGES: Format = {
   fields: [fieldNamed("level"), fieldNamed("message"), ...COMMON_FIELDS],
 };
 
-export const PLAIN_PREFIX = "plain:";
 const NAMED_LAYOUTS = ["iso", "clf", "clf-local", "ctime", "any"] as const;
 
-export const plainFormatString = (spec: PlainSpec): string =>
-  Object.keys(spec).length === 0 ? PLAIN.name : `${PLAIN_PREFIX}${JSON.stringify(spec)}`;
+export const plainFormatString = (options: PlainSpec): string =>
+  Object.keys(options).length === 0 ? PLAIN.name : printBase({ kind: "plain", options });
 
 export function layoutOf(time: string, month = "0000-01"): TimeLayout {
   const [year = 0, monthOfYear = 1] = month.split("-").map(Number);
   return NAMED_LAYOUTS.find((name) => name === time) ?? { strptime: time, lastMonth: year * 12 + monthOfYear - 1 };
 }
 
-const isShape = (shape: unknown): boolean => typeof shape === "string" && /^[ -~]{1,16}$/.test(shape);
-
-/** Throws a {@link FormatError} for an invalid string. */
-function specOf(text: string): PlainSpec {
-  try {
-    const { time = "iso", reach = 0, month = "", ...spec } = JSON.parse(text.slice(PLAIN_PREFIX.length));
-    const isValid =
-      /^[ -~]+$/.test(time) && typeof time === "string" && /^\d{1,3}$/.test(reach) && typeof month === "string";
-    if (isValid && (spec.begins ?? []).every(isShape))
-      return { ...spec, ...(reach > 0 && { time, reach }), ...(month !== "" && { month }) };
-  } catch {
-    // Reported below.
-  }
-  throw new FormatError("bad-text", `"${text}" is not a valid format string; pass --format plain`);
-}
-
-/** The fields are hidden from `SELECT *`. Throws a {@link FormatError} for an invalid string. */
-export function plainFormat(text: string): Format {
-  const { time, reach = 0, month, level, keepsHeader, hasRequests, needsTime, begins } = specOf(text);
+/** The fields are hidden from `SELECT *`. */
+export function plainFormat(options: PlainSpec): Format {
+  const { time = "iso", reach = 0, month, level, keepsHeader, hasRequests, needsTime, begins } = options;
   const isRequired = needsTime === true;
   const derivations: (Derivation & { readonly field: string })[] = [];
-  if (time !== undefined) {
+  if (reach > 0) {
     derivations.push({
       kind: "time-within",
       from: "message",
-      layout: layoutOf(time, month),
+      layout: layoutOf(time, month || undefined),
       reach,
       field: "time",
       isRequired,
@@ -122,7 +102,7 @@ export function plainFormat(text: string): Format {
   if (hasRequests === "rails") derivations.push({ ...FIND_STATUS, pattern: `.*?${STATUS_OF_RAILS}` });
   return {
     ...PLAIN,
-    name: text,
+    name: printBase({ kind: "plain", options }),
     ...(begins && { startShapes: begins }),
     [isRequired ? "required" : "optional"]: [{ kind: "rest", field: "message" }],
     derivations,

@@ -4,6 +4,8 @@
  * that start with `#` are ignored, but an unexpected `#Fields:` line fails the scan.
  */
 
+import { SAMPLED_LINES, withoutComments } from "../lines/sample-lines.js";
+import type { Detector } from "../model/detector.js";
 import type { FieldSpec, RecordField } from "../model/format.js";
 import {
   type Conversion,
@@ -48,7 +50,7 @@ const IIS_ROW =
   /^[\d-]{10} [\d:]{8} \S+ [A-Z_]+ \S+ \S+ \d+ \S+ [\da-f.:%]+ \S+ (-|\S*:\S*)? ?[1-5]\d\d \d+ \d+ \d+\s*$/;
 
 /** Returns the format string for an excerpt of an IIS log that has the default fields, but no `#Fields:` line. */
-export function iisFormatString(lines: readonly Uint8Array[]): string | undefined {
+function iisFormatString(lines: readonly Uint8Array[]): string | undefined {
   const rowOf = (line: Uint8Array): RegExpExecArray | null => IIS_ROW.exec(Buffer.from(line).toString("latin1"));
   const first = lines[0] && rowOf(lines[0]);
   if (!first || !lines.every(rowOf)) return undefined;
@@ -98,6 +100,7 @@ export function w3cFormat(list: string): Format {
   return {
     name: `w3c:${list}`,
     description: "W3C extended log format (IIS)",
+    mixing: "none",
     required: [
       { kind: "same-directive", prefix: W3C_DIRECTIVE, whole: columns.join(" ") },
       { kind: "not", text: "#" },
@@ -215,4 +218,9 @@ const CONVERSIONS: Readonly<Record<string, Exclude<Conversion, { readonly type: 
   i64: { type: "i64" },
   f64: { type: "f64", wholeDivisor: 1000 },
   timestamp: { type: "timestamp", layout: "any" },
+};
+
+export const IIS_EXCERPT: Detector = {
+  priority: "declared",
+  formats: ({ head }) => [iisFormatString(withoutComments(head.slice(0, SAMPLED_LINES)))],
 };

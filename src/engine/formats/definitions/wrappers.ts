@@ -8,82 +8,15 @@ import {
   COMMON_FIELDS,
   type Derivation,
   type FieldOperation,
-  type FieldSpec,
   type Format,
   fieldNamed,
   keepEmpty,
   namesIn,
   type RecordJoin,
 } from "../model/format.js";
-import { FormatError } from "../model/format-error.js";
 import { synonymsOf } from "../model/synonyms.js";
-import { isCustom } from "./custom-formats.js";
-import { isModifier, withCleanup } from "./modifiers.js";
-import { isPlain } from "./plain.js";
-
-export interface Wrapper {
-  /** The prefix in a format string, such as `docker` in `docker:combined`. */
-  readonly name: string;
-  readonly description: string;
-  /** Consumes the wrapper, ending with an `enter` into the inner text. */
-  readonly operations: readonly FieldOperation[];
-  readonly derivations: readonly Derivation[];
-  /** Fields that identify a line's stream. See `RecordJoin`. */
-  readonly streams: readonly string[];
-  readonly part?: RecordJoin["part"];
-  /** The wrapper's own fields. An inner field with the same name or a synonym shadows one. */
-  readonly fields: readonly FieldSpec[];
-  readonly rejections?: Readonly<Record<string, RegExp>>;
-  /** A pattern that detection tests against the first lines of a file. */
-  readonly looksLike?: RegExp;
-}
-
-/** Wrappers can nest, for example when Docker logs to syslog. */
-export const MAX_WRAPPERS = 4;
-const MAX_MODIFIERS = 6;
-
-/** Tests whether a prefix of a format string stands for text around each line. The others only change the inner format. */
-export const isWrapper = (outer: string): boolean =>
-  !isCustom(outer) && !isModifier(outer) && !/^(?:pairs|or)\(/.test(outer);
-
-const WRAPPED =
-  /^(own:[a-z][a-z0-9_-]*(?:\?[^:]*)?|ansi|windows-1252|(?:tz|pairs|prefix|or)\([^)]*\)|journal-full|docker|cri|compose|kubectl|stern|timestamps|syslog-iso|syslog5424|syslog:\d{4}-\d\d|syslog(?!:\d)):(.*)$/is;
-
-/** A format string, split at its outermost wrapper. */
-export interface WrappedText {
-  /** For example, `docker` or `syslog:2024-11`. Plain `syslog` means that the file has not been sampled yet. */
-  readonly outer: string;
-  readonly inner: string;
-}
-
-/** Returns undefined if the string has no wrapper. `syslog:2024-11` alone is the syslog format. */
-export function wrappedText(text: string): WrappedText | undefined {
-  const [, outer, inner] = WRAPPED.exec(text) ?? [];
-  return outer === undefined || inner === undefined
-    ? undefined
-    : { outer: isCustom(outer) || outer.endsWith(")") ? outer : outer.toLowerCase(), inner };
-}
-
-/** Splits a format string into all its wrappers and the innermost format. */
-export function withoutWrappers(text: string): { readonly wrappers: string; readonly inner: string } {
-  let inner = text;
-  for (let next = wrappedText(inner); next !== undefined; next = wrappedText(inner)) inner = next.inner;
-  return { wrappers: text.slice(0, text.length - inner.length), inner };
-}
-
-/** Throws a {@link FormatError} if there are too many wrappers. */
-export function requireFewWrappers(text: string): void {
-  let inner: string | undefined = text;
-  let wrappers = 0;
-  for (let count = 0; inner !== undefined; count += 1) {
-    if (count > MAX_WRAPPERS + MAX_MODIFIERS || wrappers > MAX_WRAPPERS) {
-      throw new FormatError("bad-text", `A format can have at most ${MAX_WRAPPERS} wrappers`);
-    }
-    const wrapped = wrappedText(inner);
-    if (wrapped !== undefined && isWrapper(wrapped.outer)) wrappers += 1;
-    inner = wrapped?.inner;
-  }
-}
+import type { Wrapper } from "../model/wrapper.js";
+import { withCleanup } from "./modifiers.js";
 
 /** Plain text inside a wrapper becomes `message`, since `_raw` includes the wrapper. */
 const withMessage = (plain: Format): Format => ({
@@ -94,7 +27,7 @@ const withMessage = (plain: Format): Format => ({
 
 /** Wraps a format. The inner format's field names take precedence. */
 export function wrapFormat(wrapper: Wrapper, wrapped: Format): Format {
-  const inner = isPlain(wrapped) ? withMessage(wrapped) : wrapped;
+  const inner = wrapped.isPlain === true ? withMessage(wrapped) : wrapped;
   const { others } = inner;
   const taken = namesIn(inner);
   const isTaken = (name: string): boolean => taken.has(name) || synonymsOf(name).some((other) => taken.has(other));
@@ -117,6 +50,9 @@ export function wrapFormat(wrapper: Wrapper, wrapped: Format): Format {
     derivations: [...wrapper.derivations.map((derivation) => renameFields(derivation, renamed)), ...inner.derivations],
     fields: [...fields, ...wrapper.fields.filter(({ name }) => !isTaken(name)), ...COMMON_FIELDS],
     rejections: { ...inner.rejections, ...Object.fromEntries(rejections) },
+    ...(wrapper.matchesProse === true && { matchesProse: true }),
+    ...(wrapper.guess && { priority: "guessed", ...(inner.looseAfterPrefix && { loose: inner.looseAfterPrefix }) }),
+    ...(inner.hasZone === true && { hasZone: true }),
     ...(inner.zone && { zone: inner.zone }),
     ...(others && { others: { ...others, formats: others.formats.map((other) => wrapFormat(wrapper, other)) } }),
   };
@@ -178,6 +114,9 @@ export function messageWrapper(format: Format): Wrapper {
     ],
     derivations: format.derivations,
     streams: ["host", "app", "pid"],
+    needsInnerFormat: true,
+    matchesProse: true,
+    isShared: true,
     fields: format.fields.filter((field) => !COMMON_FIELDS.includes(field)),
     ...(format.rejections === undefined ? {} : { rejections: format.rejections }),
   };

@@ -1,30 +1,27 @@
 /** Detection of user-defined formats. They are preferred, because their author knows the files. */
 
-import { customSources, isCustom } from "../definitions/custom-formats.js";
-import { formatByName, linesInside, shortName } from "../definitions/formats.js";
+import { formatByName, linesInside } from "../definitions/formats.js";
 import { splitZone, withZone } from "../definitions/modifiers.js";
-import { wrappedText } from "../definitions/wrappers.js";
 import { runFieldProgram } from "../interpreter/field-program.js";
+import { SAMPLED_LINES } from "../lines/sample-lines.js";
 import { FormatError } from "../model/format-error.js";
+import { parseSpec, printBase, splitPrefix, withPrefix } from "../model/spec-syntax.js";
 
-const DETECT = "detect:";
-const SAMPLED_LINES = 100;
 /** A built-in format must parse this many times as many lines to win. */
 const CUSTOM_LEAD = 1.5;
 
 /** Encodes a request to detect among the built-in formats and these. It is passed like `--format`. */
-export const detectionRequest = (own: readonly string[]): string => `${DETECT}${JSON.stringify(own)}`;
+export const detectionRequest = (own: readonly string[]): string => printBase({ kind: "detect", custom: own });
 
 /** Decodes {@link detectionRequest}. Returns undefined for any other string. */
-export function detectionAmong(text: string | undefined): readonly string[] | undefined {
-  if (text?.startsWith(DETECT) !== true) return undefined;
-  const parsed: unknown = JSON.parse(text.slice(DETECT.length));
-  return Array.isArray(parsed) ? parsed.map(String) : [];
+export function detectionAmong(requested: string): readonly string[] | undefined {
+  const { prefixes, base } = parseSpec(requested);
+  return prefixes.length === 0 && base.kind === "detect" ? base.custom : undefined;
 }
 
 /** Whether a value of `--format` leaves the choice to detection. */
 export const isDetected = (text: string | undefined): boolean =>
-  text === undefined || splitZone(text).format.startsWith(DETECT);
+  text === undefined || detectionAmong(splitZone(text).format) !== undefined;
 
 /** Adds a zone for timestamps that have none to a value of `--format`, unless that already has one. */
 export function requestInZone(requested: string | undefined, zone: string | undefined): string | undefined {
@@ -58,19 +55,13 @@ export function preferCustom(
     const parsed = resolved === undefined ? 0 : sampled.filter((line) => isRow(resolved, line)).length;
     if (resolved !== undefined && (best === "" ? parsed >= limit : parsed > limit)) [best, limit] = [resolved, parsed];
   }
-  if (best !== "" && (shortName(found.format) === "plain" || limit * CUSTOM_LEAD >= found.parsed)) {
+  if (best !== "" && (formatByName(found.format).isPlain === true || limit * CUSTOM_LEAD >= found.parsed)) {
     return { format: best, reason: () => `reads ${limit} of the first ${sampled.length} lines` };
   }
-  const wrapped = wrappedText(found.format);
-  if (wrapped === undefined || isCustom(wrapped.outer) || wrapped.outer.startsWith("pairs(")) return found;
-  const within = linesInside(wrapped.outer, lines);
-  const inner = preferCustom(
-    own,
-    within,
-    { format: wrapped.inner, parsed: found.parsed, reason: found.reason },
-    resolve,
-  );
-  return { format: `${wrapped.outer}:${inner.format}`, reason: inner.reason };
+  const { prefix, inner } = splitPrefix(found.format);
+  if (prefix === undefined || prefix.kind === "custom" || prefix.kind === "pairs") return found;
+  const { format, reason } = preferCustom(own, linesInside(prefix, lines), { ...found, format: inner }, resolve);
+  return { format: withPrefix(prefix, format), reason };
 }
 
 const isRow = (format: string, line: Uint8Array): boolean => runFieldProgram(formatByName(format), line) !== undefined;
@@ -79,9 +70,9 @@ const isRow = (format: string, line: Uint8Array): boolean => runFieldProgram(for
 function resolvedCustom(text: string, lines: readonly Uint8Array[], resolve: Resolve): string | undefined {
   try {
     const resolved = resolve(text, lines);
-    const { outer = "", inner = "" } = wrappedText(resolved) ?? {};
+    const { prefix, inner } = splitPrefix(resolved);
     const names = new Set(formatByName(inner).fields.map(({ name }) => name));
-    return customSources(outer).every(({ from }) => names.has(from)) ? resolved : undefined;
+    return prefix?.kind === "custom" && prefix.sources.every(({ from }) => names.has(from)) ? resolved : undefined;
   } catch (error) {
     if (error instanceof FormatError) return undefined;
     throw error;

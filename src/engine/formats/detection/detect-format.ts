@@ -1,35 +1,29 @@
 /** Detects a file's format from lines at its start, in its middle and at its end. */
 
 import { withChanges } from "../definitions/changing-format.js";
-import { formatByName, linesInside, SAMPLED_FORMATS } from "../definitions/formats.js";
-import { flowFormatString, zeekFormatString } from "../definitions/headed-logs.js";
-import { COMBINED, validLines } from "../definitions/known/access-log.js";
-import { CONTAINER_WRAPPERS, TIMESTAMPS } from "../definitions/known/container-logs.js";
-import { syslogFormatString, yearlessFormatString } from "../definitions/known/yearless-logs.js";
+import { formatByName, linesInside } from "../definitions/formats.js";
+import { CONTAINER_WRAPPERS } from "../definitions/known/container-logs.js";
+import { isYearlessLog, monthOf, yearlessFormatString } from "../definitions/known/yearless-logs.js";
 import { splitZone, withCleanupPrefixes, withZone } from "../definitions/modifiers.js";
-import { ltsvFormatString } from "../definitions/pairs.js";
-import { PLAIN } from "../definitions/plain.js";
-import { recordFormatString } from "../definitions/record-formats.js";
-import { w3cFormatString } from "../definitions/w3c.js";
-import { wrappedText } from "../definitions/wrappers.js";
-import { csvDelimiter } from "../inference/csv-head.js";
+import { plainFormatString } from "../definitions/plain.js";
+import { commonFormatOf } from "../inference/common-formats.js";
 import { withYearOfSample } from "../inference/file-times.js";
-import { inferCsv } from "../inference/infer-csv.js";
-import { inferJson, inferJsonLines, inferLogfmt } from "../inference/infer-records.js";
+import { COMPLETIONS } from "../inference/inferred-formats.js";
 import { unparsedZone } from "../inference/written-times.js";
 import {
   type FormatSample,
   linesOf,
   partsOf,
   SAMPLED_LINES,
-  type SampleLines,
   sampleLines,
   startOf,
   withoutComments,
 } from "../lines/sample-lines.js";
 import { type Cleanup, cleanupOf } from "../model/cleanup.js";
 import { FormatError } from "../model/format-error.js";
-import { latin1Of } from "../model/latin1.js";
+import type { Prefix } from "../model/format-spec.js";
+import { parseSpec, splitPrefix, withPrefix } from "../model/spec-syntax.js";
+import type { SampleLines } from "../model/traits.js";
 import { detectionAmong, preferCustom } from "./detect-custom.js";
 import { detectLines } from "./detect-lines.js";
 import { withOtherFormats } from "./detect-others.js";
@@ -76,31 +70,6 @@ function neededCleanup(format: string, sample: FormatSample, cleanup: readonly C
   return isData ? others : cleanup;
 }
 
-/** Markers of Docker and Caddy logs, of PHP's dates and of CRLF line endings, which need full detection. */
-const UNUSUAL_JSON = ['"stream":', '"uri"', '"timezone_type"', "\r"];
-
-/** Recognizes the two most common formats without splitting lines, which matters for thousands of small files. */
-function commonFormatOf(sample: FormatSample): string | undefined {
-  const parts = partsOf(sample);
-  const [head = sample.bytes, ...later] = parts;
-  if (cleanupOf(parts).length > 0) return undefined;
-  if (head[0] !== OPEN_BRACE) {
-    const lineAt = (offset: number): Uint8Array => head.subarray(head.lastIndexOf(NEWLINE, offset) + 1);
-    const others = sample.isWhole === true ? [lineAt(head.length >> 1), lineAt(-2)] : [];
-    const isCombined =
-      validLines(head, SAMPLED_LINES) !== undefined && others.every((text) => validLines(text, 1) !== undefined);
-    return isCombined && others.length > 0 ? COMBINED.name : undefined;
-  }
-  const text = latin1Of(head);
-  if (UNUSUAL_JSON.some((unusual) => text.includes(unusual)) || later.some((part) => part[0] !== OPEN_BRACE))
-    return undefined;
-  const spec = inferJsonLines(text.replace(/\n$/, "").split("\n"));
-  return spec && recordFormatString(spec);
-}
-
-const OPEN_BRACE = 0x7b;
-const NEWLINE = 0x0a;
-
 /**
  * Resolves a value of `--format` for a file, filling in fields that only the sample can supply. Without one, detects the
  * format. Throws a {@link FormatError} if the format is unknown or does not fit the file.
@@ -122,17 +91,23 @@ function detectAmong(custom: readonly string[], sample: FormatSample): Pick<Dete
   const detected = detectFormat(sample);
   if (custom.length === 0) return detected;
   const resolve = (text: string, lines: readonly Uint8Array[]): string =>
-    resolveOfLines(text, lines, sample.referenceMs);
+    completeFormat(text, lines, sample.referenceMs);
   return preferCustom(custom, sampleLines(sample), detected, resolve);
 }
 
-/** Formats that are read byte for byte: `plain`, one that has its own cleanup, and a pattern that matches color codes. */
-const VERBATIM = /^(?:plain$|ansi:|windows-1252:)|\\(?:x1b|x\{1b\}|033|u001b)/i;
+const COLOR_CODE = /\\(?:x1b|x\{1b\}|033|u001b)/i;
+
+/** Whether a format is read byte for byte: bare `plain`, one that has its own cleanup, and a pattern that matches color codes. */
+const isVerbatim = (format: string): boolean =>
+  format.toLowerCase() === plainFormatString({}) ||
+  parseSpec(format).prefixes[0]?.kind === "cleanup" ||
+  COLOR_CODE.test(format) ||
+  format.includes("\x1b");
 
 function givenFormat(requested: string, sample: FormatSample): Pick<DetectedFormat, "format" | "reason"> {
-  const cleanup = VERBATIM.test(requested) || requested.includes("\x1b") ? [] : cleanupOf(partsOf(sample));
+  const cleanup = isVerbatim(requested) ? [] : cleanupOf(partsOf(sample));
   const { head } = linesOf(sample, cleanup);
-  const format = withChanges(resolveOfLines(requested, head, sample.referenceMs), sampleLines(sample));
+  const format = withChanges(completeFormat(requested, head, sample.referenceMs), sampleLines(sample));
   const dated = format === requested ? format : withYearOfSample(format, sample);
   return { format: withCleanupPrefixes(dated, neededCleanup(format, sample, cleanup)), reason: () => "as asked" };
 }
@@ -143,32 +118,27 @@ const startOnly = (head: readonly Uint8Array[], referenceMs: number): SampleLine
   referenceMs,
 });
 
-function resolveOfLines(requested: string, lines: readonly Uint8Array[], referenceMs: number): string {
+/** Fills in the parts of a format string that depend on the first lines of a file. */
+function completeFormat(requested: string, lines: readonly Uint8Array[], referenceMs: number): string {
+  const { prefix, inner } = splitPrefix(requested);
+  if (prefix !== undefined) {
+    const needsMonth = prefix.kind === "wrapper" && prefix.month === undefined && isYearlessLog(prefix.name);
+    const outer = needsMonth ? { ...prefix, month: monthOf(referenceMs) } : prefix;
+    return formatByName(withPrefix(outer, completeFormat(inner, linesInside(outer, lines), referenceMs))).name;
+  }
   const name = requested.toLowerCase();
-  const wrapped = wrappedText(requested);
-  if (wrapped !== undefined) {
-    const outer = wrapped.outer === "syslog" ? syslogFormatString(referenceMs) : wrapped.outer;
-    return formatByName(`${outer}:${resolveOfLines(wrapped.inner, linesInside(outer, lines), referenceMs)}`).name;
+  if (CONTAINER_WRAPPERS.some((wrapper) => wrapper.name === name)) {
+    const wrapper: Prefix = { kind: "wrapper", name };
+    const { format } = detectLines(startOnly(linesInside(wrapper, lines), referenceMs), 1);
+    return formatByName(withPrefix(wrapper, format)).name;
   }
-  if ([...CONTAINER_WRAPPERS, TIMESTAMPS].some((wrapper) => wrapper.name === name)) {
-    return formatByName(`${name}:${detectLines(startOnly(linesInside(name, lines), referenceMs), 1).format}`).name;
-  }
-  if (!SAMPLED_FORMATS.some((format) => format.name === name)) return formatByName(requested).name;
-  const text = yearlessFormatString(name, referenceMs) ?? sampledText(name, lines);
-  if (text !== undefined) return text;
-  if (lines.length === 0) return PLAIN.name;
+  if (isYearlessLog(name)) return yearlessFormatString(name, referenceMs);
+  const complete = COMPLETIONS.get(name);
+  if (complete === undefined) return formatByName(requested).name;
+  const format = complete(lines) ?? (lines.length === 0 ? plainFormatString({}) : undefined);
+  if (format !== undefined) return format;
   throw new FormatError(
     "needs-sample",
     `Cannot infer the fields of ${name} from the start of the file; try logmr detect`,
   );
-}
-
-function sampledText(name: string, head: readonly Uint8Array[]): string | undefined {
-  if (name === "w3c") return w3cFormatString(head);
-  if (name === "zeek") return zeekFormatString(head);
-  if (name === "vpcflow") return flowFormatString(head);
-  if (name === "ltsv") return ltsvFormatString(head);
-  const infer = name === "json" ? inferJson : name === "logfmt" ? inferLogfmt : undefined;
-  const spec = infer ? infer(head) : inferCsv(head, name === "tsv" ? "\t" : csvDelimiter(head), true);
-  return spec && recordFormatString(spec);
 }

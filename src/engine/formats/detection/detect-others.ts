@@ -1,85 +1,84 @@
 /** Finds the formats of the sampled lines that a file's main format does not account for. See mixed-formats.ts. */
 
 import { canonicalValue, RECORD_TIME } from "../canonical/canonical-fields.js";
-import { formatByName, linesInside, shortName } from "../definitions/formats.js";
-import { ANY_TIMED, RAILS_REQUEST, TIMED_WITH_ZONE, ZONED_START } from "../definitions/known/system-logs.js";
-import { canMix, isSyslog, MAX_OTHER_FORMATS, mixedFormatString, supplyOf } from "../definitions/mixed-formats.js";
-import { isPlain, plainFormatString, REQUEST_MESSAGES, STATUS_IN_PAIRS } from "../definitions/plain.js";
-import { isWrapper, wrappedText } from "../definitions/wrappers.js";
+import { formatByName, wrapperByName } from "../definitions/formats.js";
+import { canMix, isSyslog, mixedFormatString, supplyOf } from "../definitions/mixed-formats.js";
+import { plainFormatString } from "../definitions/plain.js";
+import { messageWrapper, unwrapLines } from "../definitions/wrappers.js";
 import { startsWithBanner, strayShapes, timedShapes, tracesAsRecords } from "../inference/choose-shapes.js";
-import { CLOCK, inferLevel, inferTimed } from "../inference/infer-plain.js";
+import { inferLevel, inferTimed } from "../inference/infer-plain.js";
 import { readLine, runFieldProgram } from "../interpreter/field-program.js";
-import { isLabeled, startOf } from "../lines/line-roles.js";
+import { CLOCK, classifyLine } from "../lines/classify-line.js";
 import { hasShape, startsRecord } from "../lines/record-shapes.js";
-import { isIndented, type SampleLines, withoutComments } from "../lines/sample-lines.js";
+import { isIndented, withoutComments } from "../lines/sample-lines.js";
 import type { Format, OtherFormats } from "../model/format.js";
+import { MAX_OTHER_FORMATS } from "../model/format-spec.js";
 import { latin1Of } from "../model/latin1.js";
-import { lineFormats } from "./detect-lines.js";
+import { printPrefix, splitPrefix, withPrefix } from "../model/spec-syntax.js";
+import { type SampleLines, SCORED_PRIORITIES } from "../model/traits.js";
+import type { Wrapper } from "../model/wrapper.js";
 import { rankOf, recordsAmong } from "./format-fit.js";
+import { proposals } from "./proposals.js";
 
 type Lines = readonly Uint8Array[];
 type Supply = OtherFormats["supply"];
 
 /** Returns the format string with `or(…)` inside its wrappers, if the sample has records of other formats. */
-export function withOtherFormats(text: string, { sampled, referenceMs }: SampleLines, isInSyslog = false): string {
-  const wrapped = wrappedText(text);
-  if (wrapped !== undefined && isWrapper(wrapped.outer)) {
-    const { outer, inner } = wrapped;
-    const lines = withoutComments(linesInside(outer, sampled));
-    const mixed = withOtherFormats(inner, sampleOf(lines, referenceMs), /^(?:syslog|journal)/.test(outer));
-    const isShared = mixed === inner && outer === "compose" && hasOtherService(text, formatByName(inner), sampled);
-    return `${outer}:${isShared ? mixedFormatString([plainFormatString({ level: "marked" })], inner) : mixed}`;
+export function withOtherFormats(format: string, { sampled, referenceMs }: SampleLines, isShared = false): string {
+  const { prefix, inner } = splitPrefix(format);
+  if (prefix?.kind === "wrapper") {
+    const wrapper = wrapperByName(printPrefix(prefix));
+    const lines = withoutComments(unwrapLines(wrapper, sampled));
+    const mixed = withOtherFormats(inner, sampleOf(lines, referenceMs), wrapper.isShared);
+    const hasOther = mixed === inner && hasOtherProgram(wrapper, format, formatByName(inner), sampled);
+    return withPrefix(prefix, hasOther ? mixedFormatString([plainFormatString({ level: "marked" })], inner) : mixed);
   }
-  const main = formatByName(text);
-  if (!canMix(main) || /^(?:w3c|zeek|vpcflow)$/.test(shortName(text))) return text;
-  const mixed = mixedWith(text, supplyOf(main), sampleOf(sampled, referenceMs), isInSyslog);
+  const main = formatByName(format);
+  if (!canMix(main) || main.mixing === "none") return format;
+  const sample = sampleOf(sampled, referenceMs);
+  const mixed = mixedWith(format, supplyOf(main), sample, isShared);
   // If syslog messages contain no records, the lines without a syslog header can be rows, as in an application log.
-  if (mixed !== text || !isSyslog(main)) return mixed;
-  const withRows = mixedWith(text, "rows", sampleOf(sampled, referenceMs), isInSyslog);
-  return withRows === text && hasBareRequests(sampled) ? mixedFormatString([REQUEST_MESSAGES.name], text) : withRows;
+  if (mixed !== format || !isSyslog(main)) return mixed;
+  const withRows = mixedWith(format, "rows", sample, isShared);
+  const details = withRows === format ? [...proposals(["syslog-details"], sample)] : [];
+  return details.length > 0 ? mixedFormatString(details, format) : withRows;
 }
 
-/** Whether Compose shows a service without any record of the application log `inner`. Its lines are not damaged records. */
-function hasOtherService(text: string, inner: Format, lines: Lines): boolean {
-  if (!canMix(inner) || supplyOf(inner) !== "rows") return false;
-  const serviceOf = (line: Uint8Array): string | undefined => /^([\w.@-]+) +\| .*\S/.exec(startOf(line))?.[1];
-  const services = new Set(lines.flatMap((line) => serviceOf(line) ?? []));
-  const hasRecord = (service: string): boolean =>
-    lines.some((line) => serviceOf(line) === service && readLine(formatByName(text), line) !== "unparsed");
-  return services.size > 1 && ![...services].every(hasRecord);
+/** Whether a wrapper names a program without any record of the application log `inner`. Its lines are not damaged records. */
+function hasOtherProgram({ program }: Wrapper, format: string, inner: Format, lines: Lines): boolean {
+  if (program === undefined || !canMix(inner) || supplyOf(inner) !== "rows") return false;
+  const programIn = (line: Uint8Array): string | undefined => program.exec(classifyLine(line).start)?.[1];
+  const programs = new Set(lines.flatMap((line) => programIn(line) ?? []));
+  const hasRecord = (name: string): boolean =>
+    lines.some((line) => programIn(line) === name && readLine(formatByName(format), line) !== "unparsed");
+  return programs.size > 1 && ![...programs].every(hasRecord);
 }
 
-const HAS_STATUS = new RegExp(STATUS_IN_PAIRS);
-
-/** Whether syslog lines have requests and no severities. A line that starts with `<` has a severity. */
-const hasBareRequests = (lines: Lines): boolean =>
-  lines.some((line) => HAS_STATUS.test(latin1Of(line.subarray(0, 512)))) && lines.every((line) => line[0] !== 0x3c);
-
-const ZONED = new RegExp(`^${ZONED_START}`);
-
-const hasZone = (line: Uint8Array): boolean => ZONED.test(latin1Of(line.subarray(0, HEADER_BYTES)));
-
-/** Returns `text` unchanged if no other format has anything to supply. */
-function mixedWith(text: string, supply: Supply, { sampled, referenceMs }: SampleLines, isInSyslog: boolean): string {
-  const main = formatByName(text);
+/** Returns `formatString` unchanged if no other format has anything to supply. */
+function mixedWith(
+  formatString: string,
+  supply: Supply,
+  { sampled, referenceMs }: SampleLines,
+  isInSharedWrapper: boolean,
+): string {
+  const main = formatByName(formatString);
   const own = supply === "rows" ? main.startShapes : undefined;
   const hasBanner = own !== undefined && startsWithBanner(sampled, own);
-  // .NET indents every line of a message.
-  const isShared = hasBanner || isInSyslog || main.name === "dotnet";
+  const isShared = hasBanner || isInSharedWrapper || main.indentsMessages === true;
   const strayStarts = own === undefined ? [] : [...strayShapes(own, sampled, isShared), ...timedShapes(own, sampled)];
   const strays = sampled.filter(
     (line) => strayStarts.length > 0 && startsRecord(line, strayStarts) && !startsRecord(line, own ?? []),
   );
   const lines = [...new Set([...otherLines(main, supply, sampled), ...strays])];
-  if (lines.length === 0 && !hasBanner) return text;
+  if (lines.length === 0 && !hasBanner) return formatString;
   const { formats, rest } = formatsOf(lines, referenceMs);
   if (supply === "details") {
-    const rails = rest.some((line) => readLine(RAILS_REQUEST, line) !== "unparsed") ? [RAILS_REQUEST.name] : [];
-    const zoned = formats.includes(ANY_TIMED.name) && lines.some(hasZone) ? [TIMED_WITH_ZONE.name] : [];
-    const all = isPlain(main)
-      ? [...formats, ...rails, ...otherLayouts(main, rest, referenceMs, 2 - rails.length)]
-      : formats.flatMap((format) => (format === ANY_TIMED.name ? [...zoned, format] : format));
-    return all.length === 0 ? text : mixedFormatString(all, text);
+    const details = main.isPlain === true ? [...proposals(["plain-details"], sampleOf(rest, referenceMs))] : [];
+    const all =
+      main.isPlain === true
+        ? [...formats, ...details, ...otherLayouts(main, rest, referenceMs, 2 - details.length)]
+        : formats.flatMap((format) => [formatByName(format).refineInSyslog?.(lines) ?? [], format].flat());
+    return all.length === 0 ? formatString : mixedFormatString(all, formatString);
   }
   const startShapes = strays.length > 0 ? strayStarts : supply === "rows" ? traceShapes(main, sampled) : undefined;
   const last = plainFormatString({ level: "marked", ...inferLevel(rest), ...(startShapes && { begins: startShapes }) });
@@ -87,10 +86,10 @@ function mixedWith(text: string, supply: Supply, { sampled, referenceMs }: Sampl
   // A damaged line does not make a file mixed. In syslog, every line is a record of some program.
   const isMixed =
     isShared ||
-    lines.some(isLabeled) ||
-    formats.some((format) => format !== ANY_TIMED.name) ||
+    lines.some((line) => classifyLine(line).isLabeled) ||
+    formats.some((format) => formatByName(format).priority !== "fallback") ||
     all.some((format) => lines.some((line) => isRecord(formatByName(format), line, main)));
-  return isMixed ? mixedFormatString(all, text) : text;
+  return isMixed ? mixedFormatString(all, formatString) : formatString;
 }
 
 /** For a format with one line per record, returns shapes that join the stack traces of other programs, if there are any. */
@@ -109,8 +108,10 @@ function otherLayouts(main: Format, lines: Lines, referenceMs: number, count = 2
   const untimed = lines.filter(
     (line) => typeof runFieldProgram(main, line, EVIDENCE)?.values.get(RECORD_TIME) !== "bigint",
   );
-  const text = count === 0 ? undefined : inferTimed(sampleOf(untimed, referenceMs));
-  return text === undefined ? [] : [text, ...otherLayouts(formatByName(text), untimed, referenceMs, count - 1)];
+  const formatString = count === 0 ? undefined : inferTimed(sampleOf(untimed, referenceMs));
+  return formatString === undefined
+    ? []
+    : [formatString, ...otherLayouts(formatByName(formatString), untimed, referenceMs, count - 1)];
 }
 
 const sampleOf = (lines: Lines, referenceMs: number): SampleLines => ({ head: lines, sampled: lines, referenceMs });
@@ -123,7 +124,7 @@ const REQUEST = /\[\d\d\/\w{3}\/\d{4}:| HTTP\/[\d.]+" \S/;
 
 /** Returns the texts that may be records of another format. */
 function otherLines(main: Format, supply: Supply, lines: Lines): Lines {
-  if (isSyslog(main) && supply === "details") return withoutComments(linesInside(main.name, lines));
+  if (isSyslog(main) && supply === "details") return withoutComments(unwrapLines(messageWrapper(main), lines));
   const { startShapes, required } = main;
   const isJson = required[0]?.kind === "json";
   const isAccessLog = supply === "records";
@@ -133,7 +134,7 @@ function otherLines(main: Format, supply: Supply, lines: Lines): Lines {
     if (isAccessLog && REQUEST.test(latin1Of(line))) return false;
     const continues = startShapes !== undefined && !startsRecord(line, startShapes);
     if (continues && !CLOCK.test(latin1Of(line.subarray(0, HEADER_BYTES)))) return false;
-    return isPlain(main) || readLine(main, line) === "unparsed";
+    return main.isPlain === true || readLine(main, line) === "unparsed";
   });
 }
 
@@ -158,18 +159,21 @@ function formatsOf(lines: Lines, referenceMs: number): { readonly formats: reado
   // A format is probed on a few lines of each group, so that rare requests are not missed.
   const isRequest = (line: Uint8Array): boolean => REQUEST.test(latin1Of(line));
   const groups = [lines.filter(isRequest), lines.filter((line) => !isRequest(line))];
-  const candidates = [...new Set(lineFormats(sampleOf(lines, referenceMs)))].flatMap((text) => {
-    const format = formatByName(text);
-    // Any line with a timestamp and enough words parses as a request of a load balancer, but has no status.
-    const evidence = supplyOf(format) === "records" ? 2 : 1;
-    const records = groups
-      .flatMap((group) => recordsAmong(format, group))
-      .filter((line) => foundIn(format, line) >= evidence);
-    // The format will also supply the columns of the lines that it parses by accident.
-    const isReliable =
-      records.length > 0 && records.length * 2 > lines.filter((line) => readLine(format, line) !== "unparsed").length;
-    return isReliable && canMix(format) ? { text, format, records } : [];
-  });
+  const candidates = [...new Set(proposals(SCORED_PRIORITIES, sampleOf(lines, referenceMs)))].flatMap(
+    (formatString) => {
+      const format = formatByName(formatString);
+      if (format.mixing !== undefined) return [];
+      // Any line with a timestamp and enough words parses as a request of a load balancer, but has no status.
+      const evidence = supplyOf(format) === "records" ? 2 : 1;
+      const records = groups
+        .flatMap((group) => recordsAmong(format, group))
+        .filter((line) => foundIn(format, line) >= evidence);
+      // The format will also supply the columns of the lines that it parses by accident.
+      const isReliable =
+        records.length > 0 && records.length * 2 > lines.filter((line) => readLine(format, line) !== "unparsed").length;
+      return isReliable && canMix(format) ? { formatString, format, records } : [];
+    },
+  );
   let rest = lines;
   while (formats.length < MAX_OTHER_FORMATS - 2) {
     const open = new Set(rest);
@@ -179,7 +183,7 @@ function formatsOf(lines: Lines, referenceMs: number): { readonly formats: reado
     const best = Math.max(0, ...scores);
     const chosen = best > 0 ? candidates[scores.indexOf(best)] : undefined;
     if (chosen === undefined) break;
-    formats.push(chosen.text);
+    formats.push(chosen.formatString);
     rest = rest.filter((line) => readLine(chosen.format, line) === "unparsed");
   }
   // A general format may also parse the lines of a specific one, so it is tried later.

@@ -2,17 +2,16 @@
 
 import { segmentsOf } from "../../../job/format-segments.js";
 import { fieldOf, formatByName } from "../definitions/formats.js";
-import { ANY_TIMED } from "../definitions/known/system-logs.js";
-import { TEMPLATE } from "../definitions/templates/template.js";
 import { type ParsedLine, readLine } from "../interpreter/field-program.js";
 import { readRecord, recordsOfLines } from "../interpreter/join-records.js";
 import { hasShape, startsRecord } from "../lines/record-shapes.js";
-import { isIndented, spread } from "../lines/sample-lines.js";
+import { GIVE_UP_LINES, isIndented, spread } from "../lines/sample-lines.js";
 import type { Format } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
 
 export interface Fit {
-  readonly text: string;
+  /** A format string. */
+  readonly format: string;
   /** Lines that are records or continue one. */
   readonly parsed: number;
   /** Like `parsed`, but continuation lines count half, because another format may parse them properly. */
@@ -28,9 +27,6 @@ export interface Fit {
   readonly ignored: number;
 }
 
-/** A format that parses none of this many lines, from all over the sample, is abandoned. */
-export const GIVE_UP_LINES = 25;
-
 export const parsesHalf = ({ parsed, ignored }: Fit, lines: readonly Uint8Array[]): boolean =>
   parsed * 2 >= lines.length - ignored;
 
@@ -45,9 +41,9 @@ function scoreOf(fit: Fit, rival: Fit): number {
   return fit.weight * (fit.hasRequests && rival.isOneProgram ? REQUEST_LEAD * rival.rank : fit.rank);
 }
 
-export function rankOf({ name, description, isGeneral }: Format): number {
-  if (name === ANY_TIMED.name) return 1 / GENERAL_LEAD;
-  return isGeneral === true || name.startsWith("prefix(") || description === TEMPLATE ? 1 : GENERAL_LEAD;
+export function rankOf({ priority, isGeneral }: Format): number {
+  if (priority === "fallback") return 1 / GENERAL_LEAD;
+  return isGeneral === true || priority === "guessed" ? 1 : GENERAL_LEAD;
 }
 
 /** Returns a negative number if `left` is better. */
@@ -57,9 +53,9 @@ function compareFits(left: Fit, right: Fit): number {
   return right.whole - left.whole;
 }
 
-export const allFits = (texts: Iterable<string>, lines: readonly Uint8Array[]): readonly Fit[] =>
-  [...new Set(texts)]
-    .map((text) => fitOf(text, lines, 0))
+export const allFits = (formats: Iterable<string>, lines: readonly Uint8Array[]): readonly Fit[] =>
+  [...new Set(formats)]
+    .map((format) => fitOf(format, lines, 0))
     .filter(({ parsed }) => parsed > 0)
     .sort(compareFits);
 
@@ -67,10 +63,10 @@ export const allFits = (texts: Iterable<string>, lines: readonly Uint8Array[]): 
  * Returns the first of {@link allFits}, skipping work that cannot beat the best fit so far. Trying everything would
  * take longer than a small query.
  */
-export function bestFit(texts: Iterable<string>, lines: readonly Uint8Array[]): Fit | undefined {
+export function bestFit(formats: Iterable<string>, lines: readonly Uint8Array[]): Fit | undefined {
   let best: Fit | undefined;
-  for (const text of texts) {
-    const fit = fitOf(text, lines, best?.weight ?? 1);
+  for (const format of formats) {
+    const fit = fitOf(format, lines, best?.weight ?? 1);
     if (fit.parsed > 0 && (best === undefined || compareFits(fit, best) < 0)) best = fit;
     if (best?.weight === lines.length && isWhole(best)) break;
   }
@@ -78,15 +74,15 @@ export function bestFit(texts: Iterable<string>, lines: readonly Uint8Array[]): 
 }
 
 /** Scores a format. If it cannot reach the minimum, returns some lower score early. */
-export function fitOf(text: string, lines: readonly Uint8Array[], minParsed: number): Fit {
-  const format: Format = formatByName(text);
-  const formats = segmentsOf(text).map((segment) => formatByName(segment.format));
+export function fitOf(formatString: string, lines: readonly Uint8Array[], minParsed: number): Fit {
+  const format: Format = formatByName(formatString);
+  const formats = segmentsOf(formatString).map((segment) => formatByName(segment.format));
   const names = new Set(Object.keys(format.rejections ?? {}));
   let rows = 0;
   let joined = 0;
   let whole = 0;
   let ignored = 0;
-  // A CSV header counts in favor of CSV. Otherwise "timed" would win on any file whose lines start with a timestamp.
+  // A CSV header counts in favor of CSV. Otherwise the fallback would win on any file whose lines start with a timestamp.
   let known = 0;
   let isRow = false;
   const [first] = format.required;
@@ -122,14 +118,14 @@ export function fitOf(text: string, lines: readonly Uint8Array[], minParsed: num
   const isSparse =
     format.isGeneral === true && startShapes !== undefined && rows * 4 < lines.length - traceLines(lines);
   return {
-    text,
+    format: formatString,
     ignored,
     parsed: isSparse ? 0 : rows + joined,
     weight: isSparse ? 0 : rows + joined / 2 + (rows === 0 ? 0 : known),
     whole,
     rank: rankOf(format),
     hasRequests: ["status", "method"].every((name) => fieldOf(format, name) !== undefined),
-    isOneProgram: format === ANY_TIMED || (format.isGeneral === true && programs.size === 1),
+    isOneProgram: format.priority === "fallback" || (format.isGeneral === true && programs.size === 1),
   };
 }
 

@@ -1,23 +1,14 @@
 /** Finds the places in a sample where lines were joined or separated although the text suggests otherwise. */
 
-import { CLOCK, isIndentedRecord } from "../inference/infer-plain.js";
 import { innerTexts } from "../interpreter/join-texts.js";
-import {
-  BEFORE_PHP_FRAMES,
-  endsTraceback,
-  HEADER_ONLY,
-  isFrame,
-  isLabeled,
-  PROBLEM,
-  UNFINISHED_END,
-} from "../lines/line-roles.js";
+import { CLOCK, classifyLine, endsTraceback } from "../lines/classify-line.js";
 import { type LogRecord, splitLines } from "../lines/lines.js";
-import { isException, isTrace, startsRecord } from "../lines/record-shapes.js";
+import { startsRecord } from "../lines/record-shapes.js";
 import { continuesUnfinished, introducesLines, isListedAfterHeader } from "../lines/repeated-headers.js";
 import { isIndented } from "../lines/sample-lines.js";
 import type { Format } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
-import { DETAILS } from "../model/levels.js";
+import { DETAILS, levelPattern } from "../model/levels.js";
 
 /** The canonical columns of a record. A missing level is empty. */
 interface Columns {
@@ -63,11 +54,11 @@ export function boundaryDoubts(
 
 const COMMA = 0x2c;
 
-const startOf = (line: Uint8Array): string => latin1Of(line.subarray(0, 256));
-const endsUnfinished = (line: Uint8Array): boolean => UNFINISHED_END.test(latin1Of(line.subarray(-64)));
-
 /** A timestamp and a level in the middle of a line, where another writer left out its line break. */
-const HEADER_WITHIN = /:\d\d:\d\d\S* +(?:\[?(?:debug|info|warn|warning|error)\b|.* (?:LOG|ERROR|FATAL): )/i;
+const HEADER_WITHIN = new RegExp(
+  String.raw`:\d\d:\d\d\S* +(?:\[?${levelPattern("debug", "error", "warning")}\b|.* ${levelPattern("error", "fatal", "log")}: )`,
+  "i",
+);
 
 /**
  * Whether a record has a line that nothing marks as a continuation. A line is marked if it looks like a part of a stack
@@ -76,21 +67,30 @@ const HEADER_WITHIN = /:\d\d:\d\d\S* +(?:\[?(?:debug|info|warn|warning|error)\b|
 function hasUnmarkedLine({ lines: [first, ...rest], hasHeader }: Entry): boolean {
   const [second] = rest;
   if (first === undefined || second === undefined) return false;
-  const lastFrame = rest.findLastIndex((line) => isFrame(line) || BEFORE_PHP_FRAMES.test(startOf(line)));
-  let isOpen = endsUnfinished(first);
+  const lastFrame = rest.findLastIndex((line) => classifyLine(line).showsFrames);
+  let isOpen = classifyLine(first).endsUnfinished;
   let isInException = lastFrame >= 0 && /Error|Exception/.test(latin1Of(first));
   // Indentation alone is weak evidence after a line that has no header.
-  const isOnlyIndented = isIndented(second) && !isOpen && lastFrame < 0 && ![first, ...rest].some(isException);
-  if (isOnlyIndented && !CLOCK.test(startOf(first)) && !hasHeader()) return true;
+  const isOnlyIndented =
+    isIndented(second) && !isOpen && lastFrame < 0 && ![first, ...rest].some((line) => classifyLine(line).isException);
+  if (isOnlyIndented && !classifyLine(first).hasClock && !hasHeader()) return true;
   for (const [index, line] of rest.entries()) {
-    if (HEADER_WITHIN.test(startOf(line)) || (isIndentedRecord(startOf(line)) && CLOCK.test(startOf(line))))
+    if (
+      HEADER_WITHIN.test(classifyLine(line).header) ||
+      (classifyLine(line).isPaddedHeader && classifyLine(line).hasClock)
+    )
       return true;
     if (!isOpen && lastFrame < 0 && isForeignRecord(line)) return true;
     const isMarked =
-      isOpen || isInException || isTrace(line) || endsTraceback(rest, index) || /^<\/?[a-z]/i.test(startOf(line));
-    if (!isMarked && !(index === 0 && HEADER_ONLY.test(startOf(first)))) return true;
-    isOpen = endsUnfinished(line) || (isOpen && (!isTrace(line) || line.at(-1) === COMMA));
-    isInException = index < lastFrame && !isFrame(line) && (isInException || isException(line));
+      isOpen ||
+      isInException ||
+      classifyLine(line).isTrace ||
+      endsTraceback(rest, index) ||
+      /^<\/?[a-z]/i.test(classifyLine(line).header);
+    if (!isMarked && !(index === 0 && classifyLine(first).isHeaderOnly)) return true;
+    isOpen = classifyLine(line).endsUnfinished || (isOpen && (!classifyLine(line).isTrace || line.at(-1) === COMMA));
+    isInException =
+      index < lastFrame && !classifyLine(line).isFrame && (isInException || classifyLine(line).isException);
   }
   return false;
 }
@@ -101,7 +101,7 @@ const SAME_WRITE_MICROS = 100_000n;
 export const DETAIL_LABEL = new RegExp(String.raw`\b(?:${DETAILS.join("|").toUpperCase()}): {2}`);
 
 /** A line like this has a level, which saves parsing it. */
-const SHOWS_LEVEL = /^.{0,60} \[?(?:DEBUG|INFO|WARN|ERROR)\]? /;
+const SHOWS_LEVEL = new RegExp(String.raw`^.{0,60} \[?${levelPattern("debug", "error")}\]? `);
 
 const PRECISE_INFO = /^.{0,40}:\d\d[.,]\d{3}.*(?:info|debug|\bINF\b)/i;
 
@@ -110,18 +110,18 @@ const CRASH = /^(?:Traceback \(|\S+:\d+:in )/;
 
 /** Whether a stack trace follows a routine message, as it does when the program crashes. */
 function hasUnannouncedTrace({ lines: [first, second], columns }: Entry): boolean {
-  if (first === undefined || second === undefined || !CRASH.test(startOf(second))) return false;
-  return !PROBLEM.test(startOf(first)) && /^(?:trace|debug|info)$/.test(columns()?.level ?? "");
+  if (first === undefined || second === undefined || !CRASH.test(classifyLine(second).header)) return false;
+  return !classifyLine(first).mayBeProblem && /^(?:trace|debug|info)$/.test(columns()?.level ?? "");
 }
 
 /** Whether a row without a level immediately follows a row with a level. A labeled detail leaves no doubt. */
 function isDetailOfPrevious(previous: Entry | undefined, { lines: [first], columns }: Entry): boolean {
   const [header] = previous?.lines ?? [];
   if (previous === undefined || header === undefined || first === undefined) return false;
-  if (DETAIL_LABEL.test(startOf(first))) return false;
+  if (DETAIL_LABEL.test(classifyLine(first).header)) return false;
   // Timestamps in whole seconds coincide too often to be evidence after a routine message.
-  const mayContinue = PROBLEM.test(startOf(header)) || PRECISE_INFO.test(startOf(header));
-  const row = mayContinue && !SHOWS_LEVEL.test(startOf(first)) ? columns() : undefined;
+  const mayContinue = classifyLine(header).mayBeProblem || PRECISE_INFO.test(classifyLine(header).header);
+  const row = mayContinue && !SHOWS_LEVEL.test(classifyLine(first).header) ? columns() : undefined;
   if (row?.level !== "") return false;
   const { time, level = "" } = previous.columns() ?? {};
   const delay = row.time === undefined ? 0n : row.time - (time ?? 0n);
@@ -130,7 +130,7 @@ function isDetailOfPrevious(previous: Entry | undefined, { lines: [first], colum
 
 /** Whether a line would start a record if it were not indented. */
 function isForeignRecord(line: Uint8Array): boolean {
-  const indent = startOf(line).search(/\S/);
+  const indent = classifyLine(line).header.search(/\S/);
   return indent > 0 && startsRecord(line.subarray(indent), []);
 }
 
@@ -138,9 +138,10 @@ function isForeignRecord(line: Uint8Array): boolean {
 function repeatsHeader(previous: Entry | undefined, { lines: [first], hasHeader }: Entry): boolean {
   const [last, more] = previous?.lines ?? [];
   if (previous === undefined || first === undefined || last === undefined) return false;
-  if (isListedAfterHeader(startOf(last), startOf(first))) return true;
+  if (isListedAfterHeader(classifyLine(last).header, classifyLine(first).header)) return true;
   if (more !== undefined) return false;
-  if (endsUnfinished(last) && continuesUnfinished(startOf(last), startOf(first))) return true;
+  if (classifyLine(last).endsUnfinished && continuesUnfinished(classifyLine(last).header, classifyLine(first).header))
+    return true;
   return introducesLines(latin1Of(last.subarray(-128))) && previous.hasHeader() && hasHeader();
 }
 
@@ -154,12 +155,19 @@ function continuesPrevious(
 ): boolean {
   const last = previous?.lines.at(-1);
   if (previous === undefined || first === undefined || last === undefined || startsRecord(first, [])) return false;
-  const isInTrace = endsTraceback(previous.lines, previous.lines.length) || (isException(last) && rest.some(isFrame));
-  const isForeign = isLabeled(first) && !isInTrace && !endsUnfinished(last) && !isTrace(first);
-  if (isForeign || CLOCK.test(startOf(first).slice(0, 32))) return false;
+  const isInTrace =
+    endsTraceback(previous.lines, previous.lines.length) ||
+    (classifyLine(last).isException && rest.some((line) => classifyLine(line).isFrame));
+  const isForeign =
+    classifyLine(first).isLabeled && !isInTrace && !classifyLine(last).endsUnfinished && !classifyLine(first).isTrace;
+  if (isForeign || CLOCK.test(classifyLine(first).header.slice(0, 32))) return false;
   if (hasHeader())
     return columns() !== undefined && columns()?.time === undefined && previous.columns()?.time !== undefined;
   const isAnnounced =
-    isFrame(first) || isInTrace || endsUnfinished(last) || last.at(-1) === COMMA || isException(first);
+    classifyLine(first).isFrame ||
+    isInTrace ||
+    classifyLine(last).endsUnfinished ||
+    last.at(-1) === COMMA ||
+    classifyLine(first).isException;
   return isAnnounced || previous.hasHeader();
 }

@@ -16,8 +16,10 @@ import type { LogRecord } from "../lines/lines.js";
 import { FRAME_AFTER_HEADER, FRAME_REACH, isFrameWithHeader } from "../lines/repeated-headers.js";
 import { type FormatSample, isIndented, linesOf, spread } from "../lines/sample-lines.js";
 import type { Format } from "../model/format.js";
+import { mapBases } from "../model/format-spec.js";
 import { latin1Of } from "../model/latin1.js";
-import { levelOfText } from "../model/levels.js";
+import { levelOfText, levelPattern } from "../model/levels.js";
+import { parseSpec, printSpec } from "../model/spec-syntax.js";
 import { boundaryDoubts, DETAIL_LABEL } from "./doubtful-boundaries.js";
 import { excerptsOf } from "./excerpts.js";
 
@@ -87,7 +89,7 @@ const VISIBLE_CLOCK = /^(?:\S+\s+){0,3}(?:\S*[^\s\d:])?\d\d?:\d\d:\d\d(?!:)/;
 /** A date in digits or with the name of a month, or a Unix time. */
 const VISIBLE_DATE =
   /^.{0,60}(?:\d[-/]\d|(?<![\d.:])\d+\.\d\d?\.\d+[ ,T]\W*\d+:|(?<![.,\d])\d{6}|\d[\d.]\d\d \d\d?:|[A-Za-z]{3}\W+\d{1,4}\W+\d+:\d\d:)/;
-const LEVEL = "(DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|SEVERE|CRITICAL|FATAL)";
+const LEVEL = `(${levelPattern("debug", "fatal", "notice", "warning", "severe", "critical")})`;
 const UPPERCASE_LEVELS = new RegExp(String.raw`\b${LEVEL}\b`, "g");
 /** A level at the start of a message, after a second timestamp or under a key of logfmt. */
 const SECOND_LEVEL = new RegExp(
@@ -229,14 +231,27 @@ const changesZone = (rows: readonly Row[]): boolean =>
   });
 
 /** An inferred layout that starts with a day, a month or a short year. With dots, the day is always first. */
-const NUMERIC_DATE = /(?<="time\\*":\\*")%([dmy])([-/])%([dm])\2%([dyY])/;
+const NUMERIC_DATE = /^%([dmy])([-/])%([dm])\2%([dyY])/;
+
+/** Returns a format string in which the first such layout has the other order, or undefined if it has none. */
+function withOtherDateOrder(format: string): string | undefined {
+  let isSwapped = false;
+  const spec = mapBases(parseSpec(format), (base) => {
+    if (isSwapped || base.kind !== "plain" || !NUMERIC_DATE.test(base.options.time ?? "")) return base;
+    isSwapped = true;
+    const time = (base.options.time ?? "").replace(NUMERIC_DATE, (_, first, mark, second, third) =>
+      (first === "y" ? [third, second, first] : [second, first, third]).map((letter) => `%${letter}`).join(mark),
+    );
+    return { ...base, options: { ...base.options, time } };
+  });
+  return isSwapped ? printSpec(spec) : undefined;
+}
 
 /** A modification time close to the last timestamp confirms the order. */
 function isOrderGuessed(text: string, rows: readonly Row[], referenceMs: number): boolean {
-  const swapped = text.replace(NUMERIC_DATE, (_, first, mark, second, third) =>
-    (first === "y" ? [third, second, first] : [second, first, third]).map((letter) => `%${letter}`).join(mark),
-  );
-  const timed = swapped === text ? [] : rows.filter(({ time }) => time !== undefined);
+  const swapped = withOtherDateOrder(text);
+  if (swapped === undefined) return false;
+  const timed = rows.filter(({ time }) => time !== undefined);
   if (timed.some(({ time = 0n }) => Math.abs(referenceMs - Number(time / 1000n)) < 2 * DAY_MS)) return false;
   const others = timed.map(({ line }) => runFieldProgram(formatByName(swapped), line, NAMES)?.values.get(RECORD_TIME));
   return others.every((time) => typeof time === "bigint") && others.some((time, index) => time !== timed[index]?.time);

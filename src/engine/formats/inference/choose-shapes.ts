@@ -3,21 +3,10 @@
  * picks the shapes that come closest to that reading. See docs/decisions/0126.
  */
 
-import {
-  BEFORE_PHP_FRAMES,
-  endsTraceback,
-  HEADER_ONLY,
-  isData,
-  isErrorHeader,
-  isFrame,
-  isLabeled,
-  isStatusLine,
-  isUnfinished,
-  STATUS_LINES,
-  startOf,
-} from "../lines/line-roles.js";
-import { hasShape, isException, isTrace, RULES, SHAPE_CHARACTERS, startsRecord } from "../lines/record-shapes.js";
+import { classifyLine, endsTraceback, STATUS_LINES } from "../lines/classify-line.js";
+import { hasShape, literal, RULES, SHAPE_CHARACTERS, startsRecord } from "../lines/record-shapes.js";
 import { isIndented } from "../lines/sample-lines.js";
+import { levelPattern } from "../model/levels.js";
 
 type Lines = readonly Uint8Array[];
 type Shapes = readonly string[];
@@ -41,20 +30,22 @@ function looseLines(lines: Lines, startShapes: Shapes): LooseLines {
   let record = { hasHeader: false, isError: false, isOpen: false, hasLooseLine: false };
   for (const [index, line] of lines.entries()) {
     if (startsRecord(line, startShapes)) {
-      record = { hasHeader: true, isError: isErrorHeader(line), isOpen: false, hasLooseLine: false };
-    } else if (isTrace(line) && !isStatusLine(line)) {
+      record = { hasHeader: true, isError: classifyLine(line).isErrorHeader, isOpen: false, hasLooseLine: false };
+    } else if (classifyLine(line).isTrace && !classifyLine(line).isStatusLine) {
       // The message of an exception can span lines, but ends at its first frame.
-      record.isOpen = isException(line) || (record.isOpen && !isFrame(line) && !/^[\]}]/.test(startOf(line)));
-      record.isError &&= !isFrame(line);
-      isInTrace ||= record.hasHeader && record.hasLooseLine && (isFrame(line) || BEFORE_PHP_FRAMES.test(startOf(line)));
+      record.isOpen =
+        classifyLine(line).isException ||
+        (record.isOpen && !classifyLine(line).isFrame && !/^[\]}]/.test(classifyLine(line).start));
+      record.isError &&= !classifyLine(line).isFrame;
+      isInTrace ||= record.hasHeader && record.hasLooseLine && classifyLine(line).showsFrames;
     } else {
       const previous = lines[index - 1] ?? line.subarray(0, 0);
-      record.isOpen ||= isUnfinished(previous);
+      record.isOpen ||= classifyLine(previous).isUnfinished;
       record.hasLooseLine = true;
-      isInTrace ||= isFrame(previous) || endsTraceback(lines, index);
-      const continues = record.isOpen || isData(line) || (record.isError && !isLabeled(line));
-      if (!continues) record.isError = isErrorHeader(line);
-      if (!HEADER_ONLY.test(startOf(previous))) (continues ? continuing : stray).push(line);
+      isInTrace ||= classifyLine(previous).isFrame || endsTraceback(lines, index);
+      const continues = record.isOpen || classifyLine(line).isData || (record.isError && !classifyLine(line).isLabeled);
+      if (!continues) record.isError = classifyLine(line).isErrorHeader;
+      if (!classifyLine(previous).isHeaderOnly) (continues ? continuing : stray).push(line);
     }
   }
   return { continuing, stray, isInTrace };
@@ -65,8 +56,8 @@ const statusShapes = (lines: Lines): Shapes =>
 
 /** Returns shapes that match the starts of these very lines. */
 function literalShapes(lines: Lines): Shapes {
-  const starts = lines.filter((line) => !isStatusLine(line)).map((line) => startOf(line).slice(0, SHAPE_CHARACTERS));
-  const shapes = starts.map((start) => start.replace(/[d^%!]|[^ -~]/g, "?"));
+  const starts = lines.filter((line) => !classifyLine(line).isStatusLine).map((line) => classifyLine(line).start);
+  const shapes = starts.map(literal);
   return [...new Set([...statusShapes(lines), ...shapes])].slice(0, MAX_STRAY_SHAPES);
 }
 
@@ -79,22 +70,26 @@ export const textShapes = (lines: Lines): Shapes => [RULES.text, ...statusShapes
  */
 export function strayShapes(startShapes: Shapes, lines: Lines, isShared: boolean): Shapes {
   const { stray, continuing, isInTrace } = looseLines(lines, startShapes);
-  if (!isShared && !stray.some(isLabeled)) return [];
+  if (!isShared && !stray.some((line) => classifyLine(line).isLabeled)) return [];
   // The stray lines may then belong to stack traces.
   if (isInTrace) return statusShapes(stray);
   // The rule for all text would also separate the second line of a two-line record.
-  if (lines.some((line) => HEADER_ONLY.test(startOf(line))))
-    return literalShapes(stray.filter((line) => /^(?![A-Z]+: )\w{3}/.test(startOf(line))));
-  return stray.length > continuing.length ? textShapes(stray) : literalShapes(stray.filter(isLabeled));
+  if (lines.some((line) => classifyLine(line).isHeaderOnly))
+    return literalShapes(stray.filter((line) => /^(?![A-Z]+: )\w{3}/.test(classifyLine(line).start)));
+  return stray.length > continuing.length
+    ? textShapes(stray)
+    : literalShapes(stray.filter((line) => classifyLine(line).isLabeled));
 }
 
 const TIMESTAMP = /^(?:\S+ +){0,2}\[?(?:\d{4}[-/]\d\d[-/]\d\d[ T]|[A-Z][a-z]{2} \d\d?, \d{4} )\d\d:\d\d:\d\d/;
-const LEVEL = /^.{0,64}(?:\b(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL)\b|\[(?:TRC|DBG|INF|WRN|ERR|FTL)\])/;
+const LEVEL = new RegExp(
+  String.raw`^.{0,64}(?:\b${levelPattern("trace", "fatal", "warning")}\b|\[(?:TRC|DBG|INF|WRN|ERR|FTL)\])`,
+);
 
 /** Returns shapes for the lines that have a timestamp and a level of their own, but that `startShapes` would append to a record. */
 export function timedShapes(startShapes: Shapes, lines: Lines): Shapes {
   // An error or an unfinished line may quote the output of another program.
-  const starts = looseLines(lines, startShapes).stray.map(startOf);
+  const starts = looseLines(lines, startShapes).stray.map((line) => classifyLine(line).start);
   const classOf = (character: string): string =>
     /\d/.test(character) ? "d" : /[A-Z]/.test(character) ? "^" : /[a-z]/.test(character) ? "%" : "?";
   const shapes = starts
@@ -117,27 +112,29 @@ export function startsWithBanner(lines: Lines, startShapes: Shapes): boolean {
   const firstRecord = lines.findIndex((line) => hasShape(line, startShapes));
   const leading = lines.slice(0, Math.max(0, firstRecord));
   const [first] = leading;
-  if (first !== undefined && BANNER.test(startOf(first))) return true;
-  const isCut = leading.some((line) => isFrame(line) || /^[\]}]/.test(startOf(line)));
+  if (first !== undefined && BANNER.test(classifyLine(first).start)) return true;
+  const isCut = leading.some((line) => classifyLine(line).isFrame || /^[\]}]/.test(classifyLine(line).start));
   return leading.filter((line) => !startsRecord(line, startShapes)).length > 1 && !isCut;
 }
 
 /** Whether Python may follow a line with a traceback. The last line of another traceback is not such a message. */
 const introducesTraceback = (line: Uint8Array): boolean =>
-  /^(?![\w.]+(?:Error|Exception):).*(?:error|exception|fail|fatal|critical)/i.test(startOf(line));
+  /^(?![\w.]+(?:Error|Exception):).*(?:error|exception|fail|fatal|critical)/i.test(classifyLine(line).start);
 
 /**
  * Returns the shapes for a log in which a stack trace is a record of its own, unless most of them follow an error message.
  * Python names the exception last.
  */
 export function tracesAsRecords(lines: Lines): Shapes {
-  const isTraceback = (line: Uint8Array): boolean => startOf(line).startsWith("Traceback ");
+  const isTraceback = (line: Uint8Array): boolean => classifyLine(line).start.startsWith("Traceback ");
   const isPython = lines.some(isTraceback);
-  const [startsTrace, isError] = isPython ? [isTraceback, introducesTraceback] : [isException, isErrorHeader];
+  const startsTrace = (line: Uint8Array): boolean => (isPython ? isTraceback(line) : classifyLine(line).isException);
+  const isError = (line: Uint8Array): boolean =>
+    isPython ? introducesTraceback(line) : classifyLine(line).isErrorHeader;
   const before = lines.flatMap((line, index) => (startsTrace(line) ? [lines[index - 1]] : []));
   const errors = before.filter((line) => line !== undefined && line[0] !== 0x7b && !isIndented(line) && isError(line));
   if (errors.length * 2 > before.length) return textShapes(lines);
   // Ruby starts an uncaught exception with the path of its first frame.
-  const ruby = lines.some((line) => startOf(line).startsWith("\tfrom ")) ? ["/"] : [];
+  const ruby = lines.some((line) => classifyLine(line).start.startsWith("\tfrom ")) ? ["/"] : [];
   return [...textShapes(lines), ...ruby, isPython ? "Traceback " : RULES.exceptions];
 }

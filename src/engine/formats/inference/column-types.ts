@@ -2,10 +2,10 @@
 
 import { quantityOf } from "../../functions/scalar/quantity.js";
 import { isAmbiguousDate, parseSpelledTime } from "../../functions/scalar/spelled-times.js";
-import type { RecordColumn, RecordKind } from "../definitions/record-formats.js";
 import type { RecordToken } from "../interpreter/records.js";
 import { TOKEN_CLASS, typeOfClasses } from "../model/guessed-types.js";
 import { unicodeOf } from "../model/latin1.js";
+import type { RecordColumn, RecordKind } from "../model/record-spec.js";
 import { refinedType } from "./identifiers.js";
 import { classOfToken } from "./token-classes.js";
 

@@ -3,12 +3,14 @@
 import type { TimeZone } from "../../functions/scalar/time-zone.js";
 import { RECORD_TIME } from "../canonical/canonical-fields.js";
 import { formatByName } from "../definitions/formats.js";
-import { monthOf, YEARLESS_LOGS } from "../definitions/known/yearless-logs.js";
+import { monthOf } from "../definitions/known/yearless-logs.js";
 import { runFieldProgram } from "../interpreter/field-program.js";
 import { splitLines } from "../lines/lines.js";
 import { type FormatSample, linesOf, partsOf, spread } from "../lines/sample-lines.js";
 import type { Format } from "../model/format.js";
+import { type FormatSpec, hasMonth, mapMonths } from "../model/format-spec.js";
 import { latin1Of } from "../model/latin1.js";
+import { parseSpec, printBase, printPrefix, printSpec } from "../model/spec-syntax.js";
 import { parseTime } from "../time/time-layouts.js";
 
 const MINUTE_MS = 60_000;
@@ -32,10 +34,6 @@ export function edgeTimeMs(format: Format, sample: FormatSample, edge: "first" |
   return undefined;
 }
 
-const YEARLESS = new RegExp(
-  `(?<=(?:^|[:"])(?:${YEARLESS_LOGS.map(({ name }) => name).join("|")}):|"month\\\\*":\\\\*")\\d{4}-\\d\\d`,
-  "g",
-);
 /** If the first line seems to be this many months before the last, the lines are probably not in order. */
 const MAX_SPAN_MONTHS = 10;
 
@@ -48,14 +46,14 @@ export function withYearOfSample(format: string, sample: FormatSample): string {
   if (!isYearless(format)) return format;
   const reference = monthsOf(sample.referenceMs + DAY_MS);
   const inMonth = (text: string, from: number, to: number): string =>
-    text.replace(YEARLESS, (found) => (found === monthText(from) ? monthText(to) : found));
+    printSpec(mapMonths(parseSpec(text), (month) => (month === monthText(from) ? monthText(to) : month)));
   const latest = Math.min(reference, latestMonth(formatByName(format), sample) ?? reference);
   const bounded = inMonth(format, reference, latest);
   const years = Math.round((yearLeadMs(bounded, sample) ?? 0) / YEAR_MS);
   return years <= 0 ? bounded : inMonth(bounded, latest, latest - 12 * years);
 }
 
-export const isYearless = (format: string): boolean => format.search(YEARLESS) >= 0;
+export const isYearless = (format: string): boolean => hasMonth(parseSpec(format));
 
 const monthsOf = (ms: number): number => new Date(ms).getUTCFullYear() * 12 + new Date(ms).getUTCMonth();
 const monthText = (months: number): string => monthOf(Date.UTC(Math.floor(months / 12), months % 12));
@@ -84,7 +82,7 @@ export function yearlessTimesMs(text: string, lines: readonly Uint8Array[]): rea
       spread(lines, PROBED_LINES).map((line) => runFieldProgram(one, line, TIME)?.values.get(RECORD_TIME)),
     );
   };
-  const shifted = timesBy(text.replace(YEARLESS, "2000-12"));
+  const shifted = timesBy(printSpec(mapMonths(parseSpec(text), () => "2000-12")));
   return timesBy(text).flatMap((time, index) =>
     typeof time === "bigint" && time !== shifted[index] ? Number(time / 1000n) : [],
   );
@@ -104,18 +102,27 @@ function neighborLeadMs(text: string, sample: FormatSample): number | undefined 
   return leads.length === 0 ? undefined : Math.min(...leads);
 }
 
+/** Separates the outermost header without a year from the main format of the text after it. */
+function splitHeader({ prefixes, base }: FormatSpec): { readonly header?: string; readonly message: FormatSpec } {
+  const wrapper = prefixes.find((prefix) => prefix.kind === "wrapper" && prefix.month !== undefined);
+  const others = prefixes.filter((prefix) => prefix !== wrapper && prefix.kind !== "mixed");
+  if (wrapper !== undefined) return { header: printPrefix(wrapper), message: { prefixes: others, base } };
+  if (base.kind !== "yearless") return { message: { prefixes: others, base } };
+  return { header: printBase(base), message: { prefixes: others, base: { kind: "plain", options: {} } } };
+}
+
 /**
  * Returns how far a syslog header is ahead of a timestamp in its own message, if both denote the same moment apart from
  * the year and the zone. Returns undefined if no message has such a timestamp with a year.
  */
 function headerLeadMs(text: string, sample: FormatSample): number | undefined {
-  const [header] = /(?<=^|:)(?:syslog|journal):\d{4}-\d\d(?=:|$)/.exec(text) ?? [];
-  if (header === undefined || header === text) return undefined;
+  const { header } = splitHeader(parseSpec(text));
+  if (header === undefined || header === text || formatByName(header).takesYearFromMessage !== true) return undefined;
   const format = formatByName(text);
   const inZone = (one: Format): Format => (format.zone === undefined ? one : { ...one, zone: format.zone });
   const outer = inZone(formatByName(header));
   const inner = (format.others?.supply === "details" ? format.others.formats.map(inZone) : [format]).filter(
-    ({ name }) => !isYearless(name.replace(header, "").replace(/or\(.*?\):/, "")),
+    ({ name }) => !hasMonth(splitHeader(parseSpec(name)).message),
   );
   for (const line of linesOf(sample).sampled) {
     const timeBy = (one: Format): unknown => runFieldProgram(one, line, TIME)?.values.get(RECORD_TIME);

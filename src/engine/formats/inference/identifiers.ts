@@ -4,9 +4,9 @@
  */
 
 import type { GuessedType } from "../../plan.js";
-import type { RecordColumn, RecordKind } from "../definitions/record-formats.js";
 import type { RecordToken } from "../interpreter/records.js";
 import { TOKEN_CLASS } from "../model/guessed-types.js";
+import type { RecordColumn, RecordKind } from "../model/record-spec.js";
 import { classOfToken } from "./token-classes.js";
 
 /** Splits `http.appVersion` into `http app version`. */

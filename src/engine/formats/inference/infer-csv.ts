@@ -1,10 +1,11 @@
 /** Infers the columns of CSV, and their types, from a sample. */
 
-import type { RecordSpec } from "../definitions/record-formats.js";
 import { csvTokens, hasBlanks, type RecordToken } from "../interpreter/records.js";
 import { joinCsvLines } from "../interpreter/split-csv.js";
 import { TOKEN_CLASS, typeOfClasses, valueTypeOf } from "../model/guessed-types.js";
 import { latin1Of, unicodeOf } from "../model/latin1.js";
+import { levelPattern } from "../model/levels.js";
+import type { RecordSpec } from "../model/record-spec.js";
 import { ColumnTypes } from "./column-types.js";
 import { csvHead } from "./csv-head.js";
 
@@ -85,9 +86,12 @@ export function inferCsv(
   };
 }
 
+const UPPERCASE_LEVEL = levelPattern("trace", "fatal", "notice", "warning");
+const LOWERCASE_LEVEL = levelPattern("debug", "error", "notice", "warning").toLowerCase();
 /** A level before two more words, or a time of day before four. A time zone such as `GMT+0100 (…)` is not a message. */
-const LOG_TEXT =
-  /(?:\b(?:TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|FATAL)\b|\[(?:debug|info|notice|warn|warning|error)\])\S* +\S+ +\S|\d:\d\d:\d\d\S* +(?!GMT)(?:\S+ +){3}\S/;
+const LOG_TEXT = new RegExp(
+  String.raw`(?:\b${UPPERCASE_LEVEL}\b|\[${LOWERCASE_LEVEL}\])\S* +\S+ +\S|\d:\d\d:\d\d\S* +(?!GMT)(?:\S+ +){3}\S`,
+);
 
 /** Whether most rows start with log text. Their delimiters are then a part of the message. */
 function areLogLines(rows: readonly (readonly RecordToken[])[]): boolean {

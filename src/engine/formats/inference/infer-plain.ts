@@ -1,20 +1,16 @@
 /** Finds the time and the level in lines that have no known format. */
 
 import { monthOf } from "../definitions/known/yearless-logs.js";
-import {
-  layoutOf,
-  type PlainSpec,
-  plainFormatString,
-  STATUS_AFTER_REQUEST,
-  STATUS_OF_RAILS,
-} from "../definitions/plain.js";
-import { deriveMessagePart, hasProse } from "../interpreter/message-derivations.js";
-import { isFrame } from "../lines/line-roles.js";
-import { isException, isTrace, startsRecord } from "../lines/record-shapes.js";
-import { isIndented, type SampleLines, spread } from "../lines/sample-lines.js";
-import { latin1Of } from "../model/latin1.js";
-import { CLEAR_LEVELS, LEVEL_NAMES } from "../model/levels.js";
+import { HAS_STATUS, layoutOf, plainFormatString, STATUS_OF_RAILS } from "../definitions/plain.js";
+import { hasLevel, levelIn } from "../interpreter/find-level.js";
+import { hasProse } from "../interpreter/message-derivations.js";
+import { CLOCK, COMPACT_CLOCK, classifyLine } from "../lines/classify-line.js";
+import { startsRecord } from "../lines/record-shapes.js";
+import { isIndented, spread } from "../lines/sample-lines.js";
+import type { PlainSpec } from "../model/format-spec.js";
+import { levelPattern } from "../model/levels.js";
 import type { TimeLayout } from "../model/time-layout.js";
+import type { SampleLines } from "../model/traits.js";
 import { findTime } from "../time/time-layouts.js";
 import { shapesWith, textShapes, tracesAsRecords } from "./choose-shapes.js";
 import { hasNoYear, layoutsIn } from "./guess-layouts.js";
@@ -25,9 +21,6 @@ const MAX_REACH = 120;
 const REACH_SLACK = 24;
 /** Longer than any date. */
 const DATE_BYTES = 24;
-/** The end of a date and a time of day without separators, as in `0302/101530` and `20260302T101530`. */
-const COMPACT_CLOCK = String.raw`\d{4}[-T:/ ]\d{6}(?!\d)`;
-export const CLOCK = new RegExp(String.raw`\d:\d\d|\d\.\d\d\.\d\d|${COMPACT_CLOCK}`);
 /** Addresses and dates look like a clock with dots, so these are tried first. */
 const FULL_CLOCKS = new RegExp(String.raw`\d:\d\d:\d\d(?!\d)|${COMPACT_CLOCK}`, "g");
 /** A time of day in one of the first two words of a line, or with seconds in its header. */
@@ -70,7 +63,12 @@ function inferStartShapes({ head, sampled }: SampleLines, { time, level }: Plain
   const isRecord = (text: string): boolean => CLOCK.test(text) || hasLevel(text, level === "bare");
   const starts = startsOf(sampled);
   const hasRecords = (time ?? level) !== undefined && starts.filter(isRecord).length * 4 >= starts.length;
-  if (!hasRecords && !sampled.some(isFrame) && !starts.some((text) => RAILS_EXCEPTION.test(text))) return undefined;
+  if (
+    !hasRecords &&
+    !sampled.some((line) => classifyLine(line).isFrame) &&
+    !starts.some((text) => RAILS_EXCEPTION.test(text))
+  )
+    return undefined;
   // Without timestamps, or among lines such as `Info: …`, a line that starts with `Error: ` is a record.
   const isAfterHeader = time !== undefined && !starts.some((text) => /^[A-Z][a-z]+:/.test(text) && CLOCK.test(text));
   const headers = hasRecords ? starts.filter(isRecord) : [];
@@ -82,8 +80,8 @@ function inferStartShapes({ head, sampled }: SampleLines, { time, level }: Plain
   const isNeeded = joined.length > 0 || head.some((line) => line.length === 0 || isIndented(line));
   const hidesRecord = (line: Uint8Array): boolean =>
     isIndented(line)
-      ? isIndentedRecord(headerOf(line))
-      : CLOCK.test(headerOf(line).slice(0, 2 * DATE_BYTES)) && !isException(line);
+      ? classifyLine(line).isPaddedHeader
+      : CLOCK.test(headerOf(line).slice(0, 2 * DATE_BYTES)) && !classifyLine(line).isException;
   return isNeeded && joined.length < sampled.length && !joined.some(hidesRecord) ? startShapes : undefined;
 }
 
@@ -107,30 +105,20 @@ export function inferTimed({ sampled, referenceMs }: SampleLines): string | unde
   return time && plainFormatString({ ...time, level: "marked", ...levelOf(lines, true), needsTime: true });
 }
 
-const headerOf = (line: Uint8Array): string => latin1Of(line.subarray(0, 2 * MAX_REACH));
-
-const INDENTED_RECORD = new RegExp(
-  String.raw`^\s+(?:(?:\S+ )?\[?\d[\d/.-]+[ T]\d\d:\d\d|\[?\d[\d:]*${COMPACT_CLOCK}|\[?(?:INFO|WARN|DEBUG|ERROR)\b)`,
-);
-
-/** Some logs pad their first field, such as a level or a process ID. */
-export const isIndentedRecord = (text: string): boolean => INDENTED_RECORD.test(text) && !/^\s+\S*["=]/.test(text);
+const headerOf = (line: Uint8Array): string => classifyLine(line).header.slice(0, 2 * MAX_REACH);
 
 /** Returns the headers of the lines that may start a record. If no line does, returns those of all lines. */
 function startsOf(lines: readonly Uint8Array[]): readonly string[] {
   const starts = lines.filter((line) => {
     const text = headerOf(line);
-    return isIndented(line) ? isIndentedRecord(text) : !isTrace(line) || CLOCK.test(text) || /^Error\b/.test(text);
+    return isIndented(line)
+      ? classifyLine(line).isPaddedHeader
+      : !classifyLine(line).isTrace || CLOCK.test(text) || /^Error\b/.test(text);
   });
   return (starts.length === 0 ? lines : starts).map(headerOf);
 }
 
-const HAS_STATUS = new RegExp(STATUS_AFTER_REQUEST);
 const HAS_RAILS_STATUS = new RegExp(STATUS_OF_RAILS);
-
-/** Whether a line has the status of a request, but no level. */
-export const hasBareRequest = (line: Uint8Array): boolean =>
-  HAS_STATUS.test(headerOf(line)) && !hasLevel(headerOf(line), false);
 
 const levelOf = (lines: readonly string[], hasTime: boolean): PlainSpec => ({
   ...levelNameOf(lines, hasTime),
@@ -138,7 +126,7 @@ const levelOf = (lines: readonly string[], hasTime: boolean): PlainSpec => ({
   ...(lines.some((line) => HAS_RAILS_STATUS.test(line)) && { hasRequests: "rails" }),
 });
 
-const LEADING_LEVEL = /^\[(?:error|warn|warning|fatal)\] /i;
+const LEADING_LEVEL = new RegExp(String.raw`^\[${levelPattern("warn", "fatal", "warning")}\] `, "i");
 
 function levelNameOf(lines: readonly string[], hasTime: boolean): PlainSpec {
   const share = (isBare: boolean): number =>
@@ -150,19 +138,7 @@ function levelNameOf(lines: readonly string[], hasTime: boolean): PlainSpec {
   return marked >= 0.1 || hasTime || lines.some((line) => LEADING_LEVEL.test(line)) ? { level: "marked" } : {};
 }
 
-const levelIn = (line: string, isBare: boolean): string | null =>
-  deriveMessagePart({ kind: "level-within", from: "", search: isBare ? "bare" : "marked", field: "" }, line);
-
 const hasOneLevel = (line: string): boolean => [null, levelIn(line, true)].includes(levelIn(line, false));
-
-function hasLevel(line: string, isBare: boolean): boolean {
-  const level = levelIn(line, isBare);
-  // NestJS writes `LOG` for most lines.
-  return (
-    level !== null &&
-    (level === "LOG" || CLEAR_LEVELS.includes(level.toLowerCase()) || !LEVEL_NAMES.includes(level.toLowerCase()))
-  );
-}
 
 /** Whether the text before a timestamp is a header, as opposed to a sentence or a key with its value, such as a build date. */
 const isHeader = (text: string): boolean => !hasProse(text) && !/^[a-z]+: (?:\S+ ){2}/.test(text);

@@ -1,9 +1,9 @@
 /** Infers the columns of JSON lines and logfmt, and their types, from a sample. For CSV, see infer-csv.ts. */
 
-import type { RecordColumn, RecordSpec } from "../definitions/record-formats.js";
 import { jsonTokens, logfmtTokens, type RecordToken } from "../interpreter/records.js";
 import { spread, withoutComments } from "../lines/sample-lines.js";
 import { latin1Of } from "../model/latin1.js";
+import type { RecordColumn, RecordSpec } from "../model/record-spec.js";
 import { ColumnTypes } from "./column-types.js";
 import { inferRoles } from "./infer-roles.js";
 import { knownLines } from "./known-lines.js";

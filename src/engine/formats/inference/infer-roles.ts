@@ -4,11 +4,12 @@ import { lazy } from "../../../base/lazy.js";
 import { COMMON_KEYS, listOf, PROFILES, SCALED_LEVELS } from "../canonical/profiles.js";
 import { normalizedName } from "../canonical/sampled-keys.js";
 import { timeOfText } from "../canonical/times.js";
-import { columnName, type RecordColumn } from "../definitions/record-formats.js";
+import { columnName } from "../definitions/record-formats.js";
 import { deriveMessagePart } from "../interpreter/message-derivations.js";
 import { pathKey, type RecordTokens } from "../interpreter/records.js";
 import { levelOfText } from "../model/levels.js";
 import type { Role, Roles } from "../model/pick.js";
+import type { RecordColumn } from "../model/record-spec.js";
 
 /** Number of leading records whose values are examined. */
 const EXAMINED_RECORDS = 30;

@@ -5,19 +5,13 @@
 
 import type { RecordKey } from "../../plan.js";
 import { extendLike, withCanonicalFields } from "../canonical/canonical-fields.js";
-import { customSources, isCustom } from "../definitions/custom-formats.js";
 import { formatByName, linesInside } from "../definitions/formats.js";
-import {
-  columnName,
-  type RecordColumn,
-  type RecordSpec,
-  recordFormatString,
-  recordSpecOf,
-} from "../definitions/record-formats.js";
-import { withoutWrappers, wrappedText } from "../definitions/wrappers.js";
+import { columnName, recordSpecOf, withRecordSpec } from "../definitions/record-formats.js";
 import type { Format, KeyedField } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
 import { pathsOf } from "../model/pick.js";
+import type { RecordColumn, RecordSpec } from "../model/record-spec.js";
+import { parseSpec } from "../model/spec-syntax.js";
 import { resolveField } from "../model/synonyms.js";
 import { inferColumns, MAX_COLUMNS } from "./infer-records.js";
 
@@ -25,7 +19,7 @@ type KeyedSpec = RecordSpec & { readonly kind: "json" | "logfmt" };
 
 /** Returns the spec of the JSON or logfmt format inside any wrappers, or undefined for other formats. */
 export function keyedSpecOf(format: string): KeyedSpec | undefined {
-  const spec = recordSpecOf(withoutWrappers(format).inner);
+  const spec = recordSpecOf(format);
   return spec === undefined || spec.kind === "csv" ? undefined : { ...spec, kind: spec.kind };
 }
 
@@ -41,7 +35,7 @@ export function withColumns(format: string, columns: readonly RecordColumn[]): s
   const known = new Set(spec?.columns.map(columnName));
   const added = columns.filter((column) => !known.has(columnName(column)));
   if (spec === undefined || added.length === 0) return format;
-  return `${withoutWrappers(format).wrappers}${recordFormatString({ ...spec, columns: [...spec.columns, ...added] })}`;
+  return withRecordSpec(format, { ...spec, columns: [...spec.columns, ...added] });
 }
 
 /** Infers up to `maxColumns` columns from lines taken from anywhere in a file of the given format. */
@@ -50,13 +44,10 @@ export function columnsInLines(
   lines: readonly Uint8Array[],
   maxColumns = MAX_COLUMNS,
 ): readonly RecordColumn[] {
-  const wrapped = wrappedText(format);
-  if (wrapped !== undefined) {
-    const { outer, inner } = wrapped;
-    return columnsInLines(inner, linesInside(outer, lines), maxColumns);
-  }
   const kind = keyedSpecOf(format)?.kind;
-  return kind === undefined ? [] : inferColumns(kind, lines.map(latin1Of), maxColumns);
+  if (kind === undefined) return [];
+  const inner = parseSpec(format).prefixes.reduce((outer, prefix) => linesInside(prefix, outer), lines);
+  return inferColumns(kind, inner.map(latin1Of), maxColumns);
 }
 
 /** Returns the format that a scan runs: `text`, extended to look up each of `keys` in every JSON or logfmt record. */
@@ -92,9 +83,7 @@ export function formatWithKeys(text: string, keys: readonly RecordKey[] = []): F
 }
 
 /** Maps each field that a user-defined format renames to the key that it is read from. */
-function sourceKeysOf(text: string): ReadonlyMap<string, string> {
-  const wrapped = wrappedText(text);
-  if (wrapped === undefined) return new Map();
-  if (!isCustom(wrapped.outer)) return sourceKeysOf(wrapped.inner);
-  return new Map(customSources(wrapped.outer).map(({ field, from }) => [field, from]));
+function sourceKeysOf(format: string): ReadonlyMap<string, string> {
+  const custom = parseSpec(format).prefixes.find((prefix) => prefix.kind === "custom");
+  return new Map(custom?.sources.map(({ field, from }) => [field, from]));
 }

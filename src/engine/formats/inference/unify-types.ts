@@ -8,34 +8,27 @@ import type { Finding } from "../../../job/findings.js";
 import type { GuessedType } from "../../plan.js";
 import { CANONICAL_FIELDS, withCanonicalFields } from "../canonical/canonical-fields.js";
 import { formatByName } from "../definitions/formats.js";
-import {
-  columnName,
-  type RecordColumn,
-  type RecordKind,
-  recordFormatString,
-  recordSpecOf,
-} from "../definitions/record-formats.js";
-import { withoutWrappers } from "../definitions/wrappers.js";
+import { columnName, recordSpecOf, withRecordSpec } from "../definitions/record-formats.js";
 import { FINAL_TYPES, widened, widerType } from "../model/guessed-types.js";
+import type { RecordColumn, RecordKind } from "../model/record-spec.js";
 import { synonymsOf } from "../model/synonyms.js";
 import { typeForName } from "./identifiers.js";
 
 /** Whether a format's fields and types were inferred from a sample. */
-export const isInferred = (text: string): boolean => recordSpecOf(withoutWrappers(text).inner) !== undefined;
+export const isInferred = (text: string): boolean => recordSpecOf(text) !== undefined;
 
 /** Whether a scan checks any of these columns for values that require a wider type. */
 export function mayWiden(text: string, names: ReadonlySet<string>): boolean {
-  const columns = recordSpecOf(withoutWrappers(text).inner)?.columns ?? [];
+  const columns = recordSpecOf(text)?.columns ?? [];
   return columns.some((column) => names.has(columnName(column)) && !FINAL_TYPES.has(column.type));
 }
 
 /** Replaces the inferred column types in a format string. */
 function retyped(text: string, typeOf: (column: RecordColumn, kind: RecordKind) => GuessedType): string {
-  const { inner, wrappers } = withoutWrappers(text);
-  const spec = recordSpecOf(inner);
+  const spec = recordSpecOf(text);
   if (spec === undefined) return text;
   const columns = spec.columns.map((column) => ({ ...column, type: typeOf(column, spec.kind) }));
-  return `${wrappers}${recordFormatString({ ...spec, columns })}`;
+  return withRecordSpec(text, { ...spec, columns });
 }
 
 /** Returns the types of a format's fields, including their synonyms. */
@@ -47,8 +40,7 @@ function typesOf(text: string): ReadonlyMap<string, GuessedType> {
   for (const field of [...format.fields.filter(({ isHidden }) => isHidden !== true), ...derived]) {
     if (field.type !== "interval" && !CANONICAL_FIELDS.includes(field)) own.set(field.name, field.type);
   }
-  for (const column of recordSpecOf(withoutWrappers(text).inner)?.columns ?? [])
-    own.set(columnName(column), column.type);
+  for (const column of recordSpecOf(text)?.columns ?? []) own.set(columnName(column), column.type);
   const others = [...own].flatMap(([name, type]) => synonymsOf(name).map((other) => [other, type] as const));
   return new Map([...others, ...own]);
 }

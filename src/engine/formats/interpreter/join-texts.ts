@@ -1,9 +1,8 @@
 /** Reference implementation of the kernel that joins wrapped lines by their inner text. */
 
-import { PLAIN } from "../definitions/plain.js";
 import type { LogRecord } from "../lines/lines.js";
 import { startsRecord, WRAPPED_REACH_BYTES } from "../lines/record-shapes.js";
-import { type Format, keepEmpty, type RecordJoin } from "../model/format.js";
+import { COMMON_FIELDS, type Format, keepEmpty, type RecordJoin } from "../model/format.js";
 import { runFieldProgram } from "./field-program.js";
 
 const MAX_LINES = 1000;
@@ -86,9 +85,12 @@ interface WrappedLine {
 function wrapperReader({ wrapper, streams, part, cleanup }: RecordJoin): (line: Uint8Array) => WrappedLine | undefined {
   const names = new Set([...streams, ...(part === undefined ? [] : [part.field]), WITHIN]);
   const format: Format = {
-    ...PLAIN,
+    name: "wrapper",
+    description: "",
     required: wrapper.map(keepEmpty),
     optional: [{ kind: "rest", field: WITHIN }],
+    derivations: [],
+    fields: COMMON_FIELDS,
     ...(cleanup && { cleanup }),
   };
   return (line) => {

@@ -1,13 +1,12 @@
 /** Decides which columns each of the other formats in a mixed file supplies. See mixed-formats.ts. */
 
-import { TIMED_WITH_ZONE } from "../definitions/known/system-logs.js";
 import type { Format, OtherFormats } from "../model/format.js";
 
 export const EXCEPT_TIME = /^(?:_|record )(?:level|message|pattern)$/;
 
 /** Whether the timestamps of a format are better than a syslog header. Those of text formats often lack a year or a zone. */
-export const suppliesTime = ({ name, required }: Format): boolean =>
-  name.endsWith(TIMED_WITH_ZONE.name) || required.some(({ kind }) => kind === "json" || kind === "logfmt");
+export const suppliesTime = ({ hasZone, required }: Format): boolean =>
+  hasZone === true || required.some(({ kind }) => kind === "json" || kind === "logfmt");
 
 /** Whether one of the other formats supplies a column. */
 export function supplies({ supply, columns }: OtherFormats, other: Format, name: string): boolean {

@@ -7,8 +7,12 @@
 
 import { assert } from "../../../base/assert.js";
 import { cleanText } from "../model/cleanup.js";
+import { levelNames } from "../model/levels.js";
 
 export const SHAPE_CHARACTERS = 16;
+
+/** Returns the shape of lines that start with this text. Shapes have no escapes, so a character such as `d` becomes `?`. */
+export const literal = (text: string): string => text.slice(0, SHAPE_CHARACTERS).replace(/[d^%!]|[^ -~]/g, "?");
 
 /** Only this many bytes of a line determine whether it starts a record. */
 export const RECORD_START_BYTES = 256;
@@ -26,7 +30,7 @@ export const COMMON_SHAPES: readonly string[] = [
   ...["dd?dd?dddd dd:dd", "[dd?dd?dddd dd:d", "[dd/^%%/dddd dd:", "dd ^%% dddd dd:d", "^%% ^%% ?d dd:dd"],
   ...["dd-dd dd:dd:dd", "^dddddd dd:dd:dd", "[dd:dd:dd] [", "^^^^[dddd"],
   // `INFO: ` and `Error: ` are absent: they continue a record of java.util.logging, or start a stack trace.
-  ...["DEBUG", "INFO", "WARN", "WARNING", "ERROR", "FATAL", "CRITICAL"].flatMap((level) => [`${level} `, `[${level}]`]),
+  ...levelNames("debug", "fatal", "warning", "critical").flatMap((level) => [`${level} `, `[${level}]`]),
   ...["Warning: ", "Notice: ", "Fatal error: ", "Trace: ", "panic: ", "fatal error: ", "FATAL: ", "CRITICAL:"],
   // The console logger of .NET.
   ...["trce: ^", "dbug: ^", "info: ^", "warn: ^", "fail: ^", "crit: ^"],
@@ -51,30 +55,35 @@ export const RULES = { text: "<text>", exceptions: "<exceptions>" } as const;
 
 export const isRule = (shape: string): boolean => shape === RULES.text || shape === RULES.exceptions;
 
-/** The starts of unindented lines in stack traces and in multiline values. A literal `d` is written as `?`. */
+/** The starts of unindented lines in stack traces and in multiline values. */
 export const TRACE_SHAPES: readonly string[] = [
-  ...["}", "]", ")", "#d", "at ", 'File "', "... ", "goroutine d", "create? by ", "[signal ", "--- En? of ", "** ("],
-  ...["Cause? by", "Cause? By", "Suppresse?: ", "Wrappe? by: ", "Require stack:", "Stacktrace:", "Backtrace:"],
-  ...["During han?ling ", "The above except", "Stack trace:", "stack traceback:", "stack backtrace:", "[stacktrace]"],
-  ...["Keyboar?Interrup", "SystemExit", "StopIteration", "socket.%", "Cause?: ", "Also:   ", "Di? you mean? "],
-  // The end of a JSON string that holds a stack trace, and a cause in it, as Monolog writes them.
-  ...['"}', "[previous except"],
+  "#d",
+  "goroutine d",
+  "socket.%",
+  ...[
+    ...["}", "]", ")", "at ", 'File "', "... ", "created by ", "[signal ", "--- End of ", "** (", "Did you mean? "],
+    ...["Caused by", "Caused By", "Caused: ", "Suppressed: ", "Wrapped by: ", "Also:   ", "Require stack:"],
+    ...["Stacktrace:", "Backtrace:", "Stack trace:", "stack traceback:", "stack backtrace:", "[stacktrace]"],
+    ...["During handling ", "The above exception", "KeyboardInterrupt", "SystemExit", "StopIteration"],
+    // The end of a JSON string that holds a stack trace, and a cause in it, as Monolog writes them.
+    ...['"}', "[previous exception]"],
+  ].map(literal),
   // Rules, tables and trees, in ASCII or with the box-drawing characters of UTF-8.
   ...["----", "====", "| ", "+-", "\xe2\x94", "\xe2\x95"],
 ];
 
 /** A function or a file in a Go stack trace, a frame of Ruby, or an opening bracket on a line of its own. */
-const FRAME = /^(?:[a-z][^ (]*\.[^ (]*(?:$|\((?![1-9]))|[{[]$|\/[^ ]*\.go:\d)|\d:in /;
+const UNINDENTED_FRAME = /^(?:[a-z][^ (]*\.[^ (]*(?:$|\((?![1-9]))|[{[]$|\/[^ ]*\.go:\d)|\d:in /;
 /** The first line of a stack trace or, in Python, also the last. A class with a package can have any suffix. */
 const EXCEPTION = /^(?:Traceback |[\w.$\\]*(?:Error|Exception)(?:$|:| [[(])|[a-z][\w.$\\]*\.[A-Z][\w$\\]*:)/;
 
-export const isException = (line: Uint8Array): boolean => EXCEPTION.test(startOf(line));
+export const isException = (line: Uint8Array): boolean => EXCEPTION.test(headerOf(line));
 
 /** Whether a line is empty, is indented, or belongs to a stack trace. */
 export const isTrace = (line: Uint8Array): boolean =>
-  (line[0] ?? 0) <= 0x20 || hasShape(line, TRACE_SHAPES) || FRAME.test(startOf(line)) || isException(line);
+  (line[0] ?? 0) <= 0x20 || hasShape(line, TRACE_SHAPES) || UNINDENTED_FRAME.test(headerOf(line)) || isException(line);
 
-const startOf = (line: Uint8Array): string =>
+const headerOf = (line: Uint8Array): string =>
   Buffer.from(line.buffer, line.byteOffset, Math.min(line.length, RECORD_START_BYTES)).toString("latin1");
 
 /** A line that starts more than this many bytes after the start of a record is not part of it. */
@@ -118,7 +127,7 @@ export function startsRecord(line: Uint8Array, shapes: readonly string[]): boole
   if (line[0] === 0x20 || line[0] === 0x09) return false;
   const first = line.subarray(0, RECORD_START_BYTES);
   const start = first.includes(0x1b) ? cleanText(first, ["ansi"]) : first;
-  const text = startOf(start);
+  const text = headerOf(start);
   if (hasAnyShape(start) || OTHER_RECORD.some((pattern) => pattern.test(text))) return true;
   return shapes.includes(RULES.text) && (isException(start) ? shapes.includes(RULES.exceptions) : !isTrace(start));
 }

@@ -2,6 +2,7 @@
 
 import { markBytes } from "../../byte-order-mark.js";
 import { type Cleanup, cleanText } from "../model/cleanup.js";
+import type { SampleLines } from "../model/traits.js";
 import { splitLines } from "./lines.js";
 
 /** Parts of a file, and its modification time, which supplies the year for timestamps without one. */
@@ -18,16 +19,10 @@ export interface FormatSample {
   readonly referenceMs: number;
 }
 
-export interface SampleLines {
-  /** All lines at the start of the file. Columns are inferred from these, so that appending does not change them. */
-  readonly head: readonly Uint8Array[];
-  /** The lines that formats are tested on, in file order and without empty lines and comments. */
-  readonly sampled: readonly Uint8Array[];
-  readonly referenceMs: number;
-}
-
 /** Maximum number of sampled lines. */
 export const SAMPLED_LINES = 100;
+/** A format that parses none of this many lines, from all over the sample, is abandoned. */
+export const GIVE_UP_LINES = 25;
 /** Number of sampled lines from the middle and from the end. The rest come from the start. */
 const PART_LINES = 33;
 /** If lines are long, the middle and the end have few. The start then contributes as few, but at least this many. */
@@ -69,6 +64,9 @@ export const withoutComments = (lines: readonly Uint8Array[]): readonly Uint8Arr
   lines.filter((line) => line.length > 0 && line[0] !== 0x23);
 
 export const isIndented = (line: Uint8Array): boolean => line[0] === 0x20 || line[0] === 0x09;
+
+/** Whether a line looks like a JSON object. */
+export const isObject = (line: Uint8Array): boolean => line[0] === 0x7b && line.at(-1) === 0x7d;
 
 function thirdsOf(lines: readonly Uint8Array[]): readonly Uint8Array[] {
   if (lines.length <= SAMPLED_LINES) return lines;

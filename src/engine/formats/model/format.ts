@@ -8,6 +8,7 @@ import type { PickDerivation, Roles } from "./pick.js";
 import { STANDARD_FIELDS } from "./standard-fields.js";
 import type { TextDerivation } from "./text-derivation.js";
 import type { TimeLayout } from "./time-layout.js";
+import type { Traits } from "./traits.js";
 import type { WordOperation } from "./word-operations.js";
 
 export interface FieldSpec {
@@ -227,7 +228,7 @@ export type Derivation =
       readonly isRequired?: boolean;
     };
 
-export interface Format {
+export interface Format extends Traits {
   /** A known name or the format string that it was built from. `formatByName` accepts both. */
   readonly name: string;
   readonly description: string;
@@ -239,11 +240,6 @@ export interface Format {
   readonly derivations: readonly Derivation[];
   readonly fields: readonly FieldSpec[];
   /**
-   * Values suggesting that the line has a prefix, such as a container name. Detection does not count such lines, but
-   * queries do.
-   */
-  readonly rejections?: Readonly<Record<string, RegExp>>;
-  /**
    * Shapes of the lines that start a record; see record-shapes.ts. Other lines are appended to the previous record's
    * `_raw` and to its `rest` field. If absent, each line is a record.
    */
@@ -254,10 +250,6 @@ export interface Format {
   readonly cleanup?: readonly Cleanup[];
   /** The zone of timestamps that have none. The default is UTC. */
   readonly zone?: TimeZone;
-  /** A typical line, used by `logmr formats NAME`. */
-  readonly sample?: string;
-  /** Lines of a more specific format may match this one too, as with syslog and JSON. */
-  readonly isGeneral?: boolean;
   /** Set if the file has records of other formats too. See mixed-formats.ts. */
   readonly others?: OtherFormats;
 }

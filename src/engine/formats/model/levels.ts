@@ -1,5 +1,7 @@
 /** Maps the level names and numbers of logging libraries to the six values of `_level`. */
 
+import { assert } from "../../../base/assert.js";
+
 /** The values of `_level`, by increasing severity. */
 export const LEVELS = ["trace", "debug", "info", "warn", "error", "fatal"] as const;
 export type Level = (typeof LEVELS)[number];
@@ -48,6 +50,17 @@ export const NO_LEVEL = new RegExp(`^(?!(?:${LEVEL_NAMES.join("|")}|debug[1-5])$
 const BY_NAME: ReadonlyMap<string, Level> = new Map(
   LEVELS.flatMap((level) => wordsOf(NAMES[level]).map((name) => [name, level] as const)),
 );
+
+/** Returns the uppercase names of the levels from `lowest` to `highest`, and other spellings of levels. */
+export function levelNames(lowest: Level, highest: Level, ...spellings: readonly string[]): readonly string[] {
+  const names = [...LEVELS.slice(LEVELS.indexOf(lowest), LEVELS.indexOf(highest) + 1), ...spellings];
+  for (const name of spellings) assert(BY_NAME.has(name), `"${name}" is the name of a level`);
+  return names.map((name) => name.toUpperCase());
+}
+
+/** Like {@link levelNames}, as a group of a regular expression that captures nothing. */
+export const levelPattern = (lowest: Level, highest: Level, ...spellings: readonly string[]): string =>
+  `(?:${levelNames(lowest, highest, ...spellings).join("|")})`;
 
 /** Each entry is the first number of a range and the level of that range. Null marks numbers that are not levels. */
 type Ranges = readonly (readonly [number, Level | null])[];

@@ -13,6 +13,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runLocalQuery } from "../../../../src/client/local/local-query.js";
+import { parseSpec, printSpec } from "../../../../src/engine/formats/model/spec-syntax.js";
 import { plainText } from "../../../../src/engine/front/display.js";
 import { doubtsOf, resolveFormat } from "../../../../src/engine/front/formats.js";
 
@@ -52,6 +53,7 @@ test.each(readdirSync(CORPUS))("%s", async (name) => {
 
   const sample = { bytes, isWhole: true, referenceMs: modified.getTime() };
   const { format } = resolveFormat(options.format, sample);
+  expect(printSpec(parseSpec(format))).toBe(format);
   const lines = [
     `format: ${format}`,
     `doubts: ${doubtsOf(format, sample).join(", ") || "none"}`,

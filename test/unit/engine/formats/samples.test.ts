@@ -14,14 +14,16 @@ function shown(value: Value | undefined, type: string): unknown {
   return `${new Date(Number(value / 1000n)).toISOString().slice(0, 19)}.${micros}Z`;
 }
 
+/** Returns some fields of a line, as the kernels parse it. */
+function fieldsIn(line: string, format: string, names: readonly string[]): Readonly<Record<string, unknown>> {
+  const columns = names.map((name) => fieldOf(formatByName(format), name) ?? { name, type: "string" as const });
+  const [row] = run(line, plan({ keys: columns.map(({ name, type }) => field(name, type)) }), format);
+  return Object.fromEntries(columns.map(({ name, type }, index) => [name, shown(row?.[index], type)]));
+}
+
 describe("the first documented line has its fields", () => {
   test.each(SAMPLES.map((sample) => [sample.format, sample] as const))("in %s", (_name, { format, lines, first }) => {
-    const columns = Object.keys(first).map(
-      (name) => fieldOf(formatByName(format), name) ?? { name, type: "string" as const },
-    );
-    const table = run(lines[0] ?? "", plan({ keys: columns.map(({ name, type }) => field(name, type)) }), format);
-    const values = columns.map(({ name, type }, index) => [name, shown(table[0]?.[index], type)]);
-    expect(Object.fromEntries(values)).toEqual(first);
+    expect(fieldsIn(lines[0] ?? "", format, Object.keys(first))).toEqual(first);
   });
 });
 
@@ -36,6 +38,12 @@ test.each(DETECTED.map((format) => [format.name, format.sample] as const))(
     const { format, parsed } = detectFormat({ bytes: bytesOf(`${sample}\n`), referenceMs: Date.UTC(2026, 2, 30) });
     expect({ format: splitZone(format).format, parsed }).toEqual({ format: name, parsed: 1 });
   },
+);
+
+test.each(FORMATS.filter(({ sampleFields }) => sampleFields !== undefined))(
+  "the sample of $name has the fields that its definition lists",
+  ({ name, sample = "", sampleFields = {} }) =>
+    expect(fieldsIn(sample, name, Object.keys(sampleFields))).toEqual(sampleFields),
 );
 
 const lineOf = (name: string, holding: string): string =>

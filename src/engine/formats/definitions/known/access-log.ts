@@ -6,6 +6,7 @@
 
 import { runFieldProgram } from "../../interpreter/field-program.js";
 import type { FieldValue } from "../../interpreter/values.js";
+import type { Detector } from "../../model/detector.js";
 import { type Derivation, type FieldOperation, type Format, fieldNamed, fieldsNamed } from "../../model/format.js";
 
 const THROUGH_BYTES: readonly FieldOperation[] = [
@@ -65,6 +66,8 @@ function accessFormat(name: string, description: string, shown: readonly string[
     optional: REFERER_AND_AGENT,
     derivations: [CLIENT_WITHOUT_PORT, ...REQUEST_PARTS],
     fields: [...fieldsNamed(...shown), ...others.map((field) => ({ ...fieldNamed(field), isHidden: true }))],
+    priority: "none",
+    takesPairs: true,
     rejections: { remote_addr: /\||^$/, remote_user: /: |^[[|]/, host: /^\d{4}-\d\d-\d\dT/ },
   };
 }
@@ -170,6 +173,7 @@ const isList = (client: FieldValue | undefined): boolean => client instanceof Ui
 export const TRAEFIK: Format = {
   ...COMBINED,
   name: "traefikclf",
+  takesPairs: false,
   description: "Traefik's common format: combined with the router, the server and the duration in milliseconds",
   optional: [
     ...REFERER_AND_AGENT,
@@ -189,4 +193,17 @@ export const TRAEFIK: Format = {
     ...fieldsNamed(...COMBINED_NAMES, "request_time", "router", "server_url"),
     { ...fieldNamed("host"), isHidden: true },
   ],
+};
+
+export const PLAIN_COMBINED: Detector = {
+  priority: "certain",
+  formats: ({ sampled }) => {
+    const { areAll, valid } = arePlainCombined(sampled);
+    return areAll && valid === sampled.length ? [COMBINED.name] : [];
+  },
+};
+
+export const ACCESS_LOG_VARIANTS: Detector = {
+  priority: "request",
+  formats: ({ sampled }) => accessLogsOf(sampled).map(({ name }) => name),
 };

@@ -1,5 +1,6 @@
 /** The default log patterns of application frameworks. */
 
+import { literal } from "../../lines/record-shapes.js";
 import type { FieldOperation, Format } from "../../model/format.js";
 import { WHOLE_MESSAGE } from "../../model/pick.js";
 import { REQUEST_PARTS } from "./access-log.js";
@@ -284,7 +285,7 @@ const PYTHON: readonly Format[] = [
 ];
 
 const PHP_ERROR: Partial<MessageLog> = {
-  startShapes: ["[dd-^??-dddd dd:", "Error: ", "Deprecate?: ", "Parse error: "],
+  startShapes: ["[dd-^??-dddd dd:", "Error: ", literal("Deprecated: "), "Parse error: "],
   optional: [{ kind: "between", open: "PHP ", close: ":  ", field: "level" }, MESSAGE],
   // For example, `Fatal error`.
   rejections: { level: /^$/ },
@@ -304,6 +305,20 @@ const OTHERS: readonly Format[] = [
       { kind: "match", from: WHOLE_MESSAGE, pattern: "(?:[^\\n]*?: )?(.*)", field: "message" },
     ],
     rejections: { [WHOLE_MESSAGE]: /^(?![a-z][^ <]*: )/ },
+  }),
+  messageLog({
+    name: "env-logger",
+    description: "Rust's env_logger",
+    sample: "[2026-03-02T10:15:30Z WARN  shop::stock] 17 items are missing",
+    sampleFields: {
+      time: "2026-03-02T10:15:30.000000Z",
+      level: "WARN",
+      logger: "shop::stock",
+      message: "17 items are missing",
+    },
+    startShapes: ["[dddd-dd-ddTdd:d"],
+    required: [text("["), timeIn("rfc3339"), text(" "), LEVEL, SPACES, until("]", "logger"), skip(" ")],
+    rejections: { logger: /^$| / },
   }),
   messageLog({
     name: "serilog",
@@ -331,6 +346,7 @@ const OTHERS: readonly Format[] = [
     description: ".NET's console logger; no timestamps, and the message starts on the second line",
     sample: "info: Microsoft.Hosting.Lifetime[14]",
     startShapes: ["????: "],
+    indentsMessages: true,
     required: [LEVEL, text(": "), until("[", "logger"), until("]", "event_id")],
     rejections: { logger: HAS_BLANK, event_id: /\D/ },
   }),

@@ -1,7 +1,9 @@
 /** Wrappers that container runtimes and their log viewers put around an application's lines. */
 
 import { type FieldOperation, fieldNamed } from "../../model/format.js";
-import { enterRest, type Wrapper } from "../wrappers.js";
+import { levelPattern } from "../../model/levels.js";
+import type { Wrapper } from "../../model/wrapper.js";
+import { enterRest } from "../wrappers.js";
 
 const TIME: FieldOperation = { kind: "time", layout: "iso", field: "container_time" };
 const SPACE: FieldOperation = { kind: "literal", text: " " };
@@ -15,9 +17,25 @@ const COLOR: FieldOperation = { kind: "between", open: "\x1b[", close: "m", fiel
 /** Compose erases its progress line before it prints a log line. */
 const EMPTIES_LINE: FieldOperation = { kind: "skip", text: "\x1b[2K" };
 
+const LEVEL = levelPattern("trace", "fatal", "notice", "warning", "critical");
+
 /** Requires a numbered or padded name, because other logs also contain `|`, often after a level. */
-const COMPOSE_LINE =
-  /^(?:.\[2K)?(?:.\[[\d;]*m)?(?!(?:trace|debug|info|notice|warn|warning|error|fatal|critical) )(?:[a-z][\w.-]*[-_]\d+ +|[a-z][\w.@-]* {2,})\|/i;
+const COMPOSE_LINE = new RegExp(
+  String.raw`^(?:.\[2K)?(?:.\[[\d;]*m)?(?!${LEVEL} )(?:[a-z][\w.-]*[-_]\d+ +|[a-z][\w.@-]* {2,})\|`,
+  "i",
+);
+
+/** Output of `docker logs --timestamps` and `kubectl logs --timestamps`, recognized by its long fraction. */
+const TIMESTAMPS: Wrapper = {
+  name: "timestamps",
+  description: "the output of docker logs --timestamps",
+  operations: [TIME, SPACE, ...INSIDE],
+  derivations: [],
+  streams: [],
+  fields: [fieldNamed("container_time")],
+  needsInnerFormat: true,
+  looksLike: /^[^ ]{19}\.\d{7,9}(?:Z|[+-]\d\d:\d\d) /,
+};
 
 export const CONTAINER_WRAPPERS: readonly Wrapper[] = [
   {
@@ -44,6 +62,7 @@ export const CONTAINER_WRAPPERS: readonly Wrapper[] = [
     part: { field: "container_line", kind: "no-line-end" },
     fields: [fieldNamed("container_time"), fieldNamed("stream")],
     looksLike: /^\{(?=.*"stream":).*"time":/s,
+    isUnambiguous: true,
   },
   {
     name: "cri",
@@ -54,6 +73,7 @@ export const CONTAINER_WRAPPERS: readonly Wrapper[] = [
     part: { field: "tag", kind: "tag" },
     fields: [fieldNamed("container_time"), fieldNamed("stream")],
     looksLike: /^[^ ]+ (?:stdout|stderr) [FP]/,
+    isUnambiguous: true,
   },
   {
     name: "compose",
@@ -75,6 +95,7 @@ export const CONTAINER_WRAPPERS: readonly Wrapper[] = [
     streams: ["service"],
     fields: [fieldNamed("service")],
     looksLike: COMPOSE_LINE,
+    program: /^([\w.@-]+) +\| .*\S/,
   },
   {
     name: "kubectl",
@@ -95,15 +116,5 @@ export const CONTAINER_WRAPPERS: readonly Wrapper[] = [
     // Pod names end in an ordinal or in five random characters without vowels.
     looksLike: /^[a-z0-9][a-z0-9.-]*-(?:\d+|[bcdfghjklmnpqrstvwxz2456789]{5}) [a-z0-9-]+ /,
   },
+  TIMESTAMPS,
 ];
-
-/** Output of `docker logs --timestamps` and `kubectl logs --timestamps`, recognized by its long fraction. */
-export const TIMESTAMPS: Wrapper = {
-  name: "timestamps",
-  description: "the output of docker logs --timestamps",
-  operations: [TIME, SPACE, ...INSIDE],
-  derivations: [],
-  streams: [],
-  fields: [fieldNamed("container_time")],
-  looksLike: /^[^ ]{19}\.\d{7,9}(?:Z|[+-]\d\d:\d\d) /,
-};

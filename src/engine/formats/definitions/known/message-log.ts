@@ -10,6 +10,7 @@ import {
 } from "../../model/format.js";
 import { NO_LEVEL } from "../../model/levels.js";
 import { WHOLE_MESSAGE } from "../../model/pick.js";
+import type { Traits } from "../../model/traits.js";
 
 /** Unlike in an access log, a dash is not a missing timestamp. It starts an item of a list or a rule. */
 export const timeIn = (layout: TimeLayout): FieldOperation => ({
@@ -52,7 +53,7 @@ export const keepLabel = (from: string, pattern: string, separator: string): rea
 export const LABEL_PARTS = ["label", "labeled", WHOLE_MESSAGE];
 
 /** The definition of a message log format. */
-export interface MessageLog {
+export interface MessageLog extends Traits {
   readonly name: string;
   readonly description: string;
   readonly sample: string;
@@ -62,8 +63,6 @@ export interface MessageLog {
   readonly derivations?: readonly Derivation[];
   /** Intermediate values that are not exposed as fields. */
   readonly parts?: readonly string[];
-  readonly rejections?: Readonly<Record<string, RegExp>>;
-  readonly isGeneral?: boolean;
   /**
    * See {@link Format.startShapes}. If the line starts with a timestamp, optionally in brackets, this defaults to its shape.
    */
@@ -85,7 +84,7 @@ function shapesOf([first, second]: readonly FieldOperation[]): readonly string[]
 
 /** Builds a format. Fields are in line order, followed by derived fields and then the message. */
 export function messageLog(log: MessageLog): Format {
-  const { required, optional = [MESSAGE], derivations = [], parts = [], rejections = {} } = log;
+  const { required, optional = [MESSAGE], derivations = [], parts = [], rejections = {}, ...traits } = log;
   const taken = [...required, ...optional].flatMap((operation) =>
     "field" in operation && operation.field !== null ? [operation.field] : [],
   );
@@ -93,15 +92,12 @@ export function messageLog(log: MessageLog): Format {
   const startShapes = log.startShapes ?? shapesOf(required);
   const hasMessage = names.delete("message");
   return {
-    name: log.name,
-    description: log.description,
-    sample: log.sample,
+    ...traits,
     required,
     optional,
     derivations,
     fields: fieldsNamed(...names, ...(hasMessage ? ["message"] : [])),
     rejections: { ...(taken.includes("level") && { level: NO_LEVEL }), severity: NO_LEVEL, ...rejections },
     ...(startShapes === undefined ? {} : { startShapes }),
-    ...(log.isGeneral === true ? { isGeneral: true } : {}),
   };
 }

@@ -1,6 +1,8 @@
 /** nginx access logs that extend the combined format. */
 
+import type { Detector } from "../../model/detector.js";
 import { type Derivation, type FieldOperation, type Format, fieldNamed } from "../../model/format.js";
+import { latin1Of } from "../../model/latin1.js";
 import { templateFormat } from "../templates/template.js";
 import { COMBINED } from "./access-log.js";
 
@@ -73,6 +75,7 @@ function lazyTemplate(
   };
   return {
     ...traits,
+    takesPairs: true,
     get required() {
       return program().required;
     },
@@ -119,6 +122,9 @@ export const NGINX_LOGS: readonly Format[] = [NGINX_MAIN, NGINX_INGRESS];
 /** Matches the status, bytes, referer and user agent, followed by either extension. */
 const LONGER = /" \d{3} (?:\d+|-) "[^"]*" "(?:[^"\\]|\\.)*" (?:"[^"]*"(?:$| [\w.-]+=)|\d+ [\d.]+ \[)/;
 
-/** Returns the candidate formats, or none if no line continues after the user agent. */
-export const nginxLogsOf = (lines: readonly Uint8Array[]): readonly Format[] =>
-  lines.some((line) => LONGER.test(Buffer.from(line).toString("latin1"))) ? NGINX_LOGS : [];
+/** Proposes these formats only if a line continues after the user agent. */
+export const NGINX_VARIANTS: Detector = {
+  priority: "request",
+  formats: ({ sampled }) =>
+    sampled.some((line) => LONGER.test(latin1Of(line))) ? NGINX_LOGS.map(({ name }) => name) : [],
+};

@@ -4,10 +4,13 @@
  * then also skips the `[info]` of Fly.io.
  */
 
+import { GIVE_UP_LINES, spread } from "../../lines/sample-lines.js";
+import type { Detector } from "../../model/detector.js";
 import { type FieldOperation, fieldNamed } from "../../model/format.js";
 import { latin1Of } from "../../model/latin1.js";
 import { LEVEL_NAMES } from "../../model/levels.js";
-import { enterRest, type Wrapper } from "../wrappers.js";
+import type { Wrapper } from "../../model/wrapper.js";
+import { enterRest } from "../wrappers.js";
 import { SPACES, skip, TIME, word } from "./message-log.js";
 
 const NAME = /^prefix\((time,)?(\d)(,info)?\)$/;
@@ -31,6 +34,9 @@ export function prefixWrapper(name: string): Wrapper | undefined {
     ],
     derivations: [],
     streams: words.slice(0, 1),
+    needsInnerFormat: true,
+    matchesProse: true,
+    guess: { skipsLevel: false, skipsText: false },
     fields: [...timed, ...words.map((field) => fieldNamed(field))],
   };
 }
@@ -49,7 +55,7 @@ const HEADER = /(?:\|[^ |][^|]*){3}/;
 const LEVEL = new RegExp(String.raw`(?:^|[ [])(?<!\[(?:APP|STG)/\S+\] )(?:${LEVEL_NAMES.join("|")})[\]:]? `, "i");
 
 /** Returns the most common prefix of the lines, and whether it has a level or text, or undefined if few lines have one. */
-export function prefixOf(
+function prefixOf(
   lines: readonly Uint8Array[],
 ): { readonly name: string; readonly hasLevel: boolean; readonly hasText: boolean } | undefined {
   const found = lines.flatMap((line) => {
@@ -67,3 +73,12 @@ export function prefixOf(
   const [best] = found.toSorted((left, right) => countOf(right) - countOf(left));
   return best !== undefined && countOf(best) * 4 >= lines.length ? best : undefined;
 }
+
+export const GUESSED_PREFIX: Detector = {
+  priority: "guessed",
+  wrappers: ({ sampled }) => {
+    const prefix = prefixOf(spread(sampled, GIVE_UP_LINES));
+    const wrapper = prefix && prefixWrapper(prefix.name);
+    return wrapper ? [{ ...wrapper, guess: { skipsLevel: prefix.hasLevel, skipsText: prefix.hasText } }] : [];
+  },
+};

@@ -1,5 +1,7 @@
 /** Access logs of Squid, HAProxy, Caddy and Traefik. See envoy-logs.ts for Envoy. */
 
+import { isObject } from "../../lines/sample-lines.js";
+import type { Detector } from "../../model/detector.js";
 import {
   type Conversion,
   type Derivation,
@@ -8,6 +10,7 @@ import {
   fieldsNamed,
   type KeyedField,
 } from "../../model/format.js";
+import { latin1Of } from "../../model/latin1.js";
 import { ABSOLUTE_REQUEST_PARTS, CLIENT_WITHOUT_PORT } from "./access-log.js";
 
 const MILLISECONDS = { type: "f64", divisor: 1000 } as const;
@@ -172,6 +175,7 @@ function member(field: string, path: string, conversion: Conversion = TEXT, isRe
 
 export const CADDY: Format = {
   name: "caddy",
+  hasFixedKeys: true,
   description: "Caddy's JSON access log",
   sample:
     '{"level":"info","ts":1772446530.25,"logger":"http.log.access","msg":"handled request","request":{"remote_ip":"198.51.100.1","remote_port":"53176","client_ip":"192.0.2.7","proto":"HTTP/2.0","method":"GET","host":"www.example.org","uri":"/a","headers":{"User-Agent":["curl/8.5.0"]}},"bytes_read":0,"user_id":"","duration":0.0015,"size":3436,"status":200,"resp_headers":{"Content-Type":["text/html"]}}',
@@ -222,6 +226,9 @@ const NANOSECONDS: Conversion = { type: "f64", divisor: 1_000_000_000 };
 /** These files are detected as `json`, so that queries can use Traefik's own field names. Reports use this format. */
 export const TRAEFIK_JSON: Format = {
   name: "traefikjson",
+  // Its files are detected as JSON, so that queries can use Traefik's own names.
+  priority: "none",
+  hasFixedKeys: true,
   description: "Traefik's JSON access log, with the standard access log field names",
   sample:
     '{"ClientHost":"192.0.2.7","ClientUsername":"-","DownstreamContentSize":2099,"DownstreamStatus":200,"Duration":1811271,"OriginDuration":1564210,"RequestHost":"www.example.org","RequestMethod":"GET","RequestPath":"/a?b=1","RequestProtocol":"HTTP/1.1","ServiceName":"web@docker","StartUTC":"2026-03-02T10:15:30Z","request_User-Agent":"curl/8.5.0","request_Referer":"https://www.example.org/"}',
@@ -252,4 +259,11 @@ export const TRAEFIK_JSON: Format = {
     ...["time", "remote_addr", "remote_user", "method", "url", "path", "query", "protocol", "status", "bytes"],
     ...["referer", "user_agent", "host", "request_time", "upstream_time", "backend"],
   ),
+};
+
+/** Without this, JSON would win before Caddy's format is scored. */
+export const CADDY_OBJECTS: Detector = {
+  priority: "object",
+  formats: ({ sampled }) =>
+    sampled.every(isObject) && sampled.some((line) => latin1Of(line).includes('"uri"')) ? [CADDY.name] : [],
 };

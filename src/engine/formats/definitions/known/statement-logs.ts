@@ -1,5 +1,6 @@
 /** Database logs of statements: MySQL's slow query log and PostgreSQL's csvlog. */
 
+import type { Detector } from "../../model/detector.js";
 import {
   type Conversion,
   type Derivation,
@@ -63,7 +64,7 @@ const MARIADB_SLOW: Format = {
 };
 
 /** Returns the format of a slow query log. Its records start with `#`, so detection cannot score it like the others. */
-export function slowLogFormatString(lines: readonly Uint8Array[]): string | undefined {
+function slowLogFormatString(lines: readonly Uint8Array[]): string | undefined {
   const comments = lines.flatMap((line) => (line[0] === 0x23 ? latin1Of(line) : []));
   if (!comments.some((line) => line.startsWith("# User@Host: "))) return undefined;
   return (comments.some((line) => /^# Time: \d{4}-/.test(line)) ? MYSQL_SLOW : MARIADB_SLOW).name;
@@ -114,3 +115,5 @@ export const STATEMENT_LOGS: readonly Format[] = [
   csvlog("postgresql-csv13", "13", 24, ',"client backend"'),
   csvlog("postgresql-csv12", "up to 12", 23, ""),
 ];
+
+export const SLOW_QUERY_LOGS: Detector = { priority: "certain", formats: ({ head }) => [slowLogFormatString(head)] };

@@ -1,7 +1,9 @@
 /** Syslog formats: RFC 3164, whose timestamps have no year (see yearless-logs.ts), and RFC 5424. */
 
+import { isIndented } from "../../lines/sample-lines.js";
 import { type FieldOperation, type Format, fieldsNamed, type TimeLayout } from "../../model/format.js";
 import { CLEAR_LEVELS } from "../../model/levels.js";
+import type { SampleLines } from "../../model/traits.js";
 import { timeIn } from "./message-log.js";
 
 const PRIORITY: FieldOperation = { kind: "between", open: "<", close: ">", field: "priority" };
@@ -32,14 +34,13 @@ export function oldSyslog(name: string, description: string, layout: TimeLayout)
     derivations: [{ kind: "priority", from: "priority", severity: "severity", facility: "facility" }],
     fields: fieldsNamed(...NAMES),
     rejections: {
-      ...{
-        host: NO_HOST,
-        app: /^[^A-Za-z]*$|[{"=]|^\d{4}-/,
-        message: REST_OF_ACCESS_LINE,
-      },
+      host: NO_HOST,
+      app: /^[^A-Za-z]*$|[{"=]|^\d{4}-/,
+      message: REST_OF_ACCESS_LINE,
       ...(layout === "rfc3339" && { _raw: NO_TAG }),
     },
     isGeneral: true,
+    matchesProse: true,
   };
 }
 
@@ -57,14 +58,24 @@ const NO_TAG = /^\S+ (?:(?!(?:\S+ ){0,3}\S*:)|\d+ \S+ [A-Z]{4,5}: )/;
 /** What remains if an access log line follows the timestamp, and its client is taken for the host. */
 const REST_OF_ACCESS_LINE = /^\S+ \[\d\d\/[^\]]*\] "/;
 
-export const SYSLOG_ISO: Format = oldSyslog("syslog-iso", "RFC 3164 syslog with RFC 3339 timestamps", "rfc3339");
+/** Indented lines distinguish the output of journalctl from a syslog file. */
+export const hasIndentedLines = ({ head, sampled }: SampleLines): boolean =>
+  head.some(isIndented) || sampled.some(isIndented);
+
+export const SYSLOG_ISO: Format = {
+  ...oldSyslog("syslog-iso", "RFC 3164 syslog with RFC 3339 timestamps", "rfc3339"),
+  priority: "syslog",
+  isCandidate: (sample) => !hasIndentedLines(sample),
+};
 
 /** journalctl indents the continuation lines of a message. Any other line starts a record. */
 export const withIndentedLines = (format: Format): Format => ({ ...format, startShapes: ["!"] });
 
-export const JOURNAL_ISO: Format = withIndentedLines(
-  oldSyslog("journal-iso", "journalctl -o short-iso, with multiline messages", "rfc3339"),
-);
+export const JOURNAL_ISO: Format = {
+  ...withIndentedLines(oldSyslog("journal-iso", "journalctl -o short-iso, with multiline messages", "rfc3339")),
+  priority: "syslog",
+  isCandidate: hasIndentedLines,
+};
 
 export const JOURNAL_FULL: Format = withIndentedLines(
   oldSyslog("journal-full", "journalctl -o short-full and -o with-unit", { strptime: "%a %F %T %Z" }),
@@ -99,4 +110,5 @@ export const SYSLOG_5424: Format = {
   derivations: [{ kind: "priority", from: "priority", severity: "severity", facility: "facility" }],
   fields: fieldsNamed(...NAMES, "message_id", "structured_data"),
   isGeneral: true,
+  matchesProse: true,
 };

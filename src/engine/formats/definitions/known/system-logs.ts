@@ -1,9 +1,11 @@
 /** Logs of databases, operating systems and other services. */
 
+import { readLine } from "../../interpreter/field-program.js";
 import type { Format } from "../../model/format.js";
-import { DETAILS } from "../../model/levels.js";
+import { latin1Of } from "../../model/latin1.js";
+import { DETAILS, levelPattern } from "../../model/levels.js";
 import { WHOLE_MESSAGE } from "../../model/pick.js";
-import { FIND_STATUS } from "../plain.js";
+import { FIND_STATUS, hasBareRequest } from "../plain.js";
 import {
   bracketed,
   keepLabel,
@@ -89,7 +91,7 @@ const DATABASES: readonly Format[] = [
       },
     ],
     parts: ["letter"],
-    rejections: { letter: /^(?![FEWID][1-5]?$)/, component: /^(?:FATAL|ERROR|WARN|INFO|DEBUG|TRACE)$/ },
+    rejections: { letter: /^(?![FEWID][1-5]?$)/, component: new RegExp(`^${levelPattern("trace", "fatal")}$`) },
   }),
   messageLog({
     name: "redis",
@@ -193,12 +195,16 @@ const SYSTEMS: readonly Format[] = [
     parts: ["seconds"],
     // A whole number is a process ID.
     rejections: { seconds: /^\d+$/ },
+    loose: ["_time"],
+    // In syslog, kernel messages start with the uptime too.
+    matchesProse: true,
   }),
   messageLog({
     name: "dmesg-t",
     description: "Linux kernel messages, as printed by dmesg -T",
     sample: "[Mon Mar  2 10:15:30 2026] usb 1-1: new high-speed USB device number 2 using xhci_hcd",
     required: [text("["), timeIn("ctime"), text("] ")],
+    matchesProse: true,
   }),
   messageLog({
     name: "logread",
@@ -243,15 +249,24 @@ export const ANY_TIMED: Format = messageLog({
   // The rest of a timestamp: AM or PM, or a fraction after a colon.
   rejections: { message: new RegExp(String.raw`${MERIDIEM.source}|^:\d{3}`, "i") },
   isGeneral: true,
+  priority: "fallback",
+  matchesProse: true,
+  refine: (lines) => (lines.some(hasBareRequest) ? TIMED_REQUESTS.name : undefined),
+  refineInSyslog: (messages) => (messages.some(startsWithZone) ? TIMED_WITH_ZONE.name : undefined),
 });
 
 /** Matches the start of a line whose timestamp has a zone. Its group is empty, so that it consumes nothing. */
-export const ZONED_START = String.raw`()\[?[\d/.-]{10}[T ][\d:.,]+(?:Z| ?[+-]\d\d| UTC)`;
+const ZONED_START = String.raw`()\[?[\d/.-]{10}[T ][\d:.,]+(?:Z| ?[+-]\d\d| UTC)`;
+const ZONED = new RegExp(`^${ZONED_START}`);
+
+const startsWithZone = (line: Uint8Array): boolean => ZONED.test(latin1Of(line.subarray(0, 64)));
 
 /** Like `timed`, but the timestamp must have a zone. It then takes precedence over a syslog header that has none. */
 export const TIMED_WITH_ZONE: Format = {
   ...ANY_TIMED,
   name: "timed:zoned",
+  priority: "none",
+  hasZone: true,
   required: [{ kind: "match", pattern: ZONED_START, field: "before the timestamp" }, ...ANY_TIMED.required],
 };
 
@@ -262,11 +277,14 @@ export const RAILS_REQUEST: Format = messageLog({
   sample: 'Started GET "/cart" for 192.0.2.7 at 2026-03-02 10:15:30 +0100',
   required: [text("Started "), until('" ', null), until(" at ", null), TIME],
   optional: [],
+  priority: "plain-details",
+  isCandidate: ({ sampled }) => sampled.some((line) => readLine(RAILS_REQUEST, line) !== "unparsed"),
 });
 
 /** The same columns, but a request without a level gets that of its status. Looking for one is too slow for every log. */
 export const TIMED_REQUESTS: Format = {
   ...ANY_TIMED,
   name: "timed:requests",
+  priority: "none",
   derivations: [...ANY_TIMED.derivations, FIND_STATUS],
 };

@@ -11,9 +11,6 @@ import { withoutDirective } from "./log-directive.js";
 import { parseNginxTemplate } from "./nginx-template.js";
 import { type TemplateParts, templateError } from "./template-parts.js";
 
-/** The description of a format that has no name of its own. */
-export const TEMPLATE = "a template";
-
 /** Maximum length of a literal or delimiter. */
 const MAX_BYTES = 8;
 /** A delimiter that no line contains, so the token extends to the end of the line. */
@@ -65,7 +62,8 @@ class ProgramBuilder {
     this.#addForwardedClient();
     return {
       name: this.#template,
-      description: TEMPLATE,
+      description: "a template",
+      priority: "guessed",
       required: this.#operations.slice(0, requiredCount),
       optional: this.#operations.slice(requiredCount),
       derivations: this.#derivations,

@@ -1,0 +1,122 @@
+/**
+ * A format string as a tree. In `tz(Europe/Berlin):docker:or(["klog:2026-03"]):json:[…]`, three prefixes apply to the base
+ * format `json:[…]`. Format strings are sent between nodes and are part of cache keys, so their syntax is fixed.
+ * spec-syntax.ts parses and prints them, and no other code takes them apart.
+ */
+
+import type { FormatSegment } from "../../../job/format-segments.js";
+import type { Cleanup } from "./cleanup.js";
+import type { RecordSpec } from "./record-spec.js";
+
+export interface FormatSpec {
+  /** Outermost first. */
+  readonly prefixes: readonly Prefix[];
+  readonly base: BaseSpec;
+}
+
+export type Prefix =
+  /** Text around each line: `docker`, `prefix(time,2)`, or `syslog:2024-11`, which has a month. */
+  | { readonly kind: "wrapper"; readonly name: string; readonly month?: string }
+  /** `ansi` or `windows-1252`. */
+  | { readonly kind: "cleanup"; readonly cleanup: Cleanup }
+  /** `tz(Europe/Berlin)`: the zone of timestamps that have none. */
+  | { readonly kind: "zone"; readonly zone: string }
+  /** `own:worker?time=ts,ms`: the name and the field mappings of a user-defined format. */
+  | { readonly kind: "custom"; readonly name: string; readonly sources: readonly FieldSource[] }
+  /** `pairs(rt#,upstream)`: the keys that follow the fields of an access log. */
+  | { readonly kind: "pairs"; readonly keys: string }
+  /** `or(["json:[…]","gin"])`: the formats of the other records in a mixed file. */
+  | { readonly kind: "mixed"; readonly others: readonly FormatSpec[] };
+
+export type BaseSpec =
+  /** `combined`. The name may be unknown, or need a sample, as `json` does. */
+  | { readonly kind: "named"; readonly name: string }
+  /** `klog:2024-11`: timestamps have no year, and are in or before this month. */
+  | { readonly kind: "yearless"; readonly name: string; readonly month: string }
+  /** `plain:{"time":"iso","reach":24}` */
+  | { readonly kind: "plain"; readonly options: PlainSpec }
+  /** `json:[["level","string"]]`, and likewise logfmt and CSV. */
+  | { readonly kind: "records"; readonly records: RecordSpec }
+  /** `w3c:date time c-ip`: a list of columns, in the syntax of that format. */
+  | { readonly kind: "columns"; readonly name: (typeof COLUMN_FORMATS)[number]; readonly columns: string }
+  /** `re:(?<time>\S+) (?<message>.*)` */
+  | { readonly kind: "pattern"; readonly pattern: string }
+  /** `$remote_addr $status` or `%h %s`: a template of nginx or Apache. */
+  | { readonly kind: "template"; readonly template: string }
+  /** `changing:[[0,"w3c:…"],[4711,"w3c:…"]]` */
+  | { readonly kind: "changing"; readonly segments: readonly FormatSegment[] }
+  /** `detect:["own:…"]`: not a format, but a request to detect one among the built-in formats and these. */
+  | { readonly kind: "detect"; readonly custom: readonly string[] }
+  /** Text with a syntax error. `problem` is the message for the user. */
+  | { readonly kind: "invalid"; readonly text: string; readonly problem: string };
+
+export const COLUMN_FORMATS = ["w3c", "zeek", "vpcflow", "ltsv"] as const;
+
+/** Wrappers can nest, for example when Docker logs to syslog. */
+export const MAX_WRAPPERS = 4;
+export const MAX_OTHER_FORMATS = 8;
+
+/** Where the lines of a plain file have a time and a level. */
+export interface PlainSpec {
+  /** A named layout such as `iso`, or a strftime pattern. */
+  readonly time?: string;
+  /** The time starts within this many bytes. */
+  readonly reach?: number;
+  /** For a pattern without a year: the latest possible month, such as `2024-11`. */
+  readonly month?: string;
+  /** See `LevelSearch` in message-derivations.ts. */
+  readonly level?: "marked" | "bare";
+  /** The lines have a time of day that cannot be `_time`, so their header stays in `_message`. */
+  readonly keepsHeader?: boolean;
+  /** Some lines have a request line and a status, which then determines `_level`. */
+  readonly hasRequests?: boolean | "rails";
+  /** Lines without the time do not parse. It lets a file have several layouts; see mixed-formats.ts. */
+  readonly needsTime?: boolean;
+  /** The `startShapes` of the format. */
+  readonly begins?: readonly string[];
+}
+
+/** Units per second. */
+export const TIME_UNITS = { s: 1, ms: 1000, us: 1_000_000 } as const;
+export type TimeUnit = keyof typeof TIME_UNITS;
+
+/** Maps a key of the file to a standard field. */
+export interface FieldSource {
+  readonly field: string;
+  readonly from: string;
+  readonly unit?: TimeUnit;
+}
+
+export const isTimeUnit = (text: unknown): text is TimeUnit =>
+  typeof text === "string" && Object.hasOwn(TIME_UNITS, text);
+
+/** Returns a spec without its outermost prefix. */
+export const innerSpec = ({ prefixes, base }: FormatSpec): FormatSpec => ({ prefixes: prefixes.slice(1), base });
+
+/** Replaces the base of the other formats of a mixed file, and then the spec's own. */
+export const mapBases = ({ prefixes, base }: FormatSpec, map: (base: BaseSpec) => BaseSpec): FormatSpec => ({
+  prefixes: prefixes.map((prefix) =>
+    prefix.kind === "mixed" ? { ...prefix, others: prefix.others.map((other) => mapBases(other, map)) } : prefix,
+  ),
+  base: map(base),
+});
+
+/** Replaces each month, such as `2024-11`, from which timestamps get their year. */
+export function mapMonths(spec: FormatSpec, map: (month: string) => string): FormatSpec {
+  const prefixes = spec.prefixes.map((prefix) =>
+    prefix.kind === "wrapper" && prefix.month !== undefined ? { ...prefix, month: map(prefix.month) } : prefix,
+  );
+  return mapBases({ ...spec, prefixes }, (base) => {
+    if (base.kind === "yearless") return { ...base, month: map(base.month) };
+    if (base.kind !== "plain" || base.options.month === undefined) return base;
+    return { ...base, options: { ...base.options, month: map(base.options.month) } };
+  });
+}
+
+/** Whether any timestamps get their year from a month in the spec. */
+export const hasMonth = ({ prefixes, base }: FormatSpec): boolean =>
+  base.kind === "yearless" ||
+  (base.kind === "plain" && base.options.month !== undefined) ||
+  prefixes.some((prefix) =>
+    prefix.kind === "mixed" ? prefix.others.some(hasMonth) : prefix.kind === "wrapper" && prefix.month !== undefined,
+  );

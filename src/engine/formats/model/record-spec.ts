@@ -1,0 +1,72 @@
+/** The columns of JSON lines, logfmt or CSV, and their form in a format string: `json:[["http","status","i64"]]`. */
+
+import { canonicalJson } from "../../../base/canonical-json.js";
+import type { GuessedType } from "../../plan.js";
+import { GUESSED_TYPES } from "./guessed-types.js";
+import type { Roles } from "./pick.js";
+
+export type RecordKind = "json" | "logfmt" | "csv";
+
+/** A column's key path through nested objects, and its type. */
+export interface RecordColumn {
+  readonly path: readonly string[];
+  readonly type: GuessedType;
+}
+
+export interface RecordSpec {
+  readonly kind: RecordKind;
+  readonly columns: readonly RecordColumn[];
+  /** For JSON and logfmt. In a format string, each is an entry such as `["kind","_level"]` after the columns. */
+  readonly roles?: Roles;
+  /** Only for CSV. */
+  readonly delimiter?: string;
+  /** The CSV header line, verbatim. */
+  readonly header?: string;
+  /** The CSV lines before the header. */
+  readonly above?: readonly string[];
+}
+
+/** Returns the canonical format string. */
+export function recordFormatString({ kind, columns, roles = {}, delimiter, header, above }: RecordSpec): string {
+  const listed = [
+    ...columns.map(({ path, type }) => [...path, type]),
+    ...Object.entries(roles).map(([role, key]) => [key, `_${role}`]),
+  ];
+  return `${kind}:${canonicalJson(kind === "csv" ? { above, columns: listed, delimiter, header } : listed)}`;
+}
+
+/** Parses the JSON after the colon of such a format string. Throws a SyntaxError that names the invalid part. */
+export function parseRecordSpec(kind: RecordKind, json: string): RecordSpec {
+  const parsed: unknown = JSON.parse(json);
+  if (kind !== "csv") return { kind, ...keyedColumnsOf(parsed) };
+  const { columns, delimiter, header, above } = parsed as Readonly<Record<string, unknown>>;
+  if (typeof delimiter !== "string" || !/^[^"A-Za-z0-9\u0080-\uffff]$/.test(delimiter))
+    throw new SyntaxError("its delimiter");
+  if (typeof header !== "string") throw new SyntaxError("its header");
+  if (above === undefined) return { kind, columns: columnsOf(columns), delimiter, header };
+  if (!Array.isArray(above) || !above.every(isText)) throw new SyntaxError("the lines above its header");
+  return { kind, columns: columnsOf(columns), delimiter, header, above };
+}
+
+const isText = (value: unknown): value is string => typeof value === "string";
+
+const ROLE = /^_(time|level|message|levelWithin)$/;
+
+function keyedColumnsOf(value: unknown): Pick<RecordSpec, "columns" | "roles"> {
+  const isRole = (entry: unknown): entry is readonly [string, string] =>
+    Array.isArray(entry) && entry.length === 2 && entry.every(isText) && ROLE.test(entry[1] ?? "");
+  if (!Array.isArray(value) || !value.some(isRole)) return { columns: columnsOf(value) };
+  const roles = Object.fromEntries(value.filter(isRole).map(([key, role]) => [role.slice(1), key]));
+  return { columns: columnsOf(value.filter((entry) => !isRole(entry))), roles };
+}
+
+function columnsOf(value: unknown): readonly RecordColumn[] {
+  if (!Array.isArray(value)) throw new SyntaxError("its columns are not a list");
+  return value.map((column: unknown) => {
+    const [type, ...path] = Array.isArray(column) ? column.toReversed() : [];
+    if (path.length === 0 || !path.every((key) => typeof key === "string") || !GUESSED_TYPES.has(type)) {
+      throw new SyntaxError(`the column ${JSON.stringify(column)}`);
+    }
+    return { path: path.reverse(), type: type as GuessedType };
+  });
+}

@@ -1,0 +1,209 @@
+/** Parses and prints format strings. `printSpec(parseSpec(text)) === text` for every string that logmr writes. */
+
+import { unreachable } from "../../../base/assert.js";
+import { formatOfSegments, segmentsOf } from "../../../job/format-segments.js";
+import { CLEANUPS } from "./cleanup.js";
+import { FormatError } from "./format-error.js";
+import {
+  type BaseSpec,
+  COLUMN_FORMATS,
+  type FieldSource,
+  type FormatSpec,
+  innerSpec,
+  isTimeUnit,
+  MAX_OTHER_FORMATS,
+  MAX_WRAPPERS,
+  type PlainSpec,
+  type Prefix,
+} from "./format-spec.js";
+import { parseRecordSpec, type RecordKind, recordFormatString } from "./record-spec.js";
+
+const MAX_PREFIXES = MAX_WRAPPERS + 6;
+
+/** A prefix and its colon. `syslog:2024-11` without one is the syslog format, and `syslog:` still needs its month. */
+const PREFIX =
+  /^(own:[a-z][a-z0-9_-]*(?:\?[^:]*)?|ansi|windows-1252|(?:tz|pairs|prefix|or)\([^)]*\)|journal-full|docker|cri|compose|kubectl|stern|timestamps|syslog-iso|syslog5424|syslog:\d{4}-\d\d|syslog(?!:\d)):/i;
+
+/** Even thousands of files have few distinct format strings. */
+const parsed = new Map<string, FormatSpec>();
+const MAX_PARSED = 256;
+
+/** Never throws: from the first syntax error on, the text is an `invalid` base. Does not check that names are known. */
+export function parseSpec(text: string): FormatSpec {
+  const known = parsed.get(text);
+  if (known !== undefined) return known;
+  const spec = parseUncached(text);
+  if (parsed.size >= MAX_PARSED) parsed.clear();
+  parsed.set(text, spec);
+  return spec;
+}
+
+function parseUncached(text: string): FormatSpec {
+  const prefixes: Prefix[] = [];
+  let rest = text;
+  try {
+    for (let found = PREFIX.exec(rest); found !== null; found = PREFIX.exec(rest)) {
+      const prefix = parsePrefix(found[0].slice(0, -1));
+      const wrappers = [...prefixes, prefix].filter(({ kind }) => kind === "wrapper");
+      if (prefixes.length === MAX_PREFIXES || wrappers.length > MAX_WRAPPERS)
+        throw syntaxError(`A format can have at most ${MAX_WRAPPERS} wrappers`);
+      prefixes.push(prefix);
+      rest = rest.slice(found[0].length);
+    }
+    return { prefixes, base: parseBase(rest) };
+  } catch (error) {
+    if (!(error instanceof FormatError)) throw error;
+    return { prefixes, base: { kind: "invalid", text: rest, problem: error.message } };
+  }
+}
+
+const syntaxError = (message: string): FormatError => new FormatError("bad-text", message);
+
+function parsePrefix(text: string): Prefix {
+  if (/^own:/i.test(text)) return parseCustom(text.startsWith("own:") ? text : text.toLowerCase());
+  const [, call, argument = ""] = /^(\w+)\((.*)\)$/s.exec(text) ?? [];
+  if (call === "tz") return { kind: "zone", zone: argument };
+  if (call === "pairs") return { kind: "pairs", keys: argument };
+  if (call === "or") {
+    const others = parseStrings(argument);
+    if (others !== undefined && others.length <= MAX_OTHER_FORMATS)
+      return { kind: "mixed", others: others.map(parseSpec) };
+    throw syntaxError(`"${text}" needs up to ${MAX_OTHER_FORMATS} formats, as in or(["json","klog"]):gin`);
+  }
+  if (call !== undefined) return { kind: "wrapper", name: text };
+  const [name = "", month] = text.toLowerCase().split(":");
+  const cleanup = CLEANUPS.find((known) => known === name);
+  return cleanup === undefined ? { kind: "wrapper", name, ...(month && { month }) } : { kind: "cleanup", cleanup };
+}
+
+function parseCustom(text: string): Prefix {
+  const [, name = "", parameters = ""] = /^own:([^?]*)\??(.*)$/s.exec(text) ?? [];
+  const parseSource = (parameter: string): FieldSource => {
+    const [, field, from = "", unit] = /^(\w+)=([^,]+)(?:,(\w+))?$/.exec(parameter) ?? [];
+    try {
+      if (field !== undefined && (unit === undefined || isTimeUnit(unit)))
+        return { field, from: decodeURIComponent(from), ...(unit && { unit }) };
+    } catch {
+      // Reported below.
+    }
+    throw syntaxError(`"${text}" names no field in "${parameter}"`);
+  };
+  return { kind: "custom", name, sources: parameters.split("&").filter(Boolean).map(parseSource) };
+}
+
+function parseBase(text: string): BaseSpec {
+  const segments = segmentsOf(text);
+  if (segments.length > 1) return { kind: "changing", segments };
+  const [, name, rest = ""] = /^([a-z][a-z\d-]*):(.*)$/s.exec(text) ?? [];
+  if (name === "json" || name === "logfmt" || name === "csv") return parseRecords(name, rest);
+  if (name === "plain") return { kind: "plain", options: parsePlain(rest) };
+  if (name === "re") return { kind: "pattern", pattern: rest };
+  if (name === "detect") {
+    const custom = parseStrings(rest);
+    if (custom === undefined) throw syntaxError(`"${text}" is not a valid format string`);
+    return { kind: "detect", custom };
+  }
+  const columnFormat = COLUMN_FORMATS.find((known) => known === name);
+  if (columnFormat !== undefined) return { kind: "columns", name: columnFormat, columns: rest };
+  if (/[$%]/.test(text)) return { kind: "template", template: text };
+  return name !== undefined && /^\d{4}-\d\d$/.test(rest)
+    ? { kind: "yearless", name, month: rest }
+    : { kind: "named", name: text };
+}
+
+function parseRecords(kind: RecordKind, json: string): BaseSpec {
+  try {
+    return { kind: "records", records: parseRecordSpec(kind, json) };
+  } catch (cause) {
+    throw syntaxError(`"${kind}:${json}" is not the text of a ${kind} format: ${String(cause)}`);
+  }
+}
+
+function parsePlain(json: string): PlainSpec {
+  const isShape = (shape: unknown): boolean => typeof shape === "string" && /^[ -~]{1,16}$/.test(shape);
+  try {
+    const options = JSON.parse(json);
+    const { time = "iso", reach = 0, month = "", begins = [] } = options;
+    const isValid =
+      /^[ -~]+$/.test(time) && typeof time === "string" && /^\d{1,3}$/.test(reach) && typeof month === "string";
+    if (isValid && begins.every(isShape)) return options;
+  } catch {
+    // Reported below.
+  }
+  throw syntaxError(`"plain:${json}" is not a valid format string; pass --format plain`);
+}
+
+/** Returns undefined unless the text is a JSON array of strings. */
+function parseStrings(json: string): readonly string[] | undefined {
+  try {
+    const list: unknown = JSON.parse(json);
+    return Array.isArray(list) && list.every((item) => typeof item === "string") ? list : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export const printSpec = ({ prefixes, base }: FormatSpec): string =>
+  [...prefixes.map(printPrefix), printBase(base)].join(":");
+
+/** Prints a prefix without its colon. */
+export function printPrefix(prefix: Prefix): string {
+  switch (prefix.kind) {
+    case "wrapper":
+      return prefix.month === undefined ? prefix.name : `${prefix.name}:${prefix.month}`;
+    case "cleanup":
+      return prefix.cleanup;
+    case "zone":
+      return `tz(${prefix.zone})`;
+    case "custom": {
+      const parameters = prefix.sources.map(
+        ({ field, from, unit }) => `${field}=${encodeURIComponent(from)}${unit === undefined ? "" : `,${unit}`}`,
+      );
+      return `own:${prefix.name}${parameters.length === 0 ? "" : `?${parameters.join("&")}`}`;
+    }
+    case "pairs":
+      return `pairs(${prefix.keys})`;
+    case "mixed":
+      // The first `)` ends the prefix.
+      return `or(${JSON.stringify(prefix.others.map(printSpec)).replaceAll(")", "\\u0029")})`;
+    default:
+      return unreachable(prefix);
+  }
+}
+
+export function printBase(base: BaseSpec): string {
+  switch (base.kind) {
+    case "named":
+      return base.name;
+    case "yearless":
+      return `${base.name}:${base.month}`;
+    case "plain":
+      return `plain:${JSON.stringify(base.options)}`;
+    case "records":
+      return recordFormatString(base.records);
+    case "columns":
+      return `${base.name}:${base.columns}`;
+    case "pattern":
+      return `re:${base.pattern}`;
+    case "template":
+      return base.template;
+    case "changing":
+      return formatOfSegments(base.segments);
+    case "detect":
+      return `detect:${JSON.stringify(base.custom)}`;
+    case "invalid":
+      return base.text;
+    default:
+      return unreachable(base);
+  }
+}
+
+/** Returns a format string with another prefix in front. */
+export const withPrefix = (prefix: Prefix, format: string): string => `${printPrefix(prefix)}:${format}`;
+
+/** Splits off the outermost prefix of a format string, if it has one. */
+export function splitPrefix(format: string): { readonly prefix: Prefix | undefined; readonly inner: string } {
+  const spec = parseSpec(format);
+  const [prefix] = spec.prefixes;
+  return { prefix, inner: prefix === undefined ? format : printSpec(innerSpec(spec)) };
+}
