@@ -105,7 +105,7 @@ export interface QueryObserver {
 }
 
 export interface TimeRange {
-  /** Inclusive, in milliseconds since 1970 UTC. */
+  /** Inclusive, in milliseconds since 1970 UTC. The fraction holds microseconds. */
   readonly sinceMs?: number;
   /** Exclusive. */
   readonly untilMs?: number;

@@ -1,6 +1,7 @@
 /** Parses `--since`, `--until` and `--tz`, and the library options with the same names. */
 
 import { definedOnly } from "../base/defined-only.js";
+import { exactMsOf } from "../base/unix-time.js";
 import { parseInterval, parseInZone, type TimeZone, timeZoneNamed } from "../engine/front/time.js";
 import { CommandError, EXIT } from "./exit-codes.js";
 import type { TimeRange } from "./query-client.js";
@@ -61,7 +62,7 @@ function recentTime(
     [-2, -1, 0, 1, 2].flatMap((days) => {
       const date = new Date(nowMs + days * DAY_MS).toISOString().slice(0, "2026-01-31".length);
       const micros = parseInZone(`${date}T${clock}`, zone);
-      return micros === undefined ? [] : Number(micros / 1000n);
+      return micros === undefined ? [] : exactMsOf(micros);
     });
   const times = timesOn(`${hour.padStart(2, "0")}${minute}${second}${offset}`);
   const latest = (day === undefined ? times : timesOn("00:00:00")).findLastIndex((ms) => ms <= nowMs);
@@ -82,15 +83,20 @@ export function noteOnRecentTimes({
   return [`"${time}" is read as UTC. For your own time zone, pass --tz ${logTz ?? "local"}.`];
 }
 
+function epochMs(text: string): number {
+  const [seconds = "", fraction = ""] = text.split(".");
+  return exactMsOf(BigInt(seconds + fraction.padEnd(6, "0").slice(0, 6)));
+}
+
 /**
  * Parses `2024-01-31T12:00:00Z`, `2024-01-31`, `21:32`, `yesterday`, epoch seconds, or an age such as `2d` or `-1h`, into
- * milliseconds since 1970 UTC. A time without an offset is in `zone`, or in UTC. See {@link recentTime} for `afterMs`.
+ * milliseconds since 1970 UTC, with microseconds as a fraction. A time without an offset is in `zone`, or in UTC. See {@link recentTime} for `afterMs`.
  * Throws a {@link CommandError} that names `flag`.
  */
 export function parseTime(text: string, nowMs: number, flag: string, zone?: TimeZone, afterMs?: number): number {
-  if (/^\d{9,12}(?:\.\d+)?$/.test(text)) return Math.round(Number(text) * 1000);
+  if (/^\d{9,12}(?:\.\d+)?$/.test(text)) return epochMs(text);
   const micros = parseInZone(text, zone);
-  if (micros !== undefined) return Number(micros / 1000n);
+  if (micros !== undefined) return exactMsOf(micros);
   const recent = recentTime(text, nowMs, zone, afterMs);
   if (recent !== undefined) return recent;
   const ago = text === "now" ? 0n : parseInterval(text.replace(/^-| ago$/g, ""));

@@ -69,8 +69,9 @@ export function windowOf(
   if (from === undefined && to !== undefined) throw usage(`${prefix}to needs ${prefix}from, the start of the window`);
   if (from === undefined) return undefined;
   const [nowMs, zone] = [Date.now(), timeZoneNamed(zoneNameOf(tz, `${prefix}tz`) ?? "UTC")];
-  const fromMs = parseTime(from, nowMs, `${prefix}from`, zone);
-  const untilMs = to === undefined ? Number.POSITIVE_INFINITY : parseTime(to, nowMs, `${prefix}to`, zone, fromMs);
+  const fromMs = Math.floor(parseTime(from, nowMs, `${prefix}from`, zone));
+  const untilMs =
+    to === undefined ? Number.POSITIVE_INFINITY : Math.ceil(parseTime(to, nowMs, `${prefix}to`, zone, fromMs));
   if (untilMs <= fromMs) throw usage(`${prefix}to must be later than ${prefix}from`);
   return { fromMs, untilMs };
 }

@@ -39,6 +39,7 @@ export const NOTE_IMPORTANCE = {
   "partial-time": "missing",
 
   "clock-skew": "warning",
+  "no-records-in-range": "warning",
   "not-a-field": "warning",
   "ambiguous-node": "warning",
   "no-such-zone": "warning",

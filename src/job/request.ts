@@ -24,6 +24,10 @@ export interface JobRequest {
   readonly sinceMs?: number;
   /** Exclusive upper bound on `time`, as Unix milliseconds. */
   readonly untilMs?: number;
+  /** Added to `sinceMs`: 1 to 999. See `time-bounds.ts`. */
+  readonly sinceOffsetMicros?: number;
+  /** Added to `untilMs`: -999 to -1. */
+  readonly untilOffsetMicros?: number;
   /** Time zone for day boundaries and display, such as `Europe/Berlin` or `+02:00`. Defaults to UTC. */
   readonly timeZone?: string;
   /** Skips the old parts of the files. It does not filter the rows of the rest. */

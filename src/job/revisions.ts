@@ -17,6 +17,9 @@ export const FORMAT_PREFIX = "format:";
 export const USER_CODE = "feature:code";
 export const USER_CODE_REVISIONS: Revisions = { [USER_CODE]: 1 };
 
+/** A node without this revision would round a job's time range to milliseconds. */
+export const MICROSECOND_RANGE = "feature:microsecond-range";
+
 /** What a node computes, or what a job requires. */
 export interface Semantics {
   readonly semanticsVersion: number;

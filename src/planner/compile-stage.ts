@@ -11,6 +11,7 @@ import {
 } from "../engine/front/sql.js";
 import { combinePlans, fromClausesOf, hasJoin, type MapPlan, type QueryPlan } from "../engine/plan.js";
 import { inMemory, type LazyResultTable, NO_COUNTERS, type RowSequence, type Value } from "../job/result.js";
+import { exactRangeOf } from "../job/time-bounds.js";
 import { fieldsOfFiles } from "../sources/model/format-fields.js";
 import { formatsWithKey, planKeySearch } from "./key-search.js";
 import { withRecordKeys } from "./named-keys.js";
@@ -114,7 +115,7 @@ function distinctFormats(state: QueryState, from: string | null): readonly strin
 
 function compileQueries(state: QueryState): QueryPlan {
   const { request, nowMs, lookups, results, filesByFrom } = state;
-  const { sinceMs, untilMs, timeZone } = request;
+  const { timeZone } = request;
   const options: CompileOptions = {
     nowMs,
     lookups,
@@ -122,8 +123,7 @@ function compileQueries(state: QueryState): QueryPlan {
     mayBeColumn: (name) => planKeySearch(state, name) !== undefined,
     ...fieldsOf(state, null),
     ...(filesByFrom && { fieldsOf: new Map([...filesByFrom.keys()].map((from) => [from, fieldsOf(state, from)])) }),
-    ...(sinceMs !== undefined && { sinceMs }),
-    ...(untilMs !== undefined && { untilMs }),
+    ...exactRangeOf(request),
     ...(timeZone !== undefined && { timeZone }),
   };
   const hasKeys = [...new Set(state.formats)].some((format) => keyedSpecOf(format) !== undefined);

@@ -13,11 +13,12 @@ import { fromClausesOf, type QueryPlan, type UserCode } from "../engine/plan.js"
 import { type Finding, findingsOf } from "../job/findings.js";
 import type { JobRequest } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
+import type { TimeBounds } from "../job/time-bounds.js";
 
 /** The parts of a request that determine its result. */
 export type QueryParameters = Pick<
   JobRequest,
-  "sql" | "also" | "format" | "sinceMs" | "untilMs" | "timeZone" | "lookups" | "inputs" | "accessLogsOnly"
+  "sql" | "also" | "format" | keyof TimeBounds | "timeZone" | "lookups" | "inputs" | "accessLogsOnly"
 >;
 
 /** Maps the text of each FROM clause to the indexes of the files that it selects. */

@@ -1,4 +1,5 @@
 import { shellWord } from "../base/shell-word.js";
+import { exactIsoOf } from "../base/unix-time.js";
 import type { ClientOptions, TimeRange } from "../client/query-client.js";
 import type { ReportRequest } from "./build-report.js";
 
@@ -8,7 +9,7 @@ export function queryArguments(
   { sinceMs, untilMs }: TimeRange,
 ): ReportRequest["command"] {
   const { inputs, node, format, countries, accessLogsOnly, allowIncomplete } = options;
-  const [since, until] = [sinceMs, untilMs].map((ms) => (ms === undefined ? undefined : new Date(ms).toISOString()));
+  const [since, until] = [sinceMs, untilMs].map((ms) => (ms === undefined ? undefined : exactIsoOf(ms)));
   const shared = inputs.map(shellWord).join(" ") + wordsOf({ node, format });
   const flags = wordsOf({ countries, "access-logs": accessLogsOnly, "allow-incomplete": allowIncomplete });
   const range = wordsOf({ since, until });

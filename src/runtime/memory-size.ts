@@ -46,3 +46,7 @@ export const outputMemoryBytes = (memoryBytes: number): number => Math.floor(mem
 
 /** Returns the largest result that fits in `outputBytes`. A node makes copies of a result to store it and to send it. */
 export const resultMemoryBytes = (outputBytes: number): number => Math.floor(outputBytes / 2);
+
+/** Returns the budget of each of two queries that run at the same time. */
+export const halfOfMemory = (memoryBytes: number): number =>
+  Math.max(Math.min(memoryBytes, MIN_BYTES), Math.floor(memoryBytes / 2));

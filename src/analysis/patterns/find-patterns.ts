@@ -2,6 +2,7 @@
 
 import { compare } from "../../base/compare.js";
 import { definedOnly } from "../../base/defined-only.js";
+import { microsOf } from "../../base/unix-time.js";
 import { isoTimestamp } from "../../engine/front/time.js";
 import type { Value } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
@@ -120,10 +121,7 @@ function timelineOf(
 
 /** Returns SQL for the number of records in the period, and for their histogram. */
 function totalsSql(timeline: Timeline | undefined, sinceMs: number | undefined): readonly string[] {
-  const filter =
-    sinceMs === undefined
-      ? ""
-      : ` FILTER (WHERE _time >= TIMESTAMP '${isoTimestamp(BigInt(Math.trunc(sinceMs)) * 1000n)}')`;
+  const filter = sinceMs === undefined ? "" : ` FILTER (WHERE _time >= TIMESTAMP '${isoTimestamp(microsOf(sinceMs))}')`;
   if (timeline === undefined) return [`count(*)${filter}`, "''"];
   // Integer division has no kernel, so a bucket is identified by its offset in microseconds.
   const offset = `(epoch_us(_time) - (${timeline.startMs}000))`;

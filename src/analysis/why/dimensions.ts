@@ -1,7 +1,7 @@
 /** The expressions whose values are compared: columns, the machine, and what the text of the matches contains. */
 
 import { sqlString } from "../../base/sql-string.js";
-import { fieldTerm, phraseTerm, sqlName } from "../../engine/front/search.js";
+import { fieldTerm, literalRegex, sqlName, visibleTerm } from "../../engine/front/search.js";
 import type { ResultColumn } from "../../job/result.js";
 import { dimensionsOf, isDimension } from "./fields.js";
 
@@ -51,10 +51,8 @@ const EXCEPTION: Dimension = {
     ([text = "", regex = ""]) =>
       `CASE WHEN contains(_raw, ${sqlString(text)}) THEN nullif(regexp_extract(_raw, ${sqlString(regex)}, 1), '') END`,
   ).join(", ")})`,
-  search: phraseTerm,
+  search: visibleTerm,
 };
-
-const escapeRegex = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&");
 
 const stemOf = (path: string): string => path.replace(/^.*[/:]/, "").replace(SUFFIXES, "");
 
@@ -68,7 +66,7 @@ function fileDimension(files: readonly LogFile[]): Dimension {
     paths.length > MAX_LISTED_FILES
       ? `regexp_replace(regexp_extract(_file, '[^/:]*$'), ${sqlString(SUFFIXES.source)}, '')`
       : `CASE ${branches.join(" ")} END`;
-  return { field: "file", sql, search: (stem) => `_file:/${escapeRegex(stem)}([-_.][^\\/]*)?$/` };
+  return { field: "file", sql, search: (stem) => `_file:/${literalRegex(stem)}([-_.][^\\/]*)?$/` };
 }
 
 export interface Machine extends Dimension {
@@ -94,7 +92,7 @@ export function machineOf(files: readonly LogFile[]): Machine | undefined {
   const depth = deepest.findIndex((name, index) => directories.some((other) => other[index] !== name));
   if (depth >= 0) {
     const search = (name: string): string =>
-      /^[\w.-]+$/.test(name) ? `_file:${depth === 0 ? "" : "*/"}${name}/*` : `_file:/${escapeRegex(`${name}/`)}/`;
+      /^[\w.-]+$/.test(name) ? `_file:${depth === 0 ? "" : "*/"}${name}/*` : `_file:/${literalRegex(`${name}/`)}/`;
     const nameOf = (path: string): string | undefined => path.split("/")[depth];
     return { field: "node", sql: `split_part(_file, '/', ${depth + 1})`, search, isFile: false, nameOf };
   }
@@ -117,7 +115,7 @@ export function columnDimensions(columns: readonly ResultColumn[], files: readon
     if (name === "url" && names.includes("path")) return [];
     if (/(?:^|[._])(?:path|url|uri)$/i.test(name)) {
       const search = (route: string): string =>
-        `${fieldTerm(name, "x").slice(0, -1)}/${escapeRegex(route).replaceAll(":id", "[^\\/]+")}/`;
+        `${fieldTerm(name, "x").slice(0, -1)}/${literalRegex(route).replaceAll(":id", "[^\\/]+")}/`;
       return [plain, { field: name, sql: `url_route(${sql})`, search }];
     }
     return name === "remote_addr" ? [plain, { field: name, sql: `ip_prefix(${sql})`, search: networkSearch }] : [plain];
@@ -131,7 +129,7 @@ export function columnDimensions(columns: readonly ResultColumn[], files: readon
 }
 
 const networkSearch = (network: string): string =>
-  `remote_addr:/^${escapeRegex(network.replace(/(?:0|:)\/\d+$/, ""))}/`;
+  `remote_addr:/^${literalRegex(network.replace(/(?:0|:)\/\d+$/, ""))}/`;
 
 /** A dimension that was found in the text of a record, with the value that it has there. */
 export type TextValue = readonly [dimension: Dimension, value: string];
@@ -154,14 +152,14 @@ export function textValuesOf(raw: string, message: string, columns: ReadonlySet<
   const pairs = PAIRS.flatMap(({ find, before, after }) =>
     [...line.matchAll(find)].flatMap(([, key = "", value = ""]): TextValue[] => {
       if (columns.has(key) || !isDimension(key, !Number.isNaN(Number(value)))) return [];
-      const sql = `nullif(regexp_extract(_raw, ${sqlString(before + escapeRegex(key) + after)}, 1), '')`;
-      return [[{ field: key, sql, search: (text) => `${phraseTerm(key)} ${phraseTerm(text)}` }, value]];
+      const sql = `nullif(regexp_extract(_raw, ${sqlString(before + literalRegex(key) + after)}, 1), '')`;
+      return [[{ field: key, sql, search: (text) => `${visibleTerm(key)} ${visibleTerm(text)}` }, value]];
     }),
   );
   const words = new Set(message === raw && columns.has("url") ? [] : message.split("\n", 1)[0]?.match(VARIABLE_WORD));
   const wordValues = [...words].map((word): TextValue => {
-    const sql = `CASE WHEN _message ~ ${sqlString(`\\b${escapeRegex(word)}\\b`)} THEN ${sqlString(word)} ELSE '' END`;
-    return [{ field: "text", sql, search: phraseTerm }, word];
+    const sql = `CASE WHEN _message ~ ${sqlString(`\\b${literalRegex(word)}\\b`)} THEN ${sqlString(word)} ELSE '' END`;
+    return [{ field: "text", sql, search: visibleTerm }, word];
   });
   return [...pairs, ...wordValues];
 }

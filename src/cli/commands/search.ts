@@ -89,6 +89,7 @@ function requestOf(text: string, flags: Flags): SearchRequest {
     ...timesOf({ ...flags, seek: false }),
     ...{ search: parseSearch(text), limit, before, after, seeks: flags.seek },
     cursor: flags.cursor === undefined ? undefined : parseCursor(flags.cursor),
+    explainsEmptyRange: flags.quiet !== true,
     isRawOnly: output === "raw" || (output === undefined && isTTY !== true),
   };
 }

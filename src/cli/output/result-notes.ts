@@ -4,7 +4,7 @@ import { formatByteSize } from "../../base/byte-size.js";
 import { logList } from "../../base/log-names.js";
 import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
-import { shellWord } from "../../base/shell-word.js";
+import { printableCommand, shellWord } from "../../base/shell-word.js";
 import { EXIT } from "../../client/exit-codes.js";
 import { missingText } from "../../client/missing-text.js";
 import { noteLines, rankNotes } from "../../client/note-lines.js";
@@ -146,7 +146,8 @@ const detectCommand = (patterns: readonly string[], { node }: ReadFlags): string
   `To check the format, run: logmr detect ${patterns.slice(0, MAX_FILES).map(fileWord).join(" ")}${flag("node", node)}`;
 
 const flag = (name: string, value: string | undefined): string =>
-  value === undefined ? "" : ` --${name} ${shellWord(value)}`;
+  value === undefined ? "" : ` --${name} ${printableCommand(shellWord(value))}`;
 
 /** A name that begins with a dash would be parsed as a flag. */
-const fileWord = (path: string): string => shellWord(path !== STDIN && path.startsWith("-") ? `./${path}` : path);
+const fileWord = (path: string): string =>
+  printableCommand(shellWord(path !== STDIN && path.startsWith("-") ? `./${path}` : path));

@@ -2,7 +2,7 @@
 
 import type { Pattern, PatternResult, Timeline } from "../../analysis/patterns/find-patterns.js";
 import { safeText } from "../../base/safe-text.js";
-import { microsOf } from "../../client/search/search-request.js";
+import { microsOf } from "../../base/unix-time.js";
 import { formatCount } from "../../report/figures.js";
 import { wrapped } from "../../report/terminal/terminal-verdict.js";
 import type { RecordPrinter } from "./record-printer.js";

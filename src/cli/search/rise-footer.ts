@@ -4,8 +4,7 @@ import { MINUTE_MS } from "../../analysis/time-units.js";
 import { findOnset } from "../../analysis/why/find-onset.js";
 import { clockOf, riseSentence } from "../../analysis/why/summary.js";
 import { MAX_SPAN_MS } from "../../analysis/why/timeline.js";
-import { safeText } from "../../base/safe-text.js";
-import { shellWord } from "../../base/shell-word.js";
+import { printableCommand, shellWord } from "../../base/shell-word.js";
 import type { MatchCount } from "../../client/search/histogram.js";
 import type { SearchRequest } from "../../client/search/search-request.js";
 import { inputWords, type SearchFlags } from "./search-arguments.js";
@@ -33,5 +32,5 @@ export function riseFooter(
   );
   const words = ["-e", request.search.text, ...range].map(shellWord);
   const sentence = riseSentence("matches", rise, rise.fromMs, clockOf(last * MINUTE_MS, request.timeZone));
-  return `${sentence}\nNext: ${safeText(["logmr why", ...words, ...inputWords(inputs, flags)].join(" "))}\n`;
+  return `${sentence}\nNext: ${printableCommand(["logmr why", ...words, ...inputWords(inputs, flags)].join(" "))}\n`;
 }

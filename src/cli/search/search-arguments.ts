@@ -115,10 +115,11 @@ async function namesInput(name: string, node: string | undefined): Promise<boole
 /** Returns the shell words with which a suggested command reads the same logs. */
 export function inputWords(
   inputs: readonly string[],
-  { node, format }: Pick<SearchFlags, "node" | "format">,
+  { node, format, seek }: Pick<SearchFlags, "node" | "format" | "seek">,
 ): readonly string[] {
   const flags = Object.entries({ node, format }).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}`, value],
   );
-  return [...inputs.map(displayName), ...flags].map(shellWord);
+  const paths = inputs.map((input) => (/^-./.test(input) ? `./${input}` : displayName(input)));
+  return [...paths, ...flags, ...(seek === false ? ["--no-seek"] : [])].map(shellWord);
 }

@@ -1,10 +1,10 @@
 /** The lines after the records of a search: a histogram, the number of matches, and what was read. */
 
 import { formatByteSize } from "../../base/byte-size.js";
+import { microsOf } from "../../base/unix-time.js";
 import type { TimeRange } from "../../client/query-client.js";
 import type { MatchCount } from "../../client/search/histogram.js";
 import type { SearchSummary } from "../../client/search/search-logs.js";
-import { microsOf } from "../../client/search/search-request.js";
 import type { RecordPrinter } from "./record-printer.js";
 
 const MAX_BARS = 60;

@@ -4,7 +4,7 @@ import { basename } from "node:path";
 import { type Clock, clockOf, countText, endsOf, percentText, periodText } from "../../analysis/why/summary.js";
 import type { WhyResult } from "../../analysis/why/why-model.js";
 import { displayWidth, fitWidth, safeText } from "../../base/safe-text.js";
-import { shellWord } from "../../base/shell-word.js";
+import { printableCommand, shellWord } from "../../base/shell-word.js";
 import { asciiText, type Paint, painter, type TerminalOptions } from "../../report/terminal/terminal-style.js";
 import { bar, leftAligned, sparkline } from "../../report/terminal/terminal-text.js";
 
@@ -116,7 +116,7 @@ function firstRecordLines({ justBefore }: WhyResult, { width, clock }: Page): re
 }
 
 function nextLines({ onset, findings, window, timeline }: WhyResult, page: Page): readonly string[] {
-  const { inputWords, matchWords, undatedFlag, paint } = page;
+  const { inputWords, matchWords, undatedFlag, paint, isAscii } = page;
   if (timeline === null && undatedFlag !== undefined)
     return [
       `A time without a date is its most recent occurrence. To give a date, write ${undatedFlag} 2024-01-31T12:00.`,
@@ -124,12 +124,12 @@ function nextLines({ onset, findings, window, timeline }: WhyResult, page: Page)
   if (onset === null) {
     if (window !== null || timeline === null || timeline.matches.every((count) => count === 0)) return [];
     const command = ["logmr why", ...matchWords, ...inputWords, "--from", timeline.start.replace(".000", "")].join(" ");
-    return [`${paint("dim", "To compare them anyway:")} ${safeText(command)}`];
+    return [`${paint("dim", "To compare them anyway:")} ${printableCommand(command, isAscii)}`];
   }
   const { search = "" } = findings.find(({ field }) => field === "node") ?? findings[0] ?? {};
   const at = (minutes: number): string =>
     `${new Date(Date.parse(onset) + minutes * MINUTE_MS).toISOString().slice(0, 19)}Z`;
   const command = ["logmr search", shellWord(search), ...inputWords, "--since", at(-1), "--until", at(1)].join(" ");
   const label = search === "" ? "To see all records around the onset:" : "Next:";
-  return [`${paint("dim", label)} ${safeText(command)}`];
+  return [`${paint("dim", label)} ${printableCommand(command, isAscii)}`];
 }

@@ -7,6 +7,7 @@ import { protocolWith } from "../../cluster/protocol.js";
 import type { LocalPool, LocalRunResult } from "../../executor/local-pool.js";
 import { SEMANTICS_VERSION } from "../../job/manifest.js";
 import { DEFAULT_DEADLINE_MS, type JobRequest, jobIdOf } from "../../job/request.js";
+import { boundsOf } from "../../job/time-bounds.js";
 import { MemoryExchanges } from "../../node/adapters/memory/exchange.js";
 import { MemoryStore } from "../../node/adapters/memory/store.js";
 import { NodeDriver } from "../../node/driver/node-driver.js";
@@ -106,13 +107,14 @@ export async function runLocalJob(
 }
 
 function submitAndWait(driver: NodeDriver, options: LocalQueryOptions): Promise<FinishedJob> {
-  const { sql, format, sinceMs, untilMs, timeZone, seek, allowIncomplete = false } = options;
+  const { sql, format, timeZone, seek, allowIncomplete = false } = options;
   const limits = { deadlineMs: DEFAULT_DEADLINE_MS, maxResultBytes: PROTOCOL.maxResultBytes };
   const request: JobRequest = {
     sql,
     allowIncomplete,
     ...limits,
-    ...definedOnly({ format, sinceMs, untilMs, timeZone, seek }),
+    ...definedOnly({ format, timeZone, seek }),
+    ...boundsOf(options),
   };
   return new Promise((resolve, reject) => {
     driver.submit(CLIENT_KEY, request, (outcome) => {

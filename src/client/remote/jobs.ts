@@ -6,6 +6,7 @@ import { definedOnly } from "../../base/defined-only.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest, jobIdOf } from "../../job/request.js";
 import type { ResultTable } from "../../job/result.js";
 import { isTerminal } from "../../job/status.js";
+import { boundsOf } from "../../job/time-bounds.js";
 import type { AbsentMember } from "../../node/node-service.js";
 import { checkSources, confinement } from "../../sources/model/confinement.js";
 import { CommandError, EXIT } from "../exit-codes.js";
@@ -31,7 +32,7 @@ export async function jobRequestOf(
   query: JobQuery,
 ): Promise<JobRequest> {
   const { format, durability, expectHolders, priority, extent } = options;
-  const { also = [], title, continues, sinceMs, untilMs, timeZone } = query;
+  const { also = [], title, continues, timeZone } = query;
   const bound = await bindInputs(query.sql, options.inputs);
   if (confinement() !== undefined) {
     const { sourcesOfQuery, tablesOfQuery } = await import("../../engine/front/sql.js");
@@ -47,7 +48,8 @@ export async function jobRequestOf(
   const readTable = also.length > 0 || "inputs" in bound ? tableReader(client, options.waitMs) : undefined;
   return {
     ...bound,
-    ...definedOnly({ format, durability, expectHolders, priority, title, continues, sinceMs, untilMs, timeZone }),
+    ...definedOnly({ format, durability, expectHolders, priority, title, continues, timeZone }),
+    ...boundsOf(query),
     ...(extent && { extent }),
     ...(query.code && { code: query.code }),
     ...(query.seek && { seek: query.seek }),

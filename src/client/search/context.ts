@@ -4,7 +4,7 @@ import { compareRecords, fileKeyOf, type LogRecord } from "../../engine/front/se
 import { CommandError, EXIT } from "../exit-codes.js";
 import type { Snapshot } from "../query-client.js";
 import { columnsOf } from "./match-query.js";
-import { type FileRange, groupByFile, indexAt, readRanges } from "./read-ranges.js";
+import { type FileRange, groupByFile, indexAt, readLastOffsets, readRanges } from "./read-ranges.js";
 import type { Match, SearchRequest } from "./search-request.js";
 
 /** Consecutive records of one file, at least one of which is a match. */
@@ -53,18 +53,30 @@ async function readContexts(
 ): Promise<ReadonlyMap<Match, Context>> {
   const { before = 0, after = 0 } = request;
   const contexts = new Map<Match, Context>();
+  const lastOffsets = new Map<string, number>();
   for (let [pending, bytes] = [matches, RECORD_BYTES]; pending.length > 0; bytes *= GROWTH) {
     const windowOf = ({ node, file, offset, record }: Match): FileRange => {
       return { node, file, start: offset - before * bytes, end: offset + record.raw.length + (after + 1) * bytes };
     };
     const byFile = await readRanges(snapshot, pending.map(windowOf), columnsOf(request));
+    const possibleEnds = pending.flatMap((match) => {
+      const records = byFile.get(fileKeyOf(match)) ?? [];
+      const { end } = windowOf(match);
+      const last = records[indexAt(records, end) - 1];
+      const lacksRecords = indexAt(records, end) - 1 - indexAt(records, match.offset) <= after;
+      return lacksRecords && last && !lastOffsets.has(fileKeyOf(last)) && mayBeLast(last, end) ? last : [];
+    });
+    for (const [file, offset] of await readLastOffsets(snapshot, possibleEnds)) lastOffsets.set(file, offset);
+    const lost = possibleEnds.find((record) => !lastOffsets.has(fileKeyOf(record)));
+    if (lost !== undefined) throw changed(snapshot.nameOfFile(lost.file));
     pending = pending.filter((match) => {
       const records = byFile.get(fileKeyOf(match)) ?? [];
       const { start, end } = windowOf(match);
       const [first, index, last] = [indexAt(records, start), indexAt(records, match.offset), indexAt(records, end) - 1];
       if (records[index]?.raw !== match.record.raw) throw changed(snapshot.nameOfFile(match.file));
       const hasBefore = index - first >= before || start <= 0;
-      if (!hasBefore || (last - index <= after && !isLastRecord(records[last], end))) return true;
+      const isAtEnd = (records[last]?.offset ?? 0) >= (lastOffsets.get(fileKeyOf(match)) ?? Number.POSITIVE_INFINITY);
+      if (!hasBefore || (last - index <= after && !isAtEnd)) return true;
       const stop = Math.min(index + after, last) + 1;
       const next = stop > last ? undefined : records[stop]?.offset;
       contexts.set(match, { records: records.slice(Math.max(first, index - before), stop), next });
@@ -74,9 +86,8 @@ async function readContexts(
   return contexts;
 }
 
-/** Whether a following record would have started before `end`. The margin covers color codes that `raw` omits. */
-const isLastRecord = (record: LogRecord | undefined, end: number): boolean =>
-  record === undefined || end - record.offset > 4 * Buffer.byteLength(record.raw) + 2 * RECORD_BYTES;
+/** Whether a following record would usually have started before `end`. That is no proof, because `raw` omits color codes. */
+const mayBeLast = ({ offset, raw }: LogRecord, end: number): boolean => end - offset > Buffer.byteLength(raw) + 2;
 
 const changed = (file: string): CommandError =>
   new CommandError(EXIT.input, `"${file}" changed or became unavailable while its context was read; search again`);

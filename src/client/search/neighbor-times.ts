@@ -2,7 +2,7 @@
 
 import { fileKeyOf, type LogRecord, POSITION_COLUMNS } from "../../engine/front/search.js";
 import type { Snapshot } from "../query-client.js";
-import { indexAt, readRanges } from "./read-ranges.js";
+import { type FileRange, groupByFile, streamRanges } from "./read-ranges.js";
 import { type Match, matchOf } from "./search-request.js";
 
 /** How far to look for a timestamp on each side of a record, at first and at most. */
@@ -14,22 +14,64 @@ export async function withNeighborTimes(snapshot: Snapshot, records: readonly Lo
   const matches = records.filter(({ time }) => time !== null).map((record) => matchOf(record));
   let pending = records.filter(({ time }) => time === null);
   for (const bytes of snapshot.fields.has("_time") ? [NEAR_BYTES, FAR_BYTES] : []) {
-    const ranges = pending.map(({ node, file, offset }) => ({
-      node,
-      file,
-      start: offset - bytes,
-      end: offset + bytes,
-    }));
-    const byFile = await readRanges(snapshot, ranges, POSITION_COLUMNS, "_time IS NOT NULL");
-    pending = pending.filter((record) => {
-      const timed = byFile.get(fileKeyOf(record)) ?? [];
-      const index = indexAt(timed, record.offset);
-      const [previous, next] = [timed[index - 1], timed[index]];
-      const isNear = previous !== undefined && record.offset - previous.offset <= bytes;
-      const neighbor = isNear ? previous : bytes === FAR_BYTES ? (previous ?? next) : undefined;
-      if (neighbor !== undefined) matches.push(matchOf(record, neighbor.time));
-      return neighbor === undefined;
+    const files = new Map([...groupByFile(pending)].map(([key, ofFile]) => [key, new FileNeighbors(ofFile, bytes)]));
+    const ranges = [...files.values()].flatMap((file) => file.ranges());
+    await streamRanges(snapshot, ranges, POSITION_COLUMNS, "_time IS NOT NULL", ([time, node, file, offset]) => {
+      const key = fileKeyOf({ node: typeof node === "string" ? node : null, file: String(file) });
+      if (typeof time === "bigint") files.get(key)?.advanceTo({ time, offset: Number(offset) });
     });
+    pending = [];
+    for (const file of files.values()) {
+      for (const match of file.finish()) {
+        if (match.time === null) pending.push(match.record);
+        else matches.push(match);
+      }
+    }
   }
   return [...matches, ...pending.map((record) => matchOf(record))];
+}
+
+type Neighbor = Pick<LogRecord, "time" | "offset">;
+
+/** Places the records of one file while the records with a timestamp within `bytes` of them pass in file order. */
+class FileNeighbors {
+  readonly #records: readonly LogRecord[];
+  readonly #bytes: number;
+  readonly #matches: Match[] = [];
+  #previous: Neighbor | undefined;
+
+  constructor(records: LogRecord[], bytes: number) {
+    this.#records = records.sort((left, right) => left.offset - right.offset);
+    this.#bytes = bytes;
+  }
+
+  /** Returns the surroundings of the records. */
+  ranges(): readonly FileRange[] {
+    const ranges: (FileRange & { end: number })[] = [];
+    for (const { node, file, offset } of this.#records) {
+      const [start, end, last] = [offset - this.#bytes, offset + this.#bytes, ranges.at(-1)];
+      if (last !== undefined && start <= last.end) last.end = end;
+      else ranges.push({ node, file, start, end });
+    }
+    return ranges;
+  }
+
+  /** Places the records that precede `next`, or all remaining ones. */
+  advanceTo(next: Neighbor | undefined): void {
+    const previous = this.#previous;
+    const end = next?.offset ?? Number.POSITIVE_INFINITY;
+    for (;;) {
+      const record = this.#records[this.#matches.length];
+      if (record === undefined || record.offset > end) break;
+      const isNear = previous !== undefined && record.offset - previous.offset <= this.#bytes;
+      const neighbor = isNear ? previous : this.#bytes === FAR_BYTES ? (previous ?? next) : undefined;
+      this.#matches.push(matchOf(record, neighbor?.time));
+    }
+    this.#previous = next;
+  }
+
+  finish(): readonly Match[] {
+    this.advanceTo(undefined);
+    return this.#matches;
+  }
 }

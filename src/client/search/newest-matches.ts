@@ -11,6 +11,7 @@ import { compareRecords, type LogRecord, type RecordPosition } from "../../engin
 import type { Seek } from "../../job/request.js";
 import type { MatchQuery, MatchSelection } from "./match-query.js";
 import { withNeighborTimes } from "./neighbor-times.js";
+import { RecordReader } from "./record-batches.js";
 import type { SearchRequest } from "./search-request.js";
 import { allOf, hasRange, type Match, orTimeless, rangeCondition, sqlTime } from "./search-request.js";
 
@@ -44,13 +45,18 @@ export async function newestMatches(query: MatchQuery, count: number): Promise<r
   const records = isEndOfFile
     ? candidates
     : await searchSince(query, { ...request, ...definedOnly({ sinceMs }) }, count);
-  const { cursor } = request;
-  return query
-    .inRange(await withNeighborTimes(snapshot, records))
-    .filter((match) => cursor === undefined || compareRecords(match, cursor) < 0)
-    .sort(compareRecords)
-    .slice(-count);
+  return newestOf(await placed(query, records), count);
 }
+
+/** Returns the matches whose place in time is within the range and before the cursor. */
+async function placed(query: MatchQuery, records: readonly LogRecord[]): Promise<Match[]> {
+  const { cursor } = query.request;
+  return query
+    .inRange(await withNeighborTimes(query.snapshot, records))
+    .filter((match) => cursor === undefined || compareRecords(match, cursor) < 0);
+}
+
+const newestOf = (matches: Match[], count: number): Match[] => matches.sort(compareRecords).slice(-count);
 
 /** Returns `count` matches from the ends of the files, newest first, or none if reading the rest is as cheap. */
 async function searchEnds(query: MatchQuery, count: number): Promise<readonly LogRecord[]> {
@@ -69,11 +75,25 @@ async function searchEnds(query: MatchQuery, count: number): Promise<readonly Lo
 /** Returns a superset of the newest `count` matches in the range. */
 async function searchSince(query: MatchQuery, request: SearchRequest, count: number): Promise<readonly LogRecord[]> {
   const selection = newestSelection(request, count);
-  const records = await query.records(selection);
-  if (records[MAX_TIMELESS]?.time !== null) return records;
+  const records = await query.stream(selection, async ({ table }) => {
+    const reader = new RecordReader(table.rows);
+    const [found = []] = reader.timelessBatches();
+    if (found.length > MAX_TIMELESS || reader.next?.time === null) return undefined;
+    const end = found.length + count;
+    for (const record of reader.takeWhile(() => found.length < end)) found.push(record);
+    return found;
+  });
+  if (records !== undefined) return records;
   const select = (condition: string, clauses: string, seek: Seek = selection.seek): Promise<LogRecord[]> =>
     query.records({ condition: allOf(selection.condition, condition), clauses, seek });
-  const timeless = await select(`_time IS NULL AND ${HAS_TIMESTAMPS}`, "");
+  const condition = allOf(selection.condition, `_time IS NULL AND ${HAS_TIMESTAMPS}`);
+  const timeless = await query.stream({ condition, clauses: "", seek: selection.seek }, async ({ table }) => {
+    let newest: Match[] = [];
+    for (const batch of new RecordReader(table.rows).timelessBatches()) {
+      newest = newestOf([...newest, ...(await placed(query, batch))], count);
+    }
+    return newest.map(({ record }) => record);
+  });
   // A time range excludes the files without timestamps. One of their matches is enough to say so.
   const undated = await select(`NOT ${HAS_TIMESTAMPS}`, newestFirst("LAST", hasRange(request) ? 1 : count));
   return [...undated, ...timeless, ...(await select("_time IS NOT NULL", newestFirst("LAST", count)))];

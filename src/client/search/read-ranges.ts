@@ -1,6 +1,7 @@
 /** Reads the records around given offsets. The engine reads only the byte ranges that the condition on `_offset` allows. */
 
 import { fileKeyOf, type LogRecord, type RecordPosition, recordOf } from "../../engine/front/search.js";
+import type { Value } from "../../job/result.js";
 import type { Snapshot } from "../query-client.js";
 import { allOf, fileCondition } from "./search-request.js";
 
@@ -22,14 +23,44 @@ export async function readRanges(
   snapshot: Snapshot,
   ranges: readonly FileRange[],
   columns: string,
-  condition = "",
 ): Promise<ReadonlyMap<string, readonly LogRecord[]>> {
   const byFile = new Map<string, LogRecord[]>();
+  await streamRanges(snapshot, ranges, columns, "", (row) => append(byFile, recordOf(row, false)));
+  return byFile;
+}
+
+/** Like {@link readRanges}, but holds no rows, and skips those that do not satisfy `condition`. */
+export async function streamRanges(
+  snapshot: Snapshot,
+  ranges: readonly FileRange[],
+  columns: string,
+  condition: string,
+  onRow: (row: readonly Value[]) => void,
+): Promise<void> {
   for (const batch of batchesOf(coalesce(ranges))) {
     const sql = `SELECT ${columns} FROM records() WHERE ${allOf(rangesCondition(batch), condition)}`;
-    for (const row of (await snapshot.query({ sql })).table.rows) append(byFile, recordOf(row, false));
+    await snapshot.stream({ sql }, async ({ table }) => {
+      for (const row of table.rows) onRow(row);
+    });
   }
-  return byFile;
+}
+
+/** Returns the offset of the last record of each file, by {@link fileKeyOf}. Reading starts at the given records. */
+export async function readLastOffsets(
+  snapshot: Snapshot,
+  records: readonly RecordPosition[],
+): Promise<ReadonlyMap<string, number>> {
+  const offsets = new Map<string, number>();
+  const rests = coalesce(records.map(({ node, file, offset }) => ({ node, file, start: offset, end: offset + 1 })));
+  for (const batch of batchesOf(rests)) {
+    const condition = rangesCondition(batch.map((range) => ({ ...range, end: Number.MAX_SAFE_INTEGER })));
+    const sql = `SELECT NULL, _node, _file, max(_offset) FROM records() WHERE ${condition} GROUP BY _node, _file`;
+    for (const row of (await snapshot.query({ sql })).table.rows) {
+      const last = recordOf(row);
+      offsets.set(fileKeyOf(last), last.offset);
+    }
+  }
+  return offsets;
 }
 
 function append<Item extends Pick<RecordPosition, "node" | "file">>(byFile: Map<string, Item[]>, item: Item): void {

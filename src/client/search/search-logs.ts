@@ -2,6 +2,8 @@
 
 import { checkSearch, type LogRecord } from "../../engine/front/search.js";
 import { type Extent, extentOf } from "../../job/extent.js";
+import type { Note } from "../../job/note.js";
+import { halfOfMemory } from "../../runtime/memory-size.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
 import { CommandError, EXIT, exitCodeOf } from "../exit-codes.js";
 import { openClient } from "../open-client.js";
@@ -9,6 +11,7 @@ import type { ClientOptions, Snapshot, TimeRange } from "../query-client.js";
 import { allSelection, streamAllMatches } from "./all-matches.js";
 import { withContext } from "./context.js";
 import { cursorOf } from "./cursor.js";
+import { emptyRangeNotes } from "./empty-range.js";
 import { fieldNotes } from "./field-notes.js";
 import { countMatches, countsOf, type MatchCount } from "./histogram.js";
 import { MatchQuery, matchSql, type SearchCoverage } from "./match-query.js";
@@ -65,7 +68,9 @@ export async function searchLogs(
 
 async function runSearch(options: ClientOptions, request: SearchRequest, events: SearchEvents): Promise<SearchSummary> {
   const search = (snapshot: Snapshot): Promise<SearchSummary> => searchSnapshot(snapshot, request, events);
-  return await withReachableLogs({ ...options, extent: searchExtent(request) }, "search", search);
+  // Records without a timestamp are placed by further queries while the result of the first one is still open.
+  const memoryBytes = options.memoryBytes && halfOfMemory(options.memoryBytes);
+  return await withReachableLogs({ ...options, memoryBytes, extent: searchExtent(request) }, "search", search);
 }
 
 /** Context may be outside the time range. */
@@ -155,7 +160,12 @@ async function searchSnapshot(snapshot: Snapshot, given: SearchRequest, events: 
     if (cursor === undefined && !hasOlder && limit > 0) events.onCounts(countsOf(newest));
     else if (isCheap || request.countsAll) events.onCounts(await countMatches(query));
   }
-  const advice = await fieldNotes(snapshot, request.search).catch((error: unknown) => {
+  const mayBeEmpty = count === 0 && limit !== 0 && cursor === undefined && request.explainsEmptyRange === true;
+  const advise = async (): Promise<readonly Note[]> => [
+    ...(mayBeEmpty ? await emptyRangeNotes(snapshot, request) : []),
+    ...(await fieldNotes(snapshot, request.search)),
+  ];
+  const advice = await advise().catch((error: unknown) => {
     // The matches are complete, even if a file has since been rotated or a node has stopped.
     if (exitCodeOf(error) === EXIT.internal) throw error;
     return [];

@@ -1,6 +1,7 @@
 /** The request for a search, and the SQL conditions that its steps share. */
 
 import { sqlString } from "../../base/sql-string.js";
+import { microsOf } from "../../base/unix-time.js";
 import type { LogRecord, RecordPosition, Search } from "../../engine/front/search.js";
 import { isoTimestamp } from "../../engine/front/time.js";
 import type { TimeRange } from "../query-client.js";
@@ -24,6 +25,8 @@ export interface SearchRequest extends Omit<TimeRange, "seek"> {
   readonly readsJournal?: boolean | undefined;
   /** Makes `onCounts` receive all matches in the time range, whatever the size of the input and the cursor. */
   readonly countsAll?: boolean | undefined;
+  /** Adds a note if the time range has no records at all, which takes two more queries. */
+  readonly explainsEmptyRange?: boolean | undefined;
   /** Omits the level and message, which saves parsing. */
   readonly isRawOnly?: boolean | undefined;
 }
@@ -42,8 +45,6 @@ export const matchOf = (record: LogRecord, time = record.time): Match => {
 export const OLDEST_FIRST = "_time NULLS FIRST, _node NULLS FIRST, _file, _offset";
 
 export const sqlTime = (micros: bigint): string => `TIMESTAMP '${isoTimestamp(micros)}'`;
-
-export const microsOf = (ms: number): bigint => BigInt(Math.trunc(ms)) * 1000n;
 
 /** Joins the conditions that are not empty. */
 export const allOf = (...conditions: readonly string[]): string =>

@@ -2,6 +2,7 @@
 
 import { compileGlob } from "../../base/glob.js";
 import { nameList } from "../../base/name-list.js";
+import { microsOf } from "../../base/unix-time.js";
 import { FormatError, resolveFormat } from "../../engine/front/formats.js";
 import { checkSearch, fileKeyOf, type LogRecord } from "../../engine/front/search.js";
 import type { FeedBatch, FilePosition, FollowResponse } from "../../generated/logmr/v1/tail.js";
@@ -182,7 +183,7 @@ export class Tail {
     }
     const { sinceMs } = this.#request;
     // For files, the search has applied the start time.
-    const since = sinceMs !== undefined && this.#options.inputs.includes(STDIN) ? BigInt(sinceMs) * 1000n : undefined;
+    const since = sinceMs !== undefined && this.#options.inputs.includes(STDIN) ? microsOf(sinceMs) : undefined;
     const delivered = records
       .filter(({ time }) => since === undefined || (time !== undefined && time >= since))
       .map(({ time = null, offset, raw, level = null, message = raw, isContext }) => {

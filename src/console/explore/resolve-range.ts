@@ -1,9 +1,10 @@
 /** Turns the time range of a request into fixed times, so that every count of a view covers the same lines. */
 
+import { microsOf } from "../../base/unix-time.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { ClientOptions, Snapshot } from "../../client/query-client.js";
 import { withReachableLogs } from "../../client/search/search-logs.js";
-import { microsOf, sqlTime } from "../../client/search/search-request.js";
+import { sqlTime } from "../../client/search/search-request.js";
 import { type TimeFlags, timesOf } from "../../client/time-range.js";
 import { covers, type Extent, extentOf } from "../../job/extent.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";

@@ -1,6 +1,7 @@
 /** The routes that run SQL. */
 
 import { logList } from "../../base/log-names.js";
+import { exactIsoOf } from "../../base/unix-time.js";
 import { missingText } from "../../client/missing-text.js";
 import { noteLines } from "../../client/note-lines.js";
 import { openClient } from "../../client/open-client.js";
@@ -84,7 +85,7 @@ export const queryEventsRoute = eventRoute({
   async run(body, { options }, emit: Emit<QueryEvent>) {
     const observer = { ...progressObserver(emit), onJob: (id: string) => void emit({ type: "job", id }) };
     const { sinceMs, untilMs } = timesOf(body, undefined, "");
-    const [since, until] = [sinceMs, untilMs].map((ms) => (ms === undefined ? undefined : new Date(ms).toISOString()));
+    const [since, until] = [sinceMs, untilMs].map((ms) => (ms === undefined ? undefined : exactIsoOf(ms)));
     const inputs = sourcesOfQuery(body.sql).includes(null) ? options.inputs : [];
     await runQuery({ ...body, since, until }, { ...options, observer }, ({ table, status, notes, leftOut }) => {
       const caveats = {

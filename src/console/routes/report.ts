@@ -1,4 +1,5 @@
 import { logList } from "../../base/log-names.js";
+import { exactIsoOf } from "../../base/unix-time.js";
 import { missingText } from "../../client/missing-text.js";
 import { noteLines } from "../../client/note-lines.js";
 import { openClient } from "../../client/open-client.js";
@@ -48,7 +49,7 @@ export const reportRoute = eventRoute({
           }),
       }),
     );
-    const since = times.sinceMs === undefined ? undefined : new Date(times.sinceMs).toISOString();
+    const since = times.sinceMs === undefined ? undefined : exactIsoOf(times.sinceMs);
     await emit({ type: "report", html: renderPage(report, data), since });
   },
 });

@@ -1,7 +1,16 @@
 /** The search syntax, and its translation to SQL. */
 
 export { checkSearch, SearchCompiler, testsNode } from "../search/compile-search.js";
-export { type FieldFilter, fieldFilterOf, fieldTerm, phraseTerm, withTerm, withValue } from "../search/edit-search.js";
+export {
+  type FieldFilter,
+  fieldFilterOf,
+  fieldTerm,
+  literalRegex,
+  phraseTerm,
+  visibleTerm,
+  withTerm,
+  withValue,
+} from "../search/edit-search.js";
 export {
   compareRecords,
   fileKeyOf,

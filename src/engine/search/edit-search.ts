@@ -10,11 +10,24 @@ const SHORT_NAMES: ReadonlyMap<string, string> = new Map([
 ]);
 const PLAIN_NAME = /^[\p{L}_@][\p{L}\p{N}_@.-]*$/u;
 const PLAIN_VALUE = /^(?!(?:AND|OR|NOT)$)[\p{L}\p{N}_@][\p{L}\p{N}_@.+-]*$/u;
-/** A text box drops line breaks, and a terminal interprets other control characters. */
-const CONTROL = /\p{Cc}/gu;
+/** A text box drops line breaks, a terminal interprets control characters, and copying may lose or replace the others. */
+const INVISIBLE = /(?! )[\p{Cc}\p{Cf}\p{Z}\p{Default_Ignorable_Code_Point}]/gu;
+
+/** Returns the source of a `/regex/` term that matches this text, with only visible characters. */
+export const literalRegex = (text: string): string =>
+  regexOfParts([text], false)
+    .replaceAll("/", "\\/")
+    .replace(INVISIBLE, (found) => {
+      const digits = (found.codePointAt(0) ?? 0).toString(16).padStart(2, "0");
+      return digits.length === 2 ? `\\x${digits}` : `\\x{${digits}}`;
+    });
 
 /** Returns a term that finds this text anywhere in a record. */
 export const phraseTerm = (text: string): string => `"${text.replace(/["\\]/g, "\\$&")}"`;
+
+/** Like {@link phraseTerm}, for a term that is printed and copied. */
+export const visibleTerm = (text: string): string =>
+  text.search(INVISIBLE) < 0 ? phraseTerm(text) : `/${literalRegex(text)}/`;
 
 function nameText(name: string): string {
   const isPlain = PLAIN_NAME.test(name) && name !== NODE;
@@ -22,11 +35,8 @@ function nameText(name: string): string {
 }
 
 function valueText(value: string, matchesCase: boolean): string {
-  if (!matchesCase && value.search(CONTROL) < 0) return PLAIN_VALUE.test(value) ? value : phraseTerm(value);
-  const escaped = regexOfParts([value], false)
-    .replaceAll("/", "\\/")
-    .replace(CONTROL, (found) => `\\x${found.charCodeAt(0).toString(16).padStart(2, "0")}`);
-  return `/(?-i)\\A${escaped}\\z/`;
+  if (!matchesCase && value.search(INVISIBLE) < 0) return PLAIN_VALUE.test(value) ? value : phraseTerm(value);
+  return `/(?-i)\\A${literalRegex(value)}\\z/`;
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Builds the predicate for `--since` and `--until`. */
 
+import { microsOf } from "../../base/unix-time.js";
 import { RECORD_TIME } from "../formats/canonical/canonical-fields.js";
 import { COMMON_KEYS, listOf } from "../formats/canonical/profiles.js";
 import type { Expression } from "../plan.js";
@@ -23,9 +24,7 @@ export function timeRange(sql: string, fields: FieldNames, options: CompileOptio
     ["lt", untilMs],
   ] as const;
   const conditions = bounds.flatMap(([name, boundMs]) =>
-    boundMs === undefined
-      ? []
-      : [call(name, "bool", time, literalOf("timestamp", BigInt(Math.trunc(boundMs)) * 1000n))],
+    boundMs === undefined ? [] : [call(name, "bool", time, literalOf("timestamp", microsOf(boundMs)))],
   );
   return asFilter(connected("and", [TRUE, ...conditions]));
 }

@@ -2,11 +2,13 @@
 
 import { definedOnly } from "../../base/defined-only.js";
 import { durationMs } from "../../base/duration.js";
+import { exactMsOf } from "../../base/unix-time.js";
 import { jsonLabels, jsonObject, suggestion } from "../../engine/front/display.js";
 import { parseInZone } from "../../engine/front/time.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest } from "../../job/request.js";
 import type { LazyResultTable } from "../../job/result.js";
 import type { JobSelection, JobStatus } from "../../job/status.js";
+import { boundsOf } from "../../job/time-bounds.js";
 import type { QueueMessage } from "./broker.js";
 
 /** Becomes the `error` of a result. */
@@ -62,7 +64,8 @@ export function requestOf({
   const [sinceMs, untilMs] = ["since", "until"].map((key) => timeOf(key, fields[key], publishedMs));
   return {
     ...{ sql, allowIncomplete, deadlineMs: DEFAULT_DEADLINE_MS, maxResultBytes: DEFAULT_MAX_RESULT_BYTES },
-    ...definedOnly({ format, sinceMs, untilMs, inputs: inputs.length === 0 ? undefined : inputs }),
+    ...definedOnly({ format, inputs: inputs.length === 0 ? undefined : inputs }),
+    ...boundsOf({ sinceMs, untilMs }),
   };
 }
 
@@ -88,7 +91,7 @@ function timeOf(key: string, value: unknown, publishedMs: number): number | unde
   if (value === undefined) return undefined;
   const text = typeof value === "string" ? value : "";
   const [ageMs, micros] = [durationMs(text), parseInZone(text, undefined)];
-  if (micros !== undefined) return Number(micros / 1000n);
+  if (micros !== undefined) return exactMsOf(micros);
   if (ageMs !== undefined && ageMs <= publishedMs) return publishedMs - ageMs;
   throw malformed(`"${key}" must be a time such as "2026-01-31T12:00:00Z", or an age such as "1h"`);
 }

@@ -3,7 +3,7 @@
 import { FORMATS, SAMPLED_FORMATS } from "../../engine/front/formats.js";
 import { AGGREGATE_NAMES, FUNCTION_NAMES, SCALAR_NAMES, SYNONYMS, WINDOW_ONLY } from "../../engine/front/sql.js";
 import { VERSIONED_STEPS } from "../../job/manifest.js";
-import { FORMAT_PREFIX, FUNCTION_PREFIX, type Revisions } from "../../job/revisions.js";
+import { FORMAT_PREFIX, FUNCTION_PREFIX, MICROSECOND_RANGE, type Revisions } from "../../job/revisions.js";
 import { BASELINE } from "./baseline.js";
 
 /**
@@ -19,6 +19,7 @@ export const VERSIONED_NAMES: ReadonlySet<string> = new Set([
   ),
   ...[...FORMATS, ...SAMPLED_FORMATS].map(({ name }) => FORMAT_PREFIX + name),
   ...VERSIONED_STEPS.map((name) => FORMAT_PREFIX + name),
+  MICROSECOND_RANGE,
 ]);
 
 /** A name that was added after the baseline has revision 1, so it differs from a node that lacks it. */

@@ -11,6 +11,7 @@ import {
   disagreements,
   FORMAT_PREFIX,
   FUNCTION_PREFIX,
+  MICROSECOND_RANGE,
   type Revisions,
   type Semantics,
   USER_CODE_REVISIONS,
@@ -35,6 +36,7 @@ export function requestRevisions(
   const candidates = new Set([
     ...[request.sql, ...(request.also ?? [])].flatMap(calledNames).map((name) => FUNCTION_PREFIX + name),
     ...[...texts].flatMap(formatWords).map((name) => FORMAT_PREFIX + name),
+    ...((request.sinceOffsetMicros ?? request.untilOffsetMicros) === undefined ? [] : [MICROSECOND_RANGE]),
   ]);
   const foreign = new Set(members.flatMap(({ revisions = {} }) => Object.keys(revisions)));
   const named = ownRevisionsOf([...candidates].filter((name) => VERSIONED_NAMES.has(name) || foreign.has(name)));

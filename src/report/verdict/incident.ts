@@ -185,7 +185,7 @@ class ReportClock {
 
   /** Returns wall-clock seconds since 1970. */
   seconds(timeMs: number): number {
-    return Number(localTime(BigInt(timeMs) * 1000n, this.#timeZone) / 1_000_000n);
+    return Number(localTime(BigInt(Math.floor(timeMs)) * 1000n, this.#timeZone) / 1_000_000n);
   }
 
   /** Includes the day unless it is the last day of the log. */

@@ -113,6 +113,11 @@ export interface JobRequest {
   untilMs?:
     | bigint
     | undefined;
+  /** Microseconds that narrow the range: 0 to 999 are added to since_ms, and -999 to 0 to until_ms. */
+  sinceOffsetMicros?: number | undefined;
+  untilOffsetMicros?:
+    | number
+    | undefined;
   /** Accept a result that lacks some files. The status lists them. */
   allowIncomplete: boolean;
   /** How long the job may wait for unavailable files, in milliseconds. Default: 10 minutes. */
@@ -464,6 +469,8 @@ function createBaseJobRequest(): JobRequest {
     format: undefined,
     sinceMs: undefined,
     untilMs: undefined,
+    sinceOffsetMicros: undefined,
+    untilOffsetMicros: undefined,
     allowIncomplete: false,
     deadlineMs: undefined,
     maxResultBytes: undefined,
@@ -504,6 +511,12 @@ export const JobRequest: MessageFns<JobRequest> = {
         throw new globalThis.Error("value provided for field message.untilMs of type int64 too large");
       }
       writer.uint32(32).int64(message.untilMs);
+    }
+    if (message.sinceOffsetMicros !== undefined) {
+      writer.uint32(320).sint32(message.sinceOffsetMicros);
+    }
+    if (message.untilOffsetMicros !== undefined) {
+      writer.uint32(328).sint32(message.untilOffsetMicros);
     }
     if (message.allowIncomplete !== false) {
       writer.uint32(40).bool(message.allowIncomplete);
@@ -623,6 +636,22 @@ export const JobRequest: MessageFns<JobRequest> = {
             }
 
             message.untilMs = reader.int64() as bigint;
+            continue;
+          }
+          case 40: {
+            if (tag !== 320) {
+              break;
+            }
+
+            message.sinceOffsetMicros = reader.sint32();
+            continue;
+          }
+          case 41: {
+            if (tag !== 328) {
+              break;
+            }
+
+            message.untilOffsetMicros = reader.sint32();
             continue;
           }
           case 5: {

@@ -29,6 +29,7 @@ import {
 import { NO_COUNTERS, type ResultColumn, type ScanCounters, type Value } from "../../../job/result.js";
 import type { JobSelection, JobState, JobStatus, NodeProgress } from "../../../job/status.js";
 import { loadNotes } from "../../../job/stored-notes.js";
+import type { TimeBounds } from "../../../job/time-bounds.js";
 import { extentFromWire, extentToWire } from "./wire-extent.js";
 
 const MAX_SHOWN_NAME_CHARACTERS = 50;
@@ -40,6 +41,8 @@ export function requestToWire(request: JobRequest): WireRequest {
     format: request.format,
     sinceMs: request.sinceMs === undefined ? undefined : BigInt(request.sinceMs),
     untilMs: request.untilMs === undefined ? undefined : BigInt(request.untilMs),
+    sinceOffsetMicros: request.sinceOffsetMicros,
+    untilOffsetMicros: request.untilOffsetMicros,
     timeZone: request.timeZone,
     allowIncomplete: request.allowIncomplete,
     deadlineMs: BigInt(request.deadlineMs),
@@ -53,7 +56,7 @@ export function requestToWire(request: JobRequest): WireRequest {
     continues: request.continues,
     accessLogsOnly: request.accessLogsOnly ?? false,
     inputs: [...(request.inputs ?? [])],
-    seekSinceMs: request.seek?.sinceMs === undefined ? undefined : BigInt(request.seek.sinceMs),
+    seekSinceMs: request.seek?.sinceMs === undefined ? undefined : BigInt(Math.floor(request.seek.sinceMs)),
     seekNewestBytes: request.seek?.newestBytes === undefined ? undefined : BigInt(request.seek.newestBytes),
     ...extentToWire(request.extent),
   };
@@ -102,6 +105,7 @@ export function requestFromWire(wire: WireRequest): JobRequest {
     ...(wire.format === undefined ? {} : { format: wire.format }),
     ...(wire.sinceMs === undefined ? {} : { sinceMs: safeNumber("since_ms", wire.sinceMs) }),
     ...(wire.untilMs === undefined ? {} : { untilMs: safeNumber("until_ms", wire.untilMs) }),
+    ...offsetsFromWire(wire),
     ...(wire.timeZone === undefined ? {} : { timeZone: wire.timeZone }),
     allowIncomplete: wire.allowIncomplete,
     deadlineMs: wire.deadlineMs === undefined ? DEFAULT_DEADLINE_MS : positive("deadline_ms", wire.deadlineMs),
@@ -127,6 +131,12 @@ function codeFromWire({ code: wire }: WireRequest): Partial<JobRequest> {
   if (wire === undefined) return {};
   const code = { name: wire.name, bundle: wire.bundle };
   return { sql: wire.rows, code, title: `run ${code.name.slice(0, MAX_SHOWN_NAME_CHARACTERS)} (${codeDigest(code)})` };
+}
+
+function offsetsFromWire({ sinceOffsetMicros: since = 0, untilOffsetMicros: until = 0 }: WireRequest): TimeBounds {
+  if (since < 0 || since > 999) throw new RangeError(`since_offset_micros is ${since}; use 0 to 999`);
+  if (until < -999 || until > 0) throw new RangeError(`until_offset_micros is ${until}; use -999 to 0`);
+  return definedOnly({ sinceOffsetMicros: since || undefined, untilOffsetMicros: until || undefined });
 }
 
 function seekFromWire({ seekSinceMs, seekNewestBytes }: WireRequest): Pick<JobRequest, "seek"> {
