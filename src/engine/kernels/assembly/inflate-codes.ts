@@ -1,6 +1,9 @@
 /**
  * Builds DEFLATE (RFC 1951) Huffman decoding tables from a block's code lengths. A table is indexed by the next bits of
  * the input. Codes longer than the index continue in a subtable stored after the main table.
+ *
+ * The layout of the tables, with subtables and with entries that include the extra bits, follows libdeflate by Eric
+ * Biggers (https://github.com/ebiggers/libdeflate).
  */
 
 /**
@@ -202,7 +205,7 @@ function fillTable(table: usize, tableBits: u32, templates: usize, longest: u32)
       if (begin != prefix) {
         subtable = prefix == 0xffffffff ? tableSize : subtable + (1 << indexBits);
         prefix = begin;
-        indexBits = subtableBits(length, tableBits, left);
+        indexBits = subtableBits(code - 1, length, left, tableBits, longest);
         store<u32>(table + (usize(begin) << 2), (subtable << 16) | (indexBits << 8) | SPECIAL | tableBits);
       }
       fillEvery(table + (usize(subtable) << 2), reversed >> tableBits, length - tableBits, 1 << indexBits, entry);
@@ -211,17 +214,19 @@ function fillTable(table: usize, tableBits: u32, templates: usize, longest: u32)
 }
 
 /**
- * Returns the index width of a subtable that starts with a code of `length` bits, when `left` codes of that length
- * remain.
+ * Returns the index width of the subtable whose first code is `code`, one of `left` remaining codes of `length` bits.
+ *
+ * By RFC 1951, section 3.2.2, the codes of one length are consecutive, and those of the next length start at twice the
+ * value after them. The longest code of a subtable therefore has the first length whose codes reach the next prefix.
  */
-function subtableBits(length: u32, tableBits: u32, left: u32): u32 {
-  let bits = length - tableBits;
-  let used = left;
-  while (used < <u32>1 << bits && tableBits + bits < MAX_CODE_BITS) {
-    bits++;
-    used = (used << 1) + load<u32>(counts + ((tableBits + bits) << 2));
+function subtableBits(code: u32, length: u32, left: u32, tableBits: u32, longest: u32): u32 {
+  const prefix = code >> (length - tableBits);
+  let nextCode = code + left;
+  for (let bits = length; bits < longest; bits++) {
+    if (nextCode >> (bits - tableBits) > prefix) return bits - tableBits;
+    nextCode = (nextCode << 1) + load<u32>(counts + ((bits + 1) << 2));
   }
-  return bits;
+  return longest - tableBits;
 }
 
 @inline
