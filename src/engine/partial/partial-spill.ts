@@ -136,17 +136,18 @@ export class PartialSpill {
   /**
    * Reloads the groups with their side-table rows, one hash range at a time. The spilled data is kept. Each group has
    * `listedCount` values of listed aggregates. If a side table has a counter, the counter's table is loaded instead.
-   * Throws a SpillError if the side-table rows of one group do not fit in memory.
+   * `pruners` shrink the side tables first. Throws a SpillError if the side-table rows of one group do not fit in memory.
    */
   *ranges(
     groupSchema: RowSchema,
     listedCount: number,
     counters: readonly (SideRowCounter | undefined)[],
+    pruners: readonly (Pruner | undefined)[],
   ): Iterable<void> {
     const [groups, ...sides] = this.#tables.map((table, index) => ({ table, spilled: this.#spilledOf(index) }));
     if (groups === undefined) return;
     const context = { kernels: this.#kernels, writer: this.#writer, groups: groupSchema };
-    const regrouped = sides.map((side, index) => this.#regroup(side, context, counters[index]));
+    const regrouped = sides.map((side, index) => this.#regroup(side, context, counters[index], pruners[index]));
     const { bytes } = this.#budget;
     refuseLargeParts(regrouped, bytes);
     for (const range of rangesOf([groups, ...regrouped], bytes, listedCount * LISTED_VALUE_BYTES)) {
@@ -158,10 +159,19 @@ export class PartialSpill {
   }
 
   /** Repartitions a side table's rows, or their counts, by group hash. */
-  #regroup(side: StoredTable, context: RegroupContext, counter: SideRowCounter | undefined): StoredTable {
+  #regroup(
+    side: StoredTable,
+    context: RegroupContext,
+    counter: SideRowCounter | undefined,
+    pruner: Pruner | undefined,
+  ): StoredTable {
     const regrouper = new SideRegrouper(context, new SpilledTable(this.#budget.space));
     if (counter === undefined) {
-      this.#regroupAll(side, regrouper);
+      for (const range of this.#load(side)) {
+        // The best row of a group is also the best in its own range, so each range can be pruned separately.
+        pruner?.prune();
+        regrouper.write(range);
+      }
       return { table: side.table, spilled: regrouper.spilled };
     }
     const counts = { table: counter.table, spilled: new SpilledTable(this.#budget.space) };

@@ -232,12 +232,13 @@ export class PlanGroups {
     const counters = this.#sideRowCounters();
     const sides = this.#sides.map((side, index) => counters[index]?.index ?? side);
     const rows = (): GroupRows => new TableRows(this.#kernels, this.schema, this.#groups, sides);
+    const pruners = this.code === undefined ? this.#pruners : [];
     const finished = finishedSchemaOf(this.plan, this.schema);
     const { groups } = this.schema;
     return {
       count: () => spill.rangedTable(0, groups).size.rowCount,
       *ranges() {
-        for (const _range of spill.ranges(groups, finished.listed.length, counters)) yield rows();
+        for (const _range of spill.ranges(groups, finished.listed.length, counters, pruners)) yield rows();
       },
       sorted: new SortedGroups(this.#kernels, budget.space, finished, this.#groups.groups),
     };
