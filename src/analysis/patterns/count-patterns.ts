@@ -4,7 +4,7 @@ import { sqlString } from "../../base/sql-string.js";
 import type { Value } from "../../job/result.js";
 import { IS_ERROR } from "../error-conditions.js";
 import { groupBy } from "./group-by.js";
-import { mergePatterns } from "./merge-patterns.js";
+import { mergePatterns, PROBLEM_WORD } from "./merge-patterns.js";
 import { countAbsent, countWords, type Wildcard, wildcardRegex } from "./pattern-search.js";
 
 /** The number of groups that a scan returns. Most logs have a few hundred. */
@@ -35,7 +35,7 @@ export async function countPatterns<Result>(
   const folded = new Map<string, Wildcard>();
   for (let scans = 1; ; scans += 1) {
     const cases = [...folded.values()].map(
-      (wildcard) => `WHEN _pattern ~ ${sqlString(wildcardRegex(wildcard))} THEN ${sqlString(wildcard.template)}`,
+      (wildcard) => `WHEN ${foldCondition(wildcard)} THEN ${sqlString(wildcard.template)}`,
     );
     const result = await scan(cases.length === 0 ? "_pattern" : `CASE ${cases.join(" ")} ELSE _pattern END`);
     const patterns = rowsOf(result).map(([pattern]) => String(pattern));
@@ -43,6 +43,13 @@ export async function countPatterns<Result>(
     if (large.length === 0) return { result, folded };
     for (const wildcard of large) folded.set(wildcard.template, wildcard);
   }
+}
+
+/** A variable never replaces a word such as `failed`, so a pattern with more of them than the template is not folded. */
+function foldCondition(wildcard: Wildcard): string {
+  const count = wildcard.template.match(new RegExp(PROBLEM_WORD, "gi"))?.length ?? 0;
+  const oneMore = `(?i)${`${PROBLEM_WORD}.*`.repeat(count)}${PROBLEM_WORD}`;
+  return `_pattern ~ ${sqlString(wildcardRegex(wildcard))} AND _pattern !~ ${sqlString(oneMore)}`;
 }
 
 export function wildcardOf(template: string, patterns: readonly string[], folded: Folded): Wildcard {

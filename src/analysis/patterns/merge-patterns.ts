@@ -29,7 +29,10 @@ const IDENTIFIER = /^[^A-Z]*[\d./-][^A-Z]*$/;
 /** A word such as `started` says what happened, so it is no evidence of a variable. */
 const VERB = /...(?:ed|ing)$/i;
 /** A word such as `failed` or `IOException` is never replaced by a variable. */
-const PROBLEM = /^(?:fail|failed|failure|fatal|panic|timeout|refused|denied|crashed|killed)$|(?:error|exception)$/i;
+const PROBLEM_WORDS = "fail|failed|failure|fatal|panic|timeout|refused|denied|crashed|killed";
+const PROBLEM = new RegExp(`^(?:${PROBLEM_WORDS})$|(?:error|exception)$`, "i");
+/** A regular expression that finds those words within a pattern, if case is ignored. */
+export const PROBLEM_WORD = String.raw`(?:\b(?:${PROBLEM_WORDS})|error|exception)\b`;
 /** An HTTP method is never replaced by a variable, as in the patterns of an access log. */
 const METHOD = /^(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS)$/;
 /** The word after one of these is a name. */
