@@ -1,5 +1,6 @@
 /** Loads a job, calls its functions within the time limit, and describes their failures. */
 
+import { createHook } from "node:async_hooks";
 import { inspect } from "node:util";
 import { isAsyncFunction, isGeneratorFunction, isNativeError, isPromise } from "node:util/types";
 import { Script } from "node:vm";
@@ -38,6 +39,14 @@ const WORK = "logmr work under a timeout";
 const MAX_MESSAGE_CHARACTERS = 1_000;
 const SYNCHRONOUS = "must be a synchronous function, not async or a generator";
 
+/** The kinds of deferred work, by their type in `async_hooks`. Their callbacks never run in this process. */
+const DEFERRED_WORK: ReadonlyMap<string, string> = new Map([
+  ["Timeout", "a timer"],
+  ["Immediate", "a timer"],
+  ["PROMISE", "a promise"],
+  ["Microtask", "a microtask"],
+]);
+
 // Errors in emit are several frames away from the user's code.
 Error.stackTraceLimit = 500;
 
@@ -49,10 +58,16 @@ export class LoadedJob {
   /** What is running, for error messages. */
   #activity = "loading it";
   #place: (() => string) | undefined;
+  /** The first work that `map` deferred. */
+  #deferred: string | undefined;
 
   /** `onAlive` is called regularly during long work, while no timeout is running. */
   constructor(onAlive: () => void) {
     this.#onAlive = onAlive;
+    const init = (_id: number, type: string): void => {
+      if (this.#activity === "map") this.#deferred ??= DEFERRED_WORK.get(type);
+    };
+    createHook({ init }).enable();
   }
 
   get checksReduce(): boolean {
@@ -95,6 +110,8 @@ export class LoadedJob {
     this.#activity = "map";
     const result = this.#job.map(row, emit);
     if (result !== undefined && isPromise(result)) throw new InvalidJob(`map ${SYNCHRONOUS}`);
+    if (this.#deferred === undefined) return;
+    throw new InvalidJob(`map must be synchronous, but it created ${this.#deferred}; call emit before map returns`);
   }
 
   reduce(left: unknown, right: unknown): unknown {
