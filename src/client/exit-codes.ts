@@ -49,6 +49,8 @@ export function exitCodeOf(error: unknown): ExitCode {
   if (error instanceof CommandError) return error.code;
   if (!(error instanceof Error)) return EXIT.internal;
   if (USAGE_ERRORS.has(error.name)) return EXIT.usage;
+  // The query needs more memory than `--memory` allows. A full or failing disk is not a usage error.
+  if (error.name === "SpillError" && "code" in error && error.code === "memory") return EXIT.usage;
   if (error.name === "ScanError") return EXIT.input;
   if (["FailedJobError", "CodeError", "CodeProcessError"].includes(error.name)) return EXIT.failed;
   if (error.name === "InputError") {

@@ -19,6 +19,7 @@ import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { processClock } from "../../runtime/clock.js";
 import { defaultMemoryBytes } from "../../runtime/memory-size.js";
 import { refuseChanged } from "../../sources/files/file-version.js";
+import { fieldsOfFormats } from "../../sources/model/format-fields.js";
 import { type InputFile, scanSourceOf } from "../../sources/local/inputs.js";
 import { InputError } from "../../sources/model/input-error.js";
 import { displayName } from "../../sources/objects/object-url.js";
@@ -117,7 +118,10 @@ export async function readLookups(
   for (const path of files.filter((from) => inputs?.sources?.has(from) !== true)) {
     const sql = `SELECT * FROM ${sqlString(path)}`;
     const options = { sql, files: [], ...definedOnly({ inputs: inputs?.tables?.get(path) }) };
-    await streamLocalQuery(options, async ({ table: { columns, counters, rows } }) => {
+    await streamLocalQuery(options, async ({ table: { columns: shown, counters, rows }, formats }) => {
+      // Numeric strings and columns without values convert as they do when the file is queried alone.
+      const contents = new Map(fieldsOfFormats(formats).map(({ name, holds }) => [name, holds]));
+      const columns = shown.map((column) => ({ ...column, ...definedOnly({ holds: contents.get(column.name) }) }));
       tables.set(path, { columns, counters, rows: rows.copy?.(Number.POSITIVE_INFINITY) ?? [...rows] });
     });
   }

@@ -165,6 +165,8 @@ export function bindInQuery(binder: Binder, node: SyntaxNode<"in-query">, scope:
 
 /** A longer list becomes a lookup table, which is much smaller in a plan than an expression for each value. */
 const MAX_COMPARED = 64;
+/** A longer list is never bound as a call, because its arguments could overflow the stack. */
+const MAX_ARGUMENTS = 10_000;
 
 function withoutLongList(expression: Expression): Expression {
   if (expression.kind !== "call") return expression;
@@ -173,6 +175,11 @@ function withoutLongList(expression: Expression): Expression {
   }
   const [subject, ...constants] = expression.arguments;
   if (expression.function !== "in" || subject === undefined || constants.length <= MAX_COMPARED) return expression;
+  return isListed(subject, constants);
+}
+
+/** Tests for membership with a lookup table. */
+function isListed(subject: Expression, constants: readonly Expression[]): Expression {
   const keys = new Set(constants.filter(isLiteral).map(literalValue));
   keys.delete(null);
   const table = lookupTable([columnOfValues(subject.type, [...keys])]);
@@ -209,7 +216,9 @@ function bindList(binder: Binder, node: TextRange, wanted: Operand, all: readonl
   const tests = candidates
     .filter((candidate) => !isLiteral(candidate))
     .map((candidate) => binder.invoke("eq", "bool", [subject, candidate], node));
-  if (constants.length > 0) {
+  if (constants.length > MAX_ARGUMENTS) {
+    tests.push(isListed(subject, constants));
+  } else if (constants.length > 0) {
     tests.push(binder.invoke(constants.length === 1 ? "eq" : "in", "bool", [subject, ...constants], node));
   }
   if (candidates.some(isNull) || isNull(subject)) tests.push(literalOf("bool", null));
