@@ -57,7 +57,7 @@ test("exceeding --memory is a usage error, but a full disk is not", () => {
 });
 
 test("min_by keeps one value per group when its rows spill", { timeout: 120_000 }, async () => {
-  const path = write("long.log", 300_000, (index) => `k=${index % 2} t=${index} m=${"x".repeat(200)}`);
+  const path = write("long.log", 300_000, (index) => `k=${index % 2} t=${index} m=${"0".repeat(400)}`);
   const sql = "SELECT k, left(min_by(_raw, t), 7) GROUP BY k";
   const { table } = await runLocalQuery({ sql, files: [path], threads: 1, memoryBytes: 64 * 2 ** 20 });
   expect(table.rows).toEqual([
