@@ -291,6 +291,8 @@ export interface QueryPlan {
   readonly part?: number;
   /** Set if that subquery is the right side of a JOIN. Its result is needed only if it has at most this many rows. */
   readonly maxPartRows?: number;
+  /** Set if that subquery is the list of an IN. Its result is needed only if it has at most this many distinct values. */
+  readonly maxListValues?: number;
   /** The argument of FROM, a path glob or `NAME:glob`. Null for `logs` or no FROM. */
   readonly from: string | null;
 }

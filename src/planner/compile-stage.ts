@@ -7,6 +7,7 @@ import {
   type FieldsOfFiles,
   QueryError,
   TOO_MANY_ROWS,
+  tooManyValues,
   withUserCode,
 } from "../engine/front/sql.js";
 import { combinePlans, fromClausesOf, hasJoin, type MapPlan, type QueryPlan } from "../engine/plan.js";
@@ -60,6 +61,7 @@ export type Resumption = { readonly formats: readonly string[] } | { readonly re
 /** Takes the result of a stage whose plan has a `part`. The returned rows stay valid after that scan has ended. */
 export function resumeAfter(state: QueryState, { plan, searchedKey }: Stage, result: LazyResultTable): Resumption {
   if (plan.maxPartRows !== undefined) return { result: asConstants(result, plan.maxPartRows) };
+  if (plan.maxListValues !== undefined) return { result: asList(result, plan.maxListValues) };
   if (searchedKey === undefined) return { result: inMemory(result) };
   const [[record] = []] = result.rows;
   if (typeof record !== "string") return { result: inMemory(result) };
@@ -84,6 +86,22 @@ function asConstants(result: LazyResultTable, maxRows: number): LazyResultTable 
   const copy = all.copy ?? ((maxBytes) => copyValues(all, maxBytes));
   const rows = all.length > maxRows ? undefined : copy(MAX_CONSTANT_BYTES);
   return rows === undefined ? tooLarge(result) : { columns, counters, rows };
+}
+
+/** A text counts as one more value for each of this many characters. */
+const CHARACTERS_PER_VALUE = 128;
+
+/** Keeps the distinct values for an IN, unless they are too many. The hash join then reads the lines again, and counts them. */
+function asList({ columns, counters, rows }: LazyResultTable, maxValues: number): LazyResultTable {
+  const values = new Set<Value>();
+  let weight = 0;
+  for (const [value = null] of rows) {
+    if ((weight > maxValues && value !== null) || values.has(value)) continue;
+    values.add(value);
+    weight += 1 + (typeof value === "string" ? value.length / CHARACTERS_PER_VALUE : 0);
+  }
+  if (weight > maxValues) return { columns, rows: tooManyValues(values.has(null)), counters: NO_COUNTERS };
+  return { columns, counters, rows: Array.from(values, (value) => [value]) };
 }
 
 /** Like `RowSequence.copy`, for any rows. */
@@ -120,6 +138,7 @@ function compileQueries(state: QueryState): QueryPlan {
     nowMs,
     lookups,
     parts: results,
+    ...(state.maxListValues !== undefined && { maxListValues: state.maxListValues }),
     mayBeColumn: (name) => planKeySearch(state, name) !== undefined,
     ...fieldsOf(state, null),
     ...(filesByFrom && { fieldsOf: new Map([...filesByFrom.keys()].map((from) => [from, fieldsOf(state, from)])) }),

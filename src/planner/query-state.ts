@@ -49,6 +49,8 @@ export interface QueryState {
   readonly filesByFrom: FilesByFrom | undefined;
   /** The small tables that the query joins, by the text of their FROM clause. */
   readonly lookups: ReadonlyMap<string, Pick<LazyResultTable, "columns" | "rows">>;
+  /** See `CompileOptions.maxListValues`. Only a local query has it; a cluster limits the size of a subquery instead. */
+  readonly maxListValues?: number | undefined;
   /** Results of the subqueries and key searches that have run, by ID. They are discarded when a format changes. */
   readonly results: ReadonlyMap<number, Pick<LazyResultTable, "rows">>;
 }

@@ -19,8 +19,8 @@ import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { processClock } from "../../runtime/clock.js";
 import { defaultMemoryBytes } from "../../runtime/memory-size.js";
 import { refuseChanged } from "../../sources/files/file-version.js";
-import { fieldsOfFormats } from "../../sources/model/format-fields.js";
 import { type InputFile, scanSourceOf } from "../../sources/local/inputs.js";
+import { fieldsOfFormats } from "../../sources/model/format-fields.js";
 import { InputError } from "../../sources/model/input-error.js";
 import { displayName } from "../../sources/objects/object-url.js";
 import { openStdin, STDIN } from "../../sources/reading/stdin-reader.js";
@@ -151,8 +151,14 @@ async function runPass(options: LocalQueryOptions, attempt: Attempt, pool: Local
   attempt.seekOffsets ??= seekOffsetsOf(options, attempt);
   const { seekOffsets } = attempt;
   if (pool.groupStore === undefined) expectScan(pool, inputs, seekOffsets);
-  const { also = [], format } = options;
-  attempt.planner ??= new LocalPlanner(SELF.id, nowMs, inputs, format, { also, lookups, sources, seekOffsets });
+  const { also = [], format, memoryBytes = defaultMemoryBytes() } = options;
+  attempt.planner ??= new LocalPlanner(SELF.id, nowMs, inputs, format, {
+    also,
+    lookups,
+    sources,
+    seekOffsets,
+    memoryBytes,
+  });
   const { planner } = attempt;
   pool.output = directOutput(options, planner);
   const { map, part } = planner.compile(options);

@@ -8,7 +8,13 @@ export { WINDOW_ONLY } from "../functions/windows/windows.js";
 export { fieldsOfMap } from "../operators/expressions.js";
 export { planSteps } from "../plan-text.js";
 export { call } from "../sql/canonical.js";
-export { type CompileOptions, CUSTOM_COUNTRIES, type FieldsOfFiles, TOO_MANY_ROWS } from "../sql/compile-options.js";
+export {
+  type CompileOptions,
+  CUSTOM_COUNTRIES,
+  type FieldsOfFiles,
+  TOO_MANY_ROWS,
+  tooManyValues,
+} from "../sql/compile-options.js";
 export {
   bindSource,
   columnNamesOf,

@@ -10,6 +10,9 @@ export const CUSTOM_COUNTRIES = innerName("countries");
 /** Replaces the rows of a subquery that are too many to become constants. No result has a row without values. */
 export const TOO_MANY_ROWS: readonly (readonly Value[])[] = [[]];
 
+/** Like {@link TOO_MANY_ROWS}, for the subquery of an IN. A second row says that one of the values was NULL. */
+export const tooManyValues = (hasNull: boolean): readonly (readonly Value[])[] => (hasNull ? [[], []] : TOO_MANY_ROWS);
+
 /** The options that depend on the input files. */
 export type FieldsOfFiles = Pick<CompileOptions, "fields" | "areFieldsOpen" | "hasTime" | "isLog">;
 
@@ -44,6 +47,8 @@ export interface CompileOptions {
   readonly isLog?: boolean;
   /** Lookup tables sent with the query, by their FROM string. */
   readonly lookups?: ReadonlyMap<string, Pick<LazyResultTable, "columns" | "rows">>;
+  /** If `IN (SELECT …)` has more distinct values, it becomes a hash join where possible. By default, it never does. */
+  readonly maxListValues?: number;
   /** The subquery results computed so far, by the number in {@link QueryPlan.part}. See also {@link TOO_MANY_ROWS}. */
   readonly parts?: ReadonlyMap<number, Pick<LazyResultTable, "rows">>;
 }

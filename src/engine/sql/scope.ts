@@ -6,7 +6,7 @@ import { synonymsOf } from "../formats/model/synonyms.js";
 import type { TimeZone } from "../functions/scalar/time-zone.js";
 import type { AggregateCall, Expression, SortKey, TextContent, ValueType, WindowFrame } from "../plan.js";
 import type { ExpansionBudget } from "./expansion-budget.js";
-import type { SyntaxItem, SyntaxQuery, SyntaxWindow } from "./parsing/syntax.js";
+import type { SyntaxItem, SyntaxNode, SyntaxQuery, SyntaxWindow } from "./parsing/syntax.js";
 
 /** What a timestamp represents. See time-forms.ts. */
 export type TimeForm = "moment" | "local" | "date";
@@ -122,6 +122,13 @@ export interface SubqueryValues {
   readonly values: readonly Value[] | undefined;
 }
 
+/** The result of a subquery whose values were too many for a list. See `joins/semi-join.ts`. */
+export interface JoinedList {
+  /** The value that equals the operand of IN in this row, or NULL if there is none. */
+  readonly found: Expression;
+  readonly hasNull: boolean;
+}
+
 /** The names of the query that encloses a subquery. */
 export type OuterScope = Pick<BindingContext, "fields" | "qualifiers">;
 
@@ -129,7 +136,8 @@ export type OuterScope = Pick<BindingContext, "fields" | "qualifiers">;
 export interface Subqueries {
   /** Returns the value of a scalar subquery, or NULL if it has no rows. */
   value(query: SyntaxQuery, outer: OuterScope): Expression;
-  values(query: SyntaxQuery, outer: OuterScope): SubqueryValues;
+  /** Returns the values for IN, or the result of joining the rows with them. */
+  list(node: SyntaxNode<"in-query">, outer: OuterScope): SubqueryValues | JoinedList;
   /** Returns whether the subquery has any rows. */
   exists(query: SyntaxQuery, outer: OuterScope): Expression;
 }

@@ -50,7 +50,14 @@ interface PlannerOptions {
   readonly seekOffsets?: readonly number[];
   /** Undefined if every FROM clause selects all inputs. */
   readonly sources?: FilesByFrom | undefined;
+  /** The budget of the query, which limits the lists of `IN (SELECT …)`. */
+  readonly memoryBytes?: number;
 }
+
+/** Compiling a list takes up to half of this much memory for each value. */
+const BYTES_PER_LIST_VALUE = 2048;
+/** A longer list takes more time to compile than a hash join takes to run. */
+const MAX_LIST_VALUES = 2 ** 18;
 
 export class LocalPlanner implements Planner {
   readonly #node: NodeId;
@@ -71,7 +78,7 @@ export class LocalPlanner implements Planner {
     nowMs: number,
     inputs: readonly InputFile[],
     format: string | undefined,
-    { also = [], lookups = new Map(), sources: filesByFrom, seekOffsets = [] }: PlannerOptions = {},
+    { also = [], lookups = new Map(), sources: filesByFrom, seekOffsets = [], memoryBytes }: PlannerOptions = {},
   ) {
     this.#node = node;
     this.#inputs = inputs;
@@ -96,6 +103,9 @@ export class LocalPlanner implements Planner {
       filesByFrom,
       lookups,
       results: new Map(),
+      // Queries that share a scan cannot have joins.
+      maxListValues:
+        also.length > 0 ? undefined : memoryBytes && Math.min(MAX_LIST_VALUES, memoryBytes / BYTES_PER_LIST_VALUE),
     };
   }
 

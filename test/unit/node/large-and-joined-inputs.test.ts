@@ -3,11 +3,14 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, describe, expect, test, vi } from "vitest";
 import { findPatterns } from "../../../src/analysis/patterns/find-patterns.js";
 import { EXIT, exitCodeOf } from "../../../src/client/exit-codes.js";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { SpillError } from "../../../src/engine/spill-space.js";
+import { semiJoinRelation } from "../../../src/engine/sql/joins/semi-join.js";
+
+vi.mock("../../../src/engine/sql/joins/semi-join.js", { spy: true });
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-large-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -24,6 +27,29 @@ const rowsOf = async (sql: string, path: string) =>
 test("IN takes a subquery with 130,000 values", { timeout: 120_000 }, async () => {
   const path = write("ids.log", 130_000, (index) => `a=${index} b=${index * 2}`);
   expect(await rowsOf("SELECT count(*) FROM logs WHERE a IN (SELECT b FROM logs)", path)).toEqual([[65_000n]]);
+});
+
+describe("An IN with too many values for --memory gives the result of a list", { timeout: 120_000 }, () => {
+  const path = write("lists.log", 36_000, (index) =>
+    [index % 1000 === 1 ? "" : `a=${index}`, `b=${index * 2}`, `s=k${index * 3}`, `n=${index}`].join(" ").trim(),
+  );
+  const IDS = "(SELECT b FROM logs)";
+  const WITH_NULL = "(SELECT nullif(b, 4) FROM logs)";
+  test.each([
+    [`SELECT * FROM logs WHERE a IN ${IDS} AND n > 5 LIMIT 3`, true],
+    [`SELECT count(*) FROM logs WHERE a NOT IN ${IDS} OR 'k' || n IN (SELECT s FROM logs)`, true],
+    [`SELECT a IN ${WITH_NULL} AS found, count(*) FROM logs GROUP BY 1`, true],
+    [`SELECT count(*) FILTER (WHERE x.a / 2 IN ${IDS}) FROM logs x JOIN logs y USING (n)`, true],
+    [`SELECT max(a) FROM (SELECT a FROM logs WHERE a IN (SELECT b FROM logs GROUP BY b))`, true],
+    [`SELECT n % 7, count(*) FROM logs GROUP BY 1 HAVING sum(a) % 1000 IN ${IDS}`, false],
+  ])("%s", async (sql, isJoined) => {
+    const run = (memoryBytes: number) => runLocalQuery({ sql, files: [path], threads: 1, memoryBytes });
+    const expected = await run(2 ** 30);
+    const joins = vi.mocked(semiJoinRelation).mockClear();
+    const { table } = await run(64 * 2 ** 20);
+    expect([table.columns, table.rows]).toEqual([expected.table.columns, expected.table.rows]);
+    expect(joins.mock.results.some(({ type }) => type === "return")).toBe(isJoined);
+  });
 });
 
 test.each([

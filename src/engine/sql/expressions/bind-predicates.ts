@@ -147,7 +147,13 @@ export function bindIn(binder: Binder, node: SyntaxNode<"in">, scope: Scope): Ex
 /** Binds `x IN (SELECT …)` like a list of the values. If there are none, it is false even for NULL. */
 export function bindInQuery(binder: Binder, node: SyntaxNode<"in-query">, scope: Scope): Expression {
   const wanted = binder.operand(node.operand, scope);
-  const { column, values } = binder.context.subqueries.values(node.query, binder.context);
+  const list = binder.context.subqueries.list(node, binder.context);
+  if ("found" in list) {
+    const isUnknown = list.hasNull ? literalOf("bool", true) : call("is_null", "bool", wanted.expression);
+    const otherwise = call("case", "bool", isUnknown, literalOf("bool", null), literalOf("bool", false));
+    return call("case", "bool", call("is_null", "bool", list.found), otherwise, literalOf("bool", true));
+  }
+  const { column, values } = list;
   const { start, end } = node;
   if (values === undefined) {
     const unknown: Expression = { kind: "field", ...column, name: innerName("values") };

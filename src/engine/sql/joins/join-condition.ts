@@ -1,6 +1,6 @@
 /** Binds ON and USING, and divides them into join keys and other conditions. */
 
-import { type Expression, innerName } from "../../plan.js";
+import { type Expression, type FieldExpression, innerName } from "../../plan.js";
 import { flattened, isBool } from "../canonical.js";
 import { type Operand, unify } from "../coerce.js";
 import { ExpressionBinder } from "../expressions/bind-expression.js";
@@ -22,6 +22,13 @@ export interface JoinCondition {
 
 const ON: Scope = { clause: "ON", aggregates: false, windows: false, aliases: "last", within: [] };
 const RIGHT_MARK = innerName("right ");
+
+/** Returns the placeholder for a column of the right side. */
+export const rightField = (index: number, type: Expression["type"]): FieldExpression => ({
+  kind: "field",
+  type,
+  name: RIGHT_MARK + index,
+});
 
 /** Returns the index of the right side's column that a field stands for, or undefined for a field of the left side. */
 export const rightIndexOf = ({ name }: { readonly name: string }): number | undefined =>
@@ -47,7 +54,7 @@ export function bindCondition(
 ): JoinCondition {
   const placeholders = right.columns.map((column, index): FieldName => {
     const { type, holds } = column;
-    return { ...column, definition: { kind: "field", type, name: RIGHT_MARK + index, ...(holds && { holds }) } };
+    return { ...column, definition: { ...rightField(index, type), ...(holds && { holds }) } };
   });
   const tables = tablesOf(join, left, placeholders);
   const binderOf = (fields: FieldNames): ExpressionBinder =>

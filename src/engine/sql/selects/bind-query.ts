@@ -12,6 +12,7 @@ import { ExpansionBudget } from "../expansion-budget.js";
 import { isUtc } from "../expressions/bind-zone.js";
 import { bindJoin, type JoinedTable, namedColumns, startOf, startOfGroups } from "../joins/bind-join.js";
 import { withOwnQualifiers, withPrecedence } from "../joins/join-columns.js";
+import { foundValueName, semiJoinRelation } from "../joins/semi-join.js";
 import { literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxStatement } from "../parsing/parse-query.js";
 import { NO_TAIL } from "../parsing/parse-select.js";
@@ -19,6 +20,7 @@ import type {
   SyntaxIntersectOrExcept,
   SyntaxJoin,
   SyntaxLogs,
+  SyntaxNode,
   SyntaxQuery,
   SyntaxSelect,
   SyntaxSource,
@@ -26,13 +28,13 @@ import type {
   SyntaxUnion,
 } from "../parsing/syntax.js";
 import { QueryError, type QueryErrorCode } from "../query-error.js";
-import type { FieldName, OuterScope, Subqueries, SubqueryValues } from "../scope.js";
+import type { FieldName, JoinedList, OuterScope, Subqueries, SubqueryValues } from "../scope.js";
 import { RowKeys, rowPlans } from "./bind-rows.js";
 import { bindSelect, type StatementContext } from "./bind-select.js";
 import { commonColumn } from "./common-column.js";
 import { constantOf, withoutWideIntegers } from "./constant-of.js";
 import { markedColumns, setOperationSelects } from "./intersect-except.js";
-import { type BoundQuery, logsRelation, queryRelation, type Relation } from "./relation.js";
+import { type BoundQuery, definitionOf, logsRelation, queryRelation, type Relation } from "./relation.js";
 import { shownFields } from "./select-items.js";
 
 /** Throws a QueryError for an unknown zone. */
@@ -50,6 +52,8 @@ function zoneOf(sql: string, { timeZone }: CompileOptions): TimeZone | undefined
 
 /** The right side of a JOIN is numbered by its position in the text, above the numbers of all subqueries. */
 const JOIN_PARTS = 2 ** 24;
+/** Added to the number of a subquery of IN whose result may be dropped for its size. */
+const LIST_PARTS = 2 ** 25;
 
 type Row = readonly Value[];
 
@@ -73,6 +77,8 @@ export class QueryBinder implements Subqueries {
   /** By query number. A CTE is bound once, however often it is referenced, and a failed subquery is not retried. */
   readonly #bound = new Map<number, BoundQuery | QueryError>();
   readonly #budget: ExpansionBudget;
+  /** The INs of the current SELECT that have too many values, and are not joined yet. Undefined outside its clauses. */
+  #longLists: Set<SyntaxNode<"in-query">> | undefined;
   /** The plan of the first subquery that has not run yet. */
   pending: QueryPlan | undefined;
 
@@ -100,12 +106,12 @@ export class QueryBinder implements Subqueries {
   }
 
   #bindQuery(query: SyntaxQuery): BoundQuery {
-    if (query.kind === "select") return this.#bindSelect(query, this.#relationOf(query.source, query.stars.length > 0));
+    if (query.kind === "select") return this.#bindWithLists(query);
     return this.#bindSelect(allOf(query), query.kind === "union" ? this.#unionOf(query) : this.#comparisonOf(query));
   }
 
   value(query: SyntaxQuery, outer: OuterScope): Expression {
-    const { column, values } = this.values(query, outer);
+    const { column, values } = this.#valuesOf(query, this.#resultOf(query, outer));
     const type = column.type;
     if (values === undefined) return { kind: "field", type, name: innerName(`part ${query.id}`) };
     if (values.length <= 1) return constantOf(column, values[0] ?? null);
@@ -113,8 +119,25 @@ export class QueryBinder implements Subqueries {
     throw this.#failure("grouping", query.start, `${problem}; add LIMIT 1 or an aggregate, or write IN (SELECT …)`);
   }
 
-  values(query: SyntaxQuery, outer: OuterScope): SubqueryValues {
-    const { columns, rows } = this.#resultOf(query, outer);
+  list(node: SyntaxNode<"in-query">, outer: OuterScope): SubqueryValues | JoinedList {
+    const { query } = node;
+    const { maxListValues, parts } = this.#options;
+    const longLists = this.#longLists;
+    if (maxListValues === undefined || longLists === undefined)
+      return this.#valuesOf(query, this.#resultOf(query, outer));
+    const { plan, columns } = this.#bindWithin(query, outer);
+    const part = LIST_PARTS + query.id;
+    const table = parts?.get(part);
+    if (table === undefined) this.pending ??= { ...plan, part, maxListValues };
+    const rows = table && [...table.rows];
+    if (rows?.[0]?.length !== 0) return this.#valuesOf(query, { columns, rows });
+    const found = outer.fields.get(foundValueName(node));
+    if (found !== undefined) return { found: definitionOf(found), hasNull: rows.length > 1 };
+    longLists.add(node);
+    return this.#valuesOf(query, { columns, rows: undefined });
+  }
+
+  #valuesOf(query: SyntaxQuery, { columns, rows }: SubqueryResult): SubqueryValues {
     const [column] = columns;
     if (column === undefined || columns.length > 1) {
       throw this.#failure("grouping", query.start, `this subquery has ${columns.length} columns where one is needed`);
@@ -128,8 +151,40 @@ export class QueryBinder implements Subqueries {
     return literalOf("bool", rows.length > 0);
   }
 
-  #bindSelect(select: SyntaxSelect, relation: Relation): BoundQuery {
-    return bindSelect(this.#context, select, relation);
+  /** Binds a SELECT again if an IN has too many values: with a join, or else with all values in memory. */
+  #bindWithLists(select: SyntaxSelect): BoundQuery {
+    const relation = this.#collecting(undefined, () => this.#relationOf(select.source, select.stars.length > 0));
+    const longLists = new Set<SyntaxNode<"in-query">>();
+    const bound = this.#bindSelect(select, relation, longLists);
+    if (longLists.size === 0 || this.pending !== undefined) return bound;
+    try {
+      let joined: Relation | undefined = relation;
+      for (const node of longLists) {
+        const list = this.bind(node.query);
+        const { withUnparsed, ofUnparsed } = list.plan.map;
+        const sharesScan = withUnparsed === bound.plan.map.withUnparsed && ofUnparsed === bound.plan.map.ofUnparsed;
+        joined = joined && sharesScan ? semiJoinRelation(this.#context, select.source, joined, node, list) : undefined;
+      }
+      if (joined !== undefined) return this.#bindSelect(select, joined, new Set());
+    } catch (error) {
+      // The IN applies to groups or windows, not to the rows of the source.
+      if (!(error instanceof QueryError)) throw error;
+    }
+    return this.#bindSelect(select, relation);
+  }
+
+  #bindSelect(select: SyntaxSelect, relation: Relation, longLists?: Set<SyntaxNode<"in-query">>): BoundQuery {
+    return this.#collecting(longLists, () => bindSelect(this.#context, select, relation));
+  }
+
+  #collecting<Result>(longLists: Set<SyntaxNode<"in-query">> | undefined, bind: () => Result): Result {
+    const outer = this.#longLists;
+    this.#longLists = longLists;
+    try {
+      return bind();
+    } finally {
+      this.#longLists = outer;
+    }
   }
 
   get #context(): StatementContext {
