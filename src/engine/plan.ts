@@ -34,7 +34,8 @@ export interface LiteralExpression {
  * only resemble numbers and timestamps. `codes` are identifiers, some of which look like numbers. `nothing` means that
  * the sample had no value.
  */
-export type TextContent = "numbers" | "codes" | "times" | "truths" | "commas" | "dates" | "nothing";
+export type TextContent = (typeof TEXT_CONTENTS)[number];
+export const TEXT_CONTENTS = ["numbers", "codes", "times", "truths", "commas", "dates", "nothing"] as const;
 
 /** A field of the format, by its public name (`status`, `url`, `time`, `_raw`, …). */
 export interface FieldExpression {

@@ -168,7 +168,7 @@ export interface Manifest {
   readonly seek?: Seek;
   /** The files may lack the records outside this range. A job that continues another inherits it. */
   readonly extent?: Extent;
-  /** Set if the column types of any file were inferred from a sample. */
+  /** Set if the column types of any file were inferred from a sample, or if the query converts the text of a joined file. */
   readonly hasInferredTypes?: boolean;
   /** Requested input that was unavailable. Absent if nothing is missing. */
   readonly lacking?: MissingInput;

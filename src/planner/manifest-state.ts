@@ -8,6 +8,7 @@ import { fromClausesOf, type MapPlan, mapPlanDigest } from "../engine/plan.js";
 import { allFilesOf, type Manifest, type ManifestFile, seekOffsetOf } from "../job/manifest.js";
 import { fileName } from "../job/missing-input.js";
 import { compileStage } from "./compile-stage.js";
+import { convertsJoinedText } from "./converted-tables.js";
 import { type QueryParameters, type QueryState, scannedFiles } from "./query-state.js";
 import { planRevisions } from "./revisions/used-revisions.js";
 
@@ -47,7 +48,8 @@ export function planNextScan(draft: ManifestDraft): Manifest {
   const files = scannedFiles(state, plan).flatMap((file) => all[file] ?? []);
   const [current = "", ...joined] = fromClausesOf(plan).map((from) => from ?? "");
   const inputs = draft.inputs && { inputs: { ...draft.inputs, current, joined } };
-  return { ...draft, ...inputs, files, revisions, planDigest: jobPlanDigest(map, files, draft) };
+  const inferred = convertsJoinedText(plan) && { hasInferredTypes: true };
+  return { ...draft, ...inputs, ...inferred, files, revisions, planDigest: jobPlanDigest(map, files, draft) };
 }
 
 /** Replaces the formats of all files. This discards the subquery results, which were computed with the previous types. */

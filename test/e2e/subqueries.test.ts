@@ -131,3 +131,31 @@ test("Standard input is read only for its own side of a JOIN", () => {
   const { stdout, stderr } = spawnSync(process.execPath, [CLIENT_FILE, "query", sql, "-", "--output", "csv"], options);
   expect(stdout.trim().split(/\s+/), stderr).toEqual(["n", "3"]);
 });
+
+test("A joined file has the types and notes that it has alone, locally and on a cluster", async () => {
+  const logs = join(processes.directory, "requests");
+  mkdirSync(logs);
+  const lineOf = (status: number): string =>
+    `10.0.0.1 - - [02/Mar/2026:10:15:30 +0000] "GET /a HTTP/1.1" ${status} 5 "-" "curl"\n`;
+  writeFileSync(join(logs, "access.log"), [200, 404, 500].map(lineOf).join(""));
+  const table = join(processes.directory, "statuses.csv");
+  writeFileSync(table, "status,weight,since\n200,n/a,15 Foo 2026\n404,2.25,20 Bar 2026\n500,10.5,25 Baz 2026\n");
+  const [node] = await clusterOf(1, logs);
+  for (const input of [[logs], ["app:*", "--node", node?.grpc ?? ""]]) {
+    const query = (value: string) =>
+      runClient(["query", `SELECT ${value} AS n FROM logs JOIN '${table}' USING (status)`, ...input]);
+    expect(await query("sum(weight)")).toEqual({ code: 0, stdout: '{"n":12.75}\n', stderr: "" });
+    expect((await query("count(since::date)")).stderr).toContain("3 values do not fit their type");
+  }
+});
+
+test.each([
+  ["a window partition", "SELECT max(r) FROM (SELECT row_number() OVER (ORDER BY text DESC) AS r FROM logs)"],
+  ["a JOIN key", "SELECT count(*) FROM logs a JOIN logs b ON a.k = b.k AND a.text < b.text"],
+])("Exceeding --memory with %s exits with code 2", async (_, sql) => {
+  const path = join(processes.directory, "wide.log");
+  const lineOf = (index: number): string => `k=1 text=${String(index).padEnd(2000, "x")}\n`;
+  writeFileSync(path, Array.from({ length: 30_000 }, (_, index) => lineOf(index)).join(""));
+  const finished = await runClient(["query", sql, path, "--memory", "64MiB"]);
+  expect(finished).toMatchObject({ code: 2, stderr: expect.stringContaining("raise --memory") });
+});

@@ -20,6 +20,7 @@ import type { InputFile } from "../../sources/model/source.js";
 import { formatThroughout } from "../../sources/sampling/find-directives.js";
 import { KEY_SAMPLE_BYTES, sampleKeys } from "../../sources/sampling/sample-keys.js";
 import { compileStage, resumeAfter, type Stage } from "../compile-stage.js";
+import { convertsJoinedText } from "../converted-tables.js";
 import { formatNotes } from "../format-notes.js";
 import {
   type FilesByFrom,
@@ -183,13 +184,16 @@ export class LocalPlanner implements Planner {
   /** Returns the notes to print with the result. */
   notes(counters: ScanCounters): readonly Note[] {
     const inputs = this.#inputs;
+    const hasInferredTypes =
+      [...new Set(this.formats)].some(isInferred) ||
+      (this.#stage !== undefined && convertsJoinedText(this.#stage.plan));
     return [
       ...limitSimilarNotes(distinctNotes(inputs.flatMap(({ note }) => (note ? noteOf("file-remark", note) : [])))),
       ...formatNotes(this.#state, {
         nameOf: (file) => inputs[file]?.path ?? "",
         hasInvalidUtf8: (file) => inputs[file]?.hasInvalidUtf8 === true,
       }),
-      ...malformedNotes(counters, [...new Set(this.formats)].some(isInferred)),
+      ...malformedNotes(counters, hasInferredTypes),
     ];
   }
 

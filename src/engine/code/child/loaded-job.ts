@@ -44,7 +44,8 @@ const DEFERRED_WORK: ReadonlyMap<string, string> = new Map([
   ["Timeout", "a timer"],
   ["Immediate", "a timer"],
   ["PROMISE", "a promise"],
-  ["Microtask", "a microtask"],
+  ["Microtask", "a callback"],
+  ["TickObject", "a callback"],
 ]);
 
 // Errors in emit are several frames away from the user's code.

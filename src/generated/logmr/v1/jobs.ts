@@ -221,6 +221,16 @@ export interface LookupTable {
   name: string;
   columns: ResultColumn[];
   rows: ResultRow[];
+  /**
+   * What the strings of a column hold, by its name, so that they convert as in a file: numbers, codes, times, truths, commas,
+   * dates or nothing. Other values are ignored.
+   */
+  contents: { [key: string]: string };
+}
+
+export interface LookupTable_ContentsEntry {
+  key: string;
+  value: string;
 }
 
 export interface SubmitRequest {
@@ -880,7 +890,7 @@ export const JobCode: MessageFns<JobCode> = {
 };
 
 function createBaseLookupTable(): LookupTable {
-  return { name: "", columns: [], rows: [] };
+  return { name: "", columns: [], rows: [], contents: {} };
 }
 
 export const LookupTable: MessageFns<LookupTable> = {
@@ -894,6 +904,9 @@ export const LookupTable: MessageFns<LookupTable> = {
     for (const v of message.rows) {
       ResultRow.encode(v!, writer.uint32(26).fork()).join();
     }
+    globalThis.Object.entries(message.contents).forEach(([key, value]: [string, string]) => {
+      LookupTable_ContentsEntry.encode({ key: key as any, value }, writer.uint32(34).fork()).join();
+    });
     return writer;
   },
 
@@ -932,6 +945,74 @@ export const LookupTable: MessageFns<LookupTable> = {
             }
 
             message.rows.push(ResultRow.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            const entry4 = LookupTable_ContentsEntry.decode(reader, reader.uint32());
+            if (entry4.value !== undefined) {
+              message.contents[entry4.key] = entry4.value;
+            }
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseLookupTable_ContentsEntry(): LookupTable_ContentsEntry {
+  return { key: "", value: "" };
+}
+
+export const LookupTable_ContentsEntry: MessageFns<LookupTable_ContentsEntry> = {
+  encode(message: LookupTable_ContentsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== "") {
+      writer.uint32(18).string(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LookupTable_ContentsEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLookupTable_ContentsEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = reader.string();
             continue;
           }
         }

@@ -4,6 +4,7 @@ import { definedOnly } from "../../../base/defined-only.js";
 import type { JobId, NodeId } from "../../../base/ids.js";
 import { isoTime } from "../../../base/iso-time.js";
 import { decodeResult, encodeResult } from "../../../cluster/job/result-codec.js";
+import { TEXT_CONTENTS } from "../../../engine/plan.js";
 import {
   ColumnType,
   type ResultValue,
@@ -67,15 +68,22 @@ function lookupToWire({ name, table }: LookupTable): WireLookup {
   return {
     name,
     columns: columns.map((column) => ({ name: column.name, type: columnTypeToWire(column.type) })),
+    contents: Object.fromEntries(
+      columns.flatMap((column) => ("holds" in column ? [[column.name, String(column.holds)]] : [])),
+    ),
     rows: Array.from(rows, (row) => ({
       values: row.map((value, index) => valueToWire(value, columns[index]?.type ?? "string")),
     })),
   };
 }
 
-function lookupFromWire({ name, columns, rows }: WireLookup): LookupTable {
+function lookupFromWire({ name, columns, contents, rows }: WireLookup): LookupTable {
   const table = {
-    columns: columns.map((column) => ({ name: column.name, type: columnTypeFromWire(column.type) })),
+    columns: columns.map((column) => ({
+      name: column.name,
+      type: columnTypeFromWire(column.type),
+      ...definedOnly({ holds: TEXT_CONTENTS.find((content) => content === contents[column.name]) }),
+    })),
     rows: rows.map(({ values }) => values.map(valueFromWire)),
     counters: NO_COUNTERS,
   };
