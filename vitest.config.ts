@@ -9,7 +9,7 @@ const IN_PROCESS =
 const TOO_SLOW = [
   /^test\/unit\/scripts\//,
   /\/(?:scan|formats|spill|regex|expressions|key-graph|kept-groups|lines|buckets)\.property\.test/,
-  /\/(?:memory-budget|encoded-files|thread-pools|many-files|lmdb-store|encrypted-store|expansion)\.test/,
+  /\/(?:memory-budget|encoded-files|thread-pools|many-files|lmdb-store|encrypted-store|expansion|large-and-joined-inputs)\.test/,
 ];
 /** Source text of a test that starts a process or a server. */
 const STARTS_PROCESSES = /node:child_process|\bcreateServer\b/;
