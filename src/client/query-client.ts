@@ -64,6 +64,8 @@ export interface ClientOptions {
   readonly format?: string | undefined;
   /** If some of the inputs are access logs, skips the others. */
   readonly accessLogsOnly?: boolean | undefined;
+  /** False to read the files that a substring index rules out too. */
+  readonly usesIndexes?: boolean | undefined;
   readonly allowIncomplete?: boolean | undefined;
   readonly maxResultBytes?: number | undefined;
   readonly observer?: QueryObserver | undefined;
@@ -133,7 +135,10 @@ export interface QueryResult<Table extends LazyResultTable = LazyResultTable> {
   readonly status: Pick<JobStatus, "state" | "coverage" | "isMissingSizeUnknown" | "missing"> &
     Partial<Pick<JobStatus, "absentHolders">>;
   /** `skippedBytes` are the stored bytes that seeking skipped. */
-  readonly stats: Readonly<Record<"threads" | "groups" | "spilledBytes" | "skippedBytes", number>>;
+  readonly stats: Readonly<Record<"threads" | "groups" | "spilledBytes" | "skippedBytes", number>> & {
+    /** The decompressed size of the files that an index ruled out. Absent if there are none. */
+    readonly ruledOutBytes?: number;
+  };
   /** Warnings for the user, such as a file with an unknown format. */
   readonly notes: readonly Note[];
   /** Undefined if all lines parsed, or if the query reads `unparsed()`. */

@@ -1,11 +1,11 @@
 /** The sources that a job reads, and whether its submitter may read them. */
 
-import type { Manifest } from "./manifest.js";
+import { allFilesOf, type Manifest } from "./manifest.js";
 import { forbiddenMessage, includesSource } from "./submitter.js";
 
 /** Returns the sorted names of a job's sources, including those with missing holders. */
-export function sourcesOfJob(manifest: Pick<Manifest, "files" | "inputs" | "lacking">): readonly string[] {
-  const { files } = manifest.inputs ?? manifest;
+export function sourcesOfJob(manifest: Pick<Manifest, "files" | "inputs" | "indexed" | "lacking">): readonly string[] {
+  const files = allFilesOf(manifest);
   const named = [...files, ...(manifest.lacking?.parts ?? [])].map(({ source }) => source);
   return [...new Set([...named, ...files.flatMap(({ linkedSource }) => linkedSource ?? [])])].sort();
 }

@@ -144,6 +144,16 @@ export interface ManifestInputs {
   readonly joined?: readonly string[];
 }
 
+/** The files of a job that does not scan all of them, because substring indexes show that some have no selected record. */
+export interface IndexedFiles {
+  /** All files, sorted like `Manifest.files`. They determine the plan, and a job that continues this one inherits them. */
+  readonly files: readonly ManifestFile[];
+  /** The digest of the needles. A scan with other needles reads all files. */
+  readonly needles: Digest;
+  /** The index in `files` and the decoded size of each file that is not scanned. */
+  readonly ruledOut: readonly (readonly [number, number])[];
+}
+
 export interface Manifest {
   readonly jobId: JobId;
   readonly clientKey: string;
@@ -164,6 +174,8 @@ export interface Manifest {
   readonly zones?: readonly JobZone[];
   /** Absent if all FROM clauses select the same files. */
   readonly inputs?: ManifestInputs;
+  /** Absent if no file is ruled out, and if there are `inputs`. */
+  readonly indexed?: IndexedFiles;
   /** What the `seekOffset` of the files was computed for. A job that continues another inherits it. */
   readonly seek?: Seek;
   /** The files may lack the records outside this range. A job that continues another inherits it. */
@@ -197,9 +209,12 @@ export function manifestDigest(manifest: Manifest, known?: Digest): Digest {
   return digest;
 }
 
-/** Returns the files that any scan of the job reads. */
-export const allFilesOf = ({ files, inputs }: Pick<Manifest, "files" | "inputs">): readonly ManifestFile[] =>
-  inputs?.files ?? files;
+/** Returns the files that any scan of the job may read. */
+export const allFilesOf = ({
+  files,
+  inputs,
+  indexed,
+}: Pick<Manifest, "files" | "inputs" | "indexed">): readonly ManifestFile[] => inputs?.files ?? indexed?.files ?? files;
 
 /** Returns how many bytes at the start of a file the job skips. */
 export const seekOffsetOf = ({ request }: Pick<Manifest, "request">, { seekOffset = 0 }: ManifestFile): number =>

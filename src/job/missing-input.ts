@@ -24,7 +24,7 @@ export function plannedFraction(manifest: Manifest): number {
   const { lacking } = manifest;
   if (lacking === undefined) return 1;
   if (isMissingSizeUnknown(manifest)) return fractionOfUnits(manifest, lacking);
-  const present = manifest.files.reduce((sum, file) => sum + file.scanSize, 0);
+  const present = (manifest.indexed ?? manifest).files.reduce((sum, file) => sum + file.scanSize, 0);
   const missing = lacking.parts.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
   return present === 0 ? 0 : present / (present + missing);
 }
@@ -32,7 +32,8 @@ export function plannedFraction(manifest: Manifest): number {
 function fractionOfUnits(manifest: Manifest, { holders, parts }: MissingInput): number {
   const missing = unresponsiveHolders({ holders, parts }).length;
   if (missing > 0) return (holders - missing) / holders;
-  return manifest.files.length / (manifest.files.length + parts.length);
+  const { length } = (manifest.indexed ?? manifest).files;
+  return length / (length + parts.length);
 }
 
 /** Returns the names of the unavailable holders. */

@@ -34,6 +34,8 @@ export interface JobRequest {
   readonly seek?: Seek;
   /** The times that this job and those that continue it need. See {@link listedExtentOf}. */
   readonly extent?: Extent;
+  /** Reads the files that a substring index rules out too. Absent otherwise. */
+  readonly ignoresIndexes?: true;
   readonly allowIncomplete: boolean;
   /** How long the job may run without its coverage increasing. */
   readonly deadlineMs: number;

@@ -20,6 +20,9 @@ export const USER_CODE_REVISIONS: Revisions = { [USER_CODE]: 1 };
 /** A node without this revision would round a job's time range to milliseconds. */
 export const MICROSECOND_RANGE = "feature:microsecond-range";
 
+/** A job has this revision if an index has ruled out some of its files. See `Manifest.indexed`. */
+export const INDEX_REVISIONS: Revisions = { "feature:index": 1 };
+
 /** What a node computes, or what a job requires. */
 export interface Semantics {
   readonly semanticsVersion: number;

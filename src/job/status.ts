@@ -35,6 +35,8 @@ export interface JobStatus {
   readonly bytesTotal: number;
   /** The part of `bytesTotal` that seeking skips. Absent if zero. */
   readonly bytesSkipped?: number;
+  /** The decoded size of the files that an index ruled out. They are not part of `bytesTotal`. Absent if zero. */
+  readonly bytesRuledOut?: number;
   /** Number of finished spans, out of `chunksTotal`. */
   readonly chunksDone: number;
   readonly chunksTotal: number;

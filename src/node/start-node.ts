@@ -1,5 +1,6 @@
 /** Builds a running node from its configuration. `stop` closes everything that was opened. */
 
+import { rmSync } from "node:fs";
 import { hostname } from "node:os";
 import { digestOf } from "../base/digest.js";
 import type { JobId } from "../base/ids.js";
@@ -18,7 +19,7 @@ import { type Protocol, protocolWith } from "../cluster/protocol.js";
 import { openThreadPool } from "../executor/open-thread-pool.js";
 import { SEMANTICS_VERSION } from "../job/manifest.js";
 import { type Note, noteOf } from "../job/note.js";
-import { USER_CODE_REVISIONS } from "../job/revisions.js";
+import { INDEX_REVISIONS, USER_CODE_REVISIONS } from "../job/revisions.js";
 import { KeptCatalog } from "../keep/kept-catalog.js";
 import { SourcePlanner } from "../planner/planner.js";
 import { OWN_REVISIONS } from "../planner/revisions/own-revisions.js";
@@ -31,6 +32,7 @@ import { processClock, processRandom } from "../runtime/clock.js";
 import { openFilesWarning } from "../runtime/open-files.js";
 import { NodeCatalog } from "../sources/catalog/node-catalog.js";
 import { sourceTypeOf } from "../sources/catalog/source-types.js";
+import { nodeIndexDirectory } from "../sources/index/index-directories.js";
 import { JOURNAL } from "../sources/journal/journal-name.js";
 import { NodeFeeds } from "../tail/node-feeds.js";
 import { openAdminServer } from "./adapters/grpc/admin-server.js";
@@ -73,6 +75,9 @@ import { resultLimit, retentionLimits } from "./settings/result-cap.js";
 import { withHandlers } from "./side-channel.js";
 import { warmThreads } from "./warm-threads.js";
 import { watchedExchange } from "./watched-exchange.js";
+
+/** Enough for about 100 GiB of text. */
+const DEFAULT_INDEX_BYTES = 2 * 2 ** 30;
 
 export interface RunningNode {
   readonly self: NodeDescription;
@@ -218,8 +223,19 @@ function openCatalogs(config: NodeConfig, node: string, log: Log, closers: (() =
   const files = new NodeCatalog(sources, followLinks, { clock: processClock, dataDir });
   const catalog = new KeptCatalog(files, { node, zone, dataDir, log });
   catalog.configure(config.keep);
-  closers.push(() => Promise.all([files.close(), catalog.close()]));
+  closers.push(() => Promise.all([files.close(), catalog.close()]), startIndexing(files, config, log));
   return { files, catalog };
+}
+
+/** Returns a function that stops it. An ephemeral node would not live to use its indexes. */
+function startIndexing(catalog: NodeCatalog, config: NodeConfig, log: Log): () => unknown {
+  const { ephemeral, indexBytes = DEFAULT_INDEX_BYTES } = config;
+  if (ephemeral || indexBytes === 0) {
+    rmSync(nodeIndexDirectory(config.dataDir), { recursive: true, force: true });
+    return () => undefined;
+  }
+  const indexer = catalog.startIndexing(indexBytes, log);
+  return () => indexer.close();
 }
 
 /** Returns the other members of this node's previous run, or undefined on its first start. */
@@ -371,7 +387,7 @@ const describeSelf = async (
   sources: offersOf(config),
   protocolVersion: PROTOCOL_VERSION,
   semanticsVersion: SEMANTICS_VERSION,
-  revisions: { ...OWN_REVISIONS, ...(config.allowCode && USER_CODE_REVISIONS) },
+  revisions: { ...OWN_REVISIONS, ...INDEX_REVISIONS, ...(config.allowCode && USER_CODE_REVISIONS) },
   version: packageVersion(),
   createdMs: identityCreatedMs(config.dataDir),
   ...(config.ephemeral && { ephemeral: true }),

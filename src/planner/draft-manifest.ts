@@ -96,8 +96,9 @@ export function draftManifest(
 
 /** Builds the manifest of a job that reads the same files as an earlier one. */
 export function continueManifest(earlier: ManifestDraft, header: Omit<Header, "nowMs">): ManifestDraft {
-  const { parts: _parts, widenings: _widenings, notes: _notes, typedNotes: _typedNotes, ...frozen } = earlier;
-  const draft = { ...frozen, ...header };
+  const { parts: _parts, widenings: _widenings, notes: _notes, typedNotes: _typedNotes, indexed, ...frozen } = earlier;
+  const files = indexed && (header.request.ignoresIndexes ? { files: indexed.files } : { indexed });
+  const draft = { ...frozen, ...files, ...header };
   const nameOf = (file: number): string => fileName(allFilesOf(earlier)[file]);
   const obsolete = noteTexts(queryNotes(stateOf(earlier), nameOf));
   const kept = loadNotes(earlier).filter(({ text }) => !obsolete.includes(text));

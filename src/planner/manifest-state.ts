@@ -4,9 +4,12 @@ import { canonicalJson } from "../base/canonical-json.js";
 import { digestOf } from "../base/digest.js";
 import type { Digest } from "../base/ids.js";
 import { decodeResult } from "../cluster/job/result-codec.js";
+import { indexNeedlesOf } from "../engine/front/sql.js";
 import { fromClausesOf, type MapPlan, mapPlanDigest } from "../engine/plan.js";
 import { allFilesOf, type Manifest, type ManifestFile, seekOffsetOf } from "../job/manifest.js";
 import { fileName } from "../job/missing-input.js";
+import type { IndexNeedles } from "../job/needles.js";
+import { INDEX_REVISIONS } from "../job/revisions.js";
 import { compileStage } from "./compile-stage.js";
 import { convertsJoinedText } from "./converted-tables.js";
 import { type QueryParameters, type QueryState, scannedFiles } from "./query-state.js";
@@ -43,18 +46,30 @@ export function planNextScan(draft: ManifestDraft): Manifest {
   const state = stateOf(draft);
   const { plan } = compileStage(state);
   const { map } = plan;
-  const revisions = { ...planRevisions(plan), ...draft.revisions };
   const all = allFilesOf(draft);
-  const files = scannedFiles(state, plan).flatMap((file) => all[file] ?? []);
+  const { indexed, ...rest } = draft;
+  const isIndexed =
+    indexed !== undefined && indexed.needles === needlesDigest(indexNeedlesOf(map, scannedFormats(all)));
+  const ruledOut = new Set(isIndexed ? indexed.ruledOut.map(([file]) => file) : []);
+  const files = scannedFiles(state, plan).flatMap((file) => (ruledOut.has(file) ? [] : (all[file] ?? [])));
+  const revisions = { ...planRevisions(plan), ...draft.revisions, ...(isIndexed && INDEX_REVISIONS) };
   const [current = "", ...joined] = fromClausesOf(plan).map((from) => from ?? "");
   const inputs = draft.inputs && { inputs: { ...draft.inputs, current, joined } };
   const inferred = convertsJoinedText(plan) && { hasInferredTypes: true };
-  return { ...draft, ...inputs, ...inferred, files, revisions, planDigest: jobPlanDigest(map, files, draft) };
+  return { ...(isIndexed ? draft : rest), ...inputs, ...inferred, files, revisions, planDigest: jobPlanDigest(map, files, draft) };
 }
+
+/** An empty file has no format. */
+export const scannedFormats = (files: readonly ManifestFile[]): readonly string[] => [
+  ...new Set(files.flatMap(({ format, scanSize, hasEmptyText }) => (scanSize === 0 || hasEmptyText ? [] : format))),
+];
+
+export const needlesDigest = (needles: IndexNeedles | undefined): Digest => digestOf(canonicalJson(needles ?? null));
 
 /** Replaces the formats of all files. This discards the subquery results, which were computed with the previous types. */
 export function withFormats({ parts: _, ...draft }: ManifestDraft, formats: readonly string[]): ManifestDraft {
   const files = allFilesOf(draft).map((file, index) => ({ ...file, format: formats[index] ?? file.format }));
+  if (draft.indexed !== undefined) return { ...draft, indexed: { ...draft.indexed, files } };
   return draft.inputs === undefined ? { ...draft, files } : { ...draft, inputs: { ...draft.inputs, files } };
 }
 

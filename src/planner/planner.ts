@@ -11,26 +11,27 @@ import { definedOnly } from "../base/defined-only.js";
 import type { NodeId } from "../base/ids.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
 import { encodeWithin } from "../cluster/job/result-codec.js";
-import { showsAllColumns } from "../engine/front/sql.js";
+import { indexNeedlesOf, showsAllColumns } from "../engine/front/sql.js";
 import { fromClausesOf, type QueryPlan } from "../engine/plan.js";
-import { covers } from "../job/extent.js";
+import { covers, type Extent } from "../job/extent.js";
 import type { Finding } from "../job/findings.js";
 import { allFilesOf, type Manifest, SEMANTICS_VERSION } from "../job/manifest.js";
 import { queryErrorOf } from "../job/query-error-details.js";
 import { listedExtentOf } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
-import { computes, disagreements, type Revisions, USER_CODE } from "../job/revisions.js";
+import { computes, disagreements, INDEX_REVISIONS, type Revisions, USER_CODE } from "../job/revisions.js";
 import { forbiddenMessage, includesSource } from "../job/submitter.js";
 import type { Clock } from "../ports/clock.js";
 import type { PlanJob, Planner } from "../ports/planner.js";
 import type { DescribeRequest } from "../ports/source-catalog.js";
 import { compileStage, resumeAfter, type Stage, tooLarge } from "./compile-stage.js";
 import { continueManifest, draftManifest } from "./draft-manifest.js";
-import { type ManifestDraft, planNextScan, stateOf, withFormats } from "./manifest-state.js";
+import { type ManifestDraft, planNextScan, scannedFormats, stateOf, withFormats } from "./manifest-state.js";
 import type { FoundInput } from "./missing-files.js";
 import { hasDeclaredColumns, widenFormats } from "./query-state.js";
 import { OWN_REVISIONS } from "./revisions/own-revisions.js";
 import { formatsOf, requestRevisions, withAgreeingHolders } from "./revisions/used-revisions.js";
+import { mayUseIndexes, searchIndexes } from "./search-indexes.js";
 import { type SourceFinder, sourceNames } from "./source-files.js";
 import { fromTextsOf, isJournalSource, mergeJournalGlobs, type SourceGlob, sourceGlobsOf } from "./source-glob.js";
 
@@ -63,11 +64,12 @@ export class SourcePlanner implements Planner {
     }
     const continued = earlier && refusing(() => planContinuation(job, header, earlier, this.#clock.wallMs()));
     if (continued !== undefined) {
-      done(continued);
+      this.#applyIndexes(job, globs, continued, done);
       return;
     }
     this.#findInputs(job, globs, (inputs) => {
-      done(refusing(() => planInputs(job, { ...header, nowMs: this.#clock.wallMs() }, inputs)));
+      const planned = refusing(() => planInputs(job, { ...header, nowMs: this.#clock.wallMs() }, inputs));
+      this.#applyIndexes(job, globs, planned, done);
     });
   }
 
@@ -107,34 +109,58 @@ export class SourcePlanner implements Planner {
     return stage;
   }
 
+  #applyIndexes(
+    job: PlanJob,
+    globs: readonly SourceGlob[],
+    planned: Manifest | PlanRefusal,
+    done: (outcome: Manifest | PlanRefusal) => void,
+  ): void {
+    if ("code" in planned || !mayUseIndexes(planned, job.view)) {
+      done(planned);
+      return;
+    }
+    const needles = refusing(() => indexNeedlesOf(this.queryPlanOf(planned).map, scannedFormats(planned.files)));
+    if (needles === undefined || "code" in needles) {
+      done(needles ?? planned);
+      return;
+    }
+    const questions = globs.map((input) => questionOf(job, input, planned.extent));
+    searchIndexes(planned, needles, { view: job.view, finder: this.#finder, questions }, (indexed) => {
+      done(indexed === undefined ? planned : refusing(() => planNextScan({ ...planned, indexed })));
+    });
+  }
+
   /** Calls `done` once, with the inputs in the order of `globs`. */
-  #findInputs({ view, request }: PlanJob, globs: readonly SourceGlob[], done: (inputs: FoundInput[]) => void): void {
-    const { submitter, format, seek } = request;
-    const extent = listedExtentOf(request);
-    const samplesKeys = showsAllColumns(request.sql) && !hasDeclaredColumns(request);
+  #findInputs(job: PlanJob, globs: readonly SourceGlob[], done: (inputs: FoundInput[]) => void): void {
     const inputs: FoundInput[] = [];
     let pending = globs.length;
     for (const [index, input] of globs.entries()) {
-      // The time range does not apply to a table.
-      const mayBeTable = input.isJoined === true && !isJournalSource(input.source, view);
-      const question: DescribeRequest = {
-        source: input.source,
-        glob: input.glob,
-        detail: "versions",
-        ...(format !== undefined && input.isJoined !== true && { format }),
-        ...(samplesKeys && { samplesKeys }),
-        ...(seek?.sinceMs !== undefined && { seekMs: seek.sinceMs }),
-        ...(extent && !mayBeTable && { extent }),
-        ...(submitter && { submitter }),
-      };
+      const question = questionOf(job, input, listedExtentOf(job.request));
       const collect = (found: FoundInput["found"]): void => {
         inputs[index] = { ...input, found };
         pending -= 1;
         if (pending === 0) done(inputs);
       };
-      this.#finder.find(view, question, collect, computes({ semanticsVersion: SEMANTICS_VERSION }));
+      this.#finder.find(job.view, question, collect, computes({ semanticsVersion: SEMANTICS_VERSION }));
     }
   }
+}
+
+function questionOf({ view, request }: PlanJob, input: SourceGlob, extent: Extent | undefined): DescribeRequest {
+  const { submitter, format, seek } = request;
+  const samplesKeys = showsAllColumns(request.sql) && !hasDeclaredColumns(request);
+  // The time range does not apply to a table.
+  const mayBeTable = input.isJoined === true && !isJournalSource(input.source, view);
+  return {
+    source: input.source,
+    glob: input.glob,
+    detail: "versions",
+    ...(format !== undefined && input.isJoined !== true && { format }),
+    ...(samplesKeys && { samplesKeys }),
+    ...(seek?.sinceMs !== undefined && { seekMs: seek.sinceMs }),
+    ...(extent && !mayBeTable && { extent }),
+    ...(submitter && { submitter }),
+  };
 }
 
 function permittedGlobs({ request, view }: PlanJob): readonly SourceGlob[] | PlanRefusal {
@@ -195,7 +221,7 @@ function canContinue({ request }: PlanJob, earlier: Manifest): boolean {
   const hasSameFilter = request.accessLogsOnly === before.accessLogsOnly;
   const hasEnoughHolders = (request.expectHolders ?? 0) <= (before.expectHolders ?? 0);
   const isCompleteEnough = lacking === undefined || request.allowIncomplete;
-  const own = { semanticsVersion: SEMANTICS_VERSION, revisions: OWN_REVISIONS };
+  const own = { semanticsVersion: SEMANTICS_VERSION, revisions: { ...OWN_REVISIONS, ...INDEX_REVISIONS } };
   const isCompatible = request.format === before.format && computes(earlier)(own);
   return hasSameInputs && hasSameFilter && hasEnoughHolders && isCompleteEnough && isCompatible;
 }

@@ -103,6 +103,9 @@ const MAX_CACHED_FILES = 10_000;
 /** Per holder. */
 const MAX_CACHED_GLOBS = 100;
 
+/** After this long, a job reads all files of a holder instead of waiting for its indexes. */
+const INDEX_TIMEOUT_MS = 5_000;
+
 export class SourceFinder {
   readonly #catalog: SourceCatalog;
   readonly #exchange: Exchange;
@@ -237,6 +240,24 @@ export class SourceFinder {
         });
       },
     );
+  }
+
+  /** Sends a holder a request with needles. Calls `done` once, with no files if the holder fails or is slow. */
+  searchIndexes(
+    view: View,
+    holder: Member,
+    request: DescribeRequest,
+    done: (files: readonly FileDescription[]) => void,
+  ): void {
+    let isOver = false;
+    const finish = (files: readonly FileDescription[] | "unreachable"): void => {
+      if (isOver) return;
+      isOver = true;
+      cancelTimer();
+      done(files === "unreachable" ? [] : files);
+    };
+    const cancelTimer = this.#clock.setTimer(INDEX_TIMEOUT_MS, () => finish([]));
+    this.#describerFor(view)(holder, request, finish);
   }
 
   /** Returns the size of a node's private source as last listed, or undefined if it was never listed. */

@@ -3,6 +3,7 @@
 import type { Digest } from "../base/ids.js";
 import type { Extent } from "../job/extent.js";
 import type { Encoding, ManifestFile } from "../job/manifest.js";
+import type { IndexNeedles } from "../job/needles.js";
 import type { Submitter } from "../job/submitter.js";
 import type { Locator, ScanRange } from "./executor.js";
 
@@ -36,6 +37,8 @@ export interface FileDescription {
   readonly offsetMinutes?: number;
   /** See `ManifestFile.doubts`. */
   readonly doubts?: readonly string[];
+  /** The size of the decoded text, if the file's index rules out the needles of the request. */
+  readonly ruledOutBytes?: number;
   /** Whether `problem` is that the requested format is invalid or does not fit the file. */
   readonly hasFormatError?: boolean;
   /** Why the file cannot be read, in which case the sizes are 0. Absent for a readable file. */
@@ -85,6 +88,8 @@ export interface DescribeRequest {
   readonly seekMs?: number;
   /** The source may omit the records outside this range. */
   readonly extent?: Extent;
+  /** If set, only the files with `ruledOutBytes` are needed, and the source may omit the others. */
+  readonly needles?: IndexNeedles;
   /** The value of `--format`, which the holder resolves for each file. */
   readonly format?: string;
   /** Whether to sample more of each JSON or logfmt file, for `SELECT *`. */

@@ -43,6 +43,7 @@ function start(args: readonly string[]) {
     HOME: home,
     XDG_CONFIG_HOME: join(home, "config"),
     XDG_DATA_HOME: join(home, "data"),
+    XDG_CACHE_HOME: join(home, "cache"),
   };
   return promisify(execFile)(join(project, "node_modules/.bin/logmr"), args, { cwd: home, env });
 }
@@ -156,6 +157,10 @@ const SCENARIOS: Readonly<Record<string, () => Promise<void>>> = {
     }),
   "alerts delete": async () => {
     await expect(onNode("alerts", "delete", "busy")).rejects.toThrow(/busy/);
+  },
+  index: async () => {
+    writeFileSync(join(home, "old.log.gz"), gzipSync("one line\n"));
+    expect(await logmr("index", "old.log.gz")).toContain("Indexed 1 file.");
   },
   detect: async () => expect(await logmr("detect", join(logs, "access.log"))).toContain("common"),
   formats: async () => {

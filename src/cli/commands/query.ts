@@ -177,8 +177,8 @@ function statsLine(
   elapsedMs: number,
 ): string {
   const { lines, bytes, unparsed, malformedFields } = table.counters;
-  const { threads, groups, spilledBytes, skippedBytes } = stats;
-  const scanned = { lines, bytes, unparsed, malformedFields, skippedBytes };
+  const { threads, groups, spilledBytes, skippedBytes, ruledOutBytes = 0 } = stats;
+  const scanned = { lines, bytes, unparsed, malformedFields, skippedBytes: skippedBytes + ruledOutBytes };
   const line = { ...scanned, elapsedMs: Math.round(elapsedMs), threads, groups, spilledBytes, coverage };
   return safeJson(JSON.stringify({ ...line, notes: notesJson(notes) }));
 }

@@ -11,7 +11,13 @@ import { timesOf } from "../../client/time-range.js";
 import { parseSearch } from "../../engine/front/search.js";
 import { monotonicMs } from "../../runtime/clock.js";
 import { GROUP } from "../options/option-groups.js";
-import { addResourceOptions, clientOptionsOf, INPUTS_HELP, maxResultOption } from "../options/query-options.js";
+import {
+  addResourceOptions,
+  clientOptionsOf,
+  INPUTS_HELP,
+  maxResultOption,
+  noIndexOption,
+} from "../options/query-options.js";
 import { wholeNumber } from "../options/value-parsers.js";
 import { nodeOption } from "../output/listing.js";
 import { notesJson, noteWarnings } from "../output/result-notes.js";
@@ -43,6 +49,7 @@ export function searchCommand(): Command {
   addSearchOptions(command, "a screenful on a terminal, else all")
     .optionsGroup("Search options:")
     .addOption(new Option("--all", "print all matches, in a pager on a terminal").conflicts(["lines", "cursor"]))
+    .addOption(noIndexOption())
     .option("--cursor <cursor>", "continue an earlier search with the next page of older matches")
     .option("-A, --after-context <count>", "print this many records of the same file after each match", count)
     .option("-B, --before-context <count>", "print this many records before each match", count)
@@ -155,12 +162,12 @@ class SearchOutput implements SearchEvents {
     }
     const notes = noteWarnings(summary, this.#flags);
     if (stats !== true) return;
-    const { matches, lines, bytes, skippedBytes, cursor, status } = summary;
+    const { matches, lines, bytes, skippedBytes, ruledOutBytes = 0, cursor, status } = summary;
     const line = {
       matches,
       lines,
       bytes,
-      skippedBytes,
+      skippedBytes: skippedBytes + ruledOutBytes,
       elapsedMs: Math.round(elapsedMs),
       coverage: status.coverage,
       cursor,

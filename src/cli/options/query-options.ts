@@ -21,6 +21,8 @@ export interface QueryFlags extends TimeFlags {
   readonly format?: string;
   readonly countries?: string;
   readonly accessLogs?: boolean;
+  /** False with `--no-index`. */
+  readonly index?: boolean;
   readonly allowIncomplete?: boolean;
   readonly output?: OutputFormat;
   readonly o?: string;
@@ -54,6 +56,7 @@ export function clientOptionsOf(
   return {
     ...{ inputs, node, format, allowIncomplete, threads, durability, expectHolders, priority, waitMs },
     accessLogsOnly: flags.accessLogs,
+    usesIndexes: flags.index,
     maxResultBytes: flags.maxResult,
     memoryBytes: flags.memory,
     clientKey: flags.id,
@@ -134,6 +137,9 @@ export const maxResultOption = (): Option =>
     resultBytes,
   );
 
+export const noIndexOption = (): Option =>
+  new Option("--no-index", "read all compressed files, even if their index rules out a match");
+
 export const addSeekOption = (command: Command): Command =>
   command
     .optionsGroup(GROUP.input)
@@ -158,7 +164,9 @@ export function addScanOptions(command: Command): Command {
 
 /** Adds the options of a single SQL query, for `query` and `submit`. */
 export const addSqlOptions = (command: Command): Command =>
-  addScanOptions(command).option("--explain", "print the plan and the files to read, without running the query");
+  addScanOptions(command)
+    .addOption(noIndexOption().helpGroup(GROUP.input))
+    .option("--explain", "print the plan and the files to read, without running the query");
 
 export const addJobOptions = (command: Command): Command =>
   command

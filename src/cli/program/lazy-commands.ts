@@ -102,6 +102,13 @@ export const COMMANDS: readonly LazyCommand[] = [
     load: async () => (await import("../commands/run.js")).runCommand(),
   },
   {
+    name: "index",
+    usage: "INPUT...",
+    description: "index compressed log files, so that searches skip those without a match",
+    examples: ["logmr index /var/log/nginx", "logmr index 'archive/*.gz'"],
+    load: async () => (await import("../commands/index-files.js")).indexCommand(),
+  },
+  {
     name: "detect",
     usage: "INPUT...",
     description: "show the format and columns of each log file",

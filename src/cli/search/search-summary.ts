@@ -45,7 +45,7 @@ export const skippedNotes = (bytes: number): readonly string[] =>
 
 /** `counts` are those of all matches, if known. */
 export function summaryLines(
-  { matches, cursor, bytes, skippedBytes }: SearchSummary,
+  { matches, cursor, bytes, skippedBytes, ruledOutBytes = 0 }: SearchSummary,
   counts: readonly MatchCount[] | undefined,
   elapsedMs: number,
 ): readonly string[] {
@@ -53,8 +53,9 @@ export function summaryLines(
   const noun = (count: number): string => `${number(count)} ${count === 1 ? "match" : "matches"}`;
   const newest = total === undefined ? noun(matches) : `${number(matches)} of ${noun(total)}`;
   const found = cursor !== null ? `Newest ${newest}` : matches === 0 ? "No matches" : noun(matches);
+  const indexed = ruledOutBytes === 0 ? "" : `; the index ruled out ${formatByteSize(ruledOutBytes)}`;
   return [
-    `${found}. Read ${formatByteSize(bytes)} in ${(elapsedMs / 1000).toFixed(1)} s.`,
+    `${found}. Read ${formatByteSize(bytes)} in ${(elapsedMs / 1000).toFixed(1)} s${indexed}.`,
     ...skippedNotes(skippedBytes),
     ...(cursor === null ? [] : [`For older matches, add --all or --cursor ${cursor}`]),
   ];

@@ -101,7 +101,14 @@ export class LocalQueryClient implements QueryClient {
     return {
       ...request,
       files: this.#files,
-      ...definedOnly({ format, accessLogsOnly, allowIncomplete, threads, memoryBytes }),
+      ...definedOnly({
+        format,
+        accessLogsOnly,
+        allowIncomplete,
+        threads,
+        memoryBytes,
+        usesIndexes: this.#options.usesIndexes,
+      }),
       // The size limit applies to the whole result, so no row may be written before it is checked.
       ...definedOnly({ writing: maxResultBytes === undefined ? writing : undefined, onProgress: observer?.onProgress }),
     };

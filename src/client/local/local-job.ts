@@ -63,7 +63,7 @@ export async function runLocalJob(
   let result: LocalRunResult | undefined;
   const totalBytes = inputs.some((input) => input.size === undefined)
     ? undefined
-    : inputs.reduce((sum, input) => sum + (input.size ?? 0), 0);
+    : inputs.reduce((sum, input, index) => sum + (planner.ruledOut.has(index) ? 0 : (input.size ?? 0)), 0);
   pool.observe({
     onProgress: (doneBytes) => options.onProgress?.(doneBytes, totalBytes),
     onFinished: (finished) => {

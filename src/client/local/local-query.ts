@@ -26,13 +26,14 @@ import { displayName } from "../../sources/objects/object-url.js";
 import { openStdin, STDIN } from "../../sources/reading/stdin-reader.js";
 import type { QueryResult } from "../query-client.js";
 import { leftOutOf } from "./left-out.js";
+import { type RuledOut, ruleOutInputs } from "./local-indexes.js";
 import { type LocalJobResult, runLocalJob, SELF } from "./local-job.js";
 import type { LocalQueryOptions } from "./local-options.js";
 import { MissingInputs } from "./missing-inputs.js";
 import { ownCountries } from "./own-countries.js";
 
 export interface LocalResult<Table extends LazyResultTable = ResultTable> extends QueryResult<Table> {
-  readonly stats: LocalJobResult["stats"];
+  readonly stats: LocalJobResult["stats"] & QueryResult["stats"];
   /** The format of each input, with the types that the scan found. */
   readonly formats: readonly string[];
 }
@@ -146,20 +147,19 @@ async function startAttempt(options: LocalQueryOptions, threads: number): Promis
 
 async function runPass(options: LocalQueryOptions, attempt: Attempt, pool: LocalPool): Promise<Pass> {
   const { nowMs, inputs, sources, lookups, missing } = attempt;
-  // Threads start before planning, so that they are ready when the scan begins.
   pool.groupStore = options.kept?.storeFor(inputs);
   attempt.seekOffsets ??= seekOffsetsOf(options, attempt);
   const { seekOffsets } = attempt;
-  if (pool.groupStore === undefined) expectScan(pool, inputs, seekOffsets);
   const { also = [], format, memoryBytes = defaultMemoryBytes() } = options;
-  attempt.planner ??= new LocalPlanner(SELF.id, nowMs, inputs, format, {
-    also,
-    lookups,
-    sources,
-    seekOffsets,
-    memoryBytes,
-  });
-  const { planner } = attempt;
+  const plannerOf = (): LocalPlanner => {
+    attempt.planner ??= new LocalPlanner(SELF.id, nowMs, inputs, format, { also, lookups, sources, seekOffsets, memoryBytes });
+    return attempt.planner;
+  };
+  const ruledOut = await ruleOutInputs(options, inputs, () => (sources ? undefined : plannerOf().needlesOf(options)));
+  // Threads start before planning, so that they are ready when the scan begins.
+  if (pool.groupStore === undefined) expectScan(pool, inputs, seekOffsets, ruledOut);
+  const planner = plannerOf();
+  planner.ruledOut = ruledOut;
   pool.output = directOutput(options, planner);
   const { map, part } = planner.compile(options);
   const stdin = inputs.some(({ path }) => path === STDIN) ? openStdin(0) : undefined;
@@ -181,11 +181,12 @@ async function runPass(options: LocalQueryOptions, attempt: Attempt, pool: Local
     return PLAN_CHANGED;
   }
   const written = pool.output === undefined ? 0 : writtenRows(pool.output.shared);
+  const ruledOutBytes = [...ruledOut.values()].reduce((sum, bytes) => sum + bytes, 0);
   const result: LocalResult<LazyResultTable> = {
     table: { ...job.table, counters },
     also: job.also,
     status: missing.complete(job.status, inputs),
-    stats: written === 0 ? job.stats : { ...job.stats, groups: written },
+    stats: { ...job.stats, ...(written > 0 && { groups: written }), ...(ruledOut.size > 0 && { ruledOutBytes }) },
     notes: [...missing.notes, ...attempt.notes, ...planner.notes(counters)],
     leftOut: map.ofUnparsed ? undefined : leftOutOf(counters, pool.firstUnparsed ?? planner.firstUnparsed, inputs),
     patterns: (options.inputs === undefined ? inputPatterns(options) : options.files).map(displayName),
@@ -201,13 +202,21 @@ function seekOffsetsOf({ sql, seek }: LocalQueryOptions, { inputs, sources }: At
   return seekInputs(inputs, seek).map((offset, file) => (tables.has(file) ? 0 : offset));
 }
 
-function expectScan(pool: LocalPool, inputs: readonly InputFile[], seekOffsets: readonly number[]): void {
-  const rests = seekOffsets.flatMap((start, index) => {
-    const input = inputs[index];
-    return input === undefined || start === input.size ? [] : { ...scanSourceOf(input), start };
+function expectScan(
+  pool: LocalPool,
+  inputs: readonly InputFile[],
+  seekOffsets: readonly number[],
+  ruledOut: RuledOut,
+): void {
+  if (seekOffsets.length === 0 && ruledOut.size === 0) {
+    pool.expect(inputs, scanSourceOf);
+    return;
+  }
+  const rests = inputs.flatMap((input, index) => {
+    const start = seekOffsets[index] ?? 0;
+    return start === input.size || ruledOut.has(index) ? [] : { ...scanSourceOf(input), start };
   });
-  if (seekOffsets.length === 0) pool.expect(inputs, scanSourceOf);
-  else pool.expect(rests, (rest) => rest);
+  pool.expect(rests, (rest) => rest);
 }
 
 /** The scan may write rows directly only if nothing that it finds can change the plan or invalidate those rows. */

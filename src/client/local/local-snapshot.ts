@@ -47,7 +47,7 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
   const notes = noteOnSkipped(skipped.map((file) => ({ ...file, path: nameOfFile(file.path) })));
   const skippedPaths = new Set(skipped.map(({ path }) => path));
   const names = files.filter((path) => !skippedPaths.has(path)).map(nameOfFile);
-  const common = { files, ...definedOnly({ format, memoryBytes }) };
+  const common = { files, ...definedOnly({ format, memoryBytes, usesIndexes: options.usesIndexes }) };
   const overPart = (part: readonly InputFile[]): BufferedQuery => {
     return (request) => runLocalQuery({ ...request, ...common, inputs: part, threads: 1 });
   };

@@ -20,6 +20,7 @@ export async function queryResultOf(
       groups: table.groups ?? table.rows.length,
       spilledBytes: 0,
       skippedBytes: status.bytesSkipped ?? 0,
+      ...(status.bytesRuledOut !== undefined && { ruledOutBytes: status.bytesRuledOut }),
     },
     paths: [],
     isWritten: false,

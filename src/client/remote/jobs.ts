@@ -54,6 +54,7 @@ export async function jobRequestOf(
     ...(query.code && { code: query.code }),
     ...(query.seek && { seek: query.seek }),
     ...(also.length === 0 ? {} : { also }),
+    ...(options.usesIndexes === false ? { ignoresIndexes: true } : {}),
     ...(options.accessLogsOnly === true ? { accessLogsOnly: true } : {}),
     ...(await lookupsOf([bound.sql, ...also], readTable)),
     allowIncomplete: options.allowIncomplete ?? false,

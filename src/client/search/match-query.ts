@@ -34,6 +34,8 @@ export interface SearchCoverage extends Pick<QueryResult, "status" | "notes"> {
   readonly bytes: number;
   /** Stored bytes that seeking skipped. */
   readonly skippedBytes: number;
+  /** The decompressed size of the files that an index ruled out. */
+  readonly ruledOutBytes?: number;
 }
 
 export const columnsOf = ({ isRawOnly }: SearchRequest): string => (isRawOnly === true ? RAW_COLUMNS : RECORD_COLUMNS);
@@ -96,7 +98,8 @@ export class MatchQuery {
           ({ code }) => code !== "read-as-plain" || fieldTestsOf(search.root).length > 0,
         );
         const { lines, bytes } = table.counters;
-        this.#coverage = { status, notes, lines, bytes, skippedBytes: stats.skippedBytes };
+        const { skippedBytes, ruledOutBytes } = stats;
+        this.#coverage = { status, notes, lines, bytes, ...definedOnly({ ruledOutBytes }), skippedBytes };
         return consume(result);
       });
     };

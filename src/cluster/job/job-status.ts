@@ -65,6 +65,7 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
     bytesDone,
     bytesTotal,
     ...(bytesSkipped > 0 && { bytesSkipped }),
+    ...(manifest.indexed && { bytesRuledOut: manifest.indexed.ruledOut.reduce((sum, [, bytes]) => sum + bytes, 0) }),
     chunksDone: hasAll ? spans.length : Math.min(entry.doneSpans, spans.length),
     chunksTotal: spans.length,
     nodes: view.members.filter((member) => owners.has(member.id)).map((member) => member.name),

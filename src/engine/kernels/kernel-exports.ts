@@ -72,6 +72,8 @@ export interface KernelExports {
   dropAfterBound(table: number, order: number, column: number, live: number, rows: number, limit: number, entries: number): void;
   keepUpToBound(table: number, order: number, from: number, end: number): number;
   indexRows(table: number, from: number, end: number): void;
+  addGrams(from: number, end: number, column: number): number;
+  packColumn(column: number, target: number): number;
   lookupSingleGroup(table: number, groups: number, count: number): number;
   probeStrings(column: number, selection: number, count: number, probe: number): void;
   listDistinctSpans(column: number, selection: number, count: number, seen: number, distinct: number, positions: number): number;

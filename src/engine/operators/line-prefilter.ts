@@ -18,9 +18,13 @@ export function prefilterOf(plan: MapPlan, format: Format): Needles {
   if (plan.filter === null || plan.ofUnparsed === true) return undefined;
   // A cleaned line or a joined container record differs from the bytes in the file.
   if (format.joins !== undefined || format.cleanup !== undefined) return undefined;
+  return countsFailures(plan, format) ? undefined : needlesOf(plan.filter);
+}
+
+/** Whether a scan counts unparsed lines or malformed fields in the records that its filter rejects. */
+export function countsFailures({ filter, withUnparsed }: MapPlan, format: Format): boolean {
   const everyLineParses = format.required.length === 0;
-  const countsFailures = plan.withUnparsed !== true && (!everyLineParses || mayFail(plan.filter));
-  return countsFailures ? undefined : needlesOf(plan.filter);
+  return withUnparsed !== true && (!everyLineParses || (filter !== null && mayFail(filter)));
 }
 
 /** Returns needles of which `_raw` must contain one for the condition to be true. */
@@ -38,17 +42,22 @@ function needlesOf(condition: Expression): Needles {
   // The container text is NULL in a format that has a prefilter, so any needles will do.
   const isRawLine = subject?.kind === "field" && (subject.name === "_raw" || subject.name === CONTAINER_TEXT);
   if (!isRawLine || operand?.kind !== "literal" || typeof operand.value !== "string") return undefined;
-  switch (condition.function) {
+  return needlesOfTest(condition.function, operand.value);
+}
+
+/** Returns needles of which a text must contain one for a function of it and a constant to be true. */
+export function needlesOfTest(name: string, constant: string): Needles {
+  switch (name) {
     case "eq":
     case "contains":
     case "starts_with":
     case "ends_with":
-      return needlesOfText(operand.value, false);
+      return needlesOfText(constant, false);
     case "like":
     case "ilike":
-      return needlesOfLike(operand.value, condition.function === "ilike");
+      return needlesOfLike(constant, name === "ilike");
     case "regexp_matches":
-      return needlesOfPattern(compilePattern(operand.value).node);
+      return needlesOfPattern(compilePattern(constant).node);
     default:
       return undefined;
   }

@@ -2,6 +2,7 @@
 
 import { realpathSync } from "node:fs";
 import { resolve } from "node:path";
+import { parseByteSize } from "../../base/byte-size.js";
 import { durationMs } from "../../base/duration.js";
 import { isHost, isHostPort } from "../../base/host-port.js";
 import { nearestName } from "../../engine/front/display.js";
@@ -46,6 +47,7 @@ export interface NodeConfig {
   readonly keep: KeepSettings;
   readonly allowCode: boolean;
   readonly cacheBytes: number | undefined;
+  readonly indexBytes: number | undefined;
   readonly zone: string;
   readonly threads: number | undefined;
   readonly memoryBytes: number | undefined;
@@ -167,6 +169,7 @@ export function parseNodeConfig(sources: readonly SettingSource[]): NodeConfig {
     keep,
     allowCode: first("allow-code") === "true",
     cacheBytes: cache === undefined ? undefined : parseMemorySize(cache),
+    indexBytes: parseByteSize(first("index-size") ?? ""),
     zone: first("zone") ?? "",
     threads: threads === undefined ? undefined : Number(threads),
     memoryBytes: memory === undefined ? undefined : parseMemorySize(memory),
@@ -266,6 +269,8 @@ function problemWith(type: SettingType, text: string, choices: readonly string[]
     }
     case "size":
       return parseMemorySize(text) === undefined ? MEMORY_SIZE_HINT : undefined;
+    case "size-or-zero":
+      return parseByteSize(text) === undefined ? "expected a size such as 500MiB or 4GiB, or 0" : undefined;
     case "part-size":
       return parsePartSize(text) === undefined ? PART_SIZE_HINT : undefined;
     case "result-cap":

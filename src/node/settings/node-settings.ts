@@ -14,6 +14,7 @@ export type SettingType =
   | "absolute-glob"
   | "count"
   | "size"
+  | "size-or-zero"
   | "part-size"
   | "duration"
   | "result-cap"
@@ -139,6 +140,11 @@ export const NODE_SETTINGS = {
   "keep-min-free": setting("percent", "PERCENT", "pause keeping while less of the disk is free (default: 20%)"),
   "allow-code": setting("switch", "", "run the map and reduce functions of logmr run, for users with the role code"),
   "cache-size": setting("size", "SIZE", "limit the size of the query cache in --data-dir (default: 16GiB)"),
+  "index-size": setting(
+    "size-or-zero",
+    "SIZE",
+    "limit the size of the indexes of compressed logs in --data-dir; 0 disables them (default: 2GiB)",
+  ),
   zone: setting(
     "text",
     "ZONE",

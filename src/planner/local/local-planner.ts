@@ -8,10 +8,11 @@ import type { NodeId } from "../../base/ids.js";
 import type { PlanRefusal } from "../../cluster/job/job-events.js";
 import type { UnparsedLine } from "../../engine/front/execution.js";
 import { directiveOf, hasUnlistedKeys, isInferred, mayWiden } from "../../engine/front/formats.js";
-import { fieldsOfMap, QueryError, showsAllColumns } from "../../engine/front/sql.js";
+import { fieldsOfMap, indexNeedlesOf, QueryError, showsAllColumns } from "../../engine/front/sql.js";
 import { fromClausesOf, type QueryPlan, type UserCode } from "../../engine/plan.js";
 import { type Finding, malformedNotes } from "../../job/findings.js";
 import { combineScans, type Manifest, manifestDigest, SEMANTICS_VERSION } from "../../job/manifest.js";
+import type { IndexNeedles } from "../../job/needles.js";
 import { distinctNotes, limitSimilarNotes, type Note, noteOf } from "../../job/note.js";
 import type { LazyResultTable, ScanCounters } from "../../job/result.js";
 import { wholeJobSpan } from "../../job/tree.js";
@@ -61,6 +62,8 @@ const BYTES_PER_LIST_VALUE = 2048;
 const MAX_LIST_VALUES = 2 ** 18;
 
 export class LocalPlanner implements Planner {
+  /** The indexes of the inputs that the next scan need not read. */
+  ruledOut: Pick<ReadonlySet<number>, "has"> = new Set();
   readonly #node: NodeId;
   readonly #inputs: readonly InputFile[];
   readonly #seekOffsets: readonly number[];
@@ -144,6 +147,12 @@ export class LocalPlanner implements Planner {
     return this.#stage;
   }
 
+  /** Returns the needles with which an index can rule out inputs of the next scan. */
+  needlesOf(request: LocalRequest): IndexNeedles | undefined {
+    const { map } = this.compile(request);
+    return indexNeedlesOf(map, [...new Set(this.formats.filter((_, file) => this.#inputs[file]?.isEmpty === false))]);
+  }
+
   /** Whether the scan may find values that change the type of a column it reads. */
   mayWiden(request: LocalRequest): boolean {
     if (hasDeclaredColumns(this.#state.request)) return false;
@@ -215,7 +224,12 @@ export class LocalPlanner implements Planner {
     const scanned = this.#state.filesByFrom && new Set(scannedFiles(this.#state, this.compile(request)));
     const files = this.#inputs.map(
       (input, index) =>
-        new GivenFile(input, this.formats[index] ?? "plain", scanned?.has(index) ?? true, this.#seekOffsets[index]),
+        new GivenFile(
+          input,
+          this.formats[index] ?? "plain",
+          (scanned?.has(index) ?? true) && !this.ruledOut.has(index),
+          this.#seekOffsets[index],
+        ),
     );
     const manifest: Manifest = {
       jobId,

@@ -31,6 +31,8 @@ const versionOf = (source: string, { path, size, mtimeMs }: Pick<ManifestFile, "
   `${source}\0${path}\0${size}\0${mtimeMs}`;
 
 export class DirectoryCatalog implements SourceCatalog {
+  /** Called when a job lists an encoded file for the first time. */
+  onNewArchive: (() => void) | undefined;
   #sources: readonly NamedDirectory[] = [];
   readonly #clock: Pick<Clock, "nowMs" | "wallMs">;
   readonly #inspector: FileInspector;
@@ -96,7 +98,9 @@ export class DirectoryCatalog implements SourceCatalog {
       for (const [identity, descriptor] of inspected?.pinned ?? [])
         this.#pinned.add(identity, descriptor, this.#clock.nowMs());
       for (const { description, identity } of inspected?.files ?? []) {
-        if (identity !== undefined) this.#remember(versionOf(source, description), identity);
+        const version = versionOf(source, description);
+        if (description.encoding !== undefined && !this.#described.has(version)) this.onNewArchive?.();
+        if (identity !== undefined) this.#remember(version, identity);
       }
       // Files must not be omitted silently because one of them crashed the inspector.
       done(

@@ -2,13 +2,17 @@
 
 import { closeSync, fstatSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
+import { definedOnly } from "../../base/defined-only.js";
 import { messageOf } from "../../base/message-of.js";
 import { FormatError } from "../../engine/front/formats.js";
+import type { IndexNeedles } from "../../job/needles.js";
+import type { Locator } from "../../ports/executor.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
 import type { Discovery } from "../discover.js";
 import { identityOf } from "../files/file-identity.js";
 import { versionWith } from "../files/file-version.js";
 import type { Snapshot } from "../files/snapshot.js";
+import { IndexStore } from "../index/index-store.js";
 import { InputError } from "../model/input-error.js";
 import { isBeingWritten } from "../model/quiet-time.js";
 import type { DescribedFile, Listing, Source } from "../model/source.js";
@@ -16,7 +20,7 @@ import { unreadableFile } from "../model/unreadable-file.js";
 import { fileLocator } from "../reading/open-reader.js";
 import { describeFile } from "../sampling/describe-file.js";
 import { KEY_SAMPLE_BYTES } from "../sampling/sample-keys.js";
-import { type SeekResult, seekTime } from "../sampling/seek-time.js";
+import { seekTime } from "../sampling/seek-time.js";
 import { ConfinedDirectory, type SourceScope } from "./confined-directory.js";
 import type { DescriptionCache } from "./description-cache.js";
 import type { FileGenerations } from "./file-generations.js";
@@ -41,10 +45,12 @@ export interface InspectorState {
   readonly descriptions: DescriptionCache;
   readonly archives: OpenArchives;
   readonly generations: FileGenerations;
+  readonly indexDirectory: string;
 }
 
 export async function describeDirectory(request: DirectoryRequest, state: InspectorState): Promise<DescribedDirectory> {
   const source = new DirectorySource(request, state);
+  if (request.needles !== undefined) return { files: await source.ruleOut(request.needles), pinned: source.pinned };
   const { files, problems } = await state.discovery.discover({
     patterns: [request.glob],
     sourceOf: () => source,
@@ -86,7 +92,12 @@ class DirectorySource implements Source<DirectoryFile> {
     return listing;
   }
 
-  async describe(path: string, snapshot: Snapshot): Promise<readonly (DirectoryFile | InputError)[]> {
+  /** `examine` adds to the description of a file while it is open. It is not called for the members of an archive. */
+  async describe(
+    path: string,
+    snapshot: Snapshot,
+    examine = this.#seek,
+  ): Promise<readonly (DirectoryFile | InputError)[]> {
     // Serve other requests between files.
     await setImmediate();
     const file = this.#directory.open(path);
@@ -99,17 +110,21 @@ class DirectorySource implements Source<DirectoryFile> {
     try {
       const key = this.#directory.locate(path);
       const origin = {
-        ...(this.#request.detail === "versions" && {
+        ...((this.#request.detail === "versions" || this.#request.needles !== undefined) && {
           generation: this.#state.generations.generationOf(key, descriptor),
         }),
         ...(linkedSource !== undefined && { linkedSource }),
       };
       const listed = { versionPath: path, version: versionWith(stats, 0, 0), identity };
-      return (await this.#describeOpen(descriptor, path, snapshot.size)).map((found) =>
-        found instanceof InputError
-          ? found
-          : { ...found, ...listed, description: { ...found, ...origin, ...this.#seek(found, path, descriptor) } },
-      );
+      return (await this.#describeOpen(descriptor, path, snapshot.size)).map((found) => {
+        if (found instanceof InputError) return found;
+        const locator = fileLocator(pathOfOpen(descriptor, key), { start: found.holeSize ?? 0, end: found.size });
+        return {
+          ...found,
+          ...listed,
+          description: { ...found, ...origin, ...(found.path === path && examine(found, locator)) },
+        };
+      });
     } catch (error) {
       // No single file may end this thread.
       return [new InputError("unreadable", path, messageOf(error))];
@@ -118,19 +133,32 @@ class DirectorySource implements Source<DirectoryFile> {
     }
   }
 
+  /** Returns the files whose index rules out the needles. Duplicates do not matter, because the job has its files already. */
+  async ruleOut(needles: IndexNeedles): Promise<readonly DirectoryFile[]> {
+    const store = new IndexStore(this.#state.indexDirectory);
+    if (store.names.length === 0) return [];
+    const { files } = await this.#directory.list(this.#request.glob);
+    const ruledOut: DirectoryFile[] = [];
+    for (const [path, stat] of files) {
+      if (!store.mayHave(stat?.size)) continue;
+      const search = (found: FileDescription, locator: Locator): Partial<FileDescription> =>
+        definedOnly({ ruledOutBytes: store.ruleOut({ ...found, locator }, needles) });
+      for (const file of await this.describe(path, files, search)) {
+        if (!(file instanceof InputError) && file.description.ruledOutBytes !== undefined) ruledOut.push(file);
+      }
+    }
+    return ruledOut;
+  }
+
   open(path: string): number | undefined {
     const file = this.#directory.open(path);
     return file instanceof InputError ? undefined : file?.descriptor;
   }
 
-  /** Members of an archive are not seeked in. */
-  #seek(file: FileDescription, path: string, descriptor: number): SeekResult {
+  readonly #seek = (file: FileDescription, locator: Locator): Partial<FileDescription> => {
     const { seekMs } = this.#request;
-    if (seekMs === undefined || file.path !== path) return {};
-    const { holeSize: start = 0, size: end, scanSize } = file;
-    const locator = fileLocator(pathOfOpen(descriptor, this.#directory.locate(path)), { start, end });
-    return seekTime({ ...file, locator, size: scanSize }, seekMs);
-  }
+    return seekMs === undefined ? {} : seekTime({ ...file, locator, size: file.scanSize }, seekMs);
+  };
 
   /** `fileCount` files share the sample of keys. */
   async #describeOpen(

@@ -12,6 +12,7 @@ import { memberLocator } from "../archives/open-archive.js";
 import type { TarMember } from "../archives/tar.js";
 import { Discovery } from "../discover.js";
 import { readerAt } from "../files/read-at.js";
+import { nodeIndexDirectory } from "../index/index-directories.js";
 import { InputError } from "../model/input-error.js";
 import { ConfinedDirectory, type SourceScope } from "./confined-directory.js";
 import { DescriptionCache } from "./description-cache.js";
@@ -35,6 +36,7 @@ const state = {
   descriptions: new DescriptionCache(),
   archives: new OpenArchives(dataDir),
   generations: new FileGenerations(dataDir),
+  indexDirectory: nodeIndexDirectory(dataDir),
 };
 
 const objects = new ObjectInspector(state.archives);

@@ -3,7 +3,9 @@
 import { requestInZone } from "../../engine/front/formats.js";
 import type { ManifestFile } from "../../job/manifest.js";
 import type { Sources } from "../../job/submitter.js";
+import type { Log } from "../../ports/log.js";
 import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
+import { BackgroundIndexer } from "../index/background-indexer.js";
 import type { SourceScope } from "./confined-directory.js";
 import { DirectoryCatalog, type NamedDirectory } from "./directory-catalog.js";
 import { type LocatedSource, type NodeContext, type ServedSource, sourceTypeOf } from "./source-types.js";
@@ -44,6 +46,14 @@ export class NodeCatalog implements SourceCatalog {
     for (const [name, { catalog }] of previous) if (this.#served.get(name)?.catalog !== catalog) void catalog.close();
   }
 
+  /** Indexes the compressed files of the directories in the background, within `maxBytes` of the data directory. */
+  startIndexing(maxBytes: number, log: Log): BackgroundIndexer {
+    const scopes = (): readonly SourceScope[] => this.#sources.flatMap(({ name }) => this.scopeOf(name, "all") ?? []);
+    const indexer = new BackgroundIndexer(() => ({ scopes: scopes(), dataDir: this.#context.dataDir, maxBytes }), log);
+    this.#directories.onNewArchive = () => indexer.wake();
+    return indexer;
+  }
+
   /** Returns undefined for a directory, and for a source that this node does not serve. */
   locationOf(source: string): string | undefined {
     return this.#served.get(source)?.location;
@@ -60,6 +70,11 @@ export class NodeCatalog implements SourceCatalog {
   }
 
   describe(request: DescribeRequest, done: (files: readonly FileDescription[]) => void): void {
+    // Only directories have indexes.
+    if (request.needles !== undefined && this.#served.has(request.source)) {
+      done([]);
+      return;
+    }
     const format = this.formatFor(request.source, request.format);
     this.#catalogOf(request.source).describe({ ...request, ...(format !== undefined && { format }) }, done);
   }

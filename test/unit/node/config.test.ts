@@ -86,6 +86,7 @@ describe("a node's configuration", () => {
           "absolute-glob": "/d/*",
           count: "2",
           size: "512MB",
+          "size-or-zero": "0",
           "part-size": "64KiB",
           "result-cap": "1GiB",
           switch: "true",
@@ -142,6 +143,7 @@ describe("a node's configuration", () => {
       logFormat: "ecs",
       backWithinMs: 90_000,
       cacheBytes: 512_000_000,
+      indexBytes: 0,
       followLinks: ["/d"],
       keep: {
         rules: [{ source: "logs", ageMs: 30 * 86_400_000, maxBytes: 2 ** 30 }],

@@ -7,7 +7,7 @@ import { runFieldProgram } from "./field-program.js";
 
 const MAX_LINES = 1000;
 const MAX_LINE_BYTES = 1024 * 1024;
-const DOCKER_PART_BYTES = 16 * 1024 - 4;
+export const DOCKER_PART_BYTES = 16 * 1024 - 4;
 const WITHIN = "text within";
 const LINE_END = new Uint8Array([0x0a]);
 
@@ -82,7 +82,13 @@ interface WrappedLine {
   readonly isPart: boolean;
 }
 
-function wrapperReader({ wrapper, streams, part, cleanup }: RecordJoin): (line: Uint8Array) => WrappedLine | undefined {
+/** Returns a function that unwraps a line, or returns undefined if the wrapper does not parse it. */
+export function wrapperReader({
+  wrapper,
+  streams,
+  part,
+  cleanup,
+}: RecordJoin): (line: Uint8Array) => WrappedLine | undefined {
   const names = new Set([...streams, ...(part === undefined ? [] : [part.field]), WITHIN]);
   const format: Format = {
     name: "wrapper",

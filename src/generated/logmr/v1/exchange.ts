@@ -301,7 +301,22 @@ export interface DescribeRequest {
     | bigint
     | undefined;
   /** Describe the logs that other nodes have kept in a bucket or shared directory, instead of the holder's own. */
-  standIn: StandInRequest | undefined;
+  standIn:
+    | StandInRequest
+    | undefined;
+  /** If set, the response needs only the files whose substring index rules out these needles. */
+  needles: IndexNeedles | undefined;
+}
+
+/** A selected record contains at least one needle of every clause, ignoring case. */
+export interface IndexNeedles {
+  clauses: NeedleClause[];
+  /** A needle may also be in the joined text of lines that a container runtime split. */
+  joinsLines: boolean;
+}
+
+export interface NeedleClause {
+  needles: string[];
 }
 
 export interface StandInRequest {
@@ -370,7 +385,11 @@ export interface FileDescription {
   /** In the response of a stand-in, the name of the node that kept the file. Paths are unique only within a node. */
   keptNode: string;
   /** Marks an entry that is not a file: the logs of kept_node are kept up to this time, as Unix milliseconds. */
-  watermarkMs?: number | undefined;
+  watermarkMs?:
+    | number
+    | undefined;
+  /** The size of the decoded text, if the file's index rules out the needles of the request. */
+  ruledOutBytes?: bigint | undefined;
 }
 
 function createBaseWhoRequest(): WhoRequest {
@@ -2085,6 +2104,7 @@ function createBaseDescribeRequest(): DescribeRequest {
     extentSinceMs: undefined,
     extentUntilMs: undefined,
     standIn: undefined,
+    needles: undefined,
   };
 }
 
@@ -2128,6 +2148,9 @@ export const DescribeRequest: MessageFns<DescribeRequest> = {
     }
     if (message.standIn !== undefined) {
       StandInRequest.encode(message.standIn, writer.uint32(402).fork()).join();
+    }
+    if (message.needles !== undefined) {
+      IndexNeedles.encode(message.needles, writer.uint32(482).fork()).join();
     }
     return writer;
   },
@@ -2223,6 +2246,117 @@ export const DescribeRequest: MessageFns<DescribeRequest> = {
             }
 
             message.standIn = StandInRequest.decode(reader, reader.uint32());
+            continue;
+          }
+          case 60: {
+            if (tag !== 482) {
+              break;
+            }
+
+            message.needles = IndexNeedles.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseIndexNeedles(): IndexNeedles {
+  return { clauses: [], joinsLines: false };
+}
+
+export const IndexNeedles: MessageFns<IndexNeedles> = {
+  encode(message: IndexNeedles, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.clauses) {
+      NeedleClause.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.joinsLines !== false) {
+      writer.uint32(16).bool(message.joinsLines);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): IndexNeedles {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseIndexNeedles();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.clauses.push(NeedleClause.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.joinsLines = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseNeedleClause(): NeedleClause {
+  return { needles: [] };
+}
+
+export const NeedleClause: MessageFns<NeedleClause> = {
+  encode(message: NeedleClause, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.needles) {
+      writer.uint32(10).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): NeedleClause {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseNeedleClause();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.needles.push(reader.string());
             continue;
           }
         }
@@ -2435,6 +2569,7 @@ function createBaseFileDescription(): FileDescription {
     isKept: false,
     keptNode: "",
     watermarkMs: undefined,
+    ruledOutBytes: undefined,
   };
 }
 
@@ -2526,6 +2661,12 @@ export const FileDescription: MessageFns<FileDescription> = {
     }
     if (message.watermarkMs !== undefined) {
       writer.uint32(417).double(message.watermarkMs);
+    }
+    if (message.ruledOutBytes !== undefined) {
+      if (BigInt.asIntN(64, message.ruledOutBytes) !== message.ruledOutBytes) {
+        throw new globalThis.Error("value provided for field message.ruledOutBytes of type int64 too large");
+      }
+      writer.uint32(480).int64(message.ruledOutBytes);
     }
     return writer;
   },
@@ -2733,6 +2874,14 @@ export const FileDescription: MessageFns<FileDescription> = {
             }
 
             message.watermarkMs = reader.double();
+            continue;
+          }
+          case 60: {
+            if (tag !== 480) {
+              break;
+            }
+
+            message.ruledOutBytes = reader.int64() as bigint;
             continue;
           }
         }

@@ -172,6 +172,10 @@ export interface JobRequest {
     | undefined;
   /** If some of the files are access logs, skip the others and name them in a note. */
   accessLogsOnly: boolean;
+  /** Also read the files that a substring index rules out. The rows of the result are the same. */
+  ignoresIndexes?:
+    | boolean
+    | undefined;
   /**
    * What FROM logs, or a query without FROM, reads: up to 64 inputs of the form 'NAME:glob'. A file that several of them
    * match is read once. INVALID_ARGUMENT if the query names its own inputs as well.
@@ -322,6 +326,8 @@ export interface JobStatus {
   continues: string;
   /** The part of bytes_total that seeking skips. */
   bytesSkipped: bigint;
+  /** The decompressed size of the files that a substring index ruled out. They are not part of bytes_total. */
+  bytesRuledOut: bigint;
   /** Absent if the node is older than version 0.2. */
   selection:
     | JobSelection
@@ -493,6 +499,7 @@ function createBaseJobRequest(): JobRequest {
     title: undefined,
     continues: undefined,
     accessLogsOnly: false,
+    ignoresIndexes: undefined,
     inputs: [],
     seekSinceMs: undefined,
     seekNewestBytes: undefined,
@@ -569,6 +576,9 @@ export const JobRequest: MessageFns<JobRequest> = {
     }
     if (message.accessLogsOnly !== false) {
       writer.uint32(128).bool(message.accessLogsOnly);
+    }
+    if (message.ignoresIndexes !== undefined) {
+      writer.uint32(480).bool(message.ignoresIndexes);
     }
     for (const v of message.inputs) {
       writer.uint32(138).string(v!);
@@ -758,6 +768,14 @@ export const JobRequest: MessageFns<JobRequest> = {
             }
 
             message.accessLogsOnly = reader.bool();
+            continue;
+          }
+          case 60: {
+            if (tag !== 480) {
+              break;
+            }
+
+            message.ignoresIndexes = reader.bool();
             continue;
           }
           case 17: {
@@ -1198,6 +1216,7 @@ function createBaseJobStatus(): JobStatus {
     title: "",
     continues: "",
     bytesSkipped: 0n,
+    bytesRuledOut: 0n,
     selection: undefined,
     missingSizeUnknown: false,
     typedNotes: [],
@@ -1316,6 +1335,12 @@ export const JobStatus: MessageFns<JobStatus> = {
         throw new globalThis.Error("value provided for field message.bytesSkipped of type int64 too large");
       }
       writer.uint32(256).int64(message.bytesSkipped);
+    }
+    if (message.bytesRuledOut !== 0n) {
+      if (BigInt.asIntN(64, message.bytesRuledOut) !== message.bytesRuledOut) {
+        throw new globalThis.Error("value provided for field message.bytesRuledOut of type int64 too large");
+      }
+      writer.uint32(480).int64(message.bytesRuledOut);
     }
     if (message.selection !== undefined) {
       JobSelection.encode(message.selection, writer.uint32(266).fork()).join();
@@ -1572,6 +1597,14 @@ export const JobStatus: MessageFns<JobStatus> = {
             }
 
             message.bytesSkipped = reader.int64() as bigint;
+            continue;
+          }
+          case 60: {
+            if (tag !== 480) {
+              break;
+            }
+
+            message.bytesRuledOut = reader.int64() as bigint;
             continue;
           }
           case 33: {

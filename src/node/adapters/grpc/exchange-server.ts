@@ -94,13 +94,14 @@ export function exchangeServer(handlers: () => ExchangeHandlers | undefined): Ex
         call.emit("error", NOT_STARTED);
         return;
       }
-      const { source, glob, namesOnly, format, samplesKeys, seekMs, standIn } = call.request;
+      const { source, glob, namesOnly, format, samplesKeys, seekMs, standIn, needles } = call.request;
       const sampling = {
         ...(format !== "" && { format }),
         ...(samplesKeys && { samplesKeys }),
         ...(seekMs !== undefined && { seekMs: Number(seekMs) }),
         ...extentFromWire(call.request),
         ...(standIn && { standIn }),
+        ...(needles && { needles: { ...needles, clauses: needles.clauses.map((clause) => clause.needles) } }),
       };
       const submitter = submitterFromWire(call.request.submitter);
       const request = { source, glob, detail: namesOnly ? "names" : "versions", ...sampling, ...submitter } as const;

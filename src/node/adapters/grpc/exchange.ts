@@ -112,7 +112,7 @@ export class GrpcExchange implements Exchange {
 
   describe(
     from: Member,
-    { source, glob, detail, format = "", samplesKeys = false, seekMs, extent, submitter, standIn }: DescribeRequest,
+    { source, glob, detail, format = "", samplesKeys = false, seekMs, extent, needles, submitter, standIn }: DescribeRequest,
     done: (files: readonly FileDescription[] | "unreachable") => void,
   ): void {
     const joiner = new DescriptionJoiner();
@@ -123,6 +123,7 @@ export class GrpcExchange implements Exchange {
       samplesKeys,
       seekMs: seekMs === undefined ? undefined : BigInt(seekMs),
       ...extentToWire(extent),
+      needles: needles && { ...needles, clauses: needles.clauses.map((clause) => ({ needles: [...clause] })) },
       namesOnly: detail === "names",
       standIn: standIn && { present: [...standIn.present], dead: [...standIn.dead] },
       submitter: submitterToWire(submitter),

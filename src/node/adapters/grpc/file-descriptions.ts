@@ -48,6 +48,7 @@ function* messagesOf(file: FileDescription): Generator<WireDescription, void> {
       isKept: file.isKept === true,
       keptNode: file.keptNode ?? "",
       watermarkMs: file.watermarkMs,
+      ruledOutBytes: file.ruledOutBytes === undefined ? undefined : BigInt(file.ruledOutBytes),
     };
     first += DIGESTS_PER_MESSAGE;
   } while (first < file.leafDigests.length);
@@ -88,6 +89,7 @@ export class DescriptionJoiner {
       ...(message.hasEmptyText && { hasEmptyText: true }),
       ...(message.startMs !== undefined && { startMs: message.startMs }),
       ...(message.seekOffset > 0n && { seekOffset: Number(message.seekOffset) }),
+      ...(message.ruledOutBytes !== undefined && { ruledOutBytes: Number(message.ruledOutBytes) }),
       ...(message.hasFormatError && { hasFormatError: true }),
       ...(message.isKept && { isKept: true }),
       ...(message.keptNode !== "" && { keptNode: message.keptNode }),
