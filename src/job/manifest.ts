@@ -103,6 +103,12 @@ export interface ManifestFile {
   readonly seekOffset?: number;
 }
 
+/** Starts the generation of a file that is read from kept segments. The rest of it says which parts a job reads. */
+export const KEPT_PREFIX = "kept:";
+
+export const isKeptGeneration = (generation: string | undefined): generation is string =>
+  generation?.startsWith(KEPT_PREFIX) === true;
+
 /** Requested files that are omitted from the manifest because the client allowed an incomplete result. */
 export interface MissingFileSet {
   readonly source: string;
@@ -150,8 +156,8 @@ export interface IndexedFiles {
   readonly files: readonly ManifestFile[];
   /** The digest of the needles. A scan with other needles reads all files. */
   readonly needles: Digest;
-  /** The index in `files` and the decoded size of each file that is not scanned. */
-  readonly ruledOut: readonly (readonly [number, number])[];
+  /** An index in `files`, and the decoded bytes of that file that are not scanned. If the scan reads the rest, its generation. */
+  readonly ruledOut: readonly (readonly [file: number, bytes: number, rest?: string])[];
 }
 
 export interface Manifest {
@@ -219,6 +225,18 @@ export const allFilesOf = ({
 /** Returns how many bytes at the start of a file the job skips. */
 export const seekOffsetOf = ({ request }: Pick<Manifest, "request">, { seekOffset = 0 }: ManifestFile): number =>
   request.seek === undefined ? 0 : seekOffset;
+
+/** Returns how much text the indexes rule out. Of a file that is still scanned, seeking may have skipped some of that already. */
+export function ruledOutBytesOf(manifest: Manifest): number {
+  const { files = [], ruledOut = [] } = manifest.indexed ?? {};
+  return ruledOut.reduce((sum, [position, bytes, rest]) => {
+    const file = files[position];
+    return (
+      sum +
+      (file === undefined || rest === undefined ? bytes : Math.min(bytes, file.scanSize - seekOffsetOf(manifest, file)))
+    );
+  }, 0);
+}
 
 /**
  * Combines the counters of a query's scans: the maximum among the scans of one FROM clause, summed over the clauses. The last

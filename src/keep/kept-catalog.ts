@@ -8,7 +8,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import { builtFile } from "../base/package-root.js";
-import type { ManifestFile } from "../job/manifest.js";
+import { isKeptGeneration, type ManifestFile } from "../job/manifest.js";
 import type { Log } from "../ports/log.js";
 import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../ports/source-catalog.js";
 import { THREAD_OPTIONS } from "../runtime/prestarted-threads.js";
@@ -17,7 +17,6 @@ import { unreadableFile } from "../sources/model/unreadable-file.js";
 import type { KeepSettings } from "./keep-settings.js";
 import type { KeeperStatus } from "./keeper-status.js";
 import type { KeptSources } from "./kept-sources.js";
-import { isKeptGeneration } from "./serving/kept-version.js";
 import { COUNTERS, type Operation, type ThreadMessage, type ThreadStart } from "./thread-protocol.js";
 
 /** How long the listing is repeated while files come and go. */
@@ -80,7 +79,10 @@ export class KeptCatalog implements SourceCatalog {
 
   describe(request: DescribeRequest, done: (files: readonly FileDescription[]) => void): void {
     const isKept = this.#start?.sources.some(({ source }) => source === request.source) === true;
-    if (isKept) void (request.standIn === undefined ? this.#describeOwn(request) : this.#standIn(request)).then(done);
+    if (request.keptGenerations !== undefined)
+      void this.#call("narrow", request).then((files) => done(files instanceof Error ? [] : files));
+    else if (isKept && request.needles === undefined)
+      void (request.standIn === undefined ? this.#describeOwn(request) : this.#standIn(request)).then(done);
     else if (request.standIn === undefined) this.#inner.describe(request, done);
     else done([]);
   }

@@ -13,6 +13,7 @@ import type { KeeperStatus } from "./keeper-status.js";
 import { SegmentArchive } from "./segments/segment-archive.js";
 import { describeKept } from "./serving/describe-kept.js";
 import { parseGeneration } from "./serving/kept-version.js";
+import { narrowKept } from "./serving/narrow-kept.js";
 import { openKept } from "./serving/open-kept.js";
 import {
   gapNotes,
@@ -95,15 +96,28 @@ export class KeptSources {
   async open(file: Pick<ManifestFile, "source" | "generation" | "scanSize" | "encoding">): Promise<OpenOutcome> {
     const version = parseGeneration(file.generation ?? "");
     if (version === undefined) return "not-holder";
-    const archive =
-      version.node === undefined
-        ? await this.#keepers.get(file.source)?.loadedArchive()
-        : await this.#standIns.get(file.source)?.archiveOf(version.node);
-    return archive?.isListed === true ? openKept(archive, version, file) : "not-holder";
+    const archive = await this.#archiveOf(file.source, version.node);
+    return archive === undefined ? "not-holder" : openKept(archive, version, file);
+  }
+
+  /** Applies the indexes to the kept files of a job. See `DescribeRequest.keptGenerations`. */
+  async narrow({ source, needles, keptGenerations = [] }: DescribeRequest): Promise<readonly FileDescription[]> {
+    return needles === undefined
+      ? []
+      : await narrowKept(keptGenerations, needles, (node) => this.#archiveOf(source, node));
   }
 
   async stop(): Promise<void> {
     await Promise.all([...this.#keepers.values()].map((keeper) => keeper.stop()));
+  }
+
+  /** `node` is the node for which this one stands in. Returns undefined if the segments are not known. */
+  async #archiveOf(source: string, node: string | undefined): Promise<SegmentArchive | undefined> {
+    const archive =
+      node === undefined
+        ? await this.#keepers.get(source)?.loadedArchive()
+        : await this.#standIns.get(source)?.archiveOf(node);
+    return archive?.isListed === true ? archive : undefined;
   }
 
   #keeperOf(source: string): Keeper {

@@ -50,13 +50,24 @@ export function planNextScan(draft: ManifestDraft): Manifest {
   const { indexed, ...rest } = draft;
   const isIndexed =
     indexed !== undefined && indexed.needles === needlesDigest(indexNeedlesOf(map, scannedFormats(all)));
-  const ruledOut = new Set(isIndexed ? indexed.ruledOut.map(([file]) => file) : []);
-  const files = scannedFiles(state, plan).flatMap((file) => (ruledOut.has(file) ? [] : (all[file] ?? [])));
+  const rests = new Map(isIndexed ? indexed.ruledOut.map(([file, , generation]) => [file, generation]) : []);
+  const files = scannedFiles(state, plan).flatMap((position) => {
+    const [file, generation] = [all[position], rests.get(position)];
+    if (file === undefined || !rests.has(position)) return file ?? [];
+    return generation === undefined ? [] : { ...file, generation };
+  });
   const revisions = { ...planRevisions(plan), ...draft.revisions, ...(isIndexed && INDEX_REVISIONS) };
   const [current = "", ...joined] = fromClausesOf(plan).map((from) => from ?? "");
   const inputs = draft.inputs && { inputs: { ...draft.inputs, current, joined } };
   const inferred = convertsJoinedText(plan) && { hasInferredTypes: true };
-  return { ...(isIndexed ? draft : rest), ...inputs, ...inferred, files, revisions, planDigest: jobPlanDigest(map, files, draft) };
+  return {
+    ...(isIndexed ? draft : rest),
+    ...inputs,
+    ...inferred,
+    files,
+    revisions,
+    planDigest: jobPlanDigest(map, files, draft),
+  };
 }
 
 /** An empty file has no format. */

@@ -4,12 +4,23 @@
  */
 
 import type { Member, View } from "../cluster/member.js";
-import { holderOf, type IndexedFiles, type Manifest, type ManifestFile, seekOffsetOf } from "../job/manifest.js";
+import { needlesFor } from "../engine/front/text-index.js";
+import {
+  holderOf,
+  type IndexedFiles,
+  isKeptGeneration,
+  type Manifest,
+  type ManifestFile,
+  seekOffsetOf,
+} from "../job/manifest.js";
 import type { IndexNeedles } from "../job/needles.js";
 import { disagreements, INDEX_REVISIONS } from "../job/revisions.js";
 import type { DescribeRequest, FileDescription } from "../ports/source-catalog.js";
 import { needlesDigest } from "./manifest-state.js";
 import { offersOf, type SourceFinder } from "./source-files.js";
+
+/** Keeps a request within the size limit of a message. */
+const MAX_GENERATIONS = 2_000;
 
 interface IndexSearch {
   readonly view: View;
@@ -30,10 +41,13 @@ export function mayUseIndexes(manifest: Manifest, { members }: View): boolean {
 }
 
 /** A search for the newest matches skips old files only for now, so it gains from knowing that they have none. */
-const isCandidate = (manifest: Manifest, file: ManifestFile): boolean =>
-  file.encoding !== undefined && (manifest.request.seek?.sinceMs === undefined || seekOffsetOf(manifest, file) === 0);
+function isCandidate(manifest: Manifest, file: ManifestFile): boolean {
+  // A compressed file has an index of its decoded text, and a segment has one of the text as it was written.
+  const mayHaveIndex = isKeptGeneration(file.generation) === (file.encoding === undefined);
+  return mayHaveIndex && (manifest.request.seek?.sinceMs === undefined || seekOffsetOf(manifest, file) < file.scanSize);
+}
 
-/** Calls `done` once, with undefined if no file is ruled out. */
+/** Calls `done` once, with undefined if nothing is ruled out. */
 export function searchIndexes(
   manifest: Manifest,
   needles: IndexNeedles,
@@ -41,32 +55,76 @@ export function searchIndexes(
   done: (indexed: IndexedFiles | undefined) => void,
 ): void {
   const { files } = manifest;
-  const textBytes = new Map<string, number | undefined>();
+  const answers = new Map<string, FileDescription>();
   // The extra count keeps `done` from running before all requests have been sent.
   let pending = 1;
   const settle = (): void => {
     pending -= 1;
     if (pending > 0) return;
-    const ruledOut = files.flatMap((file, position): [number, number][] => {
-      const bytes = textBytes.get(versionOf(file, file));
-      return bytes === undefined ? [] : [[position, bytes]];
+    const ruledOut = files.flatMap((file, position): IndexedFiles["ruledOut"] => {
+      const isKept = isKeptGeneration(file.generation);
+      const { ruledOutBytes, generation } =
+        answers.get(isKept ? keptKey(file, file.generation) : archiveKey(file, file)) ?? {};
+      if (ruledOutBytes === undefined) return [];
+      return [isKept && generation !== undefined ? [position, ruledOutBytes, generation] : [position, ruledOutBytes]];
     });
     done(ruledOut.length === 0 ? undefined : { files, needles: needlesDigest(needles), ruledOut });
   };
-  const groups = new Map(files.filter((file) => isCandidate(manifest, file)).map((file) => [holderOf(file), file]));
-  for (const group of groups.values()) {
-    const holder = liveHolderOf(view, group);
+  for (const group of groupsOf(
+    files.filter((file) => isCandidate(manifest, file)),
+    holderOf,
+  )) {
+    const [first] = group;
+    const holder = liveHolderOf(view, first);
     if (holder === undefined) continue;
-    for (const question of questions.filter(({ source }) => source === group.source)) {
+    const own = questions.filter(({ source }) => source === first.source);
+    for (const request of requestsFor(group, own, needles)) {
       pending += 1;
-      finder.searchIndexes(view, holder, { ...question, detail: "names", needles }, (found) => {
-        for (const file of found) textBytes.set(versionOf(group, file), file.ruledOutBytes);
+      finder.searchIndexes(view, holder, request, (found) => {
+        for (const file of found)
+          answers.set(request.keptGenerations ? keptKey(first, file.path) : archiveKey(first, file), file);
         settle();
       });
     }
   }
   settle();
 }
+
+/** The files have one holder. Its compressed files are listed again, and its kept files are named. */
+function requestsFor(
+  files: readonly ManifestFile[],
+  questions: readonly DescribeRequest[],
+  needles: IndexNeedles,
+): readonly DescribeRequest[] {
+  const listings = questions.map((question): DescribeRequest => ({ ...question, detail: "names", needles }));
+  const kept = files.filter(({ generation }) => isKeptGeneration(generation));
+  const batches = groupsOf(
+    kept,
+    (file, at) => `${Math.floor(at / MAX_GENERATIONS)} ${needlesFor(needles, file.format).joinsLines}`,
+  );
+  const named = batches.flatMap((batch) =>
+    listings.slice(0, 1).map((listing) => ({
+      ...listing,
+      needles: needlesFor(needles, batch[0].format),
+      keptGenerations: batch.flatMap(({ generation }) => generation ?? []),
+    })),
+  );
+  return kept.length < files.length ? [...listings, ...named] : named;
+}
+
+function groupsOf<Item>(
+  items: readonly Item[],
+  keyOf: (item: Item, index: number) => string,
+): readonly (readonly [Item, ...Item[]])[] {
+  const groups = new Map<string, [Item, ...Item[]]>();
+  for (const [index, item] of items.entries()) {
+    const key = keyOf(item, index);
+    if (groups.get(key)?.push(item) === undefined) groups.set(key, [item]);
+  }
+  return [...groups.values()];
+}
+
+const keptKey = (holder: ManifestFile, generation: string | undefined): string => `${holderOf(holder)}\0${generation}`;
 
 /** Prefers this node. */
 function liveHolderOf(view: View, { source, node }: ManifestFile): Member | undefined {
@@ -77,7 +135,7 @@ function liveHolderOf(view: View, { source, node }: ManifestFile): Member | unde
 }
 
 /** A file may have been rotated since the manifest listed it. Each holder of a shared file has its own generations. */
-const versionOf = (
+const archiveKey = (
   holder: Pick<ManifestFile, "source" | "node">,
   { path, size, mtimeMs, encoding, generation }: FileDescription | ManifestFile,
 ): string => JSON.stringify([holderOf(holder), path, size, mtimeMs, encoding, holder.node && generation]);

@@ -104,7 +104,7 @@ const MAX_CACHED_FILES = 10_000;
 const MAX_CACHED_GLOBS = 100;
 
 /** After this long, a job reads all files of a holder instead of waiting for its indexes. */
-const INDEX_TIMEOUT_MS = 5_000;
+const INDEX_TIMEOUT_MS = 12_000;
 
 export class SourceFinder {
   readonly #catalog: SourceCatalog;

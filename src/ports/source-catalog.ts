@@ -90,6 +90,11 @@ export interface DescribeRequest {
   readonly extent?: Extent;
   /** If set, only the files with `ruledOutBytes` are needed, and the source may omit the others. */
   readonly needles?: IndexNeedles;
+  /**
+   * Applies `needles` to the kept files with these generations instead of listing files. In the response, `path` is one of them,
+   * and `generation` is what remains of it, if anything.
+   */
+  readonly keptGenerations?: readonly string[];
   /** The value of `--format`, which the holder resolves for each file. */
   readonly format?: string;
   /** Whether to sample more of each JSON or logfmt file, for `SELECT *`. */

@@ -152,7 +152,13 @@ async function runPass(options: LocalQueryOptions, attempt: Attempt, pool: Local
   const { seekOffsets } = attempt;
   const { also = [], format, memoryBytes = defaultMemoryBytes() } = options;
   const plannerOf = (): LocalPlanner => {
-    attempt.planner ??= new LocalPlanner(SELF.id, nowMs, inputs, format, { also, lookups, sources, seekOffsets, memoryBytes });
+    attempt.planner ??= new LocalPlanner(SELF.id, nowMs, inputs, format, {
+      also,
+      lookups,
+      sources,
+      seekOffsets,
+      memoryBytes,
+    });
     return attempt.planner;
   };
   const ruledOut = await ruleOutInputs(options, inputs, () => (sources ? undefined : plannerOf().needlesOf(options)));

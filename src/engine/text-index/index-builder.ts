@@ -47,15 +47,28 @@ export class IndexBuilder {
     }
   }
 
-  /** Ends a log, so that the next piece can start another. The text of one log must be added in order and without interruption. */
-  endLog(): void {
-    if (this.#restBytes > 0) this.#addLines(Buffer.alloc(0));
+  /**
+   * Ends a part of a log that another index may continue. The next piece can then be from another log. The text of one part must be
+   * added in order.
+   */
+  interrupt(): void {
+    if (this.#restBytes > 0) {
+      this.#flags |= INCOMPLETE;
+      this.#addLines(Buffer.alloc(0));
+    }
+    if (this.#splitLines.isPending) {
+      // The partial line may be in a column that has just ended.
+      const last = this.#columnBytes === 0 ? this.#columns.pop() : undefined;
+      if (last === undefined) this.#flags |= UNJOINED;
+      else this.#columns.push({ ...last, flags: last.flags | UNJOINED });
+    }
     this.#splitLines = new SplitLines();
   }
 
   /** Returns the index of all text so far, and starts a new one. */
   finish(): Uint8Array {
-    this.endLog();
+    if (this.#restBytes > 0) this.#addLines(Buffer.alloc(0));
+    this.#splitLines = new SplitLines();
     if (this.#columnBytes > 0) this.#endColumn(this.#pack());
     const columns = this.#columns;
     this.#columns = [];

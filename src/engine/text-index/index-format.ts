@@ -8,7 +8,9 @@
  * The content is stored in blocks of 1 KiB, each followed by a checksum that also covers its position and the header.
  */
 
+import { assert } from "../../base/assert.js";
 import { crc32Of } from "../../base/crc32.js";
+import type { ByteRange } from "../../job/tree.js";
 import { COLUMN_BITS } from "./grams.js";
 
 const MAGIC = "LMRI";
@@ -38,9 +40,6 @@ export interface BuiltColumn extends Column {
   readonly bits: Uint32Array;
   readonly setBits: number;
 }
-
-/** Returns up to `length` bytes of the stored index, from `start`. It may throw. */
-export type ReadRange = (start: number, length: number) => Uint8Array;
 
 export function encodeIndex(columns: readonly BuiltColumn[]): Uint8Array {
   const rowCount = rowCountOf(columns);
@@ -105,65 +104,116 @@ class UnusableIndexError extends Error {
   }
 }
 
-/** Reads and verifies the parts of a stored index on demand. Every method throws if the index is unusable. */
+/** A computation that yields the ranges of the stored index that it needs, and is resumed with their bytes. */
+export type Reading<Result> = Generator<readonly ByteRange[], Result, readonly Uint8Array[]>;
+
+/** Rather than read more blocks one by one, a reader takes everything between them. */
+const MAX_SEPARATE_READS = 16;
+
+/** Reads and verifies the parts of a stored index on demand. Reading throws if the index is unusable. */
 export class StoredIndex {
-  readonly columns: readonly Column[];
-  readonly #read: ReadRange;
   readonly #seal: number;
   readonly #rowCount: number;
-  readonly #contentBytes: number;
+  readonly #columnCount: number;
   readonly #blocks = new Map<number, Buffer>();
+  #columns: readonly Column[] = [];
 
-  constructor(read: ReadRange) {
-    const header = Buffer.from(read(0, HEADER_BYTES));
-    if (header.length !== HEADER_BYTES || header.toString("latin1", 0, 4) !== MAGIC) throw new UnusableIndexError();
+  private constructor(header: Buffer) {
+    if (header.length < HEADER_BYTES || header.toString("latin1", 0, 4) !== MAGIC) throw new UnusableIndexError();
     this.#seal = header.readUInt32LE(16);
     if (header.readUInt16LE(4) !== VERSION || crc32Of(header.subarray(0, 16)) !== this.#seal)
       throw new UnusableIndexError();
-    const count = header.readUInt32LE(8);
-    this.#read = read;
     this.#rowCount = header.readUInt16LE(6) * 8;
-    this.#contentBytes = count * (ENTRY_BYTES + this.#rowCount / 8);
-    const entries = this.#content(0, count * ENTRY_BYTES);
-    this.columns = Array.from({ length: count }, (_, index) => ({
-      end: entries.readUIntLE(index * ENTRY_BYTES, OFFSET_BYTES),
-      flags: entries.readUInt16LE(index * ENTRY_BYTES + OFFSET_BYTES),
+    this.#columnCount = header.readUInt32LE(8);
+  }
+
+  /** Reads the header and the list of columns. */
+  static *open(): Reading<StoredIndex> {
+    const [head = new Uint8Array()] = yield [{ start: 0, end: blockOffset(1) }];
+    const index = new StoredIndex(Buffer.from(head));
+    if (index.#columnCount > 0) index.#keep(0, head.subarray(HEADER_BYTES));
+    const list = { start: 0, end: index.#columnCount * ENTRY_BYTES };
+    yield* index.#load([list]);
+    const entries = index.#content(list);
+    index.#columns = Array.from({ length: index.#columnCount }, (_, column) => ({
+      end: entries.readUIntLE(column * ENTRY_BYTES, OFFSET_BYTES),
+      flags: entries.readUInt16LE(column * ENTRY_BYTES + OFFSET_BYTES),
     }));
+    return index;
   }
 
-  /** Returns those of the `candidates` columns that have a bit set. */
+  get columns(): readonly Column[] {
+    return this.#columns;
+  }
+
+  get #contentBytes(): number {
+    return this.#columnCount * (ENTRY_BYTES + this.#rowCount / 8);
+  }
+
+  loadRows(bits: readonly number[]): Reading<void> {
+    return this.#load(bits.map((bit) => this.#placeOf(bit)));
+  }
+
+  loadAll(): Reading<void> {
+    return this.#load([{ start: 0, end: this.#contentBytes }]);
+  }
+
+  /** Returns those of the `candidates` columns that have a bit set. Its row must have been loaded. */
   columnsWith(bit: number, candidates: readonly number[]): readonly number[] {
-    const count = this.columns.length;
-    const first = rowOf(bit, this.#rowCount) * count;
-    const offset = first % 8;
-    const row = this.#content(count * ENTRY_BYTES + Math.floor(first / 8), Math.ceil((offset + count) / 8));
-    return candidates.filter((column) => ((row[(offset + column) >> 3] ?? 0) & (1 << ((offset + column) & 7))) !== 0);
+    const { shift, ...range } = this.#placeOf(bit);
+    const row = this.#content(range);
+    return candidates.filter((column) => ((row[(shift + column) >> 3] ?? 0) & (1 << ((shift + column) & 7))) !== 0);
   }
 
-  /** Reads every block. */
-  verify(): void {
-    for (let block = 0; block * BLOCK_BYTES < this.#contentBytes; block += 1) this.#readBlock(block);
+  /** Returns where the content has the row of a bit. `shift` bits of the first byte precede it. */
+  #placeOf(bit: number): ByteRange & { readonly shift: number } {
+    const first = (ENTRY_BYTES * 8 + rowOf(bit, this.#rowCount)) * this.#columnCount;
+    return { start: Math.floor(first / 8), end: Math.ceil((first + this.#columnCount) / 8), shift: first % 8 };
   }
 
-  #content(start: number, length: number): Buffer {
-    const blocks: Buffer[] = [];
-    for (let block = Math.floor(start / BLOCK_BYTES); block * BLOCK_BYTES < start + length; block += 1) {
-      const bytes = this.#blocks.get(block) ?? this.#readBlock(block);
-      this.#blocks.set(block, bytes);
-      blocks.push(bytes);
+  *#load(ranges: readonly ByteRange[]): Reading<void> {
+    const missing = [...new Set(ranges.flatMap(blocksOf))].filter((block) => !this.#blocks.has(block));
+    if (missing.length === 0) return;
+    missing.sort((left, right) => left - right);
+    const rangeOf = (first: number, last = first): ByteRange => ({
+      start: blockOffset(first),
+      end: blockOffset(last + 1),
+    });
+    if (missing.length <= MAX_SEPARATE_READS) {
+      const read = yield missing.map((block) => rangeOf(block));
+      for (const [at, block] of missing.entries()) this.#keep(block, read[at] ?? new Uint8Array());
+      return;
     }
+    const span = rangeOf(missing[0] ?? 0, missing.at(-1));
+    const [read = new Uint8Array()] = yield [span];
+    for (const block of missing) this.#keep(block, read.subarray(blockOffset(block) - span.start));
+  }
+
+  /** `stored` starts with the block, and may go on after it. */
+  #keep(block: number, stored: Uint8Array): void {
+    const length = Math.min(BLOCK_BYTES, this.#contentBytes - block * BLOCK_BYTES);
+    const own = Buffer.from(stored.subarray(0, length + CHECKSUM_BYTES));
+    const bytes = own.subarray(0, length);
+    const isIntact =
+      own.length === length + CHECKSUM_BYTES && own.readUInt32LE(length) === checksumOf(bytes, block, this.#seal);
+    if (!isIntact) throw new UnusableIndexError();
+    this.#blocks.set(block, bytes);
+  }
+
+  #content(range: ByteRange): Buffer {
+    const blocks = blocksOf(range).map((block) => {
+      const bytes = this.#blocks.get(block);
+      assert(bytes !== undefined, "the block has been loaded");
+      return bytes;
+    });
     const [only] = blocks;
     const joined = blocks.length === 1 && only !== undefined ? only : Buffer.concat(blocks);
-    return joined.subarray(start % BLOCK_BYTES, (start % BLOCK_BYTES) + length);
+    const start = range.start % BLOCK_BYTES;
+    return joined.subarray(start, start + range.end - range.start);
   }
+}
 
-  #readBlock(block: number): Buffer {
-    const length = Math.min(BLOCK_BYTES, this.#contentBytes - block * BLOCK_BYTES);
-    const stored = Buffer.from(this.#read(blockOffset(block), length + CHECKSUM_BYTES));
-    const bytes = stored.subarray(0, length);
-    const isIntact =
-      stored.length === length + CHECKSUM_BYTES && stored.readUInt32LE(length) === checksumOf(bytes, block, this.#seal);
-    if (!isIntact) throw new UnusableIndexError();
-    return bytes;
-  }
+function blocksOf({ start, end }: ByteRange): readonly number[] {
+  const first = Math.floor(start / BLOCK_BYTES);
+  return Array.from({ length: Math.ceil(end / BLOCK_BYTES) - first }, (_, block) => first + block);
 }

@@ -32,6 +32,11 @@ export class SplitLines {
   /** The end of the unfinished text of each stream, and the offset after its last line. */
   readonly #pending = new Map<string, { readonly tail: Uint8Array; readonly end: number }>();
 
+  /** Whether the next line of some stream would continue an earlier one. */
+  get isPending(): boolean {
+    return this.#pending.size > 0;
+  }
+
   /**
    * Passes `onJoined` the text of each line that continues another, after the end of that one. `lines` start at `offset` in
    * their text. Stops and returns false at a line that neither runtime writes.

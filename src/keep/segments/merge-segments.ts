@@ -2,6 +2,7 @@
 
 import { setImmediate } from "node:timers/promises";
 import { assert } from "../../base/assert.js";
+import { IndexBuilder } from "../../engine/front/text-index.js";
 import type { SegmentStore } from "../stores/segment-store.js";
 import { type Footer, FRAME_BYTES, type TimeBounds } from "./segment-format.js";
 import { type KeptFrame, readStored, type Segment, verifiedText } from "./segment-set.js";
@@ -14,16 +15,35 @@ interface MergedFrame extends EncodedFrame {
   readonly text: Buffer;
 }
 
-/** Writes a merged segment. Frames must be grouped by stream, and in the order of their offsets. Throws like `writeSegment`. */
-function writeMergedSegment(
+/** Each has kernel memory of its own, which the garbage collector would free late. */
+const idleBuilders: IndexBuilder[] = [];
+
+/** Writes a merged segment with its index. Frames must be grouped by stream, and in the order of their offsets. Throws like `writeSegment`. */
+async function writeMergedSegment(
   store: SegmentStore,
   header: Omit<Footer, "frames" | "index" | "isMerged">,
   frames: AsyncIterable<MergedFrame>,
 ): Promise<WrittenSegment> {
+  const builder = idleBuilders.pop() ?? new IndexBuilder();
   async function* content(): AsyncGenerator<EncodedFrame> {
-    for await (const { text: _text, ...frame } of frames) yield frame;
+    let previous: EncodedFrame | undefined;
+    for await (const { text, ...frame } of frames) {
+      if (previous?.stream !== frame.stream || previous.offset + previous.bytes !== frame.offset) builder.interrupt();
+      builder.add(text);
+      previous = frame;
+      yield frame;
+    }
+    builder.interrupt();
   }
-  return writeSegment(store, { ...header, isMerged: true }, content());
+  try {
+    return await writeSegment(store, { ...header, isMerged: true }, content(), () =>
+      builder.textBytes === 0 ? undefined : builder.finish(),
+    );
+  } finally {
+    // This discards the text of a segment that failed.
+    builder.finish();
+    idleBuilders.push(builder);
+  }
 }
 
 /** `segments` must have consecutive numbers. Throws if one is damaged, or if a store fails. */

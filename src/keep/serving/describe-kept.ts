@@ -116,7 +116,7 @@ async function describeStream(
 }
 
 /** Joins the closest ranges if there are too many. */
-function fewRanges(ranges: readonly ByteRange[]): readonly ByteRange[] {
+export function fewRanges(ranges: readonly ByteRange[]): readonly ByteRange[] {
   if (ranges.length <= MAX_RANGES) return ranges;
   const holes = ranges.slice(1).map(({ start }, index) => ({ start: ranges[index]?.end ?? 0, end: start }));
   const widest = holes

@@ -4,6 +4,7 @@
  */
 
 import { digestOf } from "../../base/digest.js";
+import { KEPT_PREFIX } from "../../job/manifest.js";
 import type { ByteRange } from "../../job/tree.js";
 import type { FramePlace } from "../../sources/kept/frame-reader.js";
 
@@ -17,18 +18,13 @@ export interface KeptVersion {
   readonly content: string;
 }
 
-const PREFIX = "kept:";
-
 export const generationOf = ({ stream, node, ranges, content }: KeptVersion): string =>
-  PREFIX + JSON.stringify([stream, node ?? null, content, ...ranges.flatMap(({ start, end }) => [start, end])]);
-
-export const isKeptGeneration = (generation: string | undefined): generation is string =>
-  generation?.startsWith(PREFIX) === true;
+  KEPT_PREFIX + JSON.stringify([stream, node ?? null, content, ...ranges.flatMap(({ start, end }) => [start, end])]);
 
 /** Returns undefined if the text is not from {@link generationOf}. */
 export function parseGeneration(generation: string): KeptVersion | undefined {
   try {
-    const [stream, node, content, ...bounds] = JSON.parse(generation.slice(PREFIX.length)) as unknown[];
+    const [stream, node, content, ...bounds] = JSON.parse(generation.slice(KEPT_PREFIX.length)) as unknown[];
     const ranges = bounds.flatMap((start, at) =>
       at % 2 === 0 ? { start: Number(start), end: Number(bounds[at + 1]) } : [],
     );

@@ -6,7 +6,7 @@
 import { closeSync, fstatSync, mkdirSync, openSync, readdirSync, renameSync, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { digestOf } from "../../base/digest.js";
-import { type ReadRange, searchIndex, verifyIndex } from "../../engine/front/text-index.js";
+import { needlesFor, type ReadRange, searchIndex, verifyIndex } from "../../engine/front/text-index.js";
 import { type Encoding, stepsOf } from "../../job/manifest.js";
 import type { IndexNeedles } from "../../job/needles.js";
 import { SAMPLE_PAGE_BYTES } from "../../job/vertex-key.js";
@@ -82,12 +82,12 @@ export class IndexStore {
    * Returns the size of a file's text if its index shows that no record has the needles. Deletes an index that is damaged or of
    * another version, so that it is built again. Never throws.
    */
-  ruleOut(file: StoredFile, needles: IndexNeedles): number | undefined {
+  ruleOut(file: StoredFile & Pick<InputFile, "format">, needles: IndexNeedles): number | undefined {
     if (!this.mayHave(file.size) || !isIndexable(file)) return undefined;
     try {
-      const name = indexNameOf(file);
+      const [name, own] = [indexNameOf(file), needlesFor(needles, file.format)];
       return this.#withIndex(name, (read, indexBytes) => {
-        const matches = searchIndex(read, needles);
+        const matches = searchIndex(read, own);
         if (matches === undefined && indexBytes > 0) this.remove(name);
         return matches?.mayMatch() === false ? matches.textBytes : undefined;
       });

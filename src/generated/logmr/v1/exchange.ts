@@ -305,7 +305,14 @@ export interface DescribeRequest {
     | StandInRequest
     | undefined;
   /** If set, the response needs only the files whose substring index rules out these needles. */
-  needles: IndexNeedles | undefined;
+  needles:
+    | IndexNeedles
+    | undefined;
+  /**
+   * Applies the needles to the kept files with these generations instead of listing files. In the response, path is one of them,
+   * and generation is what remains of it, if anything.
+   */
+  keptGenerations: string[];
 }
 
 /** A selected record contains at least one needle of every clause, ignoring case. */
@@ -2105,6 +2112,7 @@ function createBaseDescribeRequest(): DescribeRequest {
     extentUntilMs: undefined,
     standIn: undefined,
     needles: undefined,
+    keptGenerations: [],
   };
 }
 
@@ -2151,6 +2159,9 @@ export const DescribeRequest: MessageFns<DescribeRequest> = {
     }
     if (message.needles !== undefined) {
       IndexNeedles.encode(message.needles, writer.uint32(482).fork()).join();
+    }
+    for (const v of message.keptGenerations) {
+      writer.uint32(490).string(v!);
     }
     return writer;
   },
@@ -2254,6 +2265,14 @@ export const DescribeRequest: MessageFns<DescribeRequest> = {
             }
 
             message.needles = IndexNeedles.decode(reader, reader.uint32());
+            continue;
+          }
+          case 61: {
+            if (tag !== 490) {
+              break;
+            }
+
+            message.keptGenerations.push(reader.string());
             continue;
           }
         }

@@ -4,7 +4,7 @@ import { type ServerWritableStream, status } from "@grpc/grpc-js";
 import type { JobId } from "../../../base/ids.js";
 import type { DescribeRequest, DescribeResponse, ExchangeServer } from "../../../generated/logmr/v1/exchange.js";
 import type { ExchangeHandlers } from "../../../ports/exchange.js";
-import type { FileDescription } from "../../../ports/source-catalog.js";
+import type { DescribeRequest as CatalogRequest, FileDescription } from "../../../ports/source-catalog.js";
 import { monotonicMs } from "../../../runtime/clock.js";
 import { allMessagesOf } from "./file-descriptions.js";
 import { FrameJoiner, framesOf, MAX_RECORD_BYTES, writeAll } from "./frames.js";
@@ -94,23 +94,27 @@ export function exchangeServer(handlers: () => ExchangeHandlers | undefined): Ex
         call.emit("error", NOT_STARTED);
         return;
       }
-      const { source, glob, namesOnly, format, samplesKeys, seekMs, standIn, needles } = call.request;
-      const sampling = {
-        ...(format !== "" && { format }),
-        ...(samplesKeys && { samplesKeys }),
-        ...(seekMs !== undefined && { seekMs: Number(seekMs) }),
-        ...extentFromWire(call.request),
-        ...(standIn && { standIn }),
-        ...(needles && { needles: { ...needles, clauses: needles.clauses.map((clause) => clause.needles) } }),
-      };
-      const submitter = submitterFromWire(call.request.submitter);
-      const request = { source, glob, detail: namesOnly ? "names" : "versions", ...sampling, ...submitter } as const;
       serving.onDescribe(
-        request,
-        guarded(call, (files) => sendFiles(call, source, files)),
+        describeRequestOf(call.request),
+        guarded(call, (files) => sendFiles(call, call.request.source, files)),
       );
     },
   };
+}
+
+function describeRequestOf(wire: DescribeRequest): CatalogRequest {
+  const { source, glob, namesOnly, format, samplesKeys, seekMs, standIn, needles } = wire;
+  const sampling = {
+    ...(format !== "" && { format }),
+    ...(samplesKeys && { samplesKeys }),
+    ...(seekMs !== undefined && { seekMs: Number(seekMs) }),
+    ...extentFromWire(wire),
+    ...(wire.keptGenerations.length > 0 && { keptGenerations: wire.keptGenerations }),
+    ...(standIn && { standIn }),
+    ...(needles && { needles: { ...needles, clauses: needles.clauses.map((clause) => clause.needles) } }),
+  };
+  const submitter = submitterFromWire(wire.submitter);
+  return { source, glob, detail: namesOnly ? "names" : "versions", ...sampling, ...submitter };
 }
 
 function sendFiles(

@@ -112,7 +112,19 @@ export class GrpcExchange implements Exchange {
 
   describe(
     from: Member,
-    { source, glob, detail, format = "", samplesKeys = false, seekMs, extent, needles, submitter, standIn }: DescribeRequest,
+    {
+      source,
+      glob,
+      detail,
+      format = "",
+      samplesKeys = false,
+      seekMs,
+      extent,
+      needles,
+      keptGenerations = [],
+      submitter,
+      standIn,
+    }: DescribeRequest,
     done: (files: readonly FileDescription[] | "unreachable") => void,
   ): void {
     const joiner = new DescriptionJoiner();
@@ -124,6 +136,7 @@ export class GrpcExchange implements Exchange {
       seekMs: seekMs === undefined ? undefined : BigInt(seekMs),
       ...extentToWire(extent),
       needles: needles && { ...needles, clauses: needles.clauses.map((clause) => ({ needles: [...clause] })) },
+      keptGenerations: [...keptGenerations],
       namesOnly: detail === "names",
       standIn: standIn && { present: [...standIn.present], dead: [...standIn.dead] },
       submitter: submitterToWire(submitter),

@@ -1,0 +1,114 @@
+/** Narrows what a job reads of kept logs to the frames that the indexes of their segments do not rule out. */
+
+import { type IndexMatches, searchIndexAsync } from "../../engine/front/text-index.js";
+import { intersect } from "../../engine/plan-ranges.js";
+import type { IndexNeedles } from "../../job/needles.js";
+import type { ByteRange } from "../../job/tree.js";
+import type { FileDescription } from "../../ports/source-catalog.js";
+import type { SegmentArchive } from "../segments/segment-archive.js";
+import { copyOf, type KeptFrame, type Segment } from "../segments/segment-set.js";
+import { fewRanges } from "./describe-kept.js";
+import { contentOf, coverageOf, generationOf, type KeptVersion, parseGeneration } from "./kept-version.js";
+
+/** The last line of a record starts at most this far after the record. */
+const RECORD_REACH_BYTES = 1024 * 1024;
+const PARALLEL_SEARCHES = 16;
+/** The indexes that have not been searched by then are ignored. The planner waits a little longer. */
+const SEARCH_MS = 10_000;
+
+const bytesIn = (ranges: readonly ByteRange[]): number => ranges.reduce((sum, { start, end }) => sum + end - start, 0);
+
+/**
+ * Returns an entry for each of the `generations` of which a part is ruled out. Its `path` is that generation, and its own
+ * `generation` is what remains, if anything. `archiveOf` takes the node of a {@link KeptVersion}.
+ */
+export async function narrowKept(
+  generations: readonly string[],
+  needles: IndexNeedles,
+  archiveOf: (node: string | undefined) => Promise<SegmentArchive | undefined>,
+): Promise<readonly FileDescription[]> {
+  const files: { readonly path: string; readonly version: KeptVersion; readonly frames: readonly KeptFrame[] }[] = [];
+  for (const path of generations) {
+    const version = parseGeneration(path);
+    const all = version && (await archiveOf(version.node))?.set.streams.get(version.stream)?.frames;
+    if (version === undefined || all === undefined) continue;
+    const frames = all.filter(({ offset, bytes }) =>
+      version.ranges.some(({ start, end }) => offset + bytes > start && offset <= end + RECORD_REACH_BYTES),
+    );
+    // Otherwise the job must find out that its input has changed.
+    if (contentOf(intersect(version.ranges, coverageOf(frames))) === version.content)
+      files.push({ path, version, frames });
+  }
+  const absent = await absentClauses(
+    new Set(files.flatMap(({ frames }) => frames.map(({ segment }) => segment))),
+    needles,
+  );
+  return files.flatMap(({ path, version, frames }) => {
+    const coverage = coverageOf(frames);
+    const ranges = fewRanges(intersect(version.ranges, coverageOf(framesWithMatches(frames, absent))));
+    const parts = intersect(ranges, coverage);
+    const ruledOutBytes = bytesIn(intersect(version.ranges, coverage)) - bytesIn(parts);
+    if (ruledOutBytes <= 0) return [];
+    const rest = ranges.length > 0 && { generation: generationOf({ ...version, ranges, content: contentOf(parts) }) };
+    return {
+      path,
+      size: 0,
+      scanSize: 0,
+      sealedSize: 0,
+      mtimeMs: 0,
+      format: "",
+      leafDigests: [],
+      ruledOutBytes,
+      ...rest,
+    };
+  });
+}
+
+/** A record that starts in one frame may have its needles in the following ones. */
+function framesWithMatches(frames: readonly KeptFrame[], absent: ReadonlyMap<KeptFrame, number>): readonly KeptFrame[] {
+  return frames.filter((frame, first) => {
+    let clauses = -1;
+    for (let next = first; clauses !== 0; next += 1) {
+      const other = frames[next];
+      if (other === undefined || other.offset > frame.offset + frame.bytes + RECORD_REACH_BYTES) return false;
+      clauses &= absent.get(other) ?? 0;
+    }
+    return true;
+  });
+}
+
+/** Returns `IndexMatches.absentClauses` for each frame of the segments that have a usable index. */
+async function absentClauses(
+  segments: ReadonlySet<Segment>,
+  needles: IndexNeedles,
+): Promise<ReadonlyMap<KeptFrame, number>> {
+  const absent = new Map<KeptFrame, number>();
+  const waiting = [...segments];
+  const deadlineMs = performance.now() + SEARCH_MS;
+  const work = async (): Promise<void> => {
+    for (
+      let segment = waiting.pop();
+      segment !== undefined && performance.now() < deadlineMs;
+      segment = waiting.pop()
+    ) {
+      const matches = await searchSegment(segment, needles);
+      if (matches?.textBytes !== segment.textBytes) continue;
+      let start = 0;
+      for (const frame of segment.frames) {
+        absent.set(frame, matches.absentClauses({ start, end: start + frame.bytes }));
+        start += frame.bytes;
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: PARALLEL_SEARCHES }, work));
+  return absent;
+}
+
+async function searchSegment(segment: Segment, needles: IndexNeedles): Promise<IndexMatches | undefined> {
+  const { index } = segment;
+  if (index === undefined) return undefined;
+  return await searchIndexAsync((start, length) => {
+    const { store, object } = copyOf(segment);
+    return store.read(object, index.at + start, index.at + Math.min(index.bytes, start + length));
+  }, needles);
+}
