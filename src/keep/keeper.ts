@@ -13,7 +13,7 @@ import { SourceCopier } from "./copying/source-copier.js";
 import { hasChangedSince, watchOnce } from "./copying/source-watch.js";
 import { DISK_BYTES, type KeepSettings } from "./keep-settings.js";
 import type { KeeperStatus } from "./keeper-status.js";
-import { type Limits, mergedBytesOf, retentionAt } from "./retention.js";
+import { type Limits, mergedBytesOf, retainedSegment, retentionAt } from "./retention.js";
 import type { SegmentArchive } from "./segments/segment-archive.js";
 import type { Gap, Retention } from "./segments/segment-format.js";
 import { writeSegment } from "./segments/write-segment.js";
@@ -59,6 +59,7 @@ export class Keeper {
   #retention: Retention;
   #sinceMs = Date.now();
   #watermarkMs = 0;
+  #lastCommit = 0;
   #committedAtMs = 0;
   /** When the last poll began, or undefined before the first one. */
   #polledAtMs: number | undefined;
@@ -91,7 +92,7 @@ export class Keeper {
   }
 
   get gaps(): readonly Gap[] {
-    return [...this.options.archive.set.gaps, ...(this.#copier?.gaps ?? [])];
+    return [...this.options.archive.set.gaps, ...(this.#copier?.gaps ?? []), ...(this.#copier?.likelyGaps ?? [])];
   }
 
   get status(): KeeperStatus {
@@ -123,6 +124,7 @@ export class Keeper {
       if (copier === undefined)
         throw new Error(this.#problems.get("start") ?? "the destination has not been listed yet");
       if ((this.#polledAtMs ?? 0) <= askedAtMs && (await this.#poll(copier))) this.#activate();
+      if (this.#pause === "starting") await this.#updatePause();
       for (let isDone = false; !isDone; ) {
         if (this.#pause === undefined)
           await copier.copy(
@@ -266,16 +268,20 @@ export class Keeper {
   async #commit(copier: SourceCopier): Promise<void> {
     const { source, node, zone, archive, local, ageMs } = this.options;
     const nowMs = Date.now();
-    const number = archive.set.lastCommit + 1;
+    // A number is not reused even if its segment has been deleted, so that the gap shows.
+    const number = Math.max(archive.set.lastCommit, this.#lastCommit) + 1;
     this.#retention = retentionAt(this.#retention, ageMs, nowMs);
     await copier.commit(async ({ frames, streams, gaps, files }) => {
+      const newBytes = frames.reduce((sum, { storedBytes }) => sum + storedBytes, 0);
+      const retained = archive.set.lostStart ?? retainedSegment(archive.set.segments, this.#limits, newBytes, nowMs);
       const header = {
         ...{ source, node, zone, first: number, last: number, revision: 0, isMerged: false },
         ...{ startMs: nowMs, endMs: nowMs, watermarkMs: this.#watermarkMs, streams, gaps },
-        state: { sinceMs: this.#sinceMs, retention: this.#retention, files },
+        state: { sinceMs: this.#sinceMs, retention: this.#retention, files, retained },
       };
       archive.addOwn(await writeSegment(local, header, frames));
     });
+    this.#lastCommit = number;
     this.#committedAtMs = nowMs;
   }
 

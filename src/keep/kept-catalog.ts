@@ -13,6 +13,7 @@ import type { Log } from "../ports/log.js";
 import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../ports/source-catalog.js";
 import { THREAD_OPTIONS } from "../runtime/prestarted-threads.js";
 import type { NodeCatalog } from "../sources/catalog/node-catalog.js";
+import { isWithin } from "../sources/files/walk-files.js";
 import { unreadableFile } from "../sources/model/unreadable-file.js";
 import type { KeepSettings } from "./keep-settings.js";
 import type { KeeperStatus } from "./keeper-status.js";
@@ -64,7 +65,7 @@ export class KeptCatalog implements SourceCatalog {
     const sources = rules.flatMap((rule) => {
       const scope = this.#inner.scopeOf(rule.source, []);
       if (scope === undefined) return [];
-      const excluded = [...(scope.excluded ?? []), dataDir];
+      const excluded = [...(scope.excluded ?? []), ...(isWithin(scope.directory, dataDir) ? [] : [dataDir])];
       return { ...rule, scope: { ...scope, excluded }, requested: this.#inner.formatFor(rule.source, undefined) };
     });
     const start = { ...settings, node, zone, dataDir, sources, counters: this.#counters };

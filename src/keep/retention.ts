@@ -1,6 +1,6 @@
 /** Decides which segments to merge, and which to delete. */
 
-import type { Retention } from "./segments/segment-format.js";
+import type { KeeperState, Retention } from "./segments/segment-format.js";
 import type { Segment } from "./segments/segment-set.js";
 
 const MIB = 2 ** 20;
@@ -40,6 +40,23 @@ export function expiredSegments(segments: readonly Segment[], limits: Limits, no
     excessBytes -= segment.storedBytes;
   }
   return expired;
+}
+
+/** Returns `KeeperState.retained`. It leaves a margin, because `newBytes` and a merge are added before the next commit. */
+export function retainedSegment(
+  segments: readonly Segment[],
+  limits: Limits,
+  newBytes: number,
+  nowMs: number,
+): KeeperState["retained"] {
+  const tighter = { ...limits, maxBytes: limits.maxBytes - newBytes - 3 * mergedBytesOf(limits) };
+  const expired = expiredSegments(segments, tighter, nowMs).length;
+  const segment = segments[expired];
+  // The newest segment may have been spared only for being the newest.
+  if (segment === undefined || (expired === segments.length - 1 && segment.storedBytes > retainedBytesOf(tighter)))
+    return undefined;
+  const fromMs = segment.frames.reduce((min, { times }) => Math.min(min, times?.[0] ?? min), segment.startMs);
+  return { first: segment.first, fromMs, endMs: segment.endMs };
 }
 
 /** Returns the oldest small segments that are ready to be merged, or none. */

@@ -21,6 +21,7 @@ import { SEMANTICS_VERSION } from "../job/manifest.js";
 import { type Note, noteOf } from "../job/note.js";
 import { INDEX_REVISIONS, USER_CODE_REVISIONS } from "../job/revisions.js";
 import { KeptCatalog } from "../keep/kept-catalog.js";
+import { adoptSegments } from "../keep/renamed-node.js";
 import { SourcePlanner } from "../planner/planner.js";
 import { OWN_REVISIONS } from "../planner/revisions/own-revisions.js";
 import { watchSharedSources } from "../planner/shared-source-watch.js";
@@ -220,6 +221,8 @@ async function assemble(
 /** `files` has the declared sources, and `catalog` adds their kept logs. */
 function openCatalogs(config: NodeConfig, node: string, log: Log, closers: (() => unknown)[]) {
   const { sources, followLinks, dataDir, zone } = config;
+  const problem = adoptSegments(config.keep, dataDir, node);
+  if (problem !== undefined) throw new ConfigError("bad-value", problem);
   const files = new NodeCatalog(sources, followLinks, { clock: processClock, dataDir });
   const catalog = new KeptCatalog(files, { node, zone, dataDir, log });
   catalog.configure(config.keep);

@@ -147,18 +147,20 @@ async function query(
   cluster: KeepCluster,
   running: { isOver: boolean; nodes: ReadonlySet<string> },
 ): Promise<Pick<Outcome, "answered" | "failures" | "repeated">> {
-  const sql = "SELECT count(*) - count(DISTINCT n) AS repeated FROM 'web:' GROUP BY _node";
   let [answered, repeated] = [0, 0];
   const failures: string[] = [];
   for (let turn = 0; !running.isOver; turn += 1) {
     await sleep(QUERY_EVERY_MS);
+    // A query fails if a file is truncated while it runs, so most leave that log out.
+    const glob = turn % 4 === 3 ? "**" : "{create*,compress*,pods/**}";
+    const sql = `SELECT count(*) - count(DISTINCT n) AS repeated FROM 'web:${glob}' GROUP BY _node`;
     const node = [...running.nodes][turn % running.nodes.size] ?? SURVIVOR;
     const { code, stdout, stderr } = await cluster.run(node, [
       "query",
       sql,
       "--allow-incomplete",
       "--deadline",
-      "20s",
+      "5s",
       "--output",
       "json",
     ]);

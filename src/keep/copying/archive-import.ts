@@ -2,9 +2,12 @@
 
 import { crc32 } from "node:zlib";
 import { isTar } from "../../sources/archives/tar.js";
-import type { Parts } from "../../sources/decoding/parts.js";
-import { CHECKED_BYTES } from "../../sources/follow/followed-file.js";
-import { isBinary } from "../../sources/reading/known-bytes.js";
+import { type Parts, readPrefix } from "../../sources/decoding/parts.js";
+import { identityOf } from "../../sources/files/file-identity.js";
+import { FileText } from "../../sources/follow/file-text.js";
+import { CHECKED_BYTES, type FollowedFile } from "../../sources/follow/followed-file.js";
+import type { LogPlace } from "../../sources/follow/log-place.js";
+import { compressionOf, isBinary } from "../../sources/reading/known-bytes.js";
 import { FRAME_BYTES } from "../segments/segment-format.js";
 import type { StreamCopy } from "./stream-copy.js";
 import { textInMemory } from "./stream-format.js";
@@ -65,4 +68,33 @@ async function* blocksOf(parts: Parts): AsyncGenerator<{ readonly bytes: Buffer;
     [pending, bytes] = [[], 0];
   }
   yield { bytes: Buffer.concat(pending), isLast: true };
+}
+
+/** Returns undefined if the file is not compressed. Throws an InputError. */
+export function openArchive(
+  place: LogPlace,
+  { position }: FollowedFile,
+): { readonly text: FileText; readonly parts: Parts } | "moved" | undefined {
+  const descriptor = place.open(position.path);
+  if (descriptor === undefined) return "moved";
+  const text = new FileText(descriptor);
+  const isMoved = identityOf(text.stat()) !== position.identity;
+  const compression = compressionOf(text.read(0, CHECKED_BYTES));
+  if (!isMoved && compression !== undefined) return { text, parts: text.decompressed(compression) };
+  text.close();
+  return isMoved ? "moved" : undefined;
+}
+
+/** Returns undefined if the file is not compressed. It is empty if the file cannot be read now. */
+export async function headOfArchive(place: LogPlace, file: FollowedFile): Promise<Uint8Array | undefined> {
+  let archive: ReturnType<typeof openArchive>;
+  try {
+    archive = openArchive(place, file);
+    if (archive === "moved") return new Uint8Array();
+    return archive && (await readPrefix(archive.parts, CHECKED_BYTES)).bytes.subarray(0, CHECKED_BYTES);
+  } catch {
+    return new Uint8Array();
+  } finally {
+    if (typeof archive === "object") archive.text.close();
+  }
 }

@@ -7,18 +7,15 @@ import { setImmediate } from "node:timers/promises";
 import { crc32 } from "node:zlib";
 import { messageOf } from "../../base/message-of.js";
 import { isCompressedPath, isRotatedPath, uncompressedPath } from "../../base/rotated-names.js";
-import { type Parts, readPrefix } from "../../sources/decoding/parts.js";
-import { identityOf } from "../../sources/files/file-identity.js";
-import { FileText } from "../../sources/follow/file-text.js";
+import type { FileText } from "../../sources/follow/file-text.js";
 import { CHECKED_BYTES, FollowedFile } from "../../sources/follow/followed-file.js";
 import { Follower } from "../../sources/follow/follower.js";
 import type { LogPlace } from "../../sources/follow/log-place.js";
 import { isBeingWritten } from "../../sources/model/quiet-time.js";
-import { compressionOf } from "../../sources/reading/known-bytes.js";
 import type { Gap, KeeperState, Stream } from "../segments/segment-format.js";
 import type { SegmentSet } from "../segments/segment-set.js";
 import type { EncodedFrame } from "../segments/write-segment.js";
-import { type ImportOutcome, importArchive } from "./archive-import.js";
+import { headOfArchive, type ImportOutcome, importArchive, openArchive } from "./archive-import.js";
 import { newStreamId, StreamCopy } from "./stream-copy.js";
 
 /** Only an open file can be read to its end after it has been removed. */
@@ -56,6 +53,13 @@ interface RunningImport {
   readonly steps: AsyncGenerator<void, ImportOutcome>;
 }
 
+const gapSince = (kind: Gap["kind"], path: string, fromMs: number): Gap => ({
+  kind,
+  path,
+  fromMs: Math.floor(fromMs - GAP_MARGIN_MS),
+  toMs: Date.now(),
+});
+
 export class SourceCopier {
   readonly #options: CopierOptions;
   readonly #follower: Follower;
@@ -92,6 +96,14 @@ export class SourceCopier {
     return [...this.#copies.values(), ...this.#ended.values()];
   }
 
+  /** The gaps that will be recorded in a moment, unless a missing file returns. */
+  get likelyGaps(): readonly Gap[] {
+    const lost = [...this.#copies.values()].filter(
+      (copy) => copy.isGone && copy.file.isLost && this.#isUnfinished(copy),
+    );
+    return lost.map(({ path, readAtMs }) => gapSince("removed", path, readAtMs));
+  }
+
   /** Returns the number of the last change in how a stream must be read, or 0 if that was long ago. */
   changeOf(id: string): number {
     return this.#changes.get(id)?.change ?? 0;
@@ -106,7 +118,7 @@ export class SourceCopier {
       if (kind === "unreadable") this.#options.onProblem(message);
       if (kind !== "truncated") continue;
       const copy = [...this.#copies.values()].find((one) => one.path === path && !one.isGone);
-      this.#addGap("truncated", path, copy?.readAtMs ?? this.#polledAtMs);
+      this.gaps.push(gapSince("truncated", path, copy?.readAtMs ?? this.#polledAtMs));
     }
     const { files } = this.#follower;
     const followed = new Set(files.map(({ position }) => position.stream));
@@ -175,10 +187,6 @@ export class SourceCopier {
     this.#stopImport();
   }
 
-  #addGap(kind: Gap["kind"], path: string, fromMs: number): void {
-    this.gaps.push({ kind, path, fromMs: Math.floor(fromMs - GAP_MARGIN_MS), toMs: Date.now() });
-  }
-
   #noteChange(copy: StreamCopy): void {
     copy.isChanged = true;
     this.#changes.set(copy.id, { change: this.#options.nextChange(), atMs: Date.now() });
@@ -198,14 +206,17 @@ export class SourceCopier {
     Object.assign(copy, { path, isGone });
   }
 
-  #end(copy: StreamCopy): void {
-    const { file, archive } = copy;
+  /** Whether lines may be lost if the stream's file does not return. */
+  #isUnfinished(copy: StreamCopy): boolean {
+    const { file, archive, isSettled } = copy;
+    if (isSettled && (archive !== undefined || file.unreadBytes === 0)) return false;
+    if (file.position.isIgnored) return this.#isAwaited(copy, true);
     // A truncation already has its gap.
-    const isComplete = file.position.isIgnored
-      ? !this.#isAwaited(copy, true)
-      : file.wasTruncated || (file.isFinal && file.unreadBytes === 0);
-    const isExpired = copy.isSettled && (archive !== undefined || file.unreadBytes === 0);
-    if (!isComplete && !isExpired) this.#addGap("removed", copy.path, copy.readAtMs);
+    return !file.wasTruncated && !(file.isFinal && file.unreadBytes === 0);
+  }
+
+  #end(copy: StreamCopy): void {
+    if (this.#isUnfinished(copy)) this.gaps.push(gapSince("removed", copy.path, copy.readAtMs));
     if (this.#import?.copy === copy) this.#stopImport();
     this.#copies.delete(copy.id);
     this.#ended.set(copy.id, copy);
@@ -225,7 +236,7 @@ export class SourceCopier {
     const { path, isIgnored } = file.position;
     const { segments, state } = this.#options;
     const mtimeMs = file.state?.mtimeMs ?? 0;
-    const head = isIgnored ? await this.#headOfArchive(file) : undefined;
+    const head = isIgnored ? await headOfArchive(this.#options.place, file) : undefined;
     const stream = mayReturn ? this.#returningStream(file, head) : undefined;
     const ended = this.#ended.get(stream?.id ?? "");
     const lastFrame = segments.streams.get(stream?.id ?? "")?.frames.at(-1);
@@ -272,20 +283,6 @@ export class SourceCopier {
       if (isMatch(stream) && !this.#ended.has(stream.id)) return stream;
     }
     return undefined;
-  }
-
-  /** Returns undefined if the file is not compressed. It is empty if the file cannot be read now. */
-  async #headOfArchive(file: FollowedFile): Promise<Uint8Array | undefined> {
-    let archive: ReturnType<typeof openArchive>;
-    try {
-      archive = openArchive(this.#options.place, file);
-      if (archive === "moved") return new Uint8Array();
-      return archive && (await readPrefix(archive.parts, CHECKED_BYTES)).bytes.subarray(0, CHECKED_BYTES);
-    } catch {
-      return new Uint8Array();
-    } finally {
-      if (typeof archive === "object") archive.text.close();
-    }
   }
 
   /** Copies a piece of the newest archive that is pending. Returns false if there is nothing to do now. */
@@ -341,19 +338,4 @@ export class SourceCopier {
     const close = (): void => running?.text.close();
     running?.steps.return("skipped").then(close, close);
   }
-}
-
-/** Returns undefined if the file is not compressed. Throws an InputError. */
-function openArchive(
-  place: LogPlace,
-  { position }: FollowedFile,
-): { readonly text: FileText; readonly parts: Parts } | "moved" | undefined {
-  const descriptor = place.open(position.path);
-  if (descriptor === undefined) return "moved";
-  const text = new FileText(descriptor);
-  const isMoved = identityOf(text.stat()) !== position.identity;
-  const compression = compressionOf(text.read(0, CHECKED_BYTES));
-  if (!isMoved && compression !== undefined) return { text, parts: text.decompressed(compression) };
-  text.close();
-  return isMoved ? "moved" : undefined;
 }

@@ -196,7 +196,11 @@ export class SegmentArchive {
     const { remote } = this.stores;
     const local = segment?.local;
     if (segment === undefined || local === undefined || remote === undefined) return false;
-    const object = await remote.put(segment.name, partsOf(local));
+    const object = await remote.put(segment.name, partsOf(local)).catch((error: unknown) => {
+      // The local copy is deleted once it has been merged.
+      if (this.set.segments.includes(segment)) throw error;
+    });
+    if (object === undefined) return true;
     // The response to an earlier attempt may have been lost.
     if (object === "exists") await this.sync(true);
     else segment.remote = { store: remote, object };

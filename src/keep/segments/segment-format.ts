@@ -107,6 +107,8 @@ export interface KeeperState {
   readonly sinceMs: number;
   readonly retention: Retention;
   readonly files: readonly KeptFile[];
+  /** A segment that retention will not delete before it is too old. `fromMs` is the earliest time in it. */
+  readonly retained?: (Pick<SegmentNumbers, "first"> & Readonly<Record<"fromMs" | "endMs", number>>) | undefined;
 }
 
 /** A segment has the text of the commits from `first` to `last`. Of two with the same numbers, the higher revision counts. */

@@ -157,10 +157,21 @@ export class SegmentSet {
     }
   }
 
+  /** Set if the oldest segments are missing although they have not expired, as when a directory is not mounted. */
+  get lostStart(): KeeperState["retained"] {
+    const { retained, retention } = this.#state ?? {};
+    if (retained === undefined || Date.now() - retained.endMs > (retention?.shorter ?? retention ?? { ageMs: 0 }).ageMs)
+      return undefined;
+    return retained.first < (this.#segments[0]?.first ?? Number.POSITIVE_INFINITY) ? retained : undefined;
+  }
+
   /** The recorded gaps, and one for each break in the numbers of the segments. */
   get gaps(): readonly Gap[] {
     return this.#segments.flatMap((segment, index): readonly Gap[] => {
       const before = this.#segments[index - 1];
+      const lost = before === undefined ? this.lostStart : undefined;
+      if (lost !== undefined)
+        return [{ kind: "segment-missing", fromMs: lost.fromMs, toMs: segment.startMs }, ...segment.gaps];
       if (before === undefined || before.last + 1 >= segment.first) return segment.gaps;
       return [{ kind: "segment-missing", fromMs: before.watermarkMs, toMs: segment.startMs }, ...segment.gaps];
     });

@@ -65,7 +65,9 @@ export class StandIn {
     const described = await Promise.all(
       [...nodes].map((node) => this.#describeNode(node, request, filter, dead.includes(node))),
     );
-    const unlisted = unreadableFile("(kept logs)", `the logs of former nodes cannot be listed: ${this.#problem}`);
+    // Like the absence of a former node itself, this does not make the result incomplete.
+    const note = `The logs of former nodes are not included: ${this.#problem}`;
+    const unlisted = { ...unreadableFile("(kept logs)", note), note };
     return [...described.flat(), ...(this.#nodes === undefined ? [unlisted] : [])];
   }
 

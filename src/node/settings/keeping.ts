@@ -53,7 +53,6 @@ export function problemWithKeeping(
     if (source.shared)
       return `keep names the shared source "${name}", of which every node would keep a copy; declare it with --logs on one node`;
     if (!("directory" in source)) return `keep names the source "${name}", which is not a directory`;
-    if (isWithin(source.directory, dataDir)) return `keep names the source "${name}", which is within --data-dir`;
   }
   if (rules.length === 0 || destination === undefined || isS3Url(destination)) return undefined;
   const hidden = sources.find((source) => "directory" in source && isWithin(source.directory, destination));

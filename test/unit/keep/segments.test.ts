@@ -1,0 +1,117 @@
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { keptDirectory } from "../../../src/keep/keep-settings.js";
+import { adoptSegments } from "../../../src/keep/renamed-node.js";
+import { expiredSegments, nextMerge, retainedSegment, retentionAt } from "../../../src/keep/retention.js";
+import { mergeSegments } from "../../../src/keep/segments/merge-segments.js";
+import { footerOf, SegmentArchive } from "../../../src/keep/segments/segment-archive.js";
+import { readStored, verifiedText } from "../../../src/keep/segments/segment-set.js";
+import { encodeFrame, writeSegment } from "../../../src/keep/segments/write-segment.js";
+import { DirectoryStore } from "../../../src/keep/stores/directory-store.js";
+import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
+
+const DAY_MS = 86_400_000;
+const LIMITS = { ageMs: DAY_MS, maxBytes: 2 ** 30 };
+
+let directory: string;
+beforeEach(async () => {
+  directory = mkdtempSync(join(tmpdir(), "logmr-segments-"));
+  await loadZstd();
+});
+afterEach(() => rmSync(directory, { recursive: true }));
+
+const storeAt = (name: string): DirectoryStore => new DirectoryStore(join(directory, name));
+
+async function archiveAt(local: string | undefined): Promise<SegmentArchive> {
+  const stores = { local: local === undefined ? undefined : storeAt(local), remote: storeAt("remote") };
+  const archive = new SegmentArchive(stores, () => undefined);
+  await archive.load();
+  await archive.sync(local !== undefined);
+  return archive;
+}
+
+/** Commits one line to the only stream. */
+async function commit(archive: SegmentArchive, line: string): Promise<void> {
+  const { set, stores } = archive;
+  const [number, nowMs] = [set.lastCommit + 1, Date.now()];
+  const last = set.streams.get("s")?.frames.at(-1);
+  const retained = retainedSegment(set.segments, LIMITS, 0, nowMs);
+  const header = {
+    ...{ source: "web", node: "a", zone: "", first: number, last: number, revision: 0, isMerged: false },
+    ...{ startMs: nowMs, endMs: nowMs, watermarkMs: nowMs, gaps: [] },
+    streams: [{ id: "s", log: "app.log", path: "app.log", isGone: false, mtimeMs: nowMs }],
+    state: { sinceMs: 0, retention: { ageMs: DAY_MS }, files: [], retained },
+  };
+  const frame = encodeFrame(Buffer.from(`${line}\n`), {
+    stream: "s",
+    offset: (last?.offset ?? 0) + (last?.bytes ?? 0),
+  });
+  archive.addOwn(await writeSegment(stores.local ?? storeAt("none"), header, [frame]));
+}
+
+async function textOf({ set }: SegmentArchive): Promise<string> {
+  const frames = set.streams.get("s")?.frames ?? [];
+  return (await Promise.all(frames.map(async (frame) => verifiedText(frame, await readStored(frame))))).join("");
+}
+
+async function uploaded(lines: readonly string[]): Promise<SegmentArchive> {
+  const archive = await archiveAt("local");
+  for (const line of lines) await commit(archive, line);
+  while (await archive.uploadNext());
+  return archive;
+}
+
+test("A merged segment hides the small ones that are still at the destination", async () => {
+  const archive = await uploaded(["a", "b", "c"]);
+  const small = nextMerge(archive.set.segments, LIMITS, Date.now() + DAY_MS);
+  archive.addOwn(await mergeSegments(storeAt("local"), small, footerOf));
+  await archive.deleteDiscarded("remote", true);
+  expect(await textOf(await archiveAt(undefined))).toBe("a\nb\nc\n");
+  await archive.uploadNext();
+  const standIn = await archiveAt(undefined);
+  expect([standIn.set.segments.length, await textOf(standIn)]).toEqual([1, "a\nb\nc\n"]);
+  await archive.deleteDiscarded("remote", true);
+  expect(await storeAt("remote").list()).toHaveLength(1);
+});
+
+test("A second writer with the same name overwrites nothing", async () => {
+  const second = await archiveAt("second");
+  await uploaded(["first"]);
+  await commit(second, "a second writer with another line");
+  await expect(second.uploadNext()).rejects.toThrow("another node with the same name");
+  expect(await textOf(await archiveAt(undefined))).toBe("first\n");
+});
+
+test.each([0, 1])("Segment %i is a gap if something other than retention deletes it", async (index) => {
+  const { set } = await uploaded(["a", "b", "c"]);
+  expect(set.gaps).toEqual([]);
+  await storeAt("remote").delete(set.segments[index]?.name ?? "");
+  expect((await archiveAt(undefined)).set.gaps).toMatchObject([{ kind: "segment-missing" }]);
+});
+
+test("Segments expire by age and by size, except for the newest", async () => {
+  const { segments, storedBytes } = (await uploaded(["a", "b", "c"])).set;
+  expect(expiredSegments(segments, LIMITS, Date.now())).toEqual([]);
+  expect(expiredSegments(segments, LIMITS, Date.now() + 2 * DAY_MS).map(({ first }) => first)).toEqual([1, 2]);
+  expect(expiredSegments(segments, { ...LIMITS, maxBytes: storedBytes }, Date.now()).map(({ first }) => first)).toEqual(
+    [1],
+  );
+});
+
+test("A shorter age takes effect after a day, and a longer one at once", () => {
+  const waiting = retentionAt({ ageMs: 30 * DAY_MS }, 3 * DAY_MS, 0);
+  expect(retentionAt(waiting, 3 * DAY_MS, DAY_MS - 1).ageMs).toBe(30 * DAY_MS);
+  expect(retentionAt(waiting, 3 * DAY_MS, DAY_MS)).toEqual({ ageMs: 3 * DAY_MS });
+  expect(retentionAt(waiting, 1000, DAY_MS).ageMs).toBe(30 * DAY_MS);
+  expect(retentionAt(waiting, 90 * DAY_MS, 1)).toEqual({ ageMs: 90 * DAY_MS });
+});
+
+test("A renamed node takes its local segments along, but not those at a destination", () => {
+  mkdirSync(join(keptDirectory(directory), "web/old"), { recursive: true });
+  const settings = { rules: [{ source: "web", ...LIMITS }], destination: undefined, delayMs: 1, minFreeShare: 0 };
+  expect(adoptSegments({ ...settings, destination: "/shared" }, directory, "new")).toContain("Use --name old");
+  expect(adoptSegments(settings, directory, "new")).toBeUndefined();
+  expect(readdirSync(join(keptDirectory(directory), "web"))).toEqual(["new"]);
+});
