@@ -8,7 +8,7 @@ import { shortDuration } from "../base/duration.js";
 import { messageOf } from "../base/message-of.js";
 import type { Log } from "../ports/log.js";
 import type { SourceScope } from "../sources/catalog/confined-directory.js";
-import { type LogPlace, sourcePlace } from "../sources/follow/log-place.js";
+import { keptPlace } from "./copying/kept-place.js";
 import { SourceCopier } from "./copying/source-copier.js";
 import { hasChangedSince, watchOnce } from "./copying/source-watch.js";
 import { DISK_BYTES, type KeepSettings } from "./keep-settings.js";
@@ -64,6 +64,7 @@ export class Keeper {
   /** When the last poll began, or undefined before the first one. */
   #polledAtMs: number | undefined;
   #pollMs = 0;
+  #hasBacklog = false;
   #activeAtMs = Date.now();
   #pause: KeeperStatus["pause"] = "starting";
   readonly #problems = new Map<string, string>();
@@ -171,13 +172,12 @@ export class Keeper {
       if (this.#problems.has("start")) await sleep(RETRY_MS);
     }
     while (!this.#isStopped) {
-      let hasBacklog = false;
       await this.#attempt("copy", async () => {
-        hasBacklog = await this.#exclusively(() => this.#round(false));
+        this.#hasBacklog = await this.#exclusively(() => this.#round(false));
       });
       await this.#attempt("delete", () => this.#upkeep.run());
       this.options.onStatus();
-      if (!hasBacklog) await this.#wait();
+      if (!this.#hasBacklog || this.#problems.has("copy")) await this.#wait();
     }
   }
 
@@ -212,7 +212,10 @@ export class Keeper {
   async #round(isLast: boolean): Promise<boolean> {
     const copier = this.#copier ?? this.#begin();
     if (copier === undefined || (this.#isStopped && !isLast)) return false;
-    if (await this.#poll(copier)) this.#activate();
+    // A backlog is copied in many rounds, between which a large source is not listed each time.
+    const isPollDue =
+      !this.#hasBacklog || isLast || Date.now() - (this.#polledAtMs ?? 0) >= this.#pollIntervalOf(ACTIVE);
+    if (isPollDue && (await this.#poll(copier))) this.#activate();
     const wasPaused = this.#pause !== undefined;
     await this.#updatePause();
     if (this.#pause !== undefined) {
@@ -313,6 +316,10 @@ export class Keeper {
     this.#wake();
   }
 
+  #pollIntervalOf({ intervalMs, share, maxMs }: typeof ACTIVE): number {
+    return Math.min(Math.max(intervalMs, this.#pollMs / share), maxMs);
+  }
+
   async #wait(): Promise<void> {
     const { scope, delayMs, archive } = this.options;
     if (this.#isStopped) return;
@@ -324,9 +331,9 @@ export class Keeper {
       this.#activeAtMs = Date.now();
     }
     const hasNews = this.#copier !== undefined && this.#hasNews(this.#copier) && this.#pause === undefined;
-    const { intervalMs, share, maxMs } = isIdle && archive.spoolBytes === 0 ? IDLE : ACTIVE;
+    const intervalMs = this.#pollIntervalOf(isIdle && archive.spoolBytes === 0 ? IDLE : ACTIVE);
     const commitMs = this.#committedAtMs + (hasNews ? delayMs : this.#heartbeatMs) - Date.now();
-    const waitMs = Math.min(Math.max(intervalMs, this.#pollMs / share), maxMs, commitMs > 0 ? commitMs : maxMs);
+    const waitMs = commitMs > 0 ? Math.min(intervalMs, commitMs) : intervalMs;
     await new Promise<void>((resolve) => {
       const timer = setTimeout(resolve, this.#problems.has("copy") ? RETRY_MS : waitMs);
       this.#wake = () => {
@@ -356,15 +363,4 @@ export class Keeper {
     if (reason === undefined && isKnown) log.info({ source, task }, "Keeping has recovered");
     if (isKnown !== (reason !== undefined) || task === "upload") this.options.onStatus();
   }
-}
-
-/** Symlinks into other sources are left to those sources, whose readers may differ. */
-function keptPlace(scope: SourceScope): LogPlace {
-  const place = sourcePlace(scope, ["**"]);
-  const list: LogPlace["list"] = async () =>
-    (await place.list()).map(({ files, problems }) => ({
-      files,
-      problems: problems.filter(({ code }) => code !== "skipped"),
-    }));
-  return { ...place, list };
 }

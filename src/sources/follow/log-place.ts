@@ -55,8 +55,8 @@ export function sourcePlace(scope: SourceScope, globs: readonly string[]): LogPl
   const withPath = (error: InputError): InputError =>
     error.code === "skipped" ? error : new InputError(error.code, error.path, `"${error.path}" ${error.message}`);
   const list = async (glob: string): Promise<Listing> => {
-    const { files, problems } = await directory.list(glob);
-    return { files, problems: problems.map(withPath) };
+    const listing = await directory.list(glob);
+    return { ...listing, problems: listing.problems.map(withPath) };
   };
   return {
     list: () => Promise.all(globs.map(list)),

@@ -1,0 +1,32 @@
+/** The files that a keeper follows: all of a source. */
+
+import type { SourceScope } from "../../sources/catalog/confined-directory.js";
+import { snapshotOf } from "../../sources/files/snapshot.js";
+import { type LogPlace, sourcePlace } from "../../sources/follow/log-place.js";
+import type { Listing } from "../../sources/model/source.js";
+
+/** Permissions and the targets of symlinks can change without a change to a directory. */
+const MAX_LISTING_AGE_MS = 300_000;
+
+export function keptPlace(scope: SourceScope): LogPlace {
+  const place = sourcePlace(scope, ["**"]);
+  let last: { readonly listing: Listing; readonly atMs: number } | undefined;
+  const list: LogPlace["list"] = async () => {
+    const atMs = performance.now();
+    // Reading the directories costs several times as much as checking them.
+    if (
+      last?.listing.problems.length === 0 &&
+      atMs - last.atMs < MAX_LISTING_AGE_MS &&
+      last.listing.isCurrent?.() === true
+    ) {
+      const files = snapshotOf([...last.listing.files.keys()], place.locate);
+      if (![...files.values()].includes(undefined)) return [{ files, problems: [] }];
+    }
+    const [found = { files: new Map(), problems: [] }] = await place.list();
+    // Symlinks into other sources are left to those sources, whose readers may differ.
+    last = { listing: { ...found, problems: found.problems.filter(({ code }) => code !== "skipped") }, atMs };
+    return [last.listing];
+  };
+  // The glob matches every file, so no directory needs to be listed again for rotated ones.
+  return { ...place, list, namesIn: () => [] };
+}
