@@ -17,6 +17,12 @@ const LOGS = {
   "app.log": '{"time":"2026-03-02T10:00:00Z","level":"info","latency":1.5,"http":{"path":"/cart","bytes":512}}',
   "go.log": 'time=2026-03-02T10:00:00Z level=info msg="cart 7 saved" user=u7',
   "java.log": "2026-03-02 10:00:00,000 [main] ERROR shop.Cart - cart 7 failed\n\tat shop.Cart.save(Cart.java:7)",
+  syslog: [
+    "Mar  2 10:00:00 web-1 cron[7]: (root) CMD (true)",
+    'Mar  2 10:00:00 web-1 dockerd[7]: time="2026-03-02T10:00:00Z" level=info msg="cart 7"',
+  ].join("\n"),
+  "plain.log": "shop 02.03.2026 10:00:00 [warn] cart 7 is empty",
+  "pod.log": "2026-03-02T10:00:00.7Z stdout F E0302 10:00:00.000000       7 cart.go:7] no cart",
 };
 
 /** Enough for a log to be sampled in several places, as most are. */
@@ -33,6 +39,7 @@ const QUERIES = [
   ["app.log", 'SELECT level, p99(latency), sum("http.bytes") GROUP BY level'],
   ["go.log", "SELECT max(seen) FROM (SELECT lag(time) OVER (PARTITION BY user ORDER BY time) AS seen)"],
   ["java.log", "SELECT regexp_extract(message, '[a-z]+') AS word, count(*) WHERE level = 'ERROR' GROUP BY word"],
+  ["syslog", "SELECT _level, max(_time), min(_message) GROUP BY 1"],
 ] as const;
 
 const OUTPUTS = ["table", "json", "csv", "ndjson"] as const;
@@ -40,6 +47,8 @@ const OUTPUTS = ["table", "json", "csv", "ndjson"] as const;
 const SEARCHES = [
   ["access.log", "cart status:200", "--since", "2026-03-02", "--quiet"],
   ["app.log", "/ca.t/", "-n", "1", "--output", "text", "--quiet"],
+  ["plain.log", "level:warn", "-n", "1", "-C", "1", "--quiet"],
+  ["pod.log", "cart", "-n", "1", "--quiet"],
 ] as const;
 
 async function warmClient(directory: string): Promise<void> {

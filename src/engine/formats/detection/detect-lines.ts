@@ -33,8 +33,8 @@ export interface Detection {
 /** Number of runners-up to report. */
 const NEAR_FORMATS = 3;
 
-/** `depth` is the number of wrappers around the lines. */
-export function detectLines(sample: SampleLines, depth = 0): Detection {
+/** `depth` is the number of wrappers around the lines. `plainFormat` supplies the result if no format fits. */
+export function detectLines(sample: SampleLines, depth = 0, plainFormat = inferPlain): Detection {
   const { head, sampled } = sample;
   const [declared] = candidates(["declared"], sample, depth);
   if (sampled.length === 0)
@@ -64,7 +64,7 @@ export function detectLines(sample: SampleLines, depth = 0): Detection {
   const nearest =
     best === undefined ? "" : `; nearest: ${shortName(best.format)} with ${best.parsed} of ${sampled.length}`;
   return {
-    format: inferPlain(sample),
+    format: plainFormat(sample),
     parsed: sampled.length,
     reason: () => `no format parses half of the sampled lines${nearest}`,
   };
@@ -155,10 +155,12 @@ function detectInside(wrapper: Wrapper, sample: SampleLines, depth: number): str
   if (!isHalf(wrapped.length) || !isHalf(countWrapped(wrapper, wrapped))) return undefined;
   const [head = [], inner = []] = [sample.head, sampled].map((lines) => unwrapLines(wrapper, alike(lines)));
   const inside = { head, sampled: withoutComments(inner), referenceMs };
-  const { format } = detectLines(inside, depth + 1);
+  // A wrapper that needs an inner format is rejected around any plain text, so its details are not worth inferring.
+  const plainFormat = wrapper.needsInnerFormat === true ? () => plainFormatString({}) : inferPlain;
+  const { format } = detectLines(inside, depth + 1, plainFormat);
   const whole = `${wrapper.name}:${format}`;
   const { startShapes, isPlain } = formatByName(format);
   if (startShapes === undefined || isPlain === true) return whole;
   // A stack trace is part of one record in the inner format, but the wrapper has a separate line for each frame.
-  return parsesHalf(fitOf(whole, sampled, 0), sampled) ? whole : `${wrapper.name}:${inferPlain(inside)}`;
+  return parsesHalf(fitOf(whole, sampled, 0), sampled) ? whole : `${wrapper.name}:${plainFormat(inside)}`;
 }

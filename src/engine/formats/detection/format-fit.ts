@@ -4,10 +4,11 @@ import { segmentsOf } from "../../../job/format-segments.js";
 import { fieldOf, formatByName } from "../definitions/formats.js";
 import { type ParsedLine, readLine } from "../interpreter/field-program.js";
 import { readRecord, recordsOfLines } from "../interpreter/join-records.js";
-import { hasShape, startsRecord } from "../lines/record-shapes.js";
+import { startsRecord } from "../lines/record-shapes.js";
 import { GIVE_UP_LINES, isIndented, spread } from "../lines/sample-lines.js";
 import type { Format } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
+import { mayParse, recordStarts } from "./prefilter.js";
 
 export interface Fit {
   /** A format string. */
@@ -77,7 +78,10 @@ export function bestFit(formats: Iterable<string>, lines: readonly Uint8Array[])
 export function fitOf(formatString: string, lines: readonly Uint8Array[], minParsed: number): Fit {
   const format: Format = formatByName(formatString);
   const formats = segmentsOf(formatString).map((segment) => formatByName(segment.format));
-  const names = new Set(Object.keys(format.rejections ?? {}));
+  const [first] = format.required;
+  const isJoined = first?.kind === "csv" || format.joins !== undefined;
+  if (!isJoined && !mayFit(formats, recordStarts(format, lines))) return noFit(formatString);
+  const names = rejectedFields(format);
   let rows = 0;
   let joined = 0;
   let whole = 0;
@@ -85,22 +89,21 @@ export function fitOf(formatString: string, lines: readonly Uint8Array[], minPar
   // A CSV header counts in favor of CSV. Otherwise the fallback would win on any file whose lines start with a timestamp.
   let known = 0;
   let isRow = false;
-  const [first] = format.required;
-  const isJoined = first?.kind === "csv" || format.joins !== undefined;
   const records = isJoined ? recordsOfLines(format, lines) : undefined;
   const texts = records?.map(({ first: line }) => line) ?? lines;
   const { startShapes } = format;
   const programs = new Set<string>();
-  const isHopeless =
-    !isJoined &&
-    !mayFit(formats, startShapes === undefined ? lines : lines.filter((line) => hasShape(line, startShapes)));
-  for (const [index, line] of isHopeless ? [] : texts.entries()) {
+  for (const [index, line] of texts.entries()) {
     if (rows + joined + known + lines.length - index < minParsed) break;
     if (startShapes !== undefined && !startsRecord(line, startShapes)) {
       if (isRow) joined += 1;
       continue;
     }
     const record = records?.[index];
+    if (record !== undefined && !mayParse(format, line)) {
+      isRow = false;
+      continue;
+    }
     const row = record === undefined ? readAsAny(formats, line, names) : readRecord(format, record, names);
     if (row === "ignored") ignored += 1;
     if (row === "ignored" && first?.kind === "csv") known += 1;
@@ -124,9 +127,32 @@ export function fitOf(formatString: string, lines: readonly Uint8Array[], minPar
     weight: isSparse ? 0 : rows + joined / 2 + (rows === 0 ? 0 : known),
     whole,
     rank: rankOf(format),
-    hasRequests: ["status", "method"].every((name) => fieldOf(format, name) !== undefined),
+    hasRequests: hasRequests(format),
     isOneProgram: format.priority === "fallback" || (format.isGeneral === true && programs.size === 1),
   };
+}
+
+const hasRequests = (format: Format): boolean =>
+  ["status", "method"].every((name) => fieldOf(format, name) !== undefined);
+
+const noFit = (format: string): Fit => ({
+  format,
+  parsed: 0,
+  weight: 0,
+  whole: 0,
+  rank: 1,
+  hasRequests: false,
+  isOneProgram: false,
+  ignored: 0,
+});
+
+const knownFields = new WeakMap<Format, ReadonlySet<string>>();
+
+/** Returns the fields that {@link isLikely} examines. The interpreter prepares a program once per set. */
+function rejectedFields(format: Format): ReadonlySet<string> {
+  const names = knownFields.get(format) ?? new Set(Object.keys(format.rejections ?? {}));
+  knownFields.set(format, names);
+  return names;
 }
 
 /** Counts the lines of stack traces: each indented line, and the line before it, where Go names the function. */
@@ -135,11 +161,11 @@ const traceLines = (lines: readonly Uint8Array[]): number =>
 
 /** Returns the lines that are likely records of a format, each tested on its own. */
 export function recordsAmong(format: Format, lines: readonly Uint8Array[]): readonly Uint8Array[] {
-  const { startShapes, rejections = {} } = format;
-  const starts = startShapes === undefined ? lines : lines.filter((line) => hasShape(line, startShapes));
-  const names = new Set(Object.keys(rejections));
-  return (mayFit([format], starts) ? starts : []).filter((line) => {
-    const row = readLine(format, line, names);
+  const starts = recordStarts(format, lines);
+  if (!mayFit([format], starts)) return [];
+  const names = rejectedFields(format);
+  return starts.filter((line) => {
+    const row = readAsAny([format], line, names);
     return typeof row !== "string" && isLikely(format, row, line);
   });
 }
@@ -153,7 +179,7 @@ const mayFit = (formats: readonly Format[], lines: readonly Uint8Array[]): boole
 function readAsAny(formats: readonly Format[], line: Uint8Array, names: ReadonlySet<string>) {
   let read: ReturnType<typeof readLine> = "unparsed";
   for (const format of formats) {
-    read = readLine(format, line, names);
+    read = mayParse(format, line) ? readLine(format, line, names) : "unparsed";
     if (typeof read !== "string") break;
   }
   return read;
@@ -163,6 +189,6 @@ function readAsAny(formats: readonly Format[], line: Uint8Array, names: Readonly
 function isLikely({ rejections = {} }: Format, { values }: ParsedLine, line: Uint8Array): boolean {
   return Object.entries(rejections).every(([field, pattern]) => {
     const value = field === "_raw" ? line : values.get(field);
-    return !(value instanceof Uint8Array) || !pattern.test(Buffer.from(value).toString("latin1"));
+    return !(value instanceof Uint8Array) || !pattern.test(latin1Of(value));
   });
 }

@@ -15,6 +15,7 @@ import {
   type PatternOperation,
   recordFieldsOf,
 } from "../model/format.js";
+import { latin1Of } from "../model/latin1.js";
 import { RECORD_TEXT } from "../model/pick.js";
 import { inLogZone } from "../time/log-zone.js";
 import { readAccessHead } from "./access-head.js";
@@ -52,7 +53,7 @@ class LineRun {
 
   constructor(line: Uint8Array, needed: ReadonlySet<string>, joined: Uint8Array | undefined) {
     this.#joined = joined;
-    this.#text = Buffer.from(line.buffer, line.byteOffset, line.length).toString("latin1");
+    this.#text = latin1Of(line);
     this.#needed = needed;
   }
 
@@ -79,7 +80,7 @@ class LineRun {
       case "enter": {
         const value = this.values.get(operation.field);
         // A NULL value was a dash in the input.
-        const text = value instanceof Uint8Array ? Buffer.from(value).toString("latin1") : "-";
+        const text = value instanceof Uint8Array ? latin1Of(value) : "-";
         this.#text = text.replace(/\n$/, "").replace(/\r$/, "");
         this.#cursor = 0;
         this.#record = undefined;
@@ -88,7 +89,7 @@ class LineRun {
       }
       case "joined":
         if (this.#joined !== undefined) {
-          this.#text = Buffer.from(this.#joined).toString("latin1");
+          this.#text = latin1Of(this.#joined);
           this.#cursor = 0;
         }
         this.isIgnoredLine = this.#text === "";
@@ -174,8 +175,6 @@ class LineRun {
 
 /** The parts of a format that a set of field names needs. */
 interface Wanted {
-  readonly format: Format;
-  readonly names: ReadonlySet<string>;
   readonly needed: ReadonlySet<string>;
   /** Number of optional operations needed. */
   readonly optional: number;
@@ -189,11 +188,19 @@ function wantedOf(format: Format, names: ReadonlySet<string>): Wanted {
   const isWanted = (derivation: Derivation): boolean =>
     !isRequired(derivation) && outputsOf(derivation).some((name) => needed.has(name));
   const derivations = extended.derivations.filter(isWanted);
-  return { format, names, needed, optional: neededOptional(format, needed), derivations };
+  return { needed, optional: neededOptional(format, needed), derivations };
 }
 
-/** Cache for consecutive lines with the same format and names. */
-let latest: Wanted | undefined;
+/** Callers pass the same set for many lines, often while they alternate between formats. */
+const knownWanted = new WeakMap<ReadonlySet<string>, WeakMap<Format, Wanted>>();
+
+function cachedWanted(format: Format, names: ReadonlySet<string>): Wanted {
+  const known = knownWanted.get(names)?.get(format);
+  if (known !== undefined) return known;
+  const wanted = wantedOf(format, names);
+  knownWanted.set(names, (knownWanted.get(names) ?? new WeakMap()).set(format, wanted));
+  return wanted;
+}
 
 /** Returns the fields of a line for a plan that reads `names`, or undefined if the line does not parse. */
 export function runFieldProgram(
@@ -216,6 +223,7 @@ export function readLine(
   joined?: Uint8Array,
 ): ParsedLine | "ignored" | "unparsed" {
   const clean = cleanText(line, format.cleanup);
+  if (format.others === undefined) return inLogZone(format.zone, () => readCleanLine(format, clean, names, joined));
   return readMixed(format, (one) => inLogZone(format.zone, () => readCleanLine(one, clean, names, joined)));
 }
 
@@ -242,8 +250,7 @@ function readCleanLine(
   joined: Uint8Array | undefined,
 ): ParsedLine | "ignored" | "unparsed" {
   if (line.length === 0 && mayBeEmpty(format)) return "ignored";
-  const wanted = latest?.format === format && latest.names === names ? latest : wantedOf(format, names);
-  latest = wanted;
+  const wanted = cachedWanted(format, names);
   const run = new LineRun(line, wanted.needed, joined);
   for (const operation of format.required) {
     if (!run.run(operation)) return run.isIgnoredLine ? "ignored" : "unparsed";

@@ -2,7 +2,8 @@
 
 import type { LogRecord } from "../lines/lines.js";
 import { startsRecord, WRAPPED_REACH_BYTES } from "../lines/record-shapes.js";
-import { COMMON_FIELDS, type Format, keepEmpty, type RecordJoin } from "../model/format.js";
+import { type Format, fieldNamed, keepEmpty, type RecordJoin } from "../model/format.js";
+import { latin1Of } from "../model/latin1.js";
 import { runFieldProgram } from "./field-program.js";
 
 const MAX_LINES = 1000;
@@ -74,7 +75,8 @@ function recordOf({ lines, texts }: OpenRecord): LogRecord {
   return { first, text, lines: lines.length, inner: { text: concatenated(joined), firstLength } };
 }
 
-const concatenated = (parts: readonly Uint8Array[]): Uint8Array => new Uint8Array(Buffer.concat(parts));
+const concatenated = (parts: readonly Uint8Array[]): Uint8Array =>
+  new Uint8Array(parts.length === 1 ? (parts[0] ?? []) : Buffer.concat(parts));
 
 interface WrappedLine {
   readonly text: Uint8Array;
@@ -96,7 +98,7 @@ export function wrapperReader({
     required: wrapper.map(keepEmpty),
     optional: [{ kind: "rest", field: WITHIN }],
     derivations: [],
-    fields: COMMON_FIELDS,
+    fields: [...names].map((name) => fieldNamed(name)),
     ...(cleanup && { cleanup }),
   };
   return (line) => {
@@ -111,7 +113,7 @@ export function wrapperReader({
       (part?.kind === "tag" ? tag[0] === 0x50 : tag.length >= DOCKER_PART_BYTES && tag.at(-1) !== 0x0a);
     const stream = streams.map((name) => {
       const value = row.values.get(name);
-      return value instanceof Uint8Array ? Buffer.from(value).toString("latin1") : "";
+      return value instanceof Uint8Array ? latin1Of(value) : "";
     });
     return { text, stream: stream.join("\0"), isPart };
   };

@@ -18,7 +18,11 @@ const MALFORMED: Converted = { value: null, isMalformed: true };
 const MIN_I64 = -(2n ** 63n);
 const MAX_I64 = 2n ** 63n - 1n;
 
-export const bytesOfLatin1 = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, "latin1"));
+/** Short values share Node's buffer pool, because an ArrayBuffer for each would dominate the time to parse a line. */
+export function bytesOfLatin1(text: string): Uint8Array {
+  const { buffer, byteOffset, length } = Buffer.from(text, "latin1");
+  return new Uint8Array(buffer, byteOffset, length);
+}
 
 /** Numbers may be quoted. */
 const mayBeNumber = (kind: TokenKind): boolean => kind === "bare" || kind === "text";

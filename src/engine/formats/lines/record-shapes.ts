@@ -133,14 +133,25 @@ export function startsRecord(line: Uint8Array, shapes: readonly string[]): boole
 }
 
 export function hasShape(line: Uint8Array, shapes: readonly string[]): boolean {
-  return shapes.some((shape) => {
-    if (isRule(shape)) return false;
-    const classes = knownClasses.get(shape) ?? classesOf(shape).slice(0, shape.length);
-    knownClasses.set(shape, classes);
-    if (line.length < classes.length) return false;
-    return classes.every(({ lowest, width }, index) => {
-      const byte = line[index] ?? 0;
-      return byte >= lowest && byte <= lowest + width;
-    });
-  });
+  for (const shape of shapes) {
+    if (shape.length <= line.length && matchesClasses(line, shapeClasses(shape)) && !isRule(shape)) return true;
+  }
+  return false;
+}
+
+function shapeClasses(shape: string): readonly ByteClass[] {
+  const known = knownClasses.get(shape);
+  if (known !== undefined) return known;
+  const classes = classesOf(shape).slice(0, shape.length);
+  knownClasses.set(shape, classes);
+  return classes;
+}
+
+function matchesClasses(line: Uint8Array, classes: readonly ByteClass[]): boolean {
+  for (let index = 0; index < classes.length; index += 1) {
+    const { lowest, width } = classes[index] ?? ANY;
+    const byte = line[index] ?? 0;
+    if (byte < lowest || byte > lowest + width) return false;
+  }
+  return true;
 }

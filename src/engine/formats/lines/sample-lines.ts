@@ -38,7 +38,17 @@ export function partsOf({ bytes, isWhole = false, middle, end }: FormatSample): 
   return [head, ...later];
 }
 
+/** By cleanup. Detection, the year and the doubts then share the lines, and what is known about each. */
+const knownLines = new WeakMap<FormatSample, Map<string, SampleLines>>();
+
 export function linesOf(sample: FormatSample, cleanup: readonly Cleanup[] = []): SampleLines {
+  const byCleanup = knownLines.get(sample) ?? new Map<string, SampleLines>();
+  const lines = byCleanup.get(cleanup.join()) ?? chooseLines(sample, cleanup);
+  knownLines.set(sample, byCleanup.set(cleanup.join(), lines));
+  return lines;
+}
+
+function chooseLines(sample: FormatSample, cleanup: readonly Cleanup[]): SampleLines {
   const [head = [], ...later] = partsOf(sample).map((part) => splitLines(cleanText(part, cleanup)));
   const start = withoutComments(head);
   const [middle = [], end = []] = later.map(withoutComments);

@@ -107,7 +107,8 @@ export const ACCESS_LOGS: readonly Format[] = [VCOMBINED, VCOMMON, COMBINED, COM
 
 /** Returns the formats that may have produced these lines, most specific first. */
 export function accessLogsOf(lines: readonly Uint8Array[]): readonly Format[] {
-  const rows = lines.flatMap((line) => runFieldProgram(VCOMBINED, line, SHOWN_BY_LINES) ?? []);
+  const quoted = lines.filter((line) => line.includes(QUOTE));
+  const rows = quoted.flatMap((line) => runFieldProgram(VCOMBINED, line, SHOWN_BY_LINES) ?? []);
   if (rows.length === 0) return [];
   const hosts = rows.filter(({ values }) => values.get("host") instanceof Uint8Array).length;
   if (!rows.some(({ isWhole }) => isWhole)) return [hosts > 0 ? VCOMMON : COMMON];
@@ -167,6 +168,7 @@ export function validLines(text: Uint8Array, limit: number): number | undefined 
 const SHOWN_BY_LINES: ReadonlySet<string> = new Set(["host", "remote_addr"]);
 const HOST_AND_PORT = /^[^ ]*:\d* [^ ]+ [^ ]+ [^ [][^ ]* \[/;
 const COMMA = 0x2c;
+const QUOTE = 0x22;
 
 const isList = (client: FieldValue | undefined): boolean => client instanceof Uint8Array && client.includes(COMMA);
 
