@@ -22,6 +22,8 @@ import {
   mawkContender,
   ripgrepContender,
 } from "./local/contenders.js";
+import { type EverydayOptions, everydayTable, measureEveryday } from "./local/everyday.js";
+import { PHRASE } from "./local/everyday-logs.js";
 import { Inputs } from "./local/inputs.js";
 import { BenchError, median, type Run, runInterleaved, runOnce } from "./local/measure.js";
 import { type Engine, installEngines, installRipgrep } from "./local/peers.js";
@@ -40,21 +42,21 @@ const HELP = `Usage: npm run bench -- [options]
                 that size, each application log half of it, and the gzip log a quarter of it before compression
   --runs N      rounds; the median is shown (default 5)
   --threads N   threads of logmr, DuckDB and ClickHouse (default 2)
-  --table N     1: common queries; 2: functions, many keys and other formats; 3: application logs (default all)
+  --table N     everyday: directories of small logs, compared with rg and lnav if they are installed;
+                1: common queries; 2: functions, many keys and other formats; 3: application logs (default all)
   --only IDS    run these queries, separated by commas: ${ALL_QUERIES.map(({ id }) => id).join(", ")}
   --no-engines  skip DuckDB, ClickHouse and ripgrep, which are otherwise installed into .cache
   --baseline DIR  also run the logmr that is built in DIR
+  --machines DIR  for the everyday table, use these logs: one directory per machine, the second with "${PHRASE}"
   --profile     also show a CPU profile of each query
   --json        print one JSON object instead of tables
 `;
 
-interface Options {
+interface Options extends EverydayOptions {
+  readonly everyday: boolean;
   readonly sizeBytes: number;
-  readonly runs: number;
-  readonly threads: number;
   readonly queries: readonly Query[];
   readonly engines: boolean;
-  readonly baseline: string | undefined;
   readonly profile: boolean;
   readonly json: boolean;
 }
@@ -77,6 +79,7 @@ function parseOptions(): Options {
     only: { type: "string" },
     "no-engines": { type: "boolean", default: false },
     baseline: { type: "string" },
+    machines: { type: "string" },
     profile: { type: "boolean", default: false },
     json: { type: "boolean", default: false },
   });
@@ -86,10 +89,14 @@ function parseOptions(): Options {
     threads: wholeNumber("--threads", values.threads, 1),
     queries:
       values.only === undefined
-        ? choice("--table", values.table, TABLES, (table) => String(TABLES.indexOf(table) + 1)).flat()
+        ? choice("--table", values.table, [[], ...TABLES], (table) =>
+            String(TABLES.indexOf(table) + 1 || "everyday"),
+          ).flat()
         : values.only.split(",").flatMap((only) => choice("--only", only, ALL_QUERIES, ({ id }) => id)),
     engines: !values["no-engines"],
+    everyday: values.only === undefined && (values.table ?? "everyday") === "everyday",
     baseline: values.baseline,
+    machines: values.machines,
     profile: values.profile,
     json: values.json,
   };
@@ -233,10 +240,14 @@ function profileText(query: Query, file: string, { threads, runs }: Options): st
 
 async function main(): Promise<void> {
   const options = parseOptions();
+  const everyday = options.everyday ? measureEveryday(options, logProgress) : [];
+  if (everyday.length > 0 && !options.json) process.stdout.write(`${everydayTable(everyday)}\n\n`);
+  if (options.queries.length === 0 && !options.json) return;
   const inputs = new Inputs(join(packageRoot(), ".cache/bench"), options.sizeBytes);
-  const peers: Peers = options.engines
-    ? { engines: installEngines(logProgress), ripgrep: installRipgrep(logProgress) }
-    : { engines: new Map(), ripgrep: undefined };
+  const peers: Peers =
+    options.engines && options.queries.length > 0
+      ? { engines: installEngines(logProgress), ripgrep: installRipgrep(logProgress) }
+      : { engines: new Map(), ripgrep: undefined };
   const measurements: Measurement[] = [];
   const scalings: Scaling[] = [];
   for (const query of options.queries) {
@@ -257,7 +268,7 @@ async function main(): Promise<void> {
   if (options.json) {
     const machine = { cpu: cpus()[0]?.model ?? "unknown", cores: availableParallelism(), node: process.version };
     process.stdout.write(
-      `${JSON.stringify({ machine, bytes, runs: options.runs, threads: options.threads, measurements, scalings }, null, 2)}\n`,
+      `${JSON.stringify({ machine, bytes, runs: options.runs, threads: options.threads, everyday, measurements, scalings }, null, 2)}\n`,
     );
     return;
   }
