@@ -56,6 +56,13 @@ export interface FollowEvents {
 }
 
 /** Settings that apply to all queries of a client. */
+/** What a file must have to be needed. */
+export type InputScreen =
+  /** A line that satisfies this SQL condition on `_raw`. */
+  | { readonly lineCondition: string }
+  /** Records at or after this time, assuming that the logs are in time order. */
+  | { readonly sinceMs: number };
+
 export interface ClientOptions {
   /** Files, directories, globs, `-`, or sources such as `web:access.log`. Empty if the query's FROM names the inputs. */
   readonly inputs: readonly string[];
@@ -73,6 +80,10 @@ export interface ClientOptions {
   readonly extent?: Extent | undefined;
 
   // Local queries only.
+  /** Set to false if no query of a snapshot shows notes on guesses about its canonical columns. */
+  readonly findsDoubts?: boolean | undefined;
+  /** Lets a snapshot omit files, and their columns. */
+  readonly screen?: InputScreen | undefined;
   readonly threads?: number | undefined;
   readonly memoryBytes?: number | undefined;
 
@@ -123,6 +134,8 @@ export interface QueryRequest extends AnalysisRequest, TimeRange {
    * from `onProgress`, or run it in a child process as the library does.
    */
   readonly signal?: AbortSignal;
+  /** The only values of `_file` that `sql` can match. A local snapshot then plans the query over these files alone. */
+  readonly onlyFiles?: ReadonlySet<string>;
   /** User code, whose `map` receives the rows of `sql`. See `run/run-job.ts`. */
   readonly code?: JobCode;
   /** Allows a local scan to write rows directly to a file descriptor. `isWritten` in the result says whether it did. */
@@ -203,6 +216,10 @@ export interface Snapshot {
   readonly fields: ReadonlySet<string>;
   readonly traits: SnapshotTraits;
   readonly bytes: number;
+  /** What was read to find the files that satisfy `InputScreen.lineCondition`, if the others are omitted. */
+  readonly screened?: { readonly lines: number; readonly bytes: number } | undefined;
+  /** The stored size of the files that were omitted because of `InputScreen.sinceMs`. */
+  readonly skippedBytes?: number | undefined;
   readonly query: BufferedQuery;
   /** Like `query`, but streams the rows as {@link QueryClient.query} does. */
   readonly stream: QueryClient["query"];

@@ -64,7 +64,7 @@ function oldArchives(files: readonly SeekableFile[], sinceMs: number): readonly 
 }
 
 /** `log` is the name before rotation. `age` is lowest for the current file. */
-function rotationOf(path: string): { readonly log: string; readonly age: number } {
+export function rotationOf(path: string): { readonly log: string; readonly age: number } {
   const [, log, number, date = ""] = ROTATED_NAME.exec(path) ?? [];
   if (log === undefined) return { log: path, age: Number.NEGATIVE_INFINITY };
   return { log, age: number === undefined ? -Number(date.replaceAll("-", "")) : Number(number) };

@@ -17,6 +17,7 @@ import type { BufferedQuery, ClientOptions, Snapshot } from "../query-client.js"
 import type { GroupCache } from "./group-cache.js";
 import { runLocalQuery, streamLocalQuery } from "./local-query.js";
 import { MissingInputs } from "./missing-inputs.js";
+import { type ScreenedInputs, screenInputs } from "./screen-inputs.js";
 import { withSpooledInput } from "./spooled-input.js";
 
 /** `kept` is given when the files are followed as they grow. Standard input is copied to a temporary file. */
@@ -31,7 +32,7 @@ export async function withLocalSnapshot<Output>(
 }
 
 async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined, spooled: string): Promise<Snapshot> {
-  const { format, memoryBytes, observer, extent, threads = availableCpus() } = options;
+  const { format, memoryBytes, observer, extent, findsDoubts = true, screen, threads = availableCpus() } = options;
   const files = options.inputs.map((name) => (name === STDIN ? spooled : name));
   const nameOfFile = (path: string): string => (path === spooled ? STDIN : displayName(path));
   const missing = new MissingInputs(options.allowIncomplete ?? false);
@@ -40,20 +41,27 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
     if (files.some((name) => displayName(name) === path) && !existsSync(path)) throw asInputError(error, path);
     missing.add(error, path);
   };
-  const found = await inspectInputs(files, { format, threads, extent, onUnreadable });
-  missing.check(found);
+  const defersDetection = screen !== undefined;
+  const all = await inspectInputs(files, { format, threads, extent, findsDoubts, defersDetection, onUnreadable });
+  missing.check(all);
+  const common = { files, ...definedOnly({ format, memoryBytes, usesIndexes: options.usesIndexes }) };
+  const overAll: BufferedQuery = (request) => runLocalQuery({ ...request, ...common, inputs: all, threads });
+  const {
+    inputs: found,
+    screened,
+    skippedBytes,
+  }: ScreenedInputs = defersDetection ? await screenInputs(all, screen, overAll) : { inputs: all };
   const inputs = kept === undefined ? found : withWholeLines(found, Date.now());
   const { logs, skipped } = options.accessLogsOnly ? selectAccessLogs(inputs) : { logs: inputs, skipped: [] };
   const notes = noteOnSkipped(skipped.map((file) => ({ ...file, path: nameOfFile(file.path) })));
   const skippedPaths = new Set(skipped.map(({ path }) => path));
   const names = files.filter((path) => !skippedPaths.has(path)).map(nameOfFile);
-  const common = { files, ...definedOnly({ format, memoryBytes, usesIndexes: options.usesIndexes }) };
   const overPart = (part: readonly InputFile[]): BufferedQuery => {
     return (request) => runLocalQuery({ ...request, ...common, inputs: part, threads: 1 });
   };
   const stream: Snapshot["stream"] = (request, consume) => {
-    const all = { ...request, ...common, inputs: logs, threads, kept, missing };
-    const running = streamLocalQuery({ ...all, ...definedOnly({ onProgress: observer?.onProgress }) }, (result) => {
+    const query = { ...request, ...common, inputs: selectFiles(logs, request.onlyFiles), threads, kept, missing };
+    const running = streamLocalQuery({ ...query, ...definedOnly({ onProgress: observer?.onProgress }) }, (result) => {
       observer?.onIdle?.();
       const { leftOut } = result;
       const first = leftOut?.first && { ...leftOut.first, path: nameOfFile(leftOut.first.path) };
@@ -71,7 +79,7 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
   const firstLog = logs.find(({ isEmpty }) => !isEmpty);
   return {
     names,
-    paths: inputs.map(({ path }) => path),
+    paths: all.map(({ path }) => path),
     equivalent: {
       // A directory or glob would include the skipped files.
       inputs: skipped.every(({ path }) => files.includes(path)) ? names : logs.map(({ path }) => nameOfFile(path)),
@@ -80,6 +88,8 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
     fields,
     traits: { ...traits, hasNodes: false, decodesEscapes: true },
     bytes: logs.reduce((sum, { size = 0 }) => sum + size, 0),
+    screened,
+    skippedBytes,
     nameOfFile,
     peek: overPart(firstLog === undefined ? logs : [firstLog]),
     query: (request) => stream(request, async (result) => ({ ...result, table: inMemory(result.table) })),
@@ -90,4 +100,10 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
       return sampled && { query: overPart(sampled.inputs), share: sampled.share };
     },
   };
+}
+
+function selectFiles(logs: readonly InputFile[], paths: ReadonlySet<string> | undefined): readonly InputFile[] {
+  const selected = paths === undefined ? logs : logs.filter(({ path }) => paths.has(path));
+  // The value of `_file` is not always the path, for example for an object.
+  return selected.length === paths?.size ? selected : logs;
 }

@@ -39,7 +39,7 @@ export async function streamRanges(
 ): Promise<void> {
   for (const batch of batchesOf(coalesce(ranges))) {
     const sql = `SELECT ${columns} FROM records() WHERE ${allOf(rangesCondition(batch), condition)}`;
-    await snapshot.stream({ sql }, async ({ table }) => {
+    await snapshot.stream({ sql, onlyFiles: filesOf(batch) }, async ({ table }) => {
       for (const row of table.rows) onRow(row);
     });
   }
@@ -55,13 +55,15 @@ export async function readLastOffsets(
   for (const batch of batchesOf(rests)) {
     const condition = rangesCondition(batch.map((range) => ({ ...range, end: Number.MAX_SAFE_INTEGER })));
     const sql = `SELECT NULL, _node, _file, max(_offset) FROM records() WHERE ${condition} GROUP BY _node, _file`;
-    for (const row of (await snapshot.query({ sql })).table.rows) {
+    for (const row of (await snapshot.query({ sql, onlyFiles: filesOf(batch) })).table.rows) {
       const last = recordOf(row);
       offsets.set(fileKeyOf(last), last.offset);
     }
   }
   return offsets;
 }
+
+const filesOf = (ranges: readonly FileRange[]): ReadonlySet<string> => new Set(ranges.map(({ file }) => file));
 
 function append<Item extends Pick<RecordPosition, "node" | "file">>(byFile: Map<string, Item[]>, item: Item): void {
   const key = fileKeyOf(item);

@@ -1,13 +1,13 @@
 /** Runs a search as a series of SQL queries, over local files or a cluster's sources. */
 
-import { checkSearch, type LogRecord } from "../../engine/front/search.js";
+import { checkSearch, fieldTestsOf, type LogRecord, lineCondition } from "../../engine/front/search.js";
 import { type Extent, extentOf } from "../../job/extent.js";
 import type { Note } from "../../job/note.js";
 import { halfOfMemory } from "../../runtime/memory-size.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
 import { CommandError, EXIT, exitCodeOf } from "../exit-codes.js";
 import { openClient } from "../open-client.js";
-import type { ClientOptions, Snapshot, TimeRange } from "../query-client.js";
+import type { ClientOptions, InputScreen, Snapshot, TimeRange } from "../query-client.js";
 import { allSelection, streamAllMatches } from "./all-matches.js";
 import { withContext } from "./context.js";
 import { cursorOf } from "./cursor.js";
@@ -70,7 +70,17 @@ async function runSearch(options: ClientOptions, request: SearchRequest, events:
   const search = (snapshot: Snapshot): Promise<SearchSummary> => searchSnapshot(snapshot, request, events);
   // Records without a timestamp are placed by further queries while the result of the first one is still open.
   const memoryBytes = options.memoryBytes && halfOfMemory(options.memoryBytes);
-  return await withReachableLogs({ ...options, memoryBytes, extent: searchExtent(request) }, "search", search);
+  const needs = { memoryBytes, findsDoubts: false, screen: screenFor(request) };
+  return await withReachableLogs({ ...options, ...needs, extent: searchExtent(request) }, "search", search);
+}
+
+function screenFor(request: SearchRequest): InputScreen | undefined {
+  const { search, sinceMs, seeks = true } = request;
+  // Whether another name is a field depends on the formats of all files.
+  if (sinceMs !== undefined && seeks && fieldTestsOf(search.root).every(({ name }) => name === "level"))
+    return { sinceMs };
+  const condition = hasRange(request) ? undefined : lineCondition(search);
+  return condition === undefined ? undefined : { lineCondition: condition };
 }
 
 /** Context may be outside the time range. */
@@ -171,5 +181,13 @@ async function searchSnapshot(snapshot: Snapshot, given: SearchRequest, events: 
     return [];
   });
   const notes = [...query.coverage.notes, ...advice];
-  return { ...query.coverage, notes, matches: count, cursor: oldest === undefined ? null : cursorOf(named(oldest)) };
+  const skippedBytes = query.coverage.skippedBytes + (snapshot.skippedBytes ?? 0);
+  const read = { skippedBytes, ...(skippedBytes === 0 && snapshot.screened) };
+  return {
+    ...query.coverage,
+    ...read,
+    notes,
+    matches: count,
+    cursor: oldest === undefined ? null : cursorOf(named(oldest)),
+  };
 }

@@ -26,6 +26,7 @@ export { suggestedOffset } from "../formats/inference/file-times.js";
 export { MAX_COLUMNS } from "../formats/inference/infer-records.js";
 export { columnsInLines, hasUnlistedKeys, keyedSpecOf, withColumns } from "../formats/inference/record-keys.js";
 export { isInferred, mayWiden, unifyTypes, widenTypes } from "../formats/inference/unify-types.js";
+export { hasVerbatimLines } from "../formats/inference/verbatim-lines.js";
 export { type FieldExample, fieldExamples } from "../formats/interpreter/field-examples.js";
 export { runFieldProgram } from "../formats/interpreter/field-program.js";
 export { recordsOf } from "../formats/interpreter/join-records.js";

@@ -11,6 +11,7 @@ export {
   withTerm,
   withValue,
 } from "../search/edit-search.js";
+export { lineCondition } from "../search/line-condition.js";
 export {
   compareRecords,
   fileKeyOf,

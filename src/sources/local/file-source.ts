@@ -20,6 +20,8 @@ import { formatOf } from "../sampling/sample.js";
 
 /** With more files than this, the small ones are described in a batch. */
 const MANY_FILES = 100;
+/** Limits the memory of the samples that deferred detection keeps, to about 64 MiB. */
+const MAX_DEFERRED_FILES = 256;
 
 let hasTemporaryFiles = false;
 
@@ -37,6 +39,7 @@ export interface SamplingOptions {
   readonly threads?: number | undefined;
   /** See `DescribeOptions`. */
   readonly findsDoubts?: boolean;
+  readonly defersDetection?: boolean;
 }
 
 export class FileSource implements Source<InputFile> {
@@ -71,7 +74,14 @@ export class FileSource implements Source<InputFile> {
         holdTemporaryFiles();
         return openArchive(localArchive(path, descriptor, path), tmpdir());
       };
-      return await describeFile(path, descriptor, { format, findsDoubts, realPath: path, openArchive: open });
+      const defersDetection = this.#options.defersDetection === true && snapshot.size <= MAX_DEFERRED_FILES;
+      return await describeFile(path, descriptor, {
+        format,
+        findsDoubts,
+        defersDetection,
+        realPath: path,
+        openArchive: open,
+      });
     } finally {
       closeSync(descriptor);
     }

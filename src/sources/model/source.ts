@@ -73,7 +73,19 @@ export interface InputFile extends DescribedFile, SampledFormat {
   readonly startMs?: number;
   /** The start of the text, if the input can be read only once. */
   readonly head?: Uint8Array;
+  /** Set if the format is `plain` only because detection was deferred. See `DescribeOptions.defersDetection`. */
+  readonly deferred?: DeferredDetection | undefined;
 }
+
+export interface DeferredDetection {
+  /** The start of the text. */
+  readonly head: Uint8Array;
+  detect(): SampledFormat & Pick<InputFile, "startMs">;
+}
+
+/** Completes a file whose detection was deferred. */
+export const withFormat = (input: InputFile): InputFile =>
+  input.deferred === undefined ? input : { ...input, ...input.deferred.detect(), deferred: undefined };
 
 export function copyOf(input: InputFile): InputFile {
   const { locator, size, mtimeMs, version } = input;

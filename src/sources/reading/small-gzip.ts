@@ -5,8 +5,8 @@ import type { ByteReader } from "../../engine/front/bytes.js";
 import { readRange } from "../files/read-at.js";
 import { PADDED_MEMBER } from "./encodings.js";
 
-const MAX_STORED_BYTES = 32 * 1024;
-const MAX_TEXT_BYTES = 1024 * 1024;
+const MAX_STORED_BYTES = 1024 * 1024;
+const MAX_TEXT_BYTES = 12 * 1024 * 1024;
 const TRAILER_SIZE_BYTES = 4;
 
 /**

@@ -2,13 +2,14 @@
 
 import { fstatSync } from "node:fs";
 import { nameList } from "../../base/name-list.js";
+import { type FormatSample, hasVerbatimLines } from "../../engine/front/formats.js";
 import type { Locator } from "../../ports/executor.js";
 import { memberLocator, type OpenArchive } from "../archives/open-archive.js";
 import { versionOf } from "../files/file-version.js";
 import { diskBytesOf, endOfHole } from "../files/leading-hole.js";
 import { endOfLastLine, type ReadAt, readerAt } from "../files/read-at.js";
 import { InputError } from "../model/input-error.js";
-import type { InputFile } from "../model/source.js";
+import type { DeferredDetection, InputFile } from "../model/source.js";
 import { headOf, type OpenFile, sampleText } from "../reading/encodings.js";
 import { isBinary } from "../reading/known-bytes.js";
 import { fileLocator } from "../reading/open-reader.js";
@@ -20,6 +21,8 @@ export interface DescribeOptions {
   readonly format: string | undefined;
   /** Whether to check the canonical columns on the sample. The default is true. See `ManifestFile.doubts`. */
   readonly findsDoubts?: boolean;
+  /** Leaves detection to `InputFile.deferred`, unless the format may change the text of the lines. The file then keeps its sample in memory. */
+  readonly defersDetection?: boolean;
   /** Whether to exclude an unterminated last line of plain text, because it is still being written. */
   readonly excludesPartialLine?: boolean;
   /** Called if the file is an archive. The archive must stay open while its members are read. */
@@ -73,8 +76,12 @@ async function describeLog(file: LogFile, head: Uint8Array, options: DescribeOpt
   const { encoding, bytes, isWhole, isArchive } = await sampleText(file, head, format);
   if (isArchive) return "archive";
   if (encoding !== undefined) {
-    const sampled = formatOf({ bytes, isWhole, referenceMs: file.mtimeMs }, format, findsDoubts);
-    return { ...origin, size, encoding, ...sampled, ...startOf(sampled.format, bytes) };
+    const sample = { bytes, isWhole, referenceMs: file.mtimeMs };
+    const detect: Detect = () => {
+      const sampled = formatOf(sample, format, findsDoubts);
+      return { ...sampled, ...startOf(sampled.format, bytes) };
+    };
+    return { ...origin, size, encoding, ...detectOrDefer(sample, options, detect) };
   }
   const holeSize = head[0] === 0 && file.versionPath === undefined ? endOfHole(readStored, size, diskBytes) : 0;
   const start = file.locator.within?.start ?? 0;
@@ -82,7 +89,26 @@ async function describeLog(file: LogFile, head: Uint8Array, options: DescribeOpt
   const read: ReadAt = (target, position) => readStored(target, holeSize + position);
   const textSize = excludesPartialLine ? endOfLastLine(read, size - holeSize) : size - holeSize;
   const sample = sampleOf(read, textSize, file.mtimeMs, holeSize === 0 ? head : undefined);
-  return { ...origin, ...hole, size: textSize, ...formatOf({ ...sample, createdMs }, format, findsDoubts) };
+  const detect: Detect = () => formatOf({ ...sample, createdMs }, format, findsDoubts);
+  return { ...origin, ...hole, size: textSize, ...detectOrDefer(sample, options, detect) };
+}
+
+type Detect = DeferredDetection["detect"];
+
+function detectOrDefer(
+  sample: FormatSample,
+  { defersDetection = false, format }: DescribeOptions,
+  detect: Detect,
+): ReturnType<Detect> & Pick<InputFile, "deferred"> {
+  if (!defersDetection || format !== undefined || sample.bytes.length === 0 || !hasVerbatimLines(sample))
+    return detect();
+  return {
+    format: "plain",
+    isEmpty: false,
+    isFullySampled: sample.isWhole === true,
+    hasInvalidUtf8: false,
+    deferred: { head: sample.bytes, detect },
+  };
 }
 
 async function describeMembers(
@@ -102,7 +128,11 @@ async function describeMembers(
       binaries.push(name);
       continue;
     }
-    const log = await describeLog(member, head, { ...options, excludesPartialLine: false }).catch(keepInputError);
+    const log = await describeLog(member, head, {
+      ...options,
+      excludesPartialLine: false,
+      defersDetection: false,
+    }).catch(keepInputError);
     const nested = `"${path}" is an archive in an archive. Extract "${archive.path}" first.`;
     found.push(log === "archive" ? new InputError("unsupported", path, nested) : log);
   }

@@ -12,6 +12,8 @@ export interface Wrapper {
   /** Fields that identify a line's stream. See `RecordJoin`. */
   readonly streams: readonly string[];
   readonly part?: RecordJoin["part"];
+  /** Set with `part`. Every line contains one of these strings. */
+  readonly markers?: readonly string[];
   /** The wrapper's own fields. An inner field with the same name or a synonym shadows one. */
   readonly fields: readonly FieldSpec[];
   readonly rejections?: Readonly<Record<string, RegExp>>;
