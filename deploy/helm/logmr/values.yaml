@@ -36,6 +36,9 @@ nodes:
   # Maps each source name to a directory on the host.
   logs:
     pods: /var/log/pods
+  # Reads the labels and owners of pods, and retires the members of deleted Kubernetes nodes. This creates a ClusterRole
+  # that may list and watch pods, and get nodes.
+  kubernetesApi: true
   # Host directories that symbolic links in the sources may point into, such as /var/lib/docker/containers.
   followLinks: []
   # The groups that can read the logs. The kubelet gives them to group 0.
@@ -121,10 +124,14 @@ console:
   nodeSelector:
     kubernetes.io/os: linux
 
-# A priority below the default of 0 makes the kubelet evict logmr first. To use an existing class, set `name`.
+# To use an existing class for all pods, set `name`.
 priorityClass:
   create: true
   name: ""
+  # The DaemonSet's priority is above the default of 0, because queries are refused while one of its pods is missing. On a
+  # full Kubernetes node, it preempts another pod.
+  nodeValue: 1000000
+  # The workers and the console yield to other pods.
   value: -1
 
 # The address for clients.

@@ -21,6 +21,24 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end -}}
 {{- end -}}
 
+{{/* The value of a PriorityClass cannot change, so it is part of the name. */}}
+{{- define "logmr.nodePriority" -}}
+{{- dig "nodeValue" 1000000 .Values.priorityClass | int -}}
+{{- end -}}
+
+{{- define "logmr.nodePriorityClass" -}}
+{{- if and .Values.priorityClass.create (not .Values.priorityClass.name) -}}
+{{- printf "%s-node-%s" (include "logmr.priorityClass" .) (include "logmr.nodePriority" . | replace "-" "minus-") -}}
+{{- else -}}
+{{- .Values.priorityClass.name -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Not empty if the DaemonSet reads the Kubernetes API. An upgrade with --reuse-values lacks the value. */}}
+{{- define "logmr.readsApi" -}}
+{{- if dig "kubernetesApi" true .Values.nodes }}true{{ end -}}
+{{- end -}}
+
 {{/* Takes the same argument as logmr.pod. */}}
 {{- define "logmr.image" -}}
 {{- $image := .root.Values.image -}}
@@ -37,6 +55,7 @@ The pod template of both workloads. The argument is a dictionary:
   mounts     maps each path in the container to a volume source, which is mounted read-only
   dataPath   the data directory on the host, or "" for an emptyDir
   account    the name of the service account; optional
+  readsApi   not empty if the pod reads the Kubernetes API; optional
 */}}
 {{- define "logmr.pod" -}}
 {{- $root := .root -}}
@@ -50,10 +69,10 @@ spec:
   {{- with .account }}
   serviceAccountName: {{ quote . }}
   {{- end }}
-  automountServiceAccountToken: false
+  automountServiceAccountToken: {{ not (empty .readsApi) }}
   enableServiceLinks: false
   terminationGracePeriodSeconds: 20
-  {{- with include "logmr.priorityClass" $root }}
+  {{- with include (eq .component "node" | ternary "logmr.nodePriorityClass" "logmr.priorityClass") $root }}
   priorityClassName: {{ . }}
   {{- end }}
   imagePullSecrets: {{ toJson $root.Values.image.pullSecrets }}
@@ -114,6 +133,9 @@ spec:
         {{- if and $root.Values.encryption.secret $key }}
         - {{ printf "--%s=/etc/logmr-encryption/%s" $setting $key | quote }}
         {{- end }}
+        {{- end }}
+        {{- if .readsApi }}
+        - --kubernetes-node=$(NODE_NAME)
         {{- end }}
         {{- range .args }}
         - {{ quote . }}

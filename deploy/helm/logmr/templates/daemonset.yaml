@@ -14,6 +14,8 @@
 {{- with .Values.nodes.dataHostPath }}
 {{- $dataPath = printf "%s/%s/%s" . $.Release.Namespace $.Release.Name }}
 {{- end }}
+{{- $readsApi := include "logmr.readsApi" . }}
+{{- $account := empty $readsApi | ternary "" (printf "%s-node" (include "logmr.name" .)) }}
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -31,4 +33,4 @@ spec:
   updateStrategy:
     type: {{ .Values.nodes.updateStrategy }}
   template:
-    {{- include "logmr.pod" (dict "root" . "component" "node" "values" .Values.nodes "args" $args "mounts" $mounts "dataPath" $dataPath) | nindent 4 }}
+    {{- include "logmr.pod" (dict "root" . "component" "node" "values" .Values.nodes "args" $args "mounts" $mounts "dataPath" $dataPath "readsApi" $readsApi "account" $account) | nindent 4 }}

@@ -7,5 +7,16 @@ metadata:
     {{- include "logmr.labels" . | nindent 4 }}
 value: {{ .Values.priorityClass.value | int }}
 preemptionPolicy: Never
-description: logmr yields to the workloads whose logs it serves.
+description: The workers and the console of logmr yield to other workloads.
+---
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata:
+  name: {{ include "logmr.nodePriorityClass" . }}
+  labels:
+    {{- include "logmr.labels" . | nindent 4 }}
+value: {{ include "logmr.nodePriority" . }}
+# Otherwise a pending pod could take the place of a logmr pod that is being replaced, and keep it.
+preemptionPolicy: PreemptLowerPriority
+description: Queries need the logmr pod of every Kubernetes node.
 {{- end }}
