@@ -4,6 +4,8 @@ import type { ByteRange } from "../job/tree.js";
 import { RECORD_OFFSET } from "./formats/canonical/canonical-fields.js";
 import type { CallExpression, Expression } from "./plan.js";
 
+export { filtersByPath, mayHaveRows } from "./file-filter.js";
+
 /** The values of `_file` and `_node`. */
 export interface FileOrigin {
   readonly fileName: string;

@@ -9,6 +9,7 @@ import { digestOf } from "../base/digest.js";
 import type { Digest, JobId, NodeId } from "../base/ids.js";
 import type { Extent } from "./extent.js";
 import type { Note } from "./note.js";
+import type { FilePod } from "./pods.js";
 import type { JobRequest, Seek } from "./request.js";
 import { addCounters, maxCounters, type ScanCounters } from "./result.js";
 import type { Revisions } from "./revisions.js";
@@ -97,6 +98,8 @@ export interface ManifestFile {
   readonly offsetMinutes?: number;
   /** What is missing or guessed in the canonical columns of the sample, such as `no-level`. It only causes notes. */
   readonly doubts?: readonly string[];
+  /** Set for the log of a pod whose node reads the Kubernetes API. */
+  readonly pod?: FilePod;
   /** Set for an encoded file whose text is empty, so that it has no format. It is still scanned, which verifies it. */
   readonly hasEmptyText?: boolean;
   /** A job that seeks skips the records that start before this offset. See {@link seekOffsetOf}. */
@@ -190,6 +193,8 @@ export interface Manifest {
   readonly hasInferredTypes?: boolean;
   /** Requested input that was unavailable. Absent if nothing is missing. */
   readonly lacking?: MissingInput;
+  /** Set if the files of missing nodes were left out because the filter excludes them. No job may continue this one. */
+  readonly omitsHolders?: boolean;
   /** Results of the finished subqueries, if any. */
   readonly parts?: readonly ManifestSubquery[];
   /** Number of restarts, either to widen types or to add a subquery result. Absent if zero. */

@@ -59,6 +59,11 @@ export class KeptCatalog implements SourceCatalog {
     return this.#statuses;
   }
 
+  /** The longest time for which any source is kept. 0 if none is. */
+  get maxAgeMs(): number {
+    return Math.max(0, ...(this.#start?.sources ?? []).map(({ ageMs }) => ageMs));
+  }
+
   /** Starts, restarts or stops the keepers. The inner catalog must already have the sources. */
   configure({ rules, ...settings }: KeepSettings): void {
     const { node, zone, dataDir } = this.#options;

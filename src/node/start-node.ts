@@ -52,10 +52,11 @@ import { ClockSkew } from "./clock-skew.js";
 import { AuditLog } from "./data-dir/audit-log.js";
 import { lockDataDir } from "./data-dir/data-dir-lock.js";
 import { deleteDefaultName, resolveName } from "./data-dir/node-name.js";
-import { deleteIdentity, refuseRetired, saveRetirement } from "./data-dir/retired-node.js";
+import { deleteIdentity, refuseRetired, saveRetirement, wasRetired } from "./data-dir/retired-node.js";
 import { NodeDriver } from "./driver/node-driver.js";
 import { FirstCall } from "./first-call.js";
 import { Journal, startJournal } from "./journal.js";
+import { startKubernetes } from "./kubernetes/start-kubernetes.js";
 import { loadKeys } from "./load-keys.js";
 import { openListeners } from "./open-listeners.js";
 import { OutOfMemoryGuard } from "./out-of-memory-guard.js";
@@ -152,8 +153,8 @@ async function assemble(
 
   const executor = openThreadPool(config, log);
   closers.push(() => executor.close());
-  const self = await describeSelf(config, opened, bound, executor.threads);
-  const { files, catalog } = openCatalogs(config, name, log, closers);
+  const { files, kept, catalog, kubernetes } = await openCatalogs(config, opened, closers);
+  const self = { ...(await describeSelf(config, opened, bound, executor.threads)), ...kubernetes?.description };
   await warmThreads(executor, config.dataDir);
   const metrics = new NodeMetrics(packageVersion(), () => store.diskUse());
   const discovery = new Seeds(config, log);
@@ -203,10 +204,12 @@ async function assemble(
   });
   alerts.start();
   closers.push(() => alerts.stop(), watchSharedSources(driver, files, watched, processClock));
+  kubernetes?.retireDeletedNodes(driver);
   const diskUse = (): ReturnType<typeof store.diskUse> => store.diskUse();
   closers.push(startJournal(journal, driver, diskUse));
   const stopping = new AbortController();
-  const tails = { feeds: new NodeFeeds(files, config.dataDir, config.zone), trust, stopping: stopping.signal };
+  const feeds = new NodeFeeds(files, config.dataDir, config.zone, kubernetes?.pods);
+  const tails = { feeds, trust, stopping: stopping.signal };
   const clearCache = clearCacheHandler(driver, store, trust, log);
   const served = { node: driver, finder, revocations, clocks, diskUse, tails, alerts, clearCache };
   grpc.serve(served);
@@ -215,19 +218,22 @@ async function assemble(
   metrics.serve(driver, clocks, alerts);
   http.serve(metrics, driver);
   if (config.queue !== undefined) closers.push(startQueue(config.queue, driver, opened, log));
-  return { self, founded: isFounder ? trust : undefined, reload: reloader(config, files, catalog, driver) };
+  return { self, founded: isFounder ? trust : undefined, reload: reloader(config, files, kept, driver) };
 }
 
-/** `files` has the declared sources, and `catalog` adds their kept logs. */
-function openCatalogs(config: NodeConfig, node: string, log: Log, closers: (() => unknown)[]) {
+/** `files` has the declared sources, `kept` adds their kept logs, and `catalog` the pods that wrote them. */
+async function openCatalogs(config: NodeConfig, { name, store, log }: DataDir, closers: (() => unknown)[]) {
   const { sources, followLinks, dataDir, zone } = config;
-  const problem = adoptSegments(config.keep, dataDir, node);
+  const problem = adoptSegments(config.keep, dataDir, name);
   if (problem !== undefined) throw new ConfigError("bad-value", problem);
   const files = new NodeCatalog(sources, followLinks, { clock: processClock, dataDir });
-  const catalog = new KeptCatalog(files, { node, zone, dataDir, log });
-  catalog.configure(config.keep);
-  closers.push(() => Promise.all([files.close(), catalog.close()]), startIndexing(files, config, log));
-  return { files, catalog };
+  const kept = new KeptCatalog(files, { node: name, zone, dataDir, log });
+  kept.configure(config.keep);
+  closers.push(() => Promise.all([files.close(), kept.close()]), startIndexing(files, config, log));
+  const kubernetes =
+    config.kubernetes && (await startKubernetes(config.kubernetes, { store, log, keptMs: () => kept.maxAgeMs }));
+  closers.push(() => kubernetes?.stop());
+  return { files, kept, catalog: kubernetes?.withPods(kept) ?? kept, kubernetes };
 }
 
 /** Returns a function that stops it. An ephemeral node would not live to use its indexes. */
@@ -327,7 +333,8 @@ async function openDataDir(config: NodeConfig, log: Log, closers: (() => unknown
   const { oldKey } = await loadKeys(config, log);
   const lock = await lockDataDir(dataDir);
   closers.push(() => lock.release());
-  if (newIdentity) {
+  // Nobody can pass --new-identity to one pod of a DaemonSet.
+  if (newIdentity || (config.kubernetes !== undefined && wasRetired(dataDir))) {
     deleteIdentity(dataDir);
     deleteDefaultName(dataDir);
   }

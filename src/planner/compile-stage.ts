@@ -16,6 +16,7 @@ import { exactRangeOf } from "../job/time-bounds.js";
 import { fieldsOfFiles } from "../sources/model/format-fields.js";
 import { formatsWithKey, planKeySearch } from "./key-search.js";
 import { withRecordKeys } from "./named-keys.js";
+import { podsOfQuery } from "./query-pods.js";
 import { filesOf, type QueryState } from "./query-state.js";
 import { compileUnlessShadowed } from "./shadowed-aliases.js";
 
@@ -119,7 +120,8 @@ function copyValues(all: RowSequence, maxBytes: number): RowSequence | undefined
 }
 
 /** Returns the columns that a query can name in the files of one FROM clause. */
-const fieldsOf = (state: QueryState, from: string | null): FieldsOfFiles => fieldsOfFiles(distinctFormats(state, from));
+const fieldsOf = (state: QueryState, from: string | null): FieldsOfFiles =>
+  fieldsOfFiles(distinctFormats(state, from), podsOfQuery(state));
 
 /** An empty file has no lines to detect a format from, so it contributes none. */
 function distinctFormats(state: QueryState, from: string | null): readonly string[] {

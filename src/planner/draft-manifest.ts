@@ -162,6 +162,7 @@ function manifestFile(
     ...(description.hasEmptyText && { hasEmptyText: true }),
     ...(description.offsetMinutes !== undefined && { offsetMinutes: description.offsetMinutes }),
     ...(description.doubts !== undefined && { doubts: description.doubts }),
+    ...(description.pod !== undefined && { pod: description.pod }),
     ...(generation !== undefined && { generation }),
     ...(linkedSource !== undefined && { linkedSource }),
     ...(hasUnlistedKeys(format, description.isFullySampled === true) && { hasUnlistedKeys: true }),

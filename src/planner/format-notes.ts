@@ -7,6 +7,7 @@ import { limitSimilarNotes, type Note, type NoteCode, noteOf } from "../job/note
 import { hasTime } from "../sources/model/format-fields.js";
 import { canonicalNotes, isCanonicalEnough, type NotedState, wordedNote } from "./canonical-notes.js";
 import { joinedTables } from "./joined-tables.js";
+import { podNotes } from "./query-pods.js";
 import { hasDeclaredColumns } from "./query-state.js";
 
 export interface NotedFiles {
@@ -56,6 +57,7 @@ export function queryNotes(state: NotedState, nameOf: NotedFiles["nameOf"]): rea
     ...canonicalNotes(state, facts, (applies) =>
       namesWhere(state, nameOf, (format, file) => !tables.has(file) && applies(format, file)),
     ),
+    ...podNotes(state),
     ...listed(
       "range-skips-table",
       namesWhere(state, nameOf, (format, file) => hasTimeRange && tables.has(file) && hasTime(format)),

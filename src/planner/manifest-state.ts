@@ -32,6 +32,7 @@ export function stateOf(manifest: ManifestDraft): QueryState {
       name: fileName(files[file]),
       isEmpty: files[file]?.scanSize === 0 || files[file]?.hasEmptyText === true,
       offsetMinutes: files[file]?.offsetMinutes,
+      pod: files[file]?.pod,
       doubts: files[file]?.doubts,
       hasUnlistedKeys: files[file]?.hasUnlistedKeys === true,
     }),

@@ -34,6 +34,7 @@ import { formatsOf, requestRevisions, withAgreeingHolders } from "./revisions/us
 import { mayUseIndexes, searchIndexes } from "./search-indexes.js";
 import { type SourceFinder, sourceNames } from "./source-files.js";
 import { fromTextsOf, isJournalSource, mergeJournalGlobs, type SourceGlob, sourceGlobsOf } from "./source-glob.js";
+import { planWithoutMissing } from "./unneeded-holders.js";
 
 /** Names of the error classes that indicate a mistake in the query. */
 const QUERY_ERRORS: ReadonlySet<string> = new Set(["QueryError", "PlanError", "ScalarError", "FormatError"]);
@@ -68,7 +69,10 @@ export class SourcePlanner implements Planner {
       return;
     }
     this.#findInputs(job, globs, (inputs) => {
-      const planned = refusing(() => planInputs(job, { ...header, nowMs: this.#clock.wallMs() }, inputs));
+      const timed = { ...header, nowMs: this.#clock.wallMs() };
+      const plan = (found: readonly FoundInput[]): Manifest | PlanRefusal =>
+        refusing(() => planInputs(job, timed, found));
+      const planned = refusing(() => planWithoutMissing(request, inputs, plan) ?? plan(inputs));
       this.#applyIndexes(job, globs, planned, done);
     });
   }
@@ -215,6 +219,7 @@ function planContinuation(job: PlanJob, header: Header, earlier: Manifest, submi
 /** Whether a job can reuse the files of an earlier one: it reads the same inputs the same way, and needs no more holders. */
 function canContinue({ request }: PlanJob, earlier: Manifest): boolean {
   const { request: before, lacking, seek } = earlier;
+  if (earlier.omitsHolders === true) return false;
   if (request.seek !== undefined && canonicalJson(request.seek) !== canonicalJson(seek ?? null)) return false;
   if (!covers(earlier.extent, request.extent ?? request)) return false;
   const hasSameInputs = JSON.stringify(fromTextsOf(request)) === JSON.stringify(fromTextsOf(before));

@@ -11,6 +11,7 @@
 import { isInferred, unifyTypes, widenTypes } from "../engine/front/formats.js";
 import { fromClausesOf, type QueryPlan, type UserCode } from "../engine/plan.js";
 import { type Finding, findingsOf } from "../job/findings.js";
+import type { FilePod } from "../job/pods.js";
 import type { JobRequest } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
 import type { TimeBounds } from "../job/time-bounds.js";
@@ -33,6 +34,8 @@ export interface FileTraits {
   readonly hasUnlistedKeys: boolean;
   /** See `ManifestFile.offsetMinutes`. */
   readonly offsetMinutes?: number | undefined;
+  /** See `ManifestFile.pod`. */
+  readonly pod?: FilePod | undefined;
   /** See `ManifestFile.doubts`. */
   readonly doubts?: readonly string[] | undefined;
 }

@@ -4,6 +4,7 @@ import type { Digest } from "../base/ids.js";
 import type { Extent } from "../job/extent.js";
 import type { Encoding, ManifestFile } from "../job/manifest.js";
 import type { IndexNeedles } from "../job/needles.js";
+import type { FilePod } from "../job/pods.js";
 import type { Submitter } from "../job/submitter.js";
 import type { Locator, ScanRange } from "./executor.js";
 
@@ -39,6 +40,8 @@ export interface FileDescription {
   readonly doubts?: readonly string[];
   /** The size of the decoded text, if the file's index rules out the needles of the request. */
   readonly ruledOutBytes?: number;
+  /** See `ManifestFile.pod`. */
+  readonly pod?: FilePod;
   /** Whether `problem` is that the requested format is invalid or does not fit the file. */
   readonly hasFormatError?: boolean;
   /** Why the file cannot be read, in which case the sizes are 0. Absent for a readable file. */

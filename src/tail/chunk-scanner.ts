@@ -15,6 +15,7 @@ import { QueryError } from "../engine/front/sql.js";
 import type { QueryPlan } from "../engine/plan.js";
 import { ThreadAccumulator } from "../executor/scanning.js";
 import { segmentsOf } from "../job/format-segments.js";
+import type { FilePod } from "../job/pods.js";
 import { inMemory, type ResultTable } from "../job/result.js";
 import { compileStage, resumeAfter } from "../planner/compile-stage.js";
 import { type QueryState, widenFormats } from "../planner/query-state.js";
@@ -30,6 +31,8 @@ export interface Chunk {
   readonly node: string | null;
   /** The value of `_zone`. Absent for NULL. */
   readonly zone?: string | undefined;
+  /** See `ManifestFile.pod`. */
+  readonly pod?: FilePod | undefined;
   /** What `node:` means in this chunk. The default is a local log without a machine. */
   readonly scope?: Pick<SearchScope, "hasNodes" | "machine">;
 }
@@ -44,8 +47,8 @@ export class ChunkScanner {
   #format = "plain";
   /** Set once no other chunk of the format can change it. While a name is unknown, any chunk may have that JSON key. */
   #plan: QueryPlan | undefined;
-  /** The machine that `#plan` was compiled for. It changes when files appear in other directories. */
-  #machine: string | undefined;
+  /** What `#plan` was compiled for. The machine changes when files appear in other directories, and the pod with its labels. */
+  #origin: Pick<Chunk, "file" | "pod" | "scope"> = { file: "" };
   /** The compiler of the latest chunk's plan. */
   compiler: SearchCompiler | undefined;
 
@@ -92,8 +95,9 @@ export class ChunkScanner {
   }
 
   #run(chunk: Chunk): ResultTable {
-    if (chunk.scope?.machine !== this.#machine) this.#plan = undefined;
-    this.#machine = chunk.scope?.machine;
+    const { file, pod, scope } = chunk;
+    if (scope?.machine !== this.#origin.scope?.machine || pod !== this.#origin.pod) this.#plan = undefined;
+    this.#origin = { file, pod, ...(scope && { scope }) };
     const plan = this.#plan ?? this.#compile(chunk);
     return scan(plan, this.#format, chunk);
   }
@@ -124,7 +128,8 @@ export class ChunkScanner {
 
   #stateOf(predicate: string): QueryState {
     const format = this.#requested;
-    const traits = { name: "", isEmpty: false, hasUnlistedKeys: hasUnlistedKeys(this.#format, false) };
+    const { file: name, pod } = this.#origin;
+    const traits = { name, pod, isEmpty: false, hasUnlistedKeys: hasUnlistedKeys(this.#format, false) };
     return {
       request: { sql: `SELECT ${RECORD_COLUMNS} FROM records() WHERE ${predicate}`, ...(format && { format }) },
       nowMs: Date.now(),

@@ -7,6 +7,7 @@ import type { FeedBatch } from "../generated/logmr/v1/tail.js";
 import type { SourceScope } from "../sources/catalog/confined-directory.js";
 import { sourcePlace } from "../sources/follow/log-place.js";
 import { logName, parseJournalName, selectUnits } from "../sources/journal/journal-name.js";
+import { type PodEntry, PodTable } from "../sources/model/pod-table.js";
 import { type FeedRequest, followFeed } from "./feed.js";
 import { followJournal } from "./journal-feed.js";
 
@@ -19,9 +20,17 @@ export interface FeedOrder {
   readonly port: MessagePort;
 }
 
+/** Adds or replaces entries in the thread's table of pods. */
+export interface PodUpdate {
+  readonly pods: readonly PodEntry[];
+}
+
 export type FeedReply = FeedBatch | { readonly problem: string };
 
 assert(parentPort !== null, "this module runs in a worker thread");
+
+/** Undefined unless the node reads the Kubernetes API. */
+let pods: PodTable | undefined;
 
 async function* follow(
   { request, scope, temporaryDirectory }: FeedOrder,
@@ -29,12 +38,17 @@ async function* follow(
 ): AsyncGenerator<FeedBatch, void> {
   const { query, source = "" } = request;
   if (typeof scope !== "string")
-    return yield* followFeed(sourcePlace(scope, query.inputs), request, temporaryDirectory, signal);
+    return yield* followFeed(sourcePlace(scope, query.inputs), { ...request, pods }, temporaryDirectory, signal);
   const selection = selectUnits(parseJournalName(scope), query.inputs, source);
   yield* followJournal(selection, logName(selection.units), request, signal);
 }
 
-parentPort.on("message", (order: FeedOrder) => {
+parentPort.on("message", (order: FeedOrder | PodUpdate) => {
+  if ("pods" in order) {
+    pods ??= new PodTable();
+    for (const entry of order.pods) pods.set(entry);
+    return;
+  }
   const { port } = order;
   const closed = new AbortController();
   const batches = follow(order, closed.signal);

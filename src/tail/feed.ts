@@ -22,6 +22,7 @@ import {
 } from "../sources/follow/line-ends.js";
 import type { LogPlace } from "../sources/follow/log-place.js";
 import { InputError } from "../sources/model/input-error.js";
+import type { PodTable } from "../sources/model/pod-table.js";
 import { SAMPLE_BYTES, sampleOf } from "../sources/sampling/sample.js";
 import { CONTINUATION_MS, completeBytes, type Outlook } from "./complete-records.js";
 import { RecordMatcher } from "./record-matcher.js";
@@ -32,6 +33,8 @@ export interface FeedRequest extends Pick<FollowFeedRequest, "ageMs" | "cursor" 
   readonly source?: string;
   /** The zone of `node`. */
   readonly zone?: string;
+  /** Undefined unless the node reads the Kubernetes API. */
+  readonly pods?: Pick<PodTable, "podOf"> | undefined;
 }
 
 const DAY_MS = 86_400_000;
@@ -144,7 +147,7 @@ class Feed {
   #next(file: FollowedFile): readonly LogRecord[] | undefined {
     if (file.unreadBytes === 0 || file.text === undefined) return undefined;
     const { path, offset } = file.position;
-    const { query, source, node = null, zone } = this.#request;
+    const { query, source, node = null, zone, pods } = this.#request;
     const parsing = this.#parsings.get(file) ?? { matcher: new RecordMatcher(query), sampledBytes: 0 };
     this.#parsings.set(file, parsing);
     const lineEnd = lineEndOf(file.text, outlookOf(file) !== "more");
@@ -164,6 +167,7 @@ class Feed {
         file: source ? `${source}:${path}` : path,
         node,
         zone,
+        pod: pods?.podOf(path),
         scope: { hasNodes: source !== undefined, machine: this.#machine.sql },
       };
       const records = isDetected ? this.#attempt(file, parsing, () => parsing.matcher.match(chunk)) : [];

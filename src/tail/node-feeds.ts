@@ -7,8 +7,9 @@ import type { Sources } from "../job/submitter.js";
 import { THREAD_OPTIONS } from "../runtime/prestarted-threads.js";
 import type { NodeCatalog } from "../sources/catalog/node-catalog.js";
 import { JOURNAL } from "../sources/journal/journal-name.js";
+import type { WatchedPods } from "../sources/model/pod-table.js";
 import type { FeedRequest } from "./feed.js";
-import type { FeedOrder, FeedReply } from "./feed-thread.js";
+import type { FeedOrder, FeedReply, PodUpdate } from "./feed-thread.js";
 
 /** Each feed polls its directory and holds up to 128 open files. */
 const MAX_FEEDS = 256;
@@ -24,11 +25,14 @@ export class NodeFeeds {
   readonly #catalog: Catalog;
   readonly #temporaryDirectory: string;
   readonly #zone: string;
+  readonly #pods: WatchedPods | undefined;
   #thread: Worker | undefined;
   #count = 0;
 
-  /** `zone` is this node's, or empty. */
-  constructor(catalog: Catalog, temporaryDirectory: string, zone = "") {
+  /** `zone` is this node's, or empty. `pods` is undefined unless the node reads the Kubernetes API. */
+  constructor(catalog: Catalog, temporaryDirectory: string, zone = "", pods?: WatchedPods) {
+    this.#pods = pods;
+    pods?.subscribe((entry) => this.#thread?.postMessage({ pods: [entry] } satisfies PodUpdate));
     this.#zone = zone;
     this.#catalog = catalog;
     this.#temporaryDirectory = temporaryDirectory;
@@ -88,6 +92,7 @@ export class NodeFeeds {
   #startThread(): Worker {
     const thread = new Worker(builtFile("bin/feeds.js"), THREAD_OPTIONS);
     thread.unref();
+    if (this.#pods !== undefined) thread.postMessage({ pods: this.#pods.entries() } satisfies PodUpdate);
     // The feeds fail when their ports close.
     thread.on("error", () => undefined);
     thread.on("exit", () => {

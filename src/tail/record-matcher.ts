@@ -2,9 +2,11 @@
 
 import type { ByteReader } from "../engine/front/bytes.js";
 import { type FormatSample, keyedSpecOf, resolveFormat } from "../engine/front/formats.js";
-import { type LogRecord, parseSearch, type Search } from "../engine/front/search.js";
+import { fieldNamesOf, type LogRecord, parseSearch, type Search } from "../engine/front/search.js";
 import type { FeedBatch, TailQuery } from "../generated/logmr/v1/tail.js";
 import type { Note } from "../job/note.js";
+import { LABEL_PREFIX, parsePodPath } from "../job/pods.js";
+import { noteOnUnknownPods } from "../planner/query-pods.js";
 import { type Chunk, ChunkScanner } from "./chunk-scanner.js";
 import { ContextWindow } from "./context-window.js";
 import { type KeyedKind, type Lines, splitKeyedLines } from "./keyed-lines.js";
@@ -53,7 +55,8 @@ export class RecordMatcher {
   match(chunk: Chunk): readonly LogRecord[] {
     const scanned = this.#scan(this.#scanners, chunk);
     const apart = this.#scanKeyedLinesApart(chunk);
-    this.#notes = (apart?.compiler ?? this.#scanners.matches.compiler)?.notes(this.#search) ?? [];
+    const notes = (apart?.compiler ?? this.#scanners.matches.compiler)?.notes(this.#search) ?? [];
+    this.#notes = [...notes, ...this.#podNotes(chunk)];
     const { all, matches } = apart ?? scanned;
     return this.#window?.select(all, matches) ?? matches;
   }
@@ -63,6 +66,12 @@ export class RecordMatcher {
     const notes = this.#notes.filter(({ text }) => !this.#taken.has(text)).map((note) => ({ ...note, files: [] }));
     for (const { text } of notes) this.#taken.add(text);
     return notes.length === 0 ? {} : { notes: { notes } };
+  }
+
+  #podNotes({ pod, file }: Chunk): readonly Note[] {
+    const needsLabels = pod === "unknown" && fieldNamesOf(this.#search).some((name) => name.startsWith(LABEL_PREFIX));
+    const path = needsLabels ? parsePodPath(file) : undefined;
+    return path === undefined ? [] : [noteOnUnknownPods([`${path.namespace}/${path.pod}`], [file])];
   }
 
   #newScanners(): Scanners {

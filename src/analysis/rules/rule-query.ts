@@ -71,7 +71,11 @@ export function caveatsOf({ status }: RuleResult, text: string): Caveats {
   const zoned = find("zone-suggested");
   const undated = find("no-time", "partial-time");
   const unleveled = /level/i.test(text) ? find("no-level") : undefined;
+  const unlabeled = find("pod-labels-unknown");
+  const absentLabel = find("no-such-label")?.parameters.name;
   const note = [
+    unlabeled === undefined ? [] : `the labels of ${unlabeled.parameters.pods} are unknown`,
+    absentLabel === undefined ? [] : `no pod has the label "${absentLabel}"`,
     undated === undefined ? [] : `records in ${noteFileList(undated)} have no timestamp, so the rule ignores them`,
     unleveled === undefined ? [] : `records in ${noteFileList(unleveled)} have no level`,
     zoned === undefined

@@ -1,5 +1,6 @@
 /** `logmr search`: prints the matching records of local files or a cluster's sources, merged by time. */
 
+import { extname } from "node:path";
 import { type Command, Option } from "commander";
 import { safeJson, safeLines } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
@@ -8,10 +9,12 @@ import type { MatchCount } from "../../client/search/histogram.js";
 import { explainSearch, type SearchEvents, type SearchSummary, searchLogs } from "../../client/search/search-logs.js";
 import { MAX_CONTEXT, type SearchRequest } from "../../client/search/search-request.js";
 import { timesOf } from "../../client/time-range.js";
-import { parseSearch } from "../../engine/front/search.js";
+import { ignoringCase, parseSearch } from "../../engine/front/search.js";
+import { queryErrorOf } from "../../job/query-error-details.js";
 import { monotonicMs } from "../../runtime/clock.js";
 import { GROUP } from "../options/option-groups.js";
 import {
+  addOutputFileOption,
   addResourceOptions,
   clientOptionsOf,
   INPUTS_HELP,
@@ -20,14 +23,20 @@ import {
 } from "../options/query-options.js";
 import { wholeNumber } from "../options/value-parsers.js";
 import { nodeOption } from "../output/listing.js";
+import { checkNotRead } from "../output/output-file.js";
 import { notesJson, noteWarnings } from "../output/result-notes.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
-import type { Pager } from "../search/pager.js";
-import { printerFor, type RecordPrinter, shortNames } from "../search/record-printer.js";
+import { isVerbatim, printerFor, type RecordOutput, type RecordPrinter, shortNames } from "../search/record-printer.js";
+import { columnsOfFields, type OutputField, parseFields, RecordTable } from "../search/record-table.js";
 import { addSearchOptions, SearchCommand, type SearchFlags, splitSearchArguments } from "../search/search-arguments.js";
+import { type Destination, STANDARD_OUTPUT, writingToFile } from "../search/search-destination.js";
 import { histogramLine, summaryLines } from "../search/search-summary.js";
 
-interface Flags extends SearchFlags {
+interface Flags extends Omit<SearchFlags, "output"> {
+  readonly output?: RecordOutput | "json" | "csv";
+  readonly count?: boolean;
+  readonly follow?: boolean;
+  readonly fields?: string;
   readonly all?: boolean;
   readonly cursor?: string;
   readonly afterContext?: number;
@@ -40,24 +49,39 @@ const DEFAULT_ROWS = 24;
 /** The rows of a terminal that the date, the summary and the prompt take. */
 const RESERVED_ROWS = 7;
 
+const PAGING = ["lines", "cursor"];
+const CONTEXT = ["context", "beforeContext", "afterContext"];
+const NOT_FOLLOWED = ["count", "cursor", "fields", "o", "explain", "stats"];
+const OUTPUT_OF_EXTENSION: Readonly<Record<string, Flags["output"]>> = {
+  ".json": "json",
+  ".csv": "csv",
+  ".ndjson": "ndjson",
+  ".jsonl": "ndjson",
+};
+
 export function searchCommand(): Command {
   const command = new SearchCommand("search")
     .argument("[text]", 'words, "phrases", /regexes/ and field:value filters, with OR, NOT and parentheses')
     .argument("[inputs...]", `${INPUTS_HELP} (default: all sources)`)
     .action(runSearch);
   const count = wholeNumber(0, MAX_CONTEXT);
-  addSearchOptions(command, "a screenful on a terminal, else all")
+  addSearchOptions(command, "a screenful on a terminal, else all", ["json", "csv"])
     .optionsGroup("Search options:")
-    .addOption(new Option("--all", "print all matches, in a pager on a terminal").conflicts(["lines", "cursor"]))
+    .addOption(new Option("--all", "print all matches, in a pager on a terminal").conflicts(PAGING))
+    .addOption(
+      new Option("-c, --count", "print only the number of matches").conflicts([...PAGING, ...CONTEXT, "fields"]),
+    )
+    .addOption(new Option("-f, --follow", "then print new matches, like logmr tail").conflicts(NOT_FOLLOWED))
     .addOption(noIndexOption())
     .option("--cursor <cursor>", "continue an earlier search with the next page of older matches")
     .option("-A, --after-context <count>", "print this many records of the same file after each match", count)
     .option("-B, --before-context <count>", "print this many records before each match", count)
     .option("-C, --context <count>", "print this many records before and after each match", count)
     .optionsGroup(GROUP.output)
+    .option("--fields <names>", "print only these fields, such as time,status,message (in a pipe, as ndjson)")
     .option("--explain", "print the SQL of the search, without running it")
     .option("--stats", "print statistics as one line of JSON at the end of stderr");
-  return addResourceOptions(command)
+  return addResourceOptions(addOutputFileOption(command))
     .addOption(nodeOption())
     .addOption(maxResultOption().helpGroup(GROUP.cluster))
     .addOption(new Option("--allow-incomplete", "has no effect, because a search always does").hideHelp());
@@ -69,27 +93,66 @@ async function runSearch(first: string | undefined, others: readonly string[], f
   if (text === undefined) {
     throw new CommandError(EXIT.usage, "no search text; write logmr search TEXT INPUT, or '' to match every record");
   }
-  const request = requestOf(text, flags);
+  if (flags.follow === true) return await followSearch(text, inputs, flags);
+  const layout = layoutOf(flags);
+  const request = requestOf(flags.ignoreCase === true ? ignoringCase(text) : text, flags, layout);
   const options = clientOptionsOf(inputs, flags, 0);
   if (flags.explain) {
     standardOutput().write(`${safeLines(await explainSearch(options, request))}\n`);
     return;
   }
-  const isPaged = flags.all === true && standardOutput().isTTY === true;
+  const isPaged = flags.all === true && layout.isTTY && flags.count !== true;
   const pager = isPaged ? (await import("../search/pager.js")).openPager() : undefined;
-  const output = new SearchOutput(request, flags, pager);
   // A progress bar would draw over the pager.
   const shown = isPaged ? { ...options, observer: undefined } : options;
-  const summary = await searchLogs(shown, request, output).finally(() => pager?.close());
+  const searchInto = async (destination: Destination) => {
+    const output = new SearchOutput(request, flags, layout, destination);
+    const summary = await searchLogs(shown, request, output).catch((error: unknown) => {
+      throw unknownFieldError(error, request) ?? error;
+    });
+    await output.end();
+    return { output, summary };
+  };
+  const { output, summary } = await (flags.o === undefined
+    ? searchInto(pager ?? STANDARD_OUTPUT).finally(() => pager?.close())
+    : writingToFile(flags.o, searchInto));
   await output.finish(summary, inputs, monotonicMs() - startedMs);
 }
 
-function requestOf(text: string, flags: Flags): SearchRequest {
-  const { context = 0, beforeContext: before = context, afterContext: after = context, output, lines } = flags;
-  const { isTTY, rows } = standardOutput();
+async function followSearch(text: string, inputs: readonly string[], { output, ...flags }: Flags): Promise<void> {
+  if (output === "json" || output === "csv") {
+    throw new CommandError(EXIT.usage, `-f cannot print ${output}; use --output ndjson`);
+  }
+  await (await import("./tail.js")).follow(text, inputs, { ...flags, ...(output && { output }) });
+}
+
+/** How the records are printed. */
+interface Layout {
+  readonly output: NonNullable<Flags["output"]>;
+  readonly fields: readonly OutputField[] | undefined;
+  readonly isTTY: boolean;
+}
+
+function layoutOf(flags: Flags): Layout {
+  const isTTY = flags.o === undefined && standardOutput().isTTY === true;
+  const fields = flags.fields === undefined ? undefined : parseFields(flags.fields);
+  const usual = isTTY ? "text" : fields === undefined ? "raw" : "ndjson";
+  return { output: flags.output ?? OUTPUT_OF_EXTENSION[extname(flags.o ?? "").toLowerCase()] ?? usual, fields, isTTY };
+}
+
+function unknownFieldError(error: unknown, { columns = [] }: SearchRequest): CommandError | undefined {
+  const { column = "", suggestion } = queryErrorOf(error) ?? {};
+  if (!columns.includes(column)) return undefined;
+  const advice = suggestion === undefined ? "logmr detect lists the fields" : `did you mean "${suggestion}"?`;
+  return new CommandError(EXIT.usage, `"${column}" in --fields is not a field; ${advice}`, error);
+}
+
+function requestOf(text: string, flags: Flags, { output, fields, isTTY }: Layout): SearchRequest {
+  const { context = 0, beforeContext: before = context, afterContext: after = context, lines } = flags;
+  const { rows } = standardOutput();
   const rowsPerMatch = before + after === 0 ? 1 : before + after + 2;
   const screenful = Math.max(1, Math.floor(((rows || DEFAULT_ROWS) - RESERVED_ROWS) / rowsPerMatch));
-  const limit = lines ?? (isTTY === true && flags.all !== true ? screenful : undefined);
+  const limit = flags.count === true ? 0 : (lines ?? (isTTY && flags.all !== true ? screenful : undefined));
   if (flags.cursor !== undefined && limit === undefined)
     throw new CommandError(EXIT.usage, "--cursor needs -n, the size of a page");
   return {
@@ -97,33 +160,43 @@ function requestOf(text: string, flags: Flags): SearchRequest {
     ...{ search: parseSearch(text), limit, before, after, seeks: flags.seek },
     cursor: flags.cursor === undefined ? undefined : parseCursor(flags.cursor),
     explainsEmptyRange: flags.quiet !== true,
-    isRawOnly: output === "raw" || (output === undefined && isTTY !== true),
+    countsAll: flags.count,
+    columns: fields && columnsOfFields(fields),
+    isRawOnly: fields === undefined && isVerbatim(output),
   };
 }
 
 class SearchOutput implements SearchEvents {
   readonly #request: SearchRequest;
   readonly #flags: Flags;
-  readonly #pager: Pager | undefined;
+  readonly #layout: Layout;
+  readonly #destination: Destination;
+  /** Replaces the printer for records. */
+  readonly #table: RecordTable | undefined;
   readonly #hasContext: boolean;
   #printer: RecordPrinter;
   #isFirst = true;
   #counts: readonly MatchCount[] | undefined;
   readonly onCounts: SearchEvents["onCounts"];
 
-  constructor(request: SearchRequest, flags: Flags, pager: Pager | undefined) {
+  constructor(request: SearchRequest, flags: Flags, layout: Layout, destination: Destination) {
     this.#request = request;
     this.#flags = flags;
-    this.#pager = pager;
+    this.#layout = layout;
+    this.#destination = destination;
+    const { output, fields, isTTY } = layout;
+    const isTable = flags.count !== true && (fields !== undefined || output === "json" || output === "csv");
+    this.#table = isTable ? new RecordTable(output === "unwrapped" ? "raw" : output, fields, isTTY) : undefined;
     this.#hasContext = (request.before ?? 0) + (request.after ?? 0) > 0;
     this.#printer = this.#printerFor([]);
     const keep = (counts: readonly MatchCount[]): void => {
       this.#counts = counts;
     };
-    this.onCounts = this.#printer.options.output === "text" && flags.quiet !== true ? keep : undefined;
+    this.onCounts = flags.count === true || (output === "text" && flags.quiet !== true) ? keep : undefined;
   }
 
   onStart(paths: readonly string[]): void {
+    if (this.#flags.o !== undefined) checkNotRead(this.#flags.o, paths);
     this.#printer = this.#printerFor(paths);
   }
 
@@ -131,7 +204,15 @@ class SearchOutput implements SearchEvents {
     const origin = { showsOrigin: paths.length !== 1 && !this.#hasContext, shortName: shortNames(paths) };
     const { search, timeZone, limit } = this.#request;
     const folds = !this.#hasContext && limit !== undefined && this.#flags.lines === undefined;
-    return printerFor(this.#flags, search, { ...origin, timeZone, folds, marksMatches: this.#hasContext });
+    const { output } = this.#layout;
+    const inFile = this.#flags.o !== undefined && { isTTY: false, colors: false };
+    return printerFor({ output: output === "json" || output === "csv" ? "ndjson" : output }, search, {
+      ...origin,
+      ...inFile,
+      timeZone,
+      folds,
+      marksMatches: this.#hasContext,
+    });
   }
 
   async onRecords(records: Parameters<SearchEvents["onRecords"]>[0]): Promise<void> {
@@ -139,20 +220,33 @@ class SearchOutput implements SearchEvents {
     const { output } = printer.options;
     const [first] = records;
     if (first === undefined) return;
+    if (this.#table !== undefined) {
+      this.#isFirst = false;
+      return await this.#destination.write(this.#table.format(records));
+    }
     let text = "";
     if (output === "text") printer.align(records);
     if (this.#hasContext && output === "text") text = printer.rule([first.node ?? [], first.file].flat().join(" "));
     if (this.#hasContext && output === "raw" && !this.#isFirst) text = "--\n";
     this.#isFirst = false;
     for (const record of records) text += printer.format(record);
-    if (this.#pager !== undefined) await this.#pager.write(text);
-    else await new Promise<void>((resolve) => standardOutput().write(text, () => resolve()));
+    await this.#destination.write(text);
+  }
+
+  /** Writes what follows the last record. */
+  async end(): Promise<void> {
+    const text = this.#flags.count === true ? `${this.#total()}\n` : (this.#table?.end() ?? "");
+    if (text !== "") await this.#destination.write(text);
+  }
+
+  #total(): number {
+    return (this.#counts ?? []).reduce((sum, [, count]) => sum + count, 0);
   }
 
   async finish(summary: SearchSummary, inputs: readonly string[], elapsedMs: number): Promise<void> {
-    const { quiet, stats } = this.#flags;
+    const { quiet, stats, count } = this.#flags;
     const errors = standardError();
-    if (quiet !== true) {
+    if (quiet !== true && count !== true) {
       const isText = this.#printer.options.output === "text";
       const histogram = histogramLine(this.#counts ?? [], this.#request, this.#printer);
       const lines = summaryLines(summary, this.#counts, elapsedMs).map((line) => `${isText ? "" : "logmr: "}${line}\n`);
@@ -164,7 +258,7 @@ class SearchOutput implements SearchEvents {
     if (stats !== true) return;
     const { matches, lines, bytes, skippedBytes, ruledOutBytes = 0, cursor, status } = summary;
     const line = {
-      matches,
+      matches: count === true ? this.#total() : matches,
       lines,
       bytes,
       skippedBytes: skippedBytes + ruledOutBytes,

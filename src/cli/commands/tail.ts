@@ -9,7 +9,7 @@ import { MAX_CONTEXT } from "../../client/search/search-request.js";
 import { counted, RateLimit } from "../../client/tail/rate-limit.js";
 import { Tail, type TailEvents, type TailStart } from "../../client/tail/tail-logs.js";
 import { timesOf } from "../../client/time-range.js";
-import { type LogRecord, parseSearch, type Search } from "../../engine/front/search.js";
+import { ignoringCase, type LogRecord, parseSearch, type Search } from "../../engine/front/search.js";
 import { ownOutputs } from "../../sources/files/own-outputs.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
 import { clientOptionsOf, INPUTS_HELP } from "../options/query-options.js";
@@ -17,7 +17,7 @@ import { wholeNumber } from "../options/value-parsers.js";
 import { nodeOption } from "../output/listing.js";
 import { writeNonblocking } from "../output/nonblocking-write.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
-import { type PrinterOptions, printerFor, type RecordPrinter } from "../search/record-printer.js";
+import { isVerbatim, type PrinterOptions, printerFor, type RecordPrinter } from "../search/record-printer.js";
 import { addSearchOptions, SearchCommand, type SearchFlags, splitOptionalText } from "../search/search-arguments.js";
 
 interface Flags extends SearchFlags {
@@ -52,9 +52,14 @@ export function tailCommand(): Command {
 }
 
 async function runTail(first: string | undefined, others: readonly string[], flags: Flags): Promise<void> {
-  if (flags.until !== undefined) throw new CommandError(EXIT.usage, "a tail has no end; use logmr search with --until");
   const { text = "", inputs } = await splitOptionalText(first === undefined ? [] : [first, ...others], flags);
-  const search = parseSearch(text);
+  await follow(text, inputs, flags);
+}
+
+/** Also runs `logmr search -f`. */
+export async function follow(text: string, inputs: readonly string[], flags: Flags): Promise<void> {
+  if (flags.until !== undefined) throw new CommandError(EXIT.usage, "a tail has no end; use logmr search with --until");
+  const search = parseSearch(flags.ignoreCase === true ? ignoringCase(text) : text);
   const { context = 0, beforeContext: before = context, afterContext: after = context } = flags;
   const { isTTY, rows } = standardOutput();
   const screenful = Math.max(1, Math.floor(((rows || DEFAULT_ROWS) - RESERVED_ROWS) / (before + after + 1)));
@@ -122,7 +127,7 @@ class TailOutput implements TailEvents {
   /** Gaps are shown even with `--quiet`. Raw output has only log lines, so they go to standard error there. */
   async onGap(gap: TailGap): Promise<void> {
     const { output } = this.#printer.options;
-    if (output === "raw") standardError().write(`logmr: ${safeText(gap.message)}\n`);
+    if (isVerbatim(output)) standardError().write(`logmr: ${safeText(gap.message)}\n`);
     else if (output === "ndjson") await this.#write(`${safeJson(JSON.stringify(gap))}\n`);
     else await this.#writeRule(gap.kind === "resumed" ? "●" : "■", gap.message);
   }

@@ -33,7 +33,10 @@ export function checkNotRead(path: string, inputs: readonly string[]): void {
  * Writes the chunks that `render` returns; `isDevice` is true for a character device, which may be a terminal. Throws a
  * {@link CommandError} if writing fails, and leaves the previous file in place.
  */
-export async function writeOutputFile(path: string, render: (isDevice: boolean) => Iterable<string>): Promise<void> {
+export async function writeOutputFile(
+  path: string,
+  render: (isDevice: boolean) => Iterable<string> | AsyncIterable<string>,
+): Promise<void> {
   const { writeFile } = await import("node:fs/promises");
   try {
     const existing = statOf(path);

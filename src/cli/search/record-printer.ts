@@ -2,15 +2,20 @@
 
 import { basename, sep } from "node:path";
 import { displayWidth, safeJson, safeText } from "../../base/safe-text.js";
+import { unwrapped, unwrappedRecord } from "../../client/search/container-line.js";
 import { fieldsOfRecord } from "../../client/search/record-fields.js";
 import { type LogRecord, type MatchRange, matchFinder, recordJson, type Search } from "../../engine/front/search.js";
 import { offsetOfMoment, offsetsOf, timestampParts, timeZoneNamed } from "../../engine/front/time.js";
-import { asciiText, type Paint, painter, type TerminalOptions } from "../../report/terminal/terminal-style.js";
+import { parsePodPath, podColor } from "../../job/pods.js";
+import { asciiText, HUES, type Paint, painter, type TerminalOptions } from "../../report/terminal/terminal-style.js";
 import { standardOutput } from "../output/standard-streams.js";
 import { reportTerminal } from "../report/report-terminal.js";
 
-export const RECORD_OUTPUTS = ["text", "raw", "ndjson"] as const;
+export const RECORD_OUTPUTS = ["text", "raw", "unwrapped", "ndjson"] as const;
 export type RecordOutput = (typeof RECORD_OUTPUTS)[number];
+
+/** Whether an output has nothing but the text of the logs. */
+export const isVerbatim = (output: string): boolean => output === "raw" || output === "unwrapped";
 
 export interface PrinterOptions extends TerminalOptions {
   readonly output: RecordOutput;
@@ -20,7 +25,7 @@ export interface PrinterOptions extends TerminalOptions {
   readonly search: Search;
   /** The zone of displayed times. The default is UTC. */
   readonly timeZone?: string | undefined;
-  /** Adds the node and the file to each line. */
+  /** Adds the node and the file to each line, or the namespace, pod and container. */
   readonly showsOrigin?: boolean | undefined;
   /** Shortens the name of a file for display. The default is its base name. */
   readonly shortName?: ((file: string) => string) | undefined;
@@ -78,7 +83,10 @@ export class RecordPrinter {
   format(record: LogRecord): string {
     const { output, isTTY } = this.options;
     if (output === "text") return this.#text(record);
-    if (output === "raw") return `${isTTY ? linesOf(record.raw).map(printable).join("\n") : record.raw}\n`;
+    if (isVerbatim(output)) {
+      const text = output === "raw" ? record.raw : unwrapped(record.raw);
+      return `${isTTY ? linesOf(text).map(printable).join("\n") : text}\n`;
+    }
     const json = JSON.stringify(recordJson(record));
     return `${isTTY ? safeJson(json) : json}\n`;
   }
@@ -129,9 +137,11 @@ export class RecordPrinter {
     if (showsOrigin === true) {
       this.align([record]);
       const origin = this.#origin(record);
-      columns.push(this.paint("moved", origin + " ".repeat(this.#originWidth - displayWidth(origin))));
+      const pod = parsePodPath(record.file)?.pod;
+      const style = pod === undefined ? undefined : HUES[podColor(pod, HUES.length)];
+      columns.push(this.paint(style ?? "moved", origin + " ".repeat(this.#originWidth - displayWidth(origin))));
     }
-    const [first, ...rest] = this.#body(record);
+    const [first, ...rest] = this.#body(unwrappedRecord(record));
     const isFolded = folds === true && rest.length > 0 && rest.every((line) => this.#matches(line).length === 0);
     const fold = isFolded ? [this.paint("dim", `[+${rest.length}]`)] : [];
     const lines = [
@@ -144,6 +154,8 @@ export class RecordPrinter {
 
   #origin({ node, file }: LogRecord): string {
     const { shortName = basename } = this.options;
+    const path = parsePodPath(file);
+    if (path !== undefined) return safeText(`${path.namespace} ${path.pod} ${path.container}`);
     return safeText(`${node === null ? "" : `${node} `}${shortName(file)}`);
   }
 

@@ -14,7 +14,7 @@ export function riseFooter(
   counts: readonly MatchCount[],
   request: SearchRequest,
   inputs: readonly string[],
-  flags: SearchFlags,
+  flags: Omit<SearchFlags, "output">,
 ): string {
   const timed = counts.flatMap(([time, count]) =>
     time === null ? [] : { minute: Math.floor(Number(time) / 1000 / MINUTE_MS), count },

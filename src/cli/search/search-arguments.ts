@@ -15,6 +15,7 @@ import { RECORD_OUTPUTS, type RecordOutput } from "./record-printer.js";
 
 export interface SearchFlags extends Omit<QueryFlags, "output"> {
   readonly e?: string;
+  readonly ignoreCase?: boolean;
   readonly lines?: number;
   readonly output?: RecordOutput;
   /** False with `--no-seek`. */
@@ -24,6 +25,9 @@ export interface SearchFlags extends Omit<QueryFlags, "output"> {
 /** A negated term such as `-healthz`, as opposed to an option such as `-n5`. */
 const NEGATED_TERM = /^-(?![nABC]\d+$)[^\s\d-]./;
 
+/** Short flags as users of grep combine them, such as `-ci` or `-iA3`. */
+const COMBINED_FLAGS = /^-(?:c[if]|i[cf]|fi|[if][nABC]\d*)$/;
+
 /** A command whose search text may start with a hyphen. Otherwise `-error` would be read as `-e rror`. */
 export class SearchCommand extends Command {
   override parseOptions(args: string[]): ParseOptionsResult {
@@ -32,28 +36,37 @@ export class SearchCommand extends Command {
     const end = args.includes("--") ? args.indexOf("--") : args.length;
     const isTerm = (word: string, index: number): boolean =>
       index < end && NEGATED_TERM.test(word) && !takesValue(args[index - 1]);
+    for (const word of args.filter((one, index) => isTerm(one, index) && COMBINED_FLAGS.test(one))) {
+      const flags = word.slice(1).replace(/\D\d*/g, " -$&");
+      printNotes(
+        [`${word} excludes the word "${word.slice(1)}", because flags do not combine; for flags, write${flags}`],
+        {},
+      );
+    }
     return super.parseOptions(args.map((word, index) => (isTerm(word, index) ? ` ${word}` : word)));
   }
 }
 
-/** `defaultLines` describes the default of `-n`. */
-export function addSearchOptions(command: Command, defaultLines: string): Command {
+/** `defaultLines` describes the default of `-n`. `moreOutputs` are further values of `--output`. */
+export function addSearchOptions(command: Command, defaultLines: string, moreOutputs: readonly string[] = []): Command {
   command
     .optionsGroup("Search options:")
     .option("-e <text>", "search for this text; all arguments are then inputs")
+    .option("-i, --ignore-case", "ignore case even in terms with capitals")
     .option(
       "-n, --lines <count>",
       `print only the newest matches (default: ${defaultLines})`,
       wholeNumber(0, MAX_LIMIT),
     )
     .option("--no-seek", "read everything, instead of assuming that each file is in time order");
+  const outputs = [...RECORD_OUTPUTS, ...moreOutputs];
   const output = new Option(
     "--output <format>",
-    "print text, raw lines or ndjson (default: text on a terminal, else raw)",
+    `print as ${outputs.join(", ")} (default: text on a terminal, else raw)`,
   );
   return addInputOptions(command)
     .optionsGroup(GROUP.output)
-    .addOption(output.argParser(oneOf(RECORD_OUTPUTS, { table: "text" })))
+    .addOption(output.argParser(oneOf(outputs, { table: "text" })))
     .option("--quiet", "suppress notes, progress and the summary")
     .addOption(verboseOption());
 }

@@ -92,6 +92,10 @@ export interface LogRecord {
   /** Null for a local file or a shared source. */
   readonly node: string | null;
   readonly file: string;
+  /** These three are present only for the log of a Kubernetes pod. */
+  readonly namespace?: string;
+  readonly pod?: string;
+  readonly container?: string;
   /** The offset of the record's first byte in the decompressed file. */
   readonly offset: number;
   /** False for a context record. */

@@ -9,6 +9,8 @@ import {
   RECORD_COLUMNS,
   recordOf,
   type Search,
+  sqlName,
+  valueColumns,
 } from "../../engine/front/search.js";
 import { type Note, noteOf } from "../../job/note.js";
 import type { Seek } from "../../job/request.js";
@@ -38,7 +40,8 @@ export interface SearchCoverage extends Pick<QueryResult, "status" | "notes"> {
   readonly ruledOutBytes?: number;
 }
 
-export const columnsOf = ({ isRawOnly }: SearchRequest): string => (isRawOnly === true ? RAW_COLUMNS : RECORD_COLUMNS);
+export const columnsOf = ({ isRawOnly, columns = [] }: SearchRequest): string =>
+  isRawOnly === true ? RAW_COLUMNS : RECORD_COLUMNS + valueColumns(columns.map(sqlName));
 
 export const matchSql = (
   request: SearchRequest,

@@ -27,6 +27,8 @@ export interface SearchRequest extends Omit<TimeRange, "seek"> {
   readonly countsAll?: boolean | undefined;
   /** Adds a note if the time range has no records at all, which takes two more queries. */
   readonly explainsEmptyRange?: boolean | undefined;
+  /** Columns of the logs to return in `LogRecord.values`. */
+  readonly columns?: readonly string[] | undefined;
   /** Omits the level and message, which saves parsing. */
   readonly isRawOnly?: boolean | undefined;
 }

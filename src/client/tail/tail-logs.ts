@@ -6,6 +6,7 @@ import { microsOf } from "../../base/unix-time.js";
 import { FormatError, resolveFormat } from "../../engine/front/formats.js";
 import { checkSearch, fileKeyOf, type LogRecord } from "../../engine/front/search.js";
 import type { FeedBatch, FilePosition, FollowResponse } from "../../generated/logmr/v1/tail.js";
+import type { NoteCode } from "../../job/note.js";
 import { isJournalName, JOURNAL, parseJournalName } from "../../sources/journal/journal-name.js";
 import { STDIN } from "../../sources/reading/stdin-reader.js";
 import { EXIT, exitCodeOf } from "../exit-codes.js";
@@ -177,8 +178,11 @@ export class Tail {
       }),
     );
     const origin = this.#originOf(feed, path);
-    for (const { text } of this.#hasSearched ? [] : (notes?.notes ?? [])) {
-      if (!this.#noted.has(text)) this.#options.observer?.onNote?.(`in ${origin.file}, ${text}`);
+    for (const { code, text } of notes?.notes ?? []) {
+      // A pod may have started after the search for earlier matches.
+      const isAboutPod = code === ("pod-labels-unknown" satisfies NoteCode);
+      if (this.#noted.has(text) || (this.#hasSearched && !isAboutPod)) continue;
+      this.#options.observer?.onNote?.(isAboutPod ? text : `in ${origin.file}, ${text}`);
       this.#noted.add(text);
     }
     const { sinceMs } = this.#request;

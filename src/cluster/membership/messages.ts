@@ -187,6 +187,7 @@ export function isMember(value: unknown): value is Member {
     (value.retired === undefined || (isObject(value.retired) && isRetirement(value.retired))) &&
     [value.gone, value.isUntried, value.demoted, value.ephemeral, value.replacesDead].every(isOptionalFlag) &&
     (value.revisions === undefined || areRevisions(value.revisions)) &&
+    (value.kubernetes === undefined || isKubernetesNode(value.kubernetes)) &&
     (value.version === undefined || isText(value.version)) &&
     (value.createdMs === undefined || isCount(value.createdMs)) &&
     (value.cluster === undefined || isClusterName(value.cluster)) &&
@@ -196,6 +197,8 @@ export function isMember(value: unknown): value is Member {
     value.sources.every(isOffer)
   );
 }
+
+const isKubernetesNode = (value: unknown): boolean => isObject(value) && isText(value.cluster) && isText(value.node);
 
 const areRevisions = (value: unknown): boolean =>
   isObject(value) && Object.keys(value).length <= MAX_REVISIONS && Object.values(value).every(isCount);

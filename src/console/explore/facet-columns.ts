@@ -3,6 +3,7 @@
 import { dimensionsOf } from "../../analysis/why/fields.js";
 import type { Snapshot } from "../../client/query-client.js";
 import { fieldNamesOf, type Search, sqlName } from "../../engine/front/search.js";
+import { parsePodPath } from "../../job/pods.js";
 import type { ResultTable } from "../../job/result.js";
 
 const SAMPLE_BYTES = 256 * 1024;
@@ -12,6 +13,9 @@ const MAX_FIELDS = 12;
 const MAX_DISTINCT = 50;
 /** These come first, in this order, however many values they have. */
 const PREFERRED = [/version$/i, /status(?:_?code)?$/i, /^(?:service|app|container|logger)$/i, /^(?:route|path)$/i];
+
+/** With an underscore, they never have the values of a log's own keys. */
+const POD_COLUMNS = ["_namespace", "_workload", "_pod", "_container"];
 
 /** In a search, `level:` always means the canonical column. */
 export const isSearchable = (name: string): boolean => !/^level$|\p{Cc}/u.test(name);
@@ -30,8 +34,12 @@ export async function facetColumns(
     .filter(isSearchable)
     .slice(0, MAX_SAMPLED);
   const counts = ["count(*)", ...names.map((name) => `count(DISTINCT ${sqlName(name)})`)];
-  const sql = `SELECT ${counts.join(", ")} FROM records()`;
-  const [[sampled, ...distinct] = []] = (await snapshot.query({ sql, seek: { newestBytes: SAMPLE_BYTES } })).table.rows;
+  const criFile = snapshot.traits.hasContainerText
+    ? "max(_file) FILTER (WHERE _raw ~ '^[^ ]+ std(?:out|err) [FP]')"
+    : "''";
+  const sql = `SELECT ${criFile}, ${counts.join(", ")} FROM records()`;
+  const [[file, sampled, ...distinct] = []] = (await snapshot.query({ sql, seek: { newestBytes: SAMPLE_BYTES } })).table
+    .rows;
   const ranked = names
     .map((name, index) => {
       const [preferred, values] = [PREFERRED.findIndex((known) => known.test(name)), Number(distinct[index])];
@@ -43,5 +51,8 @@ export async function facetColumns(
     .sort((left, right) => left.rank - right.rank);
   const chosen = ranked.slice(0, MAX_FIELDS).map(({ name }) => name);
   const origin = snapshot.traits.hasNodes ? ["_node", "_file"] : ["_file"];
-  return [...new Set([...origin, "_level", ...chosen, ...searched.slice(0, MAX_FIELDS)])];
+  // Nodes of release 0.2 lack `_workload`, as they do `decode_escapes`.
+  const supported = POD_COLUMNS.filter((name) => name !== "_workload" || snapshot.traits.decodesEscapes);
+  const pods = parsePodPath(String(file)) === undefined ? [] : supported;
+  return [...new Set([...pods, ...origin, "_level", ...chosen, ...searched.slice(0, MAX_FIELDS)])];
 }

@@ -1,6 +1,7 @@
 /** Prepares records for the rows of a list, and reads them a page at a time. */
 
 import { noteLines } from "../../client/note-lines.js";
+import { unwrappedRecord } from "../../client/search/container-line.js";
 import { cursorOf } from "../../client/search/cursor.js";
 import type { MatchQuery, SearchCoverage } from "../../client/search/match-query.js";
 import { newestMatches } from "../../client/search/newest-matches.js";
@@ -41,7 +42,7 @@ export function lineMaker(search: Search): (match: Pick<Match, "record" | "time"
   const find = matchFinder(search);
   return ({ record, time }) => {
     const { node, file, offset, level } = record;
-    const summary = summaryOf(record);
+    const summary = summaryOf(unwrappedRecord(record));
     const [message, details, raw] = [cut(summary.message), cut(summary.details), cut(record.raw)];
     const found = [message, raw].flatMap((text) => find(text).map(([start, end]) => text.slice(start, end)));
     const marks = [...new Set(found)].slice(0, MAX_MARKS);

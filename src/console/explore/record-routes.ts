@@ -3,6 +3,7 @@
 import { machineOf } from "../../analysis/why/dimensions.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { Snapshot } from "../../client/query-client.js";
+import { unwrappedRecord } from "../../client/search/container-line.js";
 import { withContext } from "../../client/search/context.js";
 import { MatchQuery, type SearchCoverage } from "../../client/search/match-query.js";
 import { withNeighborTimes } from "../../client/search/neighbor-times.js";
@@ -13,6 +14,7 @@ import { fileCondition, type Match, matchOf, OLDEST_FIRST } from "../../client/s
 import { plainText } from "../../engine/front/display.js";
 import { compareRecords, fieldTerm, parseSearch, RECORD_COLUMNS, recordOf } from "../../engine/front/search.js";
 import { extentOf } from "../../job/extent.js";
+import { parsePodPath } from "../../job/pods.js";
 import type { ResultTable, Value } from "../../job/result.js";
 import { type BodyOf, choice, integer, required, SELECTION, text } from "../parameters.js";
 import { type Emit, type EventContext, eventRoute } from "../route.js";
@@ -93,7 +95,7 @@ export const recordRoute = eventRoute({
   body: POSITION,
   run: (position, context, emit: Emit<RecordEvent>) =>
     withRecord(context, position, ", _pattern, *", async ({ row, columns }) => {
-      const record = recordOf(row);
+      const record = recordOf(row.slice(0, RECORD_COLUMN_COUNT));
       const termOf = (name: string, value: string): string | null =>
         value.length <= MAX_TERM_CHARACTERS ? fieldTerm(name, value) : null;
       const own = columns.flatMap(({ name, type }, index) => {
@@ -104,13 +106,19 @@ export const recordRoute = eventRoute({
         return { name, value: shown, term: isSearchable(name) ? termOf(name, shown) : null };
       });
       // Keys that the format's sample lacks are not among the columns.
-      const unlisted = (fieldsOfRecord(record) ?? [])
+      const unlisted = (fieldsOfRecord(unwrappedRecord(record)) ?? [])
         .filter(({ name }) => !columns.some((column) => column.name === name))
         .map((field) => ({ ...field, term: /^[\w.@-]+$/.test(field.name) ? termOf(field.name, field.value) : null }));
       const origin = Object.entries({ level: record.level, node: record.node, file: record.file }).flatMap(
         ([name, value]) => (value === null ? [] : { name, value, term: termOf(`_${name}`, value) }),
       );
-      const fields = [...own, ...unlisted, ...origin].filter(({ value }) => value !== record.message);
+      const { key: _, ...names } = parsePodPath(record.file) ?? { key: "" };
+      const pod = Object.entries<string>(names).map(([name, value]) => ({
+        name: `_${name}`,
+        value,
+        term: termOf(`_${name}`, value),
+      }));
+      const fields = [...own, ...unlisted, ...pod, ...origin].filter(({ value }) => value !== record.message);
       const [traced] = TRACE_FIELDS.flatMap((known) => fields.filter(({ name }) => known.test(name)));
       const traceId = traced?.value || (TRACE_ID.exec(record.raw)?.[0] ?? null);
       const patternTerm = termOf("_pattern", String(row[RECORD_COLUMN_COUNT]));

@@ -11,6 +11,7 @@ export {
   withTerm,
   withValue,
 } from "../search/edit-search.js";
+export { ignoringCase } from "../search/ignore-case.js";
 export { lineCondition } from "../search/line-condition.js";
 export {
   compareRecords,
@@ -22,6 +23,7 @@ export {
   type RecordPosition,
   recordJson,
   recordOf,
+  valueColumns,
 } from "../search/log-record.js";
 export { type MatchRange, matchFinder } from "../search/match-ranges.js";
 export { parseSearch, type Search } from "../search/parse-search.js";

@@ -34,4 +34,5 @@ export type { SyntaxItem, SyntaxQuery, SyntaxSource } from "../sql/parsing/synta
 export { tokenize } from "../sql/parsing/tokens.js";
 export { QueryError } from "../sql/query-error.js";
 export { type FieldName, FieldNames } from "../sql/scope.js";
+export { textLookup } from "../sql/text-lookup.js";
 export { indexNeedlesOf } from "../text-index/plan-needles.js";

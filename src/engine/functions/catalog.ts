@@ -18,6 +18,7 @@ import { MESSAGES } from "./scalar/message-template.js";
 import { PACKING } from "./scalar/packing.js";
 import { PATTERN_OF } from "./scalar/pattern-of.js";
 import { PATTERNS } from "./scalar/patterns.js";
+import { PODS } from "./scalar/pods.js";
 import { QUANTITY } from "./scalar/quantity.js";
 import { TEXT } from "./scalar/text.js";
 import { TEXT_PARTS } from "./scalar/text-parts.js";
@@ -33,7 +34,7 @@ import { CONDITIONALS, CURRENT_TIME_FUNCTIONS } from "./special-forms.js";
 
 const TEXTS = [...TEXT, ...TEXT_PARTS, ...TEXT_SHAPES];
 const TIMES = [...TIME, ...TIME_PARTS, ...TIME_DIFFERENCES, ...TIME_ZONES];
-const LOGS = [...URLS, ...ADDRESSES, ...COUNTRIES, ...USER_AGENTS, ...MESSAGES];
+const LOGS = [...URLS, ...ADDRESSES, ...COUNTRIES, ...USER_AGENTS, ...MESSAGES, ...PODS];
 const ALL: readonly ScalarFunction[] = [
   ...[COMPARISONS, LOGIC, ARITHMETIC, MATHEMATICS, TEXTS, TIMES, CASTS, [QUANTITY]].flat(),
   ...[PATTERNS, PACKING, LOOKUPS, [COUNTRY_IN, PATTERN_OF], ENCODINGS, LOGS].flat(),

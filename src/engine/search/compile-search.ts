@@ -8,12 +8,15 @@
 
 import { messageOf } from "../../base/message-of.js";
 import { type Note, noteOf } from "../../job/note.js";
+import { LABEL_PREFIX } from "../../job/pods.js";
 import { queryErrorOf } from "../../job/query-error-details.js";
 import { CONTAINER_TEXT } from "../formats/model/pick.js";
 import { QueryError } from "../sql/query-error.js";
 import type { Search } from "./parse-search.js";
 import { isNodeTest, NODE, type SearchScope, ZONE } from "./search-scope.js";
 import { fieldNamesOf, fieldTestsOf, searchPredicate } from "./search-sql.js";
+
+const LABEL_HINT = "; the labels of pods need nodes that run with --kubernetes-node";
 
 export class SearchCompiler {
   readonly #searches: readonly Search[];
@@ -84,7 +87,12 @@ export class SearchCompiler {
   notes(search: Search): readonly Note[] {
     const notes = this.namesTakenAsText(search).map((name) => {
       const suggestion = this.#rejected.get(name);
-      const hint = suggestion === undefined ? "" : `; did you mean "${suggestion}"?`;
+      const hint =
+        name.startsWith(LABEL_PREFIX) && this.#fields.has(CONTAINER_TEXT)
+          ? LABEL_HINT
+          : suggestion === undefined
+            ? ""
+            : `; did you mean "${suggestion}"?`;
       const text = `"${name}" is not a field, so the term was searched for as text${hint}`;
       return noteOf("not-a-field", text, [], { name });
     });

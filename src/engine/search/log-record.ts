@@ -1,6 +1,7 @@
 /** A record of a log, as `search` and `tail` return it. */
 
 import { compare } from "../../base/compare.js";
+import { type PodPath, parsePodPath } from "../../job/pods.js";
 import type { Value } from "../../job/result.js";
 import { isoTimestamp } from "../functions/scalar/calendar.js";
 
@@ -23,6 +24,8 @@ export interface LogRecord extends RecordPosition {
   readonly message: string;
   /** False for a context record. */
   readonly match: boolean;
+  /** The values of {@link valueColumns}, with timestamps in ISO 8601. Absent unless the search selected some. */
+  readonly values?: readonly Value[];
 }
 
 export const POSITION_COLUMNS = "_time, _node, _file, _offset";
@@ -31,10 +34,23 @@ export const RAW_COLUMNS = `${POSITION_COLUMNS}, _raw`;
 /** The select list for {@link recordOf}. */
 export const RECORD_COLUMNS = `${RAW_COLUMNS}, _level, _message`;
 
+const RECORD_COLUMN_COUNT = RECORD_COLUMNS.split(",").length;
+
+/** Returns what follows {@link RECORD_COLUMNS} in the select list for `LogRecord.values`. `names` are quoted. */
+export const valueColumns = (names: readonly string[]): string =>
+  names.map((name) => `, ${name}, typeof(${name}) = 'TIMESTAMP'`).join("");
+
+const valuesOf = (pairs: readonly Value[]): readonly Value[] =>
+  pairs.flatMap((value, index) => {
+    if (index % 2 === 1) return [];
+    return [typeof value === "bigint" && pairs[index + 1] === true ? isoTimestamp(value) : value];
+  });
+
 const textOf = (value: Value | undefined): string | null => (value === null || value === undefined ? null : `${value}`);
 
 /** Converts a row of {@link RECORD_COLUMNS}, or of a prefix of them. The query must not set a time zone. */
-export function recordOf([time, node, file, offset, text, level, message]: readonly Value[], match = true): LogRecord {
+export function recordOf(row: readonly Value[], match = true): LogRecord {
+  const [time, node, file, offset, text, level, message] = row;
   const raw = textOf(text) ?? "";
   return {
     time: typeof time === "bigint" ? time : null,
@@ -45,6 +61,7 @@ export function recordOf([time, node, file, offset, text, level, message]: reado
     level: textOf(level),
     message: textOf(message) ?? raw,
     match,
+    ...(row.length > RECORD_COLUMN_COUNT && { values: valuesOf(row.slice(RECORD_COLUMN_COUNT)) }),
   };
 }
 
@@ -60,12 +77,14 @@ export function compareRecords(left: RecordPosition, right: RecordPosition): num
   return byTime || compare(fileKeyOf(left), fileKeyOf(right)) || left.offset - right.offset;
 }
 
-/** The form of a record in NDJSON and in the library. */
-export interface RecordJson extends Omit<LogRecord, "time"> {
+/** The form of a record in NDJSON and in the library. Only the records of a pod's log have the names of a pod. */
+export interface RecordJson extends Omit<LogRecord, "time" | "values">, Partial<Omit<PodPath, "key">> {
   /** ISO 8601 in UTC. */
   readonly time: string | null;
 }
 
 export function recordJson({ time, level, message, raw, node, file, offset, match }: LogRecord): RecordJson {
-  return { time: time === null ? null : isoTimestamp(time), level, message, raw, node, file, offset, match };
+  const json = { time: time === null ? null : isoTimestamp(time), level, message, raw, node, file, offset, match };
+  const path = parsePodPath(file);
+  return path === undefined ? json : { ...json, namespace: path.namespace, pod: path.pod, container: path.container };
 }

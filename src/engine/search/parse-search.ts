@@ -7,10 +7,18 @@ import { compilePattern } from "../regex/compiled-pattern.js";
 import { PatternError } from "../regex/pattern.js";
 import { QueryError } from "../sql/query-error.js";
 
+/** Offsets into the search text. */
+export interface Span {
+  readonly start: number;
+  readonly end: number;
+}
+
 /** `*` is a wildcard in a word, and an ordinary character in a phrase. */
 export interface Pattern {
   readonly kind: "word" | "phrase" | "regex";
   readonly text: string;
+  /** Includes the quotes or slashes. Absent for a pattern that is derived from other text. */
+  readonly span?: Span;
 }
 
 export type Comparison = "<" | "<=" | ">" | ">=";
@@ -20,6 +28,8 @@ export interface FieldTest {
   readonly name: string;
   /** Whether the name is in backticks. */
   readonly isQuoted: boolean;
+  /** Includes the operator. */
+  readonly nameSpan: Span;
   readonly operator: ":" | Comparison;
   readonly value: Pattern;
   /** What to search for if `name` is not a field. URLs and addresses have colons too. */
@@ -58,14 +68,16 @@ const KEYWORD = /(?:AND|OR|NOT)(?=[\s()]|$)/y;
 /** `--force` and a lone hyphen are words. */
 const NEGATION = /-(?=[^\s)-])/y;
 /** `error: timeout`, `std::vector` and `https://host` are words. Any name can be written in backticks. */
-const FIELD = /(?:[\p{L}_@][\p{L}\p{N}_@.-]*|`(?:[^`]|``)+`)(?::?[<>]=?|:(?!:|\/\/))(?=[^\s)])/uy;
+/** The name of a Kubernetes label may have a slash. */
+const FIELD =
+  /(?:label\.[\w.-]+\/[\w.-]+|[\p{L}_@][\p{L}\p{N}_@.-]*|`(?:[^`]|``)+`)(?::?[<>]=?|:(?!:|\/\/))(?=[^\s)])/uy;
 const PHRASE = /"(?:[^"\\]|\\[\s\S])*"/y;
 /** The closing slash must end the term, so that `/api/users` is a word. */
 const REGEX = /\/(?:[^/\\[]|\\.|\[(?:[^\]\\]|\\.)*\])+\/(?=[\s)]|$)/y;
 const RANGE = /\[[^\s\]]+\s+TO\s+[^\s\]]+\]/y;
 
 /** The part of a field test before its value. */
-interface FieldPrefix extends Pick<FieldTest, "name" | "isQuoted" | "operator"> {
+interface FieldPrefix extends Pick<FieldTest, "name" | "isQuoted" | "nameSpan" | "operator"> {
   readonly written: string;
 }
 
@@ -123,8 +135,9 @@ class SearchParser {
     if (written === undefined) return undefined;
     const operator = (["<=", ">=", "<", ">"] as const).find((symbol) => written.endsWith(symbol)) ?? ":";
     const name = written.replace(/[:<>=]+$/, "");
+    const nameSpan = { start: this.#at - written.length, end: this.#at };
     const isQuoted = name.startsWith("`");
-    return { name: isQuoted ? name.slice(1, -1).replaceAll("``", "`") : name, isQuoted, operator, written };
+    return { name: isQuoted ? name.slice(1, -1).replaceAll("``", "`") : name, isQuoted, nameSpan, operator, written };
   }
 
   #term(field: FieldPrefix | undefined): SearchNode {
@@ -132,12 +145,12 @@ class SearchParser {
     if (this.#text[position] === "(") return this.#nested(() => this.#group(field));
     const range = field?.operator === ":" ? this.#take(RANGE) : undefined;
     if (field !== undefined && range !== undefined) return rangeTest(field, range, position);
-    const value = this.#pattern();
+    const value = { ...this.#pattern(), span: { start: position, end: this.#at } };
     if (field === undefined) return value;
     const written = value.kind === "regex" ? `/${value.text}/` : value.text;
     const asText: Pattern = { kind: value.kind === "word" ? "word" : "phrase", text: field.written + written };
-    const { name, isQuoted, operator } = field;
-    return { kind: "field", name, isQuoted, operator, value, asText, position };
+    const { name, isQuoted, nameSpan, operator } = field;
+    return { kind: "field", name, isQuoted, nameSpan, operator, value, asText, position };
   }
 
   #group(field: FieldPrefix | undefined): SearchNode {
@@ -219,12 +232,21 @@ const connect = (kind: "and" | "or", operands: readonly SearchNode[]): SearchNod
   operands.length === 1 && operands[0] !== undefined ? operands[0] : { kind, operands };
 
 /** Expands `status:[500 TO 599]` to two comparisons. */
-function rangeTest({ name, isQuoted, written }: FieldPrefix, range: string, position: number): SearchNode {
+function rangeTest({ name, isQuoted, nameSpan, written }: FieldPrefix, range: string, position: number): SearchNode {
   const [low = "", , high = ""] = range.slice(1, -1).split(/\s+/);
   const asText: Pattern = { kind: "phrase", text: written + range };
   const bound = (operator: Comparison, text: string): FieldTest => {
     const value: Pattern = { kind: "word", text };
-    return { kind: "field", name, isQuoted, operator: text === "*" ? ":" : operator, value, asText, position };
+    return {
+      kind: "field",
+      name,
+      isQuoted,
+      nameSpan,
+      operator: text === "*" ? ":" : operator,
+      value,
+      asText,
+      position,
+    };
   };
   return { kind: "and", operands: [bound(">=", low), bound("<=", high)] };
 }

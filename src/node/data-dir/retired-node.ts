@@ -24,6 +24,8 @@ export function saveRetirement(dataDir: string, { by, atMs }: Retirement): void 
   replaceFile(join(dataDir, RETIRED_FILE), `${JSON.stringify({ by, atMs })}\n`, 0o644);
 }
 
+export const wasRetired = (dataDir: string): boolean => existsSync(join(dataDir, RETIRED_FILE));
+
 /** Throws a {@link RetiredError} if the node was retired. */
 export function refuseRetired(dataDir: string): void {
   const path = join(dataDir, RETIRED_FILE);

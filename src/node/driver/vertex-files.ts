@@ -7,6 +7,7 @@ import { fileName } from "../../job/missing-input.js";
 import { eachScanRange, type Vertex } from "../../job/tree.js";
 import type { ScanRange } from "../../ports/executor.js";
 import type { OpenedFile, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
+import type { ExcludedPods } from "./excluded-pods.js";
 
 export interface FileProblem {
   readonly failure: VertexFailure;
@@ -24,9 +25,11 @@ type Take = (opened: OpenedFile, file: ManifestFile, range: FileRange, index: nu
 export class VertexFiles {
   readonly #catalog: SourceCatalog;
   readonly #localName: string;
+  readonly #excluded: Pick<ExcludedPods, "has">;
 
-  /** `localName` is the name of this node. */
-  constructor(catalog: SourceCatalog, localName: string) {
+  /** `localName` is the name of this node. The `excluded` files are neither opened nor verified. */
+  constructor(catalog: SourceCatalog, localName: string, excluded: Pick<ExcludedPods, "has">) {
+    this.#excluded = excluded;
     this.#catalog = catalog;
     this.#localName = localName;
   }
@@ -65,6 +68,7 @@ export class VertexFiles {
       if (waiting === 0) finish();
     };
     eachScanRange(treeShapeOf(manifest), vertex, (fileIndex, start, end) => {
+      if (this.#excluded.has(manifest, fileIndex)) return;
       const file = manifest.files[fileIndex];
       assert(file !== undefined, `the manifest has a file ${fileIndex}`);
       const index = count;

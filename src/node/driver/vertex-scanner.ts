@@ -6,6 +6,7 @@ import { NOTHING_SKIPPED } from "../../job/skipped.js";
 import type { Vertex } from "../../job/tree.js";
 import type { ScanRange, ScanTask } from "../../ports/executor.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
+import { ExcludedPods, withExcluded } from "./excluded-pods.js";
 import { FileCheckSchedule } from "./file-check-schedule.js";
 import type { JobPlans } from "./job-plans.js";
 import { bytesIn, neededRanges, withinParts } from "./needed-ranges.js";
@@ -26,13 +27,15 @@ export class VertexScanner {
   scannedBytes = 0;
   readonly #ports: DriverPorts;
   readonly #context: ScanContext;
+  readonly #excluded: ExcludedPods;
   readonly #files: VertexFiles;
   readonly #zoneMaps: ZoneMaps | undefined;
 
   constructor(ports: DriverPorts, config: DriverConfig, context: ScanContext) {
     this.#ports = ports;
     this.#context = context;
-    this.#files = new VertexFiles(ports.catalog, config.self.name);
+    this.#excluded = new ExcludedPods((manifest) => context.plans.planOf(manifest).map);
+    this.#files = new VertexFiles(ports.catalog, config.self.name, this.#excluded);
     this.#zoneMaps = config.isDurable ? new ZoneMaps(ports.store) : undefined;
   }
 
@@ -47,9 +50,12 @@ export class VertexScanner {
       const { map } = this.#context.plans.planOf(manifest);
       const count = this.#scanCounter();
       const checks = new FileCheckSchedule(this.#ports.clock);
+      const excludedBytes = this.#excluded.bytesIn(manifest, vertex);
+      // Pruning by zone maps needs every range of the vertex.
+      const zoneMaps = excludedBytes === undefined ? this.#zoneMaps : undefined;
       const all = { ranges: opened, passedOver: undefined };
-      const needed = neededRanges(manifest, map, opened) ?? this.#zoneMaps?.prune(manifest, map, vertex, opened) ?? all;
-      const { ranges, passedOver } = withinParts(needed, parts);
+      const needed = neededRanges(manifest, map, opened) ?? zoneMaps?.prune(manifest, map, vertex, opened) ?? all;
+      const { ranges, passedOver } = withExcluded(withinParts(needed, parts), excludedBytes);
       // With many files the ranges are large, so the callbacks must not capture them.
       const scannedBytes = bytesIn(ranges);
       const name = onlyFileOf(opened);

@@ -26,6 +26,16 @@ export interface QueueConfig {
   readonly credentialsFile: string | undefined;
 }
 
+export interface KubernetesSettings {
+  /** The name of the Kubernetes node that this process runs on. */
+  readonly node: string;
+  /** Undefined for the API server of the pod's own cluster. */
+  readonly url: string | undefined;
+  /** The directory with the files `token` and `ca.crt` of a service account. */
+  readonly account: string;
+  readonly retireAfterMs: number;
+}
+
 /** The result of {@link parseNodeConfig}. A value is undefined if its default is determined later. */
 export interface NodeConfig {
   readonly listen: string | undefined;
@@ -55,6 +65,7 @@ export interface NodeConfig {
   readonly maxResultBytes: number | undefined;
   readonly maxJobs: number | undefined;
   readonly queue: QueueConfig | undefined;
+  readonly kubernetes: KubernetesSettings | undefined;
   readonly logLevel: LogLevel;
   readonly logFormat: LogFormat | undefined;
   readonly backWithinMs: number | undefined;
@@ -177,6 +188,7 @@ export function parseNodeConfig(sources: readonly SettingSource[]): NodeConfig {
     maxResultBytes: maxResult === undefined ? undefined : parseResultCap(maxResult),
     maxJobs: maxJobs === undefined ? undefined : Number(maxJobs),
     queue: queueOf(given),
+    kubernetes: kubernetesOf(first),
     logLevel: (first("log-level") as LogLevel | undefined) ?? "info",
     logFormat: first("log-format") as LogFormat | undefined,
     backWithinMs: durationMs(first("back-within") ?? ""),
@@ -200,6 +212,17 @@ function absolutePathsOf(path: string): readonly string[] {
     // Loading the key reports the error.
     return [resolve(path)];
   }
+}
+
+function kubernetesOf(first: (name: SettingName) => string | undefined): KubernetesSettings | undefined {
+  const node = first("kubernetes-node");
+  if (node === undefined) return undefined;
+  return {
+    node,
+    url: first("kubernetes-api"),
+    account: resolve(first("kubernetes-account") ?? "/var/run/secrets/kubernetes.io/serviceaccount"),
+    retireAfterMs: durationMs(first("kubernetes-retire-after") ?? "") ?? 120_000,
+  };
 }
 
 function queueOf(given: (name: SettingName) => readonly string[]): QueueConfig | undefined {

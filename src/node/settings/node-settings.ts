@@ -184,6 +184,22 @@ export const NODE_SETTINGS = {
     "FILE",
     "read NATS credentials, USER:PASSWORD or a token from FILE, which must not be world-readable",
   ),
+  "kubernetes-node": setting(
+    "text",
+    "NAME",
+    "read the labels and owners of the pods on this Kubernetes node from the Kubernetes API",
+  ),
+  "kubernetes-api": setting("url", "URL", "use this Kubernetes API server (default: that of the node's pod)"),
+  "kubernetes-account": setting(
+    "directory",
+    "DIR",
+    "read the files token and ca.crt for the Kubernetes API from DIR (default: the pod's service account)",
+  ),
+  "kubernetes-retire-after": setting(
+    "duration",
+    "TIME",
+    "retire a dead member once its Kubernetes node has been deleted for this long (default: 2m)",
+  ),
   "log-level": choice(LOG_LEVELS, "log messages of at least this severity (default: info)"),
   "log-format": choice(
     LOG_FORMATS,

@@ -17,7 +17,19 @@ const WIDEST = 240;
 const NARROWEST_BLOCK = 72;
 const BETWEEN_BLOCKS = 4;
 
-type Style = Tone | "title" | "bar" | "match";
+/** Colors that only tell things apart. Red and yellow are left to errors, warnings and matches. */
+export const HUES = [
+  "good",
+  "bar",
+  "magenta",
+  "moved",
+  "brightGreen",
+  "brightBlue",
+  "brightMagenta",
+  "brightCyan",
+] as const;
+
+type Style = Tone | "title" | "match" | (typeof HUES)[number];
 
 const STYLES: { readonly [style in Style]: string } = {
   title: "1",
@@ -28,6 +40,11 @@ const STYLES: { readonly [style in Style]: string } = {
   warning: "33",
   failure: "31",
   match: "1;33",
+  magenta: "35",
+  brightGreen: "92",
+  brightBlue: "94",
+  brightMagenta: "95",
+  brightCyan: "96",
 };
 
 export type Paint = (style: Style, text: string) => string;

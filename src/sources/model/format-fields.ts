@@ -14,7 +14,7 @@ import {
 } from "../../engine/front/formats.js";
 import type { FieldsOfFiles } from "../../engine/front/sql.js";
 import { literalOf } from "../../engine/front/time.js";
-import { withPodColumns } from "./pod-columns.js";
+import { type QueryPods, withPodColumns } from "./pod-columns.js";
 
 /** A file and the format that it is read in. */
 export interface TextOfFormat {
@@ -28,11 +28,11 @@ export interface TextOfFormat {
  * `formats` are the distinct formats of the files that are not empty. If there are none, as after a rotation, every column
  * name is valid and the result has no rows. Throws a FormatError for an unknown format.
  */
-export function fieldsOfFiles(formats: readonly string[]): FieldsOfFiles {
+export function fieldsOfFiles(formats: readonly string[], pods?: QueryPods): FieldsOfFiles {
   const names = suppliedFields(formats);
   const definition = literalOf("string", JSON.stringify(names));
   const listing = { name: SUPPLIED_FIELDS, type: "string", isHidden: true, definition } as const;
-  const fields = [...withPodColumns(fieldsOfFormats(orAllFormats(formats)), formats), listing];
+  const fields = [...withPodColumns(fieldsOfFormats(orAllFormats(formats)), formats, pods), listing];
   return { fields, areFieldsOpen: formats.length === 0, hasTime: names.includes("_time"), isLog: isLog(formats) };
 }
 

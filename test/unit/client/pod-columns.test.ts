@@ -56,3 +56,25 @@ test("Other formats have no pod columns", async () => {
   writeFileSync(file, '{"n":1}\n');
   await expect(rowsOf("SELECT pod", file)).rejects.toThrow('unknown column "pod"');
 });
+
+test.each([
+  ["workload = 'api'", 1],
+  ["namespace = 'shop' AND message = 'hello'", 2],
+  ["pod LIKE 'api-%' AND container <> 'proxy'", 1],
+  ["_workload IN ('db', 'api-gateway')", 2],
+])("A filter on %s scans only the matching pods", async (condition, count) => {
+  const pods = [
+    `shop_api-7d4b9c8f6d-x2k9p_${UID}/app`,
+    `shop_api-gateway-7d4b9c8f6d-x2k9p_${UID}/proxy`,
+    `data_db-0_${UID}/db`,
+  ];
+  const files = pods.map((pod) => write(`skip/${pod}/0.log`, "hello"));
+  const { table } = await runLocalQuery({ sql: `SELECT count(*) WHERE ${condition}`, files, threads: 1 });
+  expect([table.rows, table.counters.lines]).toEqual([[[BigInt(count)]], count]);
+});
+
+test("A filter that also accepts other pods' records scans them", async () => {
+  const files = [write(`or/a_x_${UID}/app/0.log`, "one"), write(`or/b_y_${UID}/app/0.log`, "two", "three")];
+  expect(await rowsOf("SELECT count(*) WHERE namespace = 'a' OR message = 'two'", ...files)).toEqual([[2n]]);
+  expect(await rowsOf("SELECT count(*) WHERE namespace = 'c'", ...files)).toEqual([[0n]]);
+});

@@ -31,7 +31,8 @@ test("a name or value never becomes search syntax", () => {
     fc.property(start, text, text, fc.boolean(), (given, name, value, matchesCase) => {
       const [search, term] = [parseSearch(given), fieldTerm(`k${name}`, value, matchesCase)];
       expect(parseSearch(term).root).toMatchObject({ kind: "field", name: `k${name}`, operator: ":" });
-      expect(parseSearch(phraseTerm(value)).root).toEqual({ kind: "phrase", text: value });
+      const span = { start: 0, end: phraseTerm(value).length };
+      expect(parseSearch(phraseTerm(value)).root).toEqual({ kind: "phrase", text: value, span });
       const terms = parseSearch(withTerm(search, term)).terms.map((one) => one.text);
       expect(terms.sort()).toEqual([...search.terms.map((one) => one.text), term].sort());
     }),

@@ -137,6 +137,7 @@ describe("a node's configuration", () => {
         submitter: { name: "name", sources: ["name"] },
         credentialsFile: "text",
       },
+      kubernetes: { node: "text", url: "http://127.0.0.1:8500", account: "/d", retireAfterMs: 90_000 },
       zone: "text",
       threads: 2,
       logLevel: "error",

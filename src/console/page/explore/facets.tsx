@@ -32,7 +32,7 @@ function FacetView({
 }): JSX.Element {
   const { column, distinct, values } = facet;
   const [showsAll, setShowsAll] = useState(false);
-  const name = visible(column.replace(/^_(?=(?:node|file|level)$)/, ""));
+  const name = visible(column.replace(/^_(?=(?:node|file|level|namespace|workload|pod|container)$)/, ""));
   const labelOf = column === "_file" ? fileNamer(values.map(({ value }) => value)) : visible;
   const filterOf = ({ term }: FacetValue): FieldFilter | undefined => filters.find(({ terms }) => terms.includes(term));
   const sum = (key: "lines" | "errors"): number => values.reduce((total, value) => total + value[key], 0);

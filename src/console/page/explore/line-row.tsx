@@ -2,6 +2,7 @@
 
 import { signal } from "@preact/signals";
 import type { JSX } from "preact";
+import { type PodPath, parsePodPath, podColor } from "../../../job/pods.js";
 import type { Line, LinePosition, RecordEvent } from "../../explore/model.js";
 import { HOUR_MS } from "../../explore/time-grid.js";
 import { counted, visible } from "../format.js";
@@ -33,8 +34,20 @@ interface RowProps extends RowStyle {
   onClick(): void;
 }
 
+/** The number of `hue-N` classes in results.css. */
+const POD_HUES = 8;
+
+function PodName({ path: { namespace, pod, container } }: { readonly path: PodPath }): JSX.Element {
+  return (
+    <span class={`pod clip hue-${podColor(pod, POD_HUES)}`} title={visible(`${namespace} ${pod} ${container}`)}>
+      <span class="muted">{visible(namespace)}</span> {visible(pod)} <span class="muted">{visible(container)}</span>
+    </span>
+  );
+}
+
 export function LineRow({ line, isOpen, tabIndex, onClick, nameOfFile, showsDays, originMs }: RowProps): JSX.Element {
   const { timeMs, level, node, file, message, details, folded, raw, marks } = line;
+  const pod = parsePodPath(file);
   const text = view.value.isRaw ? (
     <Marked text={raw} marks={marks} />
   ) : (
@@ -50,8 +63,8 @@ export function LineRow({ line, isOpen, tabIndex, onClick, nameOfFile, showsDays
       {timeMs !== null && <span class="muted">{stampOf(timeMs).slice(showsDays ? 5 : 11)}</span>}
       {timeMs !== null && originMs !== undefined && <span class="offset">+{timeMs - originMs} ms</span>}
       <Level level={level} />
-      {node !== null && <span class="node clip">{node}</span>}
-      <span class="file muted clip">{nameOfFile(file)}</span>
+      {pod === undefined && node !== null && <span class="node clip">{node}</span>}
+      {pod === undefined ? <span class="file muted clip">{nameOfFile(file)}</span> : <PodName path={pod} />}
       {newLines.value.has(keyOf(line)) && <span class="pill">new</span>}
       <span class="text">{text}</span>
       {folded > 0 && <span class="folded">+{counted(folded, "line")}</span>}

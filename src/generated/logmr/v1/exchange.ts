@@ -345,6 +345,17 @@ export interface DescribeResponse {
   file: FileDescription | undefined;
 }
 
+export interface PodDescription {
+  /** Empty if the holder has no record of the pod. */
+  workload: string;
+  labels: { [key: string]: string };
+}
+
+export interface PodDescription_LabelsEntry {
+  key: string;
+  value: string;
+}
+
 /** The current state of a file on its holder. */
 export interface FileDescription {
   path: string;
@@ -396,7 +407,11 @@ export interface FileDescription {
     | number
     | undefined;
   /** The size of the decoded text, if the file's index rules out the needles of the request. */
-  ruledOutBytes?: bigint | undefined;
+  ruledOutBytes?:
+    | bigint
+    | undefined;
+  /** Set for the log of a pod if the holder reads the Kubernetes API. */
+  pod?: PodDescription | undefined;
 }
 
 function createBaseWhoRequest(): WhoRequest {
@@ -2562,6 +2577,123 @@ export const DescribeResponse: MessageFns<DescribeResponse> = {
   },
 };
 
+function createBasePodDescription(): PodDescription {
+  return { workload: "", labels: {} };
+}
+
+export const PodDescription: MessageFns<PodDescription> = {
+  encode(message: PodDescription, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.workload !== "") {
+      writer.uint32(10).string(message.workload);
+    }
+    globalThis.Object.entries(message.labels).forEach(([key, value]: [string, string]) => {
+      PodDescription_LabelsEntry.encode({ key: key as any, value }, writer.uint32(18).fork()).join();
+    });
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): PodDescription {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePodDescription();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.workload = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            const entry2 = PodDescription_LabelsEntry.decode(reader, reader.uint32());
+            if (entry2.value !== undefined) {
+              message.labels[entry2.key] = entry2.value;
+            }
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBasePodDescription_LabelsEntry(): PodDescription_LabelsEntry {
+  return { key: "", value: "" };
+}
+
+export const PodDescription_LabelsEntry: MessageFns<PodDescription_LabelsEntry> = {
+  encode(message: PodDescription_LabelsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== "") {
+      writer.uint32(18).string(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): PodDescription_LabelsEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePodDescription_LabelsEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
 function createBaseFileDescription(): FileDescription {
   return {
     path: "",
@@ -2589,6 +2721,7 @@ function createBaseFileDescription(): FileDescription {
     keptNode: "",
     watermarkMs: undefined,
     ruledOutBytes: undefined,
+    pod: undefined,
   };
 }
 
@@ -2686,6 +2819,9 @@ export const FileDescription: MessageFns<FileDescription> = {
         throw new globalThis.Error("value provided for field message.ruledOutBytes of type int64 too large");
       }
       writer.uint32(480).int64(message.ruledOutBytes);
+    }
+    if (message.pod !== undefined) {
+      PodDescription.encode(message.pod, writer.uint32(562).fork()).join();
     }
     return writer;
   },
@@ -2901,6 +3037,14 @@ export const FileDescription: MessageFns<FileDescription> = {
             }
 
             message.ruledOutBytes = reader.int64() as bigint;
+            continue;
+          }
+          case 70: {
+            if (tag !== 562) {
+              break;
+            }
+
+            message.pod = PodDescription.decode(reader, reader.uint32());
             continue;
           }
         }

@@ -1,0 +1,76 @@
+/** Starts the parts of a node that use the Kubernetes API. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import type { NodeDescription } from "../../cluster/member.js";
+import type { SourceCatalog } from "../../ports/source-catalog.js";
+import { monotonicMs } from "../../runtime/clock.js";
+import type { WatchedPods } from "../../sources/model/pod-table.js";
+import { ConfigError, type KubernetesSettings } from "../settings/config.js";
+import { DeletedNodes, type DeletedNodesOptions } from "./deleted-nodes.js";
+import { KubernetesApi } from "./kubernetes-api.js";
+import { PodWatcher, type PodWatcherOptions } from "./pod-watcher.js";
+
+/** A node starts without labels if the API takes longer than this. */
+const FIRST_LIST_MS = 3_000;
+const MAX_CHECK_INTERVAL_MS = 15_000;
+
+export interface RunningKubernetes {
+  readonly pods: WatchedPods;
+  /** For this node's member record. */
+  readonly description: Pick<NodeDescription, "kubernetes">;
+  /** Returns a catalog that adds the pod to the description of each pod log. */
+  withPods(catalog: SourceCatalog): SourceCatalog;
+  retireDeletedNodes(node: DeletedNodesOptions["node"]): void;
+  stop(): Promise<void>;
+}
+
+/** The kubelet sets these variables in every container. */
+function inClusterUrl(): string {
+  const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = "443" } = process.env;
+  if (!host) throw new ConfigError("bad-value", "outside a pod, --kubernetes-node requires --kubernetes-api");
+  return `https://${host.includes(":") ? `[${host}]` : host}:${port}`;
+}
+
+/** Throws a {@link ConfigError}. */
+export async function startKubernetes(
+  config: KubernetesSettings,
+  options: Omit<PodWatcherOptions, "api">,
+): Promise<RunningKubernetes> {
+  const stopping = new AbortController();
+  const { signal } = stopping;
+  const api = new KubernetesApi({ ...config, url: config.url ?? inClusterUrl() }, signal);
+  const cluster = await api.clusterId();
+  const pods = new PodWatcher({ ...options, api });
+  const running: Promise<void>[] = [];
+  await new Promise<void>((resolve) => {
+    setTimeout(resolve, FIRST_LIST_MS).unref();
+    running.push(pods.run(signal, resolve));
+  });
+  const checkNodes = async (nodes: DeletedNodes): Promise<void> => {
+    const intervalMs = Math.min(MAX_CHECK_INTERVAL_MS, Math.max(250, config.retireAfterMs / 4));
+    while (await sleep(intervalMs, true, { signal }).catch(() => false)) await nodes.check(monotonicMs());
+  };
+  return {
+    pods,
+    description: cluster === undefined ? {} : { kubernetes: { cluster, node: config.node } },
+    withPods: (catalog) => ({
+      describe: (request, done) =>
+        catalog.describe(request, (files) =>
+          done(
+            files.map((file) => {
+              const pod = pods.podOf(file.path);
+              return pod === undefined ? file : { ...file, pod };
+            }),
+          ),
+        ),
+      open: (...parameters) => catalog.open(...parameters),
+    }),
+    retireDeletedNodes: (node) => {
+      running.push(checkNodes(new DeletedNodes({ api, node, log: options.log, retireAfterMs: config.retireAfterMs })));
+    },
+    stop: async () => {
+      stopping.abort();
+      await Promise.all(running);
+    },
+  };
+}

@@ -1,0 +1,58 @@
+/** Collects what the Kubernetes API says about the pods of a query's files, and notes what is missing. */
+
+import { nameList } from "../base/name-list.js";
+import { columnNamesOf } from "../engine/front/sql.js";
+import { type Note, noteOf } from "../job/note.js";
+import { type FilePod, LABEL_PREFIX, parsePodPath } from "../job/pods.js";
+import { labelValue, type QueryPods } from "../sources/model/pod-columns.js";
+import type { QueryState } from "./query-state.js";
+
+type State = Pick<QueryState, "request" | "formats" | "traitsOf">;
+
+/** Returns undefined if the query names neither `workload` nor a label, so that other queries do not pay for them. */
+export function podsOfQuery({ request, formats, traitsOf }: State): QueryPods | undefined {
+  const texts = [request.sql, ...(request.also ?? [])].filter((sql) => /workload|label\./i.test(sql));
+  if (texts.length === 0) return undefined;
+  const names = [...new Set(texts.flatMap(columnNamesOf))];
+  const byKey = new Map<string, FilePod>();
+  for (const file of formats.keys()) {
+    const { name, pod } = traitsOf(file);
+    const key = pod === undefined ? undefined : parsePodPath(name)?.key;
+    if (pod !== undefined && key !== undefined) byKey.set(key, pod);
+  }
+  return { labelColumns: names.filter((name) => name.toLowerCase().startsWith(LABEL_PREFIX)), byKey };
+}
+
+/** `pods` are names in the form `NAMESPACE/POD`. */
+export const noteOnUnknownPods = (pods: readonly string[], files: readonly string[]): Note =>
+  noteOf(
+    "pod-labels-unknown",
+    `The labels of ${nameList(pods)} are unknown, so they count as absent. Either the node cannot read the Kubernetes API ` +
+      "(see its log), or the pod was deleted before the node saw it. A filter on workload works without the API.",
+    files,
+    { pods: nameList(pods) },
+  );
+
+/** Returns notes on the pods whose labels the query needs and lacks, or else on the labels that no pod has. */
+export function podNotes(state: State): readonly Note[] {
+  const { labelColumns = [], byKey } = podsOfQuery(state) ?? {};
+  if (labelColumns.length === 0 || byKey === undefined || byKey.size === 0) return [];
+  const unknown = state.formats.flatMap((_, file) => {
+    const { name, pod = "unknown", isEmpty } = state.traitsOf(file);
+    const path = pod === "unknown" && !isEmpty ? parsePodPath(name) : undefined;
+    return path === undefined ? [] : { file: name, pod: `${path.namespace}/${path.pod}` };
+  });
+  if (unknown.length > 0) {
+    const files = unknown.map(({ file }) => file);
+    return [noteOnUnknownPods([...new Set(unknown.map(({ pod }) => pod))], files)];
+  }
+  const pods = [...byKey.values()].filter((pod) => pod !== "unknown");
+  return labelColumns
+    .filter((column) => pods.every((pod) => labelValue(pod, column) === undefined))
+    .map((column) => {
+      const name = column.slice(LABEL_PREFIX.length);
+      const known = [...new Set(pods.flatMap(({ labels }) => Object.keys(labels)))].sort();
+      const hint = known.length === 0 ? "" : ` Their labels are ${nameList(known)}.`;
+      return noteOf("no-such-label", `None of the pods has the label "${name}".${hint}`, [], { name });
+    });
+}
