@@ -6,9 +6,9 @@
 
 import { runNamed } from "../analysis/run-named.js";
 import type { QueryAnswer, RunQuery } from "../analysis/run-query.js";
-import type { WhyRequest, WhyResult } from "../analysis/why/why-model.js";
 import { assert } from "../base/assert.js";
 import { type AnswerRow, rowsOf } from "./answer-rows.js";
+import type { ReportAnalysis } from "./report-analysis.js";
 import type { AccessReport, Panel, PanelRow } from "./report-model.js";
 import { type QueryName, type QueryParameters, reportQueries } from "./report-queries.js";
 import { statusName } from "./status-names.js";
@@ -25,8 +25,8 @@ export interface ReportOptions extends QueryParameters {
   readonly nameOfFile?: (path: string) => string;
   /** Ignores the report's time range. By default, the report's own runner is used. */
   readonly runAllTime?: RunQuery;
-  /** Runs `why` for an anomaly. Without it, findings name no cause. */
-  readonly explain?: ((request: WhyRequest) => Promise<WhyResult>) | undefined;
+  /** Without it, only totals are examined, and findings name no cause. */
+  readonly analysis?: ReportAnalysis | undefined;
   /** SQL for a message log's duration field, in milliseconds. */
   readonly duration?: string | undefined;
   /** Returns what the first scan did not read. */

@@ -2,11 +2,9 @@
 
 import type { RunQuery } from "../analysis/run-query.js";
 import { durationsOf } from "../analysis/why/fields.js";
-import type { WhyRequest, WhyResult } from "../analysis/why/why-model.js";
 import { offsetOfLog } from "../client/log-zone.js";
 import { missingText } from "../client/missing-text.js";
 import type { BufferedQuery, ClientOptions, QueryResult, Snapshot, TimeRange } from "../client/query-client.js";
-import { extentOf } from "../job/extent.js";
 import type { ReportOptions } from "./access-report.js";
 import { collectPage } from "./collect-page.js";
 import { collectReport } from "./collect-report.js";
@@ -16,6 +14,7 @@ import { collectLogPage } from "./logs/collect-log-page.js";
 import { collectLogReport } from "./logs/collect-log-report.js";
 import type { LogCells } from "./logs/log-cells.js";
 import { hasEnoughRequests, IS_REQUEST, notingOtherRecords } from "./other-records.js";
+import { reportAnalysis } from "./report-analysis.js";
 import type { Report } from "./report-texts.js";
 import { type MissingEvidence, missingInput } from "./verdict/evidence.js";
 import { omissionNotes, rangeNotes } from "./verdict/scope-notes.js";
@@ -77,15 +76,8 @@ export async function buildReport(snapshot: Snapshot, request: ReportRequest): P
     areExamplesBare: isCostly,
     runAllTime: runnerOf(query, {}),
     // A cause may be a personal name or an address.
-    explain:
-      isAnonymous || isCostly
-        ? undefined
-        : (why) =>
-            explain(
-              snapshot,
-              { ...why, sinceMs: Math.max(why.sinceMs ?? 0, range.sinceMs ?? 0) },
-              isAccess ? request.allLogs : undefined,
-            ),
+    analysis:
+      isAnonymous || isCostly ? undefined : reportAnalysis(snapshot, range, isAccess ? request.allLogs : undefined),
     duration: isAccess ? undefined : await durationOf(request.isLive ? snapshot.peek : snapshot.query),
     areVisitorsEstimated: bytes > MAX_BYTES_FOR_EXACT_VISITORS,
     missingInput: () => missing,
@@ -119,18 +111,6 @@ function withNotes(built: BuiltReport, notes: readonly string[]): BuiltReport {
   const { report, cube } = built;
   const verdict = { ...report.verdict, notes: [...notes, ...report.verdict.notes] };
   return { ...built, report: { ...report, verdict }, cube: cube && { ...cube, verdict } };
-}
-
-async function explain(snapshot: Snapshot, why: WhyRequest, allLogs: ClientOptions | undefined): Promise<WhyResult> {
-  const [{ analyzeLogs, analyzeSnapshot }, { explainWhy }] = await Promise.all([
-    import("../client/analyze-logs.js"),
-    import("../analysis/why/explain-why.js"),
-  ]);
-  const analysis = (run: RunQuery): Promise<WhyResult> => explainWhy(run, why);
-  const analyzed = allLogs
-    ? analyzeLogs({ ...allLogs, extent: extentOf(why) }, { title: "report" }, analysis)
-    : analyzeSnapshot(snapshot, {}, analysis);
-  return (await analyzed).value;
 }
 
 /** Returns SQL for the numeric field that most likely holds a duration, in milliseconds. */

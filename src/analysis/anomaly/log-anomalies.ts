@@ -1,36 +1,33 @@
-/** Applies the detector to the volume, the errors and the latency of a log. */
+/** Applies the detector to the volume of a log, and gives the normal ranges that a report states for an incident. */
 
 import type { ResultTable } from "../../job/result.js";
 import { withoutStrays } from "../strays.js";
-import { HOUR_MS, msOf } from "../time-units.js";
-import { findOnset } from "../why/find-onset.js";
+import { HOUR_MS, MINUTE_MS, msOf } from "../time-units.js";
+import type { Histogram } from "../why/find-onset.js";
+import type { TimeWindow } from "../why/why-model.js";
+import type { Spread } from "./baseline.js";
 import { type Buckets, bucketsOf, columnOf, type LogSpan, perMinute, whereClause, widened } from "./buckets.js";
-import { type Deviation, findAnomalies, MIN_HISTORY, nextRange } from "./detector.js";
+import { canJudge, type Deviation, findAnomalies, MIN_HISTORY, nextRange } from "./detector.js";
 
 export interface SeriesScope extends LogSpan {
   /** A SQL condition that limits the records. */
   readonly where?: string | undefined;
-  /** The SQL condition for an error. */
-  readonly isError: string;
   /** SQL for a duration in milliseconds, if the log has one. */
   readonly duration?: string | undefined;
 }
 
 export interface LogSeries extends Pick<Buckets, "startMs" | "stepMs"> {
   readonly records: readonly number[];
-  readonly errors: readonly number[];
   /** The 95th percentile in milliseconds, or null for a bucket with too few durations. */
   readonly latency: readonly (number | null)[];
 }
 
-/** Counts are per minute, and latency is in milliseconds. */
-export interface LogAnomaly extends Omit<Deviation, "detectedMs" | "basis"> {
-  readonly measure: "records" | "errors" | "latency";
-}
+/** Counts are per minute. */
+export type TrafficAnomaly = Omit<Deviation, "detectedMs" | "basis">;
 
 /** The percentile of fewer durations is mostly noise. */
 const MIN_DURATIONS = 20;
-/** Traffic and latency have harmless blips, so their deviations must last this many buckets. */
+/** Traffic has harmless blips, so a deviation must last this many buckets. */
 const MIN_BUCKETS = 3;
 /** More than five weeks have. */
 const MAX_BUCKETS = 10_000;
@@ -38,7 +35,7 @@ const MAX_BUCKETS = 10_000;
 /** Returns the query for {@link seriesOf}. */
 export function seriesQuery(scope: SeriesScope): string {
   const latency = scope.duration === undefined ? "" : `, count(${scope.duration}), p95(${scope.duration})`;
-  const columns = `${bucketsOf(scope).sql}, count(*), min(_time), max(_time), count_if(${scope.isError})${latency}`;
+  const columns = `${bucketsOf(scope).sql}, count(*), min(_time), max(_time)${latency}`;
   return `SELECT ${columns} FROM logs ${whereClause(scope.where)} GROUP BY 1 ORDER BY 1 DESC LIMIT ${MAX_BUCKETS}`;
 }
 
@@ -52,56 +49,45 @@ export function trustedSpan({ rows }: ResultTable): LogSpan | undefined {
 export function seriesOf(table: ResultTable, span: LogSpan): LogSeries {
   const buckets = bucketsOf(span);
   const column = (index: number): number[] => columnOf(table, index, buckets);
-  const durations = column(5);
-  const latency = column(6).map((value, index) => ((durations[index] ?? 0) < MIN_DURATIONS ? null : value));
-  return { startMs: buckets.startMs, stepMs: buckets.stepMs, records: column(1), errors: column(4), latency };
+  const durations = column(4);
+  const latency = column(5).map((value, index) => ((durations[index] ?? 0) < MIN_DURATIONS ? null : value));
+  return { startMs: buckets.startMs, stepMs: buckets.stepMs, records: column(1), latency };
 }
 
-/** Returns the latest deviation of each kind that lasts until `sinceMs` or later. Fewer errors or faster requests are none. */
-export function findLogAnomalies(series: LogSeries, sinceMs: number): readonly LogAnomaly[] {
-  const { startMs, stepMs, records, latency } = series;
+/** Returns the latest rise and the latest drop of the traffic that last until `sinceMs` or later. */
+export function findTrafficAnomalies(
+  { startMs, stepMs, records }: LogSeries,
+  sinceMs: number,
+): readonly TrafficAnomaly[] {
   const fromIndex = Math.floor((sinceMs - startMs) / stepMs);
-  const find = (values: readonly (number | null)[], kind: "count" | "latency"): readonly Deviation[] =>
-    findAnomalies({ startMs, stepMs, values, kind }, { fromIndex }).filter(
-      ({ fromMs, untilMs }) => untilMs - fromMs >= MIN_BUCKETS * stepMs,
-    );
   // The first and last bucket are partly outside the log.
-  const volume = find([null, ...records.slice(1, -1)], "count").map((deviation) => ({
-    ...deviation,
-    observed: (deviation.observed * 60_000) / stepMs,
-    expected: perMinute(deviation.expected, stepMs),
-  }));
-  const latest = (
-    measure: LogAnomaly["measure"],
-    all: readonly Deviation[],
-    direction: Deviation["direction"],
-  ): LogAnomaly[] =>
-    all
-      .filter((deviation) => deviation.direction === direction)
-      .slice(-1)
-      .map((deviation) => ({ measure, ...deviation }));
-  return [
-    ...errorRise(series).filter(({ untilMs }) => untilMs > sinceMs),
-    ...latest("latency", find(latency, "latency"), "up"),
-    ...latest("records", volume, "up"),
-    ...latest("records", volume, "down"),
-  ];
+  const values = [null, ...records.slice(1, -1)];
+  const all = findAnomalies({ startMs, stepMs, values, kind: "count" }, { fromIndex })
+    .filter(({ fromMs, untilMs }) => untilMs - fromMs >= MIN_BUCKETS * stepMs)
+    .map((deviation) => ({
+      ...deviation,
+      observed: (deviation.observed * MINUTE_MS) / stepMs,
+      expected: perMinute(deviation.expected, stepMs),
+    }));
+  return ["up", "down"].flatMap((wanted) => all.findLast(({ direction }) => direction === wanted) ?? []);
 }
 
-/**
- * Errors are often too rare to be judged bucket by bucket, and should be judged relative to the traffic. The test of
- * `logmr why` does both, and the two commands then agree. The detector supplies the range for a period of that length.
- */
-function errorRise({ startMs, stepMs, records, errors }: LogSeries): readonly LogAnomaly[] {
-  const traffic = records.map((count, index) => count - (errors[index] ?? 0));
-  const rise = findOnset({ startMs, stepMs, matches: errors, traffic });
-  if (rise === undefined) return [];
-  const { fromMs, untilMs, perMinute: observed, isOngoing: ongoing } = rise;
+/** Returns the range, per minute, that the counts before a window predict for a period of its length. */
+export function expectedCount({ startMs, stepMs, matches }: Histogram, { fromMs, untilMs }: TimeWindow): Spread {
   const from = (fromMs - startMs) / stepMs;
   const width = Math.max(1, Math.min((untilMs - fromMs) / stepMs, Math.floor(from / MIN_HISTORY), HOUR_MS / stepMs));
-  const values = widened(errors.slice(0, from), width, from);
-  const expected = perMinute(nextRange({ startMs, stepMs: width * stepMs, values, kind: "count" }), width * stepMs);
-  return observed > expected.high
-    ? [{ measure: "errors", direction: "up", fromMs, untilMs, ongoing, observed, expected }]
-    : [];
+  const values = widened(matches.slice(0, from), width, from).slice(-MAX_BUCKETS);
+  return perMinute(nextRange({ startMs, stepMs: width * stepMs, values, kind: "count" }), width * stepMs);
+}
+
+/** Returns the typical 95th percentile in a window and its expected range, or undefined if too few buckets have one. */
+export function latencyIn(
+  { startMs, stepMs, latency }: LogSeries,
+  { fromMs, untilMs }: TimeWindow,
+): Pick<Deviation, "observed" | "expected"> | undefined {
+  const [from, until] = [Math.max(0, Math.floor((fromMs - startMs) / stepMs)), Math.ceil((untilMs - startMs) / stepMs)];
+  const during = latency.slice(from, until).filter((value) => value !== null);
+  const observed = during.sort((left, right) => left - right)[during.length >> 1];
+  const series = { startMs, stepMs, values: latency.slice(0, from), kind: "latency" } as const;
+  return observed === undefined || !canJudge(series, from) ? undefined : { observed, expected: nextRange(series) };
 }

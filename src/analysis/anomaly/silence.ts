@@ -6,6 +6,7 @@ import { sqlString } from "../../base/sql-string.js";
 import type { ResultTable } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
 import { MINUTE_MS, msOf } from "../time-units.js";
+import { fraction, sum } from "../why/statistics.js";
 import type { Spread } from "./baseline.js";
 import { type Buckets, bucketsOf, columnOf, type LogSpan, perMinute, whereClause, widened } from "./buckets.js";
 import { findAnomalies } from "./detector.js";
@@ -16,18 +17,27 @@ export interface SilenceScope extends LogSpan {
   readonly hasNodes: boolean;
   /** SQL for the machine that wrote a record, if the log names it. */
   readonly host?: string | undefined;
+  /** Returns the machine that a local path belongs to, if the path identifies one. */
+  readonly machineOf?: ((path: string) => string | undefined) | undefined;
 }
 
 export interface SilentOrigin {
   /** A `file` includes its rotated files, and is named as it was before rotation. */
   readonly field: "node" | "host" | "directory" | "file";
   readonly value: string;
+  /** Set if the directory or file has all logs of a machine. */
+  readonly machine: string | undefined;
   /** The time of its last record. */
   readonly lastMs: number;
-  /** Its fraction of all records. */
+  /** Its fraction of all records while it was logging. */
   readonly share: number;
   /** Records per minute. */
   readonly expected: Spread;
+  /** Where its last record is. */
+  readonly lastFile: Pick<Part, "file" | "node">;
+  /** Selects its records. */
+  readonly condition: string;
+  readonly histogram: Pick<Buckets, "startMs" | "stepMs"> & { readonly matches: readonly number[] };
 }
 
 /** The records of one host in one file. */
@@ -38,7 +48,7 @@ interface Part extends LogSpan {
   readonly records: number;
 }
 
-interface Origin extends LogSpan, Pick<SilentOrigin, "field" | "value"> {
+interface Origin extends LogSpan, Pick<SilentOrigin, "field" | "value" | "machine"> {
   readonly parts: readonly Part[];
   readonly records: number;
 }
@@ -53,38 +63,51 @@ const HANDOVER_MS = 5 * MINUTE_MS;
 const MAX_PARTS = 50_000;
 const MAX_SUSPECTS = 12;
 
-/** Returns the query whose result {@link findSilence} starts from, for callers that add it to a scan of their own. */
-export function originsQuery({ where, hasNodes, host }: SilenceScope): string {
+/** Returns the query whose result {@link silenceCheck} starts from, for callers that add it to a scan of their own. */
+export function originsQuery({ where, hasNodes, host }: Omit<SilenceScope, keyof LogSpan>): string {
   const keys = ["_file", hasNodes ? "_node" : "''", host === undefined ? "''" : `CAST(${host} AS text)`];
   const columns = `${keys.join(", ")}, count(_time), min(_time), max(_time)`;
   return `SELECT ${columns} FROM logs ${whereClause(where)} GROUP BY 1, 2, 3 LIMIT ${MAX_PARTS + 1}`;
 }
 
-/**
- * Returns the origins that are silent at the end of the logs, machines first. Scans again only if an origin ended early.
- * `origins` is the result of {@link originsQuery}. Rethrows errors of `run`.
- */
-export async function findSilence(
-  run: RunQuery,
-  scope: SilenceScope,
-  origins?: ResultTable,
-): Promise<readonly SilentOrigin[]> {
-  const parts = partsOf(origins ?? (await run({ sql: originsQuery(scope) })).table);
-  const suspects = suspectsOf(parts, scope).slice(0, MAX_SUSPECTS);
-  if (suspects.length === 0) return [];
+/** Returns the origins that are silent at the end of the logs. Scans up to twice, and rethrows errors of `run`. */
+export async function findSilence(run: RunQuery, scope: SilenceScope): Promise<readonly SilentOrigin[]> {
+  const check = silenceCheck((await run({ sql: originsQuery(scope) })).table, scope);
+  return check === undefined ? [] : check.silentIn((await run({ sql: check.sql })).table);
+}
+
+/** The query for the past of the origins that ended early, and the function that reads its result. */
+export interface SilenceCheck {
+  readonly sql: string;
+  /** Returns the origins that are silent at the end of the logs, machines first. */
+  silentIn(table: ResultTable): readonly SilentOrigin[];
+}
+
+/** Takes the result of {@link originsQuery}. Returns undefined if no origin ended early. */
+export function silenceCheck(origins: ResultTable, scope: SilenceScope): SilenceCheck | undefined {
+  const suspects = suspectsOf(partsOf(origins), scope).slice(0, MAX_SUSPECTS);
+  if (suspects.length === 0) return undefined;
   const buckets = bucketsOf(scope);
-  const counts = suspects.map((origin) => `count_if(${conditionOf(origin, scope)})`).join(", ");
+  const { startMs, stepMs } = buckets;
+  const aggregates = suspects.map((origin) => `count_if(${conditionOf(origin, scope)})`).join(", ");
+  const silentIn = (table: ResultTable): readonly SilentOrigin[] => {
+    const reported = new Set<Part>();
+    return suspects.flatMap((origin, index) => {
+      if (origin.parts.every((part) => reported.has(part))) return [];
+      const matches = columnOf(table, index + 2, buckets);
+      const expected = expectedRate(origin, matches, buckets);
+      if (expected === undefined) return [];
+      for (const part of origin.parts) reported.add(part);
+      const { field, value, machine, lastMs } = origin;
+      const active = [matches.findIndex(Boolean), matches.findLastIndex(Boolean) + 1] as const;
+      const share = fraction(sum(matches), sum(columnOf(table, 1, buckets).slice(...active)));
+      const [condition, histogram] = [conditionOf(origin, scope), { startMs, stepMs, matches }];
+      const lastFile = origin.parts.reduce((last, part) => (part.lastMs > last.lastMs ? part : last));
+      return { field, value, machine, lastMs, lastFile, share, expected, condition, histogram };
+    });
+  };
   const where = whereClause(scope.where, buckets.condition);
-  const { table } = await run({ sql: `SELECT ${buckets.sql}, ${counts} FROM logs ${where} GROUP BY 1` });
-  const reported = new Set<Part>();
-  return suspects.flatMap((origin, index) => {
-    if (origin.parts.every((part) => reported.has(part))) return [];
-    const expected = expectedRate(origin, columnOf(table, index + 1, buckets), buckets);
-    if (expected === undefined) return [];
-    for (const part of origin.parts) reported.add(part);
-    const { field, value, lastMs, records } = origin;
-    return { field, value, lastMs, share: records / recordsIn(parts), expected };
-  });
+  return { sql: `SELECT ${buckets.sql}, count(*), ${aggregates} FROM logs ${where} GROUP BY 1`, silentIn };
 }
 
 const recordsIn = (parts: readonly Part[]): number => parts.reduce((sum, { records }) => sum + records, 0);
@@ -103,18 +126,33 @@ function partsOf({ rows }: ResultTable): readonly Part[] {
     .filter(({ records }) => records > 0);
 }
 
-/** The kinds of origin, broadest first. */
-const ORIGINS: readonly (readonly [SilentOrigin["field"], (part: Part) => string | null])[] = [
-  ["node", ({ node }) => node],
-  ["host", ({ host }) => host],
-  ["directory", ({ node, file }) => (node === null ? dirname(file) : null)],
-  ["file", ({ node, file }) => (node === null ? unrotatedPath(file) : `${unrotatedPath(file)} on ${node}`)],
-];
+/** Returns the origins of each kind, broadest first. */
+function originsByKind(parts: readonly Part[], { machineOf }: SilenceScope): readonly (readonly Origin[])[] {
+  const machines = originsOf(parts, "directory", ({ node, file }) => (node === null && machineOf?.(file)) || null);
+  return [
+    originsOf(parts, "node", ({ node }) => node),
+    machines.map((machine) => ({ ...machine, machine: machine.value, ...placeOf(machine.parts, machineOf) })),
+    originsOf(parts, "host", ({ host }) => host),
+    originsOf(parts, "directory", ({ node, file }) => (node === null ? dirname(file) : null)),
+    originsOf(parts, "file", ({ node, file }) =>
+      node === null ? unrotatedPath(file) : `${unrotatedPath(file)} on ${node}`,
+    ),
+  ];
+}
+
+/** Names a machine by the deepest directory that has all of its files, or by its file if it shares that directory. */
+function placeOf(parts: readonly Part[], machineOf: SilenceScope["machineOf"]): Pick<Origin, "field" | "value"> {
+  const file = parts[0]?.file ?? "";
+  let directory = dirname(file);
+  if (machineOf?.(`${directory}/`) !== machineOf?.(file)) return { field: "file", value: unrotatedPath(file) };
+  const hasAll = (): boolean => parts.every((part) => part.file.startsWith(`${directory}/`));
+  while (directory !== dirname(directory) && !hasAll()) directory = dirname(directory);
+  return { field: "directory", value: directory };
+}
 
 /** Returns the origins that ended early and were not replaced. */
-function suspectsOf(parts: readonly Part[], logs: LogSpan): readonly Origin[] {
-  return ORIGINS.flatMap(([field, nameOf]) => {
-    const origins = originsOf(parts, field, nameOf);
+function suspectsOf(parts: readonly Part[], logs: SilenceScope): readonly Origin[] {
+  return originsByKind(parts, logs).flatMap((origins) => {
     const starts = origins.map(({ firstMs }) => firstMs).filter((firstMs) => firstMs > logs.firstMs + HANDOVER_MS);
     return origins
       .filter(({ firstMs, lastMs, records }) => {
@@ -139,6 +177,7 @@ function originsOf(parts: readonly Part[], field: Origin["field"], nameOf: (part
   return Array.from(groups, ([value, group]) => ({
     field,
     value,
+    machine: undefined,
     parts: group,
     records: recordsIn(group),
     firstMs: group.reduce((first, part) => Math.min(first, part.firstMs), Number.POSITIVE_INFINITY),

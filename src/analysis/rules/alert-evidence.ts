@@ -5,8 +5,9 @@ import { fieldNamesOf, parseSearch } from "../../engine/front/search.js";
 import type { AlertRule } from "../../job/alert-rule.js";
 import type { AlertEvent } from "../../job/alert-status.js";
 import type { RunQuery } from "../run-query.js";
+import { HOUR_MS, MINUTE_MS } from "../time-units.js";
 import { explainWhy } from "../why/explain-why.js";
-import type { Finding } from "../why/why-model.js";
+import type { Explanation, Finding } from "../why/why-model.js";
 import { floorTo, type RunRuleQuery, runSearches } from "./rule-query.js";
 import { atTick, recordsOfRow, withoutSource } from "./rule-sql.js";
 
@@ -72,14 +73,27 @@ export async function* collectEvidence(
     nodes: rows.flatMap(([node]) => (typeof node === "string" ? node : [])).slice(0, MAX_NODES),
   };
   if (test.kind === "threshold" && (alert.value ?? 0) < (test.below ?? 0)) return;
-  const { findings } = await explainWhy(run, {
+  const request = {
     condition,
     sinceMs: window.sinceMs - BASELINE_WINDOWS * rule.windowMs,
     untilMs: window.untilMs,
-    window: { fromMs: window.sinceMs, untilMs: window.untilMs },
     skipFields: [...fieldNamesOf(parseSearch(search)), ...Object.keys(alert.labels)],
+  };
+  yield* firstFinding(
+    await explainWhy(run, { ...request, window: { fromMs: window.sinceMs, untilMs: window.untilMs } }),
+  );
+  // The window also has the matches of older incidents. The one that just began made the rule fire.
+  const { incidents } = await explainWhy(run, {
+    ...request,
+    sinceMs: Math.min(request.sinceMs, window.sinceMs - HOUR_MS),
   });
-  for (const { field, value, share, baselineShare } of findings.slice(0, 1)) {
-    yield { finding: { field, value, share, baselineShare } };
-  }
+  const latest = incidents.find(
+    ({ kind, onset }) => kind === "errors" && Date.parse(onset) >= window.sinceMs - rule.forMs - MINUTE_MS,
+  );
+  if (latest !== undefined && latest.scope.length > 0) yield* firstFinding(latest);
 }
+
+const firstFinding = ({ findings }: Explanation): readonly Evidence[] =>
+  findings
+    .slice(0, 1)
+    .map(({ field, value, share, baselineShare }) => ({ finding: { field, value, share, baselineShare } }));

@@ -1,30 +1,38 @@
 /** Drops the values that stand out only because they accompany another, such as the region in which a failing node runs. */
 
-import { sqlString } from "../../base/sql-string.js";
-import type { Value } from "../../job/result.js";
-import type { RunQuery } from "../run-query.js";
+import type { ResultTable, Value } from "../../job/result.js";
+import type { Selection } from "./count-values.js";
+import { valueSql } from "./dimensions.js";
 import { isEnriched, MIN_GAP, MIN_OTHERS, type RankedValue, shareOf } from "./rank-values.js";
 import { type Proportion, sum } from "./statistics.js";
-import type { TimeWindow } from "./why-model.js";
+import { windowSql } from "./time-windows.js";
 
 /** Each value can triple the number of groups. */
 const MAX_VALUES = 8;
 /** A value can explain another only if it occurs in this share of the other's matches. */
 const MIN_COVERAGE = 0.8;
 
-/** The machine and new values are always kept. Scans the window, unless there is nothing to decide. */
-export async function withoutBystanders(
-  run: RunQuery,
-  condition: string,
-  { fromMs, untilMs }: TimeWindow,
+const comparedOf = (ranked: readonly RankedValue[]): readonly RankedValue[] =>
+  ranked.filter(({ baseline }) => baseline === "same-time").slice(0, MAX_VALUES);
+
+/** The machine and new values are always kept. */
+const isSuspect = ({ isNew, counts }: RankedValue): boolean => !isNew && counts.dimension.field !== "node";
+
+/** Returns the query that counts how the values occur together, or undefined if there is nothing to decide. */
+export function bystandersSql({ condition, window }: Selection, ranked: readonly RankedValue[]): string | undefined {
+  const values = comparedOf(ranked);
+  if (values.length < 2 || !values.some(isSuspect)) return undefined;
+  const tests = values.map(({ counts }) => valueSql(counts)).join(", ");
+  return `SELECT count(*), (${condition}) IS TRUE, ${tests} FROM logs WHERE ${windowSql(window)} GROUP BY ALL`;
+}
+
+/** `joint` is the result of {@link bystandersSql}. */
+export function withoutBystanders(
   ranked: readonly RankedValue[],
-): Promise<readonly RankedValue[]> {
-  const values = ranked.filter(({ baseline }) => baseline === "same-time").slice(0, MAX_VALUES);
-  const isSuspect = ({ isNew, counts }: RankedValue): boolean => !isNew && counts.dimension.field !== "node";
-  if (values.length < 2 || !values.some(isSuspect)) return ranked;
-  const tests = values.map(({ counts }) => `${counts.dimension.sql} = ${sqlString(counts.value)}`);
-  const sql = `SELECT count(*), (${condition}) IS TRUE, ${tests.join(", ")} FROM logs GROUP BY ALL`;
-  const { rows } = (await run({ sql, sinceMs: fromMs, untilMs })).table;
+  joint: ResultTable | undefined,
+): readonly RankedValue[] {
+  if (joint === undefined) return ranked;
+  const [values, { rows }] = [comparedOf(ranked), joint];
   /** How many of the matches or other records with the value `given` also have `value`. */
   const within = (given: RankedValue, value: RankedValue, isMatch: boolean): Proportion => {
     const has = (row: readonly Value[], one: RankedValue): Value | undefined => row[2 + values.indexOf(one)];

@@ -1,41 +1,44 @@
-/** Compares the matches in a window with the other records, in scans that read only the hours around it. */
+/** Compares the matches in some windows with the other records. The windows share scans of the hours around them. */
 
-import type { ResultColumn } from "../../job/result.js";
-import type { RunQuery } from "../run-query.js";
-import { HOUR_MS, msOf } from "../time-units.js";
-import { withoutBystanders } from "./bystanders.js";
-import {
-  type Buckets,
-  bucketsAround,
-  bucketsOf,
-  type Candidates,
-  countingSql,
-  sampleCandidates,
-  type ValueCounts,
-  valueCountsOf,
-} from "./count-values.js";
-import { columnDimensions, type LogFile, machineOf, PATTERN } from "./dimensions.js";
-import { findOnset, type Rise } from "./find-onset.js";
-import { firstRecordsOf, firstRecordsSql, matchPatternsSql, risenPatterns } from "./patterns.js";
+import { runNamed } from "../run-named.js";
+import { HOUR_MS, MINUTE_MS, msOf } from "../time-units.js";
+import { bystandersSql, withoutBystanders } from "./bystanders.js";
+import { countingSql, type Selection, type ValueCounts, valueCountsOf } from "./count-values.js";
+import { machineOf, PATTERN } from "./dimensions.js";
+import { firstRecordsOf, firstRecordsSql, matchPatternsSql, risenPatterns, withoutOldPatterns } from "./patterns.js";
 import { type RankedValue, rankValues } from "./rank-values.js";
-import { overlaps } from "./slow-requests.js";
+import { type Candidates, type Logs, SAMPLE_SIZE, sampleValues, unionOf } from "./sample-values.js";
 import { sum } from "./statistics.js";
-import { isoOf, sqlTime, type Timeline } from "./timeline.js";
-import type { Finding, FirstRecord, PatternFinding, TimeWindow, WhyRequest } from "./why-model.js";
+import { hullOf, rangeOf, windowSql } from "./time-windows.js";
+import { isoOf, sqlTime } from "./timeline.js";
+import type { Baseline, Finding, FirstRecord, PatternFinding, TimeWindow } from "./why-model.js";
 
 export const LOOK_BACK_MS = 6 * HOUR_MS;
-/** The onset is refined on the values that at least this share of the matches have. */
+/** The values that at least this share of the matches have are leading. */
 const LEADING_SHARE = 0.5;
+/** An onset cannot precede a new value that this share of the matches have. It is moved by at most the given time. */
+const CAUSAL_SHARE = 0.9;
+const MAX_ONSET_SHIFT_MS = 10 * MINUTE_MS;
 
-/** What all steps of one analysis share. */
-export interface Subject extends Pick<WhyRequest, "baseline" | "skipFields"> {
-  /** Reads only the time range of the request. */
-  readonly run: RunQuery;
-  readonly condition: string;
-  readonly columns: readonly ResultColumn[];
-  readonly files: readonly LogFile[];
-  /** See {@link Comparison.narrowedTo}. */
-  readonly narrowedTo?: readonly string[];
+export interface Target extends Selection {
+  /** An estimate of the number of matches in the window. */
+  readonly matches: number;
+  /** Set if the window is a rise. It is the window's start, or the first match. */
+  readonly onsetMs?: number | undefined;
+  /** Whether the logs have records before the baseline period. */
+  readonly hasEarlier?: boolean | undefined;
+  /** The frequent values of the matches, if they have been sampled already. */
+  readonly candidates?: readonly Candidates[] | undefined;
+  /** Values by which the matches were narrowed, so that all earlier matches have them too. */
+  readonly narrowedTo?: readonly string[] | undefined;
+  readonly baseline?: Baseline | undefined;
+}
+
+/** The moment at which a machine fell silent. */
+export interface Moment {
+  readonly timeMs: number;
+  readonly baselineMs: number;
+  readonly node: string | undefined;
 }
 
 export interface WindowComparison {
@@ -49,107 +52,106 @@ export interface WindowComparison {
   readonly justBefore: readonly FirstRecord[];
 }
 
-/** Takes the timeline if the window is a rise in it. The start of the window is then refined. */
-export async function compareWindow(
-  subject: Subject,
-  window: TimeWindow,
-  timeline?: Timeline,
-): Promise<WindowComparison> {
-  const { run, condition, baseline, narrowedTo = [] } = subject;
-  const { fromMs, untilMs } = window;
-  const buckets =
-    timeline === undefined
-      ? bucketsAround(window, Math.max(LOOK_BACK_MS, untilMs - fromMs))
-      : bucketsOf(timeline, Math.max(timeline.startMs, fromMs - LOOK_BACK_MS), untilMs);
-  const { startMs, stepMs } = buckets;
-  const candidates = await candidatesOf(subject, window);
-  const { table, also } = await run({
-    sql: `SELECT min(_time), count(*) FILTER (WHERE ${condition}),
-      count(*) FILTER (WHERE ${condition} AND _time >= ${sqlTime(fromMs)}) FROM logs`,
-    also: [
-      matchPatternsSql(condition, window),
-      firstRecordsSql(condition, machineOf(subject.files)?.sql ?? "NULL", fromMs),
-      ...candidates.map((one) => countingSql(one, condition, buckets)),
-    ],
-    ...{ sinceMs: startMs, untilMs },
-  });
-  const [[first, allMatches, inWindow] = []] = table.rows;
-  const [firstMs, matches] = [msOf(first), Number(inWindow)];
-  const [patternRows = table, firstRows = table, ...tables] = also.map((result) => result.table);
-  const counts = candidates.flatMap((one, index) => valueCountsOf(one, tables[index] ?? table, buckets));
-  const comparison = { from: (fromMs - startMs) / stepMs, fromMs, firstMs, matches, baseline, narrowedTo };
-  const enriched = rankValues(
-    counts.filter(({ dimension }) => dimension !== PATTERN),
-    comparison,
-  );
-  const ranked = await withoutBystanders(run, condition, window, enriched);
-  const leading = ranked.filter(({ isMajor, share }) => isMajor && share >= LEADING_SHARE);
-  const signatures = [...leading.map((one) => one.counts), ...counts.filter(({ dimension }) => dimension === PATTERN)];
-  const onsetMs = timeline === undefined ? fromMs : refineOnset(signatures, buckets, timeline, window, matches);
-  const node = leading.find(({ counts: { dimension } }) => dimension.field === "node")?.counts.value;
-  const compared = counts.filter(({ dimension, withField, ...own }) => {
-    return dimension !== PATTERN && dimension.field !== "text" && sum(own.others) < sum(withField.others);
-  });
-  const different = new Set(enriched.map((one) => one.counts.dimension.field));
-  const totals = { now: matches, before: Number(allMatches) - matches };
-  const hasEarlier = timeline !== undefined && timeline.startMs < startMs;
-  const runEarlier = hasEarlier ? (sql: string) => run({ sql, untilMs: startMs }) : undefined;
-  return {
-    ...{ onsetMs, matches, findings: ranked.map(findingOf), leading: leading.map(findingOf) },
-    patterns: await risenPatterns(patternRows, window, firstMs, totals, runEarlier),
-    notDifferent: [...new Set(compared.map(({ dimension }) => dimension.field))].filter((name) => !different.has(name)),
-    justBefore: firstRecordsOf(firstRows, onsetMs, firstMs, node),
-  };
+export interface Comparisons {
+  /** One for each target. */
+  readonly windows: readonly WindowComparison[];
+  /** What was first logged just before each moment. */
+  readonly moments: readonly (readonly FirstRecord[])[];
 }
 
-export function candidatesOf(subject: Subject, window: TimeWindow): Promise<readonly Candidates[]> {
-  const { run, condition, columns, files, skipFields = [] } = subject;
-  const dimensions = columnDimensions(columns, files).filter(({ field }) => !skipFields.includes(field));
-  return sampleCandidates(run, condition, window, [PATTERN, ...dimensions], columns);
+/** Scans up to four times, however many targets there are: to sample, to count, for bystanders, and for old patterns. */
+export async function compareWindows(
+  logs: Logs,
+  targets: readonly Target[],
+  moments: readonly Moment[] = [],
+): Promise<Comparisons> {
+  if (targets.length + moments.length === 0) return { windows: [], moments: [] };
+  const counted = await countValues(logs, targets, moments);
+  const queries = counted.targets.map(({ target, enriched }) => bystandersSql(target, enriched));
+  const windows = targets.flatMap(({ window }, index) => (queries[index] === undefined ? [] : window));
+  const joint = await runNamed((request) => logs.run({ ...request, ...rangeOf(hullOf(windows)) }), {
+    ...queries,
+  } as Record<number, string | undefined>);
+  const patterns = await withoutOldPatterns(logs.run, counted.targets);
+  const compared = counted.targets.map(({ target, counts, enriched, matches, firstMs, matchPatterns }, index) => {
+    const ranked = withoutBystanders(enriched, joint[index]?.table);
+    const leading = ranked.filter(({ isMajor, share }) => isMajor && share >= LEADING_SHARE);
+    const onsetMs = onsetOf(target, leading);
+    const node = leading.find(({ counts: { dimension } }) => dimension.field === "node")?.counts.value;
+    return {
+      ...{ onsetMs, matches, findings: ranked.map(findingOf), leading: leading.map(findingOf) },
+      ...{ patterns: patterns[index] ?? [], notDifferent: fieldsWithout(enriched, counts) },
+      justBefore: firstRecordsOf(counted.firstRecords, { timeMs: onsetMs, baselineMs: firstMs, node }, matchPatterns),
+    };
+  });
+  return { windows: compared, moments: moments.map((moment) => firstRecordsOf(counted.firstRecords, moment)) };
+}
+
+async function countValues(logs: Logs, targets: readonly Target[], moments: readonly Moment[]) {
+  const unsampled = targets.filter(({ candidates }) => candidates === undefined);
+  const strata = unsampled.map(({ condition, window, matches }) => ({
+    condition,
+    window,
+    records: matches,
+    size: SAMPLE_SIZE,
+  }));
+  const samples = await sampleValues(logs, strata);
+  const sampleOf = (target: Target): readonly Candidates[] =>
+    (target.candidates ?? samples[unsampled.indexOf(target)] ?? []).filter(({ dimension }) => dimension !== PATTERN);
+  const periodOf = ({ baselineMs, window }: Target): TimeWindow => ({ ...window, fromMs: baselineMs });
+  const onsetsMs = [...targets.map(({ window }) => window.fromMs), ...moments.map(({ timeMs }) => timeMs)];
+  const lookBacks = moments.map(({ baselineMs, timeMs }) => ({ fromMs: baselineMs, untilMs: timeMs + MINUTE_MS }));
+  const range = rangeOf(hullOf([...targets.map(periodOf), ...lookBacks]));
+  const answers = await runNamed((request) => logs.run({ ...request, ...range }), {
+    firstRecords: firstRecordsSql(machineOf(logs.files)?.sql ?? "NULL", onsetsMs),
+    totals: targets.map(
+      (target) => `SELECT min(_time), count(*) FILTER (WHERE ${target.condition}),
+        count(*) FILTER (WHERE ${target.condition} AND _time >= ${sqlTime(target.window.fromMs)})
+        FROM logs WHERE ${windowSql(periodOf(target))}`,
+    ),
+    patterns: targets.map(matchPatternsSql),
+    values: new Map(unionOf(targets.map(sampleOf)).map((one) => [one.dimension.sql, countingSql(one, targets)])),
+  });
+  const counted = targets.map((target, index) => {
+    const [[first, all, now] = []] = answers.totals[index]?.table.rows ?? [];
+    const [firstMs, matches] = [msOf(first), Number(now)];
+    const counts = sampleOf(target).flatMap((candidates) => {
+      const answer = answers.values.get(candidates.dimension.sql);
+      return answer === undefined ? [] : valueCountsOf(candidates, answer.table, target, index);
+    });
+    const { window, baseline, narrowedTo = [] } = target;
+    const rows = answers.patterns[index]?.table.rows ?? [];
+    return {
+      ...{ target, counts, matches, firstMs, matchPatterns: new Set(rows.map(([pattern]) => String(pattern))) },
+      enriched: rankValues(counts, { fromMs: window.fromMs, firstMs, matches, baseline, narrowedTo }),
+      risen: risenPatterns(rows, window, firstMs, { now: matches, before: Number(all) - matches }),
+      earlierMs: target.hasEarlier === true ? target.baselineMs : undefined,
+    };
+  });
+  return { targets: counted, firstRecords: answers.firstRecords.table };
+}
+
+/** A rise that is fitted to noisy counts can start a little before the deployment that caused it. */
+function onsetOf({ onsetMs, window }: Target, leading: readonly RankedValue[]): number {
+  if (onsetMs === undefined) return window.fromMs;
+  const causes = leading.filter(({ isNew, share }) => isNew && share >= CAUSAL_SHARE);
+  const earliestMs = Math.min(...causes.map(({ counts }) => counts.firstMs));
+  return earliestMs > onsetMs && earliestMs <= onsetMs + MAX_ONSET_SHIFT_MS ? earliestMs : onsetMs;
+}
+
+/** Returns the fields that could have had a finding, and have none. */
+function fieldsWithout(enriched: readonly RankedValue[], counts: readonly ValueCounts[]): readonly string[] {
+  const different = new Set(enriched.map((one) => one.counts.dimension.field));
+  const compared = counts.filter(({ dimension, withField, others }) => {
+    return dimension.field !== "text" && sum(others) < sum(withField.others);
+  });
+  return [...new Set(compared.map(({ dimension }) => dimension.field))].filter((name) => !different.has(name));
 }
 
 function findingOf({ counts, share, baselineShare, baseline, matches, isNew }: RankedValue): Finding {
-  const { dimension, value, firstMs } = counts;
-  const firstSeen = isNew ? isoOf(firstMs) : null;
+  const { dimension, value, firstMs, firstMatchMs } = counts;
   return {
-    field: dimension.field,
-    value,
-    share,
-    baselineShare,
-    matches,
-    baseline,
-    firstSeen,
-    search: dimension.search(value),
+    ...{ field: dimension.field, value, share, baselineShare, matches, baseline },
+    ...{ firstSeen: isNew ? isoOf(firstMs) : null, firstMatch: isoOf(firstMatchMs), search: dimension.search(value) },
   };
-}
-
-/** Returns the rise among the matches with one value. If the value has traffic of its own, the rise must exceed that. */
-export function riseOf(
-  { matches, others }: ValueCounts,
-  { startMs, stepMs, length }: Buckets,
-  timeline: Timeline,
-): Rise | undefined {
-  const offset = (startMs - timeline.startMs) / stepMs;
-  const traffic = sum(others) >= sum(matches) ? others : timeline.traffic.slice(offset, offset + length);
-  return findOnset({ startMs, stepMs, matches, traffic });
-}
-
-/** The matches with a distinctive value have less background noise, so they show the onset more precisely. */
-function refineOnset(
-  signatures: readonly ValueCounts[],
-  buckets: Buckets,
-  timeline: Timeline,
-  window: TimeWindow,
-  matches: number,
-): number {
-  const rises = signatures.flatMap((counts) => {
-    const rise = riseOf(counts, buckets, timeline);
-    return rise !== undefined && overlaps(window, rise) && rise.matches >= matches / 4 ? { counts, rise } : [];
-  });
-  const [best] = rises.sort((left, right) => right.rise.score - left.rise.score);
-  if (best === undefined) return window.fromMs;
-  const { fromMs, perMinute, usualPerMinute } = best.rise;
-  // The first match in a bucket marks the onset only if the background is unlikely to have caused it.
-  const isClean = usualPerMinute < Math.min(1, perMinute / 10);
-  return (isClean ? best.counts.firstMatchMs.get((fromMs - buckets.startMs) / buckets.stepMs) : undefined) ?? fromMs;
 }

@@ -14,9 +14,19 @@ export interface Dimension {
   readonly field: string;
   /** Text, or NULL if the record lacks the field. */
   readonly sql: string;
+  /** Whether the SQL is so slow that the search for incidents evaluates it only for the matches. */
+  readonly isCostly?: boolean;
   /** Returns the search text for a value. */
   search(value: string): string;
 }
+
+export interface FieldValue {
+  readonly dimension: Dimension;
+  readonly value: string;
+}
+
+/** Returns a condition for the records with a value. It is NULL for those that lack the field. */
+export const valueSql = ({ dimension, value }: FieldValue): string => `${dimension.sql} = ${sqlString(value)}`;
 
 /** The suffixes of a file's date, type, rotation and compression. */
 const SUFFIXES =
@@ -47,6 +57,7 @@ const STACK_TRACES = [
 /** The type of the exception in a stack trace of Python, Java or JavaScript. */
 const EXCEPTION: Dimension = {
   field: "exception",
+  isCostly: true,
   sql: `coalesce(${STACK_TRACES.map(
     ([text = "", regex = ""]) =>
       `CASE WHEN contains(_raw, ${sqlString(text)}) THEN nullif(regexp_extract(_raw, ${sqlString(regex)}, 1), '') END`,
@@ -58,7 +69,8 @@ const stemOf = (path: string): string => path.replace(/^.*[/:]/, "").replace(SUF
 
 function fileDimension(files: readonly LogFile[]): Dimension {
   const paths = [...new Set(files.map(({ path }) => path))];
-  const branches = [...new Set(paths.map(stemOf))].map((stem) => {
+  const stems = paths.length > MAX_LISTED_FILES ? [] : [...new Set(paths.map(stemOf))];
+  const branches = stems.map((stem) => {
     const listed = paths.filter((path) => stemOf(path) === stem).map(sqlString);
     return `WHEN _file IN (${listed.join(", ")}) THEN ${sqlString(stem)}`;
   });
@@ -131,9 +143,6 @@ export function columnDimensions(columns: readonly ResultColumn[], files: readon
 const networkSearch = (network: string): string =>
   `remote_addr:/^${literalRegex(network.replace(/(?:0|:)\/\d+$/, ""))}/`;
 
-/** A dimension that was found in the text of a record, with the value that it has there. */
-export type TextValue = readonly [dimension: Dimension, value: string];
-
 /** Matches `key=value` in text, and `"key":"value"` in JSON. */
 const PAIRS = [
   {
@@ -147,19 +156,19 @@ const PAIRS = [
 const VARIABLE_WORD = /\b(?:[A-Za-z][\w.-]*\d[\w-]*|\d+\.\d+\.\d+\.\d+)\b/g;
 
 /** Returns the keys and variable words of a record that are not columns, such as a key that only errors have. */
-export function textValuesOf(raw: string, message: string, columns: ReadonlySet<string>): readonly TextValue[] {
+export function textValuesOf(raw: string, message: string, columns: ReadonlySet<string>): readonly FieldValue[] {
   const [line = ""] = raw.split("\n", 1);
   const pairs = PAIRS.flatMap(({ find, before, after }) =>
-    [...line.matchAll(find)].flatMap(([, key = "", value = ""]): TextValue[] => {
+    [...line.matchAll(find)].flatMap(([, key = "", value = ""]): FieldValue[] => {
       if (columns.has(key) || !isDimension(key, !Number.isNaN(Number(value)))) return [];
       const sql = `nullif(regexp_extract(_raw, ${sqlString(before + literalRegex(key) + after)}, 1), '')`;
-      return [[{ field: key, sql, search: (text) => `${visibleTerm(key)} ${visibleTerm(text)}` }, value]];
+      return [{ dimension: { field: key, sql, search: (text) => `${visibleTerm(key)} ${visibleTerm(text)}` }, value }];
     }),
   );
   const words = new Set(message === raw && columns.has("url") ? [] : message.split("\n", 1)[0]?.match(VARIABLE_WORD));
-  const wordValues = [...words].map((word): TextValue => {
+  const wordValues = [...words].map((word): FieldValue => {
     const sql = `CASE WHEN _message ~ ${sqlString(`\\b${literalRegex(word)}\\b`)} THEN ${sqlString(word)} ELSE '' END`;
-    return [{ field: "text", sql, search: visibleTerm }, word];
+    return { dimension: { field: "text", sql, search: visibleTerm }, value: word };
   });
   return [...pairs, ...wordValues];
 }

@@ -44,7 +44,10 @@ const MAX_EPISODES = 12;
 const CALM_EVIDENCE = 10;
 /** A ramp must fit this much better than a step. */
 const RAMP_EVIDENCE = 4;
-const RAMP_STARTS = 60;
+/** A ramp is fitted to within this fraction of the time by which it starts before the step. */
+const RAMP_STEPS = 20;
+/** In buckets, from the start of the ramp to the step. */
+const SHORT_RAMP = 6;
 
 /** Returns the episodes, oldest first. */
 export function findEpisodes(histogram: Histogram): readonly Episode[] {
@@ -177,10 +180,14 @@ class Scan {
   /** A step that is fitted to a gradual rise begins too late. Returns the start of a linear ramp if that fits better. */
   #rampStart({ from, until }: Period, { low, high }: Rates): number {
     const reach = Math.min(from - MIN_BASELINE, until - from);
-    const stride = Math.ceil(reach / RAMP_STARTS);
     const step = this.#gain(from, until, { low, high });
     let [found, best] = [from, step + RAMP_EVIDENCE];
-    for (let lead = stride; lead > 0 && lead <= reach && this.#buckets(from - lead, from) === lead; lead += stride) {
+    for (
+      let lead = 1;
+      lead <= reach && this.#buckets(from - lead, from) === lead;
+      lead += Math.ceil(lead / RAMP_STEPS)
+    ) {
+      const stride = Math.ceil(lead / RAMP_STEPS);
       for (const width of [1.5 * lead, 2 * lead, 3 * lead, 4 * lead]) {
         let [gain, index] = [0, from - lead];
         for (; index < Math.min(until, from - lead + width); index += stride) {
@@ -191,6 +198,9 @@ class Scan {
         if (gain > best) [found, best] = [from - lead, gain];
       }
     }
+    // A line through a few quick steps, as in a rolling deployment, starts before the first of them.
+    const slight = { low, high: low + (high - low) / SHORT_RAMP };
+    while (found < from && from - found <= SHORT_RAMP && this.#gain(found, found + 1, slight) < 0) found += 1;
     return found;
   }
 }

@@ -1,97 +1,78 @@
-/**
- * `logmr why`: finds when the matching records began to rise, and what sets them apart. One scan counts them over time.
- * The others read only the hours around the onset. They sample the matches, count the sampled values in all records,
- * and count how the distinctive values occur together.
- */
+/** `logmr why`: lists the incidents in some logs, or compares the matches in a given window with the other records. */
 
+import { assert } from "../../base/assert.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { sqlName } from "../../engine/front/search.js";
-import type { ResultColumn } from "../../job/result.js";
-import { originsQuery } from "../anomaly/silence.js";
+import type { ResultColumn, ResultTable } from "../../job/result.js";
 import { IS_ERROR, IS_ERROR_BY_WORDS } from "../error-conditions.js";
+import { explanationOf, type MatchWords, seriesOf, slowNoun, UNEXPLAINED } from "../incidents/describe-incident.js";
+import { slowCondition } from "../incidents/detect-incidents.js";
+import { type FoundIncident, findIncidents, MIN_SLOW_MS } from "../incidents/find-incidents.js";
+import { findSlowRises, slowestRequests } from "../incidents/slow-rises.js";
+import { timingOf } from "../incidents/timing.js";
 import type { RunQuery } from "../run-query.js";
-import { HOUR_MS } from "../time-units.js";
-import { compareWindow, type Subject, type WindowComparison } from "./compare-window.js";
-import { findOnset, type Rise } from "./find-onset.js";
-import { findHiddenRise } from "./hidden-rise.js";
-import { explainSilence, silentOrigins } from "./silent-origins.js";
-import { chooseDurations, findSlowRequests, sizeClassesOf } from "./slow-requests.js";
+import { compareWindows, LOOK_BACK_MS } from "./compare-window.js";
+import type { LogFile } from "./dimensions.js";
+import { findOnset } from "./find-onset.js";
+import type { Logs } from "./sample-values.js";
 import { sum } from "./statistics.js";
-import {
-  type Clock,
-  calmSentences,
-  capitalized,
-  causeSentence,
-  clockOf,
-  countText,
-  emptySentence,
-  periodText,
-  riseSentence,
-  silenceSentence,
-} from "./summary.js";
-import { isoOf, readTimeline, type Timeline, textOf } from "./timeline.js";
+import { calmSentences, capitalized, clockOf, countText, emptySentence, periodText } from "./summary.js";
+import { countIn } from "./time-windows.js";
+import { type Measures, readTimeline, type Timeline, textOf } from "./timeline.js";
 import type { TimeWindow, WhyRequest, WhyResult } from "./why-model.js";
 
-/** Of a longer rise, only the beginning is compared. */
-const MAX_WINDOW_MS = 3 * HOUR_MS;
 const MAX_TIMELINE_BUCKETS = 360;
 /** If fewer than this share of the records have a level, errors are always recognized by their words too. */
 const MIN_LEVEL_SHARE = 0.1;
 const HOST_FIELDS = ["hostname", "host.name", "node", "host"];
+/** A request that failed after a timeout belongs to the errors, not to the slow requests. */
+const HAS_SUCCEEDED = `(${IS_ERROR}) IS NOT TRUE`;
 
 /** The request cannot be answered for these logs. */
 export class WhyError extends Error {}
 
-const NOTHING = {
-  onset: null,
-  cause: null,
-  end: null,
-  window: null,
-  findings: [],
-  patterns: [],
-  notDifferent: [],
-  justBefore: [],
-  silent: [],
-};
+const NOTHING = { ...UNEXPLAINED, onset: null, end: null, incidents: [], silent: [] };
+
+/** What is counted, and how it developed. */
+interface Question extends MatchWords {
+  readonly measures: Measures;
+  readonly timeline: Timeline;
+  /** The records that the result is about if there is no incident, and how it names them. */
+  readonly subject: { readonly condition: string; readonly noun: string; readonly matches: readonly number[] };
+}
 
 /** Throws a {@link WhyError} if the logs have no timestamps, or no durations for `slow`. Rethrows errors of `run`. */
 export async function explainWhy(unbounded: RunQuery, request: WhyRequest = {}): Promise<WhyResult> {
   const run = within(unbounded, request);
-  const { columns } = (await unbounded({ sql: "SELECT * FROM logs LIMIT 0" })).table;
-  const question = await askQuestion(run, columns, request);
+  const columns = await columnsOf(unbounded);
+  const question = await (request.slow ? askAboutSlowness : askAboutMatches)(run, columns, request);
   if (question === undefined || question.timeline.lastMs < (request.window?.fromMs ?? Number.NEGATIVE_INFINITY)) {
     return { ...NOTHING, summary: [emptySentence(request)], condition: request.condition ?? IS_ERROR, timeline: null };
   }
-  const { timeline, noun, condition } = question;
-  const files = (timeline.origins?.rows ?? []).map(([path, node]) => ({ path: String(path), node: textOf(node) }));
-  const subject = { run, condition, columns, files, baseline: request.baseline, skipFields: request.skipFields };
-  const clock = clockOf(timeline.lastMs, request.timeZone);
-  const base = { ...NOTHING, condition, timeline: timelineOf(timeline) };
-  if (request.window !== undefined) {
-    const { fromMs, untilMs } = request.window;
-    const window = { fromMs, untilMs: Math.min(untilMs, timeline.lastMs + 1) };
-    const comparison = await compareWindow(subject, window);
-    const count = `${countText(comparison.matches)} ${noun} ${periodText(clock, window.fromMs, window.untilMs)}.`;
-    return { ...base, ...explanationOf(count, comparison, window, clock) };
-  }
-  const silent = await silentOrigins(subject, timeline, hostOf(columns));
-  const found = await explainRise(subject, question, clock);
-  const silences = silent.map((silence) => silenceSentence(silence, clock));
-  const result = {
-    ...base,
-    ...found,
-    silent,
-    summary: [...(found?.summary ?? calmSentences(noun, timeline, clock, request.searchText)), ...silences],
+  const { measures, timeline } = question;
+  const logs = { run, columns, files: filesOf(timeline.origins), skipFields: request.skipFields };
+  if (request.window !== undefined) return await explainWindow(logs, question, request, request.window);
+  const { baseline, timeZone, slow } = request;
+  const options = {
+    ...question,
+    baseline,
+    timeZone,
+    minSlowMs: slow ? 0 : MIN_SLOW_MS,
+    examinesValues: "always" as const,
   };
-  const isDefault = request.condition === undefined && !request.slow;
-  const final = await explainSilence(subject, timeline, result, isDefault);
-  const undated = `${capitalized(noun)} without a timestamp were ignored: ${countText(timeline.undated)}.`;
-  return timeline.undated === 0 ? final : { ...final, summary: [...final.summary, undated] };
+  return resultOf(await findIncidents(logs, measures, timeline, options), question, request);
 }
 
-/** Keeps every query within the time range of the request. */
-const within =
-  (run: RunQuery, range: WhyRequest): RunQuery =>
+export const columnsOf = async (run: RunQuery): Promise<readonly ResultColumn[]> =>
+  (await run({ sql: "SELECT * FROM logs LIMIT 0" })).table.columns;
+
+/** Takes rows that start with `_file` and `_node`. */
+export const filesOf = ({ rows }: ResultTable): readonly LogFile[] =>
+  rows.map(([path, node]) => ({ path: String(path), node: textOf(node) || null }));
+
+/** Keeps every query within a time range. */
+export const within =
+  (run: RunQuery, range: Pick<WhyRequest, "sinceMs" | "untilMs">): RunQuery =>
   ({ sinceMs, untilMs, ...query }) => {
     const pick = (choose: typeof Math.max, one?: number, other?: number): number | undefined =>
       one === undefined || other === undefined ? (one ?? other) : choose(one, other);
@@ -99,115 +80,125 @@ const within =
     return run({ ...query, ...definedOnly(bounds) });
   };
 
-/** The column that names the machine. In an access log, `host` is the site instead. */
-function hostOf(columns: readonly ResultColumn[]): string | undefined {
+/** In an access log, `host` is the site instead of the machine. */
+function machinesOf(columns: readonly ResultColumn[]): Pick<Measures, "hasNodes" | "host"> {
   const has = (field: string): boolean => columns.some(({ name }) => name === field);
   const field = HOST_FIELDS.find((name) => has(name) && !(name === "host" && has("url")));
-  return field && sqlName(field);
+  return { hasNodes: true, host: field && sqlName(field) };
 }
 
-/** The matches, and how they developed. */
-interface Question {
-  readonly condition: string;
-  readonly noun: string;
-  readonly timeline: Timeline;
-  readonly rise: Rise | undefined;
-  readonly isSlow: boolean;
-}
-
-async function askQuestion(
+/** Without a search, the matches are the errors, and the durations are examined too. */
+async function askAboutMatches(
   run: RunQuery,
   columns: readonly ResultColumn[],
   request: WhyRequest,
 ): Promise<Question | undefined> {
-  const origins = originsQuery({ firstMs: 0, lastMs: 0, hasNodes: true, host: hostOf(columns) });
-  const given = request.condition === undefined ? undefined : `(${request.condition})`;
-  const count = async (condition: string, noun: string): Promise<Question | undefined> => {
-    const timeline = await readTimeline(run, condition, origins);
-    return timeline && { condition, noun: request.noun ?? noun, timeline, rise: findOnset(timeline), isSlow: false };
+  const isDefault = request.condition === undefined;
+  const timing =
+    isDefault && request.window === undefined ? timingOf(columns, { condition: HAS_SUCCEEDED }) : undefined;
+  const condition = isDefault ? IS_ERROR : `(${request.condition})`;
+  const measures = { ...machinesOf(columns), condition, countsWords: isDefault, durationSql: timing?.sql };
+  const counted = await readTimeline(run, measures);
+  if (counted === undefined) return undefined;
+  const questionOf = (timeline: Timeline, own: string, noun: string, search: string | null): Question => ({
+    ...{ measures: { ...measures, condition: own }, timeline, noun: request.noun ?? noun, search, timing },
+    subject: { condition: own, noun: request.noun ?? noun, matches: timeline.matches },
+  });
+  if (!isDefault) return questionOf(counted, condition, "matches", "");
+  const { matches, firstMatchMs } = counted.byWords;
+  const withWords = {
+    ...counted,
+    matches: counted.matches.map((count, index) => count + (matches[index] ?? 0)),
+    traffic: counted.traffic.map((count, index) => count - (matches[index] ?? 0)),
+    firstMatchMs: counted.firstMatchMs.map((ms, index) => Math.min(ms, firstMatchMs[index] ?? ms)),
   };
-  if (request.slow) {
-    const [scope, durations] = [given ?? "true", chooseDurations(columns, request.slow)];
-    const all = await readTimeline(
-      run,
-      "false",
-      origins,
-      durations.map((one) => sizeClassesOf(one, scope)),
-    );
-    if (all === undefined) return undefined;
-    const slow = findSlowRequests(all, durations, request.window);
-    if (slow === undefined)
-      throw new WhyError(
-        "no record has a duration; name its field with --duration, define the field with --format, or search for a threshold such as took:>1000",
-      );
-    const noun = request.noun ?? `slow requests (${slow.description})`;
-    const timeline = { ...all, matches: slow.matches };
-    return { condition: `(${scope} AND ${slow.condition})`, noun, timeline, rise: slow.rise, isSlow: true };
-  }
-  if (given !== undefined) return await count(given, "matches");
-  const errors = await count(IS_ERROR, "errors");
-  if (errors === undefined) return undefined;
-  const { records, recordsWithLevel } = errors.timeline;
-  const hasLevels = recordsWithLevel >= MIN_LEVEL_SHARE * records;
-  if (recordsWithLevel === records || (hasLevels && (errors.rise !== undefined || request.window !== undefined)))
-    return errors;
   // Among logs with levels, one without them may still have the only rise.
-  const byWords = await count(IS_ERROR_BY_WORDS, 'messages with a word like "error" or "failed"');
-  return hasLevels && byWords?.rise === undefined ? errors : byWords;
+  const hasOnlyRise = (): boolean =>
+    request.window === undefined &&
+    sum(matches) > 0 &&
+    findOnset(counted) === undefined &&
+    findOnset(withWords) !== undefined;
+  return counted.recordsWithLevel < MIN_LEVEL_SHARE * sum(counted.records) || hasOnlyRise()
+    ? questionOf(withWords, IS_ERROR_BY_WORDS, 'messages with a word like "error" or "failed"', null)
+    : questionOf(counted, condition, "errors", "level:>=error");
 }
 
-type Explanation = Partial<WhyResult> & Pick<WhyResult, "summary">;
-
-async function explainRise(subject: Subject, question: Question, clock: Clock): Promise<Explanation | undefined> {
-  const { timeline, rise, noun } = question;
-  // A rise that is over must not hide a smaller one that continues.
-  const hidden = rise?.isOngoing === true || question.isSlow ? undefined : await findHiddenRise(subject, timeline);
-  if (hidden !== undefined) {
-    // The whole timeline may show that these matches rise every day.
-    const condition = `(${subject.condition} AND ${hidden.condition})`;
-    const narrowed = await readTimeline(subject.run, condition, "SELECT count(*) FROM logs");
-    const narrowRise = narrowed && findOnset(narrowed);
-    if (narrowed !== undefined && narrowRise?.isOngoing === true) {
-      const values = hidden.values.map(({ field, value }) =>
-        field === "pattern" ? `pattern "${value}"` : `${field} ${value}`,
-      );
-      const narrowedTo = hidden.values.map(({ value }) => value);
-      const described = `${noun} with ${values.join(" or ")}`;
-      return await describeRise({ ...subject, condition, narrowedTo }, narrowed, narrowRise, described, clock);
-    }
+/** Failed requests count only if the others did not slow down, or if a window is given. */
+async function askAboutSlowness(
+  run: RunQuery,
+  columns: readonly ResultColumn[],
+  request: WhyRequest,
+  countsFailures = request.window !== undefined,
+): Promise<Question | undefined> {
+  const conditions = [request.condition && `(${request.condition})`, !countsFailures && HAS_SUCCEEDED].filter(Boolean);
+  const field = typeof request.slow === "string" ? request.slow : undefined;
+  const timing = timingOf(columns, { field, condition: conditions.join(" AND ") || undefined });
+  const measures = { ...machinesOf(columns), condition: "false", durationSql: timing.sql };
+  const timeline = await readTimeline(run, measures);
+  if (timeline === undefined) return undefined;
+  const risesIn = (one: Timeline): number => findSlowRises(one, one.durations, 0).length;
+  const slowest = slowestRequests(timeline.durations);
+  if (!countsFailures && risesIn(timeline) === 0) {
+    const withFailures = await askAboutSlowness(run, columns, request, true);
+    if (slowest === undefined || (withFailures !== undefined && risesIn(withFailures.timeline) > 0))
+      return withFailures;
   }
-  return rise && (await describeRise(subject, timeline, rise, noun, clock));
+  if (slowest === undefined) {
+    throw new WhyError(
+      "no record has a duration; name its field with --duration, define the field with --format, or search for a threshold such as took:>1000",
+    );
+  }
+  const noun = request.noun ?? slowNoun(timing, slowest.thresholdMs);
+  const subject = { condition: slowCondition(measures, slowest.thresholdMs), noun, matches: slowest.matches };
+  return { measures, timeline, timing, noun, search: null, subject };
 }
 
-async function describeRise(
-  subject: Subject,
-  timeline: Timeline,
-  rise: Rise,
-  noun: string,
-  clock: Clock,
-): Promise<Explanation> {
-  const window = { fromMs: rise.fromMs, untilMs: Math.min(rise.untilMs, rise.fromMs + MAX_WINDOW_MS) };
-  const comparison = await compareWindow(subject, window, timeline);
+async function explainWindow(
+  logs: Logs,
+  { timeline, subject: { condition, noun, matches } }: Question,
+  { baseline, timeZone }: WhyRequest,
+  { fromMs, untilMs }: TimeWindow,
+): Promise<WhyResult> {
+  const window = { fromMs, untilMs: Math.min(untilMs, timeline.lastMs + 1) };
+  const baselineMs = fromMs - Math.max(LOOK_BACK_MS, window.untilMs - fromMs);
+  // The buckets at the ends of the window may also count matches outside it.
+  const inner = { fromMs: fromMs + timeline.stepMs - 1, untilMs: window.untilMs - timeline.stepMs + 1 };
+  const target = { condition, window, baselineMs, baseline, matches: countIn(matches, timeline, inner) };
+  const [comparison] = (await compareWindows(logs, [target])).windows;
+  assert(comparison !== undefined, "each target has a comparison");
+  const clock = clockOf(timeline.lastMs, timeZone);
+  const count = `${countText(comparison.matches)} ${noun} ${periodText(clock, window.fromMs, window.untilMs)}.`;
+  const series = seriesOf({ ...timeline, matches }, MAX_TIMELINE_BUCKETS);
+  return { ...NOTHING, ...explanationOf(count, comparison, window, clock), condition, timeline: series };
+}
+
+function resultOf(found: readonly FoundIncident[], { timeline, subject }: Question, request: WhyRequest): WhyResult {
+  const isDefault = request.condition === undefined && !request.slow;
+  // A silent machine is not the answer to a question about particular records.
+  const first = found.find(({ outage }) => outage === undefined || (isDefault && outage.isMachine));
+  const incidents = [...(first ? [first] : []), ...found.filter((one) => one !== first)].map(
+    ({ incident }) => incident,
+  );
+  const clock = clockOf(timeline.lastMs, request.timeZone);
+  const own = { ...timeline, matches: subject.matches };
+  const hasRise = incidents.some(({ kind }) => kind === (request.slow ? "slow" : "errors"));
+  const calm = hasRise ? [] : calmSentences(subject.noun, own, clock, request.searchText);
+  const sentences = incidents.flatMap(({ summary }) => summary);
+  const undated = `${capitalized(subject.noun)} without a timestamp were ignored: ${countText(timeline.undated)}.`;
+  const { onset, end, cause, window, findings, patterns, notDifferent, justBefore } = first?.incident ?? NOTHING;
   return {
-    ...explanationOf(riseSentence(noun, rise, comparison.onsetMs, clock), comparison, window, clock),
-    ...{ onset: isoOf(comparison.onsetMs), end: rise.isOngoing ? null : isoOf(rise.untilMs) },
-    ...{ condition: subject.condition, timeline: timelineOf(timeline) },
+    ...{ onset, end, cause, window, findings, patterns, notDifferent, justBefore },
+    summary: [
+      ...(first ? [...sentences, ...calm] : [...calm, ...sentences]),
+      ...(timeline.undated > 0 ? [undated] : []),
+    ],
+    condition: first?.surge === undefined ? subject.condition : first.incident.condition,
+    incidents,
+    silent: found.flatMap(({ outage, incident }) =>
+      outage?.isOngoing
+        ? { field: outage.field, value: outage.value, since: incident.onset, usualShare: outage.share }
+        : [],
+    ),
+    timeline: seriesOf({ ...timeline, matches: first?.surge?.matches ?? subject.matches }, MAX_TIMELINE_BUCKETS),
   };
-}
-
-function explanationOf(headline: string, comparison: WindowComparison, window: TimeWindow, clock: Clock): Explanation {
-  const { matches, findings, patterns, notDifferent, justBefore } = comparison;
-  const cause = causeSentence(comparison, clock);
-  return {
-    summary: matches === 0 ? [headline] : [headline, cause ?? "No field value sets most of them apart."],
-    window: { from: isoOf(window.fromMs), until: isoOf(window.untilMs), matches },
-    ...{ cause, findings, patterns, notDifferent, justBefore },
-  };
-}
-
-function timelineOf({ startMs, stepMs, matches }: Timeline): WhyResult["timeline"] {
-  const width = Math.ceil(matches.length / MAX_TIMELINE_BUCKETS);
-  const length = Math.ceil(matches.length / width);
-  const sums = Array.from({ length }, (_, index) => sum(matches.slice(index * width, (index + 1) * width)));
-  return { start: isoOf(startMs), stepMs: stepMs * width, matches: sums };
 }

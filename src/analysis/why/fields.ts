@@ -20,12 +20,14 @@ const DURATION =
   /\b(?:duration|latency|elapsed|took|rt|(?:request|response|upstream|query|exec\w*|process\w*) ?time|time taken)\b/;
 const UNIT = / (?:(ms|msec|millis|milliseconds)|(us|micros|microseconds)|(ns|nanos|nanoseconds)|(s|secs?|seconds))$/;
 const MS_PER_UNIT = [1, 1e-3, 1e-6, 1000];
+/** The usual keys for the upstream times of nginx. */
+const UPSTREAM_TIME = /^u[rch]t$/;
 const SIZE = /\bbytes\b|^(?:size|length)$|\b(?:content|body|request|response) (?:size|length)$/;
 
 /** Whether the values of a field may describe a cause. Identifiers pass, and are later dropped because none is frequent. */
 export function isDimension(name: string, isNumeric: boolean): boolean {
   const words = wordsOf(name);
-  const excluded = [DESCRIPTION, OUTCOME, DURATION, SIZE, ...(isNumeric ? [UNIT] : [])];
+  const excluded = [DESCRIPTION, OUTCOME, DURATION, UPSTREAM_TIME, SIZE, ...(isNumeric ? [UNIT] : [])];
   return !name.startsWith("_") && !excluded.some((kind) => kind.test(words));
 }
 
@@ -37,16 +39,19 @@ export const dimensionsOf = (columns: readonly ResultColumn[]): readonly string[
 
 export interface Duration {
   readonly name: string;
-  /** A SQL expression in the field's own unit, which is seconds for text such as `9ms`. */
-  readonly value: string;
-  /** The same in milliseconds. If the name has no unit, integers are taken as milliseconds, and fractions as seconds. */
+  /** Whether its values are text such as `9ms`, which is read as seconds. */
+  readonly isText: boolean;
+  /** If the name has no unit, integers are taken as milliseconds, and fractions as seconds. */
+  readonly msPerUnit: number;
+  /** SQL for the duration in milliseconds. */
   readonly sql: string;
 }
 
 export function durationOf({ name, type }: ResultColumn): Duration {
   const unit = UNIT.exec(wordsOf(name))?.findIndex((group, index) => index > 0 && group !== undefined);
   const value = type === "string" ? `CAST(${sqlName(name)} AS DOUBLE)` : sqlName(name);
-  return { name, value, sql: `${value} * ${MS_PER_UNIT[(unit ?? 0) - 1] ?? (type === "i64" ? 1 : 1000)}` };
+  const msPerUnit = MS_PER_UNIT[(unit ?? 0) - 1] ?? (type === "i64" ? 1 : 1000);
+  return { name, isText: type === "string", msPerUnit, sql: `${value} * ${msPerUnit}` };
 }
 
 /** Returns the columns that hold how long a request took, the most likely first. */

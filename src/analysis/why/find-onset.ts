@@ -26,11 +26,24 @@ const COMPARABLE = 4;
 /** An episode that is over gives way to an earlier one that is this many times larger. */
 const DOMINANT = 10;
 
+/** Returns the most relevant of the rises that {@link findRises} finds. */
+export const findOnset = (histogram: Histogram): Rise | undefined => mostRelevant(findRises(histogram), (rise) => rise);
+
+/** Returns the latest of some rises, oldest first. If that is over, it gives way to an earlier one that is far larger. */
+export function mostRelevant<Item>(items: readonly Item[], riseOf: (item: Item) => Rise): Item | undefined {
+  const largest = Math.max(...items.map((item) => excessMatches(riseOf(item))));
+  return items.findLast((item) => riseOf(item).isOngoing || largest < DOMINANT * excessMatches(riseOf(item)));
+}
+
+/** The number of matches above the usual rate, and at least 1. */
+export const excessMatches = ({ matches, usualPerMinute, fromMs, untilMs }: Rise): number =>
+  Math.max(1, matches - (usualPerMinute * (untilMs - fromMs)) / MINUTE_MS);
+
 /**
- * Returns the latest unusual rise of the matches, or undefined if there is none. A rise is usual if it recurs daily, or if
- * bursts of its size occur throughout the histogram. The first five buckets serve only as a baseline. Takes O(n) time.
+ * Returns the unusual rises of the matches, oldest first. A rise is usual if it recurs daily, or if bursts of its size
+ * occur throughout the histogram. The first five buckets serve only as a baseline. Takes O(n) time.
  */
-export function findOnset(histogram: Histogram): Rise | undefined {
+export function findRises(histogram: Histogram): readonly Rise[] {
   const { startMs, stepMs, matches } = histogram;
   const matchesIn = rangeSums(matches);
   const join = (first: Episode, last: Episode): Episode => ({
@@ -42,18 +55,15 @@ export function findOnset(histogram: Histogram): Rise | undefined {
     (episode) =>
       comparableTo(episode, episodes).length <= USUAL_EPISODES && !recursDaily(episode, histogram, matchesIn),
   );
-  const chosen = unusual.findLast(
-    (episode) => episode.isOngoing || unusual.every((other) => excessOf(other) < DOMINANT * excessOf(episode)),
-  );
-  if (chosen === undefined) return undefined;
-  const { from, isOngoing, usual, score } = chosen;
-  const until = isOngoing ? matches.length : chosen.until;
-  const count = matchesIn(from, until);
-  return {
-    ...{ fromMs: startMs + from * stepMs, untilMs: startMs + until * stepMs, isOngoing, matches: count, score },
-    perMinute: (count * MINUTE_MS) / ((until - from) * stepMs),
-    usualPerMinute: (usual * MINUTE_MS) / stepMs,
-  };
+  return unusual.map(({ from, isOngoing, usual, score, ...episode }) => {
+    const until = isOngoing ? matches.length : episode.until;
+    const count = matchesIn(from, until);
+    return {
+      ...{ fromMs: startMs + from * stepMs, untilMs: startMs + until * stepMs, isOngoing, matches: count, score },
+      perMinute: (count * MINUTE_MS) / ((until - from) * stepMs),
+      usualPerMinute: (usual * MINUTE_MS) / stepMs,
+    };
+  });
 }
 
 type Join = (first: Episode, last: Episode) => Episode;

@@ -3,9 +3,11 @@
 import { sqlString } from "../../base/sql-string.js";
 import type { ResultTable } from "../../job/result.js";
 import { mergePatterns } from "../patterns/merge-patterns.js";
-import type { AnalysisResult } from "../run-query.js";
+import type { RunQuery } from "../run-query.js";
 import { MINUTE_MS, msOf } from "../time-units.js";
+import type { Selection } from "./count-values.js";
 import { fraction, sum } from "./statistics.js";
+import { windowSql } from "./time-windows.js";
 import { isoOf, sqlTime, textOf } from "./timeline.js";
 import type { FirstRecord, PatternFinding, TimeWindow } from "./why-model.js";
 
@@ -23,22 +25,27 @@ const MAX_FIRST_RECORDS = 8;
 const MAX_MESSAGE_LENGTH = 500;
 
 /** A pattern is new only if no earlier record has it, whether that matches or not. */
-export const matchPatternsSql = (condition: string, { fromMs }: TimeWindow): string =>
-  `SELECT _pattern, count(*) FILTER (WHERE ${condition} AND _time >= ${sqlTime(fromMs)}),
-    count(*) FILTER (WHERE ${condition}), min(_time) FROM logs GROUP BY 1
-    HAVING count(*) FILTER (WHERE ${condition}) > 0 ORDER BY 2 DESC, 3 DESC LIMIT ${MAX_ROWS}`;
+export const matchPatternsSql = ({ condition, window, baselineMs }: Selection): string =>
+  `SELECT _pattern, count(*) FILTER (WHERE ${condition} AND _time >= ${sqlTime(window.fromMs)}),
+    count(*) FILTER (WHERE ${condition}), min(_time) FROM logs WHERE ${windowSql({ ...window, fromMs: baselineMs })}
+    GROUP BY 1 HAVING count(*) FILTER (WHERE ${condition}) > 0 ORDER BY 2 DESC, 3 DESC LIMIT ${MAX_ROWS}`;
+
+export interface RisenPattern {
+  readonly finding: PatternFinding;
+  /** The values of `_pattern` that were merged into it. */
+  readonly members: readonly string[];
+}
 
 /**
- * Returns the patterns that became more frequent. `firstMs` is the start of the baseline, and the totals count matches.
- * `runEarlier` reads the records before the baseline, if there are any.
+ * Returns the patterns that became more frequent. `rows` are those of {@link matchPatternsSql}, `firstMs` is the start of
+ * the baseline, and the totals count matches.
  */
-export async function risenPatterns(
-  { rows }: ResultTable,
+export function risenPatterns(
+  rows: ResultTable["rows"],
   { fromMs, untilMs }: TimeWindow,
   firstMs: number,
   totals: { readonly now: number; readonly before: number },
-  runEarlier: ((sql: string) => Promise<AnalysisResult>) | undefined,
-): Promise<readonly PatternFinding[]> {
+): readonly RisenPattern[] {
   const templates = mergePatterns(rows.map(([pattern]) => String(pattern)));
   const groups = new Map<string, (typeof rows)[number][]>();
   for (const row of rows) {
@@ -53,38 +60,63 @@ export async function risenPatterns(
     if (share < MIN_SHARE || matches / (untilMs - fromMs) < MIN_GROWTH * fraction(before, fromMs - firstMs)) return [];
     const firstSeen =
       firstMs < fromMs && seenMs > Math.max((firstMs + fromMs) / 2, fromMs - JUST_BEFORE_MS) ? isoOf(seenMs) : null;
-    return { pattern, share, baselineShare: fraction(before, totals.before), matches, firstSeen };
+    const finding = { pattern, share, baselineShare: fraction(before, totals.before), matches, firstSeen };
+    return { finding, members: group.slice(0, MAX_LISTED).map(([member]) => String(member)) };
   });
-  const risen = found.sort((left, right) => right.matches - left.matches).slice(0, MAX_PATTERNS);
-  const fresh = risen.flatMap(({ pattern, firstSeen }) => (firstSeen === null ? [] : (groups.get(pattern) ?? [])));
-  if (fresh.length === 0 || runEarlier === undefined) return risen;
-  const listed = fresh.slice(0, MAX_LISTED).map(([pattern]) => sqlString(String(pattern)));
-  const { table } = await runEarlier(`SELECT _pattern FROM logs WHERE _pattern IN (${listed.join(", ")}) GROUP BY 1`);
-  const old = new Set(table.rows.map(([pattern]) => templates.get(String(pattern)) ?? pattern));
-  return risen.map((one) => (old.has(one.pattern) ? { ...one, firstSeen: null } : one));
+  return found.sort((left, right) => right.finding.matches - left.finding.matches).slice(0, MAX_PATTERNS);
 }
 
-/** Fetches more than {@link firstRecordsOf} keeps, because the onset may still move. */
-export const firstRecordsSql = (condition: string, machine: string, fromMs: number): string =>
-  `SELECT ${machine}, _pattern, min(_time), min_by(_level, _time), min_by(_message, _time), min_by(_file, _time),
-    min_by(_offset, _time)
-    FROM logs WHERE (${condition}) IS NOT TRUE GROUP BY 1, 2
-    HAVING min(_time) BETWEEN ${sqlTime(fromMs - 3 * JUST_BEFORE_MS)} AND ${sqlTime(fromMs + JUST_BEFORE_MS)}
-    ORDER BY abs(epoch_ms(min(_time)) - ${fromMs}) LIMIT ${MAX_ROWS}`;
+/** Checks the patterns that seem new against the records before `earlierMs`, if that is given. Scans at most once. */
+export async function withoutOldPatterns(
+  run: RunQuery,
+  windows: readonly { readonly risen: readonly RisenPattern[]; readonly earlierMs: number | undefined }[],
+): Promise<readonly (readonly PatternFinding[])[]> {
+  const listed = windows.flatMap(({ risen, earlierMs }) =>
+    risen.flatMap(({ finding, members }) => (earlierMs === undefined || finding.firstSeen === null ? [] : members)),
+  );
+  const sql = `SELECT _pattern, min(_time) FROM logs WHERE _pattern IN (${listed.map(sqlString).join(", ")}) GROUP BY 1`;
+  const untilMs = Math.max(...windows.map(({ earlierMs = 0 }) => earlierMs));
+  const rows = listed.length === 0 ? [] : (await run({ sql, untilMs })).table.rows;
+  const firstMs = new Map(rows.map(([pattern, first]) => [String(pattern), msOf(first)]));
+  return windows.map(({ risen, earlierMs = 0 }) =>
+    risen.map(({ finding, members }) => {
+      const isOld = members.some((member) => (firstMs.get(member) ?? earlierMs) < earlierMs);
+      return isOld ? { ...finding, firstSeen: null } : finding;
+    }),
+  );
+}
 
-/** Returns the first record of each pattern that is new on its machine. With `node`, only that machine counts. */
+/** Returns a query for the first records of the patterns that appeared around any of the times. */
+export function firstRecordsSql(machine: string, timesMs: readonly number[]): string {
+  const isNear = (time: string): string =>
+    timesMs
+      .map((ms) => `${time} BETWEEN ${sqlTime(ms - JUST_BEFORE_MS)} AND ${sqlTime(ms + JUST_BEFORE_MS)}`)
+      .join(" OR ");
+  const firsts = ["_level", "_message", "_file", "_offset"].map(
+    (column) => `min_by(${column}, _time) FILTER (WHERE ${isNear("_time")})`,
+  );
+  const distances = timesMs.map((ms) => `abs(epoch_ms(min(_time)) - ${ms})`);
+  return `SELECT ${machine}, _pattern, min(_time), ${firsts.join(", ")} FROM logs GROUP BY 1, 2
+    HAVING ${isNear("min(_time)")} ORDER BY least(${distances.join(", ")}, ${JUST_BEFORE_MS}) LIMIT ${MAX_ROWS}`;
+}
+
+/**
+ * Returns the first record of each pattern that is new on its machine, except for the patterns of the matches. With
+ * `node`, only that machine counts.
+ */
 export function firstRecordsOf(
   { rows }: ResultTable,
-  onsetMs: number,
-  firstMs: number,
-  node?: string,
+  {
+    timeMs,
+    baselineMs,
+    node,
+  }: { readonly timeMs: number; readonly baselineMs: number; readonly node: string | undefined },
+  matchPatterns: ReadonlySet<string> = new Set(),
 ): readonly FirstRecord[] {
-  const earliestMs = Math.max(onsetMs - JUST_BEFORE_MS, (firstMs + onsetMs) / 2);
+  const earliestMs = Math.max(timeMs - JUST_BEFORE_MS, (baselineMs + timeMs) / 2);
   const near = rows
-    .filter(
-      ([machine, , time]) =>
-        (node ?? machine) === machine && msOf(time) >= earliestMs && msOf(time) <= onsetMs + JUST_AFTER_MS,
-    )
+    .filter(([machine, pattern]) => (node ?? machine) === machine && !matchPatterns.has(String(pattern)))
+    .filter(([, , time]) => msOf(time) >= earliestMs && msOf(time) <= timeMs + JUST_AFTER_MS)
     .sort((left, right) => msOf(left[2]) - msOf(right[2]));
   return near
     .filter((row) => near.find(([, pattern]) => pattern === row[1]) === row)

@@ -38,8 +38,7 @@ export interface RankedValue {
 }
 
 export interface Comparison {
-  /** The index of the first bucket of the window. The earlier ones are the baseline period. */
-  readonly from: number;
+  /** The start of the window. */
   readonly fromMs: number;
   /** The time of the first record that was counted. */
   readonly firstMs: number;
@@ -76,13 +75,13 @@ export function isEnriched(proportion: Proportion, baseline: Proportion): boolea
 }
 
 function compare(counts: ValueCounts, comparison: Comparison): RankedValue | undefined {
-  const { from, fromMs, firstMs } = comparison;
-  const proportion = (kinds: readonly (keyof Counts)[], start: number, end?: number): Proportion => {
-    const total = (source: Counts): number => sum(kinds.map((kind) => sum(source[kind].slice(start, end))));
+  const { fromMs, firstMs } = comparison;
+  const proportion = (kinds: readonly (keyof Counts)[], period: 0 | 1): Proportion => {
+    const total = (source: Counts): number => sum(kinds.map((kind) => source[kind][period]));
     return [total(counts), total(counts.withField)];
   };
-  const [now, sameTime] = [proportion(["matches"], from), proportion(["others"], from)];
-  const [before, matchesBefore] = [proportion(["matches", "others"], 0, from), proportion(["matches"], 0, from)];
+  const [now, sameTime] = [proportion(["matches"], 1), proportion(["others"], 1)];
+  const [before, matchesBefore] = [proportion(["matches", "others"], 0), proportion(["matches"], 0)];
   const [[matches, withField], share] = [now, shareOf(now)];
   if (matches < MIN_MATCHES || matches < (MIN_GAP / 2) * comparison.matches) return undefined;
   const isSaturated = sameTime[1] >= MIN_OTHERS && shareOf(sameTime) >= SATURATED;

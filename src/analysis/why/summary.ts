@@ -106,5 +106,12 @@ export function causeSentence({ leading, patterns, matches, onsetMs }: WindowCom
   return sentences.filter(Boolean).join(" ") || null;
 }
 
-export const silenceSentence = ({ field, value, since, usualShare }: Silence, clock: Clock): string =>
-  `${capitalized(field)} ${value} has logged nothing since ${clock(since)}. It wrote ${percentText(usualShare)} of the records.`;
+export function silenceSentence(
+  { field, value, since, usualShare }: Silence,
+  end: string | null,
+  clock: Clock,
+): string {
+  const when =
+    end === null ? `has logged nothing since ${clock(since)}` : `logged nothing ${periodText(clock, since, end)}`;
+  return `${capitalized(field)} ${value} ${when}. It wrote ${percentText(usualShare)} of the records.`;
+}

@@ -47,6 +47,8 @@ export interface Finding extends Difference {
   readonly field: string;
   readonly value: string;
   readonly baseline: Baseline;
+  /** The time of its first match in the window. Null for a silent machine. */
+  readonly firstMatch: string | null;
   /** Search text that selects the records with this value. */
   readonly search: string;
 }
@@ -73,15 +75,19 @@ export interface Silence {
   readonly value: string;
   /** The time of its last record. */
   readonly since: string;
-  /** Its fraction of all records. */
+  /** Its fraction of all records while it was logging. */
   readonly usualShare: number;
 }
 
-export interface WhyResult {
-  /** When the matches began to rise, or a machine fell silent. Null if neither happened, or if a window was given. */
-  readonly onset: string | null;
-  /** Null unless the incident is over. */
-  readonly end: string | null;
+/** The number of records in each bucket of time. */
+export interface Series {
+  readonly start: string;
+  readonly stepMs: number;
+  readonly matches: readonly number[];
+}
+
+/** What sets some matches apart. */
+export interface Explanation {
   /** The verdict in a few sentences. They contain text from the logs. */
   readonly summary: readonly string[];
   /** The sentence of the summary that names the leading values. Null if none stands out. */
@@ -97,7 +103,35 @@ export interface WhyResult {
   readonly notDifferent: readonly string[];
   /** Patterns that first appeared shortly before the onset, oldest first. */
   readonly justBefore: readonly FirstRecord[];
+}
+
+export interface Incident extends Explanation {
+  /** A rise of the matches of a search has the kind `errors` too. */
+  readonly kind: "errors" | "slow" | "silent";
+  readonly onset: string;
+  /** Null while it lasts. */
+  readonly end: string | null;
+  /** The errors or slow requests per minute, or the records of a silent machine. */
+  readonly perMinute: number;
+  readonly usualPerMinute: number;
+  /** The values to which the incident is limited. It is empty if the total rose. */
+  readonly scope: readonly Pick<Finding, "field" | "value">[];
+  /** Search text that selects its records within the request's search, or null if no search can. */
+  readonly search: string | null;
+  /** The count around the incident, in at most 60 buckets. */
+  readonly timeline: Series;
+}
+
+/** Apart from `summary`, the keys of the explanation describe the first incident, or the window that was given. */
+export interface WhyResult extends Explanation {
+  /** When the matches began to rise, or a machine fell silent. Null if neither happened, or if a window was given. */
+  readonly onset: string | null;
+  /** Null unless the incident is over. */
+  readonly end: string | null;
+  /** The most urgent first. It is empty if a window was given. */
+  readonly incidents: readonly Incident[];
+  /** The machines and logs that are still silent. */
   readonly silent: readonly Silence[];
-  /** The number of matches in each bucket of time. Null if no record in the requested period has a timestamp. */
-  readonly timeline: { readonly start: string; readonly stepMs: number; readonly matches: readonly number[] } | null;
+  /** The matches of the whole period. Null if no record in it has a timestamp. */
+  readonly timeline: Series | null;
 }

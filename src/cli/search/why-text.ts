@@ -2,7 +2,7 @@
 
 import { basename } from "node:path";
 import { type Clock, clockOf, countText, endsOf, percentText, periodText } from "../../analysis/why/summary.js";
-import type { WhyResult } from "../../analysis/why/why-model.js";
+import type { Explanation, Incident, WhyResult } from "../../analysis/why/why-model.js";
 import { displayWidth, fitWidth, safeText } from "../../base/safe-text.js";
 import { printableCommand, shellWord } from "../../base/shell-word.js";
 import { asciiText, type Paint, painter, type TerminalOptions } from "../../report/terminal/terminal-style.js";
@@ -22,6 +22,7 @@ const MARKS = { failure: "■", warning: "◆", good: "●", dim: "●" };
 const MAX_BARS = 60;
 const BAR_WIDTH = 10;
 const MAX_FIELD_WIDTH = 20;
+const MAX_OTHER_RECORDS = 4;
 const MINUTE_MS = 60_000;
 
 interface Page extends WhyTextOptions {
@@ -30,7 +31,7 @@ interface Page extends WhyTextOptions {
 }
 
 export function whyText(result: WhyResult, options: WhyTextOptions): string {
-  const { timeline, onset, end, summary } = result;
+  const { timeline, onset, end, summary, incidents } = result;
   const endMs = timeline === null ? 0 : Date.parse(timeline.start) + timeline.stepMs * timeline.matches.length;
   const page = {
     ...options,
@@ -38,21 +39,38 @@ export function whyText(result: WhyResult, options: WhyTextOptions): string {
     clock: clockOf(endMs - (timeline?.stepMs ?? 0), options.timeZone),
   };
   const tone = onset !== null ? (end === null ? "failure" : "warning") : result.window === null ? "good" : "dim";
-  const verdict = summary.map(
-    (sentence, index) => `${index === 0 ? page.paint(tone, MARKS[tone]) : " "} ${safeText(sentence)}`,
-  );
+  // The first incident's details come first, unless it is only a remark on the answer.
+  const others = incidents.slice(onset === null ? 0 : 1);
+  const verdict = summary.map((sentence, index) => {
+    const incident = others.find((one) => one.summary[0] === sentence);
+    const own = index === 0 ? tone : incident && toneOf(incident);
+    return `${own === undefined ? " " : page.paint(own, MARKS[own])} ${safeText(sentence)}`;
+  });
   const sections = [
     verdict,
     chartLines(result, endMs, page),
     tableLines(result, page),
     firstRecordLines(result, page),
     nextLines(result, page),
+    ...others.map((incident) => incidentLines(incident, page)),
   ];
   const text = sections
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.map((line) => `${line.trimEnd()}\n`).join(""))
     .join("\n");
   return options.isAscii === true ? asciiText(text) : text;
+}
+
+const toneOf = ({ kind, end }: Incident): keyof typeof MARKS =>
+  end === null && kind !== "slow" ? "failure" : "warning";
+
+/** The leads for an incident other than the first. */
+function incidentLines(incident: Incident, page: Page): readonly string[] {
+  const { kind, onset, scope, justBefore } = incident;
+  const subject = { errors: "Rise", slow: "Slow requests", silent: `Silence of ${scope[0]?.value}` }[kind];
+  const [, ...records] = firstRecordLines({ justBefore: justBefore.slice(0, MAX_OTHER_RECORDS) }, page);
+  const heading = `${safeText(subject)} at ${page.clock(onset)}${records.length === 0 ? ":" : ", first logged just before:"}`;
+  return [heading, ...records, searchLine(onset, incident, page)];
 }
 
 function chartLines(
@@ -105,7 +123,7 @@ function tableLines(
   ];
 }
 
-function firstRecordLines({ justBefore }: WhyResult, { width, clock }: Page): readonly string[] {
+function firstRecordLines({ justBefore }: Pick<Explanation, "justBefore">, { width, clock }: Page): readonly string[] {
   const origins = justBefore.map(({ node, file }) => safeText(`${node ?? ""} ${basename(file)}`.trim()));
   const originWidth = Math.max(0, ...origins.map(displayWidth));
   const lines = justBefore.map(({ time, level, message }, index) => {
@@ -126,10 +144,27 @@ function nextLines({ onset, findings, window, timeline }: WhyResult, page: Page)
     const command = ["logmr why", ...matchWords, ...inputWords, "--from", timeline.start.replace(".000", "")].join(" ");
     return [`${paint("dim", "To compare them anyway:")} ${printableCommand(command, isAscii)}`];
   }
-  const { search = "" } = findings.find(({ field }) => field === "node") ?? findings[0] ?? {};
-  const at = (minutes: number): string =>
-    `${new Date(Date.parse(onset) + minutes * MINUTE_MS).toISOString().slice(0, 19)}Z`;
-  const command = ["logmr search", shellWord(search), ...inputWords, "--since", at(-1), "--until", at(1)].join(" ");
+  return [searchLine(onset, { findings }, page)];
+}
+
+/** The command shows the minutes around the onset, and at least one match with the value that it searches for. */
+function searchLine(
+  onset: string,
+  { findings }: Pick<Explanation, "findings">,
+  { inputWords, paint, isAscii }: Page,
+): string {
+  const { search = "", firstMatch = null } = findings.find(({ field }) => field === "node") ?? findings[0] ?? {};
+  const at = (time: string, minutes: number): string =>
+    `${new Date(Date.parse(time) + minutes * MINUTE_MS).toISOString().slice(0, 19)}Z`;
+  const command = [
+    "logmr search",
+    shellWord(search),
+    ...inputWords,
+    "--since",
+    at(onset, -1),
+    "--until",
+    at(firstMatch !== null && firstMatch > onset ? firstMatch : onset, 1),
+  ].join(" ");
   const label = search === "" ? "To see all records around the onset:" : "Next:";
-  return [`${paint("dim", label)} ${printableCommand(command, isAscii)}`];
+  return `${paint("dim", label)} ${printableCommand(command, isAscii)}`;
 }

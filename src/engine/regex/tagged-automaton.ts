@@ -60,9 +60,13 @@ const MAX_STEPS = 100_000;
 const MAX_WORK = 2_000_000;
 const BYTES = 256;
 
+/** Every scan compiles its expressions once per format, and building a DFA can take longer than scanning a small file. */
+const built = new WeakMap<PatternProgram, TaggedAutomaton | undefined>();
+
 /** Returns undefined if the DFA would be too large, as for `(.*a){20}`. */
 export function buildTaggedAutomaton(program: PatternProgram): TaggedAutomaton | undefined {
-  return new TaggedBuilder(program).build();
+  if (!built.has(program)) built.set(program, new TaggedBuilder(program).build());
+  return built.get(program);
 }
 
 class TaggedBuilder {

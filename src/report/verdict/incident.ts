@@ -1,19 +1,35 @@
-/** Adds to a verdict what the anomaly detector finds in a log's own past, and the cause that `why` suggests. */
+/** Adds to a verdict the log's incidents with their causes, and the anomalies of its traffic. */
 
 import type { Spread } from "../../analysis/anomaly/baseline.js";
 import type { LogSpan } from "../../analysis/anomaly/buckets.js";
 import {
-  findLogAnomalies,
-  type LogAnomaly,
+  expectedCount,
+  findTrafficAnomalies,
+  type LogSeries,
+  latencyIn,
   type SeriesScope,
   seriesOf,
   seriesQuery,
+  type TrafficAnomaly,
   trustedSpan,
 } from "../../analysis/anomaly/log-anomalies.js";
-import { findSilence, originsQuery, type SilenceScope, type SilentOrigin } from "../../analysis/anomaly/silence.js";
+import { withScope } from "../../analysis/incidents/describe-incident.js";
+import { type FoundIncident, findIncidents, MIN_SLOW_MS } from "../../analysis/incidents/find-incidents.js";
+import type { Outage } from "../../analysis/incidents/outages.js";
+import type { Surge } from "../../analysis/incidents/surges.js";
 import type { Answers } from "../../analysis/run-named.js";
 import type { RunQuery } from "../../analysis/run-query.js";
-import type { WhyRequest, WhyResult } from "../../analysis/why/why-model.js";
+import { LOOK_BACK_MS } from "../../analysis/why/compare-window.js";
+import { columnsOf, filesOf } from "../../analysis/why/explain-why.js";
+import { countIn } from "../../analysis/why/time-windows.js";
+import {
+  type Measures,
+  readTimeline,
+  type Timeline,
+  type TimelineQueries,
+  timelineQueries,
+} from "../../analysis/why/timeline.js";
+import type { Explanation, TimeWindow, WhyRequest } from "../../analysis/why/why-model.js";
 import type { ReportOptions } from "../access-report.js";
 import type { SlotGrid } from "../cube/time-slots.js";
 import { formatCount, formatSeconds } from "../figures.js";
@@ -28,21 +44,25 @@ export interface VerdictSpan extends LogSpan {
   readonly periodMs: number;
 }
 
-export interface IncidentScope extends VerdictSpan, SeriesScope, SilenceScope {
+export interface IncidentScope extends VerdictSpan, SeriesScope, Pick<Measures, "hasNodes" | "host"> {
+  /** The SQL condition for an error. */
+  readonly isError: string;
   /** How findings name each measure. They extend an existing finding with the same subject. */
-  readonly labels: Readonly<Record<LogAnomaly["measure"], Pick<Finding, "subject" | "panel">>>;
+  readonly labels: Readonly<Record<"records" | "errors" | "latency", Label>>;
 }
+
+type Label = Pick<Finding, "subject" | "panel">;
 
 /** Traffic must differ from its typical level by this factor. */
 const MIN_TRAFFIC_RATIO = 2;
 /** Faster requests are never slow enough for a finding. */
-const MIN_SLOW_MS = 100;
+const MIN_NOTABLE_MS = 90;
 const MAX_SILENT_ORIGINS = 3;
 const MAX_VALUES = 5;
 /** Two findings have the same cause if this many of their leading values agree. */
 const SAME_VALUES = 3;
-/** `why` reads this much of the log before an anomaly. */
-const BASELINE_MS = 6 * 3_600_000;
+/** With more records in the last hours, single values are examined only if a total rose, because that takes two scans. */
+const MAX_EXAMINED_RECORDS = 500_000;
 
 /** Returns the span of a log and the period of its verdict, or undefined if it is too short to have a past. */
 export function spanOf(
@@ -55,38 +75,74 @@ export function spanOf(
   return { firstMs: Number(firstTime / 1000n), lastMs: Number(lastTime / 1000n), periodMs };
 }
 
-export type IncidentQueries = Readonly<Record<"series" | "origins", string>>;
+export type IncidentQueries = Readonly<{ series: string; timeline: TimelineQueries }>;
 
 /** Returns the queries whose results {@link withIncidents} needs. */
 export const incidentQueries = (scope: IncidentScope): IncidentQueries => ({
-  series: seriesQuery(scope),
-  origins: originsQuery(scope),
+  series: seriesSql(scope),
+  timeline: timelineQueries(measuresOf(scope)),
 });
 
-/** Returns the findings with anomalies first. Scans again only to explain an anomaly. Rethrows errors of the runner. */
+function measuresOf({ where, isError, duration, hasNodes, host }: IncidentScope): Measures {
+  // A request that failed after a timeout belongs to the errors, not to the slow requests.
+  const durationSql = duration && `CASE WHEN (${isError}) IS NOT TRUE THEN ${duration} END`;
+  return { where, condition: `(${isError})`, durationSql, hasNodes, host };
+}
+
+const seriesSql = (scope: IncidentScope): string => seriesQuery({ ...scope, duration: measuresOf(scope).durationSql });
+
+/** What findings are worded with. */
+interface Context {
+  readonly labels: IncidentScope["labels"];
+  readonly series: LogSeries;
+  readonly timeline: Timeline;
+  readonly clock: ReportClock;
+  /** Whether the total of the errors is still elevated. */
+  readonly isFailing: boolean;
+}
+
+/** Returns the findings with incidents first. Rethrows errors of the runner. */
 export async function withIncidents(
   findings: readonly Finding[],
   run: RunQuery,
   options: ReportOptions,
   whole: IncidentScope,
-  { series: first, origins }: Answers<IncidentQueries>,
+  answers: Answers<IncidentQueries>,
 ): Promise<readonly Finding[]> {
-  const scope = { ...whole, ...trustedSpan(first.table) };
-  const series = seriesQuery(scope) === seriesQuery(whole) ? first : await run({ sql: seriesQuery(scope) });
+  const scope = { ...whole, ...trustedSpan(answers.series.table) };
+  const { table } = seriesSql(scope) === seriesSql(whole) ? answers.series : await run({ sql: seriesSql(scope) });
+  const timeline = await readTimeline(run, measuresOf(scope), answers.timeline);
+  if (timeline === undefined) return findings;
   // The verdict's period was chosen for the whole time range.
   const periodMs = Math.min(whole.periodMs, (scope.lastMs - scope.firstMs) / (scope.lastMs === whole.lastMs ? 2 : 4));
-  const silent = await findSilence(run, scope, origins.table);
-  const anomalies = findLogAnomalies(seriesOf(series.table, scope), scope.lastMs - periodMs).filter(
-    (anomaly) => isNotable(anomaly) && (anomaly.direction === "up" || silent.length === 0),
-  );
-  const clock = new ReportClock(options.timeZone, scope.lastMs);
-  const found = silent.slice(0, MAX_SILENT_ORIGINS).map((origin) => silenceFinding(origin, scope, options, clock));
-  for (const anomaly of anomalies) {
-    const known = findings.find(({ subject }) => subject === scope.labels[anomaly.measure].subject);
-    const finding = anomalyFinding(anomaly, known, scope, clock);
-    const request = whyRequestOf(anomaly, scope);
-    const why = request && (await options.explain?.({ ...request, timeZone: options.timeZone }));
-    found.push(why === undefined ? finding : withCause(finding, why, found));
+  const sinceMs = scope.lastMs - periodMs;
+  const all = await incidentsOf(run, options, measuresOf(scope), timeline);
+  const incidents = all.filter(({ incident: { end } }) => end === null || Date.parse(end) > sinceMs);
+  const context = {
+    ...{ labels: scope.labels, series: seriesOf(table, scope), timeline },
+    clock: new ReportClock(options.timeZone, scope.lastMs),
+    isFailing: incidents.some(
+      ({ incident, surge }) =>
+        incident.kind === "errors" && incident.end === null && surge?.group.some(({ value }) => value === undefined),
+    ),
+  };
+  const outages = incidents.flatMap(({ outage }) => outage ?? []).slice(0, MAX_SILENT_ORIGINS);
+  const found = outages.map((outage) => silenceFinding(outage, options, context));
+  const add = (anomaly: Anomaly, cause: Explanation | undefined): void => {
+    const isFirst = !found.some(({ subject }) => subject === anomaly.label.subject);
+    const known = isFirst ? findings.find(({ subject }) => subject === anomaly.label.subject) : undefined;
+    const finding = anomalyFinding(anomaly, known, context.clock);
+    found.push(cause === undefined ? finding : withCause(finding, cause, found));
+  };
+  for (const { surge, incident } of incidents) {
+    const anomaly = surge && surgeAnomaly(surge, Date.parse(incident.onset), context);
+    if (anomaly !== undefined) add(anomaly, incident);
+  }
+  for (const traffic of findTrafficAnomalies(context.series, sinceMs).filter(isNotable)) {
+    const isUp = traffic.direction === "up";
+    if (!isUp && outages.length > 0) continue;
+    const cause = isUp ? await options.analysis?.explain(whyRequestOf(traffic, scope, options)) : undefined;
+    add({ ...traffic, label: scope.labels.records, tone: "warn", isLatency: false }, cause);
   }
   // The cause of a spike may already quote a new error.
   const isRepeated = ({ subject }: Finding): boolean =>
@@ -95,21 +151,70 @@ export async function withIncidents(
   return [...found, ...others].toSorted((one, other) => Number(other.tone === "bad") - Number(one.tone === "bad"));
 }
 
-/** Returns undefined for a drop, which has no records to explain. */
-function whyRequestOf(anomaly: LogAnomaly, { where, isError, duration }: IncidentScope): WhyRequest | undefined {
-  const { measure, direction, fromMs, untilMs, expected } = anomaly;
-  if (direction === "down") return undefined;
-  const own = { errors: isError, latency: `${duration} > ${expected.high}`, records: "true" }[measure];
-  return {
-    condition: where === undefined ? own : `(\n${where}\n) AND (${own})`,
-    window: { fromMs, untilMs },
-    sinceMs: fromMs - BASELINE_MS,
-    untilMs,
-    baseline: measure === "records" ? "before" : undefined,
+async function incidentsOf(
+  run: RunQuery,
+  { analysis, timeZone }: ReportOptions,
+  measures: Measures,
+  timeline: Timeline,
+): Promise<readonly FoundIncident[]> {
+  const recent = countIn(timeline.records, timeline, {
+    fromMs: timeline.lastMs - LOOK_BACK_MS,
+    untilMs: timeline.lastMs,
+  });
+  const logs = {
+    run: analysis?.run ?? run,
+    columns: analysis ? await columnsOf(analysis.run) : [],
+    files: filesOf(timeline.origins),
   };
+  return await findIncidents(logs, measures, timeline, {
+    ...{ noun: "errors", search: null, timeZone, minSlowMs: MIN_SLOW_MS },
+    examinesValues: analysis === undefined ? "never" : recent <= MAX_EXAMINED_RECORDS ? "always" : "after-rise",
+    compare: analysis === undefined ? async () => ({ windows: [], moments: [] }) : analysis.compare,
+  });
 }
 
-function withCause(finding: Finding, { cause, findings }: WhyResult, earlier: readonly Finding[]): Finding {
+/** A measure that left its normal range. */
+interface Anomaly extends TrafficAnomaly {
+  readonly label: Label;
+  readonly tone: Finding["tone"];
+  /** Whether the figures are milliseconds instead of counts per minute. */
+  readonly isLatency: boolean;
+}
+
+/** Returns undefined for slow requests that are still too fast to matter. */
+function surgeAnomaly(
+  surge: Surge,
+  onsetMs: number,
+  { labels, series, timeline, isFailing }: Context,
+): Anomaly | undefined {
+  const { rise, matches, thresholdMs } = surge;
+  const { untilMs, isOngoing: ongoing, perMinute: observed, usualPerMinute: typical } = rise;
+  const range = expectedCount({ ...timeline, matches }, rise);
+  // Earlier incidents can widen the range beyond this one.
+  const expected = range.high < observed ? range : { low: typical, typical, high: typical };
+  const counted = { direction: "up", fromMs: onsetMs, untilMs, ongoing, observed, expected, isLatency: false } as const;
+  const limited = (label: Label): Label => ({ ...label, subject: withScope(label.subject, surge.values) });
+  if (thresholdMs === undefined) {
+    return { ...counted, label: limited(labels.errors), tone: ongoing && isFailing ? "bad" : "warn" };
+  }
+  const latency = surge.values.length === 0 ? latencyIn(series, rise) : undefined;
+  if (latency !== undefined && latency.observed > Math.max(MIN_NOTABLE_MS, latency.expected.high)) {
+    return { ...counted, ...latency, label: labels.latency, tone: "warn", isLatency: true };
+  }
+  const label = limited({ ...labels.latency, subject: `Requests of at least ${formatSeconds(thresholdMs / 1000)}` });
+  return thresholdMs < MIN_NOTABLE_MS ? undefined : { ...counted, label, tone: "warn" };
+}
+
+const whyRequestOf = (
+  { fromMs, untilMs }: TimeWindow,
+  { where }: IncidentScope,
+  { timeZone }: ReportOptions,
+): WhyRequest => ({
+  ...{ condition: where === undefined ? "true" : `(\n${where}\n)`, window: { fromMs, untilMs } },
+  ...{ sinceMs: fromMs - LOOK_BACK_MS, untilMs, baseline: "before", timeZone },
+});
+
+function withCause(finding: Finding, { cause, findings }: Explanation, earlier: readonly Finding[]): Finding {
   const values = findings
     .slice(0, MAX_VALUES)
     .map(({ field, value, share, baselineShare }) => ({ field, value, share, baselineShare }));
@@ -125,26 +230,19 @@ function withCause(finding: Finding, { cause, findings }: WhyResult, earlier: re
   return cause === null ? finding : { ...finding, text, values };
 }
 
-function isNotable({ measure, observed, expected: { typical } }: LogAnomaly): boolean {
-  if (measure === "latency") return observed > MIN_SLOW_MS;
-  return measure === "errors" || observed >= typical * MIN_TRAFFIC_RATIO || observed <= typical / MIN_TRAFFIC_RATIO;
-}
+const isNotable = ({ observed, expected: { typical } }: TrafficAnomaly): boolean =>
+  observed >= typical * MIN_TRAFFIC_RATIO || observed <= typical / MIN_TRAFFIC_RATIO;
 
-function anomalyFinding(
-  anomaly: LogAnomaly,
-  known: Finding | undefined,
-  { labels }: IncidentScope,
-  clock: ReportClock,
-): Finding {
-  const { measure, direction, fromMs, untilMs, observed, expected, ongoing } = anomaly;
-  const isLatency = measure === "latency";
+/** `known` is the finding that compares the same measure with the previous period. */
+function anomalyFinding(anomaly: Anomaly, known: Finding | undefined, clock: ReportClock): Finding {
+  const { label, direction, fromMs, untilMs, observed, expected, ongoing, isLatency } = anomaly;
   const format = isLatency ? (ms: number): string => formatSeconds(ms / 1000) : formatRate;
   const when = ongoing ? `since ${clock.text(fromMs)}` : `from ${clock.text(fromMs)} to ${clock.text(untilMs)}`;
   const figures = `${format(observed)}${isLatency ? "" : " per minute"} ${when} (${rangeText(expected, format)})`;
   const verb = direction === "up" ? "rose to" : "fell to";
   return {
-    tone: known?.tone === "bad" || (measure === "errors" && ongoing) ? "bad" : "warn",
-    ...labels[measure],
+    tone: known?.tone === "bad" ? "bad" : anomaly.tone,
+    ...label,
     text: known === undefined ? `${verb} ${figures}` : `${known.text}, at ${figures}`,
     time: [clock.seconds(fromMs), clock.seconds(untilMs)],
     observed,
@@ -153,17 +251,20 @@ function anomalyFinding(
 }
 
 function silenceFinding(
-  { field, value, lastMs, expected }: SilentOrigin,
-  scope: IncidentScope,
+  { origin, isOngoing, fromMs, untilMs, expected, ...outage }: Outage,
   { nameOfFile = (path: string) => path }: ReportOptions,
-  clock: ReportClock,
+  { labels, timeline, clock }: Context,
 ): Finding {
+  const { field, value } = origin ?? outage;
+  const when = isOngoing
+    ? `has logged nothing since ${clock.text(fromMs)}`
+    : `logged nothing from ${clock.text(fromMs)} to ${clock.text(untilMs)}`;
   return {
-    tone: field === "file" ? "warn" : "bad",
+    tone: field === "file" || !isOngoing ? "warn" : "bad",
     subject: field === "file" || field === "directory" ? nameOfFile(value) : value,
-    text: `has logged nothing since ${clock.text(lastMs)} (${rangeText(expected, formatRate)} lines per minute)`,
-    panel: scope.labels.records.panel,
-    time: [clock.seconds(lastMs), clock.seconds(scope.lastMs)],
+    text: `${when} (${rangeText(expected, formatRate)} lines per minute)`,
+    panel: labels.records.panel,
+    time: [clock.seconds(fromMs), clock.seconds(Math.min(untilMs, timeline.lastMs))],
     observed: 0,
     expected,
   };
@@ -171,7 +272,7 @@ function silenceFinding(
 
 const formatRate = (rate: number): string => (rate < 10 ? String(+rate.toFixed(1)) : formatCount(Math.round(rate)));
 const rangeText = ({ low, high }: Spread, format: (value: number) => string): string =>
-  `expected ${format(low)} to ${format(high)}`;
+  low === high ? `expected ${format(low)}` : `expected ${format(low)} to ${format(high)}`;
 
 /** Converts instants to the report's time zone. */
 class ReportClock {

@@ -3,7 +3,7 @@ import { causeSentence, clockOf } from "../../../src/analysis/why/summary.js";
 
 const onsetMs = Date.parse("2026-03-02T14:02:00Z");
 const finding = (field: string, value: string, more = {}) => ({
-  ...{ field, value, share: 0.95, baselineShare: 0.2, matches: 95, firstSeen: null },
+  ...{ field, value, share: 0.95, baselineShare: 0.2, matches: 95, firstSeen: null, firstMatch: null },
   ...{ baseline: "same-time" as const, search: "", ...more },
 });
 const sentenceOf = (...leading: ReturnType<typeof finding>[]) =>

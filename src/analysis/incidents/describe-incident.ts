@@ -1,0 +1,114 @@
+/** Turns what was detected and compared into the plain JSON of an incident, with its sentences. */
+
+import type { WindowComparison } from "../why/compare-window.js";
+import { type FieldValue, PATTERN } from "../why/dimensions.js";
+import type { Histogram } from "../why/find-onset.js";
+import { sum } from "../why/statistics.js";
+import { type Clock, causeSentence, riseSentence, silenceSentence } from "../why/summary.js";
+import { indexAt, isoOf, type Timeline } from "../why/timeline.js";
+import type { Explanation, FirstRecord, Incident, Series, TimeWindow } from "../why/why-model.js";
+import { comparedWindow } from "./detect-incidents.js";
+import type { Outage } from "./outages.js";
+import type { Surge } from "./surges.js";
+import type { Timing } from "./timing.js";
+
+const MAX_BUCKETS = 60;
+
+/** How the matches and the slow requests are named and searched for. */
+export interface MatchWords {
+  /** In the plural, such as `errors`. */
+  readonly noun: string;
+  /** Search text for the matches, or null if no search selects them. */
+  readonly search: string | null;
+  readonly timing?: Timing | undefined;
+}
+
+interface Context extends MatchWords {
+  readonly timeline: Timeline;
+  readonly clock: Clock;
+}
+
+export const UNEXPLAINED = { cause: null, window: null, findings: [], patterns: [], notDifferent: [], justBefore: [] };
+
+export const slowNoun = (timing: Timing | undefined, thresholdMs: number): string =>
+  timing === undefined ? "slow requests" : `slow requests (${timing.describe(thresholdMs)})`;
+
+/** Returns text such as `errors with tenant acme`. */
+export function withScope(noun: string, values: readonly FieldValue[]): string {
+  const names = values.map(
+    ({ dimension, value }) => `${dimension.field} ${dimension === PATTERN ? `"${value}"` : value}`,
+  );
+  return names.length === 0 ? noun : `${noun} with ${names.join(" or ")}`;
+}
+
+export function surgeIncident(
+  { rise, values, excluded, thresholdMs, matches, ...surge }: Surge,
+  condition: string,
+  comparison: WindowComparison | undefined,
+  { timeline, clock, timing, ...words }: Context,
+): Incident {
+  const onsetMs = comparison?.onsetMs ?? surge.onsetMs;
+  const noun = thresholdMs === undefined ? words.noun : slowNoun(timing, thresholdMs);
+  const headline = riseSentence(withScope(noun, values), rise, onsetMs, clock);
+  const search = thresholdMs === undefined ? words.search : (timing?.search(thresholdMs) ?? null);
+  const [own = [], others = []] = [values, excluded].map((list) => list.map((one) => one.dimension.search(one.value)));
+  const terms = [search, own.length > 1 ? `(${own.join(" OR ")})` : own[0], ...others.map((term) => `-(${term})`)];
+  return {
+    ...{ kind: thresholdMs === undefined ? "errors" : "slow", onset: isoOf(onsetMs) },
+    end: rise.isOngoing ? null : isoOf(rise.untilMs),
+    ...(comparison
+      ? explanationOf(headline, comparison, comparedWindow(rise), clock)
+      : { ...UNEXPLAINED, summary: [headline] }),
+    ...{ condition, perMinute: rise.perMinute, usualPerMinute: rise.usualPerMinute },
+    scope: values.map(({ dimension, value }) => ({ field: dimension.field, value })),
+    search: search === null ? null : terms.filter(Boolean).join(" "),
+    timeline: seriesAround({ ...timeline, matches }, rise),
+  };
+}
+
+export function silenceIncident(outage: Outage, justBefore: readonly FirstRecord[], { clock }: Context): Incident {
+  const { field, value, share, search, condition } = outage;
+  const [onset, end] = [isoOf(outage.fromMs), outage.isOngoing ? null : isoOf(outage.untilMs)];
+  const shares = { share: 0, baselineShare: share, matches: 0, baseline: "before" } as const;
+  return {
+    ...{ kind: "silent", onset, end, ...UNEXPLAINED, justBefore, condition },
+    summary: [silenceSentence({ field, value, since: onset, usualShare: share }, end, clock)],
+    findings: [{ field, value, ...shares, firstSeen: null, firstMatch: null, search }],
+    ...{ perMinute: 0, usualPerMinute: outage.expected.typical, scope: [{ field, value }], search },
+    timeline: seriesAround(outage.histogram, outage),
+  };
+}
+
+export function explanationOf(
+  headline: string,
+  comparison: WindowComparison,
+  window: TimeWindow,
+  clock: Clock,
+): Omit<Explanation, "condition"> {
+  const { matches, findings, patterns, notDifferent, justBefore } = comparison;
+  const cause = causeSentence(comparison, clock);
+  return {
+    summary: matches === 0 ? [headline] : [headline, cause ?? "No field value sets most of them apart."],
+    window: { from: isoOf(window.fromMs), until: isoOf(window.untilMs), matches },
+    ...{ cause, findings, patterns, notDifferent, justBefore },
+  };
+}
+
+/** Sums neighboring buckets, so that at most `maxBuckets` remain. */
+export function seriesOf({ startMs, stepMs, matches }: Histogram, maxBuckets: number): Series {
+  const width = Math.max(1, Math.ceil(matches.length / maxBuckets));
+  const length = Math.ceil(matches.length / width);
+  const sums = Array.from({ length }, (_, index) => sum(matches.slice(index * width, (index + 1) * width)));
+  return { start: isoOf(startMs), stepMs: stepMs * width, matches: sums };
+}
+
+/** Returns whole buckets around a window. It omits the last bucket of the logs, which is incomplete. */
+function seriesAround(histogram: Histogram, { fromMs, untilMs }: TimeWindow): Series {
+  const { startMs, stepMs, matches } = histogram;
+  const [from, until] = [indexAt(histogram, fromMs), indexAt(histogram, untilMs)];
+  const margin = Math.max(until - from, MAX_BUCKETS / 2);
+  const end = Math.min(matches.length - 1, until + margin);
+  const length = end - Math.max(0, from - margin);
+  const start = end - length + (length % Math.max(1, Math.ceil(length / MAX_BUCKETS)));
+  return seriesOf({ startMs: startMs + start * stepMs, stepMs, matches: matches.slice(start, end) }, MAX_BUCKETS);
+}

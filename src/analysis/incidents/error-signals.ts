@@ -1,0 +1,96 @@
+/** Finds the rises among the matches of single values, which the total can hide, and groups them with its rises. */
+
+import { MINUTE_MS } from "../time-units.js";
+import { excessMatches, findRises, type Rise } from "../why/find-onset.js";
+import { fraction, type Proportion, proportionEvidence, sum } from "../why/statistics.js";
+import { countIn } from "../why/time-windows.js";
+import { type Grid, indexAt, type Timeline } from "../why/timeline.js";
+import type { TimeWindow } from "../why/why-model.js";
+import { groupSignals, type Signal, type SignalGroup } from "./signals.js";
+import type { Tallies, ValueSeries } from "./value-series.js";
+
+const MIN_MATCHES = 6;
+/** A value's matches must grow by this factor, both per minute and as a share of its records. */
+const MIN_GROWTH = 2.5;
+const MIN_SHARE_EVIDENCE = 7;
+/** A value with fewer earlier records is compared with all records that have its field. */
+const MIN_OWN_RECORDS = 50;
+/** A smaller rise of one value is not worth listing once it is over. */
+const MIN_PAST_MATCHES = 30;
+/** The time that an incident must have lasted to be the baseline of another. */
+const MIN_BASELINE_BUCKETS = 8;
+
+/** `recent` is the grid of the series: the last buckets of the timeline. */
+export function errorGroups(
+  timeline: Timeline,
+  totals: readonly Signal[],
+  values: readonly ValueSeries[],
+  recent: Grid,
+): readonly SignalGroup[] {
+  const frequent = values.filter(({ matches }) => sum(matches) >= MIN_MATCHES);
+  // Many values are tested, so each needs more evidence than the total does.
+  const minScore = Math.log(100 * frequent.length * recent.length);
+  const signalsFrom = (startMs: number): readonly Signal[] =>
+    frequent.flatMap((series) => valueSignals(series, { timeline, recent, startMs, minScore }));
+  const first = [...totals, ...signalsFrom(recent.startMs)];
+  // A second step in a count merges with the first, unless the time between them is the baseline.
+  const onsetsMs = groupSignals(first, timeline).flatMap(([{ rise }]) =>
+    rise.fromMs > recent.startMs && rise.untilMs - rise.fromMs > MIN_BASELINE_BUCKETS * recent.stepMs
+      ? rise.fromMs
+      : [],
+  );
+  const later = onsetsMs.flatMap(signalsFrom).filter(({ isStrong }) => isStrong);
+  return groupSignals([...first, ...later], timeline).filter((group) => !group.every((one) => isMinor(one, timeline)));
+}
+
+interface Scan {
+  readonly timeline: Timeline;
+  readonly recent: Grid;
+  /** Earlier buckets are ignored. */
+  readonly startMs: number;
+  readonly minScore: number;
+}
+
+function valueSignals(series: ValueSeries, { timeline, recent, startMs, minScore }: Scan): readonly Signal[] {
+  const matches = series.matches.slice(indexAt(recent, startMs));
+  const traffic = timeline.traffic.slice(indexAt(timeline, startMs));
+  const rises = findRises({ startMs, stepMs: recent.stepMs, matches, traffic });
+  const padded = (values: readonly number[], padding: number): number[] =>
+    new Array<number>(timeline.length - recent.length).fill(padding).concat(values);
+  return rises
+    .filter((rise) => failsMoreOften(series, recent, { fromMs: startMs, untilMs: rise.fromMs }, rise))
+    .map((rise) => ({
+      ...{ value: { dimension: series.dimension, value: series.value }, rise },
+      ...{ matches: padded(series.matches, 0), firstMatchMs: padded(series.firstMatchMs, Number.POSITIVE_INFINITY) },
+      isStrong: rise.score >= minScore && rise.perMinute >= MIN_GROWTH * rise.usualPerMinute,
+    }));
+}
+
+/** False if the matches only follow the value's own traffic, as those of a new pod or a busy client do. */
+function failsMoreOften(series: ValueSeries, grid: Grid, before: TimeWindow, rise: Rise): boolean {
+  const proportion = ({ matches, records }: Tallies, window: TimeWindow): Proportion => [
+    countIn(matches, grid, window),
+    countIn(records, grid, window),
+  ];
+  const [now, own] = [proportion(series, rise), proportion(series, before)];
+  // A value that hardly any other record has, such as an error message, has no traffic of its own.
+  if (2 * sum(series.matches) > sum(series.records)) return true;
+  const usual = own[1] >= MIN_OWN_RECORDS ? own : proportion(series.withField, before);
+  return fraction(...now) >= MIN_GROWTH * fraction(...usual) && proportionEvidence(now, usual) >= MIN_SHARE_EVIDENCE;
+}
+
+/** Whether a signal is weak, or small and over, or merely replaced other matches, as a reworded message does. */
+function isMinor({ value, rise, isStrong }: Signal, timeline: Timeline): boolean {
+  if (value === undefined) return false;
+  const excess = excessMatches(rise);
+  if (!isStrong || (!rise.isOngoing && excess < MIN_PAST_MATCHES)) return true;
+  const lengthMs = rise.untilMs - rise.fromMs;
+  const earlier = {
+    fromMs: Math.max(timeline.startMs, rise.fromMs - Math.max(lengthMs, 10 * MINUTE_MS)),
+    untilMs: rise.fromMs,
+  };
+  const usual = (countIn(timeline.matches, timeline, earlier) * lengthMs) / (earlier.untilMs - earlier.fromMs);
+  const total = countIn(timeline.matches, timeline, rise);
+  // The noise of the total must be small enough to show that the excess is missing from it.
+  return total - usual < excess / 3 && excess > 5 * Math.sqrt(total + usual) && 3 * excess > total;
+}

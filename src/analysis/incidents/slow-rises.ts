@@ -1,0 +1,66 @@
+/** Finds the periods in which requests were slow, each with the threshold at which its rise is clearest. */
+
+import { findRises, type Rise } from "../why/find-onset.js";
+import { fraction, rangeSums, sum } from "../why/statistics.js";
+import { overlaps } from "../why/time-windows.js";
+import { CLASSES_PER_DOUBLING, type Grid, indexAt, type SizeClasses } from "../why/timeline.js";
+
+/** Without a rise, the requests above about this quantile are slow. */
+const SLOW_QUANTILE = 0.95;
+
+/** The first of this many parts of a timeline shows which thresholds are worth trying. */
+const BASELINE_PARTS = 10;
+
+export interface SlowRequests {
+  readonly thresholdMs: number;
+  /** The requests that took at least that long, by bucket. */
+  readonly matches: readonly number[];
+}
+
+/** Returns the requests above each threshold, from the highest to the lowest, which all requests reach. */
+function thresholdsOf(buckets: readonly SizeClasses[]): readonly (SlowRequests & { readonly size: number })[] {
+  const sizes = [...new Set(buckets.flatMap((classes) => Object.keys(classes)))].map(Number).sort((a, b) => b - a);
+  let matches = buckets.map(() => 0);
+  return sizes.map((size) => {
+    matches = matches.map((count, index) => count + (buckets[index]?.[size] ?? 0));
+    return { size, thresholdMs: Number((2 ** (size / CLASSES_PER_DOUBLING)).toPrecision(3)), matches };
+  });
+}
+
+/** Returns the slowest 5% or so of the requests, or undefined if there are no requests. */
+export function slowestRequests(buckets: readonly SizeClasses[]): SlowRequests | undefined {
+  const thresholds = thresholdsOf(buckets);
+  const all = sum(thresholds.at(-1)?.matches ?? []);
+  return thresholds.findLast(({ matches }) => sum(matches) <= (1 - SLOW_QUANTILE) * all) ?? thresholds[0];
+}
+
+/** Returns rises that do not overlap, oldest first. Thresholds below `minMs` are not tried. */
+export function findSlowRises(
+  grid: Grid,
+  buckets: readonly SizeClasses[],
+  minMs: number,
+): readonly (SlowRequests & { readonly rise: Rise })[] {
+  const thresholds = thresholdsOf(buckets);
+  const all = thresholds.at(-1)?.matches ?? [];
+  const requests = rangeSums(all);
+  const baseline = Math.ceil(all.length / BASELINE_PARTS);
+  const found = thresholds.flatMap(({ size, thresholdMs, matches }) => {
+    // If most requests have always been above a threshold, their share cannot grow much.
+    const isUsual = 3 * sum(matches.slice(0, baseline)) > 2 * requests(0, baseline);
+    if (thresholdMs < minMs || isUsual) return [];
+    const traffic = all.map((count, index) => count - (matches[index] ?? 0));
+    const halfAsSlow = rangeSums(thresholds.findLast((one) => one.size >= size - CLASSES_PER_DOUBLING)?.matches ?? []);
+    return findRises({ ...grid, matches, traffic }).flatMap((rise) => {
+      const [from, until] = [indexAt(grid, rise.fromMs), indexAt(grid, rise.untilMs)];
+      // Under daily load, a slight shift can multiply a tail. So some quantile must have doubled.
+      const hasDoubled =
+        fraction(rise.matches, requests(from, until)) > fraction(halfAsSlow(0, from), requests(0, from));
+      return hasDoubled ? { thresholdMs, matches, rise } : [];
+    });
+  });
+  const clearest: typeof found = [];
+  for (const next of found.sort((left, right) => right.rise.score - left.rise.score)) {
+    if (!clearest.some(({ rise }) => overlaps(rise, next.rise))) clearest.push(next);
+  }
+  return clearest.sort((left, right) => left.rise.fromMs - right.rise.fromMs);
+}

@@ -1,0 +1,70 @@
+/**
+ * Picks the values whose requests may have slowed, such as one route among many. The geometric mean is a cheap first
+ * test: the durations of these few values are then counted in full.
+ */
+
+import { fraction, rangeSums, sum } from "../why/statistics.js";
+import { CLASSES_PER_DOUBLING, type SizeClasses } from "../why/timeline.js";
+import type { Tallies, ValueSeries } from "./value-series.js";
+
+/** In doublings: the rise of the value's mean, and by how much that must exceed the rise of the other values. */
+const MIN_SHIFT = 0.9;
+const MIN_LEAD = 0.6;
+/** In standard errors. */
+const MIN_SIGMAS = 5;
+const MIN_REQUESTS = 6;
+const MIN_BASELINE_BUCKETS = 60;
+const MAX_VALUES = 6;
+/** Values that slowed within this many buckets of each other probably have the same requests. */
+const NEAR_BUCKETS = 3;
+const MAX_NEAR_VALUES = 2;
+
+/** Returns the clearest first. `durations` are those of all requests, whose spread bounds that of a value. */
+export function slowedValues(all: readonly ValueSeries[], durations: readonly SizeClasses[]): readonly ValueSeries[] {
+  const spread = spreadOf(durations);
+  const shifts = all.flatMap((series) => {
+    const shift = sum(series.timed) >= 2 * MIN_REQUESTS ? clearestShift(series, spread) : undefined;
+    return shift === undefined ? [] : { ...shift, series };
+  });
+  const kept: typeof shifts = [];
+  for (const next of shifts.sort((left, right) => right.sigmas - left.sigmas)) {
+    const near = kept.filter(({ from }) => Math.abs(from - next.from) <= NEAR_BUCKETS);
+    if (near.length < MAX_NEAR_VALUES) kept.push(next);
+  }
+  return kept.slice(0, MAX_VALUES).map(({ series }) => series);
+}
+
+/** The standard deviation of the durations, in doublings. It is at least the width of a size class. */
+function spreadOf(durations: readonly SizeClasses[]): number {
+  let [count, total, squares] = [0, 0, 0];
+  for (const [size, requests] of durations.flatMap((classes) => Object.entries(classes))) {
+    count += requests;
+    total += requests * Number(size);
+    squares += requests * Number(size) ** 2;
+  }
+  return Math.sqrt(Math.max(1, fraction(squares, count) - fraction(total, count) ** 2)) / CLASSES_PER_DOUBLING;
+}
+
+function clearestShift(series: ValueSeries, spread: number): { from: number; sigmas: number } | undefined {
+  const { withField, timed, doublings } = series;
+  const minus = (key: keyof Tallies): number[] => withField[key].map((all, index) => all - (series[key][index] ?? 0));
+  const own = { count: rangeSums(timed), total: rangeSums(doublings) };
+  const rest = { count: rangeSums(minus("timed")), total: rangeSums(minus("doublings")) };
+  let best = { from: -1, sigmas: MIN_SIGMAS };
+  for (let length = 1; length < timed.length; length = Math.ceil(length * 1.2)) {
+    for (let until = timed.length; until > length; until -= Math.ceil(length / 4)) {
+      const from = until - length;
+      const start = from - Math.max(MIN_BASELINE_BUCKETS, 3 * length);
+      const [now, before] = [own.count(from, until), own.count(start, from)];
+      if (Math.min(now, before) < MIN_REQUESTS) continue;
+      const shift = own.total(from, until) / now - own.total(start, from) / before;
+      const sigmas = shift / (spread * Math.sqrt(1 / now + 1 / before));
+      if (shift < MIN_SHIFT || sigmas <= best.sigmas) continue;
+      // It is NaN if no other value has requests, and the total then shows the shift.
+      const restShift =
+        rest.total(from, until) / rest.count(from, until) - rest.total(start, from) / rest.count(start, from);
+      if (shift - restShift >= MIN_LEAD) best = { from, sigmas };
+    }
+  }
+  return best.from < 0 ? undefined : best;
+}

@@ -1,0 +1,105 @@
+/** Decides which records and which period make up the incident that a group of signals shows. */
+
+import { MINUTE_MS } from "../time-units.js";
+import { type FieldValue, PATTERN, valueSql } from "../why/dimensions.js";
+import { excessMatches, type Rise } from "../why/find-onset.js";
+import { sum } from "../why/statistics.js";
+import { countIn, hullOf, overlaps } from "../why/time-windows.js";
+import { type Grid, indexAt } from "../why/timeline.js";
+import { haveSameOnset, type Signal, type SignalGroup } from "./signals.js";
+
+/** A signal describes its incident only if it has this fraction of the matches of the largest. */
+const MIN_SHARE = 0.25;
+const MAX_VALUES = 4;
+/** The pattern of a request says less than a message. */
+const REQUEST_WEIGHT = 0.5;
+
+/** An incident of errors or of slow requests. */
+export interface Surge {
+  readonly group: SignalGroup;
+  /** Its records have one of these values. If there are none, it has all records except those with an `excluded` one. */
+  readonly values: readonly FieldValue[];
+  /** The values of concurrent incidents. */
+  readonly excluded: readonly FieldValue[];
+  readonly rise: Rise;
+  /** The start of the rise, or its first match. */
+  readonly onsetMs: number;
+  readonly matches: readonly number[];
+  readonly thresholdMs: number | undefined;
+}
+
+/** Takes the groups of one kind, and returns their surges, oldest first. */
+export function surgesOf(groups: readonly SignalGroup[], grid: Grid): readonly Surge[] {
+  const all = groups.map((group) => ({ group, ...outlineOf(group, grid) }));
+  const surges = all.map((own): Surge => {
+    const { group, total, leads, start, window } = own;
+    const others = all.filter((other) => other !== own && overlaps(window, other.window));
+    const isAlone = others.length === 0;
+    const isBroad =
+      leads.length === 0 || (total !== undefined && others.every((one) => one.start.rise.fromMs > start.rise.fromMs));
+    const sources = isBroad ? [total ?? start] : leads;
+    const excluded = isBroad ? others.flatMap((other) => other.leads) : [];
+    const countAt = (signals: readonly Signal[], index: number): number =>
+      sum(signals.map((one) => one.matches[index] ?? 0));
+    // Slow requests are counted at different thresholds, which cannot be subtracted.
+    const subtracted = excluded.filter(({ thresholdMs }) => thresholdMs === sources[0]?.thresholdMs);
+    const matches = start.matches.map((_, index) => Math.max(0, countAt(sources, index) - countAt(subtracted, index)));
+    // The total and the common values also count the matches of concurrent incidents, and end with those.
+    const lasting = isAlone ? group.filter(({ isStrong, rise }) => isStrong && rise.isOngoing) : [];
+    const ends = [...(isAlone || leads.length === 0 ? sources : leads), ...lasting].map(({ rise }) => rise);
+    const period = { fromMs: start.rise.fromMs, untilMs: hullOf(ends).untilMs };
+    const count = countIn(matches, grid, period);
+    const rise = {
+      ...{ ...period, isOngoing: ends.some(({ isOngoing }) => isOngoing), matches: count, score: group[0].rise.score },
+      perMinute: (count * MINUTE_MS) / (period.untilMs - period.fromMs),
+      usualPerMinute: sum(sources.map((one) => one.rise.usualPerMinute)),
+    };
+    const [values, thresholdMs] = [isBroad ? [] : valuesOf(leads), sources[0]?.thresholdMs];
+    return { group, values, excluded: valuesOf(excluded), rise, onsetMs: onsetOf(start, grid), matches, thresholdMs };
+  });
+  return surges.sort((left, right) => left.onsetMs - right.onsetMs);
+}
+
+const valuesOf = (signals: readonly Signal[]): readonly FieldValue[] => signals.flatMap(({ value }) => value ?? []);
+
+/** `leads` are the values of one field that select the incident best, and `start` shows its onset best. */
+function outlineOf(group: SignalGroup, grid: Grid) {
+  const total = group.find(({ value }) => value === undefined);
+  const ofValues = group.filter(({ value, isStrong }) => value !== undefined && isStrong);
+  const largest = Math.max(...ofValues.map(({ rise }) => excessMatches(rise)));
+  const large = ofValues.filter(({ rise }) => excessMatches(rise) >= MIN_SHARE * largest);
+  const [lead] = large.toSorted((left, right) => purityOf(right) - purityOf(left));
+  const isSibling = (other: Signal): boolean =>
+    other.value?.dimension.sql === lead?.value?.dimension.sql &&
+    other.thresholdMs === lead?.thresholdMs &&
+    other ===
+      ofValues.find(({ value }) => value?.dimension === other.value?.dimension && value?.value === other.value?.value);
+  const leads = lead === undefined ? [] : large.filter(isSibling).slice(0, MAX_VALUES);
+  // The matches with a distinctive value have less background noise, so they show the onset more precisely.
+  const clearest = large.find(
+    ({ rise }) => total === undefined || excessMatches(rise) >= MIN_SHARE * excessMatches(total.rise),
+  );
+  const best = clearest ?? group[0];
+  // Groups that were merged have several onsets.
+  const earlier = group.filter(
+    ({ rise, isStrong }) => isStrong && rise.fromMs < best.rise.fromMs && !haveSameOnset(rise, best.rise, grid),
+  );
+  const start =
+    earlier.toSorted((left, right) => left.rise.fromMs - right.rise.fromMs).find(({ value }) => value !== undefined) ??
+    best;
+  return { total, leads, start, window: hullOf((leads.length === 0 ? group : leads).map(({ rise }) => rise)) };
+}
+
+/** The evidence per match, which is highest for a value without background. */
+function purityOf({ value, rise }: Signal): number {
+  const isRequest = value?.dimension === PATTERN && value.value.includes("<path>");
+  return (rise.score / rise.matches) * (isRequest ? REQUEST_WEIGHT : 1);
+}
+
+/** The first match in a bucket marks the onset only if the background is unlikely to have caused it. */
+function onsetOf({ rise: { fromMs, perMinute, usualPerMinute }, firstMatchMs }: Signal, grid: Grid): number {
+  const firstMs = firstMatchMs?.[indexAt(grid, fromMs)] ?? Number.POSITIVE_INFINITY;
+  return usualPerMinute < Math.min(1, perMinute / 10) && Number.isFinite(firstMs) ? firstMs : fromMs;
+}
+
+export const anyValueSql = (values: readonly FieldValue[]): string => `(${values.map(valueSql).join(" OR ")})`;

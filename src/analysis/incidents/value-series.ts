@@ -1,0 +1,70 @@
+/** Counts the matches and averages the durations of frequent values, bucket by bucket, over the last hours. */
+
+import type { ResultTable } from "../../job/result.js";
+import { whereClause } from "../anomaly/buckets.js";
+import { msOf } from "../time-units.js";
+import type { FieldValue } from "../why/dimensions.js";
+import { type Candidates, candidateSql } from "../why/sample-values.js";
+import {
+  bucketSql,
+  CLASSES_PER_DOUBLING,
+  type Grid,
+  indexAt,
+  type Measures,
+  matchAggregates,
+  sizeClassSql,
+} from "../why/timeline.js";
+
+export interface Tallies {
+  readonly records: number[];
+  readonly matches: number[];
+  /** The requests, and the sum of the base-2 logarithms of their durations. */
+  readonly timed: number[];
+  readonly doublings: number[];
+}
+
+export interface ValueSeries extends FieldValue, Tallies {
+  /** The time of the first match in each bucket, or infinity. */
+  readonly firstMatchMs: number[];
+  /** The records that have any value in this dimension. */
+  readonly withField: Tallies;
+}
+
+export function valueSeriesSql(
+  candidates: Candidates,
+  { where, condition, durationSql }: Measures,
+  { stepMs }: Grid,
+): string {
+  const { sql, isCostly } = candidates.dimension;
+  const durations = durationSql === undefined ? "" : `, count(${durationSql}), sum(${sizeClassSql(durationSql)})`;
+  return `SELECT ${candidateSql(candidates)}, ${bucketSql(stepMs)}, count(*), ${matchAggregates(condition).join(", ")}${durations}
+    FROM logs ${whereClause(where, isCostly ? condition : `${sql} IS NOT NULL`)} GROUP BY 1, 2`;
+}
+
+/** Reads the result of {@link valueSeriesSql}. */
+export function valueSeriesOf(
+  { dimension, values }: Candidates,
+  table: ResultTable,
+  grid: Grid,
+): readonly ValueSeries[] {
+  const filled = (value = 0): number[] => new Array<number>(grid.length).fill(value);
+  const empty = (): Tallies => ({ records: filled(), matches: filled(), timed: filled(), doublings: filled() });
+  const withField = empty();
+  const all = new Map<unknown, ValueSeries>(
+    values.map((value) => [
+      value,
+      { ...empty(), dimension, value, withField, firstMatchMs: filled(Number.POSITIVE_INFINITY) },
+    ]),
+  );
+  for (const [value, bucket, records, matches, first, timed, classes] of table.rows) {
+    const [index, series] = [indexAt(grid, msOf(bucket)), all.get(value)];
+    for (const tallies of series === undefined ? [withField] : [withField, series]) {
+      tallies.records[index] = (tallies.records[index] ?? 0) + Number(records);
+      tallies.matches[index] = (tallies.matches[index] ?? 0) + Number(matches);
+      tallies.timed[index] = (tallies.timed[index] ?? 0) + Number(timed ?? 0);
+      tallies.doublings[index] = (tallies.doublings[index] ?? 0) + Number(classes ?? 0) / CLASSES_PER_DOUBLING;
+    }
+    if (series !== undefined && first !== null) series.firstMatchMs[index] = msOf(first);
+  }
+  return [...all.values()];
+}

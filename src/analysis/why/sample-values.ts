@@ -1,0 +1,175 @@
+/**
+ * Finds the values worth counting. A value can only matter if many matches have it, so a sample names the candidates.
+ * Memory does not depend on how many values a field has.
+ */
+
+import { sqlString } from "../../base/sql-string.js";
+import type { ResultColumn, Value } from "../../job/result.js";
+import type { RunQuery } from "../run-query.js";
+import {
+  columnDimensions,
+  type Dimension,
+  type FieldValue,
+  type LogFile,
+  PATTERN,
+  textValuesOf,
+} from "./dimensions.js";
+import { sum } from "./statistics.js";
+import { hullOf, rangeOf, windowSql } from "./time-windows.js";
+import { textOf } from "./timeline.js";
+import type { TimeWindow, WhyRequest } from "./why-model.js";
+
+/** A value that 5% of the matches have is a candidate with a probability above 99.9%. */
+export const SAMPLE_SIZE = 600;
+const MIN_SAMPLE_SHARE = 0.02;
+const MIN_SAMPLE_COUNT = 3;
+const MAX_VALUES = 8;
+const MAX_VALUE_LENGTH = 300;
+/** A job has at most 100 additional queries. */
+const MAX_DIMENSIONS = 60;
+/** Each of these costs a regular expression per record. */
+const MAX_TEXT_DIMENSIONS = 10;
+/** The characters of a record in which values are looked for. The search is quadratic in the worst case. */
+const MAX_TEXT = 2000;
+/** A pseudorandom number for each record of a file, from 0 up to `SHUFFLE_RANGE`. */
+const SHUFFLE_RANGE = 1_000_003;
+const SHUFFLED = `((_offset + 1) % ${SHUFFLE_RANGE} * 618041 % ${SHUFFLE_RANGE})`;
+
+/** The logs of an analysis. */
+export interface Logs extends Pick<WhyRequest, "skipFields"> {
+  /** Reads only the time range of the request. */
+  readonly run: RunQuery;
+  readonly columns: readonly ResultColumn[];
+  readonly files: readonly LogFile[];
+}
+
+/** Records that get a sample of their own. */
+export interface Stratum {
+  readonly condition: string;
+  readonly window: TimeWindow;
+  /** An estimate of their number. A lower one makes the scan slower, and a higher one the sample smaller. */
+  readonly records: number;
+  readonly size: number;
+  /** Whether to return rare values too: those of columns that three records of the sample have. */
+  readonly isExhaustive?: boolean;
+}
+
+export interface Candidates {
+  readonly dimension: Dimension;
+  readonly values: readonly string[];
+}
+
+/** Returns the frequent values of each stratum. Scans once. */
+export async function sampleValues(
+  logs: Logs,
+  strata: readonly Stratum[],
+): Promise<readonly (readonly Candidates[])[]> {
+  if (strata.length === 0) return [];
+  const { run, columns, files, skipFields = [] } = logs;
+  const dimensions = [PATTERN, ...columnDimensions(columns, files).filter(({ field }) => !skipFields.includes(field))];
+  const members = strata.map(({ condition, window }) => `(${windowSql(window)} AND ${condition})`);
+  const cutoffs = strata.map(({ records, size }) => Math.ceil(SHUFFLE_RANGE * Math.min(1, size / records)));
+  const chosen = members.map((member, index) => `(${SHUFFLED} < ${cutoffs[index]} AND ${member})`);
+  // If an estimate is too low, the limit must not starve the other strata.
+  const ranks = chosen.map((test, index) => `WHEN ${test} THEN ${SHUFFLED} * ${SHUFFLE_RANGE} / ${cutoffs[index]}`);
+  const select = [
+    ...chosen,
+    `left(_raw, ${MAX_TEXT})`,
+    `left(_message, ${MAX_TEXT})`,
+    ...dimensions.map(({ sql }) => sql),
+  ];
+  const sql = `SELECT ${select.join(", ")} FROM logs WHERE ${chosen.join(" OR ")}
+    ORDER BY CASE ${ranks.join(" ")} END LIMIT ${sum(strata.map(({ size }) => size))}`;
+  const { rows } = (await run({ sql, ...rangeOf(hullOf(strata.map(({ window }) => window))) })).table;
+  const names = new Set(columns.flatMap(({ name }) => [name, name.slice(name.lastIndexOf(".") + 1)]));
+  const records = rows.map((row) => ({ row, ...valuesOf(row.slice(strata.length), dimensions, names) }));
+  return strata.map(({ isExhaustive }, index) => {
+    const sample = records.filter(({ row }) => row[index] === true);
+    return candidatesIn(sample, dimensions, isExhaustive === true);
+  });
+}
+
+interface SampledRecord {
+  readonly inColumns: readonly FieldValue[];
+  readonly inText: readonly FieldValue[];
+}
+
+const valuesOf = (
+  [raw, message, ...cells]: readonly Value[],
+  dimensions: readonly Dimension[],
+  names: ReadonlySet<string>,
+): SampledRecord => ({
+  inColumns: dimensions.flatMap((dimension, index) => {
+    const value = textOf(cells[index]);
+    return value === null ? [] : { dimension, value };
+  }),
+  inText: textValuesOf(String(raw), String(message), names),
+});
+
+function candidatesIn(
+  sample: readonly SampledRecord[],
+  dimensions: readonly Dimension[],
+  isExhaustive: boolean,
+): readonly Candidates[] {
+  const minCount = Math.max(MIN_SAMPLE_COUNT, MIN_SAMPLE_SHARE * sample.length);
+  const inColumns = sample.flatMap((record) => record.inColumns);
+  const inText = sample.flatMap((record) => record.inText);
+  const found = isExhaustive ? categoriesIn(inColumns, minCount) : frequent(inColumns, minCount);
+  const keys = frequent(
+    inText.filter(({ dimension }) => dimension.field !== "text"),
+    minCount,
+  );
+  const known = new Set([...found, ...keys].flatMap(({ values }) => values));
+  const words = frequent(
+    inText.filter(({ dimension, value }) => dimension.field === "text" && !known.has(value)),
+    Math.max(minCount, sample.length / 5),
+  );
+  const ordered = found
+    .slice(0, MAX_DIMENSIONS)
+    .sort((left, right) => dimensions.indexOf(left.dimension) - dimensions.indexOf(right.dimension));
+  return [...ordered, ...[...keys, ...words].slice(0, MAX_TEXT_DIMENSIONS)];
+}
+
+/** Returns the dimensions that have several values, one of which is frequent, with their rare values too. */
+function categoriesIn(occurrences: readonly FieldValue[], minCount: number): readonly Candidates[] {
+  const dimensions = new Set(frequent(occurrences, minCount).map(({ dimension }) => dimension));
+  return frequent(occurrences, MIN_SAMPLE_COUNT, 4 * MAX_VALUES).filter(
+    ({ dimension, values }) => dimensions.has(dimension) && values.length > 1,
+  );
+}
+
+/** Returns the dimensions that have frequent values, with the most frequent first. */
+function frequent(occurrences: readonly FieldValue[], minCount: number, maxValues = MAX_VALUES): readonly Candidates[] {
+  const tallies = new Map<string, Map<string, FieldValue & { count: number }>>();
+  for (const { dimension, value } of occurrences) {
+    // SQL text cannot express invalid UTF-8, which a sample shows as U+FFFD.
+    if (value.length > MAX_VALUE_LENGTH || /[\n\0\uFFFD]/.test(value)) continue;
+    const ofDimension = tallies.get(dimension.sql) ?? new Map<string, FieldValue & { count: number }>();
+    const tally = ofDimension.get(value) ?? { dimension, value, count: 0 };
+    tallies.set(dimension.sql, ofDimension.set(value, tally));
+    tally.count += 1;
+  }
+  const all = [...tallies.values()].flatMap((ofDimension) => [...ofDimension.values()]);
+  const kept = all.filter(({ count }) => count >= minCount).sort((left, right) => right.count - left.count);
+  return united(kept.map(({ dimension, value }) => ({ dimension, values: [value] }))).map(({ dimension, values }) => {
+    return { dimension, values: values.slice(0, maxValues) };
+  });
+}
+
+/** Returns each dimension once, with all of its values, in the order of first occurrence. */
+function united(lists: readonly Candidates[]): readonly Candidates[] {
+  const found = new Map<string, Candidates>();
+  for (const { dimension, values } of lists) {
+    const known = found.get(dimension.sql) ?? { dimension, values: [] };
+    found.set(dimension.sql, { ...known, values: [...new Set([...known.values, ...values])] });
+  }
+  return [...found.values()];
+}
+
+/** Unites the candidates of several samples, within the limits of one scan. Earlier samples take precedence. */
+export const unionOf = (samples: readonly (readonly Candidates[])[]): readonly Candidates[] =>
+  united(samples.flat()).slice(0, MAX_DIMENSIONS + MAX_TEXT_DIMENSIONS);
+
+/** SQL for a record's value if that is a candidate, and NULL otherwise. */
+export const candidateSql = ({ dimension: { sql }, values }: Candidates): string =>
+  `CASE WHEN ${sql} IN (${values.map(sqlString).join(", ")}) THEN ${sql} END`;

@@ -1,0 +1,27 @@
+/** Operations on periods of time. */
+
+import { sum } from "./statistics.js";
+import { type Grid, indexAt, sqlTime } from "./timeline.js";
+import type { TimeWindow } from "./why-model.js";
+
+export const overlaps = (one: TimeWindow, other: TimeWindow): boolean =>
+  other.fromMs < one.untilMs && one.fromMs < other.untilMs;
+
+/** Returns the shortest window that contains all of the given ones. */
+export const hullOf = (windows: readonly TimeWindow[]): TimeWindow => ({
+  fromMs: Math.min(...windows.map(({ fromMs }) => fromMs)),
+  untilMs: Math.max(...windows.map(({ untilMs }) => untilMs)),
+});
+
+export const windowSql = ({ fromMs, untilMs }: TimeWindow): string =>
+  `_time >= ${sqlTime(fromMs)} AND _time < ${sqlTime(untilMs)}`;
+
+/** Returns the time range of a scan that reads the window. */
+export const rangeOf = ({ fromMs, untilMs }: TimeWindow): { sinceMs: number; untilMs: number } => ({
+  sinceMs: fromMs,
+  untilMs,
+});
+
+/** Sums the counts of the buckets that the window touches. */
+export const countIn = (counts: readonly number[], grid: Grid, { fromMs, untilMs }: TimeWindow): number =>
+  sum(counts.slice(Math.max(0, indexAt(grid, fromMs)), Math.max(0, indexAt(grid, untilMs - 1) + 1)));

@@ -1,0 +1,52 @@
+/** The additional scans with which a report finds its incidents and their causes. */
+
+import type { IncidentOptions } from "../analysis/incidents/find-incidents.js";
+import type { RunQuery } from "../analysis/run-query.js";
+import { compareWindows } from "../analysis/why/compare-window.js";
+import { columnsOf, explainWhy, filesOf, within } from "../analysis/why/explain-why.js";
+import type { WhyRequest, WhyResult } from "../analysis/why/why-model.js";
+import { analyzeLogs, analyzeSnapshot } from "../client/analyze-logs.js";
+import type { ClientOptions, Snapshot, TimeRange } from "../client/query-client.js";
+import { extentOf } from "../job/extent.js";
+
+export interface ReportAnalysis extends Pick<IncidentOptions, "compare"> {
+  /** Reads the report's logs. Unlike its other queries, these can seek to a time. */
+  readonly run: RunQuery;
+  explain(request: WhyRequest): Promise<WhyResult>;
+}
+
+/** `allLogs` has the same inputs with the logs that an access report skips. Causes are then sought in all of them. */
+export function reportAnalysis(
+  snapshot: Snapshot,
+  range: TimeRange,
+  allLogs: ClientOptions | undefined,
+): ReportAnalysis {
+  const analyze = async <Value>(
+    logs: ClientOptions | undefined,
+    analysis: (run: RunQuery) => Promise<Value>,
+  ): Promise<Value> => {
+    const inRange = (run: RunQuery): Promise<Value> => analysis(within(run, range));
+    return (await (logs ? analyzeLogs(logs, { title: "report" }, inRange) : analyzeSnapshot(snapshot, {}, inRange)))
+      .value;
+  };
+  const allIn = (extent: Parameters<typeof extentOf>[0]): ClientOptions | undefined =>
+    allLogs && { ...allLogs, extent: extentOf(extent) };
+  const compare: IncidentOptions["compare"] = async (targets) => {
+    if (targets.length === 0) return { windows: [], moments: [] };
+    const sinceMs = Math.min(...targets.map(({ baselineMs }) => baselineMs));
+    return await analyze(allIn({ sinceMs }), async (run) => {
+      const { table } = await run({ sql: "SELECT _file, _node FROM logs GROUP BY 1, 2", sinceMs });
+      const logs = { run, columns: await columnsOf(run), files: filesOf(table) };
+      // A sample of the access logs lacks the fields of the others.
+      return await compareWindows(
+        logs,
+        allLogs ? targets.map((target) => ({ ...target, candidates: undefined })) : targets,
+      );
+    });
+  };
+  return {
+    run: (request) => analyze(undefined, (run) => run(request)),
+    compare,
+    explain: (request) => analyze(allIn(request), (run) => explainWhy(run, request)),
+  };
+}
