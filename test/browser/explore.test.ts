@@ -8,6 +8,7 @@ import { writeIncident } from "../../scripts/generate/incident/write-incident.js
 import { packageRoot } from "../../src/base/package-root.js";
 import { type RunningConsole, startConsole } from "../e2e/console-process.js";
 import { Processes } from "../e2e/node-process.js";
+import { writeStreamingLogs } from "../unit/analysis/streaming-logs.js";
 import { boxOf, describeInChromium, drag, type Tab, textOf } from "./chromium.js";
 import { checkLooks, copied, startIncidentCluster } from "./console.js";
 
@@ -98,6 +99,29 @@ describeInChromium("Explore", ({ visit }) => {
       await page.getByText(/1 line in \d+ ms\. The search does not apply here/).waitFor();
       await keyboard.press("Escape");
       await open.and(page.locator(":focus")).waitFor();
+    });
+
+    test("each of several incidents has a card, which explains it", async () => {
+      const directory = join(processes.directory, "several");
+      writeStreamingLogs(directory, { seed: 1 }, ({ age, operation, channel, machine }) => [
+        age < 110 && operation === "manifest" && { slowdown: 10 },
+        age < 40 && channel === "channel-c" && { error: "shard is read-only" },
+        age < 20 && machine === "edge-d" && { isLost: true },
+      ]);
+      const { page, errors } = await visit((await startConsole(processes, [directory])).url);
+      await page.getByRole("heading", { name: "Three things need attention." }).waitFor();
+      expect(await page.locator(".incident b").allTextContents()).toEqual([
+        expect.stringMatching(/^Errors began at 17:2\d$/),
+        expect.stringMatching(/^edge-d stopped logging at 17:39$/),
+        expect.stringMatching(/^manifest slowed at 16:(?:09|1\d)$/),
+      ]);
+      await button(page, /manifest slowed/).click();
+      await page.locator(".difference", { hasText: "manifest" }).waitFor();
+      await checkLooks(page, "explore-incidents");
+      await button(page, "Show these requests").click();
+      await expect.poll(() => page.getByRole("combobox").inputValue()).toMatch(/^latency_ms:>=\d/);
+      expect(errors).toEqual([]);
+      await page.close();
     });
 
     test("Alert on this drafts a rule that logmr alerts test replays in the same way", async () => {

@@ -2,10 +2,12 @@
 
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import type { Incident } from "../../../analysis/why/why-model.js";
 import { visible } from "../format.js";
 import { setParams } from "../location.js";
 import { Around } from "./around.js";
 import { Facets, fileNamer } from "./facets.js";
+import { IncidentCards } from "./incident-cards.js";
 import { onShortcut } from "./keys.js";
 import { keyOf, type RowStyle } from "./line-row.js";
 import { LinesTab } from "./lines-tab.js";
@@ -16,10 +18,11 @@ import { SearchBar } from "./search-bar.js";
 import { Share } from "./share.js";
 import { Timeline } from "./timeline.js";
 import { isLong } from "./times.js";
-import { type SearchResult, useSearch } from "./use-search.js";
+import { incidentKey, intervalIn, useIncidents } from "./use-incidents.js";
+import { type FixedSearch, type SearchResult, useSearch } from "./use-search.js";
 import { extentOf, type Spike, spikesOf, verdictOf } from "./verdict.js";
 import { openTab, TABS, type Tab, view } from "./view.js";
-import { type WhyQuestion, WhyTab, whyQuestionOf } from "./why-tab.js";
+import { incidentQuestion, type WhyQuestion, WhyTab, whyQuestionOf } from "./why-tab.js";
 
 function Tabs({ showsFacets, onFacets }: { readonly showsFacets: boolean; onFacets(): void }): JSX.Element {
   const { tab, isRaw, wraps } = view.value;
@@ -109,6 +112,14 @@ function Panes({ result, spikes, question }: PanesProps): JSX.Element {
   );
 }
 
+/** Returns the selected incident, or else the first, unless the user or the histogram has a better question. */
+function incidentToExplain(incidents: readonly Incident[], [spike]: readonly Spike[]): Incident | undefined {
+  const { incident: key, selection, focus, baseline } = view.value;
+  if ((selection ?? focus ?? baseline) !== undefined) return undefined;
+  const isOnlySpike = spike?.focus === "error" && incidents.filter(({ end }) => end === null).length < 2;
+  return incidents.find((incident) => incidentKey(incident) === key) ?? (isOnlySpike ? undefined : incidents[0]);
+}
+
 export function ExplorePage(): JSX.Element {
   const result = useSearch();
   const { tab } = view.value;
@@ -118,9 +129,14 @@ export function ExplorePage(): JSX.Element {
     return () => removeEventListener("keydown", onShortcut);
   }, []);
   const spikes = useMemo(() => spikesOf(result), [result.counts, result.isCounted]);
-  const { tone, title, detail, invitesWhy } = verdictOf(result, spikes);
-  const { search, isCounted } = result;
-  const question = tab === "why" && isCounted && search !== undefined ? whyQuestionOf(search, spikes) : undefined;
+  const incidents = useIncidents(result);
+  const { tone, title, detail, invitesWhy } = verdictOf(result, spikes, incidents);
+  const { search, isCounted, counts } = result;
+  const range = counts?.counts.histogram ? extentOf(counts.counts.histogram) : undefined;
+  const incident = incidentToExplain(incidents.list, spikes);
+  const ask = (fixed: FixedSearch): WhyQuestion =>
+    incident && range ? incidentQuestion(fixed, incident, intervalIn(range, incident)) : whyQuestionOf(fixed, spikes);
+  const question = tab === "why" && isCounted && search !== undefined ? ask(search) : undefined;
   return (
     <div class={`explore${showsFacets ? " shows-facets" : ""}`} data-phase={result.phase}>
       <div class="headline" aria-live="polite">
@@ -136,7 +152,12 @@ export function ExplorePage(): JSX.Element {
         )}
       </div>
       <Share result={result} question={question} />
-      <SearchBar result={result} />
+      <div class="finder">
+        {range !== undefined && incidents.list.length > 1 && (
+          <IncidentCards incidents={incidents.list} selected={question?.incident} range={range} />
+        )}
+        <SearchBar result={result} />
+      </div>
       <Timeline result={result} selection={question?.interval} />
       <Facets result={result} />
       <section class="card results" aria-label="Results">

@@ -6,7 +6,9 @@ import { nameList } from "../../../base/name-list.js";
 import type { Counts, Coverage, Histogram, Interval } from "../../explore/model.js";
 import { HOUR_MS, MINUTE_MS } from "../../explore/time-grid.js";
 import { counted } from "../format.js";
+import { incidentText } from "./incident-text.js";
 import { numberOf, spanOf, timeIn } from "./times.js";
+import type { Incidents } from "./use-incidents.js";
 import type { SearchResult } from "./use-search.js";
 import { FOCUSES } from "./view.js";
 
@@ -24,6 +26,7 @@ export interface Spike extends Rise {
   readonly interval: Interval;
 }
 
+const NUMBER_WORDS = ["Two", "Three", "Four"];
 const NOTABLE_ERROR_SHARE = 0.01;
 const MIN_SILENT_BUCKETS = 6;
 /** Buffered writers can lag by less than this. */
@@ -76,7 +79,7 @@ export function gapOf({ absentNodes, missing }: Pick<Coverage, "absentNodes" | "
   return names.length === 0 ? "" : `${nameList(names)} ${names.length === 1 ? "is" : "are"} not included.`;
 }
 
-export function verdictOf(result: SearchResult, spikes: readonly Spike[]): Verdict {
+export function verdictOf(result: SearchResult, spikes: readonly Spike[], incidents: Incidents): Verdict {
   const { counts, phase, mistake, isCounted } = result;
   if (phase === "failed") return { tone: "error", title: "The search failed.", detail: result.error ?? "" };
   if (mistake !== undefined && !result.isCurrent)
@@ -88,14 +91,19 @@ export function verdictOf(result: SearchResult, spikes: readonly Spike[]): Verdi
       ? { tone: "warn", title: "Search stopped.", detail }
       : { tone: "busy", title: "Searching.", detail };
   }
-  const verdict = judge(result, counts.counts, spikes);
+  const verdict = judge(result, counts.counts, spikes, incidents);
   const gap = gapOf(counts.coverage);
   if (gap === "") return verdict;
   const calm = { tone: "warn", title: `${counted(counts.counts.lines, "line")}.` } as const;
   return { ...verdict, ...(verdict.tone === "good" && calm), detail: `${gap} ${verdict.detail}` };
 }
 
-function judge({ search, silence, start }: SearchResult, counts: Counts, [spike]: readonly Spike[]): Verdict {
+function judge(
+  { search, silence, start }: SearchResult,
+  counts: Counts,
+  [spike]: readonly Spike[],
+  { list, check }: Incidents,
+): Verdict {
   const [lines, errors] = [counts.lines, errorsOf(counts)];
   if (lines === 0) return { tone: "none", title: "No lines match.", detail: "" };
   const total = { tone: "none", title: `${counted(lines, "line")}.` } as const;
@@ -105,6 +113,8 @@ function judge({ search, silence, start }: SearchResult, counts: Counts, [spike]
   const active = extentOf({ ...counts.histogram, buckets: activeBuckets(counts.histogram) });
   const hasEnded = search?.text === "" && active.untilMs < range.untilMs;
   const ended = hasEnded ? `No lines since ${timeIn(range, active.untilMs)}.` : "";
+  if (list.length > 0 && (!hasEnded || list[0]?.kind === "errors")) return incidentVerdict(list, range, ended);
+  // The histogram gives a first answer, and the only one for a search.
   if (spike?.focus === "error") return spikeVerdict(spike, range, ended);
   if (hasEnded) {
     const detail = `${counted(lines, "line")} before, with ${counted(errors, "error")}.`;
@@ -134,9 +144,26 @@ function judge({ search, silence, start }: SearchResult, counts: Counts, [spike]
     return { ...total, detail: "Most have no level, so errors are not counted." };
   const detail = `${errors === 0 ? "No errors" : counted(errors, "error")} from ${spanOf(range)}.`;
   const isWhole = search?.text === "" && range.untilMs - range.sinceMs >= HOUR_MS && silence !== undefined;
-  return isWhole && start?.logsEndMs === null
-    ? { tone: "good", title: "Nothing looks wrong.", detail }
-    : { ...total, detail };
+  if (!isWhole || start?.logsEndMs !== null) return { ...total, detail };
+  if (check === "done") return { tone: "good", title: "Nothing looks wrong.", detail };
+  const remark = check === "running" ? "Checking for other incidents." : "Response times could not be checked.";
+  return { ...total, detail: `${detail} ${remark}` };
+}
+
+function incidentVerdict(incidents: Incidents["list"], range: Interval, remark: string): Verdict {
+  const texts = incidents.map((incident) => incidentText(incident, range));
+  const tone = texts.some((text) => text.tone === "error") ? "error" : "warn";
+  const ongoing = incidents.filter(({ end }) => end === null).length;
+  if (ongoing > 1) {
+    return {
+      tone,
+      title: `${NUMBER_WORDS[ongoing - 2] ?? ongoing} things need attention.`,
+      detail: remark,
+      invitesWhy: true,
+    };
+  }
+  const { title = "", figures = "" } = texts[0] ?? {};
+  return { tone, title: `${title}.`, detail: `${figures} ${remark}`, invitesWhy: true };
 }
 
 function spikeVerdict(

@@ -51,6 +51,8 @@ export const view = computed(() => {
     wraps: url.has("wrap"),
     isLocalTime: url.get("tz") === "local",
     selection: intervalOf(url.get("select")),
+    /** The key of the selected incident. */
+    incident: url.get("incident") ?? undefined,
     focus: oneOf(FOCUSES, url.get("focus")),
     baseline: oneOf(BASELINES, url.get("baseline")),
     /** The record whose context or trace is open. */
@@ -72,7 +74,7 @@ type Changes = Readonly<Record<string, string | undefined>>;
 
 const cleared = (...names: readonly string[]): Changes => Object.fromEntries(names.map((name) => [name, undefined]));
 const NO_OVERLAY = cleared("node", "file", "offset", "at", "scope", "trace", "during");
-const NO_SELECTION = cleared("select", "focus", "baseline");
+const NO_SELECTION = cleared("select", "focus", "baseline", "incident");
 
 export const rangeParams = ({ sinceMs, untilMs }: Interval): Readonly<Record<"since" | "until", string>> => ({
   since: isoOf(sinceMs),
@@ -102,6 +104,9 @@ export function openTab(tab: Tab): void {
   if (tab === "why" && unzoomed !== undefined) unzoom({ tab, select: `${since}/${until}` });
   else go({ tab: tab === "lines" ? undefined : tab, ...(tab !== "lines" && { live: undefined }) });
 }
+
+export const selectIncident = (key: string): void =>
+  go({ ...NO_SELECTION, incident: key, tab: "why", live: undefined });
 
 export function toggleLive(): void {
   const { isLive, until } = view.value;

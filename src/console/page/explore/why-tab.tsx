@@ -4,7 +4,8 @@ import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { IS_ERROR } from "../../../analysis/error-conditions.js";
 import { percentText } from "../../../analysis/why/summary.js";
-import type { Baseline, Finding, PatternFinding, WhyResult } from "../../../analysis/why/why-model.js";
+import type { Baseline, Explanation, Finding, Incident, PatternFinding } from "../../../analysis/why/why-model.js";
+import { parseSearch } from "../../../engine/front/search.js";
 import type { WhyEvent } from "../../explore/analysis-routes.js";
 import type { Interval } from "../../explore/model.js";
 import { HOUR_MS, MINUTE_MS } from "../../explore/time-grid.js";
@@ -27,6 +28,8 @@ export interface WhyQuestion {
   readonly focus: Focus;
   /** Undefined if there is neither a selection nor a spike. */
   readonly interval: Interval | undefined;
+  /** Set if the answer is an incident that the page already has. */
+  readonly incident?: Incident;
   /** The keys are also the names of the options of `logmr why`, except for `text` and `inputs`. */
   readonly body: Readonly<Record<"text" | "since" | "until" | "from" | "to" | "baseline" | "tz", string | undefined>> &
     Pick<FixedSearch, "inputs">;
@@ -48,6 +51,14 @@ export function whyQuestionOf({ text, inputs, since, until }: FixedSearch, spike
     ...{ from: interval && isoOf(interval.sinceMs), to: interval && isoOf(interval.untilMs) },
   };
   return { focus, interval, body };
+}
+
+/** Asks about an incident, whose part of the range is `interval`. Its command lists all incidents. */
+export function incidentQuestion({ inputs, until }: FixedSearch, incident: Incident, interval: Interval): WhyQuestion {
+  const since = isoOf(Date.parse(incident.onset) - LOOK_BACK_MS);
+  const tz = view.value.isLocalTime ? zoneName() : undefined;
+  const body = { inputs, since, until, tz, text: undefined, from: undefined, to: undefined, baseline: undefined };
+  return { focus: incident.kind === "errors" ? "error" : "all", interval, incident, body };
 }
 
 const minuteOf = (time: string): string => clockOf(Date.parse(time)).slice(0, 5);
@@ -77,7 +88,7 @@ function Difference({ finding }: { readonly finding: Finding | PatternFinding })
   );
 }
 
-function Differences({ result, focus }: { readonly result: WhyResult; readonly focus: Focus }): JSX.Element | null {
+function Differences({ result, focus }: { readonly result: Explanation; readonly focus: Focus }): JSX.Element | null {
   const [showsAll, setShowsAll] = useState(false);
   const { window, findings, patterns, notDifferent } = result;
   if (window === null) return null;
@@ -115,7 +126,7 @@ function Differences({ result, focus }: { readonly result: WhyResult; readonly f
   );
 }
 
-function JustBefore({ result, style }: { readonly result: WhyResult; readonly style: RowStyle }): JSX.Element | null {
+function JustBefore({ result, style }: { readonly result: Explanation; readonly style: RowStyle }): JSX.Element | null {
   if (result.justBefore.length === 0) return null;
   return (
     <>
@@ -137,15 +148,34 @@ function JustBefore({ result, style }: { readonly result: WhyResult; readonly st
   );
 }
 
+/** The lines of a spike: their name in the plural, and the terms that narrow the search to them. */
+interface Lines {
+  readonly noun: string;
+  readonly terms: readonly string[];
+}
+
+function linesOf(incident: Incident | undefined, focus: Focus | undefined): Lines | undefined {
+  if (incident === undefined) return focus && { noun: `${NOUNS[focus]}s`, terms: FOCUS_TERMS[focus] };
+  if (incident.search === null) return undefined;
+  const terms = parseSearch(incident.search).terms.map(({ text }) => text);
+  return { noun: incident.kind === "slow" ? "requests" : "errors", terms };
+}
+
 /** The buttons for the next step: the most severe new message before the spike, and the lines of the spike. */
-function NextSteps({ result, focus }: { readonly result: WhyResult; readonly focus: Focus | undefined }): JSX.Element {
+function NextSteps({
+  result,
+  lines,
+}: {
+  readonly result: Explanation;
+  readonly lines: Lines | undefined;
+}): JSX.Element {
   const severity = (level: string | null): number => Math.min(LEVELS.indexOf(level ?? "none"), LEVELS.indexOf("info"));
   const [clue] = result.justBefore.toSorted((left, right) => severity(left.level) - severity(right.level));
   const { window } = result;
   const showLines = (from: string, until: string): void =>
     zoom(
       { sinceMs: Date.parse(from), untilMs: Date.parse(until) },
-      { q: narrowed(...FOCUS_TERMS[focus ?? "all"]), tab: undefined },
+      { q: narrowed(...(lines?.terms ?? [])), tab: undefined },
     );
   return (
     <>
@@ -158,9 +188,9 @@ function NextSteps({ result, focus }: { readonly result: WhyResult; readonly foc
           Show {clue.node ?? "the lines"} at {minuteOf(clue.time)}
         </button>
       )}
-      {window !== null && focus !== undefined && (
+      {window !== null && lines !== undefined && (
         <button type="button" class="btn" onClick={() => showLines(window.from, window.until)}>
-          Show these {NOUNS[focus]}s
+          Show these {lines.noun}
         </button>
       )}
     </>
@@ -174,9 +204,9 @@ interface WhyProps {
   readonly style: RowStyle;
 }
 
-export function WhyTab({ question: { focus, interval, body }, spikes, range, style }: WhyProps): JSX.Element {
-  const request = useAnswer<WhyEvent>("explore/why", body);
-  const result = request.answer?.value;
+export function WhyTab({ question: { focus, interval, incident, body }, spikes, range, style }: WhyProps): JSX.Element {
+  const request = useAnswer<WhyEvent>("explore/why", incident === undefined ? body : undefined);
+  const result: Explanation | undefined = incident ?? request.answer?.value;
   useEffect(() => {
     newLines.value = new Set(result?.justBefore.map(keyOf));
   }, [result]);
@@ -185,11 +215,14 @@ export function WhyTab({ question: { focus, interval, body }, spikes, range, sty
       {label}
     </button>
   );
-  const other = spikes.find((spike) => spike.focus !== focus && spike.interval.sinceMs !== interval?.sinceMs);
+  const other = spikes.find(
+    (spike) => incident === undefined && spike.focus !== focus && spike.interval.sinceMs !== interval?.sinceMs,
+  );
   const { baseline } = view.value;
   // Without a search, the analysis may select errors by their words or narrow them, which no search text expresses.
   const isSearchable = body.text !== undefined || result?.condition === IS_ERROR;
-  const isEarlier = result?.window && range && Date.parse(result.window.until) <= range.sinceMs;
+  const isEarlier =
+    incident === undefined && result?.window && range && Date.parse(result.window.until) <= range.sinceMs;
   return (
     <div class={`scroller why is-${focus}`}>
       {request.answer && <Gap coverage={request.answer.coverage} />}
@@ -205,7 +238,7 @@ export function WhyTab({ question: { focus, interval, body }, spikes, range, sty
         />
       </h2>
       <div class="actions">
-        {result && <NextSteps result={result} focus={isSearchable ? focus : undefined} />}
+        {result && <NextSteps result={result} lines={linesOf(incident, isSearchable ? focus : undefined)} />}
         <span class="grow" />
         <Choice<Focus> label="Selection" options={FOCUSES} value={focus} onChange={(chosen) => go({ focus: chosen })} />
         <span class="muted">against</span>

@@ -1,0 +1,55 @@
+/** A card for each incident. Selecting one marks its time in the histogram, and explains it in What's different. */
+
+import type { JSX } from "preact";
+import type { Incident } from "../../../analysis/why/why-model.js";
+import type { Interval } from "../../explore/model.js";
+import { visible } from "../format.js";
+import { incidentText } from "./incident-text.js";
+import { Mark } from "./parts.js";
+import { incidentKey } from "./use-incidents.js";
+import { selectIncident } from "./view.js";
+
+const MAX_CARDS = 4;
+const [SPARK_WIDTH, SPARK_HEIGHT] = [72, 18];
+
+function Spark({ counts }: { readonly counts: readonly number[] }): JSX.Element {
+  const [dx, dy] = [SPARK_WIDTH / Math.max(1, counts.length - 1), SPARK_HEIGHT / Math.max(1, ...counts)];
+  const points = counts.map((count, index) => `${(index * dx).toFixed(1)},${(SPARK_HEIGHT - count * dy).toFixed(1)}`);
+  return (
+    <svg class="trend" width={SPARK_WIDTH} height={SPARK_HEIGHT} aria-hidden="true">
+      <polygon points={`0,${SPARK_HEIGHT} ${points.join(" ")} ${SPARK_WIDTH},${SPARK_HEIGHT}`} />
+      <polyline points={points.join(" ")} />
+    </svg>
+  );
+}
+
+interface CardsProps {
+  readonly incidents: readonly Incident[];
+  readonly selected: Incident | undefined;
+  readonly range: Interval;
+}
+
+export const IncidentCards = ({ incidents, selected, range }: CardsProps): JSX.Element => (
+  <section class="incidents" aria-label="Incidents">
+    {incidents.slice(0, MAX_CARDS).map((incident) => {
+      const { tone, title, figures, cause } = incidentText(incident, range);
+      const key = incidentKey(incident);
+      return (
+        <button
+          type="button"
+          key={key}
+          class={`card incident is-${tone}`}
+          aria-pressed={incident === selected}
+          onClick={() => selectIncident(key)}
+        >
+          <Mark tone={tone} />
+          <b class="clip">{visible(title)}</b>
+          <Spark counts={incident.timeline.matches} />
+          <small class="clip">
+            {figures} <em>{visible(cause)}</em>
+          </small>
+        </button>
+      );
+    })}
+  </section>
+);

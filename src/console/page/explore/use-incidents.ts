@@ -1,0 +1,46 @@
+/** The incidents of `logmr why` in the view's time range. They are sought only if the search is empty. */
+
+import { useRef } from "preact/hooks";
+import type { Incident } from "../../../analysis/why/why-model.js";
+import type { WhyEvent } from "../../explore/analysis-routes.js";
+import type { Interval } from "../../explore/model.js";
+import { HOUR_MS, MINUTE_MS } from "../../explore/time-grid.js";
+import { zoneName } from "./times.js";
+import type { SearchResult } from "./use-search.js";
+import { useAnswer } from "./use-stream.js";
+import { isoOf, view } from "./view.js";
+
+/** An outage of a day keeps its onset, because there are hours before it to compare with. */
+const LOOK_BACK_MS = 30 * HOUR_MS;
+
+export interface Incidents {
+  /** The most urgent first. */
+  readonly list: readonly Incident[];
+  readonly check: "running" | "done" | "failed";
+}
+
+export const incidentKey = ({ kind, onset, scope }: Incident): string =>
+  [kind, onset.slice(0, "2026-03-02T14:02".length), ...scope.map(({ value }) => value)].join(" ");
+
+/** Returns the part of the range that an incident covers. */
+export const intervalIn = (range: Interval, { onset, end }: Incident): Interval => ({
+  sinceMs: Math.max(range.sinceMs, Date.parse(onset)),
+  untilMs: Math.min(range.untilMs, end === null ? range.untilMs : Date.parse(end)),
+});
+
+export function useIncidents({ search, start, isCurrent, isCounted }: SearchResult): Incidents {
+  const { isLive, isLocalTime } = view.value;
+  const isWanted = isCurrent && search?.text === "" && start?.hasTimes === true;
+  const range = start?.range ?? undefined;
+  // A live view is examined once per minute.
+  const untilMs = range && (isLive ? range.untilMs - (range.untilMs % MINUTE_MS) : range.untilMs);
+  const sinceMs = range && untilMs && Math.min(untilMs - LOOK_BACK_MS, range.sinceMs - (range.sinceMs % HOUR_MS));
+  const times = sinceMs && untilMs ? { since: isoOf(sinceMs), until: isoOf(untilMs) } : {};
+  const body = { inputs: search?.inputs, ...times, tz: isLocalTime ? zoneName() : undefined };
+  const { answer, phase } = useAnswer<WhyEvent>("explore/why", isWanted && isCounted ? body : undefined);
+  // The list stays while a live view is examined again.
+  const shown = useRef<readonly Incident[]>([]);
+  if (answer !== undefined || !isLive || !isWanted) shown.current = answer?.value.incidents ?? [];
+  const list = shown.current.filter(({ end }) => end === null || Date.parse(end) > (range?.sinceMs ?? 0));
+  return { list, check: phase === "failed" ? "failed" : answer === undefined ? "running" : "done" };
+}
