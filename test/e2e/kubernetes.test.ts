@@ -4,6 +4,7 @@ import { appendFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { ObjectMeta } from "../../src/node/kubernetes/kubernetes-api.js";
+import { startConsole } from "./console-process.js";
 import { KubernetesServer } from "./kubernetes-server.js";
 import { eventually, type Finished, type NodeProcess, Processes, runClient } from "./node-process.js";
 import { TailProcess } from "./tail-cluster.js";
@@ -119,6 +120,22 @@ test("a workload or a label selects its pods on all nodes, and only their logs a
 
 test("a label that no pod has gets a note", async () => {
   expect((await logmr("search", "label.teir:back", "pods:")).stderr).toMatch(/has the label "teir".*tier/);
+});
+
+test("Explore has facets for the pods", async () => {
+  const ui = await startConsole(processes, ["--node", nodes.get("a")?.grpc ?? ""]);
+  const response = await ui.call("explore/search", { text: "label.tier:back", since: "all" });
+  const events = (await response.text())
+    .trim()
+    .split("\n")
+    .map((line) => JSON.parse(line));
+  await ui.stop();
+  expect(events.findLast(({ type }) => type === "counts")?.counts.facets.slice(0, 4)).toMatchObject([
+    { column: "_namespace", values: [{ value: "shop", lines: 2 }] },
+    { column: "_workload", values: [{ value: "api", lines: 2 }] },
+    { column: "_pod", distinct: 2 },
+    { column: "_container", values: [{ value: "app", lines: 2 }] },
+  ]);
 });
 
 test("a tail follows a rollout", async () => {
