@@ -41,6 +41,7 @@ function report(outcome: Outcome): boolean {
   const lines = [
     `${written} lines written, ${rotations} rotations of each log`,
     ...targets.map(([isMet, text]) => `${isMet ? "passed" : "FAILED"}: ${text}`),
+    ...outcome.findings,
     ...failures.map((message) => `a query failed: ${message}`),
   ];
   process.stdout.write(`${lines.join("\n")}\n`);

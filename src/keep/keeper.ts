@@ -26,7 +26,7 @@ const ACTIVE = { intervalMs: 200, share: 0.05, maxMs: 1_000 };
 const IDLE = { intervalMs: 2_000, share: 0.003, maxMs: 10_000 };
 const IDLE_AFTER_MS = 12_000;
 /** After a longer pause between polls, files may have come and gone unseen. */
-const DOWNTIME_MS = 20_000;
+const DOWNTIME_MS = { active: 3_500, watched: 20_000 };
 /** Queries wait for a round to end. */
 const ROUND_MS = 200;
 const MAX_PENDING_BYTES = 8 * 2 ** 20;
@@ -64,6 +64,9 @@ export class Keeper {
   /** When the last poll began, or undefined before the first one. */
   #polledAtMs: number | undefined;
   #pollMs = 0;
+  #minPollMs = Number.POSITIVE_INFINITY;
+  /** Whether the directories were watched when the last poll began. */
+  #wasWatched = false;
   #hasBacklog = false;
   #activeAtMs = Date.now();
   #pause: KeeperStatus["pause"] = "starting";
@@ -255,7 +258,9 @@ export class Keeper {
     const [nowMs, startMs] = [Date.now(), performance.now()];
     const newest = archive.set.segments.at(-1);
     const seenMs = this.#polledAtMs ?? (newest?.watermarkMs || newest?.endMs);
-    const wasDown = this.#polledAtMs === undefined || nowMs - this.#polledAtMs > DOWNTIME_MS + this.#pollMs;
+    const maxPauseMs = (this.#wasWatched ? DOWNTIME_MS.watched : DOWNTIME_MS.active) + this.#minPollMs;
+    const wasDown = this.#polledAtMs === undefined || nowMs - this.#polledAtMs > maxPauseMs;
+    this.#wasWatched = this.#unwatch !== undefined;
     if (
       seenMs !== undefined &&
       wasDown &&
@@ -265,6 +270,7 @@ export class Keeper {
     this.#polledAtMs = nowMs;
     const hasChanged = await copier.poll();
     this.#pollMs = performance.now() - startMs;
+    this.#minPollMs = Math.min(this.#minPollMs, this.#pollMs);
     return hasChanged;
   }
 

@@ -22,7 +22,7 @@ test.skipIf(spawnSync("logrotate", ["--version"]).error)(
       setDown: (isDown) => proxy?.setDown(isDown),
       ...{ linesPerSecond: 300, durationMs: 30_000, delayMs: 1_000 },
     }).finally(() => proxy?.close());
-    expect(outcome).toMatchObject({ repeated: 0, lostOutsideGaps: 0, isLossReported: true });
+    expect(outcome).toMatchObject({ findings: [], repeated: 0, lostOutsideGaps: 0, isLossReported: true });
     expect(outcome.answered).toBeGreaterThan(0);
   },
 );

@@ -43,6 +43,8 @@ export interface Outcome {
   readonly failures: readonly string[];
   /** Summed over all queries. */
   readonly repeated: number;
+  /** Where lines were repeated, or lost outside the gaps. */
+  readonly findings: readonly string[];
   /** These exclude the last lines of the destroyed node. */
   readonly lost: number;
   readonly lostOutsideGaps: number;
@@ -51,6 +53,13 @@ export interface Outcome {
   /** How much is missing from the end of the destroyed node's logs, and whether a result says so. */
   readonly destroyedMs: number;
   readonly isLossReported: boolean;
+}
+
+interface FileRow {
+  readonly _node: string;
+  readonly _file: string;
+  readonly lines: number;
+  readonly first: number;
 }
 
 interface Downtime {
@@ -81,9 +90,16 @@ export async function runCampaign(campaign: Campaign): Promise<Outcome> {
     for (const writer of writers.values()) writer.stop();
     await cluster.kill(DESTROYED);
     for (const path of [cluster.logs(DESTROYED), join(cluster.directory, DESTROYED)]) rmSync(path, { recursive: true });
-    const { repeated, ...losses } = await account(campaign, writers, downtimes, destroyedAtMs);
+    const { repeated, findings, ...losses } = await account(campaign, writers, downtimes, destroyedAtMs);
     const written = [...writers.values()].reduce((sum, { count }) => sum + count, 0);
-    return { written, rotations, ...queries, ...losses, repeated: queries.repeated + repeated };
+    return {
+      written,
+      rotations,
+      ...queries,
+      ...losses,
+      repeated: queries.repeated + repeated,
+      findings: [...queries.findings, ...findings],
+    };
   } finally {
     for (const writer of writers.values()) writer.stop();
   }
@@ -146,14 +162,14 @@ async function rotate(
 async function query(
   cluster: KeepCluster,
   running: { isOver: boolean; nodes: ReadonlySet<string> },
-): Promise<Pick<Outcome, "answered" | "failures" | "repeated">> {
+): Promise<Pick<Outcome, "answered" | "failures" | "repeated" | "findings">> {
   let [answered, repeated] = [0, 0];
-  const failures: string[] = [];
+  const [failures, findings]: [string[], string[]] = [[], []];
   for (let turn = 0; !running.isOver; turn += 1) {
     await sleep(QUERY_EVERY_MS);
     // A query fails if a file is truncated while it runs, so most leave that log out.
     const glob = turn % 4 === 3 ? "**" : "{create*,compress*,pods/**}";
-    const sql = `SELECT count(*) - count(DISTINCT n) AS repeated FROM 'web:${glob}' GROUP BY _node`;
+    const sql = `SELECT _node, _file, count(*) AS lines, min(n) AS first FROM 'web:${glob}' GROUP BY ALL`;
     const node = [...running.nodes][turn % running.nodes.size] ?? SURVIVOR;
     const { code, stdout, stderr } = await cluster.run(node, [
       "query",
@@ -167,10 +183,18 @@ async function query(
     if (code !== 0 && code !== 4) failures.push(stderr.trim().split("\n").at(-1) ?? "");
     else {
       answered += 1;
-      for (const row of JSON.parse(stdout) as { repeated: number }[]) repeated += row.repeated;
+      // Two files with the same text start with the same line.
+      const seen = new Map<string, FileRow>();
+      for (const row of JSON.parse(stdout) as FileRow[]) {
+        const other = seen.get(`${row._node} ${row.first}`);
+        seen.set(`${row._node} ${row.first}`, row);
+        if (other === undefined) continue;
+        repeated += Math.min(row.lines, other.lines);
+        findings.push(`query ${turn} has lines twice: ${JSON.stringify([other, row])}`);
+      }
     }
   }
-  return { answered, failures, repeated };
+  return { answered, failures, repeated, findings };
 }
 
 /** Returns the gaps in a node's segments, once those cover everything before `untilMs`. */
@@ -199,6 +223,7 @@ async function account(
     destroyedMs: 0,
     isLossReported: false,
   };
+  const findings = new Set<string>();
   for (const [node, { writes, count }] of writers) {
     const gaps = await gapsOf(destination, node, node === DESTROYED ? 0 : destroyedAtMs);
     const words = ["query", `SELECT n FROM 'web:' WHERE _node = '${node}'`, "--allow-incomplete", "--output", "csv"];
@@ -206,7 +231,10 @@ async function account(
     if (code !== 4) throw new Error(`the last query should be incomplete, but exited with code ${code}: ${stderr}`);
     const seen = new Uint8Array(count);
     for (const line of stdout.trim().split("\n").slice(1)) {
-      if (seen[Number(line)] !== 0) totals.repeated += 1;
+      if (seen[Number(line)] !== 0) {
+        totals.repeated += 1;
+        findings.add(`${node} has lines twice in ${writes.find(({ end }) => end > Number(line))?.path}`);
+      }
       seen[Number(line)] = 1;
     }
     const lostIn = ({ first, end }: Write): number => seen.subarray(first, end).filter((isSeen) => isSeen === 0).length;
@@ -224,11 +252,16 @@ async function account(
       const isIn = ({ fromMs, toMs }: Pick<Gap, "fromMs" | "toMs">, earlyMs = 0): boolean =>
         fromMs - earlyMs <= atMs && atMs <= toMs;
       totals.lost += lost;
-      if (!gaps.some((gap) => isIn(gap) && (gap.path?.startsWith(path) ?? true))) totals.lostOutsideGaps += lost;
+      if (!gaps.some((gap) => isIn(gap) && (gap.path?.startsWith(path) ?? true))) {
+        totals.lostOutsideGaps += lost;
+        findings.add(
+          `${node} lost lines of ${path} at ${new Date(atMs).toISOString().slice(11, 19)}, outside the gaps`,
+        );
+      }
       // A crash loses what has been read since the last commit, if the file is gone by the restart.
       const wasDown = downtimes.some((downtime) => downtime.node === node && isIn(downtime, 2 * delayMs + POD_MS));
       if (kind !== "copytruncate" && !wasDown) totals.lostUndisturbed += lost;
     }
   }
-  return totals;
+  return { ...totals, findings: [...findings] };
 }

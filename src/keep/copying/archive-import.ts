@@ -86,11 +86,11 @@ export function openArchive(
 }
 
 /** Returns undefined if the file is not compressed. It is empty if the file cannot be read now. */
-export async function headOfArchive(place: LogPlace, file: FollowedFile): Promise<Uint8Array | undefined> {
+export async function headOfArchive(place: LogPlace, file: FollowedFile): Promise<Uint8Array | "moved" | undefined> {
   let archive: ReturnType<typeof openArchive>;
   try {
     archive = openArchive(place, file);
-    if (archive === "moved") return new Uint8Array();
+    if (archive === "moved") return archive;
     return archive && (await readPrefix(archive.parts, CHECKED_BYTES)).bytes.subarray(0, CHECKED_BYTES);
   } catch {
     return new Uint8Array();

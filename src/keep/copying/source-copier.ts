@@ -6,7 +6,7 @@
 import { setImmediate } from "node:timers/promises";
 import { crc32 } from "node:zlib";
 import { messageOf } from "../../base/message-of.js";
-import { isCompressedPath, isRotatedPath, uncompressedPath } from "../../base/rotated-names.js";
+import { isCompressedPath, isRotatedPath, uncompressedPath, unrotatedPath } from "../../base/rotated-names.js";
 import type { FileText } from "../../sources/follow/file-text.js";
 import { CHECKED_BYTES, FollowedFile } from "../../sources/follow/followed-file.js";
 import { Follower } from "../../sources/follow/follower.js";
@@ -123,8 +123,10 @@ export class SourceCopier {
     const { files } = this.#follower;
     const followed = new Set(files.map(({ position }) => position.stream));
     for (const copy of this.#copies.values()) if (!followed.has(copy.id)) this.#end(copy);
-    for (const file of files)
-      this.#update(this.#copies.get(file.position.stream ?? "") ?? (await this.#adopt(file)), file);
+    for (const file of files) {
+      const copy = this.#copies.get(file.position.stream ?? "") ?? (await this.#adopt(file));
+      if (copy !== undefined) this.#update(copy, file);
+    }
     for (const [id, { atMs }] of this.#changes) if (startMs - atMs > 60_000) this.#changes.delete(id);
     this.#polledAtMs = startMs;
     return (
@@ -152,7 +154,8 @@ export class SourceCopier {
     }
     if (only !== undefined) return undefined;
     while (queue.size === 0 && hasRoom() && (await this.#importSome()));
-    let isCaughtUp = true;
+    // The watermark must not pass a gap that is not recorded yet.
+    let isCaughtUp = this.likelyGaps.length === 0;
     for (const copy of this.#copies.values()) {
       const { file } = copy;
       if (queue.has(copy) || this.#isAwaited(copy) || (file.unreadBytes > 0 && file.text === undefined))
@@ -232,11 +235,13 @@ export class SourceCopier {
   }
 
   /** Starts a stream for a new file, unless the file brings back the text of one that is gone. */
-  async #adopt(file: FollowedFile, mayReturn = true): Promise<StreamCopy> {
+  async #adopt(file: FollowedFile, mayReturn = true): Promise<StreamCopy | undefined> {
     const { path, isIgnored } = file.position;
     const { segments, state } = this.#options;
     const mtimeMs = file.state?.mtimeMs ?? 0;
     const head = isIgnored ? await headOfArchive(this.#options.place, file) : undefined;
+    // The next poll finds it under its new name.
+    if (head === "moved") return undefined;
     const stream = mayReturn ? this.#returningStream(file, head) : undefined;
     const ended = this.#ended.get(stream?.id ?? "");
     const lastFrame = segments.streams.get(stream?.id ?? "")?.frames.at(-1);
@@ -270,12 +275,18 @@ export class SourceCopier {
     const head = archiveHead ?? text?.read(0, CHECKED_BYTES);
     if (head === undefined) return undefined;
     const fullHead = crc32(head);
+    const origin = isRotatedPath(position.path) ? unrotatedPath(position.path) : undefined;
     const isMatch = ({ id, fingerprint, log, mtimeMs }: Stream): boolean => {
-      if (fingerprint?.headCrc32 !== fullHead || fingerprint.headBytes !== head.length || this.#copies.has(id))
-        return false;
-      const isSameLog = uncompressedPath(log) === uncompressedPath(position.log) || isRotatedPath(position.path);
-      const isSameTime = Math.floor(mtimeMs / 1000) === Math.floor((state?.mtimeMs ?? 0) / 1000);
-      if (head.length < CHECKED_BYTES && !(isSameLog && isSameTime)) return false;
+      if (fingerprint === undefined || this.#copies.has(id)) return false;
+      const { headBytes, headCrc32 } = fingerprint;
+      if (headBytes < head.length) {
+        // Only the first lines were kept before the log was rotated.
+        if (origin !== log || crc32(head.subarray(0, headBytes)) !== headCrc32) return false;
+      } else {
+        const isSameLog = uncompressedPath(log) === uncompressedPath(position.log) || origin !== undefined;
+        const isSameTime = Math.floor(mtimeMs / 1000) === Math.floor((state?.mtimeMs ?? 0) / 1000);
+        if (headCrc32 !== fullHead || (head.length < CHECKED_BYTES && !(isSameLog && isSameTime))) return false;
+      }
       return text === undefined || new FollowedFile({ ...position, ...fingerprint }).fitOf(text) === "continues";
     };
     for (const { stream } of this.#ended.values()) if (isMatch(stream)) return stream;
