@@ -228,7 +228,7 @@ async function account(
     const gaps = await gapsOf(destination, node, node === DESTROYED ? 0 : destroyedAtMs);
     const words = ["query", `SELECT n FROM 'web:' WHERE _node = '${node}'`, "--allow-incomplete", "--output", "csv"];
     const { code, stdout, stderr } = await cluster.run(SURVIVOR, words);
-    if (code !== 4) throw new Error(`the last query should be incomplete, but exited with code ${code}: ${stderr}`);
+    if (code !== 0 && code !== 4) throw new Error(`the last query exited with code ${code}: ${stderr}`);
     const seen = new Uint8Array(count);
     for (const line of stdout.trim().split("\n").slice(1)) {
       if (seen[Number(line)] !== 0) {

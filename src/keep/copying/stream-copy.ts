@@ -140,11 +140,14 @@ export class StreamCopy {
     this.#partBytes = 0;
   }
 
-  async detect(text: StreamText, requested: string | undefined): Promise<void> {
-    this.#detectedAtMs = performance.now();
+  /** The result is dropped unless the text `isIntact` afterward. */
+  async detect(text: StreamText, requested: string | undefined, isIntact = (): boolean => true): Promise<void> {
     try {
       const format = await detectFormat(text, requested);
-      this.format = succeeding(this.format, format, text, this.keptBytes - this.#partBytes);
+      const next = succeeding(this.format, format, text, this.keptBytes - this.#partBytes);
+      if (!isIntact()) return;
+      this.format = next;
+      this.#detectedAtMs = performance.now();
       this.isChanged = true;
     } catch (error) {
       // The text is kept all the same. A query detects the format again, and reports the error.
@@ -159,7 +162,10 @@ export class StreamCopy {
     const isStale = performance.now() - this.#detectedAtMs > REDETECT_MS;
     if (!isStale && format !== undefined && size < 2 * format.sampledBytes) return;
     const read = (target: Uint8Array, at: number): number => file.text?.read(at, target.length).copy(target) ?? 0;
-    await this.detect({ path: file.position.path, read, size, mtimeMs }, requested);
+    // A file that has been truncated since the poll yields an empty sample, or that of the next stream.
+    const isIntact = (): boolean =>
+      file.text !== undefined && file.text.stat().size >= size && file.fitOf(file.text) === "continues";
+    await this.detect({ path: file.position.path, read, size, mtimeMs }, requested, isIntact);
   }
 }
 
