@@ -134,7 +134,8 @@ async function countValues(logs: Logs, targets: readonly Target[], moments: read
 /** A rise that is fitted to noisy counts can start a little before the deployment that caused it. */
 function onsetOf({ onsetMs, window }: Target, leading: readonly RankedValue[]): number {
   if (onsetMs === undefined) return window.fromMs;
-  const causes = leading.filter(({ isNew, share }) => isNew && share >= CAUSAL_SHARE);
+  // A value that only matches have, such as an exception, is a symptom, and a rare one can appear late.
+  const causes = leading.filter(({ isNew, share, counts }) => isNew && share >= CAUSAL_SHARE && sum(counts.others) > 0);
   const earliestMs = Math.min(...causes.map(({ counts }) => counts.firstMs));
   return earliestMs > onsetMs && earliestMs <= onsetMs + MAX_ONSET_SHIFT_MS ? earliestMs : onsetMs;
 }
