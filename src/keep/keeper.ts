@@ -143,6 +143,12 @@ export class Keeper {
     });
   }
 
+  /** Commits the text that has been written so far, unless there is a backlog. Throws like {@link inspect}. */
+  async commitNow(): Promise<void> {
+    await this.inspect(() => undefined);
+    await this.#exclusively(() => this.#round(true));
+  }
+
   async loadedArchive(): Promise<SegmentArchive> {
     await this.#loaded;
     return this.options.archive;

@@ -15,6 +15,7 @@ import { THREAD_OPTIONS } from "../runtime/prestarted-threads.js";
 import type { NodeCatalog } from "../sources/catalog/node-catalog.js";
 import { isWithin } from "../sources/files/walk-files.js";
 import { unreadableFile } from "../sources/model/unreadable-file.js";
+import type { ForgetRequest, Forgotten } from "./forgetting/forget.js";
 import type { KeepSettings } from "./keep-settings.js";
 import type { KeeperStatus } from "./keeper-status.js";
 import type { KeptSources } from "./kept-sources.js";
@@ -112,6 +113,14 @@ export class KeptCatalog implements SourceCatalog {
     const opened = files.get(key) ?? open();
     files.set(key, opened);
     void opened.then(done);
+  }
+
+  /** Returns nothing if the source is not kept. Throws if the keeper fails. */
+  async forget(request: ForgetRequest): Promise<readonly Forgotten[]> {
+    if (this.#start?.sources.some(({ source }) => source === request.source) !== true) return [];
+    const forgotten = await this.#call("forget", request);
+    if (forgotten instanceof Error) throw forgotten;
+    return forgotten;
   }
 
   #inZone(request: DescribeRequest): DescribeRequest {

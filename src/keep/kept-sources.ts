@@ -7,6 +7,7 @@ import type { DescribeRequest, FileDescription, OpenOutcome } from "../ports/sou
 import { dataKey } from "../runtime/encryption.js";
 import { ConfinedDirectory } from "../sources/catalog/confined-directory.js";
 import { isS3Url } from "../sources/objects/object-url.js";
+import type { ForgetRequest, Forgotten } from "./forgetting/forget.js";
 import { DISK_BYTES, footersDirectory, keptDirectory } from "./keep-settings.js";
 import { Keeper } from "./keeper.js";
 import type { KeeperStatus } from "./keeper-status.js";
@@ -40,6 +41,7 @@ export interface ListedRequest {
 export class KeptSources {
   readonly #keepers = new Map<string, Keeper>();
   readonly #standIns = new Map<string, StandIn>();
+  #forgetting: Promise<unknown> = Promise.resolve();
 
   constructor(start: ThreadStart, log: Log, onStatus: () => void) {
     const { node, zone, dataDir, destination, counters, delayMs, minFreeShare } = start;
@@ -105,6 +107,24 @@ export class KeptSources {
     return needles === undefined
       ? []
       : await narrowKept(keptGenerations, needles, (node) => this.#archiveOf(source, node));
+  }
+
+  /** Counts or removes records. Calls take turns, because each writes the next revision of a segment. */
+  forget(request: ForgetRequest): Promise<readonly Forgotten[]> {
+    const run = async (): Promise<readonly Forgotten[]> => {
+      const { forgetRecords } = await import("./forgetting/forget.js");
+      const keeper = this.#keeperOf(request.source);
+      const { node, archive, requested } = keeper.options;
+      await keeper.commitNow();
+      const former = request.members && (await this.#standIns.get(request.source)?.formerNodes(request.members));
+      const forgotten: Forgotten[] = [];
+      for (const target of [{ node, archive }, ...(former ?? [])])
+        forgotten.push(await forgetRecords({ ...target, requested }, request));
+      return forgotten;
+    };
+    const result = this.#forgetting.then(run);
+    this.#forgetting = result.catch(() => undefined);
+    return result;
   }
 
   async stop(): Promise<void> {

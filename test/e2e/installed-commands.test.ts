@@ -162,6 +162,9 @@ const SCENARIOS: Readonly<Record<string, () => Promise<void>>> = {
     writeFileSync(join(home, "old.log.gz"), gzipSync("one line\n"));
     expect(await logmr("index", "old.log.gz")).toContain("Indexed 1 file.");
   },
+  forget: async () => {
+    await expect(onNode("forget", "ann")).rejects.toThrow(/no node keeps/);
+  },
   detect: async () => expect(await logmr("detect", join(logs, "access.log"))).toContain("common"),
   formats: async () => {
     writeFileSync(

@@ -140,4 +140,16 @@ describe("With symlinks from one source into another", () => {
       { name: null, outcome: "OK" },
     ]);
   });
+
+  test("only an admin may remove kept records, and the audit log has the search", async () => {
+    expect(await as("bob", "forget", "ann@example.com", "--yes")).toMatchObject({ code: 2, stdout: "" });
+    const own = await runClient(["forget", "ann@example.com", "--since", "2026-03-02", "--data-dir", at("secured")]);
+    expect(own).toMatchObject({ code: 2, stderr: expect.stringContaining("no node keeps a source") });
+    const entries = readFileSync(at("secured/audit.log"), "utf8").trim().split("\n");
+    expect(entries.filter((entry) => entry.includes("Forget")).map((entry) => JSON.parse(entry))).toMatchObject([
+      { name: "bob", outcome: "PERMISSION_DENIED" },
+      { name: null, search: "ann@example.com", since: "2026-03-02T00:00:00.000Z", dryRun: true, outcome: "STARTED" },
+      { name: null, search: "ann@example.com", outcome: "OK" },
+    ]);
+  });
 });

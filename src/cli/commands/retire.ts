@@ -1,6 +1,5 @@
 /** `logmr members retire NAME…`: permanently removes members, alive or dead, along with their private logs. */
 
-import { createInterface } from "node:readline/promises";
 import { Command } from "commander";
 import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
@@ -8,6 +7,7 @@ import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { withNode } from "../../client/remote/connect.js";
 import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
 import { idSuffix, lossText } from "../cluster/member-lines.js";
+import { confirm } from "../output/confirm.js";
 import { nodeOption } from "../output/listing.js";
 import { standardOutput } from "../output/standard-streams.js";
 
@@ -37,7 +37,7 @@ async function retire(names: readonly string[], { node, dead, yes }: RetireFlags
     standardOutput().write("No member is dead.\n");
     return;
   }
-  if (!yes && !(await confirm([...chosen]))) return;
+  if (!yes && !(await confirm([...chosen].map(describeRemoval).join("\n")))) return;
   const label = nameList([...chosen].map(({ name }) => safeText(name)));
   const remaining = members.filter((member) => !chosen.has(member));
   const other = remaining.find(({ state, ephemeral }) => state === "alive" && ephemeral !== true);
@@ -84,15 +84,4 @@ function describeRemoval(member: ListedMember): string {
   const running = member.state === "alive" ? ", which is still running" : "";
   const what = loss === undefined ? "" : ` These logs will become unavailable: ${loss}.`;
   return `This permanently removes ${safeText(member.name)} (${idSuffix(member)})${running}.${what}`;
-}
-
-async function confirm(members: readonly ListedMember[]): Promise<boolean> {
-  const prompt = members.map(describeRemoval).join("\n");
-  if (process.stdin.isTTY !== true) throw new CommandError(EXIT.usage, `${prompt} Pass --yes to confirm`);
-  const terminal = createInterface({ input: process.stdin, output: process.stderr });
-  try {
-    return /^y(es)?$/i.test((await terminal.question(`${prompt} Continue? [y/N] `)).trim());
-  } finally {
-    terminal.close();
-  }
 }

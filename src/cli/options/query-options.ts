@@ -78,7 +78,7 @@ export const addFormatOptions = (command: Command): Command =>
 export const addInputOptions = (command: Command, defaultZone = "UTC"): Command =>
   addFormatOptions(addTimeOptions(command, defaultZone));
 
-const addTimeOptions = (command: Command, defaultZone: string): Command =>
+export const addTimeOptions = (command: Command, defaultZone: string): Command =>
   command
     .optionsGroup(GROUP.input)
     .option(

@@ -202,6 +202,14 @@ export const COMMANDS: readonly LazyCommand[] = [
     load: async () => (await import("../commands/alerts.js")).alertsCommand(),
   },
   {
+    name: "forget",
+    usage: "TEXT [SOURCE...]",
+    description: "permanently remove matching records from the kept logs of a cluster",
+    examples: ["logmr forget ann@example.com --dry-run", "logmr forget 'user_id:4711' web: app: --since 30d"],
+    usesNode: true,
+    load: async () => (await import("../commands/forget.js")).forgetCommand(),
+  },
+  {
     name: "cache",
     usage: "COMMAND",
     description: "manage the query cache of a cluster",

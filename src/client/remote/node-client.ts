@@ -5,6 +5,8 @@ import { AlertsClient } from "../../generated/logmr/v1/alerts.js";
 import {
   type ClearCacheResponse,
   ClusterClient,
+  type ForgetQuery,
+  type ForgetResponse,
   type ListMembersResponse,
   type NodeUsage,
   type RevokeResponse,
@@ -258,6 +260,12 @@ export class NodeClient {
     return await this.#call<ClearCacheResponse>((done) =>
       this.#cluster.clearCache({ results, thisNodeOnly: false }, new Metadata(), withTimeout(), done),
     );
+  }
+
+  /** Counts or removes kept records. There is no deadline, because the nodes read all their segments. */
+  async forget(query: ForgetQuery): Promise<ForgetResponse> {
+    const request = { query, thisNodeOnly: false, standsInFor: [], members: [] };
+    return await this.#call<ForgetResponse>((done) => this.#cluster.forget(request, new Metadata(), done));
   }
 
   /** `format` is the value of `--format`. A file that it does not fit is listed with an empty format. */

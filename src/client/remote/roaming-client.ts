@@ -36,6 +36,7 @@ export type NodeCalls = Pick<
   | "retire"
   | "revoke"
   | "clearCache"
+  | "forget"
   | "sources"
   | "watch"
   | "result"
@@ -114,6 +115,10 @@ export class RoamingClient {
 
   clearCache(results: boolean): ReturnType<NodeClient["clearCache"]> {
     return this.#call((node) => node.clearCache(results));
+  }
+
+  forget(query: Parameters<NodeClient["forget"]>[0]): ReturnType<NodeClient["forget"]> {
+    return this.#call((node) => node.forget(query));
   }
 
   alerts<Result>(use: (alerts: AlertCalls) => Promise<Result>): Promise<Result> {

@@ -11,7 +11,7 @@ import { type EncodedFrame, encodeFrame, type WrittenSegment, writeSegment } fro
 /** A frame of this size is copied as it is. Joining it with others would gain a few percent. */
 const LONG_FRAME_BYTES = FRAME_BYTES / 2;
 
-interface MergedFrame extends EncodedFrame {
+export interface MergedFrame extends EncodedFrame {
   readonly text: Buffer;
 }
 
@@ -19,7 +19,7 @@ interface MergedFrame extends EncodedFrame {
 const idleBuilders: IndexBuilder[] = [];
 
 /** Writes a merged segment with its index. Frames must be grouped by stream, and in the order of their offsets. Throws like `writeSegment`. */
-async function writeMergedSegment(
+export async function writeMergedSegment(
   store: SegmentStore,
   header: Omit<Footer, "frames" | "index" | "isMerged">,
   frames: AsyncIterable<MergedFrame>,

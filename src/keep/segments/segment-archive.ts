@@ -80,6 +80,8 @@ export class SegmentArchive {
   usedAtMs = 0;
   readonly #onRemoved: () => void;
   #discarded: Discarded[] = [];
+  /** Uploads take turns, so that no segment is sent twice. */
+  #uploads: Promise<unknown> = Promise.resolve();
   /** The first commit of this process. */
   #firstOwn = Number.POSITIVE_INFINITY;
 
@@ -191,7 +193,21 @@ export class SegmentArchive {
   }
 
   /** Uploads the oldest segment that the destination lacks. Returns false if there is none. Throws like `sync`. */
-  async uploadNext(): Promise<boolean> {
+  uploadNext(): Promise<boolean> {
+    const result = this.#uploads.then(() => this.#uploadNext());
+    this.#uploads = result.catch(() => undefined);
+    return result;
+  }
+
+  /** Uploads all segments, and deletes every discarded copy at once, even if a scan still reads it. Throws like `sync`. */
+  async flush(): Promise<void> {
+    while (await this.uploadNext());
+    await this.dropUploaded();
+    await this.deleteDiscarded("local", true);
+    await this.deleteDiscarded("remote", true);
+  }
+
+  async #uploadNext(): Promise<boolean> {
     const [segment] = this.#unsent;
     const { remote } = this.stores;
     const local = segment?.local;

@@ -78,6 +78,22 @@ export class StandIn {
     return absent.archive;
   }
 
+  /** Lists the segments of the nodes at the destination that are not `members`. Throws if the destination fails. */
+  async formerNodes(
+    members: readonly string[],
+  ): Promise<readonly { readonly node: string; readonly archive: SegmentArchive }[]> {
+    const nodes = (await this.#options.remote.directories()).flatMap((name) => nodeOfDirectory(name) ?? []);
+    this.#nodes = nodes;
+    const former = [];
+    for (const node of nodes.filter((name) => name !== this.#options.node && !members.includes(name))) {
+      const { archive, listing } = this.#listed(node, 0);
+      const problem = await listing;
+      if (problem !== undefined) throw new Error(problem);
+      former.push({ node, archive });
+    }
+    return former;
+  }
+
   async #describeNode(
     node: string,
     request: DescribeRequest,

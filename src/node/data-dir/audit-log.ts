@@ -22,9 +22,12 @@ export interface AuditEntry {
   readonly sql: string | null;
   /** The digest of the user code that was submitted. */
   readonly code?: string;
-  /** What a tail follows. */
+  /** What a tail follows, or which kept records are removed. */
   readonly search?: string;
   readonly inputs?: readonly string[];
+  readonly since?: string;
+  readonly until?: string;
+  readonly dryRun?: boolean;
   /** The alert rules or receivers that the call changed, or tried to delete or silence. */
   readonly changed?: readonly string[];
   /** The sources that the caller may read. */

@@ -40,5 +40,13 @@ export function answerWith(server: GrpcServer, answers: Partial<NodeService>): v
   const tails = { feeds, trust: undefined, stopping: new AbortController().signal };
   const refuse = async (): Promise<never> => unexpectedCall();
   const alerts = { list: () => [], apply: refuse, deleteRule: refuse, deleteReceiver: refuse, silence: refuse };
-  server.serve({ node, finder, tails, alerts, revocations: undefined, clearCache: unexpectedCall });
+  server.serve({
+    node,
+    finder,
+    tails,
+    alerts,
+    revocations: undefined,
+    clearCache: unexpectedCall,
+    forget: unexpectedCall,
+  });
 }

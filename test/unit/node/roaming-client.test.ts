@@ -60,6 +60,7 @@ class Nodes {
       retire: unused,
       revoke: unused,
       clearCache: unused,
+      forget: unused,
       close: () => undefined,
     };
   };

@@ -1,6 +1,7 @@
 /** An interceptor that audits reads of logs, changes of state, and denied calls. */
 
 import { ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
+import { definedOnly } from "../../../base/defined-only.js";
 import { codeDigest } from "../../../job/request.js";
 import type { Log } from "../../../ports/log.js";
 import type { AuditEntry, AuditLog } from "../../data-dir/audit-log.js";
@@ -19,10 +20,19 @@ interface AuditedFields {
     readonly also?: readonly string[];
     readonly code?: { readonly rows: string; readonly bundle: string };
   };
-  readonly query?: { readonly search: string; readonly inputs: readonly string[] };
+  readonly query?: {
+    readonly search: string;
+    readonly inputs: readonly string[];
+    readonly sinceMs?: bigint;
+    readonly untilMs?: bigint;
+    readonly dryRun?: boolean;
+  };
 }
 
 const MAX_NAME_CHARACTERS = 100;
+
+const timeOf = (ms: bigint | undefined): string | undefined =>
+  ms === undefined ? undefined : (new Date(Number(ms)).toJSON() ?? `${ms}`);
 
 export interface Audit {
   readonly file: AuditLog;
@@ -68,7 +78,11 @@ export function auditing(audit: Audit, callers: Callers, isLocal: boolean): Serv
         sql,
         ...(code && { code }),
         ...(changed.length > 0 && { changed }),
-        ...(tail && { search: tail.search, inputs: tail.inputs }),
+        ...(tail && {
+          search: tail.search,
+          inputs: tail.inputs,
+          ...definedOnly({ since: timeOf(tail.sinceMs), until: timeOf(tail.untilMs), dryRun: tail.dryRun }),
+        }),
       };
       writeAudit(audit, { time: new Date().toISOString(), ...who, ...what, sources: user?.sources ?? null, outcome });
     };
@@ -83,7 +97,7 @@ export function auditing(audit: Audit, callers: Callers, isLocal: boolean): Serv
         next({
           onReceiveMessage: (message: AuditedFields, pass) => {
             capture(message);
-            // A tail may run for days, or until the node crashes.
+            // A tail or a removal may run for a long time, or until the node crashes.
             if (tail === undefined && message.query !== undefined) {
               tail = message.query;
               record("STARTED");

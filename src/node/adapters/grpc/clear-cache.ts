@@ -1,9 +1,9 @@
-/** The handler of `Cluster/ClearCache`: clears this node's cache and forwards the request to every other member. */
+/** Implements `Cluster/ClearCache`: clears this node's cache and forwards the request to every other member. */
 
 import { Metadata, status } from "@grpc/grpc-js";
 import { messageOf } from "../../../base/message-of.js";
 import { isRetired, type Member } from "../../../cluster/member.js";
-import { ClusterClient, type ClusterServer } from "../../../generated/logmr/v1/cluster.js";
+import { type ClearCacheRequest, type ClearCacheResponse, ClusterClient } from "../../../generated/logmr/v1/cluster.js";
 import type { Log } from "../../../ports/log.js";
 import type { NodeDriver } from "../../driver/node-driver.js";
 import type { Trust } from "../../security/trust.js";
@@ -13,19 +13,21 @@ import { channelSecurity } from "./secure-channel.js";
 /** Shorter than the client's own timeout, so that the client receives the names of the nodes that did not respond. */
 const FORWARD_TIMEOUT_MS = 20_000;
 
-export function clearCacheHandler(
+export type ClearCaches = (request: ClearCacheRequest) => Promise<ClearCacheResponse>;
+
+export function cacheClearer(
   node: Pick<NodeDriver, "view" | "deleteFinishedJobs" | "clearCacheHints">,
   store: { clearVertices(): void },
   trust: Trust | undefined,
   log: Log,
-): ClusterServer["clearCache"] {
+): ClearCaches {
   const clearOwn = (results: boolean): void => {
     if (results) node.deleteFinishedJobs();
     store.clearVertices();
     node.clearCacheHints();
     log.info({ results }, "Cache cleared");
   };
-  return async ({ request: { results, thisNodeOnly } }, callback) => {
+  return async ({ results, thisNodeOnly }) => {
     const { self, members } = node.view();
     const clear = async (member: Member): Promise<{ readonly name: string; readonly reason?: string }> => {
       try {
@@ -38,10 +40,10 @@ export function clearCacheHandler(
     };
     const targets = members.filter((member) => member.id === self || !(thisNodeOnly || isRetired(member)));
     const outcomes = await Promise.all(targets.map(clear));
-    callback(null, {
+    return {
       cleared: outcomes.flatMap(({ name, reason }) => (reason === undefined ? [name] : [])),
       uncleared: outcomes.flatMap(({ name, reason }) => (reason === undefined ? [] : [{ name, reason }])),
-    });
+    };
   };
 }
 

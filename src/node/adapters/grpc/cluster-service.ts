@@ -17,6 +17,7 @@ import type { DiskUse } from "../lmdb/disk.js";
 import { unsecuredNodeError } from "./admin-service.js";
 import type { ServedAlerts } from "./alerts-service.js";
 import type { CallerCheck } from "./caller-check.js";
+import type { ClearCaches } from "./clear-cache.js";
 import { refusal } from "./error-details.js";
 import { fitInMessage } from "./fit-in-message.js";
 import type { ServedTails } from "./tail-service.js";
@@ -31,15 +32,17 @@ export interface ServedNode {
   readonly diskUse?: () => DiskUse | undefined;
   readonly tails: ServedTails;
   readonly alerts: ServedAlerts;
-  readonly clearCache: ClusterServer["clearCache"];
+  readonly clearCache: ClearCaches;
+  readonly forget: ClusterServer["forget"];
 }
 
 export function clusterService(
-  { node, finder, revocations, clocks, diskUse, clearCache }: ServedNode,
+  { node, finder, revocations, clocks, diskUse, clearCache, forget }: ServedNode,
   callers: CallerCheck,
 ): ClusterServer {
   return {
-    clearCache,
+    forget,
+    clearCache: async ({ request }, callback) => callback(null, await clearCache(request)),
     listMembers: (call, callback) => {
       const { self, members, awaited } = node.view();
       const permit = callers.permit(call);

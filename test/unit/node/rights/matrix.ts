@@ -18,6 +18,7 @@ export const MATRIX: Readonly<Record<string, readonly Who[]>> = {
   "/logmr.v1.Cluster/RetireMember": ["local"],
   "/logmr.v1.Cluster/Revoke": ["local", "admin"],
   "/logmr.v1.Cluster/ClearCache": ["local", "node", "admin"],
+  "/logmr.v1.Cluster/Forget": ["local", "node", "admin"],
   "/logmr.v1.Jobs/Submit": ["local", "submit", "admin"],
   "/logmr.v1.Jobs/GetStatus": ["local", "read", "submit", "admin"],
   "/logmr.v1.Jobs/WatchStatus": ["local", "read", "submit", "admin"],

@@ -1,0 +1,103 @@
+/** `logmr forget`: removes matching records from the kept logs of a cluster. */
+
+import { formatByteSize } from "../../base/byte-size.js";
+import { safeText } from "../../base/safe-text.js";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { withNode } from "../../client/remote/connect.js";
+import { type TimeFlags, timesOf } from "../../client/time-range.js";
+import { checkSearch, parseSearch } from "../../engine/front/search.js";
+import type { ForgetResponse } from "../../generated/logmr/v1/cluster.js";
+import { addTimeOptions } from "../options/query-options.js";
+import { confirm } from "../output/confirm.js";
+import { nodeOption } from "../output/listing.js";
+import { standardOutput } from "../output/standard-streams.js";
+import { SearchCommand } from "../search/search-arguments.js";
+
+interface ForgetFlags extends TimeFlags {
+  readonly node?: string;
+  readonly yes?: boolean;
+  readonly dryRun?: boolean;
+}
+
+const MAX_EXAMPLES = 5;
+const UNCHANGED =
+  "This does not change the original log files, backups, old versions of objects in a bucket, alert notifications or the audit log.";
+
+export function forgetCommand(): SearchCommand {
+  const command = new SearchCommand("forget")
+    .argument("<text>", "the records to remove, in the syntax of logmr search")
+    .argument("[sources...]", "cluster sources such as web: or web:access.log (default: all sources)")
+    .option("--dry-run", "show what would be removed, and stop")
+    .option("--yes", "skip the confirmation prompt")
+    .action(forget);
+  return addTimeOptions(command, "UTC").addOption(nodeOption());
+}
+
+async function forget(text: string, inputs: string[], flags: ForgetFlags): Promise<void> {
+  const search = text.trimStart();
+  checkSearch(parseSearch(search));
+  const local = inputs.find((input) => !input.includes(":"));
+  if (local !== undefined) {
+    throw new CommandError(
+      EXIT.usage,
+      `"${local}" is not a source such as web:; logmr forget changes only kept logs, never files`,
+    );
+  }
+  const { sinceMs, untilMs } = timesOf(flags);
+  const wireTime = (ms: number | undefined): bigint | undefined =>
+    ms === undefined ? undefined : BigInt(Math.ceil(ms));
+  const query = { search, inputs, sinceMs: wireTime(sinceMs), untilMs: wireTime(untilMs) };
+  const output = standardOutput();
+  const preview = await withNode(flags.node, (client) => client.forget({ ...query, dryRun: true }));
+  if (preview.logs.length === 0 && preview.failures.length === 0) {
+    throw new CommandError(
+      EXIT.usage,
+      `no node keeps ${inputs.join(" or ") || "a source"}; logmr forget changes only the logs that --keep has copied`,
+    );
+  }
+  output.write(previewText(preview));
+  if (flags.dryRun === true) return refuseFailures(preview);
+  // Without matches, an interrupted run may still have left old segments and cached results.
+  if (flags.yes !== true && recordsOf(preview) === 0) return refuseFailures(preview);
+  const unreached = preview.failures
+    .map(({ name, reason }) => `Records may remain on ${safeText(`${name}: ${reason}`)}\n`)
+    .join("");
+  const warning = `${unreached}This permanently removes ${countText(preview)}, and deletes all cached and stored query results.`;
+  if (flags.yes !== true && !(await confirm(warning))) return;
+  const result = await withNode(flags.node, (client) => client.forget({ ...query, dryRun: false }));
+  const cleared = result.uncleared.length === 0 ? ", and cleared the caches and stored results" : "";
+  output.write(
+    `${result.failures.length === 0 ? "Removed" : "Tried to remove"} ${countText(result)}${cleared}.\n${UNCHANGED}\n`,
+  );
+  const uncleared = result.uncleared.map(({ name, reason }) => ({
+    name,
+    reason: `the cache was not cleared: ${reason}`,
+  }));
+  refuseFailures({ failures: [...result.failures, ...uncleared] });
+}
+
+const recordsOf = ({ logs }: ForgetResponse): number => logs.reduce((sum, { records }) => sum + Number(records), 0);
+
+const plural = (count: number): string => `${count.toLocaleString("en-US")} ${count === 1 ? "record" : "records"}`;
+
+const countText = (response: ForgetResponse): string => `${plural(recordsOf(response))} from the kept logs`;
+
+function previewText({ logs }: ForgetResponse): string {
+  const matching = logs.filter(({ records }) => records > 0n);
+  if (matching.length === 0) return "No kept records match.\n";
+  const counts = matching.map(
+    ({ source, node, records, bytes }) =>
+      `${safeText(`${source} on ${node}`)}: ${plural(Number(records))}, ${formatByteSize(Number(bytes))}\n`,
+  );
+  const examples = matching.flatMap(({ examples: own }) => own).slice(0, MAX_EXAMPLES);
+  return `${counts.join("")}For example:\n${examples.map((example) => `  ${safeText(example)}\n`).join("")}`;
+}
+
+function refuseFailures({ failures }: Pick<ForgetResponse, "failures">): void {
+  if (failures.length === 0) return;
+  const reasons = failures.map(({ name, reason }) => `\n  ${safeText(`${name}: ${reason}`)}`).join("");
+  throw new CommandError(
+    EXIT.incomplete,
+    `matching records may remain; fix these problems, and run this again:${reasons}`,
+  );
+}

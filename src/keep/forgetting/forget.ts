@@ -1,0 +1,131 @@
+/** Removes the records that match a search from the segments of one source on one node. */
+
+import { messageOf } from "../../base/message-of.js";
+import { parseSearch } from "../../engine/front/search.js";
+import type { Extent } from "../../job/extent.js";
+import type { ByteRange } from "../../job/tree.js";
+import type { SegmentArchive } from "../segments/segment-archive.js";
+import type { Segment } from "../segments/segment-set.js";
+import { formatOfKept } from "../serving/kept-format.js";
+import { type StreamFilter, streamsOfAbsent } from "../serving/select-streams.js";
+import { findRecords, isSearchable } from "./find-records.js";
+import { type Removals, removalsIn, rewriteSegment } from "./rewrite-segment.js";
+
+export interface ForgetRequest {
+  readonly source: string;
+  readonly glob: string;
+  readonly search: string;
+  readonly extent: Extent | undefined;
+  /** False to only count the records. */
+  readonly removes: boolean;
+  /** If set, the segments at the destination of all nodes that have none of these names are included. */
+  readonly members: readonly string[] | undefined;
+}
+
+/** The matching records of one node. */
+export interface Forgotten {
+  readonly node: string;
+  readonly records: number;
+  readonly bytes: number;
+  /** The start of the first few records. */
+  readonly examples: readonly string[];
+  /** Why matching records may remain. */
+  readonly problems: readonly string[];
+}
+
+export interface ForgetTarget {
+  readonly node: string;
+  readonly archive: SegmentArchive;
+  /** The format to detect with, which has the source's time zone. */
+  readonly requested: string | undefined;
+}
+
+const MAX_EXAMPLES = 3;
+const MAX_EXAMPLE_CHARACTERS = 200;
+const MAX_PROBLEMS = 5;
+/** Bounds the memory of one call. The next call removes more. */
+const MAX_RECORDS = 1_000_000;
+/** A merge can replace a segment while it is rewritten, or take the name of its next revision. */
+const MAX_ATTEMPTS = 3;
+
+/** Reports failures in the result. */
+export async function forgetRecords(target: ForgetTarget, request: ForgetRequest): Promise<Forgotten> {
+  const { removals, problems, ...found } = await findAll(target, request);
+  if (request.removes) {
+    try {
+      problems.push(...(await removeAll(target.archive, removals)));
+      await deleteOldCopies(target.archive);
+    } catch (error) {
+      problems.push(messageOf(error));
+    }
+  }
+  const others = problems.length > MAX_PROBLEMS ? [`${problems.length - MAX_PROBLEMS} more problems`] : [];
+  return { node: target.node, ...found, problems: [...problems.slice(0, MAX_PROBLEMS), ...others] };
+}
+
+async function findAll(
+  { node, archive: { set }, requested }: ForgetTarget,
+  { source, glob, search: text, extent }: ForgetRequest,
+): Promise<Omit<Forgotten, "node"> & { readonly removals: Removals; readonly problems: string[] }> {
+  const search = parseSearch(text);
+  const removals = new Map<string, ByteRange[]>();
+  const examples: string[] = [];
+  const problems = [...set.unreadable.values()].map(({ location }) => `${location} cannot be read`);
+  let [records, bytes] = [0, 0];
+  // What was kept before an `--exclude` was added must be removable too.
+  const filter: StreamFilter = { glob, excludes: () => false };
+  for (const { path, kept } of streamsOfAbsent(set, filter)) {
+    const ranges: ByteRange[] = [];
+    try {
+      const format = await formatOfKept(kept, requested);
+      if (!isSearchable(format)) throw new Error("its records are parts of a JSON document, or are not UTF-8");
+      const origin = { file: `${source}:${path}`, node, zone: set.segments.at(-1)?.zone || undefined };
+      for await (const { record, ranges: own } of findRecords(kept, format, { search, extent, origin })) {
+        if (records === MAX_RECORDS) throw new Error(`more than ${MAX_RECORDS} records match`);
+        records += 1;
+        if (examples.length < MAX_EXAMPLES) examples.push(record.raw.slice(0, MAX_EXAMPLE_CHARACTERS));
+        for (const range of own) bytes += range.end - range.start;
+        ranges.push(...own);
+      }
+    } catch (error) {
+      problems.push(`"${path}" was not searched to its end: ${messageOf(error)}`);
+    }
+    removals.set(
+      kept.stream.id,
+      ranges.sort((left, right) => left.start - right.start),
+    );
+  }
+  return { records, bytes, examples, problems, removals };
+}
+
+/** Returns why some segments were not rewritten. */
+async function removeAll(archive: SegmentArchive, removals: Removals): Promise<readonly string[]> {
+  const isAffected = ({ frames }: Segment): boolean => frames.some((frame) => removalsIn(frame, removals).length > 0);
+  const failures = new Map<Segment, string>();
+  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
+    for (const segment of archive.set.segments.filter(isAffected)) {
+      await replace(archive, segment, removals).catch((error: unknown) => failures.set(segment, messageOf(error)));
+    }
+  }
+  return archive.set.segments
+    .filter(isAffected)
+    .map((segment) => `${segment.name} was not rewritten: ${failures.get(segment) ?? "it was merged meanwhile"}`);
+}
+
+async function replace(archive: SegmentArchive, segment: Segment, removals: Removals): Promise<void> {
+  const { local, remote } = archive.stores;
+  const store = local ?? remote;
+  if (store === undefined || !archive.set.segments.includes(segment)) return;
+  const written = await rewriteSegment(segment, removals, store);
+  if (local === undefined) await archive.sync(true);
+  else if (archive.set.segments.includes(segment)) archive.addOwn(written);
+  else await local.delete(written.object.name);
+  // The data directory may have room for only a few of the segments in a bucket.
+  await archive.flush();
+}
+
+/** Earlier revisions, and the small segments of a recent merge, are normally deleted a few minutes later. */
+async function deleteOldCopies(archive: SegmentArchive): Promise<void> {
+  await archive.sync(true);
+  await archive.flush();
+}
