@@ -1,0 +1,157 @@
+/** Keeps one large log, and searches its segments for IDs. VictoriaLogs does the same if it is given. */
+
+import { createReadStream, linkSync, mkdirSync, rmSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { formatByteSize } from "../../../src/base/byte-size.js";
+import { keptDirectory } from "../../../src/keep/keep-settings.js";
+import { nextMerge } from "../../../src/keep/retention.js";
+import { SegmentArchive } from "../../../src/keep/segments/segment-archive.js";
+import type { Segment } from "../../../src/keep/segments/segment-set.js";
+import { DirectoryStore } from "../../../src/keep/stores/directory-store.js";
+import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
+import type { Workspace } from "../../demo/lib/workspace.js";
+import { BenchError, median } from "../local/measure.js";
+import { BenchNode, type Cost, type Figure, until } from "./server-process.js";
+import { measureVictoriaLogs, type PeerCosts } from "./victoria-logs.js";
+
+/** Each run searches for another ID, so that nothing is cached. */
+const RUNS = 3;
+const GIB = 2 ** 30;
+const AGE_MS = 30 * 86_400_000;
+
+const sumOf = (segments: readonly Segment[], bytesOf: (segment: Segment) => number): number =>
+  segments.reduce((sum, segment) => sum + bytesOf(segment), 0);
+const percent = (share: number): string => `${(share * 100).toFixed(1)}%`;
+const costText = ({ seconds, cpuSeconds }: Cost): string =>
+  `${seconds.toFixed(2)} s, ${cpuSeconds.toFixed(2)} s of CPU`;
+
+/** `log` is the `service` log, on the file system of the workspace. */
+export async function keptSearch(
+  workspace: Workspace,
+  log: string,
+  victoriaLogs: string | undefined,
+): Promise<readonly Figure[]> {
+  const { size } = statSync(log);
+  const { lines, ids } = await linesAndIds(log, size);
+  const [logs, dataDir] = [join(workspace.directory, "large"), join(workspace.directory, "large-data")];
+  mkdirSync(logs);
+  const node = await BenchNode.start(workspace, dataDir, logs, ["--keep", `web=30d:${size}`, "--keep-min-free", "0"]);
+  await loadZstd();
+  let segments: readonly Segment[] = [];
+  const ingestion = await node.measure(async () => {
+    linkSync(log, join(logs, "service.log"));
+    await until("the log to be kept", 600 + (600 * size) / GIB, async () => {
+      const archive = new SegmentArchive(
+        { local: new DirectoryStore(keptDirectory(dataDir)).below("web/bench") },
+        () => undefined,
+      );
+      await archive.load();
+      segments = archive.set.segments;
+      return (
+        sumOf(segments, ({ textBytes }) => textBytes) === size &&
+        nextMerge(segments, { ageMs: AGE_MS, maxBytes: size }, Date.now()).length === 0
+      );
+    });
+  });
+  rmSync(join(logs, "service.log"));
+  const search = async (id: string, text: string, ...flags: readonly string[]): Promise<Cost & { bytes: number }> => {
+    let bytes = 0;
+    const cost = await node.measure(async () => {
+      const { stdout, stderr } = await node.run("search", text, "web:", "--stats", ...flags);
+      if (!stdout.includes(id)) throw new BenchError(`logmr search did not find ${text}`);
+      ({ bytes } = JSON.parse(stderr.trim().split("\n").at(-1) ?? ""));
+    });
+    return { ...cost, bytes };
+  };
+  const medianOf = async (
+    some: readonly string[],
+    textOf: (id: string) => string,
+  ): Promise<Cost & { bytes: number }> => {
+    const runs = [];
+    for (const id of some) runs.push(await search(id, textOf(id)));
+    return {
+      seconds: median(runs.map(({ seconds }) => seconds)),
+      cpuSeconds: median(runs.map(({ cpuSeconds }) => cpuSeconds)),
+      bytes: median(runs.map(({ bytes }) => bytes)),
+    };
+  };
+  const [first = "", second = "", ...others] = ids;
+  await search(first, first);
+  const scan = await search(second, second, "--no-index");
+  const indexed = {
+    "one ID": await medianOf(others.slice(0, RUNS), (id) => id),
+    "half an ID": await medianOf(others.slice(RUNS), (id) => id.slice(8, 24)),
+  };
+  const groupBy = await node.measure(() =>
+    node.run("query", "SELECT service, level, count(*) FROM 'web:' GROUP BY 1, 2"),
+  );
+  await node.stop();
+  const diskBytes = sumOf(segments, ({ storedBytes }) => storedBytes);
+  const mergedBytes = sumOf(segments, ({ isMerged, textBytes }) => (isMerged ? textBytes : 0));
+  const indexShare = sumOf(segments, ({ index }) => index?.bytes ?? 0) / mergedBytes;
+  return [
+    {
+      name: `keeping ${formatByteSize(size)}`,
+      figure: `${((ingestion.cpuSeconds * GIB) / size).toFixed(1)} s of CPU per GiB, ${formatByteSize(diskBytes)} on disk`,
+    },
+    { name: "text that is not merged yet, and has no index", figure: formatByteSize(size - mergedBytes) },
+    {
+      name: "size of the indexes",
+      figure: `${percent(indexShare)} of their text`,
+      bar: "≤ 6%",
+      holds: indexShare <= 0.06,
+    },
+    { name: "one ID, with --no-index", figure: costText(scan) },
+    ...Object.entries(indexed).map(([name, cost]) => ({
+      name,
+      figure: `${costText(cost)} = ${percent(cost.cpuSeconds / scan.cpuSeconds)}; read ${formatByteSize(cost.bytes)}`,
+      bar: "≤ 5% and 1 s, at 10 GiB",
+      holds: cost.cpuSeconds <= 0.05 * scan.cpuSeconds && cost.seconds < 1,
+    })),
+    { name: "count by service and level", figure: costText(groupBy) },
+    ...(victoriaLogs === undefined
+      ? []
+      : compared(
+          { ingestion, diskBytes, groupBy },
+          await measureVictoriaLogs(workspace, victoriaLogs, log, lines, first),
+        )),
+  ];
+}
+
+function compared(own: Pick<PeerCosts, "ingestion" | "diskBytes" | "groupBy">, peer: PeerCosts): readonly Figure[] {
+  const [cpu, disk] = [own.ingestion.cpuSeconds / peer.ingestion.cpuSeconds, own.diskBytes / peer.diskBytes];
+  const lead = (own.groupBy.cpuSeconds / peer.groupBy.cpuSeconds).toFixed(1);
+  return [
+    {
+      name: "VictoriaLogs: ingestion",
+      figure: `${costText(peer.ingestion)}; logmr needs ${cpu.toFixed(2)} ×`,
+      bar: "≤ 0.5 ×",
+      holds: cpu <= 0.5,
+    },
+    {
+      name: "VictoriaLogs: disk",
+      figure: `${formatByteSize(peer.diskBytes)}; logmr needs ${disk.toFixed(2)} ×`,
+      bar: "≤ 1.3 ×",
+      holds: disk <= 1.3,
+    },
+    { name: "VictoriaLogs: one ID in its field", figure: costText(peer.wholeId) },
+    { name: "VictoriaLogs: half an ID in its field", figure: costText(peer.halfId) },
+    { name: "VictoriaLogs: count by service and level", figure: `${costText(peer.groupBy)}; logmr needs ${lead} ×` },
+  ];
+}
+
+/** Counts the lines, and picks trace IDs from evenly spaced places. */
+async function linesAndIds(
+  log: string,
+  size: number,
+): Promise<{ readonly lines: number; readonly ids: readonly string[] }> {
+  const ids: string[] = [];
+  let [lines, offset] = [0, 0];
+  for await (const chunk of createReadStream(log, { highWaterMark: 2 ** 20 }) as AsyncIterable<Buffer>) {
+    for (let at = chunk.indexOf(0x0a); at >= 0; at = chunk.indexOf(0x0a, at + 1)) lines += 1;
+    if (offset >= (ids.length * size) / (2 * RUNS + 2))
+      ids.push(/"trace_id":"(\w+)"/.exec(chunk.toString())?.[1] ?? "");
+    offset += chunk.length;
+  }
+  return { lines, ids };
+}

@@ -1,0 +1,114 @@
+/** A server that the keeping benchmark starts on loopback, with its CPU time and memory from /proc. */
+
+import { type ChildProcess, execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { readdirSync, readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { setTimeout } from "node:timers/promises";
+import { promisify } from "node:util";
+import { builtFile } from "../../../src/base/package-root.js";
+import type { Workspace } from "../../demo/lib/workspace.js";
+import { BenchError, childCpuSeconds, environment } from "../local/measure.js";
+
+/** The length of a clock tick in /proc. */
+const TICK_SECONDS = 0.01;
+const POLL_MS = 500;
+
+/** One row of the report. `bar` is empty if the figure has no target. */
+export interface Figure {
+  readonly name: string;
+  readonly figure: string;
+  readonly bar?: string;
+  readonly holds?: boolean;
+}
+
+export interface Cost {
+  readonly seconds: number;
+  readonly cpuSeconds: number;
+}
+
+export class ServerProcess {
+  readonly #child: ChildProcess;
+
+  constructor(workspace: Workspace, child: ChildProcess) {
+    this.#child = child;
+    workspace.adopt(child);
+  }
+
+  get cpuSeconds(): number {
+    const fields = readFileSync(`/proc/${this.#child.pid}/stat`, "utf8").split(") ")[1]?.split(" ") ?? [];
+    return (Number(fields[11]) + Number(fields[12])) * TICK_SECONDS;
+  }
+
+  get residentBytes(): number {
+    return Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${this.#child.pid}/status`, "utf8"))?.[1]) * 1024;
+  }
+
+  /** Returns the elapsed time of `work`, and the CPU time of the server and of the clients that it runs. */
+  async measure(work: () => Promise<unknown>): Promise<Cost> {
+    const [startMs, before] = [performance.now(), this.cpuSeconds + childCpuSeconds()];
+    await work();
+    return { seconds: (performance.now() - startMs) / 1000, cpuSeconds: this.cpuSeconds + childCpuSeconds() - before };
+  }
+
+  async stop(): Promise<void> {
+    this.#child.kill("SIGTERM");
+    await once(this.#child, "exit");
+  }
+}
+
+export class BenchNode extends ServerProcess {
+  #grpc = "";
+
+  /** The node offers `logs` as the source `web`, and is named `bench`. */
+  static async start(
+    workspace: Workspace,
+    dataDir: string,
+    logs: string,
+    flags: readonly string[],
+  ): Promise<BenchNode> {
+    const listeners = ["--listen", "--grpc", "--http"].flatMap((flag) => [flag, "127.0.0.1:0"]);
+    const words = [
+      ...listeners,
+      "--name",
+      "bench",
+      "--data-dir",
+      dataDir,
+      "--logs",
+      `web=${logs}`,
+      "--log-level",
+      "warn",
+      ...flags,
+    ];
+    const child = spawn(process.execPath, [builtFile("bin/logmr-node.js"), ...words], {
+      env: environment(),
+      stdio: ["ignore", "pipe", "inherit"],
+    });
+    const node = new BenchNode(workspace, child);
+    const [line] = await Promise.race([once(createInterface(child.stdout), "line"), once(child, "exit")]);
+    if (typeof line !== "string") throw new BenchError("the node did not start");
+    node.#grpc = (JSON.parse(line) as { grpc: string }).grpc;
+    return node;
+  }
+
+  /** Runs `logmr` against the node. Throws if it fails. */
+  run(...words: readonly string[]): Promise<{ readonly stdout: string; readonly stderr: string }> {
+    return promisify(execFile)(process.execPath, [builtFile("bin/logmr.js"), ...words, "--node", this.#grpc], {
+      env: environment(),
+    });
+  }
+}
+
+/** Polls until a condition holds. Throws after `timeoutSeconds`. */
+export async function until(what: string, timeoutSeconds: number, holds: () => Promise<boolean>): Promise<void> {
+  for (const deadlineMs = performance.now() + timeoutSeconds * 1000; !(await holds()); await setTimeout(POLL_MS)) {
+    if (performance.now() > deadlineMs) throw new BenchError(`timed out waiting for ${what}`);
+  }
+}
+
+export const directoryBytes = (directory: string): number =>
+  readdirSync(directory, { recursive: true, encoding: "utf8" }).reduce((sum, name) => {
+    const stats = statSync(join(directory, name), { throwIfNoEntry: false });
+    return sum + (stats?.isFile() === true ? stats.size : 0);
+  }, 0);
