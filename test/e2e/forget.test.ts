@@ -101,6 +101,7 @@ test("forget removes the matching records of live and former nodes from every co
 
   cluster.node("b").process.kill("SIGTERM");
   await cluster.node("b").ended;
+  await cluster.kill("b");
   expect(await run("forget", NAME, "--dry-run")).toMatchObject({ code: 4, stderr: expect.stringContaining("b: is ") });
   expect((await run("members", "retire", "b", "--yes")).code).toBe(0);
   expect(await run("forget", NAME, "--yes")).toMatchObject({

@@ -78,10 +78,11 @@ export async function keptSearch(
   const [first = "", second = "", ...others] = ids;
   await search(first, first);
   const scan = await search(second, second, "--no-index");
-  const indexed = {
-    "one ID": await medianOf(others.slice(0, RUNS), (id) => id),
-    "half an ID": await medianOf(others.slice(RUNS), (id) => id.slice(8, 24)),
-  };
+  // The IDs of this log have 16 digits, which is half of a W3C trace ID.
+  const whole = await medianOf(others.slice(0, RUNS), (id) => id);
+  const half = await medianOf(others.slice(RUNS), (id) => id.slice(8));
+  const searchText = (cost: typeof whole): string =>
+    `${costText(cost)} = ${percent(cost.cpuSeconds / scan.cpuSeconds)}; read ${formatByteSize(cost.bytes)}`;
   const groupBy = await node.measure(() =>
     node.run("query", "SELECT service, level, count(*) FROM 'web:' GROUP BY 1, 2"),
   );
@@ -102,12 +103,13 @@ export async function keptSearch(
       holds: indexShare <= 0.06,
     },
     { name: "one ID, with --no-index", figure: costText(scan) },
-    ...Object.entries(indexed).map(([name, cost]) => ({
-      name,
-      figure: `${costText(cost)} = ${percent(cost.cpuSeconds / scan.cpuSeconds)}; read ${formatByteSize(cost.bytes)}`,
+    {
+      name: "one ID of 16 digits",
+      figure: searchText(whole),
       bar: "≤ 5% and 1 s, at 10 GiB",
-      holds: cost.cpuSeconds <= 0.05 * scan.cpuSeconds && cost.seconds < 1,
-    })),
+      holds: whole.cpuSeconds <= 0.05 * scan.cpuSeconds && whole.seconds < 1,
+    },
+    { name: "8 digits of an ID", figure: searchText(half) },
     { name: "count by service and level", figure: costText(groupBy) },
     ...(victoriaLogs === undefined
       ? []

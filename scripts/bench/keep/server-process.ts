@@ -78,7 +78,7 @@ export class BenchNode extends ServerProcess {
       "--logs",
       `web=${logs}`,
       "--log-level",
-      "warn",
+      "error",
       ...flags,
     ];
     const child = spawn(process.execPath, [builtFile("bin/logmr-node.js"), ...words], {

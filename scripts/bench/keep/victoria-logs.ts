@@ -67,7 +67,7 @@ export async function measureVictoriaLogs(
     if (!(await query(text)).includes(id)) throw new BenchError(`VictoriaLogs did not find ${text}`);
   };
   const wholeId = await server.measure(find(`trace_id:${id}`));
-  const halfId = await server.measure(find(`trace_id:~"${id.slice(8, 24)}"`));
+  const halfId = await server.measure(find(`trace_id:~"${id.slice(8)}"`));
   const groupBy = await server.measure(() => query("* | stats by (service, level) count()"));
   // It writes its last parts when it stops.
   await server.stop();

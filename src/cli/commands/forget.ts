@@ -1,6 +1,7 @@
 /** `logmr forget`: removes matching records from the kept logs of a cluster. */
 
 import { formatByteSize } from "../../base/byte-size.js";
+import { compare } from "../../base/compare.js";
 import { safeText } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { withNode } from "../../client/remote/connect.js";
@@ -84,6 +85,7 @@ const countText = (response: ForgetResponse): string => `${plural(recordsOf(resp
 
 function previewText({ logs }: ForgetResponse): string {
   const matching = logs.filter(({ records }) => records > 0n);
+  matching.sort((left, right) => compare(left.source, right.source) || compare(left.node, right.node));
   if (matching.length === 0) return "No kept records match.\n";
   const counts = matching.map(
     ({ source, node, records, bytes }) =>
