@@ -212,7 +212,7 @@ async function assemble(
   const feeds = new NodeFeeds(files, config.dataDir, config.zone, kubernetes?.pods);
   const tails = { feeds, trust, stopping: stopping.signal };
   const clearCache = cacheClearer(driver, store, trust, log);
-  const forget = forgetHandler({ node: driver, catalog, clearCaches: clearCache, trust, log });
+  const forget = forgetHandler({ node: driver, catalog: kept, clearCaches: clearCache, trust, log });
   const served = { node: driver, finder, revocations, clocks, diskUse, tails, alerts, clearCache, forget };
   grpc.serve(served);
   const admin = adminService(trust, self.listen, () => driver.view());
