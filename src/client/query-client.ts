@@ -217,7 +217,7 @@ export interface Snapshot {
   readonly traits: SnapshotTraits;
   readonly bytes: number;
   /** What was read to find the files that satisfy `InputScreen.lineCondition`, if the others are omitted. */
-  readonly screened?: { readonly lines: number; readonly bytes: number } | undefined;
+  readonly screened?: { readonly lines: number; readonly bytes: number; readonly ruledOutBytes: number } | undefined;
   /** The stored size of the files that were omitted because of `InputScreen.sinceMs`. */
   readonly skippedBytes?: number | undefined;
   readonly query: BufferedQuery;

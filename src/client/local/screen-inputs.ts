@@ -67,8 +67,9 @@ async function screenByText(
     return input.note === undefined ? [] : input;
   });
   const { lines, bytes } = result.table.counters;
+  const { ruledOutBytes = 0 } = result.stats;
   // A query needs an input.
-  return { inputs: needed.length > 0 ? needed : smallest(inputs), screened: { lines, bytes } };
+  return { inputs: needed.length > 0 ? needed : smallest(inputs), screened: { lines, bytes, ruledOutBytes } };
 }
 
 /** The search itself then meets the error, and reports it as usual. */
