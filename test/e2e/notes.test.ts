@@ -34,6 +34,7 @@ const ordinary = directoryOf("ordinary", {
   "syslog.1": syslog("old"),
   "postgresql.log": postgres,
   "api.json": (clock) => JSON.stringify({ level: 30, time: `2026-03-02T${clock}Z`, msg: "ok" }),
+  "pino.json": (clock) => JSON.stringify({ level: 30, time: Date.parse(`2026-03-02T${clock}Z`), msg: "up" }),
   "billing.log": (clock) => `2026-03-02 ${clock},123 [main] INFO  shop.Billing - charged`,
 });
 

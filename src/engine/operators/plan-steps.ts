@@ -50,7 +50,10 @@ interface PlanContext {
 /** Returns the fields that a plan reads. */
 export function fieldsRead(plan: MapPlan, schema: PartialSchema): ReadonlySet<string> {
   const names = new Set(fieldsOfMap(plan));
-  if (hasLocations(schema)) names.add(TIME.name);
+  const isOrderedByTime = schema.sides.some(
+    ({ tableKind, order }) => recordsPositions(tableKind) && order === undefined,
+  );
+  if (isOrderedByTime) names.add(TIME.name);
   return names;
 }
 
