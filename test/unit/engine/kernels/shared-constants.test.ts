@@ -1,0 +1,27 @@
+/** The kernels are compiled separately, so they cannot import the host's constants. Each pair must be equal. */
+
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+
+/** Evaluates a constant that is a product of literals and of other constants in its file. */
+function constant(file: string, name: string): number {
+  const source = readFileSync(new URL(`../../../../src/engine/${file}.ts`, import.meta.url), "utf8");
+  const [, product] = new RegExp(`const ${name}(?:: \\w+)? = (.+);`).exec(source) ?? [];
+  if (product === undefined) throw new Error(`${file} has no constant ${name}`);
+  return product.split(" * ").reduce((value, factor) => value * (Number(factor) || constant(file, factor)), 1);
+}
+
+test.each([
+  ["operators/line-splitter", "MAX_JOINED_LINE_BYTES", "join-texts", "MAX_LINE_BYTES"],
+  ["operators/line-splitter", "MAX_LOOKAHEAD_BYTES", "split-csv", "MAX_LOOKAHEAD_BYTES"],
+  ["operators/record-steps", "CSV_WITH_BLANKS", "csv", "SKIP_SPACES"],
+  ["operators/pick-steps", "ESCAPED", "records", "ESCAPED"],
+  ["operators/level-cache", "TABLE_BYTES", "picks", "LEVEL_CACHE_BYTES"],
+  ["operators/group-lookup", "SEEN_BYTES", "group-keys", "SEEN_BYTES"],
+  ["operators/dictionaries/key-memo", "SET_BITS", "key-memo", "SET_BITS"],
+  ["formats/lines/record-shapes", "RECORD_START_BYTES", "join-records", "START_BYTES"],
+  ["kernels/layout", "BATCH_ROWS", "join-texts", "MAX_ROWS"],
+  ["functions/scalar/pattern-of", "MAX_PATTERN_BYTES", "mask-patterns", "MAX_PATTERN_BYTES"],
+])("%s: %s is the same in %s", (hostFile, hostName, kernelFile, kernelName) => {
+  expect(constant(hostFile, hostName)).toBe(constant(`kernels/assembly/${kernelFile}`, kernelName));
+});
