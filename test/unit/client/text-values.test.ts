@@ -181,6 +181,7 @@ describe("identifiers and measurements", () => {
     ["a version after integers", "build", pairs("build", late("1")), ["1", "1.10"]],
     ["a hash that looks like an exponent", "commit", pairs("commit", ["12e3", "12000"]), ["12000", "12e3"]],
     ["versions under another name", "python", pairs("python", ["3.9", "3.10"]), ["3.10", "3.9"]],
+    ["versions under a name with a digit", "k8s", pairs("k8s", ["1.1", "1.10"]), ["1.1", "1.10"]],
     ["a version in CSV", "release", ["app,release", "a,2.1", "b,2.10"], ["2.1", "2.10"]],
     ["a version in JSON", "version", ['{"version":1.1}', '{"version":1.10}'], ["1.1", "1.10"]],
     ["a JSON number", "version", ['{"version":1.1}', '{"version":2.0}'], [1.1, 2]],

@@ -9,14 +9,14 @@ import { TOKEN_CLASS } from "../model/guessed-types.js";
 import type { RecordColumn, RecordKind } from "../model/record-spec.js";
 import { classOfToken } from "./token-classes.js";
 
-/** Splits `http.appVersion` into `http app version`. */
+/** Splits `http.appVersion` into `http app version`. Digits remain only inside a word, so `k8s` does not end in the unit `s`. */
 const wordsOf = (path: readonly string[]): string =>
   path
     .join(" ")
     .replace(/([a-z\d])([A-Z])/g, "$1 $2")
     .toLowerCase()
-    .replace(/[^a-z]+/g, " ")
-    .trim();
+    .match(/[a-z]+(?:\d+[a-z]+)*/g)
+    ?.join(" ") ?? "";
 
 const IDENTIFIER_NAME =
   /(?:version|\b(?:ver|vsn|release|rel|rev|revision|build|tag|firmware|fw|commit|sha|hash|digest|id|sku|section))(?: (?:no|num|number|name|code))?$/;
