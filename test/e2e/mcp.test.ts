@@ -1,5 +1,6 @@
 /** `logmr mcp`, driven by the SDK's own client, on local files and on a secured cluster. */
 
+import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Client } from "@modelcontextprotocol/sdk/client/index.js";
@@ -146,11 +147,21 @@ describe("On local files, the server", () => {
     ["search", {}, /"text" is required/],
     ["search", { txt: "a" }, /use "text"/],
     ["search", { text: "a", limit: 5000 }, /an integer from 0 to 100/],
+    ["context", { file: at("logs", "web-1", "app.json"), offset: 1 }, /has no record at offset 1;/],
     ["why", { since: "soon" }, /since/],
     ["query", { sql: "SELECT tenat" }, /tenant/],
   ])("explains a mistake, and goes on: %s %j", async (name, parameters, advice) => {
     expect(await connection.send(name, parameters)).toEqual({ isError: true, text: expect.stringMatching(advice) });
     expect((await connection.call("query", { sql: "SELECT count(*)" })).logData.rows).toEqual([[2 * SECONDS]]);
+  });
+
+  test("answers the calls that are running when its input ends", () => {
+    const params = { name: "search", arguments: { text: CAUSE } };
+    const input = `${JSON.stringify({ jsonrpc: "2.0", id: 1, method: "tools/call", params })}\n`;
+    const options = { input, env: environment(), encoding: "utf8" } as const;
+    const { status, stdout } = spawnSync(process.execPath, [CLIENT_FILE, "mcp", at("logs")], options);
+    expect(status).toBe(0);
+    expect(JSON.parse(JSON.parse(stdout).result.content[0].text).matches).toBe(1);
   });
 
   test("shortens and drops what does not fit, and says so", async () => {

@@ -22,5 +22,5 @@ async function runMcp(inputs: readonly string[], flags: ScopeFlags): Promise<voi
     printNotes(["waiting for an MCP client; add this command to your assistant's configuration"]);
   const { serveTools } = await import("../../mcp/server.js");
   await serveTools(scope);
-  process.exit(EXIT.done);
+  process.stdout.write("", () => process.exit(EXIT.done));
 }

@@ -69,11 +69,13 @@ async function withRecord<Output>(
   more: string,
   use: (found: FoundRecord, snapshot: Snapshot) => Promise<Output>,
 ): Promise<Output> {
-  const { node, file, timeMs } = position;
+  const { node, file, offset, timeMs } = position;
+  let isListed = false;
   const near = timeMs === undefined ? [] : [extentOf({ sinceMs: timeMs, untilMs: timeMs + 1 }, HOUR_MS, HOUR_MS)];
   // A record can be far from the date of its partition.
   for (const extent of [...near, undefined]) {
     const used = await withReachableLogs({ ...options, extent }, "explore", async (snapshot) => {
+      isListed = snapshot.paths.includes(file);
       const found = await readRecord(snapshot, position, more);
       return found && { output: await use(found, snapshot) };
     });
@@ -82,11 +84,12 @@ async function withRecord<Output>(
   const holders = scope.cluster?.members.filter(({ name }) => name === node) ?? [];
   if (holders.length > 0 && holders.every(({ state }) => state !== "alive"))
     throw new CommandError(EXIT.input, `${node} is not responding, so its lines are unavailable until it is back`);
-  const cause =
-    scope.command === "ui"
-      ? "was rotated or is unavailable"
-      : "is not among the inputs, or has no record at this node and offset";
-  throw new CommandError(EXIT.input, `"${file}" ${cause}; search again`);
+  if (scope.command === "ui")
+    throw new CommandError(EXIT.input, `"${file}" was rotated or is unavailable; search again`);
+  const cause = isListed
+    ? `has no record at offset ${offset}`
+    : `is not among the inputs${scope.cluster ? `, or has no record at offset ${offset}` : ""}`;
+  throw new CommandError(EXIT.input, `"${file}" ${cause}; pass the node, file and offset that another tool returned`);
 }
 
 export const recordRoute = eventRoute({
