@@ -3,8 +3,8 @@
 import { basename, dirname, join } from "node:path";
 
 const COMPRESSION_SUFFIX = /(?:[.](?:gz|bz2|xz|zst))?[.]age$|[.](?:gz|bz2|xz|zst)$/;
-/** Matches the suffix of `access.log.1` and `access.log-20260302`. */
-const ROTATED_SUFFIX = /(?<=.)[._-]\d[\d._T:-]*$/;
+/** Matches the suffix of `access.log.1` and `access.log-20260302`, and that of a kept log: `-20260302T101500Z-d5cc2a68`. */
+const ROTATED_SUFFIX = /(?<=.)(?:[._-]\d[\d._T:-]*|-\d{8}T\d{6}Z(?:-[\da-f]{8})?)$/;
 /**
  * Matches the infix of `access.1.log` and `access-2026-03-02.log`, but not of `access-2.log`, which belongs to another
  * process.

@@ -292,6 +292,8 @@ it.each([
   ["access-2026-03-02.log.zst", "access.log"],
   ["0.log.20260302-101010", "0.log"],
   ["syslog.1", "syslog"],
+  ["app.log-20260302T101500Z", "app.log"],
+  ["app.log-20260302T101500Z-d5cc2a68", "app.log"],
   ["access-2.log", "access-2.log"],
   ["access.log.bak", "access.log.bak"],
 ])("%s was rotated from %s", (name, original) => {
