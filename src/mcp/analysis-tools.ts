@@ -1,5 +1,6 @@
 /** The tools that run the analyses of `logmr patterns` and `logmr why`. */
 
+import type { Incident, WhyResult } from "../analysis/why/why-model.js";
 import { logPatterns } from "../client/log-patterns.js";
 import { timesOf } from "../client/time-range.js";
 import { whyLogs, windowOf } from "../client/why-logs.js";
@@ -7,11 +8,9 @@ import { flag, integer, text } from "../console/parameters.js";
 import { optionsOf } from "../console/scope.js";
 import { parseSearch } from "../engine/front/search.js";
 import { SEARCH_TEXT, SELECTION } from "./selection.js";
-import { tool } from "./tool.js";
+import { type Shorten, tool } from "./tool.js";
 
 const DEFAULT_PATTERNS = 15;
-
-const rounded = (share: number): number => Number(share.toPrecision(3));
 
 export const patternsTool = tool({
   name: "patterns",
@@ -46,12 +45,12 @@ export const patternsTool = tool({
 export const whyTool = tool({
   name: "why",
   summary:
-    "Start an investigation here. Finds when errors, or the matches of a search, began to rise, which values they " +
-    "share, and which messages first appeared just before.",
+    "Start an investigation here. Lists incidents: rises of errors or of a search's matches, slowness, and silent " +
+    "machines. Each has its onset, the values that its records share, and the messages that first appeared just before.",
   body: {
     text: SEARCH_TEXT,
     ...SELECTION,
-    slow: flag("Explain slow requests instead of errors."),
+    slow: flag("Look only for slow requests."),
     from: text("Compare the matches from this time on, instead of finding the onset."),
     to: text("Compare only the matches before this time."),
   },
@@ -59,31 +58,45 @@ export const whyTool = tool({
     const search = text ? parseSearch(text) : undefined;
     const request = { ...timesOf(times, undefined, ""), search, slow, window: windowOf(times, "") };
     const { value, ...coverage } = await whyLogs(await optionsOf(scope, inputs), request);
-    const { onset, end, window, timeline, summary, findings, patterns, justBefore, silent } = value;
-    const lengths = [summary, findings, patterns, justBefore, silent].map(({ length }) => length);
-    const shares = ({ share, baselineShare }: Record<"share" | "baselineShare", number>): object => ({
-      share: rounded(share),
-      baselineShare: rounded(baselineShare),
-    });
+    const { incidents, timeline } = value;
+    const explanations = incidents.length > 0 ? incidents : [value];
+    const lengths = explanations.flatMap((one) =>
+      [one.summary, one.findings, one.patterns, one.justBefore].map(({ length }) => length),
+    );
     return {
       ...coverage,
-      items: Math.max(...lengths),
+      items: Math.max(explanations.length, ...lengths),
       content: (shown, shorten) => ({
         facts: {
           matches: timeline?.matches.reduce((sum, count) => sum + count, 0) ?? 0,
-          onset,
-          end,
-          window,
-          omitted: lengths.reduce((sum, length) => sum + Math.max(0, length - shown), 0),
+          incidents: incidents.length,
+          omitted: [explanations.length, ...lengths].reduce((sum, length) => sum + Math.max(0, length - shown), 0),
         },
-        logData: {
-          summary: summary.slice(0, shown).map(shorten),
-          findings: findings.slice(0, shown).map((one) => ({ ...one, ...shares(one), value: shorten(one.value) })),
-          patterns: patterns.slice(0, shown).map((one) => ({ ...one, ...shares(one), pattern: shorten(one.pattern) })),
-          justBefore: justBefore.slice(0, shown).map((one) => ({ ...one, message: shorten(one.message) })),
-          silent: silent.slice(0, shown),
-        },
+        logData: explanations.slice(0, shown).map((one) => describeExplanation(one, shown, shorten)),
       }),
     };
   },
 });
+
+/** Returns an incident, or the verdict if there is none, with at most `count` items of each list. */
+function describeExplanation(explanation: Incident | WhyResult, count: number, shorten: Shorten): object {
+  const { onset, end, window, summary, findings, patterns, justBefore } = explanation;
+  const shares = ({ share, baselineShare }: Record<"share" | "baselineShare", number>): object => ({
+    share: Number(share.toPrecision(3)),
+    baselineShare: Number(baselineShare.toPrecision(3)),
+  });
+  return {
+    ...("kind" in explanation && { kind: explanation.kind, search: explanation.search ?? undefined }),
+    onset,
+    end,
+    window,
+    summary: summary.slice(0, count).map(shorten),
+    findings: findings
+      .slice(0, count)
+      .map((one) => ({ field: one.field, value: shorten(one.value), ...shares(one), search: one.search })),
+    patterns: patterns
+      .slice(0, count)
+      .map((one) => ({ pattern: shorten(one.pattern), ...shares(one), firstSeen: one.firstSeen ?? undefined })),
+    justBefore: justBefore.slice(0, count).map((one) => ({ ...one, message: shorten(one.message) })),
+  };
+}

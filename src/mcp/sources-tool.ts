@@ -74,9 +74,13 @@ export const sourcesTool = tool({
     const groups = groupLogs(files);
     const logs: object[] = [];
     for (const group of groups.slice(0, MAX_LOGS)) logs.push(await describeLog(group, scope));
-    const isComplete = listing.notes.length === 0;
+    const { isComplete } = listing;
     return {
-      status: { state: isComplete ? "COMPLETED" : "INCOMPLETE", coverage: Number(isComplete), missing: [] },
+      status: {
+        state: isComplete ? "COMPLETED" : "INCOMPLETE",
+        coverage: Number(isComplete),
+        missing: ["the files that the notes mention"],
+      },
       notes: listing.notes.map((note) => noteOf("other", note)),
       items: logs.length,
       content: (shown) => ({

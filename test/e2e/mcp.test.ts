@@ -107,10 +107,14 @@ function testTools(connection: () => Connection, command: (...flags: string[]) =
 
   test("why and context lead to the cause", async () => {
     const { onset, window } = JSON.parse(await command("why", "--output", "json"));
-    const why = await connection().call("why");
-    expect(why).toMatchObject({ onset, window });
-    expect(why.logData.findings[0]).toMatchObject({ field: "tenant", value: "globex" });
-    const { node, file, offset } = why.logData.justBefore.find(({ message }: { message: string }) => message === CAUSE);
+    const {
+      incidents,
+      logData: [incident],
+    } = await connection().call("why");
+    expect(incidents).toBe(1);
+    expect(incident).toMatchObject({ kind: "errors", onset, window });
+    expect(incident.findings[0]).toMatchObject({ field: "tenant", value: "globex" });
+    const { node, file, offset } = incident.justBefore.find(({ message }: { message: string }) => message === CAUSE);
     const { logData } = await connection().call("context", { node, file, offset, count: 1 });
     const texts = logData[0].records.map(({ text }: { text: string }) => JSON.parse(text).msg);
     expect(texts).toEqual(["request completed", CAUSE, "request completed"]);

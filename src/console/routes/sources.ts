@@ -23,6 +23,8 @@ export interface ListedFile {
 
 export interface SourceListing {
   readonly files: readonly ListedFile[];
+  /** False if a node did not respond, or if a local input or some files could not be listed. */
+  readonly isComplete: boolean;
   /** Why files may be missing from the list. */
   readonly notes: readonly string[];
 }
@@ -48,7 +50,7 @@ async function listLocal({ inputs, format }: Scope): Promise<SourceListing> {
       files.push({ source, input: path, bytes: size, format: name, holders: [], shared: false });
     }
   }
-  return { files, notes };
+  return { files, isComplete: notes.length === 0, notes };
 }
 
 async function listCluster(scope: Scope, node: string): Promise<SourceListing> {
@@ -62,6 +64,7 @@ async function listCluster(scope: Scope, node: string): Promise<SourceListing> {
         ...{ source: `${name}:`, input: `${name}:${path}`, bytes: Number(bytes), holders, shared },
         format: format === "" ? "" : shortName(format),
       })),
+    isComplete: omitted === 0 && !unreachable.some(isShown),
     notes: [
       ...unreachable.filter(isShown).map(unreachableNote),
       ...(omitted > 0 ? [`${omitted} more files are not listed because the response is too large`] : []),
