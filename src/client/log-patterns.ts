@@ -1,7 +1,7 @@
 /** Finds the message templates of local files or a cluster's sources, for `logmr patterns` and the library. */
 
 import { findPatterns, type PatternResult } from "../analysis/patterns/find-patterns.js";
-import { DAY_MS } from "../analysis/time-units.js";
+import { DAY_MS } from "../base/time-units.js";
 import { extentOf } from "../job/extent.js";
 import { type AnalysisOptions, type Analyzed, analyzeLogs } from "./analyze-logs.js";
 import type { ClientOptions, TimeRange } from "./query-client.js";

@@ -1,6 +1,7 @@
 /** Finds the UTC offset in which a log writes its times, for `--tz log` and for a report without `--tz`. */
 
-import { sqlString } from "../base/sql-string.js";
+import { sqlString } from "../base/sql-text.js";
+import { MINUTE_MS } from "../base/time-units.js";
 import type { ResultTable } from "../job/result.js";
 
 type Peek = (request: { readonly sql: string }) => Promise<{ readonly table: ResultTable }>;
@@ -29,7 +30,6 @@ export async function zoneOfLog(peek: Peek, from: string | null, onNote?: (note:
 const CLOCK_AND_OFFSET = /(\d\d:\d\d:\d\d)(?:[.,]\d+)? ?([+-])(\d\d):?(\d\d)/g;
 /** Banners may precede the first row that has a time. */
 const FIRST_ROWS = 20;
-const MINUTE_MS = 60_000;
 
 /**
  * Returns the offset in which the first timestamp is written, such as `+05:30`, or undefined for UTC or no offset. Other

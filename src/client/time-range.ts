@@ -1,6 +1,7 @@
 /** Parses `--since`, `--until` and `--tz`, and the library options with the same names. */
 
 import { definedOnly } from "../base/defined-only.js";
+import { DAY_MS } from "../base/time-units.js";
 import { exactMsOf } from "../base/unix-time.js";
 import { parseInterval, parseInZone, type TimeZone, timeZoneNamed } from "../engine/front/time.js";
 import { CommandError, EXIT } from "./exit-codes.js";
@@ -43,7 +44,6 @@ export function zoneNameOf(zone: string | undefined, flag: string): string | und
   return name;
 }
 
-const DAY_MS = 86_400_000;
 const RECENT = /^(?=.)(?:(today|yesterday)(?: +|$))?(?:(\d{1,2})(:\d\d)(:\d\d(?:\.\d+)?)?(Z|[+-]\d\d:?\d\d)?)?$/i;
 
 /**

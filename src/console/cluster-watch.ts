@@ -78,7 +78,8 @@ export class ClusterWatch {
     const isLost = members.some(({ name, state }) => name === this.#previous && state !== "alive");
     this.view = {
       addresses: [...new Set([address, ...alive.map(({ grpc }) => grpc), ...this.#given])],
-      ...{ node, members },
+      node,
+      members,
       changes: [...changes, ...before.changes].slice(0, MAX_CHANGES),
       lostNode: isLost ? this.#previous : undefined,
     };

@@ -1,7 +1,7 @@
 /** Renders a plan for `--explain`, with expressions written in SQL. */
 
 import { unreachable } from "../base/assert.js";
-import { sqlString } from "../base/sql-string.js";
+import { readableSqlName, sqlString } from "../base/sql-text.js";
 import { computedColumns, memoizedCalls, windowsInJavaScript } from "./javascript-steps.js";
 import { fieldsOfMap } from "./operators/expressions.js";
 import {
@@ -99,7 +99,7 @@ function halvesSteps(
       ? undefined
       : {
           step: "show",
-          detail: columns.map(({ name, expression }) => `${text(expression)} AS ${quoted(name)}`).join(", "),
+          detail: columns.map(({ name, expression }) => `${text(expression)} AS ${readableSqlName(name)}`).join(", "),
         },
     orderBy === "" ? undefined : { step: "order", detail: orderBy },
     finish.limit === null ? undefined : { step: "limit", detail: String(finish.limit) },
@@ -132,8 +132,6 @@ function rowStep(map: MapPlan): PlanStep {
   const limit = map.rows?.limit ?? null;
   return { step: "rows", detail: limit === null ? "all that pass" : `the first ${limit} in order, of all that pass` };
 }
-
-const quoted = (name: string): string => (/^[a-z_]\w*$/i.test(name) ? name : `"${name.replaceAll('"', '""')}"`);
 
 const sortText = ({ expression, descending, nullsFirst }: SortKey, text: (expression: Expression) => string): string =>
   `${text(expression)}${descending ? " DESC" : ""}${nullsFirst ? " NULLS FIRST" : ""}`;
@@ -174,7 +172,7 @@ function expressionText(expression: Expression, map: MapPlan, inner: InnerTexts)
     case "literal":
       return literalText(expression);
     case "field":
-      return inner.get(expression.name) ?? quoted(expression.name);
+      return inner.get(expression.name) ?? readableSqlName(expression.name);
     case "position":
       return "input position";
     case "key": {

@@ -12,7 +12,9 @@ import type { PartialSlices } from "../ports/executor.js";
 import { peekAt } from "./stored-partials.js";
 
 export const SEALED_SLICES: PartialSlices = {
-  ...{ isSliceable, hasSideTables, topKOrder },
+  isSliceable,
+  hasSideTables,
+  topKOrder,
   sizeOf: (partial) => peekAt(partial, partialSize),
   topKCandidatesOf: topKCandidatesIn,
   minResultBytes: (plan, partial) => peekAt(partial, (bytes) => minResultBytes(plan, bytes)),

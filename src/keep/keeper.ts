@@ -106,13 +106,19 @@ export class Keeper {
     for (const { times, stream } of streams.values())
       oldestMs = Math.min(oldestMs, Number.isFinite(times[0]) ? times[0] : stream.mtimeMs);
     return {
-      ...{ source, location: (archive.stores.remote ?? local).location, ageMs: this.#retention.ageMs },
+      source,
+      location: (archive.stores.remote ?? local).location,
+      ageMs: this.#retention.ageMs,
       maxBytes: Number.isFinite(maxBytes) ? maxBytes : undefined,
       oldestMs: Number.isFinite(oldestMs) ? oldestMs : undefined,
-      ...{ segments: segments.length, storedBytes, spoolBytes: archive.spoolBytes },
+      segments: segments.length,
+      storedBytes,
+      spoolBytes: archive.spoolBytes,
       textBytes: segments.reduce((sum, { textBytes }) => sum + textBytes, 0),
       watermarkMs: archive.newestStored?.watermarkMs,
-      ...{ pause: this.#pause, problems: [...this.#problems.values()], gaps: this.gaps },
+      pause: this.#pause,
+      problems: [...this.#problems.values()],
+      gaps: this.gaps,
     };
   }
 
@@ -209,7 +215,10 @@ export class Keeper {
       );
     }
     this.#copier = new SourceCopier({
-      ...{ place: keptPlace(scope), segments: archive.set, requested, nextChange },
+      place: keptPlace(scope),
+      segments: archive.set,
+      requested,
+      nextChange,
       state: { sinceMs: this.#sinceMs, retention: this.#retention, files: state?.files ?? [] },
       importsOldArchives: () => archive.set.storedBytes < this.options.maxBytes / 2,
       onProblem: (reason) => log.warn({ source, reason }, "A file is not kept"),
@@ -290,8 +299,18 @@ export class Keeper {
       const newBytes = frames.reduce((sum, { storedBytes }) => sum + storedBytes, 0);
       const retained = archive.set.lostStart ?? retainedSegment(archive.set.segments, this.#limits, newBytes, nowMs);
       const header = {
-        ...{ source, node, zone, first: number, last: number, revision: 0, isMerged: false },
-        ...{ startMs: nowMs, endMs: nowMs, watermarkMs: this.#watermarkMs, streams, gaps },
+        source,
+        node,
+        zone,
+        first: number,
+        last: number,
+        revision: 0,
+        isMerged: false,
+        startMs: nowMs,
+        endMs: nowMs,
+        watermarkMs: this.#watermarkMs,
+        streams,
+        gaps,
         state: { sinceMs: this.#sinceMs, retention: this.#retention, files, retained },
       };
       archive.addOwn(await writeSegment(local, header, frames));

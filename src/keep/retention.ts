@@ -1,10 +1,10 @@
 /** Decides which segments to merge, and which to delete. */
 
+import { HOUR_MS } from "../base/time-units.js";
 import type { KeeperState, Retention } from "./segments/segment-format.js";
 import type { Segment } from "./segments/segment-set.js";
 
 const MIB = 2 ** 20;
-const HOUR_MS = 3_600_000;
 /** Time to notice a typing error, such as `3d` for `30d`. */
 const SHORTER_AGE_DELAY_MS = 24 * HOUR_MS;
 /** A merged segment ends at the first of these limits. */

@@ -5,6 +5,7 @@
  */
 
 import { murmur3 } from "../base/ring-hash.js";
+import { sqlName } from "../base/sql-text.js";
 import {
   COMMON_FIELDS,
   CONTAINER_TEXT,
@@ -60,7 +61,7 @@ function textSearch(key: string, kinds: ReadonlySet<string>): QueryPlan {
 /** Finds the first record that has a value for exactly this key. An object does not count: its members are the columns. */
 function exactSearch(key: string): QueryPlan {
   const field = { name: key, type: "string" } as const;
-  const sql = String.raw`SELECT _raw WHERE NOT regexp_matches("${key.replaceAll('"', '""')}", '^\{\s*["}]') LIMIT 1`;
+  const sql = String.raw`SELECT _raw WHERE NOT regexp_matches(${sqlName(key)}, '^\{\s*["}]') LIMIT 1`;
   const plan = compileQuery(sql, { nowMs: 0, fields: [...COMMON_FIELDS, field] });
   return { ...plan, map: { ...plan.map, recordKeys: [field] } };
 }

@@ -1,6 +1,7 @@
 /** Decides how much of each file a seeking query skips. A compressed file is either read or skipped as a whole. */
 
 import { definedOnly } from "../base/defined-only.js";
+import { DAY_MS } from "../base/time-units.js";
 import type { Seek } from "../job/request.js";
 import type { InputFile } from "../sources/model/source.js";
 import { type SeekResult, seekTime } from "../sources/sampling/seek-time.js";
@@ -15,8 +16,6 @@ export interface SeekableFile extends SeekResult {
   readonly isKept?: boolean;
 }
 
-/** A timestamp without a zone can differ from the file's modification time by almost this much. */
-const DAY_MS = 24 * 3_600_000;
 /** Some tools preserve only the whole seconds of a modification time. */
 const MTIME_PRECISION_MS = 1_000;
 /** How much later than the first line of its successor the last line of a rotated file may be. */

@@ -69,7 +69,10 @@ export async function buildReport(snapshot: Snapshot, request: ReportRequest): P
   let omissions: readonly string[] = [];
   const query = isMixed ? notingOtherRecords(snapshot.query, request.where) : snapshot.query;
   const options: ReportOptions = {
-    ...{ fields, top, where, isAnonymous },
+    fields,
+    top,
+    where,
+    isAnonymous,
     files: snapshot.names,
     nameOfFile: snapshot.nameOfFile,
     timeZone: usesLogZone ? await offsetOfLog(snapshot.peek) : timeZone,

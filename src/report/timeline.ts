@@ -1,5 +1,6 @@
 /** Requests over time: by hour for a short log, by day and hour for a longer one, and by month beyond that. */
 
+import { DAY_MS, HOUR_MS } from "../base/time-units.js";
 import type { Panel, PanelRow } from "./report-model.js";
 
 /** An hour with at least one request. */
@@ -14,8 +15,6 @@ export interface HourOfTraffic {
 }
 
 const HOURS_PER_DAY = 24;
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 /** Row limits of the panel: two days of hours, or three months of days. */
 const MAX_HOURS = 48;
 const MAX_DAYS = 92;

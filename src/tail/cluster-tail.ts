@@ -159,7 +159,10 @@ export class ClusterTail {
     const { signal } = feed.stop;
     const isAtStart = ageMs === undefined && this.#listed === undefined && cursors.of(id) === undefined;
     const request = {
-      ...{ query: { ...query, inputs: globs }, source, node, cursor: cursors.of(id) },
+      query: { ...query, inputs: globs },
+      source,
+      node,
+      cursor: cursors.of(id),
       ageMs: isAtStart ? undefined : (ageMs ?? 0) + performance.now() - this.#beganAtMs,
     };
     for await (const read of this.#ports.follow(holder, request, signal)) {

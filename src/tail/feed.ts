@@ -5,6 +5,7 @@
 
 import { setImmediate, setTimeout } from "node:timers/promises";
 import { machineOf } from "../analysis/why/dimensions.js";
+import { DAY_MS } from "../base/time-units.js";
 import { FormatError } from "../engine/front/formats.js";
 import { type LogRecord, parseSearch, testsNode } from "../engine/front/search.js";
 import { QueryError } from "../engine/front/sql.js";
@@ -37,7 +38,6 @@ export interface FeedRequest extends Pick<FollowFeedRequest, "ageMs" | "cursor" 
   readonly pods?: Pick<PodTable, "podOf"> | undefined;
 }
 
-const DAY_MS = 86_400_000;
 const POLL_MS = 100;
 /** With many files, polls are spaced so that they take at most this share of the time. */
 const MAX_POLL_SHARE = 0.1;

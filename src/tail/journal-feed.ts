@@ -169,8 +169,16 @@ class JournalFeed {
   #batchOf(records: readonly LogRecord[]): FeedBatch {
     const [path, { cursor, timeMicros }] = [this.#path, this.#last];
     const position: FilePosition = {
-      ...{ id: 0, path, offset: BigInt(this.#offset), log: JOURNAL, identity: cursor, birthtimeMs: timeMicros / 1000 },
-      ...{ headBytes: 0, headCrc32: 0, lastCrc32: 0, isIgnored: false },
+      id: 0,
+      path,
+      offset: BigInt(this.#offset),
+      log: JOURNAL,
+      identity: cursor,
+      birthtimeMs: timeMicros / 1000,
+      headBytes: 0,
+      headCrc32: 0,
+      lastCrc32: 0,
+      isIgnored: false,
     };
     return { feed: "", path, records: records.map(recordToWire), gaps: [], positions: [position], removed: [] };
   }

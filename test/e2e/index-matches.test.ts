@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { afterAll, expect, test, vi } from "vitest";
-import { sqlString } from "../../src/base/sql-string.js";
+import { sqlString } from "../../src/base/sql-text.js";
 import { indexInputs } from "../../src/client/local/index-inputs.js";
 import { runLocalQuery } from "../../src/client/local/local-query.js";
 import { searchLogs } from "../../src/client/search/search-logs.js";

@@ -1,6 +1,6 @@
 /** Predicts the normal range of a series from its own past: the recent level, and the same time on earlier days and weeks. */
 
-import { DAY_MS } from "../time-units.js";
+import { DAY_MS } from "../../base/time-units.js";
 
 /** Which part of the past is closest to a value. */
 export type Basis = "recent" | "day" | "week";

@@ -1,7 +1,8 @@
 /** Divides the time range of a log into the buckets of a series. */
 
+import { sqlBucket } from "../../base/sql-text.js";
+import { DAY_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
-import { DAY_MS, MINUTE_MS, msOf } from "../time-units.js";
 import type { Spread } from "./baseline.js";
 
 /** The times of the first and last record, in milliseconds since 1970 UTC. */
@@ -37,7 +38,7 @@ export function bucketsOf({ firstMs, lastMs }: LogSpan): Buckets {
     startMs,
     stepMs,
     count: Math.floor((lastMs - startMs) / stepMs) + 1,
-    sql: `time_bucket('${stepMs / 1000} seconds', _time)`,
+    sql: sqlBucket(stepMs / 1000),
     condition: firstMs < oldestMs ? `_time >= '${new Date(oldestMs).toISOString()}'` : undefined,
   };
 }

@@ -1,8 +1,8 @@
 /** Applies the detector to the volume of a log, and gives the normal ranges that a report states for an incident. */
 
+import { HOUR_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
 import { withoutStrays } from "../strays.js";
-import { HOUR_MS, MINUTE_MS, msOf } from "../time-units.js";
 import type { Histogram } from "../why/find-onset.js";
 import type { TimeWindow } from "../why/why-model.js";
 import type { Spread } from "./baseline.js";

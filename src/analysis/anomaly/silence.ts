@@ -2,10 +2,10 @@
 
 import { dirname } from "node:path";
 import { unrotatedPath } from "../../base/rotated-names.js";
-import { sqlString } from "../../base/sql-string.js";
+import { sqlString } from "../../base/sql-text.js";
+import { MINUTE_MS, msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
-import { MINUTE_MS, msOf } from "../time-units.js";
 import { fraction, sum } from "../why/statistics.js";
 import type { Spread } from "./baseline.js";
 import { type Buckets, bucketsOf, columnOf, type LogSpan, perMinute, whereClause, widened } from "./buckets.js";

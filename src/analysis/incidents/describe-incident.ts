@@ -54,12 +54,15 @@ export function surgeIncident(
   const [own = [], others = []] = [values, excluded].map((list) => list.map((one) => one.dimension.search(one.value)));
   const terms = [search, own.length > 1 ? `(${own.join(" OR ")})` : own[0], ...others.map((term) => `-(${term})`)];
   return {
-    ...{ kind: thresholdMs === undefined ? "errors" : "slow", onset: isoOf(onsetMs) },
+    kind: thresholdMs === undefined ? "errors" : "slow",
+    onset: isoOf(onsetMs),
     end: rise.isOngoing ? null : isoOf(rise.untilMs),
     ...(comparison
       ? explanationOf(headline, comparison, comparedWindow(rise), clock)
       : { ...UNEXPLAINED, summary: [headline] }),
-    ...{ condition, perMinute: rise.perMinute, usualPerMinute: rise.usualPerMinute },
+    condition,
+    perMinute: rise.perMinute,
+    usualPerMinute: rise.usualPerMinute,
     scope: values.map(({ dimension, value }) => ({ field: dimension.field, value })),
     search: search === null ? null : terms.filter(Boolean).join(" "),
     timeline: seriesAround({ ...timeline, matches }, rise),
@@ -71,10 +74,18 @@ export function silenceIncident(outage: Outage, justBefore: readonly FirstRecord
   const [onset, end] = [isoOf(outage.fromMs), outage.isOngoing ? null : isoOf(outage.untilMs)];
   const shares = { share: 0, baselineShare: share, matches: 0, baseline: "before" } as const;
   return {
-    ...{ kind: "silent", onset, end, ...UNEXPLAINED, justBefore, condition },
+    kind: "silent",
+    onset,
+    end,
+    ...UNEXPLAINED,
+    justBefore,
+    condition,
     summary: [silenceSentence({ field, value, since: onset, usualShare: share }, end, clock)],
     findings: [{ field, value, ...shares, firstSeen: null, firstMatch: null, search }],
-    ...{ perMinute: 0, usualPerMinute: outage.expected.typical, scope: [{ field, value }], search },
+    perMinute: 0,
+    usualPerMinute: outage.expected.typical,
+    scope: [{ field, value }],
+    search,
     timeline: seriesAround(outage.histogram, outage),
   };
 }
@@ -90,7 +101,11 @@ export function explanationOf(
   return {
     summary: matches === 0 ? [headline] : [headline, cause ?? "No field value sets most of them apart."],
     window: { from: isoOf(window.fromMs), until: isoOf(window.untilMs), matches },
-    ...{ cause, findings, patterns, notDifferent, justBefore },
+    cause,
+    findings,
+    patterns,
+    notDifferent,
+    justBefore,
   };
 }
 

@@ -3,11 +3,11 @@
  * counts those values over time. The last reads the whole past of the few values and machines that look suspicious.
  */
 
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../base/time-units.js";
 import { visibleTerm } from "../../engine/front/search.js";
 import { type SilentOrigin, silenceCheck } from "../anomaly/silence.js";
 import { runNamed } from "../run-named.js";
 import type { RunQuery } from "../run-query.js";
-import { DAY_MS, HOUR_MS, MINUTE_MS } from "../time-units.js";
 import { type Dimension, type FieldValue, machineOf, valueSql } from "../why/dimensions.js";
 import { findRises, mostRelevant } from "../why/find-onset.js";
 import { type Candidates, type Logs, SAMPLE_SIZE, type Stratum, sampleValues, unionOf } from "../why/sample-values.js";

@@ -1,6 +1,6 @@
 /** Finds the rises among the matches of single values, which the total can hide, and groups them with its rises. */
 
-import { MINUTE_MS } from "../time-units.js";
+import { MINUTE_MS } from "../../base/time-units.js";
 import { excessMatches, findRises, type Rise } from "../why/find-onset.js";
 import { fraction, type Proportion, proportionEvidence, sum } from "../why/statistics.js";
 import { countIn } from "../why/time-windows.js";
@@ -60,8 +60,10 @@ function valueSignals(series: ValueSeries, { timeline, recent, startMs, minScore
   return rises
     .filter((rise) => failsMoreOften(series, recent, { fromMs: startMs, untilMs: rise.fromMs }, rise))
     .map((rise) => ({
-      ...{ value: { dimension: series.dimension, value: series.value }, rise },
-      ...{ matches: padded(series.matches, 0), firstMatchMs: padded(series.firstMatchMs, Number.POSITIVE_INFINITY) },
+      value: { dimension: series.dimension, value: series.value },
+      rise,
+      matches: padded(series.matches, 0),
+      firstMatchMs: padded(series.firstMatchMs, Number.POSITIVE_INFINITY),
       isStrong: rise.score >= minScore && rise.perMinute >= MIN_GROWTH * rise.usualPerMinute,
     }));
 }

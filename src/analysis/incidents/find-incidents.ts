@@ -3,7 +3,7 @@
  * and silent machines, each with its onset, its end and the values that set it apart.
  */
 
-import { MINUTE_MS } from "../time-units.js";
+import { MINUTE_MS } from "../../base/time-units.js";
 import {
   type Comparisons,
   compareWindows,
@@ -72,9 +72,15 @@ export async function findIncidents(
       const window = comparedWindow(surge.rise);
       const [baselineMs, matches] = [baselineOf(window.fromMs), countIn(surge.matches, timeline, window)];
       return {
-        ...{ condition: conditionOf(surge, measures), window, baselineMs, matches, onsetMs: surge.onsetMs },
-        ...{ hasEarlier: timeline.startMs < baselineMs, baseline: options.baseline },
-        ...{ candidates: sampleOf(surge, detection), narrowedTo: surge.values.map(({ value }) => value) },
+        condition: conditionOf(surge, measures),
+        window,
+        baselineMs,
+        matches,
+        onsetMs: surge.onsetMs,
+        hasEarlier: timeline.startMs < baselineMs,
+        baseline: options.baseline,
+        candidates: sampleOf(surge, detection),
+        narrowedTo: surge.values.map(({ value }) => value),
       };
     });
     const compared = await (options.compare?.(targets, moments) ?? compareWindows(logs, targets, moments));

@@ -1,8 +1,8 @@
 /** Finds the periods in which a machine logged nothing, while the others did, before it resumed. */
 
+import { DAY_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
 import { whereClause } from "../anomaly/buckets.js";
-import { DAY_MS, MINUTE_MS, msOf } from "../time-units.js";
 import type { Dimension, FieldValue } from "../why/dimensions.js";
 import { dispersionOf, fraction, rangeSums } from "../why/statistics.js";
 import { countIn } from "../why/time-windows.js";

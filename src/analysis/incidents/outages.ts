@@ -49,15 +49,22 @@ export function outagesOf(
         histogram,
         origin,
       },
-      ...{ isMachine: field === "node" || field === "host", node },
+      isMachine: field === "node" || field === "host",
+      node,
       search: (node && machine?.search(node)) ?? searchOf(origin),
     };
   });
   const past = gaps.map(
     ({ dimension, value, usualPerMinute: typical, records, ...gap }): Outage => ({
-      ...{ ...gap, isOngoing: false, field: dimension.field, value, isMachine: true },
-      ...{ node: dimension.field === "node" ? value : undefined, search: dimension.search(value) },
-      ...{ condition: valueSql({ dimension, value }), expected: { low: typical, typical, high: typical } },
+      ...gap,
+      isOngoing: false,
+      field: dimension.field,
+      value,
+      isMachine: true,
+      node: dimension.field === "node" ? value : undefined,
+      search: dimension.search(value),
+      condition: valueSql({ dimension, value }),
+      expected: { low: typical, typical, high: typical },
       histogram: { startMs: timeline.startMs, stepMs: timeline.stepMs, matches: records },
     }),
   );

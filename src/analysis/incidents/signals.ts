@@ -3,7 +3,7 @@
  * each machine, all from the same time. A rise with another onset is an incident of its own only if it changed the mix.
  */
 
-import { MINUTE_MS } from "../time-units.js";
+import { MINUTE_MS } from "../../base/time-units.js";
 import type { FieldValue } from "../why/dimensions.js";
 import type { Rise } from "../why/find-onset.js";
 import { binomialEvidence, dispersionOf } from "../why/statistics.js";

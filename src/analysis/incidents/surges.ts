@@ -1,6 +1,6 @@
 /** Decides which records and which period make up the incident that a group of signals shows. */
 
-import { MINUTE_MS } from "../time-units.js";
+import { MINUTE_MS } from "../../base/time-units.js";
 import { type FieldValue, PATTERN, valueSql } from "../why/dimensions.js";
 import { excessMatches, type Rise } from "../why/find-onset.js";
 import { sum } from "../why/statistics.js";
@@ -50,7 +50,10 @@ export function surgesOf(groups: readonly SignalGroup[], grid: Grid): readonly S
     const period = { fromMs: start.rise.fromMs, untilMs: hullOf(ends).untilMs };
     const count = countIn(matches, grid, period);
     const rise = {
-      ...{ ...period, isOngoing: ends.some(({ isOngoing }) => isOngoing), matches: count, score: group[0].rise.score },
+      ...period,
+      isOngoing: ends.some(({ isOngoing }) => isOngoing),
+      matches: count,
+      score: group[0].rise.score,
       perMinute: (count * MINUTE_MS) / (period.untilMs - period.fromMs),
       usualPerMinute: sum(sources.map((one) => one.rise.usualPerMinute)),
     };

@@ -1,6 +1,6 @@
 /** Chooses the fields that hold how long a request took. */
 
-import { sqlString } from "../../base/sql-string.js";
+import { sqlString } from "../../base/sql-text.js";
 import { fieldTerm } from "../../engine/front/search.js";
 import type { ResultColumn } from "../../job/result.js";
 import { type Duration, durationOf, durationsOf } from "../why/fields.js";

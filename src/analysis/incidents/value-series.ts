@@ -1,8 +1,8 @@
 /** Counts the matches and averages the durations of frequent values, bucket by bucket, over the last hours. */
 
+import { msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
 import { whereClause } from "../anomaly/buckets.js";
-import { msOf } from "../time-units.js";
 import type { FieldValue } from "../why/dimensions.js";
 import { type Candidates, candidateSql } from "../why/sample-values.js";
 import {

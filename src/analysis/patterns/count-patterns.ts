@@ -1,6 +1,6 @@
 /** Groups by `_pattern` with bounded memory, even if masking leaves millions of values. */
 
-import { sqlString } from "../../base/sql-string.js";
+import { sqlString } from "../../base/sql-text.js";
 import type { Value } from "../../job/result.js";
 import { IS_ERROR } from "../error-conditions.js";
 import { groupBy } from "./group-by.js";

@@ -2,11 +2,11 @@
 
 import { compare } from "../../base/compare.js";
 import { definedOnly } from "../../base/defined-only.js";
+import { DAY_MS } from "../../base/time-units.js";
 import { microsOf } from "../../base/unix-time.js";
 import { isoTimestamp } from "../../engine/front/time.js";
 import type { Value } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
-import { DAY_MS } from "../time-units.js";
 import { countPatterns, type Folded, groupByPattern, MAX_GROUPS, wildcardOf } from "./count-patterns.js";
 import { type Group, groupBy } from "./group-by.js";
 import { isNew, type LogHistory, readHistory } from "./log-history.js";
@@ -149,7 +149,10 @@ function rowOf(row: readonly Value[], templates: ReadonlyMap<string, string>): R
   const [key, level, lines, histogram, firstTime, lastTime, node, file, offset, raw] = row;
   const pattern = String(key);
   return {
-    ...{ pattern, template: templates.get(pattern) ?? pattern, lines: Number(lines), histogram },
+    pattern,
+    template: templates.get(pattern) ?? pattern,
+    lines: Number(lines),
+    histogram,
     level: typeof level === "string" ? level : null,
     firstTime: typeof firstTime === "bigint" ? firstTime : null,
     lastTime: typeof lastTime === "bigint" ? lastTime : null,
@@ -195,7 +198,9 @@ function patternOf(
     .at(-1);
   const occurrence = { node: first.node, file: first.file, isProblem: SEVERITIES.includes(level), lines };
   return {
-    ...{ pattern: template, level, lines },
+    pattern: template,
+    level,
+    lines,
     firstSeen: firstTime === null ? null : isoTimestamp(firstTime),
     lastSeen: lastTime === undefined ? null : isoTimestamp(lastTime),
     new: firstTime !== null && isNewAt({ ...occurrence, timeMs: Number(firstTime / 1000n) }),
@@ -203,7 +208,8 @@ function patternOf(
       group.map(({ histogram }) => histogram),
       timeline,
     ),
-    ...{ first, search },
+    first,
+    search,
   };
 }
 
@@ -239,10 +245,16 @@ const comparePatterns = (left: Pattern, right: Pattern): number =>
 /** `lines` and `counts` are those of all records. */
 function remainderOf(lines: number, counts: readonly number[], listed: readonly Pattern[]): readonly Pattern[] {
   const remainder: Pattern = {
-    ...{ pattern: ANY, level: null, lines: lines - sum(listed.map((pattern) => pattern.lines)) },
-    ...{ firstSeen: null, lastSeen: null, new: false },
+    pattern: ANY,
+    level: null,
+    lines: lines - sum(listed.map((pattern) => pattern.lines)),
+    firstSeen: null,
+    lastSeen: null,
+    new: false,
     counts: counts.map((count, index) => count - sum(listed.map((pattern) => pattern.counts[index] ?? 0))),
-    ...{ first: null, search: null, remainder: true },
+    first: null,
+    search: null,
+    remainder: true,
   };
   return remainder.lines > 0 ? [remainder] : [];
 }

@@ -1,10 +1,10 @@
 /** The time that the logs cover, and the rule for when a pattern is new. */
 
 import { firstWordOf } from "../../base/rotated-names.js";
+import { DAY_MS } from "../../base/time-units.js";
 import type { Value } from "../../job/result.js";
 import type { AnalysisRequest, RunQuery } from "../run-query.js";
 import { withoutStrays } from "../strays.js";
-import { DAY_MS } from "../time-units.js";
 
 /** A pattern that first appears after this share of the time is new. */
 const RECENT_SHARE = 0.75;

@@ -1,11 +1,11 @@
 /** Collects what a notification shows about the records that caused an alert. */
 
-import { sqlString } from "../../base/sql-string.js";
+import { sqlString } from "../../base/sql-text.js";
+import { HOUR_MS, MINUTE_MS } from "../../base/time-units.js";
 import { fieldNamesOf, parseSearch } from "../../engine/front/search.js";
 import type { AlertRule } from "../../job/alert-rule.js";
 import type { AlertEvent } from "../../job/alert-status.js";
 import type { RunQuery } from "../run-query.js";
-import { HOUR_MS, MINUTE_MS } from "../time-units.js";
 import { explainWhy } from "../why/explain-why.js";
 import type { Explanation, Finding } from "../why/why-model.js";
 import { floorTo, type RunRuleQuery, runSearches } from "./rule-query.js";

@@ -1,10 +1,10 @@
 /** Replays alert rules over past logs, with the queries and the state machine of a live evaluation. */
 
 import { isoTime } from "../../base/iso-time.js";
+import { msOf } from "../../base/time-units.js";
 import { PREFER_CANONICAL } from "../../engine/front/formats.js";
 import type { AlertRule, Labels } from "../../job/alert-rule.js";
 import { advanceRule, type RuleStatus } from "../../job/alert-status.js";
-import { msOf } from "../time-units.js";
 import { observeRules } from "./evaluate-rules.js";
 import { floorTo, type Observer, type RunRuleQuery, reasonOf, type TickSpan } from "./rule-query.js";
 
@@ -123,8 +123,14 @@ function replay(rule: AlertRule, { firstMs, lastMs }: TickSpan, observe: Observe
   if (lastMs - firstMs === MAX_TICKS * rule.everyMs) note = `only the last ${MAX_TICKS} ticks were replayed`;
   if (tickMs <= lastMs) note = `the replay stopped after ${MAX_EPISODES} alerts`;
   return {
-    ...{ name: rule.name, from: isoTime(firstMs), until: isoTime(tickMs - rule.everyMs) },
-    ...{ episodes: [...episodes.values()], points, unknown: unknown ?? null, error: null, note: note ?? null },
+    name: rule.name,
+    from: isoTime(firstMs),
+    until: isoTime(tickMs - rule.everyMs),
+    episodes: [...episodes.values()],
+    points,
+    unknown: unknown ?? null,
+    error: null,
+    note: note ?? null,
   };
 }
 

@@ -81,7 +81,12 @@ export function notificationOf(rule: AlertRule, event: AlertEvent, evidence: Evi
     state !== "resolved" && inertText(command) === command && `To see more, run \`${command}\``,
   ];
   return {
-    ...{ id: alert.id, rule: rule.name, state, value, since: isoTime(alert.startMs), time: isoTime(tickMs) },
+    id: alert.id,
+    rule: rule.name,
+    state,
+    value,
+    since: isoTime(alert.startMs),
+    time: isoTime(tickMs),
     text: sentences.filter((sentence) => sentence !== false).join(" "),
     ...{
       samples,

@@ -4,10 +4,11 @@
  * partials and reads only the bytes that were appended since the previous tick.
  */
 
+import { sqlBucket } from "../../base/sql-text.js";
+import { DAY_MS, msOf } from "../../base/time-units.js";
 import { MAX_PREDICATE_BYTES, parseSearch, SearchCompiler } from "../../engine/front/search.js";
 import type { AlertRule, AnomalyCondition, ThresholdCondition } from "../../job/alert-rule.js";
 import { canJudge, findAnomalies, type Series } from "../anomaly/detector.js";
-import { DAY_MS, msOf } from "../time-units.js";
 import {
   type Caveats,
   caveatsOf,
@@ -86,7 +87,7 @@ async function scan(rules: readonly CountRule[], span: TickSpan, run: RunRuleQue
   const levels = searches.some(testsLevel) ? `, ${UNLEVELED}, count(*)` : "";
   const result = await runSearches(run, searches, (predicates) => {
     const counts = predicates.map((predicate) => `${FILTER}${predicate})`).join("");
-    const sql = `SELECT time_bucket('${stepMs / 1000} seconds', _time)${counts}${levels} FROM records() GROUP BY 1 ORDER BY 1`;
+    const sql = `SELECT ${sqlBucket(stepMs / 1000)}${counts}${levels} FROM records() GROUP BY 1 ORDER BY 1`;
     return { sql, inputs: first.sources, sinceMs, ...(span.lastMs > span.firstMs && { untilMs: span.lastMs }) };
   });
   const startsMs = result.table.rows.map(([start]) => msOf(start));

@@ -3,9 +3,9 @@
  * a day. A pattern is new if it did not occur between the start of the previous day and the window.
  */
 
+import { DAY_MS, msOf } from "../../base/time-units.js";
 import type { AlertRule, NewPatternCondition } from "../../job/alert-rule.js";
 import { mergePatterns } from "../patterns/merge-patterns.js";
-import { DAY_MS, msOf } from "../time-units.js";
 import {
   caveatsOf,
   floorTo,

@@ -160,9 +160,14 @@ function parseRule(rule: Mapping, receivers: readonly string[] | undefined, hasI
   }
   const description = rule.text("description")?.slice(0, MAX_TEXT_CHARACTERS);
   return {
-    ...{ name: rule.required("name"), condition, sources: sourcesOf(rule, condition, hasInputs) },
-    ...{ everyMs, windowMs, forMs },
-    ...{ notify: [...new Set(notify)], labels: labelsOf(rule) },
+    name: rule.required("name"),
+    condition,
+    sources: sourcesOf(rule, condition, hasInputs),
+    everyMs,
+    windowMs,
+    forMs,
+    notify: [...new Set(notify)],
+    labels: labelsOf(rule),
     ...(description !== undefined && { description }),
   };
 }

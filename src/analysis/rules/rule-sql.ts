@@ -1,7 +1,7 @@
 /** Inspects and rewrites the SQL of a rule. Every function throws a QueryError for a syntax error. */
 
 import { isoTime } from "../../base/iso-time.js";
-import { sqlString } from "../../base/sql-string.js";
+import { sqlString } from "../../base/sql-text.js";
 import {
   AGGREGATE_NAMES,
   compileQuery,

@@ -3,9 +3,9 @@
  * group is expected if it has had a record since the start of the previous day, so the query stays the same for a day.
  */
 
+import { DAY_MS, msOf } from "../../base/time-units.js";
 import type { AlertRule } from "../../job/alert-rule.js";
 import type { Value } from "../../job/result.js";
-import { DAY_MS, msOf } from "../time-units.js";
 import { floorTo, type RuleResult, type RunRuleQuery, type TickSpan } from "./rule-query.js";
 import type { WindowedSql } from "./rule-sql.js";
 

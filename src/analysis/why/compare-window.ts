@@ -1,7 +1,8 @@
 /** Compares the matches in some windows with the other records. The windows share scans of the hours around them. */
 
+import { sqlTime } from "../../base/sql-text.js";
+import { HOUR_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
 import { runNamed } from "../run-named.js";
-import { HOUR_MS, MINUTE_MS, msOf } from "../time-units.js";
 import { bystandersSql, withoutBystanders } from "./bystanders.js";
 import { countingSql, type Selection, type ValueCounts, valueCountsOf } from "./count-values.js";
 import { machineOf, PATTERN } from "./dimensions.js";
@@ -10,7 +11,7 @@ import { type RankedValue, rankValues } from "./rank-values.js";
 import { type Candidates, type Logs, SAMPLE_SIZE, sampleValues, unionOf } from "./sample-values.js";
 import { sum } from "./statistics.js";
 import { hullOf, rangeOf, windowSql } from "./time-windows.js";
-import { isoOf, sqlTime } from "./timeline.js";
+import { isoOf } from "./timeline.js";
 import type { Baseline, Finding, FirstRecord, PatternFinding, TimeWindow } from "./why-model.js";
 
 export const LOOK_BACK_MS = 6 * HOUR_MS;
@@ -79,8 +80,12 @@ export async function compareWindows(
     const onsetMs = onsetOf(target, leading);
     const node = leading.find(({ counts: { dimension } }) => dimension.field === "node")?.counts.value;
     return {
-      ...{ onsetMs, matches, findings: ranked.map(findingOf), leading: leading.map(findingOf) },
-      ...{ patterns: patterns[index] ?? [], notDifferent: fieldsWithout(enriched, counts) },
+      onsetMs,
+      matches,
+      findings: ranked.map(findingOf),
+      leading: leading.map(findingOf),
+      patterns: patterns[index] ?? [],
+      notDifferent: fieldsWithout(enriched, counts),
       justBefore: firstRecordsOf(counted.firstRecords, { timeMs: onsetMs, baselineMs: firstMs, node }, matchPatterns),
     };
   });
@@ -122,7 +127,11 @@ async function countValues(logs: Logs, targets: readonly Target[], moments: read
     const { window, baseline, narrowedTo = [] } = target;
     const rows = answers.patterns[index]?.table.rows ?? [];
     return {
-      ...{ target, counts, matches, firstMs, matchPatterns: new Set(rows.map(([pattern]) => String(pattern))) },
+      target,
+      counts,
+      matches,
+      firstMs,
+      matchPatterns: new Set(rows.map(([pattern]) => String(pattern))),
       enriched: rankValues(counts, { fromMs: window.fromMs, firstMs, matches, baseline, narrowedTo }),
       risen: risenPatterns(rows, window, firstMs, { now: matches, before: Number(all) - matches }),
       earlierMs: target.hasEarlier === true ? target.baselineMs : undefined,
@@ -152,7 +161,14 @@ function fieldsWithout(enriched: readonly RankedValue[], counts: readonly ValueC
 function findingOf({ counts, share, baselineShare, baseline, matches, isNew }: RankedValue): Finding {
   const { dimension, value, firstMs, firstMatchMs } = counts;
   return {
-    ...{ field: dimension.field, value, share, baselineShare, matches, baseline },
-    ...{ firstSeen: isNew ? isoOf(firstMs) : null, firstMatch: isoOf(firstMatchMs), search: dimension.search(value) },
+    field: dimension.field,
+    value,
+    share,
+    baselineShare,
+    matches,
+    baseline,
+    firstSeen: isNew ? isoOf(firstMs) : null,
+    firstMatch: isoOf(firstMatchMs),
+    search: dimension.search(value),
   };
 }

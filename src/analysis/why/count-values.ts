@@ -1,10 +1,10 @@
 /** Counts candidate values exactly, in several windows and in the baseline period of each, with one query per dimension. */
 
+import { sqlTime } from "../../base/sql-text.js";
+import { msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
-import { msOf } from "../time-units.js";
 import type { FieldValue } from "./dimensions.js";
 import { type Candidates, candidateSql } from "./sample-values.js";
-import { sqlTime } from "./timeline.js";
 import type { TimeWindow } from "./why-model.js";
 
 /** The matches in a window. */

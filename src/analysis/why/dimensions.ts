@@ -1,7 +1,7 @@
 /** The expressions whose values are compared: columns, the machine, and what the text of the matches contains. */
 
-import { sqlString } from "../../base/sql-string.js";
-import { fieldTerm, literalRegex, sqlName, visibleTerm } from "../../engine/front/search.js";
+import { sqlName, sqlString } from "../../base/sql-text.js";
+import { fieldTerm, literalRegex, visibleTerm } from "../../engine/front/search.js";
 import type { ResultColumn } from "../../job/result.js";
 import { dimensionsOf, isDimension } from "./fields.js";
 

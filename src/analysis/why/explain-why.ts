@@ -2,7 +2,7 @@
 
 import { assert } from "../../base/assert.js";
 import { definedOnly } from "../../base/defined-only.js";
-import { sqlName } from "../../engine/front/search.js";
+import { sqlName } from "../../base/sql-text.js";
 import type { ResultColumn, ResultTable } from "../../job/result.js";
 import { IS_ERROR, IS_ERROR_BY_WORDS } from "../error-conditions.js";
 import { explanationOf, type MatchWords, seriesOf, slowNoun, UNEXPLAINED } from "../incidents/describe-incident.js";
@@ -101,7 +101,11 @@ async function askAboutMatches(
   const counted = await readTimeline(run, measures);
   if (counted === undefined) return undefined;
   const questionOf = (timeline: Timeline, own: string, noun: string, search: string | null): Question => ({
-    ...{ measures: { ...measures, condition: own }, timeline, noun: request.noun ?? noun, search, timing },
+    measures: { ...measures, condition: own },
+    timeline,
+    noun: request.noun ?? noun,
+    search,
+    timing,
     subject: { condition: own, noun: request.noun ?? noun, matches: timeline.matches },
   });
   if (!isDefault) return questionOf(counted, condition, "matches", "");
@@ -187,7 +191,14 @@ function resultOf(found: readonly FoundIncident[], { timeline, subject }: Questi
   const undated = `${capitalized(subject.noun)} without a timestamp were ignored: ${countText(timeline.undated)}.`;
   const { onset, end, cause, window, findings, patterns, notDifferent, justBefore } = first?.incident ?? NOTHING;
   return {
-    ...{ onset, end, cause, window, findings, patterns, notDifferent, justBefore },
+    onset,
+    end,
+    cause,
+    window,
+    findings,
+    patterns,
+    notDifferent,
+    justBefore,
     summary: [
       ...(first ? [...sentences, ...calm] : [...calm, ...sentences]),
       ...(timeline.undated > 0 ? [undated] : []),

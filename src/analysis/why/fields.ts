@@ -1,6 +1,6 @@
 /** Classifies the columns of a log by their names and types. */
 
-import { sqlName } from "../../engine/front/search.js";
+import { sqlName } from "../../base/sql-text.js";
 import type { ResultColumn } from "../../job/result.js";
 
 /** Splits `http.responseTime` into `http response time`. */

@@ -1,6 +1,6 @@
 /** Decides whether a count rose, and when. This is a pure function that also runs in a browser. */
 
-import { DAY_MS, MINUTE_MS } from "../time-units.js";
+import { DAY_MS, MINUTE_MS } from "../../base/time-units.js";
 import { type Episode, findEpisodes, type Histogram } from "./episodes.js";
 import { rangeSums } from "./statistics.js";
 import type { TimeWindow } from "./why-model.js";
@@ -47,8 +47,11 @@ export function findRises(histogram: Histogram): readonly Rise[] {
   const { startMs, stepMs, matches } = histogram;
   const matchesIn = rangeSums(matches);
   const join = (first: Episode, last: Episode): Episode => ({
-    ...{ ...first, until: last.until, isOngoing: last.isOngoing },
-    ...{ matches: matchesIn(first.from, last.until), score: first.score + last.score },
+    ...first,
+    until: last.until,
+    isOngoing: last.isOngoing,
+    matches: matchesIn(first.from, last.until),
+    score: first.score + last.score,
   });
   const episodes = joinFlapping(joinAdjacent(findEpisodes(histogram), join), join);
   const unusual = episodes.filter(
@@ -59,7 +62,11 @@ export function findRises(histogram: Histogram): readonly Rise[] {
     const until = isOngoing ? matches.length : episode.until;
     const count = matchesIn(from, until);
     return {
-      ...{ fromMs: startMs + from * stepMs, untilMs: startMs + until * stepMs, isOngoing, matches: count, score },
+      fromMs: startMs + from * stepMs,
+      untilMs: startMs + until * stepMs,
+      isOngoing,
+      matches: count,
+      score,
       perMinute: (count * MINUTE_MS) / ((until - from) * stepMs),
       usualPerMinute: (usual * MINUTE_MS) / stepMs,
     };

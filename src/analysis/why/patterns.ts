@@ -1,14 +1,14 @@
 /** The message patterns of the matches, and the patterns that first appeared just before them. */
 
-import { sqlString } from "../../base/sql-string.js";
+import { sqlString, sqlTime } from "../../base/sql-text.js";
+import { MINUTE_MS, msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
 import { mergePatterns } from "../patterns/merge-patterns.js";
 import type { RunQuery } from "../run-query.js";
-import { MINUTE_MS, msOf } from "../time-units.js";
 import type { Selection } from "./count-values.js";
 import { fraction, sum } from "./statistics.js";
 import { windowSql } from "./time-windows.js";
-import { isoOf, sqlTime, textOf } from "./timeline.js";
+import { isoOf, textOf } from "./timeline.js";
 import type { FirstRecord, PatternFinding, TimeWindow } from "./why-model.js";
 
 const MAX_ROWS = 2000;

@@ -1,6 +1,6 @@
 /** Decides which values set the matches in a window apart, and orders them. `docs/why.md` states the rules. */
 
-import { MINUTE_MS } from "../time-units.js";
+import { MINUTE_MS } from "../../base/time-units.js";
 import type { Counts, ValueCounts } from "./count-values.js";
 import { fraction, type Proportion, proportionEvidence, sum } from "./statistics.js";
 import type { Baseline } from "./why-model.js";

@@ -3,7 +3,7 @@
  * Memory does not depend on how many values a field has.
  */
 
-import { sqlString } from "../../base/sql-string.js";
+import { sqlString } from "../../base/sql-text.js";
 import type { ResultColumn, Value } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
 import {

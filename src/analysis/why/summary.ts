@@ -1,7 +1,7 @@
 /** Words the verdict. It states what was observed, and never claims a cause. */
 
+import { MINUTE_MS } from "../../base/time-units.js";
 import { offsetOfMoment, offsetsOf, timestampParts, timeZoneNamed } from "../../engine/front/time.js";
-import { MINUTE_MS } from "../time-units.js";
 import type { WindowComparison } from "./compare-window.js";
 import { findOnset, type Rise } from "./find-onset.js";
 import { sum } from "./statistics.js";

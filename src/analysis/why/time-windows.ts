@@ -1,7 +1,8 @@
 /** Operations on periods of time. */
 
+import { sqlTime } from "../../base/sql-text.js";
 import { sum } from "./statistics.js";
-import { type Grid, indexAt, sqlTime } from "./timeline.js";
+import { type Grid, indexAt } from "./timeline.js";
 import type { TimeWindow } from "./why-model.js";
 
 export const overlaps = (one: TimeWindow, other: TimeWindow): boolean =>

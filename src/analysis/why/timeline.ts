@@ -1,5 +1,7 @@
 /** The first scan: counts the matches, the other records and the durations over time, and lists the files. */
 
+import { sqlBucket } from "../../base/sql-text.js";
+import { HOUR_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
 import type { ResultTable, Value } from "../../job/result.js";
 import { whereClause } from "../anomaly/buckets.js";
 import { originsQuery } from "../anomaly/silence.js";
@@ -7,7 +9,6 @@ import { IS_ERROR_BY_WORDS } from "../error-conditions.js";
 import { type Answers, runNamed } from "../run-named.js";
 import type { RunQuery } from "../run-query.js";
 import { withoutStrays } from "../strays.js";
-import { HOUR_MS, MINUTE_MS, msOf } from "../time-units.js";
 import type { Histogram } from "./find-onset.js";
 import { sum } from "./statistics.js";
 
@@ -102,8 +103,13 @@ export async function readTimeline(
   }
   const rows = rowsByBucket(kept, grid);
   return {
-    ...{ ...grid, ...matchSeriesOf(rows, 3), records: countsOf(rows, 1), traffic: countsOf(rows, 5) },
-    ...{ lastMs: msOf(newest[2]), recordsWithLevel: sum(countsOf(rows, 6)), durations: sizeClassesOf(rows, 7) },
+    ...grid,
+    ...matchSeriesOf(rows, 3),
+    records: countsOf(rows, 1),
+    traffic: countsOf(rows, 5),
+    lastMs: msOf(newest[2]),
+    recordsWithLevel: sum(countsOf(rows, 6)),
+    durations: sizeClassesOf(rows, 7),
     byWords: matchSeriesOf(rowsByBucket(words?.table.rows ?? [], grid), 1),
     undated: Number(buckets.table.rows.find(([time]) => time === null)?.[3] ?? 0),
     origins: origins.table,
@@ -159,7 +165,6 @@ export const indexAt = ({ startMs, stepMs }: Omit<Grid, "length">, timeMs: numbe
   Math.floor((timeMs - startMs) / stepMs);
 export const endOf = ({ startMs, stepMs, length }: Grid): number => startMs + length * stepMs;
 
-export const bucketSql = (stepMs: number): string => `time_bucket('${stepMs / 1000} seconds', _time)`;
-export const sqlTime = (ms: number): string => `TIMESTAMP '${isoOf(ms)}'`;
+export const bucketSql = (stepMs: number): string => sqlBucket(stepMs / 1000);
 export const textOf = (value: Value | undefined): string | null => (value == null ? null : String(value));
 export const isoOf = (ms: number): string => new Date(ms).toISOString();

@@ -157,7 +157,11 @@ function requestOf(text: string, flags: Flags, { output, fields, isTTY }: Layout
     throw new CommandError(EXIT.usage, "--cursor needs -n, the size of a page");
   return {
     ...timesOf({ ...flags, seek: false }),
-    ...{ search: parseSearch(text), limit, before, after, seeks: flags.seek },
+    search: parseSearch(text),
+    limit,
+    before,
+    after,
+    seeks: flags.seek,
     cursor: flags.cursor === undefined ? undefined : parseCursor(flags.cursor),
     explainsEmptyRange: flags.quiet !== true,
     countsAll: flags.count,

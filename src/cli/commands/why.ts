@@ -63,7 +63,10 @@ async function runWhy(first: string | undefined, others: readonly string[], flag
   const { text, inputs } = await splitOptionalText(first === undefined ? [] : [first, ...others], flags);
   const request: WhyLogsRequest = {
     ...timesOf({ ...flags, seek: false }),
-    ...{ slow: flags.duration ?? flags.slow, window: windowOf(flags), baseline: flags.baseline, seeks: flags.seek },
+    slow: flags.duration ?? flags.slow,
+    window: windowOf(flags),
+    baseline: flags.baseline,
+    seeks: flags.seek,
     search: text === undefined ? undefined : parseSearch(text),
   };
   const analyzed = await whyLogs(clientOptionsOf(inputs, flags, 0), request);

@@ -54,7 +54,15 @@ export function clientOptionsOf(
 ): ClientOptions {
   const { node, format, allowIncomplete, threads, durability, expectHolders, priority } = flags;
   return {
-    ...{ inputs, node, format, allowIncomplete, threads, durability, expectHolders, priority, waitMs },
+    inputs,
+    node,
+    format,
+    allowIncomplete,
+    threads,
+    durability,
+    expectHolders,
+    priority,
+    waitMs,
     accessLogsOnly: flags.accessLogs,
     usesIndexes: flags.index,
     maxResultBytes: flags.maxResult,

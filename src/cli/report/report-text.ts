@@ -42,7 +42,10 @@ export async function reportText(client: QueryClient, settings: ReportSettings):
     const onNote = (note: string): void => printNotes([note], settings);
     const times = timesOf(settings, settings.tz === "log" ? await zoneOfLog(snapshot.peek, null, onNote) : undefined);
     return await buildReport(snapshot, {
-      ...{ times, top, where, panels },
+      times,
+      top,
+      where,
+      panels,
       kind: form === "html" ? "page" : form === "json" ? "data" : "text",
       isAnonymous: settings.anonymize,
       isLive: settings.live,

@@ -2,6 +2,7 @@
 
 import type { Pattern, PatternResult, Timeline } from "../../analysis/patterns/find-patterns.js";
 import { safeText } from "../../base/safe-text.js";
+import { DAY_MS } from "../../base/time-units.js";
 import { microsOf } from "../../base/unix-time.js";
 import { formatCount } from "../../report/figures.js";
 import { wrapped } from "../../report/terminal/terminal-verdict.js";
@@ -11,7 +12,6 @@ const GAP = "  ";
 const MIN_PATTERN_WIDTH = 30;
 /** On a terminal, the rest of a longer pattern is cut. */
 const MAX_PATTERN_LINES = 2;
-const DAY_MS = 86_400_000;
 
 const endOf = ({ startMs, bucketMs, buckets }: Timeline): number => startMs + bucketMs * buckets;
 

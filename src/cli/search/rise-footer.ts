@@ -1,10 +1,10 @@
 /** The last lines of a search whose matches rose: when that began, and the command that explains it. */
 
-import { MINUTE_MS } from "../../analysis/time-units.js";
 import { findOnset } from "../../analysis/why/find-onset.js";
 import { clockOf, riseSentence } from "../../analysis/why/summary.js";
 import { MAX_SPAN_MS } from "../../analysis/why/timeline.js";
 import { printableCommand, shellWord } from "../../base/shell-word.js";
+import { MINUTE_MS } from "../../base/time-units.js";
 import type { MatchCount } from "../../client/search/histogram.js";
 import type { SearchRequest } from "../../client/search/search-request.js";
 import { inputWords, type SearchFlags } from "./search-arguments.js";

@@ -5,6 +5,7 @@ import { type Clock, clockOf, countText, endsOf, percentText, periodText } from 
 import type { Explanation, Incident, WhyResult } from "../../analysis/why/why-model.js";
 import { displayWidth, fitWidth, safeText } from "../../base/safe-text.js";
 import { printableCommand, shellWord } from "../../base/shell-word.js";
+import { MINUTE_MS } from "../../base/time-units.js";
 import { asciiText, type Paint, painter, type TerminalOptions } from "../../report/terminal/terminal-style.js";
 import { bar, leftAligned, sparkline } from "../../report/terminal/terminal-text.js";
 
@@ -23,7 +24,6 @@ const MAX_BARS = 60;
 const BAR_WIDTH = 10;
 const MAX_FIELD_WIDTH = 20;
 const MAX_OTHER_RECORDS = 4;
-const MINUTE_MS = 60_000;
 
 interface Page extends WhyTextOptions {
   readonly paint: Paint;

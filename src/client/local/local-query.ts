@@ -1,7 +1,7 @@
 /** Runs a query over local files, in as many passes as it needs. */
 
 import { definedOnly } from "../../base/defined-only.js";
-import { sqlString } from "../../base/sql-string.js";
+import { sqlString } from "../../base/sql-text.js";
 import { areRowsWritable } from "../../engine/front/execution.js";
 import { CUSTOM_COUNTRIES, hasStages, tablesOfQuery } from "../../engine/front/sql.js";
 import { LocalPool } from "../../executor/local-pool.js";

@@ -1,7 +1,7 @@
 /** The tables that are sent with a cluster query: the small files that it joins, and the user's country database. */
 
 import { formatByteSize } from "../../base/byte-size.js";
-import { sqlString } from "../../base/sql-string.js";
+import { sqlString } from "../../base/sql-text.js";
 import { encodeResult } from "../../cluster/job/result-codec.js";
 import type { JobRequest } from "../../job/request.js";
 import type { ResultTable } from "../../job/result.js";

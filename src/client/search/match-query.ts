@@ -2,6 +2,7 @@
 
 import { definedOnly } from "../../base/defined-only.js";
 import { nameList } from "../../base/name-list.js";
+import { sqlName } from "../../base/sql-text.js";
 import {
   fieldTestsOf,
   type LogRecord,
@@ -9,7 +10,6 @@ import {
   RECORD_COLUMNS,
   recordOf,
   type Search,
-  sqlName,
   valueColumns,
 } from "../../engine/front/search.js";
 import { type Note, noteOf } from "../../job/note.js";
@@ -58,7 +58,10 @@ export class MatchQuery {
   /** The SQL condition of the search in the most recent query. */
   predicate = "true";
   #coverage: SearchCoverage = {
-    ...{ lines: 0, bytes: 0, skippedBytes: 0, notes: [] },
+    lines: 0,
+    bytes: 0,
+    skippedBytes: 0,
+    notes: [],
     status: { state: "COMPLETED", coverage: 1, missing: [] },
   };
   /** The files with matches that a time range excluded because they have no timestamp. */

@@ -6,14 +6,14 @@
  */
 
 import { definedOnly } from "../../base/defined-only.js";
-import { sqlString } from "../../base/sql-string.js";
+import { sqlString } from "../../base/sql-text.js";
 import { compareRecords, type LogRecord, type RecordPosition } from "../../engine/front/search.js";
 import type { Seek } from "../../job/request.js";
 import type { MatchQuery, MatchSelection } from "./match-query.js";
 import { withNeighborTimes } from "./neighbor-times.js";
 import { RecordReader } from "./record-batches.js";
 import type { SearchRequest } from "./search-request.js";
-import { allOf, hasRange, type Match, orTimeless, rangeCondition, sqlTime } from "./search-request.js";
+import { allOf, hasRange, type Match, orTimeless, rangeCondition, sqlTimestamp } from "./search-request.js";
 
 const FIRST_ROUND_BYTES = 256 * 1024;
 const GROWTH = 32;
@@ -106,5 +106,5 @@ export function cursorCondition(cursor: RecordPosition | undefined): string {
   const inNode = `_file < ${file} OR _file = ${file} AND _offset < ${cursor.offset}`;
   const isBefore = `(coalesce(_node, '') < ${node} OR coalesce(_node, '') = ${node} AND (${inNode}))`;
   if (cursor.time === null) return `_time IS NULL AND ${isBefore}`;
-  return orTimeless(`_time < ${sqlTime(cursor.time)} OR _time = ${sqlTime(cursor.time)} AND ${isBefore}`);
+  return orTimeless(`_time < ${sqlTimestamp(cursor.time)} OR _time = ${sqlTimestamp(cursor.time)} AND ${isBefore}`);
 }

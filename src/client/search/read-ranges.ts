@@ -1,9 +1,10 @@
 /** Reads the records around given offsets. The engine reads only the byte ranges that the condition on `_offset` allows. */
 
+import { fileCondition } from "../../base/sql-text.js";
 import { fileKeyOf, type LogRecord, type RecordPosition, recordOf } from "../../engine/front/search.js";
 import type { Value } from "../../job/result.js";
 import type { Snapshot } from "../query-client.js";
-import { allOf, fileCondition } from "./search-request.js";
+import { allOf } from "./search-request.js";
 
 /** Selects the records that start at an offset from `start` up to, but not including, `end`. */
 export interface FileRange extends Pick<RecordPosition, "node" | "file"> {

@@ -1,6 +1,6 @@
 /** A journal must be copied before it is searched, so a search for its newest matches first finds out how far back they go. */
 
-import { DAY_MS, HOUR_MS } from "../../analysis/time-units.js";
+import { DAY_MS, HOUR_MS } from "../../base/time-units.js";
 import { EXIT, exitCodeOf } from "../exit-codes.js";
 import type { SearchRequest } from "./search-request.js";
 

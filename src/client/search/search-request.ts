@@ -1,6 +1,5 @@
 /** The request for a search, and the SQL conditions that its steps share. */
 
-import { sqlString } from "../../base/sql-string.js";
 import { microsOf } from "../../base/unix-time.js";
 import type { LogRecord, RecordPosition, Search } from "../../engine/front/search.js";
 import { isoTimestamp } from "../../engine/front/time.js";
@@ -46,15 +45,15 @@ export const matchOf = (record: LogRecord, time = record.time): Match => {
 /** The order of `compareRecords`. */
 export const OLDEST_FIRST = "_time NULLS FIRST, _node NULLS FIRST, _file, _offset";
 
-export const sqlTime = (micros: bigint): string => `TIMESTAMP '${isoTimestamp(micros)}'`;
+export const sqlTimestamp = (micros: bigint): string => `TIMESTAMP '${isoTimestamp(micros)}'`;
 
 /** Joins the conditions that are not empty. */
 export const allOf = (...conditions: readonly string[]): string =>
   conditions.filter((condition) => condition !== "" && condition !== "true").join(" AND ") || "true";
 
 export function rangeCondition({ sinceMs, untilMs }: TimeRange): string {
-  const since = sinceMs === undefined ? "" : `_time >= ${sqlTime(microsOf(sinceMs))}`;
-  return allOf(since, untilMs === undefined ? "" : `_time < ${sqlTime(microsOf(untilMs))}`);
+  const since = sinceMs === undefined ? "" : `_time >= ${sqlTimestamp(microsOf(sinceMs))}`;
+  return allOf(since, untilMs === undefined ? "" : `_time < ${sqlTimestamp(microsOf(untilMs))}`);
 }
 
 /** Records without a timestamp pass, because their place in time is determined later. */
@@ -68,6 +67,3 @@ export function isInRange({ time }: RecordPosition, range: TimeRange): boolean {
   const { sinceMs, untilMs } = range;
   return (sinceMs === undefined || time >= microsOf(sinceMs)) && (untilMs === undefined || time < microsOf(untilMs));
 }
-
-export const fileCondition = ({ node, file }: Pick<RecordPosition, "node" | "file">): string =>
-  `_file = ${sqlString(file)}${node === null ? "" : ` AND _node = ${sqlString(node)}`}`;

@@ -168,7 +168,10 @@ export class AlertCore {
       this.#evaluating.set(group, { rules, startedMs: nowMs });
       const progress = rules.map((rule) => this.#progressOf(wallMs, rule));
       this.#effects.push({
-        ...{ kind: "evaluate", group, tickMs, applier: rules[0]?.value.applier },
+        kind: "evaluate",
+        group,
+        tickMs,
+        applier: rules[0]?.value.applier,
         rules: rules.map(({ value }) => value.rule),
         backfillFromMs: progress.map((each) => each.backfillFrom(tickMs)),
         ...(progress.some(({ incompleteTickMs }) => incompleteTickMs === tickMs) && { retry: Math.round(wallMs) }),

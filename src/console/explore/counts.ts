@@ -2,14 +2,15 @@
 
 import { IS_ERROR, isErrorLevel } from "../../analysis/error-conditions.js";
 import { definedOnly } from "../../base/defined-only.js";
+import { sqlBucket, sqlName } from "../../base/sql-text.js";
+import { DAY_MS, msOf } from "../../base/time-units.js";
 import { placeTimeless, type TimelessRow } from "../../client/search/histogram.js";
 import type { MatchQuery } from "../../client/search/match-query.js";
 import { allOf, hasRange, orTimeless, rangeCondition } from "../../client/search/search-request.js";
-import { fieldFilterOf, fieldTerm, parseSearch, type Search, sqlName } from "../../engine/front/search.js";
+import { fieldFilterOf, fieldTerm, parseSearch, type Search } from "../../engine/front/search.js";
 import type { ResultTable } from "../../job/result.js";
-import { msOf } from "./lines.js";
 import type { Counts, Facet, Histogram, Interval } from "./model.js";
-import { DAY_MS, gridOf } from "./time-grid.js";
+import { gridOf } from "./time-grid.js";
 
 const MAX_VALUES = 30;
 /** Longer values are not offered as filters. */
@@ -37,7 +38,7 @@ export async function countLines(
   const range = rangeCondition(request);
   const measures = `count(*), count_if(${IS_ERROR}), min(_time)`;
   const selection = {
-    columns: `time_bucket('${Math.min(grid?.stepMs ?? DAY_MS, DAY_MS) / 1000} seconds', _time), _level, count(*)`,
+    columns: `${sqlBucket(Math.min(grid?.stepMs ?? DAY_MS, DAY_MS) / 1000)}, _level, count(*)`,
     condition: orTimeless(range),
     clauses: "GROUP BY 1, 2",
     seek: definedOnly({ sinceMs: request.sinceMs }),

@@ -1,8 +1,9 @@
 /** Chooses the columns whose values are worth counting, from a sample of the newest records. */
 
 import { dimensionsOf } from "../../analysis/why/fields.js";
+import { sqlName } from "../../base/sql-text.js";
 import type { Snapshot } from "../../client/query-client.js";
-import { fieldNamesOf, type Search, sqlName } from "../../engine/front/search.js";
+import { fieldNamesOf, type Search } from "../../engine/front/search.js";
 import { parsePodPath } from "../../job/pods.js";
 import type { ResultTable } from "../../job/result.js";
 

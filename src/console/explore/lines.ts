@@ -1,5 +1,6 @@
 /** Prepares records for the rows of a list, and reads them a page at a time. */
 
+import { msOf } from "../../base/time-units.js";
 import { noteLines } from "../../client/note-lines.js";
 import { unwrappedRecord } from "../../client/search/container-line.js";
 import { cursorOf } from "../../client/search/cursor.js";
@@ -16,8 +17,6 @@ const MAX_CHARACTERS = 2000;
 const MAX_MARKS = 8;
 /** The client, method, URL and status in a line of an access log, and what follows them. */
 const REQUEST = /^(\S+) [^"]*"([A-Z]+ \S+) HTTP\/[\d.]+" (\d{3}) (.*)/;
-
-export const msOf = (micros: bigint): number => Math.floor(Number(micros) / 1000);
 
 const cut = (text: string): string => (text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}…` : text);
 const lineBreaks = (text: string): number => text.trimEnd().split("\n").length - 1;

@@ -1,6 +1,8 @@
 /** The routes for one record: its fields, and the lines around it. */
 
 import { machineOf } from "../../analysis/why/dimensions.js";
+import { fileCondition } from "../../base/sql-text.js";
+import { HOUR_MS, msOf } from "../../base/time-units.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { Snapshot } from "../../client/query-client.js";
 import { unwrappedRecord } from "../../client/search/container-line.js";
@@ -10,7 +12,7 @@ import { withNeighborTimes } from "../../client/search/neighbor-times.js";
 import { cursorCondition, newestMatches } from "../../client/search/newest-matches.js";
 import { fieldsOfRecord } from "../../client/search/record-fields.js";
 import { withReachableLogs } from "../../client/search/search-logs.js";
-import { fileCondition, type Match, matchOf, OLDEST_FIRST } from "../../client/search/search-request.js";
+import { type Match, matchOf, OLDEST_FIRST } from "../../client/search/search-request.js";
 import { plainText } from "../../engine/front/display.js";
 import { compareRecords, fieldTerm, parseSearch, RECORD_COLUMNS, recordOf } from "../../engine/front/search.js";
 import { extentOf } from "../../job/extent.js";
@@ -19,9 +21,8 @@ import type { ResultTable, Value } from "../../job/result.js";
 import { type BodyOf, choice, integer, required, SELECTION, text } from "../parameters.js";
 import { type Emit, type EventContext, eventRoute } from "../route.js";
 import { isSearchable } from "./facet-columns.js";
-import { coverageOf, lineMaker, msOf } from "./lines.js";
+import { coverageOf, lineMaker } from "./lines.js";
 import type { LinesEvent, RecordEvent } from "./model.js";
-import { HOUR_MS } from "./time-grid.js";
 
 /** The range of a `Date`. */
 const MAX_TIME_MS = 8.64e15;

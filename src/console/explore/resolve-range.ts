@@ -1,17 +1,17 @@
 /** Turns the time range of a request into fixed times, so that every count of a view covers the same lines. */
 
+import { HOUR_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
 import { microsOf } from "../../base/unix-time.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { ClientOptions, Snapshot } from "../../client/query-client.js";
 import { withReachableLogs } from "../../client/search/search-logs.js";
-import { sqlTime } from "../../client/search/search-request.js";
+import { sqlTimestamp } from "../../client/search/search-request.js";
 import { type TimeFlags, timesOf } from "../../client/time-range.js";
 import { covers, type Extent, extentOf } from "../../job/extent.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
 import { isUrl } from "../../sources/objects/object-url.js";
-import { msOf } from "./lines.js";
 import type { StartEvent } from "./model.js";
-import { gridOf, HOUR_MS, MINUTE_MS } from "./time-grid.js";
+import { gridOf } from "./time-grid.js";
 
 /** A log in local time that is read as UTC is at most this far ahead. Later timestamps are mistakes. */
 const MAX_AHEAD_MS = 15 * HOUR_MS;
@@ -64,7 +64,7 @@ async function resolveRange(snapshot: Snapshot, { since, ...flags }: TimeFlags):
 
 /** Returns the time of the newest record, or null if that is between `sinceMs` and the current time. */
 async function endOfLogs(snapshot: Snapshot, sinceMs: number, nowMs: number): Promise<number | null> {
-  const sql = `SELECT max(_time) FROM records() WHERE _time < ${sqlTime(microsOf(nowMs + MAX_AHEAD_MS))}`;
+  const sql = `SELECT max(_time) FROM records() WHERE _time < ${sqlTimestamp(microsOf(nowMs + MAX_AHEAD_MS))}`;
   const newest = async (seek: { readonly newestBytes: number } | { readonly sinceMs: number }) => {
     const [[time] = []] = (await snapshot.query({ sql, seek })).table.rows;
     return typeof time === "bigint" ? msOf(time) : null;

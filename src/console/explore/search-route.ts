@@ -3,6 +3,7 @@
 import { findSilence } from "../../analysis/anomaly/silence.js";
 import type { RunQuery } from "../../analysis/run-query.js";
 import { definedOnly } from "../../base/defined-only.js";
+import { DAY_MS, msOf } from "../../base/time-units.js";
 import type { ClientOptions, Snapshot } from "../../client/query-client.js";
 import { parseCursor } from "../../client/search/cursor.js";
 import { fieldNotes } from "../../client/search/field-notes.js";
@@ -18,10 +19,10 @@ import { integer, SELECTION, text } from "../parameters.js";
 import { type Emit, eventRoute } from "../route.js";
 import { countLines } from "./counts.js";
 import { facetColumns } from "./facet-columns.js";
-import { coverageOf, msOf, pageOfLines } from "./lines.js";
+import { coverageOf, pageOfLines } from "./lines.js";
 import type { Interval, LinesEvent, Relaxation, SearchEvent, StartEvent } from "./model.js";
 import { withRange } from "./resolve-range.js";
-import { DAY_MS, gridOf } from "./time-grid.js";
+import { gridOf } from "./time-grid.js";
 
 export const SEARCH = { ...SELECTION, text: text("The search, as for logmr search. The default matches every line.") };
 const LIMIT = integer("The number of lines. The default is 200.", 0, 5000);

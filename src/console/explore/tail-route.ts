@@ -1,11 +1,12 @@
 /** The route for the live tail. */
 
+import { msOf } from "../../base/time-units.js";
 import { RateLimit } from "../../client/tail/rate-limit.js";
 import { Tail } from "../../client/tail/tail-logs.js";
 import { timesOf } from "../../client/time-range.js";
 import { parseSearch } from "../../engine/front/search.js";
 import { type Emit, eventRoute } from "../route.js";
-import { lineMaker, msOf } from "./lines.js";
+import { lineMaker } from "./lines.js";
 import type { Interval, TailEvent } from "./model.js";
 import { SEARCH } from "./search-route.js";
 

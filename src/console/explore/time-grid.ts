@@ -1,10 +1,7 @@
 /** Divides a time range into the buckets of a histogram. The page uses the same steps for its axis. */
 
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../base/time-units.js";
 import type { Interval } from "./model.js";
-
-export const MINUTE_MS = 60_000;
-export const HOUR_MS = 60 * MINUTE_MS;
-export const DAY_MS = 24 * HOUR_MS;
 
 /** Each divides a day. */
 const STEPS_MS = [

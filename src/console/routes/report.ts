@@ -38,7 +38,11 @@ export const reportRoute = eventRoute({
     const flags = { node: scope.cluster?.addresses[0], countries: scope.countries, allowIncomplete };
     const { report, ...data } = await client.snapshot("report", (snapshot) =>
       buildReport(snapshot, {
-        ...{ kind: "page", times, top: TOP, isLive: false, panels: undefined },
+        kind: "page",
+        times,
+        top: TOP,
+        isLive: false,
+        panels: undefined,
         command: queryArguments({ ...snapshot.equivalent, ...flags }, times),
         onFirstResult: ({ status, notes }) =>
           void emit({

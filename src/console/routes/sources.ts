@@ -61,7 +61,11 @@ async function listCluster(scope: Scope, node: string): Promise<SourceListing> {
     files: files
       .filter(({ name, path }) => permitsSource(limits, `${name}:${path}`))
       .map(({ name, path, bytes, format, holders, shared }) => ({
-        ...{ source: `${name}:`, input: `${name}:${path}`, bytes: Number(bytes), holders, shared },
+        source: `${name}:`,
+        input: `${name}:${path}`,
+        bytes: Number(bytes),
+        holders,
+        shared,
         format: format === "" ? "" : shortName(format),
       })),
     isComplete: omitted === 0 && !unreachable.some(isShown),

@@ -26,7 +26,10 @@ interface Documented extends AggregateFunction {
 }
 
 const manualOf = ([form, description, example, value]: Manual, ...synonyms: readonly string[]): FunctionManual => ({
-  ...{ form, description, example, value },
+  form,
+  description,
+  example,
+  value,
   synonyms,
 });
 

@@ -1,6 +1,6 @@
 /** Compiles a field test to a SQL condition. The condition does not depend on the type of the column. */
 
-import { sqlString } from "../../base/sql-string.js";
+import { sqlString } from "../../base/sql-text.js";
 import { LEVELS } from "../formats/model/levels.js";
 import { isCidrRange } from "../functions/scalar/addresses.js";
 import { QueryError } from "../sql/query-error.js";

@@ -1,5 +1,6 @@
 /** Translates a search to a SQL condition, given which names are fields. `compile-search.ts` finds that out. */
 
+import { sqlName } from "../../base/sql-text.js";
 import { CONTAINER_TEXT } from "../formats/model/pick.js";
 import { fieldTest } from "./field-sql.js";
 import type { FieldTest, Pattern, Search, SearchNode } from "./parse-search.js";
@@ -8,8 +9,6 @@ import { textTests } from "./text-sql.js";
 
 /** Leaves room for the rest of a query within its limit of 64 KiB. */
 export const MAX_PREDICATE_BYTES = 48 * 1024;
-
-export const sqlName = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
 /**
  * Returns a condition for `FROM records()`, which can be NULL instead of false. A test of a name that `isField` rejects is

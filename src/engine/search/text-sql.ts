@@ -1,6 +1,6 @@
 /** Compiles a word, a phrase or a regular expression to a SQL condition on the text of a record. */
 
-import { sqlString } from "../../base/sql-string.js";
+import { sqlString } from "../../base/sql-text.js";
 import type { Pattern } from "./parse-search.js";
 import { ignoresCase, partsOf, regexOf, regexOfParts } from "./pattern-regex.js";
 

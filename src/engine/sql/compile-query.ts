@@ -7,7 +7,7 @@
  * time.
  */
 
-import { sqlString } from "../../base/sql-string.js";
+import { sqlString } from "../../base/sql-text.js";
 import type { QueryPlan } from "../plan.js";
 import type { CompileOptions } from "./compile-options.js";
 import { withJoinedScans } from "./joins/bind-join.js";

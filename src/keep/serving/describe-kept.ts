@@ -104,8 +104,14 @@ async function describeStream(
   const sought =
     seekMs === undefined ? undefined : frames.find((_, index) => timesAt(frames, index, format)[1] >= seekMs);
   return {
-    ...{ path, size, scanSize: size, sealedSize: encoding === undefined ? size : 0, mtimeMs: stream.mtimeMs },
-    ...{ format: format.format, generation, ...origin },
+    path,
+    size,
+    scanSize: size,
+    sealedSize: encoding === undefined ? size : 0,
+    mtimeMs: stream.mtimeMs,
+    format: format.format,
+    generation,
+    ...origin,
     // The generation identifies the content.
     leafDigests: request.detail === "names" ? [] : new Array(Math.ceil(size / LEAF_BYTES)).fill(digestOf(generation)),
     ...definedOnly({ encoding, offsetMinutes, doubts }),

@@ -31,8 +31,11 @@ function failingReceivers(table: AlertTable, { name, value: { rule } }: LiveRule
   return rule.notify
     .flatMap((receiver) => failingDeliveries(notifications, receiver) ?? [])
     .map(({ receiver, count, latest: { outcome, error } }) => ({
-      ...{ receiver, notifications: count, isRetrying: outcome === "pending" },
-      ...{ error: error?.message ?? null, node: error?.node ?? null },
+      receiver,
+      notifications: count,
+      isRetrying: outcome === "pending",
+      error: error?.message ?? null,
+      node: error?.node ?? null,
     }));
 }
 
@@ -62,9 +65,17 @@ export function listedRule(table: AlertTable, entry: LiveRule, wallMs: number, s
   const recent = last?.ruleVersion === entry.version ? last.recent : [];
   const untilMs = table.silencedUntilMs(name, wallMs);
   return {
-    ...{ name, state, value, since: iso(sinceMs), reason, note: last?.status.note ?? null },
+    name,
+    state,
+    value,
+    since: iso(sinceMs),
+    reason,
+    note: last?.status.note ?? null,
     silencedUntil: untilMs === undefined ? null : iso(untilMs),
-    ...{ rule, file, appliedBy: applier?.name ?? null, appliedAt: iso(appliedMs) },
+    rule,
+    file,
+    appliedBy: applier?.name ?? null,
+    appliedAt: iso(appliedMs),
     evaluatedAt: last === undefined ? null : iso(tickMs),
     evaluatedBy: last?.node ?? null,
     elapsedMs: last?.elapsedMs ?? null,

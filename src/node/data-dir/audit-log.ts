@@ -39,8 +39,15 @@ export interface AuditEntry {
 }
 
 const gapEntry = (time: string, missing: number): AuditEntry => ({
-  ...{ time, name: null, from: null, call: "AuditLog.Gap", job: null, sql: null, sources: null },
-  ...{ outcome: "DATA_LOSS", missing },
+  time,
+  name: null,
+  from: null,
+  call: "AuditLog.Gap",
+  job: null,
+  sql: null,
+  sources: null,
+  outcome: "DATA_LOSS",
+  missing,
 });
 
 const FILE = "audit.log";

@@ -42,7 +42,11 @@ export class ClientCalls implements Pick<NodeService, "submit" | "status" | "wat
     });
     const jobId = jobIdOf(clientKey, request.submitter?.name);
     this.#parts.inbox.job({
-      ...{ kind: "submit", caller, jobId, clientKey, request },
+      kind: "submit",
+      caller,
+      jobId,
+      clientKey,
+      request,
       ...(waitLimits === undefined ? {} : { waitLimits }),
       ...(maxJobs === undefined ? {} : { maxJobs }),
     });

@@ -90,7 +90,8 @@ export class NodeDriver implements NodeService {
     });
     const view = (): View => this.#membership.state.view;
     this.#jobEffects = new JobEffects(ports, config, this.#inbox, {
-      ...{ view, audience: () => this.#membership.state.audience },
+      view,
+      audience: () => this.#membership.state.audience,
       abortFinish: (id) => worker.abortFinish(id),
       relayFor: (member) => this.reach.relayFor(member),
       findManifest: (id, done) => this.#clients.status(id, (found) => done(found && this.#jobs.manifestOf(found))),

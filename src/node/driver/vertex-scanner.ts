@@ -61,7 +61,9 @@ export class VertexScanner {
       const name = onlyFileOf(opened);
       run.cancel = this.#ports.executor.scan(
         {
-          ...{ work: key, map, ranges },
+          work: key,
+          map,
+          ranges,
           ...(passedOver === undefined ? {} : { passedOver }),
           ...this.#context.draftFor(key, manifest),
         },

@@ -165,8 +165,13 @@ export class JobQueue {
     });
     const { name, sources } = this.#config.submitter;
     audit({
-      ...{ time: isoTime(clock.wallMs()), name, from: new URL(this.#config.url).host, call: "Queue.Submit" },
-      ...{ job: "jobId" in outcome ? outcome.jobId : null, sql: request.sql, sources },
+      time: isoTime(clock.wallMs()),
+      name,
+      from: new URL(this.#config.url).host,
+      call: "Queue.Submit",
+      job: "jobId" in outcome ? outcome.jobId : null,
+      sql: request.sql,
+      sources,
       outcome: "code" in outcome ? outcome.code.toUpperCase().replaceAll("-", "_") : "OK",
     });
     if ("code" in outcome) throw new QueueError(outcome.code, outcome.message);

@@ -63,7 +63,10 @@ export function requestOf({
   if (typeof allowIncomplete !== "boolean") throw malformed('"allowIncomplete" must be true or false');
   const [sinceMs, untilMs] = ["since", "until"].map((key) => timeOf(key, fields[key], publishedMs));
   return {
-    ...{ sql, allowIncomplete, deadlineMs: DEFAULT_DEADLINE_MS, maxResultBytes: DEFAULT_MAX_RESULT_BYTES },
+    sql,
+    allowIncomplete,
+    deadlineMs: DEFAULT_DEADLINE_MS,
+    maxResultBytes: DEFAULT_MAX_RESULT_BYTES,
     ...definedOnly({ format, inputs: inputs.length === 0 ? undefined : inputs }),
     ...boundsOf({ sinceMs, untilMs }),
   };

@@ -17,7 +17,9 @@ export function startQueue(
   const credentials = config.credentialsFile === undefined ? undefined : readTokenFile(config.credentialsFile);
   trust?.users.record(config.submitter.name);
   const queue = new JobQueue(config, {
-    ...{ node, clock: processClock, log },
+    node,
+    clock: processClock,
+    log,
     openBroker: async () => await (await import("../adapters/nats/client.js")).openBroker({ ...config, credentials }),
     isRevoked: (user) => (trust?.revocationList.countOf(user) ?? 0) > 0,
     audit: (entry) => audit && writeAudit(audit, entry),

@@ -136,7 +136,10 @@ export function principalOf(certificate: X509Certificate): Principal | undefined
   if (kind === "node") return { kind, cluster, id: nodeId(name) };
   if (kind !== "user" || roles === undefined || sources === undefined) return undefined;
   return {
-    ...{ kind, cluster, name, count: Number(count) },
+    kind,
+    cluster,
+    name,
+    count: Number(count),
     roles: ROLES.filter((role) => roles.split(SEPARATOR).includes(role)),
     sources: sources === ALL ? "all" : sources.split(SEPARATOR).filter((source) => source !== ""),
     ...(maxJobs === undefined ? {} : { maxJobs: Number(maxJobs) }),
@@ -175,7 +178,11 @@ async function sign({ issuer, subject, notAfter, extensions }: Signing): Promise
   const publicKey = derOf(subject.publicKey);
   const signingKey = issuer.key.export({ type: "pkcs8", format: "der" });
   const certificate = await X509CertificateGenerator.create({
-    ...{ issuer: issuer.name, subject: subject.name, notBefore: EPOCH, notAfter, publicKey },
+    issuer: issuer.name,
+    subject: subject.name,
+    notBefore: EPOCH,
+    notAfter,
+    publicKey,
     signingKey: await webcrypto.subtle.importKey("pkcs8", signingKey, ECDSA, false, ["sign"]),
     signingAlgorithm: ECDSA,
     extensions: [

@@ -4,7 +4,10 @@ import { type Credential, principalOf, serverName } from "./certificates.js";
 
 /** TLS options for both clients and servers. */
 export const secureContextOf = ({ certificate, key, issuer }: Credential): SecureContextOptions => ({
-  ...{ cert: certificate, key, ca: issuer, minVersion: "TLSv1.3" },
+  cert: certificate,
+  key,
+  ca: issuer,
+  minVersion: "TLSv1.3",
   // A resumed session could outlive its certificate.
   secureOptions: constants.SSL_OP_NO_TICKET,
 });

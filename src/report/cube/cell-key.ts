@@ -4,6 +4,7 @@
  * part.
  */
 
+import { sqlBucket } from "../../base/sql-text.js";
 import { clock, IS_BOT, type QueryParameters } from "../report-queries.js";
 
 /** Maximum number of directories that the page can filter by, including `/`. */
@@ -39,7 +40,7 @@ const STATUS_CLASS = [
 export function cellKey(parameters: QueryParameters, slotSeconds: number, section: string): string {
   const parts = [STATUS_CLASS, section];
   if (parameters.fields.has("user_agent")) parts.push(`CASE WHEN ${IS_BOT} THEN ${BOT} ELSE 0 END`);
-  const slot = `time_bucket('${slotSeconds} seconds', ${clock(parameters)})`;
+  const slot = sqlBucket(slotSeconds, clock(parameters));
   return `epoch_us(${slot}) + (${parts.join(" + ")})`;
 }
 

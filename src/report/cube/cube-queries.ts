@@ -1,6 +1,6 @@
 /** The cube's queries: first the members of each table, then their cells. */
 
-import { sqlString } from "../../base/sql-string.js";
+import { sqlString } from "../../base/sql-text.js";
 import { NO_COUNTRY } from "../country-names.js";
 import {
   addressOf,

@@ -4,7 +4,7 @@ import type { AnswerRow } from "../answer-rows.js";
 import type { SlotGrid } from "../cube/time-slots.js";
 import { DAY } from "../cube/time-slots.js";
 import type { Panel, PanelRow } from "../report-model.js";
-import { sqlTime } from "../verdict/times.js";
+import { wallTimeText } from "../verdict/times.js";
 import { countLevels } from "./level-classes.js";
 
 /** Possible row widths in seconds. Each is a multiple of the previous one. */
@@ -29,7 +29,7 @@ export function levelBars(grid: SlotGrid, maxBars: number): LevelBars {
   const first = Math.floor((grid.start - FIRST_MONDAY) / width);
   const placeOf = (seconds: number): number => Math.floor((seconds - FIRST_MONDAY) / width) - first;
   const labels = Array.from({ length: placeOf(grid.lastTime) + 1 }, (_, index) =>
-    sqlTime(FIRST_MONDAY + (first + index) * width).slice(0, width < DAY ? 16 : 10),
+    wallTimeText(FIRST_MONDAY + (first + index) * width).slice(0, width < DAY ? 16 : 10),
   );
   return { labels, start: FIRST_MONDAY + first * width, width, placeOf };
 }

@@ -1,7 +1,7 @@
 /** Finds the context of a record using only a query, so that it also works for compressed and remote files. */
 
 import type { RunQuery } from "../../analysis/run-query.js";
-import { sqlString } from "../../base/sql-string.js";
+import { fileCondition } from "../../base/sql-text.js";
 import { rowsOf } from "../answer-rows.js";
 
 /** The location of a record. */
@@ -25,7 +25,7 @@ const MAX_CONTEXT_BYTES = 16 * 1024;
 const MAX_RECORDS = 30;
 
 const between = ({ file, node }: RecordLocation, from: number, to: number): string =>
-  `_file = ${sqlString(file)}${node === null ? "" : ` AND _node = ${sqlString(node)}`} AND _offset BETWEEN ${from} AND ${to}`;
+  `${fileCondition({ node, file })} AND _offset BETWEEN ${from} AND ${to}`;
 
 /** Returns the context of the first {@link MAX_RECORDS} records, regardless of the report's filters. `run` must have no time range. */
 export async function contextsOf(run: RunQuery, wanted: readonly RecordLocation[]): Promise<readonly LineContext[]> {

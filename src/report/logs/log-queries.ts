@@ -2,6 +2,7 @@
 
 import { IS_ERROR_BY_WORDS, LEVEL_OR_WORDS } from "../../analysis/error-conditions.js";
 import { groupByPattern } from "../../analysis/patterns/count-patterns.js";
+import { sqlBucket } from "../../base/sql-text.js";
 import type { ReportOptions } from "../access-report.js";
 import type { SlotGrid } from "../cube/time-slots.js";
 import { clock, type QueryParameters, select } from "../report-queries.js";
@@ -59,7 +60,7 @@ export const daysQuery = (parameters: QueryParameters): string =>
   });
 
 const slotOf = (parameters: QueryParameters, grid: SlotGrid | undefined): string =>
-  grid === undefined ? "0" : `time_bucket('${grid.slotSeconds} seconds', ${clock(parameters)})`;
+  grid === undefined ? "0" : sqlBucket(grid.slotSeconds, clock(parameters));
 
 /** Returns a query with rows of `slot, level, hits`. */
 export function levelsQuery(parameters: QueryParameters, grid: SlotGrid | undefined): string {

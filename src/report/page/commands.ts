@@ -1,10 +1,10 @@
 /** Builds the commands that reproduce the page's panels with the current filters. */
 
 import { safeText } from "../../base/safe-text.js";
-import { sqlString } from "../../base/sql-string.js";
+import { sqlString } from "../../base/sql-text.js";
 import type { Cube, CubeTable } from "../cube/cube.js";
 import { clock, IS_BOT } from "../report-queries.js";
-import { sqlTime } from "../verdict/times.js";
+import { wallTimeText } from "../verdict/times.js";
 import { isWhole, type Selection } from "./selection.js";
 
 /**
@@ -25,7 +25,7 @@ const oneLine = (sql: string): string =>
 /** Returns the FROM and WHERE clauses for the source, the report's condition, the filters and `own`. May be empty. */
 function where(cube: Cube, selection: Selection, own: readonly (string | undefined)[]): string {
   const { from, to, classes, who, section } = selection;
-  const timeOf = (slot: number): string => quoted(sqlTime(cube.start + slot * cube.slotSeconds));
+  const timeOf = (slot: number): string => quoted(wallTimeText(cube.start + slot * cube.slotSeconds));
   const statuses = [...classes].sort().map((digit) => quoted(`${digit}xx`));
   const conditions = [
     cube.where === undefined ? undefined : `(${oneLine(cube.where)})`,

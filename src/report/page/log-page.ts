@@ -3,7 +3,7 @@
 import { isWholeTime, LEVELS, type LogCells, type LogSelection, selectedReport } from "../logs/log-cells.js";
 import { html, type Markup } from "../markup.js";
 import { panelSection, summaryList } from "../plain-panels.js";
-import { sqlTime } from "../verdict/times.js";
+import { wallTimeText } from "../verdict/times.js";
 import { decoded } from "./decode.js";
 
 const TYPING_MS = 120;
@@ -174,7 +174,7 @@ class LogPage {
 function commandsView(cells: LogCells, selection: LogSelection): Markup {
   const { command, start, width, summary } = cells;
   if (command === undefined) return html``;
-  const timeOf = (bar: number): string => sqlTime(start + bar * width).replace(" ", "T");
+  const timeOf = (bar: number): string => wallTimeText(start + bar * width).replace(" ", "T");
   const selected = ` --since ${timeOf(selection.from)} --until ${timeOf(selection.to)} --tz=${summary.timeZone ?? "UTC"}`;
   const range = isWholeTime(selection, cells) ? (command.range ?? "") : selected;
   const levels = selection.levels.has(1) && !selection.levels.has(2) ? "warn" : "(error OR fatal)";

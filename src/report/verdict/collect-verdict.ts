@@ -2,6 +2,7 @@
 
 import { type Answers, type Queries, runNamed } from "../../analysis/run-named.js";
 import type { RunQuery } from "../../analysis/run-query.js";
+import { sqlBucket } from "../../base/sql-text.js";
 import type { ReportOptions } from "../access-report.js";
 import { type AnswerRow, rowsOf } from "../answer-rows.js";
 import { asScanned, MEMBERS, tablesFor } from "../cube/cube-queries.js";
@@ -24,7 +25,7 @@ import {
 import { type IncidentQueries, type IncidentScope, incidentQueries, spanOf, withIncidents } from "./incident.js";
 import { MIN_COMPARED_RECORDS, type Periods, periodsOf, type SlotRange } from "./periods.js";
 import { type FileShare, fileRemarks } from "./single-files.js";
-import { sqlTime } from "./times.js";
+import { wallTimeText } from "./times.js";
 import { conclude, type Verdict } from "./verdict.js";
 
 const MICROS_PER_SECOND = 1_000_000;
@@ -114,7 +115,7 @@ export function gridOf(
 
 /** Returns a SQL condition for a range of slots. */
 export function isWithin(parameters: Pick<QueryParameters, "timeZone">, grid: SlotGrid, [from, to]: SlotRange): string {
-  const [first, last] = [from, to].map((slot) => sqlTime(grid.start + slot * grid.slotSeconds));
+  const [first, last] = [from, to].map((slot) => wallTimeText(grid.start + slot * grid.slotSeconds));
   return `${clock(parameters)} >= '${first}' AND ${clock(parameters)} < '${last}'`;
 }
 
@@ -237,7 +238,7 @@ function highShare(row: AnswerRow, { nameOfFile = (path) => path }: ReportOption
 const route = (parameters: QueryParameters): string => MEMBERS.route.sql(parameters);
 
 function errorsQuery(parameters: QueryParameters, { slotSeconds }: SlotGrid, now: string): string {
-  const slot = `time_bucket('${slotSeconds} seconds', ${clock(parameters)}) AS slot`;
+  const slot = `${sqlBucket(slotSeconds, clock(parameters))} AS slot`;
   return select(parameters, [`${route(parameters)} AS label`, slot, "count(*) AS hits"], {
     where: `status >= 500 AND ${now}`,
     tail: "GROUP BY 1, 2",

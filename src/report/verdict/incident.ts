@@ -119,7 +119,9 @@ export async function withIncidents(
   const all = await incidentsOf(run, options, measuresOf(scope), timeline);
   const incidents = all.filter(({ incident: { end } }) => end === null || Date.parse(end) > sinceMs);
   const context = {
-    ...{ labels: scope.labels, series: seriesOf(table, scope), timeline },
+    labels: scope.labels,
+    series: seriesOf(table, scope),
+    timeline,
     clock: new ReportClock(options.timeZone, scope.lastMs),
     isFailing: incidents.some(
       ({ incident, surge }) =>
@@ -167,7 +169,10 @@ async function incidentsOf(
     files: filesOf(timeline.origins),
   };
   return await findIncidents(logs, measures, timeline, {
-    ...{ noun: "errors", search: null, timeZone, minSlowMs: MIN_SLOW_MS },
+    noun: "errors",
+    search: null,
+    timeZone,
+    minSlowMs: MIN_SLOW_MS,
     examinesValues: analysis === undefined ? "never" : recent <= MAX_EXAMINED_RECORDS ? "always" : "after-rise",
     compare: analysis === undefined ? async () => ({ windows: [], moments: [] }) : analysis.compare,
   });
@@ -210,8 +215,12 @@ const whyRequestOf = (
   { where }: IncidentScope,
   { timeZone }: ReportOptions,
 ): WhyRequest => ({
-  ...{ condition: where === undefined ? "true" : `(\n${where}\n)`, window: { fromMs, untilMs } },
-  ...{ sinceMs: fromMs - LOOK_BACK_MS, untilMs, baseline: "before", timeZone },
+  condition: where === undefined ? "true" : `(\n${where}\n)`,
+  window: { fromMs, untilMs },
+  sinceMs: fromMs - LOOK_BACK_MS,
+  untilMs,
+  baseline: "before",
+  timeZone,
 });
 
 function withCause(finding: Finding, { cause, findings }: Explanation, earlier: readonly Finding[]): Finding {

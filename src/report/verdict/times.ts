@@ -1,11 +1,11 @@
 /** Formats times and durations. All times are seconds since 1970 in the cube's time zone. */
 
+import { MONTH_ABBREVIATIONS } from "../../base/time-units.js";
 import { DAY } from "../cube/time-slots.js";
 
 export const HOUR = 3600;
 const MINUTE = 60;
 export const WEEKDAYS = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"] as const;
-const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"] as const;
 
 const dateOf = (seconds: number): Date => new Date(seconds * 1000);
 export const twoDigits = (value: number): string => String(value).padStart(2, "0");
@@ -20,9 +20,9 @@ export const dayText = (seconds: number): string => `${WEEKDAYS[weekdayOf(second
 /** For example, `10:05`. */
 export const clockText = (seconds: number): string =>
   `${twoDigits(hourOfDay(seconds))}:${twoDigits(dateOf(seconds).getUTCMinutes())}`;
-export const monthName = (seconds: number): string => MONTHS[dateOf(seconds).getUTCMonth()] ?? "";
+export const monthName = (seconds: number): string => MONTH_ABBREVIATIONS[dateOf(seconds).getUTCMonth()] ?? "";
 /** Formats a time for a SQL literal. */
-export const sqlTime = (seconds: number): string => dateOf(seconds).toISOString().slice(0, 19).replace("T", " ");
+export const wallTimeText = (seconds: number): string => dateOf(seconds).toISOString().slice(0, 19).replace("T", " ");
 
 /** Returns the start of every `step`-th month between two times. */
 export function monthsBetween(from: number, to: number, step: number): readonly number[] {

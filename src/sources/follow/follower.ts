@@ -54,7 +54,9 @@ export class Follower {
     this.#files = new FollowedFiles(positions ?? [], maxOpenFiles);
     this.#isFirstPoll = positions === undefined;
     this.#newFiles = new NewFiles({
-      ...{ place, files: this.#files, temporaryDirectory },
+      place,
+      files: this.#files,
+      temporaryDirectory,
       startedAtMs: () => (this.#isFirstPoll && ageMs === undefined ? undefined : startedAtMs),
       open: ({ path, stat, relation }) => this.#open(path, identityOf(stat), relation === "nearby"),
       onGap: (gap) => this.#gaps.push(gap),

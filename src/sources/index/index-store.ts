@@ -6,6 +6,7 @@
 import { closeSync, fstatSync, mkdirSync, openSync, readdirSync, renameSync, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { digestOf } from "../../base/digest.js";
+import { DAY_MS } from "../../base/time-units.js";
 import { needlesFor, type ReadRange, searchIndex, verifyIndex } from "../../engine/front/text-index.js";
 import { type Encoding, stepsOf } from "../../job/manifest.js";
 import type { IndexNeedles } from "../../job/needles.js";
@@ -21,7 +22,6 @@ export type StoredFile = Pick<InputFile, "path" | "locator" | "size" | "mtimeMs"
 const COMPRESSIONS: readonly string[] = ["gzip", "bzip2", "xz", "zstd"];
 /** This many pages are sampled, evenly from the first to the last. The last has the checksum of a compressed stream. */
 const SAMPLED_PAGES = 8;
-const DAY_MS = 86_400_000;
 /** The size of the compressed file, a digest of its content and its encoding. */
 const INDEX_NAME = /^(\d+)\.[0-9a-f]{32}\.[\w+-]+$/;
 const UNFINISHED_NAME = /^\d+\.[0-9a-f]{32}\.[\w+-]+\.\d+\.new$/;

@@ -6,9 +6,10 @@
 import { statfsSync } from "node:fs";
 import { formatByteSize } from "../../base/byte-size.js";
 import { messageOf } from "../../base/message-of.js";
+import { DAY_MS } from "../../base/time-units.js";
 import type { Extent } from "../../job/extent.js";
 import { InputError } from "../model/input-error.js";
-import { type CopyStorage, DAY_MS, JournalCopy, startOfDay } from "./journal-copy.js";
+import { type CopyStorage, JournalCopy, startOfDay } from "./journal-copy.js";
 import { JOURNAL, type JournalSelection, journalName } from "./journal-name.js";
 import { Spool } from "./spool.js";
 

@@ -1,5 +1,6 @@
 /** The entries of a journal from some time on, in temporary files. Updating it reads only the entries after its cursor. */
 
+import { DAY_MS } from "../../base/time-units.js";
 import { InputError } from "../model/input-error.js";
 import type { JournalEntry } from "./export-parser.js";
 import { type JournalFiles, listJournalFiles, wasOnlyAppended, wasVacuumed } from "./journal-files.js";
@@ -7,7 +8,6 @@ import { type JournalSelection, journalName } from "./journal-name.js";
 import { readEntries } from "./journalctl.js";
 import type { Spool } from "./spool.js";
 
-export const DAY_MS = 86_400_000;
 /** Even if every byte must be escaped, the line stays within the engine's limit. */
 const MAX_ENTRY_BYTES = 16 * 1024 * 1024;
 

@@ -1,8 +1,8 @@
 /** Recognizes the dates in keys, so that a query with a time range need not list or read the other dates. */
 
+import { HOUR_MS } from "../../base/time-units.js";
 import type { Extent } from "../../job/extent.js";
 
-const HOUR_MS = 3_600_000;
 /** A date without a zone may be local, and zones are at most 14 hours from UTC. */
 const ZONE_MS = 14 * HOUR_MS;
 /** How long after its records an object may be dated. Amazon delivers some logs up to a day late. */

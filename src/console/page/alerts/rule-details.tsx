@@ -1,6 +1,7 @@
 /** An opened rule: its backtest, its current alerts, its history and its YAML. */
 
 import type { JSX } from "preact";
+import { HOUR_MS } from "../../../base/time-units.js";
 import type { ListedRule } from "../../../cluster/alerts/listed-rule.js";
 import type { AlertRule, Labels } from "../../../job/alert-rule.js";
 import type { BacktestEvent } from "../../routes/alerts.js";
@@ -13,7 +14,6 @@ import { clusterCommand } from "../status.js";
 import { copy } from "../toast.js";
 import { STATES } from "./rules.js";
 
-const HOUR_MS = 3_600_000;
 const MAX_SHOWN = 10;
 
 export const State = ({ state }: { readonly state: keyof typeof STATES }): JSX.Element => (

@@ -3,8 +3,8 @@
 import type { JSX, TargetedEvent } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Backtest } from "../../../analysis/rules/backtest.js";
+import { DAY_MS } from "../../../base/time-units.js";
 import type { BacktestEvent } from "../../explore/analysis-routes.js";
-import { DAY_MS } from "../../explore/time-grid.js";
 import { counted, visible } from "../format.js";
 import { clusterCommand, commandLine, status } from "../status.js";
 import { copy } from "../toast.js";

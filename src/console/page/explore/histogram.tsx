@@ -2,8 +2,9 @@
 
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { DAY_MS, HOUR_MS } from "../../../base/time-units.js";
 import type { Counts, Histogram, Interval } from "../../explore/model.js";
-import { DAY_MS, HOUR_MS, stepOf } from "../../explore/time-grid.js";
+import { stepOf } from "../../explore/time-grid.js";
 import { duration, visible } from "../format.js";
 import { clockOf, dayOf, numberOf, spanOf, zoneOffsetMs } from "./times.js";
 import { extentOf, seriesOf } from "./verdict.js";

@@ -31,7 +31,11 @@ function useVirtualizer(count: number) {
   const scroller = useRef<HTMLDivElement>(null);
   const [, setFrame] = useState(0);
   const options = {
-    ...{ count, overscan: OVERSCAN_ROWS, observeElementRect, observeElementOffset, scrollToFn: elementScroll },
+    count,
+    overscan: OVERSCAN_ROWS,
+    observeElementRect,
+    observeElementOffset,
+    scrollToFn: elementScroll,
     getScrollElement: () => scroller.current,
     estimateSize: () => ROW_PIXELS,
     onChange: () => setFrame((frame) => frame + 1),

@@ -2,9 +2,9 @@
 
 import { signal } from "@preact/signals";
 import type { JSX } from "preact";
+import { HOUR_MS } from "../../../base/time-units.js";
 import { type PodPath, parsePodPath, podColor } from "../../../job/pods.js";
 import type { Line, LinePosition, RecordEvent } from "../../explore/model.js";
-import { HOUR_MS } from "../../explore/time-grid.js";
 import { counted, visible } from "../format.js";
 import { status } from "../status.js";
 import { copy } from "../toast.js";

@@ -1,7 +1,7 @@
 /** Formats times in the zone of the view, and rates. */
 
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../base/time-units.js";
 import type { Interval } from "../../explore/model.js";
-import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../explore/time-grid.js";
 import { view } from "./view.js";
 
 const DAY = new Intl.DateTimeFormat("en-US", { month: "short", day: "numeric", timeZone: "UTC" });

@@ -2,9 +2,9 @@
 
 import { useRef } from "preact/hooks";
 import type { Incident } from "../../../analysis/why/why-model.js";
+import { HOUR_MS, MINUTE_MS } from "../../../base/time-units.js";
 import type { WhyEvent } from "../../explore/analysis-routes.js";
 import type { Interval } from "../../explore/model.js";
-import { HOUR_MS, MINUTE_MS } from "../../explore/time-grid.js";
 import { zoneName } from "./times.js";
 import type { SearchResult } from "./use-search.js";
 import { useAnswer } from "./use-stream.js";

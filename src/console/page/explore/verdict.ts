@@ -3,8 +3,8 @@
 import { findOnset, type Rise } from "../../../analysis/why/find-onset.js";
 import { percentText } from "../../../analysis/why/summary.js";
 import { nameList } from "../../../base/name-list.js";
+import { HOUR_MS, MINUTE_MS } from "../../../base/time-units.js";
 import type { Counts, Coverage, Histogram, Interval } from "../../explore/model.js";
-import { HOUR_MS, MINUTE_MS } from "../../explore/time-grid.js";
 import { counted } from "../format.js";
 import { incidentText } from "./incident-text.js";
 import { numberOf, spanOf, timeIn } from "./times.js";

@@ -5,10 +5,10 @@ import { useEffect, useState } from "preact/hooks";
 import { IS_ERROR } from "../../../analysis/error-conditions.js";
 import { percentText } from "../../../analysis/why/summary.js";
 import type { Baseline, Explanation, Finding, Incident, PatternFinding } from "../../../analysis/why/why-model.js";
+import { HOUR_MS, MINUTE_MS } from "../../../base/time-units.js";
 import { parseSearch } from "../../../engine/front/search.js";
 import type { WhyEvent } from "../../explore/analysis-routes.js";
 import type { Interval } from "../../explore/model.js";
-import { HOUR_MS, MINUTE_MS } from "../../explore/time-grid.js";
 import { counted, visible } from "../format.js";
 import { LEVELS } from "./histogram.js";
 import { keyOf, LineRow, newLines, type RowStyle } from "./line-row.js";
@@ -44,11 +44,15 @@ export function whyQuestionOf({ text, inputs, since, until }: FixedSearch, spike
   const interval = selection ?? spike?.interval;
   const focus = view.value.focus ?? spike?.focus ?? (selection === undefined ? "error" : "all");
   const body = {
-    ...{ inputs, until, baseline, tz: view.value.isLocalTime ? zoneName() : undefined },
+    inputs,
+    until,
+    baseline,
+    tz: view.value.isLocalTime ? zoneName() : undefined,
     text: text === "" && focus === "error" ? undefined : narrowed(...FOCUS_TERMS[focus]),
     // If the histogram shows no rise, it may have begun earlier. A given interval has its own baseline.
     since: interval === undefined && since !== undefined ? isoOf(Date.parse(since) - LOOK_BACK_MS) : undefined,
-    ...{ from: interval && isoOf(interval.sinceMs), to: interval && isoOf(interval.untilMs) },
+    from: interval && isoOf(interval.sinceMs),
+    to: interval && isoOf(interval.untilMs),
   };
   return { focus, interval, body };
 }

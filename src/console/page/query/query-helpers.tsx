@@ -2,6 +2,7 @@
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import { readableSqlName } from "../../../base/sql-text.js";
 import type { FieldsEvent } from "../../routes/query.js";
 import { visible } from "../format.js";
 
@@ -41,8 +42,6 @@ const readHistory = (): readonly string[] => JSON.parse(localStorage.getItem(HIS
 export const remember = (sql: string): void =>
   localStorage.setItem(HISTORY_KEY, JSON.stringify([...new Set([sql, ...readHistory()])].slice(0, MAX_HISTORY)));
 
-export const quoted = (name: string): string => (/^[a-z_]\w*$/i.test(name) ? name : `"${name.replaceAll('"', '""')}"`);
-
 interface Props {
   readonly fields: FieldsEvent | undefined;
   onInsert(text: string): void;
@@ -67,11 +66,12 @@ export function QueryHelpers({ fields, onInsert, onChoose }: Props): JSX.Element
         title: name,
         aside: type && TYPE_NAMES[type],
         detail: rows[0]?.[index],
-        onClick: () => onInsert(quoted(name)),
+        onClick: () => onInsert(readableSqlName(name)),
       };
     }),
     Examples: EXAMPLES.filter(({ field }) => field === "_file" || names.includes(field)).map(({ title, sql }) => ({
-      ...{ title, detail: sql },
+      title,
+      detail: sql,
       onClick: () => onChoose(sql),
     })),
     History: readHistory().map((sql) => ({ title: sql, onClick: () => onChoose(sql) })),

@@ -2,6 +2,7 @@
 
 import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { readableSqlName } from "../../../base/sql-text.js";
 import type { FieldsEvent, QueryEvent, QueryOutcome } from "../../routes/query.js";
 import { messageOf, request } from "../api.js";
 import { JobRows } from "../cluster/jobs-page.js";
@@ -22,7 +23,7 @@ import { type Streamed, useEvents } from "../requests.js";
 import { save } from "../save.js";
 import { commandLine } from "../status.js";
 import { copy, toast } from "../toast.js";
-import { EXAMPLES, QueryHelpers, quoted, remember } from "./query-helpers.js";
+import { EXAMPLES, QueryHelpers, remember } from "./query-helpers.js";
 import { canChart, ResultChart } from "./result-chart.js";
 import { ResultTable } from "./result-table.js";
 import type { SqlEditor } from "./sql-editor.js";
@@ -90,7 +91,11 @@ function useEditor(sql: string | null, fields: FieldsEvent | undefined, onRun: (
         text: (latest.current.sql !== draft.sql && latest.current.sql) || draft.text,
         onRun: () => latest.current.onRun(),
         completions: () => [
-          ...(latest.current.fields?.fields ?? []).map((name) => ({ label: name, apply: quoted(name), boost: 1 })),
+          ...(latest.current.fields?.fields ?? []).map((name) => ({
+            label: name,
+            apply: readableSqlName(name),
+            boost: 1,
+          })),
           ...(latest.current.fields?.functions ?? []).map((name) => ({
             label: name,
             apply: `${name}(`,

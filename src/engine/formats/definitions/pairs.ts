@@ -41,9 +41,17 @@ const PAIR_NAMES: Readonly<Record<string, string>> = {
   xff: "http_x_forwarded_for",
 };
 const LTSV_NAMES: Readonly<Record<string, string>> = {
-  ...{ host: "remote_addr", vhost: "host", forwardedfor: "http_x_forwarded_for", user: "remote_user" },
-  ...{ req: "request", uri: "url", size: "bytes", ua: "user_agent", cache: "cache_status" },
-  ...{ reqtime: "request_time", apptime: "upstream_time" },
+  host: "remote_addr",
+  vhost: "host",
+  forwardedfor: "http_x_forwarded_for",
+  user: "remote_user",
+  req: "request",
+  uri: "url",
+  size: "bytes",
+  ua: "user_agent",
+  cache: "cache_status",
+  reqtime: "request_time",
+  apptime: "upstream_time",
 };
 
 function keyList(pairs: readonly (readonly [key: string, value: string])[]): string {

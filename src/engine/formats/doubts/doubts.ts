@@ -3,6 +3,7 @@
  * missing or guessed. The checks do not depend on the format.
  */
 
+import { DAY_MS, MINUTE_MS } from "../../../base/time-units.js";
 import { segmentsOf } from "../../../job/format-segments.js";
 import { canonicalValue, RECORD_TIME } from "../canonical/canonical-fields.js";
 import { canonicalOrigins, hasSeveralTimeKeys, isTimeKeyGuessed } from "../canonical/sources.js";
@@ -77,9 +78,7 @@ const NAMES = new Set([RECORD_TIME, RECORD_LEVEL, RECORD_MESSAGE, "container_tim
 const PROBED_RECORDS = 20;
 const FEW_RECORDS = 50;
 const HEADER_BYTES = 200;
-const MINUTE_MS = 60_000;
 const MAX_OFFSET_MINUTES = 14 * 60;
-const DAY_MS = 86_400_000;
 const MONTH_MS = 31 * DAY_MS;
 
 const AMBIGUOUS_ZONE = /^.{0,60}\d:\d\d(?:[.,]\d+)? [CI]ST\b/;

@@ -1,5 +1,6 @@
 /** Compares the timestamps of a sample with the file's modification time, to find their year and their zone. */
 
+import { DAY_MS, MINUTE_MS } from "../../../base/time-units.js";
 import type { TimeZone } from "../../functions/scalar/time-zone.js";
 import { RECORD_TIME } from "../canonical/canonical-fields.js";
 import { formatByName } from "../definitions/formats.js";
@@ -13,8 +14,6 @@ import { latin1Of } from "../model/latin1.js";
 import { parseSpec, printBase, printPrefix, printSpec } from "../model/spec-syntax.js";
 import { parseTime } from "../time/time-layouts.js";
 
-const MINUTE_MS = 60_000;
-const DAY_MS = 86_400_000;
 const YEAR_MS = 365.25 * DAY_MS;
 const TIME = new Set([RECORD_TIME]);
 /** Bytes at either end of a sample in which a timestamp is looked for. */

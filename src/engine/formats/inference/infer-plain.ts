@@ -1,5 +1,6 @@
 /** Finds the time and the level in lines that have no known format. */
 
+import { DAY_MS } from "../../../base/time-units.js";
 import { monthOf } from "../definitions/known/yearless-logs.js";
 import { HAS_STATUS, layoutOf, plainFormatString, STATUS_OF_RAILS } from "../definitions/plain.js";
 import { hasLevel, levelIn } from "../interpreter/find-level.js";
@@ -29,7 +30,6 @@ const LEADING_CLOCK = /^(?:\S+ +)?\S*\d:\d\d|^.{0,40}\d:\d\d:\d\d/;
 const EPOCH = /^\[?1\d{9}(?:\d{3}){0,2}(?!\w)/;
 /** Number of lines on which all layouts are tried. */
 const PROBED_LINES = 5;
-const DAY_MS = 86_400_000;
 
 interface Candidate {
   readonly layout: string;

@@ -1,5 +1,6 @@
 /** Reference implementation of the kernel for strftime patterns such as `%d-%b-%Y %T`. */
 
+import { MONTH_ABBREVIATIONS } from "../../../base/time-units.js";
 import { fromLogZone } from "./log-zone.js";
 import { monthNames } from "./month-names.js";
 import { ZONE_MINUTES } from "./zone-names.js";
@@ -18,8 +19,6 @@ interface Reading {
   /** Undefined if the timestamp has no zone. */
   zoneMinutes?: number;
 }
-
-const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
 function take(reading: Reading, pattern: RegExp): RegExpExecArray | undefined {
   pattern.lastIndex = reading.cursor;
@@ -49,7 +48,7 @@ const DIRECTIVES: Readonly<Record<string, (reading: Reading) => boolean>> = {
   m: (reading) => set(reading, "month", takeNumber(reading, PADDED)),
   d: (reading) => set(reading, "day", takeNumber(reading, PADDED)),
   b: (reading) =>
-    set(reading, "month", MONTHS.indexOf(take(reading, /[\s\S]{3}/y)?.[0] ?? "") + 1) && reading.month > 0,
+    set(reading, "month", MONTH_ABBREVIATIONS.indexOf(take(reading, /[\s\S]{3}/y)?.[0] ?? "") + 1) && reading.month > 0,
   B: (reading) => {
     const word = take(reading, /\d{0,2}[A-Za-z\x80-\xff]+\.?/y)?.[0] ?? "";
     const name = word.replace(/[A-Z]/g, (letter) => letter.toLowerCase());
@@ -108,7 +107,13 @@ export function parseStrptime(
   text: string,
 ): { readonly micros: bigint; readonly length: number } | undefined {
   const reading: Reading = {
-    ...{ text, cursor: 0, month: 1, day: 1, hour: 0, minute: 0, second: 0 },
+    text,
+    cursor: 0,
+    month: 1,
+    day: 1,
+    hour: 0,
+    minute: 0,
+    second: 0,
     micros: 0n,
   };
   if (text === "") return undefined;

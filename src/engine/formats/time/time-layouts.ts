@@ -1,6 +1,7 @@
 /** Reference implementation of the timestamp kernels, which defines each layout. */
 
 import { unreachable } from "../../../base/assert.js";
+import { MONTH_ABBREVIATIONS } from "../../../base/time-units.js";
 import type { TimeLayout } from "../model/format.js";
 import { parseClfTime } from "./clf-time.js";
 import { fromLogZone } from "./log-zone.js";
@@ -25,7 +26,6 @@ const CTIME = new RegExp(String.raw`^[\s\S]{3} ([A-Z][a-z]{2}) (\d\d| \d) ${CLOC
 const SYSLOG = new RegExp(String.raw`^([A-Z][a-z]{2}) (\d\d| ?\d) ${CLOCK}${FRACTION}`);
 const EPOCH = /^(\d{1,17})(?!\d)(?:[.,](\d+))?/;
 const MAX_EPOCH_SECONDS = 253_402_300_800n;
-const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
 /** Parses the timestamp at the start of a Latin-1 string. Returns undefined if there is none. */
 export function parseTime(layout: TimeLayout, text: string): ParsedTime | undefined {
@@ -135,7 +135,7 @@ function parseEpoch(text: string, unitsPerSecond: number): ParsedTime | undefine
   return { micros: unitsPerSecond === 1 ? micros + microsOfFraction(fraction) : micros, length: all.length };
 }
 
-const numberOfMonth = (name: string): string => String(MONTHS.indexOf(name) + 1);
+const numberOfMonth = (name: string): string => String(MONTH_ABBREVIATIONS.indexOf(name) + 1);
 const microsOfFraction = (digits = ""): bigint => BigInt(digits.slice(0, 6).padEnd(6, "0"));
 
 function microsOf(

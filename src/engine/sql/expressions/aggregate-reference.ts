@@ -27,7 +27,9 @@ export function aggregateReference(
   filter: Expression | null,
 ): Expression {
   const aggregate: AggregateCall = {
-    ...{ function: definition.name, argument, filter },
+    function: definition.name,
+    argument,
+    filter,
     ...(parameters.length === 0 ? {} : { parameters }),
     ...(order === undefined ? {} : { order }),
   };

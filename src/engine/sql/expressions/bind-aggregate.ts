@@ -99,7 +99,8 @@ function argumentsOf(
 /** Encodes a row of values as one string. The result is never NULL, even if some of the values are. */
 const rowOperand = (binder: Binder, { values, start, end }: SyntaxNode<"row">, scope: Scope): Operand => ({
   expression: call("pack", "string", ...values.map((value) => binder.bind(value, scope))),
-  ...{ start, end },
+  start,
+  end,
 });
 
 function typedArgument(binder: Binder, name: string, definition: AggregateFunction, operand: Operand): Expression {

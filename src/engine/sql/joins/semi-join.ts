@@ -41,7 +41,10 @@ export function semiJoinRelation(
     map: { filter: values.filter, keys: [withFields(key.right, () => definitionOf(column))], aggregates: [] },
     finish: {
       columns: [{ name, expression: { kind: "key", type, index: 0 } }],
-      ...{ having: null, orderBy: [], limit: null, offset: 0 },
+      having: null,
+      orderBy: [],
+      limit: null,
+      offset: 0,
     },
   });
   const distinct = queryRelation({ plan, columns: [{ name, type, isHidden: true }] }, []);

@@ -383,7 +383,14 @@ function allOf(query: SyntaxUnion | SyntaxIntersectOrExcept): SyntaxSelect {
       stars: [{ start, end: start, before: 0, qualifier: null, excluded: [] }],
     },
     source: { kind: "query", query, columnNames: null, qualifiers: [], start },
-    ...{ where: null, groupBy: [], having: null, qualify: null, windows: new Map() },
-    ...{ ...NO_TAIL, orderBy, limit, offset },
+    where: null,
+    groupBy: [],
+    having: null,
+    qualify: null,
+    windows: new Map(),
+    ...NO_TAIL,
+    orderBy,
+    limit,
+    offset,
   };
 }

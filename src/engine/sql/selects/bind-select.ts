@@ -98,7 +98,8 @@ function columnOf(
   const holds = bound?.kind === "field" ? bound.holds : undefined;
   const form = bound === undefined ? "moment" : formOf(bound, binder.context.aggregates);
   return {
-    ...{ name, type: expression.type },
+    name,
+    type: expression.type,
     ...(holds === undefined ? {} : { holds }),
     ...(form === "moment" ? {} : { form }),
   };

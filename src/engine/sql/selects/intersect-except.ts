@@ -36,13 +36,28 @@ export function setOperationSelects(query: SyntaxIntersectOrExcept, names: reado
     ...range,
   });
   const select = (parts: Partial<SyntaxSelect>): SyntaxSelect => ({
-    ...{ kind: "select", id, start, distinct: false, items: [], stars: [], where: null, groupBy: [], having: null },
-    ...{ source: { kind: "query", query, columnNames: null, qualifiers: [], start }, qualify: null },
-    ...{ windows: new Map(), ...NO_TAIL, ...parts },
+    kind: "select",
+    id,
+    start,
+    distinct: false,
+    items: [],
+    stars: [],
+    where: null,
+    groupBy: [],
+    having: null,
+    source: { kind: "query", query, columnNames: null, qualifiers: [], start },
+    qualify: null,
+    windows: new Map(),
+    ...NO_TAIL,
+    ...parts,
   });
   const columns = names.map((_, index) => columnMark(index));
   const window = {
-    ...{ base: null, partitionBy: [...columns, MARK].map(named), orderBy: [], frame: null, start },
+    base: null,
+    partitionBy: [...columns, MARK].map(named),
+    orderBy: [],
+    frame: null,
+    start,
   };
   const numbered = select({
     items: [...[...columns, MARK].map(same), item(call({ name: "row_number", over: window }), NUMBER)],
@@ -50,7 +65,8 @@ export function setOperationSelects(query: SyntaxIntersectOrExcept, names: reado
   const marked = call({ name: "count", arguments: [named(MARK)] });
   const all = call({ name: "count", star: true });
   const isInBoth: SyntaxExpression = {
-    ...{ kind: "and", ...range },
+    kind: "and",
+    ...range,
     operands: [
       { kind: "binary", operator: ">", left: marked, right: { kind: "number", text: "0", ...range }, ...range },
       { kind: "binary", operator: "<", left: marked, right: all, ...range },

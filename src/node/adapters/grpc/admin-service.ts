@@ -87,7 +87,10 @@ function grantOf({ name, roles, sources, validMs, maxJobs }: WireGrant): UserGra
     throw new Error(`${JSON.stringify(invalid)} is not a valid source name; separate names with commas`);
   if (maxJobs !== undefined && maxJobs < 1) throw new Error("max_jobs must be at least 1");
   return {
-    ...{ name, roles: known, sources: isAll ? "all" : sources, validMs: Number(validMs ?? VALID_MS) },
+    name,
+    roles: known,
+    sources: isAll ? "all" : sources,
+    validMs: Number(validMs ?? VALID_MS),
     ...(maxJobs === undefined ? {} : { maxJobs }),
   };
 }

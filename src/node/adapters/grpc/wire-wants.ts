@@ -79,12 +79,17 @@ export const finishedToWire = ({
 });
 
 const topKToWire = ({ by, groups, values, rows }: TopKCandidates): WireLeaders => ({
-  ...{ by, groups: [...groups], values: [...values] },
-  ...{ rowCount: rows?.count ?? 0, rows: Buffer.from(rows?.partial ?? []) },
+  by,
+  groups: [...groups],
+  values: [...values],
+  rowCount: rows?.count ?? 0,
+  rows: Buffer.from(rows?.partial ?? []),
 });
 
 const topKFromWire = ({ by, groups, values, rowCount: count, rows: partial }: WireLeaders): TopKCandidates => ({
-  ...{ by, groups, values },
+  by,
+  groups,
+  values,
   ...(count > 0 ? { rows: { count, partial: new Uint8Array(partial) } } : {}),
 });
 

@@ -133,13 +133,17 @@ export async function openBroker({ url, name, credentials }: BrokerOptions): Pro
     const { streams, consumers } = manager;
     await unlessFound(streams.info(results), () =>
       streams.add({
-        ...{ name: results, subjects: [`${name}.results.>`] },
-        ...{ max_age: nanos(RESULT_RETENTION_MS), duplicate_window: nanos(RESULT_DUPLICATE_WINDOW_MS) },
+        name: results,
+        subjects: [`${name}.results.>`],
+        max_age: nanos(RESULT_RETENTION_MS),
+        duplicate_window: nanos(RESULT_DUPLICATE_WINDOW_MS),
       }),
     );
     await unlessFound(streams.info(jobs), () =>
       streams.add({
-        ...{ name: jobs, subjects: [`${name}.jobs`], retention: RetentionPolicy.Workqueue },
+        name: jobs,
+        subjects: [`${name}.jobs`],
+        retention: RetentionPolicy.Workqueue,
         duplicate_window: nanos(JOB_DUPLICATE_WINDOW_MS),
       }),
     );
@@ -157,7 +161,10 @@ export async function openBroker({ url, name, credentials }: BrokerOptions): Pro
         const serial = `${message.seq}-${message.time.getTime()}`;
         const id = message.headers?.get("Nats-Msg-Id") || undefined;
         return {
-          ...{ id, serial, body: message.string(), publishedMs: message.time.getTime() },
+          id,
+          serial,
+          body: message.string(),
+          publishedMs: message.time.getTime(),
           deliveries: message.info.deliveryCount,
           extend: () => connection.isClosed() || message.working(),
           release: (delayMs) => connection.isClosed() || message.nak(delayMs),

@@ -42,8 +42,12 @@ export function postableAlerts(
   });
   const labels = combineLabels(own, { ...rule.labels, alertname: rule.name });
   const annotations = {
-    ...{ id, summary: text, value: `${value ?? ""}`, command },
-    ...{ samples: samples.map(quoted).join("\n"), nodes: inertText(nodes.join(", ")) },
+    id,
+    summary: text,
+    value: `${value ?? ""}`,
+    command,
+    samples: samples.map(quoted).join("\n"),
+    nodes: inertText(nodes.join(", ")),
   };
   const expiryMs = nowMs + Math.max(MIN_VALID_MS, VALID_TICKS * rule.everyMs);
   const endMs = isImmediate === true ? nowMs + MIN_OPEN_MS : (backfill?.tickMs ?? tickMs);

@@ -4,6 +4,7 @@
  * its timestamps show otherwise (see inference/file-times.ts).
  */
 
+import { DAY_MS } from "../../../../base/time-units.js";
 import { type Detector, detectorsFromTraits } from "../../model/detector.js";
 import type { Format } from "../../model/format.js";
 import { FormatError } from "../../model/format-error.js";
@@ -161,8 +162,6 @@ export const YEARLESS_LOGS: readonly YearlessLog[] = [
   JOURNAL,
   JOURNAL_LOCAL,
 ];
-
-const DAY_MS = 86_400_000;
 
 /** Returns the month of the following day. */
 export const monthOf = (referenceMs: number): string => new Date(referenceMs + DAY_MS).toISOString().slice(0, 7);
