@@ -25,6 +25,8 @@ export const NOTE_IMPORTANCE = {
   "waiting-for-nodes": "missing",
   "node-skipped": "missing",
   "kept-until": "missing",
+  "nodes-gone": "missing",
+  "kept-gaps": "missing",
   "node-alone": "missing",
   "source-empty": "missing",
   "source-differs": "missing",

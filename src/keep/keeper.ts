@@ -160,7 +160,15 @@ export class Keeper {
     return this.options.archive;
   }
 
-  /** Commits and uploads what has been written so far. */
+  /** Commits and uploads what has been written so far, for a stand-in. Throws if either fails. */
+  async flush(): Promise<void> {
+    const { archive } = this.options;
+    if (archive.stores.remote === undefined) return;
+    await this.commitNow();
+    while (await archive.uploadNext());
+  }
+
+  /** Commits and uploads what has been written so far, and ends. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#unwatch?.();

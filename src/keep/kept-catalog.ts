@@ -78,6 +78,11 @@ export class KeptCatalog implements SourceCatalog {
     this.#restartWith(sources.length === 0 ? undefined : start);
   }
 
+  /** Commits and uploads what has been written, and goes on keeping. Resolves early if that is slow or fails. */
+  async flush(): Promise<void> {
+    await Promise.race([this.#call("flush", undefined), sleep(STOP_MS, undefined, { ref: false })]);
+  }
+
   /** Commits what has been written, and ends the thread. */
   close(): Promise<void> {
     this.#restartWith(undefined);

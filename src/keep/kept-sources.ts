@@ -12,17 +12,12 @@ import { DISK_BYTES, footersDirectory, keptDirectory } from "./keep-settings.js"
 import { Keeper } from "./keeper.js";
 import type { KeeperStatus } from "./keeper-status.js";
 import { SegmentArchive } from "./segments/segment-archive.js";
+import { describeGaps } from "./serving/describe-gaps.js";
 import { describeKept } from "./serving/describe-kept.js";
 import { parseGeneration } from "./serving/kept-version.js";
 import { narrowKept } from "./serving/narrow-kept.js";
 import { openKept } from "./serving/open-kept.js";
-import {
-  gapNotes,
-  type Selection,
-  type StreamFilter,
-  selectStreams,
-  unreadableSegments,
-} from "./serving/select-streams.js";
+import { type Selection, type StreamFilter, selectStreams, unreadableSegments } from "./serving/select-streams.js";
 import { StandIn } from "./serving/stand-in.js";
 import { openDestination } from "./stores/destination.js";
 import { DirectoryStore } from "./stores/directory-store.js";
@@ -75,15 +70,14 @@ export class KeptSources {
     listed,
     seenChange,
   }: ListedRequest): Promise<Omit<Selection, "streams"> & { readonly files: readonly FileDescription[] }> {
-    const { glob, extent } = request;
     const keeper = this.#keeperOf(request.source);
     const { set } = keeper.options.archive;
     const { streams, replaced, unsettled } = await keeper.inspect((copier) =>
-      selectStreams(set, copier, filterOf(keeper, glob), { listed: new Set(listed), seenChange }),
+      selectStreams(set, copier, filterOf(keeper, request), { listed: new Set(listed), seenChange }),
     );
     const files = await describeKept(streams, request, { needsColumns: listed.length === replaced.length });
     return {
-      files: [...files, ...unreadableSegments(set, extent), ...gapNotes(keeper.gaps, glob, extent)],
+      files: [...files, ...unreadableSegments(set, request.extent), ...describeGaps(keeper.gaps, request)],
       replaced,
       unsettled,
     };
@@ -91,8 +85,8 @@ export class KeptSources {
 
   /** Describes the logs that absent nodes have kept. */
   async standIn(request: DescribeRequest): Promise<readonly FileDescription[]> {
-    const filter = filterOf(this.#keeperOf(request.source), request.glob);
-    return (await this.#standIns.get(request.source)?.describe(request, filter)) ?? [];
+    const filter = filterOf(this.#keeperOf(request.source), request);
+    return (await this.#standIns.get(request.source)?.describe(filter)) ?? [];
   }
 
   async open(file: Pick<ManifestFile, "source" | "generation" | "scanSize" | "encoding">): Promise<OpenOutcome> {
@@ -127,6 +121,10 @@ export class KeptSources {
     return result;
   }
 
+  async flush(): Promise<void> {
+    await Promise.all([...this.#keepers.values()].map((keeper) => keeper.flush()));
+  }
+
   async stop(): Promise<void> {
     await Promise.all([...this.#keepers.values()].map((keeper) => keeper.stop()));
   }
@@ -147,7 +145,7 @@ export class KeptSources {
   }
 }
 
-function filterOf({ options }: Keeper, glob: string): StreamFilter {
+function filterOf({ options }: Keeper, request: DescribeRequest): StreamFilter {
   const directory = new ConfinedDirectory(options.scope);
-  return { glob, excludes: (path) => directory.excludes(path) };
+  return { request, excludes: (path) => directory.excludes(path) };
 }

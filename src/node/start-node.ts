@@ -191,7 +191,8 @@ async function assemble(
     onJobEnd: (id: JobId) => driver.status(id, (status) => status && journal.ended(status)),
     onRetired: (retirement: Retirement) => {
       saveRetirement(config.dataDir, retirement);
-      onRetired(retirement);
+      // As soon as this node has left, a stand-in serves its logs from the destination.
+      void kept.flush().then(() => onRetired(retirement));
     },
   };
   const journal = new Journal(log);

@@ -9,9 +9,9 @@ import { type MissingFileSet, type MissingInput, SEMANTICS_VERSION } from "../jo
 import type { JobRequest } from "../job/request.js";
 import { USER_CODE } from "../job/revisions.js";
 import type { PlanJob } from "../ports/planner.js";
+import { watermarkText } from "./kept-notes.js";
 import type { FoundFiles, SourceFile, UnreachableHolder } from "./source-files.js";
 import type { SourceGlob } from "./source-glob.js";
-import { watermarkText } from "./stand-ins.js";
 
 /** A FROM clause and its files. */
 export interface FoundInput extends SourceGlob {

@@ -15,8 +15,9 @@ import type { Exchange } from "../ports/exchange.js";
 import type { DescribeRequest, FileDescription, SourceCatalog } from "../ports/source-catalog.js";
 import { askHolders } from "./ask-holders.js";
 import type { Describe } from "./ask-remote-holders.js";
+import { downNodeNote, gapNotes, goneNodeNotes, type NodeGaps } from "./kept-notes.js";
 import type { MergedFiles } from "./merge-holders.js";
-import { askStandIns, endsBefore, watermarkNote, watermarksOf } from "./stand-ins.js";
+import { askStandIns, endsBefore, watermarksOf } from "./stand-ins.js";
 
 export interface SourceFile {
   readonly source: string;
@@ -93,6 +94,9 @@ function goneNotes(members: View["members"], source: string): readonly Note[] {
   const text = `"${source}" on ${names} was skipped: absent for longer than --gone-after`;
   return gone.length === 0 ? [] : [noteOf("node-skipped", text)];
 }
+
+const gapsOf = ({ holders, description: { gaps, keptNode } }: SourceFile): readonly NodeGaps[] =>
+  gaps === undefined ? [] : [{ ...gaps, node: keptNode ?? holders[0]?.name ?? "" }];
 
 /** According to the local view. The holder must not have left. */
 const isRunning = (holder: Member): boolean => holder.state !== "dead";
@@ -209,7 +213,12 @@ export class SourceFinder {
       found.unreachable.flatMap((holder) => (holder.node !== null && holder.why === why ? holder.members : []));
     const dead = membersThatAre("silent");
     askStandIns(
-      { present, dead, alsoRunning: membersThatAre("version") },
+      {
+        present,
+        dead,
+        alsoRunning: membersThatAre("version"),
+        left: view.members.filter(({ state }) => state === "left"),
+      },
       request,
       this.#describerFor(view),
       (answers) => {
@@ -224,16 +233,21 @@ export class SourceFinder {
           if (watermarkMs === undefined) return holder;
           return endsBefore(extent, watermarkMs) ? [] : { ...holder, remembered: undefined, watermarkMs };
         });
-        const keptNotes = [...watermarks].flatMap(([node, watermarkMs]) => {
-          const isDead = dead.some(({ name }) => name === node);
-          // A node that was gone before the range began is not expected to have lines in it.
-          const isAffected = !endsBefore(extent, watermarkMs) && (isDead || (extent?.sinceMs ?? 0) <= watermarkMs);
-          return isAffected ? watermarkNote(node, source, watermarkMs, isDead) : [];
-        });
+        const isDead = (node: string): boolean => dead.some(({ name }) => name === node);
+        const cutOff = [...watermarks].filter(([, watermarkMs]) => !endsBefore(extent, watermarkMs));
+        // A node that was gone before the range began is not expected to have lines in it.
+        const gone = cutOff.filter(([node, watermarkMs]) => !isDead(node) && (extent?.sinceMs ?? 0) <= watermarkMs);
+        const entries = [...found.files, ...kept];
+        const files = entries.filter(({ description }) => description.gaps === undefined);
+        const keptNotes = [
+          ...cutOff.filter(([node]) => isDead(node)).map((watermark) => downNodeNote(source, watermark)),
+          ...goneNodeNotes(source, gone),
+          ...gapNotes(source, entries.flatMap(gapsOf)),
+        ];
         const skipped = view.members.filter(({ name }) => (watermarks.get(name) ?? -1) < (extent?.sinceMs ?? 0));
         const notes = [...goneNotes(skipped, source), ...found.notes, ...keptNotes];
         done({
-          files: preferExactMatch(glob, [...found.files, ...kept], ({ description }) => description.path),
+          files: preferExactMatch(glob, files, ({ description }) => description.path),
           unreachable,
           holders: found.holders,
           notes: notes.sort((left, right) => compare(left.text, right.text)),

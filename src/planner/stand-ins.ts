@@ -4,9 +4,8 @@
  */
 
 import { ringHash } from "../base/ring-hash.js";
-import type { Member } from "../cluster/member.js";
+import { isRetired, type Member } from "../cluster/member.js";
 import type { Extent } from "../job/extent.js";
-import { type Note, noteOf } from "../job/note.js";
 import type { DescribeRequest, FileDescription } from "../ports/source-catalog.js";
 import { unreadableFile } from "../sources/model/unreadable-file.js";
 import type { Describe } from "./ask-remote-holders.js";
@@ -21,10 +20,10 @@ const destinationOf = ({ sources }: Member, source: string): string | undefined 
 
 /**
  * `present` are the holders that described their own logs, and `dead` those that did not respond. `alsoRunning` were not asked,
- * because of their version. Calls `done` once, with an answer for each destination.
+ * because of their version. `left` are all members that have left. Calls `done` once, with an answer for each destination.
  */
 export function askStandIns(
-  holders: Readonly<Record<"present" | "dead" | "alsoRunning", readonly Member[]>>,
+  holders: Readonly<Record<"present" | "dead" | "alsoRunning" | "left", readonly Member[]>>,
   request: DescribeRequest,
   describe: Describe,
   done: (answers: readonly StandInAnswer[]) => void,
@@ -40,6 +39,10 @@ export function askStandIns(
     const isThere = (holder: Member): boolean => destinationOf(holder, source) === destination;
     const standIn = {
       present: [...holders.present, ...holders.alsoRunning].map(({ name }) => name),
+      // The record of a retired member has no sources.
+      departures: holders.left
+        .filter((member) => isRetired(member) || isThere(member))
+        .map(({ name, id, incarnation }) => ({ node: name, key: `${id} ${incarnation}` })),
       dead: holders.dead.filter(isThere).map(({ name }) => name),
     };
     const ask = ([holder, ...others]: readonly Member[]): void => {
@@ -68,14 +71,3 @@ export const watermarksOf = (answers: readonly StandInAnswer[]): ReadonlyMap<str
 /** Whether the query needs nothing from after the watermark. */
 export const endsBefore = (extent: Extent | undefined, watermarkMs: number | undefined): boolean =>
   watermarkMs !== undefined && extent?.untilMs !== undefined && extent.untilMs <= watermarkMs;
-
-/** The time is rounded down to a second, so that it can be passed to `--until`. */
-export const watermarkText = (watermarkMs: number): string => `${new Date(watermarkMs).toISOString().slice(0, 19)}Z`;
-
-export function watermarkNote(node: string, source: string, watermarkMs: number, isDead: boolean): Note {
-  const time = watermarkText(watermarkMs);
-  // The watermark is 0 until the keeper has caught up with the existing files.
-  const kept = watermarkMs === 0 ? "were only partly kept" : `are kept up to ${time}; later lines are missing`;
-  const text = `${node} is ${isDead ? "down" : "gone"}. Its "${source}" logs ${kept}.`;
-  return noteOf("kept-until", text, [], { node, source, time });
-}

@@ -57,6 +57,22 @@ export interface FileDescription {
   readonly keptNode?: string;
   /** Marks an entry that is not a file. The logs of `keptNode` are kept up to this time, in Unix milliseconds. */
   readonly watermarkMs?: number;
+  /** Marks an entry that is not a file. The kept logs of `keptNode`, or else of the holder, have these gaps. */
+  readonly gaps?: GapSummary;
+}
+
+/** The intervals in which a node's kept logs may lack lines. Times are in Unix milliseconds, and inclusive. */
+export interface GapSummary {
+  readonly count: number;
+  /** Their distinct causes, such as `truncated`. */
+  readonly kinds: readonly string[];
+  /** The start of the earliest gap. */
+  readonly fromMs: number;
+  /** The start and the end of the latest gap. */
+  readonly latestFromMs: number;
+  readonly toMs: number;
+  /** The file of the latest gap. Absent if any file may be affected. */
+  readonly latestPath?: string | undefined;
 }
 
 /**
@@ -104,11 +120,17 @@ export interface DescribeRequest {
   readonly samplesKeys?: boolean;
   /** Absent under the same conditions as in `JobRequest`. */
   readonly submitter?: Submitter;
-  /**
-   * Asks for the logs that other nodes have kept, instead of the holder's own. Both lists have names of nodes: those that
-   * describe their own logs, and those that should but cannot.
-   */
-  readonly standIn?: { readonly present: readonly string[]; readonly dead: readonly string[] };
+  /** Asks for the logs that other nodes have kept, instead of the holder's own. */
+  readonly standIn?: StandInRequest;
+}
+
+export interface StandInRequest {
+  /** The names of the nodes that describe their own logs. */
+  readonly present: readonly string[];
+  /** The names of the nodes that should, but cannot. */
+  readonly dead: readonly string[];
+  /** The members that have left and may have kept logs. `key` differs each time that a member leaves. */
+  readonly departures: readonly { readonly node: string; readonly key: string }[];
 }
 
 export interface SourceCatalog {

@@ -74,7 +74,7 @@ test("Each line counts once while its file is renamed, copied, compressed, moved
   await cluster.start("a", KEEP);
   expect(await cluster.rows("a", COUNT)).toEqual(once(22_500));
   const { stderr } = await cluster.run("a", ["query", COUNT]);
-  expect(stderr).toMatch(/Lines of "app.log" from \S+ to \S+ may be missing: it was truncated/);
+  expect(stderr).toMatch(/Lines of "web" on a may be missing in \d+ gaps since \S+: .*a file was truncated/);
   expect(stderr).toContain("files changed while the node was not running");
   expect((await cluster.run("a", ["query", COUNT, "--until", "2026-03-03"])).stderr).toBe("");
 
@@ -281,10 +281,35 @@ test("Another node answers for one that is dead, retired, or back without its di
   expect(search.stderr).toMatch(/b is down\. Its "web" logs are kept up to \S+Z; later lines are missing/);
 
   await cluster.run("a", ["members", "retire", "b", "--yes"]);
-  await cluster.until("a", BY_NODE, both);
+  expect(await cluster.rows("a", BY_NODE)).toEqual(both);
   expect((await cluster.run("a", ["query", COUNT])).stderr).toContain('b is gone. Its "web" logs are kept up to');
 
   writeFileSync(at("app.log", "b"), numberedLines(2000, 2100));
   await cluster.start("b", flags);
   await cluster.until("a", COUNT, once(2100));
+});
+
+test("The first query after live nodes are retired has all their lines, with one note for the nodes and one for their gaps", async () => {
+  // Within this delay, only the retirement makes a node store new lines.
+  const flags = ["--keep", "web=7d", "--keep-min-free", "0", "--keep-delay", "10m"];
+  for (const [index, node] of ["a", "b", "c"].entries()) {
+    writeFileSync(at("app.log", node), numberedLines(index * 10, index * 10 + 10));
+    await cluster.start(node, [...flags, "--keep-in", join(cluster.directory, "shared")]);
+  }
+  await cluster.converge();
+  for (const [index, node] of ["b", "c"].entries()) {
+    await cluster.poll(node);
+    copyFileSync(at("app.log", node), at("app.log.1", node));
+    truncateSync(at("app.log", node));
+    await cluster.poll(node);
+    appendFileSync(at("app.log", node), numberedLines(30 + index, 31 + index));
+    expect(await cluster.rows("a", COUNT)).toEqual(once(31 + index));
+    await cluster.run("a", ["members", "retire", node, "--yes"]);
+    expect(await cluster.rows("a", COUNT), node).toEqual(once(31 + index));
+  }
+  const { stderr } = await cluster.run("a", ["query", COUNT, "--stats"]);
+  expect(JSON.parse(stderr.trim().split("\n").at(-1) ?? "").notes).toMatchObject([
+    { code: "nodes-gone", text: expect.stringMatching(/^c, b are gone\./) },
+    { code: "kept-gaps", text: expect.stringMatching(/^Lines of "web" on .*\bb\b.* may be missing in \d+ gaps/) },
+  ]);
 });

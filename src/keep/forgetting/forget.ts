@@ -73,7 +73,7 @@ async function findAll(
   const problems = [...set.unreadable.values()].map(({ location }) => `${location} cannot be read`);
   let [records, bytes] = [0, 0];
   // What was kept before an `--exclude` was added must be removable too.
-  const filter: StreamFilter = { glob, excludes: () => false };
+  const filter: StreamFilter = { request: { source, glob, detail: "names" }, excludes: () => false };
   for (const { path, kept } of streamsOfAbsent(set, filter)) {
     const ranges: ByteRange[] = [];
     try {

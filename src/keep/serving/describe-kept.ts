@@ -29,6 +29,12 @@ export interface NamedStream {
 export const overlaps = ([min, max]: TimeBounds, { sinceMs, untilMs }: Extent = {}): boolean =>
   max >= (sinceMs ?? ALL_TIMES[0]) && min < (untilMs ?? ALL_TIMES[1]);
 
+/** Returns false if the stream's time bounds exclude it. They hold only for the format with which they were computed. */
+export function mayBeInRange({ times, stream: { format } }: Readonly<KeptStream>, request: DescribeRequest): boolean {
+  const isTimed = format !== undefined && format.requested === request.format && format.timedFrom === 0;
+  return !isTimed || overlaps(times, request.extent);
+}
+
 /**
  * Returns the streams that have something for the request. If none has and the query `needsColumns`, returns the newest one
  * with nothing to read. `node` is the node for which this one stands in.
@@ -40,13 +46,7 @@ export async function describeKept(
 ): Promise<readonly FileDescription[]> {
   const files: FileDescription[] = [];
   for (const stream of streams) {
-    const {
-      times,
-      stream: { format },
-    } = stream.kept;
-    const isTimed = format !== undefined && format.requested === request.format && format.timedFrom === 0;
-    const file =
-      isTimed && !overlaps(times, request.extent) ? undefined : await describeStream(stream, request, node, false);
+    const file = mayBeInRange(stream.kept, request) ? await describeStream(stream, request, node, false) : undefined;
     if (file !== undefined) files.push(file);
   }
   if (files.length > 0 || !needsColumns || streams.length === 0) return files;

@@ -3,12 +3,12 @@
 import { compileGlob } from "../../base/glob.js";
 import { uncompressedPath } from "../../base/rotated-names.js";
 import type { Extent } from "../../job/extent.js";
-import type { FileDescription } from "../../ports/source-catalog.js";
+import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
 import { unreadableFile } from "../../sources/model/unreadable-file.js";
 import type { SourceCopier } from "../copying/source-copier.js";
-import type { Gap, Stream } from "../segments/segment-format.js";
+import type { Stream } from "../segments/segment-format.js";
 import type { KeptStream, SegmentSet } from "../segments/segment-set.js";
-import { type NamedStream, overlaps } from "./describe-kept.js";
+import { mayBeInRange, type NamedStream, overlaps } from "./describe-kept.js";
 import { coverageOf } from "./kept-version.js";
 
 /** Matches the suffix of `app.log.1` and `0.log.20260302-101010`. The digits in `worker.1.log` may be part of its name. */
@@ -26,38 +26,77 @@ function keptName(stream: Stream): string {
   return name;
 }
 
-/** Appends part of the ID to names that occur twice. */
-function distinct(streams: readonly NamedStream[]): readonly NamedStream[] {
-  const counts = new Map<string, number>();
-  for (const { path } of streams) counts.set(path, (counts.get(path) ?? 0) + 1);
-  return streams.map((one) =>
-    counts.get(one.path) === 1 ? one : { ...one, path: `${one.path}-${one.kept.stream.id.slice(0, 8)}` },
-  );
-}
-
 export interface StreamFilter {
-  readonly glob: string;
+  readonly request: DescribeRequest;
   /** Whether `--exclude` covers a path. */
   excludes(path: string): boolean;
 }
 
-/** A glob matches a stream without a file if it matches its name, or the last path of its file. */
-function matcherOf({ glob, excludes }: StreamFilter): (stream: Stream, name: string) => boolean {
-  const { matches } = compileGlob(glob);
-  return ({ path, log }, name) => (matches(path) || matches(name)) && !excludes(path) && !excludes(log);
+/** The latest state of a stream, which may be newer than that in its segments. */
+interface StreamState {
+  readonly stream: Stream;
+  readonly isGone: boolean;
 }
 
-/** Returns all streams of a node that is absent. */
+type Match = NamedStream & StreamState;
+
+const secondOf = ({ mtimeMs }: Stream): number => Math.floor(mtimeMs / 1000);
+const baseName = ({ stream, isGone }: StreamState): string => (isGone ? keptName(stream) : stream.path);
+
+/**
+ * Names the candidates, and returns those that the glob matches by their name or by the last path of their file. A name that
+ * occurs twice in the set gets a part of the ID as a suffix, whichever streams are candidates.
+ */
+function matching(
+  candidates: readonly Readonly<KeptStream>[],
+  set: SegmentSet,
+  stateOf: (kept: Readonly<KeptStream>) => StreamState,
+  { request, excludes }: StreamFilter,
+): readonly Match[] {
+  const seconds = new Set(candidates.map((kept) => secondOf(stateOf(kept).stream)));
+  const counts = new Map<string, number>();
+  for (const kept of set.streams.values()) {
+    const state = stateOf(kept);
+    // Names from different seconds differ, so most streams need not be named.
+    if (state.isGone && !seconds.has(secondOf(state.stream))) continue;
+    const name = baseName(state);
+    counts.set(name, (counts.get(name) ?? 0) + 1);
+  }
+  const { matches } = compileGlob(request.glob);
+  return candidates.flatMap((kept) => {
+    const state = stateOf(kept);
+    const { id, path, log } = state.stream;
+    const base = baseName(state);
+    const name = counts.get(base) === 1 ? base : `${base}-${id.slice(0, 8)}`;
+    const isMatch = [path, base, name].some(matches) && !excludes(path) && !excludes(log);
+    return isMatch ? { ...state, kept, path: name } : [];
+  });
+}
+
+/** Returns the streams in the time range, those that `isRequired` accepts, and the newest, which has the columns of an empty result. */
+function candidatesOf(
+  set: SegmentSet,
+  request: DescribeRequest,
+  isRequired: (id: string) => boolean = () => false,
+): readonly Readonly<KeptStream>[] {
+  const candidates: Readonly<KeptStream>[] = [];
+  let newest: Readonly<KeptStream> | undefined;
+  for (const kept of set.streams.values()) {
+    if (mayBeInRange(kept, request) || isRequired(kept.stream.id)) candidates.push(kept);
+    else if (newest === undefined || kept.stream.mtimeMs > newest.stream.mtimeMs) newest = kept;
+  }
+  return newest === undefined ? candidates : [...candidates, newest];
+}
+
+/** Returns the streams of a node that is absent. Those outside the time range may be omitted, unless no other one matches. */
 export function streamsOfAbsent(set: SegmentSet, filter: StreamFilter): readonly NamedStream[] {
-  const isMatch = matcherOf(filter);
-  const named = [...set.streams.values()].map((kept) => ({
-    kept,
-    path: kept.stream.isGone ? keptName(kept.stream) : kept.stream.path,
-  }));
-  return distinct(named.filter(({ kept, path }) => isMatch(kept.stream, path)));
+  const stateOf = ({ stream }: Readonly<KeptStream>): StreamState => ({ stream, isGone: stream.isGone });
+  const streams = matching(candidatesOf(set, filter.request), set, stateOf, filter);
+  return streams.length > 0 ? streams : matching([...set.streams.values()], set, stateOf, filter);
 }
 
 export interface Selection {
+  /** Streams outside the time range may be omitted, unless nothing else matches. */
   readonly streams: readonly NamedStream[];
   /** The listed archives that are read from segments instead, which have time bounds and an index. */
   readonly replaced: readonly string[];
@@ -72,27 +111,35 @@ export function selectStreams(
   filter: StreamFilter,
   { listed, seenChange }: { readonly listed: ReadonlySet<string>; readonly seenChange: number },
 ): Selection {
-  const isMatch = matcherOf(filter);
   const copies = new Map([...copier.copies].map((copy) => [copy.id, copy]));
   const covered = new Set([...copies.values()].flatMap(({ covers, isGone }) => (isGone ? [] : (covers ?? []))));
-  const streams: NamedStream[] = [];
-  const replaced: string[] = [];
-  const unsettled: string[] = [];
-  for (const [id, kept] of set.streams) {
-    const copy = copies.get(id);
-    const stream = copy?.stream ?? kept.stream;
-    const isGone = (copy?.isGone ?? true) && !covered.has(id);
-    const path = isGone ? keptName(stream) : stream.path;
-    if (copier.changeOf(id) > seenChange && (isMatch(stream, path) || listed.has(stream.log)))
-      unsettled.push(stream.path);
-    if (!isMatch(stream, path)) continue;
-    if (isGone) streams.push({ path, kept });
-    else if (copy?.archive === "imported" && listed.has(path) && isWhole(kept, copy.keptBytes)) {
-      streams.push({ path, kept });
-      replaced.push(path);
-    }
-  }
-  return { streams: distinct(streams), replaced, unsettled };
+  const stateOf = ({ stream }: Readonly<KeptStream>): StreamState => {
+    const copy = copies.get(stream.id);
+    return { stream: copy?.stream ?? stream, isGone: (copy?.isGone ?? true) && !covered.has(stream.id) };
+  };
+  const hasChanged = (id: string): boolean => copier.changeOf(id) > seenChange;
+  const select = (candidates: readonly Readonly<KeptStream>[]): Selection => {
+    const matches = matching(candidates, set, stateOf, filter);
+    const matched = new Set(matches.map(({ kept }) => kept));
+    const unsettled = candidates.flatMap((kept) => {
+      const { id, log, path } = stateOf(kept).stream;
+      return hasChanged(id) && (matched.has(kept) || listed.has(log)) ? path : [];
+    });
+    const archives = matches.filter(({ kept, stream, isGone }) => {
+      const copy = copies.get(stream.id);
+      return !isGone && copy?.archive === "imported" && listed.has(stream.path) && isWhole(kept, copy.keptBytes);
+    });
+    return {
+      streams: [
+        ...matches.filter(({ isGone }) => isGone),
+        ...archives.map(({ kept, stream }) => ({ kept, path: stream.path })),
+      ],
+      replaced: archives.map(({ stream }) => stream.path),
+      unsettled,
+    };
+  };
+  const selection = select(candidatesOf(set, filter.request, (id) => copies.has(id) || hasChanged(id)));
+  return selection.streams.length > 0 || listed.size > 0 ? selection : select([...set.streams.values()]);
 }
 
 function isWhole({ frames }: Readonly<KeptStream>, bytes: number): boolean {
@@ -112,34 +159,3 @@ export const unreadableSegments = (set: SegmentSet, extent: Extent | undefined):
           : `${location} was written by a newer version of logmr`,
       ),
     );
-
-const MAX_GAP_NOTES = 5;
-
-const CAUSES: Readonly<Record<Gap["kind"], string>> = {
-  truncated: "it was truncated",
-  removed: "it was removed",
-  downtime: "files changed while the node was not running",
-  "segment-missing": "a segment is missing",
-};
-
-/** Returns an entry with a note for each gap in the extent. `node` is the node for which this one stands in. */
-export function gapNotes(
-  gaps: readonly Gap[],
-  glob: string,
-  extent: Extent | undefined,
-  node?: string,
-): readonly FileDescription[] {
-  const { matches } = compileGlob(glob);
-  const relevant = gaps.filter(
-    ({ path, fromMs, toMs }) => overlaps([fromMs, toMs], extent) && (path === undefined || matches(path)),
-  );
-  const timeOf = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19)}Z`;
-  const on = node === undefined ? "" : ` on ${node}`;
-  const notes = relevant.slice(-MAX_GAP_NOTES).map(({ kind, path, fromMs, toMs }) => {
-    const lines = path === undefined ? "Lines" : `Lines of "${path}"`;
-    return `${lines}${on} from ${timeOf(fromMs)} to ${timeOf(toMs + 999)} may be missing: ${CAUSES[kind]}.`;
-  });
-  if (relevant.length > notes.length)
-    notes.push(`The kept logs${on} have ${relevant.length - notes.length} earlier gaps.`);
-  return notes.map((note, index) => ({ ...unreadableFile(`(gap ${index + 1})`, note), note }));
-}

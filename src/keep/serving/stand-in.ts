@@ -1,16 +1,20 @@
 /** Serves the segments that other nodes have stored at the destination, while those nodes are dead or gone. */
 
-import { messageOf } from "../../base/message-of.js";
-import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
+import type { FileDescription, StandInRequest } from "../../ports/source-catalog.js";
 import { unreadableFile } from "../../sources/model/unreadable-file.js";
 import { SegmentArchive } from "../segments/segment-archive.js";
 import { nodeDirectory, nodeOfDirectory, type SegmentStore } from "../stores/segment-store.js";
+import { describeGaps } from "./describe-gaps.js";
 import { describeKept } from "./describe-kept.js";
-import { gapNotes, type StreamFilter, streamsOfAbsent, unreadableSegments } from "./select-streams.js";
+import { type StreamFilter, streamsOfAbsent, unreadableSegments } from "./select-streams.js";
+import { RETRY_MS, SharedListing } from "./shared-listing.js";
 
-/** How often the nodes at the destination are listed. Queries use the last list, so that they need no request. */
+/** How often the nodes at the destination are listed. Queries use the last list, unless a member has just left. */
 const NODES_MS = 60_000;
-const RETRY_MS = 2_000;
+/** A node uploads its last lines after it has left. For this long, every query lists the destination. */
+const LEAVING_MS = 15_000;
+/** A node whose newest segment is older than this is not about to upload another. */
+const SILENT_MS = 3_600_000;
 /** How long a listing of a node's segments is reused. A node that is merely unreachable goes on writing. */
 const LISTING_MS = { dead: 2_000, gone: 60_000 };
 /** Planning must not wait for all retries of a bucket that is down. */
@@ -29,10 +33,7 @@ export interface StandInOptions {
 
 interface AbsentNode {
   readonly archive: SegmentArchive;
-  /** The listing that is running or was last made. Its value is why it failed. */
-  listing: Promise<string | undefined>;
-  /** When that ended. Infinite while it runs. */
-  listedAtMs: number;
+  readonly listing: SharedListing;
   /** When a query last found the node absent. */
   absentAtMs: number;
 }
@@ -40,14 +41,17 @@ interface AbsentNode {
 export class StandIn {
   readonly #options: StandInOptions;
   readonly #absent = new Map<string, AbsentNode>();
-  /** The nodes at the destination. Undefined until they have been listed. */
-  #nodes: readonly string[] | undefined;
-  #problem = "the destination has not been listed yet";
-  readonly #firstListing: Promise<void>;
+  /** The nodes at the destination. */
+  #nodes: readonly string[] = [];
+  readonly #nodeListing = new SharedListing(async () => {
+    this.#nodes = (await this.#options.remote.directories()).flatMap((name) => nodeOfDirectory(name) ?? []);
+  });
+  /** When a query first named each departure, by its key. The times are those of `performance.now()`. */
+  readonly #departures = new Map<string, number>();
 
   constructor(options: StandInOptions) {
     this.#options = options;
-    this.#firstListing = this.#listNodes();
+    void this.#watchNodes();
     setInterval(
       () => void this.#applyRetention(),
       Math.min(RETENTION_MS, Math.max(RETRY_MS, options.ageMs / 4)),
@@ -55,104 +59,113 @@ export class StandIn {
   }
 
   /** Returns the files of all nodes that did not describe their own, and for each of them an entry with its watermark. */
-  async describe(request: DescribeRequest, filter: StreamFilter): Promise<readonly FileDescription[]> {
-    const { present = [], dead = [] } = request.standIn ?? {};
-    await withTimeout(this.#firstListing, undefined);
+  async describe(filter: StreamFilter): Promise<readonly FileDescription[]> {
+    const nowMs = performance.now();
+    const { present = [], dead = [], departures = [] } = filter.request.standIn ?? {};
+    const isAbsent = (node: string): boolean => node !== this.#options.node && !present.includes(node);
     for (const node of present) this.#absent.delete(node);
-    const nodes = new Set(
-      [...(this.#nodes ?? []), ...dead].filter((node) => node !== this.#options.node && !present.includes(node)),
+    const leftAt = this.#timesOf(
+      departures.filter(({ node }) => isAbsent(node)),
+      nowMs,
     );
+    const lastLeftAtMs = [...leftAt.values()].reduce((max, atMs) => Math.max(max, atMs), Number.NEGATIVE_INFINITY);
+    const problem = await catchUpOrFail(this.#nodeListing, Math.min(nowMs, lastLeftAtMs + LEAVING_MS));
+    const nodes = new Set([...this.#nodes, ...dead].filter(isAbsent));
     const described = await Promise.all(
-      [...nodes].map((node) => this.#describeNode(node, request, filter, dead.includes(node))),
+      [...nodes].map((node) => this.#describeNode(node, filter, dead.includes(node), leftAt.get(node))),
     );
-    // Like the absence of a former node itself, this does not make the result incomplete.
-    const note = `The logs of former nodes are not included: ${this.#problem}`;
-    const unlisted = { ...unreadableFile("(kept logs)", note), note };
-    return [...described.flat(), ...(this.#nodes === undefined ? [unlisted] : [])];
+    return [...described.flat(), ...unlisted(problem)];
   }
 
   /** Lists the node's segments if this process has not done so. */
   async archiveOf(node: string): Promise<SegmentArchive> {
-    const absent = this.#listed(node, Number.POSITIVE_INFINITY);
-    if (!absent.archive.isListed) await absent.listing;
-    return absent.archive;
+    const { archive, listing } = this.#absentNode(node);
+    if (!archive.isListed) await listing.refresh(0);
+    return archive;
   }
 
   /** Lists the segments of the nodes at the destination that are not `members`. Throws if the destination fails. */
   async formerNodes(
     members: readonly string[],
   ): Promise<readonly { readonly node: string; readonly archive: SegmentArchive }[]> {
-    const nodes = (await this.#options.remote.directories()).flatMap((name) => nodeOfDirectory(name) ?? []);
-    this.#nodes = nodes;
-    const former = [];
-    for (const node of nodes.filter((name) => name !== this.#options.node && !members.includes(name))) {
-      const { archive, listing } = this.#listed(node, 0);
-      const problem = await listing;
+    const listNow = async (listing: SharedListing): Promise<void> => {
+      const problem = await listing.catchUp(performance.now());
       if (problem !== undefined) throw new Error(problem);
+    };
+    await listNow(this.#nodeListing);
+    const former = [];
+    for (const node of this.#nodes.filter((name) => name !== this.#options.node && !members.includes(name))) {
+      const { archive, listing } = this.#absentNode(node);
+      await listNow(listing);
       former.push({ node, archive });
     }
     return former;
   }
 
+  /** Returns when each node's latest departure was first named, by the node's name. */
+  #timesOf(departures: StandInRequest["departures"], nowMs: number): ReadonlyMap<string, number> {
+    const times = new Map<string, number>();
+    for (const { node, key } of departures) {
+      const atMs = this.#departures.get(key) ?? nowMs;
+      this.#departures.set(key, atMs);
+      times.set(node, Math.max(atMs, times.get(node) ?? atMs));
+    }
+    return times;
+  }
+
   async #describeNode(
     node: string,
-    request: DescribeRequest,
     filter: StreamFilter,
     isDead: boolean,
+    leftAtMs = Number.NEGATIVE_INFINITY,
   ): Promise<readonly FileDescription[]> {
-    const absent = this.#listed(node, isDead ? LISTING_MS.dead : LISTING_MS.gone);
-    const { set } = absent.archive;
+    const { request } = filter;
+    const absent = this.#absentNode(node);
+    const { archive, listing } = absent;
+    const { set } = archive;
     absent.absentAtMs = Date.now();
-    // What a gone node has kept no longer changes, so an earlier listing will do.
-    const isKnown = !isDead && absent.archive.isListed;
-    const problem = isKnown ? undefined : await withTimeout(absent.listing, "the destination does not respond");
+    const isSilent = Date.now() - (set.segments.at(-1)?.endMs ?? Date.now()) > SILENT_MS;
+    // What a gone node has kept no longer changes, so any listing from after its last upload will do.
+    const sinceMs = Math.min(performance.now(), leftAtMs + (isSilent ? 0 : LEAVING_MS));
+    const refreshed = listing.refresh(isDead ? LISTING_MS.dead : LISTING_MS.gone);
+    const problem = await (isDead
+      ? withTimeout(refreshed.then(() => listing.problem))
+      : catchUpOrFail(listing, sinceMs));
     const ofNode = (file: FileDescription): FileDescription => ({ ...file, keptNode: node });
-    if (problem !== undefined) return [ofNode(unreadableFile(`(kept logs of ${node})`, problem))];
+    if (problem !== undefined && (isDead || !archive.isListed))
+      return [ofNode(unreadableFile(`(kept logs of ${node})`, problem))];
     const watermarkMs = set.segments.at(-1)?.watermarkMs;
     const files = await describeKept(streamsOfAbsent(set, filter), request, { needsColumns: true, node });
     return [
       ...files,
-      ...[...unreadableSegments(set, request.extent), ...gapNotes(set.gaps, request.glob, request.extent, node)].map(
+      ...[...unreadableSegments(set, request.extent), ...describeGaps(set.gaps, request), ...unlisted(problem)].map(
         ofNode,
       ),
       ...(watermarkMs === undefined ? [] : [ofNode({ ...unreadableFile("", "is a watermark"), watermarkMs })]),
     ];
   }
 
-  /** Starts a listing unless one is running or is younger than `maxAgeMs`. */
-  #listed(node: string, maxAgeMs: number): AbsentNode {
-    const { remote, footers, onRemoved } = this.#options;
+  #absentNode(node: string): AbsentNode {
     const known = this.#absent.get(node);
-    const ageMs = Date.now() - (known?.listedAtMs ?? 0);
-    if (known !== undefined && ageMs < (known.archive.isListed ? maxAgeMs : RETRY_MS)) return known;
+    if (known !== undefined) return known;
+    const { remote, footers, onRemoved } = this.#options;
     const stores = { remote: remote.below(nodeDirectory(node)), footers: footers.below(nodeDirectory(node)) };
-    const archive = known?.archive ?? new SegmentArchive(stores, onRemoved);
-    const list = async (): Promise<undefined> => {
-      if (known === undefined) await archive.load();
+    const archive = new SegmentArchive(stores, onRemoved);
+    let isFirst = true;
+    const listing = new SharedListing(async () => {
+      const needsFooters = isFirst;
+      isFirst = false;
+      if (needsFooters) await archive.load();
       await archive.sync(false);
-    };
-    const listing = list()
-      .catch(messageOf)
-      .finally(() => {
-        absent.listedAtMs = Date.now();
-      });
-    const absent: AbsentNode = {
-      archive,
-      listing,
-      listedAtMs: Number.POSITIVE_INFINITY,
-      absentAtMs: known?.absentAtMs ?? 0,
-    };
+    });
+    const absent = { archive, listing, absentAtMs: 0 };
     this.#absent.set(node, absent);
     return absent;
   }
 
-  async #listNodes(): Promise<void> {
-    try {
-      this.#nodes = (await this.#options.remote.directories()).flatMap((name) => nodeOfDirectory(name) ?? []);
-    } catch (error) {
-      this.#problem = messageOf(error);
-    }
-    setTimeout(() => void this.#listNodes(), this.#nodes === undefined ? RETRY_MS : NODES_MS).unref();
+  async #watchNodes(): Promise<void> {
+    await this.#nodeListing.refresh(0);
+    setTimeout(() => void this.#watchNodes(), this.#nodeListing.problem === undefined ? NODES_MS : RETRY_MS).unref();
   }
 
   /** Deletes the expired segments of the nodes that queries have found absent. A failure is retried by the next call. */
@@ -173,9 +186,22 @@ export class StandIn {
   }
 }
 
-function withTimeout<Value>(promise: Promise<Value>, fallback: Value): Promise<Value> {
+/** Like the absence of a former node itself, a failed listing does not make the result incomplete. */
+function unlisted(problem: string | undefined): readonly FileDescription[] {
+  const note = `The logs of former nodes may be missing: ${problem}`;
+  return problem === undefined ? [] : [{ ...unreadableFile("(kept logs)", note), note }];
+}
+
+/** Like {@link SharedListing.catchUp}, but does not wait for another attempt if the last one failed. */
+async function catchUpOrFail(listing: SharedListing, sinceMs: number): Promise<string | undefined> {
+  if (listing.asOfMs > sinceMs) return undefined;
+  const caughtUp = listing.catchUp(sinceMs);
+  return listing.problem ?? (await withTimeout(caughtUp));
+}
+
+function withTimeout(problem: Promise<string | undefined>): Promise<string | undefined> {
   return new Promise((resolve) => {
-    const timer = setTimeout(() => resolve(fallback), TIMEOUT_MS);
-    void promise.then(resolve).finally(() => clearTimeout(timer));
+    const timer = setTimeout(() => resolve("the destination does not respond"), TIMEOUT_MS);
+    void problem.then(resolve).finally(() => clearTimeout(timer));
   });
 }

@@ -331,6 +331,30 @@ export interface StandInRequest {
   present: string[];
   /** The names of the nodes that should, but cannot. */
   dead: string[];
+  /** The members that have left and may have kept logs. The stand-in lists the destination again when it sees a new one. */
+  departures: Departure[];
+}
+
+export interface Departure {
+  /** The name of the member. */
+  node: string;
+  /** Opaque. Differs each time that a member leaves. */
+  key: string;
+}
+
+/** The intervals in which a node's kept logs may lack lines. Times are Unix milliseconds, and inclusive. */
+export interface GapSummary {
+  count: number;
+  /** Their distinct causes, such as "truncated". */
+  kinds: string[];
+  /** The start of the earliest gap. */
+  fromMs: number;
+  /** The start of the latest gap. */
+  latestFromMs: number;
+  /** The end of the latest gap. */
+  toMs: number;
+  /** The file of the latest gap. Absent if any file may be affected. */
+  latestPath?: string | undefined;
 }
 
 /** Describe fails with PERMISSION_DENIED if the submitter may not read the source. */
@@ -405,6 +429,10 @@ export interface FileDescription {
   /** Marks an entry that is not a file: the logs of kept_node are kept up to this time, as Unix milliseconds. */
   watermarkMs?:
     | number
+    | undefined;
+  /** Marks an entry that is not a file: the kept logs of kept_node, or else of the holder, have these gaps. */
+  gaps:
+    | GapSummary
     | undefined;
   /** The size of the decoded text, if the file's index rules out the needles of the request. */
   ruledOutBytes?:
@@ -2407,7 +2435,7 @@ export const NeedleClause: MessageFns<NeedleClause> = {
 };
 
 function createBaseStandInRequest(): StandInRequest {
-  return { present: [], dead: [] };
+  return { present: [], dead: [], departures: [] };
 }
 
 export const StandInRequest: MessageFns<StandInRequest> = {
@@ -2417,6 +2445,9 @@ export const StandInRequest: MessageFns<StandInRequest> = {
     }
     for (const v of message.dead) {
       writer.uint32(18).string(v!);
+    }
+    for (const v of message.departures) {
+      Departure.encode(v!, writer.uint32(26).fork()).join();
     }
     return writer;
   },
@@ -2448,6 +2479,172 @@ export const StandInRequest: MessageFns<StandInRequest> = {
             }
 
             message.dead.push(reader.string());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.departures.push(Departure.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseDeparture(): Departure {
+  return { node: "", key: "" };
+}
+
+export const Departure: MessageFns<Departure> = {
+  encode(message: Departure, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.node !== "") {
+      writer.uint32(10).string(message.node);
+    }
+    if (message.key !== "") {
+      writer.uint32(18).string(message.key);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Departure {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDeparture();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.node = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseGapSummary(): GapSummary {
+  return { count: 0, kinds: [], fromMs: 0, latestFromMs: 0, toMs: 0, latestPath: undefined };
+}
+
+export const GapSummary: MessageFns<GapSummary> = {
+  encode(message: GapSummary, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.count !== 0) {
+      writer.uint32(8).uint32(message.count);
+    }
+    for (const v of message.kinds) {
+      writer.uint32(18).string(v!);
+    }
+    if (message.fromMs !== 0) {
+      writer.uint32(25).double(message.fromMs);
+    }
+    if (message.latestFromMs !== 0) {
+      writer.uint32(33).double(message.latestFromMs);
+    }
+    if (message.toMs !== 0) {
+      writer.uint32(41).double(message.toMs);
+    }
+    if (message.latestPath !== undefined) {
+      writer.uint32(50).string(message.latestPath);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): GapSummary {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseGapSummary();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.count = reader.uint32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.kinds.push(reader.string());
+            continue;
+          }
+          case 3: {
+            if (tag !== 25) {
+              break;
+            }
+
+            message.fromMs = reader.double();
+            continue;
+          }
+          case 4: {
+            if (tag !== 33) {
+              break;
+            }
+
+            message.latestFromMs = reader.double();
+            continue;
+          }
+          case 5: {
+            if (tag !== 41) {
+              break;
+            }
+
+            message.toMs = reader.double();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.latestPath = reader.string();
             continue;
           }
         }
@@ -2720,6 +2917,7 @@ function createBaseFileDescription(): FileDescription {
     isKept: false,
     keptNode: "",
     watermarkMs: undefined,
+    gaps: undefined,
     ruledOutBytes: undefined,
     pod: undefined,
   };
@@ -2813,6 +3011,9 @@ export const FileDescription: MessageFns<FileDescription> = {
     }
     if (message.watermarkMs !== undefined) {
       writer.uint32(417).double(message.watermarkMs);
+    }
+    if (message.gaps !== undefined) {
+      GapSummary.encode(message.gaps, writer.uint32(426).fork()).join();
     }
     if (message.ruledOutBytes !== undefined) {
       if (BigInt.asIntN(64, message.ruledOutBytes) !== message.ruledOutBytes) {
@@ -3029,6 +3230,14 @@ export const FileDescription: MessageFns<FileDescription> = {
             }
 
             message.watermarkMs = reader.double();
+            continue;
+          }
+          case 53: {
+            if (tag !== 426) {
+              break;
+            }
+
+            message.gaps = GapSummary.decode(reader, reader.uint32());
             continue;
           }
           case 60: {

@@ -138,7 +138,11 @@ export class GrpcExchange implements Exchange {
       needles: needles && { ...needles, clauses: needles.clauses.map((clause) => ({ needles: [...clause] })) },
       keptGenerations: [...keptGenerations],
       namesOnly: detail === "names",
-      standIn: standIn && { present: [...standIn.present], dead: [...standIn.dead] },
+      standIn: standIn && {
+        present: [...standIn.present],
+        dead: [...standIn.dead],
+        departures: [...standIn.departures],
+      },
       submitter: submitterToWire(submitter),
     };
     const { client } = this.#channel(from);

@@ -49,6 +49,7 @@ function* messagesOf(file: FileDescription): Generator<WireDescription, void> {
       isKept: file.isKept === true,
       keptNode: file.keptNode ?? "",
       watermarkMs: file.watermarkMs,
+      gaps: file.gaps && { ...file.gaps, kinds: [...file.gaps.kinds] },
       ruledOutBytes: file.ruledOutBytes === undefined ? undefined : BigInt(file.ruledOutBytes),
     };
     first += DIGESTS_PER_MESSAGE;
@@ -96,6 +97,7 @@ export class DescriptionJoiner {
       ...(message.isKept && { isKept: true }),
       ...(message.keptNode !== "" && { keptNode: message.keptNode }),
       ...(message.watermarkMs !== undefined && { watermarkMs: message.watermarkMs }),
+      ...(message.gaps && { gaps: message.gaps }),
     });
     return true;
   }
