@@ -15,12 +15,12 @@ export const MIN_BYTES_PER_THREAD = 48 * 1024 * 1024;
 const MAX_HEAP_MB = 1024;
 
 /**
- * Limit on the young generation. Without it, a node's scan thread grows to 48 MB within minutes without holding more
+ * Limit on the young generation. Without it, a node's thread grows to 48 MB within minutes without holding more
  * live data.
  */
-const MAX_YOUNG_MB = 12;
+export const MAX_YOUNG_MB = 12;
 
-/** Options for a node's scan threads. */
+/** Options for a node's scan, feed and keeper threads. */
 export const THREAD_OPTIONS: WorkerOptions = {
   resourceLimits: { maxOldGenerationSizeMb: MAX_HEAP_MB, maxYoungGenerationSizeMb: MAX_YOUNG_MB },
 };

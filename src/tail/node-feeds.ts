@@ -1,4 +1,4 @@
-/** The feeds that a node reads from its own directories and journals. Their thread runs only while there are any. */
+/** The feeds that a node reads from its own directories and journals. Their thread starts on demand and exits when idle. */
 
 import { MessageChannel, Worker } from "node:worker_threads";
 import { builtFile } from "../base/package-root.js";
@@ -13,6 +13,11 @@ import type { FeedOrder, FeedReply, PodUpdate } from "./feed-thread.js";
 
 /** Each feed polls its directory and holds up to 128 open files. */
 const MAX_FEEDS = 256;
+/**
+ * How long the thread outlives its last feed. Starting a thread for each short tail would cost CPU time and fragment the
+ * native heap, which the allocator does not return to the system.
+ */
+const IDLE_MS = 60_000;
 
 /** A feed cannot be read at the moment. The message follows the node's name, as in "web-2 does not respond". */
 export class FeedError extends Error {
@@ -28,6 +33,7 @@ export class NodeFeeds {
   readonly #pods: WatchedPods | undefined;
   #thread: Worker | undefined;
   #count = 0;
+  #idleTimer: NodeJS.Timeout | undefined;
 
   /** `zone` is this node's, or empty. `pods` is undefined unless the node reads the Kubernetes API. */
   constructor(catalog: Catalog, temporaryDirectory: string, zone = "", pods?: WatchedPods) {
@@ -66,6 +72,7 @@ export class NodeFeeds {
     const zoned = { ...request, ...origin, query: { ...query, format: this.#catalog.formatFor(source, query.format) } };
     const order: FeedOrder = { request: zoned, scope, temporaryDirectory: this.#temporaryDirectory, port: port2 };
     this.#count += 1;
+    clearTimeout(this.#idleTimer);
     this.#thread ??= this.#startThread();
     this.#thread.postMessage(order, [port2]);
     try {
@@ -85,7 +92,7 @@ export class NodeFeeds {
       signal.removeEventListener("abort", close);
       close();
       this.#count -= 1;
-      if (this.#count === 0) this.#stopThread();
+      if (this.#count === 0) this.#idleTimer = setTimeout(() => this.#stopThread(), IDLE_MS).unref();
     }
   }
 
@@ -101,7 +108,6 @@ export class NodeFeeds {
     return thread;
   }
 
-  /** Node closes the files that the thread has opened. */
   #stopThread(): void {
     void this.#thread?.terminate();
     this.#thread = undefined;

@@ -2,6 +2,7 @@
 
 import { Worker } from "node:worker_threads";
 import { builtFile } from "../../base/package-root.js";
+import { MAX_YOUNG_MB } from "../../runtime/prestarted-threads.js";
 import type { InspectorOperations } from "./inspector.js";
 
 export class FileInspector {
@@ -33,8 +34,13 @@ export class FileInspector {
   }
 
   #start(): Worker {
-    // Scanning threads read archives through descriptors that the inspector opened, so those must outlive it.
-    const worker = new Worker(builtFile("bin/inspector.js"), { workerData: this.#dataDir, trackUnmanagedFds: false });
+    const worker = new Worker(builtFile("bin/inspector.js"), {
+      workerData: this.#dataDir,
+      // The old generation has no limit of its own, because it grows with the number of files.
+      resourceLimits: { maxYoungGenerationSizeMb: MAX_YOUNG_MB },
+      // Scanning threads read archives through descriptors that the inspector opened, so those must outlive it.
+      trackUnmanagedFds: false,
+    });
     worker.unref();
     worker.on("message", ({ number, result }) => {
       const done = this.#pending.get(number);
