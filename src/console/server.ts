@@ -6,7 +6,7 @@
 import { once } from "node:events";
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { formatByteSize } from "../base/byte-size.js";
-import { serveRequests } from "../runtime/http-requests.js";
+import { closeSignalOf, serveRequests } from "../runtime/http-requests.js";
 import { confine } from "../sources/model/confinement.js";
 import { type Access, checkSite, checkToken } from "./access.js";
 import { type Asset, loadAssets } from "./assets.js";
@@ -65,8 +65,7 @@ export function serveConsole(server: Server, settings: ConsoleSettings): void {
 
 async function serve(request: IncomingMessage, response: ServerResponse, services: Services): Promise<void> {
   const { settings, workers } = services;
-  const closed = new AbortController();
-  response.once("close", () => closed.abort());
+  const closed = closeSignalOf(request, response);
   checkSite(request.headers, settings);
   const [path = ""] = (request.url ?? "").split("?");
   const asset = services.assetAt(path);
@@ -84,10 +83,10 @@ async function serve(request: IncomingMessage, response: ServerResponse, service
   }
   checkMethod(request, response, Object.keys(route.body).length === 0 ? ["GET", "POST"] : ["POST"]);
   const json = withAcceptedOutput(await readJson(request), request, route);
-  const reply = replyTo(response, closed.signal);
+  const reply = replyTo(response, closed);
   try {
     if (route.isQuick === true) await route.handle(json, settings.scope(), reply);
-    else await workers.run({ name: route.name, json, scope: settings.scope() }, reply, closed.signal);
+    else await workers.run({ name: route.name, json, scope: settings.scope() }, reply, closed);
   } catch (error) {
     if (route.hasEvents !== true || !response.headersSent) throw error;
     const { code, message } = failureOf(error);

@@ -4,6 +4,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { request as httpRequest } from "node:http";
 import { request as httpsRequest } from "node:https";
+import { connect } from "node:net";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type RunningConsole, startConsole } from "./console-process.js";
@@ -133,6 +134,26 @@ describe("A query", () => {
     },
   );
 });
+
+test.skipIf(process.platform !== "linux")(
+  "Pipelined requests end when their connection closes (Linux only)",
+  async () => {
+    const { url, token, pid } = await startConsole(processes, [at("logs")]);
+    const [requests, maxIdleWorkers] = [6, 4];
+    const workersUntil = (isDone: (count: number) => boolean): Promise<number> =>
+      eventually(async () => {
+        const seen = childrenOf(pid).length;
+        return isDone(seen) ? { found: seen, seen } : { seen };
+      });
+    const { host, hostname, port } = new URL(url);
+    const headers = `Host: ${host}\r\nAuthorization: Bearer ${token}\r\nContent-Length: 0`;
+    const socket = connect(Number(port), hostname).resume();
+    socket.write(`POST /api/v1/explore/tail HTTP/1.1\r\n${headers}\r\n\r\n`.repeat(requests));
+    await workersUntil((count) => count > requests);
+    socket.destroy();
+    expect(await workersUntil((count) => count <= maxIdleWorkers)).toBeGreaterThan(0);
+  },
+);
 
 test("A search returns the records of logmr search, page by page", async () => {
   const body = { text: "status:500", inputs: [at("logs")], limit: 6, output: "ndjson" };
