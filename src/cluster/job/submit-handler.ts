@@ -21,7 +21,9 @@ type Submit = Extract<JobInput, { kind: "submit" }>;
 /** A submitted job that has no record here yet. */
 interface Planning {
   /** At least one, all with the same request. */
-  readonly submits: Submit[];
+  submits: Submit[];
+  /** Callers that have disconnected. Their submissions may still start the job, but do not wait for members. */
+  readonly gone: Set<Caller>;
   /** The lookup finished without finding the job. */
   isUnknown: boolean;
   outcome: Manifest | PlanRefusal | undefined;
@@ -61,7 +63,7 @@ export class SubmitHandler {
     else if (planning !== undefined) planning.submits.push(submit);
     else {
       const holders = new AbsentHolders(nowMs, submit, this.#protocol);
-      this.#planning.set(jobId, { submits: [submit], isUnknown: false, outcome: undefined, holders });
+      this.#planning.set(jobId, { submits: [submit], gone: new Set(), isUnknown: false, outcome: undefined, holders });
       this.#queue.push(jobId);
       this.#beginNext(nowMs);
     }
@@ -82,12 +84,13 @@ export class SubmitHandler {
   }
 
   /** Parks a submission and releases its planning slot. */
-  #wait(nowMs: number, jobId: JobId, { submits }: Planning, absent: readonly NodeId[]): void {
+  #wait(nowMs: number, jobId: JobId, planning: Planning, absent: readonly NodeId[]): void {
     if (this.#isRejecting) {
       for (const submit of this.#take(nowMs, jobId)) this.#answer(submit, { kind: "leaving" });
       return;
     }
-    this.#table.effects.push({ kind: "waiting", callers: submits.map(({ caller }) => caller), absent });
+    if (!this.#dropGone(nowMs, jobId, planning)) return;
+    this.#table.effects.push({ kind: "waiting", callers: planning.submits.map(({ caller }) => caller), absent });
     this.#inProgress.delete(jobId);
     this.#beginNext(nowMs);
   }
@@ -111,15 +114,22 @@ export class SubmitHandler {
     }
   }
 
-  /** Removes a waiting caller that disconnected. */
+  /** Removes the submission of a caller that disconnected, now if it is waiting, or else if it starts to wait. */
   forget(nowMs: number, caller: Caller): void {
-    for (const [jobId, { holders, submits }] of this.#planning) {
-      const at = submits.findIndex((submit) => submit.caller === caller);
-      if (at < 0 || !holders.isWaiting) continue;
-      if (submits.length === 1) this.#take(nowMs, jobId);
-      else submits.splice(at, 1);
+    for (const [jobId, planning] of this.#planning) {
+      if (!planning.submits.some((submit) => submit.caller === caller)) continue;
+      planning.gone.add(caller);
+      if (planning.holders.isWaiting) this.#dropGone(nowMs, jobId, planning);
       return;
     }
+  }
+
+  /** Removes the submissions of disconnected callers. Returns whether any submission remains. */
+  #dropGone(nowMs: number, jobId: JobId, planning: Planning): boolean {
+    planning.submits = planning.submits.filter(({ caller }) => !planning.gone.has(caller));
+    planning.gone.clear();
+    if (planning.submits.length === 0) this.#take(nowMs, jobId);
+    return planning.submits.length > 0;
   }
 
   /** A peer already has the job. Its manifest wins over any local plan. */

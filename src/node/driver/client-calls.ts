@@ -50,7 +50,7 @@ export class ClientCalls implements Pick<NodeService, "submit" | "status" | "wat
       ...(waitLimits === undefined ? {} : { waitLimits }),
       ...(maxJobs === undefined ? {} : { maxJobs }),
     });
-    gone?.addEventListener("abort", () => this.#parts.inbox.job({ kind: "caller-gone", caller }), { once: true });
+    gone?.addEventListener("abort", () => this.#hangUp(caller), { once: true });
   }
 
   status(id: JobId, done: JobCallback<JobStatus>): Cancel {
@@ -120,8 +120,8 @@ export class ClientCalls implements Pick<NodeService, "submit" | "status" | "wat
   }
 
   #hangUp(caller: Caller): void {
-    const { statuses, ends } = this.#parts.jobEffects.callers;
-    if (!statuses.delete(caller) && !ends.delete(caller)) return;
+    const { submits, statuses, ends } = this.#parts.jobEffects.callers;
+    if (!submits.delete(caller) && !statuses.delete(caller) && !ends.delete(caller)) return;
     this.#parts.inbox.job({ kind: "caller-gone", caller });
   }
 }

@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { jobId, nodeId } from "../../../src/base/ids.js";
 import { protocolWith } from "../../../src/cluster/protocol.js";
 import { SEMANTICS_VERSION } from "../../../src/job/manifest.js";
@@ -64,6 +64,7 @@ function local(files: readonly ToyFile[] = FILES) {
   const options: ToyOptions = { clock, self: nodeId("me"), files, spanLevel, taskMs: () => 0 };
   const executor = new ToyExecutor(options);
   const catalog = new ToyCatalog(options);
+  const planner = new ToyPlanner(options);
   let peers: ExchangeHandlers | undefined;
   const exchange: Exchange = {
     ...singleNodeExchange,
@@ -80,7 +81,7 @@ function local(files: readonly ToyFile[] = FILES) {
       store: forbiddenStore,
       executor,
       catalog,
-      planner: new ToyPlanner(options),
+      planner,
     },
     {
       self: {
@@ -106,7 +107,7 @@ function local(files: readonly ToyFile[] = FILES) {
   const submitted: (Submitted | SubmitRefusal)[] = [];
   const finished: (FinishedJob | undefined)[] = [];
   if (peers === undefined) throw new Error("the node serves no peers");
-  return { driver, executor, catalog, timers, submitted, finished, peers };
+  return { driver, executor, catalog, planner, timers, submitted, finished, peers };
 }
 
 describe("A standalone node", () => {
@@ -126,6 +127,17 @@ describe("A standalone node", () => {
     const { driver, timers } = local();
     driver.submit("key", REQUEST, () => undefined);
     expect(timers.count).toBe(0);
+  });
+
+  it("releases the callback of a submitter that disconnects during planning, and still runs the job", () => {
+    const { driver, planner, submitted } = local();
+    const plan = vi.spyOn(planner, "plan").mockImplementationOnce(() => undefined);
+    const gone = new AbortController();
+    driver.submit("key", REQUEST, (outcome) => submitted.push(outcome), { gone: gone.signal });
+    gone.abort();
+    for (const call of [...plan.mock.calls]) planner.plan(...call);
+    expect(driver.jobs()).toHaveLength(1);
+    expect(submitted).toEqual([]);
   });
 
   it("answers a job over no files", () => {
