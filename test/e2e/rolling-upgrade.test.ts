@@ -23,12 +23,12 @@ const clockOf = (line: number) => timeOf(line).slice(11, 19);
 const levelOf = (line: number) => (line % 10 === 0 ? "error" : "info");
 const wordOf = (line: number) => (line % 30 === 0 ? "needle" : "hay");
 const jsonOf = (line: number) =>
-  JSON.stringify({ time: timeOf(line), level: levelOf(line), msg: `found ${wordOf(line)}`, took: line });
+  JSON.stringify({ time: timeOf(line), level: levelOf(line), msg: `found ${wordOf(line)}`, items: line });
 const LOGS = {
   "access.log": (line) =>
     `10.0.0.${line % 7} - - [02/Mar/2026:${clockOf(line)} +0000] "GET /${wordOf(line)} HTTP/1.1" ${line % 10 === 0 ? 500 : 200} ${line} "-" "curl/8"`,
   "app.json": jsonOf,
-  "app.logfmt": (line) => `time=${timeOf(line)} level=${levelOf(line)} msg="found ${wordOf(line)}" took=${line}`,
+  "app.logfmt": (line) => `time=${timeOf(line)} level=${levelOf(line)} msg="found ${wordOf(line)}" items=${line}`,
   "java.log": (line) =>
     `2026-03-02 ${clockOf(line)},000 [main] ${levelOf(line).toUpperCase()} com.shop.Cart - found ${wordOf(line)}`,
   "pod.log": (line) => `${timeOf(line)} stdout F ${jsonOf(line)}`,
@@ -92,10 +92,10 @@ async function expectAnswers(client: typeof newClient, through: string) {
 
   const levels = "SELECT _file, count(*) AS n, count_if(_level = 'error') AS errors FROM 'web:*' GROUP BY 1 ORDER BY 1";
   expect(await json("query", levels)).toEqual(files.map((file) => ({ _file: `web:${file}`, n: 360, errors: 36 })));
-  expect(await json("query", "SELECT sum(took) AS took FROM 'web:app.*'")).toEqual([{ took: 6 * 7140 }]);
+  expect(await json("query", "SELECT sum(items) AS items FROM 'web:app.*'")).toEqual([{ items: 6 * 7140 }]);
   expect(await found("needle", "web:")).toBe(files.length * 12);
   expect(await found("level:error", "web:", "--since", "2026-03-02T11:00:00Z")).toBe(files.length * 18);
-  expect(await found("took:>=110", "web:app.json", "-B", "1")).toBe(3 * 11);
+  expect(await found("items:>=110", "web:app.json", "-B", "1")).toBe(3 * 11);
   expect((await json("patterns", "web:app.json")).reduce((sum, { lines }) => sum + lines, 0)).toBe(360);
   expect((await json("why", "web:app.json")).onset).toBeNull();
   expect((await json("report", "web:access.log")).summary.requests).toBe(360);
