@@ -6,7 +6,7 @@ import type { ResultColumn } from "../../job/result.js";
 import { type Duration, durationOf, durationsOf } from "../why/fields.js";
 
 const MAX_FIELDS = 3;
-const IN_MESSAGE = `CAST(regexp_extract(_message, ${sqlString(String.raw`\b(\d+(?:\.\d+)?) ?ms\b`)}, 1) AS DOUBLE)`;
+const IN_MESSAGE = `CAST(nullif(regexp_extract(_message, ${sqlString(String.raw`\b(\d+(?:\.\d+)?) ?ms\b`)}, 1), '') AS DOUBLE)`;
 
 export interface Timing {
   /** SQL for the duration in milliseconds, or NULL for a record that is not a timed request. */
