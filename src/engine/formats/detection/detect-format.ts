@@ -10,6 +10,7 @@ import { commonFormatOf } from "../inference/common-formats.js";
 import { withYearOfSample } from "../inference/file-times.js";
 import { COMPLETIONS } from "../inference/inferred-formats.js";
 import { unparsedZone } from "../inference/written-times.js";
+import { clearSampleCaches } from "../lines/sample-cache.js";
 import {
   type FormatSample,
   linesOf,
@@ -46,6 +47,7 @@ export interface DetectedFormat {
  * optional fields are present, and then to the more specific one.
  */
 export function detectFormat(sample: FormatSample): DetectedFormat {
+  clearSampleCaches();
   const cleanup = cleanupOf(partsOf(sample));
   const lines = linesOf(sample, cleanup);
   const { format, parsed, reason } = detectLines(lines);
@@ -78,6 +80,7 @@ export function resolveFormat(
   requested: string | undefined,
   sample: FormatSample,
 ): Pick<DetectedFormat, "format" | "reason"> {
+  clearSampleCaches();
   const { zone, format: text } = splitZone(requested ?? "");
   const custom = requested === undefined ? [] : detectionAmong(text);
   const common = custom?.length === 0 ? commonFormatOf(sample) : undefined;

@@ -4,6 +4,7 @@
  */
 
 import { hasShape } from "../lines/record-shapes.js";
+import { sampleCache } from "../lines/sample-cache.js";
 import type { FieldOperation, Format } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
 
@@ -53,16 +54,16 @@ function needlesOf(format: Format): readonly string[] {
   return needles;
 }
 
-const knownTexts = new WeakMap<Uint8Array, string>();
+const knownTexts = sampleCache<Uint8Array, string>();
 
 /** Returns false only if the line is certain to be unparsed in this format. */
 export function mayParse(format: Format, line: Uint8Array): boolean {
   const needles = needlesOf(format);
   if (needles.length === 0 || line.length === 0) return true;
-  let text = knownTexts.get(line);
+  let text = knownTexts.entries.get(line);
   if (text === undefined) {
     text = latin1Of(line);
-    knownTexts.set(line, text);
+    knownTexts.entries.set(line, text);
   }
   let cursor = 0;
   for (const needle of needles) {
@@ -74,14 +75,14 @@ export function mayParse(format: Format, line: Uint8Array): boolean {
 }
 
 /** By the shapes, of which many formats have the same. */
-const knownStarts = new WeakMap<Lines, Map<string, Lines>>();
+const knownStarts = sampleCache<Lines, Map<string, Lines>>();
 
 /** Returns the lines that have one of a format's start shapes, or all of them if it has none. */
 export function recordStarts({ startShapes }: Format, lines: Lines): Lines {
   if (startShapes === undefined) return lines;
-  const byShapes = knownStarts.get(lines) ?? new Map<string, Lines>();
+  const byShapes = knownStarts.entries.get(lines) ?? new Map<string, Lines>();
   const key = startShapes.join("\n");
   const starts = byShapes.get(key) ?? lines.filter((line) => hasShape(line, startShapes));
-  knownStarts.set(lines, byShapes.set(key, starts));
+  knownStarts.entries.set(lines, byShapes.set(key, starts));
   return starts;
 }

@@ -6,6 +6,7 @@
 import { latin1Of } from "../model/latin1.js";
 import { levelPattern } from "../model/levels.js";
 import { hasShape, isException, isTrace, literal } from "./record-shapes.js";
+import { sampleCache } from "./sample-cache.js";
 
 /** The end of a date and a time of day without separators, as in `0302/101530` and `20260302T101530`. */
 export const COMPACT_CLOCK = String.raw`\d{4}[-T:/ ]\d{6}(?!\d)`;
@@ -145,13 +146,13 @@ export class LineClass {
   }
 }
 
-const classes = new WeakMap<Uint8Array, LineClass>();
+const classes = sampleCache<Uint8Array, LineClass>();
 
 export function classifyLine(line: Uint8Array): LineClass {
-  const known = classes.get(line);
+  const known = classes.entries.get(line);
   if (known !== undefined) return known;
   const created = new LineClass(line);
-  classes.set(line, created);
+  classes.entries.set(line, created);
   return created;
 }
 

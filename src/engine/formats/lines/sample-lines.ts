@@ -4,6 +4,7 @@ import { markBytes } from "../../byte-order-mark.js";
 import { type Cleanup, cleanText } from "../model/cleanup.js";
 import type { SampleLines } from "../model/traits.js";
 import { splitLines } from "./lines.js";
+import { sampleCache } from "./sample-cache.js";
 
 /** Parts of a file, and its modification time, which supplies the year for timestamps without one. */
 export interface FormatSample {
@@ -39,12 +40,12 @@ export function partsOf({ bytes, isWhole = false, middle, end }: FormatSample): 
 }
 
 /** By cleanup. Detection, the year and the doubts then share the lines, and what is known about each. */
-const knownLines = new WeakMap<FormatSample, Map<string, SampleLines>>();
+const knownLines = sampleCache<FormatSample, Map<string, SampleLines>>();
 
 export function linesOf(sample: FormatSample, cleanup: readonly Cleanup[] = []): SampleLines {
-  const byCleanup = knownLines.get(sample) ?? new Map<string, SampleLines>();
+  const byCleanup = knownLines.entries.get(sample) ?? new Map<string, SampleLines>();
   const lines = byCleanup.get(cleanup.join()) ?? chooseLines(sample, cleanup);
-  knownLines.set(sample, byCleanup.set(cleanup.join(), lines));
+  knownLines.entries.set(sample, byCleanup.set(cleanup.join(), lines));
   return lines;
 }
 
