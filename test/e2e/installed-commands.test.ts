@@ -158,6 +158,13 @@ const SCENARIOS: Readonly<Record<string, () => Promise<void>>> = {
   "alerts delete": async () => {
     await expect(onNode("alerts", "delete", "busy")).rejects.toThrow(/busy/);
   },
+  mcp: async () => {
+    const running = start(["mcp", logs]);
+    const params = { name: "query", arguments: { sql: "SELECT count(*)" } };
+    running.child.stdin?.end(`${JSON.stringify({ jsonrpc: "2.0", id: 1, method: "tools/call", params })}\n`);
+    const { result } = JSON.parse((await running).stdout);
+    expect(JSON.parse(result.content[0].text).logData.rows).toEqual([[300]]);
+  },
   index: async () => {
     writeFileSync(join(home, "old.log.gz"), gzipSync("one line\n"));
     expect(await logmr("index", "old.log.gz")).toContain("Indexed 1 file.");
