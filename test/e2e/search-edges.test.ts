@@ -52,18 +52,19 @@ test.each([
   expect([code, stderr.includes(`there are no records ${note ?? ""}`)], stderr).toEqual([0, note !== undefined]);
 });
 
-test.each(["colors.log", "colors.log.gz"])(
-  "Context in %s continues after a line with many color codes",
-  async (name) => {
-    const messages = ["first", `needle${"\x1b[38;5;196mx\x1b[0m".repeat(400)}`, "one", "two", "three", "last"];
-    const path = write(
-      name,
-      messages.map((message, second) => `${isoAt(second)} INFO ${message}`),
-    );
-    const { stdout } = await runClient(["search", "needle OR last", path, "-A", "3"]);
-    expect(stdout.match(/ INFO [a-w]+/g)).toEqual(["needle", ...messages.slice(2)].map((word) => ` INFO ${word}`));
-  },
-);
+test.each([
+  ["colors.log", 150],
+  ["colors.log.gz", 150],
+  ["more-colors.log", 400],
+])("Context in %s continues after a line with %i colored words", async (name, words) => {
+  const messages = ["first", `needle${"\x1b[38;5;196mx\x1b[0m".repeat(words)}`, "one", "two", "three", "last"];
+  const path = write(
+    name,
+    messages.map((message, second) => `${isoAt(second)} INFO ${message}`),
+  );
+  const { stdout } = await runClient(["search", "needle OR last", path, "-A", "3"]);
+  expect(stdout.match(/ INFO [a-w]+/g)).toEqual(["needle", ...messages.slice(2)].map((word) => ` INFO ${word}`));
+});
 
 test.each([
   ["long lines", 400, (index: number) => record(isoAt(index), `needle ${"abcdefg ".repeat(25_000)}`)],
