@@ -1,7 +1,6 @@
 /** Builds a running node from its configuration. `stop` closes everything that was opened. */
 
 import { rmSync } from "node:fs";
-import { hostname } from "node:os";
 import { digestOf } from "../base/digest.js";
 import type { JobId } from "../base/ids.js";
 import { packageVersion } from "../base/package-root.js";
@@ -30,7 +29,6 @@ import type { Log } from "../ports/log.js";
 import { DIALED_SELF, type PeerNetwork } from "../ports/peer-network.js";
 import type { Store } from "../ports/store.js";
 import { processClock, processRandom } from "../runtime/clock.js";
-import { openFilesWarning } from "../runtime/open-files.js";
 import { NodeCatalog } from "../sources/catalog/node-catalog.js";
 import { sourceTypeOf } from "../sources/catalog/source-types.js";
 import { nodeIndexDirectory } from "../sources/index/index-directories.js";
@@ -38,33 +36,27 @@ import { JOURNAL } from "../sources/journal/journal-name.js";
 import { NodeFeeds } from "../tail/node-feeds.js";
 import { openAdminServer } from "./adapters/grpc/admin-server.js";
 import { adminService } from "./adapters/grpc/admin-service.js";
-import type { Audit } from "./adapters/grpc/audit-calls.js";
 import { cacheClearer } from "./adapters/grpc/clear-cache.js";
 import { DuplicateIdentityCheck } from "./adapters/grpc/duplicate-identity-check.js";
 import { forgetHandler } from "./adapters/grpc/forget.js";
 import { MemberCheckOverTcp } from "./adapters/grpc/member-check.js";
 import { LACKS_CREDENTIALS } from "./adapters/libp2p/dial-problem.js";
-import { type Identity, identityCreatedMs, loadIdentity, nextIncarnation } from "./adapters/libp2p/identity.js";
-import { type OpenedStore, openLmdbStore } from "./adapters/lmdb/store.js";
+import { type Identity, identityCreatedMs, nextIncarnation } from "./adapters/libp2p/identity.js";
 import { meteredExchange, meteredExecutor } from "./adapters/metrics/metered-ports.js";
 import { NodeMetrics } from "./adapters/metrics/node-metrics.js";
 import { NodeAlerts, type NodeAlertsOptions } from "./alerts/node-alerts.js";
 import { ClockSkew } from "./clock-skew.js";
-import { AuditLog } from "./data-dir/audit-log.js";
-import { lockDataDir } from "./data-dir/data-dir-lock.js";
-import { deleteDefaultName, resolveName } from "./data-dir/node-name.js";
-import { deleteIdentity, refuseRetired, saveRetirement, wasRetired } from "./data-dir/retired-node.js";
+import { saveRetirement } from "./data-dir/retired-node.js";
 import { NodeDriver } from "./driver/node-driver.js";
 import { FirstCall } from "./first-call.js";
 import { Journal, startJournal } from "./journal.js";
 import { startKubernetes } from "./kubernetes/start-kubernetes.js";
-import { loadKeys } from "./load-keys.js";
+import { type DataDir, openDataDir } from "./open-data-dir.js";
 import { openListeners } from "./open-listeners.js";
 import { OutOfMemoryGuard } from "./out-of-memory-guard.js";
 import { startQueue } from "./queue/start-queue.js";
 import { beginEpoch } from "./security/begin-epoch.js";
 import { epochOf } from "./security/cluster-file.js";
-import { type ObtainedTrust, obtainTrust } from "./security/obtain-trust.js";
 import { Revocations } from "./security/revocations.js";
 import type { Trust } from "./security/trust.js";
 import { Seeds } from "./seeds.js";
@@ -72,7 +64,6 @@ import { checkSources } from "./settings/check-sources.js";
 import { ConfigError, type NodeConfig, refusePrivateSources } from "./settings/config.js";
 import { provisionedClusterFile } from "./settings/credentials.js";
 import { advertised, type Listeners } from "./settings/listeners.js";
-import { refuseNetworkDisk } from "./settings/network-disk.js";
 import { partLimits } from "./settings/part-size.js";
 import { resultLimit, retentionLimits } from "./settings/result-cap.js";
 import { withHandlers } from "./side-channel.js";
@@ -317,49 +308,6 @@ const noteIfAlone = ({ members }: View): readonly Note[] =>
         ),
       ];
 
-interface DataDir extends ObtainedTrust {
-  readonly store: OpenedStore["store"];
-  readonly identity: Identity;
-  readonly name: string;
-  readonly audit: Audit | undefined;
-  readonly log: Log;
-}
-
-async function openDataDir(config: NodeConfig, log: Log, closers: (() => unknown)[]): Promise<DataDir> {
-  const { dataDir, newIdentity, cacheBytes } = config;
-  const openFiles = openFilesWarning();
-  if (openFiles !== undefined) log.warn({}, openFiles);
-  refuseNetworkDisk(dataDir);
-  if (process.getuid?.() === 0) {
-    log.warn({}, "The node is running as root; run it as an unprivileged user with read access to the logs");
-  }
-  const { oldKey } = await loadKeys(config, log);
-  const lock = await lockDataDir(dataDir);
-  closers.push(() => lock.release());
-  // Nobody can pass --new-identity to one pod of a DaemonSet.
-  if (newIdentity || (config.kubernetes !== undefined && wasRetired(dataDir))) {
-    deleteIdentity(dataDir);
-    deleteDefaultName(dataDir);
-  }
-  refuseRetired(dataDir);
-  const { store, damaged, wasConverted, unconverted } = await openLmdbStore(dataDir, {
-    ...vertexQuota(cacheBytes),
-    oldKey,
-  });
-  closers.push(() => store.close());
-  for (const file of damaged) log.error(file, "Moved a damaged store aside; starting without it");
-  if (unconverted !== undefined) {
-    log.warn({ path: unconverted }, "The damaged store cannot be converted and may be unencrypted; delete it manually");
-  }
-  const isEncrypted = config.encryptionKeyFile !== undefined;
-  if (wasConverted) log.warn({ isEncrypted }, "Changed the encryption of the data directory, and cleared the cache");
-  const identity = await loadIdentity(dataDir);
-  const name = resolveName(dataDir, config.name, hostname());
-  const obtained = await obtainTrust(config, identity, name, log);
-  const audit = obtained.trust && { file: new AuditLog(dataDir), log };
-  return { store, identity, name, audit, log, ...obtained };
-}
-
 const protocolOf = ({ goneAfterMs, partBytes, maxResultBytes, maxJobs, memoryBytes }: NodeConfig): Protocol =>
   protocolWith({
     ...(goneAfterMs === undefined ? {} : { goneAfterMs }),
@@ -434,6 +382,3 @@ function detectDuplicates(
   if (last !== undefined) void check.probe(Buffer.from(last).toString());
   return (address) => void check.probe(address);
 }
-
-const vertexQuota = (bytes: number | undefined): { readonly vertexQuotaBytes?: number } =>
-  bytes === undefined ? {} : { vertexQuotaBytes: bytes };

@@ -1,0 +1,63 @@
+/** Locks a node's data directory, and opens its store, identity, credentials and audit log. */
+
+import { hostname } from "node:os";
+import type { Log } from "../ports/log.js";
+import { openFilesWarning } from "../runtime/open-files.js";
+import type { Audit } from "./adapters/grpc/audit-calls.js";
+import { type Identity, loadIdentity } from "./adapters/libp2p/identity.js";
+import { type OpenedStore, openLmdbStore } from "./adapters/lmdb/store.js";
+import { AuditLog } from "./data-dir/audit-log.js";
+import { lockDataDir } from "./data-dir/data-dir-lock.js";
+import { deleteDefaultName, resolveName } from "./data-dir/node-name.js";
+import { deleteIdentity, refuseRetired, wasRetired } from "./data-dir/retired-node.js";
+import { loadKeys } from "./load-keys.js";
+import { type ObtainedTrust, obtainTrust } from "./security/obtain-trust.js";
+import type { NodeConfig } from "./settings/config.js";
+import { refuseNetworkDisk } from "./settings/network-disk.js";
+
+export interface DataDir extends ObtainedTrust {
+  readonly store: OpenedStore["store"];
+  readonly identity: Identity;
+  readonly name: string;
+  readonly audit: Audit | undefined;
+  readonly log: Log;
+}
+
+/** Adds a cleanup function to `closers` for each thing that it opens. */
+export async function openDataDir(config: NodeConfig, log: Log, closers: (() => unknown)[]): Promise<DataDir> {
+  const { dataDir, newIdentity, cacheBytes } = config;
+  const openFiles = openFilesWarning();
+  if (openFiles !== undefined) log.warn({}, openFiles);
+  refuseNetworkDisk(dataDir);
+  if (process.getuid?.() === 0) {
+    log.warn({}, "The node is running as root; run it as an unprivileged user with read access to the logs");
+  }
+  const { oldKey } = await loadKeys(config, log);
+  const lock = await lockDataDir(dataDir);
+  closers.push(() => lock.release());
+  // Nobody can pass --new-identity to one pod of a DaemonSet.
+  if (newIdentity || (config.kubernetes !== undefined && wasRetired(dataDir))) {
+    deleteIdentity(dataDir);
+    deleteDefaultName(dataDir);
+  }
+  refuseRetired(dataDir);
+  const { store, damaged, wasConverted, unconverted } = await openLmdbStore(dataDir, {
+    ...vertexQuota(cacheBytes),
+    oldKey,
+  });
+  closers.push(() => store.close());
+  for (const file of damaged) log.error(file, "Moved a damaged store aside; starting without it");
+  if (unconverted !== undefined) {
+    log.warn({ path: unconverted }, "The damaged store cannot be converted and may be unencrypted; delete it manually");
+  }
+  const isEncrypted = config.encryptionKeyFile !== undefined;
+  if (wasConverted) log.warn({ isEncrypted }, "Changed the encryption of the data directory, and cleared the cache");
+  const identity = await loadIdentity(dataDir);
+  const name = resolveName(dataDir, config.name, hostname());
+  const obtained = await obtainTrust(config, identity, name, log);
+  const audit = obtained.trust && { file: new AuditLog(dataDir), log };
+  return { store, identity, name, audit, log, ...obtained };
+}
+
+const vertexQuota = (bytes: number | undefined): { readonly vertexQuotaBytes?: number } =>
+  bytes === undefined ? {} : { vertexQuotaBytes: bytes };
