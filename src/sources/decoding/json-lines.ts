@@ -3,6 +3,18 @@
  * whitespace between tokens. Text that is not JSON stays on its own line and is later counted as unparsed.
  */
 
+import {
+  BACKSLASH,
+  CLOSE_BRACE,
+  CLOSE_BRACKET,
+  COMMA,
+  LETTER_N,
+  NEWLINE,
+  OPEN_BRACE,
+  OPEN_BRACKET,
+  QUOTE,
+  SPACE,
+} from "./json-bytes.js";
 import { UNEXPECTED_END, UnsupportedDataError } from "./parts.js";
 
 /**
@@ -12,17 +24,6 @@ import { UNEXPECTED_END, UnsupportedDataError } from "./parts.js";
  */
 export type RecordLocation = "documents" | "member";
 
-const code = (character: string): number => character.charCodeAt(0);
-const QUOTE = code('"');
-const BACKSLASH = code("\\");
-const OPEN_BRACE = code("{");
-const CLOSE_BRACE = code("}");
-const OPEN_BRACKET = code("[");
-const CLOSE_BRACKET = code("]");
-const COMMA = code(",");
-const NEWLINE = code("\n");
-const SPACE = code(" ");
-const LETTER_N = code("n");
 const BYTE_ORDER_MARK = [0xef, 0xbb, 0xbf];
 
 /** Limit on the text that precedes the array of records in an envelope. */

@@ -3,6 +3,17 @@
  * bytes pass through unchanged. A method that needs more text yields, and continues after {@link JsonScanner.append}.
  */
 
+import {
+  BACKSLASH,
+  CLOSE_BRACE,
+  CLOSE_BRACKET,
+  COLON,
+  COMMA,
+  OPEN_BRACE,
+  OPEN_BRACKET,
+  QUOTE,
+  SPACE,
+} from "./json-bytes.js";
 import { UnsupportedDataError } from "./parts.js";
 
 /** A computation that yields whenever it has run out of text. */
@@ -16,17 +27,6 @@ const LOOKBEHIND = 2;
 
 const INCOMPLETE = -1;
 const INVALID = -2;
-
-const code = (character: string): number => character.charCodeAt(0);
-const QUOTE = code('"');
-const BACKSLASH = code("\\");
-const OPEN_BRACE = code("{");
-const CLOSE_BRACE = code("}");
-const OPEN_BRACKET = code("[");
-const CLOSE_BRACKET = code("]");
-const COMMA = code(",");
-const COLON = code(":");
-const SPACE = code(" ");
 
 export class JsonScanner {
   #text = "";
