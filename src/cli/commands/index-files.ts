@@ -30,7 +30,7 @@ async function runIndex(inputs: readonly string[], flags: { readonly quiet?: boo
     standardOutput().write(`Indexed ${fileCount(built)}${upToDate}. The index takes ${sizes}.\n`);
   }
   if (skipped.length > 0) {
-    const rule = "only compressed files are indexed, unless they are encrypted or in a tar file";
+    const rule = "only compressed files are indexed, except for encrypted files and tar archives";
     printNotes([`skipped ${safeText(nameList(skipped))}: ${rule}`], flags);
   }
   const last = failures.at(-1);

@@ -1,4 +1,4 @@
-/** The functions behind the columns of Kubernetes pod logs. */
+/** The functions that compute the columns of Kubernetes pod logs. */
 
 import { parsePodPath, workloadOfName } from "../../../job/pods.js";
 import type { ScalarFunction } from "../scalar-function.js";
