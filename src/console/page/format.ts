@@ -1,4 +1,4 @@
-/** Formats numbers, times and lists for the pages. Times are in UTC. */
+/** Formats numbers and lists for the pages. */
 
 export { formatByteSize as bytes } from "../../base/byte-size.js";
 export { shortDuration as duration } from "../../base/duration.js";
@@ -11,11 +11,9 @@ export const counted = (value: number, noun: string): string => `${count(value)}
 /** Rounds down, so that only a whole is 100%. */
 export const percent = (share: number): string => `${Math.floor(share * 100)}%`;
 
-/** Returns the time of day, with the date unless it is today. */
-export function clock(time: number | string): string {
-  const [day = "", rest = ""] = new Date(time).toISOString().split("T");
-  return `${new Date().toISOString().startsWith(day) ? "" : `${day} `}${rest.slice(0, 5)}`;
-}
+/** Keeps two significant digits of a small number, such as a rate. */
+export const numberOf = (value: number): string =>
+  value.toLocaleString("en-US", value < 10 ? { maximumSignificantDigits: 2 } : { maximumFractionDigits: 0 });
 
 const MAX_LISTED = 4;
 

@@ -5,6 +5,7 @@ import type { NoteLines } from "../../job/note.js";
 import { bytes, duration, percent } from "./format.js";
 import { params, setParams } from "./location.js";
 import { status } from "./status.js";
+import { TimeRange, timeOptions } from "./time-range.js";
 import { copy } from "./toast.js";
 
 export type Tone = "good" | "warn" | "bad";
@@ -142,42 +143,32 @@ export function ProgressText({ doneBytes, totalBytes, elapsedMs }: ProgressProps
   );
 }
 
-const RANGES = {
-  "": "All time",
-  "15m": "Last 15 minutes",
-  "1h": "Last hour",
-  "24h": "Last 24 hours",
-  "7d": "Last 7 days",
-};
-
 export interface Selection {
   readonly inputs: readonly string[];
   readonly since: string | undefined;
   readonly until: string | undefined;
+  readonly tz?: string | undefined;
   readonly allowIncomplete: boolean;
 }
 
 /** Returns what {@link SelectionControls} has put in the URL. */
 export const selection = ({ value } = params): Selection => ({
   inputs: value.getAll("in"),
-  since: value.get("since") ?? undefined,
-  until: value.get("until") ?? undefined,
+  ...timeOptions("all"),
   allowIncomplete: value.has("gaps"),
 });
 
-export const selectionWords = ({ since, until, allowIncomplete }: Omit<Selection, "inputs">): readonly string[] => [
+export const selectionWords = ({ since, until, tz, allowIncomplete }: Omit<Selection, "inputs">): readonly string[] => [
   ...(since === undefined ? [] : ["--since", since]),
   ...(until === undefined ? [] : ["--until", until]),
+  ...(tz === undefined ? [] : ["--tz", tz]),
   ...(allowIncomplete ? ["--allow-incomplete"] : []),
 ];
 
-/** A link can select several inputs or a fixed range. Such a selection appears as one more option. */
+/** A link can select several inputs. Such a selection appears as one more option. */
 export function SelectionControls(): JSX.Element {
-  const { inputs, since = "", until, allowIncomplete } = selection();
+  const { inputs, allowIncomplete } = selection();
   const chosen = inputs.join(", ");
-  const range = until === undefined ? since : `${since || "the start"} to ${until}`;
-  const ranges = { ...RANGES, ...(Object.hasOwn(RANGES, range) ? {} : { [range]: `From ${range}` }) };
-  const setRange = (value: string): void => setParams({ since: value, until: undefined });
   return (
     <>
       <select class="field" aria-label="Logs" value={chosen} onChange={(e) => setParams({ in: e.currentTarget.value })}>
@@ -187,13 +178,7 @@ export function SelectionControls(): JSX.Element {
           </option>
         ))}
       </select>
-      <select class="field" aria-label="Time range" value={range} onChange={(e) => setRange(e.currentTarget.value)}>
-        {Object.entries(ranges).map(([value, label]) => (
-          <option key={value} value={value}>
-            {label}
-          </option>
-        ))}
-      </select>
+      <TimeRange fallback="all" />
       <label class="page-check">
         <input
           type="checkbox"

@@ -8,14 +8,26 @@ import { health } from "./cluster/health.js";
 import { href, pageName } from "./location.js";
 import { nameOf, PAGES, type Page } from "./pages.js";
 import { connection, hasStatus, status, watchStatus } from "./status.js";
+import { lastRange, switchZone } from "./time-range.js";
+import { zoneName } from "./times.js";
 import { Toast } from "./toast.js";
 
-/** The last URL of each page, so that switching pages loses neither a search nor a query. */
-const lastVisited = new Map<string, string>();
+/** The last parameters of each page, so that switching pages loses neither a search nor a query. */
+const lastVisited = new Map<string, string | undefined>();
 addEventListener("hashchange", ({ oldURL }) => {
-  const [fragment, name] = /#\/([^?]+).*/s.exec(oldURL) ?? [];
-  if (fragment !== undefined && name !== undefined) lastVisited.set(name, fragment);
+  const [, name, query] = /#\/([^?]+)(.*)/s.exec(oldURL) ?? [];
+  if (name !== undefined) lastVisited.set(name, query);
 });
+
+/** Returns the link to a page as it was left, but with the current time range and zone. */
+function linkTo(page: Page): string {
+  const left = new URLSearchParams(lastVisited.get(nameOf(page)));
+  const range = page.hasTimeRange ? lastRange.value : undefined;
+  const isSame =
+    range === undefined || (range.since === left.get("since") && range.until === (left.get("until") ?? undefined));
+  const inOldRange = { out: undefined, select: undefined, incident: undefined, live: undefined };
+  return href(nameOf(page), { tz: undefined, ...(!isSame && { ...inOldRange, ...range }) }, left);
+}
 
 export function Shell(): JSX.Element {
   const [hasTried, setTried] = useState(false);
@@ -85,10 +97,7 @@ function Rail({
       <ul>
         {pages.map((page) => (
           <li key={page.title}>
-            <a
-              href={(page !== current && lastVisited.get(nameOf(page))) || href(nameOf(page))}
-              aria-current={page === current && "page"}
-            >
+            <a href={page === current ? href(nameOf(page)) : linkTo(page)} aria-current={page === current && "page"}>
               <svg width="16" height="16" viewBox="0 0 16 16" aria-hidden="true">
                 <path d={page.icon} />
               </svg>
@@ -101,7 +110,9 @@ function Rail({
       {hasStatus.value && (
         <p class="rail-foot">
           {cluster === undefined ? "Reading" : "Connected to"} <b>{cluster?.node ?? inputs.join(", ")}</b>
-          {pageName.value !== "explore" && "Times are in UTC."}
+          <button type="button" title="Switch between UTC and local time" onClick={() => switchZone()}>
+            Times are in {zoneName()}.
+          </button>
         </p>
       )}
     </nav>

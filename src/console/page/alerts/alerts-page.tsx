@@ -4,10 +4,11 @@ import type { JSX } from "preact";
 import { describeRule } from "../../../analysis/rules/describe-rule.js";
 import { failureText } from "../../../cluster/alerts/failure-text.js";
 import type { ListedRule } from "../../../cluster/alerts/listed-rule.js";
-import { clock, count, counted, listed } from "../format.js";
+import { count, counted, listed } from "../format.js";
 import { href, params, setParams } from "../location.js";
 import { CommandBox, Grid, Head, Problem, Verdict } from "../parts.js";
 import { clusterCommand } from "../status.js";
+import { clock } from "../times.js";
 import { exploreLink, RuleDetails, State, thresholdOf } from "./rule-details.js";
 import { rules, STATES } from "./rules.js";
 

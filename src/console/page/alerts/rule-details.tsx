@@ -5,12 +5,13 @@ import { HOUR_MS } from "../../../base/time-units.js";
 import type { ListedRule } from "../../../cluster/alerts/listed-rule.js";
 import type { AlertRule, Labels } from "../../../job/alert-rule.js";
 import type { BacktestEvent } from "../../routes/alerts.js";
-import { clock, count, counted } from "../format.js";
+import { count, counted } from "../format.js";
 import { href } from "../location.js";
 import { Button, Dot } from "../parts.js";
 import { TimeBars } from "../query/result-chart.js";
 import { useEvents } from "../requests.js";
 import { clusterCommand } from "../status.js";
+import { clock } from "../times.js";
 import { copy } from "../toast.js";
 import { STATES } from "./rules.js";
 

@@ -6,12 +6,13 @@ import { coverageText } from "../../../job/coverage-text.js";
 import { isEndUnknown, type JobSelection, type JobStatus } from "../../../job/status.js";
 import type { JobResultEvent } from "../../routes/jobs.js";
 import { messageOf, request, stream } from "../api.js";
-import { bytes, clock, count, duration, listed } from "../format.js";
+import { bytes, count, duration, listed } from "../format.js";
 import { href } from "../location.js";
 import { Button, Card, Caveats, CommandBox, Grid, Head, Meter, Problem, ProgressText } from "../parts.js";
 import { ResultTable } from "../query/result-table.js";
 import { type Polled, usePolled } from "../requests.js";
 import { clusterCommand, status } from "../status.js";
+import { clock } from "../times.js";
 import { toast } from "../toast.js";
 
 const POLL_MS = 1_500;

@@ -5,14 +5,13 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import type { Backtest } from "../../../analysis/rules/backtest.js";
 import { DAY_MS } from "../../../base/time-units.js";
 import type { BacktestEvent } from "../../explore/analysis-routes.js";
-import { counted, visible } from "../format.js";
+import { counted, numberOf, visible } from "../format.js";
 import { clusterCommand, commandLine, status } from "../status.js";
+import { isoOf, spanOf } from "../times.js";
 import { copy } from "../toast.js";
 import { Sparkline } from "./patterns-tab.js";
-import { numberOf, spanOf } from "./times.js";
 import type { FixedSearch } from "./use-search.js";
 import { useAnswer } from "./use-stream.js";
-import { isoOf } from "./view.js";
 
 type Draft = Readonly<Record<"name" | "side" | "lines" | "window" | "for" | "notify", string>>;
 

@@ -5,6 +5,7 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/ho
 import type { Incident } from "../../../analysis/why/why-model.js";
 import { visible } from "../format.js";
 import { setParams } from "../location.js";
+import { isLong } from "../times.js";
 import { Around } from "./around.js";
 import { Facets, fileNamer } from "./facets.js";
 import { IncidentCards } from "./incident-cards.js";
@@ -17,7 +18,6 @@ import { PatternsTab } from "./patterns-tab.js";
 import { SearchBar } from "./search-bar.js";
 import { Share } from "./share.js";
 import { Timeline } from "./timeline.js";
-import { isLong } from "./times.js";
 import { incidentKey, intervalIn, useIncidents } from "./use-incidents.js";
 import { type FixedSearch, type SearchResult, useSearch } from "./use-search.js";
 import { extentOf, type Spike, spikesOf, verdictOf } from "./verdict.js";

@@ -4,9 +4,8 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { type FieldFilter, fieldFilterOf } from "../../../engine/front/search.js";
 import type { Facet, FacetValue } from "../../explore/model.js";
-import { counted, visible } from "../format.js";
+import { counted, numberOf, visible } from "../format.js";
 import { Mark } from "./parts.js";
-import { numberOf } from "./times.js";
 import type { SearchResult } from "./use-search.js";
 import { currentSearch, toggleValue } from "./view.js";
 

@@ -5,8 +5,8 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { DAY_MS, HOUR_MS } from "../../../base/time-units.js";
 import type { Counts, Histogram, Interval } from "../../explore/model.js";
 import { stepOf } from "../../explore/time-grid.js";
-import { duration, visible } from "../format.js";
-import { clockOf, dayOf, numberOf, spanOf, zoneOffsetMs } from "./times.js";
+import { duration, numberOf, visible } from "../format.js";
+import { clockOf, dayOf, spanOf, zoneOffsetMs } from "../times.js";
 import { extentOf, seriesOf } from "./verdict.js";
 
 export const LEVELS = ["fatal", "error", "warn", "info", "debug", "trace", "none"];

@@ -4,7 +4,8 @@ import { percentText } from "../../../analysis/why/summary.js";
 import type { Finding, Incident } from "../../../analysis/why/why-model.js";
 import { MINUTE_MS } from "../../../base/time-units.js";
 import type { Interval } from "../../explore/model.js";
-import { numberOf, timeIn } from "./times.js";
+import { numberOf } from "../format.js";
+import { timeIn } from "../times.js";
 
 /** A value describes an incident if this share of its records have it. */
 const MIN_SHARE = 0.5;

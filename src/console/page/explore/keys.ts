@@ -17,12 +17,8 @@ function moveRow(step: number): void {
 
 /** Closes the innermost thing that is open. */
 function goBack(): void {
-  const popover = document.querySelector(".explore .popover[open]");
   const row = document.querySelector<HTMLElement>('.explore .pane:not([inert]) .row[aria-expanded="true"]');
-  if (popover !== null) {
-    popover.removeAttribute("open");
-    popover.querySelector("summary")?.focus();
-  } else if (view.value.anchor !== undefined) go({});
+  if (view.value.anchor !== undefined) go({});
   else {
     row?.click();
     row?.focus();

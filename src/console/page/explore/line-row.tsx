@@ -7,9 +7,9 @@ import { type PodPath, parsePodPath, podColor } from "../../../job/pods.js";
 import type { Line, LinePosition, RecordEvent } from "../../explore/model.js";
 import { counted, visible } from "../format.js";
 import { status } from "../status.js";
+import { stampOf } from "../times.js";
 import { copy } from "../toast.js";
 import { FilterButtons, Level, Marked } from "./parts.js";
-import { stampOf } from "./times.js";
 import { useAnswer } from "./use-stream.js";
 import { go, intervalText, narrowed, openAround, view } from "./view.js";
 

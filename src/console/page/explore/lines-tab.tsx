@@ -4,15 +4,15 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { Histogram, Line, LinesEvent } from "../../explore/model.js";
 import { counted, visible } from "../format.js";
+import { rangeLabel } from "../time-range.js";
+import { isoOf, spanOf } from "../times.js";
 import { LineList } from "./line-list.js";
 import type { RowStyle } from "./line-row.js";
 import { Pending } from "./parts.js";
-import { rangeLabel } from "./search-bar.js";
-import { spanOf } from "./times.js";
 import { FIRST_PAGE_LINES, type FixedSearch, type SearchResult } from "./use-search.js";
 import { useStream } from "./use-stream.js";
 import { gapOf, seriesOf } from "./verdict.js";
-import { go, isoOf, setRange } from "./view.js";
+import { go, setRange } from "./view.js";
 
 /** A page takes several jobs on a cluster, and their cost depends little on its size. */
 const PAGE_LINES = 4000;

@@ -1,7 +1,6 @@
 /** Small components that several parts of the page share. */
 
-import type { ComponentChildren, JSX } from "preact";
-import { useEffect, useRef } from "preact/hooks";
+import type { JSX } from "preact";
 import type { Coverage } from "../../explore/model.js";
 import { visible } from "../format.js";
 import type { Request } from "./use-stream.js";
@@ -62,30 +61,6 @@ export const Choice = <Key extends string>({ label, options, value, onChange }: 
     ))}
   </fieldset>
 );
-
-interface PopoverProps {
-  readonly label: ComponentChildren;
-  readonly class: string;
-  readonly children: ComponentChildren;
-}
-
-/** A button that opens a panel. A click elsewhere closes it. */
-export function Popover({ label, class: summaryClass, children }: PopoverProps): JSX.Element {
-  const details = useRef<HTMLDetailsElement>(null);
-  useEffect(() => {
-    const close = ({ target }: Event): void => {
-      if (target instanceof Node && !details.current?.contains(target)) details.current?.removeAttribute("open");
-    };
-    addEventListener("pointerdown", close);
-    return () => removeEventListener("pointerdown", close);
-  }, []);
-  return (
-    <details class="popover" ref={details}>
-      <summary class={summaryClass}>{label}</summary>
-      <div class="popup">{children}</div>
-    </details>
-  );
-}
 
 /** Names what an answer lacks. */
 export function Gap({ coverage }: { readonly coverage: Coverage }): JSX.Element | null {

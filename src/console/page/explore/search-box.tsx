@@ -4,9 +4,8 @@ import type { JSX, TargetedKeyboardEvent } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { fieldTerm, parseSearch, phraseTerm } from "../../../engine/front/search.js";
 import type { MistakeEvent } from "../../explore/model.js";
-import { visible } from "../format.js";
+import { numberOf, visible } from "../format.js";
 import { Mark } from "./parts.js";
-import { numberOf } from "./times.js";
 import type { SearchResult } from "./use-search.js";
 import { go, view } from "./view.js";
 

@@ -5,11 +5,12 @@ import { useState } from "preact/hooks";
 import { phraseTerm } from "../../../engine/front/search.js";
 import { href, params } from "../location.js";
 import { commandLine, status } from "../status.js";
+import { rangeParams } from "../time-range.js";
 import { copy } from "../toast.js";
 import { AlertDialog } from "./alert-dialog.js";
 import type { FixedSearch, SearchResult } from "./use-search.js";
 import { gapOf } from "./verdict.js";
-import { rangeParams, view } from "./view.js";
+import { view } from "./view.js";
 import type { WhyQuestion } from "./why-tab.js";
 
 const optionsOf = (values: Readonly<Record<string, string | undefined>>): readonly string[] =>

@@ -3,15 +3,16 @@
 import type { JSX } from "preact";
 import { nameList } from "../../../base/name-list.js";
 import type { CountsEvent, Interval } from "../../explore/model.js";
-import { bytes, counted, duration, visible } from "../format.js";
-import { setParams } from "../location.js";
+import { bytes, counted, duration, numberOf, visible } from "../format.js";
 import { MoreNotes } from "../parts.js";
+import { Popover } from "../popover.js";
+import { switchZone } from "../time-range.js";
+import { dayOf, stampOf, zoneName } from "../times.js";
 import { HistogramView, LEVELS, levelName } from "./histogram.js";
-import { Mark, Popover } from "./parts.js";
-import { dayOf, numberOf, stampOf, zoneName } from "./times.js";
+import { Mark } from "./parts.js";
 import type { SearchResult } from "./use-search.js";
 import { extentOf, gapOf } from "./verdict.js";
-import { go, intervalText, membersOfView, rangeParams, unzoom, view, zoom } from "./view.js";
+import { go, intervalText, membersOfView, unzoom, view, zoom } from "./view.js";
 
 const nodesOfView = (): readonly string[] =>
   membersOfView()
@@ -103,7 +104,7 @@ interface TimelineProps {
 }
 
 export function Timeline({ result, selection }: TimelineProps): JSX.Element {
-  const { tab, unzoomed, isLocalTime } = view.value;
+  const { tab, unzoomed } = view.value;
   const counts = result.counts?.counts;
   const histogram = counts?.histogram ?? undefined;
   const onSelect = (chosen: Interval): void => {
@@ -111,12 +112,6 @@ export function Timeline({ result, selection }: TimelineProps): JSX.Element {
     const interval = { sinceMs: Math.max(sinceMs, chosen.sinceMs), untilMs: Math.min(untilMs, chosen.untilMs) };
     if (tab === "why") go({ select: intervalText(interval), focus: undefined });
     else zoom(interval);
-  };
-  const switchZone = (): void => {
-    const range = result.start?.range;
-    // A typed time has no offset, so it would mean another moment in the other zone.
-    const isTyped = view.value.until !== undefined || view.value.since.includes(":");
-    setParams({ tz: isLocalTime ? undefined : "local", ...(isTyped && range && rangeParams(range)) });
   };
   const days = histogram && [...new Set([histogram.startMs, extentOf(histogram).untilMs - 1].map(dayOf))];
   return (
@@ -140,7 +135,7 @@ export function Timeline({ result, selection }: TimelineProps): JSX.Element {
           </button>
         )}
         {histogram && <span class="wide-only">{tab === "why" ? "Drag to select a spike" : "Drag to zoom"}</span>}
-        <button type="button" title="Switch between UTC and local time" onClick={switchZone}>
+        <button type="button" title="Switch between UTC and local time" onClick={() => switchZone(result.start?.range)}>
           {days && `${days.join(" to ")}, `}
           {zoneName()}
         </button>

@@ -5,10 +5,10 @@ import type { Incident } from "../../../analysis/why/why-model.js";
 import { HOUR_MS, MINUTE_MS } from "../../../base/time-units.js";
 import type { WhyEvent } from "../../explore/analysis-routes.js";
 import type { Interval } from "../../explore/model.js";
-import { zoneName } from "./times.js";
+import { isoOf, zoneOption } from "../times.js";
 import type { SearchResult } from "./use-search.js";
 import { useAnswer } from "./use-stream.js";
-import { isoOf, view } from "./view.js";
+import { view } from "./view.js";
 
 /** An outage of a day keeps its onset, because there are hours before it to compare with. */
 const LOOK_BACK_MS = 30 * HOUR_MS;
@@ -29,14 +29,14 @@ export const intervalIn = (range: Interval, { onset, end }: Incident): Interval 
 });
 
 export function useIncidents({ search, start, isCurrent, isCounted }: SearchResult): Incidents {
-  const { isLive, isLocalTime } = view.value;
+  const { isLive } = view.value;
   const isWanted = isCurrent && search?.text === "" && start?.hasTimes === true;
   const range = start?.range ?? undefined;
   // A live view is examined once per minute.
   const untilMs = range && (isLive ? range.untilMs - (range.untilMs % MINUTE_MS) : range.untilMs);
   const sinceMs = range && untilMs && Math.min(untilMs - LOOK_BACK_MS, range.sinceMs - (range.sinceMs % HOUR_MS));
   const times = sinceMs && untilMs ? { since: isoOf(sinceMs), until: isoOf(untilMs) } : {};
-  const body = { inputs: search?.inputs, ...times, tz: isLocalTime ? zoneName() : undefined };
+  const body = { inputs: search?.inputs, ...times, tz: zoneOption() };
   const { answer, phase } = useAnswer<WhyEvent>("explore/why", isWanted && isCounted ? body : undefined);
   // The list stays while a live view is examined again.
   const shown = useRef<readonly Incident[]>([]);

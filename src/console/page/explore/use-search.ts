@@ -2,9 +2,10 @@
 
 import { useEffect, useState } from "preact/hooks";
 import type { CountsEvent, LinesEvent, MistakeEvent, SearchEvent, StartEvent } from "../../explore/model.js";
-import { zoneName } from "./times.js";
+import { rangeParams } from "../time-range.js";
+import { zoneName } from "../times.js";
 import { type Request, useRepeatOnNodeChange, useStream } from "./use-stream.js";
-import { rangeParams, view } from "./view.js";
+import { view } from "./view.js";
 
 export const FIRST_PAGE_LINES = 200;
 /** While the tail runs, the counts are refreshed this often, or less often if that would keep the nodes busy. */

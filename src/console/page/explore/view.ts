@@ -6,6 +6,8 @@ import type { ListedMember } from "../../../node/adapters/grpc/wire-cluster.js";
 import type { Interval, Line, LinePosition } from "../../explore/model.js";
 import { params, setParams } from "../location.js";
 import { status } from "../status.js";
+import { rangeParams, timeRange } from "../time-range.js";
+import { isoOf } from "../times.js";
 
 export const TABS = { lines: "Lines", patterns: "Patterns", why: "What’s different" } as const;
 export const FOCUSES = { error: "Errors", warn: "Warnings", all: "All lines" } as const;
@@ -17,9 +19,7 @@ export type Focus = keyof typeof FOCUSES;
 export type ContextScope = keyof typeof SCOPES;
 export type Anchor = LinePosition & Pick<Line, "timeMs">;
 
-const DEFAULT_SINCE = "1h";
-
-export const isoOf = (ms: number): string => new Date(ms).toISOString().replace(".000", "");
+export const DEFAULT_SINCE = "1h";
 
 function oneOf<Key extends string>(known: Readonly<Record<Key, unknown>>, given: string | null): Key | undefined {
   return Object.keys(known).find((key): key is Key => key === given);
@@ -41,15 +41,13 @@ export const view = computed(() => {
     // Control characters could act on the terminal into which a command is pasted.
     text: (url.get("q") ?? "").replace(/\p{Cc}/gu, " ").trim(),
     inputs: url.has("in") ? url.getAll("in") : status.value.inputs,
-    since: url.get("since") ?? DEFAULT_SINCE,
-    until: url.get("until") ?? undefined,
+    ...timeRange(DEFAULT_SINCE),
     /** The range before the first zoom, as `SINCE` or `SINCE/UNTIL`. */
     unzoomed: url.get("out") ?? undefined,
     tab: oneOf(TABS, url.get("tab")) ?? "lines",
     isLive: url.has("live"),
     isRaw: url.has("raw"),
     wraps: url.has("wrap"),
-    isLocalTime: url.get("tz") === "local",
     selection: intervalOf(url.get("select")),
     /** The key of the selected incident. */
     incident: url.get("incident") ?? undefined,
@@ -75,11 +73,6 @@ type Changes = Readonly<Record<string, string | undefined>>;
 const cleared = (...names: readonly string[]): Changes => Object.fromEntries(names.map((name) => [name, undefined]));
 const NO_OVERLAY = cleared("node", "file", "offset", "at", "scope", "trace", "during");
 const NO_SELECTION = cleared("select", "focus", "baseline", "incident");
-
-export const rangeParams = ({ sinceMs, untilMs }: Interval): Readonly<Record<"since" | "until", string>> => ({
-  since: isoOf(sinceMs),
-  until: isoOf(untilMs),
-});
 
 /** Changes the view, and closes the context or trace. */
 export const go = (changes: Changes): void => setParams({ ...NO_OVERLAY, ...changes });

@@ -10,14 +10,14 @@ import { parseSearch } from "../../../engine/front/search.js";
 import type { WhyEvent } from "../../explore/analysis-routes.js";
 import type { Interval } from "../../explore/model.js";
 import { counted, visible } from "../format.js";
+import { clockOf, isoOf, spanOf, zoneOption } from "../times.js";
 import { LEVELS } from "./histogram.js";
 import { keyOf, LineRow, newLines, type RowStyle } from "./line-row.js";
 import { Choice, FilterButtons, Gap, Mark, Marked, Pending, Template } from "./parts.js";
-import { clockOf, spanOf, zoneName } from "./times.js";
 import type { FixedSearch } from "./use-search.js";
 import { useAnswer } from "./use-stream.js";
 import type { Spike } from "./verdict.js";
-import { BASELINES, FOCUSES, type Focus, go, intervalText, isoOf, narrowed, openAround, view, zoom } from "./view.js";
+import { BASELINES, FOCUSES, type Focus, go, intervalText, narrowed, openAround, view, zoom } from "./view.js";
 
 const FOCUS_TERMS = { error: ["level:>=error"], warn: ["level:warn"], all: [] } as const;
 const NOUNS = { error: "error", warn: "warning", all: "line" } as const;
@@ -47,7 +47,7 @@ export function whyQuestionOf({ text, inputs, since, until }: FixedSearch, spike
     inputs,
     until,
     baseline,
-    tz: view.value.isLocalTime ? zoneName() : undefined,
+    tz: zoneOption(),
     text: text === "" && focus === "error" ? undefined : narrowed(...FOCUS_TERMS[focus]),
     // If the histogram shows no rise, it may have begun earlier. A given interval has its own baseline.
     since: interval === undefined && since !== undefined ? isoOf(Date.parse(since) - LOOK_BACK_MS) : undefined,
@@ -60,7 +60,7 @@ export function whyQuestionOf({ text, inputs, since, until }: FixedSearch, spike
 /** Asks about an incident, whose part of the range is `interval`. Its command lists all incidents. */
 export function incidentQuestion({ inputs, until }: FixedSearch, incident: Incident, interval: Interval): WhyQuestion {
   const since = isoOf(Date.parse(incident.onset) - LOOK_BACK_MS);
-  const tz = view.value.isLocalTime ? zoneName() : undefined;
+  const tz = zoneOption();
   const body = { inputs, since, until, tz, text: undefined, from: undefined, to: undefined, baseline: undefined };
   return { focus: incident.kind === "errors" ? "error" : "all", interval, incident, body };
 }

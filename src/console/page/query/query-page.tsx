@@ -140,7 +140,7 @@ interface ResultProps {
 function Result({ sql, outcome, elapsedMs }: ResultProps): JSX.Element {
   const { inputs, since, until, missing, unparsed, noteLines } = outcome;
   const [view, setView] = useState(outcome.columns[0]?.type === "timestamp" ? "Chart" : "Table");
-  const range = { since, until, allowIncomplete: selection().allowIncomplete };
+  const range = { since, until, tz: selection().tz, allowIncomplete: selection().allowIncomplete };
   const link = new URL(href("query", { since, until }, params.value), location.href).href;
   // A query that starts with a comment would be read as an option.
   const command = commandLine(["query", sql.replace(/^-/, " -"), ...selectionWords(range)], inputs);

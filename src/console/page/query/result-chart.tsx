@@ -2,7 +2,8 @@
 
 import type { JSX } from "preact";
 import type { ShownTable } from "../../routes/tables.js";
-import { clock, count, visible } from "../format.js";
+import { count, visible } from "../format.js";
+import { clock } from "../times.js";
 import { isNumber } from "./result-table.js";
 
 const MAX_NAMED_BARS = 30;

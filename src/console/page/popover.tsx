@@ -1,0 +1,51 @@
+import type { ComponentChildren, JSX } from "preact";
+import { useEffect, useRef } from "preact/hooks";
+
+interface PopoverProps {
+  readonly label: ComponentChildren;
+  /** The class of the button. `btn menu` has an arrow. */
+  readonly class: string;
+  readonly children: ComponentChildren;
+  /** Aligns the panel with the end of the button instead of its start. */
+  readonly alignsEnd?: boolean;
+}
+
+/** Closes the popover that contains `element`, and returns the focus to its button. */
+export function closePopover(element: Element | null): void {
+  const details = element?.closest("details");
+  details?.removeAttribute("open");
+  details?.querySelector("summary")?.focus();
+}
+
+/** A button that opens a panel. Esc or a click elsewhere closes it. */
+export function Popover({ label, class: summaryClass, children, alignsEnd }: PopoverProps): JSX.Element {
+  const details = useRef<HTMLDetailsElement>(null);
+  useEffect(() => {
+    const onPointer = ({ target }: Event): void => {
+      if (target instanceof Node && !details.current?.contains(target)) details.current?.removeAttribute("open");
+    };
+    const onKey = (event: KeyboardEvent): void => {
+      if (event.key !== "Escape" || !details.current?.open) return;
+      event.preventDefault();
+      closePopover(details.current);
+    };
+    const controller = new AbortController();
+    addEventListener("pointerdown", onPointer, { signal: controller.signal });
+    addEventListener("keydown", onKey, { signal: controller.signal, capture: true });
+    return () => controller.abort();
+  }, []);
+  // The button may be anywhere in a row that wraps, so the panel is moved back into the window.
+  const keepInWindow = (): void => {
+    const panel = details.current?.querySelector<HTMLElement>(":scope > .popup");
+    if (!panel || !details.current?.open) return;
+    panel.style.translate = "";
+    const { left, right } = panel.getBoundingClientRect();
+    panel.style.translate = `${Math.max(-left, Math.min(0, document.documentElement.clientWidth - right))}px`;
+  };
+  return (
+    <details class={alignsEnd ? "popover aligns-end" : "popover"} ref={details} onToggle={keepInWindow}>
+      <summary class={summaryClass}>{label}</summary>
+      <div class="popup">{children}</div>
+    </details>
+  );
+}
