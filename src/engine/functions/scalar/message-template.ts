@@ -1,5 +1,6 @@
 /**
  * `message_template`, which replaces the variable parts of a message, such as numbers, addresses and IDs, with `<*>`.
+ * This is the reference implementation. The kernel in `kernels/assembly/message-templates.ts` handles ASCII messages.
  */
 
 import type { ScalarFunction } from "../scalar-function.js";
@@ -29,8 +30,8 @@ const SEVERAL = /<\*>(?:[.:]<\*>)+/g;
 const SIGN = /(?:^|[^A-Za-z0-9)\]>])[+-]$/;
 /** One or two digits after letters are part of a name, as in `ssh2`. */
 const LONG_NUMBER = /\d{3,}/g;
-/** Messages differ near their start, so the rest, such as a stack trace, is dropped. */
-const MAX_LENGTH = 500;
+/** Messages differ near their start, so the rest, such as a stack trace, is dropped. Keep in sync with the kernel. */
+export const MAX_TEMPLATED_LENGTH = 500;
 
 const [QUOTE, COLON, DASH, SPACE, COMMA] = [0x22, 0x3a, 0x2d, 0x20, 0x2c];
 const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39;
@@ -46,7 +47,7 @@ function endOf(pattern: RegExp, text: string, from: number): number {
  * Runs patterns only on candidate words, which are rare. Running them over the whole message takes ten times as long.
  */
 function templateOf(message: string): string {
-  const [line = ""] = message.slice(0, MAX_LENGTH).split("\n", 1);
+  const [line = ""] = message.slice(0, MAX_TEMPLATED_LENGTH).split("\n", 1);
   let template = "";
   let copied = 0;
   const replace = (from: number, to: number, value: string): void => {
@@ -88,7 +89,7 @@ export const MESSAGES: readonly ScalarFunction[] = [
   documented(
     [
       "message_template(text)",
-      "The first line of a message, with numbers, addresses, IDs and quoted strings replaced by `<*>`. The column `_pattern` is similar, and faster.",
+      "The first line of a message, with numbers, addresses, IDs and quoted strings replaced by `<*>`. The column `_pattern` is similar.",
       "message_template('Failed password for root from 192.0.2.7 port 2222 ssh2')",
       "Failed password for root from <*> port <*> ssh2",
     ],

@@ -69,6 +69,7 @@ export * from "./string-builders";
 export * from "./locations";
 export { rankInOrder, selectInOrder, sortInOrder } from "./order-rows";
 export { maskPatterns } from "./mask-patterns";
+export { writeTemplates } from "./message-templates";
 export * from "./mathematics";
 export * from "./messages";
 export { isInHashBucket, keepProbed, keepRanked } from "./partitions";

@@ -1,6 +1,7 @@
 /** Computes `_pattern`. The reference implementation is functions/scalar/pattern-of.ts. */
 
 import { copyBytes } from "./bytes";
+import { isDateName, MONTHS, WEEKDAYS } from "./date-names";
 import { i64At, isNull, isWordByte, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 import { writeInteger } from "./write-rows";
 
@@ -31,13 +32,6 @@ const CLASSES = memory.data<u8>([
   // ` to DEL
   0, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 8, 0, 8, 1, 0,
 ]);
-
-/** The months and weekdays as little-endian words. */
-const DATE_NAMES = memory.data<u32>([
-  0x6e614a, 0x626546, 0x72614d, 0x727041, 0x79614d, 0x6e754a, 0x6c754a, 0x677541, 0x706553, 0x74634f, 0x766f4e, 0x636544,
-  0x6e6f4d, 0x657554, 0x646557, 0x756854, 0x697246, 0x746153, 0x6e7553,
-]);
-const DATE_NAME_COUNT: usize = 19;
 
 @inline
 function classAt(at: usize): u32 {
@@ -101,10 +95,7 @@ function withoutDateName(pattern: usize, top: usize): usize {
   const name = top - 4 - usize(load<u8>(top - 2) == COMMA);
   if (name < pattern || u32(load<u8>(name)) - 0x41 >= 26) return top;
   if (name > pattern && isWordByte(load<u8>(name - 1))) return top;
-  for (let index: usize = 0; index < DATE_NAME_COUNT; index++) {
-    if (tripleAt(name) == load<u32>(DATE_NAMES + (index << 2))) return name;
-  }
-  return top;
+  return isDateName(name, MONTHS) || isDateName(name, WEEKDAYS) ? name : top;
 }
 
 /** Appends `<*>`, or joins it to the variable before it. Returns the new end of the pattern. */

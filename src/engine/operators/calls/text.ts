@@ -1,5 +1,6 @@
 /** Compiles string functions. Case conversion covers only ASCII letters. */
 
+import { MAX_TEMPLATED_LENGTH } from "../../functions/scalar/message-template.js";
 import { hasCaseBeyondAscii } from "../../functions/scalar/text.js";
 import { LIKE_ANY_CHARACTER, MATCH_MODE } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
@@ -10,7 +11,7 @@ import { maskStep } from "../mask-step.js";
 import { PlanError } from "../plan-error.js";
 import { ScratchBuffer } from "../scratch-buffer.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
-import { compileMemoized } from "./memoized.js";
+import { compileMemoized, compileWithRest } from "./memoized.js";
 import { candidates, joinColumns, repaired } from "./text-columns.js";
 
 /** A LIKE pattern split at each `%`. */
@@ -113,6 +114,21 @@ const compilePattern: CallCompiler = (compiler, call) => {
   return out;
 };
 
+/** A template can be three times as long as its message, because `<*>` replaces a single digit. */
+const TEMPLATE_GROWTH = 3;
+
+const compileTemplate: CallCompiler = (compiler, call) => {
+  if (argumentOf(call, 0).kind === "literal") return compileMemoized(compiler, call);
+  const { batch } = compiler;
+  const { call: kernels } = batch.kernels;
+  const text = compiler.compile(argumentOf(call, 0));
+  const buffer = new ScratchBuffer(batch);
+  return compileWithRest(compiler, call, (out, rest, rows) => {
+    const bytes = Math.min(Number(kernels.stringBytes(text.vector, rows)), rows * MAX_TEMPLATED_LENGTH);
+    return kernels.writeTemplates(text.vector, batch.live, buffer.take(bytes * TEMPLATE_GROWTH), out, rest, rows);
+  });
+};
+
 export const TEXT: Readonly<Record<string, CallCompiler>> = {
   like: like(false),
   ilike: like(true),
@@ -122,6 +138,7 @@ export const TEXT: Readonly<Record<string, CallCompiler>> = {
   join: compileConcatenation,
   length: compileLength,
   lower: folding("A"),
+  message_template: compileTemplate,
   pattern_of: compilePattern,
   upper: folding("a"),
 };
