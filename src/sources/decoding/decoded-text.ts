@@ -6,7 +6,7 @@ import { DecodingError } from "./decoding-error.js";
 import { ExpansionGuard } from "./expansion-guard.js";
 import { gunzip } from "./gunzip.js";
 import { jsonLines } from "./json-converter.js";
-import { type Parts, ProgramError } from "./parts.js";
+import { FastDecoderError, type Parts } from "./parts.js";
 import { utf8Of } from "./utf16.js";
 import { withinMemory, xzWindowBytes, zstdWindowBytes } from "./window-limit.js";
 
@@ -15,7 +15,7 @@ export interface DecodingOptions {
   readonly isBeingWritten: boolean;
   /** Limit on the window of a decompressor, in bytes. */
   readonly memoryBytes?: number | undefined;
-  /** Reads the bytes again from their start. It allows the use of installed programs, because their failure is then harmless. */
+  /** Reads the bytes again from their start. It allows the use of faster decoders, because their failure is then harmless. */
   readonly reread?: (() => Parts) | undefined;
   /** Whether the consumer is done with each part before it asks for the next, which saves a copy. */
   readonly reusesParts?: boolean;
@@ -26,8 +26,8 @@ const STEPS: Readonly<Record<EncodingStep, (parts: Parts, options: DecodingOptio
   bzip2: (parts, options) => preferProgram("bzip2", parts, bunzip2, options),
   xz: (parts, options) =>
     withinMemory(parts, (input) => preferProgram("xz", input, unxz, options), xzWindowBytes, options.memoryBytes),
-  zstd: (parts, { memoryBytes, reusesParts }) =>
-    withinMemory(parts, (input) => unzstd(input, reusesParts), zstdWindowBytes, memoryBytes),
+  zstd: (parts, options) =>
+    withinMemory(parts, (input) => unzstd(input, options), zstdWindowBytes, options.memoryBytes),
   age: decryptAge,
   "utf-16le": (parts) => utf8Of("utf-16le", parts),
   "utf-16be": (parts) => utf8Of("utf-16be", parts),
@@ -52,8 +52,9 @@ export async function* decodedText(encoding: Encoding, bytes: Parts, options: De
     }
   } catch (error) {
     const { reread } = options;
-    if (reread === undefined || !(error instanceof DecodingError && error.cause instanceof ProgramError)) throw error;
-    // The bundled decoder either reports what is wrong with the file, or continues where the program stopped.
+    if (reread === undefined || !(error instanceof DecodingError && error.cause instanceof FastDecoderError))
+      throw error;
+    // The bundled decoder either reports what is wrong with the file, or continues where the faster one stopped.
     for await (const part of decodeSteps(encoding, reread(), { ...options, reread: undefined })) {
       if (part.length > doneBytes) yield part.subarray(doneBytes);
       doneBytes = Math.max(0, doneBytes - part.length);
@@ -115,6 +116,9 @@ async function* decryptAge(parts: Parts): Parts {
   yield* (await import("./age.js")).decryptAge(parts);
 }
 
-async function* unzstd(parts: Parts, reusesParts = false): Parts {
-  yield* (await import("./unzstd.js")).unzstd(parts, reusesParts);
+async function* unzstd(parts: Parts, { reread, memoryBytes, reusesParts }: DecodingOptions): Parts {
+  const { nativeUnzstd, nativeZstd } = await import("./native-unzstd.js");
+  const native = reread === undefined ? undefined : nativeZstd();
+  if (native === undefined) yield* (await import("./unzstd.js")).unzstd(parts, reusesParts);
+  else yield* nativeUnzstd(native, parts, memoryBytes);
 }

@@ -9,7 +9,7 @@ import { accessSync, constants } from "node:fs";
 import { delimiter, isAbsolute, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { availableCpus } from "../../runtime/cgroup-limits.js";
-import { type Parts, ProgramError } from "./parts.js";
+import { FastDecoderError, type Parts } from "./parts.js";
 
 const MIB = 2 ** 20;
 /** Below this compressed size, starting a process takes longer than it saves. */
@@ -47,7 +47,7 @@ function isExecutable(path: string): boolean {
   }
 }
 
-/** Decodes with `bundled` if the input is small or no program is installed. Throws a {@link ProgramError} if the program fails. */
+/** Decodes with `bundled` if the input is small or no program is installed. Throws a {@link FastDecoderError} if the program fails. */
 export async function* decompressWithProgram(
   format: "xz" | "bzip2",
   parts: Parts,
@@ -84,7 +84,7 @@ function start(path: string, flags: readonly string[]): ChildProcessWithoutNullS
   } catch (error) {
     cause = error;
   }
-  throw new ProgramError(`${path} could not be started`, { cause });
+  throw new FastDecoderError(`${path} could not be started`, { cause });
 }
 
 async function* outputOf(path: string, flags: readonly string[], input: Parts): Parts {
@@ -103,7 +103,7 @@ async function* outputOf(path: string, flags: readonly string[], input: Parts): 
     yield* child.stdout;
     if ((await exit) !== 0 || !(await isFed) || !isClean) throw new Error(`${path} failed`);
   } catch (cause) {
-    throw new ProgramError(`${path} could not decode the file`, { cause });
+    throw new FastDecoderError(`${path} could not decode the file`, { cause });
   } finally {
     child.kill("SIGKILL");
     await exit;

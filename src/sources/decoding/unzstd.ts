@@ -1,7 +1,4 @@
-/**
- * Decompresses zstd, including concatenated frames, with the reference decoder compiled to WebAssembly. Node has had a
- * decoder since 22.15, but it accepts truncated files before 24.21, and drops all frames after the first before 24.22.
- */
+/** Decompresses zstd, including concatenated frames, with the reference decoder compiled to WebAssembly. */
 
 import { ZSTDDecoder } from "zstddec/stream";
 import { type Parts, UNEXPECTED_END, UnsupportedDataError } from "./parts.js";
