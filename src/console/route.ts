@@ -30,6 +30,8 @@ interface Description<Given extends Parameters> {
   readonly outputs: readonly Output[];
   /** Runs in the server's process instead of a worker. Such a route must neither scan logs nor need canceling. */
   readonly isQuick?: boolean;
+  /** Lasts until the client leaves, so other requests never wait for it. */
+  readonly isEndless?: boolean;
   /** The response consists of events, so the server can end it with an {@link ErrorEvent}. */
   readonly hasEvents?: boolean;
 }

@@ -85,8 +85,10 @@ async function serve(request: IncomingMessage, response: ServerResponse, service
   const json = withAcceptedOutput(await readJson(request), request, route);
   const reply = replyTo(response, closed);
   try {
-    if (route.isQuick === true) await route.handle(json, settings.scope(), reply);
-    else await workers.run({ name: route.name, json, scope: settings.scope() }, reply, closed);
+    const assignment = { name: route.name, json, scope: settings.scope() };
+    if (route.isQuick === true) await route.handle(json, assignment.scope, reply);
+    else if (route.isEndless === true) await workers.follow(assignment, reply, closed);
+    else await workers.run(assignment, reply, closed);
   } catch (error) {
     if (route.hasEvents !== true || !response.headersSent) throw error;
     const { code, message } = failureOf(error);

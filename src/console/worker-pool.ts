@@ -5,7 +5,9 @@
 
 import { type ChildProcess, fork } from "node:child_process";
 import { builtFile } from "../base/package-root.js";
+import { defaultMemoryBytes } from "../runtime/memory-size.js";
 import { failureOf, HttpError } from "./failure.js";
+import { MemoryShares } from "./memory-shares.js";
 import type { Reply } from "./route.js";
 import type { Scope } from "./scope.js";
 import type { Assignment, FromWorker, ToWorker } from "./worker-messages.js";
@@ -13,7 +15,12 @@ import type { Assignment, FromWorker, ToWorker } from "./worker-messages.js";
 /** A page sends up to three requests at once, and an assistant usually one. */
 const INITIAL_WORKERS = { ui: 3, mcp: 1 };
 const MAX_IDLE_WORKERS = 4;
-const MAX_BUSY_WORKERS = 32;
+/** Local requests compete for the same CPUs. On a cluster, a worker mostly waits for the nodes. */
+const MAX_RUNNING = { local: 8, cluster: 24 };
+const MAX_WAITING = 200;
+const MAX_TAILS = 32;
+/** A tail never ends, so it has a small budget of its own instead of a share. */
+const TAIL_BYTES = 128 * 2 ** 20;
 /** Time before an interrupted worker is killed. It first cancels its job, which can hang if the node is unhealthy. */
 const KILL_TIMEOUT_MS = 30_000;
 
@@ -22,19 +29,36 @@ export class WorkerPool {
   /** The most recently used worker is last. */
   #idle: ChildProcess[] = [];
   readonly #busy = new Set<ChildProcess>();
+  readonly #shares: MemoryShares;
+  #tails = 0;
 
-  constructor({ command, cluster }: Scope) {
-    this.#arguments = [command, cluster === undefined ? "local" : "cluster"];
+  constructor({ command, cluster, memoryBytes = defaultMemoryBytes() }: Scope) {
+    const mode = cluster === undefined ? "local" : "cluster";
+    this.#arguments = [command, mode];
+    this.#shares = new MemoryShares(memoryBytes, MAX_RUNNING[mode]);
     this.#idle = Array.from({ length: INITIAL_WORKERS[command] }, () => this.#start());
   }
 
   /** Throws an {@link HttpError} if the request fails. Aborting `signal` stops the worker and cancels its job. */
   async run(assignment: Assignment, reply: Reply, signal: AbortSignal): Promise<void> {
+    if (this.#shares.waiting >= MAX_WAITING) throw busy(`${MAX_WAITING} requests are already waiting`);
+    const share = await this.#shares.take(signal);
+    await this.#runWithin(share.bytes, assignment, reply, signal).finally(share.release);
+  }
+
+  /** Like {@link run}, for a request that lasts until the client leaves. */
+  async follow(assignment: Assignment, reply: Reply, signal: AbortSignal): Promise<void> {
+    if (this.#tails >= MAX_TAILS) throw busy(`the console is already running ${MAX_TAILS} live tails`);
+    this.#tails += 1;
+    const bytes = Math.min(TAIL_BYTES, assignment.scope.memoryBytes ?? TAIL_BYTES);
+    await this.#runWithin(bytes, assignment, reply, signal).finally(() => {
+      this.#tails -= 1;
+    });
+  }
+
+  async #runWithin(memoryBytes: number, request: Assignment, reply: Reply, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
-    if (this.#busy.size >= MAX_BUSY_WORKERS) {
-      const message = `the console is already running ${MAX_BUSY_WORKERS} requests; try again when one has finished`;
-      throw new HttpError({ status: 503, code: "busy", message });
-    }
+    const assignment = { ...request, scope: { ...request.scope, memoryBytes } };
     const worker = this.#idle.pop() ?? this.#start();
     if (this.#idle.length === 0) this.#idle.push(this.#start());
     this.#busy.add(worker);
@@ -66,6 +90,9 @@ export class WorkerPool {
     return worker.on("exit", forget).on("error", forget);
   }
 }
+
+const busy = (cause: string): HttpError =>
+  new HttpError({ status: 503, code: "busy", message: `${cause}; try again when one has finished` });
 
 type End = Extract<FromWorker, { kind: "end" }>;
 

@@ -17,6 +17,7 @@ export const tailRoute = eventRoute({
   name: "explore/tail",
   summary: "Stream the newest matches, and then up to 50 new ones per second.",
   body: { inputs: SEARCH.inputs, text: SEARCH.text, since: SEARCH.since },
+  isEndless: true,
   async run({ text = "", since }, { options }, emit: Emit<TailEvent>) {
     const search = parseSearch(text);
     const [lineOf, limit] = [lineMaker(search), new RateLimit()];
