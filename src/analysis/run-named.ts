@@ -1,6 +1,7 @@
 /** Runs several queries in one scan, and returns each result under the name of its query. */
 
 import { assert } from "../base/assert.js";
+import { definedOnly } from "../base/defined-only.js";
 import type { QueryAnswer, RunQuery } from "./run-query.js";
 
 /** SQL by name, alone or in lists. An undefined query is not run. */
@@ -30,8 +31,9 @@ export async function runNamed<Given extends Queries>(run: RunQuery, queries: Gi
   const results = new Map<string | undefined, QueryAnswer>();
   if (sql !== undefined) {
     const result = await run({ sql, also });
-    results.set(sql, { table: result.table, groups: result.stats.groups });
-    for (const [index, answer] of result.also.entries()) results.set(also[index], answer);
+    const notes = definedOnly({ notes: result.notes });
+    results.set(sql, { table: result.table, groups: result.stats.groups, ...notes });
+    for (const [index, answer] of result.also.entries()) results.set(also[index], { ...answer, ...notes });
   }
   return mapQueries(queries, (query) => {
     const answer = results.get(query);
@@ -53,7 +55,12 @@ export const runnerFrom =
   async ({ sql, also = [] }) => {
     const [first, ...others] = await answer([sql, ...also]);
     assert(first !== undefined, "there is a result for each query");
-    return { table: first.table, stats: { groups: first.groups }, also: others };
+    return {
+      table: first.table,
+      stats: { groups: first.groups },
+      also: others,
+      ...definedOnly({ notes: first.notes }),
+    };
   };
 
 function mapQueries(queries: Queries, convert: (sql: string) => unknown): unknown {

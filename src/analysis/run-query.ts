@@ -1,5 +1,6 @@
 /** How an analysis reads logs. Commands, reports, the console and alert rules each supply their own {@link RunQuery}. */
 
+import type { Note } from "../job/note.js";
 import type { ResultTable } from "../job/result.js";
 
 export interface AnalysisRequest {
@@ -17,9 +18,11 @@ export interface QueryAnswer {
   readonly table: ResultTable;
   /** The number of groups before HAVING and LIMIT. */
   readonly groups: number;
+  /** The notes of the scan, which have its gaps. */
+  readonly notes?: readonly Note[] | undefined;
 }
 
-export interface AnalysisResult {
+export interface AnalysisResult extends Pick<QueryAnswer, "notes"> {
   readonly table: ResultTable;
   readonly stats: Pick<QueryAnswer, "groups">;
   /** The results of {@link AnalysisRequest.also}, in order. */

@@ -77,7 +77,14 @@ export function backfillRule(rule: Timing, live: RuleStatus | undefined, backfil
 }
 
 /** Returns the part of an alert that records what receivers were sent. */
-function identityOf({ labels: _labels, value: _value, detail: _detail, activeMs: _activeMs, ...identity }: Alert) {
+function identityOf({
+  labels: _labels,
+  value: _value,
+  detail: _detail,
+  activeMs: _activeMs,
+  heldMs: _heldMs,
+  ...identity
+}: Alert) {
   return identity;
 }
 

@@ -19,6 +19,8 @@ export interface Observation {
   readonly unknown?: string;
   /** A warning that does not affect the state. */
   readonly note?: string;
+  /** The start of the earliest gap in the window, if the lines that are missing there could meet the condition. */
+  readonly gapFromMs?: number;
 }
 
 export interface Breach {
@@ -43,6 +45,8 @@ export interface Alert extends Breach {
   readonly resumedMs?: number;
   /** How often `firing` has followed another state. It distinguishes the notifications that repeat a state. */
   readonly round?: number;
+  /** The first of the latest consecutive ticks at which only a gap kept the alert from ending. */
+  readonly heldMs?: number;
 }
 
 export interface RuleStatus extends Pick<Observation, "tickMs" | "value" | "unknown" | "note"> {
@@ -111,9 +115,12 @@ const unknownAt = ({ resumedMs: _, ...alert }: Alert, tickMs: number): Alert => 
 /**
  * Applies the next observation. `previous` is undefined for a new rule. An incomplete observation never resolves an
  * alert. `unknown` is notified once it has lasted for `forMs`, and at least two ticks, so a restart does not page.
+ *
+ * An alert whose condition stops holding stays as it is until the window has passed the gaps that had begun by then. Later gaps
+ * do not extend it, or it would never end where pods come and go.
  */
 export function advanceRule(rule: Timing, previous: RuleStatus | undefined, observation: Observation): Transition {
-  const { tickMs, breaches, ...rest } = observation;
+  const { tickMs, breaches, gapFromMs = Number.POSITIVE_INFINITY, ...rest } = observation;
   const isUnknown = observation.unknown !== undefined;
   const alerts = new Map(previous?.alerts.map((alert) => [alertKeyOf(alert), alert]));
   const breached = new Map(breaches.map((breach) => [alertKeyOf(breach), breach]));
@@ -128,13 +135,19 @@ export function advanceRule(rule: Timing, previous: RuleStatus | undefined, obse
   });
   const episode = (key: string): Pick<Alert, "id" | "startMs"> & Partial<Alert> => alerts.get(key) ?? newEpisode(key);
 
-  for (const [key, alert] of alerts) {
+  let isFiring = false;
+  for (const [key, { heldMs = tickMs, ...alert }] of alerts) {
+    if (breached.has(key)) alerts.set(key, alert);
     if (isUnknown || breached.has(key)) continue;
+    if (alert.activeMs !== undefined && gapFromMs < heldMs) {
+      alerts.set(key, { ...alert, heldMs });
+      isFiring ||= alert.firingMs !== undefined;
+      continue;
+    }
     alerts.delete(key);
     const value = key === OWN_KEY ? observation.value : alert.value;
     if ((alert.firingMs ?? alert.unknownMs) !== undefined) notify("resolved", { ...alert, value });
   }
-  let isFiring = false;
   for (const [key, breach] of breached) {
     if (!alerts.has(key) && alerts.size >= MAX_ALERTS_PER_RULE) continue;
     const alert = { activeMs: tickMs, ...episode(key), ...breach };

@@ -4,6 +4,7 @@
  */
 
 import { nameList } from "../base/name-list.js";
+import type { LogGap } from "./gaps.js";
 
 /**
  * How a note is shown without `--verbose`, in this order:
@@ -26,7 +27,7 @@ export const NOTE_IMPORTANCE = {
   "node-skipped": "missing",
   "kept-until": "missing",
   "nodes-gone": "missing",
-  "kept-gaps": "missing",
+  gaps: "missing",
   "node-alone": "missing",
   "source-empty": "missing",
   "source-differs": "missing",
@@ -89,6 +90,8 @@ export interface Note {
   readonly files: readonly string[];
   /** The other values in the text, such as `{ offset: "+02:00" }`. */
   readonly parameters: Readonly<Record<string, string>>;
+  /** For the code `gaps`, the latest of them. */
+  readonly gaps?: readonly LogGap[];
   /** The whole note, in English. The wording may change between releases. */
   readonly text: string;
 }

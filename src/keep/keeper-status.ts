@@ -1,4 +1,4 @@
-import type { Gap } from "./segments/segment-format.js";
+import type { Gap } from "../job/gaps.js";
 
 /** The state of one kept source on one node. Times are Unix milliseconds. */
 export interface KeeperStatus {

@@ -33,7 +33,7 @@ export interface KeptCatalogOptions extends Pick<ThreadStart, "node" | "zone" | 
   readonly log: Log;
 }
 
-type Inner = SourceCatalog & Pick<NodeCatalog, "scopeOf" | "formatFor">;
+type Inner = SourceCatalog & Pick<NodeCatalog, "scopeOf" | "formatFor" | "watchGaps">;
 
 export class KeptCatalog implements SourceCatalog {
   readonly #inner: Inner;
@@ -65,7 +65,7 @@ export class KeptCatalog implements SourceCatalog {
     return Math.max(0, ...(this.#start?.sources ?? []).map(({ ageMs }) => ageMs));
   }
 
-  /** Starts, restarts or stops the keepers. The inner catalog must already have the sources. */
+  /** Starts, restarts or stops the keepers, and has the other directories watched for gaps. The inner catalog must already have the sources. */
   configure({ rules, ...settings }: KeepSettings): void {
     const { node, zone, dataDir } = this.#options;
     const sources = rules.flatMap((rule) => {
@@ -74,6 +74,7 @@ export class KeptCatalog implements SourceCatalog {
       const excluded = [...(scope.excluded ?? []), ...(isWithin(scope.directory, dataDir) ? [] : [dataDir])];
       return { ...rule, scope: { ...scope, excluded }, requested: this.#inner.formatFor(rule.source, undefined) };
     });
+    this.#inner.watchGaps(sources.map(({ source }) => source));
     const start = { ...settings, node, zone, dataDir, sources, counters: this.#counters };
     this.#restartWith(sources.length === 0 ? undefined : start);
   }

@@ -12,8 +12,8 @@ import { DISK_BYTES, footersDirectory, keptDirectory } from "./keep-settings.js"
 import { Keeper } from "./keeper.js";
 import type { KeeperStatus } from "./keeper-status.js";
 import { SegmentArchive } from "./segments/segment-archive.js";
-import { describeGaps } from "./serving/describe-gaps.js";
 import { describeKept } from "./serving/describe-kept.js";
+import { describeKeptGaps } from "./serving/kept-gaps.js";
 import { parseGeneration } from "./serving/kept-version.js";
 import { narrowKept } from "./serving/narrow-kept.js";
 import { openKept } from "./serving/open-kept.js";
@@ -76,8 +76,9 @@ export class KeptSources {
       selectStreams(set, copier, filterOf(keeper, request), { listed: new Set(listed), seenChange }),
     );
     const files = await describeKept(streams, request, { needsColumns: listed.length === replaced.length });
+    const gaps = describeKeptGaps(keeper.gaps, request, [...listed, ...streams.map(({ path }) => path)]);
     return {
-      files: [...files, ...unreadableSegments(set, request.extent), ...describeGaps(keeper.gaps, request)],
+      files: [...files, ...unreadableSegments(set, request.extent), ...gaps],
       replaced,
       unsettled,
     };

@@ -1,6 +1,7 @@
-/** The notes on what kept logs lack. Gone nodes and gaps accumulate for as long as logs are kept, so each kind has one note. */
+/** The notes on absent nodes and on gaps. Both accumulate, so each kind has one note. */
 
 import { nameList } from "../base/name-list.js";
+import { latestGaps } from "../job/gaps.js";
 import { type Note, noteOf } from "../job/note.js";
 import type { GapSummary } from "../ports/source-catalog.js";
 
@@ -41,7 +42,7 @@ export function goneNodeNotes(source: string, watermarks: readonly Watermark[]):
 }
 
 export interface NodeGaps extends GapSummary {
-  /** The name of the node that kept the logs, which is not that of its stand-in. */
+  /** The name of the node that had the logs, which is not that of its stand-in. */
   readonly node: string;
 }
 
@@ -49,25 +50,34 @@ export interface NodeGaps extends GapSummary {
 const CAUSES: ReadonlyMap<string, string> = new Map([
   ["truncated", "a file was truncated"],
   ["removed", "a file was removed"],
+  ["rotated", "the kubelet rotated them away"],
   ["downtime", "files changed while the node was not running"],
   ["segment-missing", "a segment is missing"],
 ]);
 
 /** Returns at most one note. */
 export function gapNotes(source: string, gaps: readonly NodeGaps[]): readonly Note[] {
-  const sorted = [...gaps].sort((left, right) => right.toMs - left.toMs);
-  const [latest] = sorted;
+  const listed = latestGaps(
+    gaps.flatMap(({ node, latest }) =>
+      latest.map(({ path, fromMs, toMs }) => ({
+        fromMs,
+        toMs,
+        node,
+        ...(path !== undefined && { file: `${source}:${path}` }),
+      })),
+    ),
+  );
+  const latest = listed.at(-1);
   if (latest === undefined) return [];
   const count = gaps.reduce((sum, one) => sum + one.count, 0);
   const kinds = new Set(gaps.flatMap((one) => one.kinds));
   const causes = [...kinds].map((kind) => CAUSES.get(kind) ?? kind).sort();
   const since = watermarkText(Math.min(...gaps.map(({ fromMs }) => fromMs)));
-  const log = latest.latestPath === undefined ? source : `${source}:${latest.latestPath}`;
-  const place = `"${log}" on ${latest.node} from ${watermarkText(latest.latestFromMs)} to ${watermarkText(latest.toMs + 999)}`;
-  const nodes = nameList(sorted.map(({ node }) => node));
+  const place = `"${latest.file ?? source}" on ${latest.node} from ${watermarkText(latest.fromMs)} to ${watermarkText(latest.toMs + 999)}`;
+  const nodes = nameList([...new Set([...listed.toReversed(), ...gaps].map(({ node }) => node))]);
   const text =
     count === 1
       ? `Lines of ${place} may be missing: ${causes[0]}.`
       : `Lines of "${source}" on ${nodes} may be missing in ${count} gaps since ${since}: ${causes.join("; ")}. The latest gap is in ${place}.`;
-  return [noteOf("kept-gaps", text, [], { source, count: String(count) })];
+  return [{ ...noteOf("gaps", text, [], { source, count: String(count) }), gaps: listed }];
 }

@@ -178,7 +178,8 @@ export class SourceFinder {
             why,
           });
         } else {
-          if (described.files.length === 0) notes.push(...this.#noteEmpty(source, node, glob, holders));
+          const listed = described.files.filter(({ gaps }) => gaps === undefined);
+          if (listed.length === 0) notes.push(...this.#noteEmpty(source, node, glob, holders));
           notes.push(...described.notes);
           if (node !== null) present.push(...holders);
           // Which kept logs are listed depends on the time range.
@@ -186,7 +187,7 @@ export class SourceFinder {
             source,
             node,
             glob,
-            described.files.filter(({ isKept }) => isKept !== true),
+            listed.filter(({ isKept }) => isKept !== true),
           );
           for (const description of described.files) {
             const reader = described.readers.get(description.path);

@@ -2,6 +2,7 @@
 
 import type { Digest } from "../base/ids.js";
 import type { Extent } from "../job/extent.js";
+import type { Gap } from "../job/gaps.js";
 import type { Encoding, ManifestFile } from "../job/manifest.js";
 import type { IndexNeedles } from "../job/needles.js";
 import type { FilePod } from "../job/pods.js";
@@ -57,22 +58,19 @@ export interface FileDescription {
   readonly keptNode?: string;
   /** Marks an entry that is not a file. The logs of `keptNode` are kept up to this time, in Unix milliseconds. */
   readonly watermarkMs?: number;
-  /** Marks an entry that is not a file. The kept logs of `keptNode`, or else of the holder, have these gaps. */
+  /** Marks an entry that is not a file. The logs of `keptNode`, or else of the holder, have these gaps. */
   readonly gaps?: GapSummary;
 }
 
-/** The intervals in which a node's kept logs may lack lines. Times are in Unix milliseconds, and inclusive. */
+/** The intervals in which a node's logs may lack lines. Times are in Unix milliseconds, and inclusive. */
 export interface GapSummary {
   readonly count: number;
   /** Their distinct causes, such as `truncated`. */
   readonly kinds: readonly string[];
   /** The start of the earliest gap. */
   readonly fromMs: number;
-  /** The start and the end of the latest gap. */
-  readonly latestFromMs: number;
-  readonly toMs: number;
-  /** The file of the latest gap. Absent if any file may be affected. */
-  readonly latestPath?: string | undefined;
+  /** The latest gaps, in the order of their ends. */
+  readonly latest: readonly Omit<Gap, "kind">[];
 }
 
 /**

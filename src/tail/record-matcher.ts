@@ -63,7 +63,9 @@ export class RecordMatcher {
 
   /** Returns the new notes about the search, as a part of the batch with the latest matches. */
   takeNotes(): Pick<FeedBatch, "notes"> {
-    const notes = this.#notes.filter(({ text }) => !this.#taken.has(text)).map((note) => ({ ...note, files: [] }));
+    const notes = this.#notes
+      .filter(({ text }) => !this.#taken.has(text))
+      .map((note) => ({ ...note, files: [], gaps: [] }));
     for (const { text } of notes) this.#taken.add(text);
     return notes.length === 0 ? {} : { notes: { notes } };
   }

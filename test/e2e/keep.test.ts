@@ -310,6 +310,6 @@ test("The first query after live nodes are retired has all their lines, with one
   const { stderr } = await cluster.run("a", ["query", COUNT, "--stats"]);
   expect(JSON.parse(stderr.trim().split("\n").at(-1) ?? "").notes).toMatchObject([
     { code: "nodes-gone", text: expect.stringMatching(/^c, b are gone\./) },
-    { code: "kept-gaps", text: expect.stringMatching(/^Lines of "web" on .*\bb\b.* may be missing in \d+ gaps/) },
+    { code: "gaps", text: expect.stringMatching(/^Lines of "web" on .*\bb\b.* may be missing in \d+ gaps/) },
   ]);
 });

@@ -54,7 +54,7 @@ interface Scan {
 function valueSignals(series: ValueSeries, { timeline, recent, startMs, minScore }: Scan): readonly Signal[] {
   const matches = series.matches.slice(indexAt(recent, startMs));
   const traffic = timeline.traffic.slice(indexAt(timeline, startMs));
-  const rises = findRises({ startMs, stepMs: recent.stepMs, matches, traffic });
+  const rises = findRises({ startMs, stepMs: recent.stepMs, matches, traffic, gaps: timeline.gaps });
   const padded = (values: readonly number[], padding: number): number[] =>
     new Array<number>(timeline.length - recent.length).fill(padding).concat(values);
   return rises

@@ -26,6 +26,7 @@ import {
   detectIncidents,
   slowCondition,
 } from "./detect-incidents.js";
+import { withoutGaps } from "./missing-lines.js";
 import { type Outage, outagesOf } from "./outages.js";
 import type { SignalGroup } from "./signals.js";
 import { anyValueSql, type Surge, surgesOf } from "./surges.js";
@@ -63,7 +64,9 @@ export async function findIncidents(
   options: IncidentOptions,
 ): Promise<readonly FoundIncident[]> {
   const detection = await detectIncidents(logs, measures, timeline, options);
-  const outages = outagesOf(detection, logs.files, timeline);
+  const outages = outagesOf(detection, logs.files, timeline).flatMap(
+    (one) => withoutGaps(one, timeline.gaps ?? []) ?? [],
+  );
   const baselineOf = (timeMs: number): number => Math.max(timeline.startMs, timeMs - LOOK_BACK_MS);
   const moments = outages.map(({ fromMs, node }) => ({ timeMs: fromMs, baselineMs: baselineOf(fromMs), node }));
   const explain = async (kinds: readonly (readonly SignalGroup[])[]) => {

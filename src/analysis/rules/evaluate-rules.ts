@@ -3,10 +3,12 @@
 import { messageOf } from "../../base/message-of.js";
 import type { AlertRule } from "../../job/alert-rule.js";
 import type { Observation } from "../../job/alert-status.js";
+import type { LogGap } from "../../job/gaps.js";
 import { type CountRule, observeCounts, scanKeyOf } from "./observe-counts.js";
 import { observePatterns } from "./observe-patterns.js";
 import { MAX_QUERIES, observeSql } from "./observe-sql.js";
 import { type Observer, type RunRuleQuery, reasonOf, type TickSpan } from "./rule-query.js";
+import { collectingGaps, withGaps } from "./window-gaps.js";
 
 export type { RunRuleQuery } from "./rule-query.js";
 
@@ -64,31 +66,40 @@ export async function observeRules(
   const observers = new Map<AlertRule, Observer | Error | undefined>();
   const groups = new Map<string, CountRule[]>();
   const failure = (error: unknown): Error => new Error(messageOf(error), { cause: error });
+  const gapsByRule = new Map<AlertRule, readonly LogGap[]>();
+  const runFor = (some: readonly AlertRule[]): RunRuleQuery => {
+    const gaps: LogGap[] = [];
+    for (const rule of some) gapsByRule.set(rule, gaps);
+    return collectingGaps(run, gaps);
+  };
   for (const rule of rules) {
     const { condition } = rule;
     if (isCountRule(rule)) groups.set(scanKeyOf(rule), [...(groups.get(scanKeyOf(rule)) ?? []), rule]);
     if (condition.kind === "sql")
-      observers.set(rule, await observeSql(rule, condition, spanOf(rule), run).catch(failure));
+      observers.set(rule, await observeSql(rule, condition, spanOf(rule), runFor([rule])).catch(failure));
     if (condition.kind === "new-pattern") {
-      observers.set(rule, await observePatterns(rule, condition, spanOf(rule), run).catch(failure));
+      observers.set(rule, await observePatterns(rule, condition, spanOf(rule), runFor([rule])).catch(failure));
     }
   }
   for (const group of groups.values()) {
     const spans = group.map(spanOf);
     const firstMs = Math.min(...spans.map((span) => span.firstMs));
     const lastMs = Math.max(...spans.map((span) => span.lastMs));
-    const found = await observeCounts(group, { firstMs, lastMs }, run).catch((error) =>
+    const found = await observeCounts(group, { firstMs, lastMs }, runFor(group)).catch((error) =>
       group.map(() => failure(error)),
     );
     for (const [index, rule] of group.entries()) observers.set(rule, found[index]);
   }
-  return rules.map((rule) =>
-    notingGaps(rule, observers.get(rule) ?? new Error("the rule needs a newer version of logmr")),
-  );
+  return rules.map((rule) => {
+    const observer = observers.get(rule) ?? new Error("the rule needs a newer version of logmr");
+    return observer instanceof Error
+      ? observer
+      : notingShortWindow(rule, withGaps(rule, observer, gapsByRule.get(rule) ?? []));
+  });
 }
 
-function notingGaps({ windowMs, everyMs }: AlertRule, observer: Observer | Error): Observer | Error {
-  if (observer instanceof Error || windowMs >= everyMs) return observer;
+function notingShortWindow({ windowMs, everyMs }: AlertRule, observer: Observer): Observer {
+  if (windowMs >= everyMs) return observer;
   return (tickMs) => ({
     note: '"window" is shorter than "every", so the records between windows are never read',
     ...observer(tickMs),

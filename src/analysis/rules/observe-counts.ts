@@ -8,6 +8,7 @@ import { sqlBucket } from "../../base/sql-text.js";
 import { DAY_MS, msOf } from "../../base/time-units.js";
 import { MAX_PREDICATE_BYTES, parseSearch, SearchCompiler } from "../../engine/front/search.js";
 import type { AlertRule, AnomalyCondition, ThresholdCondition } from "../../job/alert-rule.js";
+import { type GapTimes, gapsOfNotes, mayFeignDeviation, missingMs } from "../../job/gaps.js";
 import { canJudge, findAnomalies, type Series } from "../anomaly/detector.js";
 import {
   type Caveats,
@@ -97,6 +98,7 @@ async function scan(rules: readonly CountRule[], span: TickSpan, run: RunRuleQue
       result.table.rows.map((row) => Number(row[index + 1] ?? 0)),
     );
   const [unleveled, total] = [counterOf(searches.length), counterOf(searches.length + 1)];
+  const gaps = gapsOfNotes(result.status.typedNotes);
   return rules.map((rule) => {
     const index = searches.indexOf(rule.condition.search);
     const count = counterOf(index);
@@ -104,16 +106,24 @@ async function scan(rules: readonly CountRule[], span: TickSpan, run: RunRuleQue
     const isZoneDoubtful = hasDoubtfulZone(result);
     // If the time zone is wrong, a window may never have any record.
     const isBlind = isZoneDoubtful && !startsMs.some((ms) => ms >= span.firstMs - rule.windowMs && ms < span.lastMs);
-    const known = { ...(isBlind && { unknown: caveats.note ?? "" }), ...caveats, ...result.notes[index] };
+    const known = { ...(isBlind && { unknown: caveats.note ?? "" }), ...caveats, ...result.warnings[index] };
     const { condition } = rule;
     const range = [span.firstMs - rule.windowMs, span.lastMs] as const;
     const common = testsLevel(condition.search) ? withLevelNote(known, unleveled(...range), total(...range)) : known;
-    if (condition.kind === "anomaly") return anomalyObserver(rule, count, startsMs[0], span, common);
+    if (condition.kind === "anomaly")
+      return anomalyObserver(rule, count, { oldestMs: startsMs[0], gaps }, span, common);
     // Missing records can only raise a count.
     const bounds = common.unknown === undefined ? condition : { ...condition, below: 0 };
     return (tickMs) => {
       const value = count(tickMs - rule.windowMs, tickMs);
-      return { tickMs, value, breaches: exceeds(value, bounds) ? [{ labels: {}, value }] : [], ...common };
+      // The lower bound applies to the part of the window that has no gap.
+      const below = (bounds.below ?? 0) * (1 - missingMs(gaps, tickMs - rule.windowMs, tickMs) / rule.windowMs);
+      return {
+        tickMs,
+        value,
+        breaches: exceeds(value, { ...bounds, below }) ? [{ labels: {}, value }] : [],
+        ...common,
+      };
     };
   });
 }
@@ -140,7 +150,7 @@ function rangeCounter(startsMs: readonly number[], counts: readonly number[]): R
 function anomalyObserver(
   rule: CountRule,
   count: RangeCounter,
-  oldestMs: number | undefined,
+  { oldestMs, gaps }: { readonly oldestMs: number | undefined; readonly gaps: readonly GapTimes[] },
   span: TickSpan,
   common: Caveats,
 ): Observer {
@@ -152,7 +162,8 @@ function anomalyObserver(
     count(startMs + index * stepMs, startMs + (index + 1) * stepMs),
   );
   const series: Series = { startMs, stepMs, values, kind: "count" };
-  const deviations = common.unknown === undefined ? findAnomalies(series) : [];
+  const deviations =
+    common.unknown === undefined ? findAnomalies(series).filter((one) => !mayFeignDeviation(gaps, one, stepMs)) : [];
   const firstJudged = values.findIndex((_, index) => canJudge(series, index));
   return (tickMs) => {
     const endMs = floorTo(tickMs, stepMs);

@@ -44,7 +44,7 @@ export async function observePatterns(
   const { rows } = result.table;
   if (rows.length > MAX_GROUPS) throw new Error(`the logs have more than ${MAX_GROUPS} patterns; narrow the search`);
   const sum = (column: number): number => rows.reduce((total, row) => total + Number(row[column] ?? 0), 0);
-  const common = withLevelNote({ ...caveatsOf(result, search), ...result.notes[0] }, sum(2), sum(3));
+  const common = withLevelNote({ ...caveatsOf(result, search), ...result.warnings[0] }, sum(2), sum(3));
   const all = rows.map(([pattern, time]) => ({ pattern: pattern === null ? null : `${pattern}`, timeMs: msOf(time) }));
   const templates = mergePatterns(all.flatMap(({ pattern }) => pattern ?? []));
   let known: { readonly fromMs: number; readonly sightings: readonly Sighting[] } | undefined;

@@ -114,7 +114,7 @@ export const reasonOf = (error: unknown): string =>
 /** The result of a query that was built from searches. */
 export interface SearchResult extends RuleResult {
   /** For each search, a warning if a term may not mean what the user expects. */
-  readonly notes: readonly Pick<Observation, "note">[];
+  readonly warnings: readonly Pick<Observation, "note">[];
 }
 
 /**
@@ -137,5 +137,5 @@ export async function runSearches(
     compared.map(({ name }) => name),
   );
   const notes = searches.map((search) => noteTexts(compiler.notes(search)).join("; "));
-  return { ...result, notes: notes.map((note) => (note === "" ? {} : { note })) };
+  return { ...result, warnings: notes.map((note) => (note === "" ? {} : { note })) };
 }

@@ -3,6 +3,7 @@
  * period is tested against the time before it. The strongest is masked, and the scan is repeated.
  */
 
+import { type GapTimes, mayFeignRise } from "../../job/gaps.js";
 import { binomialEvidence, dispersionOf, fraction, rangeSums, sum } from "./statistics.js";
 
 export interface Histogram {
@@ -12,6 +13,8 @@ export interface Histogram {
   readonly matches: readonly number[];
   /** The other records in each bucket. If given, matches that rise in proportion to them are not a rise. */
   readonly traffic?: readonly number[] | undefined;
+  /** The times for which records may be missing. They must not pass for a calm baseline. */
+  readonly gaps?: readonly GapTimes[] | undefined;
 }
 
 export interface Episode {
@@ -49,12 +52,30 @@ const RAMP_STEPS = 20;
 /** In buckets, from the start of the ramp to the step. */
 const SHORT_RAMP = 6;
 
-/** Returns the episodes, oldest first. */
+/**
+ * Returns the episodes, oldest first. A gap that ends where an episode begins is masked, and the search is repeated. Other gaps
+ * are not masked: most concern a small part of the logs, and must not hide an incident in the rest.
+ */
 export function findEpisodes(histogram: Histogram): readonly Episode[] {
+  const { startMs, stepMs, gaps = [] } = histogram;
+  const indexOf = (timeMs: number): number => Math.max(0, (timeMs - startMs) / stepMs);
+  const masked = new Map<GapTimes, Period>();
+  for (;;) {
+    const episodes = episodesOutside([...masked.values()], histogram);
+    const suspects = gaps.filter(
+      (gap) => !masked.has(gap) && episodes.some(({ from }) => mayFeignRise(gap, startMs + from * stepMs, stepMs)),
+    );
+    if (suspects.length === 0) return episodes;
+    for (const gap of suspects)
+      masked.set(gap, { from: Math.floor(indexOf(gap.fromMs)), until: Math.ceil(indexOf(gap.toMs)) });
+  }
+}
+
+function episodesOutside(masked: readonly Period[], histogram: Histogram): readonly Episode[] {
   const dispersion = dispersionOf(histogram.matches);
   const episodes: Episode[] = [];
   while (episodes.length < MAX_EPISODES) {
-    const episode = new Scan(histogram, episodes, dispersion).strongest();
+    const episode = new Scan(histogram, [...masked, ...episodes], dispersion).strongest();
     if (episode === undefined) break;
     episodes.push(episode);
   }

@@ -71,10 +71,16 @@ export function calmSentences(noun: string, timeline: Timeline, clock: Clock, se
   if (matches === 0) return [`There are no ${noun}${searchText ? ` for "${searchText}"` : ""} ${period}.`];
   const rate = rateText((matches * MINUTE_MS) / Math.max(MINUTE_MS, lastMs - startMs));
   const withTraffic = findOnset({ ...timeline, traffic: undefined });
+  const withoutGaps = timeline.gaps?.length ? findOnset({ ...timeline, gaps: undefined }) : undefined;
   return [
     `${capitalized(noun)} show no unusual rise ${period}: ${countText(matches)} in all, or ${rate} per minute.`,
     ...(withTraffic?.isOngoing
       ? [`They have been more frequent since ${clock(withTraffic.fromMs)}, but so have the other records.`]
+      : []),
+    ...(withoutGaps
+      ? [
+          `There are more of them from ${clock(withoutGaps.fromMs)} on, but earlier lines are missing, so that may be normal.`,
+        ]
       : []),
   ];
 }

@@ -2,6 +2,7 @@
 
 import { sqlBucket } from "../../base/sql-text.js";
 import { HOUR_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
+import { gapsOfNotes, type LogGap } from "../../job/gaps.js";
 import type { ResultTable, Value } from "../../job/result.js";
 import { whereClause } from "../anomaly/buckets.js";
 import { originsQuery } from "../anomaly/silence.js";
@@ -38,7 +39,7 @@ export interface Measures {
   readonly host?: string | undefined;
 }
 
-export interface Grid extends Pick<Histogram, "startMs" | "stepMs"> {
+export interface Grid extends Pick<Histogram, "startMs" | "stepMs" | "gaps"> {
   readonly length: number;
 }
 
@@ -52,6 +53,7 @@ export interface MatchSeries {
 export type SizeClasses = Readonly<Record<string, number>>;
 
 export interface Timeline extends Grid, MatchSeries {
+  readonly gaps?: readonly LogGap[] | undefined;
   readonly traffic: readonly number[];
   readonly records: readonly number[];
   readonly durations: readonly SizeClasses[];
@@ -113,6 +115,7 @@ export async function readTimeline(
     byWords: matchSeriesOf(rowsByBucket(words?.table.rows ?? [], grid), 1),
     undated: Number(buckets.table.rows.find(([time]) => time === null)?.[3] ?? 0),
     origins: origins.table,
+    gaps: gapsOfNotes(buckets.notes),
   };
 }
 

@@ -4,6 +4,7 @@
  */
 
 import { crc32 } from "node:zlib";
+import type { Gap } from "../../job/gaps.js";
 import type { Encoding } from "../../job/manifest.js";
 import type { FilePosition } from "../../sources/follow/followed-file.js";
 import type { FramePlace } from "../../sources/kept/frame-reader.js";
@@ -76,22 +77,6 @@ export interface KeptFile {
   readonly archive?: "pending" | "imported" | "skipped" | undefined;
   /** For an encrypted file, the stream whose text it has. */
   readonly covers?: string | undefined;
-}
-
-/**
- * Lines that were written in this interval may be missing:
- *
- * - `truncated`, `removed`: that happened to a file that may have had unread lines.
- * - `downtime`: files were created or removed while the keeper did not run.
- * - `segment-missing`: something other than retention deleted a segment.
- */
-export interface Gap {
-  readonly kind: "truncated" | "removed" | "downtime" | "segment-missing";
-  /** Relative to the source. Absent if any file may be affected. */
-  readonly path?: string | undefined;
-  /** Unix milliseconds, both inclusive. */
-  readonly fromMs: number;
-  readonly toMs: number;
 }
 
 /** The age after which segments are deleted. */

@@ -1,13 +1,13 @@
 /** The segments of one source on one node, and the streams in them. It holds their footers in memory, and does no I/O. */
 
 import { assert } from "../../base/assert.js";
+import type { Gap } from "../../job/gaps.js";
 import { damagedSegment, textOfFrame } from "../../sources/kept/frame-reader.js";
 import type { SegmentStore, StoredObject } from "../stores/segment-store.js";
 import {
   type Footer,
   type FooterProblem,
   type Frame,
-  type Gap,
   type KeeperState,
   type SegmentNumbers,
   type Stream,

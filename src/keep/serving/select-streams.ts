@@ -16,12 +16,12 @@ const ROTATION_SUFFIX = /(?<=[.][a-z]+)[._-]\d[\d._T:-]*$/i;
 
 const names = new WeakMap<Stream, string>();
 
-/** Returns the name of a stream without a file, such as `app.log-20260302T101500Z`. The time is that of its last write. */
+/** Returns the name of a log without a file, such as `app.log-20260302T101500Z`. The time is that of its last write. */
+export const keptNameAt = (log: string, mtimeMs: number): string =>
+  `${uncompressedPath(log).replace(ROTATION_SUFFIX, "")}-${new Date(mtimeMs).toISOString().replace(/[-:]|\.\d+/g, "")}`;
+
 function keptName(stream: Stream): string {
-  const known = names.get(stream);
-  if (known !== undefined) return known;
-  const time = new Date(stream.mtimeMs).toISOString().replace(/[-:]|\.\d+/g, "");
-  const name = `${uncompressedPath(stream.log).replace(ROTATION_SUFFIX, "")}-${time}`;
+  const name = names.get(stream) ?? keptNameAt(stream.log, stream.mtimeMs);
   names.set(stream, name);
   return name;
 }

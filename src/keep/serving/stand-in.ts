@@ -4,8 +4,8 @@ import type { FileDescription, StandInRequest } from "../../ports/source-catalog
 import { unreadableFile } from "../../sources/model/unreadable-file.js";
 import { SegmentArchive } from "../segments/segment-archive.js";
 import { nodeDirectory, nodeOfDirectory, type SegmentStore } from "../stores/segment-store.js";
-import { describeGaps } from "./describe-gaps.js";
 import { describeKept } from "./describe-kept.js";
+import { describeKeptGaps } from "./kept-gaps.js";
 import { type StreamFilter, streamsOfAbsent, unreadableSegments } from "./select-streams.js";
 import { RETRY_MS, SharedListing } from "./shared-listing.js";
 
@@ -135,12 +135,16 @@ export class StandIn {
     if (problem !== undefined && (isDead || !archive.isListed))
       return [ofNode(unreadableFile(`(kept logs of ${node})`, problem))];
     const watermarkMs = set.segments.at(-1)?.watermarkMs;
-    const files = await describeKept(streamsOfAbsent(set, filter), request, { needsColumns: true, node });
+    const streams = streamsOfAbsent(set, filter);
+    const files = await describeKept(streams, request, { needsColumns: true, node });
+    const gaps = describeKeptGaps(
+      set.gaps,
+      request,
+      streams.map(({ path }) => path),
+    );
     return [
       ...files,
-      ...[...unreadableSegments(set, request.extent), ...describeGaps(set.gaps, request), ...unlisted(problem)].map(
-        ofNode,
-      ),
+      ...[...unreadableSegments(set, request.extent), ...gaps, ...unlisted(problem)].map(ofNode),
       ...(watermarkMs === undefined ? [] : [ofNode({ ...unreadableFile("", "is a watermark"), watermarkMs })]),
     ];
   }

@@ -70,7 +70,8 @@ export class EvaluationJobs {
       throw evaluationError(job?.status.error ?? `job ${submitted.jobId} has no result`, job?.status.queryError);
     }
     const also = (job.table.also ?? []).map((table) => ({ table: inMemory(table), groups: table.groups ?? 0 }));
-    return { table: inMemory(job.table), stats: { groups: job.table.groups ?? 0 }, also, status: job.status };
+    const { table, status } = job;
+    return { table: inMemory(table), stats: { groups: table.groups ?? 0 }, also, status, notes: status.typedNotes };
   }
 }
 

@@ -5,14 +5,17 @@ import { join } from "node:path";
 import { NOTES_FILE, SUSPECTS_FILE } from "../../executor/open-thread-pool.js";
 import { convertSegments } from "../../keep/convert-segments.js";
 import { GENERATIONS_FILE } from "../../sources/catalog/file-generations.js";
+import { convertGapRecords } from "../../sources/gaps/gap-records.js";
 import { nodeIndexDirectory } from "../../sources/index/index-directories.js";
 import { convertAuditLogs } from "./audit-log.js";
 import type { DataKeys } from "./key-file.js";
 
-/** Rewrites the audit log and the kept logs, and deletes the state that the node rebuilds. It can be repeated after a crash. Throws on I/O errors. */
+/** Rewrites the audit log, the kept logs and the gaps, and deletes the state that the node rebuilds. It can be repeated after a crash. Throws on I/O errors. */
 export function convertFiles(dataDir: string, keys: DataKeys, hadKey: boolean): void {
   for (const name of [GENERATIONS_FILE, NOTES_FILE, SUSPECTS_FILE]) rmSync(join(dataDir, name), { force: true });
   rmSync(nodeIndexDirectory(dataDir), { recursive: true, force: true });
   convertAuditLogs(dataDir, keys, hadKey);
-  convertSegments(dataDir, { key: keys.key, oldKey: hadKey ? keys.oldKey : undefined });
+  const change = { key: keys.key, oldKey: hadKey ? keys.oldKey : undefined };
+  convertSegments(dataDir, change);
+  convertGapRecords(dataDir, change);
 }

@@ -30,6 +30,7 @@ import {
   timelineQueries,
 } from "../../analysis/why/timeline.js";
 import type { Explanation, TimeWindow, WhyRequest } from "../../analysis/why/why-model.js";
+import { mayFeignDeviation } from "../../job/gaps.js";
 import type { ReportOptions } from "../access-report.js";
 import type { SlotGrid } from "../cube/time-slots.js";
 import { formatCount, formatSeconds } from "../figures.js";
@@ -142,7 +143,8 @@ export async function withIncidents(
   }
   for (const traffic of findTrafficAnomalies(context.series, sinceMs).filter(isNotable)) {
     const isUp = traffic.direction === "up";
-    if (!isUp && outages.length > 0) continue;
+    if ((!isUp && outages.length > 0) || mayFeignDeviation(timeline.gaps ?? [], traffic, context.series.stepMs))
+      continue;
     const cause = isUp ? await options.analysis?.explain(whyRequestOf(traffic, scope, options)) : undefined;
     add({ ...traffic, label: scope.labels.records, tone: "warn", isLatency: false }, cause);
   }

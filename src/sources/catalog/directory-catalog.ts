@@ -8,6 +8,7 @@ import { includesSource, type Sources } from "../../job/submitter.js";
 import type { Clock } from "../../ports/clock.js";
 import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
 import { identityOf } from "../files/file-identity.js";
+import type { WatchedSource } from "../gaps/gap-watcher.js";
 import { unreadableFile } from "../model/unreadable-file.js";
 import { ConfinedDirectory, type SourceScope } from "./confined-directory.js";
 import { FileInspector } from "./file-inspector.js";
@@ -69,6 +70,11 @@ export class DirectoryCatalog implements SourceCatalog {
     this.#linkTargets = linkTargets;
   }
 
+  /** Replaces the sources whose descriptions include their gaps. */
+  watchGaps(sources: readonly WatchedSource[]): void {
+    this.#inspector.watchGaps(sources);
+  }
+
   /** Returns what a job may reach through a source if it may read the `permitted` sources. */
   scopeOf(source: string, permitted: Sources): SourceScope | undefined {
     const own = this.#sources.find(({ name }) => name === source);
@@ -93,7 +99,7 @@ export class DirectoryCatalog implements SourceCatalog {
       done([]);
       return;
     }
-    const request = { ...scope, ...selection, wallMs: this.#clock.wallMs() };
+    const request = { ...scope, ...selection, source, wallMs: this.#clock.wallMs() };
     this.#inspector.call("describe", request, (inspected) => {
       for (const [identity, descriptor] of inspected?.pinned ?? [])
         this.#pinned.add(identity, descriptor, this.#clock.nowMs());

@@ -3,6 +3,7 @@
 import { Worker } from "node:worker_threads";
 import { builtFile } from "../../base/package-root.js";
 import { MAX_YOUNG_MB } from "../../runtime/prestarted-threads.js";
+import type { WatchedSource } from "../gaps/gap-watcher.js";
 import type { InspectorOperations } from "./inspector.js";
 
 export class FileInspector {
@@ -10,6 +11,7 @@ export class FileInspector {
   #nextNumber = 1;
   readonly #pending = new Map<number, (result: undefined) => void>();
   readonly #dataDir: string;
+  #watched: readonly WatchedSource[] = [];
 
   constructor(dataDir: string) {
     this.#dataDir = dataDir;
@@ -27,6 +29,13 @@ export class FileInspector {
     this.#worker.postMessage({ number, operation, request });
   }
 
+  /** Replaces the sources that the thread watches for gaps. A thread that is started later watches them too. */
+  watchGaps(sources: readonly WatchedSource[]): void {
+    this.#watched = sources;
+    if (this.#worker !== undefined) this.call("watchGaps", sources, () => undefined);
+    else if (sources.some(({ isKept }) => !isKept)) this.#worker = this.#start();
+  }
+
   /** Terminates the thread. Pending callbacks are never called. */
   async close(): Promise<void> {
     this.#pending.clear();
@@ -42,6 +51,7 @@ export class FileInspector {
       trackUnmanagedFds: false,
     });
     worker.unref();
+    if (this.#watched.length > 0) worker.postMessage({ number: 0, operation: "watchGaps", request: this.#watched });
     worker.on("message", ({ number, result }) => {
       const done = this.#pending.get(number);
       this.#pending.delete(number);

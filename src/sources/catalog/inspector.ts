@@ -12,11 +12,13 @@ import { memberLocator } from "../archives/open-archive.js";
 import type { TarMember } from "../archives/tar.js";
 import { Discovery } from "../discover.js";
 import { readerAt } from "../files/read-at.js";
+import type { WatchedSource } from "../gaps/gap-watcher.js";
+import { GapWatchers } from "../gaps/gap-watchers.js";
 import { nodeIndexDirectory } from "../index/index-directories.js";
 import { InputError } from "../model/input-error.js";
 import { ConfinedDirectory, type SourceScope } from "./confined-directory.js";
 import { DescriptionCache } from "./description-cache.js";
-import { type DirectoryRequest, describeDirectory } from "./directory-source.js";
+import { type DescribedDirectory, type DirectoryRequest, describeDirectory } from "./directory-source.js";
 import { FileGenerations } from "./file-generations.js";
 import { digestsOf } from "./job-description.js";
 import { ObjectInspector, type ObjectMemberRequest, type ObjectRequest } from "./object-inspector.js";
@@ -39,6 +41,7 @@ const state = {
   indexDirectory: nodeIndexDirectory(dataDir),
 };
 
+const gapWatchers = new GapWatchers(dataDir);
 const objects = new ObjectInspector(state.archives);
 
 /** Every range of a member asks for all of its digests, and an open archive does not change. */
@@ -48,8 +51,18 @@ const operations = {
   describeObjects: (request: ObjectRequest) => objects.describe(request),
   objectMember: (request: ObjectMemberRequest) => objects.openMember(request),
 
-  /** Describes the files that match a glob. */
-  describe: (request: DirectoryRequest) => describeDirectory(request, state),
+  watchGaps: async (sources: readonly WatchedSource[]) => gapWatchers.watch(sources),
+
+  /** Describes the files that match a glob, and the gaps among them. */
+  async describe(request: DirectoryRequest & { readonly source: string }): Promise<DescribedDirectory> {
+    const { files, pinned } = await describeDirectory(request, state);
+    const watcher = request.needles === undefined ? gapWatchers.get(request.source) : undefined;
+    const gaps = await watcher?.describe(
+      request,
+      files.map(({ description }) => description),
+    );
+    return { files: [...files, ...(gaps ?? []).map((description) => ({ description }))], pinned };
+  },
 
   /** Computes the digests of the `fileBytes` that follow `start` in an open file. */
   digests: async ({ descriptor, start, fileBytes }: Readonly<Record<"descriptor" | "start" | "fileBytes", number>>) =>

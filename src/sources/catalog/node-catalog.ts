@@ -5,6 +5,7 @@ import type { ManifestFile } from "../../job/manifest.js";
 import type { Sources } from "../../job/submitter.js";
 import type { Log } from "../../ports/log.js";
 import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
+import { isWithin } from "../files/walk-files.js";
 import { BackgroundIndexer } from "../index/background-indexer.js";
 import type { SourceScope } from "./confined-directory.js";
 import { DirectoryCatalog, type NamedDirectory } from "./directory-catalog.js";
@@ -52,6 +53,19 @@ export class NodeCatalog implements SourceCatalog {
     const indexer = new BackgroundIndexer(() => ({ scopes: scopes(), dataDir: this.#context.dataDir, maxBytes }), log);
     this.#directories.onNewArchive = () => indexer.wake();
     return indexer;
+  }
+
+  /** Watches the private directories for text that vanishes, except the `kept` ones, whose keepers do that. */
+  watchGaps(kept: readonly string[]): void {
+    const watched = this.#sources.flatMap(({ name: source, shared }) => {
+      const scope = shared ? undefined : this.scopeOf(source, []);
+      if (scope === undefined) return [];
+      const { dataDir } = this.#context;
+      const excluded = [...(scope.excluded ?? []), ...(isWithin(scope.directory, dataDir) ? [] : [dataDir])];
+      const requested = this.formatFor(source, undefined);
+      return { source, scope: { ...scope, excluded }, requested, isKept: kept.includes(source) };
+    });
+    this.#directories.watchGaps(watched);
   }
 
   /** Returns undefined for a directory, and for a source that this node does not serve. */

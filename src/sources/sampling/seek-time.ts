@@ -32,9 +32,37 @@ const NEWLINE = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
 const TIME: ReadonlySet<string> = new Set([RECORD_TIME]);
 
+/** Returns a function that reads the time of a line near `offset`, in Unix milliseconds. The line has no newline. */
+function timeParser(format: string, offset: number): (line: Uint8Array) => number | undefined {
+  const parser = formatByName(formatWithin(format, { start: offset, end: offset + 1 }));
+  return (line) => {
+    const text = line.at(-1) === CARRIAGE_RETURN ? line.subarray(0, -1) : line;
+    const time = runFieldProgram(parser, text, TIME)?.values.get(RECORD_TIME);
+    return typeof time === "bigint" ? Number(time / 1000n) : undefined;
+  };
+}
+
+/** Returns the first or last timestamp among the complete lines of `text`, in Unix milliseconds. `offset` is its place in the file. */
+export function edgeTimeOf(
+  format: string,
+  text: Uint8Array,
+  offset: number,
+  edge: "first" | "last",
+): number | undefined {
+  const timeOf = timeParser(format, offset);
+  const ends = offset === 0 ? [-1] : [];
+  for (let end = text.indexOf(NEWLINE); end >= 0; end = text.indexOf(NEWLINE, end + 1)) ends.push(end);
+  for (let count = 1; count < ends.length; count += 1) {
+    const index = edge === "first" ? count : ends.length - count;
+    const timeMs = timeOf(text.subarray((ends[index - 1] ?? 0) + 1, ends[index]));
+    if (timeMs !== undefined) return timeMs;
+  }
+  return undefined;
+}
+
 /** Returns the timestamps of a few lines spread over `text`, in Unix milliseconds. `offset` is its place in the file. */
 function sampleTimes(format: string, text: Uint8Array, offset: number): readonly number[] {
-  const parser = formatByName(formatWithin(format, { start: offset, end: offset + 1 }));
+  const timeOf = timeParser(format, offset);
   const times: number[] = [];
   // Except at the start of the file, the first line is incomplete.
   let at = offset === 0 ? 0 : -1;
@@ -42,12 +70,11 @@ function sampleTimes(format: string, text: Uint8Array, offset: number): readonly
     const from = Math.floor((part * text.length) / TIMES_PER_PROBE);
     if (from > at) at = text.indexOf(NEWLINE, from) + 1 || text.length;
     for (let lines = 0, end = text.indexOf(NEWLINE, at); lines < MAX_LINES && end >= 0; lines += 1) {
-      const line = text.subarray(at, text[end - 1] === CARRIAGE_RETURN ? end - 1 : end);
-      const time = runFieldProgram(parser, line, TIME)?.values.get(RECORD_TIME);
+      const timeMs = timeOf(text.subarray(at, end));
       at = end + 1;
       end = text.indexOf(NEWLINE, at);
-      if (typeof time !== "bigint") continue;
-      times.push(Number(time / 1000n));
+      if (timeMs === undefined) continue;
+      times.push(timeMs);
       break;
     }
   }

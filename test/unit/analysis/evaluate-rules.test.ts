@@ -10,6 +10,7 @@ import {
 } from "../../../src/analysis/rules/evaluate-rules.js";
 import { backtestLogs } from "../../../src/client/backtest-logs.js";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
+import { noteOf } from "../../../src/job/note.js";
 import { incidentRecords, logOf, minute, ruleOf } from "./rule-logs.js";
 
 const { path, run, requests } = logOf(incidentRecords());
@@ -64,6 +65,24 @@ describe("evaluateRules", () => {
       (await evaluateRules(rules, minute(34), query)).map(({ breaches, unknown }) => [breaches.length, unknown]);
     expect(await counts(run)).toEqual(rules.map(() => [1, undefined]));
     expect(await counts(withoutNode)).toEqual([1, 0, 0, 0, 0].map((count) => [count, "no logs from web-3"]));
+  });
+
+  test("a gap in the window can hide a breach, and does not make a count too low", async () => {
+    const gaps = [{ fromMs: minute(6), toMs: minute(10), node: "web-3" }];
+    const withGap: RunRuleQuery = async (request) => ({
+      ...(await run(request)),
+      status: { state: "COMPLETED", missing: [], typedNotes: [{ ...noteOf("gaps", ""), gaps }] },
+    });
+    const rules = [ERRORS, { sql: BY_PATH }, { below: 200 }, { below: 1 }].map((keys) =>
+      ruleOf({ ...keys, window: "5m" }),
+    );
+    const observe = async (tick: number) =>
+      (await evaluateRules(rules, minute(tick), withGap)).map(({ breaches, gapFromMs }) => [
+        breaches.length,
+        gapFromMs,
+      ]);
+    expect(await observe(10)).toEqual([minute(6), minute(6), minute(6), undefined].map((fromMs) => [0, fromMs]));
+    expect(await observe(16)).toEqual([0, 0, 1, 0].map((breaches) => [breaches, undefined]));
   });
 
   test("logs without timestamps or levels, or in another time zone, do not pass for healthy", async () => {

@@ -13,9 +13,11 @@ import {
 type Outcome = Omit<Observation, "tickMs">;
 
 const BREACH = { labels: {}, value: 30 };
-/** `.` is ok, `#` a breach, `?` unknown, and `!` a breach despite missing logs. */
+/** `.` is ok, `#` a breach, `?` unknown, and `!` a breach despite missing logs. `_` is ok with a gap from tick 0 on, and `-` from tick 2 on. */
 const OUTCOMES: Readonly<Record<string, Outcome>> = {
   ".": { value: 1, breaches: [] },
+  _: { value: 1, breaches: [], gapFromMs: 0 },
+  "-": { value: 1, breaches: [], gapFromMs: 2000 },
   "#": { value: 30, breaches: [BREACH] },
   "?": { value: 1, breaches: [], unknown: "no logs from web-3" },
   "!": { value: 30, breaches: [BREACH], unknown: "no logs from web-3" },
@@ -52,6 +54,10 @@ describe("advanceRule", () => {
   test.each([
     [".##.#", 0, "offof", ["A firing 1", "A resolved 3", "B firing 4"]],
     [".##.###.", 2, "oppoppfo", ["A firing 6", "A resolved 7"]],
+    ["#___.", 0, "ffffo", ["A firing 0", "A resolved 4"]],
+    ["#__-", 0, "fffo", ["A firing 0", "A resolved 3"]],
+    ["#_#_-.", 0, "fffffo", ["A firing 0", "A resolved 5"]],
+    ["._#__#", 2, "oopppf", ["A firing 5"]],
     [".?.", 0, "ouo", []],
     [".???.", 0, "ouuuo", ["A unknown 2", "A resolved 4"]],
     [".???.", 3, "ouuuo", []],

@@ -143,10 +143,10 @@ test("Hundreds of gone nodes share one note, and so do their gaps", () => {
     },
   ]);
   const gaps = nodes.map(([node, toMs]) => {
-    return { node, count: 1, kinds: ["truncated"], fromMs: toMs, latestFromMs: toMs, toMs, latestPath: "app.log" };
+    return { node, count: 1, kinds: ["truncated"], fromMs: toMs, latest: [{ fromMs: toMs, toMs, path: "app.log" }] };
   });
   expect(gapNotes("web", gaps)).toMatchObject([
-    { code: "kept-gaps", text: expect.stringContaining("and 295 more may be missing in 300 gaps") },
+    { code: "gaps", text: expect.stringContaining("and 295 more may be missing in 300 gaps") },
   ]);
   expect(gapNotes("web", gaps.slice(0, 1))[0]?.text).toBe(
     'Lines of "web:app.log" on n0 from 2026-03-02T00:00:00Z to 2026-03-02T00:00:00Z may be missing: a file was truncated.',

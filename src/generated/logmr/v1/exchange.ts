@@ -342,19 +342,22 @@ export interface Departure {
   key: string;
 }
 
-/** The intervals in which a node's kept logs may lack lines. Times are Unix milliseconds, and inclusive. */
+/** The intervals in which a node's logs may lack lines. Times are Unix milliseconds, and inclusive. */
 export interface GapSummary {
   count: number;
   /** Their distinct causes, such as "truncated". */
   kinds: string[];
   /** The start of the earliest gap. */
   fromMs: number;
-  /** The start of the latest gap. */
-  latestFromMs: number;
-  /** The end of the latest gap. */
+  /** The latest gaps, in the order of their ends. */
+  latest: SourceGap[];
+}
+
+export interface SourceGap {
+  fromMs: number;
   toMs: number;
-  /** The file of the latest gap. Absent if any file may be affected. */
-  latestPath?: string | undefined;
+  /** Absent if any file may be affected. */
+  path?: string | undefined;
 }
 
 /** Describe fails with PERMISSION_DENIED if the submitter may not read the source. */
@@ -430,7 +433,7 @@ export interface FileDescription {
   watermarkMs?:
     | number
     | undefined;
-  /** Marks an entry that is not a file: the kept logs of kept_node, or else of the holder, have these gaps. */
+  /** Marks an entry that is not a file: the logs of kept_node, or else of the holder, have these gaps. */
   gaps:
     | GapSummary
     | undefined;
@@ -2560,7 +2563,7 @@ export const Departure: MessageFns<Departure> = {
 };
 
 function createBaseGapSummary(): GapSummary {
-  return { count: 0, kinds: [], fromMs: 0, latestFromMs: 0, toMs: 0, latestPath: undefined };
+  return { count: 0, kinds: [], fromMs: 0, latest: [] };
 }
 
 export const GapSummary: MessageFns<GapSummary> = {
@@ -2574,14 +2577,8 @@ export const GapSummary: MessageFns<GapSummary> = {
     if (message.fromMs !== 0) {
       writer.uint32(25).double(message.fromMs);
     }
-    if (message.latestFromMs !== 0) {
-      writer.uint32(33).double(message.latestFromMs);
-    }
-    if (message.toMs !== 0) {
-      writer.uint32(41).double(message.toMs);
-    }
-    if (message.latestPath !== undefined) {
-      writer.uint32(50).string(message.latestPath);
+    for (const v of message.latest) {
+      SourceGap.encode(v!, writer.uint32(34).fork()).join();
     }
     return writer;
   },
@@ -2624,27 +2621,79 @@ export const GapSummary: MessageFns<GapSummary> = {
             continue;
           }
           case 4: {
-            if (tag !== 33) {
+            if (tag !== 34) {
               break;
             }
 
-            message.latestFromMs = reader.double();
+            message.latest.push(SourceGap.decode(reader, reader.uint32()));
             continue;
           }
-          case 5: {
-            if (tag !== 41) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSourceGap(): SourceGap {
+  return { fromMs: 0, toMs: 0, path: undefined };
+}
+
+export const SourceGap: MessageFns<SourceGap> = {
+  encode(message: SourceGap, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.fromMs !== 0) {
+      writer.uint32(9).double(message.fromMs);
+    }
+    if (message.toMs !== 0) {
+      writer.uint32(17).double(message.toMs);
+    }
+    if (message.path !== undefined) {
+      writer.uint32(26).string(message.path);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SourceGap {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSourceGap();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 9) {
+              break;
+            }
+
+            message.fromMs = reader.double();
+            continue;
+          }
+          case 2: {
+            if (tag !== 17) {
               break;
             }
 
             message.toMs = reader.double();
             continue;
           }
-          case 6: {
-            if (tag !== 50) {
+          case 3: {
+            if (tag !== 26) {
               break;
             }
 
-            message.latestPath = reader.string();
+            message.path = reader.string();
             continue;
           }
         }

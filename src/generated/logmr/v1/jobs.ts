@@ -347,11 +347,23 @@ export interface Note {
   parameters: { [key: string]: string };
   /** The wording may change between releases. */
   text: string;
+  /** For the code "gaps", the latest 100 of them. */
+  gaps: LogGap[];
 }
 
 export interface Note_ParametersEntry {
   key: string;
   value: string;
+}
+
+/** An interval in which lines may be missing. Times are Unix milliseconds, and inclusive. */
+export interface LogGap {
+  fromMs: number;
+  toMs: number;
+  /** The name of the node that had the lines. */
+  node: string;
+  /** As in _file. Absent if any file may be affected. */
+  file?: string | undefined;
 }
 
 /** The fields of JobRequest that select the rows of sql. */
@@ -1645,7 +1657,7 @@ export const JobStatus: MessageFns<JobStatus> = {
 };
 
 function createBaseNote(): Note {
-  return { code: "", files: [], parameters: {}, text: "" };
+  return { code: "", files: [], parameters: {}, text: "", gaps: [] };
 }
 
 export const Note: MessageFns<Note> = {
@@ -1661,6 +1673,9 @@ export const Note: MessageFns<Note> = {
     });
     if (message.text !== "") {
       writer.uint32(34).string(message.text);
+    }
+    for (const v of message.gaps) {
+      LogGap.encode(v!, writer.uint32(42).fork()).join();
     }
     return writer;
   },
@@ -1711,6 +1726,14 @@ export const Note: MessageFns<Note> = {
             }
 
             message.text = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.gaps.push(LogGap.decode(reader, reader.uint32()));
             continue;
           }
         }
@@ -1768,6 +1791,85 @@ export const Note_ParametersEntry: MessageFns<Note_ParametersEntry> = {
             }
 
             message.value = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseLogGap(): LogGap {
+  return { fromMs: 0, toMs: 0, node: "", file: undefined };
+}
+
+export const LogGap: MessageFns<LogGap> = {
+  encode(message: LogGap, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.fromMs !== 0) {
+      writer.uint32(9).double(message.fromMs);
+    }
+    if (message.toMs !== 0) {
+      writer.uint32(17).double(message.toMs);
+    }
+    if (message.node !== "") {
+      writer.uint32(26).string(message.node);
+    }
+    if (message.file !== undefined) {
+      writer.uint32(34).string(message.file);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LogGap {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLogGap();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 9) {
+              break;
+            }
+
+            message.fromMs = reader.double();
+            continue;
+          }
+          case 2: {
+            if (tag !== 17) {
+              break;
+            }
+
+            message.toMs = reader.double();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.node = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.file = reader.string();
             continue;
           }
         }

@@ -49,7 +49,7 @@ function* messagesOf(file: FileDescription): Generator<WireDescription, void> {
       isKept: file.isKept === true,
       keptNode: file.keptNode ?? "",
       watermarkMs: file.watermarkMs,
-      gaps: file.gaps && { ...file.gaps, kinds: [...file.gaps.kinds] },
+      gaps: file.gaps && { ...file.gaps, kinds: [...file.gaps.kinds], latest: [...file.gaps.latest] },
       ruledOutBytes: file.ruledOutBytes === undefined ? undefined : BigInt(file.ruledOutBytes),
     };
     first += DIGESTS_PER_MESSAGE;

@@ -1,0 +1,25 @@
+/** Selects the gaps of kept logs that concern a request. */
+
+import { compileGlob } from "../../base/glob.js";
+import { unrotatedPath } from "../../base/rotated-names.js";
+import type { Gap } from "../../job/gaps.js";
+import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
+import { describeGaps } from "../../sources/gaps/describe-gaps.js";
+import { keptNameAt } from "./select-streams.js";
+
+/**
+ * `paths` are the files and streams that the glob matched. A gap has the path from when it occurred, and the lines around it
+ * have moved on since, so it counts for every file of its log.
+ */
+export function describeKeptGaps(
+  gaps: readonly Gap[],
+  { glob, extent }: DescribeRequest,
+  paths: readonly string[],
+): readonly FileDescription[] {
+  if (gaps.length === 0) return [];
+  const { matches } = compileGlob(glob);
+  const logs = new Set(paths.map(unrotatedPath));
+  const isRead = (path: string, { toMs }: Gap): boolean =>
+    matches(path) || logs.has(unrotatedPath(path)) || matches(keptNameAt(path, toMs));
+  return describeGaps(gaps, extent, isRead);
+}

@@ -1,0 +1,153 @@
+/**
+ * Notices when log text vanishes from a directory that is not kept. It runs on the inspector thread, and polls only while the
+ * files change. A keeper finds the gaps of its source by itself.
+ */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { compileGlob } from "../../base/glob.js";
+import { DAY_MS } from "../../base/time-units.js";
+import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
+import { ConfinedDirectory, type SourceScope } from "../catalog/confined-directory.js";
+import { watchOnce } from "../follow/source-watch.js";
+import { describeGaps } from "./describe-gaps.js";
+import type { SourceRecord } from "./gap-records.js";
+import { judgeLosses } from "./judge-losses.js";
+import { SourceCensus } from "./source-census.js";
+
+/** While files change, polls are at least this far apart, and take at most this share of the time. */
+const POLL = { minMs: 1_000, share: 0.002, maxMs: 30_000 };
+/** An idle source is watched. Polls go on at this interval, because network file systems send no events. */
+const IDLE_MS = 120_000;
+/** A listing can miss a file that is being renamed, so a loss must still be there after this time. */
+const CONFIRM_MS = 30;
+/** A query always waits for a poll that is this cheap. */
+const CHEAP_MS = 5;
+/** Growth alone is saved at this interval. */
+const SAVE_MS = 60_000;
+/** No analysis looks back further. */
+const REMEMBERED_MS = 28 * DAY_MS;
+const MAX_GAPS = 2_000;
+
+export interface WatchedSource {
+  readonly source: string;
+  readonly scope: SourceScope;
+  /** The format to detect with, which has the source's time zone. */
+  readonly requested: string | undefined;
+  /** A kept source is not polled. It only reports the gaps from before it was kept. */
+  readonly isKept: boolean;
+}
+
+export class GapWatcher {
+  readonly watched: WatchedSource;
+  record: SourceRecord;
+  readonly #census: SourceCensus;
+  readonly #save: () => void;
+  #queue: Promise<unknown> = Promise.resolve();
+  #startedAtMs = Number.NEGATIVE_INFINITY;
+  #savedAtMs = Number.NEGATIVE_INFINITY;
+  #costMs = 0;
+  #isUnsaved = false;
+  #isStopped = false;
+
+  constructor(watched: WatchedSource, saved: SourceRecord | undefined, save: () => void) {
+    const { scope, requested, isKept } = watched;
+    const record = saved?.directory === scope.directory ? saved : undefined;
+    this.watched = watched;
+    this.record = {
+      directory: scope.directory,
+      polledAtMs: 0,
+      files: [],
+      gaps: [],
+      ...record,
+      ...(isKept && { files: [] }),
+    };
+    this.#census = new SourceCensus(scope, requested);
+    this.#save = save;
+    if (!isKept) void this.#run();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** Returns the entry for the gaps that a request covers, if any. `listed` are the files that it has just found. */
+  async describe(
+    { glob, extent }: Pick<DescribeRequest, "glob" | "extent">,
+    listed: readonly Pick<FileDescription, "path" | "size">[],
+  ): Promise<readonly FileDescription[]> {
+    const { matches } = compileGlob(glob);
+    if (!this.watched.isKept && (this.#costMs < CHEAP_MS || this.#differsFrom(listed, matches))) await this.#poll();
+    const gaps = this.record.gaps.filter(({ foundMs }) => Date.now() - foundMs < REMEMBERED_MS);
+    if (gaps.length === 0) return [];
+    const directory = new ConfinedDirectory(this.watched.scope);
+    return describeGaps(gaps, extent, (path) => matches(path) && !directory.excludes(path));
+  }
+
+  /** Whether a log has appeared, disappeared or shrunk since the last poll. */
+  #differsFrom(listed: readonly Pick<FileDescription, "path" | "size">[], matches: (path: string) => boolean): boolean {
+    const sizes = new Map(listed.map(({ path, size }) => [path, size]));
+    for (const { path, size, head } of this.record.files) {
+      if (head !== undefined && (sizes.get(path) ?? (matches(path) ? 0 : size)) < size) return true;
+      if (size > 0) sizes.delete(path);
+    }
+    return [...sizes.values()].some((size) => size > 0);
+  }
+
+  async #run(): Promise<void> {
+    const { directory, excluded = [] } = this.watched.scope;
+    let hasChanged = await this.#poll();
+    while (!this.#isStopped) {
+      const hasUnread = this.record.files.some(({ size }) => size < 0);
+      await sleep(hasUnread ? POLL.minMs : Math.min(Math.max(POLL.minMs, this.#costMs / POLL.share), POLL.maxMs));
+      if (hasChanged) {
+        hasChanged = await this.#poll();
+        continue;
+      }
+      const changed = new AbortController();
+      const unwatch = watchOnce(directory, excluded, () => changed.abort());
+      // This poll finds what happened before the watch began.
+      hasChanged = await this.#poll();
+      if (unwatch === undefined) continue;
+      if (!hasChanged) await sleep(IDLE_MS, undefined, { signal: changed.signal }).catch(() => undefined);
+      unwatch();
+      if (changed.signal.aborted && !hasChanged) hasChanged = await this.#poll();
+    }
+  }
+
+  /** Resolves after a poll that began after the call. Returns whether anything has changed. It never rejects. */
+  #poll(): Promise<boolean> {
+    const askedAtMs = performance.now();
+    const polled = this.#queue.then(() => this.#isStopped || this.#startedAtMs > askedAtMs || this.#compare());
+    const settled = polled.catch(() => false);
+    this.#queue = settled;
+    return settled;
+  }
+
+  async #compare(): Promise<boolean> {
+    const { record } = this;
+    const nowMs = Date.now();
+    this.#startedAtMs = performance.now();
+    let census = await this.#census.take(record.files);
+    const elapsedMs = performance.now() - this.#startedAtMs;
+    // One slow poll, as on a busy machine or with many new files, must not delay the next ones.
+    this.#costMs = Math.min(elapsedMs, 2 * this.#costMs + 1);
+    if (census.lost.length > 0) census = await sleep(CONFIRM_MS).then(() => this.#census.take(record.files));
+    const { files } = census;
+    const current = record.gaps.filter(
+      ({ head, foundMs }) => nowMs - foundMs < REMEMBERED_MS && !(head !== undefined && census.hasReturned(head)),
+    );
+    const gaps = judgeLosses(current, { ...census, sinceMs: record.polledAtMs, nowMs }).slice(-MAX_GAPS);
+    this.record = { ...record, polledAtMs: nowMs, files, gaps };
+    const paths = new Map(record.files.map((file) => [file.path, file]));
+    const isNew =
+      files.length !== record.files.length || files.some((file) => paths.get(file.path)?.identity !== file.identity);
+    const hasNews = isNew || census.lost.length + census.fresh.size > 0 || current.length < record.gaps.length;
+    const hasGrown = files.some(({ path, size }) => size < 0 || paths.get(path)?.size !== size);
+    this.#isUnsaved ||= hasGrown;
+    if (!this.#isStopped && (hasNews || (this.#isUnsaved && nowMs - this.#savedAtMs >= SAVE_MS))) {
+      [this.#savedAtMs, this.#isUnsaved] = [nowMs, false];
+      this.#save();
+    }
+    return hasNews || hasGrown;
+  }
+}
