@@ -14,4 +14,6 @@ if ! $supported; then
   exit 1
 fi
 self=$(readlink -f -- "$0")
+# With a fixed threshold, glibc returns large blocks to the system as soon as they are freed; see mallopt(3).
+case $self in */logmr-node) export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_-131072}" ;; esac
 exec "${self%/*/*}/libexec/node" "${self%/*/*}/dist/bin/@PROGRAM@.js" "$@"

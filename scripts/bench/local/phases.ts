@@ -34,7 +34,7 @@ const FOLDER_PHASES: Readonly<Record<string, string>> = {
 
 /** Maps the names that profiles use, such as `wasm-function[7]`, to the names of exported kernels. */
 export function kernelNames(): ReadonlyMap<string, string> {
-  const kernels = Object.entries(Kernels.instantiate().call) as readonly (readonly [string, unknown])[];
+  const kernels = Object.entries<unknown>(Object.getPrototypeOf(Kernels.instantiate().call));
   const functions = kernels.flatMap(([name, value]) =>
     typeof value === "function" ? [[value.name, name] as const] : [],
   );

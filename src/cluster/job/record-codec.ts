@@ -12,6 +12,7 @@ import { assert } from "../../base/assert.js";
 import { digestOf } from "../../base/digest.js";
 import type { Digest } from "../../base/ids.js";
 import { decodeJson, encodeJson } from "../../base/json-bytes.js";
+import { type StashedBytes, stash } from "../../base/stashed-bytes.js";
 import { type Manifest, manifestDigest } from "../../job/manifest.js";
 import type { ScanCounters } from "../../job/result.js";
 import { NOTHING_SKIPPED, type SkippedRange } from "../../job/skipped.js";
@@ -37,7 +38,7 @@ interface Header {
 }
 
 export function encodeRecord(record: JobRecord): Uint8Array {
-  if (record instanceof CompactRecord) return record.bytes;
+  if (record instanceof CompactRecord) return record.encode();
   const header: Header = {
     manifest: record.manifest,
     manifestDigest: record.manifestDigest,
@@ -74,10 +75,11 @@ export function decodeRecord(bytes: Uint8Array): JobRecord | undefined {
   if (header === undefined) return undefined;
   const digest = manifestDigest(header.manifest, header.manifestDigest);
   // Copy the result: a view into a socket or store buffer would keep that whole buffer alive.
-  return recordOf(header, digest, new Uint8Array(bytes.subarray(headerEnd)));
+  const result = new Uint8Array(bytes.subarray(headerEnd));
+  return recordOf(header, digest, { encoded: () => result, sizeBytes: result.length });
 }
 
-const recordOf = (header: Header, digest: Digest, result: Uint8Array): JobRecord => ({
+const recordOf = (header: Header, digest: Digest, result: JobResult | null): JobRecord => ({
   manifest: header.manifest,
   manifestDigest: digest,
   state: header.state,
@@ -87,24 +89,26 @@ const recordOf = (header: Header, digest: Digest, result: Uint8Array): JobRecord
   missing: header.missing,
   skipped: header.skipped ?? NOTHING_SKIPPED,
   ...(typeof header.endedMs === "number" && { endedMs: header.endedMs }),
-  result: header.hasResult ? { encoded: () => result, sizeBytes: result.length } : null,
+  result: header.hasResult ? result : null,
 });
 
 /**
- * A record held in encoded form, which takes a tenth of the memory. Most getters decode the header on every call, so
- * use {@link expandRecord} to read several fields.
+ * A record held in encoded and compressed form, which takes less than a tenth of the memory. Most getters decode the
+ * header on every call, so use {@link expandRecord} to read several fields.
  */
 class CompactRecord implements JobRecord {
-  readonly bytes: Uint8Array;
+  /** The encoding up to the result. */
+  readonly #head: StashedBytes;
+  readonly #result: StashedBytes | null;
   readonly manifestDigest: Digest;
   readonly state: JobState;
   readonly coverage: number;
   readonly endedMs: number | undefined;
-  readonly #hasResult: boolean;
 
   constructor(record: JobRecord, bytes: Uint8Array) {
-    this.bytes = bytes;
-    this.#hasResult = record.result !== null;
+    const headerEnd = headerEndOf(bytes);
+    this.#head = stash(bytes.subarray(0, headerEnd));
+    this.#result = record.result && stash(bytes.subarray(headerEnd));
     this.manifestDigest = record.manifestDigest;
     this.state = record.state;
     this.coverage = record.coverage;
@@ -124,8 +128,8 @@ class CompactRecord implements JobRecord {
   }
 
   get result(): JobResult | null {
-    const result = this.bytes.subarray(headerEndOf(this.bytes));
-    return this.#hasResult ? { encoded: () => result, sizeBytes: result.length } : null;
+    const result = this.#result;
+    return result && { encoded: result.read, sizeBytes: result.length };
   }
 
   get missing(): readonly number[] {
@@ -137,16 +141,24 @@ class CompactRecord implements JobRecord {
   }
 
   expandRecord(): JobRecord {
-    const headerEnd = headerEndOf(this.bytes);
-    const header = parseHeader(this.bytes.subarray(PREFIX_BYTES, headerEnd));
+    const header = parseHeader(this.#head.read().subarray(PREFIX_BYTES));
     assert(header !== undefined, "a locally encoded record decodes");
-    return recordOf(header, this.manifestDigest, this.bytes.subarray(headerEnd));
+    return recordOf(header, this.manifestDigest, this.result);
+  }
+
+  encode(): Uint8Array {
+    const [head, result] = [this.#head.read(), this.#result?.read() ?? new Uint8Array()];
+    const bytes = new Uint8Array(head.length + result.length);
+    bytes.set(head);
+    bytes.set(result, head.length);
+    return bytes;
   }
 }
 
 /** Compacts a record. `bytes` must be its encoding. */
-export const compactRecord = (record: JobRecord, bytes: Uint8Array): JobRecord =>
-  record instanceof CompactRecord ? record : new CompactRecord(record, bytes);
+export const compactRecord = (record: JobRecord, bytes: Uint8Array): JobRecord => new CompactRecord(record, bytes);
+
+export const isCompact = (record: JobRecord): boolean => record instanceof CompactRecord;
 
 export const expandRecord = (record: JobRecord): JobRecord =>
   record instanceof CompactRecord ? record.expandRecord() : record;

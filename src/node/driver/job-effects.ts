@@ -5,7 +5,7 @@ import { nameList } from "../../base/name-list.js";
 import type { Caller, JobEffect, PlanRefusal, SubmitOutcome } from "../../cluster/job/job-events.js";
 import type { JobMessage } from "../../cluster/job/job-messages.js";
 import type { JobRecord } from "../../cluster/job/job-record.js";
-import { compactRecord, decodeRecord, encodeRecord } from "../../cluster/job/record-codec.js";
+import { compactRecord, decodeRecord, encodeRecord, isCompact } from "../../cluster/job/record-codec.js";
 import { encodeRetentionState, RETENTION_STATE_KEY } from "../../cluster/job/retention-state.js";
 import { callableMember, type Member, type View } from "../../cluster/member.js";
 import { forbiddenReading } from "../../job/job-sources.js";
@@ -172,18 +172,18 @@ export class JobEffects {
     else for (const member of audience) peerNetwork.send(member, bytes);
   }
 
-  /** Returns the record's encoding, which is cached. */
+  /** Returns the record's encoding, which is cached until the record has been compacted. */
   encode(record: JobRecord): Uint8Array {
     const known = this.#encoded.get(record);
     if (known !== undefined) return known;
     const bytes = encodeRecord(record);
-    this.#encoded.set(record, bytes);
+    if (!isCompact(record)) this.#encoded.set(record, bytes);
     return bytes;
   }
 
   /** Compacts the record of a finished job. A local query encodes nothing. */
   compact(record: JobRecord): JobRecord {
-    return this.#config.isDurable ? compactRecord(record, this.encode(record)) : record;
+    return this.#config.isDurable && !isCompact(record) ? compactRecord(record, this.encode(record)) : record;
   }
 
   #plan(effect: PlanEffect): void {

@@ -2,6 +2,7 @@
 
 import { gunzipSync } from "node:zlib";
 import type { ByteReader } from "../../engine/front/bytes.js";
+import { releaseBuffer } from "../../runtime/release-buffer.js";
 import { readRange } from "../files/read-at.js";
 import { PADDED_MEMBER } from "./encodings.js";
 
@@ -23,7 +24,8 @@ export function openSmallGzip(size: number, open: () => ByteReader): ByteReader 
     stored.close();
   }
   const text = bytes.length === size ? textOf(bytes) : undefined;
-  return text && { read: (target, position) => text.copy(target, 0, position), close: () => undefined };
+  releaseBuffer(bytes);
+  return text && { read: (target, position) => text.copy(target, 0, position), close: () => releaseBuffer(text) };
 }
 
 function textOf(bytes: Buffer): Buffer | undefined {

@@ -30,7 +30,7 @@ const records: fc.Arbitrary<JobRecord> = fc
     manifest: fc.constantFrom(...manifests),
     state: fc.constantFrom(...JOB_STATES),
     coverage: fc.constantFrom(0.25, 0.5, 1),
-    result: fc.constantFrom("", "a", "b"),
+    result: fc.constantFrom("", "a", "b", "large enough to be compressed ".repeat(600)),
     reason: fc.constantFrom("this", "that"),
   })
   .map(({ manifest, state, coverage, result, reason }) => {
@@ -57,7 +57,8 @@ describe("A compact record", () => {
         for (const view of [small, expandRecord(small)]) {
           const { manifest, manifestDigest, state, coverage, counters, failure, missing, skipped } = view;
           expect({ manifest, manifestDigest, state, coverage, counters, failure, missing, skipped }).toEqual(rest);
-          expect(view.result?.encoded()).toEqual(result?.encoded());
+          expect(view.result?.encoded().join()).toBe(result?.encoded().join());
+          expect(view.result?.sizeBytes).toBe(result?.sizeBytes);
         }
         expect(bytesOf(small)).toBe(bytesOf(record));
         expect(bytesOf(mergeRecords(small, other))).toBe(bytesOf(mergeRecords(record, other)));
