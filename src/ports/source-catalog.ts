@@ -23,6 +23,9 @@ export interface FileDescription {
   readonly leafDigests: readonly Digest[];
   /** The latest of the first few timestamps, in Unix milliseconds. Set for an encoded file, and for others when seeking. */
   readonly startMs?: number;
+  /** The timestamps of the first and the last line, in Unix milliseconds. Meant for the detail `names`; absent if unknown. */
+  readonly firstMs?: number;
+  readonly lastMs?: number;
   /** Where the records from `seekMs` on start in a plain file. */
   readonly seekOffset?: number;
   /** See `ManifestFile.generation`. */

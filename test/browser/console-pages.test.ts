@@ -123,6 +123,7 @@ describeInChromium("The console of a cluster", ({ visit }) => {
     const listed: readonly { name: string; path: string }[] = JSON.parse(
       (await ui.run("logmr sources --output json")).stdout,
     );
+    expect(await page.locator("main").textContent()).toMatch(/back to \d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC/);
     const shown = (await cellsOf(page.locator("main"))).map(([file]) => file);
     expect(shown).toEqual(listed.map(({ name, path }) => `${name}:${path}`));
     for (const route of ["status", "sources", "jobs"])

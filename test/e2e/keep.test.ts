@@ -280,6 +280,11 @@ test("Another node answers for one that is dead, retired, or back without its di
   expect(search.stdout.match(/"node":"b"/g)).toHaveLength(3);
   expect(search.stderr).toMatch(/b is down\. Its "web" logs are kept up to \S+Z; later lines are missing/);
 
+  const listed: readonly { kept: boolean; holders: string[] }[] = JSON.parse(
+    (await cluster.run("a", ["sources"])).stdout,
+  );
+  expect(listed.map(({ kept, holders }) => `${holders} ${kept}`).sort()).toEqual(["a false", "b true"]);
+
   await cluster.run("a", ["members", "retire", "b", "--yes"]);
   expect(await cluster.rows("a", BY_NODE)).toEqual(both);
   expect((await cluster.run("a", ["query", COUNT])).stderr).toContain('b is gone. Its "web" logs are kept up to');

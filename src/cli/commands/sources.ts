@@ -1,12 +1,25 @@
-/** `logmr sources`: lists a cluster's log files and the nodes that hold them. */
+/** `logmr sources`: lists a cluster's logs, with their sizes, times and nodes. */
 
-import { Command } from "commander";
+import { Command, Option } from "commander";
+import { formatByteSize } from "../../base/byte-size.js";
+import {
+  type FileFigures,
+  groupByLog,
+  type LogFiles,
+  listedTime,
+  shortTime,
+  type Totals,
+  totalsOf,
+} from "../../base/log-totals.js";
+import { unrotatedPath } from "../../base/rotated-names.js";
 import { safeText } from "../../base/safe-text.js";
 import { unreachableNote, withNode } from "../../client/remote/connect.js";
 import { shortName } from "../../engine/front/formats.js";
+import { GROUP } from "../options/option-groups.js";
 import {
   type ListingColumn,
   type ListingFormat,
+  listingFormat,
   listingOutputOption,
   listingText,
   nodeOption,
@@ -14,11 +27,10 @@ import {
 import { printNotes } from "../output/result-notes.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
 
-interface ListedFile {
+interface ListedFile extends FileFigures {
   readonly name: string;
   readonly path: string;
-  readonly bytes: number;
-  /** Names of the nodes that have the file. */
+  /** Names of the nodes that have the file, or of the absent node that kept it. */
   readonly holders: readonly string[];
   readonly format: string;
   readonly shared: boolean;
@@ -26,34 +38,84 @@ interface ListedFile {
   readonly tailBytes: number;
 }
 
-const COLUMNS: readonly ListingColumn<ListedFile>[] = [
+interface Flags {
+  readonly node?: string;
+  readonly output?: ListingFormat;
+  readonly files?: boolean;
+}
+
+const formatName = ({ format }: { readonly format: string }): string => (format === "" ? "" : shortName(format));
+
+const TIME_COLUMNS: readonly ListingColumn<Pick<Totals, "firstTime" | "lastTime">>[] = [
+  { name: "first line", type: "string", value: ({ firstTime }) => shortTime(firstTime) },
+  { name: "last line", type: "string", value: ({ lastTime }) => shortTime(lastTime) },
+];
+
+const FILE_COLUMNS: readonly ListingColumn<ListedFile>[] = [
   { name: "name", type: "string", value: (file) => file.name },
   { name: "path", type: "string", value: (file) => file.path },
   { name: "bytes", type: "i64", value: (file) => BigInt(file.bytes) },
-  { name: "format", type: "string", value: (file) => (file.format === "" ? "" : shortName(file.format)) },
+  { name: "format", type: "string", value: formatName },
   { name: "shared", type: "bool", value: (file) => file.shared },
   { name: "holders", type: "string", value: (file) => file.holders.join(" ") },
+  { name: "kept", type: "bool", value: (file) => file.kept },
+  ...TIME_COLUMNS,
 ];
+
+const LOG_COLUMNS: readonly ListingColumn<LogFiles<ListedFile>>[] = [
+  { name: "name", type: "string", value: (log) => log.current.name },
+  { name: "path", type: "string", value: (log) => log.current.path },
+  { name: "files", type: "i64", value: (log) => BigInt(log.files.length) },
+  { name: "size", type: "string", value: (log) => formatByteSize(log.bytes) },
+  ...TIME_COLUMNS,
+  { name: "format", type: "string", value: formatName },
+  { name: "holders", type: "string", value: (log) => log.current.holders.join(" ") },
+];
+
+/** Returns a line such as `web: 1.2 GiB in 40 files, from 2026-03-01 00:00:02 to 2026-03-02 10:15:00 UTC`. */
+function summaryOf(name: string, files: readonly ListedFile[], isPartial: boolean): string {
+  const { bytes, keptBytes, firstTime, lastTime } = totalsOf(files);
+  const size = `${isPartial ? "at least " : ""}${formatByteSize(bytes)}`;
+  const count = `${files.length} ${files.length === 1 ? "file" : "files"}`;
+  const kept = keptBytes === 0 ? "" : ` (${formatByteSize(keptBytes)} from kept logs)`;
+  const times = firstTime && lastTime ? `, from ${shortTime(firstTime)} to ${shortTime(lastTime)} UTC` : "";
+  return `${safeText(name)}: ${size} in ${count}${kept}${times}\n`;
+}
+
+/** A table with a row for each log, and a summary of each source. */
+function logsText(files: readonly ListedFile[], isPartial: boolean): string {
+  const logs = groupByLog(files, ({ name, path }) => ({
+    name: `${name}:${path}`,
+    log: `${name}:${unrotatedPath(path)}`,
+  }));
+  const filesOf = (source: string): readonly ListedFile[] => files.filter(({ name }) => name === source);
+  const summaries = [...new Set(files.map(({ name }) => name))].map((name) =>
+    summaryOf(name, filesOf(name), isPartial),
+  );
+  return `${listingText(logs, LOG_COLUMNS, "table", standardOutput())}${files.length === 0 ? "" : "\n"}${summaries.join("")}`;
+}
 
 export function sourcesCommand(): Command {
   return new Command("sources")
-    .description("list a cluster's log files and the nodes that hold them")
+    .description("list a cluster's logs, with their sizes, times and nodes")
     .addOption(nodeOption())
     .addOption(listingOutputOption())
-    .action(async (flags: { readonly node?: string; readonly output?: ListingFormat }) => {
+    .addOption(
+      new Option("--files", "list every file in the table, as in JSON, instead of one row per log").helpGroup(
+        GROUP.output,
+      ),
+    )
+    .action(async (flags: Flags) => {
       const { files, unreachable, omitted, notes } = await withNode(flags.node, (client) => client.sources());
       const listed = files.map(
-        ({ name, path, bytes, holders, format, shared, tailBytes }): ListedFile => ({
-          name,
-          path,
-          bytes: Number(bytes),
-          holders,
-          format,
-          shared,
-          tailBytes: Number(tailBytes),
+        ({ name, path, bytes, holders, format, shared, tailBytes, kept, firstMs, lastMs }): ListedFile => ({
+          ...{ name, path, bytes: Number(bytes), holders, format, shared, tailBytes: Number(tailBytes) },
+          ...{ kept, firstTime: listedTime(firstMs), lastTime: listedTime(lastMs) },
         }),
       );
-      standardOutput().write(listingText(listed, COLUMNS, flags.output, standardOutput()));
+      const output = standardOutput();
+      const isByLog = listingFormat(flags.output, output) === "table" && !flags.files;
+      output.write(isByLog ? logsText(listed, omitted > 0) : listingText(listed, FILE_COLUMNS, flags.output, output));
       if (omitted > 0)
         standardError().write(`logmr: ${omitted} more files are not listed because the response is too large\n`);
       for (const note of notes) standardError().write(`logmr: ${safeText(note)}\n`);

@@ -34,6 +34,9 @@ export interface ListingColumn<Item> extends ResultColumn {
 export const jsonLine = (value: unknown, indent?: number): string =>
   safeDocument(`${JSON.stringify(value, undefined, indent)}\n`, true);
 
+export const listingFormat = (requested: ListingFormat | undefined, stream: OutputStream): ListingFormat =>
+  requested ?? (stream.isTTY ? "table" : "json");
+
 /** Formats `items` as a table of `columns`, or as JSON with all of their properties. */
 export function listingText<Item>(
   items: readonly Item[],
@@ -41,7 +44,7 @@ export function listingText<Item>(
   format: ListingFormat | undefined,
   stream: OutputStream,
 ): string {
-  if ((format ?? (stream.isTTY ? "table" : "json")) === "json") return jsonLine(items, 2);
+  if (listingFormat(format, stream) === "json") return jsonLine(items, 2);
   const rows = items.map((item) => columns.map((column) => column.value(item)));
   const table = { columns, rows, counters: { lines: 0, bytes: 0, unparsed: 0, malformedFields: 0 } };
   const columnsShown = stream.isTTY ? terminalColumns(stream) : Number.POSITIVE_INFINITY;

@@ -183,7 +183,7 @@ export const COMMANDS: readonly LazyCommand[] = [
   {
     name: "sources",
     usage: "",
-    description: "list a cluster's log files and the nodes that hold them",
+    description: "list a cluster's logs, with their sizes, times and nodes",
     examples: ["logmr sources --node localhost:7401"],
     usesNode: true,
     load: async () => (await import("../commands/sources.js")).sourcesCommand(),

@@ -118,7 +118,15 @@ async function describeStream(
     ...(format.isFullySampled && format.sampledBytes >= size && { isFullySampled: true }),
     ...(format.hasInvalidUtf8 && { hasInvalidUtf8: true }),
     ...(seekMs !== undefined && encoding === undefined && { seekOffset: sought?.offset ?? size }),
+    ...(request.detail === "names" && retainedPart(frames)),
   };
+}
+
+/** A listing shows the text that has not expired, whereas a job needs the offsets of the original file. */
+function retainedPart(frames: readonly KeptFrame[]): Partial<FileDescription> {
+  const size = coverageOf(frames).reduce((sum, { start, end }) => sum + end - start, 0);
+  const times = frames.flatMap((frame) => (frame.times === undefined ? [] : [frame.times]));
+  return { size, scanSize: size, sealedSize: 0, ...definedOnly({ firstMs: times[0]?.[0], lastMs: times.at(-1)?.[1] }) };
 }
 
 /** Joins the closest ranges if there are too many. */

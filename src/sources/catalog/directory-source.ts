@@ -21,6 +21,7 @@ import { fileLocator } from "../reading/open-reader.js";
 import { describeFile } from "../sampling/describe-file.js";
 import { KEY_SAMPLE_BYTES } from "../sampling/sample-keys.js";
 import { seekTime } from "../sampling/seek-time.js";
+import { timeSpanOf } from "../sampling/time-span.js";
 import { ConfinedDirectory, type SourceScope } from "./confined-directory.js";
 import type { DescriptionCache } from "./description-cache.js";
 import type { FileGenerations } from "./file-generations.js";
@@ -96,7 +97,7 @@ class DirectorySource implements Source<DirectoryFile> {
   async describe(
     path: string,
     snapshot: Snapshot,
-    examine = this.#seek,
+    examine = this.#findTimes,
   ): Promise<readonly (DirectoryFile | InputError)[]> {
     // Serve other requests between files.
     await setImmediate();
@@ -155,8 +156,9 @@ class DirectorySource implements Source<DirectoryFile> {
     return file instanceof InputError ? undefined : file?.descriptor;
   }
 
-  readonly #seek = (file: FileDescription, locator: Locator): Partial<FileDescription> => {
-    const { seekMs } = this.#request;
+  readonly #findTimes = (file: FileDescription, locator: Locator): Partial<FileDescription> => {
+    const { seekMs, detail } = this.#request;
+    if (detail === "names") return timeSpanOf({ ...file, locator, size: file.scanSize });
     return seekMs === undefined ? {} : seekTime({ ...file, locator, size: file.scanSize }, seekMs);
   };
 

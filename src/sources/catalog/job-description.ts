@@ -29,6 +29,7 @@ export function descriptionOf(
     const lines = { key: `${version?.inode} ${locator.within?.start}`, bytes: sealedSize, read };
     return {
       ...sampledDescription({ ...input, isFullySampled: sampled.isFullySampled }),
+      ...definedOnly({ firstMs: input.firstMs }),
       size: isMember ? scanSize : (version?.size ?? scanSize),
       sealedSize,
       format:

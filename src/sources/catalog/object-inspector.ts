@@ -66,7 +66,9 @@ export class ObjectInspector {
         const described = await this.#cached(example, request, objects.length);
         if (example === object) return described;
         const { path, size, mtimeMs } = object;
-        return described.slice(0, 1).map((file) => ({ ...file, path, size, scanSize: size, sealedSize: 0, mtimeMs }));
+        return described
+          .slice(0, 1)
+          .map((file) => ({ ...withoutTimes(file), path, size, scanSize: size, sealedSize: 0, mtimeMs }));
       });
       const notes = [listing.note, noteOnCopies(objects.map(({ path }) => path))].filter((note) => note !== undefined);
       const skipped = notes.length === 0 ? [] : [new InputError("skipped", "", notes.join(" "))];
@@ -153,4 +155,11 @@ function descriptionOf(log: InputFile, object: NamedObject, keySampleBytes: numb
 function problemOf({ path, code, message, cause }: InputError): FileDescription {
   const problem = cause instanceof FetchError ? cause.message : message;
   return { ...unreadableFile(path, problem), ...(code === "skipped" && { note: message }) };
+}
+
+/** The times of an example say nothing about the other objects. */
+function withoutTimes(file: FileDescription | InputError): FileDescription | InputError {
+  if (file instanceof InputError) return file;
+  const { firstMs: _, ...others } = file;
+  return others;
 }

@@ -71,6 +71,8 @@ export interface InputFile extends DescribedFile, SampledFormat {
   readonly mtimeMs: number;
   /** For an encoded file, the latest of its first few timestamps, in Unix milliseconds. */
   readonly startMs?: number;
+  /** For an encoded file, its first timestamp, in Unix milliseconds. */
+  readonly firstMs?: number;
   /** The start of the text, if the input can be read only once. */
   readonly head?: Uint8Array;
   /** Set if the format is `plain` only because detection was deferred. See `DescribeOptions.defersDetection`. */
@@ -80,7 +82,7 @@ export interface InputFile extends DescribedFile, SampledFormat {
 export interface DeferredDetection {
   /** The start of the text. */
   readonly head: Uint8Array;
-  detect(): SampledFormat & Pick<InputFile, "startMs">;
+  detect(): SampledFormat & Pick<InputFile, "startMs" | "firstMs">;
 }
 
 /** Completes a file whose detection was deferred. */

@@ -15,6 +15,7 @@ import { isBinary } from "../reading/known-bytes.js";
 import { fileLocator } from "../reading/open-reader.js";
 import { formatOf, sampleOf } from "./sample.js";
 import { startOf } from "./seek-time.js";
+import { firstTimeOf } from "./time-span.js";
 
 export interface DescribeOptions {
   /** The value of `--format`. */
@@ -79,7 +80,7 @@ async function describeLog(file: LogFile, head: Uint8Array, options: DescribeOpt
     const sample = { bytes, isWhole, referenceMs: file.mtimeMs };
     const detect: Detect = () => {
       const sampled = formatOf(sample, format, findsDoubts);
-      return { ...sampled, ...startOf(sampled.format, bytes) };
+      return { ...sampled, ...startOf(sampled.format, bytes), ...firstTimeOf(sampled.format, bytes) };
     };
     return { ...origin, size, encoding, ...detectOrDefer(sample, options, detect) };
   }

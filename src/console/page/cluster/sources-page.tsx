@@ -1,7 +1,8 @@
-/** The files of each source, with their sizes, formats and nodes. */
+/** The logs of each source, with their sizes, times, formats and nodes. */
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import { groupByLog, type LogFiles, shortTime, totalsOf } from "../../../base/log-totals.js";
 import type { ListedFile, SourceListing } from "../../routes/sources.js";
 import { bytes, count, counted, listed, visible } from "../format.js";
 import { href } from "../location.js";
@@ -12,7 +13,7 @@ import { health } from "./health.js";
 
 /** Listing samples every file, so it is repeated only rarely, or when a node comes or goes. */
 const POLL_MS = 30_000;
-const FILES_PER_PAGE = 25;
+const ROWS_PER_PAGE = 25;
 
 export const useSources = (): Polled<SourceListing> =>
   usePolled("sources", POLL_MS, [...health.value.members.map(({ state }) => state), ...status.value.inputs].join());
@@ -50,43 +51,74 @@ const Links = ({ inputs, label }: { readonly inputs: readonly string[]; readonly
   </span>
 );
 
+/** For example, `40 files, 1.2 GiB (800.0 MiB from kept logs), back to 2026-03-01 00:00:02 UTC`. */
+function summaryOf(files: readonly ListedFile[]): string {
+  const totals = totalsOf(files);
+  const kept = totals.keptBytes === 0 ? "" : ` (${bytes(totals.keptBytes)} from kept logs)`;
+  const since = totals.firstTime === null ? "" : `, back to ${shortTime(totals.firstTime)} UTC`;
+  return `${counted(files.length, "file")}, ${bytes(totals.bytes)}${kept}${since}`;
+}
+
 function Source({ name, files }: { readonly name: string; readonly files: readonly ListedFile[] }): JSX.Element {
-  const [limit, setLimit] = useState(FILES_PER_PAGE);
+  const [limit, setLimit] = useState(ROWS_PER_PAGE);
+  const [isByFile, setByFile] = useState(false);
   const { inputs, isLocal } = status.value;
   const { absent, lacking } = health.value;
   const title = isLocal ? name : name.slice(0, -1);
-  const lost = absent.filter(({ sources }) => sources.some((source) => source.name === title));
+  const lost = absent.filter(({ sources }) => sources.some((source) => source.name === title)).map((node) => node.name);
+  const hasKept = files.some(({ kept, holders }) => kept && holders.some((holder) => lost.includes(holder)));
+  const rows = groupByLog(files, ({ input, log }) => ({ name: input, log: isByFile ? input : log }));
   return (
-    <Card title={title} note={`${counted(files.length, "file")}, ${bytes(totalBytes(files))}`}>
+    <Card title={title} note={summaryOf(files)}>
       <p class="page-tools">
         <Links inputs={isLocal ? [name] : inputs.filter((input) => input.startsWith(name))} label={title} />
+        {(isByFile || rows.length < files.length) && (
+          <Button onClick={() => setByFile(!isByFile)}>{isByFile ? "Group rotated files" : "Show every file"}</Button>
+        )}
         {lacking.includes(title) && (
-          <b class="bad">The files of {listed(lost.map((node) => node.name))} are missing.</b>
+          <b class="bad">
+            The files of {listed(lost)} are missing{hasKept ? ", except for kept logs" : ""}.
+          </b>
         )}
       </p>
-      {files.length > 0 && (
-        <Grid label={`Files of ${title}`}>
-          <Head names={["File", "Format", ...(isLocal ? [] : ["Nodes"]), ">Size", ">Open in"]} />
-          <tbody>
-            {files.slice(0, limit).map((file) => (
-              <tr key={`${file.input} ${file.holders}`}>
-                <td class="mono wide">{visible(file.input)}</td>
-                <td>{file.format}</td>
-                {!isLocal && <td>{listed(file.holders) || <b class="bad">missing</b>}</td>}
-                <td class="right">{bytes(file.bytes)}</td>
-                <td class="right">
-                  <Links inputs={[file.input]} label={file.input} />
-                </td>
-              </tr>
-            ))}
-          </tbody>
-        </Grid>
-      )}
-      {files.length > limit && (
+      {rows.length > 0 && <Logs label={`Files of ${title}`} rows={rows.slice(0, limit)} />}
+      {rows.length > limit && (
         <p class="page-tools">
-          <Button onClick={() => setLimit(limit * 4)}>Show more ({count(files.length - limit)} remaining)</Button>
+          <Button onClick={() => setLimit(limit * 4)}>Show more ({count(rows.length - limit)} remaining)</Button>
         </p>
       )}
     </Card>
+  );
+}
+
+function Logs({
+  label,
+  rows,
+}: {
+  readonly label: string;
+  readonly rows: readonly LogFiles<ListedFile>[];
+}): JSX.Element {
+  const { isLocal } = status.value;
+  const figures = [">Files", ">Size", ">First line (UTC)", ">Last line (UTC)"];
+  return (
+    <Grid label={label}>
+      <Head names={["Log", "Format", ...(isLocal ? [] : ["Nodes"]), ...figures, ">Open in"]} />
+      <tbody>
+        {rows.map(({ current: { input, holders }, files, ...log }) => (
+          <tr key={`${input} ${holders}`}>
+            <td class="mono wide">{visible(input)}</td>
+            <td>{log.format}</td>
+            {!isLocal && <td>{listed(holders) || <b class="bad">missing</b>}</td>}
+            <td class="right">{count(files.length)}</td>
+            <td class="right">{bytes(log.bytes)}</td>
+            <td class="right">{shortTime(log.firstTime)}</td>
+            <td class="right">{shortTime(log.lastTime)}</td>
+            <td class="right">
+              <Links inputs={files.map((file) => file.input)} label={input} />
+            </td>
+          </tr>
+        ))}
+      </tbody>
+    </Grid>
   );
 }

@@ -253,12 +253,22 @@ export interface SourceFile {
   name: string;
   path: string;
   bytes: bigint;
-  /** Names of the nodes that have the file. */
+  /** Names of the nodes that have the file. For a log that an absent node has kept, that node. */
   holders: string[];
   format: string;
   shared: boolean;
   /** Size of an unfinished last line, which queries skip. */
   tailBytes: bigint;
+  /** The timestamp of the first line, as Unix milliseconds. Absent if unknown. */
+  firstMs?:
+    | number
+    | undefined;
+  /** The timestamp of the last line, or else the time of the last write. Absent for an empty file. */
+  lastMs?:
+    | number
+    | undefined;
+  /** Whether the text is read from kept segments. bytes is then the size of that text. */
+  kept: boolean;
 }
 
 function createBaseForgetQuery(): ForgetQuery {
@@ -1900,7 +1910,18 @@ export const ListSourcesResponse: MessageFns<ListSourcesResponse> = {
 };
 
 function createBaseSourceFile(): SourceFile {
-  return { name: "", path: "", bytes: 0n, holders: [], format: "", shared: false, tailBytes: 0n };
+  return {
+    name: "",
+    path: "",
+    bytes: 0n,
+    holders: [],
+    format: "",
+    shared: false,
+    tailBytes: 0n,
+    firstMs: undefined,
+    lastMs: undefined,
+    kept: false,
+  };
 }
 
 export const SourceFile: MessageFns<SourceFile> = {
@@ -1931,6 +1952,15 @@ export const SourceFile: MessageFns<SourceFile> = {
         throw new globalThis.Error("value provided for field message.tailBytes of type int64 too large");
       }
       writer.uint32(56).int64(message.tailBytes);
+    }
+    if (message.firstMs !== undefined) {
+      writer.uint32(65).double(message.firstMs);
+    }
+    if (message.lastMs !== undefined) {
+      writer.uint32(73).double(message.lastMs);
+    }
+    if (message.kept !== false) {
+      writer.uint32(80).bool(message.kept);
     }
     return writer;
   },
@@ -2002,6 +2032,30 @@ export const SourceFile: MessageFns<SourceFile> = {
             }
 
             message.tailBytes = reader.int64() as bigint;
+            continue;
+          }
+          case 8: {
+            if (tag !== 65) {
+              break;
+            }
+
+            message.firstMs = reader.double();
+            continue;
+          }
+          case 9: {
+            if (tag !== 73) {
+              break;
+            }
+
+            message.lastMs = reader.double();
+            continue;
+          }
+          case 10: {
+            if (tag !== 80) {
+              break;
+            }
+
+            message.kept = reader.bool();
             continue;
           }
         }

@@ -421,6 +421,11 @@ export interface FileDescription {
     | undefined;
   /** The records that start before this offset are taken to be older than seek_ms. */
   seekOffset: bigint;
+  /** The timestamps of the first and the last line, as Unix milliseconds. Absent if unknown. */
+  firstMs?: number | undefined;
+  lastMs?:
+    | number
+    | undefined;
   /** The UTC offset that the modification time suggests for timestamps without a zone; 0 if there is no evidence. */
   offsetMinutes: number;
   /** What is missing or guessed in the canonical columns of the sample, such as "no-level". */
@@ -2961,6 +2966,8 @@ function createBaseFileDescription(): FileDescription {
     hasEmptyText: false,
     startMs: undefined,
     seekOffset: 0n,
+    firstMs: undefined,
+    lastMs: undefined,
     offsetMinutes: 0,
     doubts: [],
     isKept: false,
@@ -3045,6 +3052,12 @@ export const FileDescription: MessageFns<FileDescription> = {
         throw new globalThis.Error("value provided for field message.seekOffset of type int64 too large");
       }
       writer.uint32(248).int64(message.seekOffset);
+    }
+    if (message.firstMs !== undefined) {
+      writer.uint32(257).double(message.firstMs);
+    }
+    if (message.lastMs !== undefined) {
+      writer.uint32(265).double(message.lastMs);
     }
     if (message.offsetMinutes !== 0) {
       writer.uint32(320).sint32(message.offsetMinutes);
@@ -3239,6 +3252,22 @@ export const FileDescription: MessageFns<FileDescription> = {
             }
 
             message.seekOffset = reader.int64() as bigint;
+            continue;
+          }
+          case 32: {
+            if (tag !== 257) {
+              break;
+            }
+
+            message.firstMs = reader.double();
+            continue;
+          }
+          case 33: {
+            if (tag !== 265) {
+              break;
+            }
+
+            message.lastMs = reader.double();
             continue;
           }
           case 40: {

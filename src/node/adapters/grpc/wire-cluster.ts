@@ -10,6 +10,7 @@ import {
   MemberState as WireState,
 } from "../../../generated/logmr/v1/cluster.js";
 import type { SourceFile } from "../../../planner/source-files.js";
+import { lastTimeOf } from "../../../sources/sampling/time-span.js";
 
 const STATES = {
   alive: WireState.ALIVE,
@@ -115,13 +116,18 @@ const blockedFromWire = ({ port, address, why, from, cameFrom }: WireBlockedPort
 });
 
 export function sourceFileToWire(file: SourceFile): WireSourceFile {
+  const { keptNode, isKept = false, firstMs } = file.description;
+  const running = file.holders.filter(({ state }) => state !== "dead");
   return {
     name: file.source,
     path: file.description.path,
     bytes: BigInt(file.description.size),
-    holders: file.holders.filter(({ state }) => state !== "dead").map(({ name }) => name),
+    holders: keptNode === undefined ? running.map(({ name }) => name) : [keptNode],
     format: file.description.format,
     shared: file.node === null,
     tailBytes: BigInt(file.description.size - (file.description.holeSize ?? 0) - file.description.scanSize),
+    firstMs,
+    lastMs: lastTimeOf(file.description),
+    kept: isKept,
   };
 }

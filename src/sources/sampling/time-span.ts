@@ -1,0 +1,67 @@
+/** Finds the times of a log's first and last line, for listings. It reads only the two ends of the file. */
+
+import { definedOnly } from "../../base/defined-only.js";
+import { formatByName, RECORD_TIME, runFieldProgram } from "../../engine/front/formats.js";
+import { formatWithin } from "../../job/format-segments.js";
+import type { FileDescription } from "../../ports/source-catalog.js";
+import { readRange } from "../files/read-at.js";
+import { hasTime } from "../model/format-fields.js";
+import type { InputFile } from "../model/source.js";
+import { withReader } from "../reading/open-reader.js";
+
+/** Enough to get past a long stack trace. */
+const END_BYTES = 32 * 1024;
+const NEWLINE = 0x0a;
+const CARRIAGE_RETURN = 0x0d;
+const TIME: ReadonlySet<string> = new Set([RECORD_TIME]);
+
+type TimeSpan = Pick<FileDescription, "firstMs" | "lastMs">;
+
+function* linesOf(text: Uint8Array): Generator<Uint8Array> {
+  for (let start = 0; start < text.length; ) {
+    const newline = text.indexOf(NEWLINE, start);
+    const end = newline < 0 ? text.length : newline;
+    yield text.subarray(start, text[end - 1] === CARRIAGE_RETURN ? end - 1 : end);
+    start = end + 1;
+  }
+}
+
+/** Returns the first timestamp in `lines`, which are near `offset` in their file. */
+function timeIn(lines: Iterable<Uint8Array>, format: string, offset: number): number | undefined {
+  const within = formatWithin(format, { start: offset, end: offset + 1 });
+  if (!hasTime(within)) return undefined;
+  const parser = formatByName(within);
+  for (const line of lines) {
+    const time = runFieldProgram(parser, line, TIME)?.values.get(RECORD_TIME);
+    if (typeof time === "bigint") return Number(time / 1000n);
+  }
+  return undefined;
+}
+
+/** `head` is the start of the file's text. */
+export const firstTimeOf = (format: string, head: Uint8Array): Pick<TimeSpan, "firstMs"> =>
+  definedOnly({ firstMs: timeIn(linesOf(head.subarray(0, END_BYTES)), format, 0) });
+
+/** Of an encoded file, only the first time is known. Throws an InputError if the file cannot be read. */
+export function timeSpanOf(
+  file: Pick<InputFile, "path" | "locator" | "size" | "format" | "encoding" | "firstMs">,
+): TimeSpan {
+  const { size = 0, format, firstMs } = file;
+  if (size === 0 || file.encoding !== undefined || file.locator.object !== undefined) return definedOnly({ firstMs });
+  return withReader(file, (read) => {
+    const start = Math.max(0, size - END_BYTES);
+    const tail = readRange(read, start, size - start);
+    // Except at the start of the file, the first line is incomplete.
+    const lastLines = [...linesOf(tail)].slice(start === 0 ? 0 : 1).reverse();
+    return {
+      ...firstTimeOf(format, start === 0 ? tail : readRange(read, 0, END_BYTES)),
+      ...definedOnly({ lastMs: timeIn(lastLines, format, size - 1) }),
+    };
+  });
+}
+
+/** Returns the time of a file's last line, or else of its last write. Undefined for an empty file. */
+export const lastTimeOf = (
+  file: Pick<FileDescription, "size" | "hasEmptyText" | "mtimeMs" | "lastMs">,
+): number | undefined =>
+  file.size === 0 || file.hasEmptyText ? undefined : (file.lastMs ?? (Math.floor(file.mtimeMs) || undefined));
