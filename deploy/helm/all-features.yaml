@@ -3,7 +3,11 @@ settings: { gone-after: 10m, max-jobs: 50 }
 zone: east
 join: ["logmr.west.example.com:7400"]
 encryption: { secret: logmr-encryption, keys: { age-identity: identity.txt } }
+keep: { age: 30d, size: 200GiB, bucket: "s3://example-logs/kept", credentialsSecret: log-keeper, region: eu-west-1 }
+priorityClass: { nodePreempts: true }
 nodes:
+  serviceAccount:
+    annotations: { eks.amazonaws.com/role-arn: "arn:aws:iam::111122223333:role/log-keeper" }
   logs: { containers: /var/log/containers }
   followLinks: [/var/log/pods]
 workers:

@@ -31,6 +31,22 @@ encryption:
     old-encryption-key-file: ""
     age-identity: ""
 
+# Keeps the logs of pods after their rotation and deletion. See docs/keeping.md.
+keep:
+  enabled: true
+  # Names from nodes.logs.
+  sources: [pods]
+  age: 1d
+  # The limit per source and Kubernetes node. Defaults to 2GiB in nodes.dataHostPath, and to no limit in a bucket.
+  size: ""
+  # With a bucket, such as s3://example-logs/production, the logs also outlive their Kubernetes node.
+  bucket: ""
+  # A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Not needed if the service account has a role.
+  credentialsSecret: ""
+  region: ""
+  # The URL of an S3-compatible server. Leave it empty for Amazon S3.
+  endpoint: ""
+
 # The DaemonSet. Each pod serves the logs of its Kubernetes node.
 nodes:
   # Maps each source name to a directory on the host.
@@ -43,8 +59,11 @@ nodes:
   followLinks: []
   # The groups that can read the logs. The kubelet gives them to group 0.
   supplementalGroups: [0]
-  # Each node keeps its identity, jobs and cache in DIRECTORY/NAMESPACE/RELEASE on the host. If this is "", the pod uses
-  # an emptyDir, and replaces its predecessor as a new member.
+  serviceAccount:
+    # For example, a role for keep.bucket: {eks.amazonaws.com/role-arn: "arn:aws:iam::111122223333:role/log-keeper"}
+    annotations: {}
+  # Each node has its identity, jobs, cache and kept logs in DIRECTORY/NAMESPACE/RELEASE on the host. If this is "", the pod
+  # uses an emptyDir, and replaces its predecessor as a new member. Without keep.bucket, kept logs then end with the pod.
   dataHostPath: /var/lib/logmr-kubernetes
   cacheSize: 2GiB
   # Under contention, the CPU request is the pod's share. Queries get half of the memory limit. The small memory request
@@ -128,9 +147,10 @@ console:
 priorityClass:
   create: true
   name: ""
-  # The DaemonSet's priority is above the default of 0, because queries are refused while one of its pods is missing. On a
-  # full Kubernetes node, it preempts another pod.
+  # The DaemonSet's priority is above the default of 0, because queries are refused while one of its pods is missing.
   nodeValue: 1000000
+  # On a full Kubernetes node, a new pod of the DaemonSet waits for room. With true, it evicts a pod of lower priority.
+  nodePreempts: false
   # The workers and the console yield to other pods.
   value: -1
 

@@ -21,7 +21,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end -}}
 {{- end -}}
 
-{{/* The value of a PriorityClass cannot change, so it is part of the name. */}}
+{{/* The value and the preemption policy of a PriorityClass cannot change, so they are part of its name. */}}
 {{- define "logmr.nodePriority" -}}
 {{- dig "nodeValue" 1000000 .Values.priorityClass | int -}}
 {{- end -}}
@@ -29,6 +29,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- define "logmr.nodePriorityClass" -}}
 {{- if and .Values.priorityClass.create (not .Values.priorityClass.name) -}}
 {{- printf "%s-node-%s" (include "logmr.priorityClass" .) (include "logmr.nodePriority" . | replace "-" "minus-") -}}
+{{- if .Values.priorityClass.nodePreempts }}-preempting{{ end -}}
 {{- else -}}
 {{- .Values.priorityClass.name -}}
 {{- end -}}
@@ -37,6 +38,13 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{/* Not empty if the DaemonSet reads the Kubernetes API. An upgrade with --reuse-values lacks the value. */}}
 {{- define "logmr.readsApi" -}}
 {{- if dig "kubernetesApi" true .Values.nodes }}true{{ end -}}
+{{- end -}}
+
+{{/* The name of the DaemonSet's service account, or "" if it needs none. */}}
+{{- define "logmr.nodeAccount" -}}
+{{- if or (include "logmr.readsApi" .) (dig "serviceAccount" "annotations" dict .Values.nodes) -}}
+{{- include "logmr.name" . }}-node
+{{- end -}}
 {{- end -}}
 
 {{/* Takes the same argument as logmr.pod. */}}
@@ -54,6 +62,7 @@ The pod template of both workloads. The argument is a dictionary:
   args       additional flags of logmr-node
   mounts     maps each path in the container to a volume source, which is mounted read-only
   dataPath   the data directory on the host, or "" for an emptyDir
+  s3         the region, endpoint and credentialsSecret for buckets; optional
   account    the name of the service account; optional
   readsApi   not empty if the pod reads the Kubernetes API; optional
 */}}
@@ -149,7 +158,7 @@ spec:
         - name: LOGMR_{{ $name | upper | replace "-" "_" }}
           value: {{ join "," $value | quote }}
         {{- end }}
-      {{- with .values.s3 }}
+      {{- with .s3 }}
         {{- with .region }}
         - { name: AWS_REGION, value: {{ quote . }} }
         {{- end }}

@@ -5,6 +5,29 @@
 {{- range .Values.nodes.followLinks }}
 {{- $args = append $args (printf "--follow-links=%s" .) }}
 {{- end }}
+{{- range $setting := list "keep" "keep-in" }}
+{{- if hasKey $.Values.settings $setting }}
+{{- fail (printf "settings.%s would also apply to the workers; use the top-level value keep" $setting) }}
+{{- end }}
+{{- end }}
+{{- /* An upgrade with --reuse-values lacks the defaults of new values. */}}
+{{- $keep := .Values.keep | default dict }}
+{{- $s3 := dict }}
+{{- if dig "enabled" true $keep }}
+{{- $size := $keep.size | default (empty $keep.bucket | ternary "2GiB" "") }}
+{{- $limits := list ($keep.age | default "1d") $size | compact | join ":" }}
+{{- range $name := dig "sources" (list "pods") $keep }}
+{{- if get $.Values.nodes.logs $name }}
+{{- $args = append $args (printf "--keep=%s=%s" $name $limits) }}
+{{- else if ne $name "pods" }}
+{{- fail (printf "keep.sources has %q, which is not in nodes.logs" $name) }}
+{{- end }}
+{{- end }}
+{{- with $keep.bucket }}
+{{- $args = append $args (printf "--keep-in=%s" .) }}
+{{- $s3 = $keep }}
+{{- end }}
+{{- end }}
 {{- /* Directories keep their paths from the host, so that symbolic links resolve. */}}
 {{- $mounts := dict }}
 {{- range concat (values .Values.nodes.logs) .Values.nodes.followLinks }}
@@ -15,7 +38,7 @@
 {{- $dataPath = printf "%s/%s/%s" . $.Release.Namespace $.Release.Name }}
 {{- end }}
 {{- $readsApi := include "logmr.readsApi" . }}
-{{- $account := empty $readsApi | ternary "" (printf "%s-node" (include "logmr.name" .)) }}
+{{- $account := include "logmr.nodeAccount" . }}
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -33,4 +56,4 @@ spec:
   updateStrategy:
     type: {{ .Values.nodes.updateStrategy }}
   template:
-    {{- include "logmr.pod" (dict "root" . "component" "node" "values" .Values.nodes "args" $args "mounts" $mounts "dataPath" $dataPath "readsApi" $readsApi "account" $account) | nindent 4 }}
+    {{- include "logmr.pod" (dict "root" . "component" "node" "values" .Values.nodes "args" $args "mounts" $mounts "dataPath" $dataPath "s3" $s3 "readsApi" $readsApi "account" $account) | nindent 4 }}

@@ -16,7 +16,6 @@ metadata:
   labels:
     {{- include "logmr.labels" . | nindent 4 }}
 value: {{ include "logmr.nodePriority" . }}
-# Otherwise a pending pod could take the place of a logmr pod that is being replaced, and keep it.
-preemptionPolicy: PreemptLowerPriority
+preemptionPolicy: {{ .Values.priorityClass.nodePreempts | empty | ternary "Never" "PreemptLowerPriority" }}
 description: Queries need the logmr pod of every Kubernetes node.
 {{- end }}

@@ -1,13 +1,16 @@
+{{- with include "logmr.nodeAccount" . }}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ . }}
+  labels:
+    {{- include "logmr.labels" $ | nindent 4 }}
+  annotations: {{ dig "serviceAccount" "annotations" dict $.Values.nodes | toJson }}
+{{- end }}
 {{- if include "logmr.readsApi" . }}
 {{- $name := include "logmr.name" . }}
 {{- /* These roles belong to no namespace, so their names include the release's. */}}
 {{- $role := printf "%s-%s-node" .Release.Namespace $name }}
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  name: {{ $name }}-node
-  labels:
-    {{- include "logmr.labels" . | nindent 4 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -51,7 +51,7 @@ spec:
   strategy:
     rollingUpdate: { maxUnavailable: 0, maxSurge: 1 }
   template:
-    {{- include "logmr.pod" (dict "root" . "component" "worker" "values" $workers "args" $args "mounts" $mounts "dataPath" "" "account" $accountName) | nindent 4 }}
+    {{- include "logmr.pod" (dict "root" . "component" "worker" "values" $workers "args" $args "mounts" $mounts "dataPath" "" "s3" $workers.s3 "account" $accountName) | nindent 4 }}
 {{- if $workers.autoscaling.enabled }}
 ---
 apiVersion: autoscaling/v2
