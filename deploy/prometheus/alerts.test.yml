@@ -80,3 +80,26 @@ tests:
               labels: 'ALERTS{alertname="LogmrVersionsDiffer",alertstate="firing",job="logmr",severity="warning"}',
               value: 1,
             }
+
+  - name: a bucket is down until the spool is full, while another node uploads only once per hour
+    interval: 1m
+    input_series:
+      - { series: 'logmr_keep_watermark_age_seconds{instance="a",source="web"}', values: 0+60x40 }
+      - { series: 'logmr_keep_delay_seconds{instance="a",source="web"}', values: 10x40 }
+      - { series: 'logmr_keep_failing{instance="a",source="web"}', values: 1x40 }
+      - { series: 'logmr_keep_paused{instance="a",source="web",reason="spool-full"}', values: 0x20 1x20 }
+      - { series: 'logmr_keep_watermark_age_seconds{instance="b",source="web"}', values: 0+60x40 }
+      - { series: 'logmr_keep_delay_seconds{instance="b",source="web"}', values: 3600x40 }
+      - { series: 'logmr_keep_failing{instance="b",source="web"}', values: 0x40 }
+      - { series: 'logmr_keep_paused{instance="b",source="web",reason="starting"}', values: 1 0x39 }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - { labels: '{alertname="LogmrKeeperBehind",instance="a"}', value: 1 }
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - { labels: '{alertname="LogmrKeeperBehind",instance="a"}', value: 1 }
+          - { labels: '{alertname="LogmrKeeperFailing",instance="a"}', value: 1 }
+          - { labels: '{alertname="LogmrKeeperPaused",instance="a"}', value: 1 }

@@ -126,3 +126,27 @@ groups:
         annotations:
           summary: The clocks in cluster {{ $labels.job }} differ by {{ $value | humanizeDuration }}
           description: "Queries over recent logs may miss lines. `logmr members` shows which clock is wrong."
+
+      - alert: LogmrKeeperBehind
+        expr: logmr_keep_watermark_age_seconds > logmr_keep_delay_seconds + 300
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} is {{ $value | humanizeDuration }} behind in keeping {{ $labels.source }}"
+          description: Later lines are lost if their files are deleted or the machine dies. The node's log names any failure.
+
+      - alert: LogmrKeeperPaused
+        expr: logmr_keep_paused == 1
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} is not keeping {{ $labels.source }}: {{ $labels.reason }}"
+          description: Logs that are deleted meanwhile are lost. Free disk space, or restore access to the bucket.
+
+      - alert: LogmrKeeperFailing
+        expr: logmr_keep_failing == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot write, upload or delete segments of {{ $labels.source }}"
+          description: The node's log has the reason, after "Keeping has failed".

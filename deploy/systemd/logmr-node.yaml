@@ -19,6 +19,11 @@ exclude:
   - /var/log/{btmp,wtmp,lastlog,faillog,tallylog}*
   - /var/log/{journal,private,README}
 
+# Keeps the logs after rotation has deleted them: here for 30 days, within 2 GiB of the data directory.
+# keep: [system=30d]
+# With a bucket, they also outlive this machine. Put its AWS_ variables in /etc/logmr/node.env, readable only by root.
+# keep-in: s3://example-logs/production
+
 # Directories with the same files on every node that offers the name, such as a network mount.
 # shared-logs:
 #  - archive=/mnt/logs

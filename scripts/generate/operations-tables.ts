@@ -7,6 +7,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { nodeId } from "../../src/base/ids.js";
 import { packageRoot } from "../../src/base/package-root.js";
+import type { KeeperStatus } from "../../src/keep/keeper-status.js";
 import { NodeMetrics } from "../../src/node/adapters/metrics/node-metrics.js";
 import { environmentName } from "../../src/node/settings/config.js";
 import { NODE_SETTINGS, SETTING_NAMES } from "../../src/node/settings/node-settings.js";
@@ -26,9 +27,23 @@ function settingsTable(): readonly string[] {
   return ["| flag | environment | what it does |", "|---|---|---|", ...rows];
 }
 
+const IDLE_KEEPER: KeeperStatus = {
+  ...{
+    source: "",
+    location: "",
+    ageMs: 0,
+    maxBytes: undefined,
+    delayMs: 0,
+    oldestMs: undefined,
+    watermarkMs: undefined,
+  },
+  ...{ segments: 0, storedBytes: 0, textBytes: 0, spoolBytes: 0, pause: undefined, problems: [], gaps: [] },
+};
+
 /** Lists logmr's own metrics with their labels. */
 async function metricsTable(): Promise<readonly string[]> {
-  const metrics = new NodeMetrics("", () => ({ freeBytes: 0, totalBytes: 0, storeBytes: { records: 0, vertices: 0 } }));
+  const disk = { freeBytes: 0, totalBytes: 0, storeBytes: { records: 0, vertices: 0 } };
+  const metrics = new NodeMetrics("", () => disk, { statuses: [IDLE_KEEPER] });
   metrics.serve(
     {
       view: () => ({ self: nodeId("none"), members: [] }),

@@ -8,6 +8,8 @@ export interface KeeperStatus {
   /** The retention that is in effect. `maxBytes` is undefined for no limit. */
   readonly ageMs: number;
   readonly maxBytes: number | undefined;
+  /** New lines are committed at least this often. */
+  readonly delayMs: number;
   /** The earliest time of a kept record. Undefined if nothing is kept. */
   readonly oldestMs: number | undefined;
   readonly segments: number;

@@ -111,6 +111,7 @@ export class Keeper {
       location: (archive.stores.remote ?? local).location,
       ageMs: this.#retention.ageMs,
       maxBytes: Number.isFinite(maxBytes) ? maxBytes : undefined,
+      delayMs: this.options.delayMs,
       oldestMs: Number.isFinite(oldestMs) ? oldestMs : undefined,
       segments: segments.length,
       storedBytes,

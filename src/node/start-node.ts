@@ -148,7 +148,7 @@ async function assemble(
   const { files, kept, catalog, kubernetes } = await openCatalogs(config, opened, closers);
   const self = { ...(await describeSelf(config, opened, bound, executor.threads)), ...kubernetes?.description };
   await warmThreads(executor, config.dataDir);
-  const metrics = new NodeMetrics(packageVersion(), () => store.diskUse());
+  const metrics = new NodeMetrics(packageVersion(), () => store.diskUse(), kept);
   const discovery = new Seeds(config, log);
   await discovery.register(self, formerMembers(store, identity));
   const seeds = discovery.current;

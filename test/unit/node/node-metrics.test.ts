@@ -1,4 +1,6 @@
 import { beforeEach, describe, expect, test } from "vitest";
+import type { KeeperStatus } from "../../../src/keep/keeper-status.js";
+import { keepMetrics } from "../../../src/node/adapters/metrics/keep-metrics.js";
 import { meteredExchange, meteredExecutor } from "../../../src/node/adapters/metrics/metered-ports.js";
 import { NodeMetrics } from "../../../src/node/adapters/metrics/node-metrics.js";
 import type { Exchange, ExchangeHandlers, PullEvents, PullResponder } from "../../../src/ports/exchange.js";
@@ -86,5 +88,41 @@ describe("The metrics of a node", () => {
     expect(sent).toHaveLength(1);
     expect(await sampleOf("logmr_sent_bytes_total")).toBe(7);
     expect(await sampleOf('logmr_pulls_served_total{outcome="found"}')).toBe(1);
+  });
+});
+
+describe("The metrics of a keeper", () => {
+  const status: KeeperStatus = {
+    ...{ source: "web", location: "", ageMs: 1, maxBytes: undefined, delayMs: 10_000, segments: 1, textBytes: 9 },
+    ...{
+      oldestMs: 20_000,
+      watermarkMs: 90_000,
+      storedBytes: 7,
+      spoolBytes: 3,
+      pause: undefined,
+      problems: [],
+      gaps: [],
+    },
+  };
+
+  test.each<[Partial<KeeperStatus>, string]>([
+    [{}, 'logmr_keep_watermark_age_seconds{source="web"} 10'],
+    [{ watermarkMs: undefined }, 'logmr_keep_watermark_age_seconds{source="web"} 60'],
+    [{ watermarkMs: 0 }, 'logmr_keep_watermark_age_seconds{source="web"} 60'],
+    [{}, 'logmr_keep_oldest_age_seconds{source="web"} 80'],
+    [{}, 'logmr_keep_spool_bytes{source="web"} 3'],
+    [{ gaps: [{ kind: "downtime", fromMs: 1, toMs: 2 }] }, 'logmr_keep_gaps{source="web"} 1'],
+    [{ problems: ["403"] }, 'logmr_keep_failing{source="web"} 1'],
+    [{ pause: "disk-full" }, 'logmr_keep_paused{source="web",reason="disk-full"} 1'],
+  ])("with %j include %s", async (changes, series) => {
+    expect((await keepMetrics([{ ...status, ...changes }], 40_000, 100_000).metrics()).split("\n")).toContain(series);
+  });
+
+  test("omit the sources that the caller may not read", async () => {
+    const text = await new NodeMetrics("", () => DISK, { statuses: [status, { ...status, source: "pay" }] }).text([
+      "web",
+    ]);
+    expect(text).toContain('source="web"');
+    expect(text).not.toContain('source="pay"');
   });
 });

@@ -7,13 +7,15 @@ import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import { isRetired, type MemberState, PROTOCOL_VERSION } from "../../../cluster/member.js";
 import { SEMANTICS_VERSION } from "../../../job/manifest.js";
 import { JOB_STATES } from "../../../job/status.js";
-import type { Sources } from "../../../job/submitter.js";
+import { includesSource, type Sources } from "../../../job/submitter.js";
+import type { KeptCatalog } from "../../../keep/kept-catalog.js";
 import type { PullFailure } from "../../../ports/exchange.js";
 import type { NodeAlerts } from "../../alerts/node-alerts.js";
 import type { ClockSkew } from "../../clock-skew.js";
 import type { NodeService } from "../../node-service.js";
 import { type Callers, EXPIRY_WARNING_MS } from "../../security/callers.js";
 import { alertMetrics } from "./alert-metrics.js";
+import { keepMetrics } from "./keep-metrics.js";
 import { collectProcessMetrics } from "./process-metrics.js";
 
 /** The node methods that each scrape calls. */
@@ -57,6 +59,8 @@ export class NodeMetrics {
   readonly #registry = new Registry();
   readonly #registers = [this.#registry];
   readonly #disk: () => DiskFigures;
+  readonly #kept: Pick<KeptCatalog, "statuses"> | undefined;
+  readonly #startMs = Date.now();
   #node: ObservedNode | undefined;
   #clocks: Pick<ClockSkew, "maxOffsetMs"> | undefined;
   #alerts: Pick<NodeAlerts, "states"> | undefined;
@@ -92,8 +96,9 @@ export class NodeMetrics {
   );
   readonly sentBytes = this.#counter("logmr_sent_bytes_total", "Bytes of partial results sent to other nodes.");
 
-  constructor(version: string, disk: () => DiskFigures) {
+  constructor(version: string, disk: () => DiskFigures, kept?: Pick<KeptCatalog, "statuses">) {
     this.#disk = disk;
+    this.#kept = kept;
     collectProcessMetrics(this.#registry);
     const info = this.#gauge("logmr_build_info", "Always 1; the versions are labels.", [
       "version",
@@ -132,10 +137,12 @@ export class NodeMetrics {
     return this.#registry.contentType;
   }
 
-  /** Returns the metrics in the Prometheus text format, with those of the alert rules over the permitted sources. */
+  /** Returns the metrics in the Prometheus text format, with those of the permitted sources and their alert rules. */
   async text(permitted: Sources = "all"): Promise<string> {
     const rules = alertMetrics(this.#alerts?.states(permitted) ?? []);
-    return `${await this.#registry.metrics()}\n${await rules.metrics()}`;
+    const statuses = (this.#kept?.statuses ?? []).filter(({ source }) => includesSource(permitted, source));
+    const registries = [this.#registry, rules, keepMetrics(statuses, this.#startMs, Date.now())];
+    return (await Promise.all(registries.map((registry) => registry.metrics()))).join("\n");
   }
 
   #collectMembersAndJobs(): void {
