@@ -9,7 +9,7 @@ import { messageOf } from "../base/message-of.js";
 import { safeLines } from "../base/safe-text.js";
 import { CommandError, EXIT, exitCodeOf } from "../client/exit-codes.js";
 import { isSql } from "./options/sql-argument.js";
-import { standardError } from "./output/standard-streams.js";
+import { printMessage } from "./output/print-message.js";
 import { programWith } from "./program/client-program.js";
 import { COMMANDS } from "./program/lazy-commands.js";
 
@@ -25,7 +25,7 @@ function reportFailure(error: unknown): void {
   const isExplained = error instanceof Error && (error instanceof CommandError || EXPLAINED_ERRORS.has(error.name));
   const isBug = code === EXIT.internal && error instanceof Error && !isExplained;
   const message = messageOf(error);
-  standardError().write(`logmr: ${safeLines(isBug ? (error.stack ?? message) : message)}\n`);
+  printMessage(safeLines(isBug ? (error.stack ?? message) : message));
   process.exitCode = code;
 }
 
@@ -49,5 +49,6 @@ export async function runClient(given: readonly string[]): Promise<void> {
     else await program.parseAsync(arguments_, { from: "user" });
   } catch (error) {
     reportFailure(error);
+    if (exitCodeOf(error) === EXIT.input) await (await import("./output/source-hint.js")).hintAtSource(error, given);
   }
 }

@@ -31,7 +31,8 @@ export async function nodeFor(options: ClientOptions, sql?: string): Promise<str
   }
   if (file !== undefined && node !== undefined) {
     const problem = `--node selects a cluster, but "${file}" is a local input`;
-    throw new CommandError(EXIT.usage, `${problem}; omit --node, or name a source such as web:access.log`);
+    const example = /^[\w-]+$/.test(file) ? `${file}:` : "web:access.log";
+    throw new CommandError(EXIT.usage, `${problem}; omit --node, or name a source such as ${example}`);
   }
   if (source === undefined) return file === undefined ? process.env.LOGMR_NODE || undefined : undefined;
   return node ?? (await import("./remote/default-node.js")).defaultNode();

@@ -83,23 +83,27 @@ export function noteOnRecentTimes({
   return [`"${time}" is read as UTC. For your own time zone, pass --tz ${logTz ?? "local"}.`];
 }
 
+/** Turns `2026-3-8 9:39` into `2026-03-08 09:39`. */
+const withLeadingZeros = (text: string): string =>
+  text.replace(/^\d{4}-\d\d?-\d\d?(?:[ T]\d\d?(?=:))?/, (start) => start.replace(/(?<!\d)\d(?!\d)/g, "0$&"));
+
 function epochMs(text: string): number {
   const [seconds = "", fraction = ""] = text.split(".");
   return exactMsOf(BigInt(seconds + fraction.padEnd(6, "0").slice(0, 6)));
 }
 
 /**
- * Parses `2024-01-31T12:00:00Z`, `2024-01-31`, `21:32`, `yesterday`, epoch seconds, or an age such as `2d` or `-1h`, into
+ * Parses `2024-01-31T12:00:00Z`, `2024-01-31`, `21:32`, `yesterday`, epoch seconds, or an age such as `2d` or `now-1h`, into
  * milliseconds since 1970 UTC, with microseconds as a fraction. A time without an offset is in `zone`, or in UTC. See {@link recentTime} for `afterMs`.
  * Throws a {@link CommandError} that names `flag`.
  */
 export function parseTime(text: string, nowMs: number, flag: string, zone?: TimeZone, afterMs?: number): number {
   if (/^\d{9,12}(?:\.\d+)?$/.test(text)) return epochMs(text);
-  const micros = parseInZone(text, zone);
+  const micros = parseInZone(withLeadingZeros(text), zone);
   if (micros !== undefined) return exactMsOf(micros);
   const recent = recentTime(text, nowMs, zone, afterMs);
   if (recent !== undefined) return recent;
-  const ago = text === "now" ? 0n : parseInterval(text.replace(/^-| ago$/g, ""));
+  const ago = text === "now" ? 0n : parseInterval(text.replace(/^(?:now *)?- *| ago$/g, ""));
   if (ago !== undefined && ago >= 0n && !text.includes(":")) return nowMs - Number(ago / 1000n);
   const advice = "write 2024-01-31T12:00:00Z, 21:32, yesterday, epoch seconds, or an age such as 1h or 2d";
   throw new CommandError(EXIT.usage, `${flag} ${JSON.stringify(text)} is not a valid time; ${advice}`);

@@ -1,4 +1,4 @@
-/** Control codes in a log never reach a terminal, whatever the command and the output format. */
+/** What the commands print on a terminal. */
 
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
@@ -23,7 +23,10 @@ writeFileSync(
 function onTerminal(flags: readonly string[]): string {
   const command = [process.execPath, builtFile("bin/logmr.js"), ...flags].map(shellWord).join(" ");
   const env = { ...environment(), NO_COLOR: "1", TERM: "dumb" };
-  const { status, stdout } = spawnSync("script", ["-qec", command, "/dev/null"], { encoding: "utf8", env });
+  const { status, stdout } = spawnSync("script", ["-qec", `stty rows 24 cols 80; ${command}`, "/dev/null"], {
+    encoding: "utf8",
+    env,
+  });
   expect(status).toBe(0);
   return stdout;
 }
@@ -44,11 +47,56 @@ describe.skipIf(!hasScript)("on a terminal (skipped without script from util-lin
     expect(CODES.filter((code) => shown.includes(code))).toEqual([]);
   });
 
+  test("a screenful of long records fits, wraps between words, and its cursor continues it", () => {
+    const long = join(processes.directory, "long.log");
+    const lineOf = (second: number) =>
+      `2026-03-02T10:00:${second}Z ERROR number${second} ${"payment refused ".repeat(9)}\n`;
+    writeFileSync(long, Array.from({ length: 40 }, (_, index) => lineOf(10 + index)).join(""));
+    const shown = onTerminal(["search", "payment", long]);
+    const records = shown.match(/(?:10:00:\d\d\.000|^ {8}).*/gm) ?? [];
+    expect(records.length).toBeGreaterThan(12);
+    expect(records.length).toBeLessThan(24);
+    expect(records.filter((line) => line.length > 80 || !/(payment|refused) ?$/.test(line))).toEqual([]);
+    const oldest = Number(/number(\d+)/.exec(shown)?.[1]);
+    expect(shown).toContain(`Newest ${50 - oldest} of 40 matches`);
+    const older = onTerminal([
+      "search",
+      "payment",
+      long,
+      "-n",
+      "1",
+      "--cursor",
+      /--cursor (\S+)/.exec(shown)?.[1] ?? "",
+    ]);
+    expect(older).toContain(`number${oldest - 1} `);
+  });
+
+  test("a report that is longer than the screen ends with its verdict", () => {
+    const lines = onTerminal(["report", log, "--quiet"]).split("\r\n");
+    const headline = lines.find((line) => /^[●?◆■*!] /.test(line)) ?? "";
+    expect(lines.length).toBeGreaterThan(24);
+    expect(lines.slice(-8)).toContain(headline);
+  });
+
   test("JSON keeps its value", () => {
     expect(JSON.parse(onTerminal(["query", "SELECT message LIMIT 1", "--output", "json", "--quiet", log]))).toEqual([
       { message: MESSAGE },
     ]);
   });
+});
+
+test.each([
+  ["query", "SELECT count(*)"],
+  ["search", "marker", "--quiet"],
+  ["patterns", "level:error"],
+  ["why"],
+  ["report"],
+  ["detect"],
+])("%s takes text, table and terminal as the same output", async (...command) => {
+  const runs = ["text", "table", "terminal"].map((output) => runClient([...command, log, "--output", output]));
+  const [text, ...others] = (await Promise.all(runs)).map(({ code, stdout }) => ({ code, stdout }));
+  expect(text).toEqual({ code: 0, stdout: expect.stringMatching(/^[^[{]/) });
+  expect(others).toEqual([text, text]);
 });
 
 test("CSV in a pipe has the original text", async () => {

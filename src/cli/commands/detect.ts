@@ -2,14 +2,15 @@
 
 import { Command } from "commander";
 import { fitWidth, safeJson, safeText } from "../../base/safe-text.js";
+import { withDefaultInputs } from "../../client/default-inputs.js";
 import { openClient } from "../../client/open-client.js";
 import type { DetectedFile, UnparsedLines } from "../../client/query-client.js";
 import { jsonText, plainText } from "../../engine/front/display.js";
 import type { TextContent } from "../../engine/plan.js";
 import { NO_COUNTERS, type ResultTable } from "../../job/result.js";
 import { GROUP } from "../options/option-groups.js";
-import { clientOptionsOf, INPUTS_HELP, type QueryFlags, verboseOption } from "../options/query-options.js";
-import { oneOf } from "../options/value-parsers.js";
+import { clientOptionsOf, OPTIONAL_INPUTS_HELP, type QueryFlags, verboseOption } from "../options/query-options.js";
+import { outputOf } from "../options/value-parsers.js";
 import { nodeOption } from "../output/listing.js";
 import { printTable } from "../output/print-table.js";
 import { noteInputs } from "../output/result-notes.js";
@@ -20,20 +21,21 @@ const MAX_EXAMPLE_COLUMNS = 60;
 
 export function detectCommand(): Command {
   return new Command("detect")
-    .argument("<inputs...>", INPUTS_HELP)
+    .argument("[inputs...]", OPTIONAL_INPUTS_HELP)
     .optionsGroup(GROUP.output)
-    .option("--output <format>", "print as table or json", oneOf(["table", "json"]), "table")
+    .option("--output <format>", "print as table or json", outputOf(["table", "json"]), "table")
     .option("--quiet", "suppress notes and progress")
     .addOption(verboseOption())
     .addOption(nodeOption())
     .action(async (inputs: readonly string[], flags: QueryFlags) => {
-      const client = await openClient(clientOptionsOf(inputs, flags));
+      const options = await withDefaultInputs(clientOptionsOf(inputs, flags));
+      const client = await openClient(options);
       const detected = await client.detect();
       if (flags.output === "json") standardOutput().write(`[\n${detected.map(jsonOf).join(",\n")}\n]\n`);
       else await printTables(detected);
       const notes = detected.flatMap((file) => file.notes);
       const read = { ...flags, node: client.node, format: undefined };
-      noteInputs({ notes, leftOut: totalUnparsed(detected), patterns: inputs }, read, true);
+      noteInputs({ notes, leftOut: totalUnparsed(detected), patterns: options.inputs }, read, true);
     });
 }
 

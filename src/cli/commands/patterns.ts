@@ -1,6 +1,6 @@
 /** `logmr patterns`: prints the message templates of local files or a cluster's sources, new ones first. */
 
-import { Command, Option } from "commander";
+import { type Command, Option } from "commander";
 import type { PatternResult } from "../../analysis/patterns/find-patterns.js";
 import { logPatterns } from "../../client/log-patterns.js";
 import { MAX_LIMIT } from "../../client/search/search-request.js";
@@ -12,8 +12,8 @@ import {
   addInputOptions,
   addResourceOptions,
   clientOptionsOf,
-  INPUTS_HELP,
   maxResultOption,
+  OPTIONAL_INPUTS_HELP,
   verboseOption,
 } from "../options/query-options.js";
 import { wholeNumber } from "../options/value-parsers.js";
@@ -22,7 +22,7 @@ import { noteWarnings, printNotes } from "../output/result-notes.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
 import { patternRows, patternSummary } from "../search/pattern-table.js";
 import { printerFor } from "../search/record-printer.js";
-import type { SearchFlags } from "../search/search-arguments.js";
+import { SearchCommand, type SearchFlags, splitOptionalText } from "../search/search-arguments.js";
 import { skippedNotes } from "../search/search-summary.js";
 
 interface Flags extends Omit<SearchFlags, "output"> {
@@ -35,11 +35,12 @@ const DEFAULT_ROWS = 24;
 const RESERVED_ROWS = 4;
 
 export function patternsCommand(): Command {
-  const command = new Command("patterns")
-    .argument("[inputs...]", `${INPUTS_HELP} (default: all sources)`)
+  const command = new SearchCommand("patterns")
+    .argument("[text]", "read only the records that match this search")
+    .argument("[inputs...]", OPTIONAL_INPUTS_HELP)
     .action(runPatterns)
     .optionsGroup("Pattern options:")
-    .option("-e <text>", "read only the records that match this search")
+    .option("-e <text>", "search for this text; all arguments are then inputs")
     .option(
       "-n, --lines <count>",
       "print only the first patterns (default: a screenful on a terminal, else all)",
@@ -58,9 +59,18 @@ export function patternsCommand(): Command {
     .addOption(new Option("--allow-incomplete", "has no effect, because this command always does").hideHelp());
 }
 
-async function runPatterns(inputs: readonly string[], flags: Flags): Promise<void> {
+/** A path, or a word alone, is an input even if it does not exist, so that a mistyped name is an error. */
+const isMeantAsInput = (first: string, others: readonly string[]): boolean =>
+  !/[\s:"]/.test(first) && (others.length === 0 || /[./*]/.test(first));
+
+async function runPatterns(first: string | undefined, others: readonly string[], flags: Flags): Promise<void> {
+  const args = first === undefined ? [] : [first, ...others];
+  const { text, inputs } =
+    first !== undefined && isMeantAsInput(first, others)
+      ? { text: flags.e, inputs: args }
+      : await splitOptionalText(args, flags);
   const times = timesOf({ ...flags, seek: false });
-  const search = flags.e === undefined ? undefined : parseSearch(flags.e);
+  const search = text === undefined ? undefined : parseSearch(text);
   const result = await logPatterns(clientOptionsOf(inputs, flags, 0), { ...times, search, seeks: flags.seek });
   const { output = standardOutput().isTTY === true ? "table" : "json" } = flags;
   if (output === "json") standardOutput().write(jsonLine(result.value.patterns.slice(0, flags.lines), 2));

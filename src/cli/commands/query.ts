@@ -5,6 +5,7 @@ import { extname } from "node:path";
 import { Command } from "commander";
 import { safeJson } from "../../base/safe-text.js";
 import { shellWord } from "../../base/shell-word.js";
+import { withDefaultInputs } from "../../client/default-inputs.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { openClient } from "../../client/open-client.js";
 import type { ClientOptions, QueryClient, QueryRequest, QueryResult, TimeRange } from "../../client/query-client.js";
@@ -20,7 +21,7 @@ import {
   addResourceOptions,
   addSqlOptions,
   clientOptionsOf,
-  INPUTS_HELP,
+  OPTIONAL_INPUTS_HELP,
   type QueryFlags,
 } from "../options/query-options.js";
 import { separateQuery } from "../options/sql-argument.js";
@@ -56,7 +57,7 @@ const FORMAT_BY_EXTENSION: Readonly<Record<string, OutputFormat>> = {
 export function queryCommand(): Command {
   const command = new Command("query")
     .argument("<sql>", "a SELECT statement; without FROM, it reads the inputs")
-    .argument("[inputs...]", INPUTS_HELP)
+    .argument("[inputs...]", OPTIONAL_INPUTS_HELP)
     .action(runQuery);
   return addRequestOptions(addSqlOptions(command));
 }
@@ -81,7 +82,8 @@ async function runQuery(first: string, others: readonly string[], flags: Flags):
     const problem = `"${sql}" is a file, but a query is expected first: logmr query "SELECT …" ${shellWord(sql)}`;
     throw new CommandError(EXIT.usage, problem);
   }
-  const options = { ...clientOptionsOf(inputs, flags, flags.wait), countsThreads: flags.stats };
+  const given = { ...clientOptionsOf(inputs, flags, flags.wait), countsThreads: flags.stats };
+  const options = await withDefaultInputs(given, sql);
   const client = await openClient(options, sql);
   await runRequest(client, options, { sql }, flags, startedMs);
 }

@@ -2,6 +2,7 @@
 
 import { Command, Option } from "commander";
 import { safeDocument } from "../../base/safe-text.js";
+import { withDefaultInputs } from "../../client/default-inputs.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { openClient } from "../../client/open-client.js";
 import { checkCondition } from "../../engine/front/sql.js";
@@ -13,9 +14,9 @@ import {
   addResourceOptions,
   addSeekOption,
   clientOptionsOf,
-  INPUTS_HELP,
+  OPTIONAL_INPUTS_HELP,
 } from "../options/query-options.js";
-import { oneOf, wholeNumber } from "../options/value-parsers.js";
+import { outputOf, wholeNumber } from "../options/value-parsers.js";
 import { nodeOption } from "../output/listing.js";
 import { writeOutputFile } from "../output/output-file.js";
 import { standardOutput } from "../output/standard-streams.js";
@@ -31,7 +32,7 @@ const MAX_TOP = 10_000;
 const FORMS = Object.keys(REPORT_FORMATS) as ReportFormat[];
 
 export function reportCommand(): Command {
-  const command = new Command("report").argument("[inputs...]", INPUTS_HELP).action(runReport);
+  const command = new Command("report").argument("[inputs...]", OPTIONAL_INPUTS_HELP).action(runReport);
   addInputOptions(addSeekOption(command), "the log's own zone; UTC for --since and JSON")
     .optionsGroup("Report options:")
     .option("--where <condition>", 'include only records that match this SQL condition, such as "status >= 500"')
@@ -46,7 +47,7 @@ export function reportCommand(): Command {
     .option(
       "--output <format>",
       `format as ${FORMS.join(", ")} (default: inferred from the extension of -o, else terminal)`,
-      oneOf(FORMS, { markdown: "md" }),
+      outputOf(FORMS, { markdown: "md" }),
     );
   return addResourceOptions(addNoteOptions(addOutputFileOption(command)))
     .addOption(nodeOption())
@@ -54,15 +55,13 @@ export function reportCommand(): Command {
     .option("--allow-incomplete", "report on the available files if some nodes are missing, and exit with code 4");
 }
 
-async function runReport(inputs: readonly string[], flags: ReportFlags): Promise<void> {
+async function runReport(named: readonly string[], flags: ReportFlags): Promise<void> {
   const { o, live, where } = flags;
-  if (inputs.length === 0) {
-    throw new CommandError(EXIT.usage, 'no input; name files, directories, globs, "-", or a source such as web:');
-  }
+  const { inputs, node } = await withDefaultInputs(clientOptionsOf(named, flags));
   if (where !== undefined) checkCondition(where);
   const form = flags.output ?? (o === undefined ? undefined : reportFormatOfFile(o)) ?? "terminal";
   const settings = { ...flags, inputs, form, panels: await readPanels(flags), quiet: flags.quiet || live };
-  const client = await openClient({ ...clientOptionsOf(inputs, settings), accessLogsOnly: true });
+  const client = await openClient({ ...clientOptionsOf(inputs, settings), node, accessLogsOnly: true });
   if (live) await (await import("../report/follow-report.js")).followReport(client, settings);
   const text = await reportText(client, settings);
   // The other formats escape control characters wherever they are written.

@@ -4,7 +4,7 @@ import { Command } from "commander";
 import { formatByteSize } from "../../base/byte-size.js";
 import { MIN_JOB_BYTES, openJob } from "../../client/run/run-job.js";
 import { monotonicMs } from "../../runtime/clock.js";
-import { addScanOptions, clientOptionsOf, INPUTS_HELP } from "../options/query-options.js";
+import { addScanOptions, clientOptionsOf, OPTIONAL_INPUTS_HELP } from "../options/query-options.js";
 import { printablePairs } from "../output/job-pairs.js";
 import { printNotes } from "../output/result-notes.js";
 import { addRequestOptions, type Flags, runRequest } from "./query.js";
@@ -12,7 +12,7 @@ import { addRequestOptions, type Flags, runRequest } from "./query.js";
 export function runCommand(): Command {
   const command = new Command("run")
     .argument("<job>", "a TypeScript or JavaScript file that exports defineJob({ rows, map, reduce })")
-    .argument("[inputs...]", INPUTS_HELP)
+    .argument("[inputs...]", OPTIONAL_INPUTS_HELP)
     .action(runJobFile);
   return addRequestOptions(addScanOptions(command));
 }

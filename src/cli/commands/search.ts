@@ -4,7 +4,7 @@ import { extname } from "node:path";
 import { type Command, Option } from "commander";
 import { safeJson, safeLines } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
-import { parseCursor } from "../../client/search/cursor.js";
+import { cursorOf, parseCursor } from "../../client/search/cursor.js";
 import type { MatchCount } from "../../client/search/histogram.js";
 import { explainSearch, type SearchEvents, type SearchSummary, searchLogs } from "../../client/search/search-logs.js";
 import { MAX_CONTEXT, type SearchRequest } from "../../client/search/search-request.js";
@@ -17,15 +17,16 @@ import {
   addOutputFileOption,
   addResourceOptions,
   clientOptionsOf,
-  INPUTS_HELP,
   maxResultOption,
   noIndexOption,
+  OPTIONAL_INPUTS_HELP,
 } from "../options/query-options.js";
 import { wholeNumber } from "../options/value-parsers.js";
 import { nodeOption } from "../output/listing.js";
 import { checkNotRead } from "../output/output-file.js";
 import { notesJson, noteWarnings } from "../output/result-notes.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
+import { newestThatFit } from "../search/fit-screen.js";
 import { isVerbatim, printerFor, type RecordOutput, type RecordPrinter, shortNames } from "../search/record-printer.js";
 import { columnsOfFields, type OutputField, parseFields, RecordTable } from "../search/record-table.js";
 import { addSearchOptions, SearchCommand, type SearchFlags, splitSearchArguments } from "../search/search-arguments.js";
@@ -62,7 +63,7 @@ const OUTPUT_OF_EXTENSION: Readonly<Record<string, Flags["output"]>> = {
 export function searchCommand(): Command {
   const command = new SearchCommand("search")
     .argument("[text]", 'words, "phrases", /regexes/ and field:value filters, with OR, NOT and parentheses')
-    .argument("[inputs...]", `${INPUTS_HELP} (default: all sources)`)
+    .argument("[inputs...]", OPTIONAL_INPUTS_HELP)
     .action(runSearch);
   const count = wholeNumber(0, MAX_CONTEXT);
   addSearchOptions(command, "a screenful on a terminal, else all", ["json", "csv"])
@@ -147,11 +148,12 @@ function unknownFieldError(error: unknown, { columns = [] }: SearchRequest): Com
   return new CommandError(EXIT.usage, `"${column}" in --fields is not a field; ${advice}`, error);
 }
 
+const screenRows = (): number => (standardOutput().rows || DEFAULT_ROWS) - RESERVED_ROWS;
+
 function requestOf(text: string, flags: Flags, { output, fields, isTTY }: Layout): SearchRequest {
   const { context = 0, beforeContext: before = context, afterContext: after = context, lines } = flags;
-  const { rows } = standardOutput();
   const rowsPerMatch = before + after === 0 ? 1 : before + after + 2;
-  const screenful = Math.max(1, Math.floor(((rows || DEFAULT_ROWS) - RESERVED_ROWS) / rowsPerMatch));
+  const screenful = Math.max(1, Math.floor(screenRows() / rowsPerMatch));
   const limit = flags.count === true ? 0 : (lines ?? (isTTY && flags.all !== true ? screenful : undefined));
   if (flags.cursor !== undefined && limit === undefined)
     throw new CommandError(EXIT.usage, "--cursor needs -n, the size of a page");
@@ -180,6 +182,8 @@ class SearchOutput implements SearchEvents {
   readonly #hasContext: boolean;
   #printer: RecordPrinter;
   #isFirst = true;
+  /** Replaces parts of the summary if the oldest matches did not fit on the screen. */
+  #fitted: Pick<SearchSummary, "matches" | "cursor"> | undefined;
   #counts: readonly MatchCount[] | undefined;
   readonly onCounts: SearchEvents["onCounts"];
 
@@ -219,8 +223,12 @@ class SearchOutput implements SearchEvents {
     });
   }
 
-  async onRecords(records: Parameters<SearchEvents["onRecords"]>[0]): Promise<void> {
+  async onRecords(found: Parameters<SearchEvents["onRecords"]>[0]): Promise<void> {
     const printer = this.#printer;
+    const isScreenful = printer.options.folds === true && this.#table === undefined && this.#isFirst;
+    const records = isScreenful ? newestThatFit(found, printer.options, screenRows()) : found;
+    if (records[0] !== undefined && records.length < found.length)
+      this.#fitted = { matches: records.length, cursor: cursorOf(records[0]) };
     const { output } = printer.options;
     const [first] = records;
     if (first === undefined) return;
@@ -247,7 +255,8 @@ class SearchOutput implements SearchEvents {
     return (this.#counts ?? []).reduce((sum, [, count]) => sum + count, 0);
   }
 
-  async finish(summary: SearchSummary, inputs: readonly string[], elapsedMs: number): Promise<void> {
+  async finish(whole: SearchSummary, inputs: readonly string[], elapsedMs: number): Promise<void> {
+    const summary = { ...whole, ...this.#fitted };
     const { quiet, stats, count } = this.#flags;
     const errors = standardError();
     if (quiet !== true && count !== true) {

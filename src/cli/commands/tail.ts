@@ -12,7 +12,7 @@ import { timesOf } from "../../client/time-range.js";
 import { ignoringCase, type LogRecord, parseSearch, type Search } from "../../engine/front/search.js";
 import { ownOutputs } from "../../sources/files/own-outputs.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
-import { clientOptionsOf, INPUTS_HELP } from "../options/query-options.js";
+import { clientOptionsOf, OPTIONAL_INPUTS_HELP } from "../options/query-options.js";
 import { wholeNumber } from "../options/value-parsers.js";
 import { nodeOption } from "../output/listing.js";
 import { writeNonblocking } from "../output/nonblocking-write.js";
@@ -38,7 +38,7 @@ const EXIT_TIMEOUT_MS = 1_000;
 export function tailCommand(): Command {
   const command = new SearchCommand("tail")
     .argument("[text]", "print only the records that match this search, in the syntax of logmr search")
-    .argument("[inputs...]", `${INPUTS_HELP} (default: all sources)`)
+    .argument("[inputs...]", OPTIONAL_INPUTS_HELP)
     .action(runTail);
   const count = wholeNumber(0, MAX_CONTEXT);
   addSearchOptions(command, "a screenful on a terminal, else all")

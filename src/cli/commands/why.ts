@@ -11,10 +11,10 @@ import {
   addInputOptions,
   addResourceOptions,
   clientOptionsOf,
-  INPUTS_HELP,
+  OPTIONAL_INPUTS_HELP,
   verboseOption,
 } from "../options/query-options.js";
-import { oneOf } from "../options/value-parsers.js";
+import { oneOf, outputOf } from "../options/value-parsers.js";
 import { nodeOption } from "../output/listing.js";
 import { noteWarnings } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
@@ -34,7 +34,7 @@ interface Flags extends Omit<SearchFlags, "output"> {
 export function whyCommand(): Command {
   const command = new SearchCommand("why")
     .argument("[text]", "explain the records that match this search (default: errors)")
-    .argument("[inputs...]", `${INPUTS_HELP} (default: all sources)`)
+    .argument("[inputs...]", OPTIONAL_INPUTS_HELP)
     .action(runWhy)
     .optionsGroup("Search options:")
     .option("-e <text>", "search for this text; all arguments are then inputs")
@@ -51,7 +51,7 @@ export function whyCommand(): Command {
   const output = new Option("--output <format>", "print text or json (default: text)");
   addInputOptions(command)
     .optionsGroup(GROUP.output)
-    .addOption(output.argParser(oneOf(["text", "json"], { table: "text" })))
+    .addOption(output.argParser(outputOf(["text", "json"])))
     .option("--quiet", "suppress notes and progress")
     .addOption(verboseOption());
   return addResourceOptions(command)

@@ -15,7 +15,7 @@ import { printNotes } from "../output/result-notes.js";
 import { stderrObserver } from "../output/stderr-observer.js";
 import { parseDuration } from "./durations.js";
 import { GROUP } from "./option-groups.js";
-import { oneOf, wholeNumber } from "./value-parsers.js";
+import { oneOf, outputOf, wholeNumber } from "./value-parsers.js";
 
 export interface QueryFlags extends TimeFlags {
   readonly format?: string;
@@ -43,6 +43,8 @@ export interface QueryFlags extends TimeFlags {
 
 export const INPUTS_HELP =
   'files, directories, globs, s3:// or https:// URLs, "-" for standard input, or cluster sources such as web: or web:access.log';
+
+export const OPTIONAL_INPUTS_HELP = `${INPUTS_HELP} (default: all sources)`;
 
 const MAX_THREADS = 256;
 const MAX_REPLICAS = 16;
@@ -104,7 +106,7 @@ export const addTimeOptions = (command: Command, defaultZone: string): Command =
 
 export const tableFormatOption = (): Option =>
   new Option("--output <format>", `print as ${OUTPUT_FORMATS.join(", ")} (default: table on a terminal, else ndjson)`)
-    .argParser(oneOf(OUTPUT_FORMATS, { md: "markdown" }))
+    .argParser(outputOf(OUTPUT_FORMATS, { md: "markdown" }))
     .helpGroup(GROUP.output);
 
 /** `-o -` means standard output. */

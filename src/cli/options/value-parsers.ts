@@ -10,6 +10,19 @@ export function wholeNumber(min: number, max: number): (text: string) => number 
   };
 }
 
+/** Each command has one of these names for its readable output. */
+const READABLE = ["text", "table", "terminal"];
+
+/** Like {@link oneOf}, for `--output`. All names for the readable output mean the same. */
+export function outputOf<Choice extends string>(
+  choices: readonly Choice[],
+  aliases: Readonly<Record<string, Choice>> = {},
+): (text: string) => Choice {
+  const readable = choices.find((choice) => READABLE.includes(choice));
+  const parse = oneOf(choices, aliases);
+  return (text) => (readable !== undefined && READABLE.includes(text) ? readable : parse(text));
+}
+
 /** Accepts one of `choices`, or an alias for one. */
 export function oneOf<Choice extends string>(
   choices: readonly Choice[],

@@ -4,7 +4,7 @@ import { Option } from "commander";
 import { safeDocument } from "../../base/safe-text.js";
 import type { ResultColumn, Value } from "../../job/result.js";
 import { GROUP } from "../options/option-groups.js";
-import { oneOf } from "../options/value-parsers.js";
+import { outputOf } from "../options/value-parsers.js";
 import { formatTable } from "./print-table.js";
 import type { OutputStream } from "./standard-streams.js";
 import { terminalColumns } from "./terminal-columns.js";
@@ -13,7 +13,7 @@ export type ListingFormat = "table" | "json";
 
 export const listingOutputOption = (): Option =>
   new Option("--output <format>", "print as table or json (default: table on a terminal, else json)")
-    .argParser(oneOf(["table", "json"]))
+    .argParser(outputOf(["table", "json"]))
     .helpGroup(GROUP.output);
 
 /** Repeated addresses are joined with commas, as in `$LOGMR_NODE`. */

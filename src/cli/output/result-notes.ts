@@ -13,6 +13,7 @@ import { parseSpec, printSpec } from "../../engine/front/format-spec.js";
 import { coverageText } from "../../job/coverage-text.js";
 import { type Note, noteOf, noteTexts } from "../../job/note.js";
 import type { LazyResultTable } from "../../job/result.js";
+import { printMessage } from "./print-message.js";
 import { standardError } from "./standard-streams.js";
 
 const STDIN = "-";
@@ -34,7 +35,7 @@ interface ReadFlags extends NoteFlags {
 }
 
 export function printNotes(notes: readonly string[], { quiet }: NoteFlags = {}): void {
-  if (!quiet) for (const note of notes) standardError().write(`logmr: ${safeText(note)}\n`);
+  if (!quiet) for (const note of notes) printMessage(safeText(note));
 }
 
 /** Without `leftOut`, unparsed lines are not reported. */

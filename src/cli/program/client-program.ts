@@ -24,9 +24,10 @@ const EXAMPLES = `
 Examples:
   logmr search 'timeout level:error' /var/log/app --since 1h
   logmr query "SELECT status, count(*) AS hits GROUP BY status ORDER BY hits DESC" access.log
-  logmr query "SELECT url, sum(bytes) AS sent WHERE status < 400 GROUP BY url ORDER BY sent DESC LIMIT 10" 'logs/*.log'
-  zcat access.log.gz | logmr query "SELECT date_trunc('hour', time) AS hour, count(*) GROUP BY 1" -
+  logmr why /var/log/app
+  logmr tail level:error /var/log/app
   logmr report access.log
+  logmr ui /var/log
   logmr query "SELECT status, count(*) GROUP BY status" web:access.log --node localhost:7401
 `;
 
@@ -44,7 +45,7 @@ export async function programWith(
   isLoaded: (name: string) => boolean,
 ): Promise<Command> {
   const program = new Command("logmr")
-    .description("Query log files in place with SQL, on one machine or many")
+    .description("Search, follow, query and explain logs in place, on one machine or many")
     .version(packageVersion(), "-V, --version", "print the version")
     .addHelpOption(helpOption())
     .helpCommand("help [command]", "show the help for a command")

@@ -41,12 +41,12 @@ export const COMMANDS: readonly LazyCommand[] = [
   },
   {
     name: "patterns",
-    usage: "[INPUT...]",
+    usage: "[TEXT] [INPUT...]",
     description: "group messages by template, and show which are new",
     examples: [
       "logmr patterns /var/log/app",
       "logmr patterns web: app: --since 1h",
-      "logmr patterns app.log -e level:error --output json",
+      "logmr patterns level:error app.log --output json",
     ],
     readsFormats: true,
     usesNode: true,

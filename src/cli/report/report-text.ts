@@ -67,7 +67,9 @@ export async function reportText(client: QueryClient, settings: ReportSettings):
   // Missing files have their own exit code.
   const hasAllFiles = missing.every(({ evidence }) => evidence !== "files");
   if (settings.check && (tone === "bad" || (tone === "unknown" && hasAllFiles))) process.exitCode = EXIT[tone];
-  const terminal = reportTerminal(o === undefined ? standardOutput() : undefined);
+  const stream = o === undefined ? standardOutput() : undefined;
+  // A live report is cut to the screen instead.
+  const terminal = { ...reportTerminal(stream), height: (!settings.live && stream?.rows) || undefined };
   return REPORT_FORMATS[form](report, { terminal, ...pageData });
 }
 

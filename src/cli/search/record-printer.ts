@@ -2,6 +2,7 @@
 
 import { basename, sep } from "node:path";
 import { displayWidth, safeJson, safeText } from "../../base/safe-text.js";
+import { wrapWords } from "../../base/wrap-words.js";
 import { unwrapped, unwrappedRecord } from "../../client/search/container-line.js";
 import { fieldsOfRecord } from "../../client/search/record-fields.js";
 import { type LogRecord, type MatchRange, matchFinder, recordJson, type Search } from "../../engine/front/search.js";
@@ -129,7 +130,7 @@ export class RecordPrinter {
   }
 
   #text(record: LogRecord): string {
-    const { showsOrigin, marksMatches, folds, timeZone = "UTC" } = this.options;
+    const { showsOrigin, marksMatches, folds, isTTY, width, timeZone = "UTC" } = this.options;
     const { date = this.#date, time = "" } = record.time === null ? {} : this.clock(record.time);
     const heading = date === this.#date ? "" : `${this.paint("dim", `${date} ${timeZone}`)}\n`;
     this.#date = date;
@@ -149,7 +150,8 @@ export class RecordPrinter {
       ...(isFolded ? [] : rest.map((line) => INDENT + this.#highlight(line))),
     ];
     const margin = marksMatches !== true ? "" : record.match ? "> " : "  ";
-    return heading + lines.map((line) => `${margin}${line}\n`).join("");
+    const text = lines.map((line) => `${margin}${line}\n`).join("");
+    return heading + (isTTY ? wrapWords(text, width, margin.length + INDENT.length) : text);
   }
 
   #origin({ node, file }: LogRecord): string {

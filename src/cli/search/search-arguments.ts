@@ -9,7 +9,7 @@ import { isJournalName } from "../../sources/journal/journal-name.js";
 import { displayName, isS3Url, isUrl } from "../../sources/objects/object-url.js";
 import { GROUP } from "../options/option-groups.js";
 import { addInputOptions, type QueryFlags, verboseOption } from "../options/query-options.js";
-import { oneOf, wholeNumber } from "../options/value-parsers.js";
+import { outputOf, wholeNumber } from "../options/value-parsers.js";
 import { printNotes } from "../output/result-notes.js";
 import { RECORD_OUTPUTS, type RecordOutput } from "./record-printer.js";
 
@@ -66,7 +66,7 @@ export function addSearchOptions(command: Command, defaultLines: string, moreOut
   );
   return addInputOptions(command)
     .optionsGroup(GROUP.output)
-    .addOption(output.argParser(oneOf(outputs, { table: "text" })))
+    .addOption(output.argParser(outputOf(outputs)))
     .option("--quiet", "suppress notes, progress and the summary")
     .addOption(verboseOption());
 }

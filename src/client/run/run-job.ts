@@ -5,6 +5,7 @@ import { basename, extname } from "node:path";
 import { CodeProcess } from "../../engine/front/code.js";
 import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { defaultMemoryBytes } from "../../runtime/memory-size.js";
+import { withDefaultInputs } from "../default-inputs.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import { openClient } from "../open-client.js";
 import type { ClientOptions, QueryClient, QueryRequest } from "../query-client.js";
@@ -39,8 +40,7 @@ export async function openJob(path: string, options: ClientOptions): Promise<Ope
   const { memoryBytes = defaultMemoryBytes(), threads = availableCpus() } = options;
   const affordable = Math.max(1, Math.min(threads, Math.floor(memoryBytes / THREAD_BYTES)));
   const groupBytes = Math.max(memoryBytes - affordable * CHILD_BYTES, Math.min(memoryBytes, CHILD_BYTES));
-  const inputs = options.inputs.length > 0 || (await namesInputs(sql)) ? {} : await allSources(options.node);
-  const settings = { ...options, ...inputs, threads: affordable, memoryBytes: groupBytes };
+  const settings = { ...(await withDefaultInputs(options, sql)), threads: affordable, memoryBytes: groupBytes };
   return { client: await openClient(settings, sql), options: settings, request: { sql, code } };
 }
 
@@ -53,13 +53,4 @@ function rowsQueryOf(bundle: string): string {
   } finally {
     child.close();
   }
-}
-
-async function namesInputs(sql: string): Promise<boolean> {
-  const { sourcesOfQuery } = await import("../../engine/front/sql.js");
-  return sourcesOfQuery(sql).some((from) => from !== null);
-}
-
-async function allSources(node: string | undefined): Promise<Pick<ClientOptions, "inputs" | "node">> {
-  return await (await import("../remote/all-sources.js")).allSources(node);
 }

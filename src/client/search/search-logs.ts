@@ -5,6 +5,7 @@ import { type Extent, extentOf } from "../../job/extent.js";
 import type { Note } from "../../job/note.js";
 import { halfOfMemory } from "../../runtime/memory-size.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
+import { withDefaultInputs } from "../default-inputs.js";
 import { CommandError, EXIT, exitCodeOf } from "../exit-codes.js";
 import { openClient } from "../open-client.js";
 import type { ClientOptions, InputScreen, Snapshot, TimeRange } from "../query-client.js";
@@ -122,9 +123,7 @@ export async function explainSearch(options: ClientOptions, request: SearchReque
 
 /** Without inputs, a search reads every source that the user may read. */
 async function openSearchClient(options: ClientOptions): ReturnType<typeof openClient> {
-  const all =
-    options.inputs.length > 0 ? {} : await (await import("../remote/all-sources.js")).allSources(options.node);
-  return await openClient({ waitMs: 0, ...options, ...all, allowIncomplete: true });
+  return await openClient({ waitMs: 0, ...(await withDefaultInputs(options)), allowIncomplete: true });
 }
 
 /** Throws a {@link CommandError} if there is a time range, but no log has timestamps. */

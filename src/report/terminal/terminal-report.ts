@@ -19,10 +19,20 @@ import { customPanelLines } from "./terminal-custom.js";
 import { exampleLines, examplesOf } from "./terminal-examples.js";
 import { type Paint, renderBlocks, rule, type TerminalOptions } from "./terminal-style.js";
 import { bar, leftAligned, rightAligned, sparkline } from "./terminal-text.js";
-import { SIGNS, verdictLines, wrapped } from "./terminal-verdict.js";
+import { findingLines, SIGNS, verdictLines, wrapped } from "./terminal-verdict.js";
 
-/** Returns the whole report, with a trailing newline. */
-export const renderTerminal = (report: Report, options: TerminalOptions): string =>
+/** Returns the whole report, with a trailing newline. If its verdict would scroll away, it is repeated at the end. */
+export function renderTerminal(report: Report, options: TerminalOptions): string {
+  const text = renderBody(report, options);
+  if (text.split("\n").length <= (options.height ?? Number.POSITIVE_INFINITY)) return text;
+  const verdict = (paint: Paint) => ({
+    head: (width: number) => findingLines(report.verdict, width, paint),
+    blocks: [],
+  });
+  return `${text}\n${renderBlocks(options, verdict)}`;
+}
+
+const renderBody = (report: Report, options: TerminalOptions): string =>
   renderBlocks(options, (paint) => ({
     head: (width) => headLines(report, width, paint),
     blocks: [

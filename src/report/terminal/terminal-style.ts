@@ -1,11 +1,14 @@
 /** Colors and layout for terminals, with an ASCII fallback. */
 
 import { displayWidth, fitWidth } from "../../base/safe-text.js";
+import { visibleWidth } from "../../base/wrap-words.js";
 import type { Tone } from "../report-texts.js";
 
 export interface TerminalOptions {
   /** Width in columns, clamped to between 60 and 240. */
   readonly width: number;
+  /** The number of rows, if the output goes to a terminal that scrolls. */
+  readonly height?: number | undefined;
   readonly colors: boolean;
   /** Whether the terminal supports only ASCII. */
   readonly isAscii?: boolean;
@@ -88,10 +91,7 @@ export function renderBlocks(
   return `${isAscii ? asciiText(text) : text}\n`;
 }
 
-const COLOR = /\p{Cc}\[\d+m/gu;
-
-const padded = (line: string, width: number): string =>
-  line + " ".repeat(Math.max(0, width - displayWidth(line.replace(COLOR, ""))));
+const padded = (line: string, width: number): string => line + " ".repeat(Math.max(0, width - visibleWidth(line)));
 
 /** ASCII replacements for the drawing characters. */
 const PLAIN: ReadonlyMap<string, string> = new Map([

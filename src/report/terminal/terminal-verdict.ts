@@ -16,8 +16,9 @@ export const SIGNS: Readonly<Record<Verdict["tone"], readonly [sign: string, ton
   bad: ["■", "failure"],
 };
 
-export function verdictLines(verdict: Verdict, width: number, paint: Paint): readonly string[] {
-  const { tone, headline, findings, compared, changes } = verdict;
+/** Returns the headline and the findings. */
+export function findingLines(verdict: Verdict, width: number, paint: Paint): readonly string[] {
+  const { tone, headline, findings } = verdict;
   const signOf = (of: Verdict["tone"]): string => paint(SIGNS[of][1], SIGNS[of][0]);
   const items = [
     ...findings.map(({ tone: own, subject, text }) => [own, safeText(`${subject} ${text}`)] as const),
@@ -27,10 +28,14 @@ export function verdictLines(verdict: Verdict, width: number, paint: Paint): rea
     const [first = "", ...rest] = wrapped(text, width - 4);
     return [`  ${signOf(own)} ${first}`, ...rest.map((line) => `    ${line}`)];
   });
+  return [`${signOf(tone)} ${paint("title", headline)}`, ...found];
+}
+
+export function verdictLines(verdict: Verdict, width: number, paint: Paint): readonly string[] {
+  const { compared, changes } = verdict;
   const [title = "", ...more] = wrapped(compared === null ? "" : `: ${compared}`, width - WHAT_CHANGED.length);
   return [
-    `${signOf(tone)} ${paint("title", headline)}`,
-    ...found,
+    ...findingLines(verdict, width, paint),
     "",
     `${paint("title", WHAT_CHANGED)}${paint("dim", title)}`,
     ...more.map((line) => paint("dim", `  ${line}`)),

@@ -130,7 +130,7 @@ describe.skipIf(!existsSync(CLIENT))("logmr (skipped without a build)", () => {
     ["an unknown output format", ["query", "--output", "xml", "SELECT count(*)", LOG], 2, /csv/],
     ["an invalid time", ["query", "--since", "soon", "SELECT count(*)", LOG], 2, /--since "soon"/],
     ["a file instead of the query", ["query", LOG], 2, /is a file, but a query is expected first/],
-    ["no files", ["query", "SELECT count(*)"], 2, /No input/],
+    ["no files", ["query", "SELECT count(*)"], 2, /no input/],
     ["a missing file", ["query", "SELECT count(*)", `${LOG}.missing`], 3, /shop\.log\.missing/],
     ["a name that is not UTF-8", ["query", "SELECT count(*)", "caf\ufffd.log"], 3, /not UTF-8: rename it/],
     ["a missing file without a command", [`${LOG}.missing`], 3, /No such file: ".*shop\.log\.missing"/],
