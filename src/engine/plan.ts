@@ -29,13 +29,27 @@ export interface LiteralExpression {
   readonly [CONTENT_DIGEST]?: Digest;
 }
 
+/** Timestamps that CAST does not parse: with an obvious order of day and month, or with the order that the sample proves. */
+export const WRITTEN_TIMES = ["written-times", "month-first", "day-first"] as const;
+export type WrittenTimes = (typeof WRITTEN_TIMES)[number];
+export const isWrittenTimes = (type: unknown): type is WrittenTimes => WRITTEN_TIMES.some((name) => name === type);
+
 /**
  * What the sampled values of a string column contain: numbers, timestamps or booleans (`truths`). `commas` and `dates`
  * only resemble numbers and timestamps. `codes` are identifiers, some of which look like numbers. `nothing` means that
  * the sample had no value.
  */
 export type TextContent = (typeof TEXT_CONTENTS)[number];
-export const TEXT_CONTENTS = ["numbers", "codes", "times", "truths", "commas", "dates", "nothing"] as const;
+export const TEXT_CONTENTS = [
+  "numbers",
+  "codes",
+  "times",
+  "truths",
+  "commas",
+  "dates",
+  "nothing",
+  ...WRITTEN_TIMES,
+] as const;
 
 /** A field of the format, by its public name (`status`, `url`, `time`, `_raw`, …). */
 export interface FieldExpression {
@@ -112,6 +126,7 @@ export type GuessedType =
   | "numbers"
   | "decimals"
   | "times"
+  | WrittenTimes
   | "truths"
   | "commas"
   | "dates"

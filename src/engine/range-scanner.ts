@@ -100,6 +100,7 @@ export class RangeScanner {
       for (const grouping of this.#groupings) grouping.keepBounded();
     };
     const { onProgress } = events;
+    program.inheritedTimes?.beginRange(reader, range, filePosition);
     this.#lines.read(reader, range, { onBatch, isEnough, ...(onProgress && { onProgress }) }, program);
     const end = Math.min(range.end, range.scanSize);
     const coverageBytes = Number.isFinite(end) ? Math.max(0, end - range.start) : bytes;

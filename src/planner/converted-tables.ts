@@ -9,7 +9,7 @@ export function convertsJoinedText(plan: QueryPlan): boolean {
   const converts = (expression: Expression | null): boolean =>
     expression?.kind === "call" &&
     (expression.arguments.some(converts) ||
-      (["cast", "quantity"].includes(expression.function) &&
+      (["cast", "quantity", "written_time"].includes(expression.function) &&
         expression.arguments.some((value) => value.type === "string" && (hasJoin(plan) || isJoined(value)))));
   const expressionsOf = ({ filter, keys, aggregates }: MapPlan): readonly (Expression | null)[] => [
     filter,

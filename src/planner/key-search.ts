@@ -11,6 +11,7 @@ import {
   CONTAINER_TEXT,
   columnName,
   columnsInLines,
+  FILLED_MESSAGE,
   keyedSpecOf,
   splitLines,
   withColumns,
@@ -24,8 +25,8 @@ const MAX_SUFFIX_LENGTH = 32;
 
 /** Returns the plan of the next search for `key`, or undefined if there is nowhere left to search. */
 export function planKeySearch(state: QueryState, key: string): QueryPlan | undefined {
-  // A search tries this column without knowing whether a log has it.
-  if (key === CONTAINER_TEXT) return undefined;
+  // A search tries these columns without knowing whether a log has them.
+  if (key === CONTAINER_TEXT || key === FILLED_MESSAGE) return undefined;
   if (hasDeclaredColumns(state.request) || readsUnparsed(state.request.sql)) return undefined;
   const clauses = [...(state.filesByFrom?.keys() ?? [null])];
   for (const [index, from] of clauses.entries()) {

@@ -6,6 +6,7 @@
  */
 
 import { type Group, groupBy } from "./group-by.js";
+import { withShortName } from "./merge-names.js";
 
 export const ANY = "<*>";
 
@@ -59,6 +60,11 @@ export function mergePatterns(patterns: Iterable<string>): ReadonlyMap<string, s
     for (const [pattern, template] of templates) templates.set(pattern, merged.get(template) ?? template);
     distinct = [...new Set(merged.values())];
   }
+  const known = new Set(distinct);
+  const shorter = new Map(
+    distinct.map((template) => [template, withShortName(template, known, ANY, (word) => PROBLEM.test(word))]),
+  );
+  for (const [pattern, template] of templates) templates.set(pattern, shorter.get(template) ?? template);
   return templates;
 }
 

@@ -114,6 +114,9 @@ const canonicalTable = ({ canonical }: DetectedFile): ResultTable => ({
 const CONVERTED_STRINGS: Readonly<Partial<Record<TextContent, string>>> = {
   numbers: "numeric string",
   times: "string with timestamps",
+  "written-times": "string with timestamps",
+  "month-first": "string with timestamps",
+  "day-first": "string with timestamps",
   truths: "string with booleans",
 };
 

@@ -4,6 +4,7 @@
  */
 
 import { definedOnly } from "../../base/defined-only.js";
+import { TEMPLATE_KEYS } from "../../engine/front/formats.js";
 import { TYPICAL_COMPRESSION_RATIO } from "../../executor/scanning.js";
 import { rotationOf, type SeekableFile, seekOffsets } from "../../planner/seek-offsets.js";
 import { type InputFile, withFormat } from "../../sources/model/source.js";
@@ -62,7 +63,8 @@ async function screenByText(
   if (result?.status.state !== "COMPLETED") return { inputs: inputs.map(withFormat) };
   const matching = new Set(Array.from(result.table.rows, ([path]) => path));
   const needed = inputs.flatMap((input) => {
-    if (input.deferred === undefined || matching.has(input.path)) return withFormat(input);
+    if (input.deferred === undefined || matching.has(input.path) || hasTemplates(input.deferred.head))
+      return withFormat(input);
     // A note on a file, for example that its copy was skipped, comes with the queries that read it.
     return input.note === undefined ? [] : input;
   });
@@ -70,6 +72,11 @@ async function screenByText(
   const { ruledOutBytes = 0 } = result.stats;
   // A query needs an input.
   return { inputs: needed.length > 0 ? needed : smallest(inputs), screened: { lines, bytes, ruledOutBytes } };
+}
+
+/** A message whose template is filled in can have text that no line has. */
+function hasTemplates({ buffer, byteOffset, length }: Uint8Array): boolean {
+  return [...TEMPLATE_KEYS.keys()].some((key) => Buffer.from(buffer, byteOffset, length).includes(`${key}"`));
 }
 
 /** The search itself then meets the error, and reports it as usual. */

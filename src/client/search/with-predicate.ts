@@ -11,8 +11,8 @@ export async function searchScopeOf(
   { fields, traits, paths }: Logs,
   searches: readonly Search[],
 ): Promise<SearchScope> {
-  const { hasNodes, hasContainerText, decodesEscapes } = traits;
-  const scope = { hasNodes, hasContainerText, decodesEscapes };
+  const { hasNodes, hasContainerText, hasTemplates, decodesEscapes } = traits;
+  const scope = { hasNodes, hasContainerText, hasTemplates, decodesEscapes };
   // Looking for a key that the samples lack would read all logs of a cluster, only to select one of its nodes.
   if (hasNodes) return { ...scope, hasNodeField: fields.has(NODE) };
   if (!searches.some(testsNode)) return scope;

@@ -29,6 +29,7 @@ import { TIME_PARTS } from "./scalar/time-parts.js";
 import { TIME_ZONES } from "./scalar/time-zone.js";
 import { URLS } from "./scalar/urls.js";
 import { USER_AGENTS } from "./scalar/user-agents.js";
+import { WRITTEN_TIME } from "./scalar/written-time.js";
 import type { FunctionManual, ScalarFunction } from "./scalar-function.js";
 import { CONDITIONALS, CURRENT_TIME_FUNCTIONS } from "./special-forms.js";
 
@@ -36,7 +37,7 @@ const TEXTS = [...TEXT, ...TEXT_PARTS, ...TEXT_SHAPES];
 const TIMES = [...TIME, ...TIME_PARTS, ...TIME_DIFFERENCES, ...TIME_ZONES];
 const LOGS = [...URLS, ...ADDRESSES, ...COUNTRIES, ...USER_AGENTS, ...MESSAGES, ...PODS];
 const ALL: readonly ScalarFunction[] = [
-  ...[COMPARISONS, LOGIC, ARITHMETIC, MATHEMATICS, TEXTS, TIMES, CASTS, [QUANTITY]].flat(),
+  ...[COMPARISONS, LOGIC, ARITHMETIC, MATHEMATICS, TEXTS, TIMES, CASTS, [QUANTITY, WRITTEN_TIME]].flat(),
   ...[PATTERNS, PACKING, LOOKUPS, [COUNTRY_IN, PATTERN_OF], ENCODINGS, LOGS].flat(),
 ];
 const BY_NAME: ReadonlyMap<string, ScalarFunction> = new Map(ALL.map((entry) => [entry.name, entry]));

@@ -4,7 +4,7 @@
  */
 
 import { assert } from "../../base/assert.js";
-import { withCanonicalFields } from "../formats/canonical/canonical-fields.js";
+import { RECORD_TIME, withCanonicalFields } from "../formats/canonical/canonical-fields.js";
 import { fieldOf } from "../formats/definitions/formats.js";
 import { RECORD_REACH_BYTES } from "../formats/lines/record-shapes.js";
 import type { Format } from "../formats/model/format.js";
@@ -16,6 +16,7 @@ import { timeFieldOf } from "../plan-time.js";
 import type { Batch } from "./batch.js";
 import { FieldColumns } from "./field-columns.js";
 import { FirstUnparsed, type UnparsedLine } from "./first-unparsed.js";
+import { InheritedTimes } from "./inherited-times.js";
 import { keepUnparsedStep } from "./keep-unparsed.js";
 import { prefilterOf } from "./line-prefilter.js";
 import type { RecordRule, RowKind } from "./line-splitter.js";
@@ -53,6 +54,8 @@ export class BatchProgram {
   unparsed: UnparsedLine | undefined;
   /** Undefined unless the scan reads the time of every row. */
   readonly zoneMap: ZoneMapBuilder | undefined;
+  /** Undefined unless records inherit their time, and the scan reads it. */
+  readonly inheritedTimes: InheritedTimes | undefined;
   /** The prefilter's `NeedleSet` (assembly/needles.ts), or undefined if there is none. */
   readonly needle: Address | undefined;
   /** Undefined if every line is its own record. */
@@ -76,8 +79,6 @@ export class BatchProgram {
     const names = new Set(groupings.flatMap((grouping) => [...fieldsRead(grouping.plan, grouping.schema)]));
     this.#batch = batch;
     this.batchRows = Math.max(MIN_BATCH_ROWS, Math.min(BATCH_ROWS, Math.floor(MAX_BATCH_VALUES / names.size)));
-    const needles = groupings.length > 1 ? undefined : prefilterOf(plan, format);
-    this.needle = needles && storeNeedles(batch, needles);
     this.records =
       format.startShapes === undefined ? undefined : recordRule(batch.kernels, format.startShapes, RECORD_REACH_BYTES);
     this.joiner = format.joins === undefined ? undefined : new TextJoiner(batch, format.joins);
@@ -94,6 +95,10 @@ export class BatchProgram {
         ignored: this.#ignored,
         readsAll: plan.withUnparsed === true,
       }) ?? ((rows, failures) => this.#fields.run(rows, failures));
+    const times = format.timedLines && this.#fields.find(RECORD_TIME);
+    this.inheritedTimes = times && new InheritedTimes(batch, format, times);
+    const needles = groupings.length > 1 || times !== undefined ? undefined : prefilterOf(plan, format);
+    this.needle = needles && storeNeedles(batch, needles);
     this.#firstUnparsed = new FirstUnparsed(batch, this.#ignored, this.#fields.raw);
     this.#isLimitedByPosition = inputOrderLimit(plan) !== undefined;
     const time = timeFieldOf(names);
@@ -110,7 +115,7 @@ export class BatchProgram {
     this.#keepUnparsed = plan.withUnparsed === true ? keepUnparsedStep(batch, this.#fields.parsedColumns) : undefined;
     const hasRecords = this.records !== undefined || this.joiner !== undefined || this.csv !== undefined;
     const readsPositions = this.#fields.offset !== undefined || this.#steps.positions.length > 0;
-    this.canMixFiles = !hasRecords && !this.#fields.readsFile && !readsPositions;
+    this.canMixFiles = !hasRecords && !this.#fields.readsFile && !readsPositions && times === undefined;
   }
 
   /** Sets the `_file`, `_node` and `_zone` fields for subsequent batches. */
@@ -134,7 +139,9 @@ export class BatchProgram {
       call.positionLines(lines, rows, ((origin + first) % BigInt(POSITION_FILE_BYTES)) - first, offset.vector);
     }
     const malformedBefore = failures.malformedFields;
+    this.inheritedTimes?.saveLines(rows);
     this.#tokenize(rows, failures, origin);
+    this.inheritedTimes?.fill(rows, origin);
     if (failures.mismatches.length > 0)
       collectFindings(kernels, failures, this.#isLimitedByPosition ? positions[0] : undefined);
     if (this.zoneMap !== undefined) {

@@ -5,6 +5,7 @@ import { FACILITIES, SEVERITIES } from "../formats/model/syslog-names.js";
 import type { Column } from "./batch.js";
 import { conversionStep } from "./conversion-step.js";
 import { asciiCodes, type FieldContext, layoutArguments, wordOf } from "./field-context.js";
+import { hostDerivationStep } from "./host-derivation-step.js";
 import { maskStep } from "./mask-step.js";
 import { messageStep } from "./message-prefix-steps.js";
 import { pickStep } from "./pick-steps.js";
@@ -107,6 +108,9 @@ export function derivationStep(context: FieldContext, derivation: Derivation): S
         failures.malformedFields += convert(rows, batch.live);
       };
     }
+    case "time-in-zone":
+    case "fill-template":
+      return hostDerivationStep(context, derivation);
     case "named":
     case "level-within":
     case "after-header":

@@ -86,7 +86,7 @@ function attemptOf(
     return copy(batch.constant("i64", levelSpan(batch, source.implies)));
   const input = slots[0] ?? { tokens: context.columnOf("field" in source ? source.field : ""), kinds: 0, isCsv: false };
   const { tokens, kinds } = input;
-  if (tokens.type === "timestamp" || (as === "message" && isLast)) return copy(tokens);
+  if (tokens.type === "timestamp" || (as === "message" && isLast && "field" in source)) return copy(tokens);
   if (as === "text" || as === "message") {
     return (rows) => call.pickTexts(tokens.vector, kinds, selection, pending(rows), out.vector, marks);
   }

@@ -27,6 +27,7 @@ export interface SegmentedRange {
 export class SegmentedProgram {
   /** No zone map is built for a range in which the format changes. */
   readonly zoneMap = undefined;
+  readonly inheritedTimes = undefined;
   readonly needle = undefined;
   readonly records = undefined;
   /** See {@link BatchProgram.unparsed}. */

@@ -42,4 +42,4 @@ export class TopNFilter {
 
 const isConverted = (expression: Expression): boolean =>
   expression.kind === "call" &&
-  (expression.function === "cast" || expression.function === "quantity" || expression.arguments.some(isConverted));
+  (["cast", "quantity", "written_time"].includes(expression.function) || expression.arguments.some(isConverted));

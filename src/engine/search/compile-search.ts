@@ -10,11 +10,11 @@ import { messageOf } from "../../base/message-of.js";
 import { type Note, noteOf } from "../../job/note.js";
 import { LABEL_PREFIX } from "../../job/pods.js";
 import { queryErrorOf } from "../../job/query-error-details.js";
-import { CONTAINER_TEXT } from "../formats/model/pick.js";
+import { CONTAINER_TEXT, FILLED_MESSAGE } from "../formats/model/pick.js";
 import { QueryError } from "../sql/query-error.js";
 import type { Search } from "./parse-search.js";
 import { isNodeTest, NODE, type SearchScope, ZONE } from "./search-scope.js";
-import { fieldNamesOf, fieldTestsOf, searchPredicate } from "./search-sql.js";
+import { fieldNamesOf, fieldTestsOf, hasSeveralWords, searchPredicate } from "./search-sql.js";
 
 const LABEL_HINT = "; the labels of pods need nodes that run with --kubernetes-node";
 
@@ -32,12 +32,14 @@ export class SearchCompiler {
     this.#scope = scope;
     this.#fields = new Set(searches.flatMap(fieldNamesOf));
     if (scope.hasContainerText !== false) this.#fields.add(CONTAINER_TEXT);
+    if (scope.hasTemplates !== false && searches.some(({ root }) => hasSeveralWords(root)))
+      this.#fields.add(FILLED_MESSAGE);
     if (scope.hasNodeField !== false && searches.some(testsNode)) this.#fields.add(NODE);
   }
 
   /** The names in the searches that are not fields. */
   get unknownNames(): readonly string[] {
-    return [...this.#rejected.keys()].filter((name) => name !== CONTAINER_TEXT);
+    return [...this.#rejected.keys()].filter((name) => name !== CONTAINER_TEXT && name !== FILLED_MESSAGE);
   }
 
   /**

@@ -12,6 +12,8 @@ export interface SearchScope {
   readonly decodesEscapes: boolean;
   /** Whether any log is wrapped by a container runtime. If undefined, the first query finds out. */
   readonly hasContainerText?: boolean | undefined;
+  /** Whether any log has message templates. If undefined, the first query finds out. */
+  readonly hasTemplates?: boolean | undefined;
   /** Whether any log has its own field `node`. If undefined, the first query finds out. */
   readonly hasNodeField?: boolean | undefined;
 }

@@ -1,7 +1,7 @@
 /** Translates a search to a SQL condition, given which names are fields. `compile-search.ts` finds that out. */
 
 import { sqlName } from "../../base/sql-text.js";
-import { CONTAINER_TEXT } from "../formats/model/pick.js";
+import { CONTAINER_TEXT, FILLED_MESSAGE } from "../formats/model/pick.js";
 import { fieldTest } from "./field-sql.js";
 import type { FieldTest, Pattern, Search, SearchNode } from "./parse-search.js";
 import { isNodeTest, NODE, type SearchScope, ZONE } from "./search-scope.js";
@@ -17,7 +17,7 @@ export const MAX_PREDICATE_BYTES = 48 * 1024;
  */
 export function searchPredicate(
   search: Search,
-  isField: (name: string) => boolean = (name) => name !== CONTAINER_TEXT,
+  isField: (name: string) => boolean = (name) => name !== CONTAINER_TEXT && name !== FILLED_MESSAGE,
   scope: SearchScope = { hasNodes: false, decodesEscapes: true },
 ): string {
   const { text, root } = search;
@@ -26,6 +26,7 @@ export function searchPredicate(
     anyOf([
       ...textTests("_raw", pattern, scope.decodesEscapes, isWrapped),
       ...(isWrapped ? textTests(sqlName(CONTAINER_TEXT), pattern, scope.decodesEscapes) : []),
+      ...(isField(FILLED_MESSAGE) && hasSeveralWords(pattern) ? [filledTest(pattern, isWrapped)] : []),
     ]);
   const compileField = (test: FieldTest): string => {
     const on = (column: string): string => fieldTest(text, column, test);
@@ -52,6 +53,24 @@ export function searchPredicate(
   // Decoding doubles the size of a search for a long list of IDs.
   const isTooLong = scope.decodesEscapes && Buffer.byteLength(predicate) > MAX_PREDICATE_BYTES;
   return isTooLong ? searchPredicate(search, isField, { ...scope, decodesEscapes: false }) : predicate;
+}
+
+/** Whether a search has text that can span a template and its values. A single word is in one of them, and so in the record. */
+export function hasSeveralWords(node: SearchNode): boolean {
+  if ("operands" in node) return node.operands.some(hasSeveralWords);
+  if (node.kind === "not") return hasSeveralWords(node.operand);
+  return node.kind !== "field" && (node.kind === "regex" ? / |\\s|\.[*+]/ : /[ *]/).test(node.text);
+}
+
+/**
+ * Finds a pattern in a message whose template is filled in. The record itself has the words of such a text, so requiring one of
+ * the two longest keeps the prefilter and the index usable. Either may be made of two adjacent values.
+ */
+function filledTest(pattern: Pattern, isWrapped: boolean): string {
+  const test = anyOf(textTests(sqlName(FILLED_MESSAGE), pattern, false));
+  const words = pattern.kind === "regex" || isWrapped ? [] : (pattern.text.match(/[A-Za-z]+|\d+/g) ?? []);
+  const longest = [...new Set(words)].sort((left, right) => right.length - left.length).slice(0, 2);
+  return longest.length < 2 ? test : `${anyOf(longest.map((word) => `_raw ILIKE '%${word}%'`))} AND ${test}`;
 }
 
 /** Returns the distinct names that a search tests, except for `level` and `node`, which every log has. */

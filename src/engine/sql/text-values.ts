@@ -6,8 +6,8 @@
 import { literalValue } from "../functions/literal-value.js";
 import { parseTimestamp } from "../functions/scalar/calendar.js";
 import { castValue } from "../functions/scalar/cast.js";
-import { isDuration, quantityOf } from "../functions/scalar/quantity.js";
-import { type Expression, retyped, type TextContent, type ValueType } from "../plan.js";
+import { bytesOf, hasClearUnit, quantityOf } from "../functions/scalar/quantity.js";
+import { type Expression, isWrittenTimes, retyped, type TextContent, type ValueType } from "../plan.js";
 import { call } from "./canonical.js";
 import { isLiteral, literalOf } from "./literals.js";
 
@@ -27,12 +27,17 @@ export const isFlexible = (expression: Expression): boolean => {
 /** Whether some values of a text column are numbers. */
 export const hasNumbers = (content: TextContent | undefined): boolean => content === "numbers" || content === "codes";
 
+const hasTimes = (content: TextContent | undefined): boolean => content === "times" || isWrittenTimes(content);
+
 /** Converts a text column to a type, or returns undefined if it does not convert implicitly. */
 export function textAs(expression: Expression, type: ValueType): Expression | undefined {
   if (!isFlexible(expression) || type === "interval") return undefined;
   if (type === "string") return expression;
   // A column without values is NULL in any type.
   if (contentOf(expression) === "nothing") return retyped(expression, type);
+  const content = contentOf(expression);
+  if (type === "timestamp" && isWrittenTimes(content))
+    return call("written_time", type, expression, literalOf("string", content));
   if (type === "f64") return call("quantity", "f64", expression);
   if (type !== "i64") return call("cast", type, expression);
   return longIntegerOr(expression, call("cast", "i64", call("quantity", "f64", expression)));
@@ -81,7 +86,7 @@ export function asIntegerKey(expression: Expression): Expression {
 /** Converts a text column to its numbers, timestamps or booleans. Returns any other expression unchanged. */
 export function valuesOf(expression: Expression): Expression {
   const content = contentOf(expression);
-  return textAs(expression, content === "times" ? "timestamp" : content === "truths" ? "bool" : "f64") ?? expression;
+  return textAs(expression, hasTimes(content) ? "timestamp" : content === "truths" ? "bool" : "f64") ?? expression;
 }
 
 /** Returns the value by which a column is ordered. Codes are ordered as text. */
@@ -90,10 +95,10 @@ export const orderedValuesOf = (expression: Expression): Expression =>
 
 /**
  * Converts both sides of a comparison with such a column. Equality compares text, except for durations (`'1s'` equals
- * `'1000ms'`) and timestamp constants. Ordering compares values.
+ * `'1000ms'`), sizes and timestamp constants. Ordering compares values.
  */
 export function comparedValues(name: string, left: Expression, right: Expression): readonly [Expression, Expression] {
-  if (!isFlexible(left) && !isFlexible(right)) return [left, right];
+  if (!isFlexible(left) && !isFlexible(right)) return [asBytes(left, right), asBytes(right, left)];
   if ([left, right].every((side) => contentOf(side) === "codes" || isLiteral(side))) return [left, right];
   const isOrdered = name !== "eq" && name !== "ne";
   if (isFlexible(left) && isFlexible(right)) return isOrdered ? [valuesOf(left), valuesOf(right)] : [left, right];
@@ -102,6 +107,26 @@ export function comparedValues(name: string, left: Expression, right: Expression
     return [constant, column];
   }
   return comparedWithConstant(left, right, isOrdered);
+}
+
+/** Matches the name of a column that counts something other than bytes, such as `size_kb` or `heapMB`. */
+const OTHER_UNIT = /(?:^|[\W_])(?:[kmgt]i?b|kilo|mega|giga)(?:ytes|bytes)?(?:$|[\W_])|[a-z][KMGT]i?[bB](?![a-z])/;
+
+function hasOtherUnit(expression: Expression): boolean {
+  if (expression.kind === "call") return expression.arguments.some(hasOtherUnit);
+  return (
+    expression.kind === "field" &&
+    [expression.name, expression.name.toLowerCase()].some((name) => OTHER_UNIT.test(name))
+  );
+}
+
+/** Converts a constant such as `'1MB'` to bytes if it is compared with a number. Returns any other expression unchanged. */
+function asBytes(constant: Expression, other: Expression): Expression {
+  const isText = isLiteral(constant) && constant.type === "string" && typeof constant.value === "string";
+  if (!isText || (other.type !== "i64" && other.type !== "f64") || hasOtherUnit(other)) return constant;
+  // In `count > '5M'`, the letter may mean a million.
+  const bytes = /[bi]/i.test(String(constant.value)) ? bytesOf(String(constant.value)) : null;
+  return bytes === null || !Number.isSafeInteger(bytes) ? constant : literalOf("i64", BigInt(bytes));
 }
 
 function comparedWithConstant(
@@ -113,11 +138,11 @@ function comparedWithConstant(
     return [column, constant];
   const text = constant.value;
   if (contentOf(column) === "truths") return [column, constant];
-  if (contentOf(column) === "times") {
+  if (hasTimes(contentOf(column))) {
     const time = parseTimestamp(text);
     return time === undefined ? [column, constant] : [valuesOf(column), literalOf("timestamp", time)];
   }
-  const number = isOrdered || isDuration(text) ? quantityOf(text) : null;
+  const number = isOrdered || hasClearUnit(text) ? quantityOf(text) : null;
   return number === null ? [column, constant] : [valuesOf(column), literalOf("f64", number)];
 }
 

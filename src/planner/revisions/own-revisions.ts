@@ -2,6 +2,7 @@
 
 import { FORMATS, SAMPLED_FORMATS } from "../../engine/front/formats.js";
 import { AGGREGATE_NAMES, FUNCTION_NAMES, SCALAR_NAMES, SYNONYMS, WINDOW_ONLY } from "../../engine/front/sql.js";
+import { WRITTEN_TIMES } from "../../engine/plan.js";
 import { VERSIONED_STEPS } from "../../job/manifest.js";
 import { FORMAT_PREFIX, FUNCTION_PREFIX, MICROSECOND_RANGE, type Revisions } from "../../job/revisions.js";
 import { BASELINE } from "./baseline.js";
@@ -10,7 +11,16 @@ import { BASELINE } from "./baseline.js";
  * The functions and formats whose values have changed since `SEMANTICS_VERSION` was last raised. Enter 2 for the first
  * change, as in `"function:lower": 2`, and increment it once per release. A new function or format needs no entry.
  */
-const CHANGED: Revisions = {};
+const CHANGED: Revisions = { "function:quantity": 2, "format:mysql-slow": 2, "format:mariadb-slow": 2 };
+
+/**
+ * Words of a format string, in lowercase, that turn on a behavior which the baseline lacks: prefixes, roles, types and keys.
+ * Each has a revision like a format, so older nodes decline only the files that have it, instead of all JSON or CSV.
+ */
+const FORMAT_MARKERS: readonly string[] = [
+  ...["cisco", "rails-request", "_datekey", "_epochkey", "_levelwithin", ...WRITTEN_TIMES],
+  ...["mt", "messagetemplate", "leveldisplayname", "providername", "entrytype", "eventlevelname", "eventrecordid"],
+];
 
 /** Every name that can have a revision. */
 export const VERSIONED_NAMES: ReadonlySet<string> = new Set([
@@ -18,7 +28,7 @@ export const VERSIONED_NAMES: ReadonlySet<string> = new Set([
     (name) => FUNCTION_PREFIX + name,
   ),
   ...[...FORMATS, ...SAMPLED_FORMATS].map(({ name }) => FORMAT_PREFIX + name),
-  ...VERSIONED_STEPS.map((name) => FORMAT_PREFIX + name),
+  ...[...VERSIONED_STEPS, ...FORMAT_MARKERS].map((name) => FORMAT_PREFIX + name),
   MICROSECOND_RANGE,
 ]);
 

@@ -4,6 +4,7 @@ import {
   type CanonicalOrigins,
   CONTAINER_TEXT,
   canonicalOrigins,
+  FILLED_MESSAGE,
   type FieldSpec,
   FORMATS,
   formatByName,
@@ -96,6 +97,8 @@ export interface FormatTraits {
   readonly hasShadowingKey: boolean;
   /** Whether a log is wrapped, as by a container runtime, so that it has the column {@link CONTAINER_TEXT}. */
   readonly hasContainerText: boolean;
+  /** Whether a log has message templates, so that it has the column {@link FILLED_MESSAGE}. */
+  readonly hasTemplates: boolean;
   /** Whether a log has the entries of a systemd journal. */
   readonly hasJournal: boolean;
 }
@@ -111,6 +114,7 @@ export function parseSuppliedFields(supplied: readonly string[]): {
     hasStructuredLog: fields.delete(HAS_STRUCTURED_LOG),
     hasShadowingKey: fields.delete(HAS_SHADOWING_KEY),
     hasContainerText: fields.delete(CONTAINER_TEXT),
+    hasTemplates: fields.delete(FILLED_MESSAGE),
     hasJournal: fields.has("__CURSOR"),
   };
   return { fields, traits };

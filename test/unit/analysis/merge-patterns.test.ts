@@ -70,3 +70,9 @@ test("each template matches its patterns, whatever their order", () => {
   });
   fc.assert(property, { numRuns: 25, seed: 7 });
 });
+
+test("a name with spaces is one variable, but other words after a name are not", () => {
+  const names = fill("Invalid user # from <*>", "ada,bob,mary jones,Jan van Dam");
+  const others = fill("Invalid user # from <*>", "bob disconnected,bob timeout");
+  expect(templatesOf([...names, ...others])).toEqual(["Invalid user <*> from <*>", ...others]);
+});

@@ -51,7 +51,7 @@ test("a short first line is a row", async () => {
   expect(rows).toEqual(["null|Starting Neo4j.", "info|ready"]);
 });
 
-test("in Rails, the first line of a request has its time, and the last has its level", async () => {
+test("in Rails, every line of a request has the time of the first, and the last has its level", async () => {
   const lines = [
     'Started GET "/cable/" [WebSocket] for ::1 at 2026-03-02 11:15:30 +0100',
     "Processing by CartsController#show as HTML",
@@ -59,7 +59,7 @@ test("in Rails, the first line of a request has its time, and the last has its l
     "Completed 404 jobs",
   ];
   expect(await rowsOf(lines, "strftime(_time, '%H:%M'), _level, _message")).toEqual(
-    ["10:15|null", "null|null", "null|error", "null|null"].map((start, index) => `${start}|${lines[index]}`),
+    ["10:15|null", "10:15|null", "10:15|error", "10:15|null"].map((start, index) => `${start}|${lines[index]}`),
   );
 });
 

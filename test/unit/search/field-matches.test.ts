@@ -116,3 +116,23 @@ test("the fields of a snapshot are columns, and its traits describe the logs", a
   expect([...fields].filter((name) => name.startsWith("(") || name === "container text")).toEqual([]);
   expect(traits).toMatchObject({ hasStructuredLog: true, hasContainerText: true, hasAccessLog: false });
 });
+
+describe("in Serilog's logs", () => {
+  const lines = [7, 8].map(
+    (id) =>
+      `${JSON.stringify({ "@t": "2026-03-02T10:00:00Z", "@mt": "Cart {Id} was lost", Id: id, size: `${id * 90}kB` })}\n`,
+  );
+  // With this many files, a search first omits those that lack its text.
+  const paths = ["a", "b", "c", "d"].map((name) => write(`serilog/${name}.clef`, lines.join("")));
+
+  test.each([
+    ['"cart 7 was"', 1],
+    ["/Cart \\d was/", 2],
+    ['"cart {id}"', 2],
+    ['-"cart 7"', 1],
+    ["size:>0.7MB", 1],
+  ])("%s matches %i records", async (search, count) => {
+    expect((await searched(search, paths)).records).toHaveLength(count * paths.length);
+    expect((await tailed(search, lines)).records).toHaveLength(count);
+  });
+});

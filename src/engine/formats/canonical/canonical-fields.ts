@@ -11,6 +11,7 @@ import {
   AUDIT_TIME,
   CONTAINER_TEXT,
   DATE_AND_TIME,
+  FILLED_MESSAGE,
   INSTANT,
   INSTANT_KEYS,
   LEVEL_IN_MESSAGE,
@@ -19,6 +20,8 @@ import {
 } from "../model/pick.js";
 import { resolveField } from "../model/synonyms.js";
 import { withClientAddress } from "./client-address.js";
+import { FILLED_TEMPLATE, filledTemplateOf, templateKeyOf, writtenTimeOf } from "./key-derivations.js";
+import { FIND_SEVERITY } from "./message-codes.js";
 import { type RequestFields, requestFieldsOf, requestValue } from "./request-fields.js";
 import { recordOperationOf, SampledKeys } from "./sampled-keys.js";
 import { type Sources, sourcesOf } from "./sources.js";
@@ -80,8 +83,13 @@ export function extendLike(format: Format, sampled: Format): Format {
   const operation = recordOperationOf(sampled);
   const keys = operation && new SampledKeys(operation);
   const header = afterHeaderOf(sampled, sources);
+  const templateKey = operation?.kind === "json" ? templateKeyOf(keys) : undefined;
+  // A template makes a better pattern than its message.
+  const message = templateKey === undefined ? canonicalValue("_message") : "message or template";
   const derivations: Derivation[] = [
     ...dateAndTimeOf(keys),
+    ...writtenTimeOf(keys?.roles),
+    ...(sampled.hasMessageCodes === true ? FIND_SEVERITY : []),
     ...(keys?.isAudit === true ? TIME_OF_AUDIT : []),
     ...(keys?.hasAll(INSTANT_KEYS) === true ? TIME_OF_INSTANT : []),
     ...header,
@@ -92,11 +100,12 @@ export function extendLike(format: Format, sampled: Format): Format {
       kind: "pick",
       as: "message",
       sources: [...header.map(({ field }) => ({ field })), ...sources.message, { field: RECORD_TEXT }],
-      field: canonicalValue("_message"),
+      field: message,
     },
+    ...(templateKey === undefined ? [] : filledMessageOf(templateKey, message)),
   ];
   const request = keys && requestFieldsOf(keys);
-  derivations.push(...(request?.derivations ?? []), patternOf(sampled, sources, request));
+  derivations.push(...(request?.derivations ?? []), patternOf(sampled, sources, request, message));
   const fields: FieldSpec[] = [];
   const taken = new Set(sampled.fields.map(({ name }) => name.toLowerCase()));
   const add = (field: FieldSpec, from: string | Pick<PickDerivation, "as" | "sources">): void => {
@@ -113,6 +122,8 @@ export function extendLike(format: Format, sampled: Format): Format {
     const texts = [...(format.joins.startShapes === undefined ? [] : sources.message), { field: RECORD_TEXT }];
     add({ name: CONTAINER_TEXT, type: "string", description: "the unwrapped text" }, { as: "text", sources: texts });
   }
+  if (templateKey !== undefined)
+    add({ name: FILLED_MESSAGE, type: "string", description: "the template with its values" }, FILLED_TEMPLATE);
   if (keys !== undefined) {
     if (request !== undefined) add(fieldNamed("time"), RECORD_TIME);
     for (const name of request?.names ?? []) add(fieldNamed(name), requestValue(name));
@@ -128,15 +139,20 @@ export function extendLike(format: Format, sampled: Format): Format {
   return result;
 }
 
+const filledMessageOf = (templateKey: string, unfilled: string): readonly Derivation[] => [
+  ...filledTemplateOf(templateKey),
+  { kind: "either", from: FILLED_TEMPLATE, other: unfilled, field: canonicalValue("_message") },
+];
+
 /** The pattern of a request consists of its method and status. */
-function patternOf({ fields }: Format, { level }: Sources, keyed: RequestFields | undefined): Derivation {
+function patternOf({ fields }: Format, { level }: Sources, keyed: RequestFields | undefined, from: string): Derivation {
   const has = (name: string, type: string): boolean =>
     fields.some((field) => field.name === name && field.type === type);
   const hasStatus = level.some((source) => "field" in source && source.field === "status");
   const isRequest = hasStatus && has("method", "string") && has("status", "i64");
   const names = ["method", "status"];
   const request = isRequest ? names : keyed === undefined ? [] : names.map(requestValue);
-  return { kind: "mask", from: canonicalValue("_message"), request, field: canonicalValue("_pattern") };
+  return { kind: "mask", from, request, field: canonicalValue("_pattern") };
 }
 
 /** If a format finds its time or level within the message, they are not part of `_message`. */
@@ -153,7 +169,7 @@ function levelInMessage({ level }: Sources, key: string | undefined): readonly D
   const search = { kind: "level-within", search: "strict", field: LEVEL_IN_MESSAGE } as const;
   if (key === undefined) return [{ ...search, from: "message" }];
   return [
-    { kind: "pick", as: "text", sources: [{ key }], field: "text with a level" },
+    { kind: "pick", as: "message", sources: [{ key }], field: "text with a level" },
     { ...search, from: "text with a level" },
   ];
 }

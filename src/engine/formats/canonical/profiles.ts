@@ -274,6 +274,16 @@ const APPLICATION_LOGS: readonly Profile[] = [
   { name: "zap", signature: "ts caller", time: "ts" },
 ];
 
+/** Exports of the Windows event log. They apply only to a file whose sample matches. Numbers come first, since names are localized. */
+// biome-ignore format: one profile per line
+export const WINDOWS_EVENTS: readonly Profile[] = [
+  { name: "Get-WinEvent", signature: "LevelDisplayName", time: "TimeCreated", level: "Level LevelDisplayName", scale: "windows" },
+  { name: "Get-WinEvent and Fluent Bit", signature: "ProviderName Level", time: "TimeCreated", level: "Level", scale: "windows" },
+  { name: "Get-EventLog", signature: "EntryType", time: "TimeGenerated", level: "EntryType", scale: "entry-type" },
+  { name: "Azure Monitor", signature: "EventLevelName", time: "TimeGenerated", level: "EventLevelName", scale: "names" },
+  { name: "EVTX as JSON", signature: "Event.System.EventRecordID", level: "Event.System.Level", scale: "windows" },
+];
+
 export const PROFILES: readonly Profile[] = [...ACCESS_LOGS, ...APPLICATION_LOGS];
 
 /**

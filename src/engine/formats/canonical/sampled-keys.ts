@@ -33,7 +33,7 @@ export class SampledKeys {
         field.guessed ?? (field.conversion.type === "string" ? "nothing" : field.conversion.type),
       ]),
     );
-    this.roles = operation.kind === "csv" ? csvRoles(this.types) : (operation.roles ?? {});
+    this.roles = { ...(operation.kind === "csv" && csvRoles(this.types)), ...operation.roles };
     for (const key of this.types.keys()) {
       const name = normalizedName(key);
       this.#byNormalizedName.set(name, [...(this.#byNormalizedName.get(name) ?? []), key]);

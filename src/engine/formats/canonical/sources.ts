@@ -10,11 +10,12 @@
  */
 
 import { lazy } from "../../../base/lazy.js";
-import type { GuessedType } from "../../plan.js";
+import { type GuessedType, isWrittenTimes } from "../../plan.js";
 import { type Format, namesIn, recordFieldsOf } from "../model/format.js";
 import {
   AUDIT_TIME,
   DATE_AND_TIME,
+  DEVICE_SEVERITY,
   type FieldSource,
   INSTANT,
   INSTANT_KEYS,
@@ -25,8 +26,17 @@ import {
   type Source,
   STATUS_IN_MESSAGE,
   WHOLE_MESSAGE,
+  WRITTEN_TIME,
 } from "../model/pick.js";
-import { COMMON_KEYS, COMMON_REQUEST_KEYS, listOf, PROFILES, type Profile, SCALED_LEVELS } from "./profiles.js";
+import {
+  COMMON_KEYS,
+  COMMON_REQUEST_KEYS,
+  listOf,
+  PROFILES,
+  type Profile,
+  SCALED_LEVELS,
+  WINDOWS_EVENTS,
+} from "./profiles.js";
 import { normalizedName, recordOperationOf, SampledKeys } from "./sampled-keys.js";
 
 export type Sources = Readonly<Record<Role, readonly Source[]>>;
@@ -73,13 +83,13 @@ function isSampled(source: Source, role: Role, sampled: SampledKeys | undefined)
   return role !== "time" || !NOT_TIMES.includes(type);
 }
 
-const OTHER_EVENT = /expir|birth|deadline|until|valid|due|next|last|prev/i;
+export const OTHER_EVENT = /expir|birth|deadline|until|valid|due|next|last|prev/i;
 const EVENT_TIME = /^(?:(?:event|log|logged|record)_?(?:time|timestamp|date|at)|when)$/i;
 const EPOCH_NAME = /timestamp|epoch|unix|(?:_at|(?:cre|upd)atedAt|_ts|(?:event|start|log|record)_?time)(?:_?[mun]s)?$/i;
 const LEVEL_NAME = /(?:^|[._ ]|log)(?:level|severity|sev|lvl)(?:_?(?:name|text|label))?$/i;
 const MESSAGE_NAME = /(?:^|[._ ]|log)(?:message|msg)$|^(?:content|line|description)$/i;
 
-const isTime = (type: GuessedType): boolean => type === "timestamp" || type === "times";
+const isTime = (type: GuessedType): boolean => type === "timestamp" || type === "times" || isWrittenTimes(type);
 
 /** Returns the sampled key that most likely has a role, for a log that has none of the known keys. */
 function guessedSources(role: Role, { types, roles }: SampledKeys): readonly KeySource[] {
@@ -106,6 +116,9 @@ const KUBERNETES_LEVELS: readonly KeySource[] = [
 
 function keySources(role: Role, sampled: SampledKeys, mayGuess: boolean): readonly KeySource[] {
   const known = [
+    ...WINDOWS_EVENTS.flatMap((profile) =>
+      sampled.hasAll(listOf(profile.signature)) ? sourcesOfProfile(profile, role) : [],
+    ),
     ...profileSources()[role],
     ...sampled.withSpellings(COMMON_KEYS[role]).map((key) => ({ key })),
     ...(role === "message" ? [...sampled.types.keys()].filter(isNestedMessage).map((key) => ({ key })) : []),
@@ -165,7 +178,12 @@ export function sourcesOf(format: Format): Sources {
     const status = role === "level" && isRequest ? [{ field: "status", scale: "status" } as const] : [];
     return [
       ...status,
+      ...(role === "level" && format.hasMessageCodes === true
+        ? [{ field: DEVICE_SEVERITY, scale: "syslog" } as const]
+        : []),
       ...own,
+      ...(role === "time" && sampled?.roles.epochKey !== undefined ? [{ key: sampled.roles.epochKey }] : []),
+      ...(role === "time" && sampled?.roles.dateKey !== undefined ? [{ field: WRITTEN_TIME }] : []),
       ...(role === "level" && names.has(STATUS_IN_MESSAGE)
         ? [{ field: STATUS_IN_MESSAGE, scale: "status" } as const]
         : []),
@@ -199,7 +217,7 @@ export function isTimeKeyGuessed(format: Format): boolean {
     (source) =>
       source.key === key && (source.when === undefined ? !VAGUE_TIME_KEY.test(key) : sampled.hasAll(source.when)),
   );
-  return sampled.types.has(key) && !isKnown && !EVENT_TIME.test(key);
+  return sampled.types.has(key) && key !== sampled.roles.epochKey && !isKnown && !EVENT_TIME.test(key);
 }
 
 /** The names of the keys and fields that supply each canonical column. A list is empty if the log has none. */
@@ -219,6 +237,8 @@ function originsOf(format: Format): CanonicalOrigins {
   const sampled = operation && new SampledKeys(operation);
   const sources = sourcesOf(format);
   const nameOf = (source: Source): string => {
+    if ("field" in source && source.field === WRITTEN_TIME)
+      return sampled?.roles.clockKey === undefined ? (sampled?.roles.dateKey ?? "") : DATE_AND_TIME;
     if (!("key" in source)) return source.field.replace(/^(.*) in front$/, "$1 of the wrapper");
     return source.implies === undefined ? source.key : `${source.implies} by default`;
   };

@@ -102,6 +102,8 @@ function buildFormat(spec: FormatSpec): Format {
       return wrapFormat(wrapperByName(printPrefix(prefix)), inner);
     case "cleanup":
       return cleanedFormat(prefix.cleanup, inner);
+    case "cisco":
+      return { ...inner, name: printSpec(spec), hasMessageCodes: true };
     case "zone":
       return zonedFormat(prefix.zone, inner);
     case "custom":

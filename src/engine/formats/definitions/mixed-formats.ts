@@ -58,9 +58,11 @@ export function mixedFormat(name: string, main: Format, others: readonly Format[
   // A syslog header with a year and a zone is at least as reliable as the timestamp in its message.
   const isHeaderComplete = isSyslog(main) && parseSpec(main.name).base.kind !== "yearless";
   const details = isHeaderComplete || (isSyslog(main) && !others.some(suppliesTime)) ? EXCEPT_TIME : CANONICAL;
+  const timedLines = main.isPlain === true ? others.find((other) => other.timedLines)?.timedLines : undefined;
   return {
     ...main,
     name,
+    ...(timedLines && { timedLines }),
     ...startShapes,
     others: { formats, supply, columns: supply === "details" ? details : COMMON },
   };

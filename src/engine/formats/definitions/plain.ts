@@ -1,11 +1,12 @@
 /** The fallback for files in no known format: one row per line, or per line and its stack trace. */
 
 import { hasLevel } from "../interpreter/find-level.js";
-import { COMMON_FIELDS, type Derivation, type Format, fieldNamed, type TimeLayout } from "../model/format.js";
+import { COMMON_FIELDS, type Derivation, type Format, fieldNamed } from "../model/format.js";
 import type { PlainSpec } from "../model/format-spec.js";
 import { latin1Of } from "../model/latin1.js";
 import { STATUS_IN_MESSAGE, WHOLE_MESSAGE } from "../model/pick.js";
 import { printBase } from "../model/spec-syntax.js";
+import { layoutOf } from "../time/date-layouts.js";
 
 export const PLAIN: Format = {
   name: "plain",
@@ -63,15 +64,8 @@ export const REQUEST_MESSAGES: Format = {
   fields: [fieldNamed("level"), fieldNamed("message"), ...COMMON_FIELDS],
 };
 
-const NAMED_LAYOUTS = ["iso", "clf", "clf-local", "ctime", "any"] as const;
-
 export const plainFormatString = (options: PlainSpec): string =>
   Object.keys(options).length === 0 ? PLAIN.name : printBase({ kind: "plain", options });
-
-export function layoutOf(time: string, month = "0000-01"): TimeLayout {
-  const [year = 0, monthOfYear = 1] = month.split("-").map(Number);
-  return NAMED_LAYOUTS.find((name) => name === time) ?? { strptime: time, lastMonth: year * 12 + monthOfYear - 1 };
-}
 
 /** The fields are hidden from `SELECT *`. */
 export function plainFormat(options: PlainSpec): Format {

@@ -59,11 +59,11 @@ export function recordFormat(spec: RecordSpec): Format {
   const operation: RecordOperation =
     spec.kind === "csv"
       ? { kind: "csv", delimiter: spec.delimiter ?? ",", header: spec.header ?? "", others: otherLines(spec), columns }
-      : { kind: spec.kind, fields: kept, ...(spec.roles && { roles: spec.roles }) };
+      : { kind: spec.kind, fields: kept };
   return {
     name: recordFormatString(spec),
     description: DESCRIPTIONS[spec.kind],
-    required: [operation],
+    required: [{ ...operation, ...(spec.roles && { roles: spec.roles }) }],
     optional: [],
     derivations: [],
     fields: [...fields, ...COMMON_FIELDS],

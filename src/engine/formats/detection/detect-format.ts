@@ -1,13 +1,16 @@
 /** Detects a file's format from lines at its start, in its middle and at its end. */
 
+import { hasMessageCode } from "../canonical/message-codes.js";
 import { withChanges } from "../definitions/changing-format.js";
 import { formatByName, linesInside } from "../definitions/formats.js";
 import { CONTAINER_WRAPPERS } from "../definitions/known/container-logs.js";
 import { isYearlessLog, monthOf, yearlessFormatString } from "../definitions/known/yearless-logs.js";
 import { splitZone, withCleanupPrefixes, withZone } from "../definitions/modifiers.js";
 import { plainFormatString } from "../definitions/plain.js";
+import { recordSpecOf } from "../definitions/record-formats.js";
 import { commonFormatOf } from "../inference/common-formats.js";
 import { withYearOfSample } from "../inference/file-times.js";
+import { withTimeRoles } from "../inference/infer-times.js";
 import { COMPLETIONS } from "../inference/inferred-formats.js";
 import { unparsedZone } from "../inference/written-times.js";
 import { clearSampleCaches } from "../lines/sample-cache.js";
@@ -51,7 +54,7 @@ export function detectFormat(sample: FormatSample): DetectedFormat {
   const cleanup = cleanupOf(partsOf(sample));
   const lines = linesOf(sample, cleanup);
   const { format, parsed, reason } = detectLines(lines);
-  const dated = withYearOfSample(withOtherFormats(format, startOf(lines)), sample);
+  const dated = withYearOfSample(withValueRules(withOtherFormats(format, startOf(lines)), lines), sample);
   return {
     format: withZone(
       withCleanupPrefixes(dated, neededCleanup(format, sample, cleanup)),
@@ -61,6 +64,14 @@ export function detectFormat(sample: FormatSample): DetectedFormat {
     parsed,
     reason,
   };
+}
+
+/** Adds what only the values show: where the records have their time, or that the messages have codes with a severity. */
+function withValueRules(format: string, lines: SampleLines): string {
+  if (recordSpecOf(format) !== undefined) return withTimeRoles(format, () => lines);
+  if (!lines.sampled.some(hasMessageCode)) return format;
+  const { isPlain, isGeneral } = formatByName(format);
+  return isPlain === true || isGeneral === true ? withPrefix({ kind: "cisco" }, format) : format;
 }
 
 /** Control sequences in a request come from the client and are data. They stay unless they keep lines from parsing. */
@@ -84,7 +95,13 @@ export function resolveFormat(
   const { zone, format: text } = splitZone(requested ?? "");
   const custom = requested === undefined ? [] : detectionAmong(text);
   const common = custom?.length === 0 ? commonFormatOf(sample) : undefined;
-  if (common !== undefined) return { format: withZone(common, zone), reason: () => detectFormat(sample).reason() };
+  if (common !== undefined) {
+    const timed = withTimeRoles(common, () => linesOf(sample));
+    return {
+      format: withZone(timed === common ? common : withYearOfSample(timed, sample), zone),
+      reason: () => detectFormat(sample).reason(),
+    };
+  }
   const { format, reason } = custom === undefined ? givenFormat(text, sample) : detectAmong(custom, sample);
   // A zone that the timestamps name takes precedence, as it does in every format.
   return { format: withZone(format, splitZone(format).zone === undefined ? zone : undefined), reason };
@@ -111,7 +128,13 @@ function givenFormat(requested: string, sample: FormatSample): Pick<DetectedForm
   const cleanup = isVerbatim(requested) ? [] : cleanupOf(partsOf(sample));
   const { head } = linesOf(sample, cleanup);
   const format = withChanges(completeFormat(requested, head, sample.referenceMs), sampleLines(sample));
-  const dated = format === requested ? format : withYearOfSample(format, sample);
+  const dated =
+    format === requested
+      ? format
+      : withYearOfSample(
+          withTimeRoles(format, () => linesOf(sample, cleanup)),
+          sample,
+        );
   return { format: withCleanupPrefixes(dated, neededCleanup(format, sample, cleanup)), reason: () => "as asked" };
 }
 

@@ -9,9 +9,9 @@ import { canonicalValue, RECORD_TIME } from "../canonical/canonical-fields.js";
 import { canonicalOrigins, hasSeveralTimeKeys, isTimeKeyGuessed } from "../canonical/sources.js";
 import { formatByName } from "../definitions/formats.js";
 import { supplyOf } from "../definitions/mixed-formats.js";
+import { recordSpecOf } from "../definitions/record-formats.js";
 import { edgeTimeMs, isYearless, yearLeadMs, yearlessTimesMs } from "../inference/file-times.js";
 import { isMisread, lacksZone, showsLocalTime } from "../inference/written-times.js";
-import { runFieldProgram } from "../interpreter/field-program.js";
 import { readRecord, recordsOfLines } from "../interpreter/join-records.js";
 import type { LogRecord } from "../lines/lines.js";
 import { FRAME_AFTER_HEADER, FRAME_REACH, isFrameWithHeader } from "../lines/repeated-headers.js";
@@ -20,6 +20,7 @@ import type { Format } from "../model/format.js";
 import { mapBases } from "../model/format-spec.js";
 import { latin1Of } from "../model/latin1.js";
 import { levelOfText, levelPattern } from "../model/levels.js";
+import type { RecordSpec } from "../model/record-spec.js";
 import { parseSpec, printSpec } from "../model/spec-syntax.js";
 import { boundaryDoubts, DETAIL_LABEL } from "./doubtful-boundaries.js";
 import { excerptsOf } from "./excerpts.js";
@@ -63,6 +64,7 @@ export type Doubt =
 
 /** The canonical columns of a record. */
 interface Row {
+  readonly record: LogRecord;
   readonly line: Uint8Array;
   /** The start of `line`. */
   readonly header: string;
@@ -110,7 +112,7 @@ function rowOf(format: Format, record: LogRecord): Row | undefined {
     row.values.get(RECORD_MESSAGE),
     record.first,
   ].map((value) => (value instanceof Uint8Array ? latin1Of(value.subarray(0, HEADER_BYTES)) : ""));
-  return { line: record.first, header, time, containerTime, level, message };
+  return { record, line: record.first, header, time, containerTime, level, message };
 }
 
 /** Of many records, returns one for each kind of start, such as `0-0-0 0:0:0 [a]`. Parsing all would slow down queries. */
@@ -166,16 +168,18 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
     format.zone === undefined && rows.some(({ line, time }) => time !== undefined && test(line, time));
   const [first] = format.required;
   const found: Readonly<Record<Doubt, boolean>> = {
-    "no-time": probed.some(({ time }) => time === undefined),
+    "no-time": (format.timedLines === undefined ? probed : rowsOf(records.slice(0, 1))).some(
+      ({ time }) => time === undefined,
+    ),
     "no-date": clockOnly.length > 0 && !clockOnly.some(({ header }) => VISIBLE_DATE.test(aroundClock(header))),
     "ambiguous-date": probed.some(({ time, header }) => time === undefined && AMBIGUOUS_DATE.test(header)),
     "no-level": probed.some((row) => row.level === "" && !isDetail(row)),
-    misread: someTime(isMisread),
+    misread: !hasZoneKey(text) && someTime(isMisread),
     "time-key": isTimeKeyGuessed(format) || (isOutOfOrder(typical) && hasSeveralTimeKeys(format)),
     year: isYearGuessed(text, sample),
-    "date-order": isOrderGuessed(text, probed, sample.referenceMs),
+    "date-order": isOrderGuessed(text, probed, sample),
     zone:
-      (rows.some(({ line }) => showsLocalTime(line)) && someTime(lacksZone)) ||
+      (!hasZoneKey(text) && rows.some(({ line }) => showsLocalTime(line)) && someTime(lacksZone)) ||
       typical.filter(isInOtherZone).length * 2 > typical.length ||
       (format.zone === undefined && format.others !== undefined && changesZone(rowsOf(records))),
     abbreviation: rows.some(({ header }) => AMBIGUOUS_ZONE.test(header)),
@@ -190,6 +194,11 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
     title: first?.kind === "csv" && (first.others ?? []).some((line) => /\w/.test(line) && !/^"?sep=/i.test(line)),
   };
   return (Object.keys(found) as Doubt[]).filter((doubt) => found[doubt]);
+}
+
+function hasZoneKey(text: string): boolean {
+  const { epochKey, zoneKey } = recordSpecOf(text)?.roles ?? {};
+  return (epochKey ?? zoneKey) !== undefined;
 }
 
 /** Whether the times repeatedly jump by more than a day in both directions, as those of something other than the event do. */
@@ -232,28 +241,44 @@ const changesZone = (rows: readonly Row[]): boolean =>
 /** An inferred layout that starts with a day, a month or a short year. With dots, the day is always first. */
 const NUMERIC_DATE = /^%([dmy])([-/])%([dm])\2%([dyY])/;
 
+const isOrderProven = ({ columns, roles }: RecordSpec): boolean =>
+  columns.some(
+    ({ path, type }) => path.join(".") === roles?.dateKey && (type === "month-first" || type === "day-first"),
+  );
+
 /** Returns a format string in which the first such layout has the other order, or undefined if it has none. */
 function withOtherDateOrder(format: string): string | undefined {
   let isSwapped = false;
-  const spec = mapBases(parseSpec(format), (base) => {
-    if (isSwapped || base.kind !== "plain" || !NUMERIC_DATE.test(base.options.time ?? "")) return base;
+  const swap = (layout: string): string => {
     isSwapped = true;
-    const time = (base.options.time ?? "").replace(NUMERIC_DATE, (_, first, mark, second, third) =>
+    return layout.replace(NUMERIC_DATE, (_, first, mark, second, third) =>
       (first === "y" ? [third, second, first] : [second, first, third]).map((letter) => `%${letter}`).join(mark),
     );
-    return { ...base, options: { ...base.options, time } };
+  };
+  const spec = mapBases(parseSpec(format), (base) => {
+    const layout = base.kind === "plain" ? base.options.time : base.kind === "records" && base.records.roles?.layout;
+    if (isSwapped || typeof layout !== "string" || !NUMERIC_DATE.test(layout)) return base;
+    if (base.kind === "plain") return { ...base, options: { ...base.options, time: swap(layout) } };
+    if (base.kind !== "records" || isOrderProven(base.records)) return base;
+    return { ...base, records: { ...base.records, roles: { ...base.records.roles, layout: swap(layout) } } };
   });
   return isSwapped ? printSpec(spec) : undefined;
 }
 
-/** A modification time close to the last timestamp confirms the order. */
-function isOrderGuessed(text: string, rows: readonly Row[], referenceMs: number): boolean {
+/** A modification time close to the last timestamp confirms the order. A date such as `03/03/2026` confirms nothing. */
+function isOrderGuessed(text: string, rows: readonly Row[], { referenceMs, isWhole, end }: FormatSample): boolean {
   const swapped = withOtherDateOrder(text);
   if (swapped === undefined) return false;
-  const timed = rows.filter(({ time }) => time !== undefined);
-  if (timed.some(({ time = 0n }) => Math.abs(referenceMs - Number(time / 1000n)) < 2 * DAY_MS)) return false;
-  const others = timed.map(({ line }) => runFieldProgram(formatByName(swapped), line, NAMES)?.values.get(RECORD_TIME));
-  return others.every((time) => typeof time === "bigint") && others.some((time, index) => time !== timed[index]?.time);
+  const pairs = rows.flatMap(({ record, time }) => {
+    const other = time === undefined ? "ignored" : readRecord(formatByName(swapped), record, NAMES);
+    return time === undefined
+      ? []
+      : { time, other: typeof other === "string" ? undefined : other.values.get(RECORD_TIME) };
+  });
+  if (pairs.length === 0 || pairs.some(({ other }) => typeof other !== "bigint")) return false;
+  const differing = pairs.filter(({ time, other }) => time !== other);
+  if (differing.length === 0) return isWhole !== true && end === undefined;
+  return !differing.some(({ time }) => Math.abs(referenceMs - Number(time / 1000n)) < 2 * DAY_MS);
 }
 
 /** A log is modified when its last line is written. A later modification time is that of a copy. */

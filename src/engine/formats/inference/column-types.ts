@@ -1,22 +1,37 @@
 /** Collects the columns of a sample of records, and the token classes of their values. */
 
 import { quantityOf } from "../../functions/scalar/quantity.js";
-import { isAmbiguousDate, parseSpelledTime } from "../../functions/scalar/spelled-times.js";
+import { parseSpelledTime } from "../../functions/scalar/spelled-times.js";
 import type { RecordToken } from "../interpreter/records.js";
 import { TOKEN_CLASS, typeOfClasses } from "../model/guessed-types.js";
 import { unicodeOf } from "../model/latin1.js";
 import type { RecordColumn, RecordKind } from "../model/record-spec.js";
+import { layoutsOfValue, orderOf, readValue } from "../time/date-values.js";
 import { refinedType } from "./identifiers.js";
 import { classOfToken } from "./token-classes.js";
 
-/** Timestamps that the kernels cannot parse stay strings, which functions convert later. See spelled-times.ts. */
-function classOfText(written: string): number {
+/**
+ * Timestamps that the kernels cannot parse stay strings, which functions convert later. In a column that `hasWords`, only those
+ * that CAST parses make a difference.
+ */
+function classOfText(written: string, hasWords: boolean): number {
   const text = written.trim();
-  if (!/^[\d-]/.test(text)) return TOKEN_CLASS.text;
-  // CSV may have spaces after its commas.
-  if (text !== written && quantityOf(text) !== null) return TOKEN_CLASS.quantity;
-  if (isAmbiguousDate(text)) return TOKEN_CLASS.date;
-  return parseSpelledTime(text) === undefined ? TOKEN_CLASS.text : TOKEN_CLASS.text | TOKEN_CLASS.time;
+  if (/^[\d-]/.test(text)) {
+    // CSV may have spaces after its commas.
+    if (text !== written && quantityOf(text) !== null) return TOKEN_CLASS.quantity;
+    if (parseSpelledTime(text) !== undefined) return TOKEN_CLASS.text | TOKEN_CLASS.time;
+  }
+  return hasWords ? TOKEN_CLASS.text : classOfDate(text.replaceAll("\\/", "/"));
+}
+
+function classOfDate(text: string): number {
+  const layouts = layoutsOfValue(text);
+  const orders = new Set(layouts.filter((layout) => readValue(layout, text) !== undefined).map(orderOf));
+  if (layouts.every((layout) => orderOf(layout) === undefined))
+    return orders.size > 0 ? TOKEN_CLASS.written : TOKEN_CLASS.text;
+  if (orders.has(undefined)) return TOKEN_CLASS.written;
+  if (orders.size !== 1 || orders.has("year-first")) return TOKEN_CLASS.date;
+  return orders.has("month-first") ? TOKEN_CLASS.monthFirst : TOKEN_CLASS.dayFirst;
 }
 
 export class ColumnTypes {
@@ -41,7 +56,8 @@ export class ColumnTypes {
     // No further value can change the type of a column with codes.
     if (known === undefined ? this.#classes.size >= this.#limit : (known & TOKEN_CLASS.code) !== 0) return false;
     const tokenClass = classOfToken(token);
-    this.note(key, tokenClass === TOKEN_CLASS.text ? classOfText(token.text) : tokenClass);
+    const hasWords = ((known ?? 0) & TOKEN_CLASS.text) !== 0;
+    this.note(key, tokenClass === TOKEN_CLASS.text ? classOfText(token.text, hasWords) : tokenClass);
     return this.#classes.get(key) !== known;
   }
 

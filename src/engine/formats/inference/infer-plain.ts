@@ -1,8 +1,7 @@
 /** Finds the time and the level in lines that have no known format. */
 
-import { DAY_MS } from "../../../base/time-units.js";
 import { monthOf } from "../definitions/known/yearless-logs.js";
-import { HAS_STATUS, layoutOf, plainFormatString, STATUS_OF_RAILS } from "../definitions/plain.js";
+import { HAS_STATUS, plainFormatString, STATUS_OF_RAILS } from "../definitions/plain.js";
 import { hasLevel, levelIn } from "../interpreter/find-level.js";
 import { hasProse } from "../interpreter/message-derivations.js";
 import { CLOCK, COMPACT_CLOCK, classifyLine } from "../lines/classify-line.js";
@@ -12,9 +11,10 @@ import type { PlainSpec } from "../model/format-spec.js";
 import { levelPattern } from "../model/levels.js";
 import type { TimeLayout } from "../model/time-layout.js";
 import type { SampleLines } from "../model/traits.js";
+import { hasNoYear, layoutOf, layoutsIn } from "../time/date-layouts.js";
 import { findTime } from "../time/time-layouts.js";
+import { type Candidate, chooseLayout } from "./choose-layout.js";
 import { shapesWith, textShapes, tracesAsRecords } from "./choose-shapes.js";
-import { hasNoYear, layoutsIn } from "./guess-layouts.js";
 
 /** A time must start within this many bytes. */
 const MAX_REACH = 120;
@@ -30,12 +30,6 @@ const LEADING_CLOCK = /^(?:\S+ +)?\S*\d:\d\d|^.{0,40}\d:\d\d:\d\d/;
 const EPOCH = /^\[?1\d{9}(?:\d{3}){0,2}(?!\w)/;
 /** Number of lines on which all layouts are tried. */
 const PROBED_LINES = 5;
-
-interface Candidate {
-  readonly layout: string;
-  /** For each line that has a time: its offset in the line, and its value. */
-  readonly found: readonly { readonly start: number; readonly micros: bigint }[];
-}
 
 /**
  * Returns `plain`, with the place of the time if most records have one, and with a level if there is evidence. Stack
@@ -161,18 +155,11 @@ function timeOf(
       return time === undefined || (isInHeader && !isHeader(text.slice(0, time.start))) ? [] : time;
     });
   const probes = spread(timed, PROBED_LINES);
-  const [best, ...others] = layoutsIn(probes)
+  const candidates = layoutsIn(probes)
     .filter((layout) => timesIn(probes, layout).length > 0)
     .map((layout): Candidate => ({ layout, found: timesIn(timed, layout) }))
-    .filter(({ found }) => isEnough(found.length))
-    // Without `%p`, a layout would also match afternoon times, and read them as morning times.
-    .sort(
-      (left, right) =>
-        Number(right.layout.includes("%p")) - Number(left.layout.includes("%p")) ||
-        right.found.length - left.found.length,
-    );
-  const isAmerican = probes.some((line) => /[^A-Z][AP]M\b/.test(line));
-  const chosen = best && disambiguate(best, others, referenceMs, isAmerican);
+    .filter(({ found }) => isEnough(found.length));
+  const chosen = chooseLayout(candidates, probes, referenceMs);
   if (chosen === undefined) return undefined;
   const reach = reachOf(timed, layoutOf(chosen.layout, month), isInHeader);
   return { time: chosen.layout, reach, ...(hasNoYear(chosen.layout) && { month }) };
@@ -199,31 +186,4 @@ function timeAtClock(text: string, layout: TimeLayout): Candidate["found"][numbe
   const last = second === undefined || hasProse(text.slice(first, second)) ? first : second;
   const time = findTime(layout, text.slice(from), Math.min(last + 1, MAX_REACH) - from);
   return time && { start: from + time.start, micros: time.micros };
-}
-
-/**
- * `03/02/2026` is ambiguous if no sampled day is above 12. Uppercase AM or PM then implies the US order. Otherwise the file's
- * modification time must single out one order, except that `26-03-02` starts with the year, and `02/03/2026, 15:00:00` with the day,
- * as in JavaScript's locales with a 24-hour clock. A guess gets a note; see doubts.ts.
- */
-function disambiguate(
-  best: Candidate,
-  others: readonly Candidate[],
-  referenceMs: number,
-  isAmerican: boolean,
-): Candidate | undefined {
-  const shapeOf = ({ layout }: Candidate): string => layout.replace(/%[dmy]/g, "%n");
-  const rivals = others.filter(
-    (other) =>
-      shapeOf(other) === shapeOf(best) &&
-      other.found.length === best.found.length &&
-      other.found.some(({ micros }, index) => micros !== best.found[index]?.micros),
-  );
-  if (rivals.length === 0) return best;
-  const ageMs = ({ found }: Candidate): number => referenceMs - Number((found.at(-1)?.micros ?? 0n) / 1000n);
-  const past = [best, ...rivals].filter((candidate) => ageMs(candidate) > -2 * DAY_MS);
-  const recent = past.filter((candidate) => ageMs(candidate) < 2 * DAY_MS);
-  if (recent.length === 1) return recent[0];
-  if (isAmerican && best.layout.includes("%p")) return best;
-  return past.length === 1 ? past[0] : past.find(({ layout }) => /^(?:%y-|%d\/%m\/%Y, )/.test(layout));
 }

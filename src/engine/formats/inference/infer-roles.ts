@@ -7,7 +7,7 @@ import { timeOfText } from "../canonical/times.js";
 import { columnName } from "../definitions/record-formats.js";
 import { deriveMessagePart } from "../interpreter/message-derivations.js";
 import { pathKey, type RecordTokens } from "../interpreter/records.js";
-import { levelOfText } from "../model/levels.js";
+import { levelOfText, withoutColors } from "../model/levels.js";
 import type { Role, Roles } from "../model/pick.js";
 import type { RecordColumn } from "../model/record-spec.js";
 
@@ -43,7 +43,10 @@ function areTimes(values: readonly string[]): boolean {
 const isLevel = (value: string): boolean => levelOfText(value, "names") !== null && !UNCLEAR_LEVEL.test(value);
 
 const hasLevelWithin = (value: string): boolean =>
-  deriveMessagePart({ kind: "level-within", from: "", search: "strict", field: "" }, value) !== null;
+  deriveMessagePart(
+    { kind: "level-within", from: "", search: "strict", field: "" },
+    withoutColors(value.replace(/\\u001b/gi, "\x1b")),
+  ) !== null;
 
 /** `tokenize` parses one of the Latin-1 `lines`. Returns undefined if no role was found. */
 export function inferRoles(

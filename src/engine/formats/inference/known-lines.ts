@@ -19,12 +19,12 @@ const STRING = String.raw`"${UNESCAPED}(?:\\.${UNESCAPED})*"`;
 const ESCAPED = String.raw`"${UNESCAPED}(?:\\.${UNESCAPED})+"`;
 const IN_ARRAY = String.raw`${STRING}|[^"[\]{}]`;
 const ARRAY = String.raw`\[(?:${IN_ARRAY}|\{(?:${IN_ARRAY})*\})*\]`;
-const DURATION = String.raw`\d+(?:\.\d+)?(?:[nmu]?s|\xc2\xb5s)`;
+const WITH_UNIT = String.raw`\d+(?:\.\d+)?(?:[nmu]?s|\xc2\xb5s|[kKMG]?B|[KMG]iB)`;
 
-/** Starts every string whose class is not just `text`: a date, or a whole number, duration, placeholder or boolean. */
+/** Starts every string whose class is not just `text`: a date, or a whole number, duration, size, placeholder or boolean. */
 const notText = (end: string): string =>
   String.raw`\s|\d{4}[-/]\d\d|\d\d?(?:\.\d\d?\.\d{4}|[/ -]\w{1,3}[/ -]\d\d)|` +
-  String.raw`(?:-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?|-?\d[\d.]*,\d+|-?\d[\d.nusmh\xb5\xbc\xc2\xce]*[smh]|` +
+  String.raw`(?:-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?|-?\d[\d.]*,\d+|-?\d[\d.nusmhd\xb5\xbc\xc2\xce]*[smhd]|-?\d[\d.]* ?[A-Za-z]{1,12}|` +
   String.raw`-*|[nN][/aAuUlLoOnNeEiI]{1,3}|true|false)\s*${end}`;
 
 /** Lists the patterns of the given classes. */
@@ -37,7 +37,7 @@ const quotedPatterns = (classes: number): readonly string[] =>
     : only(classes, [
         [text, `"(?!${notText('"')})${UNESCAPED}"|${ESCAPED}`],
         [time, `"${PLAIN_TIME_PATTERN.replace("T", "[T ]")}"`],
-        [quantity, String.raw`"(?:${WHOLE}(?:\.\d+)?|${DURATION})"`],
+        [quantity, String.raw`"(?:${WHOLE}(?:\.\d+)?|${WITH_UNIT})"`],
         [placeholder, '"-?"'],
       ]);
 
@@ -87,7 +87,7 @@ function pairsPattern(columns: readonly Column[]): string {
     const words = only(classes, [
       [text, String.raw`(?!"|${notText("(?: |$)")})[^ \t]+`],
       [time, PLAIN_TIME_PATTERN],
-      [quantity, DURATION],
+      [quantity, WITH_UNIT],
       [placeholder, "-"],
     ]);
     const bare = (classes & code) !== 0 ? [String.raw`(?!")[^ \t]+`] : [...words, ...barePatterns(classes)];

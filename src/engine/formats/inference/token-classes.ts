@@ -1,13 +1,14 @@
 /** Classifies the values of records for type inference. This is the reference for assembly/token-classes.ts. */
 
+import { hasUnit } from "../../functions/scalar/quantity.js";
 import type { RecordToken } from "../interpreter/records.js";
 import { convertToken } from "../interpreter/values.js";
 import { TOKEN_CLASS } from "../model/guessed-types.js";
+import { unicodeOf } from "../model/latin1.js";
 
 const { whole, large, fraction, truth, time, quantity, placeholder, text, comma, code, huge } = TOKEN_CLASS;
 
 const NUMBER = /^-?(\d+)(\.\d+)?(?:[eE][+-]?\d+)?$/;
-const DURATION = /^-?(?:\d+(?:\.\d+)?(?:ns|us|\u00c2\u00b5s|\u00ce\u00bcs|ms|s|m|h))+$/;
 const COMMA = /^-?\d[\d.]*,\d+$/;
 const PLACEHOLDER = /^(?:-*|n\/?a|null|none|nil|nan)$/i;
 const I64_BITS = 64;
@@ -35,7 +36,7 @@ export function classOfToken({ kind, text: written }: RecordToken): number {
   if (digits !== undefined) return classOfNumber(written, digits, afterPoint !== undefined, kind === "text");
   if (isPlaceholder(written)) return placeholder;
   if (kind === "bare" && (written === "true" || written === "false")) return truth;
-  if (DURATION.test(written)) return quantity;
+  if (hasUnit(unicodeOf(written))) return quantity;
   if (COMMA.test(written)) return comma;
   return convertToken({ kind, text: written }, { type: "timestamp", layout: "iso" }, false).value === null
     ? text

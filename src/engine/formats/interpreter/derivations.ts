@@ -4,6 +4,7 @@ import { maskMessage, requestPattern } from "../../functions/scalar/pattern-of.j
 import type { Derivation } from "../model/format.js";
 import { FACILITIES, SEVERITIES } from "../model/syslog-names.js";
 import { findTime } from "../time/time-layouts.js";
+import { deriveOnHost } from "./host-derivations.js";
 import { deriveMessagePart } from "./message-derivations.js";
 import { splitRequest, splitUrl } from "./request.js";
 import { deriveText } from "./text-derivations.js";
@@ -97,6 +98,12 @@ export function derive(
     case "time-within":
       values.set(derivation.field, findTime(derivation.layout, text ?? "", derivation.reach)?.micros ?? null);
       return { isMalformed: derivation.isRequired === true && text !== null && values.get(derivation.field) === null };
+    case "time-in-zone":
+    case "fill-template": {
+      const value = deriveOnHost(derivation, text, textIn(values, derivation.other));
+      values.set(derivation.field, typeof value === "string" ? bytesOfLatin1(value) : value);
+      break;
+    }
     case "named":
     case "level-within":
     case "after-header":

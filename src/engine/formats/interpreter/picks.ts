@@ -32,7 +32,7 @@ export function pick({ as, sources }: PickDerivation, { values, tokenOf, isCsv }
       const converted = as === "time" ? timeOfText(text) : levelOfText(text, source.scale ?? "common");
       if (converted !== null) return found(converted);
       isMalformed ||= as === "time" && token.text.length > 1;
-    } else if (source === sources.at(-1) && as === "message") {
+    } else if (source === sources.at(-1) && as === "message" && "field" in source) {
       return found(messageOf(text));
     } else if (text !== "" && token.text !== "-" && !(token.kind === "nested" && text.startsWith("{"))) {
       return found(as === "text" ? text : messageOf(token.kind === "nested" ? decodeByteArray(text) : text));

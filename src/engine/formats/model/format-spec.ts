@@ -21,6 +21,8 @@ export type Prefix =
   | { readonly kind: "cleanup"; readonly cleanup: Cleanup }
   /** `tz(Europe/Berlin)`: the zone of timestamps that have none. */
   | { readonly kind: "zone"; readonly zone: string }
+  /** `cisco`: a message code such as `%ASA-4-106023` supplies `_level`. */
+  | { readonly kind: "cisco" }
   /** `own:worker?time=ts,ms`: the name and the field mappings of a user-defined format. */
   | { readonly kind: "custom"; readonly name: string; readonly sources: readonly FieldSource[] }
   /** `pairs(rt#,upstream)`: the keys that follow the fields of an access log. */
@@ -108,6 +110,10 @@ export function mapMonths(spec: FormatSpec, map: (month: string) => string): For
   );
   return mapBases({ ...spec, prefixes }, (base) => {
     if (base.kind === "yearless") return { ...base, month: map(base.month) };
+    if (base.kind === "records" && base.records.roles?.month !== undefined) {
+      const roles = { ...base.records.roles, month: map(base.records.roles.month) };
+      return { ...base, records: { ...base.records, roles } };
+    }
     if (base.kind !== "plain" || base.options.month === undefined) return base;
     return { ...base, options: { ...base.options, month: map(base.options.month) } };
   });
@@ -116,6 +122,7 @@ export function mapMonths(spec: FormatSpec, map: (month: string) => string): For
 /** Whether any timestamps get their year from a month in the spec. */
 export const hasMonth = ({ prefixes, base }: FormatSpec): boolean =>
   base.kind === "yearless" ||
+  (base.kind === "records" && base.records.roles?.month !== undefined) ||
   (base.kind === "plain" && base.options.month !== undefined) ||
   prefixes.some((prefix) =>
     prefix.kind === "mixed" ? prefix.others.some(hasMonth) : prefix.kind === "wrapper" && prefix.month !== undefined,

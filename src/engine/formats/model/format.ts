@@ -3,6 +3,7 @@
 import type { TimeZone } from "../../functions/scalar/time-zone.js";
 import type { GuessedType, TextContent, ValueType } from "../../plan.js";
 import type { Cleanup } from "./cleanup.js";
+import type { HostDerivation } from "./host-derivation.js";
 import type { MessageDerivation } from "./message-derivations.js";
 import type { PickDerivation, Roles } from "./pick.js";
 import { STANDARD_FIELDS } from "./standard-fields.js";
@@ -70,6 +71,7 @@ export type RecordOperation =
       readonly delimiter: string;
       readonly header: string;
       readonly others?: readonly string[];
+      readonly roles?: Roles;
       readonly columns: readonly (RecordField | null)[];
     };
 
@@ -164,6 +166,7 @@ export type Derivation =
   | TextDerivation
   | MessageDerivation
   | PickDerivation
+  | HostDerivation
   /**
    * Splits `METHOD URL PROTOCOL`. The protocol may be missing if the URL has no spaces. Otherwise the parts are NULL.
    */
@@ -250,6 +253,8 @@ export interface Format extends Traits {
   readonly cleanup?: readonly Cleanup[];
   /** The zone of timestamps that have none. The default is UTC. */
   readonly zone?: TimeZone;
+  /** Messages have codes such as `%ASA-4-106023`. See canonical/message-codes.ts. */
+  readonly hasMessageCodes?: boolean;
   /** Set if the file has records of other formats too. See mixed-formats.ts. */
   readonly others?: OtherFormats;
 }
@@ -344,7 +349,7 @@ export function neededOptional(format: Format, needed: ReadonlySet<string>): num
 export function inputsOf(derivation: Derivation): readonly string[] {
   if (derivation.kind === "pick")
     return derivation.sources.flatMap((source) => ("field" in source ? source.field : []));
-  if (derivation.kind === "either") return [derivation.from, derivation.other];
+  if ("other" in derivation) return [derivation.from, derivation.other];
   if (derivation.kind === "mask") return [derivation.from, ...derivation.request];
   if (derivation.kind === "date-time") return [derivation.from, derivation.clock];
   if (derivation.kind === "duration") return [derivation.from, ...derivation.others];

@@ -5,7 +5,7 @@
  * The token classes of a column form a bit set. Two columns are unified by taking the type of the union of their sets.
  */
 
-import type { GuessedType, TextContent, ValueType } from "../../plan.js";
+import { type GuessedType, isWrittenTimes, type TextContent, type ValueType, WRITTEN_TIMES } from "../../plan.js";
 
 /** Token classes. Must match assembly/token-classes.ts. */
 export const TOKEN_CLASS = {
@@ -35,10 +35,16 @@ export const TOKEN_CLASS = {
   huge: 1024,
   /** `03/04/2026`: a date with either the day or the month first. Detected only in samples. */
   date: 2048,
+  /** `Mar 14, 2026 9:33 AM`: another layout of date-layouts.ts. Detected only in samples, like the next two. */
+  written: 4096,
+  /** `03/14/2026` */
+  monthFirst: 8192,
+  /** `14/03/2026` */
+  dayFirst: 16_384,
 } as const;
 
 /** Types that a scan does not widen. A string column stays a string even if it contains numbers. */
-export const FINAL_TYPES: ReadonlySet<GuessedType> = new Set(["string", "commas", "dates", "codes"]);
+export const FINAL_TYPES: ReadonlySet<GuessedType> = new Set(["string", "commas", "dates", "codes", ...WRITTEN_TIMES]);
 
 /** Representative classes for each type: {@link typeOfClasses} maps them back to that type. */
 const CLASSES: Readonly<Record<GuessedType, number>> = {
@@ -54,6 +60,9 @@ const CLASSES: Readonly<Record<GuessedType, number>> = {
   decimals: TOKEN_CLASS.quantity | TOKEN_CLASS.fraction,
   commas: TOKEN_CLASS.comma,
   dates: TOKEN_CLASS.date,
+  "written-times": TOKEN_CLASS.written,
+  "month-first": TOKEN_CLASS.monthFirst,
+  "day-first": TOKEN_CLASS.dayFirst,
   codes: TOKEN_CLASS.code,
   ids: TOKEN_CLASS.huge,
 };
@@ -61,6 +70,8 @@ const CLASSES: Readonly<Record<GuessedType, number>> = {
 export const GUESSED_TYPES: ReadonlySet<unknown> = new Set(Object.keys(CLASSES));
 
 const { whole, large, fraction, truth, time, quantity, placeholder, comma, code, huge, date } = TOKEN_CLASS;
+const { written, monthFirst, dayFirst } = TOKEN_CLASS;
+const NUMERIC_DATES = date | monthFirst | dayFirst;
 const NUMBERS = whole | large | fraction | quantity | huge;
 
 /** Returns the narrowest type that fits values of all these classes. */
@@ -76,16 +87,22 @@ export function typeOfClasses(classes: number): GuessedType {
   if ((classes & huge) !== 0 && (classes & fraction) === 0) return "ids";
   // A column with only placeholders so far may still turn out to be numeric.
   if ((classes & NUMBERS) !== 0 || classes === placeholder) return (classes & fraction) === 0 ? "numbers" : "decimals";
+  if ((classes & written) !== 0 && isWithin(written | time | placeholder)) return "written-times";
   if ((classes & time) !== 0) return "times";
   if ((classes & truth) !== 0) return "truths";
-  return (classes & date) !== 0 && isWithin(date | placeholder) ? "dates" : "string";
+  if (!isWithin(NUMERIC_DATES | placeholder)) return "string";
+  const order = classes & (monthFirst | dayFirst);
+  return order === monthFirst ? "month-first" : order === dayFirst ? "day-first" : "dates";
 }
 
 /** Widens a type to fit values of the given classes. */
 export const widened = (type: GuessedType, classes: number): GuessedType => typeOfClasses(CLASSES[type] | classes);
 
-/** Returns the type that fits the values of both columns. */
-export const widerType = (left: GuessedType, right: GuessedType): GuessedType => widened(left, CLASSES[right]);
+/** Returns the type that fits the values of both columns. One file does not prove the order of another file's dates. */
+export function widerType(left: GuessedType, right: GuessedType): GuessedType {
+  const type = widened(left, CLASSES[right]);
+  return isWrittenTimes(type) && (left === "dates" || right === "dates") ? "dates" : type;
+}
 
 /** Returns the type that the kernels use for a column. */
 export function valueTypeOf(type: GuessedType): Exclude<ValueType, "interval"> {
@@ -104,4 +121,5 @@ const CONTENTS: Readonly<Partial<Record<GuessedType, TextContent>>> = {
 };
 
 /** Returns what a string column's values look like, such as numbers or timestamps. */
-export const contentOfType = (type: GuessedType): TextContent | undefined => CONTENTS[type];
+export const contentOfType = (type: GuessedType): TextContent | undefined =>
+  isWrittenTimes(type) ? type : CONTENTS[type];

@@ -11,9 +11,20 @@ export type Level = (typeof LEVELS)[number];
  * - `common`: by magnitude, as a syslog severity (3 to 7), a pino level (10 to 69) or a Monolog level (100 to 600).
  *   0 to 2 are not levels: they are fatal in syslog, but harmless on most other scales.
  * - `names`: numbers are not levels.
+ * - `windows`, `entry-type`: the `StandardEventLevel` and the `EventLogEntryType` of Windows.
  * - `status`: an HTTP status code.
  */
-export type LevelScale = "common" | "names" | "syslog" | "python" | "otlp" | "google" | "nextcloud" | "status";
+export type LevelScale =
+  | "common"
+  | "names"
+  | "syslog"
+  | "python"
+  | "otlp"
+  | "google"
+  | "nextcloud"
+  | "windows"
+  | "entry-type"
+  | "status";
 
 /**
  * The names of each level, in four groups by how much evidence they are outside a level field:
@@ -129,6 +140,23 @@ const SCALES: Readonly<Record<LevelScale, Ranges>> = {
     [4, "fatal"],
     [5, null],
   ],
+  windows: [
+    [0, "info"],
+    [1, "fatal"],
+    [2, "error"],
+    [3, "warn"],
+    [4, "info"],
+    [5, "trace"],
+    [6, null],
+  ],
+  "entry-type": [
+    [0, "info"],
+    [1, "error"],
+    [2, "warn"],
+    [4, "info"],
+    [16, "warn"],
+    [17, null],
+  ],
   status: [
     [0, "info"],
     [400, "warn"],
@@ -153,6 +181,8 @@ export function levelOfText(text: string, scale: LevelScale): Level | null {
   const word = withoutColors(text).trim();
   if (/^\d+$/.test(word)) return SCALES[scale].findLast(([first]) => first <= Number(word))?.[1] ?? null;
   if (scale === "status") return null;
+  if (scale === "entry-type" && /^(?:Success|Failure) ?Audit$/.test(word))
+    return word.startsWith("S") ? "info" : "warn";
   // In a list of tags, the first level name counts.
   if (word.startsWith('["'))
     return BY_NAME.get(word.split('"').find((tag) => CLEAR_LEVELS.includes(tag)) ?? "") ?? null;

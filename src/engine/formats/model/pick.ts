@@ -4,8 +4,21 @@ import type { Level, LevelScale } from "./levels.js";
 
 export type Role = "time" | "level" | "message";
 
-/** The keys whose sampled values showed their role, although their names did not. `levelWithin` has a level in its text. */
-export type Roles = Readonly<Partial<Record<Role | "levelWithin", string>>>;
+/** What a file's sample showed about its keys. */
+export interface Roles extends Readonly<Partial<Record<Role, string>>> {
+  /** The key that has a level in its text. */
+  readonly levelWithin?: string;
+  /** A key with a Unix time, which is preferred to a timestamp without a zone. */
+  readonly epochKey?: string;
+  /** The key of a timestamp that needs a `layout` or a `zoneKey`. */
+  readonly dateKey?: string;
+  /** The key of the time of day, if `dateKey` has only the date. */
+  readonly clockKey?: string;
+  readonly zoneKey?: string;
+  /** See `layoutOf` in time/date-layouts.ts for these two. */
+  readonly layout?: string;
+  readonly month?: string;
+}
 
 /** A key of a JSON, logfmt or CSV record. It is looked up in every record, whether or not the file's sample had it. */
 export interface KeySource {
@@ -46,6 +59,15 @@ export const RECORD_TEXT = "record text";
 
 /** An intermediate value of a log that has separate keys for the date and the time of day. */
 export const DATE_AND_TIME = "date and time";
+
+/** An intermediate value of records with a `dateKey`. */
+export const WRITTEN_TIME = "written time";
+
+/** An intermediate value of a file with the messages of network devices. */
+export const DEVICE_SEVERITY = "the severity in a message code";
+
+/** A hidden column of Serilog's logs: the message template with its values. */
+export const FILLED_MESSAGE = "filled message";
 
 /** An intermediate value of Log4j 2's JSON layout, which has separate keys for the seconds and the nanoseconds. */
 export const INSTANT = "instant with nanoseconds";

@@ -16,7 +16,7 @@ export interface RecordColumn {
 export interface RecordSpec {
   readonly kind: RecordKind;
   readonly columns: readonly RecordColumn[];
-  /** For JSON and logfmt. In a format string, each is an entry such as `["kind","_level"]` after the columns. */
+  /** In a format string, each is an entry such as `["kind","_level"]` after the columns. */
   readonly roles?: Roles;
   /** Only for CSV. */
   readonly delimiter?: string;
@@ -43,20 +43,21 @@ export function parseRecordSpec(kind: RecordKind, json: string): RecordSpec {
   if (typeof delimiter !== "string" || !/^[^"A-Za-z0-9\u0080-\uffff]$/.test(delimiter))
     throw new SyntaxError("its delimiter");
   if (typeof header !== "string") throw new SyntaxError("its header");
-  if (above === undefined) return { kind, columns: columnsOf(columns), delimiter, header };
+  if (above === undefined) return { kind, ...keyedColumnsOf(columns), delimiter, header };
   if (!Array.isArray(above) || !above.every(isText)) throw new SyntaxError("the lines above its header");
-  return { kind, columns: columnsOf(columns), delimiter, header, above };
+  return { kind, ...keyedColumnsOf(columns), delimiter, header, above };
 }
 
 const isText = (value: unknown): value is string => typeof value === "string";
 
-const ROLE = /^_(time|level|message|levelWithin)$/;
+const ROLE = /^_(time|level|message|levelWithin|(?:epoch|date|clock|zone)Key|layout|month)$/;
 
 function keyedColumnsOf(value: unknown): Pick<RecordSpec, "columns" | "roles"> {
   const isRole = (entry: unknown): entry is readonly [string, string] =>
     Array.isArray(entry) && entry.length === 2 && entry.every(isText) && ROLE.test(entry[1] ?? "");
   if (!Array.isArray(value) || !value.some(isRole)) return { columns: columnsOf(value) };
-  const roles = Object.fromEntries(value.filter(isRole).map(([key, role]) => [role.slice(1), key]));
+  const roles: Roles = Object.fromEntries(value.filter(isRole).map(([key, role]) => [role.slice(1), key]));
+  if (!/^[ -~]+$/.test(roles.layout ?? "iso")) throw new SyntaxError("its date layout");
   return { columns: columnsOf(value.filter((entry) => !isRole(entry))), roles };
 }
 

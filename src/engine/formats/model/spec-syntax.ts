@@ -18,11 +18,11 @@ import {
 } from "./format-spec.js";
 import { parseRecordSpec, type RecordKind, recordFormatString } from "./record-spec.js";
 
-const MAX_PREFIXES = MAX_WRAPPERS + 6;
+const MAX_PREFIXES = MAX_WRAPPERS + 7;
 
 /** A prefix and its colon. `syslog:2024-11` without one is the syslog format, and `syslog:` still needs its month. */
 const PREFIX =
-  /^(own:[a-z][a-z0-9_-]*(?:\?[^:]*)?|ansi|windows-1252|(?:tz|pairs|prefix|or)\([^)]*\)|journal-full|docker|cri|compose|kubectl|stern|timestamps|syslog-iso|syslog5424|syslog:\d{4}-\d\d|syslog(?!:\d)):/i;
+  /^(own:[a-z][a-z0-9_-]*(?:\?[^:]*)?|ansi|windows-1252|cisco|(?:tz|pairs|prefix|or)\([^)]*\)|journal-full|docker|cri|compose|kubectl|stern|timestamps|syslog-iso|syslog5424|syslog:\d{4}-\d\d|syslog(?!:\d)):/i;
 
 /** Even thousands of files have few distinct format strings. */
 const parsed = new Map<string, FormatSpec>();
@@ -72,6 +72,7 @@ function parsePrefix(text: string): Prefix {
   }
   if (call !== undefined) return { kind: "wrapper", name: text };
   const [name = "", month] = text.toLowerCase().split(":");
+  if (name === "cisco") return { kind: name };
   const cleanup = CLEANUPS.find((known) => known === name);
   return cleanup === undefined ? { kind: "wrapper", name, ...(month && { month }) } : { kind: "cleanup", cleanup };
 }
@@ -153,6 +154,8 @@ export function printPrefix(prefix: Prefix): string {
       return prefix.month === undefined ? prefix.name : `${prefix.name}:${prefix.month}`;
     case "cleanup":
       return prefix.cleanup;
+    case "cisco":
+      return prefix.kind;
     case "zone":
       return `tz(${prefix.zone})`;
     case "custom": {

@@ -77,6 +77,8 @@ export interface Traits {
   readonly hasFixedKeys?: boolean;
   /** Every timestamp has a year and a zone, so it takes precedence over a syslog header that lacks them. */
   readonly hasZone?: boolean;
+  /** Matches the lines whose `_time` also applies to the following records that have none. See operators/inherited-times.ts. */
+  readonly timedLines?: RegExp;
   /** The header has no year, and a timestamp in its message can supply one. */
   readonly takesYearFromMessage?: boolean;
 }

@@ -1,45 +1,74 @@
 /**
- * `quantity` parses numbers in text columns: `"12.5"`, and durations such as `9ms`, in seconds. Anything else is NULL.
- * The binder inserts it where such a column is used as a number. Queries cannot call it.
+ * `quantity` parses numbers in text columns: `"12.5"`, durations such as `9ms` in seconds, and sizes such as `1.2GB` in
+ * bytes. Anything else is NULL. The binder inserts it where such a column is used as a number. Queries cannot call it.
  */
 
 import type { ScalarFunction } from "../scalar-function.js";
 
 const NUMBER = /^-?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/i;
-// Accepts both the micro sign and the Greek letter mu.
-const DURATION = /^-?(?:\d+(?:\.\d+)?(?:ns|us|\u00b5s|\u03bcs|ms|s|m|h))+$/;
+/** Go's notation, with days. Accepts both the micro sign and the Greek letter mu. */
+const COMPOUND = /^-?(?:\d+(?:\.\d+)?(?:ns|us|\u00b5s|\u03bcs|ms|s|m|h|d))+$/;
 const PART = /(\d+(?:\.\d+)?)([a-z\u00b5\u03bc]+)/g;
+const WITH_UNIT = /^(-?\d+(?:\.\d+)?) ?([A-Za-z]+)$/;
 
-/** Short units per second, and seconds per long unit. Either way, the number is rounded only once. */
-const SHORT_UNITS: ReadonlyMap<string, number> = new Map([
-  ["ns", 1e9],
-  ["us", 1e6],
-  ["µs", 1e6],
-  ["μs", 1e6],
-  ["ms", 1e3],
+/** A unit is a fraction, so that a number is rounded only once. */
+type Unit = readonly [multiplier: number, divisor: number];
+
+const unitsOf = (entries: readonly (readonly [names: string, ...Unit])[]): ReadonlyMap<string, Unit> =>
+  new Map(entries.flatMap(([names, ...unit]) => names.split(" ").map((name) => [name, unit] as const)));
+
+/** The names in these tables must match assembly/token-classes.ts. */
+const TIME_UNITS = unitsOf([
+  ["ns nanos nsec nanoseconds", 1, 1e9],
+  ["us \u00b5s \u03bcs micros usec microseconds", 1, 1e6],
+  ["ms millis msec milliseconds", 1, 1e3],
+  ["s sec secs second seconds", 1, 1],
+  ["m min mins minute minutes", 60, 1],
+  ["h hour hours", 3600, 1],
+  ["d day days", 86_400, 1],
 ]);
-const LONG_UNITS: ReadonlyMap<string, number> = new Map([
-  ["s", 1],
-  ["m", 60],
-  ["h", 3600],
+/** Case is ignored. */
+const SIZE_UNITS = unitsOf([
+  ["b byte bytes", 1, 1],
+  ...[..."kmgtp"].flatMap((prefix, index) => [
+    [`${prefix}b`, 1000 ** (index + 1), 1] as const,
+    [`${prefix}ib ${prefix}i`, 1024 ** (index + 1), 1] as const,
+  ]),
 ]);
+/** As `du -h` and the JVM write them. In lowercase, `m` is a minute. */
+const SIZE_LETTERS = unitsOf([..."KMGT"].map((letter, index) => [letter, 1024 ** (index + 1), 1]));
 
-/** Matches durations such as `1h30m`. */
-export const isDuration = (text: string): boolean => DURATION.test(text);
+/** Returns the bytes of a size such as `35MB` or `1.5 GiB`, or null for any other text. */
+export function bytesOf(text: string): number | null {
+  const [, count, name = ""] = WITH_UNIT.exec(text) ?? [];
+  const [multiplier] = SIZE_LETTERS.get(name) ?? SIZE_UNITS.get(name.toLowerCase()) ?? [];
+  return multiplier === undefined ? null : Math.round(Number(count) * multiplier);
+}
 
-/** Parses a number or duration, ignoring surrounding whitespace. Returns null for anything else. */
-export function quantityOf(input: string): number | null {
-  const text = input.trim();
-  if (NUMBER.test(text)) {
-    const number = Number(text);
-    return Number.isFinite(number) ? number : null;
-  }
-  if (!isDuration(text)) return null;
+function secondsOf(text: string): number | null {
+  const [, count, name = ""] = WITH_UNIT.exec(text) ?? [];
+  const unit = TIME_UNITS.get(name);
+  if (unit !== undefined) return (Number(count) * unit[0]) / unit[1];
+  if (!COMPOUND.test(text)) return null;
   let seconds = 0;
-  for (const [, count, unit = ""] of text.matchAll(PART)) {
-    seconds += (Number(count) * (LONG_UNITS.get(unit) ?? 1)) / (SHORT_UNITS.get(unit) ?? 1);
+  for (const [, part, partName = ""] of text.matchAll(PART)) {
+    const [multiplier, divisor] = TIME_UNITS.get(partName) ?? [1, 1];
+    seconds += (Number(part) * multiplier) / divisor;
   }
   return text.startsWith("-") ? -seconds : seconds;
+}
+
+/** Whether a text is a duration or a size. */
+export const hasUnit = (text: string): boolean => (secondsOf(text) ?? bytesOf(text)) !== null;
+
+/** Like {@link hasUnit}, except for texts that are as likely to be labels, such as the seat `12B`, `5G` and `3d`. */
+export const hasClearUnit = (text: string): boolean => hasUnit(text) && !/^\d+[bBKMGTd]$/.test(text);
+
+/** Parses a number, duration or size, ignoring surrounding whitespace. Returns null for anything else. */
+export function quantityOf(input: string): number | null {
+  const text = input.trim();
+  const number = NUMBER.test(text) ? Number(text) : (secondsOf(text) ?? bytesOf(text));
+  return number !== null && Number.isFinite(number) ? number : null;
 }
 
 export const QUANTITY: ScalarFunction = {

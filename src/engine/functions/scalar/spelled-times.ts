@@ -1,5 +1,5 @@
 /**
- * Parses timestamps as spreadsheets and servers write them, such as `14.03.2026 08:15` and `14/Mar/2026:08:15:00
+ * The timestamps that CAST parses, as spreadsheets and servers write them, such as `14.03.2026 08:15` and `14/Mar/2026:08:15:00
  * +0100`. With dots, the month always comes second. With slashes, the order depends on the country, so `03/04/2026` is
  * not accepted.
  */
@@ -33,13 +33,6 @@ export function parseSpelledTime(text: string): bigint | undefined {
   }
   return undefined;
 }
-
-const DATE = /^\d{1,2}([/-])\d{1,2}\1(?:\d{4}|\d\d(?= ))(?:,? \d{1,2}:\d\d(?::\d\d)?(?: ?[AP]M)?)?$/i;
-
-/**
- * Returns whether a string is a date in which either the day or the month may come first, such as `03/04/2026 08:15`.
- */
-export const isAmbiguousDate = (text: string): boolean => DATE.test(text);
 
 /** The format specifiers of `strptime`. */
 export const STRPTIME_SPECIFIERS: readonly string[] = [...STRPTIME_LETTERS, "I", "A", "-d", "-m", "-H", "-I"];

@@ -85,7 +85,7 @@ function classOf(kind: u32, start: usize, end: usize): u32 {
   if (parseDouble(start, end)) return classOfNumber(kind, start, end);
   if (isPlaceholder(start, end)) return PLACEHOLDER;
   if (kind == BARE && isBoolean(start, end)) return TRUE_OR_FALSE;
-  if (isDuration(start, end)) return QUANTITY;
+  if (isDuration(start, end) || hasNamedUnit(start, end)) return QUANTITY;
   if (hasComma(start, end)) return COMMA;
   return parseTime(ISO, start, end, 0) != i64.MIN_VALUE && timeEnd == end ? TIME : WORDS;
 }
@@ -150,8 +150,8 @@ function isDuration(start: usize, end: usize): bool {
 }
 
 /**
- * Returns the length of the unit at `at`, or 0. Units are `ns`, `us`, `µs` (with either mu character), `ms`, `s`, `m`
- * and `h`.
+ * Returns the length of the unit at `at`, or 0. Units are `ns`, `us`, `µs` (with either mu character), `ms`, `s`, `m`,
+ * `h` and `d`.
  */
 function unitLength(at: usize, end: usize): usize {
   if (at >= end) return 0;
@@ -159,7 +159,43 @@ function unitLength(at: usize, end: usize): usize {
   const left = end - at;
   if (left >= 2 && load<u8>(at, 1) == 0x73 && (byte == 0x6e || byte == 0x75 || byte == 0x6d)) return 2;
   if (left >= 3 && load<u8>(at, 2) == 0x73 && (load<u16>(at) == 0xb5c2 || load<u16>(at) == 0xbcce)) return 3;
-  return byte == 0x73 || byte == 0x6d || byte == 0x68 ? 1 : 0;
+  return byte == 0x73 || byte == 0x6d || byte == 0x68 || byte == 0x64 ? 1 : 0;
+}
+
+/** The units of functions/scalar/quantity.ts, each followed by a space. */
+const UNITS =
+  "ns nanos nsec nanoseconds us micros usec microseconds ms millis msec milliseconds s sec secs second seconds m min mins minute minutes h hour hours d day days K M G T ";
+const UNITS_IN_ANY_CASE = "b byte bytes kb mb gb tb pb kib mib gib tib pib ki mi gi ti pi ";
+
+/** Whether a token is a number, an optional space and a unit, such as `1.2 GB` or `115micros`. */
+function hasNamedUnit(start: usize, end: usize): bool {
+  const digits = start + usize(load<u8>(start) == 0x2d);
+  let at = digits;
+  while (at < end && isDigit(at)) at++;
+  if (at == digits) return false;
+  if (at + 1 < end && load<u8>(at) == 0x2e && isDigit(at + 1)) at++;
+  while (at < end && isDigit(at)) at++;
+  if (at < end && load<u8>(at) == 0x20) at++;
+  for (let letter = at; letter < end; letter++) if ((u32(load<u8>(letter)) | 0x20) - 0x61 >= 26) return false;
+  return isListed(at, end, UNITS, 0) || isListed(at, end, UNITS_IN_ANY_CASE, 0x20);
+}
+
+/** Whether a word is in a list, after `caseBit` is set in each of its letters. */
+function isListed(start: usize, end: usize, words: string, caseBit: i32): bool {
+  let at = start;
+  let isEqual = true;
+  for (let index = 0; index < words.length; index++) {
+    const code = words.charCodeAt(index);
+    if (code != 0x20) {
+      isEqual = isEqual && at < end && (i32(load<u8>(at)) | caseBit) == code;
+      at++;
+      continue;
+    }
+    if (isEqual && at == end) return true;
+    at = start;
+    isEqual = true;
+  }
+  return false;
 }
 
 /** Whether a token is a number with a decimal comma, such as `1,5` or `1.234,50`. */

@@ -22,7 +22,9 @@ test.each([
   ["text", "2m3.5s", "quantity"],
   ["bare", "250\u00c2\u00b5s", "quantity"],
   ["text", "5 apples", "text"],
-  ["text", "3d", "text"],
+  ["text", "3rd", "text"],
+  ["text", "3d", "quantity"],
+  ["text", "1.2 GiB", "quantity"],
   ["text", "N/A", "placeholder"],
   ["text", "", "placeholder"],
   ["bare", "--", "placeholder"],
@@ -37,9 +39,11 @@ test.each([
 });
 
 test("widening never returns to an earlier type, so a query restarts only a few times", () => {
+  // Only samples have the later classes.
+  const scanned = CLASSES.filter((tokenClass) => tokenClass < TOKEN_CLASS.written);
   const typesBeyond = (type: GuessedType): readonly GuessedType[] =>
-    CLASSES.map((tokenClass) => widened(type, tokenClass)).filter((wider) => wider !== type);
-  for (const start of new Set(Array.from({ length: 4096 }, (_, classes) => typeOfClasses(classes)))) {
+    scanned.map((tokenClass) => widened(type, tokenClass)).filter((wider) => wider !== type);
+  for (const start of new Set(Array.from({ length: 2 ** CLASSES.length }, (_, classes) => typeOfClasses(classes)))) {
     let next: ReadonlySet<GuessedType> = new Set(typesBeyond(start));
     for (let round = 0; next.size > 0; round += 1) {
       expect(next).not.toContain(start);
@@ -50,8 +54,12 @@ test("widening never returns to an earlier type, so a query restarts only a few 
 });
 
 const part = fc.constantFrom("0", "7", "12", ".", "-", ",", "e", "ms", "s", "m", "h", "µs", "n/a", "null", "true", "x");
+const UNITS = "B b kB KB MiB gib Mi K G k bytes Bytes micros nanos Micros sec min hours d days microseconds µs x";
 const written = fc.oneof(
   fc.array(part, { minLength: 1, maxLength: 5 }).map((parts) => parts.join("")),
+  fc
+    .tuple(fc.constantFrom("5", "-1.5", "2 ", "1."), fc.constantFrom(...UNITS.split(" ")))
+    .map((parts) => parts.join("")),
   fc.bigInt({ min: -(2n ** 65n), max: 2n ** 65n }).map(String),
   fc.constantFrom("2026-01-31T12:00:00Z", "2026-01-31 12:00:00,5", "2026-13-31T12:00:00Z", "", "NIL", "NaN"),
 );

@@ -1,9 +1,11 @@
 /** Database logs of statements: MySQL's slow query log and PostgreSQL's csvlog. */
 
+import { literal } from "../../lines/record-shapes.js";
 import type { Detector } from "../../model/detector.js";
 import {
   type Conversion,
   type Derivation,
+  type FieldOperation,
   type Format,
   fieldNamed,
   fieldsNamed,
@@ -42,12 +44,21 @@ const SLOW_QUERY = {
   ],
 };
 
+/** The server writes three lines whenever it opens the log. The first one starts with the path of the program. */
+const BANNER_SHAPES = [
+  ...["/usr/sbin/m", "/usr/libexec/m", "/usr/local/mysql", "/rdsdbbin/", "/opt/bitnami/m", "C:\\Program Files"],
+  ...["mysqld, Version", "mariadbd, Versio", "Tcp port: ", "TCP Port: ", "Time            ", "Time\t\t    Id"],
+].map(literal);
+const IGNORE_BANNER = ["/", "C:\\", "mysqld", "mariadbd", "Tcp port", "TCP Port", "Time    ", "Time\t"].map(
+  (start): FieldOperation => ({ kind: "not", text: start }),
+);
+
 const MYSQL_SLOW: Format = {
   ...SLOW_QUERY,
   name: "mysql-slow",
   description: "MySQL's slow query log",
-  startShapes: ["# Time: "],
-  required: [text("# Time: "), TIME],
+  startShapes: ["# Time: ", ...BANNER_SHAPES],
+  required: [...IGNORE_BANNER, text("# Time: "), TIME],
 };
 
 /** These servers omit `# Time:` within the same second, so the time comes from the statement's `SET timestamp`. */
@@ -55,8 +66,8 @@ const MARIADB_SLOW: Format = {
   ...SLOW_QUERY,
   name: "mariadb-slow",
   description: "the slow query log of MariaDB, and of MySQL up to 5.6",
-  startShapes: ["# User@Host: ", "# Time: "],
-  required: [{ kind: "not", text: "# Time: " }, text("# User@H"), text("ost: ")],
+  startShapes: ["# User@Host: ", "# Time: ", ...BANNER_SHAPES],
+  required: [...IGNORE_BANNER, { kind: "not", text: "# Time: " }, text("# User@H"), text("ost: ")],
   derivations: [
     ...SLOW_QUERY.derivations,
     ...converted("time", String.raw`.*?\nSET [^\n]*timestamp=([\d.]+);`, { type: "timestamp", layout: { epoch: 1 } }),

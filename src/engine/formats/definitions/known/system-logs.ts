@@ -270,12 +270,16 @@ export const TIMED_WITH_ZONE: Format = {
   required: [{ kind: "match", pattern: ZONED_START, field: "before the timestamp" }, ...ANY_TIMED.required],
 };
 
-/** The line with which Rails starts a request. It only supplies the time; see mixed-formats.ts. */
+/** A tag of `config.log_tags`, such as the request ID. */
+const RAILS_TAG = { kind: "between", open: "[", close: "] ", field: null } as const;
+
+/** The line with which Rails starts a request. It supplies the time of the whole request; see mixed-formats.ts. */
 export const RAILS_REQUEST: Format = messageLog({
   name: "rails-request",
   description: "the first line of a request in Rails",
   sample: 'Started GET "/cart" for 192.0.2.7 at 2026-03-02 10:15:30 +0100',
-  required: [text("Started "), until('" ', null), until(" at ", null), TIME],
+  timedLines: /^(?:\[[^\]]*\] ){0,3}Started [A-Z]+ "/,
+  required: [RAILS_TAG, RAILS_TAG, RAILS_TAG, text("Started "), until('" ', null), until(" at ", null), TIME],
   optional: [],
   priority: "plain-details",
   isCandidate: ({ sampled }) => sampled.some((line) => readLine(RAILS_REQUEST, line) !== "unparsed"),

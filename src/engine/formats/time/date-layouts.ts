@@ -1,6 +1,10 @@
-/** Proposes timestamp layouts for some lines, by translating the text around each time of day to a strftime pattern. */
+/**
+ * The table of date layouts for text, CSV, JSON and logfmt. It proposes layouts for lines or values, by translating the text
+ * around each time of day to a strftime pattern.
+ */
 
-import { ZONE_MINUTES } from "../time/zone-names.js";
+import type { TimeLayout } from "../model/time-layout.js";
+import { ZONE_MINUTES } from "./zone-names.js";
 
 const MONTH = "(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)";
 /** A word that may be a month for `%B`. */
@@ -72,3 +76,15 @@ export function layoutsIn(lines: readonly string[]): readonly string[] {
 }
 
 export const hasNoYear = (layout: string): boolean => layout.includes("%") && !/%[Yy]/.test(layout);
+
+/** The layout of `/Date(1773482400000)/`, as .NET and PowerShell write it in JSON. */
+export const DOTNET_DATE = "dotnet";
+
+const NAMED_LAYOUTS = ["iso", "clf", "clf-local", "ctime", "any"] as const;
+
+/** Resolves a layout of a format string. `month` is the latest possible month, for a layout without a year. */
+export function layoutOf(time: string, month = "0000-01"): TimeLayout {
+  if (time === DOTNET_DATE) return { epoch: 1000 };
+  const [year = 0, monthOfYear = 1] = month.split("-").map(Number);
+  return NAMED_LAYOUTS.find((name) => name === time) ?? { strptime: time, lastMonth: year * 12 + monthOfYear - 1 };
+}

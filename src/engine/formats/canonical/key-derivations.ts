@@ -1,0 +1,48 @@
+/** The derivations for keys whose values need more than a pick: timestamps in parts or in a layout, and message templates. */
+
+import type { Derivation } from "../model/format.js";
+import { FILLED_MESSAGE, type PickDerivation, RECORD_TEXT, type Roles, WRITTEN_TIME } from "../model/pick.js";
+import { layoutOf } from "../time/date-layouts.js";
+import { VALUE_REACH } from "../time/date-values.js";
+import { TEMPLATE_KEYS } from "./message-templates.js";
+import type { SampledKeys } from "./sampled-keys.js";
+
+const textOf = (key: string, field: string): PickDerivation => ({
+  kind: "pick",
+  as: "text",
+  sources: [{ key }],
+  field,
+});
+
+/** Computes {@link WRITTEN_TIME}, if the roles have a `dateKey`. */
+export function writtenTimeOf({ dateKey, clockKey, zoneKey, layout: name, month }: Roles = {}): readonly Derivation[] {
+  if (dateKey === undefined) return [];
+  const [from, field, layout] = ["written timestamp", WRITTEN_TIME, layoutOf(name ?? "any", month)];
+  const parts: readonly Derivation[] =
+    clockKey === undefined
+      ? [textOf(dateKey, from)]
+      : [
+          textOf(dateKey, "written date"),
+          textOf(clockKey, "written clock"),
+          { kind: "join-url", from: "written date", query: "written clock", separator: " ", url: from },
+        ];
+  if (zoneKey === undefined) return [...parts, { kind: "time-within", from, layout, reach: VALUE_REACH, field }];
+  return [
+    ...parts,
+    textOf(zoneKey, "written zone"),
+    { kind: "time-in-zone", from, other: "written zone", ...(name !== undefined && { layout }), field },
+  ];
+}
+
+/** Returns the key of Serilog's message templates, unless the log also has the rendered messages. */
+export const templateKeyOf = (keys: SampledKeys | undefined): string | undefined =>
+  [...TEMPLATE_KEYS].find(([key, rendered]) => keys?.types.has(key) === true && !keys.types.has(rendered))?.[0];
+
+/** The intermediate value behind {@link FILLED_MESSAGE}. */
+export const FILLED_TEMPLATE = `${FILLED_MESSAGE} of the record`;
+
+export const filledTemplateOf = (key: string): readonly Derivation[] => [
+  textOf(key, "template text"),
+  { kind: "pick", as: "text", sources: [{ field: RECORD_TEXT }], field: "template values" },
+  { kind: "fill-template", from: "template text", other: "template values", field: FILLED_TEMPLATE },
+];

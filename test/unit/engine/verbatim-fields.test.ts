@@ -1,0 +1,9 @@
+import { expect, test } from "vitest";
+import { formatByName } from "../../../src/engine/formats/definitions/formats.js";
+import { FILLED_MESSAGE } from "../../../src/engine/formats/model/pick.js";
+import { isVerbatim } from "../../../src/engine/text-index/verbatim-fields.js";
+
+test("a substring index covers a message template, but not its filled-in text", () => {
+  const format = formatByName('json:[["@t","timestamp"],["@mt","string"]]');
+  expect(["@mt", "_message", FILLED_MESSAGE].map((name) => isVerbatim(format, name))).toEqual([true, false, false]);
+});
