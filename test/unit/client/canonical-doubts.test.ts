@@ -35,7 +35,7 @@ test.each([
   ["an unknown zone", ["2026-03-02 10:15:30 ICT ERROR no cart"], /_time differs .* --log-tz/],
   ["zones that change", ["+01:00", "+02:00"].map((zone) => `2026/03/02 10:15:30 ${zone} [INFO] up`), /_time differs/],
   ["a second time in another zone", ["2026-03-02 12:15:30 [2026-03-02 10:15:30] INFO up"], /differ by hours/],
-  ["a zone under a key", ['time="2026-03-02 11:15:30" tz=+0100 level=info msg=up'], /_time differs/],
+  ["a zone in the message", ["2026-03-02 11:15:30 INFO up tz=+0100"], /_time differs/],
   ["several timestamps", ['{"opened":"2026-03-02T10:15:30Z","seen":"2026-03-02T10:16:31Z"}'], /several timestamps/],
   ["a vague time key", ['{"date":"2025-01-02T00:00:00Z","seen":"2026-03-02T10:16:31Z"}'], /several timestamps/],
   [

@@ -93,7 +93,7 @@ test.each([
 });
 
 describe("dates that may start with the day or the month", () => {
-  const path = write("dates.csv", ["time,n", "3/14/2026 8:15,2", "12/1/2025 9:00,1"]);
+  const path = write("dates.csv", ["time,n", "3/4/2026 8:15,2", "12/1/2025 9:00,1"]);
 
   test.each([
     "SELECT min(time)",
@@ -111,7 +111,7 @@ describe("dates that may start with the day or the month", () => {
   test("are parsed with a pattern", async () => {
     const time = "strptime(time, '%m/%d/%Y %H:%M')";
     expect(await rowsOf(`SELECT time, n WHERE ${time} > '2026-01-01' ORDER BY ${time}`, path)).toEqual([
-      ["3/14/2026 8:15", 2n],
+      ["3/4/2026 8:15", 2n],
     ]);
   });
 });

@@ -1,7 +1,7 @@
 /** Sizes, message templates and levels that are not where most logs have them. */
 
 import { describe, expect, test } from "vitest";
-import { query } from "./query-lines.js";
+import { ACCESS, query } from "./query-lines.js";
 
 const jsonOf = (records: readonly object[]): readonly string[] => records.map((record) => JSON.stringify(record));
 
@@ -27,6 +27,13 @@ describe("sizes and durations", () => {
     const lines = jsonOf([999, 1001].map((bytes) => ({ bytes, size_kb: bytes })));
     expect((await query(lines, "SELECT bytes WHERE bytes > '1kB'")).rows).toEqual(["1001"]);
     await expect(query(lines, "SELECT bytes WHERE size_kb > '1kB'")).rejects.toThrow(/is not an integer/);
+  });
+
+  test("sizes after an access log line and in a pattern's group are converted", async () => {
+    const lines = ["900kB", "12MB"].map((size) => `${ACCESS} upload=${size}`);
+    const sql = "SELECT upload WHERE upload > '1MB'";
+    expect((await query(lines, sql)).rows).toEqual(["12MB"]);
+    expect((await query(lines, sql, String.raw`re:.* upload=(?<upload>\d+[kM]B)`)).rows).toEqual(["12MB"]);
   });
 
   test("a label that looks like a size is matched as text", async () => {

@@ -5,7 +5,7 @@ import { fieldNamesOf, searchPredicate } from "../../../src/engine/search/search
 
 /** Omits the second test of each term, on the decoded text. */
 const sqlOf = (text: string): string =>
-  searchPredicate(parseSearch(text), (name) => !["db", "node", "container text"].includes(name), {
+  searchPredicate(parseSearch(text), (name) => !["db", "node", "container text", "filled message"].includes(name), {
     hasNodes: true,
     decodesEscapes: false,
   });

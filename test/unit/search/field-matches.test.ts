@@ -125,6 +125,11 @@ describe("in Serilog's logs", () => {
   // With this many files, a search first omits those that lack its text.
   const paths = ["a", "b", "c", "d"].map((name) => write(`serilog/${name}.clef`, lines.join("")));
 
+  test("a phrase is found among the records of another format", async () => {
+    const others = "2026-03-02 10:00:00.123 UTC [7] LOG:  ready\n".repeat(4);
+    expect((await searched('"cart 7 was"', [write("mixed.clef", others + lines.join(""))])).records).toHaveLength(1);
+  });
+
   test.each([
     ['"cart 7 was"', 1],
     ["/Cart \\d was/", 2],

@@ -83,7 +83,7 @@ export function extendLike(format: Format, sampled: Format): Format {
   const operation = recordOperationOf(sampled);
   const keys = operation && new SampledKeys(operation);
   const header = afterHeaderOf(sampled, sources);
-  const templateKey = operation?.kind === "json" ? templateKeyOf(keys) : undefined;
+  const templateKey = templateKeyOf(sampled);
   // A template makes a better pattern than its message.
   const message = templateKey === undefined ? canonicalValue("_message") : "message or template";
   const derivations: Derivation[] = [
@@ -122,8 +122,9 @@ export function extendLike(format: Format, sampled: Format): Format {
     const texts = [...(format.joins.startShapes === undefined ? [] : sources.message), { field: RECORD_TEXT }];
     add({ name: CONTAINER_TEXT, type: "string", description: "the unwrapped text" }, { as: "text", sources: texts });
   }
-  if (templateKey !== undefined)
-    add({ name: FILLED_MESSAGE, type: "string", description: "the template with its values" }, FILLED_TEMPLATE);
+  if (templateKey !== undefined) add(FILLED_FIELD, FILLED_TEMPLATE);
+  // The other formats of a mixed file need a column to write to.
+  else if (sampled.others?.formats.some(templateKeyOf) === true) add(FILLED_FIELD, { as: "text", sources: [] });
   if (keys !== undefined) {
     if (request !== undefined) add(fieldNamed("time"), RECORD_TIME);
     for (const name of request?.names ?? []) add(fieldNamed(name), requestValue(name));
@@ -138,6 +139,8 @@ export function extendLike(format: Format, sampled: Format): Format {
   extended.set(result, result);
   return result;
 }
+
+const FILLED_FIELD: FieldSpec = { name: FILLED_MESSAGE, type: "string", description: "the template with its values" };
 
 const filledMessageOf = (templateKey: string, unfilled: string): readonly Derivation[] => [
   ...filledTemplateOf(templateKey),

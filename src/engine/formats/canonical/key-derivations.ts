@@ -1,11 +1,11 @@
 /** The derivations for keys whose values need more than a pick: timestamps in parts or in a layout, and message templates. */
 
-import type { Derivation } from "../model/format.js";
+import type { Derivation, Format } from "../model/format.js";
 import { FILLED_MESSAGE, type PickDerivation, RECORD_TEXT, type Roles, WRITTEN_TIME } from "../model/pick.js";
 import { layoutOf } from "../time/date-layouts.js";
 import { VALUE_REACH } from "../time/date-values.js";
 import { TEMPLATE_KEYS } from "./message-templates.js";
-import type { SampledKeys } from "./sampled-keys.js";
+import { recordOperationOf } from "./sampled-keys.js";
 
 const textOf = (key: string, field: string): PickDerivation => ({
   kind: "pick",
@@ -35,8 +35,12 @@ export function writtenTimeOf({ dateKey, clockKey, zoneKey, layout: name, month 
 }
 
 /** Returns the key of Serilog's message templates, unless the log also has the rendered messages. */
-export const templateKeyOf = (keys: SampledKeys | undefined): string | undefined =>
-  [...TEMPLATE_KEYS].find(([key, rendered]) => keys?.types.has(key) === true && !keys.types.has(rendered))?.[0];
+export function templateKeyOf(format: Format): string | undefined {
+  const operation = recordOperationOf(format);
+  const has = (key: string): boolean =>
+    operation?.kind === "json" && operation.fields.some(({ field }) => field === key);
+  return [...TEMPLATE_KEYS].find(([key, rendered]) => has(key) && !has(rendered))?.[0];
+}
 
 /** The intermediate value behind {@link FILLED_MESSAGE}. */
 export const FILLED_TEMPLATE = `${FILLED_MESSAGE} of the record`;

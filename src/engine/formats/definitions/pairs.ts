@@ -28,6 +28,7 @@ const AFTER_BYTES = /" \d{3} (?:\d+|-)( .*=.*)/;
 const BARE_SECONDS = String.raw`(?: ${QUOTED})* "?(\d+\.\d\d\d)(?:[ "].*)?$`;
 const AFTER_AGENT = new RegExp(String.raw`" \d{3} (?:\d+|-) ${QUOTED} ${QUOTED}${BARE_SECONDS}`);
 const LTSV_LINE = new RegExp(`^${KEY}:[^\\t]*(?:\\t${KEY}:[^\\t]*)+\\t?$`);
+const SIZE = /^"?\d+(?:\.\d+)? ?[kKMGT]?i?B[",]?$/;
 const NUMBERS = /^"?(?:-?\d+(?:\.\d+)?(?:[num]?s)?|-|)(?:(?:, | : )[\d.-]+)*[",]?$/;
 /** Limits the size of the format string. */
 const MAX_KEYS = 64;
@@ -56,7 +57,10 @@ const LTSV_NAMES: Readonly<Record<string, string>> = {
 
 function keyList(pairs: readonly (readonly [key: string, value: string])[]): string {
   const areNumbers = new Map<string, boolean>();
-  for (const [key, value] of pairs) areNumbers.set(key, areNumbers.get(key) !== false && NUMBERS.test(value));
+  // A standard field such as `bytes` is converted without units.
+  const isSize = (key: string, value: string): boolean => SIZE.test(value) && fieldNamed(key).type === "string";
+  for (const [key, value] of pairs)
+    areNumbers.set(key, areNumbers.get(key) !== false && (NUMBERS.test(value) || isSize(key, value)));
   return [...areNumbers]
     .slice(0, MAX_KEYS)
     .map(([key, isNumber]) => (isNumber ? `${key}#` : key))

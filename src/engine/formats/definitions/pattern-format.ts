@@ -94,9 +94,9 @@ function shapeOf(node: PatternNode): string {
   }
 }
 
-/** Tests whether a group matches only numbers or durations such as `9ms`, which convert implicitly. */
+/** Tests whether a group matches only numbers, durations such as `9ms` or sizes such as `35MB`, which convert implicitly. */
 const takesNumbers = (node: PatternNode): boolean =>
-  /^(?:-|\(-\)\?)?d(?:\.d|\(\.d\)\?)?(?:ns|us|ms|s|m|h)?$/.test(shapeOf(node));
+  /^(?:-|\(-\)\?)?d(?:\.d|\(\.d\)\?)?(?:ns|us|ms|s|m|h| ?[kKMGT?]i?B)?$/.test(shapeOf(node));
 
 function conversionOf(type: ValueType): Exclude<Conversion, { readonly type: "string" }> | undefined {
   if (type === "timestamp") return { type, layout: "any" };

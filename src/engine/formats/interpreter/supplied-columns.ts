@@ -2,7 +2,7 @@
 
 import type { Format, OtherFormats } from "../model/format.js";
 
-export const EXCEPT_TIME = /^(?:_|record )(?:level|message|pattern)$/;
+export const EXCEPT_TIME = /^(?:_|record )(?:level|message|pattern)$|^filled message$/;
 
 /** Whether the timestamps of a format are better than a syslog header. Those of text formats often lack a year or a zone. */
 export const suppliesTime = ({ hasZone, required }: Format): boolean =>
