@@ -31,7 +31,7 @@ export interface LiteralExpression {
 
 /** Timestamps that CAST does not parse: with an obvious order of day and month, or with the order that the sample proves. */
 export const WRITTEN_TIMES = ["written-times", "month-first", "day-first"] as const;
-export type WrittenTimes = (typeof WRITTEN_TIMES)[number];
+type WrittenTimes = (typeof WRITTEN_TIMES)[number];
 export const isWrittenTimes = (type: unknown): type is WrittenTimes => WRITTEN_TIMES.some((name) => name === type);
 
 /**

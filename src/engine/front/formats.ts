@@ -7,7 +7,6 @@ export {
   shadowsCanonical,
   withCanonicalFields,
 } from "../formats/canonical/canonical-fields.js";
-export { TEMPLATE_KEYS } from "../formats/canonical/message-templates.js";
 export { type CanonicalOrigins, canonicalOrigins } from "../formats/canonical/sources.js";
 export { type DirectiveLine, directiveOf, formatFrom } from "../formats/definitions/changing-format.js";
 export { CUSTOM_NAME, customFormatString } from "../formats/definitions/custom-formats.js";
@@ -39,5 +38,5 @@ export { COMMON_FIELDS, fieldNamed } from "../formats/model/format.js";
 export { FormatError } from "../formats/model/format-error.js";
 export { type FieldSource, isTimeUnit, TIME_UNITS } from "../formats/model/format-spec.js";
 export { valueTypeOf } from "../formats/model/guessed-types.js";
-export { CONTAINER_TEXT, FILLED_MESSAGE } from "../formats/model/pick.js";
+export { CONTAINER_TEXT, FILLED_MESSAGE, TEMPLATE_KEYS } from "../formats/model/pick.js";
 export { parseSpec, splitPrefix, withPrefix } from "../formats/model/spec-syntax.js";

@@ -1,10 +1,16 @@
 /** The derivations for keys whose values need more than a pick: timestamps in parts or in a layout, and message templates. */
 
 import type { Derivation, Format } from "../model/format.js";
-import { FILLED_MESSAGE, type PickDerivation, RECORD_TEXT, type Roles, WRITTEN_TIME } from "../model/pick.js";
+import {
+  FILLED_MESSAGE,
+  type PickDerivation,
+  RECORD_TEXT,
+  type Roles,
+  TEMPLATE_KEYS,
+  WRITTEN_TIME,
+} from "../model/pick.js";
 import { layoutOf } from "../time/date-layouts.js";
 import { VALUE_REACH } from "../time/date-values.js";
-import { TEMPLATE_KEYS } from "./message-templates.js";
 import { recordOperationOf } from "./sampled-keys.js";
 
 const textOf = (key: string, field: string): PickDerivation => ({

@@ -1,13 +1,13 @@
 /** Computes the derivations that have no kernel. Strings are Latin-1, one character per byte. */
 
 import { type TimeZone, timeZoneNamed } from "../../functions/scalar/time-zone.js";
-import { fillTemplate } from "../canonical/message-templates.js";
 import { timeOfText } from "../canonical/times.js";
 import type { HostDerivation } from "../model/host-derivation.js";
 import { VALUE_REACH } from "../time/date-values.js";
 import { inLogZone } from "../time/log-zone.js";
 import { findTime } from "../time/time-layouts.js";
 import { ZONE_MINUTES } from "../time/zone-names.js";
+import { fillTemplate } from "./fill-template.js";
 
 /** Includes the texts that are not zones, since looking one up is slow. */
 const zones = new Map<string, TimeZone | undefined>();

@@ -66,6 +66,12 @@ export const WRITTEN_TIME = "written time";
 /** An intermediate value of a file with the messages of network devices. */
 export const DEVICE_SEVERITY = "the severity in a message code";
 
+/** The keys of Serilog's templates in the compact format and in that of `JsonFormatter`, each with the key that makes it unnecessary. */
+export const TEMPLATE_KEYS: ReadonlyMap<string, string> = new Map([
+  ["@mt", "@m"],
+  ["MessageTemplate", "RenderedMessage"],
+]);
+
 /** A hidden column of Serilog's logs: the message template with its values. */
 export const FILLED_MESSAGE = "filled message";
 

@@ -50,7 +50,7 @@ export function readValue(layout: string, text: string, month?: string): bigint 
   return isWhole ? time.micros : undefined;
 }
 
-export type DateOrder = "month-first" | "day-first" | "year-first";
+type DateOrder = "month-first" | "day-first" | "year-first";
 
 /** Returns the order of a layout that the table also has in another order, or undefined if the layout has no such rival. */
 export function orderOf(layout: string): DateOrder | undefined {

@@ -3,15 +3,9 @@
  * Serilog's console output, strings have no quotes and objects are JSON. Strings are Latin-1, one character per byte.
  */
 
-import { jsonTokens, pathKey, type RecordTokens } from "../interpreter/records.js";
-import { textOfToken } from "../interpreter/values.js";
 import { withoutColors } from "../model/levels.js";
-
-/** The keys of a template in the compact format and in that of `JsonFormatter`, each with the key that makes it unnecessary. */
-export const TEMPLATE_KEYS: ReadonlyMap<string, string> = new Map([
-  ["@mt", "@m"],
-  ["MessageTemplate", "RenderedMessage"],
-]);
+import { jsonTokens, pathKey, type RecordTokens } from "./records.js";
+import { textOfToken } from "./values.js";
 
 /** An escaped brace, or a hole with its name, alignment and format. */
 const HOLE = /\{\{|\}\}|\{[@$]?([\w.\x80-\xff]+)(?:,(-?\d{1,3}))?(?::([^{}]+))?\}/g;
