@@ -9,6 +9,7 @@ export const MEDIA_TYPES = {
   ndjson: "application/x-ndjson",
   csv: "text/csv",
   html: "text/html",
+  text: "text/plain",
 } as const;
 
 export type Output = keyof typeof MEDIA_TYPES;

@@ -9,11 +9,20 @@ import type { ResultTable } from "../../job/result.js";
 
 const SAMPLE_BYTES = 256 * 1024;
 const MAX_SAMPLED = 100;
-const MAX_FIELDS = 12;
+const MAX_FIELDS = 16;
+/** This many fields precede the file and the level. */
+const LEADING_FIELDS = 2;
 /** A field with more values in the sample is an ID or a measurement. */
 const MAX_DISTINCT = 50;
-/** These come first, in this order, however many values they have. */
-const PREFERRED = [/version$/i, /status(?:_?code)?$/i, /^(?:service|app|container|logger)$/i, /^(?:route|path)$/i];
+const VERSION = /version$/i;
+/** These come first, in this order, unless they have one value. */
+const PREFERRED = [
+  /(?:^|\.)(?:tenant|customer|org|organization|workspace)(?:[._]?(?:id|name))?$/i,
+  /^(?:route|path)$/i,
+  VERSION,
+  /status(?:_?code)?$/i,
+  /^(?:service|app|container|logger)$/i,
+];
 
 /** With an underscore, they never have the values of a log's own keys. */
 const POD_COLUMNS = ["_namespace", "_workload", "_pod", "_container"];
@@ -24,7 +33,7 @@ export const isSearchable = (name: string): boolean => !/^level$|\p{Cc}/u.test(n
 const preferredOf = (columns: ResultTable["columns"]): readonly string[] =>
   columns.flatMap(({ name }) => (PREFERRED.some((known) => known.test(name)) ? name : []));
 
-/** Returns the origin and the level, then the fields that the search tests, then those with few values. */
+/** Returns the origin, the level, the fields with few values, and those that the search tests. */
 export async function facetColumns(
   snapshot: Snapshot,
   columns: ResultTable["columns"],
@@ -46,14 +55,32 @@ export async function facetColumns(
       const [preferred, values] = [PREFERRED.findIndex((known) => known.test(name)), Number(distinct[index])];
       // Only archives leave the sample empty.
       const isUseful = sampled === 0n || (values > 1 && values <= Math.min(MAX_DISTINCT, Number(sampled) / 2));
-      return { name, rank: preferred >= 0 ? preferred : isUseful ? PREFERRED.length + values : undefined };
+      // The sample has only the newest version.
+      const isPreferred = preferred >= 0 && (values !== 1 || VERSION.test(name));
+      // A field with one value in the sample may have more in the range. The page hides it if it does not.
+      const rank = isUseful
+        ? PREFERRED.length + values
+        : preferred >= 0
+          ? PREFERRED.length + MAX_DISTINCT + 1
+          : undefined;
+      return { name, rank: isPreferred ? preferred : rank };
     })
     .flatMap(({ name, rank }) => (rank === undefined ? [] : { name, rank }))
     .sort((left, right) => left.rank - right.rank);
   const chosen = ranked.slice(0, MAX_FIELDS).map(({ name }) => name);
-  const origin = snapshot.traits.hasNodes ? ["_node", "_file"] : ["_file"];
+  const node = snapshot.traits.hasNodes ? ["_node"] : [];
   // Nodes of release 0.2 lack `_workload`, as they do `decode_escapes`.
   const supported = POD_COLUMNS.filter((name) => name !== "_workload" || snapshot.traits.decodesEscapes);
   const pods = parsePodPath(String(file)) === undefined ? [] : supported;
-  return [...new Set([...pods, ...origin, "_level", ...chosen, ...searched.slice(0, MAX_FIELDS)])];
+  return [
+    ...new Set([
+      ...pods,
+      ...node,
+      ...chosen.slice(0, LEADING_FIELDS),
+      "_file",
+      "_level",
+      ...chosen,
+      ...searched.slice(0, MAX_FIELDS),
+    ]),
+  ];
 }

@@ -2,6 +2,7 @@
 
 import { msOf } from "../../base/time-units.js";
 import { noteLines } from "../../client/note-lines.js";
+import type { Snapshot } from "../../client/query-client.js";
 import { unwrappedRecord } from "../../client/search/container-line.js";
 import { cursorOf } from "../../client/search/cursor.js";
 import type { MatchQuery, SearchCoverage } from "../../client/search/match-query.js";
@@ -15,6 +16,9 @@ import type { Coverage, Line, LinesEvent } from "./model.js";
 /** A row shows less than this, even when it wraps. An open row fetches the whole record. */
 const MAX_CHARACTERS = 2000;
 const MAX_MARKS = 8;
+const MAX_FIELDS = 80;
+/** A table has its own columns for the time and the level. */
+const RESTATED = /^(?:@?timestamp|time|ts|level|severity)$/i;
 /** The client, method, URL and status in a line of an access log, and what follows them. */
 const REQUEST = /^(\S+) [^"]*"([A-Z]+ \S+) HTTP\/[\d.]+" (\d{3}) (.*)/;
 
@@ -36,8 +40,27 @@ function summaryOf(record: LogRecord): Pick<Line, "message" | "details" | "folde
   };
 }
 
-/** Returns a function that converts the matches of a search, or the records around them. */
-export function lineMaker(search: Search): (match: Pick<Match, "record" | "time">) => Line {
+/** Returns the columns whose values the rows of a table get. A name in parentheses describes the logs, and is no column. */
+export const tableFields = ({ fields }: Snapshot): readonly string[] =>
+  [...fields].filter((name) => !/^[_(]/.test(name) && !RESTATED.test(name)).slice(0, MAX_FIELDS);
+
+/** `columns` are the names of `record.values`. The keys of the record add those that the format's sample lacks. */
+function fieldsOf(record: LogRecord, columns: readonly string[]): Pick<Line, "fields" | "hasKeys"> {
+  const keys = fieldsOfRecord(unwrappedRecord(record));
+  const fields = new Map(keys?.map(({ name, value }) => [name, value]));
+  for (const [index, name] of columns.entries()) {
+    const value = record.values?.[index] ?? null;
+    if (value !== null && value !== record.message && !fields.has(name)) fields.set(name, String(value));
+  }
+  const short = [...fields].filter(([, value]) => lineBreaks(value) === 0);
+  return { fields: short.map(([name, value]) => [name, cut(value)]), hasKeys: keys !== undefined };
+}
+
+/** Returns a function that converts the matches of a search, or the records around them. See {@link fieldsOf} for `columns`. */
+export function lineMaker(
+  search: Search,
+  columns?: readonly string[],
+): (match: Pick<Match, "record" | "time">) => Line {
   const find = matchFinder(search);
   return ({ record, time }) => {
     const { node, file, offset, level } = record;
@@ -46,7 +69,19 @@ export function lineMaker(search: Search): (match: Pick<Match, "record" | "time"
     const found = [message, raw].flatMap((text) => find(text).map(([start, end]) => text.slice(start, end)));
     const marks = [...new Set(found)].slice(0, MAX_MARKS);
     const timeMs = time === null ? null : msOf(time);
-    return { node, file, offset, timeMs, level, ...summary, message, details, raw, marks };
+    return {
+      node,
+      file,
+      offset,
+      timeMs,
+      level,
+      ...summary,
+      message,
+      details,
+      raw,
+      marks,
+      ...(columns && fieldsOf(record, columns)),
+    };
   };
 }
 
@@ -66,7 +101,7 @@ export async function pageOfLines(query: MatchQuery, limit: number): Promise<Lin
   // One match more than the limit shows whether there are older ones.
   const matches = (await newestMatches(query, limit + 1)).toReversed();
   const last = matches.length > limit ? matches[limit - 1] : undefined;
-  const lines = matches.slice(0, limit).map(lineMaker(query.request.search));
+  const lines = matches.slice(0, limit).map(lineMaker(query.request.search, query.request.columns));
   return {
     type: "lines",
     lines,

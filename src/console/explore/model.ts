@@ -29,6 +29,10 @@ export interface Line extends LinePosition {
   readonly raw: string;
   /** The substrings that the search matched. */
   readonly marks: readonly string[];
+  /** The values of its fields as text, without the time, the level and the message. Only a table requests them. */
+  readonly fields?: readonly (readonly [name: string, value: string])[];
+  /** Whether `details` consists of `fields`, as in JSON and logfmt. */
+  readonly hasKeys?: boolean;
 }
 
 export interface Coverage {
@@ -97,9 +101,22 @@ export interface StartEvent {
 export interface LinesEvent {
   readonly type: "lines";
   readonly lines: readonly Line[];
-  /** Continues with older lines. Null if there are none. */
+  /** Continues with the next lines. Null if there are none. */
   readonly cursor: string | null;
   readonly coverage: Coverage;
+  /** The number of all matches, if it was requested. */
+  readonly total?: number;
+}
+
+/** The 95th percentile in milliseconds for each bucket of the histogram. It is null without a timed request. */
+export type Percentiles = readonly (number | null)[];
+
+export interface DurationsEvent {
+  readonly type: "durations";
+  readonly startMs: number;
+  readonly stepMs: number;
+  readonly all: Percentiles;
+  readonly routes: readonly { readonly value: string; readonly percentiles: Percentiles }[];
 }
 
 export interface CountsEvent {
@@ -130,7 +147,7 @@ export type SearchEvent =
   | LinesEvent
   | MistakeEvent
   | { readonly type: "progress"; readonly doneBytes: number; readonly totalBytes: number }
-  | { readonly type: "columns"; readonly names: readonly string[] }
+  | { readonly type: "columns"; readonly names: readonly string[]; readonly durations: readonly string[] }
   | CountsEvent
   | { readonly type: "silence"; readonly origins: readonly SilentOrigin[] }
   | { readonly type: "relaxations"; readonly relaxations: readonly Relaxation[] };

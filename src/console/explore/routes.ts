@@ -2,11 +2,12 @@
 
 import type { Route } from "../route.js";
 import { backtestRoute, patternsRoute, whyRoute } from "./analysis-routes.js";
+import { downloadRoute, durationsRoute, linesRoute } from "./line-routes.js";
 import { contextRoute, recordRoute } from "./record-routes.js";
-import { linesRoute, searchRoute } from "./search-route.js";
+import { searchRoute } from "./search-route.js";
 import { tailRoute } from "./tail-route.js";
 
 export const EXPLORE_ROUTES: readonly Route[] = [
-  ...[searchRoute, linesRoute, recordRoute, contextRoute, tailRoute],
+  ...[searchRoute, linesRoute, downloadRoute, durationsRoute, recordRoute, contextRoute, tailRoute],
   ...[patternsRoute, whyRoute, backtestRoute],
 ];

@@ -2,31 +2,29 @@
 
 import { findSilence } from "../../analysis/anomaly/silence.js";
 import type { RunQuery } from "../../analysis/run-query.js";
+import { durationsOf } from "../../analysis/why/fields.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { DAY_MS, msOf } from "../../base/time-units.js";
 import type { ClientOptions, Snapshot } from "../../client/query-client.js";
-import { parseCursor } from "../../client/search/cursor.js";
 import { fieldNotes } from "../../client/search/field-notes.js";
 import { MatchQuery } from "../../client/search/match-query.js";
-import { withReachableLogs } from "../../client/search/search-logs.js";
 import { rangeCondition } from "../../client/search/search-request.js";
-import { timesOf } from "../../client/time-range.js";
 import { checkSearch, parseSearch, type Search } from "../../engine/front/search.js";
 import { QueryError } from "../../engine/front/sql.js";
-import { extentOf } from "../../job/extent.js";
 import type { ResultTable } from "../../job/result.js";
-import { integer, SELECTION, text } from "../parameters.js";
+import { flag, integer, SELECTION, text } from "../parameters.js";
 import { type Emit, eventRoute } from "../route.js";
 import { countLines } from "./counts.js";
 import { facetColumns } from "./facet-columns.js";
-import { coverageOf, pageOfLines } from "./lines.js";
-import type { Interval, LinesEvent, Relaxation, SearchEvent, StartEvent } from "./model.js";
+import { coverageOf, pageOfLines, tableFields } from "./lines.js";
+import type { Interval, Relaxation, SearchEvent, StartEvent } from "./model.js";
 import { withRange } from "./resolve-range.js";
 import { gridOf } from "./time-grid.js";
 
 export const SEARCH = { ...SELECTION, text: text("The search, as for logmr search. The default matches every line.") };
-const LIMIT = integer("The number of lines. The default is 200.", 0, 5000);
-const DEFAULT_LIMIT = 200;
+export const LIMIT = integer("The number of lines. The default is 200.", 0, 5000);
+export const DEFAULT_LIMIT = 200;
+export const WITH_FIELDS = flag("Add the values of its fields to each line.");
 
 /** If a range has more bytes than this, its newest part is counted first. */
 const LARGE_BYTES = 512 * 1024 * 1024;
@@ -37,20 +35,30 @@ const MAX_RELAXED_TERMS = 8;
 export const searchRoute = eventRoute({
   name: "explore/search",
   summary: "Stream the newest matches of a search, and then their counts by time, level and field.",
-  body: { ...SEARCH, since: text("A time, an age such as 1h (the default), or all."), limit: LIMIT },
-  async run({ text = "", limit = DEFAULT_LIMIT, since, until, tz }, { options }, emit: Emit<SearchEvent>) {
+  body: {
+    ...SEARCH,
+    since: text("A time, an age such as 1h (the default), or all."),
+    limit: LIMIT,
+    withFields: WITH_FIELDS,
+  },
+  async run({ text = "", limit = DEFAULT_LIMIT, since, until, tz, withFields }, { options }, emit: Emit<SearchEvent>) {
     try {
       const search = parseSearch(text);
       checkSearch(search);
       await withRange(withProgress(options, emit), { since, until, tz }, async (snapshot, resolved) => {
-        const query = new MatchQuery(snapshot, { search, ...resolved.range });
+        const query = new MatchQuery(snapshot, {
+          search,
+          ...resolved.range,
+          columns: withFields ? tableFields(snapshot) : undefined,
+        });
         const page = limit === 0 ? undefined : await pageOfLines(query, limit);
         const hasTimes = snapshot.fields.has("_time");
         const start: StartEvent = { type: "start", ...resolved, hasTimes, paths: snapshot.paths };
         await emit(start);
         if (page !== undefined) await emit(page);
         const { columns, bytes } = await describeRange(snapshot, resolved.range);
-        await emit({ type: "columns", names: columns.map(({ name }) => name) });
+        const durations = durationsOf(columns).map(({ name }) => name);
+        await emit({ type: "columns", names: columns.map(({ name }) => name), durations });
         const span = resolved.range ?? (hasTimes ? await spanOfMatches(query) : null);
         const lines = await emitCounts(query, { span, bytes }, await facetColumns(snapshot, columns, search), emit);
         if (lines === 0)
@@ -63,27 +71,6 @@ export const searchRoute = eventRoute({
       await emit({ type: "mistake", position: mistake.position, message: mistake.message.split("\n")[0] ?? "" });
     }
   },
-});
-
-export const linesRoute = eventRoute({
-  name: "explore/lines",
-  summary: "Return a page of the matches of a search, newest first.",
-  body: {
-    ...SEARCH,
-    limit: LIMIT,
-    cursor: text("Continues after the page that returned this cursor."),
-    near: text("A time after since, from which there are probably enough matches. Trying it first reads less."),
-  },
-  run: ({ text = "", limit, cursor, near, ...times }, { options }, emit: Emit<LinesEvent>) =>
-    withReachableLogs({ ...options, extent: extentOf(timesOf(times, undefined, "")) }, "explore", async (snapshot) => {
-      const request = { search: parseSearch(text), cursor: cursor === undefined ? undefined : parseCursor(cursor) };
-      const pageSince = (since: string | undefined): Promise<LinesEvent> => {
-        const range = timesOf({ ...times, since }, undefined, "");
-        return pageOfLines(new MatchQuery(snapshot, { ...request, ...range }), limit || DEFAULT_LIMIT);
-      };
-      const page = near === undefined ? undefined : await pageSince(near);
-      await emit(page?.cursor ? page : await pageSince(times.since));
-    }),
 });
 
 function withProgress(options: ClientOptions, emit: Emit<SearchEvent>): ClientOptions {

@@ -12,7 +12,12 @@ import type { Reply } from "../route.js";
 export const OUTPUTS = ["json", "ndjson", "csv"] as const;
 export const OUTPUT = choice("The format of the rows. The default follows the Accept header, or is json.", OUTPUTS);
 
-const FORMATS = { json: jsonFormat, ndjson: ndjsonFormat, csv: csvFormat };
+/** Writes the first column of each row as a line. */
+function* textFormat({ rows }: LazyResultTable): Iterable<string> {
+  for (const [text] of rows) yield `${text}\n`;
+}
+
+const FORMATS = { json: jsonFormat, ndjson: ndjsonFormat, csv: csvFormat, text: textFormat };
 const BLOCK_CHARACTERS = 64 * 1024;
 /** Proxies limit the size of headers. */
 const MAX_HEADER_CHARACTERS = 1_000;
@@ -29,7 +34,7 @@ const headerValue = (text: string): string =>
 /** Streams the rows as `logmr query` prints them. What it prints on stderr goes in the headers. */
 export async function sendTable(
   reply: Reply,
-  output: (typeof OUTPUTS)[number],
+  output: keyof typeof FORMATS,
   { table, status, notes }: Pick<QueryResult, "table" | "status" | "notes">,
   cursor?: string | null,
 ): Promise<void> {

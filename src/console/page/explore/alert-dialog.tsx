@@ -7,7 +7,7 @@ import { DAY_MS } from "../../../base/time-units.js";
 import type { BacktestEvent } from "../../explore/analysis-routes.js";
 import { counted, numberOf, visible } from "../format.js";
 import { clusterCommand, commandLine, status } from "../status.js";
-import { isoOf, spanOf } from "../times.js";
+import { clockOf, dayOf, isoOf } from "../times.js";
 import { copy } from "../toast.js";
 import { Sparkline } from "./patterns-tab.js";
 import type { FixedSearch } from "./use-search.js";
@@ -54,7 +54,9 @@ function usualOf({ points }: Backtest): number {
 function outcomeOf(backtest: Backtest): string {
   const { episodes, from, until, error, unknown, note } = backtest;
   if (error !== null || from === null || until === null) return error ?? note ?? "";
-  const span = spanOf({ sinceMs: Date.parse(from), untilMs: Date.parse(until) });
+  const span = [from, until]
+    .map((time) => `${dayOf(Date.parse(time))} ${clockOf(Date.parse(time)).slice(0, 5)}`)
+    .join(" to ");
   return [
     `It would ${episodes.length === 0 ? "not have fired" : `have fired ${counted(episodes.length, "time")}`} from ${span}.`,
     episodes.at(-1)?.resolvedAt === null ? "It would still be firing." : "",

@@ -13,29 +13,29 @@ import { onShortcut } from "./keys.js";
 import { keyOf, type RowStyle } from "./line-row.js";
 import { LinesTab } from "./lines-tab.js";
 import { LiveTab } from "./live-tab.js";
-import { Mark, Pending } from "./parts.js";
+import { NarrowingBar, narrowingOf } from "./narrowing.js";
+import { Choice, Mark, Pending } from "./parts.js";
 import { PatternsTab } from "./patterns-tab.js";
 import { SearchBar } from "./search-bar.js";
 import { Share } from "./share.js";
+import { ColumnsMenu, DownloadMenu } from "./table-tools.js";
 import { Timeline } from "./timeline.js";
 import { incidentKey, intervalIn, useIncidents } from "./use-incidents.js";
 import { type FixedSearch, type SearchResult, useSearch } from "./use-search.js";
+import { type Table, useTable } from "./use-table.js";
 import { extentOf, type Spike, spikesOf, verdictOf } from "./verdict.js";
 import { openTab, TABS, type Tab, view } from "./view.js";
 import { incidentQuestion, type WhyQuestion, WhyTab, whyQuestionOf } from "./why-tab.js";
 
-function Tabs({ showsFacets, onFacets }: { readonly showsFacets: boolean; onFacets(): void }): JSX.Element {
-  const { tab, isRaw, wraps } = view.value;
-  const toggle = (label: string, name: string, isOn: boolean): JSX.Element => (
-    <button
-      type="button"
-      class="btn quiet wide-only"
-      aria-pressed={isOn}
-      onClick={() => setParams({ [name]: isOn ? undefined : "1" }, { replace: true })}
-    >
-      {label}
-    </button>
-  );
+interface TabsProps {
+  readonly table: Table;
+  readonly showsFacets: boolean;
+  onFacets(): void;
+}
+
+function Tabs({ table, showsFacets, onFacets }: TabsProps): JSX.Element {
+  const { tab, isRaw, wraps, isLive } = view.value;
+  const set = (name: string, isOn: boolean): void => setParams({ [name]: isOn ? "1" : undefined }, { replace: true });
   return (
     <div class="tabs">
       {(Object.keys(TABS) as Tab[]).map((key) => (
@@ -47,7 +47,23 @@ function Tabs({ showsFacets, onFacets }: { readonly showsFacets: boolean; onFace
       <span class="keys muted wide-only">
         <kbd>j</kbd> <kbd>k</kbd> move <kbd>Esc</kbd> back <kbd>L</kbd> live
       </span>
-      {tab === "lines" && [toggle("Wrap", "wrap", wraps), toggle("Raw", "raw", isRaw)]}
+      {tab === "lines" && (
+        <>
+          <span class="wide-only">
+            <Choice
+              label="Form"
+              options={{ table: "Table", raw: "Raw" }}
+              value={isRaw ? "raw" : "table"}
+              onChange={(form) => set("raw", form === "raw")}
+            />
+          </span>
+          <button type="button" class="btn quiet wide-only" aria-pressed={wraps} onClick={() => set("wrap", !wraps)}>
+            Wrap
+          </button>
+          {!isLive && !isRaw && <ColumnsMenu table={table} />}
+          {!isLive && <DownloadMenu table={table} />}
+        </>
+      )}
       <button
         type="button"
         class="btn narrow-only"
@@ -65,6 +81,8 @@ interface PanesProps {
   readonly result: SearchResult;
   readonly spikes: readonly Spike[];
   readonly question: WhyQuestion | undefined;
+  readonly table: Table;
+  nameOfFile(file: string): string;
 }
 
 /** A cluster lists no paths, and with Live on the search returns no lines. */
@@ -75,11 +93,10 @@ function filesOf({ start, lines, counts }: SearchResult): readonly string[] {
 }
 
 /** The tab stays in place under the lines around a record, so that Esc returns to the same row. */
-function Panes({ result, spikes, question }: PanesProps): JSX.Element {
+function Panes({ result, spikes, question, table, nameOfFile }: PanesProps): JSX.Element {
   const { tab, isLive, anchor, trace } = view.value;
-  const { search, start, counts, lines } = result;
+  const { search, start, counts } = result;
   const range = start?.range ?? (counts?.counts.histogram ? extentOf(counts.counts.histogram) : undefined);
-  const nameOfFile = useMemo(() => fileNamer(filesOf(result)), [start, lines, counts]);
   const style: RowStyle = { nameOfFile, showsDays: range !== undefined && isLong(range) };
   const opener = useRef<HTMLElement>(undefined);
   useLayoutEffect(() => {
@@ -90,8 +107,8 @@ function Panes({ result, spikes, question }: PanesProps): JSX.Element {
   const content = (): JSX.Element => {
     if (isLive && result.isCurrent && search !== undefined) return <LiveTab key={result.key} {...{ search, style }} />;
     if (hasNoResult) return <Pending request={result} doing="" />;
-    if (tab === "lines" || result.mistake !== undefined) return <LinesTab result={result} style={style} />;
-    if (tab === "patterns" && search !== undefined) return <PatternsTab search={search} />;
+    if (tab === "lines" || result.mistake !== undefined) return <LinesTab {...{ result, table, style }} />;
+    if (tab === "patterns" && table.search !== undefined) return <PatternsTab search={table.search} />;
     return question ? (
       <WhyTab {...{ question, spikes, range, style }} />
     ) : (
@@ -137,6 +154,11 @@ export function ExplorePage(): JSX.Element {
   const ask = (fixed: FixedSearch): WhyQuestion =>
     incident && range ? incidentQuestion(fixed, incident, intervalIn(range, incident)) : whyQuestionOf(fixed, spikes);
   const question = tab === "why" && isCounted && search !== undefined ? ask(search) : undefined;
+  const selected = incidents.list.find((one) => incidentKey(one) === view.value.incident);
+  const narrowing = selected && search && range && narrowingOf(selected, search, result.start?.range ?? range);
+  const nameOfFile = useMemo(() => fileNamer(filesOf(result)), [result.start, result.lines, counts]);
+  const table = useTable(result, narrowing, nameOfFile);
+  const marked = question === undefined ? selected && range && intervalIn(range, selected) : question.interval;
   return (
     <div class={`explore${showsFacets ? " shows-facets" : ""}`} data-phase={result.phase}>
       <div class="headline" aria-live="polite">
@@ -151,18 +173,26 @@ export function ExplorePage(): JSX.Element {
           </button>
         )}
       </div>
-      <Share result={result} question={question} />
+      <Share {...{ result, question, table }} />
       <div class="finder">
         {range !== undefined && incidents.list.length > 1 && (
-          <IncidentCards incidents={incidents.list} selected={question?.incident} range={range} />
+          <IncidentCards
+            incidents={incidents.list}
+            selected={question === undefined ? selected : question.incident}
+            range={range}
+          />
         )}
         <SearchBar result={result} />
       </div>
-      <Timeline result={result} selection={question?.interval} />
+      <Timeline result={result} incidents={incidents.list} selection={marked} />
       <Facets result={result} />
       <section class="card results" aria-label="Results">
-        <Tabs showsFacets={showsFacets} onFacets={() => setShowsFacets(!showsFacets)} />
-        <Panes {...{ result, spikes, question }} />
+        <Tabs table={table} showsFacets={showsFacets} onFacets={() => setShowsFacets(!showsFacets)} />
+        {tab !== "why" && narrowing !== undefined && <NarrowingBar narrowing={narrowing} total={table.first?.total} />}
+        {tab !== "why" && selected?.search === null && (
+          <p class="notice">No search selects the lines of this incident, so all lines are shown.</p>
+        )}
+        <Panes {...{ result, spikes, question, table, nameOfFile }} />
       </section>
     </div>
   );

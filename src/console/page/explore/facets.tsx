@@ -10,6 +10,9 @@ import type { SearchResult } from "./use-search.js";
 import { currentSearch, toggleValue } from "./view.js";
 
 const SHOWN_VALUES = 5;
+const RARE_SHARE = 0.1;
+const FITTING_CHARACTERS = 15;
+const TAIL_CHARACTERS = 7;
 /** An error count is red at this many times the error rate of the facet's other values, unless it is tiny. */
 const HOT_FACTOR = 2;
 const MIN_HOT_ERRORS = 5;
@@ -20,6 +23,37 @@ export function fileNamer(files: readonly string[]): (file: string) => string {
   const prefixes = [...first.matchAll(/[/:]/g)].map(({ index }) => first.slice(0, index + 1));
   const prefix = prefixes.findLast((candidate) => files.every((file) => file.startsWith(candidate))) ?? "";
   return (file) => visible(file.startsWith(prefix) ? file.slice(prefix.length) : file);
+}
+
+/**
+ * Returns labels that keep what tells long values apart. They drop the beginning that a value shares with another, as in
+ * `…/search`, unless two labels would then be equal.
+ */
+function shortLabels(values: readonly string[]): readonly string[] {
+  const labels = values.map((value) => {
+    const cuts = [...value.matchAll(/[/.:_-]/g)].map(({ index }) => index);
+    const others = values.filter((other) => other !== value);
+    const shared = cuts.filter((at) => at > 2 && others.some((other) => other.startsWith(value.slice(0, at + 1))));
+    // Only what most of the values share is dropped, so that `/a/cart/items` keeps its `cart`.
+    const common = shared.findLast(
+      (at) => 2 * others.filter((other) => other.startsWith(value.slice(0, at + 1))).length >= others.length,
+    );
+    return common === undefined ? value : `…${value.slice(common)}`;
+  });
+  const isNeeded = values.some((value) => value.length > FITTING_CHARACTERS);
+  return isNeeded && new Set(labels).size === labels.length ? labels : values;
+}
+
+/** A label that is still too long loses its middle. */
+function Label({ text }: { readonly text: string }): JSX.Element {
+  const characters = [...text];
+  const at = characters.length > FITTING_CHARACTERS ? -TAIL_CHARACTERS : characters.length;
+  return (
+    <span class="label">
+      <span class="clip">{characters.slice(0, at).join("")}</span>
+      {characters.slice(at).join("")}
+    </span>
+  );
 }
 
 function FacetView({
@@ -33,6 +67,7 @@ function FacetView({
   const [showsAll, setShowsAll] = useState(false);
   const name = visible(column.replace(/^_(?=(?:node|file|level|namespace|workload|pod|container)$)/, ""));
   const labelOf = column === "_file" ? fileNamer(values.map(({ value }) => value)) : visible;
+  const labels = shortLabels(values.map(({ value }) => labelOf(value)));
   const filterOf = ({ term }: FacetValue): FieldFilter | undefined => filters.find(({ terms }) => terms.includes(term));
   const sum = (key: "lines" | "errors"): number => values.reduce((total, value) => total + value[key], 0);
   const [allLines, allErrors] = [sum("lines"), sum("errors")];
@@ -55,7 +90,7 @@ function FacetView({
           onClick={() => toggleValue(term, isExcluded === true)}
         >
           {column === "_level" && <Mark tone={value} />}
-          <span class="clip">{label}</span>
+          <Label text={labels[values.indexOf(one)] || label} />
           {column !== "_level" && errors > 0 && (
             <span class={isHot(one) ? "errors bad" : "errors"}>
               {numberOf(errors)}
@@ -94,7 +129,15 @@ function FacetView({
 
 export function Facets({ result }: { readonly result: SearchResult }): JSX.Element {
   const filters = currentSearch().terms.flatMap(({ node }) => fieldFilterOf(node) ?? []);
-  const facets = result.counts?.counts.facets.filter(({ values }) => values.length > 0) ?? [];
+  const { facets: all = [], lines = 0 } = result.counts?.counts ?? {};
+  // One value narrows nothing, unless few lines have it. It stays if the search names it, so that a click can undo that.
+  const isUseful = ({ column, distinct, values: [first] }: Facet): boolean =>
+    first !== undefined &&
+    (distinct > 1 ||
+      column.startsWith("_") ||
+      first.lines < lines * RARE_SHARE ||
+      filters.some(({ name }) => name === column));
+  const facets = all.filter(isUseful);
   return (
     <section class={`card facets${result.isCounted ? "" : " is-stale"}`} id="facets" aria-label="Fields">
       <p class="facets-head" aria-hidden="true">

@@ -7,16 +7,18 @@ import type { Counts, Histogram, Interval } from "../../explore/model.js";
 import { stepOf } from "../../explore/time-grid.js";
 import { duration, numberOf, visible } from "../format.js";
 import { clockOf, dayOf, spanOf, zoneOffsetMs } from "../times.js";
+import { DurationLane, durationText } from "./duration-lane.js";
+import type { Durations } from "./use-durations.js";
 import { extentOf, seriesOf } from "./verdict.js";
 
 export const LEVELS = ["fatal", "error", "warn", "info", "debug", "trace", "none"];
 
-/** Each lane's levels are stacked from its `bottom`, in pixels. */
+/** Heights are in pixels. A lane without lines is omitted, and the others share its space. */
 const LANES = [
-  { label: "Other lines", levels: LEVELS.slice(3), bottom: 44, height: 29 },
-  { label: "Errors, warnings", levels: LEVELS.slice(0, 3), bottom: 98, height: 38 },
+  { label: "Other lines", levels: LEVELS.slice(3), height: 29 },
+  { label: "Errors, warnings", levels: LEVELS.slice(0, 3), height: 38 },
 ] as const;
-const [AXIS_Y, HEIGHT] = [98, 116];
+const [LABEL_HEIGHT, COUNTS_HEIGHT, DURATIONS_HEIGHT, AXIS_HEIGHT] = [15, 97, 54, 19];
 const TICK_PIXELS = 84;
 const FLAG_PIXELS = 190;
 /** A value is new if this many of its lines were to be expected before its first one. */
@@ -25,8 +27,32 @@ const MAX_FLAGS = 3;
 
 export const levelName = (level: string): string => (level === "none" ? "without level" : level);
 
+/** Its levels are stacked from `bottom`. */
+interface Lane {
+  readonly label: string;
+  readonly levels: readonly string[];
+  readonly bottom: number;
+  readonly height: number;
+}
+
+function lanesOf(histogram: Histogram): readonly Lane[] {
+  const used = LANES.filter(({ levels }) => seriesOf(histogram, levels).some((count) => count > 0));
+  if (used.length === LANES.length) {
+    return LANES.map((lane, index) => ({ ...lane, bottom: index === 0 ? LABEL_HEIGHT + lane.height : COUNTS_HEIGHT }));
+  }
+  return used.map(({ label, levels }) => ({
+    label: label === LANES[0].label ? "Lines" : label,
+    levels,
+    bottom: COUNTS_HEIGHT,
+    height: COUNTS_HEIGHT - LABEL_HEIGHT - 2,
+  }));
+}
+
+const axisYOf = (durations: Durations | undefined): number =>
+  COUNTS_HEIGHT + (durations === undefined ? 0 : DURATIONS_HEIGHT);
+
 /** Returns one SVG path per level. A bucket with any line is at least a pixel high. */
-function barsOf(histogram: Histogram, lane: (typeof LANES)[number], barWidth: number, highest: number): JSX.Element[] {
+function barsOf(histogram: Histogram, lane: Lane, barWidth: number, highest: number): JSX.Element[] {
   const tops = new Array<number>(histogram.buckets).fill(lane.bottom);
   const width = barWidth > 3 ? barWidth - 1 : barWidth;
   return lane.levels.map((level) => {
@@ -53,7 +79,15 @@ function newVersions({ facets, partialSinceMs }: Counts, endMs: number): readonl
     .slice(-MAX_FLAGS);
 }
 
-function Axis({ range, width }: { readonly range: Interval; readonly width: number }): JSX.Element {
+function Axis({
+  range,
+  width,
+  axisY,
+}: {
+  readonly range: Interval;
+  readonly width: number;
+  readonly axisY: number;
+}): JSX.Element {
   const durationMs = range.untilMs - range.sinceMs;
   const stepMs = stepOf(durationMs, Math.max(1, width / TICK_PIXELS));
   const firstOffsetMs = zoneOffsetMs(range.sinceMs);
@@ -64,52 +98,66 @@ function Axis({ range, width }: { readonly range: Interval; readonly width: numb
     const x = ((ms - range.sinceMs) / durationMs) * width;
     if (x > width - 44) break;
     ticks.push(
-      <path class="axis" d={`M${x} ${AXIS_Y}v5`} />,
-      <text x={x + 4} y={HEIGHT - 4}>
+      <path class="axis" d={`M${x} ${axisY}v5`} />,
+      <text x={x + 4} y={axisY + AXIS_HEIGHT - 5}>
         {(ms + zoneOffsetMs(ms)) % DAY_MS === 0 ? dayOf(ms) : clockOf(ms)}
       </text>,
     );
   }
-  return <>{[<path key="line" class="axis" d={`M0 ${AXIS_Y + 0.5}H${width}`} />, ...ticks]}</>;
+  return <>{[<path key="line" class="axis" d={`M0 ${axisY + 0.5}H${width}`} />, ...ticks]}</>;
 }
 
 interface ChartProps {
   readonly counts: Counts;
   readonly histogram: Histogram;
   readonly selection: Interval | undefined;
+  readonly durations: Durations | undefined;
+  /** A machine that is silent since then. */
+  readonly silence: { readonly name: string; readonly ms: number } | undefined;
   readonly width: number;
 }
 
-function Chart({ counts, histogram, selection, width }: ChartProps): JSX.Element {
+function Chart({ counts, histogram, selection, durations, silence, width }: ChartProps): JSX.Element {
   const range = extentOf(histogram);
   const xOf = (ms: number): number =>
     Math.min(1, Math.max(0, (ms - range.sinceMs) / (range.untilMs - range.sinceMs))) * width;
   const flags = newVersions(counts, range.untilMs);
+  const isFree = (x: number): boolean =>
+    x > 1.5 * FLAG_PIXELS && flags.every(({ ms }) => x > xOf(ms) + FLAG_PIXELS / 2 || x < xOf(ms) - 1.5 * FLAG_PIXELS);
+  const axisY = axisYOf(durations);
   return (
-    <svg width={width} height={HEIGHT} aria-hidden="true">
+    <svg width={width} height={axisY + AXIS_HEIGHT} aria-hidden="true">
       <pattern id="hatch" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">
         <path class="axis" d="M1 0v6" />
       </pattern>
-      <rect width={xOf(counts.partialSinceMs ?? 0)} height={AXIS_Y} fill="url(#hatch)" />
+      <rect width={xOf(counts.partialSinceMs ?? 0)} height={axisY} fill="url(#hatch)" />
       {selection && (
         <rect
           class="selection"
           x={xOf(selection.sinceMs)}
           y={0.5}
           width={xOf(selection.untilMs) - xOf(selection.sinceMs)}
-          height={AXIS_Y}
+          height={axisY}
         />
       )}
-      {LANES.map((lane) => {
+      {lanesOf(histogram).map((lane) => {
         const highest = Math.max(0, ...seriesOf(histogram, lane.levels));
         const scale = `up to ${numberOf(highest)}${width < 600 ? "" : ` in ${duration(histogram.stepMs)}`}`;
         return (
           <g key={lane.label}>
             {barsOf(histogram, lane, width / histogram.buckets, highest)}
-            <text y={lane.bottom - lane.height - 4}>{`${lane.label}: ${highest === 0 ? "none" : scale}`}</text>
+            <text y={lane.bottom - lane.height - 4}>{`${lane.label}: ${scale}`}</text>
           </g>
         );
       })}
+      {durations && (
+        <DurationLane
+          {...{ durations, xOf }}
+          bottom={axisY}
+          height={DURATIONS_HEIGHT - LABEL_HEIGHT - 2}
+          isNarrow={width < 600}
+        />
+      )}
       {flags.map(({ value, ms }, index) => {
         const [x, name] = [xOf(ms), visible(value).slice(0, 20)];
         const isLeft = x > Math.min(2 * FLAG_PIXELS, width - 70);
@@ -117,14 +165,19 @@ function Chart({ counts, histogram, selection, width }: ChartProps): JSX.Element
         if (index < flags.length - 1 && xOf(flags[index + 1]?.ms ?? 0) - x < 2 * FLAG_PIXELS) return null;
         return (
           <g key={value} class="version">
-            <path class="flag" d={`M${x} 2V${AXIS_Y}`} />
+            <path class="flag" d={`M${x} 2V${axisY}`} />
             <text x={isLeft ? x - 5 : x + 5} y={x < FLAG_PIXELS ? 26 : 11} text-anchor={isLeft ? "end" : "start"}>
               {width < 600 ? name : `version ${name} first seen`}
             </text>
           </g>
         );
       })}
-      <Axis range={range} width={width} />
+      {width >= 600 && silence !== undefined && isFree(xOf(silence.ms)) && (
+        <text class="silence" x={xOf(silence.ms)} y={11} text-anchor={xOf(silence.ms) > width - 100 ? "end" : "start"}>
+          <tspan>■</tspan> {visible(silence.name).slice(0, 20)} silent
+        </text>
+      )}
+      <Axis {...{ range, width, axisY }} />
     </svg>
   );
 }
@@ -155,6 +208,9 @@ export function HistogramView({ onSelect, ...chart }: HistogramProps): JSX.Eleme
     (level) => [level, levels[level]?.slice(first, end).reduce((a, b) => a + b, 0) ?? 0] as const,
   );
   const parts = sums.flatMap(([level, sum]) => (sum === 0 ? [] : `${numberOf(sum)} ${levelName(level)}`));
+  const { event } = chart.durations ?? {};
+  const p95 = event?.startMs === startMs && from === at ? (event.all[at] ?? null) : null;
+  if (p95 !== null) parts.push(`p95 ${durationText(p95)}`);
   const description = `${spanOf(interval, extentOf(chart.histogram))}: ${parts.join(", ") || "no lines"}`;
   const finish = (isChosen: boolean): void => {
     setCursor(undefined);
@@ -174,6 +230,7 @@ export function HistogramView({ onSelect, ...chart }: HistogramProps): JSX.Eleme
     <div
       {...{ class: "histogram", role: "slider", "aria-label": "Lines over time", tabIndex: 0, ref: element }}
       {...{ "aria-valuemin": 0, "aria-valuemax": buckets - 1, "aria-valuenow": at, "aria-valuetext": description }}
+      style={{ height: `${axisYOf(chart.durations) + AXIS_HEIGHT}px` }}
       {...{ onKeyDown, onPointerDown, onPointerUp: () => finish(from !== at), onPointerLeave: () => finish(false) }}
       {...{
         onBlur: () => finish(false),

@@ -1,4 +1,4 @@
-/** A card for each incident. Selecting one marks its time in the histogram, and explains it in What's different. */
+/** A card for each incident. Selecting one marks its time in the histogram, and narrows the tabs to it. */
 
 import type { JSX } from "preact";
 import type { Incident } from "../../../analysis/why/why-model.js";
@@ -31,25 +31,28 @@ interface CardsProps {
 
 export const IncidentCards = ({ incidents, selected, range }: CardsProps): JSX.Element => (
   <section class="incidents" aria-label="Incidents">
-    {incidents.slice(0, MAX_CARDS).map((incident) => {
-      const { tone, title, figures, cause } = incidentText(incident, range);
-      const key = incidentKey(incident);
-      return (
-        <button
-          type="button"
-          key={key}
-          class={`card incident is-${tone}`}
-          aria-pressed={incident === selected}
-          onClick={() => selectIncident(key)}
-        >
-          <Mark tone={tone} />
-          <b class="clip">{visible(title)}</b>
-          <Spark counts={incident.timeline.matches} />
-          <small class="clip">
-            {figures} <em>{visible(cause)}</em>
-          </small>
-        </button>
-      );
-    })}
+    {incidents
+      .map((incident) => ({ incident, ...incidentText(incident, range) }))
+      .sort((left, right) => Number(right.tone === "error") - Number(left.tone === "error"))
+      .slice(0, MAX_CARDS)
+      .map(({ incident, tone, title, figures, cause }) => {
+        const key = incidentKey(incident);
+        return (
+          <button
+            type="button"
+            key={key}
+            class={`card incident is-${tone}`}
+            aria-pressed={incident === selected}
+            onClick={() => selectIncident(incident === selected ? undefined : key)}
+          >
+            <Mark tone={tone} />
+            <b class="clip">{visible(title)}</b>
+            <Spark counts={incident.timeline.matches} />
+            <small class="clip">
+              {figures} <em>{visible(cause)}</em>
+            </small>
+          </button>
+        );
+      })}
   </section>
 );

@@ -5,11 +5,12 @@ import type { Finding, Incident } from "../../../analysis/why/why-model.js";
 import { MINUTE_MS } from "../../../base/time-units.js";
 import type { Interval } from "../../explore/model.js";
 import { numberOf } from "../format.js";
+import { status } from "../status.js";
 import { timeIn } from "../times.js";
 
 /** A value describes an incident if this share of its records have it. */
 const MIN_SHARE = 0.5;
-const ROUTE_FIELD = /(?:^|[._])(?:route|path|url|uri|endpoint|operation)$/i;
+export const ROUTE_FIELD = /(?:^|[._])(?:route|path|url|uri|endpoint|operation)$/i;
 
 export interface IncidentText {
   readonly tone: "error" | "warn";
@@ -18,6 +19,23 @@ export interface IncidentText {
   readonly figures: string;
   /** Such as `96% tenant globex.`, or empty. */
   readonly cause: string;
+}
+
+/** Returns the route that most of an incident's records have, once for each field that holds it. */
+export function routeOf({ findings }: Incident): readonly Finding[] {
+  const routes = findings.filter(({ field, share }) => share >= MIN_SHARE && ROUTE_FIELD.test(field));
+  return routes.filter(({ value }) => value === routes[0]?.value);
+}
+
+export const isMachine = ({ scope }: Incident): boolean =>
+  scope.some(({ field }) => field === "node" || field === "host");
+
+/** Tells a crashed machine from one that runs but no longer logs. */
+function nodeState({ scope: [origin] }: Incident): string {
+  const members =
+    status.value.cluster?.members.filter(({ name }) => origin?.field === "node" && name === origin.value) ?? [];
+  if (members.length === 0) return "";
+  return members.some(({ state }) => state === "alive") ? "Its node is up." : "Its node is down.";
 }
 
 export function incidentText(incident: Incident, range: Interval): IncidentText {
@@ -30,16 +48,15 @@ export function incidentText(incident: Incident, range: Interval): IncidentText 
     finding === undefined ? "" : `${percentText(finding.share)} ${finding.field} ${finding.value}.`;
   const rates = `per minute${until}, up from ${numberOf(usualPerMinute)}.`;
   if (kind === "silent") {
-    const isMachine = scope.some(({ field }) => field === "node" || field === "host");
     return {
-      tone: end === null && isMachine ? "error" : "warn",
+      tone: end === null && isMachine(incident) ? "error" : "warn",
       title: `${scope[0]?.value} stopped logging at ${clock(onset)}`,
       figures: `Usually ${numberOf(usualPerMinute)} lines per minute.`,
-      cause: end === null ? "" : `It resumed at ${clock(end)}.`,
+      cause: end === null ? nodeState(incident) : `It resumed at ${clock(end)}.`,
     };
   }
   if (kind === "slow") {
-    const route = common.find(({ field }) => ROUTE_FIELD.test(field));
+    const [route] = routeOf(incident);
     const cause = causeOf(common.find(({ value }) => value !== route?.value));
     const title = `${route?.value ?? "Requests"} slowed at ${clock(onset)}`;
     return { tone: "warn", title, figures: `${numberOf(perMinute)} slow ${rates}`, cause };

@@ -1,7 +1,7 @@
 /** One line of a list, and the fields and actions that it opens to. */
 
 import { signal } from "@preact/signals";
-import type { JSX } from "preact";
+import type { ComponentChildren, JSX } from "preact";
 import { HOUR_MS } from "../../../base/time-units.js";
 import { type PodPath, parsePodPath, podColor } from "../../../job/pods.js";
 import type { Line, LinePosition, RecordEvent } from "../../explore/model.js";
@@ -9,6 +9,7 @@ import { counted, visible } from "../format.js";
 import { status } from "../status.js";
 import { stampOf } from "../times.js";
 import { copy } from "../toast.js";
+import { type Column, FILE, valueIn } from "./columns.js";
 import { FilterButtons, Level, Marked } from "./parts.js";
 import { useAnswer } from "./use-stream.js";
 import { go, intervalText, narrowed, openAround, view } from "./view.js";
@@ -24,7 +25,16 @@ export interface RowStyle {
   readonly showsDays: boolean;
   /** If set, each row shows the time since then. */
   readonly originMs?: number | undefined;
+  /** If set, the rows are those of a table with these fields. */
+  readonly columns?: readonly Column[] | undefined;
+  /** The width of a table's node column, in characters. Undefined if the lines have no node. */
+  readonly nodeWidth?: number | undefined;
 }
+
+/** Widths in a table, in characters. */
+export const LEVEL_WIDTH = 7;
+export const timeWidth = ({ showsDays }: Pick<RowStyle, "showsDays">): number =>
+  (showsDays ? "03-02 14:02:30.123" : "14:02:30.123").length;
 
 interface RowProps extends RowStyle {
   readonly line: Line;
@@ -45,26 +55,70 @@ function PodName({ path: { namespace, pod, container } }: { readonly path: PodPa
   );
 }
 
-export function LineRow({ line, isOpen, tabIndex, onClick, nameOfFile, showsDays, originMs }: RowProps): JSX.Element {
-  const { timeMs, level, node, file, message, details, folded, raw, marks } = line;
+function FileName({ file, nameOfFile }: Pick<Line, "file"> & Pick<RowStyle, "nameOfFile">): JSX.Element {
   const pod = parsePodPath(file);
+  return pod === undefined ? <span class="file muted clip">{nameOfFile(file)}</span> : <PodName path={pod} />;
+}
+
+function Cells({ line, style }: { readonly line: Line; readonly style: RowStyle }): JSX.Element {
+  const { timeMs, level, node, file, marks } = line;
+  const cell = (width: number, content: ComponentChildren, kind = "", bar?: string): JSX.Element => (
+    <span class={`cell clip ${kind}`} style={{ "--width": `${width}ch`, "--bar": bar }}>
+      {content}
+    </span>
+  );
+  const field = ({ name, width, isNumeric, longest }: Column): JSX.Element => {
+    if (name === FILE) return cell(width, <FileName file={file} nameOfFile={style.nameOfFile} />);
+    const value = valueIn(line, name);
+    const bar = longest && value ? `${Math.min(100, (100 * Number(value)) / longest)}%` : undefined;
+    return cell(width, value && <Marked text={value} marks={marks} />, isNumeric ? "is-number" : "", bar);
+  };
+  return (
+    <>
+      {cell(timeWidth(style), timeMs !== null && stampOf(timeMs).slice(-timeWidth(style)), "muted")}
+      {cell(LEVEL_WIDTH, level && <Level level={level} />)}
+      {style.nodeWidth !== undefined && cell(style.nodeWidth, <span class="node">{node}</span>)}
+      {style.columns?.map(field)}
+    </>
+  );
+}
+
+function Origin({ line, style }: { readonly line: Line; readonly style: RowStyle }): JSX.Element {
+  const [{ timeMs, level, node, file }, { originMs, nameOfFile }] = [line, style];
+  return (
+    <>
+      {timeMs !== null && <span class="muted">{stampOf(timeMs).slice(-timeWidth(style))}</span>}
+      {timeMs !== null && originMs !== undefined && <span class="offset">+{timeMs - originMs} ms</span>}
+      <Level level={level} />
+      {parsePodPath(file) === undefined && node !== null && <span class="node clip">{node}</span>}
+      <FileName {...{ file, nameOfFile }} />
+    </>
+  );
+}
+
+/** Omits the fields that have a column. */
+function detailsOf({ details, fields, hasKeys }: Line, columns: RowStyle["columns"]): string {
+  if (columns === undefined || fields === undefined || !hasKeys) return details;
+  return fields
+    .flatMap(([name, value]) => (columns.some((one) => one.name === name) ? [] : `${name}=${value}`))
+    .join(" ");
+}
+
+export function LineRow({ line, isOpen, tabIndex, onClick, ...style }: RowProps): JSX.Element {
+  const { level, message, folded, raw, marks } = line;
   const text = view.value.isRaw ? (
     <Marked text={raw} marks={marks} />
   ) : (
     <>
       <Marked text={message} marks={marks} />{" "}
       <span class="muted">
-        <Marked text={details} marks={marks} />
+        <Marked text={detailsOf(line, style.columns)} marks={marks} />
       </span>
     </>
   );
   return (
     <button type="button" class={`row is-${level}`} aria-expanded={isOpen} tabIndex={tabIndex} onClick={onClick}>
-      {timeMs !== null && <span class="muted">{stampOf(timeMs).slice(showsDays ? 5 : 11)}</span>}
-      {timeMs !== null && originMs !== undefined && <span class="offset">+{timeMs - originMs} ms</span>}
-      <Level level={level} />
-      {pod === undefined && node !== null && <span class="node clip">{node}</span>}
-      {pod === undefined ? <span class="file muted clip">{nameOfFile(file)}</span> : <PodName path={pod} />}
+      {style.columns === undefined ? <Origin {...{ line, style }} /> : <Cells {...{ line, style }} />}
       {newLines.value.has(keyOf(line)) && <span class="pill">new</span>}
       <span class="text">{text}</span>
       {folded > 0 && <span class="folded">+{counted(folded, "line")}</span>}

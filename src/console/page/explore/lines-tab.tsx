@@ -1,4 +1,4 @@
-/** The matches of the search, newest first. Older pages load on demand, and distant ones are dropped. */
+/** The matches of the search, as a table. Further pages load on demand, and distant ones are dropped. */
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
@@ -6,13 +6,16 @@ import type { Histogram, Line, LinesEvent } from "../../explore/model.js";
 import { counted, visible } from "../format.js";
 import { rangeLabel } from "../time-range.js";
 import { isoOf, spanOf } from "../times.js";
+import { NEWEST_FIRST } from "./columns.js";
 import { LineList } from "./line-list.js";
 import type { RowStyle } from "./line-row.js";
-import { Pending } from "./parts.js";
+import { Gap, Pending } from "./parts.js";
+import { TableHead } from "./table-tools.js";
 import { FIRST_PAGE_LINES, type FixedSearch, type SearchResult } from "./use-search.js";
 import { useStream } from "./use-stream.js";
+import type { Table } from "./use-table.js";
 import { gapOf, seriesOf } from "./verdict.js";
-import { go, setRange } from "./view.js";
+import { go, membersOfView, setRange, view } from "./view.js";
 
 /** A page takes several jobs on a cluster, and their cost depends little on its size. */
 const PAGE_LINES = 4000;
@@ -20,6 +23,9 @@ const PAGE_LINES = 4000;
 const LOOKAHEAD_LINES = 150;
 /** The first page and this many on each side of the viewport stay in memory. */
 const KEPT_PAGES = 2;
+/** In characters. A table scrolls sideways rather than leaving less for the time, the level and the message. */
+const MIN_OTHER_WIDTH = 46;
+const MAX_NODE_WIDTH = 24;
 
 /** A page that was dropped keeps its size and the cursor after it. */
 interface Page extends Pick<LinesEvent, "cursor"> {
@@ -52,18 +58,19 @@ function startOfPage(histogram: Histogram, untilMs: number): string | undefined 
 
 interface PagedProps {
   readonly search: FixedSearch;
+  readonly sort: string;
   readonly first: LinesEvent;
   readonly histogram: Histogram | null | undefined;
   readonly style: RowStyle;
 }
 
-function PagedLines({ search, first, histogram, style }: PagedProps): JSX.Element {
+function PagedLines({ search, sort, first, histogram, style }: PagedProps): JSX.Element {
   const [pages, setPages] = useState<readonly Page[]>([pageOf(first)]);
   const [wanted, setWanted] = useState<number>();
   const [gap, setGap] = useState("");
   const { cursor, oldestMs } = pages[(wanted ?? 0) - 1] ?? {};
   const near = histogram && oldestMs ? startOfPage(histogram, oldestMs) : undefined;
-  const body = cursor ? { ...search, cursor, near, limit: PAGE_LINES } : undefined;
+  const body = cursor ? { ...search, sort, cursor, near, limit: PAGE_LINES, withFields: true } : undefined;
   const request = useStream<LinesEvent>("explore/lines", body, (event) => {
     const loaded = wanted ?? 0;
     const kept = pages.map((page, index) =>
@@ -89,10 +96,10 @@ function PagedLines({ search, first, histogram, style }: PagedProps): JSX.Elemen
   const isComplete = pages.at(-1)?.cursor === null;
   return (
     <>
-      {gap !== "" && <p class="notice is-bad">In older lines, {gap}</p>}
+      {gap !== "" && <p class="notice is-bad">In further lines, {gap}</p>}
       {request.phase === "failed" && <Pending request={request} doing="" />}
       <LineList {...{ count, itemAt, onRange, style }}>
-        <p class="aside">{isComplete ? `End of ${counted(count, "line")}.` : "Loading older lines…"}</p>
+        <p class="aside">{isComplete ? `End of ${counted(count, "line")}.` : "Loading more lines…"}</p>
       </LineList>
     </>
   );
@@ -117,11 +124,37 @@ function NoMatch({ result: { relaxations, start, lines } }: { readonly result: S
   );
 }
 
-export function LinesTab({ result, style }: { readonly result: SearchResult; readonly style: RowStyle }): JSX.Element {
-  const { search, lines } = result;
+interface LinesProps {
+  readonly result: SearchResult;
+  readonly table: Table;
+  readonly style: RowStyle;
+}
+
+export function LinesTab({ result, table, style: listStyle }: LinesProps): JSX.Element {
+  const { search, sort, first, request, columns } = table;
+  const { lines } = result;
   if (result.mistake !== undefined && lines === undefined) return <p class="aside">Correct the search to see lines.</p>;
   if (search === undefined || lines === undefined) return <Pending request={result} doing="Searching" />;
   if (lines.lines.length === 0) return <NoMatch result={result} />;
-  const histogram = result.isCounted ? result.counts?.counts.histogram : undefined;
-  return <PagedLines key={lines} first={lines} {...{ search, histogram, style }} />;
+  const histogram = result.isCounted && first === lines ? result.counts?.counts.histogram : undefined;
+  const nodes = [...membersOfView().map(({ name }) => name), ...lines.lines.map(({ node }) => node ?? "")];
+  const longest = Math.max(...nodes.map((name) => name.length));
+  const nodeWidth = longest === 0 ? undefined : Math.min(MAX_NODE_WIDTH, Math.max("node ↓".length, longest + 1));
+  const style = { ...listStyle, nodeWidth, columns: view.value.isRaw ? [] : columns };
+  const width = style.columns.reduce((sum, column) => sum + column.width + 2, MIN_OTHER_WIDTH + (nodeWidth ?? 0));
+  return (
+    <div class="table">
+      <div style={{ "--table-width": `${width}ch` }}>
+        <TableHead {...{ sort, style }} />
+        {first === undefined ? (
+          <Pending request={request} doing={sort === NEWEST_FIRST ? "Searching" : "Sorting all matches"} />
+        ) : (
+          <>
+            {first !== lines && <Gap coverage={first.coverage} />}
+            <PagedLines key={first} {...{ search, sort, first, histogram, style }} />
+          </>
+        )}
+      </div>
+    </div>
+  );
 }

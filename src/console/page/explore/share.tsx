@@ -9,6 +9,7 @@ import { rangeParams } from "../time-range.js";
 import { copy } from "../toast.js";
 import { AlertDialog } from "./alert-dialog.js";
 import type { FixedSearch, SearchResult } from "./use-search.js";
+import type { Table } from "./use-table.js";
 import { gapOf } from "./verdict.js";
 import { view } from "./view.js";
 import type { WhyQuestion } from "./why-tab.js";
@@ -51,9 +52,10 @@ const linkOf = ({ since = "all", until }: FixedSearch): string =>
 interface ShareProps {
   readonly result: SearchResult;
   readonly question: WhyQuestion | undefined;
+  readonly table: Table;
 }
 
-export function Share({ result, question }: ShareProps): JSX.Element {
+export function Share({ result, question, table }: ShareProps): JSX.Element {
   const [isDrafting, setDrafting] = useState(false);
   const search = result.isCurrent ? result.search : undefined;
   const condition = result.isCounted ? result.counts?.condition : undefined;
@@ -72,7 +74,7 @@ export function Share({ result, question }: ShareProps): JSX.Element {
   return (
     <div class="share-buttons">
       {button("Copy link", (fixed) => copy(linkOf(fixed), "Link"))}
-      {button("Copy command", (fixed) => copy(commandOf(fixed, question), "Command"), isCommandReady)}
+      {button("Copy command", (fixed) => copy(commandOf(table.search ?? fixed, question), "Command"), isCommandReady)}
       {button(
         "Open as SQL",
         (fixed) => location.assign(href("query", { sql: sqlOf(condition ?? "", fixed), in: fixed.inputs, gaps })),

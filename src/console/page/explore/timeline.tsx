@@ -1,15 +1,19 @@
 /** The card with the counts by level, the histogram, and what the search has read. */
 
 import type { JSX } from "preact";
+import type { Incident } from "../../../analysis/why/why-model.js";
 import { nameList } from "../../../base/name-list.js";
 import type { CountsEvent, Interval } from "../../explore/model.js";
 import { bytes, counted, duration, numberOf, visible } from "../format.js";
+import { setParams } from "../location.js";
 import { MoreNotes } from "../parts.js";
 import { Popover } from "../popover.js";
 import { switchZone } from "../time-range.js";
-import { dayOf, stampOf, zoneName } from "../times.js";
+import { clockOf, dayOf, stampOf, zoneName } from "../times.js";
 import { HistogramView, LEVELS, levelName } from "./histogram.js";
+import { isMachine } from "./incident-text.js";
 import { Mark } from "./parts.js";
+import { useDurations } from "./use-durations.js";
 import type { SearchResult } from "./use-search.js";
 import { extentOf, gapOf } from "./verdict.js";
 import { go, intervalText, membersOfView, unzoom, view, zoom } from "./view.js";
@@ -18,6 +22,13 @@ const nodesOfView = (): readonly string[] =>
   membersOfView()
     .map(({ name }) => name)
     .sort();
+
+interface Silence {
+  readonly name: string;
+  readonly ms: number;
+}
+
+const MAX_SILENCES = 3;
 
 function CoverageDetails({ counts, coverage }: CountsEvent): JSX.Element {
   const facet = counts.facets.find(({ column }) => column === "_node");
@@ -46,7 +57,13 @@ function noteOnEnd(endMs: number): string {
     : `The range counts back from ${newest}`;
 }
 
-function CoverageLine({ result }: { readonly result: SearchResult }): JSX.Element {
+function CoverageLine({
+  result,
+  silences,
+}: {
+  readonly result: SearchResult;
+  readonly silences: readonly Silence[];
+}): JSX.Element {
   const { counts, start, progress, phase, isCounted } = result;
   if (counts === undefined || !isCounted) {
     const read = progress === undefined ? "" : `: ${bytes(progress.doneBytes)} of ${bytes(progress.totalBytes)}`;
@@ -88,6 +105,14 @@ function CoverageLine({ result }: { readonly result: SearchResult }): JSX.Elemen
       <Popover class="summary" label={label}>
         <CoverageDetails {...counts} />
       </Popover>
+      {silences.slice(0, MAX_SILENCES).map(({ name, ms }) => (
+        <p key={name} class="summary">
+          <Mark tone="error" />
+          <span>
+            <b>{visible(name)}</b> silent since {clockOf(ms).slice(0, 5)}
+          </span>
+        </p>
+      ))}
       {[...endNote, ...noteLines.shown].map((note) => (
         <p key={note}>
           <Mark tone="warn" /> {visible(note)}
@@ -100,11 +125,16 @@ function CoverageLine({ result }: { readonly result: SearchResult }): JSX.Elemen
 
 interface TimelineProps {
   readonly result: SearchResult;
+  readonly incidents: readonly Incident[];
   readonly selection: Interval | undefined;
 }
 
-export function Timeline({ result, selection }: TimelineProps): JSX.Element {
-  const { tab, unzoomed } = view.value;
+export function Timeline({ result, incidents, selection }: TimelineProps): JSX.Element {
+  const { tab, unzoomed, showsDurations } = view.value;
+  const durations = useDurations(result, incidents);
+  const silences = incidents
+    .filter((incident) => incident.kind === "silent" && incident.end === null && isMachine(incident))
+    .map(({ scope, onset }) => ({ name: scope[0]?.value ?? "", ms: Date.parse(onset) }));
   const counts = result.counts?.counts;
   const histogram = counts?.histogram ?? undefined;
   const onSelect = (chosen: Interval): void => {
@@ -134,15 +164,31 @@ export function Timeline({ result, selection }: TimelineProps): JSX.Element {
             Zoom out
           </button>
         )}
+        {durations !== undefined && (
+          <label class="wide-only" title={durations.withoutErrors ? "Without the requests that failed" : undefined}>
+            <input
+              type="checkbox"
+              checked={showsDurations}
+              onChange={() => setParams({ durations: showsDurations ? "0" : undefined }, { replace: true })}
+            />
+            Response time from <code>{visible(durations.field)}</code>
+          </label>
+        )}
         {histogram && <span class="wide-only">{tab === "why" ? "Drag to select a spike" : "Drag to zoom"}</span>}
         <button type="button" title="Switch between UTC and local time" onClick={() => switchZone(result.start?.range)}>
           {days && `${days.join(" to ")}, `}
           {zoneName()}
         </button>
       </div>
-      {counts && histogram && <HistogramView {...{ counts, histogram, selection, onSelect }} />}
+      {counts && histogram && (
+        <HistogramView
+          {...{ counts, histogram, selection, onSelect }}
+          durations={showsDurations ? durations : undefined}
+          silence={silences[0]}
+        />
+      )}
       {counts === undefined && <div class="histogram" />}
-      <CoverageLine result={result} />
+      <CoverageLine {...{ result, silences }} />
     </section>
   );
 }

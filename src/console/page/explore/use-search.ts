@@ -46,7 +46,7 @@ export interface SearchResult extends Received, Request {
 
 export function useSearch(): SearchResult {
   const { text, inputs, since, until, isLive } = view.value;
-  const body = { text, inputs, since, until, tz: zoneName(), limit: isLive ? 0 : FIRST_PAGE_LINES };
+  const body = { text, inputs, since, until, tz: zoneName(), limit: isLive ? 0 : FIRST_PAGE_LINES, withFields: true };
   const key = JSON.stringify(body);
   const [received, setReceived] = useState<Received>({});
   const startedMs = performance.now();

@@ -31,6 +31,12 @@ function intervalOf(text: string | null): Interval | undefined {
   return sinceMs < untilMs ? { sinceMs, untilMs } : undefined;
 }
 
+const NO_COLUMNS = "-";
+
+/** Returns the `cols` parameter for a choice of columns. */
+export const columnsParam = (names: readonly string[] | undefined): readonly string[] | undefined =>
+  names?.length === 0 ? [NO_COLUMNS] : names;
+
 export const intervalText = ({ sinceMs, untilMs }: Interval): string => `${isoOf(sinceMs)}/${isoOf(untilMs)}`;
 
 export const view = computed(() => {
@@ -48,6 +54,11 @@ export const view = computed(() => {
     isLive: url.has("live"),
     isRaw: url.has("raw"),
     wraps: url.has("wrap"),
+    /** The fields of the table, or undefined for the suggested ones. `cols=-` selects none. */
+    columns: url.has("cols") ? url.getAll("cols").filter((name) => name !== NO_COLUMNS) : undefined,
+    /** A column, after `-` for descending order. */
+    sort: url.get("sort") ?? undefined,
+    showsDurations: url.get("durations") !== "0",
     selection: intervalOf(url.get("select")),
     /** The key of the selected incident. */
     incident: url.get("incident") ?? undefined,
@@ -98,8 +109,9 @@ export function openTab(tab: Tab): void {
   else go({ tab: tab === "lines" ? undefined : tab, ...(tab !== "lines" && { live: undefined }) });
 }
 
-export const selectIncident = (key: string): void =>
-  go({ ...NO_SELECTION, incident: key, tab: "why", live: undefined });
+/** Each incident has its own default order. */
+export const selectIncident = (key: string | undefined): void =>
+  go({ ...NO_SELECTION, incident: key, sort: undefined, live: undefined });
 
 export function toggleLive(): void {
   const { isLive, until } = view.value;

@@ -1,0 +1,105 @@
+/** Chooses and measures the columns of the table, from its first lines. */
+
+import type { Line } from "../../explore/model.js";
+import { ROUTE_FIELD } from "./incident-text.js";
+
+/** The file, or the pod that it belongs to. */
+export const FILE = "_file";
+export const NEWEST_FIRST = "-_time";
+
+const MAX_SUGGESTED = 6;
+/** In characters: the suggested columns together, and any one column. */
+const MAX_SUGGESTED_WIDTH = 76;
+const MAX_WIDTH = 36;
+/** A field is suggested only if this share of the lines have it, and its values are short. */
+const MIN_SHARE = 0.2;
+const MAX_SUGGESTED_LENGTH = 28;
+const NUMBER = /^-?\d+(?:\.\d+)?$/;
+const STATUS = /status(?:_?code)?$/i;
+
+export interface Column {
+  readonly name: string;
+  /** The fraction of the lines that have it. */
+  readonly share: number;
+  /** In characters. */
+  readonly width: number;
+  readonly isNumeric: boolean;
+  /** Set for a duration, whose cells have a bar. */
+  readonly longest?: number | undefined;
+  /** Whether its values tell lines apart, without being IDs or repeating the message. */
+  readonly isTelling: boolean;
+}
+
+export const labelOf = (name: string): string => name.replace(/^_(?=(?:time|level|node|file|message)$)/, "");
+
+export const valueIn = ({ fields }: Line, name: string): string | undefined =>
+  fields?.find(([key]) => key === name)?.[1];
+
+/** Returns the fields of the lines, the most frequent first. `fileOf` returns the text of the file column. */
+export function columnsOf(
+  lines: readonly Line[],
+  durations: readonly string[],
+  fileOf: (line: Line) => string,
+): readonly Column[] {
+  const cells = new Map<string, { readonly value: string; readonly line: Line }[]>();
+  for (const line of lines) {
+    for (const [name, value] of [[FILE, fileOf(line)] as const, ...(line.fields ?? [])]) {
+      if (cells.get(name)?.push({ value, line }) === undefined) cells.set(name, [{ value, line }]);
+    }
+  }
+  const columns = [...cells].map(([name, own]): Column => {
+    const values = own.map(({ value }) => value);
+    const [distinct, length] = [new Set(values).size, Math.max(...values.map((value) => value.length))];
+    const [isNumeric, isDuration] = [values.every((value) => NUMBER.test(value)), durations.includes(name)];
+    const isInMessage = 2 * own.filter(({ value, line }) => line.message.includes(value)).length > own.length;
+    const isLabel = distinct > 1 && 2 * distinct <= own.length && (name === FILE || length <= MAX_SUGGESTED_LENGTH);
+    return {
+      name,
+      share: own.length / lines.length,
+      // The header also has room for its arrow.
+      width: Math.min(MAX_WIDTH, Math.max(labelOf(name).length + 2, length + Number(isDuration))),
+      isNumeric,
+      longest: isDuration && isNumeric ? Math.max(...values.map(Number)) : undefined,
+      isTelling: isDuration || STATUS.test(name) || (isLabel && !isInMessage),
+    };
+  });
+  return columns.sort((left, right) => right.share - left.share);
+}
+
+/** Returns the `leading` fields, such as those of an incident, and then frequent ones. `facets` break ties. */
+export function suggestedColumns(
+  all: readonly Column[],
+  leading: readonly string[],
+  facets: readonly string[],
+): readonly string[] {
+  const duration =
+    all.find(({ name, longest }) => longest !== undefined && leading.includes(name)) ??
+    all.find(({ longest }) => longest !== undefined);
+  const rankOf = (column: Column): number => {
+    const { name } = column;
+    if (leading.includes(name)) return leading.indexOf(name) - leading.length;
+    if (column === duration || STATUS.test(name) || ROUTE_FIELD.test(name)) return 0;
+    return 1 + (facets.includes(name) ? facets.indexOf(name) : facets.length);
+  };
+  const candidates = all
+    .filter((column) => column.share >= MIN_SHARE && (column.isTelling || leading.includes(column.name)))
+    .filter((column) => column.longest === undefined || column === duration)
+    .sort((left, right) => rankOf(left) - rankOf(right));
+  const chosen: Column[] = [];
+  for (const next of candidates) {
+    const width = chosen.reduce((sum, one) => sum + one.width, next.width);
+    if (chosen.length < MAX_SUGGESTED && width <= MAX_SUGGESTED_WIDTH) chosen.push(next);
+  }
+  const place = ({ name, isNumeric }: Column): number =>
+    name === FILE ? 0 : name === duration?.name ? 3 : isNumeric ? 2 : 1;
+  return chosen.sort((left, right) => place(left) - place(right)).map(({ name }) => name);
+}
+
+/** Describes a chosen field that none of the first lines has. */
+export const absentColumn = (name: string): Column => ({
+  name,
+  share: 0,
+  width: Math.min(MAX_WIDTH, Math.max(12, name.length + 2)),
+  isNumeric: false,
+  isTelling: false,
+});
