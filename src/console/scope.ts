@@ -50,3 +50,9 @@ export async function optionsOf(scope: Scope, selected: readonly string[] = []):
   const node = cluster?.addresses.join(",");
   return { inputs, node, format, threads, memoryBytes, waitMs: 0, cancelsOnInterrupt: true };
 }
+
+const COMMAND_ADDRESSES = 3;
+
+/** Returns `--node` for a copied command. It has several addresses, so that the command outlives any one node. */
+export const nodeFlagOf = ({ addresses }: ClusterView): string => addresses.slice(0, COMMAND_ADDRESSES).join();
+

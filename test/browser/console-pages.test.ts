@@ -194,7 +194,8 @@ describeInChromium("The console of a cluster", ({ visit }) => {
     ]);
     await other.getByRole("link", { name: /^Report .*access.log/ }).click();
     const report = other.frameLocator("iframe").locator("html[data-ready=true]");
-    await report.getByRole("button", { name: "Light or dark" }).waitFor();
+    await report.getByRole("button", { name: "Print" }).waitFor();
+    expect(await report.locator(".mark:visible, [data-act=theme]:visible").count()).toBe(0);
     expect(await report.evaluate("origin")).toBe("null");
     const { stdout } = await local.run(`${await copied(other, "Copy command")} --output json`);
     expect(await report.locator("main").first().textContent()).toContain(

@@ -12,12 +12,19 @@ import type { ResultOfJob } from "./node-client.js";
 import { olderNodeError } from "./older-node.js";
 import type { RoamingClient } from "./roaming-client.js";
 
-/** Maximum number of characters of a source in a job title. Nodes accept titles of up to 256 bytes. */
+/** Nodes refuse longer titles. */
+const MAX_TITLE_BYTES = 256;
 const MAX_TITLE_SOURCE = 72;
 
+function titleOf(label: string, source: string): string {
+  const title = `${label} of ${source}`;
+  const { read } = new TextEncoder().encodeInto(title, new Uint8Array(MAX_TITLE_BYTES - Buffer.byteLength("…")));
+  const length = Math.min(read, title.length - source.length + MAX_TITLE_SOURCE);
+  return length < title.length ? `${title.slice(0, length)}…` : title;
+}
+
 export async function remoteSnapshot(client: RoamingClient, options: ClientOptions, label: string): Promise<Snapshot> {
-  const source = options.inputs.join(" ");
-  const title = `${label} of ${source.length > MAX_TITLE_SOURCE ? `${source.slice(0, MAX_TITLE_SOURCE)}…` : source}`;
+  const title = titleOf(label, options.inputs.join(" "));
   let previous: Pick<JobRequest, "continues"> = {};
   const run = async (request: JobQuery): Promise<ResultOfJob> => {
     const job = await runJob(client, options, { ...request, title, ...previous });

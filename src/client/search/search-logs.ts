@@ -72,7 +72,7 @@ async function runSearch(options: ClientOptions, request: SearchRequest, events:
   // Records without a timestamp are placed by further queries while the result of the first one is still open.
   const memoryBytes = options.memoryBytes && halfOfMemory(options.memoryBytes);
   const needs = { memoryBytes, findsDoubts: false, screen: screenFor(request) };
-  return await withReachableLogs({ ...options, ...needs, extent: searchExtent(request) }, "search", search);
+  return await withReachableLogs({ ...options, ...needs, extent: searchExtent(request) }, searchLabel("search", request.search.text), search);
 }
 
 function screenFor(request: SearchRequest): InputScreen | undefined {
@@ -88,6 +88,15 @@ function screenFor(request: SearchRequest): InputScreen | undefined {
 function searchExtent({ before = 0, after = 0, seeks, ...range }: SearchRequest): Extent | undefined {
   if (seeks === false) return undefined;
   return extentOf(range, before > 0 ? CONTEXT_MARGIN_MS : 0, after > 0 ? CONTEXT_MARGIN_MS : 0);
+}
+
+/** A job's title has at most 256 bytes, which must also hold the sources. */
+const MAX_LABEL_BYTES = 96;
+
+/** Returns the label for the jobs of a search, such as `search 'level:error'`. */
+export function searchLabel(command: string, text: string): string {
+  const { read } = new TextEncoder().encodeInto(text, new Uint8Array(MAX_LABEL_BYTES));
+  return text === "" ? command : `${command} '${text.slice(0, read)}${read < text.length ? "…" : ""}'`;
 }
 
 /** Calls `use` with a snapshot whose queries skip unavailable input. `title` labels a cluster's jobs. */

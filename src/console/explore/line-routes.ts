@@ -7,7 +7,7 @@ import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { ClientOptions, Snapshot } from "../../client/query-client.js";
 import { parseCursor } from "../../client/search/cursor.js";
 import { MatchQuery } from "../../client/search/match-query.js";
-import { withReachableLogs } from "../../client/search/search-logs.js";
+import { searchLabel, withReachableLogs } from "../../client/search/search-logs.js";
 import { allOf, rangeCondition } from "../../client/search/search-request.js";
 import { type TimeFlags, timesOf } from "../../client/time-range.js";
 import { parseSearch } from "../../engine/front/search.js";
@@ -26,12 +26,8 @@ import { gridOf } from "./time-grid.js";
 const SORT = text("A column, after - for descending order. The default is -_time.");
 const OUTPUTS = ["csv", "ndjson", "text"] as const;
 
-const withLogs = <Output>(
-  options: ClientOptions,
-  times: TimeFlags,
-  use: (snapshot: Snapshot) => Promise<Output>,
-): Promise<Output> =>
-  withReachableLogs({ ...options, extent: extentOf(timesOf(times, undefined, "")) }, "explore", use);
+const withLogs = <Output>(options: ClientOptions, text: string, times: TimeFlags, use: (snapshot: Snapshot) => Promise<Output>): Promise<Output> =>
+  withReachableLogs({ ...options, extent: extentOf(timesOf(times, undefined, "")) }, searchLabel("explore", text), use);
 
 /** The zone only serves to parse the times, so that all results are in UTC. */
 function queryOf(
@@ -57,7 +53,7 @@ export const linesRoute = eventRoute({
     withTotal: flag("Count all matches."),
   },
   run: ({ text = "", sort = NEWEST_FIRST, cursor, near, ...body }, { options }, emit: Emit<LinesEvent>) =>
-    withLogs(options, body, async (snapshot) => {
+    withLogs(options, text, body, async (snapshot) => {
       const [limit, columns] = [body.limit || DEFAULT_LIMIT, body.withFields ? tableFields(snapshot) : undefined];
       const query = queryOf(snapshot, text, body, { columns });
       if (sort !== NEWEST_FIRST) return await emit(await sortedPage(query, sort, limit, cursor));
@@ -81,7 +77,7 @@ export const downloadRoute = route({
   },
   outputs: OUTPUTS,
   async run({ text = "", sort = NEWEST_FIRST, columns = [], output = "csv", ...body }, scope, reply) {
-    await withLogs(await optionsOf(scope, body.inputs), body, async (snapshot) => {
+    await withLogs(await optionsOf(scope, body.inputs), text, body, async (snapshot) => {
       const query = queryOf(snapshot, text, body);
       const { condition, seek } = await allMatches(query);
       const undated = query.coverage.notes.filter(({ code }) => code === "undated-matches");
@@ -119,7 +115,7 @@ export const durationsRoute = eventRoute({
     { options },
     emit: Emit<DurationsEvent>,
   ) =>
-    withLogs(options, times, async (snapshot) => {
+    withLogs(options, text, times, async (snapshot) => {
       const duration = durationsOf(await columnsOfLogs(snapshot)).find(({ name }) => name === field);
       if (duration === undefined)
         throw new CommandError(EXIT.usage, `the field ${JSON.stringify(field)} is not a duration`);

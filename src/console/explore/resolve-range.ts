@@ -4,7 +4,7 @@ import { HOUR_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
 import { microsOf } from "../../base/unix-time.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { ClientOptions, Snapshot } from "../../client/query-client.js";
-import { withReachableLogs } from "../../client/search/search-logs.js";
+import { searchLabel, withReachableLogs } from "../../client/search/search-logs.js";
 import { sqlTimestamp } from "../../client/search/search-request.js";
 import { type TimeFlags, timesOf } from "../../client/time-range.js";
 import { covers, type Extent, extentOf } from "../../job/extent.js";
@@ -19,17 +19,20 @@ const END_BYTES = 64 * 1024;
 
 type Resolved = Pick<StartEvent, "range" | "logsEndMs">;
 
-/** Calls `use` with the resolved range, and with a snapshot that has all records in it. Throws what a query throws. */
+/**
+ * Calls `use` with the resolved range, and with a snapshot that has all records in it. `text` is the search that names a
+ * cluster's jobs. Throws what a query throws.
+ */
 export async function withRange<Output>(
   options: ClientOptions,
-  { since = "1h", ...flags }: TimeFlags,
+  { since = "1h", text = "", ...flags }: TimeFlags & { readonly text?: string },
   use: (snapshot: Snapshot, resolved: Resolved) => Promise<Output>,
 ): Promise<Output> {
   // The margins cover the start of the histogram's first bucket, and an age in `until`, which is evaluated again.
   const extentFrom = ({ sinceMs, untilMs }: Extent): Extent | undefined =>
     extentOf({ sinceMs, untilMs: flags.until === undefined ? undefined : untilMs }, HOUR_MS, HOUR_MS);
   const attempt = async (extent: Extent | undefined): Promise<Output> => {
-    const outcome = await withReachableLogs({ ...options, extent }, "explore", async (snapshot) => {
+    const outcome = await withReachableLogs({ ...options, extent }, searchLabel("explore", text), async (snapshot) => {
       if (extent !== undefined && snapshot.bytes === 0 && flags.until === undefined) return { wider: undefined };
       const resolved = await resolveRange(snapshot, { since, ...flags });
       if (!covers(extent, resolved.range ?? {})) return { wider: extentFrom(resolved.range ?? {}) };

@@ -45,7 +45,7 @@ export const searchRoute = eventRoute({
     try {
       const search = parseSearch(text);
       checkSearch(search);
-      await withRange(withProgress(options, emit), { since, until, tz }, async (snapshot, resolved) => {
+      await withRange(withProgress(options, emit), { since, until, tz, text }, async (snapshot, resolved) => {
         const query = new MatchQuery(snapshot, {
           search,
           ...resolved.range,

@@ -9,7 +9,8 @@ const STEPS_MS = [
   ...[1, 2, 5, 10, 15, 30].map((minutes) => minutes * MINUTE_MS),
   ...[1, 2, 3, 6, 12].map((hours) => hours * HOUR_MS),
 ];
-const MAX_BUCKETS = 180;
+/** Six hours in steps of two minutes, and the partial buckets at both ends. */
+const MAX_BUCKETS = 182;
 
 /** Returns the smallest round step that divides a duration into at most `count` parts. */
 export const stepOf = (durationMs: number, count = MAX_BUCKETS): number =>

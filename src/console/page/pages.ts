@@ -26,7 +26,7 @@ export const PAGES: readonly Page[] = [
     component: ExplorePage,
     hasTimeRange: true,
   },
-  { title: "Alerts", icon: "M4 11V7a4 4 0 0 1 8 0v4l1 1H3ZM7 14.2h2", component: AlertsPage, needsCluster: true },
+  { title: "Alerts", icon: "M4 11V7a4 4 0 0 1 8 0v4l1 1H3ZM7 14.2h2", component: AlertsPage, hasTimeRange: true, needsCluster: true },
   { title: "Overview", icon: "M1.5 9h3l2-5 3 8 2-4h3", component: OverviewPage, needsCluster: true },
   { title: "Query", icon: "m2.5 4 4 4-4 4M9 12.5h5", component: QueryPage, hasTimeRange: true },
   { title: "Jobs", icon: "M2.5 4h11M2.5 8h7M2.5 12h9", component: JobsPage, needsCluster: true },

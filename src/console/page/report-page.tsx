@@ -21,6 +21,7 @@ export function ReportPage(): JSX.Element {
   const selected = selection();
   const { events, isRunning, elapsedMs, error } = useEvents<ReportEvent>("report", selected);
   const html = events.report?.html;
+  const { doneBytes = 0, totalBytes = 0 } = events.progress ?? {};
   const inputs = selected.inputs.length > 0 ? selected.inputs : status.value.inputs;
   const command = (): string =>
     commandLine(["report", ...selectionWords({ ...selected, since: events.report?.since ?? selected.since })], inputs);
@@ -35,8 +36,9 @@ export function ReportPage(): JSX.Element {
       <Problem text={withGapsHint(error)} />
       <Caveats {...events.caveats} />
       {isRunning && html === undefined && (
-        <p class="page-empty">
-          <ProgressText doneBytes={0} totalBytes={0} {...events.progress} elapsedMs={elapsedMs} />
+        <p class="page-empty" role="status">
+          <b>Building the report.</b>{" "}
+          {doneBytes < totalBytes || totalBytes === 0 ? <ProgressText {...{ doneBytes, totalBytes, elapsedMs }} /> : "The logs have been read, and are being analyzed…"}
         </p>
       )}
       {html !== undefined && <Frame key={html} html={html} />}
@@ -46,8 +48,10 @@ export function ReportPage(): JSX.Element {
 
 function Frame({ html }: { readonly html: string }): JSX.Element {
   const send = ({ currentTarget: frame }: TargetedEvent<HTMLIFrameElement>): void => {
+    // The console has its own logo, and follows the system's theme.
+    const embedded = html.replace("<html", "<html data-embedded");
     // Writing the report causes a second load event.
-    if (frame.dataset["sent"] === undefined) frame.contentWindow?.postMessage(html, "*");
+    if (frame.dataset["sent"] === undefined) frame.contentWindow?.postMessage(embedded, "*");
     frame.dataset["sent"] = "";
   };
   return <iframe title="Report" src="report-frame" allow="clipboard-write *" onLoad={send} />;

@@ -44,5 +44,6 @@ export function commandLine(words: readonly string[], inputs: readonly string[])
 
 /** Returns a `logmr` command that reads no logs, such as `logmr cancel`. */
 export function clusterCommand(...words: readonly string[]): string {
-  return ["logmr", ...words, "--node", status.peek().cluster?.addresses[0] ?? ""].map(shellWord).join(" ");
+  const { flags } = status.peek();
+  return ["logmr", ...words, "--node", flags[flags.indexOf("--node") + 1] ?? ""].map(shellWord).join(" ");
 }

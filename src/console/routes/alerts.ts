@@ -2,10 +2,11 @@
 
 import type { Backtest } from "../../analysis/rules/backtest.js";
 import { listAlerts } from "../../client/remote/alerts.js";
+import { timesOf } from "../../client/time-range.js";
 import type { ListedRule } from "../../cluster/alerts/listed-rule.js";
 import { permitsSource } from "../../sources/model/confinement.js";
 import { HttpError } from "../failure.js";
-import { required, text } from "../parameters.js";
+import { required, SELECTION, text } from "../parameters.js";
 import { type Emit, eventRoute, jsonRoute } from "../route.js";
 import { confinementOf, nodeOf, type Scope } from "../scope.js";
 
@@ -29,16 +30,16 @@ export interface BacktestEvent extends Backtest {
 
 export const alertBacktestRoute = eventRoute({
   name: "alerts/backtest",
-  summary: "Replay a rule over the last seven days, and return one backtest event.",
-  body: { name: required(text("The name of the rule.")) },
-  async run({ name }, { options, scope }, emit: Emit<BacktestEvent>) {
+  summary: "Replay a rule, by default over the last seven days, and return one backtest event.",
+  body: { name: required(text("The name of the rule.")), since: SELECTION.since, until: SELECTION.until, tz: SELECTION.tz },
+  async run({ name, ...times }, { options, scope }, emit: Emit<BacktestEvent>) {
     const { backtestLogs } = await import("../../client/backtest-logs.js");
     const listed = (await visibleRules(scope)).find((candidate) => candidate.name === name);
     if (listed === undefined) {
       throw new HttpError({ status: 404, code: "not-found", message: `there is no rule ${JSON.stringify(name)}` });
     }
     // Nodes evaluate a rule without the console's --format.
-    const { backtests } = await backtestLogs({ ...options, inputs: [], format: undefined }, [listed.rule], {});
+    const { backtests } = await backtestLogs({ ...options, inputs: [], format: undefined }, [listed.rule], timesOf(times, undefined, ""));
     for (const backtest of backtests) await emit({ type: "backtest", ...backtest });
   },
 });

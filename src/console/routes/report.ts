@@ -6,6 +6,7 @@ import { openClient } from "../../client/open-client.js";
 import { timesOf } from "../../client/time-range.js";
 import { extentOf } from "../../job/extent.js";
 import { type NoteLines, noteTexts } from "../../job/note.js";
+import { nodeFlagOf } from "../scope.js";
 import { flag, SELECTION } from "../parameters.js";
 import { type Emit, eventRoute } from "../route.js";
 import { progressObserver, type QueryProgress } from "./query.js";
@@ -35,7 +36,7 @@ export const reportRoute = eventRoute({
     const times = timesOf(body, undefined, "");
     const extent = extentOf(times);
     const client = await openClient({ ...options, allowIncomplete, accessLogsOnly: true, observer, extent });
-    const flags = { node: scope.cluster?.addresses[0], countries: scope.countries, allowIncomplete };
+    const flags = { node: scope.cluster && nodeFlagOf(scope.cluster), countries: scope.countries, allowIncomplete };
     const { report, ...data } = await client.snapshot("report", (snapshot) =>
       buildReport(snapshot, {
         kind: "page",

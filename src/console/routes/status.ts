@@ -1,6 +1,6 @@
 import type { ClusterView } from "../cluster-watch.js";
 import { jsonRoute } from "../route.js";
-import { inputsOf } from "../scope.js";
+import { inputsOf, nodeFlagOf } from "../scope.js";
 
 export interface ConsoleStatus {
   /** The paths or sources that requests can select. */
@@ -20,7 +20,7 @@ export const statusRoute = jsonRoute({
   isQuick: true,
   async run(_body, scope): Promise<ConsoleStatus> {
     const { cluster, format, countries } = scope;
-    const flags = Object.entries({ "--node": cluster?.addresses[0], "--format": format, "--countries": countries });
+    const flags = Object.entries({ "--node": cluster && nodeFlagOf(cluster), "--format": format, "--countries": countries });
     const inputs = inputsOf(scope);
     const isShown = ({ name }: { readonly name: string }): boolean =>
       inputs.some((input) => input.startsWith(`${name}:`));

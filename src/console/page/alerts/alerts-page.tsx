@@ -8,8 +8,9 @@ import { count, counted, listed } from "../format.js";
 import { href, params, setParams } from "../location.js";
 import { CommandBox, Grid, Head, Problem, Verdict } from "../parts.js";
 import { clusterCommand } from "../status.js";
+import { TimeRange } from "../time-range.js";
 import { clock } from "../times.js";
-import { exploreLink, RuleDetails, State, thresholdOf } from "./rule-details.js";
+import { exploreLink, REPLAYED, RuleDetails, State, thresholdOf } from "./rule-details.js";
 import { rules, STATES } from "./rules.js";
 
 const urgencyOf = ({ state }: ListedRule): number => Object.keys(STATES).indexOf(state);
@@ -19,7 +20,16 @@ export function AlertsPage(): JSX.Element {
   const sorted = (value ?? []).toSorted((left, right) => urgencyOf(left) - urgencyOf(right));
   return (
     <div class="page">
-      {error === undefined && sorted.length > 0 ? <Summary sorted={sorted} /> : <h1>Alerts</h1>}
+      {error === undefined && sorted.length > 0 ? (
+        <div class="alert-top">
+          <Summary sorted={sorted} />
+          <div class="page-check">
+            Replay <TimeRange fallback={REPLAYED} />
+          </div>
+        </div>
+      ) : (
+        <h1>Alerts</h1>
+      )}
       <Problem text={error} />
       {sorted.flatMap(({ name, failing = [] }) =>
         failing.map((failure) => (

@@ -12,10 +12,13 @@ import { TimeBars } from "../query/result-chart.js";
 import { useEvents } from "../requests.js";
 import { clusterCommand } from "../status.js";
 import { clock } from "../times.js";
+import { timeOptions } from "../time-range.js";
 import { copy } from "../toast.js";
 import { STATES } from "./rules.js";
 
 const MAX_SHOWN = 10;
+/** The default time range of a replay. */
+export const REPLAYED = "7d";
 
 export const State = ({ state }: { readonly state: keyof typeof STATES }): JSX.Element => (
   <b class={STATES[state].tone === "good" ? "" : STATES[state].tone}>
@@ -112,16 +115,16 @@ export function RuleDetails({ listed }: { readonly listed: ListedRule }): JSX.El
 }
 
 function Replay({ listed: { name, rule, appliedAt } }: { readonly listed: ListedRule }): JSX.Element {
-  const { events, error } = useEvents<BacktestEvent>("alerts/backtest", { name }, appliedAt);
+  const { events, error } = useEvents<BacktestEvent>("alerts/backtest", { name, ...timeOptions(REPLAYED) }, appliedAt);
   const { backtest } = events;
   if (backtest === undefined || backtest.from === null) {
     return (
       <p class="muted">
-        {error ?? backtest?.error ?? backtest?.note ?? "Replaying the rule over the last seven days…"}
+        {error ?? backtest?.error ?? backtest?.note ?? "Replaying the rule…"}
       </p>
     );
   }
-  const { episodes, unknown, from } = backtest;
+  const { episodes, unknown, from, until } = backtest;
   const points = backtest.points.map(({ time, value }, index, all) => {
     const end = all[index + 1]?.time;
     const isBad = episodes.some(
@@ -133,7 +136,7 @@ function Replay({ listed: { name, rule, appliedAt } }: { readonly listed: Listed
     <>
       <p>
         <b>
-          This rule would have fired {counted(episodes.length, "time")} since {clock(from)}.
+          This rule would have fired {counted(episodes.length, "time")} {timeOptions(REPLAYED).until === undefined || until === null ? `since ${clock(from)}` : `from ${clock(from)} to ${clock(until)}`}.
         </b>{" "}
         {unknown !== null && <span class="warn">The replay is incomplete: {unknown}.</span>}
       </p>

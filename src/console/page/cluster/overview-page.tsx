@@ -56,11 +56,11 @@ function Summary(): JSX.Element {
           The console has moved from {lostNode} to {node}. Running jobs continue.
         </p>
       )}
-      {lacking.map((name) => (
-        <p key={name}>
-          <b class={tone}>{lossText(name, absent)}</b> Explore shows the rest. Query and Report need “Allow gaps”.
+      {lacking.length > 0 && (
+        <p>
+          <b class={tone}>{lossText(lacking, absent)}</b> Explore shows the rest. Query and Report need “Allow gaps”.
         </p>
-      ))}
+      )}
       {complete.length > 0 && (
         <p class={tone === "good" ? "muted" : ""}>
           All logs of <b>{listed(complete)}</b> are available.
@@ -77,14 +77,14 @@ function Summary(): JSX.Element {
   );
 }
 
-function lossText(source: string, absent: readonly ListedMember[]): string {
-  const holders = absent.filter(({ sources }) => sources.some(({ name }) => name === source));
-  const offers = holders.flatMap(({ sources }) => sources.filter(({ name }) => name === source));
+function lossText(lacking: readonly string[], absent: readonly ListedMember[]): string {
+  const holders = absent.filter(({ sources }) => sources.some(({ name }) => lacking.includes(name)));
+  const offers = holders.flatMap(({ sources }) => sources.filter(({ name }) => lacking.includes(name)));
   const sum = (key: "files" | "bytes"): number => offers.reduce((total, offer) => total + (offer[key] ?? 0), 0);
   const isKnown = offers.every(({ files }) => files !== undefined);
   // A node remembers only the files that queries have selected.
   const what = isKnown ? `at least ${counted(sum("files"), "file")} (${bytes(sum("bytes"))})` : "the files";
-  return `${source} lacks ${what} of ${listed(holders.map(({ name }) => name))}.`;
+  return `${listed(lacking)} ${lacking.length === 1 ? "lacks" : "lack"} ${what} of ${listed(holders.map(({ name }) => name))}.`;
 }
 
 function FirstSteps(): JSX.Element {

@@ -9,10 +9,10 @@ export const NEWEST_FIRST = "-_time";
 
 const MAX_SUGGESTED = 6;
 /** In characters: the suggested columns together, and any one column. */
-const MAX_SUGGESTED_WIDTH = 76;
+const MAX_SUGGESTED_WIDTH = 70;
 const MAX_WIDTH = 36;
 /** A field is suggested only if this share of the lines have it, and its values are short. */
-const MIN_SHARE = 0.2;
+const MIN_SHARE = 0.25;
 const MAX_SUGGESTED_LENGTH = 28;
 const NUMBER = /^-?\d+(?:\.\d+)?$/;
 const STATUS = /status(?:_?code)?$/i;
@@ -71,19 +71,19 @@ export function suggestedColumns(
   all: readonly Column[],
   leading: readonly string[],
   facets: readonly string[],
+  durations: readonly string[],
 ): readonly string[] {
-  const duration =
-    all.find(({ name, longest }) => longest !== undefined && leading.includes(name)) ??
-    all.find(({ longest }) => longest !== undefined);
+  const [duration] = durations.flatMap((name) => all.filter((one) => one.name === name && one.share >= MIN_SHARE));
   const rankOf = (column: Column): number => {
     const { name } = column;
     if (leading.includes(name)) return leading.indexOf(name) - leading.length;
-    if (column === duration || STATUS.test(name) || ROUTE_FIELD.test(name)) return 0;
-    return 1 + (facets.includes(name) ? facets.indexOf(name) : facets.length);
+    if (name === FILE) return 0;
+    if (column === duration || STATUS.test(name) || ROUTE_FIELD.test(name)) return 1;
+    return 2 + (facets.includes(name) ? facets.indexOf(name) : facets.length);
   };
   const candidates = all
     .filter((column) => column.share >= MIN_SHARE && (column.isTelling || leading.includes(column.name)))
-    .filter((column) => column.longest === undefined || column === duration)
+    .filter((column) => !durations.includes(column.name) || column === duration)
     .sort((left, right) => rankOf(left) - rankOf(right));
   const chosen: Column[] = [];
   for (const next of candidates) {

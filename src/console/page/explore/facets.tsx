@@ -12,6 +12,7 @@ import { currentSearch, toggleValue } from "./view.js";
 const SHOWN_VALUES = 5;
 const RARE_SHARE = 0.1;
 const FITTING_CHARACTERS = 15;
+const MIN_DROPPED_CHARACTERS = 6;
 const TAIL_CHARACTERS = 7;
 /** An error count is red at this many times the error rate of the facet's other values, unless it is tiny. */
 const HOT_FACTOR = 2;
@@ -33,7 +34,7 @@ function shortLabels(values: readonly string[]): readonly string[] {
   const labels = values.map((value) => {
     const cuts = [...value.matchAll(/[/.:_-]/g)].map(({ index }) => index);
     const others = values.filter((other) => other !== value);
-    const shared = cuts.filter((at) => at > 2 && others.some((other) => other.startsWith(value.slice(0, at + 1))));
+    const shared = cuts.filter((at) => at >= MIN_DROPPED_CHARACTERS && others.some((other) => other.startsWith(value.slice(0, at + 1))));
     // Only what most of the values share is dropped, so that `/a/cart/items` keeps its `cart`.
     const common = shared.findLast(
       (at) => 2 * others.filter((other) => other.startsWith(value.slice(0, at + 1))).length >= others.length,

@@ -60,7 +60,7 @@ export function useTable(
   const facets = result.counts?.counts.facets.map(({ column }) => column) ?? [];
   const sorted = sort.replace(/^-/, "");
   const suggested = new Set([
-    ...suggestedColumns(sampled, leading, facets),
+    ...suggestedColumns(sampled, leading, facets, durations),
     ...(sorted.startsWith("_") ? [] : [sorted]),
   ]);
   const columns = (chosen ?? [...suggested]).map((name) => {

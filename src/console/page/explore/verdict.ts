@@ -99,7 +99,7 @@ export function verdictOf(result: SearchResult, spikes: readonly Spike[], incide
 }
 
 function judge(
-  { search, silence, start }: SearchResult,
+  { search, silence, start, columns }: SearchResult,
   counts: Counts,
   [spike]: readonly Spike[],
   { list, check }: Incidents,
@@ -145,7 +145,8 @@ function judge(
   const detail = `${errors === 0 ? "No errors" : counted(errors, "error")} from ${spanOf(range)}.`;
   const isWhole = search?.text === "" && range.untilMs - range.sinceMs >= HOUR_MS && silence !== undefined;
   if (!isWhole || start?.logsEndMs !== null) return { ...total, detail };
-  if (check === "done") return { tone: "good", title: "Nothing looks wrong.", detail };
+  const unchecked = columns?.durations.length === 0 ? " No field has a response time to check." : "";
+  if (check === "done") return { tone: "good", title: "Nothing looks wrong.", detail: detail + unchecked };
   const remark = check === "running" ? "Checking for other incidents." : "Response times could not be checked.";
   return { ...total, detail: `${detail} ${remark}` };
 }
