@@ -9,7 +9,7 @@ import { packageRoot } from "../../src/base/package-root.js";
 import { type RunningConsole, startConsole } from "../e2e/console-process.js";
 import { Processes } from "../e2e/node-process.js";
 import { writeStreamingLogs } from "../unit/analysis/streaming-logs.js";
-import { boxOf, describeInChromium, drag, type Tab, textOf } from "./chromium.js";
+import { boxOf, describeInChromium, downloaded, drag, type Tab, textOf } from "./chromium.js";
 import { checkLooks, copied, startIncidentCluster } from "./console.js";
 
 const processes = new Processes();
@@ -18,6 +18,12 @@ afterAll(() => processes.close());
 const button = (page: Page, name: string | RegExp) => page.getByRole("button", { name }).first();
 const numberIn = (text: string): number => Number(/[\d,]+/.exec(text)?.[0].replaceAll(",", ""));
 const settled = (page: Page) => page.locator(".explore[data-phase=done] .timeline:not(.is-stale)").waitFor();
+
+/** Returns the lines of a download. */
+async function download(page: Page, form: string): Promise<readonly string[]> {
+  await page.getByText("Download", { exact: true }).click();
+  return (await downloaded(button(page, form))).text.trimEnd().split(/\r?\n/);
+}
 
 async function search(page: Page, text: string): Promise<void> {
   await page.getByRole("combobox").fill(text);
@@ -115,12 +121,36 @@ describeInChromium("Explore", ({ visit }) => {
         expect.stringMatching(/^edge-d stopped logging at 17:39$/),
         expect.stringMatching(/^manifest slowed at 16:(?:09|1\d)$/),
       ]);
+      await page.locator(".durations", { hasText: "manifest" }).waitFor();
+      const total = await textOf(page, ".total");
       await button(page, /manifest slowed/).click();
+      const slow = numberIn((await page.getByText(/^[\d,]+ slow requests since/).textContent()) ?? "");
+      const csv = await download(page, "CSV");
+      expect(csv).toHaveLength(1 + slow);
+      expect(csv.slice(1).filter((row) => !row.includes(",manifest,"))).toEqual([]);
+      expect([await textOf(page, ".total"), await page.getByRole("combobox").inputValue()]).toEqual([total, ""]);
+      await checkLooks(page, "explore-table");
+      await button(page, "Patterns").click();
+      await page.getByText(`1 pattern in ${slow.toLocaleString("en-US")} lines`).waitFor();
+      await button(page, "What’s different").click();
       await page.locator(".difference", { hasText: "manifest" }).waitFor();
       await checkLooks(page, "explore-incidents");
       await button(page, "Show these requests").click();
       await expect.poll(() => page.getByRole("combobox").inputValue()).toMatch(/^latency_ms:>=\d/);
       expect(errors).toEqual([]);
+      await page.close();
+    });
+
+    test("the time range and the zone follow to another page", async () => {
+      const { page } = await visit(ui.url, { timezoneId: "Asia/Tokyo" });
+      await page.locator(".time-range").click();
+      await button(page, "Use local time").click();
+      await page.getByLabel("From", { exact: true }).fill("2026-03-10 22:00");
+      await page.getByLabel("To", { exact: true }).fill("2026-03-10 22:30");
+      await button(page, "Apply").click();
+      await page.getByRole("link", { name: "Report" }).click();
+      await page.locator(".report-page .time-range", { hasText: "Mar 10 22:00 to 22:30" }).waitFor();
+      expect(await copied(page, "Copy command")).toContain("2026-03-10T13:00:00Z --until 2026-03-10T13:30:00Z --tz Asia/Tokyo");
       await page.close();
     });
 
@@ -293,6 +323,18 @@ describeInChromium("Explore", ({ visit }) => {
         patterns.map(({ lines }) => lines),
       );
       await checkLooks(page, "explore-patterns");
+    });
+
+    test("a column sorts all matches, and a saved view opens them again", async () => {
+      const page = await show("q=_file:*app.log&cols=-");
+      const records = await checkCounts(page, ui);
+      await page.getByText("Columns", { exact: true }).click();
+      await page.getByRole("checkbox", { name: "duration_ms" }).last().check();
+      await page.keyboard.press("Escape");
+      await page.getByRole("group", { name: "Sort by" }).getByRole("button", { name: "duration_ms" }).click();
+      const longest = Math.max(...records.map(({ raw }) => Number(/"duration_ms":([\d.]+)/.exec(raw)?.[1] ?? 0)));
+      await page.locator("[data-index='0'] .is-number", { hasText: String(longest) }).waitFor();
+      expect((await download(page, "Text")).toSorted()).toEqual(records.flatMap(({ raw }) => raw.split("\n")).sort());
     });
 
     test("without a node, it names the node and counts the lines of the others", async () => {
