@@ -55,4 +55,3 @@ const COMMAND_ADDRESSES = 3;
 
 /** Returns `--node` for a copied command. It has several addresses, so that the command outlives any one node. */
 export const nodeFlagOf = ({ addresses }: ClusterView): string => addresses.slice(0, COMMAND_ADDRESSES).join();
-

@@ -150,7 +150,9 @@ describeInChromium("Explore", ({ visit }) => {
       await button(page, "Apply").click();
       await page.getByRole("link", { name: "Report" }).click();
       await page.locator(".report-page .time-range", { hasText: "Mar 10 22:00 to 22:30" }).waitFor();
-      expect(await copied(page, "Copy command")).toContain("2026-03-10T13:00:00Z --until 2026-03-10T13:30:00Z --tz Asia/Tokyo");
+      expect(await copied(page, "Copy command")).toContain(
+        "2026-03-10T13:00:00Z --until 2026-03-10T13:30:00Z --tz Asia/Tokyo",
+      );
       await page.close();
     });
 

@@ -83,7 +83,9 @@ export function caveatsOf({ status }: RuleResult, text: string): Caveats {
       : `the timestamps in ${noteFileList(zoned)} are read as UTC, but seem to be in ${zoned.parameters.offset}; set the node setting log-tz`,
   ].flat();
   const unknown =
-    absentHolders.length > 0 ? `no logs from ${nameList([...new Set(absentHolders)])}` : `cannot read ${nameList(missing)}`;
+    absentHolders.length > 0
+      ? `no logs from ${nameList([...new Set(absentHolders)])}`
+      : `cannot read ${nameList(missing)}`;
   return { ...(state !== "COMPLETED" && { unknown }), ...(note.length > 0 && { note: note.join("; ") }) };
 }
 

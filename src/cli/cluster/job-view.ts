@@ -64,7 +64,8 @@ function speed({ state, bytesDone, bytesTotal }: JobStatus, bytesPerSecond: numb
 }
 
 function summary({ coverage, holders, holdersTotal, copies, missing, error, ...status }: JobStatus): string {
-  const without = status.absentHolders.length === 0 ? "" : ` (not ${[...new Set(status.absentHolders)].map(safeText).join(", ")})`;
+  const without =
+    status.absentHolders.length === 0 ? "" : ` (not ${[...new Set(status.absentHolders)].map(safeText).join(", ")})`;
   const parts = [
     `coverage ${percent(coverage)}`,
     `holders ${holders} of ${holdersTotal}${without}`,

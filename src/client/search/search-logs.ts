@@ -72,7 +72,11 @@ async function runSearch(options: ClientOptions, request: SearchRequest, events:
   // Records without a timestamp are placed by further queries while the result of the first one is still open.
   const memoryBytes = options.memoryBytes && halfOfMemory(options.memoryBytes);
   const needs = { memoryBytes, findsDoubts: false, screen: screenFor(request) };
-  return await withReachableLogs({ ...options, ...needs, extent: searchExtent(request) }, searchLabel("search", request.search.text), search);
+  return await withReachableLogs(
+    { ...options, ...needs, extent: searchExtent(request) },
+    searchLabel("search", request.search.text),
+    search,
+  );
 }
 
 function screenFor(request: SearchRequest): InputScreen | undefined {

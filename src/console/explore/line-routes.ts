@@ -26,7 +26,12 @@ import { gridOf } from "./time-grid.js";
 const SORT = text("A column, after - for descending order. The default is -_time.");
 const OUTPUTS = ["csv", "ndjson", "text"] as const;
 
-const withLogs = <Output>(options: ClientOptions, text: string, times: TimeFlags, use: (snapshot: Snapshot) => Promise<Output>): Promise<Output> =>
+const withLogs = <Output>(
+  options: ClientOptions,
+  text: string,
+  times: TimeFlags,
+  use: (snapshot: Snapshot) => Promise<Output>,
+): Promise<Output> =>
   withReachableLogs({ ...options, extent: extentOf(timesOf(times, undefined, "")) }, searchLabel("explore", text), use);
 
 /** The zone only serves to parse the times, so that all results are in UTC. */

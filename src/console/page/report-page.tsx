@@ -38,7 +38,11 @@ export function ReportPage(): JSX.Element {
       {isRunning && html === undefined && (
         <p class="page-empty" role="status">
           <b>Building the report.</b>{" "}
-          {doneBytes < totalBytes || totalBytes === 0 ? <ProgressText {...{ doneBytes, totalBytes, elapsedMs }} /> : "The logs have been read, and are being analyzed…"}
+          {doneBytes < totalBytes || totalBytes === 0 ? (
+            <ProgressText {...{ doneBytes, totalBytes, elapsedMs }} />
+          ) : (
+            "The logs have been read, and are being analyzed…"
+          )}
         </p>
       )}
       {html !== undefined && <Frame key={html} html={html} />}

@@ -31,7 +31,12 @@ export interface BacktestEvent extends Backtest {
 export const alertBacktestRoute = eventRoute({
   name: "alerts/backtest",
   summary: "Replay a rule, by default over the last seven days, and return one backtest event.",
-  body: { name: required(text("The name of the rule.")), since: SELECTION.since, until: SELECTION.until, tz: SELECTION.tz },
+  body: {
+    name: required(text("The name of the rule.")),
+    since: SELECTION.since,
+    until: SELECTION.until,
+    tz: SELECTION.tz,
+  },
   async run({ name, ...times }, { options, scope }, emit: Emit<BacktestEvent>) {
     const { backtestLogs } = await import("../../client/backtest-logs.js");
     const listed = (await visibleRules(scope)).find((candidate) => candidate.name === name);
@@ -39,7 +44,11 @@ export const alertBacktestRoute = eventRoute({
       throw new HttpError({ status: 404, code: "not-found", message: `there is no rule ${JSON.stringify(name)}` });
     }
     // Nodes evaluate a rule without the console's --format.
-    const { backtests } = await backtestLogs({ ...options, inputs: [], format: undefined }, [listed.rule], timesOf(times, undefined, ""));
+    const { backtests } = await backtestLogs(
+      { ...options, inputs: [], format: undefined },
+      [listed.rule],
+      timesOf(times, undefined, ""),
+    );
     for (const backtest of backtests) await emit({ type: "backtest", ...backtest });
   },
 });

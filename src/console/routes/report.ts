@@ -6,9 +6,9 @@ import { openClient } from "../../client/open-client.js";
 import { timesOf } from "../../client/time-range.js";
 import { extentOf } from "../../job/extent.js";
 import { type NoteLines, noteTexts } from "../../job/note.js";
-import { nodeFlagOf } from "../scope.js";
 import { flag, SELECTION } from "../parameters.js";
 import { type Emit, eventRoute } from "../route.js";
+import { nodeFlagOf } from "../scope.js";
 import { progressObserver, type QueryProgress } from "./query.js";
 
 /** The default of `logmr report --top`. */

@@ -20,7 +20,11 @@ export const statusRoute = jsonRoute({
   isQuick: true,
   async run(_body, scope): Promise<ConsoleStatus> {
     const { cluster, format, countries } = scope;
-    const flags = Object.entries({ "--node": cluster && nodeFlagOf(cluster), "--format": format, "--countries": countries });
+    const flags = Object.entries({
+      "--node": cluster && nodeFlagOf(cluster),
+      "--format": format,
+      "--countries": countries,
+    });
     const inputs = inputsOf(scope);
     const isShown = ({ name }: { readonly name: string }): boolean =>
       inputs.some((input) => input.startsWith(`${name}:`));

@@ -15,11 +15,12 @@ const root = mkdtempSync(join(tmpdir(), "logmr-incidents-"));
 afterAll(() => rmSync(root, { recursive: true }));
 
 type Effects = (request: Request) => readonly Effect[];
-/** The onset and the end are ages in minutes. The cause is a value among the first findings. */
+/** The onset and the end are ages in minutes. The cause is part of a value among the first findings, as in `/search`. */
 type Planted = readonly [kind: Incident["kind"], cause: string, onset: number, end?: number];
 
 const MAX_ERROR_MINUTES = 3;
-const SEEDS = [1];
+/** `LOGMR_INCIDENT_SEEDS=5` tries more. */
+const SEEDS = Array.from({ length: Number(process.env.LOGMR_INCIDENT_SEEDS ?? 1) }, (_, index) => index + 1);
 
 function logsWith(effects: Effects, service: Service) {
   const directory = mkdtempSync(join(root, "case-"));
@@ -32,7 +33,7 @@ function outline({ kind, onset, end, findings }: Incident, planted: Planted | un
   const age = (time: string, wanted = Number.NaN): number =>
     Math.abs(ageOf(time) - wanted) <= MAX_ERROR_MINUTES ? wanted : ageOf(time);
   const causes = findings.slice(0, 2).map(({ value }) => value);
-  const cause = causes.find((value) => value === planted?.[1]) ?? causes;
+  const cause = planted && causes.some((value) => value.includes(planted[1])) ? planted[1] : causes;
   return [kind, cause, age(onset, planted?.[2]), ...(end === null ? [] : [age(end, planted?.[3])])];
 }
 
@@ -43,7 +44,62 @@ const everything: Effects = ({ age, operation, channel, machine, device, chance 
   age < 8 && device === "tv" && chance < 0.3 && { error: "certificate has expired" },
 ];
 
-const CASES: readonly (readonly [string, Effects, readonly Planted[], Omit<Service, "seed">?])[] = [
+const oneOfEach: Effects = ({ age, operation, channel, machine, chance }) => [
+  age < 95 && operation === "search" && { slowdown: 6 },
+  age < 45 && channel === "channel-f" && chance < 0.8 && { error: "quota exceeded" },
+  age < 15 && machine === "edge-b" && { isLost: true },
+];
+const ONE_OF_EACH: readonly Planted[] = [
+  ["errors", "channel-f", 45],
+  ["silent", "edge-b", 15],
+  ["slow", "search", 95],
+];
+
+/** Rises from 0 to 1 in the `minutes` after the age `onset`. */
+const ramp = (age: number, onset: number, minutes: number): number => Math.max(0, Math.min(1, (onset - age) / minutes));
+/** Uniform from 0 to 1, and constant for a minute. */
+const moodAt = (age: number, salt: number): number =>
+  Math.abs(Math.sin(12.9898 * Math.floor(age) + salt) * 43758.5) % 1;
+
+type Case = readonly [string, Effects, readonly Planted[], Omit<Service, "seed">?];
+
+const CASES: readonly Case[] = [
+  ...(["logfmt", "nested", "text", "access"] as const).map(
+    (format): Case => [`one incident of each kind in ${format} logs`, oneOfEach, ONE_OF_EACH, { format }],
+  ),
+  ["one incident of each kind at a low rate", oneOfEach, ONE_OF_EACH, { perMinute: 30, hours: 6 }],
+  [
+    "errors and a slowdown that build up gradually",
+    ({ age, device, operation, chance }) => [
+      operation === "manifest" && { slowdown: 1 + 9 * ramp(age, 120, 15) },
+      device === "console" && chance < 0.6 * ramp(age, 50, 15) && { error: "token is invalid" },
+    ],
+    [
+      ["errors", "console", 50],
+      ["slow", "manifest", 120],
+    ],
+    { perMinute: 150 },
+  ],
+  [
+    "two machines that fall silent",
+    ({ age, machine }) => [
+      ((age < 60 && machine === "edge-a") || (age < 20 && machine === "edge-c")) && { isLost: true },
+    ],
+    [
+      ["silent", "edge-a", 60],
+      ["silent", "edge-c", 20],
+    ],
+  ],
+  [
+    "nothing in noisy logs, whose traffic, errors and durations vary from minute to minute",
+    ({ age, machine, chance }) => [
+      chance > 0.4 + 0.6 * moodAt(age, 1) && { isLost: true },
+      chance < 0.12 * moodAt(age, 2) ** 4 && { error: "upstream timed out" },
+      { slowdown: moodAt(age, machine.charCodeAt(5)) > 0.97 ? 5 : 0.7 + 0.7 * moodAt(age, 3) },
+    ],
+    [],
+    { format: "logfmt", hours: 5 },
+  ],
   [
     "two kinds of errors, a silent machine and slow requests at once",
     everything,

@@ -40,14 +40,43 @@ export interface Service {
   readonly hours?: number;
   /** At the daily mean. The traffic varies by half of it. */
   readonly perMinute?: number;
+  readonly format?: keyof typeof FORMATS;
 }
+
+interface Served
+  extends Record<"level" | "message" | "operation" | "device" | "channel" | "build" | "session", string> {
+  readonly time: Date;
+  readonly latency_ms: number;
+}
+
+/** Each has other names for the fields, and another unit for the duration. */
+const FORMATS = {
+  json: (record) => JSON.stringify(record),
+  logfmt: ({ time, level, message, operation, device, channel, build, latency_ms: ms }) =>
+    `ts=${time.toISOString()} level=${level} msg="${message}" op=${operation} client=${device} feed=${channel} rev=${build} took=${ms < 1000 ? `${ms}ms` : `${ms / 1000}s`}`,
+  nested: ({ time, level, message, operation, device, channel, build, latency_ms: ms }) =>
+    JSON.stringify({
+      "@timestamp": time,
+      log: { level },
+      message,
+      rpc: { method: operation, elapsed_us: ms * 1000 },
+      labels: { device, channel, build },
+    }),
+  text: ({ time, level, message, operation, device, channel, latency_ms: ms }) =>
+    `${time.toISOString().replace("T", " ").slice(0, -1)} ${level.toUpperCase()} [main] video.Player - ${message} action=${operation} device=${device} channel=${channel} after ${ms} ms`,
+  access({ time, level, operation, device, channel, session, latency_ms: ms }) {
+    const [, day, month, year, clock] = time.toUTCString().split(" ");
+    const request = `"GET /${operation}?s=${session} HTTP/1.1" ${level === "error" ? 502 : 200} 512`;
+    return `192.0.2.${Number.parseInt(session, 16) % 250} - - [${day}/${month}/${year}:${clock} +0000] ${request} "https://${channel}.example/" "${device}" ${(ms / 1000).toFixed(3)}`;
+  },
+} satisfies Record<string, (record: Served) => string>;
 
 /** Returns the age of a time, in minutes. */
 export const ageOf = (time: string): number => (END_MS - Date.parse(time)) / MINUTE_MS;
 
 export function writeStreamingLogs(
   directory: string,
-  { seed, hours = 3, perMinute = 70 }: Service,
+  { seed, hours = 3, perMinute = 70, format = "json" }: Service,
   effects: (request: Request) => readonly Effect[],
 ): void {
   const random = new SeededRandom(seed);
@@ -81,7 +110,7 @@ export function writeStreamingLogs(
       ...fields,
       session: random.next().toString(16),
     };
-    if (effect.isLost !== true) lines.get(machine)?.push(`${JSON.stringify(record)}\n`);
+    if (effect.isLost !== true) lines.get(machine)?.push(`${FORMATS[format](record)}\n`);
   }
   for (const [machine, own] of lines) {
     mkdirSync(join(directory, machine, "player"), { recursive: true });

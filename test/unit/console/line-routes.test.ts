@@ -20,17 +20,20 @@ const records = Array.from({ length: 90 }, (_, second) => ({
   took: second === 20 ? "2s" : `${900 + second}ms`,
 }));
 // A line without a timestamp belongs to the time of the line before it.
-const lines = records.flatMap((record, second) => [JSON.stringify(record), ...(second % 40 === 5 ? [`panic ${second}`] : [])]);
+const lines = records.flatMap((record, second) => [
+  JSON.stringify(record),
+  ...(second % 40 === 5 ? [`panic ${second}`] : []),
+]);
 const file = join(directory, "app.log");
 writeFileSync(file, `${lines.join("\n")}\n`);
 const range = { since: timeOf(10), until: timeOf(70) };
 const inRange = records.slice(10, 70);
 
 async function call({ handle }: Route, body: object): Promise<string> {
-  let text = "";
-  const write = async (more: string): Promise<void> => void (text = text.concat(more));
-  await handle({ ...range, ...body }, { command: "ui", inputs: [file], threads: 1 } as unknown as Scope, { start() {}, write });
-  return text;
+  const parts: string[] = [];
+  const scope: Scope = { command: "ui", inputs: [file], threads: 1, countries: undefined, cluster: undefined };
+  await handle({ ...range, ...body }, scope, { start() {}, write: async (text) => void parts.push(text) });
+  return parts.join("");
 }
 
 test("The pages of a sorted search have every match once, and the download has the same order", async () => {
@@ -68,14 +71,19 @@ test("A download has the chosen columns or all fields, and no formula", async ()
   expect(await call(downloadRoute, { text, columns: ["duration_ms"] })).toBe(
     "_time,_level,duration_ms,_message\r\n2026-03-02T10:00:30Z,info,30,'=1+1\r\n",
   );
-  expect(JSON.parse(await call(downloadRoute, { text, output: "ndjson" }))).toMatchObject({ route: "/b'", msg: "=1+1" });
+  expect(JSON.parse(await call(downloadRoute, { text, output: "ndjson" }))).toMatchObject({
+    route: "/b'",
+    msg: "=1+1",
+  });
 });
 
 test("The response times of a route are those of its own requests that did not fail", async () => {
   const body = { field: "duration_ms", routeField: "route", routes: ["/b'"], withoutErrors: true };
   const { all, routes }: DurationsEvent = JSON.parse(await call(durationsRoute, body));
   const expected = (isKept: (route: string) => boolean): unknown[] =>
-    inRange.map(({ level, route, duration_ms }) => (level !== "error" && isKept(route) ? expect.closeTo(duration_ms, -0.5) : null));
+    inRange.map(({ level, route, duration_ms }) =>
+      level !== "error" && isKept(route) ? expect.closeTo(duration_ms, -0.5) : null,
+    );
   expect(all).toEqual(expected(() => true));
   expect(routes).toEqual([{ value: "/b'", percentiles: expected((route) => route === "/b'") }]);
 });

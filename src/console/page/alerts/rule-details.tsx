@@ -11,8 +11,8 @@ import { Button, Dot } from "../parts.js";
 import { TimeBars } from "../query/result-chart.js";
 import { useEvents } from "../requests.js";
 import { clusterCommand } from "../status.js";
-import { clock } from "../times.js";
 import { timeOptions } from "../time-range.js";
+import { clock } from "../times.js";
 import { copy } from "../toast.js";
 import { STATES } from "./rules.js";
 
@@ -118,11 +118,7 @@ function Replay({ listed: { name, rule, appliedAt } }: { readonly listed: Listed
   const { events, error } = useEvents<BacktestEvent>("alerts/backtest", { name, ...timeOptions(REPLAYED) }, appliedAt);
   const { backtest } = events;
   if (backtest === undefined || backtest.from === null) {
-    return (
-      <p class="muted">
-        {error ?? backtest?.error ?? backtest?.note ?? "Replaying the rule…"}
-      </p>
-    );
+    return <p class="muted">{error ?? backtest?.error ?? backtest?.note ?? "Replaying the rule…"}</p>;
   }
   const { episodes, unknown, from, until } = backtest;
   const points = backtest.points.map(({ time, value }, index, all) => {
@@ -136,7 +132,11 @@ function Replay({ listed: { name, rule, appliedAt } }: { readonly listed: Listed
     <>
       <p>
         <b>
-          This rule would have fired {counted(episodes.length, "time")} {timeOptions(REPLAYED).until === undefined || until === null ? `since ${clock(from)}` : `from ${clock(from)} to ${clock(until)}`}.
+          This rule would have fired {counted(episodes.length, "time")}{" "}
+          {timeOptions(REPLAYED).until === undefined || until === null
+            ? `since ${clock(from)}`
+            : `from ${clock(from)} to ${clock(until)}`}
+          .
         </b>{" "}
         {unknown !== null && <span class="warn">The replay is incomplete: {unknown}.</span>}
       </p>

@@ -34,7 +34,9 @@ function shortLabels(values: readonly string[]): readonly string[] {
   const labels = values.map((value) => {
     const cuts = [...value.matchAll(/[/.:_-]/g)].map(({ index }) => index);
     const others = values.filter((other) => other !== value);
-    const shared = cuts.filter((at) => at >= MIN_DROPPED_CHARACTERS && others.some((other) => other.startsWith(value.slice(0, at + 1))));
+    const shared = cuts.filter(
+      (at) => at >= MIN_DROPPED_CHARACTERS && others.some((other) => other.startsWith(value.slice(0, at + 1))),
+    );
     // Only what most of the values share is dropped, so that `/a/cart/items` keeps its `cart`.
     const common = shared.findLast(
       (at) => 2 * others.filter((other) => other.startsWith(value.slice(0, at + 1))).length >= others.length,
