@@ -86,8 +86,8 @@ const CASES: readonly Case[] = [
       ((age < 60 && machine === "edge-a") || (age < 20 && machine === "edge-c")) && { isLost: true },
     ],
     [
-      ["silent", "edge-a", 60],
       ["silent", "edge-c", 20],
+      ["silent", "edge-a", 60],
     ],
   ],
   [
