@@ -15,6 +15,13 @@ import {
 /** A mistake in a user's file. The message begins with `FILE:LINE:`. */
 export class YamlError extends Error {
   override readonly name = "YamlError";
+  /** The message without the place. */
+  readonly problem: string;
+
+  constructor(place: string, problem: string, cause?: unknown) {
+    super(`${place}: ${problem}`, { cause });
+    this.problem = problem;
+  }
 }
 
 /** A Markdown code fence. Inside a YAML value, it would be indented. */
@@ -102,7 +109,7 @@ export class YamlFile {
   mistake(place: Node | number, problem: string, cause?: unknown): YamlError {
     const offset = typeof place === "number" ? place : (place.range?.[0] ?? 0);
     const { line } = this.#lines.linePos(offset);
-    return new YamlError(`${this.#path}:${line}: ${problem}`, { cause });
+    return new YamlError(`${this.#path}:${line}`, problem, cause);
   }
 
   #resolve(node: Node): Node {

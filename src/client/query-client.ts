@@ -78,6 +78,8 @@ export interface ClientOptions {
   readonly observer?: QueryObserver | undefined;
   /** The times that the queries of a snapshot need. A single query needs only its own time range. */
   readonly extent?: Extent | undefined;
+  /** Later snapshots will run the same queries, which should then read only the appended lines. */
+  readonly repeats?: boolean | undefined;
 
   // Local queries only.
   /** Set to false if no query of a snapshot shows notes on guesses about its canonical columns. */

@@ -22,6 +22,8 @@ export class HttpError extends Error implements Failure {
   }
 }
 
+const STATUS_BY_CODE: Readonly<Record<string, number>> = { forbidden: 403, conflict: 409 };
+
 const STATUS_BY_EXIT_CODE: Readonly<Record<number, number>> = {
   [EXIT.usage]: 400,
   [EXIT.input]: 422,
@@ -39,5 +41,5 @@ export function failureOf(error: unknown): Failure {
   const exitCode = exitCodeOf(error);
   const exitName = Object.entries(EXIT).find(([, value]) => value === exitCode)?.[0] ?? "internal";
   const code = codeOf(error instanceof CommandError ? error.cause : error) ?? exitName;
-  return { status: code === "forbidden" ? 403 : (STATUS_BY_EXIT_CODE[exitCode] ?? 500), code, message };
+  return { status: STATUS_BY_CODE[code] ?? STATUS_BY_EXIT_CODE[exitCode] ?? 500, code, message };
 }

@@ -9,7 +9,7 @@ const STRING = { type: "string" };
 const ERROR = {
   description:
     "400: invalid request or query. 401: missing or wrong token. 403: foreign origin or forbidden input. " +
-    "422: unavailable input or failed job. 503: no node responds, or too many requests.",
+    "409: someone else changed the item. 422: unavailable input or failed job. 503: no node responds, or too many requests.",
   content: {
     [MEDIA_TYPES.json]: {
       schema: {

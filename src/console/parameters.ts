@@ -48,6 +48,24 @@ export const texts = (description: string): Parameter<readonly string[] | undefi
 export const flag = (description: string): Parameter<boolean | undefined> =>
   optional({ type: "boolean", description }, "true or false", (value) => typeof value === "boolean");
 
+/** An object whose contents the route validates. */
+export const object = (description: string): Parameter<object | undefined> =>
+  optional({ type: "object", description }, "an object", (value) => value?.constructor === Object);
+
+export const textsByName = (description: string): Parameter<Readonly<Record<string, string>> | undefined> =>
+  optional(
+    { type: "object", additionalProperties: { type: "string" }, description },
+    "an object with string values",
+    (value) => value?.constructor === Object && Object.values(value).every(isText),
+  );
+
+export const indexes = (description: string): Parameter<readonly number[] | undefined> =>
+  optional(
+    { type: "array", items: { type: "integer", minimum: 0 }, description },
+    "an array of integers from 0",
+    (value) => Array.isArray(value) && value.every((item) => Number.isInteger(item) && item >= 0),
+  );
+
 /** Both bounds are inclusive. */
 export const integer = (description: string, minimum: number, maximum: number): Parameter<number | undefined> =>
   optional(

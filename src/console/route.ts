@@ -33,6 +33,8 @@ interface Description<Given extends Parameters> {
   readonly isQuick?: boolean;
   /** Lasts until the client leaves, so other requests never wait for it. */
   readonly isEndless?: boolean;
+  /** The worker caches what it has read, so a repeated request goes to the same worker. */
+  readonly isRepeated?: boolean;
   /** The response consists of events, so the server can end it with an {@link ErrorEvent}. */
   readonly hasEvents?: boolean;
 }

@@ -1,5 +1,6 @@
 /** The route table of the HTTP API. */
 
+import { DASHBOARD_ROUTES } from "./dashboards/routes.js";
 import { EXPLORE_ROUTES } from "./explore/routes.js";
 import { openApiOf } from "./openapi.js";
 import { jsonRoute, type Route } from "./route.js";
@@ -25,6 +26,7 @@ export const ROUTES: readonly Route[] = [
   jobResultRoute,
   cancelRoute,
   ...EXPLORE_ROUTES,
+  ...DASHBOARD_ROUTES,
   alertsRoute,
   alertBacktestRoute,
   jsonRoute({

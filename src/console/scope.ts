@@ -14,6 +14,8 @@ export interface Scope extends Pick<ClientOptions, "format" | "threads" | "memor
   readonly inputs: readonly string[];
   /** The path of the user's country database. */
   readonly countries: string | undefined;
+  /** The file with the dashboards and views. By default, a cluster stores them, or the user's configuration directory. */
+  readonly dashboards?: string | undefined;
   /** The cluster as last seen. Undefined for local files. */
   readonly cluster: ClusterView | undefined;
 }

@@ -1,6 +1,6 @@
 /**
- * The HTTP server of `logmr ui`. It serves the page, checks each request and passes it to its route. It stores nothing,
- * and reaches logs only as a client, with the rights of the user who started it.
+ * The HTTP server of `logmr ui`. It serves the page, checks each request and passes it to its route. It
+ * reaches logs only as a client, with the rights of the user who started it.
  */
 
 import { once } from "node:events";
@@ -85,7 +85,8 @@ async function serve(request: IncomingMessage, response: ServerResponse, service
   const json = withAcceptedOutput(await readJson(request), request, route);
   const reply = replyTo(response, closed);
   try {
-    const assignment = { name: route.name, json, scope: settings.scope() };
+    const affinity = route.isRepeated === true ? JSON.stringify(json) : undefined;
+    const assignment = { name: route.name, json, scope: settings.scope(), affinity };
     if (route.isQuick === true) await route.handle(json, assignment.scope, reply);
     else if (route.isEndless === true) await workers.follow(assignment, reply, closed);
     else await workers.run(assignment, reply, closed);

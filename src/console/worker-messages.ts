@@ -9,6 +9,8 @@ export interface Assignment {
   readonly name: string;
   readonly json: unknown;
   readonly scope: Scope;
+  /** Requests with the same affinity run in the same worker if it is idle. */
+  readonly affinity?: string | undefined;
 }
 
 /** `written` acknowledges one `write`. */

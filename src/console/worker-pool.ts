@@ -29,6 +29,8 @@ export class WorkerPool {
   /** The most recently used worker is last. */
   #idle: ChildProcess[] = [];
   readonly #busy = new Set<ChildProcess>();
+  /** The request whose data each worker has cached. */
+  readonly #affinities = new WeakMap<ChildProcess, string>();
   readonly #shares: MemoryShares;
   #tails = 0;
 
@@ -59,7 +61,8 @@ export class WorkerPool {
   async #runWithin(memoryBytes: number, request: Assignment, reply: Reply, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
     const assignment = { ...request, scope: { ...request.scope, memoryBytes } };
-    const worker = this.#idle.pop() ?? this.#start();
+    const worker = this.#takeIdle(request.affinity) ?? this.#start();
+    if (request.affinity !== undefined) this.#affinities.set(worker, request.affinity);
     if (this.#idle.length === 0) this.#idle.push(this.#start());
     this.#busy.add(worker);
     const cancel = (): void => stop(worker);
@@ -75,6 +78,15 @@ export class WorkerPool {
 
   close(): void {
     for (const worker of [...this.#idle, ...this.#busy]) stop(worker);
+  }
+
+  /** Prefers the worker with this affinity, then one without any, and then the one that has been idle the longest. */
+  #takeIdle(affinity: string | undefined): ChildProcess | undefined {
+    const withAffinity = (wanted: string | undefined): ChildProcess | undefined =>
+      this.#idle.findLast((candidate) => this.#affinities.get(candidate) === wanted);
+    const worker = withAffinity(affinity) ?? withAffinity(undefined) ?? this.#idle[0];
+    this.#idle = this.#idle.filter((other) => other !== worker);
+    return worker;
   }
 
   #start(): ChildProcess {

@@ -36,6 +36,8 @@ export interface JobRequest {
   readonly extent?: Extent;
   /** Reads the files that a substring index rules out too. Absent otherwise. */
   readonly ignoresIndexes?: true;
+  /** The query will run again as the files grow, so the sealed parts of growing spans are cached too. Absent otherwise. */
+  readonly repeats?: true;
   readonly allowIncomplete: boolean;
   /** How long the job may run without its coverage increasing. */
   readonly deadlineMs: number;

@@ -65,9 +65,11 @@ export function draftManifest(
   const tables = joinedTables(request.sql, filesByFrom, (file) => (found[file]?.isEmpty ? undefined : formats[file]));
   const files = found.map((source, index) => {
     const file = manifestFile(source, spanLevel, formats[index] ?? "plain");
-    // A rule repeats its query at every tick, so it gains from caching the parts of a span that is still growing.
+    // A rule or a dashboard repeats its query, so it gains from caching the parts of a span that is still growing.
     const isDivided =
-      isEvaluation(request) && file.encoding === undefined && header.nowMs - file.mtimeMs < IDLE_FILE_MS;
+      (isEvaluation(request) || request.repeats === true) &&
+      file.encoding === undefined &&
+      header.nowMs - file.mtimeMs < IDLE_FILE_MS;
     const tailDigests = isDivided ? tailDigestsOf(file, source.description.leafDigests, spanLevel) : undefined;
     return { ...file, ...definedOnly({ seekOffset: tables.has(index) ? undefined : offsets[index], tailDigests }) };
   });

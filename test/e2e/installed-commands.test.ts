@@ -158,6 +158,16 @@ const SCENARIOS: Readonly<Record<string, () => Promise<void>>> = {
   "alerts delete": async () => {
     await expect(onNode("alerts", "delete", "busy")).rejects.toThrow(/busy/);
   },
+  dashboards: () => expect(onNode("dashboards")).rejects.toThrow("Usage: logmr dashboards"),
+  "dashboards apply": async () => {
+    writeFileSync(join(home, "dashboards.yaml"), "dashboards: [{name: busy, sources: [web]}]\n");
+    expect(await onNode("dashboards", "apply", "dashboards.yaml")).toBe("dashboard busy created\n");
+    expect(await onNode("dashboards", "show", "busy")).toContain("- name: busy");
+    await onNode("dashboards", "delete", "busy");
+  },
+  "dashboards list": async () => expect(await logmr("dashboards", "list", "--dashboards", "none.yaml")).toBe("[]\n"),
+  "dashboards show": () => expect(onNode("dashboards", "show", "idle")).rejects.toThrow(/no dashboard named "idle"/),
+  "dashboards delete": () => expect(onNode("dashboards", "delete", "idle")).rejects.toThrow(/no dashboard named/),
   mcp: async () => {
     const running = start(["mcp", logs]);
     const params = { name: "query", arguments: { sql: "SELECT count(*)" } };

@@ -12,6 +12,7 @@ import { decodeMembers } from "../../src/cluster/membership/stored-members.js";
 import * as adminMessages from "../../src/generated/logmr/v1/admin.js";
 import * as alertMessages from "../../src/generated/logmr/v1/alerts.js";
 import * as clusterMessages from "../../src/generated/logmr/v1/cluster.js";
+import * as dashboardMessages from "../../src/generated/logmr/v1/dashboards.js";
 import * as exchangeMessages from "../../src/generated/logmr/v1/exchange.js";
 import * as jobMessages from "../../src/generated/logmr/v1/jobs.js";
 import * as tailMessages from "../../src/generated/logmr/v1/tail.js";
@@ -32,9 +33,15 @@ interface Codec {
 const isCodec = (value: unknown): value is Codec =>
   typeof value === "object" && value !== null && "decode" in value && "encode" in value;
 
-const CODECS = [adminMessages, clusterMessages, exchangeMessages, jobMessages, tailMessages, alertMessages].flatMap(
-  (module) => Object.values(module).filter(isCodec),
-);
+const CODECS = [
+  adminMessages,
+  clusterMessages,
+  exchangeMessages,
+  jobMessages,
+  tailMessages,
+  alertMessages,
+  dashboardMessages,
+].flatMap((module) => Object.values(module).filter(isCodec));
 
 const MANIFEST = toyManifest(
   [{ source: "web", path: "a.log", size: 100, node: null }].slice(1) as never[],

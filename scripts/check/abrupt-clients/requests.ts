@@ -15,7 +15,9 @@ export const RPC_PATHS = [...Object.keys(RIGHTS).filter(isRpc), "/logmr.v1.Jobs/
 export const HTTP_PATHS = [...Object.keys(RIGHTS).filter((path) => !isRpc(path)), "/livez", "/unknown"];
 export const CONSOLE_PATHS = ["/", ...ROUTES.map(({ name }) => `/api/v1/${name}`)];
 
-const PROTO_FILES = ["admin", "alerts", "cluster", "exchange", "jobs", "tail"].map((name) => `logmr/v1/${name}.proto`);
+const PROTO_FILES = ["admin", "alerts", "cluster", "dashboards", "exchange", "jobs", "tail"].map(
+  (name) => `logmr/v1/${name}.proto`,
+);
 const METHODS = new Map(
   Object.values(loadSync(PROTO_FILES, { includeDirs: [join(packageRoot(), "proto")] }))
     .flatMap((definition) => ("format" in definition ? [] : Object.values(definition)))
@@ -41,6 +43,8 @@ export function rpcMessage(path: string, { job }: Target, random: RandomStream):
     ApplyRules: { file: "rules.yaml", yaml: RULES },
     DeleteRule: { name: "errors" },
     SilenceRule: { name: "errors", durationMs: 1_000 },
+    ApplyDashboards: { file: "dashboards.yaml", yaml: "views: [{ name: errors, sources: [web] }]" },
+    DeleteDashboard: { name: "errors", isView: true },
     Revoke: { name: "former" },
     Pull: pull,
     PullMany: { number: 1, pull },

@@ -1,12 +1,12 @@
 /** Parses a rules file, which `docs/alert-rules.md` describes. */
 
-import { isSeq, type Node } from "yaml";
+import type { Node } from "yaml";
 import { durationMs } from "../../base/duration.js";
 import { YamlFile } from "../../base/yaml-file.js";
 import { suggestion } from "../../engine/front/display.js";
 import { checkSearch, parseSearch } from "../../engine/front/search.js";
-import { QueryError } from "../../engine/front/sql.js";
 import type { AlertRule, Bounds, Labels, Receiver, RuleCondition, RuleSet } from "../../job/alert-rule.js";
+import { Mapping, namedItems } from "../yaml-mapping.js";
 import { awaitsEmptyGroup, checkRuleSql, sourcesOfRuleSql, usesCurrentTime } from "./rule-sql.js";
 
 export interface ParseOptions {
@@ -25,7 +25,6 @@ const MAX_WINDOW_TICKS = 100_000;
 const DEFAULT_EVERY_MS = 60_000;
 const DEFAULT_WINDOW_MS = 300_000;
 
-const NAME = /^[A-Za-z0-9][\w.-]{0,99}$/;
 const SOURCE = /^([A-Za-z0-9][\w.-]{0,63})(?::(.*))?$/;
 /** The label names that every version of Alertmanager accepts. */
 const LABEL_NAME = /^[A-Za-z_]\w*$/;
@@ -42,77 +41,17 @@ export function parseRules(path: string, text: string, options: ParseOptions = {
   if (isTooLarge) throw yaml.mistake(0, "the file is larger than 1 MiB; split it");
   if (yaml.contents === null) throw yaml.mistake(0, 'the file is empty; expected "rules" or "receivers"');
   const file = new Mapping(yaml, yaml.contents, "a rules file", ["rules", "receivers"]);
-  const receivers = namedItems(file, "receivers", "a receiver", ["name", ...RECEIVER_KINDS]).map(parseReceiver);
+  const receivers = namedItems(file, "receivers", "a receiver", ["name", ...RECEIVER_KINDS], MAX_RULES).map(
+    parseReceiver,
+  );
   const { knownReceivers, hasInputs = false } = options;
   const names = [...new Set([...receivers.map(({ name }) => name), ...(knownReceivers ?? [])])];
   const known = knownReceivers === undefined && names.length === 0 ? undefined : names;
-  const rules = namedItems(file, "rules", "a rule", RULE_KEYS).map((rule) => ({
+  const rules = namedItems(file, "rules", "a rule", RULE_KEYS, MAX_RULES).map((rule) => ({
     ...parseRule(rule, known, hasInputs),
     yaml: linesOf(yaml.source, rule.node),
   }));
   return { rules, receivers };
-}
-
-/** A YAML mapping with a fixed set of keys. */
-class Mapping {
-  readonly yaml: YamlFile;
-  readonly node: Node;
-  readonly #noun: string;
-  readonly #values: ReadonlyMap<string, Node>;
-
-  constructor(yaml: YamlFile, node: Node, noun: string, keys: readonly string[]) {
-    this.yaml = yaml;
-    this.node = node;
-    this.#noun = noun;
-    this.#values = new Map(yaml.entries(node, `${noun}, with keys such as "${keys[0]}" and "${keys[1]}"`));
-    const unknown = [...this.#values.keys()].find((key) => !keys.includes(key));
-    if (unknown === undefined) return;
-    throw this.mistake(
-      unknown,
-      `unknown key "${unknown}"${suggestion(unknown, keys) || `; ${noun} has ${keys.join(", ")}`}`,
-    );
-  }
-
-  get(key: string): Node | undefined {
-    return this.#values.get(key);
-  }
-
-  text(key: string): string | undefined {
-    const node = this.get(key);
-    return node && this.yaml.text(node).trim();
-  }
-
-  required(key: string): string {
-    const text = this.text(key);
-    if (text === undefined || text === "") throw this.mistake(key, `${this.#noun} needs "${key}"`);
-    return text;
-  }
-
-  /** Accepts a single item without brackets. */
-  list(key: string): readonly Node[] {
-    const node = this.get(key);
-    if (node === undefined || ("value" in node && node.value === null)) return [];
-    return isSeq(node) ? this.yaml.items(node, "expected a list") : [node];
-  }
-
-  /** Points at the key, or at the mapping if it lacks the key. */
-  mistake(key: string, problem: string): Error {
-    return this.yaml.mistake(this.yaml.keyOf(this.node, key), problem);
-  }
-}
-
-function namedItems(file: Mapping, key: string, noun: string, keys: readonly string[]): readonly Mapping[] {
-  const names = new Set<string>();
-  return file.list(key).map((node) => {
-    const item = new Mapping(file.yaml, node, noun, keys);
-    const name = item.required("name");
-    if (!NAME.test(name)) {
-      throw item.mistake("name", `invalid name "${name}"; use up to 100 letters, digits, dots, dashes and underscores`);
-    }
-    if (names.has(name)) throw item.mistake("name", `two ${key} are named "${name}"; rename one of them`);
-    if (names.add(name).size > MAX_RULES) throw item.mistake("name", `a file can have at most ${MAX_RULES} ${key}`);
-    return item;
-  });
 }
 
 function parseReceiver(receiver: Mapping): Receiver {
@@ -192,7 +131,7 @@ function conditionOf(rule: Mapping): RuleCondition {
     if (kind !== undefined && kind !== "threshold")
       throw rule.mistake(kind, `"${kind}" needs "search" instead of "sql"`);
     const sql = rule.required("sql");
-    check(rule, "sql", () => checkRuleSql(sql));
+    rule.checkQuery("sql", () => checkRuleSql(sql));
     if (awaitsEmptyGroup(sql, bounds)) {
       const form = '"SELECT host, count(*) GROUP BY host" with "below: 1" and a "window"';
       const problem = "a group without records has no row, so this rule could never fire";
@@ -211,7 +150,7 @@ function conditionOf(rule: Mapping): RuleCondition {
   if (search.length > MAX_SEARCH_CHARACTERS) {
     throw rule.mistake("search", `the search is longer than ${MAX_SEARCH_CHARACTERS} characters; split the rule`);
   }
-  check(rule, "search", () => checkSearch(parseSearch(search)));
+  rule.checkQuery("search", () => checkSearch(parseSearch(search)));
   if ((bounds.below ?? 1) <= 0)
     throw rule.mistake("below", 'a count is never below 0; to alert on absence, write "below: 1"');
   return { kind, search, ...bounds };
@@ -233,14 +172,6 @@ function isEnabled(rule: Mapping, key: string): boolean {
   const text = rule.text(key) ?? "false";
   if (/^(?:true|false)$/i.test(text)) return text.toLowerCase() === "true";
   throw rule.mistake(key, `"${key}" is "${text}"; expected true or false`);
-}
-
-function check(rule: Mapping, key: string, compile: () => unknown): void {
-  try {
-    compile();
-  } catch (error) {
-    throw error instanceof QueryError ? rule.mistake(key, `invalid ${key}: ${error.message}`) : error;
-  }
 }
 
 function sourcesOf(rule: Mapping, condition: RuleCondition, hasInputs: boolean): readonly string[] {

@@ -16,9 +16,9 @@ import {
 import type { Bounds, Labels } from "../../job/alert-rule.js";
 
 /** Replaces the text from `start` up to `end`. */
-type Edit = readonly [start: number, end: number, text: string];
+export type Edit = readonly [start: number, end: number, text: string];
 
-const edited = (sql: string, edits: readonly Edit[]): string =>
+export const edited = (sql: string, edits: readonly Edit[]): string =>
   edits
     .toSorted(([left], [right]) => right - left)
     .reduce((text, [start, end, replacement]) => text.slice(0, start) + replacement + text.slice(end), sql);

@@ -2,12 +2,11 @@
 
 import { Command, Option } from "commander";
 import { describeRule } from "../../analysis/rules/describe-rule.js";
-import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
 import type { AlertCalls } from "../../client/remote/alerts-client.js";
+import { replicationNotes } from "../../client/remote/replication-notes.js";
 import { failureText } from "../../cluster/alerts/failure-text.js";
 import type { ListedRule } from "../../cluster/alerts/listed-rule.js";
-import type { RuleReplication } from "../../generated/logmr/v1/alerts.js";
 import { parseDuration } from "../options/durations.js";
 import {
   type ListingColumn,
@@ -80,7 +79,7 @@ async function apply(path: string, flags: Flags): Promise<void> {
   const { changes, notes, replication } = await call(flags, (alerts) => alerts.apply(path, yaml));
   for (const { kind, name, action } of changes) standardOutput().write(`${safeText(`${kind} ${name} ${action}`)}\n`);
   printNotes(notes);
-  noteAbsent(replication);
+  printNotes(replicationNotes(replication));
 }
 
 async function list({ output, node }: Flags & { readonly output?: ListingFormat }): Promise<void> {
@@ -103,18 +102,12 @@ async function remove(name: string, flags: Flags & { readonly receiver?: boolean
   const kind = flags.receiver === true ? "receiver" : "rule";
   const { replication } = await call(flags, (alerts) => alerts.delete(kind, name));
   standardOutput().write(`${kind} ${safeText(name)} deleted\n`);
-  noteAbsent(replication);
+  printNotes(replicationNotes(replication));
 }
 
 async function silence(name: string, flags: Flags & { readonly for: number; readonly end?: boolean }): Promise<void> {
   const { until, replication } = await call(flags, (alerts) => alerts.silence(name, flags.end ? 0 : flags.for));
   const outcome = until === undefined ? "is not silenced" : `is silenced until ${timeText(until)}`;
   standardOutput().write(`rule ${safeText(name)} ${outcome}\n`);
-  noteAbsent(replication);
-}
-
-function noteAbsent({ copies, absent }: RuleReplication = { copies: 0, absent: [] }): void {
-  if (absent.length === 0) return;
-  const stored = `the change is stored on ${copies} of ${copies + absent.length} nodes`;
-  printNotes([`${stored}; it reaches ${nameList(absent)} after a reconnection or an upgrade`]);
+  printNotes(replicationNotes(replication));
 }

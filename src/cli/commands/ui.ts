@@ -40,6 +40,10 @@ export function uiCommand(): Command {
     .option("--tls-cert <file>", "serve HTTPS with this PEM certificate chain")
     .option("--tls-key <file>", "use this PEM private key for --tls-cert")
     .option("--url <url>", "accept requests for this public address, such as that of a reverse proxy", publicUrl)
+    .option(
+      "--dashboards <file>",
+      "keep dashboards and views in this YAML file (default: the cluster, or ~/.config/logmr/dashboards.yaml)",
+    )
     .option("--no-open", "do not open a browser")
     .optionsGroup(GROUP.input)
     .action(runUi);

@@ -9,7 +9,8 @@ import { stateOfInputs } from "../../sources/local/inputs.js";
 import { isUrl } from "../../sources/objects/object-url.js";
 import type { QueryFlags } from "../options/query-options.js";
 
-export type ScopeFlags = Pick<QueryFlags, "node" | "format" | "countries" | "threads" | "memory">;
+export type ScopeFlags = Pick<QueryFlags, "node" | "format" | "countries" | "threads" | "memory"> &
+  Pick<Scope, "dashboards">;
 
 /**
  * Fails early if the inputs cannot be read. Returns a function that gives the current scope. Its first call starts
@@ -20,14 +21,14 @@ export async function openScope(
   inputs: readonly string[],
   flags: ScopeFlags,
 ): Promise<() => Scope> {
-  const { format, threads, memory: memoryBytes } = flags;
+  const { format, threads, memory: memoryBytes, dashboards } = flags;
   const watch = await checkInputs(command, inputs, flags);
   const countries = flags.countries ?? (process.env.LOGMR_COUNTRIES || undefined);
   let isWatching = false;
   return () => {
     if (!isWatching) void watch?.watch();
     isWatching = true;
-    return { command, inputs, format, threads, memoryBytes, countries, cluster: watch?.view };
+    return { command, inputs, format, threads, memoryBytes, countries, dashboards, cluster: watch?.view };
   };
 }
 

@@ -202,6 +202,14 @@ export const COMMANDS: readonly LazyCommand[] = [
     load: async () => (await import("../commands/alerts.js")).alertsCommand(),
   },
   {
+    name: "dashboards",
+    usage: "COMMAND",
+    description: "manage dashboards and saved views",
+    examples: ["logmr dashboards apply shop-api.yaml", "logmr dashboards list", "logmr dashboards show shop-api"],
+    usesNode: true,
+    load: async () => (await import("../commands/dashboards.js")).dashboardsCommand(),
+  },
+  {
     name: "forget",
     usage: "TEXT [SOURCE...]",
     description: "permanently remove matching records from the kept logs of a cluster",

@@ -6,6 +6,7 @@ import type { ResultTable } from "../../job/result.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
 import { stateOfInputs } from "../../sources/local/inputs.js";
 import { refuseToFollowUrls } from "../../sources/model/input-error.js";
+import { isUrl } from "../../sources/objects/object-url.js";
 import { STDIN } from "../../sources/reading/stdin-reader.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import type {
@@ -28,7 +29,8 @@ export class LocalQueryClient implements QueryClient {
   readonly #options: ClientOptions;
   #files: readonly string[];
   /** Set by the first {@link poll}. */
-  #followed: { readonly logs: LiveInputs; readonly kept: GroupCache } | undefined;
+  #followed: LiveInputs | undefined;
+  #kept: GroupCache | undefined;
 
   constructor(options: ClientOptions) {
     this.#options = options;
@@ -66,8 +68,11 @@ export class LocalQueryClient implements QueryClient {
     extent = this.#options.extent,
   ): Promise<Output> {
     const { withLocalSnapshot } = await import("./local-snapshot.js");
-    // The copy of a journal is replaced when entries are vacuumed, which the cache would not notice.
-    const kept = this.#files.some(isJournalName) ? undefined : this.#followed?.kept;
+    if (this.#followed !== undefined || this.#options.repeats === true) {
+      this.#kept ??= new (await import("./group-cache.js")).GroupCache();
+    }
+    // The cache would not notice that an object was replaced, or that the entries of a journal were vacuumed.
+    const kept = this.#files.some((name) => isJournalName(name) || isUrl(name)) ? undefined : this.#kept;
     const output = await withLocalSnapshot({ ...this.#options, inputs: this.#files, extent }, kept, use);
     kept?.sweep();
     return output;
@@ -79,11 +84,8 @@ export class LocalQueryClient implements QueryClient {
       throw new CommandError(EXIT.usage, "--live rereads its input, so it cannot read standard input; name the files");
     }
     refuseToFollowUrls(inputs);
-    this.#followed ??= {
-      logs: new (await import("./live-inputs.js")).LiveInputs(inputs),
-      kept: new (await import("./group-cache.js")).GroupCache(),
-    };
-    this.#files = await this.#followed.logs.files();
+    this.#followed ??= new (await import("./live-inputs.js")).LiveInputs(inputs);
+    this.#files = await this.#followed.files();
     return await stateOfInputs(this.#files);
   }
 

@@ -61,6 +61,8 @@ type Pass =
 
 /** Maximum number of attempts if files are rotated while they are read. */
 const MAX_ATTEMPTS = 5;
+/** A seek offset varies a little as its file grows, but cached groups fit only the same offset. */
+const KEPT_SEEK_BYTES = 32 * 2 ** 20;
 const PLAN_CHANGED: Pass = { kind: "plan-changed" };
 const CANNOT_REREAD =
   "this query reads its input more than once, but standard input could not be copied because the disk is full; read from a file instead";
@@ -203,9 +205,13 @@ async function runPass(options: LocalQueryOptions, attempt: Attempt, pool: Local
   return { kind: "done", result };
 }
 
-function seekOffsetsOf({ sql, seek }: LocalQueryOptions, { inputs, sources }: Attempt): readonly number[] {
+function seekOffsetsOf({ sql, seek, kept }: LocalQueryOptions, { inputs, sources }: Attempt): readonly number[] {
   const tables = joinedTables(sql, sources, (file) => (inputs[file]?.isEmpty ? undefined : inputs[file]?.format));
-  return seekInputs(inputs, seek).map((offset, file) => (tables.has(file) ? 0 : offset));
+  const isRounded = kept !== undefined && seek?.newestBytes === undefined;
+  return seekInputs(inputs, seek).map((offset, file) => {
+    if (tables.has(file)) return 0;
+    return isRounded && offset !== inputs[file]?.size ? offset - (offset % KEPT_SEEK_BYTES) : offset;
+  });
 }
 
 function expectScan(

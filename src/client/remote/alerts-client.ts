@@ -1,6 +1,6 @@
 /** A promise-based client for the `Alerts` service of one node. */
 
-import { Metadata, type ServiceError } from "@grpc/grpc-js";
+import { Metadata } from "@grpc/grpc-js";
 import type { ListedRule } from "../../cluster/alerts/listed-rule.js";
 import type {
   AlertsClient,
@@ -9,19 +9,13 @@ import type {
   SilenceRuleResponse,
 } from "../../generated/logmr/v1/alerts.js";
 import { readStream } from "../../node/adapters/grpc/read-stream.js";
-
-type Done<Response> = (error: ServiceError | null, response: Response) => void;
-
-/** Starts a call with the given options, and translates its error. */
-type Call = <Response>(
-  start: (options: { readonly deadline: number }, done: Done<Response>) => void,
-) => Promise<Response>;
+import type { RunCall } from "./service-call.js";
 
 export class AlertCalls {
   readonly #client: AlertsClient;
-  readonly #call: Call;
+  readonly #call: RunCall;
 
-  constructor(client: AlertsClient, call: Call) {
+  constructor(client: AlertsClient, call: RunCall) {
     this.#client = client;
     this.#call = call;
   }

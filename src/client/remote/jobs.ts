@@ -55,6 +55,7 @@ export async function jobRequestOf(
     ...(query.seek && { seek: query.seek }),
     ...(also.length === 0 ? {} : { also }),
     ...(options.usesIndexes === false ? { ignoresIndexes: true } : {}),
+    ...(options.repeats === true ? { repeats: true } : {}),
     ...(options.accessLogsOnly === true ? { accessLogsOnly: true } : {}),
     ...(await lookupsOf([bound.sql, ...also], readTable)),
     allowIncomplete: options.allowIncomplete ?? false,

@@ -1,7 +1,6 @@
 /** A promise-based client for the services of one node. */
 
-import { status as code, Metadata, type ServiceError } from "@grpc/grpc-js";
-import { AlertsClient } from "../../generated/logmr/v1/alerts.js";
+import { type ChannelCredentials, type Client, status as code, Metadata, type ServiceError } from "@grpc/grpc-js";
 import {
   type ClearCacheResponse,
   ClusterClient,
@@ -12,18 +11,12 @@ import {
   type RevokeResponse,
   type SourceFile,
 } from "../../generated/logmr/v1/cluster.js";
-import {
-  type GetResultResponse,
-  JobsClient,
-  type ResultHeader,
-  type ResultRest,
-  type JobStatus as WireStatus,
-} from "../../generated/logmr/v1/jobs.js";
+import { JobsClient, type JobStatus as WireStatus } from "../../generated/logmr/v1/jobs.js";
 import { type FollowRequest, type FollowResponse, TailClient } from "../../generated/logmr/v1/tail.js";
 import { parseLegacyQueryError, parseLegacyRefusal } from "../../job/legacy-messages.js";
 import type { QueryErrorDetails } from "../../job/query-error-details.js";
 import type { JobRequest } from "../../job/request.js";
-import type { ResultTable, Value } from "../../job/result.js";
+import type { ResultTable } from "../../job/result.js";
 import type { JobStatus } from "../../job/status.js";
 import { CLIENT_CHANNEL_OPTIONS } from "../../node/adapters/grpc/channel.js";
 import { errorInfoOf } from "../../node/adapters/grpc/error-details.js";
@@ -32,17 +25,12 @@ import { readStream } from "../../node/adapters/grpc/read-stream.js";
 import { channelSecurity } from "../../node/adapters/grpc/secure-channel.js";
 import { waitingOf } from "../../node/adapters/grpc/waiting-metadata.js";
 import { type ListedMember, memberFromWire } from "../../node/adapters/grpc/wire-cluster.js";
-import {
-  columnTypeFromWire,
-  countersFromWire,
-  requestToWire,
-  statusFromWire,
-  valueFromWire,
-} from "../../node/adapters/grpc/wire-jobs.js";
+import { requestToWire, statusFromWire } from "../../node/adapters/grpc/wire-jobs.js";
 import { queryErrorFromMetadata } from "../../node/adapters/grpc/wire-query-error.js";
 import type { AbsentMember } from "../../node/node-service.js";
 import type { Credential } from "../../node/security/certificates.js";
-import { AlertCalls } from "./alerts-client.js";
+import { ResultCollector } from "./result-collector.js";
+import type { RunCall, ServiceClass } from "./service-call.js";
 
 /** The kind of failure, derived from the gRPC status code. `unreachable` means that the node did not respond. */
 export type NodeRefusal =
@@ -142,7 +130,7 @@ export class NodeClient {
   readonly #jobs: JobsClient;
   readonly #cluster: ClusterClient;
   readonly #tail: TailClient;
-  readonly #alerts: AlertsClient;
+  readonly #credentials: ChannelCredentials;
 
   /**
    * Uses plaintext if there is no credential. Connects on the first call. Throws a RangeError for an invalid address.
@@ -153,7 +141,7 @@ export class NodeClient {
     const clientOptions = { ...CLIENT_CHANNEL_OPTIONS, ...options };
     this.#jobs = new JobsClient(this.address, credentials, clientOptions);
     this.#tail = new TailClient(this.address, credentials, clientOptions);
-    this.#alerts = new AlertsClient(this.address, credentials, clientOptions);
+    this.#credentials = credentials;
     this.#cluster = new ClusterClient(this.address, credentials, clientOptions);
   }
 
@@ -302,18 +290,23 @@ export class NodeClient {
     }
   }
 
-  /** Calls the `Alerts` service. */
-  async alerts<Result>(use: (alerts: AlertCalls) => Promise<Result>): Promise<Result> {
+  /** Calls a service that an older node may lack. `feature` names it in the error. */
+  async service<Service extends Client, Result>(
+    feature: string,
+    Service: ServiceClass<Service>,
+    use: (client: Service, run: RunCall) => Promise<Result>,
+  ): Promise<Result> {
+    // Closing the other client closes this channel too.
+    const client = new Service(this.address, this.#credentials, { channelOverride: this.#cluster.getChannel() });
     try {
-      return await use(new AlertCalls(this.#alerts, (start) => this.#call((done) => start(withTimeout(), done))));
+      return await use(client, (start) => this.#call((done) => start(withTimeout(), done)));
     } catch (error) {
       if (!(error instanceof NodeClientError) || Object(error.cause).code !== code.UNIMPLEMENTED) throw error;
-      throw this.#error("unreachable", `the node at ${this.address} is starting, or runs a version without alerts`);
+      throw this.#error("unreachable", `the node at ${this.address} is starting, or runs a version without ${feature}`);
     }
   }
 
   close(): void {
-    this.#alerts.close();
     this.#tail.close();
     this.#jobs.close();
     this.#cluster.close();
@@ -358,49 +351,3 @@ export class NodeClient {
 }
 
 const withTimeout = () => ({ deadline: Date.now() + CALL_TIMEOUT_MS });
-
-/** Reassembles tables from the messages of `GetResult`. */
-class ResultCollector {
-  #status: JobStatus | undefined;
-  readonly #tables: (Omit<ResultTable, "rows"> & { readonly rows: Value[][] })[] = [];
-
-  push({ part }: GetResultResponse): void {
-    switch (part?.$case) {
-      case "header":
-        this.#begin(part.value);
-        break;
-      case "page":
-        for (const { values } of part.value.rows) this.#tables.at(-1)?.rows.push(values.map(valueFromWire));
-        break;
-      case "rest":
-        this.#continue(part.value);
-        break;
-      case undefined:
-        break;
-    }
-  }
-
-  #begin({ status, columns, counters, groups }: ResultHeader): void {
-    if (status !== undefined) this.#status = statusFromWire(status);
-    this.#tables.push({
-      columns: columns.map(({ name, type }) => ({ name, type: columnTypeFromWire(type) })),
-      rows: [],
-      counters: countersFromWire(counters),
-      ...(groups === undefined ? {} : { groups: Number(groups) }),
-    });
-  }
-
-  #continue({ text, values }: ResultRest): void {
-    const row = this.#tables.at(-1)?.rows.at(-1) ?? [];
-    const last = row.length - 1;
-    const prefix = row[last];
-    if (typeof prefix === "string") row[last] = prefix + text;
-    row.push(...values.map(valueFromWire));
-  }
-
-  get result(): ResultOfJob | undefined {
-    const [table, ...also] = this.#tables;
-    if (this.#status === undefined || table === undefined) return undefined;
-    return { status: this.#status, table: also.length === 0 ? table : { ...table, also } };
-  }
-}

@@ -4,11 +4,13 @@
  */
 
 import { setTimeout } from "node:timers/promises";
+import type { Client } from "@grpc/grpc-js";
+import { AlertsClient } from "../../generated/logmr/v1/alerts.js";
 import type { FollowRequest, FollowResponse } from "../../generated/logmr/v1/tail.js";
 import type { JobRequest } from "../../job/request.js";
 import type { JobStatus } from "../../job/status.js";
 import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
-import type { AlertCalls } from "./alerts-client.js";
+import { AlertCalls } from "./alerts-client.js";
 import { findNode, noNodeRespondsError } from "./find-node.js";
 import {
   type ListedCluster,
@@ -19,6 +21,7 @@ import {
   type SubmitOptions,
   type SubmittedJob,
 } from "./node-client.js";
+import type { RunCall, ServiceClass } from "./service-call.js";
 
 /** Delay and number of retries when no node responds. */
 const RETRY_MS = 500;
@@ -41,7 +44,7 @@ export type NodeCalls = Pick<
   | "watch"
   | "result"
   | "tail"
-  | "alerts"
+  | "service"
   | "close"
 >;
 
@@ -122,7 +125,15 @@ export class RoamingClient {
   }
 
   alerts<Result>(use: (alerts: AlertCalls) => Promise<Result>): Promise<Result> {
-    return this.#call((node) => node.alerts(use));
+    return this.service("alerts", AlertsClient, (client, run) => use(new AlertCalls(client, run)));
+  }
+
+  service<Service extends Client, Result>(
+    feature: string,
+    Service: ServiceClass<Service>,
+    use: (client: Service, run: RunCall) => Promise<Result>,
+  ): Promise<Result> {
+    return this.#call((node) => node.service(feature, Service, use));
   }
 
   sources(format?: string): Promise<ListedSources> {

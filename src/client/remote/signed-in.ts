@@ -5,10 +5,10 @@
 
 import { X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { homedir } from "node:os";
 import { join } from "node:path";
 import { type Credential, issuerNumberOf, principalOf } from "../../node/security/certificates.js";
 import { replaceFile } from "../../runtime/replace-file.js";
+import { configDirectory } from "../config-directory.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 
 export interface SignedIn extends Credential {
@@ -29,8 +29,7 @@ const LOGIN_LINE = "login ";
 const SUPERSEDED_LINE = "superseded\n";
 const PEM = /-----BEGIN ([A-Z ]+)-----[^-]+-----END \1-----\n?/g;
 
-const directory = (): string => join(process.env.XDG_CONFIG_HOME || join(homedir(), ".config"), "logmr");
-const pathOf = (cluster: string): string => join(directory(), `${cluster}.pem`);
+const pathOf = (cluster: string): string => join(configDirectory(), `${cluster}.pem`);
 
 /** Returns the addresses to try, in order. The login address is second, because each dead node before it costs a second. */
 export const addressesOf = ({ nodes, loginAddress }: SignedIn): readonly string[] => [
@@ -44,7 +43,7 @@ export function saveSignedIn(
   nodes: readonly string[],
   loginAddress?: string,
 ): string {
-  mkdirSync(directory(), { recursive: true, mode: 0o700 });
+  mkdirSync(configDirectory(), { recursive: true, mode: 0o700 });
   const lines = nodes.map((node) => `${NODE_LINE}${node}\n`).join("");
   const login = loginAddress === undefined ? "" : `${LOGIN_LINE}${loginAddress}\n`;
   replaceFile(pathOf(cluster), `${lines}${login}${key}${certificate}${issuer}`, 0o600);
@@ -78,11 +77,11 @@ export function markSuperseded({ cluster, certificate }: SignedIn): void {
 
 /** Loads the credentials for all clusters. Throws a CommandError for an unusable file. */
 export function allSignedIn(): readonly SignedIn[] {
-  if (!existsSync(directory())) return [];
-  return readdirSync(directory())
+  if (!existsSync(configDirectory())) return [];
+  return readdirSync(configDirectory())
     .filter((name) => name.endsWith(".pem"))
     .sort()
-    .map((name) => read(join(directory(), name)));
+    .map((name) => read(join(configDirectory(), name)));
 }
 
 function read(path: string): SignedIn {

@@ -2,10 +2,11 @@
 
 import { digestOf } from "../../base/digest.js";
 import type { NodeId } from "../../base/ids.js";
+import { isSavedKind } from "../../job/dashboard.js";
 import { generationOf, type Member } from "../member.js";
 import type { Protocol } from "../protocol.js";
 import type { AlertContext, AlertEffect, AlertMessage, Replicated } from "./alert-events.js";
-import type { AlertTable } from "./alert-table.js";
+import { type AlertTable, isPart } from "./alert-table.js";
 import { type Entry, isEntry, keyOf, summaryOf } from "./entries.js";
 
 /** Bounds one reply of a sync, so that it does not delay membership probes on the same connection. */
@@ -15,6 +16,8 @@ const MAX_SYNC_CHARACTERS = 1024 * 1024;
 interface Commit {
   readonly deadlineMs: number;
   readonly stored: Set<NodeId>;
+  /** Set if it has dashboards or views: the older nodes that have acknowledged it, although they ignore those. */
+  readonly ignoredBy: Set<NodeId> | undefined;
   isWrittenHere: boolean;
   readonly done: (outcome: Replicated) => void;
 }
@@ -27,6 +30,8 @@ interface Peer {
 }
 
 type AfterWrite = (isDurable: boolean) => void;
+
+const isSaved = ({ kind }: Entry): boolean => isSavedKind(kind);
 
 export class AlertReplication {
   readonly #table: AlertTable;
@@ -67,7 +72,8 @@ export class AlertReplication {
     this.#merge(nowMs, entries);
     this.#lastCommit += 1;
     const deadlineMs = nowMs + this.#protocol.alertCommitMs;
-    const commit: Commit = { deadlineMs, stored: new Set(), isWrittenHere: false, done };
+    const ignoredBy = entries.some(isSaved) ? new Set<NodeId>() : undefined;
+    const commit: Commit = { deadlineMs, stored: new Set(), ignoredBy, isWrittenHere: false, done };
     this.#commits.set(this.#lastCommit, commit);
     this.#afterNextWrite.push((isDurable) => {
       commit.isWrittenHere = true;
@@ -79,14 +85,18 @@ export class AlertReplication {
   receive(nowMs: number, from: NodeId, message: AlertMessage): void {
     const peer = this.#peers.get(from);
     if (peer !== undefined) peer.hasResponded = true;
-    const reply = (answer: AlertMessage): void => this.#emit({ kind: "send", to: from, message: answer });
+    const reply = (answer: AlertMessage): void => this.#send(from, answer);
+    // An older node would otherwise be sent the same dashboards in every sync, ahead of the rules that it lacks.
+    const isShared = (entry: Entry): boolean => message.keepsSaved === true || !isSaved(entry);
     switch (message.kind) {
-      case "digest":
-        if (message.digest === this.#digest()) reply({ kind: "entries", entries: [] });
-        else reply({ kind: "index", digests: this.#index() });
+      case "digest": {
+        const { digest, savedDigest } = this.#digests();
+        const isSame = message.digest === digest && (message.savedDigest ?? savedDigest) === savedDigest;
+        reply(isSame ? { kind: "entries", entries: [] } : { kind: "index", digests: this.#index(isShared) });
         return;
+      }
       case "index": {
-        const [own, other] = [new Map(this.#index()), new Map(message.digests)];
+        const [own, other] = [new Map(this.#index(isShared)), new Map(message.digests)];
         const differs = (key: string): boolean => own.get(key) !== other.get(key);
         reply({ ...this.#batchOf([...own.keys()].filter(differs)), wants: [...other.keys()].filter(differs) });
         return;
@@ -95,14 +105,16 @@ export class AlertReplication {
         const { entries, wants = [], hasMore, commit } = message;
         const changed = this.#merge(nowMs, entries.filter(isEntry));
         if (wants.length > 0) reply(this.#batchOf(wants));
-        if (hasMore === true && changed.length > 0) reply({ kind: "digest", digest: this.#digest() });
+        if (hasMore === true && changed.length > 0) this.#sync(from);
         if (commit === undefined) return;
         this.#afterNextWrite.push((isDurable) => isDurable && reply({ kind: "stored", commit }));
         return;
       }
-      case "stored":
-        this.#commits.get(message.commit)?.stored.add(from);
+      case "stored": {
+        const { stored, ignoredBy = stored } = this.#commits.get(message.commit) ?? {};
+        (message.keepsSaved === true ? stored : ignoredBy)?.add(from);
         return;
+      }
     }
   }
 
@@ -144,8 +156,9 @@ export class AlertReplication {
 
   /** Ends the commits that are complete or overdue, and starts a write if one is due. A first copy may take longer. */
   settle({ nowMs, view }: AlertContext): void {
-    for (const [number, { deadlineMs, stored, isWrittenHere, done }] of this.#commits) {
-      const isAwaited = ({ id }: Member): boolean => this.#mayRespond(nowMs, id) && !stored.has(id);
+    for (const [number, { deadlineMs, stored, ignoredBy, isWrittenHere, done }] of this.#commits) {
+      const isAwaited = ({ id }: Member): boolean =>
+        this.#mayRespond(nowMs, id) && !stored.has(id) && !ignoredBy?.has(id);
       const graceMs = stored.size === 0 && !isWrittenHere ? this.#protocol.durabilityMs : 0;
       if (nowMs < deadlineMs + graceMs && (!isWrittenHere || view.members.some(isAwaited))) continue;
       this.#commits.delete(number);
@@ -180,7 +193,7 @@ export class AlertReplication {
   /** Returns entries together with their rules, since a peer that lacks a rule would ignore its parts. */
   #withRules(keys: readonly string[]): readonly Entry[] {
     const entries = keys.flatMap((key) => this.#table.byKey(key) ?? []);
-    const rules = entries.flatMap(({ kind, name }) => (kind === "receiver" ? [] : (this.#table.rule(name) ?? [])));
+    const rules = entries.flatMap((entry) => (isPart(entry) ? (this.#table.rule(entry.name) ?? []) : []));
     return [...new Set([...rules, ...entries])];
   }
 
@@ -196,20 +209,30 @@ export class AlertReplication {
   }
 
   /** In insertion order, in which a rule precedes its parts. */
-  #index(): readonly (readonly [string, string])[] {
-    return this.#table.all().map((entry) => [keyOf(entry), summaryOf(entry).digest]);
+  #index(includes: (entry: Entry) => boolean): readonly (readonly [string, string])[] {
+    return this.#table
+      .all()
+      .filter(includes)
+      .map((entry) => [keyOf(entry), summaryOf(entry).digest]);
   }
 
-  #digest(): string {
-    const digests = this.#index().map(([, digest]) => digest);
-    return digestOf(digests.sort().join(""));
+  #digests(): Readonly<Record<"digest" | "savedDigest", string>> {
+    const digestOfAll = (includes: (entry: Entry) => boolean): string => {
+      const digests = this.#index(includes).map(([, digest]) => digest);
+      return digestOf(digests.sort().join(""));
+    };
+    return { digest: digestOfAll((entry) => !isSaved(entry)), savedDigest: digestOfAll(isSaved) };
+  }
+
+  #send(to: NodeId, message: AlertMessage): void {
+    this.#emit({ kind: "send", to, message: { ...message, keepsSaved: true } });
   }
 
   #sync(to: NodeId): void {
-    this.#emit({ kind: "send", to, message: { kind: "digest", digest: this.#digest() } });
+    this.#send(to, { kind: "digest", ...this.#digests() });
   }
 
   #broadcast(message: AlertMessage): void {
-    for (const to of this.#peers.keys()) this.#emit({ kind: "send", to, message });
+    for (const to of this.#peers.keys()) this.#send(to, message);
   }
 }

@@ -9,6 +9,7 @@ import {
   mergeEntries,
   RULE_PARTS,
 } from "./entries.js";
+import { conflictCopyOf, includesEdit, isLiveItem } from "./saved-entries.js";
 
 /** The entry of a rule that is not deleted. */
 export type LiveRule = EntryOf<"rule"> & { readonly value: AppliedRule };
@@ -62,6 +63,10 @@ export class AlertTable {
       const key = keyOf(entry);
       const own = this.#entries.get(key);
       const merged = own === undefined ? entry : mergeEntries(own, entry);
+      const loser = merged === own ? entry : own;
+      if (isLiveItem(loser) && loser.epoch === merged.epoch && !includesEdit(merged, loser)) {
+        for (const copy of this.merge([conflictCopyOf(loser)])) changed.set(keyOf(copy), copy);
+      }
       if (merged === own) continue;
       if (entry.kind === "rule" && merged.epoch !== own?.epoch) {
         for (const kind of RULE_PARTS) this.#entries.delete(keyOf({ kind, name: entry.name }));
@@ -74,4 +79,4 @@ export class AlertTable {
 }
 
 const isLiveRule = (entry: Entry): entry is LiveRule => entry.kind === "rule" && entry.value !== null;
-const isPart = ({ kind }: Entry): boolean => kind !== "rule" && kind !== "receiver";
+export const isPart = ({ kind }: Entry): boolean => RULE_PARTS.some((part) => part === kind);

@@ -1,5 +1,5 @@
 /**
- * The replicated data of alerting. Every node has all entries. Two versions of an entry merge to the same result in any
+ * The replicated data of alerting, and the dashboards and saved views. Every node has all entries. Two versions of an entry merge to the same result in any
  * order, so replicas converge without coordination. Entries are stored and sent as JSON.
  */
 
@@ -7,7 +7,8 @@ import { canonicalJson } from "../../base/canonical-json.js";
 import { digestOf } from "../../base/digest.js";
 import type { AlertRule, Receiver } from "../../job/alert-rule.js";
 import type { RuleState, RuleStatus } from "../../job/alert-status.js";
-import type { Submitter } from "../../job/submitter.js";
+import type { Dashboard, View } from "../../job/dashboard.js";
+import type { Sources, Submitter } from "../../job/submitter.js";
 import { mergeNotifications, type Notification } from "./notifications.js";
 
 /** The user whose permissions a rule runs with, and what is needed to detect that the user was revoked. */
@@ -51,8 +52,24 @@ export interface Gap {
   readonly failures: number;
 }
 
+/** A dashboard or a saved view. */
+export interface StoredItem {
+  readonly definition: Dashboard | View;
+  /** The names of the sources that it reads. */
+  readonly sources: Sources;
+  /** The user who created it. Like `changedBy`, it is absent for local access, and on nodes without credentials. */
+  readonly owner?: string;
+  readonly changedBy?: string;
+  /** Unix milliseconds. */
+  readonly changedMs: number;
+  /** A version vector: by node ID, the version of the latest edit through that node that this one builds on. */
+  readonly edits: Readonly<Record<string, number>>;
+}
+
 /** The value of each kind of entry. Null is a tombstone. The last three kinds have the name and epoch of a rule. */
 export interface EntryValues {
+  readonly dashboard: StoredItem | null;
+  readonly view: StoredItem | null;
   readonly receiver: Receiver | null;
   readonly rule: AppliedRule | null;
   readonly silence: { readonly untilMs: number };
@@ -78,7 +95,13 @@ export interface EntryOf<Kind extends EntryKind> {
 export type Entry = { [Kind in EntryKind]: EntryOf<Kind> }[EntryKind];
 
 export const RULE_PARTS = ["silence", "evaluation", "notifications"] as const;
-const KINDS: readonly unknown[] = ["receiver", "rule", ...RULE_PARTS] satisfies readonly EntryKind[];
+const KINDS: readonly unknown[] = [
+  "dashboard",
+  "view",
+  "receiver",
+  "rule",
+  ...RULE_PARTS,
+] satisfies readonly EntryKind[];
 
 export const keyOf = ({ kind, name }: Pick<Entry, "kind" | "name">): string => `${kind}/${name}`;
 

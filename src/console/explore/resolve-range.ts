@@ -66,9 +66,11 @@ async function resolveRange(snapshot: Snapshot, { since, ...flags }: TimeFlags):
 }
 
 /** Returns the time of the newest record, or null if that is between `sinceMs` and the current time. */
-async function endOfLogs(snapshot: Snapshot, sinceMs: number, nowMs: number): Promise<number | null> {
-  const sql = `SELECT max(_time) FROM records() WHERE _time < ${sqlTimestamp(microsOf(nowMs + MAX_AHEAD_MS))}`;
+export async function endOfLogs(snapshot: Snapshot, sinceMs: number, nowMs: number): Promise<number | null> {
+  // A bound that rarely changes lets a repeated request use cached groups, which need a plan of their own for each seek.
+  const bound = sqlTimestamp(microsOf(Math.ceil((nowMs + MAX_AHEAD_MS) / HOUR_MS) * HOUR_MS));
   const newest = async (seek: { readonly newestBytes: number } | { readonly sinceMs: number }) => {
+    const sql = `SELECT max(_time)${"sinceMs" in seek ? ", count(*)" : ""} FROM records() WHERE _time < ${bound}`;
     const [[time] = []] = (await snapshot.query({ sql, seek })).table.rows;
     return typeof time === "bigint" ? msOf(time) : null;
   };

@@ -30,7 +30,7 @@ export { hintsOnConditions, hintsOnNetworks } from "../sql/condition-hints.js";
 export { FUNCTION_NAMES, SYNONYMS } from "../sql/expressions/bind-call.js";
 export { checkCondition, parseStatement } from "../sql/parsing/parse-query.js";
 export { type QueryFacts, queryFactsOf } from "../sql/parsing/query-facts.js";
-export type { SyntaxItem, SyntaxQuery, SyntaxSource } from "../sql/parsing/syntax.js";
+export type { SyntaxExpression, SyntaxItem, SyntaxQuery, SyntaxSource } from "../sql/parsing/syntax.js";
 export { tokenize } from "../sql/parsing/tokens.js";
 export { QueryError } from "../sql/query-error.js";
 export { type FieldName, FieldNames } from "../sql/scope.js";

@@ -13,6 +13,8 @@ export class QueryError extends Error {
   readonly source: string;
   /** Offset into the query, in UTF-16 code units. */
   readonly position: number;
+  /** The message without the quoted line. */
+  readonly problem: string;
   /** The unknown name, for `unknown-column`. */
   readonly column: string | undefined;
   /** Read it with `queryErrorOf`, which also accepts the errors of a cluster. */
@@ -25,6 +27,7 @@ export class QueryError extends Error {
     this.code = code;
     this.source = sql;
     this.position = position;
+    this.problem = problem;
     this.column = facts.column;
     this.queryError = { code, position, ...facts };
   }

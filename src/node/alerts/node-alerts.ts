@@ -9,7 +9,6 @@ import type { ListedRule } from "../../cluster/alerts/listed-rule.js";
 import {
   applyRules,
   type Change,
-  type ChangeRefusal,
   deleteReceiver,
   deleteRule,
   type Editor,
@@ -31,16 +30,14 @@ import { issuerHash } from "../security/cluster-file.js";
 import type { Permit } from "../security/rights.js";
 import type { Trust } from "../security/trust.js";
 import { AlertDriver, type AlertPorts } from "./alert-driver.js";
+import type { AlertRefusal } from "./alert-refusal.js";
 import { EvaluationJobs } from "./evaluation-jobs.js";
+import { NodeDashboards } from "./node-dashboards.js";
 import { listedRule, type ShownState, shownState } from "./rule-listing.js";
 import { ruleWorker } from "./rule-worker.js";
 
 const MAX_FILE_NAME_CHARACTERS = 256;
 const MAX_SILENCE_MS = 365 * 86_400_000;
-
-export type AlertRefusal =
-  | ChangeRefusal
-  | { readonly code: "invalid-argument" | "not-joined" | "not-stored"; readonly message: string };
 
 type Outcome<Details = unknown> = Promise<(Replicated & Details) | AlertRefusal>;
 
@@ -58,6 +55,7 @@ const NOT_JOINED: AlertRefusal = {
 };
 
 export class NodeAlerts {
+  readonly dashboards: NodeDashboards;
   readonly #options: NodeAlertsOptions;
   readonly #notifier: Notifier;
   readonly #driver: AlertDriver;
@@ -72,6 +70,12 @@ export class NodeAlerts {
       () => clusterScope(options.node().view().members),
     );
     this.#driver = new AlertDriver({ ...options, worker }, options.protocol);
+    this.dashboards = new NodeDashboards({
+      table: this.#driver.table,
+      view: () => options.node().view(),
+      editorOf: (permit) => this.#editorOf(permit),
+      change: (permit, plan) => this.#change(permit, plan),
+    });
   }
 
   /** The network for the node's other components. */
@@ -151,14 +155,18 @@ export class NodeAlerts {
       .map((rule) => describe(table, rule, wallMs, this.#revocationOf(rule.value.applier)));
   }
 
+  #editorOf({ submitter, revocationCount: count, allowsAllJobs: isAdmin }: Permit): Editor {
+    const { trust } = this.#options;
+    return { applier: submitter && trust && { ...submitter, count, issuer: issuerHash(trust.file.issuer) }, isAdmin };
+  }
+
   async #change<Plan extends Planned>(
-    { submitter, revocationCount: count, allowsAllJobs: isAdmin }: Permit,
-    plan: (editor: Editor, wallMs: number) => Plan | ChangeRefusal,
+    permit: Permit,
+    plan: (editor: Editor, wallMs: number) => Plan | AlertRefusal,
   ): Outcome<Plan> {
-    const { node, trust, clocks } = this.#options;
+    const { node, clocks } = this.#options;
     if (!node().isReady()) return NOT_JOINED;
-    const applier = submitter && trust && { ...submitter, count, issuer: issuerHash(trust.file.issuer) };
-    const planned = plan({ applier, isAdmin }, clocks.clusterTime().wallMs);
+    const planned = plan(this.#editorOf(permit), clocks.clusterTime().wallMs);
     if (!("entries" in planned)) return planned;
     const replicated = await new Promise<Replicated>((resolve) => this.#driver.change(planned.entries, resolve));
     if (replicated.copies > 0) return { ...planned, ...replicated };

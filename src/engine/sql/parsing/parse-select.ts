@@ -6,7 +6,15 @@ import { parseExpression } from "./parse-expression.js";
 import { parseColumnNames, parseFrom } from "./parse-from.js";
 import { isQueryAhead } from "./parse-primary.js";
 import { parseOrderBy, parseWindow } from "./parse-window.js";
-import type { SyntaxExpression, SyntaxItem, SyntaxSelect, SyntaxSource, SyntaxTail, SyntaxWindow } from "./syntax.js";
+import type {
+  SyntaxExpression,
+  SyntaxItem,
+  SyntaxSelect,
+  SyntaxSource,
+  SyntaxTail,
+  SyntaxWindow,
+  TextRange,
+} from "./syntax.js";
 import type { TokenCursor } from "./token-cursor.js";
 
 export const CLAUSES = ["FROM", "WHERE", "GROUP", "HAVING", "ORDER", "LIMIT", "OFFSET"];
@@ -52,9 +60,9 @@ function parseClauses(
   { items, stars }: SelectList,
 ): Omit<SyntaxSelect, "id"> {
   refuseRest(cursor);
-  const where = cursor.takeKeywords("where") ? parseExpression(cursor) : null;
+  const [where, wherePlace] = parseCondition(cursor, "where");
   const groupBy = takeWithBy(cursor, "group") ? parseGroupBy(cursor) : [];
-  const having = cursor.takeKeywords("having") ? parseExpression(cursor) : null;
+  const [having, havingPlace] = parseCondition(cursor, "having");
   const windows = new Map<string, SyntaxWindow>();
   if (cursor.takeKeywords("window")) {
     do {
@@ -66,7 +74,13 @@ function parseClauses(
   const qualify = cursor.takeKeywords("qualify") ? parseExpression(cursor) : null;
   refuseRest(cursor);
   const clauses = { distinct, items, stars, source, where, groupBy, having, qualify, windows };
-  return { kind: "select", ...clauses, ...NO_TAIL, start };
+  return { kind: "select", ...clauses, ...NO_TAIL, start, places: { where: wherePlace, having: havingPlace } };
+}
+
+function parseCondition(cursor: TokenCursor, keyword: string): readonly [SyntaxExpression | null, TextRange] {
+  if (!cursor.takeKeywords(keyword)) return [null, { start: cursor.lastEnd, end: cursor.lastEnd }];
+  const { start } = cursor.peek();
+  return [parseExpression(cursor), { start, end: cursor.lastEnd }];
 }
 
 export const NO_TAIL: SyntaxTail = { orderBy: [], limit: null, offset: 0 };

@@ -215,6 +215,11 @@ export interface SyntaxSelect extends SyntaxTail {
   readonly groupBy: readonly SyntaxExpression[] | "all";
   readonly having: SyntaxExpression | null;
   readonly qualify: SyntaxExpression | null;
+  /**
+   * The text of each condition. For an absent clause, the range is empty and marks where the clause would go. A SELECT that the
+   * compiler builds has no text.
+   */
+  readonly places?: Readonly<Record<"where" | "having", TextRange>>;
   /** The WINDOW clause, by lowercase name. */
   readonly windows: ReadonlyMap<string, SyntaxWindow>;
   readonly start: number;

@@ -176,6 +176,10 @@ export interface JobRequest {
   ignoresIndexes?:
     | boolean
     | undefined;
+  /** The query will run again as the files grow. Their ends are then cached in smaller pieces, so that less is read twice. */
+  repeats?:
+    | boolean
+    | undefined;
   /**
    * What FROM logs, or a query without FROM, reads: up to 64 inputs of the form 'NAME:glob'. A file that several of them
    * match is read once. INVALID_ARGUMENT if the query names its own inputs as well.
@@ -512,6 +516,7 @@ function createBaseJobRequest(): JobRequest {
     continues: undefined,
     accessLogsOnly: false,
     ignoresIndexes: undefined,
+    repeats: undefined,
     inputs: [],
     seekSinceMs: undefined,
     seekNewestBytes: undefined,
@@ -591,6 +596,9 @@ export const JobRequest: MessageFns<JobRequest> = {
     }
     if (message.ignoresIndexes !== undefined) {
       writer.uint32(480).bool(message.ignoresIndexes);
+    }
+    if (message.repeats !== undefined) {
+      writer.uint32(560).bool(message.repeats);
     }
     for (const v of message.inputs) {
       writer.uint32(138).string(v!);
@@ -788,6 +796,14 @@ export const JobRequest: MessageFns<JobRequest> = {
             }
 
             message.ignoresIndexes = reader.bool();
+            continue;
+          }
+          case 70: {
+            if (tag !== 560) {
+              break;
+            }
+
+            message.repeats = reader.bool();
             continue;
           }
           case 17: {

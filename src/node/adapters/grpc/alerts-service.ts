@@ -3,7 +3,8 @@
 import { type sendUnaryData, status } from "@grpc/grpc-js";
 import type { Replicated } from "../../../cluster/alerts/alert-events.js";
 import type { AlertsServer, RuleReplication } from "../../../generated/logmr/v1/alerts.js";
-import type { AlertRefusal, NodeAlerts } from "../../alerts/node-alerts.js";
+import type { AlertRefusal } from "../../alerts/alert-refusal.js";
+import type { NodeAlerts } from "../../alerts/node-alerts.js";
 import type { CallerCheck } from "./caller-check.js";
 import { refusal } from "./error-details.js";
 import { writeAll } from "./frames.js";
@@ -12,6 +13,7 @@ const CODES = {
   "invalid-argument": status.INVALID_ARGUMENT,
   forbidden: status.PERMISSION_DENIED,
   "not-found": status.NOT_FOUND,
+  conflict: status.ALREADY_EXISTS,
   "in-use": status.FAILED_PRECONDITION,
   "not-stored": status.FAILED_PRECONDITION,
   "too-many": status.RESOURCE_EXHAUSTED,
@@ -21,7 +23,10 @@ const CODES = {
 /** Status details travel in a header, whose size is limited. */
 const MAX_MESSAGE_CHARACTERS = 1000;
 
-export type ServedAlerts = Pick<NodeAlerts, "apply" | "list" | "deleteRule" | "deleteReceiver" | "silence">;
+export type ServedAlerts = Pick<
+  NodeAlerts,
+  "apply" | "list" | "deleteRule" | "deleteReceiver" | "silence" | "dashboards"
+>;
 
 export function alertsService(alerts: ServedAlerts, callers: CallerCheck): AlertsServer {
   return {
@@ -54,9 +59,10 @@ export function alertsService(alerts: ServedAlerts, callers: CallerCheck): Alert
   };
 }
 
-const onlyReplication = (_: Replicated, replication: RuleReplication) => ({ replication });
+export const onlyReplication = (_: Replicated, replication: RuleReplication) => ({ replication });
 
-function answer<Outcome extends Replicated, Response>(
+/** Responds with the outcome of a change, or with its refusal. */
+export function answer<Outcome extends Replicated, Response>(
   pending: Promise<Outcome | AlertRefusal>,
   callback: sendUnaryData<Response>,
   toWire: (outcome: Outcome, replication: RuleReplication) => Response,

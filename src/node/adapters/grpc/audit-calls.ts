@@ -12,7 +12,7 @@ import { callName } from "./call-name.js";
 /** The only message fields that are logged. Other fields may contain secrets. */
 interface AuditedFields {
   readonly jobId?: string;
-  /** In a call of the `Alerts` service: the rule or receiver, or the changes that a file caused. */
+  /** In a call of the `Alerts` or `Dashboards` service: the item, or the changes that a file caused. */
   readonly name?: string;
   readonly changes?: readonly { readonly name: string; readonly action: string }[];
   readonly request?: {
@@ -30,6 +30,7 @@ interface AuditedFields {
 }
 
 const MAX_NAME_CHARACTERS = 100;
+const NAMES_CHANGES = /^\/logmr\.v1\.(?:Alerts|Dashboards)\//;
 
 const timeOf = (ms: bigint | undefined): string | undefined =>
   ms === undefined ? undefined : (new Date(Number(ms)).toJSON() ?? `${ms}`);
@@ -60,7 +61,7 @@ export function auditing(audit: Audit, callers: Callers, isLocal: boolean): Serv
     let isLogged = false;
     const changed: string[] = [];
     const capture = ({ jobId, request, name, changes = [] }: AuditedFields): void => {
-      if (path.startsWith("/logmr.v1.Alerts/") && AUDITED.has(path)) {
+      if (NAMES_CHANGES.test(path) && AUDITED.has(path)) {
         if (name !== undefined) changed.push(name.slice(0, MAX_NAME_CHARACTERS));
         changed.push(...changes.flatMap((change) => (change.action === "unchanged" ? [] : change.name)));
       }

@@ -5,6 +5,7 @@ import { HealthImplementation } from "grpc-health-check";
 import { formatHostPort, parseHostPort } from "../../../base/host-port.js";
 import { AlertsService } from "../../../generated/logmr/v1/alerts.js";
 import { ClusterService } from "../../../generated/logmr/v1/cluster.js";
+import { DashboardsService } from "../../../generated/logmr/v1/dashboards.js";
 import { type ExchangeServer, ExchangeService } from "../../../generated/logmr/v1/exchange.js";
 import { JobsService } from "../../../generated/logmr/v1/jobs.js";
 import { TailService } from "../../../generated/logmr/v1/tail.js";
@@ -14,6 +15,7 @@ import { alertsService } from "./alerts-service.js";
 import type { Audit } from "./audit-calls.js";
 import { CallerCheck } from "./caller-check.js";
 import { clusterService, type ServedNode } from "./cluster-service.js";
+import { dashboardsService } from "./dashboards-service.js";
 import { GuardedServer } from "./guarded-server.js";
 import { jobsService } from "./jobs-service.js";
 import { pullManyResponseToBytes, pullResponseToBytes } from "./pull-messages.js";
@@ -22,7 +24,14 @@ import { NodeServerCredentials } from "./secure-channel.js";
 import { closeSilentConnections } from "./silent-connections.js";
 import { tailService } from "./tail-service.js";
 
-const SERVICES = ["logmr.v1.Jobs", "logmr.v1.Cluster", "logmr.v1.Exchange", "logmr.v1.Tail", "logmr.v1.Alerts"];
+const SERVICES = [
+  "logmr.v1.Jobs",
+  "logmr.v1.Cluster",
+  "logmr.v1.Exchange",
+  "logmr.v1.Tail",
+  "logmr.v1.Alerts",
+  "logmr.v1.Dashboards",
+];
 
 /** Time allowed for in-flight calls to finish when the issuer changes. */
 const DRAIN_MS = 500;
@@ -91,6 +100,7 @@ export function addNodeServices(server: Server, callers: CallerCheck, served: Se
   server.addService(ClusterService, clusterService(served, callers));
   server.addService(TailService, tailService(served.node, served.tails, callers));
   server.addService(AlertsService, alertsService(served.alerts, callers));
+  server.addService(DashboardsService, dashboardsService(served.alerts.dashboards, callers));
 }
 
 /** Waits up to `graceMs` for in-flight calls, then closes. */

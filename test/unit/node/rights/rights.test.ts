@@ -7,6 +7,7 @@ import { nodeId } from "../../../../src/base/ids.js";
 import { AdminService } from "../../../../src/generated/logmr/v1/admin.js";
 import { AlertsService } from "../../../../src/generated/logmr/v1/alerts.js";
 import { ClusterService } from "../../../../src/generated/logmr/v1/cluster.js";
+import { DashboardsService } from "../../../../src/generated/logmr/v1/dashboards.js";
 import { ExchangeService } from "../../../../src/generated/logmr/v1/exchange.js";
 import { JobsService } from "../../../../src/generated/logmr/v1/jobs.js";
 import { TailService } from "../../../../src/generated/logmr/v1/tail.js";
@@ -33,6 +34,7 @@ const SERVICES = [
   AdminService,
   AlertsService,
   ClusterService,
+  DashboardsService,
   ExchangeService,
   JobsService,
   TailService,

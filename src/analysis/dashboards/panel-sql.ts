@@ -1,0 +1,115 @@
+/** Turns the SQL of a panel into a query that can run. Every function throws a QueryError for a syntax error. */
+
+import { sqlBucket } from "../../base/sql-text.js";
+import { MINUTE_MS } from "../../base/time-units.js";
+import { parseStatement, QueryError, type SyntaxQuery, type SyntaxSource } from "../../engine/front/sql.js";
+import type { Dashboard, Item, Panel } from "../../job/dashboard.js";
+import { checkRuleSql, type Edit, edited, withoutSource } from "../rules/rule-sql.js";
+
+/** A SELECT as the parser returns it. */
+export type Select = Required<Extract<SyntaxQuery, { readonly kind: "select" }>>;
+
+/** Matches strings, quoted names and comments too, in order to skip them. */
+const PLACEHOLDER = /'[^']*'|"[^"]*"|--[^\n]*|\/\*[\s\S]*?\*\/|(?<![\p{L}\p{N}_$])\$\{?(\w+)\}?/gu;
+const TIME = "$time";
+
+function timeOffsets(sql: string): readonly number[] {
+  return [...sql.matchAll(PLACEHOLDER)].flatMap(({ 0: text, 1: name, index }) => {
+    if (name === undefined) return [];
+    if (text.toLowerCase() === TIME) return [index];
+    const problem = "only $time can be used in SQL; a variable filters every panel without being named";
+    throw new QueryError("syntax", sql, index, problem);
+  });
+}
+
+/** `$time` is read as `_time`, which has the same length, so all offsets refer to `sql`. */
+function parsePanelSql(sql: string): ReturnType<typeof parseStatement> {
+  const edits = timeOffsets(sql).map((start): Edit => [start, start + TIME.length, "_time"]);
+  try {
+    return parseStatement(edited(sql, edits));
+  } catch (error) {
+    if (!(error instanceof QueryError)) throw error;
+    throw new QueryError(error.code, sql, error.position, error.problem);
+  }
+}
+
+/** Returns a part of a syntax tree and all objects below it, except those below a part for which `isLeaf` is true. */
+export function partsOf(root: object, isLeaf: (part: object) => boolean = () => false): readonly object[] {
+  const found = new Set([root]);
+  for (const parent of found) {
+    const children: readonly unknown[] = isLeaf(parent) ? [] : Object.values(parent);
+    for (const child of children) if (typeof child === "object" && child !== null) found.add(child);
+  }
+  return [...found];
+}
+
+/** Returns every SELECT of a query, including CTEs and subqueries. */
+export const selectsOf = (query: SyntaxQuery): readonly Select[] =>
+  partsOf(query).filter((part): part is Select => "kind" in part && part.kind === "select");
+
+/** Replaces `$time` with a time bucket, which is named `time` if it is selected. The query then reads `FROM logs`. */
+export function expandPanelSql(sql: string, stepMs: number): string {
+  const items = selectsOf(parsePanelSql(sql).query).flatMap((select) => select.items);
+  const edits = timeOffsets(sql).map((start): Edit => {
+    const end = start + TIME.length;
+    const isColumn = items.some((item) => item.alias === null && item.start === start && item.end === end);
+    return [start, end, `${sqlBucket(stepMs / 1000)}${isColumn ? " AS time" : ""}`];
+  });
+  return withoutSource(edited(sql, edits));
+}
+
+/** Finds the mistakes that do not depend on the columns of the logs. */
+export function checkPanelSql(sql: string): void {
+  const { lookups, logs } = parsePanelSql(sql);
+  const [, second = lookups[0]] = new Set(logs.flatMap(({ from }) => from ?? []));
+  if (second !== undefined) {
+    const problem = 'a panel cannot name a second log in its SQL; list both in "sources", and write FROM logs';
+    throw new QueryError("not-supported", sql, sql.indexOf(second), problem);
+  }
+  checkRuleSql(expandPanelSql(sql, MINUTE_MS));
+}
+
+/** Returns the source or the files that the SQL names in FROM. */
+export const sourceOfPanelSql = (sql: string): string | undefined =>
+  parsePanelSql(sql).logs.find(({ from }) => from !== null)?.from ?? undefined;
+
+/** Returns what a panel reads, or nothing if it reads all inputs. */
+export function sourcesOfPanel({ sources = [] }: Dashboard, panel: Panel): readonly string[] {
+  const named = panel.sql === undefined ? undefined : sourceOfPanelSql(panel.sql);
+  return named === undefined ? (panel.sources ?? sources) : [named];
+}
+
+/** Returns the inputs that a valid dashboard or view reads, or `all` if a part of it names none. */
+export function sourcesOfItem({ definition }: Item): readonly string[] | "all" {
+  const { sources = [] } = definition;
+  const parts =
+    "panels" in definition ? definition.panels.map((panel) => sourcesOfPanel(definition, panel)) : [sources];
+  return parts.some(({ length }) => length === 0) ? "all" : [...new Set([...sources, ...parts.flat()])];
+}
+
+/** Returns the edits that add a condition to the WHERE or HAVING of a SELECT. */
+export function conditionEdits(
+  { places }: Select,
+  keyword: keyof Select["places"],
+  condition: string,
+): readonly Edit[] {
+  const { start, end } = places[keyword];
+  if (start === end) return [[start, end, ` ${keyword.toUpperCase()} ${condition}`]];
+  return [
+    [start, start, "("],
+    [end, end, `) AND ${condition}`],
+  ];
+}
+
+const readsLogs = (source: SyntaxSource): boolean =>
+  source.kind === "join" ? readsLogs(source.left) || readsLogs(source.right) : source.kind === "logs";
+
+/** Adds a condition to every SELECT that reads logs. It must not have a top-level OR. */
+export function withCondition(sql: string, condition: string): string {
+  if (condition === "true") return sql;
+  const selects = selectsOf(parseStatement(sql).query).filter(({ source }) => readsLogs(source));
+  return edited(
+    sql,
+    selects.flatMap((select) => conditionEdits(select, "where", condition)),
+  );
+}
