@@ -140,6 +140,8 @@ export interface RecordKey {
   readonly type: GuessedType;
   /** Other spellings that the query uses for it, such as `LEVEL` or `severity` for `level`. */
   readonly aliases?: readonly string[];
+  /** Where it is also looked up as a field inside text: in the formats that `mayEmbed` it, or in any that has free text. */
+  readonly embedded?: "text" | "anywhere";
 }
 
 /** A user's map and reduce functions. */
@@ -176,7 +178,7 @@ export interface MapPlan {
    * sides read the same files.
    */
   readonly input?: { readonly from: string | null; readonly files?: readonly string[] };
-  /** Covers the plans in `also` too. Absent if no file is JSON or logfmt. */
+  /** Covers the plans in `also` too. Absent if no file is JSON or logfmt, and no column is looked up in text. */
   readonly recordKeys?: readonly RecordKey[];
   /** If set, the rows go to user code, and the keys and aggregates read the pairs that it emits. */
   readonly code?: CodePlan;

@@ -20,6 +20,12 @@ export const USER_CODE_REVISIONS: Revisions = { [USER_CODE]: 1 };
 /** A node without this revision would round a job's time range to milliseconds. */
 export const MICROSECOND_RANGE = "feature:microsecond-range";
 
+/**
+ * A job with this revision reads the fields inside text, and the messages inside journal entries. While any member lacks it,
+ * jobs are planned without both, so that a cluster keeps answering during an upgrade.
+ */
+export const EMBEDDED_FIELDS = "feature:embedded-fields";
+
 /** A job has this revision if an index has ruled out some of its files. See `Manifest.indexed`. */
 export const INDEX_REVISIONS: Revisions = { "feature:index": 1 };
 

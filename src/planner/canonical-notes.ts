@@ -100,7 +100,9 @@ export function canonicalNotes(
     ),
     ...note("two-levels", usesLevel, (_, file) => has("two-levels", file)),
     ...note("message-cut", usesMessage, (_, file) => has("cut", file)),
-    ...ROW_DOUBTS.flatMap(([doubt, code]) => note(code, usesRows, (_, file) => has(doubt, file))),
+    ...ROW_DOUBTS.flatMap(([doubt, code]) =>
+      note(code, usesRows, (format, file) => has(doubt, file) && !isJournal(format)),
+    ),
     ...note("lines-split", usesRows, (format, file) => has("split", file) && !isSystemLog(format)),
     ...note("detail-rows", usesRows, (format, file) =>
       has("split", file) ? isSystemLog(format) : has("details", file),
@@ -141,6 +143,9 @@ function commonRemedy(formats: readonly string[]): Remedy {
 
 /** Syslog and the text of `journalctl` have one line per write of any program, with or without a level. */
 const isSystemLog = (format: string): boolean => /^(?:syslog|journal)\b/.test(innerName(format));
+
+/** The doubts about a journal are those about its entries, before stack traces are joined. */
+const isJournal = (format: string): boolean => parseSpec(format).prefixes.some(({ kind }) => kind === "journal");
 
 const isLevelOptional = (format: string): boolean =>
   isSystemLog(format) || (lacks("_level", format) && remedyOf(format) === "none");

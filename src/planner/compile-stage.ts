@@ -14,6 +14,7 @@ import { combinePlans, fromClausesOf, hasJoin, type MapPlan, type QueryPlan } fr
 import { inMemory, type LazyResultTable, NO_COUNTERS, type RowSequence, type Value } from "../job/result.js";
 import { exactRangeOf } from "../job/time-bounds.js";
 import { fieldsOfFiles } from "../sources/model/format-fields.js";
+import { embeddedFieldColumns, formatsWithEmbeddedField, planEmbeddedSearch } from "./embedded-search.js";
 import { formatsWithKey, planKeySearch } from "./key-search.js";
 import { withRecordKeys } from "./named-keys.js";
 import { podsOfQuery } from "./query-pods.js";
@@ -25,6 +26,8 @@ export interface Stage {
   readonly plan: QueryPlan;
   /** Set if the scan searches for a key that the query names and no sample contains. */
   readonly searchedKey?: string;
+  /** Set if it searches for that key inside the text of the records. */
+  readonly searchesText?: boolean;
 }
 
 /** Throws a QueryError, or a FormatError for an unknown format. */
@@ -37,15 +40,17 @@ export function compileStage(state: QueryState): Stage {
   } catch (error) {
     if (!(error instanceof QueryError) || error.column === undefined) throw error;
     const plan = planKeySearch(state, error.column);
-    if (plan === undefined) throw error;
-    return { plan, searchedKey: error.column };
+    if (plan !== undefined) return { plan, searchedKey: error.column };
+    const inText = planEmbeddedSearch(state, error.column);
+    if (inText === undefined) throw error;
+    return { plan: inText, searchedKey: error.column, searchesText: true };
   }
 }
 
 /** Sets the record keys of each map phase and, in a join, its files. */
 function withInputs(state: QueryState, plan: QueryPlan): QueryPlan {
   const keyed = (map: MapPlan, from: string | null): MapPlan =>
-    withRecordKeys(map, state.request, distinctFormats(state, from));
+    withRecordKeys(map, state, distinctFormats(state, from));
   if (plan.map.input === undefined) return { ...plan, map: keyed(plan.map, plan.from) };
   const isSelfJoin = fromClausesOf(plan).length === 1;
   const sideOf = ({ also: _, ...map }: MapPlan): MapPlan => {
@@ -60,12 +65,17 @@ function withInputs(state: QueryState, plan: QueryPlan): QueryPlan {
 export type Resumption = { readonly formats: readonly string[] } | { readonly result: LazyResultTable };
 
 /** Takes the result of a stage whose plan has a `part`. The returned rows stay valid after that scan has ended. */
-export function resumeAfter(state: QueryState, { plan, searchedKey }: Stage, result: LazyResultTable): Resumption {
+export function resumeAfter(state: QueryState, stage: Stage, result: LazyResultTable): Resumption {
+  const { plan, searchedKey, searchesText } = stage;
   if (plan.maxPartRows !== undefined) return { result: asConstants(result, plan.maxPartRows) };
   if (plan.maxListValues !== undefined) return { result: asList(result, plan.maxListValues) };
   if (searchedKey === undefined) return { result: inMemory(result) };
   const [[record] = []] = result.rows;
   if (typeof record !== "string") return { result: inMemory(result) };
+  if (searchesText === true) {
+    const values = Array.from(result.rows, ([value]) => String(value));
+    return { formats: formatsWithEmbeddedField(state, plan.from, searchedKey, values) };
+  }
   const formats = formatsWithKey(state, plan.from, searchedKey, record);
   // The next search only needs to know that there was a match, and the record can be large.
   return formats === state.formats ? { result: inMemory({ ...result, rows: [[""]] }) } : { formats };
@@ -120,8 +130,11 @@ function copyValues(all: RowSequence, maxBytes: number): RowSequence | undefined
 }
 
 /** Returns the columns that a query can name in the files of one FROM clause. */
-const fieldsOf = (state: QueryState, from: string | null): FieldsOfFiles =>
-  fieldsOfFiles(distinctFormats(state, from), podsOfQuery(state));
+function fieldsOf(state: QueryState, from: string | null): FieldsOfFiles {
+  const formats = distinctFormats(state, from);
+  const files = fieldsOfFiles(formats, podsOfQuery(state));
+  return { ...files, fields: [...embeddedFieldColumns(state, formats), ...files.fields] };
+}
 
 /** An empty file has no lines to detect a format from, so it contributes none. */
 function distinctFormats(state: QueryState, from: string | null): readonly string[] {

@@ -8,6 +8,7 @@ import { allFilesOf, compareFiles, type ManifestFile } from "../job/manifest.js"
 import { fileName } from "../job/missing-input.js";
 import { distinctNotes, type Note, noteTexts } from "../job/note.js";
 import { listedExtentOf } from "../job/request.js";
+import { EMBEDDED_FIELDS } from "../job/revisions.js";
 import { loadNotes, storeNotes } from "../job/stored-notes.js";
 import { isEvaluation } from "../job/submitter.js";
 import { chooseSpanLevel, type SpanLevel } from "../job/tree.js";
@@ -20,7 +21,7 @@ import { jobZonesOf } from "./job-zones.js";
 import { joinedTables } from "./joined-tables.js";
 import { type ManifestDraft, stateOf } from "./manifest-state.js";
 import { type FoundInput, isReadable, missingFilesRefusal, missingInputOf } from "./missing-files.js";
-import { mergeSelections, unifyFormats } from "./query-state.js";
+import { formatsToScan, mergeSelections, unifyFormats } from "./query-state.js";
 import { type SeekableFile, seekOffsets } from "./seek-offsets.js";
 import type { FoundFiles, SourceFile } from "./source-files.js";
 import { noFilesIn } from "./source-glob.js";
@@ -60,7 +61,12 @@ export function draftManifest(
   );
   const sizes = found.map(({ description }) => description.scanSize);
   const spanLevel = chooseSpanLevel(sizes, threadsOf(found));
-  const formats = unifyFormats({ formats: found.map(({ format }) => format), filesByFrom });
+  const described = found.map(({ format }) => format);
+  const readsMessages = header.revisions?.[EMBEDDED_FIELDS] !== undefined;
+  const formats = unifyFormats({
+    formats: readsMessages ? formatsToScan(described, request.format) : described,
+    filesByFrom,
+  });
   const offsets = request.seek === undefined ? [] : seekOffsets(found.map(seekableFile), request.seek);
   const tables = joinedTables(request.sql, filesByFrom, (file) => (found[file]?.isEmpty ? undefined : formats[file]));
   const files = found.map((source, index) => {

@@ -71,7 +71,8 @@ export function explainSources(
     hasUnlistedKeys: keyedSpecOf(formats[file] ?? "plain") !== undefined,
   });
   const lookups = decodeLookups(request);
-  const stage = compileStage({ request, nowMs, formats, traitsOf, filesByFrom, lookups, results: new Map() });
+  const state = { request, nowMs, formats, traitsOf, filesByFrom, lookups, results: new Map() };
+  const stage = compileStage({ ...state, readsEmbeddedFields: true });
   const holders = new Set(read.flatMap((file) => file.holders));
   const working = members.filter(({ name, state }) => state === "alive" && holders.has(name));
   const threads = working.reduce((sum, member) => sum + member.threads, 0);

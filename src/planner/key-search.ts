@@ -8,10 +8,9 @@ import { murmur3 } from "../base/ring-hash.js";
 import { sqlName } from "../base/sql-text.js";
 import {
   COMMON_FIELDS,
-  CONTAINER_TEXT,
   columnName,
   columnsInLines,
-  FILLED_MESSAGE,
+  isOptionalColumn,
   keyedSpecOf,
   splitLines,
   withColumns,
@@ -25,8 +24,7 @@ const MAX_SUFFIX_LENGTH = 32;
 
 /** Returns the plan of the next search for `key`, or undefined if there is nowhere left to search. */
 export function planKeySearch(state: QueryState, key: string): QueryPlan | undefined {
-  // A search tries these columns without knowing whether a log has them.
-  if (key === CONTAINER_TEXT || key === FILLED_MESSAGE) return undefined;
+  if (isOptionalColumn(key)) return undefined;
   if (hasDeclaredColumns(state.request) || readsUnparsed(state.request.sql)) return undefined;
   const clauses = [...(state.filesByFrom?.keys() ?? [null])];
   for (const [index, from] of clauses.entries()) {

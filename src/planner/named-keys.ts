@@ -1,36 +1,54 @@
 /**
  * Lists the columns that a plan reads, so that a scan looks them up in every JSON and logfmt record. Otherwise a column
- * would be NULL in each file whose sample lacks it.
+ * would be NULL in each file whose sample lacks it. Likewise, a text log that lacks a column may have it as a field inside its text.
  */
 
 import {
   CANONICAL_FIELDS,
   COMMON_FIELDS,
   columnName,
+  formatByName,
   keyedSpecOf,
+  mayEmbed,
   recordSpecOf,
   valueTypeOf,
 } from "../engine/front/formats.js";
 import { columnNamesOf, FieldNames, fieldsOfMap } from "../engine/front/sql.js";
 import type { GuessedType, MapPlan, RecordKey } from "../engine/plan.js";
 import { fieldsOfFormats } from "../sources/model/format-fields.js";
-import type { QueryParameters } from "./query-state.js";
+import { isPrefixed } from "./embedded-search.js";
+import type { QueryState } from "./query-state.js";
+
+/** A pair of such a name in a message is about something else: another event, or the pod that a controller works on. */
+const NEVER_EMBEDDED =
+  /^(?:_.*|time|level|severity|message|namespace|pod|container|workload|container[_ ]\w+|stream)$/i;
 
 /** `formats` are the distinct formats of the files that the plan scans. */
-export function withRecordKeys(map: MapPlan, { sql, also = [] }: QueryParameters, formats: readonly string[]): MapPlan {
-  if (formats.every((format) => keyedSpecOf(format) === undefined)) return map;
+export function withRecordKeys(map: MapPlan, state: QueryState, formats: readonly string[]): MapPlan {
+  const { sql, also = [] } = state.request;
+  const names = [...fieldsOfMap(map)].sort();
+  const isKeyed = formats.some((format) => keyedSpecOf(format) !== undefined);
+  const isInText = (name: string): boolean =>
+    state.readsEmbeddedFields === true &&
+    !NEVER_EMBEDDED.test(name) &&
+    formats.some((format) => mayEmbed(formatByName(format), name));
+  if (!isKeyed && !names.some((name) => isPrefixed(name) || isInText(name))) return map;
   const fields = new FieldNames(
     fieldsOfFormats(formats).filter((field) => !COMMON_FIELDS.includes(field) && !CANONICAL_FIELDS.includes(field)),
   );
   const inferred = inferredTypes(formats);
   const written = [...new Set([sql, ...also].flatMap(columnNamesOf))].sort();
-  const recordKeys = [...fieldsOfMap(map)].sort().flatMap((name): readonly RecordKey[] => {
+  const recordKeys = names.flatMap((name): readonly RecordKey[] => {
     const field = fields.get(name);
+    if (field === undefined && isPrefixed(name)) return [{ name, type: "codes", embedded: "anywhere" }];
     if (field?.name !== name || field.type === "interval") return [];
     const guessed = inferred.get(name);
     const type = guessed !== undefined && valueTypeOf(guessed) === field.type ? guessed : field.type;
     const aliases = written.filter((other) => other !== name && (fields.get(other) ?? fields.synonym(other)) === field);
-    return [{ name, type, ...(aliases.length > 0 && { aliases }) }];
+    // `SELECT *` shows only what a format itself has.
+    const embedded = (written.includes(name) || aliases.length > 0) && isInText(name) ? "text" : undefined;
+    if (!isKeyed && embedded === undefined) return [];
+    return [{ name, type, ...(aliases.length > 0 && { aliases }), ...(embedded && { embedded }) }];
   });
   return recordKeys.length === 0 ? map : { ...map, recordKeys };
 }

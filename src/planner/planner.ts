@@ -19,7 +19,14 @@ import { allFilesOf, type Manifest, SEMANTICS_VERSION } from "../job/manifest.js
 import { queryErrorOf } from "../job/query-error-details.js";
 import { listedExtentOf } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
-import { computes, disagreements, INDEX_REVISIONS, type Revisions, USER_CODE } from "../job/revisions.js";
+import {
+  computes,
+  disagreements,
+  EMBEDDED_FIELDS,
+  INDEX_REVISIONS,
+  type Revisions,
+  USER_CODE,
+} from "../job/revisions.js";
 import { forbiddenMessage, includesSource } from "../job/submitter.js";
 import type { Clock } from "../ports/clock.js";
 import type { PlanJob, Planner } from "../ports/planner.js";
@@ -212,6 +219,8 @@ function planContinuation(job: PlanJob, header: Header, earlier: Manifest, submi
   if (!canContinue(job, earlier)) return undefined;
   const formats = allFilesOf(earlier).flatMap(formatsOf);
   const revisions = requestRevisions(job.request, formats, job.view.members);
+  // The formats of the earlier job may depend on this revision.
+  if (revisions[EMBEDDED_FIELDS] !== earlier.revisions?.[EMBEDDED_FIELDS]) return undefined;
   const manifest = planNextScan(continueManifest(earlier, { ...header, revisions, submittedMs }));
   return isAgreed(manifest, job) ? manifest : undefined;
 }

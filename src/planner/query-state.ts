@@ -8,7 +8,7 @@
  * After step 2 or 3, the query returns to step 1. Each step is a pure function, so every node arrives at the same plan.
  */
 
-import { isInferred, unifyTypes, widenTypes } from "../engine/front/formats.js";
+import { isDetected, isInferred, unifyTypes, widenTypes, withJournalMessages } from "../engine/front/formats.js";
 import { fromClausesOf, type QueryPlan, type UserCode } from "../engine/plan.js";
 import { type Finding, findingsOf } from "../job/findings.js";
 import type { FilePod } from "../job/pods.js";
@@ -54,6 +54,8 @@ export interface QueryState {
   readonly lookups: ReadonlyMap<string, Pick<LazyResultTable, "columns" | "rows">>;
   /** See `CompileOptions.maxListValues`. Only a local query has it; a cluster limits the size of a subquery instead. */
   readonly maxListValues?: number | undefined;
+  /** Whether fields inside text are columns. On a cluster, every member must support them. */
+  readonly readsEmbeddedFields?: boolean;
   /** Results of the subqueries and key searches that have run, by ID. They are discarded when a format changes. */
   readonly results: ReadonlyMap<number, Pick<LazyResultTable, "rows">>;
 }
@@ -67,6 +69,12 @@ export const filesOf = ({ formats, filesByFrom }: Files, from: string | null): I
 /** Whether `--format` lists the columns and their types, as in `json:[["level","string"]]`. Those are never changed. */
 export const hasDeclaredColumns = ({ format }: Pick<QueryParameters, "format">): boolean =>
   format !== undefined && isInferred(format);
+
+/** Returns the formats in which to scan files that were described in `formats`. `--format json` keeps journal entries apart. */
+export const formatsToScan = (formats: readonly string[], requested: string | undefined): readonly string[] =>
+  isDetected(requested)
+    ? replaceFormats(formats, [...formats.keys()], (distinct) => distinct.map(withJournalMessages))
+    : formats;
 
 /** Gives each column one type across all files that are read together. */
 export const unifyFormats = (files: Files): readonly string[] =>

@@ -18,6 +18,7 @@ import { segmentsOf } from "../job/format-segments.js";
 import type { FilePod } from "../job/pods.js";
 import { inMemory, type ResultTable } from "../job/result.js";
 import { compileStage, resumeAfter } from "../planner/compile-stage.js";
+import { mayHaveEmbeddedFields } from "../planner/embedded-search.js";
 import { type QueryState, widenFormats } from "../planner/query-state.js";
 import { findDirectives } from "../sources/sampling/find-directives.js";
 
@@ -45,7 +46,7 @@ export class ChunkScanner {
   /** The value of `--format`. */
   readonly #requested: string | undefined;
   #format = "plain";
-  /** Set once no other chunk of the format can change it. While a name is unknown, any chunk may have that JSON key. */
+  /** Set once no other chunk of the format can change it. While a name is unknown, any chunk may have that field. */
   #plan: QueryPlan | undefined;
   /** What `#plan` was compiled for. The machine changes when files appear in other directories, and the pod with its labels. */
   #origin: Pick<Chunk, "file" | "pod" | "scope"> = { file: "" };
@@ -111,7 +112,8 @@ export class ChunkScanner {
       try {
         const stage = compileStage(state);
         if (stage.searchedKey === undefined) {
-          if (compiler.unknownNames.length === 0 || !state.traitsOf(0).hasUnlistedKeys) this.#plan = stage.plan;
+          const mayGainNames = state.traitsOf(0).hasUnlistedKeys || mayHaveEmbeddedFields(state, null);
+          if (compiler.unknownNames.length === 0 || !mayGainNames) this.#plan = stage.plan;
           return stage.plan;
         }
         const next = resumeAfter(state, stage, scan(stage.plan, this.#format, chunk));
@@ -137,6 +139,7 @@ export class ChunkScanner {
       traitsOf: () => traits,
       filesByFrom: undefined,
       lookups: new Map(),
+      readsEmbeddedFields: true,
       results: new Map(),
     };
   }

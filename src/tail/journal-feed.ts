@@ -15,6 +15,7 @@ import { journalBytes } from "../sources/journal/journal-source.js";
 import { findEntry, readEntries } from "../sources/journal/journalctl.js";
 import { InputError } from "../sources/model/input-error.js";
 import { SAMPLE_BYTES } from "../sources/sampling/sample.js";
+import { CONTINUATION_MS, completeBytes, type Outlook } from "./complete-records.js";
 import { type FeedRequest, recordToWire } from "./feed.js";
 import { RecordMatcher } from "./record-matcher.js";
 
@@ -106,11 +107,17 @@ class JournalFeed {
     const newest = this.#selection.units.length > 0 ? await findEntry(whole) : undefined;
     const warnings: string[] = [];
     const options = { cursor, sinceMs: start.timeMicros / 1000, maxEntryBytes: MAX_ENTRY_BYTES };
+    let open: readonly JournalEntry[] = [];
     for await (const read of readEntries(this.#selection, { ...options, onWarning: (text) => warnings.push(text) })) {
-      yield* this.#deliver(read.filter(({ timeMicros }) => cursor !== undefined || timeMicros >= start.timeMicros));
+      const entries = read.filter(({ timeMicros }) => cursor !== undefined || timeMicros >= start.timeMicros);
+      open = yield* this.#deliver([...open, ...entries], "more");
     }
+    // The rest of a stack trace may be on its way. The next poll then reads its first entries again.
+    const isOpen = Math.abs(Date.now() - (open.at(-1)?.timeMicros ?? 0) / 1000) < CONTINUATION_MS;
+    if (!isOpen) yield* this.#deliver(open, "ended");
     if (layoutOf(listJournalFiles(whole)) !== now.layout) yield* this.#reportVacuumed(start);
     for (const warning of warnings) yield* this.#report("unreadable", warning);
+    if (isOpen) return;
     if (this.#last === start && newest !== undefined && newest.cursor !== cursor) {
       this.#last = newest;
       yield this.#batchOf([]);
@@ -134,27 +141,35 @@ class JournalFeed {
     this.#reported.add(message);
   }
 
-  *#deliver(entries: readonly JournalEntry[]): Generator<FeedBatch> {
-    const last = entries.at(-1);
-    if (last === undefined) return;
-    const bytes = Buffer.from(entries.map(({ line }) => line).join(""), "latin1");
+  /** Delivers the entries of complete records, and returns the others. */
+  *#deliver(entries: readonly JournalEntry[], outlook: Outlook): Generator<FeedBatch, readonly JournalEntry[]> {
+    if (entries.length === 0) return [];
+    let bytes = Buffer.from(entries.map(({ line }) => line).join(""), "latin1");
     let records: readonly LogRecord[] = [];
     try {
+      this.#detect(bytes);
+      bytes = bytes.subarray(0, completeBytes(bytes, this.#matcher.format, outlook));
+      if (bytes.length === 0) return entries;
       records = this.#match(bytes);
     } catch (error) {
       if (!(error instanceof QueryError || error instanceof FormatError)) throw error;
       yield* this.#report("unreadable", `Entries of "${this.#path}" are skipped: ${error.message.split("\n")[0]}`);
     }
-    this.#last = last;
+    let count = 0;
+    for (let rest = bytes.length; rest > 0; count += 1) rest -= entries[count]?.line.length ?? rest;
+    this.#last = entries[count - 1] ?? this.#last;
     this.#offset += bytes.length;
     yield { ...this.#batchOf(records), ...this.#matcher.takeNotes() };
+    return entries.slice(count);
+  }
+
+  #detect(bytes: Buffer): void {
+    if (this.#sample.length >= SAMPLE_BYTES) return;
+    this.#sample = Buffer.concat([this.#sample, bytes]);
+    this.#matcher.detect({ bytes: this.#sample, isWhole: false, referenceMs: Date.now() }, { read: () => 0 });
   }
 
   #match(bytes: Buffer): readonly LogRecord[] {
-    if (this.#sample.length < SAMPLE_BYTES) {
-      this.#sample = Buffer.concat([this.#sample, bytes]);
-      this.#matcher.detect({ bytes: this.#sample, isWhole: false, referenceMs: Date.now() }, { read: () => 0 });
-    }
     const { source, node = null, zone } = this.#request;
     return this.#matcher.match({
       bytes,

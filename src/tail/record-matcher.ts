@@ -7,6 +7,7 @@ import type { FeedBatch, TailQuery } from "../generated/logmr/v1/tail.js";
 import type { Note } from "../job/note.js";
 import { LABEL_PREFIX, parsePodPath } from "../job/pods.js";
 import { noteOnUnknownPods } from "../planner/query-pods.js";
+import { formatsToScan } from "../planner/query-state.js";
 import { type Chunk, ChunkScanner } from "./chunk-scanner.js";
 import { ContextWindow } from "./context-window.js";
 import { type KeyedKind, type Lines, splitKeyedLines } from "./keyed-lines.js";
@@ -48,7 +49,9 @@ export class RecordMatcher {
    * format is unknown or does not fit.
    */
   detect(sample: FormatSample, before: Pick<ByteReader, "read">): void {
-    this.#scanners.matches.useFormat(resolveFormat(this.#query.format, sample).format, before);
+    const requested = this.#query.format;
+    const [format = "plain"] = formatsToScan([resolveFormat(requested, sample).format], requested);
+    this.#scanners.matches.useFormat(format, before);
   }
 
   /** Returns the matches and their context in file order. Throws a QueryError if the search does not fit the format's types. */

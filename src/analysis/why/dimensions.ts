@@ -1,7 +1,8 @@
 /** The expressions whose values are compared: columns, the machine, and what the text of the matches contains. */
 
 import { sqlName, sqlString } from "../../base/sql-text.js";
-import { fieldTerm, literalRegex, visibleTerm } from "../../engine/front/search.js";
+import { EMBEDDED_PREFIX } from "../../engine/front/formats.js";
+import { embeddedSearchName, fieldTerm, literalRegex, visibleTerm } from "../../engine/front/search.js";
 import type { ResultColumn } from "../../job/result.js";
 import { dimensionsOf, isDimension } from "./fields.js";
 
@@ -155,12 +156,28 @@ const PAIRS = [
 /** A name with a digit, such as `db-3`, or an IPv4 address. Patterns mask these. */
 const VARIABLE_WORD = /\b(?:[A-Za-z][\w.-]*\d[\w-]*|\d+\.\d+\.\d+\.\d+)\b/g;
 
-/** Returns the keys and variable words of a record that are not columns, such as a key that only errors have. */
-export function textValuesOf(raw: string, message: string, columns: ReadonlySet<string>): readonly FieldValue[] {
+/**
+ * Returns the keys and variable words of a record that are not columns, such as a key that only errors have. Patterns find the
+ * keys that are not among the `embedded` fields.
+ */
+export function textValuesOf(
+  raw: string,
+  message: string,
+  columns: ReadonlySet<string>,
+  embedded: ReadonlyMap<string, string>,
+): readonly FieldValue[] {
+  const isCandidate = (key: string, value: string): boolean =>
+    !columns.has(key) && isDimension(key, !Number.isNaN(Number(value)));
+  const fields = [...embedded].flatMap(([key, value]): FieldValue[] => {
+    if (!isCandidate(key, value) || !/^[\w.@-]+$/.test(key)) return [];
+    const search = (text: string): string => fieldTerm(embeddedSearchName(key), text);
+    return [{ dimension: { field: key, sql: sqlName(EMBEDDED_PREFIX + key), search }, value }];
+  });
+  const lastKeys = new Set([...embedded.keys()].flatMap((key) => [key, key.slice(key.lastIndexOf(".") + 1)]));
   const [line = ""] = raw.split("\n", 1);
   const pairs = PAIRS.flatMap(({ find, before, after }) =>
     [...line.matchAll(find)].flatMap(([, key = "", value = ""]): FieldValue[] => {
-      if (columns.has(key) || !isDimension(key, !Number.isNaN(Number(value)))) return [];
+      if (lastKeys.has(key) || !isCandidate(key, value)) return [];
       const sql = `nullif(regexp_extract(_raw, ${sqlString(before + literalRegex(key) + after)}, 1), '')`;
       return [{ dimension: { field: key, sql, search: (text) => `${visibleTerm(key)} ${visibleTerm(text)}` }, value }];
     }),
@@ -170,5 +187,5 @@ export function textValuesOf(raw: string, message: string, columns: ReadonlySet<
     const sql = `CASE WHEN _message ~ ${sqlString(`\\b${literalRegex(word)}\\b`)} THEN ${sqlString(word)} ELSE '' END`;
     return { dimension: { field: "text", sql, search: visibleTerm }, value: word };
   });
-  return [...pairs, ...wordValues];
+  return [...fields, ...pairs, ...wordValues];
 }

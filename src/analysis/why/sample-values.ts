@@ -3,7 +3,10 @@
  * Memory does not depend on how many values a field has.
  */
 
-import { sqlString } from "../../base/sql-text.js";
+import { sqlName, sqlString } from "../../base/sql-text.js";
+import { EMBEDDED_NAMES } from "../../engine/front/formats.js";
+import { embeddedValuesOf } from "../../engine/front/search.js";
+import { queryErrorOf } from "../../job/query-error-details.js";
 import type { ResultColumn, Value } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
 import {
@@ -82,11 +85,30 @@ export async function sampleValues(
     ORDER BY CASE ${ranks.join(" ")} END LIMIT ${sum(strata.map(({ size }) => size))}`;
   const { rows } = (await run({ sql, ...rangeOf(hullOf(strata.map(({ window }) => window))) })).table;
   const names = new Set(columns.flatMap(({ name }) => [name, name.slice(name.lastIndexOf(".") + 1)]));
-  const records = rows.map((row) => ({ row, ...valuesOf(row.slice(strata.length), dimensions, names) }));
+  const embedded = rows.map((row) =>
+    embeddedValuesOf({ raw: String(row[strata.length]), message: String(row[strata.length + 1]) }),
+  );
+  const hasFields = embedded.some((fields) => [...fields.keys()].some((name) => !names.has(name)));
+  const usable = hasFields && (await readsEmbeddedFields(run)) ? embedded : [];
+  const records = rows.map((row, index) => ({
+    row,
+    ...valuesOf(row.slice(strata.length), dimensions, names, usable[index]),
+  }));
   return strata.map(({ isExhaustive }, index) => {
     const sample = records.filter(({ row }) => row[index] === true);
     return candidatesIn(sample, dimensions, isExhaustive === true);
   });
+}
+
+/** False while some member of a cluster runs an older release. */
+async function readsEmbeddedFields(run: RunQuery): Promise<boolean> {
+  try {
+    await run({ sql: `SELECT ${sqlName(EMBEDDED_NAMES)} FROM logs LIMIT 0` });
+    return true;
+  } catch (error) {
+    if (queryErrorOf(error)?.column === EMBEDDED_NAMES) return false;
+    throw error;
+  }
 }
 
 interface SampledRecord {
@@ -98,12 +120,13 @@ const valuesOf = (
   [raw, message, ...cells]: readonly Value[],
   dimensions: readonly Dimension[],
   names: ReadonlySet<string>,
+  embedded: ReadonlyMap<string, string> = new Map(),
 ): SampledRecord => ({
   inColumns: dimensions.flatMap((dimension, index) => {
     const value = textOf(cells[index]);
     return value === null ? [] : { dimension, value };
   }),
-  inText: textValuesOf(String(raw), String(message), names),
+  inText: textValuesOf(String(raw), String(message), names, embedded),
 });
 
 function candidatesIn(

@@ -21,15 +21,24 @@ const LOGFMT_PAIR = /([^\s="]+)=("(?:[^"\\]|\\.)*"|[^\s"]*)(?:\s+|$)/gy;
 
 /** Returns undefined if the record is neither a JSON object nor logfmt. */
 export function fieldsOfRecord({ raw, time, level, message }: LogRecord): readonly RecordField[] | undefined {
-  const fields = jsonFields(raw) ?? logfmtFields(raw);
-  const isJournal = fields?.some(({ name }) => name === "__CURSOR") === true;
+  // The entries of a stack trace are one record.
+  const own =
+    jsonFields(raw) ?? jsonFields(raw.includes('"__CURSOR"') ? raw.replace(/\n.*/s, "") : "") ?? logfmtFields(raw);
+  const isJournal = own?.some(({ name }) => name === "__CURSOR") === true;
+  const fields = isJournal ? withMessageFields(own ?? [], message) : own;
   return fields?.filter(
     ({ name, value }) =>
-      !(isJournal && JOURNAL_METADATA.test(name)) &&
       !(time !== null && TIME_KEY.test(name)) &&
       !(level !== null && LEVEL_KEY.test(name)) &&
       value.trimEnd() !== message.trimEnd(),
   );
+}
+
+/** Replaces the metadata and the `MESSAGE` of a journal entry with the fields of that message, unless `message` shows it all. */
+function withMessageFields(entry: readonly RecordField[], message: string): readonly RecordField[] {
+  const text = entry.find(({ name }) => name === "MESSAGE")?.value ?? "";
+  const inner = text.trimEnd() === message.trimEnd() ? undefined : jsonFields(text);
+  return [...(inner ?? []), ...entry.filter(({ name }) => name !== "MESSAGE" && !JOURNAL_METADATA.test(name))];
 }
 
 function jsonFields(raw: string): readonly RecordField[] | undefined {

@@ -12,7 +12,7 @@ export async function searchScopeOf(
   searches: readonly Search[],
 ): Promise<SearchScope> {
   const { hasNodes, hasContainerText, hasTemplates, decodesEscapes } = traits;
-  const scope = { hasNodes, hasContainerText, hasTemplates, decodesEscapes };
+  const scope = { hasNodes, hasContainerText, hasTemplates, decodesEscapes, columns: fields };
   // Looking for a key that the samples lack would read all logs of a cluster, only to select one of its nodes.
   if (hasNodes) return { ...scope, hasNodeField: fields.has(NODE) };
   if (!searches.some(testsNode)) return scope;

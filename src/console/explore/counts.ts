@@ -9,6 +9,7 @@ import type { MatchQuery } from "../../client/search/match-query.js";
 import { allOf, hasRange, orTimeless, rangeCondition } from "../../client/search/search-request.js";
 import { fieldFilterOf, fieldTerm, parseSearch, type Search } from "../../engine/front/search.js";
 import type { ResultTable } from "../../job/result.js";
+import { facetName } from "./embedded-facets.js";
 import type { Counts, Facet, Histogram, Interval } from "./model.js";
 import { gridOf } from "./time-grid.js";
 
@@ -22,7 +23,7 @@ const asText = (column: string): string => `CAST(${sqlName(column)} AS VARCHAR)`
 function withoutFilters({ terms }: Search, column: string): Search {
   const others = terms.filter(({ node }) => {
     const name = fieldFilterOf(node)?.name;
-    return name === undefined || fieldTerm(name, "") !== fieldTerm(column, "");
+    return name === undefined || fieldTerm(name, "") !== fieldTerm(facetName(column), "");
   });
   return parseSearch(others.map(({ text }) => text).join(" "));
 }
@@ -65,7 +66,7 @@ export async function countLines(
     series[key] = counts.with(bucket, (counts[bucket] ?? 0) + Number(count));
   }
   const histogram: Histogram | null = grid === undefined ? null : { ...grid, levels: series };
-  const facets = also.map((result, index) => facetOf(columns[index] ?? "", result, placed, index + 1));
+  const facets = also.map((result, index) => facetOf(facetName(columns[index] ?? ""), result, placed, index + 1));
   return { lines: Object.values(levels).reduce((sum, count) => sum + count, 0), levels, histogram, facets };
 }
 

@@ -14,7 +14,15 @@ import { fieldsOfRecord } from "../../client/search/record-fields.js";
 import { withReachableLogs } from "../../client/search/search-logs.js";
 import { type Match, matchOf, OLDEST_FIRST } from "../../client/search/search-request.js";
 import { plainText } from "../../engine/front/display.js";
-import { compareRecords, fieldTerm, parseSearch, RECORD_COLUMNS, recordOf } from "../../engine/front/search.js";
+import {
+  compareRecords,
+  embeddedSearchName,
+  embeddedValuesOf,
+  fieldTerm,
+  parseSearch,
+  RECORD_COLUMNS,
+  recordOf,
+} from "../../engine/front/search.js";
 import { extentOf } from "../../job/extent.js";
 import { parsePodPath } from "../../job/pods.js";
 import type { ResultTable, Value } from "../../job/result.js";
@@ -110,7 +118,11 @@ export const recordRoute = eventRoute({
         return { name, value: shown, term: isSearchable(name) ? termOf(name, shown) : null };
       });
       // Keys that the format's sample lacks are not among the columns.
-      const unlisted = (fieldsOfRecord(unwrappedRecord(record)) ?? [])
+      const keys = fieldsOfRecord(unwrappedRecord(record)) ?? [];
+      const inText = [...embeddedValuesOf(record)]
+        .filter(([name]) => ![...keys, ...columns].some((other) => other.name.toLowerCase() === name.toLowerCase()))
+        .map(([name, value]) => ({ name: embeddedSearchName(name), value }));
+      const unlisted = [...keys, ...inText]
         .filter(({ name }) => !columns.some((column) => column.name === name))
         .map((field) => ({ ...field, term: /^[\w.@-]+$/.test(field.name) ? termOf(field.name, field.value) : null }));
       const origin = Object.entries({ level: record.level, node: record.node, file: record.file }).flatMap(

@@ -15,6 +15,7 @@ import type { ResultTable } from "../../job/result.js";
 import { flag, integer, SELECTION, text } from "../parameters.js";
 import { type Emit, eventRoute } from "../route.js";
 import { countLines } from "./counts.js";
+import { embeddedFacets } from "./embedded-facets.js";
 import { facetColumns } from "./facet-columns.js";
 import { coverageOf, pageOfLines, tableFields } from "./lines.js";
 import type { Interval, Relaxation, SearchEvent, StartEvent } from "./model.js";
@@ -60,7 +61,11 @@ export const searchRoute = eventRoute({
         const durations = durationsOf(columns).map(({ name }) => name);
         await emit({ type: "columns", names: columns.map(({ name }) => name), durations });
         const span = resolved.range ?? (hasTimes ? await spanOfMatches(query) : null);
-        const lines = await emitCounts(query, { span, bytes }, await facetColumns(snapshot, columns, search), emit);
+        const facets = [
+          ...(await facetColumns(snapshot, columns, search)),
+          ...(await embeddedFacets(snapshot, search)),
+        ];
+        const lines = await emitCounts(query, { span, bytes }, facets, emit);
         if (lines === 0)
           await emit({ type: "relaxations", relaxations: await relax(options, snapshot, search, start) });
         else if (search.terms.length === 0 && span !== null) await emit(await silenceIn(snapshot, span));

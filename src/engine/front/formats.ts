@@ -10,6 +10,7 @@ export {
 export { type CanonicalOrigins, canonicalOrigins } from "../formats/canonical/sources.js";
 export { type DirectiveLine, directiveOf, formatFrom } from "../formats/definitions/changing-format.js";
 export { CUSTOM_NAME, customFormatString } from "../formats/definitions/custom-formats.js";
+export { embeddedKeysOf, hasFreeText, mayEmbed, withEmbeddedKeys } from "../formats/definitions/embedded-keys.js";
 export {
   type FieldSpec,
   FORMATS,
@@ -18,10 +19,12 @@ export {
   SAMPLED_FORMATS,
   shortName,
 } from "../formats/definitions/formats.js";
+export { withJournalMessages } from "../formats/definitions/journal-entries.js";
 export { columnName, recordSpecOf } from "../formats/definitions/record-formats.js";
 export { detectionRequest, isDetected, requestInZone } from "../formats/detection/detect-custom.js";
 export { type FormatSample, resolveFormat, sampleLines } from "../formats/detection/detect-format.js";
 export { type Doubt, doubtsOf } from "../formats/doubts/doubts.js";
+export { typeOfValues } from "../formats/inference/column-types.js";
 export { suggestedOffset } from "../formats/inference/file-times.js";
 export { MAX_COLUMNS } from "../formats/inference/infer-records.js";
 export { columnsInLines, hasUnlistedKeys, keyedSpecOf, withColumns } from "../formats/inference/record-keys.js";
@@ -38,5 +41,12 @@ export { COMMON_FIELDS, fieldNamed } from "../formats/model/format.js";
 export { FormatError } from "../formats/model/format-error.js";
 export { type FieldSource, isTimeUnit, TIME_UNITS } from "../formats/model/format-spec.js";
 export { valueTypeOf } from "../formats/model/guessed-types.js";
-export { CONTAINER_TEXT, FILLED_MESSAGE, TEMPLATE_KEYS } from "../formats/model/pick.js";
+export {
+  CONTAINER_TEXT,
+  EMBEDDED_NAMES,
+  EMBEDDED_PREFIX,
+  FILLED_MESSAGE,
+  isOptionalColumn,
+  TEMPLATE_KEYS,
+} from "../formats/model/pick.js";
 export { parseSpec, splitPrefix, withPrefix } from "../formats/model/spec-syntax.js";

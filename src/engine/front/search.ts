@@ -11,6 +11,7 @@ export {
   withTerm,
   withValue,
 } from "../search/edit-search.js";
+export { embeddedSearchName, embeddedValuesOf } from "../search/embedded-values.js";
 export { ignoringCase } from "../search/ignore-case.js";
 export { lineCondition } from "../search/line-condition.js";
 export {

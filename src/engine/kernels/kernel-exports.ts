@@ -114,6 +114,7 @@ export interface KernelExports {
   extendToRecords(lines: number, records: number, live: number, rows: number, out: number): void;
   joinTexts(join: number, rows: number): number;
   enterJoined(lines: number, records: number, texts: number, rows: number): void;
+  takeJoinedTexts(records: number, texts: number, live: number, out: number, rows: number): void;
   takeJson(lines: number, rows: number, program: number): number;
   expandLetters(text: number, names: number, out: number, rows: number): void;
   findLevels(text: number, search: number, out: number, rows: number): void;
@@ -233,6 +234,8 @@ export interface KernelExports {
   readKeys(order: number, table: number, rows: number, count: number, type: number, keyIndex: number, bit: number, values: number, nulls: number, texts: number, base: number): number;
   readAccumulators(rows: number, count: number, kind: number, offset: number, values: number, nulls: number): number;
   aggregateFrames(frame: number, partition: number, order: number, table: number, rows: number, from: number, count: number, total: number, numbers: number, values: number, nulls: number): number;
+  findEmbeddedFields(text: number, name: number, live: number, tokens: number, kinds: number, rows: number): void;
+  markBare(text: number, kinds: number, rows: number): void;
   decodeEscapes(text: number, target: number, out: number, rows: number): void;
   keepCandidates(text: number, needles: number, out: number, rows: number): void;
   prefilterLines(split: number, lines: number, maxLines: number, batchBytes: number, needles: number): number;

@@ -59,7 +59,10 @@ export const TEXT_JOIN = {
   cut: 80,
   lineCount: 84,
   byteCount: 88,
-  sizeBytes: 92,
+  time: 92,
+  priority: 96,
+  gap: 100,
+  sizeBytes: 104,
 } as const;
 
 /** `GroupTable` in assembly/group-table.ts. */

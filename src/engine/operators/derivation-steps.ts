@@ -11,6 +11,7 @@ import { messageStep } from "./message-prefix-steps.js";
 import { pickStep } from "./pick-steps.js";
 import type { Step } from "./step.js";
 import { textDerivationStep } from "./text-derivation-steps.js";
+import { typeCheckStep } from "./type-checks.js";
 
 /** Compiles a required derivation. A line on which it fails is unparsed. */
 export function requireStep(
@@ -101,13 +102,8 @@ export function derivationStep(context: FieldContext, derivation: Derivation): S
         convert(rows, 0);
       };
     }
-    case "convert": {
-      const out = context.newColumn(derivation.field, derivation.conversion.type);
-      const convert = conversionStep(context, { tokens: from, kinds: 0, isCsv: false }, derivation.conversion, out);
-      return (rows, failures) => {
-        failures.malformedFields += convert(rows, batch.live);
-      };
-    }
+    case "convert":
+      return convertStep(context, derivation);
     case "time-in-zone":
     case "fill-template":
       return hostDerivationStep(context, derivation);
@@ -118,6 +114,20 @@ export function derivationStep(context: FieldContext, derivation: Derivation): S
     default:
       return textDerivationStep(context, derivation);
   }
+}
+
+function convertStep(context: FieldContext, derivation: Extract<Derivation, { kind: "convert" }>): Step {
+  const { batch } = context;
+  const { from, field, conversion, guessed } = derivation;
+  const kinds = guessed === undefined ? 0 : context.allocateKinds();
+  const source = { tokens: context.columnOf(from), kinds, isCsv: false };
+  const convert = conversionStep(context, source, conversion, context.newColumn(field, conversion.type));
+  const checkType = guessed && typeCheckStep(batch, field, guessed, source);
+  return (rows, failures) => {
+    if (kinds !== 0) batch.kernels.call.markBare(source.tokens.vector, kinds, rows);
+    failures.malformedFields += convert(rows, batch.live);
+    checkType?.(rows, failures);
+  };
 }
 
 function joinStep(context: FieldContext, derivation: Extract<Derivation, { kind: "join-url" }>): Step {

@@ -3,6 +3,7 @@
  * then parses the rows that are still pending, and its values are copied into the main format's columns.
  */
 
+import { canonicalValue } from "../formats/canonical/canonical-fields.js";
 import { supplies } from "../formats/interpreter/supplied-columns.js";
 import type { Format } from "../formats/model/format.js";
 import type { Address } from "../kernels/kernel-exports.js";
@@ -44,6 +45,11 @@ export function mixedFormatStep(
     });
     return { columns, copies };
   });
+  const [text, ownLevel] = [others.within?.text, others.within?.level].map(
+    (name) => (name && main.find(name)) || undefined,
+  );
+  const level = main.find(canonicalValue("_level"));
+  const embedded = new Set(format.embedded?.map(({ name }) => name));
   const allocate = (rowBytes: number): Address => memory.allocate(BATCH_ROWS * rowBytes).address;
   const [savedLines, savedRecords] = [allocate(LINE_BYTES), allocate(LINE_BYTES)];
   const [pending, parsed] = [allocate(1), allocate(1)];
@@ -66,8 +72,11 @@ export function mixedFormatStep(
     clearUnparsed(rows);
     for (const { columns, copies } of parsers) {
       restore(rows);
+      if (text !== undefined) call.enterStrings(lines, rows, text.vector);
       call.keepPendingLines(lines, records, pending, rows);
-      columns.run(rows, noFailures());
+      const own = noFailures();
+      columns.run(rows, own);
+      failures.mismatches.push(...own.mismatches.filter(({ field }) => embedded.has(field)));
       const taken = call.takePendingRows(live, pending, parsed, lineCounts, rows);
       if (others.supply !== "details") failures.unparsed -= taken;
       for (const { from, to } of copies) call.copyLiveValues(from.vector, live, to.vector, rows);
@@ -75,5 +84,6 @@ export function mixedFormatStep(
     }
     restore(rows);
     call.copyMemory(live, parsed, rows);
+    if (ownLevel !== undefined && level !== undefined) call.copyLiveValues(ownLevel.vector, live, level.vector, rows);
   };
 }

@@ -1,6 +1,7 @@
 /** Compiles fields that are normalized forms of other fields to kernel calls. */
 
 import { unreachable } from "../../base/assert.js";
+import { asciiLowerCase } from "../formats/interpreter/embedded-fields.js";
 import type { TextDerivation } from "../formats/model/text-derivation.js";
 import { conversionStep } from "./conversion-step.js";
 import type { FieldContext } from "./field-context.js";
@@ -43,6 +44,14 @@ export function textDerivationStep(context: FieldContext, derivation: TextDeriva
       const table = storeTokenPattern(batch, derivation.pattern);
       return (rows) => call.matchTokens(from, table, out, rows);
     }
+    case "continued":
+      context.columns.set(derivation.field, source);
+      return (rows) => call.extendToRecords(batch.lines, batch.records, batch.live, rows, from);
+    case "joined-text":
+      context.columns.set(derivation.field, source);
+      return (rows) => call.takeJoinedTexts(batch.records, batch.joinedTexts, batch.live, from, rows);
+    case "embedded":
+      return embeddedStep(context, derivation);
     case "unescape": {
       const out = context.newColumn(derivation.field, "string");
       const kinds = context.allocateKinds();
@@ -78,4 +87,20 @@ export function textDerivationStep(context: FieldContext, derivation: TextDeriva
     default:
       return unreachable(derivation);
   }
+}
+
+function embeddedStep(
+  context: FieldContext,
+  { from, key, field }: Extract<TextDerivation, { kind: "embedded" }>,
+): Step {
+  const { batch } = context;
+  const text = context.columnOf(from).vector;
+  const name = batch.storeSpans([new TextEncoder().encode(asciiLowerCase(key))]);
+  const kinds = context.allocateKinds();
+  const out = context.newColumn(field, "string");
+  const decode = conversionStep(context, { tokens: out, kinds, isCsv: false }, { type: "string" }, out);
+  return (rows) => {
+    batch.kernels.call.findEmbeddedFields(text, name, batch.live, out.vector, kinds, rows);
+    decode(rows, 0);
+  };
 }

@@ -2,7 +2,7 @@
 
 import { assert } from "../../base/assert.js";
 import { PLAIN } from "../formats/definitions/plain.js";
-import { WRAPPED_REACH_BYTES } from "../formats/lines/record-shapes.js";
+import { entryGapOf, wrappedReachOf } from "../formats/lines/record-shapes.js";
 import { type Format, keepEmpty, type RecordJoin } from "../formats/model/format.js";
 import type { Address, VectorAddress } from "../kernels/kernel-exports.js";
 import { LINE_BYTES, SPAN_BYTES, TEXT_JOIN } from "../kernels/layout.js";
@@ -31,14 +31,14 @@ export class TextJoiner implements RowJoiner {
 
   constructor(
     batch: Batch,
-    { wrapper, streams, part, startShapes, cleanup }: RecordJoin,
-    reachBytes = WRAPPED_REACH_BYTES,
+    { wrapper, streams, part, startShapes, cleanup, entries }: RecordJoin,
+    reachBytes = wrappedReachOf({ entries }),
   ) {
     this.reachBytes = reachBytes;
     const { memory } = batch.kernels;
     this.#batch = batch;
     this.#growth = 1 + (cleanup === undefined ? 1 : MAX_CLEANUP_GROWTH);
-    const names = new Set([...streams, ...(part === undefined ? [] : [part.field])]);
+    const names = new Set([...streams, ...(part === undefined ? [] : [part.field]), ...Object.values(entries ?? {})]);
     const format: Format = {
       ...PLAIN,
       // An empty line inside a record belongs to it.
@@ -60,7 +60,11 @@ export class TextJoiner implements RowJoiner {
     this.#set(TEXT_JOIN.partKind, part === undefined ? 0 : PART_KINDS[part.kind]);
     const shapes = startShapes === undefined ? 0 : recordRule(batch.kernels, startShapes, this.reachBytes).shapes;
     this.#set(TEXT_JOIN.shapes, shapes);
-    this.#set(TEXT_JOIN.reach, this.reachBytes);
+    const gapBytes = entries === undefined ? 0 : entryGapOf(reachBytes);
+    this.#set(TEXT_JOIN.reach, this.reachBytes - gapBytes);
+    this.#set(TEXT_JOIN.gap, gapBytes);
+    this.#set(TEXT_JOIN.time, entries === undefined ? 0 : this.#columns.column(entries.time, "i64").vector);
+    this.#set(TEXT_JOIN.priority, columnOf(entries?.priority));
     this.#set(TEXT_JOIN.texts, batch.joinedTexts);
     this.#set(TEXT_JOIN.raws, batch.joinedRaws);
     this.#set(TEXT_JOIN.records, batch.records);

@@ -10,7 +10,7 @@ import { messageOf } from "../../base/message-of.js";
 import { type Note, noteOf } from "../../job/note.js";
 import { LABEL_PREFIX } from "../../job/pods.js";
 import { queryErrorOf } from "../../job/query-error-details.js";
-import { CONTAINER_TEXT, FILLED_MESSAGE } from "../formats/model/pick.js";
+import { CONTAINER_TEXT, EMBEDDED_NAMES, FILLED_MESSAGE, isOptionalColumn } from "../formats/model/pick.js";
 import { QueryError } from "../sql/query-error.js";
 import type { Search } from "./parse-search.js";
 import { isNodeTest, NODE, type SearchScope, ZONE } from "./search-scope.js";
@@ -30,7 +30,7 @@ export class SearchCompiler {
   constructor(searches: readonly Search[], scope: SearchScope) {
     this.#searches = searches;
     this.#scope = scope;
-    this.#fields = new Set(searches.flatMap(fieldNamesOf));
+    this.#fields = new Set([...searches.flatMap(fieldNamesOf), EMBEDDED_NAMES]);
     if (scope.hasContainerText !== false) this.#fields.add(CONTAINER_TEXT);
     if (scope.hasTemplates !== false && searches.some(({ root }) => hasSeveralWords(root)))
       this.#fields.add(FILLED_MESSAGE);
@@ -39,7 +39,7 @@ export class SearchCompiler {
 
   /** The names in the searches that are not fields. */
   get unknownNames(): readonly string[] {
-    return [...this.#rejected.keys()].filter((name) => name !== CONTAINER_TEXT && name !== FILLED_MESSAGE);
+    return [...this.#rejected.keys()].filter((name) => !isOptionalColumn(name));
   }
 
   /**

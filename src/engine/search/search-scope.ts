@@ -16,6 +16,8 @@ export interface SearchScope {
   readonly hasTemplates?: boolean | undefined;
   /** Whether any log has its own field `node`. If undefined, the first query finds out. */
   readonly hasNodeField?: boolean | undefined;
+  /** Names that are known to be columns, and so are not fields inside text. */
+  readonly columns?: ReadonlySet<string> | undefined;
 }
 
 /** Returns the scope of a cluster with these members. Those of release 0.2 would decline a job with `decode_escapes`. */

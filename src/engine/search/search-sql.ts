@@ -1,7 +1,7 @@
 /** Translates a search to a SQL condition, given which names are fields. `compile-search.ts` finds that out. */
 
-import { sqlName } from "../../base/sql-text.js";
-import { CONTAINER_TEXT, FILLED_MESSAGE } from "../formats/model/pick.js";
+import { sqlName, sqlString } from "../../base/sql-text.js";
+import { CONTAINER_TEXT, EMBEDDED_NAMES, FILLED_MESSAGE, isOptionalColumn } from "../formats/model/pick.js";
 import { fieldTest } from "./field-sql.js";
 import type { FieldTest, Pattern, Search, SearchNode } from "./parse-search.js";
 import { isNodeTest, NODE, type SearchScope, ZONE } from "./search-scope.js";
@@ -13,11 +13,11 @@ export const MAX_PREDICATE_BYTES = 48 * 1024;
 /**
  * Returns a condition for `FROM records()`, which can be NULL instead of false. A test of a name that `isField` rejects is
  * searched for as text. If it accepts {@link CONTAINER_TEXT}, text is also found where a container runtime split the line.
- * Throws a QueryError that points into the search text.
+ * If it accepts {@link EMBEDDED_NAMES}, a test of a field inside text also matches as text. Throws a QueryError that points into the search text.
  */
 export function searchPredicate(
   search: Search,
-  isField: (name: string) => boolean = (name) => name !== CONTAINER_TEXT && name !== FILLED_MESSAGE,
+  isField: (name: string) => boolean = (name) => !isOptionalColumn(name),
   scope: SearchScope = { hasNodes: false, decodesEscapes: true },
 ): string {
   const { text, root } = search;
@@ -28,6 +28,14 @@ export function searchPredicate(
       ...(isWrapped ? textTests(sqlName(CONTAINER_TEXT), pattern, scope.decodesEscapes) : []),
       ...(isField(FILLED_MESSAGE) && hasSeveralWords(pattern) ? [filledTest(pattern, isWrapped)] : []),
     ]);
+  // One `error=…` in a log must not hide the matches of `ERROR:root`. The compiler folds the constant test.
+  const asTextToo = (test: FieldTest): readonly string[] => {
+    const { name, operator, asText } = test;
+    if (operator !== ":" || !scope.decodesEscapes || !isField(EMBEDDED_NAMES) || scope.columns?.has(name)) return [];
+    const isEmbedded = `contains(${sqlName(EMBEDDED_NAMES)}, ${sqlString(JSON.stringify(name.toLowerCase()))})`;
+    const zone = name === ZONE ? [fieldTest(text, '"_zone"', test)] : [];
+    return [`${isEmbedded} AND ${anyOf([...zone, textTest(asText)])}`];
+  };
   const compileField = (test: FieldTest): string => {
     const on = (column: string): string => fieldTest(text, column, test);
     if (test.name === "level") return on("_level");
@@ -38,7 +46,7 @@ export function searchPredicate(
       const tests = scope.machine === undefined ? own : [on(scope.machine), ...own];
       return tests.length === 0 ? textTest(test.asText) : anyOf(tests);
     }
-    if (isField(test.name)) return on(sqlName(test.name));
+    if (isField(test.name)) return anyOf([on(sqlName(test.name)), ...asTextToo(test)]);
     if (test.name !== ZONE) return textTest(test.asText);
     return `(${on('"_zone"')} OR _zone IS NULL AND ${textTest(test.asText)})`;
   };

@@ -9,7 +9,7 @@ const SUPPLIED: ReadonlySet<string> = new Set(["_file", "_node", RECORD_ZONE, RE
 
 /** The derivations that only select a part of their input, or decode its escapes. */
 const SELECTING: ReadonlySet<Derivation["kind"]> = new Set([
-  ...(["same", "copy", "either", "first", "match", "labelled", "unescape", "after-header"] as const),
+  ...(["same", "copy", "either", "first", "match", "labelled", "unescape", "after-header", "continued"] as const),
   ...(["request", "url", "local-path", "split-last", "address", "without-port"] as const),
 ]);
 
@@ -31,6 +31,8 @@ export function isVerbatim(base: Format, field: string): boolean {
 function copiesInputs(derivation: Derivation): boolean {
   // A separator that is part of no gram creates none.
   if (derivation.kind === "join-url") return /^[? ]$/.test(derivation.separator ?? "?");
+  // The index has the text with one level of escapes decoded.
+  if (derivation.kind === "embedded") return !derivation.isDecoded;
   if (derivation.kind !== "pick") return SELECTING.has(derivation.kind);
   // A key that holds a message may be an array of bytes.
   return (

@@ -25,6 +25,7 @@ import { convertsJoinedText } from "../converted-tables.js";
 import { formatNotes } from "../format-notes.js";
 import {
   type FilesByFrom,
+  formatsToScan,
   hasDeclaredColumns,
   type QueryParameters,
   type QueryState,
@@ -87,7 +88,10 @@ export class LocalPlanner implements Planner {
     this.#node = node;
     this.#inputs = inputs;
     this.#seekOffsets = seekOffsets;
-    const detected = inputs.map((input) => input.format);
+    const detected = formatsToScan(
+      inputs.map((input) => input.format),
+      format,
+    );
     const traitsOf: QueryState["traitsOf"] = (file) => {
       const input = inputs[file];
       const isFullySampled = input?.isFullySampled === true || this.#fullySampled?.has(file) === true;
@@ -106,6 +110,7 @@ export class LocalPlanner implements Planner {
       traitsOf,
       filesByFrom,
       lookups,
+      readsEmbeddedFields: true,
       results: new Map(),
       // Queries that share a scan cannot have joins.
       maxListValues:

@@ -4,7 +4,13 @@ import { FORMATS, SAMPLED_FORMATS } from "../../engine/front/formats.js";
 import { AGGREGATE_NAMES, FUNCTION_NAMES, SCALAR_NAMES, SYNONYMS, WINDOW_ONLY } from "../../engine/front/sql.js";
 import { WRITTEN_TIMES } from "../../engine/plan.js";
 import { VERSIONED_STEPS } from "../../job/manifest.js";
-import { FORMAT_PREFIX, FUNCTION_PREFIX, MICROSECOND_RANGE, type Revisions } from "../../job/revisions.js";
+import {
+  EMBEDDED_FIELDS,
+  FORMAT_PREFIX,
+  FUNCTION_PREFIX,
+  MICROSECOND_RANGE,
+  type Revisions,
+} from "../../job/revisions.js";
 import { BASELINE } from "./baseline.js";
 
 /**
@@ -30,6 +36,7 @@ export const VERSIONED_NAMES: ReadonlySet<string> = new Set([
   ...[...FORMATS, ...SAMPLED_FORMATS].map(({ name }) => FORMAT_PREFIX + name),
   ...[...VERSIONED_STEPS, ...FORMAT_MARKERS].map((name) => FORMAT_PREFIX + name),
   MICROSECOND_RANGE,
+  EMBEDDED_FIELDS,
 ]);
 
 /** A name that was added after the baseline has revision 1, so it differs from a node that lacks it. */

@@ -9,6 +9,7 @@ import type { JobRequest } from "../../job/request.js";
 import {
   computes,
   disagreements,
+  EMBEDDED_FIELDS,
   FORMAT_PREFIX,
   FUNCTION_PREFIX,
   MICROSECOND_RANGE,
@@ -37,11 +38,16 @@ export function requestRevisions(
     ...[request.sql, ...(request.also ?? [])].flatMap(calledNames).map((name) => FUNCTION_PREFIX + name),
     ...[...texts].flatMap(formatWords).map((name) => FORMAT_PREFIX + name),
     ...((request.sinceOffsetMicros ?? request.untilOffsetMicros) === undefined ? [] : [MICROSECOND_RANGE]),
+    ...(allSupport(members, EMBEDDED_FIELDS) ? [EMBEDDED_FIELDS] : []),
   ]);
   const foreign = new Set(members.flatMap(({ revisions = {} }) => Object.keys(revisions)));
   const named = ownRevisionsOf([...candidates].filter((name) => VERSIONED_NAMES.has(name) || foreign.has(name)));
   return request.code === undefined ? named : { ...named, ...USER_CODE_REVISIONS };
 }
+
+/** Whether every member that may return has this node's revision of a name. */
+const allSupport = (members: readonly Member[], name: string): boolean =>
+  members.every(({ state, revisions }) => state === "left" || revisions?.[name] === OWN_REVISIONS[name]);
 
 /** Returns the format of a file, and those of its decoding steps that have a revision. */
 export const formatsOf = ({ format, encoding }: Pick<ManifestFile, "format" | "encoding">): readonly string[] => [

@@ -102,7 +102,6 @@ describe("a header on every line of a stack trace", () => {
     "2026-03-02T10:15:30+00:00 app[web.1]: \tfrom bin/rails:9:in `require'",
     "2026-03-02T10:15:30+00:00 app[web.1]:     at load (/app/cart.js:17:3)",
     '2026-03-02 10:15:30.123 7 ERROR shop.cart   File "shop.py", line 17, in load',
-    String.raw`{"__REALTIME_TIMESTAMP":"1772446530000000","PRIORITY":"3","MESSAGE":"\tat shop.Cart.load(Cart.java:17)"}`,
   ])("gets a note in %s", async (line) => {
     const { rows, notes } = await query([line, line]);
     expect(rows).toHaveLength(2);

@@ -170,7 +170,11 @@ test("Empty, just-rotated logs accept any field; together with other logs, they 
   expect(expectManifest(await alone.plan(COUNT)).files).toHaveLength(1);
   const other = file("odd.log", 1, { format: "plain" });
   const beside = clusterOf([{ name: "one", shared: ["web"], files: { web: [empty, other] } }]);
-  expect(await beside.plan(COUNT)).toMatchObject({ code: "invalid-query" });
+  // The text of the other log is searched for the field first.
+  const nothing = { columns: [], rows: [], counters: NO_COUNTERS };
+  expect(beside.planner.proceed(expectManifest(await beside.plan(COUNT)), nothing)).toMatchObject({
+    code: "invalid-query",
+  });
 });
 
 test("A compressed file is one range regardless of span size, and its key covers all its bytes", async () => {

@@ -15,11 +15,13 @@ import {
   INSTANT,
   INSTANT_KEYS,
   LEVEL_IN_MESSAGE,
+  MAP_BODY,
   type PickDerivation,
   RECORD_TEXT,
 } from "../model/pick.js";
 import { resolveField } from "../model/synonyms.js";
 import { withClientAddress } from "./client-address.js";
+import { withEmbeddedColumns } from "./embedded-columns.js";
 import { FILLED_TEMPLATE, filledTemplateOf, templateKeyOf, writtenTimeOf } from "./key-derivations.js";
 import { FIND_SEVERITY } from "./message-codes.js";
 import { type RequestFields, requestFieldsOf, requestValue } from "./request-fields.js";
@@ -92,6 +94,7 @@ export function extendLike(format: Format, sampled: Format): Format {
     ...(sampled.hasMessageCodes === true ? FIND_SEVERITY : []),
     ...(keys?.isAudit === true ? TIME_OF_AUDIT : []),
     ...(keys?.hasAll(INSTANT_KEYS) === true ? TIME_OF_INSTANT : []),
+    ...(keys?.hasMapBodies === true ? BODY_AS_JSON : []),
     ...header,
     ...levelInMessage(sources, keys?.roles.levelWithin),
     { kind: "pick", as: "time", sources: sources.time, field: RECORD_TIME },
@@ -117,7 +120,7 @@ export function extendLike(format: Format, sampled: Format): Format {
     });
   };
   for (const field of CANONICAL_FIELDS) add(field, canonicalValue(field.name));
-  if (format.joins !== undefined) {
+  if (format.joins !== undefined && format.joins.entries === undefined) {
     // Only the message includes the continuation lines of a multiline record.
     const texts = [...(format.joins.startShapes === undefined ? [] : sources.message), { field: RECORD_TEXT }];
     add({ name: CONTAINER_TEXT, type: "string", description: "the unwrapped text" }, { as: "text", sources: texts });
@@ -131,11 +134,12 @@ export function extendLike(format: Format, sampled: Format): Format {
     const level = resolveField(sampled.fields, "level") === undefined ? levelAlias(sources, keys) : undefined;
     if (level !== undefined) add(fieldNamed("level"), level);
   }
-  const result = withClientAddress({
+  const canonical = withClientAddress({
     ...format,
     derivations: [...format.derivations, ...derivations],
     fields: [...format.fields, ...fields],
   });
+  const result = withEmbeddedColumns(canonical, canonicalValue("_message"));
   extended.set(result, result);
   return result;
 }
@@ -176,6 +180,11 @@ function levelInMessage({ level }: Sources, key: string | undefined): readonly D
     { ...search, from: "text with a level" },
   ];
 }
+
+const BODY_AS_JSON: readonly Derivation[] = [
+  { kind: "pick", as: "text", sources: [{ field: RECORD_TEXT }], field: "text with a body" },
+  { kind: "embedded", from: "text with a body", key: "body", isDecoded: true, field: MAP_BODY },
+];
 
 const TIME_OF_AUDIT: readonly Derivation[] = [
   { kind: "pick", as: "text", sources: [{ field: RECORD_TEXT }], field: "audit text" },

@@ -53,6 +53,12 @@ export class SampledKeys {
     return this.hasAll(["type", "msg"]) && this.hasAny(["auid", "syscall", "scontext", "proctitle"]);
   }
 
+  /** In an OTLP record, the keys of a body that is a map replace the name of its type, such as `stringValue`. */
+  get hasMapBodies(): boolean {
+    const isInMap = (key: string): boolean => /^body\.(?!\w+Value(?:\.|$))/.test(key);
+    return this.hasAny(["timeUnixNano", "observedTimeUnixNano"]) && [...this.types.keys()].some(isInMap);
+  }
+
   hasAll(keys: readonly string[]): boolean {
     return keys.every((key) => this.types.has(key));
   }

@@ -19,9 +19,12 @@ import {
   type FieldSource,
   INSTANT,
   INSTANT_KEYS,
+  JOURNAL_LEVELS,
+  JOURNAL_TEXT,
   type KeySource,
   keysOf,
   LEVEL_IN_MESSAGE,
+  MAP_BODY,
   type Role,
   type Source,
   STATUS_IN_MESSAGE,
@@ -144,6 +147,14 @@ const WRAPPER_FIELDS: Readonly<Record<Role, readonly string[]>> = {
   message: [],
 };
 
+const JOURNAL_SOURCES: Readonly<Record<Role, readonly string[]>> = {
+  time: [],
+  level: Object.values(JOURNAL_LEVELS),
+  message: [JOURNAL_TEXT],
+};
+
+const MAP_BODY_SOURCES: readonly Source[] = [{ key: "body.message" }, { key: "body.msg" }, { field: MAP_BODY }];
+
 function textFormatSources({ fields }: Format, role: Role, names: ReadonlySet<string>): readonly FieldSource[] {
   const usable = fields.filter(({ name, type }) => {
     return (
@@ -177,6 +188,7 @@ export function sourcesOf(format: Format): Sources {
     const outer = WRAPPER_FIELDS[role].filter((field) => names.has(field) && field !== own[0]?.field);
     const status = role === "level" && isRequest ? [{ field: "status", scale: "status" } as const] : [];
     return [
+      ...(names.has(JOURNAL_TEXT) ? JOURNAL_SOURCES[role].map((field) => ({ field })) : []),
       ...status,
       ...(role === "level" && format.hasMessageCodes === true
         ? [{ field: DEVICE_SEVERITY, scale: "syslog" } as const]
@@ -191,6 +203,7 @@ export function sourcesOf(format: Format): Sources {
       ...(role === "time" && sampled?.hasAll(INSTANT_KEYS) === true ? [{ field: INSTANT }] : []),
       ...(role === "time" && sampled?.dateAndTime !== undefined ? [{ field: DATE_AND_TIME }] : []),
       ...(sampled === undefined ? [] : keySources(role, sampled, own.length + outer.length === 0)),
+      ...(role === "message" && sampled?.hasMapBodies === true ? MAP_BODY_SOURCES : []),
       ...outer.map((field) => ({ field })),
       ...(role === "level" && ((own[0]?.field === "severity" && isSyslog) || sampled?.roles.levelWithin)
         ? [{ field: LEVEL_IN_MESSAGE }]

@@ -9,7 +9,7 @@
 
 import { unreachable } from "../../../base/assert.js";
 import { nearestName } from "../../sql/nearest-name.js";
-import { RECORD_REACH_BYTES, WRAPPED_REACH_BYTES } from "../lines/record-shapes.js";
+import { RECORD_REACH_BYTES, wrappedReachOf } from "../lines/record-shapes.js";
 import { cleanText } from "../model/cleanup.js";
 import type { FieldSpec, Format } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";
@@ -18,7 +18,9 @@ import { parseSpec, printBase, printPrefix, printSpec } from "../model/spec-synt
 import type { Wrapper } from "../model/wrapper.js";
 import { changingFormat } from "./changing-format.js";
 import { customFormat } from "./custom-formats.js";
+import { embeddingFormat } from "./embedded-keys.js";
 import { flowFormat, zeekFormat } from "./headed-logs.js";
+import { journalFormat } from "./journal-entries.js";
 import { ACCESS_LOGS, TRAEFIK } from "./known/access-log.js";
 import { GIN, UWSGI } from "./known/app-server-logs.js";
 import { APPLICATION_LOGS } from "./known/application-logs.js";
@@ -111,6 +113,12 @@ function buildFormat(spec: FormatSpec): Format {
     case "pairs":
       if (inner.takesPairs === true && FORMATS.includes(inner)) return pairsFormat(prefix.keys, inner);
       throw new FormatError("bad-text", `pairs(…) must precede a format such as combined, not "${inner.name}"`);
+    case "journal":
+      return journalFormat(inner);
+    case "embedded": {
+      const columns = prefix.keys.map((key) => ({ ...key, isInferred: true }));
+      return { ...embeddingFormat(inner, columns), name: printSpec(spec) };
+    }
     case "mixed":
       return mixedFormat(printSpec(spec), inner, prefix.others.map(buildFormat));
     default:
@@ -184,7 +192,7 @@ export const fieldOf = (format: Format, name: string): FieldSpec | undefined =>
 /** Returns how many bytes after the start of a record its last line may start, or 0 for single-line records. */
 export function reachOf(text: string): number {
   const { startShapes, joins } = formatByName(text);
-  if (joins !== undefined) return WRAPPED_REACH_BYTES;
+  if (joins !== undefined) return wrappedReachOf(joins);
   return startShapes === undefined ? 0 : RECORD_REACH_BYTES;
 }
 

@@ -2,6 +2,7 @@
 
 import { quantityOf } from "../../functions/scalar/quantity.js";
 import { parseSpelledTime } from "../../functions/scalar/spelled-times.js";
+import type { GuessedType } from "../../plan.js";
 import type { RecordToken } from "../interpreter/records.js";
 import { TOKEN_CLASS, typeOfClasses } from "../model/guessed-types.js";
 import { unicodeOf } from "../model/latin1.js";
@@ -88,4 +89,12 @@ export class ColumnTypes {
       return { path, type: refinedType(kind, { path, type: typeOfClasses(classes) }, classes, sampleTokens) };
     });
   }
+}
+
+/** Infers the type of a field inside text from some of its values, as for a key of logfmt. */
+export function typeOfValues(name: string, values: readonly string[]): GuessedType {
+  const tokens = values.map((value): RecordToken => ({ kind: "bare", text: Buffer.from(value).toString("latin1") }));
+  const types = new ColumnTypes(1);
+  for (const token of tokens) types.add(JSON.stringify([name]), token);
+  return types.columns("logfmt", () => tokens)[0]?.type ?? "string";
 }

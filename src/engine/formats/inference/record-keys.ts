@@ -5,6 +5,7 @@
 
 import type { RecordKey } from "../../plan.js";
 import { extendLike, withCanonicalFields } from "../canonical/canonical-fields.js";
+import { embeddingFormat, hasFreeText, mayEmbed } from "../definitions/embedded-keys.js";
 import { formatByName, linesInside } from "../definitions/formats.js";
 import { columnName, recordSpecOf, withRecordSpec } from "../definitions/record-formats.js";
 import type { Format, KeyedField } from "../model/format.js";
@@ -50,11 +51,23 @@ export function columnsInLines(
   return inferColumns(kind, inner.map(latin1Of), maxColumns);
 }
 
-/** Returns the format that a scan runs: `text`, extended to look up each of `keys` in every JSON or logfmt record. */
+/** Returns the format that a scan runs: `text`, extended to look up each of `keys` in every record. */
 export function formatWithKeys(text: string, keys: readonly RecordKey[] = []): Format {
-  const sampled = withCanonicalFields(formatByName(text));
+  const base = formatByName(text);
+  const inText = keys.filter(({ name, embedded }) =>
+    embedded === "anywhere" ? hasFreeText(base) : embedded === "text" && mayEmbed(base, name),
+  );
+  const isJournal = base.joins?.entries !== undefined;
+  const inRecords = keys.filter((key) => key.embedded !== "anywhere" && !(isJournal && inText.includes(key)));
+  const format = embeddingFormat(withKeyedFields(text, inRecords), inText);
+  return format === base ? withCanonicalFields(base) : extendLike(format, base);
+}
+
+/** Returns the format without its canonical columns, with a field for each of `keys` if it is JSON or logfmt. */
+function withKeyedFields(text: string, keys: readonly RecordKey[]): Format {
   const kind = keys.length === 0 ? undefined : keyedSpecOf(text)?.kind;
-  if (kind === undefined) return sampled;
+  if (kind === undefined) return formatByName(text);
+  const sampled = withCanonicalFields(formatByName(text));
   const listed = new Set(sampled.fields.map(({ name }) => name));
   const missing = keys.filter(({ name }) => !listed.has(name) && resolveField(sampled.fields, name) === undefined);
   const sourceKeys = sourceKeysOf(text);
@@ -79,7 +92,7 @@ export function formatWithKeys(text: string, keys: readonly RecordKey[] = []): F
   const required = format.required.map((operation) =>
     operation === record && operation.kind === kind ? { kind, fields: operation.fields.map(withPaths) } : operation,
   );
-  return extendLike({ ...format, required }, formatByName(text));
+  return { ...format, required };
 }
 
 /** Maps each field that a user-defined format renames to the key that it is read from. */

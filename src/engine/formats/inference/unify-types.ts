@@ -7,6 +7,7 @@
 import type { Finding } from "../../../job/findings.js";
 import type { GuessedType } from "../../plan.js";
 import { CANONICAL_FIELDS, withCanonicalFields } from "../canonical/canonical-fields.js";
+import { embeddedKeysOf, withEmbeddedKeys } from "../definitions/embedded-keys.js";
 import { formatByName } from "../definitions/formats.js";
 import { columnName, recordSpecOf, withRecordSpec } from "../definitions/record-formats.js";
 import { FINAL_TYPES, widened, widerType } from "../model/guessed-types.js";
@@ -19,8 +20,8 @@ export const isInferred = (text: string): boolean => recordSpecOf(text) !== unde
 
 /** Whether a scan checks any of these columns for values that require a wider type. */
 export function mayWiden(text: string, names: ReadonlySet<string>): boolean {
-  const columns = recordSpecOf(text)?.columns ?? [];
-  return columns.some((column) => names.has(columnName(column)) && !FINAL_TYPES.has(column.type));
+  const columns = (recordSpecOf(text)?.columns ?? []).map((column) => ({ ...column, name: columnName(column) }));
+  return [...columns, ...embeddedKeysOf(text)].some(({ name, type }) => names.has(name) && !FINAL_TYPES.has(type));
 }
 
 /** Replaces the inferred column types in a format string. */
@@ -29,6 +30,12 @@ function retyped(text: string, typeOf: (column: RecordColumn, kind: RecordKind) 
   if (spec === undefined) return text;
   const columns = spec.columns.map((column) => ({ ...column, type: typeOf(column, spec.kind) }));
   return withRecordSpec(text, { ...spec, columns });
+}
+
+/** Like {@link retyped}, for the fields inside text. Their values are written like those of logfmt. */
+function retypedInText(text: string, typeOf: (column: RecordColumn, kind: RecordKind) => GuessedType): string {
+  const keys = embeddedKeysOf(text).map(({ name, type }) => ({ name, type: typeOf({ path: [name], type }, "logfmt") }));
+  return keys.length === 0 ? text : withEmbeddedKeys(text, keys);
 }
 
 /** Returns the types of a format's fields, including their synonyms. */
@@ -77,7 +84,7 @@ export function widenTypes(texts: readonly string[], findings: readonly Finding[
     return type === column.type ? type : typeForName(kind, { ...column, type });
   };
   // Even thousands of files have few distinct formats.
-  const wider = new Map([...new Set(texts)].map((text) => [text, retyped(text, typeOf)]));
+  const wider = new Map([...new Set(texts)].map((text) => [text, retypedInText(retyped(text, typeOf), typeOf)]));
   const widenedTexts = unifyTypes(texts.map((text) => wider.get(text) ?? text));
   return widenedTexts.every((text, index) => text === texts[index]) ? undefined : widenedTexts;
 }

@@ -23,7 +23,7 @@ import { derive } from "./derivations.js";
 import { latin1OfUtf8, type ParsedRecord, parseRecord } from "./parsed-record.js";
 import { pick } from "./picks.js";
 import type { RecordToken } from "./records.js";
-import { supplies } from "./supplied-columns.js";
+import { LEVEL_COLUMN, supplies } from "./supplied-columns.js";
 import { take, token } from "./take-token.js";
 import { bytesOfLatin1, convertToken, type FieldValue } from "./values.js";
 
@@ -122,6 +122,7 @@ class LineRun {
 
   /** Returns false if a required derivation failed. */
   derive(derivation: Derivation): boolean {
+    if (derivation.kind === "joined-text" && this.#joined !== undefined) this.values.set(derivation.from, this.#joined);
     const { isMalformed } = derivation.kind === "pick" ? this.#pick(derivation) : derive(derivation, this.values);
     if (isRequired(derivation)) return !isMalformed;
     if (isMalformed) this.malformed += 1;
@@ -223,20 +224,31 @@ export function readLine(
   joined?: Uint8Array,
 ): ParsedLine | "ignored" | "unparsed" {
   const clean = cleanText(line, format.cleanup);
-  if (format.others === undefined) return inLogZone(format.zone, () => readCleanLine(format, clean, names, joined));
-  return readMixed(format, (one) => inLogZone(format.zone, () => readCleanLine(one, clean, names, joined)));
+  const read = (one: Format, text = clean): ReturnType<typeof readLine> =>
+    inLogZone(format.zone, () => readCleanLine(one, text, names, joined));
+  return format.others === undefined ? read(format) : readMixed(format, read);
 }
 
 /** Reads a record with a format and, if the file is mixed, with the first of its other formats that parses it. */
-function readMixed(format: Format, read: (format: Format) => ReturnType<typeof readLine>): ReturnType<typeof readLine> {
+function readMixed(
+  format: Format,
+  read: (format: Format, text?: Uint8Array) => ReturnType<typeof readLine>,
+): ReturnType<typeof readLine> {
   const own = read(format);
   const { others } = format;
   if (others === undefined || others.supply !== (own === "unparsed" ? "rows" : own !== "ignored" && "details"))
     return own;
+  const [text, level] = [others.within?.text, others.within?.level].map((name = "") =>
+    typeof own === "string" ? undefined : own.values.get(name),
+  );
+  if (others.within !== undefined && !text) return own;
+  const isKept = (name: string): boolean => Boolean(level) && LEVEL_COLUMN.test(name);
   for (const other of others.formats) {
-    const parsed = read(other);
+    const parsed = read(other, text instanceof Uint8Array ? text : undefined);
     if (typeof parsed === "string") continue;
-    const supplied = [...parsed.values].filter(([name, value]) => value !== null && supplies(others, other, name));
+    const supplied = [...parsed.values].filter(
+      ([name, value]) => value !== null && !isKept(name) && supplies(others, other, name),
+    );
     const row = typeof own === "string" ? { values: [], isWhole: true, malformed: 0 } : own;
     return { ...row, values: new Map([...row.values, ...supplied]) };
   }

@@ -59,6 +59,7 @@ export function readRecord(
   { first, text, inner }: LogRecord,
   names: ReadonlySet<string>,
 ): ParsedLine | "ignored" | "unparsed" {
+  if (format.joins?.entries !== undefined) return readLine(format, first, names, inner?.text);
   const parsed = readLine(format, first, names, inner?.text.subarray(0, inner.firstLength));
   const rest = format.optional.find((operation) => operation.kind === "rest")?.field;
   const [all, firstLength] =

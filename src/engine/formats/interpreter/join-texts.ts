@@ -1,7 +1,7 @@
 /** Reference implementation of the kernel that joins wrapped lines by their inner text. */
 
 import type { LogRecord } from "../lines/lines.js";
-import { startsRecord, WRAPPED_REACH_BYTES } from "../lines/record-shapes.js";
+import { entryGapOf, isException, startsRecord, WRAPPED_REACH_BYTES, wrappedReachOf } from "../lines/record-shapes.js";
 import { type Format, fieldNamed, keepEmpty, type RecordJoin } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
 import { runFieldProgram } from "./field-program.js";
@@ -15,7 +15,7 @@ const LINE_END = new Uint8Array([0x0a]);
 /** A record being assembled. `texts` are the inner texts. */
 interface OpenRecord {
   readonly lines: Uint8Array[];
-  readonly texts: { readonly text: Uint8Array; readonly isPart: boolean }[];
+  readonly texts: WrappedLine[];
   readonly isOpen: boolean;
 }
 
@@ -23,7 +23,7 @@ interface OpenRecord {
 export const joinWrapped = (
   join: RecordJoin,
   lines: readonly Uint8Array[],
-  reachBytes = WRAPPED_REACH_BYTES,
+  reachBytes = wrappedReachOf(join),
 ): readonly LogRecord[] => openRecords(join, lines, reachBytes).map(recordOf);
 
 /** Returns the inner text of each line, with partial lines joined. Drops lines that the wrapper does not parse. */
@@ -39,16 +39,19 @@ function openRecords(join: RecordJoin, lines: readonly Uint8Array[], reachBytes:
   const records: OpenRecord[] = [];
   const streams = new Map<string, OpenRecord>();
   const read = wrapperReader(join);
+  const gapBytes = join.entries === undefined ? 0 : entryGapOf(reachBytes);
   for (const line of lines) {
     const row = read(line);
     if (row === undefined) {
       records.push({ lines: [line], texts: [], isOpen: false });
       continue;
     }
-    const isFirst = join.startShapes !== undefined && startsRecord(row.text, join.startShapes);
     const last = streams.get(row.stream);
+    const isFirst =
+      (join.startShapes !== undefined && startsRecord(row.text, join.startShapes)) ||
+      (join.entries !== undefined && !mayFollow(last?.texts.at(-1), row, gapBytes));
     const distance = last === undefined ? 0 : line.byteOffset - (last.lines[0]?.byteOffset ?? 0);
-    const mayGoOn = distance <= reachBytes && line.length <= MAX_LINE_BYTES;
+    const mayGoOn = distance <= reachBytes - gapBytes && line.length <= MAX_LINE_BYTES;
     const continues = last?.texts.at(-1)?.isPart === true || (last?.isOpen === true && !isFirst);
     if (last !== undefined && continues && mayGoOn && last.lines.length < MAX_LINES) {
       last.lines.push(line);
@@ -60,6 +63,26 @@ function openRecords(join: RecordJoin, lines: readonly Uint8Array[], reachBytes:
     }
   }
   return records;
+}
+
+const MAX_PAUSE_MICROS = 1_000_000n;
+const INFO = "6";
+
+/**
+ * Whether a journal entry may continue the previous one of its process. It must follow closely, and must not have a priority of
+ * its own. A JSON object is complete, and so is a stack trace before the next exception.
+ */
+function mayFollow(
+  previous: WrappedLine | undefined,
+  { text, offset, timeMicros, priority }: WrappedLine,
+  gapBytes: number,
+): boolean {
+  if (previous === undefined || offset - previous.offset > gapBytes) return false;
+  const pause = timeMicros - previous.timeMicros;
+  if (pause > MAX_PAUSE_MICROS || -pause > MAX_PAUSE_MICROS) return false;
+  const before = latin1Of(previous.text);
+  if ((priority !== INFO && priority !== previous.priority) || /^\{.*\}$/s.test(before)) return false;
+  return !isException(text) || !(isException(previous.text) || /^[\t ]*(?:at |\.\.\. |\})/.test(before));
 }
 
 function recordOf({ lines, texts }: OpenRecord): LogRecord {
@@ -82,6 +105,11 @@ interface WrappedLine {
   readonly text: Uint8Array;
   readonly stream: string;
   readonly isPart: boolean;
+  /** The offset of the line in its buffer. */
+  readonly offset: number;
+  /** For a journal entry. Otherwise 0 and empty. */
+  readonly timeMicros: bigint;
+  readonly priority: string;
 }
 
 /** Returns a function that unwraps a line, or returns undefined if the wrapper does not parse it. */
@@ -90,8 +118,14 @@ export function wrapperReader({
   streams,
   part,
   cleanup,
+  entries,
 }: RecordJoin): (line: Uint8Array) => WrappedLine | undefined {
-  const names = new Set([...streams, ...(part === undefined ? [] : [part.field]), WITHIN]);
+  const names = new Set([
+    ...streams,
+    ...(part === undefined ? [] : [part.field]),
+    ...Object.values(entries ?? {}),
+    WITHIN,
+  ]);
   const format: Format = {
     name: "wrapper",
     description: "",
@@ -111,10 +145,12 @@ export function wrapperReader({
     const isPart =
       tag instanceof Uint8Array &&
       (part?.kind === "tag" ? tag[0] === 0x50 : tag.length >= DOCKER_PART_BYTES && tag.at(-1) !== 0x0a);
-    const stream = streams.map((name) => {
+    const textOf = (name = ""): string => {
       const value = row.values.get(name);
       return value instanceof Uint8Array ? latin1Of(value) : "";
-    });
-    return { text, stream: stream.join("\0"), isPart };
+    };
+    const time = row.values.get(entries?.time ?? "");
+    const entry = { timeMicros: typeof time === "bigint" ? time : 0n, priority: textOf(entries?.priority).slice(0, 1) };
+    return { text, stream: streams.map(textOf).join("\0"), isPart, offset: line.byteOffset, ...entry };
   };
 }

@@ -4,6 +4,7 @@ import { unreachable } from "../../../base/assert.js";
 import { compileLinePattern } from "../../regex/line-pattern.js";
 import type { TextDerivation } from "../model/text-derivation.js";
 import { parseTime } from "../time/time-layouts.js";
+import { findEmbeddedField } from "./embedded-fields.js";
 import { bytesOfLatin1, type Converted, convertToken, type FieldValue } from "./values.js";
 
 const NULL: Converted = { value: null, isMalformed: false };
@@ -12,7 +13,8 @@ const MALFORMED: Converted = { value: null, isMalformed: true };
 /** Computes the value of a derivation. */
 export function deriveText(derivation: TextDerivation, values: ReadonlyMap<string, FieldValue>): Converted {
   const from = values.get(derivation.from) ?? null;
-  if (derivation.kind === "same") return valid(from);
+  if (derivation.kind === "same" || derivation.kind === "continued" || derivation.kind === "joined-text")
+    return valid(from);
   if (derivation.kind === "either") return valid(from ?? values.get(derivation.other) ?? null);
   if (derivation.kind === "positive") return typeof from === "bigint" && from > 0n ? valid(from) : NULL;
   if (!(from instanceof Uint8Array)) return NULL;
@@ -29,6 +31,10 @@ export function deriveText(derivation: TextDerivation, values: ReadonlyMap<strin
     case "match": {
       const [start = 0, end = 0] = compileLinePattern(derivation.pattern).matcher.find(from)?.slice(2) ?? [];
       return fromText(start >= end || text.slice(start, end) === "-" ? null : text.slice(start, end));
+    }
+    case "embedded": {
+      const token = findEmbeddedField(text, Buffer.from(derivation.key).toString("latin1"));
+      return convertToken(token, { type: "string" }, false);
     }
     case "unescape":
       return convertToken({ kind: "escaped", text }, { type: "string" }, false);

@@ -92,6 +92,19 @@ export const RECORD_REACH_BYTES = 1024 * 1024;
 /** The same limit for wrapped lines, where the records of several streams are interleaved. */
 export const WRAPPED_REACH_BYTES = 128 * 1024;
 
+/** The limit for journal entries, which have about 1 KiB each. */
+const ENTRY_REACH_BYTES = 384 * 1024;
+
+/** Returns how many bytes around a range determine its wrapped records. */
+export const wrappedReachOf = ({ entries }: { readonly entries?: unknown }): number =>
+  entries === undefined ? WRAPPED_REACH_BYTES : ENTRY_REACH_BYTES;
+
+/**
+ * Returns the maximum distance between consecutive entries of a record. Whether an entry starts a record depends on the previous
+ * one, so the record itself gets only the rest of the reach.
+ */
+export const entryGapOf = (reachBytes: number): number => Math.floor(reachBytes / 6);
+
 /** The byte range from `lowest` through `lowest + width`. */
 interface ByteClass {
   readonly lowest: number;

@@ -5,6 +5,7 @@
  */
 
 import type { FormatSegment } from "../../../job/format-segments.js";
+import type { GuessedType } from "../../plan.js";
 import type { Cleanup } from "./cleanup.js";
 import type { RecordSpec } from "./record-spec.js";
 
@@ -27,6 +28,10 @@ export type Prefix =
   | { readonly kind: "custom"; readonly name: string; readonly sources: readonly FieldSource[] }
   /** `pairs(rt#,upstream)`: the keys that follow the fields of an access log. */
   | { readonly kind: "pairs"; readonly keys: string }
+  /** `embedded([["invoice","i64"]])`: the fields inside the text that a query names. */
+  | { readonly kind: "embedded"; readonly keys: readonly EmbeddedKey[] }
+  /** `journald`: the JSON records are journal entries with messages inside. */
+  | { readonly kind: "journal" }
   /** `or(["json:[…]","gin"])`: the formats of the other records in a mixed file. */
   | { readonly kind: "mixed"; readonly others: readonly FormatSpec[] };
 
@@ -51,6 +56,16 @@ export type BaseSpec =
   | { readonly kind: "detect"; readonly custom: readonly string[] }
   /** Text with a syntax error. `problem` is the message for the user. */
   | { readonly kind: "invalid"; readonly text: string; readonly problem: string };
+
+export interface EmbeddedKey {
+  readonly name: string;
+  readonly type: GuessedType;
+}
+
+export interface EmbeddedColumn extends EmbeddedKey {
+  /** Whether a scan reports the values that need a wider type. Otherwise they are NULL, and counted as malformed. */
+  readonly isInferred?: boolean;
+}
 
 export const COLUMN_FORMATS = ["w3c", "zeek", "vpcflow", "ltsv"] as const;
 

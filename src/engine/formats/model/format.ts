@@ -3,6 +3,7 @@
 import type { TimeZone } from "../../functions/scalar/time-zone.js";
 import type { GuessedType, TextContent, ValueType } from "../../plan.js";
 import type { Cleanup } from "./cleanup.js";
+import type { EmbeddedColumn } from "./format-spec.js";
 import type { HostDerivation } from "./host-derivation.js";
 import type { MessageDerivation } from "./message-derivations.js";
 import type { PickDerivation, Roles } from "./pick.js";
@@ -159,6 +160,8 @@ export interface RecordJoin {
   /** {@link Format.startShapes} of the inner format. */
   readonly startShapes?: readonly string[];
   readonly cleanup?: readonly Cleanup[];
+  /** For journal entries: the fields of the time, in microseconds, and of the priority. See `mayFollow` in join-texts.ts. */
+  readonly entries?: { readonly time: string; readonly priority: string };
 }
 
 /** Fields computed from other fields, for every row. */
@@ -229,6 +232,8 @@ export type Derivation =
       readonly field: string;
       readonly conversion: Exclude<Conversion, { readonly type: "string" }>;
       readonly isRequired?: boolean;
+      /** See {@link RecordField.guessed}. */
+      readonly guessed?: GuessedType;
     };
 
 export interface Format extends Traits {
@@ -257,6 +262,8 @@ export interface Format extends Traits {
   readonly hasMessageCodes?: boolean;
   /** Set if the file has records of other formats too. See mixed-formats.ts. */
   readonly others?: OtherFormats;
+  /** Fields inside the text. They become columns together with the canonical ones. */
+  readonly embedded?: readonly EmbeddedColumn[];
 }
 
 export interface OtherFormats {
@@ -270,6 +277,8 @@ export interface OtherFormats {
   readonly supply: "rows" | "records" | "details";
   /** The columns that they supply. */
   readonly columns: RegExp;
+  /** Set if they parse the main format's value `text` instead of the line. Its value `level` then wins over theirs. */
+  readonly within?: { readonly text: string; readonly level: string };
 }
 
 /** Fields that every format has. */

@@ -79,6 +79,9 @@ export const FILLED_MESSAGE = "filled message";
 export const INSTANT = "instant with nanoseconds";
 export const INSTANT_KEYS: readonly string[] = ["instant.epochSecond", "instant.nanoOfSecond"];
 
+/** An intermediate value of OTLP records whose body is a map: that map as JSON. */
+export const MAP_BODY = "the body as JSON";
+
 /** An intermediate value of Linux audit records. */
 export const AUDIT_TIME = "audit time";
 
@@ -91,8 +94,26 @@ export const STATUS_IN_MESSAGE = "a status in the message";
 /** An intermediate value of a format whose `message` omits a tag or a time of day that belongs in `_message`. */
 export const WHOLE_MESSAGE = "the whole message";
 
+/** Intermediate values of journal entries: the whole message, and the sources of its level in the order in which they apply. */
+export const JOURNAL_TEXT = "the entry's message";
+export const JOURNAL_LEVELS = {
+  priority: "a priority other than info",
+  label: "an abbreviated level",
+  text: "a level in the entry's message",
+} as const;
+
 /** A hidden column of container logs: the text inside the wrappers, where lines that the runtime split are rejoined. */
 export const CONTAINER_TEXT = "container text";
+
+/** `"_fields.user"` is the field `user` inside the text of a record, even if a column has that name or no record has the field. */
+export const EMBEDDED_PREFIX = "_fields.";
+
+/** A constant column with a JSON array: the lowercase names in the query that turned out to be fields inside text. */
+export const EMBEDDED_NAMES = "embedded fields";
+
+/** Whether a search tries a column without knowing that it exists. No log has a key of that name. */
+export const isOptionalColumn = (name: string): boolean =>
+  [CONTAINER_TEXT, FILLED_MESSAGE, EMBEDDED_NAMES].includes(name);
 
 /** Returns the keys that a record must have for a source to apply. The source's own key is first. */
 export const keysOf = (source: Source): readonly string[] =>

@@ -18,11 +18,11 @@ import {
 } from "./format-spec.js";
 import { parseRecordSpec, type RecordKind, recordFormatString } from "./record-spec.js";
 
-const MAX_PREFIXES = MAX_WRAPPERS + 7;
+const MAX_PREFIXES = MAX_WRAPPERS + 9;
 
 /** A prefix and its colon. `syslog:2024-11` without one is the syslog format, and `syslog:` still needs its month. */
 const PREFIX =
-  /^(own:[a-z][a-z0-9_-]*(?:\?[^:]*)?|ansi|windows-1252|cisco|(?:tz|pairs|prefix|or)\([^)]*\)|journal-full|docker|cri|compose|kubectl|stern|timestamps|syslog-iso|syslog5424|syslog:\d{4}-\d\d|syslog(?!:\d)):/i;
+  /^(own:[a-z][a-z0-9_-]*(?:\?[^:]*)?|ansi|windows-1252|cisco|(?:tz|embedded|pairs|prefix|or)\([^)]*\)|journald|journal-full|docker|cri|compose|kubectl|stern|timestamps|syslog-iso|syslog5424|syslog:\d{4}-\d\d|syslog(?!:\d)):/i;
 
 /** Even thousands of files have few distinct format strings. */
 const parsed = new Map<string, FormatSpec>();
@@ -64,6 +64,10 @@ function parsePrefix(text: string): Prefix {
   const [, call, argument = ""] = /^(\w+)\((.*)\)$/s.exec(text) ?? [];
   if (call === "tz") return { kind: "zone", zone: argument };
   if (call === "pairs") return { kind: "pairs", keys: argument };
+  if (call === "embedded") {
+    const { columns } = parseRecords("logfmt", argument).records;
+    return { kind: "embedded", keys: columns.map(({ path, type }) => ({ name: path.join("."), type })) };
+  }
   if (call === "or") {
     const others = parseStrings(argument);
     if (others !== undefined && others.length <= MAX_OTHER_FORMATS)
@@ -73,6 +77,7 @@ function parsePrefix(text: string): Prefix {
   if (call !== undefined) return { kind: "wrapper", name: text };
   const [name = "", month] = text.toLowerCase().split(":");
   if (name === "cisco") return { kind: name };
+  if (name === "journald") return { kind: "journal" };
   const cleanup = CLEANUPS.find((known) => known === name);
   return cleanup === undefined ? { kind: "wrapper", name, ...(month && { month }) } : { kind: "cleanup", cleanup };
 }
@@ -112,7 +117,7 @@ function parseBase(text: string): BaseSpec {
     : { kind: "named", name: text };
 }
 
-function parseRecords(kind: RecordKind, json: string): BaseSpec {
+function parseRecords(kind: RecordKind, json: string): Extract<BaseSpec, { kind: "records" }> {
   try {
     return { kind: "records", records: parseRecordSpec(kind, json) };
   } catch (cause) {
@@ -166,13 +171,23 @@ export function printPrefix(prefix: Prefix): string {
     }
     case "pairs":
       return `pairs(${prefix.keys})`;
+    case "journal":
+      return "journald";
+    case "embedded":
+      return printCall(
+        "embedded",
+        prefix.keys.map(({ name, type }) => [name, type]),
+      );
     case "mixed":
-      // The first `)` ends the prefix.
-      return `or(${JSON.stringify(prefix.others.map(printSpec)).replaceAll(")", "\\u0029")})`;
+      return printCall("or", prefix.others.map(printSpec));
     default:
       return unreachable(prefix);
   }
 }
+
+/** The first `)` ends a prefix, so the argument has it escaped. */
+const printCall = (name: string, argument: unknown): string =>
+  `${name}(${JSON.stringify(argument).replaceAll(")", "\\u0029")})`;
 
 export function printBase(base: BaseSpec): string {
   switch (base.kind) {

@@ -22,6 +22,18 @@ export type TextDerivation =
   | { readonly kind: "labelled"; readonly from: string; readonly label: string; readonly field: string }
   /** The first group of a pattern that is anchored at the start. NULL if it does not match, or is empty or `-`. */
   | { readonly kind: "match"; readonly from: string; readonly pattern: string; readonly field: string }
+  /** A field inside a text; see interpreter/embedded-fields.ts. `isDecoded`: the escapes of that text were decoded before. */
+  | {
+      readonly kind: "embedded";
+      readonly from: string;
+      readonly key: string;
+      readonly isDecoded: boolean;
+      readonly field: string;
+    }
+  /** Extends a text that ends with the first line of a record to its other lines. Done in place. */
+  | { readonly kind: "continued"; readonly from: string; readonly field: string }
+  /** Replaces the inner text of a record's first line with the joined text of all its lines. Done in place. */
+  | { readonly kind: "joined-text"; readonly from: string; readonly field: string }
   /** Decodes JSON escapes. */
   | { readonly kind: "unescape"; readonly from: string; readonly field: string }
   /** Combines a separate date and time, such as `2026-03-02` and `10:37:05`. */

@@ -4,6 +4,7 @@ import { hash } from "node:crypto";
 import type { ScalarFunction } from "../scalar-function.js";
 import { documented, strictFunction, stringFunction } from "./define-function.js";
 import { DECODE_ESCAPES } from "./escapes.js";
+import { JSON_EXTRACT_STRING } from "./json.js";
 
 /** `hash` uses this many hex digits of the MD5 digest: 60 bits, so that it is never negative. */
 const HASH_DIGITS = 15;
@@ -121,6 +122,7 @@ export const ENCODINGS: readonly ScalarFunction[] = [
     inKernels: true,
   }),
   DECODE_ESCAPES,
+  JSON_EXTRACT_STRING,
   documented(
     ["format_bytes(count)", "Formats a byte count in binary units.", "format_bytes(1536000)", "1.4 MiB"],
     strictFunction("format_bytes", ["i64"], "string", (count) => readableBytes(BigInt(count), 1024n, BINARY_UNITS)),

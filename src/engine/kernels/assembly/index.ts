@@ -54,7 +54,7 @@ export {
   skipRecord,
   splitRecords,
 } from "./join-records";
-export { enterJoined, joinTexts } from "./join-texts";
+export { enterJoined, joinTexts, takeJoinedTexts } from "./join-texts";
 export * from "./json";
 export * from "./levels";
 export * from "./like";
@@ -89,6 +89,7 @@ export { replaceMatches } from "./replace-matches";
 export * from "./request";
 export * from "./normalize-fields";
 export { aggregateFrames, numberRows, readAccumulators, readKeys, rowsAtOffset, keyStringBytes } from "./window-rows";
+export * from "./embedded-fields";
 export { decodeEscapes } from "./escapes";
 export { keepCandidates } from "./needles";
 export * from "./prefilter-lines";

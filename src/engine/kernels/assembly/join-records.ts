@@ -62,7 +62,7 @@ function beginsByRule(start: usize, end: usize, shapes: RecordShapes): bool {
 }
 
 /** See `EXCEPTION` in record-shapes.ts. */
-function isException(start: usize, end: usize): bool {
+export function isException(start: usize, end: usize): bool {
   let at = start;
   let lastName = start;
   for (; at < end; at++) {

@@ -4,8 +4,8 @@
  * stream's current record if the previous line was a partial line, or if its unwrapped text does not start a record.
  */
 
-import { startsRecord, RecordShapes } from "./join-records";
-import { isNull, i64At, spanAddress, spanLength, spanOf, Vector } from "./vector";
+import { isException, startsRecord, RecordShapes } from "./join-records";
+import { isNull, i64At, setI64, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const FAILED: u32 = 0xffffffff;
 /** `BATCH_ROWS` in layout.ts. */
@@ -67,11 +67,17 @@ class TextJoin {
   cut: usize;
   lineCount: u32;
   byteCount: u32;
+  /** For journal entries: the columns of the time and the priority, and the maximum distance between two lines. Otherwise 0. */
+  time: usize;
+  priority: usize;
+  gap: u32;
 }
 
 /** Per row (u16): the first row of its record, and the next row of its record or 0. */
 const FIRST_ROWS = memory.data(MAX_ROWS * 2, 16);
 const NEXT_ROWS = memory.data(MAX_ROWS * 2, 16);
+/** Per row (u16): the first row without which a batch would join it differently. */
+const NEEDED_ROWS = memory.data(MAX_ROWS * 2, 16);
 /** Per stream: {u64 hash, u32 first row, u32 last row, u32 lines, u32 state}. */
 const STREAMS = memory.data(64 * 24, 16);
 const STREAM_BYTES: usize = 24;
@@ -123,6 +129,52 @@ function streamOf(hash: u64, streams: u32): usize {
   return 0;
 }
 
+/** Returns the stream that has been idle longest. */
+function oldestStream(): usize {
+  let oldest = STREAMS;
+  for (let index: u32 = 1; index < MAX_STREAMS; index++) {
+    const stream = STREAMS + usize(index) * STREAM_BYTES;
+    if (load<u32>(stream, 12) < load<u32>(oldest, 12)) oldest = stream;
+  }
+  return oldest;
+}
+
+/** Keep in sync with interpreter/join-texts.ts. */
+const MAX_PAUSE_MICROS: i64 = 1000000;
+const INFO: u32 = 0x36;
+
+@inline
+function valueAt(column: usize, row: u32): i64 {
+  return isNull(changetype<Vector>(column), row) != 0 ? 0 : i64At(changetype<Vector>(column), row);
+}
+
+function priorityOf(join: TextJoin, row: u32): u32 {
+  const span = u64(valueAt(join.priority, row));
+  return spanLength(span) == 0 ? 0 : u32(load<u8>(spanAddress(span)));
+}
+
+/** See `mayFollow` in interpreter/join-texts.ts. */
+function mayFollow(join: TextJoin, previous: u32, row: u32): bool {
+  if (startOf(join, row) - startOf(join, previous) > usize(join.gap)) return false;
+  if (abs<i64>(valueAt(join.time, row) - valueAt(join.time, previous)) > MAX_PAUSE_MICROS) return false;
+  const priority = priorityOf(join, row);
+  if (priority != INFO && priority != priorityOf(join, previous)) return false;
+  let at = usize(load<u32>(join.inner + (usize(previous) << 3)));
+  const end = usize(load<u32>(join.inner + (usize(previous) << 3), 4));
+  if (end > at && load<u8>(at) == 0x7b && load<u8>(end - 1) == 0x7d) return false;
+  if (!isExceptionAt(join, row)) return true;
+  while (at < end && (load<u8>(at) == 0x20 || load<u8>(at) == 0x09)) at++;
+  const word = load<u32>(at);
+  // `at `, `... ` and `}`
+  const isFrame = (at + 3 <= end && (word & 0xffffff) == 0x207461) || (at + 4 <= end && word == 0x202e2e2e);
+  return !isFrame && !(at < end && load<u8>(at) == 0x7d) && !isExceptionAt(join, previous);
+}
+
+function isExceptionAt(join: TextJoin, row: u32): bool {
+  const start = usize(load<u32>(join.inner + (usize(row) << 3)));
+  return isException(start, min<usize>(load<u32>(join.inner + (usize(row) << 3), 4), start + 256));
+}
+
 /** Joins the first `rows` lines, and returns the number of records emitted. */
 export function joinTexts(join: TextJoin, rows: u32): u32 {
   const streams = linkRows(join, rows);
@@ -137,15 +189,21 @@ function linkRows(join: TextJoin, rows: u32): u32 {
   const shapes = changetype<RecordShapes>(join.shapes);
   for (let row: u32 = 0; row < rows; row++) {
     store<u16>(FIRST_ROWS + (usize(row) << 1), u16(row));
+    store<u16>(NEEDED_ROWS + (usize(row) << 1), u16(row));
     store<u16>(NEXT_ROWS + (usize(row) << 1), 0);
     const inner = load<u64>(join.inner + (usize(row) << 3));
     if (u32(inner) == FAILED) continue;
     const hash = hashOf(join.key3, row, hashOf(join.key2, row, hashOf(join.key1, row, hashOf(join.key0, row, 1))));
-    const isFirst = join.shapes != 0 && startsRecord(usize(u32(inner)), usize(inner >> 32), shapes);
+    let isFirst = join.shapes != 0 && startsRecord(usize(u32(inner)), usize(inner >> 32), shapes);
     const isPart = u32(isPartOfLine(join, row)) * IS_PART;
     let stream = streamOf(hash, streams);
+    if (join.gap != 0 && !isFirst) {
+      isFirst = stream == 0 || !mayFollow(join, load<u32>(stream, 12), row);
+      if (!isFirst) store<u16>(NEEDED_ROWS + (usize(row) << 1), u16(load<u32>(stream, 12)));
+    }
     if (stream == 0) {
       stream = STREAMS + usize(min(streams, MAX_STREAMS - 1)) * STREAM_BYTES;
+      if (streams == MAX_STREAMS && join.gap != 0) stream = oldestStream();
       if (streams < MAX_STREAMS) streams++;
       store<u64>(stream, hash);
       store<u32>(stream, 0, 20);
@@ -160,6 +218,7 @@ function linkRows(join: TextJoin, rows: u32): u32 {
       count < MAX_LINES;
     if (continues) {
       store<u16>(FIRST_ROWS + (usize(row) << 1), u16(first));
+      store<u16>(NEEDED_ROWS + (usize(row) << 1), u16(first));
       store<u16>(NEXT_ROWS + (usize(load<u32>(stream, 12)) << 1), u16(row));
       store<u32>(stream, count + 1, 16);
       store<u32>(stream, (state & IS_OPEN) | isPart, 20);
@@ -180,12 +239,17 @@ function cutBefore(join: TextJoin, rows: u32, streams: u32): u32 {
   let cut = rows;
   for (let index: u32 = 0; index < streams; index++) {
     const stream = STREAMS + usize(index) * STREAM_BYTES;
+    if (join.gap != 0) {
+      const last = load<u32>(stream, 12);
+      if (join.next - startOf(join, last) <= usize(join.gap)) cut = min(cut, last);
+      continue;
+    }
     const first = load<u32>(stream, 8);
     const mayContinue = load<u32>(stream, 20) != 0 && load<u32>(stream, 16) < MAX_LINES;
     if (mayContinue && join.next - startOf(join, first) <= usize(join.reach)) cut = min(cut, first);
   }
   // Move the cut back so that it does not split a record of another stream.
-  for (let row = rows; row > cut; row--) cut = min(cut, firstRowOf(row - 1));
+  for (let row = rows; row > cut; row--) cut = min<u32>(cut, load<u16>(NEEDED_ROWS + (usize(row - 1) << 1)));
   return cut == 0 && join.isFull != 0 ? rows : cut;
 }
 
@@ -263,5 +327,15 @@ export function enterJoined(lines: usize, records: usize, texts: usize, rows: u3
       store<u64>(lines + offset, text);
       if (u32(text) == u32(text >> 32)) store<u32>(records + offset, 1, 4);
     }
+  }
+}
+
+/** Replaces the string of each live multiline record with its joined text. */
+export function takeJoinedTexts(records: usize, texts: usize, live: usize, out: Vector, rows: u32): void {
+  for (let row: u32 = 0; row < rows; row++) {
+    const offset = usize(row) << 3;
+    if (load<u32>(records + offset, 4) <= 1 || load<u8>(live + row) == 0) continue;
+    const start = load<u32>(texts + offset);
+    setI64(out, row, i64(spanOf(start, load<u32>(records + offset) - start)));
   }
 }

@@ -4,6 +4,8 @@ import { assert } from "../../../base/assert.js";
 import { AGGREGATE_NAMES, AGGREGATE_SYNONYMS } from "../../functions/aggregate-catalog.js";
 import { CALLABLE_FUNCTIONS, SCALAR_SYNONYMS, scalarFunction } from "../../functions/catalog.js";
 import { countryTable } from "../../functions/scalar/countries.js";
+import { parseJsonPath } from "../../functions/scalar/json.js";
+import { ScalarError } from "../../functions/scalar-error.js";
 import { WINDOW_ONLY } from "../../functions/windows/windows.js";
 import type { Expression, ValueType } from "../../plan.js";
 import { compilePattern, highestGroup } from "../../regex/compiled-pattern.js";
@@ -204,6 +206,7 @@ function bindScalar(binder: Binder, node: CallNode, name: string, scope: Scope):
   }
   if (name === "regexp_extract" && second !== undefined) checkGroup(binder, node, second, group);
   if (name === "regexp_replace" && second !== undefined) checkReplacement(binder, node, second, group);
+  if (name === "json_extract_string" && second !== undefined) checkJsonPath(binder, node, second);
   if (name === "date_part" && unit !== undefined && isLiteral(unit) && unit.value === "epoch") {
     return binder.invoke("epoch", "f64", operands.slice(1), node);
   }
@@ -214,6 +217,15 @@ function bindScalar(binder: Binder, node: CallNode, name: string, scope: Scope):
     return binder.invoke("country_in", "string", [...operands, literalOf("string", countries)], node);
   }
   return binder.invoke(name, definition.resultType(rule.types), operands, node);
+}
+
+function checkJsonPath(binder: Binder, node: CallNode, path: Expression): void {
+  try {
+    if (isLiteral(path) && typeof path.value === "string") parseJsonPath(path.value);
+  } catch (error) {
+    if (!(error instanceof ScalarError)) throw error;
+    throw binder.failure("bad-literal", node.call.arguments[1]?.start ?? node.start, error.message);
+  }
 }
 
 /** Checks that the pattern has the requested group. */

@@ -50,7 +50,7 @@ const REPLACEMENTS: ReadonlyMap<string, string> = new Map(
     "unix_timestamp tounixtimestamp": "epoch(time)",
     "domain netloc": "url_host(url)",
     "any some": "column IN (…), or conditions with OR",
-    "json_extract json_extract_string json_value jsonextractstring": 'the path as a column: "user.name"',
+    "json_extract json_value jsonextractstring": `the path as a column, "user.name", or json_extract_string(text, '$.user.name')`,
   }).flatMap(([names, form]) => names.split(" ").map((name): [string, string] => [name, form])),
 );
 

@@ -1,0 +1,57 @@
+/**
+ * Fields inside text that a query names. Detection never looks for them. The planner adds those that it has found to the format
+ * string, as in `embedded([["invoice","i64"]]):monolog`, and a scan widens their types like those of JSON.
+ */
+
+import { withCanonicalFields } from "../canonical/canonical-fields.js";
+import { recordOperationOf } from "../canonical/sampled-keys.js";
+import type { Format } from "../model/format.js";
+import type { EmbeddedColumn, EmbeddedKey } from "../model/format-spec.js";
+import { parseSpec, printSpec } from "../model/spec-syntax.js";
+import { resolveField } from "../model/synonyms.js";
+import { supplyOf } from "./mixed-formats.js";
+
+export const embeddedKeysOf = (format: string): readonly EmbeddedKey[] =>
+  parseSpec(format).prefixes.flatMap((prefix) => (prefix.kind === "embedded" ? prefix.keys : []));
+
+/** Returns the format string with these keys instead of its own. A zone stays the first prefix. */
+export function withEmbeddedKeys(format: string, keys: readonly EmbeddedKey[]): string {
+  const spec = parseSpec(format);
+  const others = spec.prefixes.filter(({ kind }) => kind !== "embedded");
+  const position = others[0]?.kind === "zone" ? 1 : 0;
+  return printSpec({ ...spec, prefixes: others.toSpliced(position, 0, { kind: "embedded", keys }) });
+}
+
+/** Whether any records of a format have free text. Those of an access log consist of its fields. */
+export const hasFreeText = (format: Format): boolean =>
+  recordOperationOf(format) !== undefined || supplyOf(format) !== "records";
+
+/** The records of an access log's other formats have columns too, in `FROM records()`. */
+const supplyingFormats = ({ others }: Format): readonly Format[] =>
+  others === undefined || others.supply === "details" ? [] : others.formats;
+
+const lacks = (format: Format, name: string): boolean =>
+  resolveField(withCanonicalFields(format).fields, name) === undefined;
+
+/** Whether a format has records of text that lack a column, and so may have it as a field inside. */
+export function mayEmbed(format: Format, name: string): boolean {
+  if (!hasFreeText(format)) return false;
+  // The names of an entry's own fields are in uppercase.
+  if (format.joins?.entries !== undefined) return /[a-z]/.test(name) && lacks(format, name);
+  return supplyingFormats(format).length > 0 || (recordOperationOf(format) === undefined && lacks(format, name));
+}
+
+/** Adds each of the columns that a format lacks. The other formats of a mixed file supply all of them. */
+export function embeddingFormat(format: Format, columns: readonly EmbeddedColumn[]): Format {
+  if (columns.length === 0) return format;
+  const extended = (one: Format): Format => ({
+    ...one,
+    embedded: [...(one.embedded ?? []), ...columns.filter(({ name }) => lacks(one, name))],
+  });
+  const { others } = format;
+  const formats = supplyingFormats(format).map(extended);
+  if (others === undefined || formats.length === 0) return extended(format);
+  const names = columns.map(({ name }) => name.replace(/\W/g, "\\$&")).join("|");
+  const supplied = new RegExp(`${others.columns.source}|^(?:${names})$`);
+  return { ...extended(format), others: { ...others, formats, columns: supplied } };
+}

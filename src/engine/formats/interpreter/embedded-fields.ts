@@ -1,0 +1,171 @@
+/**
+ * The syntax of the fields inside a text, and the reference implementation of assembly/embedded-fields.ts. Strings are
+ * Latin-1, one character per byte.
+ *
+ * | written as | by |
+ * |---|---|
+ * | `key=value`, `key="a b"`, `key='a b'`, `key=[a b]` | klog, logfmt, most programs |
+ * | `key=<value>` | Postfix, and klog for a value of several lines |
+ * | `user=ada,app=pgAdmin 4,client=…` | PostgreSQL's prefix |
+ * | `, key: value` | nginx's error log |
+ * | `{"key":"value","user":{"id":7}}`, which may be truncated | zap, Monolog |
+ *
+ * Fields start in the first line. Quoted text has none, so `err="no user=eve"` is one field.
+ */
+
+import type { RecordToken } from "./records.js";
+
+export interface EmbeddedField {
+  /** The path of a nested key has dots. */
+  readonly name: string;
+  readonly token: RecordToken;
+}
+
+/** The members of more deeply nested objects are not fields. */
+const MAX_DEPTH = 8;
+
+const KEY_BYTES = /[\w@.-]*/y;
+const WHITESPACE = /[\0- ]*/y;
+const BEFORE_KEY = /^[\0- :([{,;|]?$/;
+const NEXT_PAIR = /[\0- ]|$|[A-Za-z_@][\w@.-]*=/y;
+const IN_APOSTROPHES = /(?:[^'\n]|'(?=[A-Za-z\d]))*/y;
+const LABELED_VALUE = /(?:[^,\n]|,(?! ))*/y;
+const LIST_ITEM = /[^=\n]*(?=,[\w@.-]*=)/y;
+const JSON_SCALAR = /[^\0- ,}]*/y;
+
+const isOpener = (character = ""): boolean => /[([{]/.test(character);
+const isCloser = (character = ""): boolean => /[)\]}]/.test(character);
+
+class FieldScanner {
+  readonly fields: EmbeddedField[] = [];
+  readonly #text: string;
+
+  constructor(text: string) {
+    this.#text = text;
+    let hasQuotes = true;
+    for (let at = 0; at < text.length && text[at] !== "\n"; ) {
+      if (this.#after(KEY_BYTES, at) > at) at = this.#scanWord(at);
+      else if (text[at] === "{" && text[this.#after(WHITESPACE, at + 1)] === '"') at = this.#scanObject(at, "", 1);
+      else if (text[at] === '"' && hasQuotes && !/[A-Za-z\d]/.test(text[at - 1] ?? "")) {
+        const close = this.#closingQuote(at);
+        hasQuotes = close < text.length;
+        at = (hasQuotes ? close : at) + 1;
+      } else at += 1;
+    }
+  }
+
+  /** Returns the offset after a match of a sticky pattern, or `at` if there is none. */
+  #after(pattern: RegExp, at: number): number {
+    pattern.lastIndex = at;
+    return pattern.test(this.#text) ? pattern.lastIndex : at;
+  }
+
+  #closingQuote(open: number): number {
+    const text = this.#text;
+    let at = open + 1;
+    while (at < text.length && text[at] !== '"') at += text[at] === "\\" ? 2 : 1;
+    return Math.min(at, text.length);
+  }
+
+  #keep(name: string, start: number, end: number, kind: "text" | "escaped" | "nested" = "text"): void {
+    if (start < end || kind === "escaped")
+      this.fields.push({ name, token: { kind, text: this.#text.slice(start, end) } });
+  }
+
+  /** Returns the offset after a word or, if the word is the key of a pair, after its value. */
+  #scanWord(start: number): number {
+    const text = this.#text;
+    const end = this.#after(KEY_BYTES, start);
+    const key = text.slice(start, end);
+    if (!/^[A-Za-z_@]/.test(key) || !BEFORE_KEY.test(text[start - 1] ?? "")) return end;
+    if (text[end] === "=" && text[end + 1] !== "=") return this.#scanPair(key, end + 1, text[start - 1] === ",");
+    if (text.startsWith(": ", end) && text.endsWith(", ", start)) {
+      const value = end + 2;
+      if (text[value] === '"') this.#keep(key, value + 1, this.#closingQuote(value), "escaped");
+      else this.#keep(key, value, this.#after(LABELED_VALUE, value));
+    }
+    return end;
+  }
+
+  #scanPair(key: string, value: number, isInList: boolean): number {
+    const text = this.#text;
+    if (text[value] === '"') {
+      const close = this.#closingQuote(value);
+      this.#keep(key, value + 1, close, "escaped");
+      return close + 1;
+    }
+    if (text[value] === "'") {
+      const close = this.#after(IN_APOSTROPHES, value + 1);
+      this.#keep(key, value + 1, close);
+      return text[close] === "'" ? close + 1 : close;
+    }
+    if (text.startsWith("<\n", value)) {
+      const close = text.indexOf("\n >", value);
+      this.#keep(key, this.#after(WHITESPACE, value + 1), close < 0 ? text.length : close);
+      return close < 0 ? text.length : close + 3;
+    }
+    const wordEnd = this.#endOfWord(isOpener(text[value]) ? this.#endOfBrackets(value) : value);
+    const end = isInList && text[wordEnd] === " " ? this.#after(LIST_ITEM, wordEnd) : wordEnd;
+    const last = end > value && text[end - 1] === ":" ? end - 1 : end;
+    const angles = Number(/^<.*>$/s.test(text.slice(value, last)));
+    this.#keep(key, value + angles, last - angles);
+    return end;
+  }
+
+  /** A word ends at whitespace, at a bracket that it did not open, or at a separator before whitespace or a pair. */
+  #endOfWord(start: number): number {
+    const text = this.#text;
+    let [at, depth] = [start, 0];
+    for (; (text[at] ?? "") > " "; at += 1) {
+      depth += Number(isOpener(text[at])) - Number(isCloser(text[at]));
+      NEXT_PAIR.lastIndex = at + 1;
+      if (depth < 0 || (depth === 0 && /[,;|]/.test(text.charAt(at)) && NEXT_PAIR.test(text))) break;
+    }
+    return at;
+  }
+
+  #endOfBrackets(start: number): number {
+    const text = this.#text;
+    for (let [at, depth] = [start, 0]; at < text.length; at += 1) {
+      if (text[at] === '"') at = this.#closingQuote(at);
+      depth += Number(isOpener(text[at])) - Number(isCloser(text[at]));
+      if (depth === 0) return at + 1;
+    }
+    return text.length;
+  }
+
+  /** Returns the offset at the end of a JSON object, or where it stops being valid. */
+  #scanObject(start: number, path: string, depth: number): number {
+    const text = this.#text;
+    let at = start;
+    do {
+      const open = this.#after(WHITESPACE, at + 1);
+      if (text[open] !== '"') return open;
+      const close = this.#closingQuote(open);
+      const colon = this.#after(WHITESPACE, close + 1);
+      if (text[colon] !== ":") return colon;
+      const [name, value] = [path + text.slice(open + 1, close), this.#after(WHITESPACE, colon + 1)];
+      if (text[value] === '"') {
+        at = this.#closingQuote(value) + 1;
+        this.#keep(name, value + 1, at - 1, "escaped");
+      } else {
+        at = isOpener(text[value]) ? this.#endOfBrackets(value) : this.#after(JSON_SCALAR, value);
+        if (text.slice(value, at) !== "null") this.#keep(name, value, at, text[value] === "{" ? "nested" : "text");
+        if (text[value] === "{" && depth < MAX_DEPTH) this.#scanObject(value, `${name}.`, depth + 1);
+      }
+      at = this.#after(WHITESPACE, at);
+    } while (text[at] === ",");
+    return at;
+  }
+}
+
+/** Returns the fields of a text in order. A JSON object is a `nested` token, followed by its members. */
+export const embeddedFieldsOf = (text: string): readonly EmbeddedField[] => new FieldScanner(text).fields;
+
+export const asciiLowerCase = (text: string): string => text.replace(/[A-Z]+/g, (upper) => upper.toLowerCase());
+
+/** Returns the last value of a field, ignoring the case of ASCII letters. */
+export function findEmbeddedField(text: string, name: string): RecordToken | undefined {
+  const wanted = asciiLowerCase(name);
+  return embeddedFieldsOf(text).findLast((field) => asciiLowerCase(field.name) === wanted)?.token;
+}

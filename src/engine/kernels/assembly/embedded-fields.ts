@@ -1,0 +1,274 @@
+/**
+ * Finds a field in the text of a record. formats/interpreter/embedded-fields.ts defines the syntax. Every loop consumes what it
+ * has scanned, so the time is linear even if a quote or a bracket is never closed.
+ */
+
+import { endOfString } from "./record-values";
+import { ABSENT, BARE, ESCAPED, TEXT } from "./records";
+import { i64At, isNull, isWordByte, setI64, spanAddress, spanLength, spanOf, Vector } from "./vector";
+
+const MAX_DEPTH: u32 = 8;
+const NEWLINE: u32 = 0x0a;
+const SPACE: u32 = 0x20;
+const QUOTE: u32 = 0x22;
+const APOSTROPHE: u32 = 0x27;
+const COMMA: u32 = 0x2c;
+const DOT: u32 = 0x2e;
+const COLON: u32 = 0x3a;
+const EQUALS: u32 = 0x3d;
+const OPEN_BRACE: u32 = 0x7b;
+const CLOSE_BRACE: u32 = 0x7d;
+
+/** The bounds of the current text, and of the name in lowercase. */
+let textStart: usize = 0;
+let textEnd: usize = 0;
+let nameStart: usize = 0;
+let nameEnd: usize = 0;
+/** The last value found in the text. */
+let foundKind: u32 = ABSENT;
+let foundSpan: u64 = 0;
+
+/** Writes the token of a field, and its kind, for each live row. `name` is the address of a span with the name in lowercase. */
+export function findEmbeddedFields(text: Vector, name: usize, live: usize, tokens: Vector, kinds: usize, rows: u32): void {
+  nameStart = load<u32>(name);
+  nameEnd = nameStart + load<u32>(name, 4);
+  let lastKey = nameEnd - 1;
+  while (lastKey > nameStart && load<u8>(lastKey - 1) != DOT) lastKey--;
+  for (let row: u32 = 0; row < rows; row++) {
+    foundKind = ABSENT;
+    foundSpan = 0;
+    if (load<u8>(live + row) != 0 && isNull(text, row) == 0) {
+      textStart = spanAddress(u64(i64At(text, row)));
+      textEnd = textStart + spanLength(u64(i64At(text, row)));
+      if (mayContain(lastKey, nameEnd - lastKey)) scanText();
+    }
+    store<u8>(kinds + row, u8(foundKind));
+    setI64(tokens, row, i64(foundSpan));
+  }
+}
+
+/** Gives every string of a column the kind of an unquoted token, so that its conversion checks the inferred type. */
+export function markBare(text: Vector, kinds: usize, rows: u32): void {
+  for (let row: u32 = 0; row < rows; row++) store<u8>(kinds + row, u8(isNull(text, row) != 0 ? ABSENT : BARE));
+}
+
+/** Whether the text contains a key in any case. */
+function mayContain(key: usize, length: usize): bool {
+  const fold = i8x16.splat(0x20);
+  const first = v128.or(v128.load_splat<u8>(key), fold);
+  const last = v128.or(v128.load_splat<u8>(key + length - 1), fold);
+  for (let at = textStart; at + length < textEnd; at += 16) {
+    const starts = i8x16.eq(v128.or(v128.load(at), fold), first);
+    const ends = i8x16.eq(v128.or(v128.load(at + length - 1), fold), last);
+    for (let bits = i8x16.bitmask(v128.and(starts, ends)); bits != 0; bits &= bits - 1) {
+      const start = at + ctz(bits);
+      if (start + length < textEnd && hasPrefix(key, start, start + length)) return true;
+    }
+  }
+  return false;
+}
+
+/** Whether the name, from `rest` on, starts with the text from `start` to `end`. */
+function hasPrefix(rest: usize, start: usize, end: usize): bool {
+  if (rest + (end - start) > nameEnd) return false;
+  for (let at = start; at < end; at++) {
+    const byte = u32(load<u8>(at));
+    if ((byte - 0x41 < 26 ? byte | 0x20 : byte) != u32(load<u8>(rest + (at - start)))) return false;
+  }
+  return true;
+}
+
+@inline
+function isName(rest: usize, key: usize, keyEnd: usize): bool {
+  return rest + (keyEnd - key) == nameEnd && hasPrefix(rest, key, keyEnd);
+}
+
+/** Returns 0 outside the text. */
+@inline
+function byteAt(at: usize): u32 {
+  return at >= textStart && at < textEnd ? u32(load<u8>(at)) : 0;
+}
+
+@inline
+function isKeyStart(byte: u32): bool {
+  return (byte | 0x20) - 0x61 < 26 || byte == 0x5f || byte == 0x40;
+}
+
+@inline
+function isKeyByte(byte: u32): bool {
+  return isWordByte(byte) || byte == 0x5f || byte == 0x40 || byte == DOT || byte == 0x2d;
+}
+
+@inline
+function isOpener(byte: u32): bool {
+  return byte == 0x28 || byte == 0x5b || byte == OPEN_BRACE;
+}
+
+@inline
+function isCloser(byte: u32): bool {
+  return byte == 0x29 || byte == 0x5d || byte == CLOSE_BRACE;
+}
+
+@inline
+function isSeparator(byte: u32): bool {
+  return byte == COMMA || byte == 0x3b || byte == 0x7c;
+}
+
+function endOfKey(start: usize): usize {
+  let at = start;
+  while (isKeyByte(byteAt(at))) at++;
+  return at;
+}
+
+function skipWhitespace(start: usize): usize {
+  let at = start;
+  while (at < textEnd && load<u8>(at) <= SPACE) at++;
+  return at;
+}
+
+/** `open` is a quote. Returns the address of the closing quote, or the end of the text. */
+function closingQuote(open: usize): usize {
+  return min(endOfString(open + 1, textEnd), textEnd);
+}
+
+@inline
+function startsObject(at: usize): bool {
+  return byteAt(at) == OPEN_BRACE && byteAt(skipWhitespace(at + 1)) == QUOTE;
+}
+
+function keep(kind: u32, start: usize, end: usize): void {
+  if (start >= end && kind != ESCAPED) return;
+  foundKind = kind;
+  foundSpan = spanOf(start, u32(end - start));
+}
+
+function scanText(): void {
+  let hasQuotes = true;
+  let at = textStart;
+  while (at < textEnd) {
+    const byte = u32(load<u8>(at));
+    if (byte == NEWLINE) return;
+    if (isKeyByte(byte)) {
+      at = scanWord(at);
+    } else if (startsObject(at)) {
+      at = scanObject(at, nameStart, 1);
+    } else {
+      if (byte == QUOTE && hasQuotes && !isWordByte(byteAt(at - 1))) {
+        const close = closingQuote(at);
+        hasQuotes = close < textEnd;
+        if (hasQuotes) at = close;
+      }
+      at++;
+    }
+  }
+}
+
+/** Returns the address after a word or, if the word is the key of a pair, after its value. */
+function scanWord(key: usize): usize {
+  const keyEnd = endOfKey(key);
+  const before = byteAt(key - 1);
+  const next = byteAt(keyEnd);
+  if (next != EQUALS && next != COLON) return keyEnd;
+  if (!isKeyStart(byteAt(key)) || !(before <= SPACE || before == COLON || isOpener(before) || isSeparator(before))) return keyEnd;
+  if (next == EQUALS) return byteAt(keyEnd + 1) == EQUALS ? keyEnd : scanPair(key, keyEnd);
+  if (before == SPACE && byteAt(key - 2) == COMMA && byteAt(keyEnd + 1) == SPACE && isName(nameStart, key, keyEnd)) {
+    const value = keyEnd + 2;
+    let end = value;
+    while (end < textEnd && byteAt(end) != NEWLINE && !(byteAt(end) == COMMA && byteAt(end + 1) == SPACE)) end++;
+    if (byteAt(value) == QUOTE) keep(ESCAPED, value + 1, closingQuote(value));
+    else keep(TEXT, value, end);
+  }
+  return keyEnd;
+}
+
+function scanPair(key: usize, keyEnd: usize): usize {
+  const isWanted = isName(nameStart, key, keyEnd);
+  const value = keyEnd + 1;
+  const first = byteAt(value);
+  let end = value + 1;
+  if (first == QUOTE) {
+    end = closingQuote(value);
+    if (isWanted) keep(ESCAPED, value + 1, end);
+    return end + 1;
+  }
+  if (first == APOSTROPHE) {
+    while (end < textEnd && byteAt(end) != NEWLINE && !(byteAt(end) == APOSTROPHE && !isWordByte(byteAt(end + 1)))) end++;
+    if (isWanted) keep(TEXT, value + 1, end);
+    return byteAt(end) == APOSTROPHE ? end + 1 : end;
+  }
+  if (first == 0x3c && byteAt(value + 1) == NEWLINE) {
+    while (end < textEnd && !(byteAt(end) == NEWLINE && byteAt(end + 1) == SPACE && byteAt(end + 2) == 0x3e)) end++;
+    if (isWanted) keep(TEXT, skipWhitespace(value + 1), end);
+    return end + 3;
+  }
+  end = endOfWord(isOpener(first) ? endOfBrackets(value) : value);
+  if (byteAt(key - 1) == COMMA && byteAt(end) == SPACE) end = endOfListItem(end);
+  if (isWanted) {
+    const last = end > value && byteAt(end - 1) == COLON ? end - 1 : end;
+    const isAngled = usize(first == 0x3c && last > value + 1 && byteAt(last - 1) == 0x3e);
+    keep(TEXT, value + isAngled, last - isAngled);
+  }
+  return end;
+}
+
+function endOfWord(start: usize): usize {
+  let depth: u32 = 0;
+  let at = start;
+  for (let byte = byteAt(at); byte > SPACE; byte = byteAt(++at)) {
+    if (isOpener(byte)) depth++;
+    else if (isCloser(byte) && depth-- == 0) break;
+    else if (depth == 0 && isSeparator(byte)) {
+      const next = byteAt(at + 1);
+      if (next <= SPACE || (isKeyStart(next) && byteAt(endOfKey(at + 1)) == EQUALS)) break;
+    }
+  }
+  return at;
+}
+
+/** Returns the comma before the next pair if no space follows that comma, and otherwise `space`. */
+function endOfListItem(space: usize): usize {
+  let at = space;
+  while (at < textEnd && byteAt(at) != EQUALS && byteAt(at) != NEWLINE) at++;
+  if (byteAt(at) != EQUALS) return space;
+  while (isKeyByte(byteAt(at - 1))) at--;
+  return byteAt(at - 1) == COMMA ? at - 1 : space;
+}
+
+function endOfBrackets(start: usize): usize {
+  let depth: u32 = 0;
+  for (let at = start; at < textEnd; at++) {
+    const byte = u32(load<u8>(at));
+    if (byte == QUOTE) at = closingQuote(at);
+    else if (isOpener(byte)) depth++;
+    else if (isCloser(byte) && --depth == 0) return at + 1;
+  }
+  return textEnd;
+}
+
+/** Returns the address after a JSON object, or where it stops being valid. `rest` is the part of the name to find in it. */
+function scanObject(start: usize, rest: usize, depth: u32): usize {
+  let at = start;
+  do {
+    at = skipWhitespace(at + 1);
+    if (byteAt(at) != QUOTE) break;
+    const key = at + 1;
+    const keyEnd = closingQuote(at);
+    at = skipWhitespace(keyEnd + 1);
+    if (byteAt(at) != COLON) break;
+    const value = skipWhitespace(at + 1);
+    const first = byteAt(value);
+    at = value;
+    if (first == QUOTE) at = closingQuote(value) + 1;
+    else if (isOpener(first)) at = endOfBrackets(value);
+    else while (byteAt(at) > SPACE && byteAt(at) != COMMA && byteAt(at) != CLOSE_BRACE) at++;
+    const dot = rest + (keyEnd - key);
+    if (isName(rest, key, keyEnd)) {
+      if (first == QUOTE) keep(ESCAPED, value + 1, at - 1);
+      else if (at - value != 4 || load<u32>(value) != 0x6c6c756e) keep(TEXT, value, at); // null
+    } else if (first == OPEN_BRACE && depth < MAX_DEPTH && dot < nameEnd && load<u8>(dot) == DOT && hasPrefix(rest, key, keyEnd)) {
+      scanObject(value, dot + 1, depth + 1);
+    }
+    at = skipWhitespace(at);
+  } while (byteAt(at) == COMMA);
+  return at;
+}

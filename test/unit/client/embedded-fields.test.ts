@@ -1,0 +1,160 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
+import { indexNeedlesOf } from "../../../src/engine/front/sql.js";
+import { compileStage } from "../../../src/planner/compile-stage.js";
+import { RecordMatcher } from "../../../src/tail/record-matcher.js";
+import { ACCESS, query } from "./query-lines.js";
+
+const klog = (rest: string): string => `I0302 10:15:30.123456       7 main.go:17] ${rest}`;
+const monolog = (rest: string): string => `[2026-03-02 10:15:30] shop.INFO: ${rest}`;
+const cri = (line: string): string => `2026-03-02T10:15:30.123456789Z stdout F ${line}`;
+const docker = (line: string): string =>
+  JSON.stringify({ log: `${line}\n`, stream: "stdout", time: "2026-03-02T10:15:30Z" });
+const syslog = (line: string): string => `2026-03-02T10:15:30+00:00 box shop[7]: ${line}`;
+
+async function rowsOf(sql: string, ...logs: readonly (readonly string[])[]) {
+  const directory = mkdtempSync(join(tmpdir(), "logmr-embedded-"));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const files = logs.map((_, index) => join(directory, `${index}.log`));
+  for (const [index, file] of files.entries()) writeFileSync(file, `${logs[index]?.join("\n")}\n`);
+  return (await runLocalQuery({ sql, files, threads: 1 })).table.rows;
+}
+
+describe("a field inside text is a column", () => {
+  // biome-ignore format: one case per line
+  test.each<[string, string, string, unknown[]]>([
+    ["klog", klog(String.raw`"No user=eve" err="no \"user=mallory\"" user="ada l" tries=3`), "user, err, tries", ["ada l", 'no "user=mallory"', 3n]],
+    ["klog's multiline value", klog('"Failed" output=<\n\tno space\n > exit=2'), "output, exit", ["no space", 2n]],
+    ["zap", '2026-03-02T10:15:30.123Z\tINFO\tshop/cart.go:17\tsaved\t{"cart": 7, "took": 0.5, "new": true}', "cart, took, new", [7n, 0.5, true]],
+    ["Monolog", monolog('Paid {"user":{"id":9},"a.b":"x"} {"ip":"192.0.2.7"}'), '"user.id", "a.b", ip', [9n, "x", "192.0.2.7"]],
+    ["truncated JSON", monolog('Paid {"id":9,"note":"cut of'), "id, note", [9n, "cut of"]],
+    ["PostgreSQL", "2026-03-02 10:15:30 UTC [7]: [3-1] user=ada,db=shop,app=JDBC Driver,client=192.0.2.7 LOG:  ready", "user, db, app, client", ["ada", "shop", "JDBC Driver", "192.0.2.7"]],
+    ["nginx", '2026/03/02 10:15:30 [error] 3#3: *6 refused, client: 192.0.2.7, server: a, request: "GET / HTTP/1.1", subrequest: "/auth"', "client, request, subrequest", ["192.0.2.7", "GET / HTTP/1.1", "/auth"]],
+    ["Postfix", syslog("4F2: to=<ada@example.org>, relay=mx[192.0.2.7]:25, delay=0.4, status=sent (250 OK)"), '"to", relay, delay, status', ["ada@example.org", "mx[192.0.2.7]:25", 0.4, "sent"]],
+    ["a Java object", "2026-03-02 10:15:30,123 INFO [main] a.B - saved cart={id=7, name='a b'}", '"cart.id", "cart.name"', [7n, "a b"]],
+    ["a pod log", cri(klog('"Synced" volumeName="data"')), "VolumeName", ["data"]],
+    ["Docker", docker(monolog(String.raw`Paid {"by":"caf\u00e9"}`)), '"by"', ["café"]],
+    ["the message of JSON", '{"level":"info","msg":"paid user=ada"}', "user", ["ada"]],
+    ["JSON in a JSON string", JSON.stringify({ id: 1, event: JSON.stringify({ error: { code: 403 } }) }), '"event.error.code"', [403n]],
+    ["JSON in CSV", 'id,body\n1,"{""code"":7}"', '"body.code"', [7n]],
+    ["a shadowed name", klog('"Added" source="api"'), 'source, "_fields.source", "_fields.none"', ["main.go:17", "api", null]],
+  ])("in %s", async (_, line, columns, values) => {
+    expect(await rowsOf(`SELECT ${columns}`, [line])).toEqual([values]);
+  });
+
+  test("after a multiline string in a pod log, but not in a stack trace", async () => {
+    const lines = [
+      monolog('Failed {"exception":"boom'),
+      "#0 a.php(1)",
+      '","user":"ada"}',
+      monolog("Failed"),
+      "#0 f(user=eve)",
+    ];
+    expect(await rowsOf("SELECT user", lines.map(cri))).toEqual([["ada"], [null]]);
+  });
+
+  test("whose type is widened by a late value", async () => {
+    const lines = [...Array.from({ length: 200 }, () => klog('"Done" took=1')), klog('"Done" took=0.5')];
+    expect(await rowsOf("SELECT sum(took)", lines)).toEqual([[200.5]]);
+  });
+
+  test("also in a file that lacks a column of another file", async () => {
+    const logs = [[ACCESS], [klog('"Served" status=502')], ['{"msg":"served","status":502}']];
+    expect(await rowsOf("SELECT count(*) WHERE status = 502", ...logs)).toEqual([[3n]]);
+  });
+
+  test("also in the other records of a mixed file", async () => {
+    const json = '{"level":"info","msg":"served","status":200}';
+    const lines = [json, json, json, klog('"Served" status=502 cache=cold')];
+    expect(await rowsOf("SELECT status, cache WHERE status > 200", lines)).toEqual([[502n, "cold"]]);
+  });
+
+  test("that SELECT * omits, and that an alias hides", async () => {
+    const lines = [klog('"Served" code=7')];
+    expect((await rowsOf("SELECT * WHERE code = 7", lines))[0]).toHaveLength(5);
+    expect(await rowsOf("SELECT level AS code WHERE code = 'INFO'", lines)).toEqual([["INFO"]]);
+  });
+
+  test.each(["usr", "eve", "id"])("but %s is unknown", async (name) => {
+    await expect(query([klog('"No eve=1" user=ada url=/a?id=7')], `SELECT ${name}`)).rejects.toThrow(
+      `unknown column "${name}"`,
+    );
+  });
+});
+
+test("a tail finds a field that appears late, and still finds the term as text", () => {
+  const matcher = new RecordMatcher({ search: "user:ada", before: 0, after: 0 });
+  const bytesOf = (...messages: readonly string[]): Buffer =>
+    Buffer.from(messages.map((one) => `${klog(one)}\n`).join(""));
+  const match = (...messages: readonly string[]): readonly string[] =>
+    matcher.match({ bytes: bytesOf(...messages), offset: 0, file: "a.log", node: null }).map(({ message }) => message);
+  matcher.detect({ bytes: bytesOf("started"), isWhole: true, referenceMs: 0 }, { read: () => 0 });
+  expect(match("started")).toEqual([]);
+  expect(match("user=ada", "user=adam", "key user:ada:7")).toEqual(["user=ada", "key user:ada:7"]);
+});
+
+test.each([
+  ["monolog", "user", true],
+  ["cri:monolog", "user", true],
+  ["docker:monolog", "user", false],
+  ['json:[["msg","string"]]', "user", false],
+  ["monolog", "body.user", false],
+])("the index is used for %s and %s only if escapes are decoded once: %s", (base, name, isUsed) => {
+  const formats = [`embedded([["${name}","string"]]):${base}`];
+  const { plan } = compileStage({
+    request: { sql: `SELECT _raw FROM records() WHERE "${name}" = 'margaret'` },
+    nowMs: 0,
+    formats,
+    traitsOf: () => ({ name: "a.log", isEmpty: false, hasUnlistedKeys: false }),
+    filesByFrom: undefined,
+    lookups: new Map(),
+    results: new Map(),
+    readsEmbeddedFields: true,
+  });
+  expect(indexNeedlesOf(plan.map, formats)?.clauses).toEqual(isUsed ? [["margaret"]] : undefined);
+});
+
+describe("json_extract_string", () => {
+  const json = String.raw`{"a":{"b":[1, 2.50, null, "x\u00e9"]},"a.b":7,"a/b":true,"d":1,"d":2,"big":12345678901234567890123,"e":1e3}`;
+
+  // The expected values are those of DuckDB 2.0.
+  test("selects values by JSONPath, JSON Pointer and key", async () => {
+    const expected = {
+      "$.a": '{"b":[1,2.5,null,"xé"]}',
+      "$.a.b[1]": "2.5",
+      "$.a.b[2]": null,
+      "$.a.b[#-1]": "xé",
+      "$.a.b[-1]": "xé",
+      "$.a.b[#]": null,
+      "$.a.b[9]": null,
+      '$."a.b"': "7",
+      "a.b": "7",
+      "/a/b/0": "1",
+      "/a/b/01": null,
+      "/a~1b": "true",
+      "$.d": "1",
+      "$.D": null,
+      "$[0]": null,
+      "$.big": "12345678901234567890123",
+      "$.e": "1000.0",
+    };
+    const calls = Object.keys(expected).map((path) => `json_extract_string(_raw, '${path}')`);
+    expect(await rowsOf(`SELECT ${calls.join(", ")}`, [json])).toEqual([Object.values(expected)]);
+  });
+
+  test("is NULL for malformed JSON", async () => {
+    const lines = ['{"a":1,}', '{"a":1} x', '{"a":1', '{"a":"1', "text"];
+    const { rows } = await query(lines, "SELECT json_extract_string(_raw, 'a')", "plain");
+    expect(rows).toEqual(["1", "null", "null", "null", "null"]);
+  });
+
+  test.each([
+    ["$.a[*]", "has a wildcard"],
+    ["$a", 'is invalid at "a"'],
+  ])("rejects the path %s", async (path, problem) => {
+    await expect(query([json], `SELECT json_extract_string(_raw, '${path}')`)).rejects.toThrow(problem);
+  });
+});
