@@ -19,6 +19,8 @@ export const RARELY_USED = {
   "zstd-codec": "@bokuweb/zstd-wasm",
   xz: "xz-decompress",
   age: "age-encryption",
+  jose: "jose",
+  oidc: "openid-client",
   sucrase: "sucrase",
   resolve: "enhanced-resolve",
   x509: "@peculiar/x509",

@@ -6,7 +6,8 @@ import { isIP } from "node:net";
 import { HttpError } from "./failure.js";
 
 export interface Access {
-  readonly token: string;
+  /** Absent if people can sign in only with single sign-on. */
+  readonly token: string | undefined;
   /** The host of `--listen`. */
   readonly host: string;
   /** The address that users open, if it is a DNS name or a reverse proxy. */
@@ -33,9 +34,14 @@ export function checkSite({ host = "", origin }: IncomingHttpHeaders, access: Ac
 
 const digest = (text: string): Buffer => createHash("sha256").update(text).digest();
 
-/** Throws an {@link HttpError} unless the request has the token. */
-export function checkToken({ authorization = "" }: IncomingHttpHeaders, { token }: Access): void {
-  const [, given] = /^Bearer +(\S+)$/i.exec(authorization) ?? [];
+export const bearerOf = ({ authorization = "" }: IncomingHttpHeaders): string | undefined =>
+  /^Bearer +(\S+)$/i.exec(authorization)?.[1];
+
+/** Throws an {@link HttpError} unless the request has the shared token. */
+export function checkToken(headers: IncomingHttpHeaders, { token }: Access): void {
+  const given = bearerOf(headers);
+  if (token === undefined)
+    throw new HttpError({ status: 401, code: "unauthorized", message: "sign in on the console's page" });
   if (given !== undefined && timingSafeEqual(digest(given), digest(token))) return;
   const problem = given === undefined ? "the request has no token" : "the token is wrong";
   const message = `${problem}; send "Authorization: Bearer TOKEN" with the token of this console`;

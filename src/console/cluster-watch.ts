@@ -33,6 +33,8 @@ const CHANGE_TEXTS = { alive: "is back", suspect: "stopped responding", dead: "i
 
 export class ClusterWatch {
   view: ClusterView;
+  /** Whether a node has said that the certificate was revoked or has expired. */
+  isRefused = false;
   readonly #given: readonly string[];
   /** The name of the node that was in use before the current one. */
   #previous = "";
@@ -48,21 +50,26 @@ export class ClusterWatch {
     await withNode(this.#given.join(), async (client) => this.#update(await client.cluster(), client.address));
   }
 
-  /** Keeps the view current until the process exits. */
-  async watch(): Promise<never> {
+  /** Keeps the view current. `goesOn` is asked after each poll. */
+  async watch(goesOn = (): boolean => true): Promise<void> {
     for (;;) {
       let hasResponded = false;
       try {
-        await withNode(this.view.addresses.join(), async (client) => {
+        return await withNode(this.view.addresses.join(), async (client) => {
           for (;;) {
             this.#update(await client.cluster(), client.address);
             hasResponded = true;
+            if (!goesOn()) return;
             await setTimeout(POLL_INTERVAL_MS);
           }
         });
       } catch (error) {
+        // The next connection uses the current certificate, which may have been renewed.
         if (hasResponded) continue;
+        const cause = error instanceof Error ? error.cause : undefined;
+        this.isRefused = cause instanceof Error && "reason" in cause && cause.reason === "CERTIFICATE_ENDED";
         this.view = { ...this.view, problem: failureOf(error).message };
+        if (!goesOn()) return;
         await setTimeout(POLL_INTERVAL_MS);
       }
     }

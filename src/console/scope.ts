@@ -2,6 +2,7 @@
 
 import { CommandError, EXIT } from "../client/exit-codes.js";
 import type { ClientOptions } from "../client/query-client.js";
+import type { Credential } from "../node/security/certificates.js";
 import { listInputs } from "../sources/local/inputs.js";
 import { type Confinement, checkSources } from "../sources/model/confinement.js";
 import { displayName, isUrl } from "../sources/objects/object-url.js";
@@ -18,6 +19,8 @@ export interface Scope extends Pick<ClientOptions, "format" | "threads" | "memor
   readonly dashboards?: string | undefined;
   /** The cluster as last seen. Undefined for local files. */
   readonly cluster: ClusterView | undefined;
+  /** The certificate and key of the person who sent the request, with single sign-on. It must never reach a response. */
+  readonly person?: Credential | undefined;
 }
 
 export const confinementOf = ({ command, inputs, cluster }: Scope): Confinement =>

@@ -1,23 +1,25 @@
 /**
  * The HTTP server of `logmr ui`. It serves the page, checks each request and passes it to its route. It
- * reaches logs only as a client, with the rights of the user who started it.
+ * reaches logs only as a client: with the rights of the person who signed in, or of the user who started it.
  */
 
 import { once } from "node:events";
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
-import { formatByteSize } from "../base/byte-size.js";
+import { actAs } from "../client/remote/acting.js";
 import { closeSignalOf, serveRequests } from "../runtime/http-requests.js";
 import { confine } from "../sources/model/confinement.js";
-import { type Access, checkSite, checkToken } from "./access.js";
+import { type Access, bearerOf, checkSite, checkToken } from "./access.js";
 import { type Asset, loadAssets } from "./assets.js";
 import { failureOf, HttpError } from "./failure.js";
+import { checkMethod, readJson } from "./read-request.js";
 import { type ErrorEvent, MEDIA_TYPES, type Reply, type Route } from "./route.js";
 import { ROUTES } from "./routes.js";
 import { confinementOf, type Scope } from "./scope.js";
+import { serveSignIn } from "./sign-in/serve-sign-in.js";
+import type { SignIn } from "./sign-in/sign-in.js";
 import { WorkerPool } from "./worker-pool.js";
 
 const API = "/api/v1/";
-const MAX_BODY_BYTES = 2 ** 20;
 /**
  * A load balancer responds with 502 if it reuses a connection that the server is closing, so it must time out first.
  * The idle timeout is 60 s in nginx and in AWS's load balancer, and 600 s in Google's.
@@ -37,6 +39,8 @@ const HEADERS = new Map([
 export interface ConsoleSettings extends Access {
   /** Returns the inputs and the current state of the cluster. */
   scope(): Scope;
+  /** Absent without single sign-on. */
+  readonly signIn?: SignIn | undefined;
 }
 
 interface Services {
@@ -47,7 +51,7 @@ interface Services {
 
 /** Handles the requests of `server` until this process exits. */
 export function serveConsole(server: Server, settings: ConsoleSettings): void {
-  const scope = settings.scope();
+  const scope = actAs("self", settings.scope);
   confine(confinementOf(scope));
   const workers = new WorkerPool(scope);
   process.once("exit", () => workers.close());
@@ -65,7 +69,7 @@ export function serveConsole(server: Server, settings: ConsoleSettings): void {
 
 async function serve(request: IncomingMessage, response: ServerResponse, services: Services): Promise<void> {
   const { settings, workers } = services;
-  const closed = closeSignalOf(request, response);
+  const left = closeSignalOf(request, response);
   checkSite(request.headers, settings);
   const [path = ""] = (request.url ?? "").split("?");
   const asset = services.assetAt(path);
@@ -75,7 +79,11 @@ async function serve(request: IncomingMessage, response: ServerResponse, service
     response.setHeader("Content-Type", `${asset.type}; charset=utf-8`).write(asset.content);
     return;
   }
-  if (path.startsWith("/api/")) checkToken(request.headers, settings);
+  const { signIn, token } = settings;
+  if (path.startsWith("/sso/") && (await serveSignIn(request, response, signIn, token !== undefined))) return;
+  const { ended, ...session } = (await signIn?.sessions.use(bearerOf(request.headers) ?? "")) ?? {};
+  if (ended === undefined && path.startsWith("/api/")) checkToken(request.headers, settings);
+  const closed = ended === undefined ? left : AbortSignal.any([left, ended]);
   const route = ROUTES.find(({ name }) => path === API + name);
   if (route === undefined) {
     const message = `there is no ${JSON.stringify(path)}; ${API}openapi.json lists the routes`;
@@ -86,41 +94,15 @@ async function serve(request: IncomingMessage, response: ServerResponse, service
   const reply = replyTo(response, closed);
   try {
     const affinity = route.isRepeated === true ? JSON.stringify(json) : undefined;
-    const assignment = { name: route.name, json, scope: settings.scope(), affinity };
-    if (route.isQuick === true) await route.handle(json, assignment.scope, reply);
+    const scope: Scope = { ...settings.scope(), ...session };
+    const assignment = { name: route.name, json, scope, affinity };
+    if (route.isQuick === true) await actAs(scope.person ?? "self", () => route.handle(json, scope, reply));
     else if (route.isEndless === true) await workers.follow(assignment, reply, closed);
     else await workers.run(assignment, reply, closed);
   } catch (error) {
     if (route.hasEvents !== true || !response.headersSent) throw error;
     const { code, message } = failureOf(error);
     await reply.write(`${JSON.stringify({ type: "error", code, message } satisfies ErrorEvent)}\n`);
-  }
-}
-
-function checkMethod({ method = "" }: IncomingMessage, response: ServerResponse, allowed: readonly string[]): void {
-  if (allowed.includes(method)) return;
-  response.setHeader("Allow", allowed.join(", "));
-  throw new HttpError({ status: 405, code: "wrong-method", message: `use ${allowed[0]} instead of ${method}` });
-}
-
-async function readJson(request: IncomingMessage): Promise<unknown> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of request.iterator({ destroyOnReturn: false })) {
-    bytes += chunk.length;
-    chunks.push(chunk);
-    if (bytes <= MAX_BODY_BYTES) continue;
-    request.resume();
-    const message = `the request body is larger than ${formatByteSize(MAX_BODY_BYTES)}`;
-    throw new HttpError({ status: 413, code: "too-large", message });
-  }
-  // The decoder drops a byte order mark.
-  const text = new TextDecoder().decode(Buffer.concat(chunks));
-  try {
-    return text.trim() === "" ? {} : JSON.parse(text);
-  } catch (error) {
-    const message = `the request body is not JSON: ${failureOf(error).message}`;
-    throw new HttpError({ status: 400, code: "usage", message });
   }
 }
 

@@ -31,6 +31,8 @@ export class WorkerPool {
   readonly #busy = new Set<ChildProcess>();
   /** The request whose data each worker has cached. */
   readonly #affinities = new WeakMap<ChildProcess, string>();
+  /** The certificate of the person whom each worker has served, or the empty string for the shared token. */
+  readonly #owners = new WeakMap<ChildProcess, string>();
   readonly #shares: MemoryShares;
   #tails = 0;
 
@@ -61,9 +63,7 @@ export class WorkerPool {
   async #runWithin(memoryBytes: number, request: Assignment, reply: Reply, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
     const assignment = { ...request, scope: { ...request.scope, memoryBytes } };
-    const worker = this.#takeIdle(request.affinity) ?? this.#start();
-    if (request.affinity !== undefined) this.#affinities.set(worker, request.affinity);
-    if (this.#idle.length === 0) this.#idle.push(this.#start());
+    const worker = this.#take(request.scope.person?.certificate ?? "", request.affinity);
     this.#busy.add(worker);
     const cancel = (): void => stop(worker);
     signal.addEventListener("abort", cancel);
@@ -80,12 +80,19 @@ export class WorkerPool {
     for (const worker of [...this.#idle, ...this.#busy]) stop(worker);
   }
 
-  /** Prefers the worker with this affinity, then one without any, and then the one that has been idle the longest. */
-  #takeIdle(affinity: string | undefined): ChildProcess | undefined {
+  /**
+   * Returns a worker that has served nobody else, so that nothing that it has cached can reach another person. Prefers the one
+   * with this affinity, then one without any, and then the one that has been idle the longest.
+   */
+  #take(owner: string, affinity: string | undefined): ChildProcess {
+    const free = this.#idle.filter((worker) => (this.#owners.get(worker) ?? owner) === owner);
     const withAffinity = (wanted: string | undefined): ChildProcess | undefined =>
-      this.#idle.findLast((candidate) => this.#affinities.get(candidate) === wanted);
-    const worker = withAffinity(affinity) ?? withAffinity(undefined) ?? this.#idle[0];
+      free.findLast((candidate) => this.#affinities.get(candidate) === wanted);
+    const worker = withAffinity(affinity) ?? withAffinity(undefined) ?? free[0] ?? this.#start();
+    this.#owners.set(worker, owner);
+    if (affinity !== undefined) this.#affinities.set(worker, affinity);
     this.#idle = this.#idle.filter((other) => other !== worker);
+    if (free.length <= 1) this.#idle.push(this.#start());
     return worker;
   }
 

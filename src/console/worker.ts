@@ -2,6 +2,7 @@
 
 import { assert } from "../base/assert.js";
 import { useCountriesOf } from "../client/local/own-countries.js";
+import { actAs } from "../client/remote/acting.js";
 import { holdsTemporaryFiles } from "../sources/local/file-source.js";
 import { confine } from "../sources/model/confinement.js";
 import { failureOf } from "./failure.js";
@@ -51,5 +52,5 @@ async function run(routes: readonly Route[], { name, json, scope }: Assignment, 
   useCountriesOf(scope.countries);
   const route = routes.find((candidate) => candidate.name === name);
   assert(route !== undefined, `unknown route ${name}`);
-  await route.handle(json, scope, reply);
+  await actAs(scope.person ?? "self", () => route.handle(json, scope, reply));
 }

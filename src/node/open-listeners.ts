@@ -4,12 +4,13 @@ import { messageOf } from "../base/message-of.js";
 import type { Log } from "../ports/log.js";
 import type { PeerNetwork } from "../ports/peer-network.js";
 import { processClock } from "../runtime/clock.js";
-import type { Audit } from "./adapters/grpc/audit-calls.js";
+import { type Audit, writeAudit } from "./adapters/grpc/audit-calls.js";
 import { GrpcExchange } from "./adapters/grpc/exchange.js";
 import { type GrpcServer, openGrpcServer } from "./adapters/grpc/server.js";
 import { openStatusServer, type StatusServer } from "./adapters/http/status-server.js";
 import type { Identity } from "./adapters/libp2p/identity.js";
 import { openPeerNetwork } from "./adapters/libp2p/peer-network.js";
+import { SingleSignOn } from "./security/sso/single-sign-on.js";
 import { TokenRelay } from "./security/token-relay.js";
 import type { Trust } from "./security/trust.js";
 import type { Listeners } from "./settings/listeners.js";
@@ -29,8 +30,10 @@ interface OpenListeners {
   readonly grpc: GrpcServer;
   readonly http: StatusServer;
   readonly network: PeerNetwork;
-  /** The bound peer-to-peer address. */
-  readonly listen: string;
+  /** Absent on a node without credentials. */
+  readonly sso: SingleSignOn | undefined;
+  /** The addresses with their real ports. */
+  readonly bound: Readonly<Record<"listen" | "grpc" | "http", string>>;
 }
 
 /** Adds a cleanup function to `closers` for each listener. Throws an error that names the flag if a port is in use. */
@@ -51,14 +54,17 @@ export async function openListeners(
   const http = await explainListenError("http", listeners.http, openStatusServer(listeners.http, trust, log));
   closers.push(() => http.stop());
   const relay = trust && new TokenRelay(trust, processClock);
-  const admission = trust && relay && { trust, grpc: advertisedGrpc, redeem: relay.redeem.bind(relay) };
+  const sso = trust && new SingleSignOn(trust, (entry) => audit && writeAudit(audit, entry));
+  const admission = trust && relay && sso && { trust, grpc: advertisedGrpc, redeem: relay.redeem.bind(relay), sso };
   const network = await explainListenError(
     "listen",
     listeners.listen,
     openPeerNetwork(identity, listeners.listen, admission),
   );
   closers.push(() => network.stop());
-  return { exchange, grpc, http, network: relay?.attach(network) ?? network, listen: network.listen };
+  const shared = relay && sso ? sso.attach(relay.attach(network)) : network;
+  const bound = { listen: network.listen, grpc: grpc.address, http: http.address };
+  return { exchange, grpc, http, network: shared, sso, bound };
 }
 
 async function explainListenError<Opened>(flag: string, address: string, opened: Promise<Opened>): Promise<Opened> {

@@ -132,7 +132,7 @@ interface ExitHandlers {
 /** Opens the node's components in order, adding a cleanup function to `closers` for each. */
 async function assemble(
   config: NodeConfig,
-  listeners: Listeners,
+  wanted: Listeners,
   log: Log,
   closers: (() => unknown)[],
   { onRetired, onUnusable }: ExitHandlers,
@@ -140,8 +140,7 @@ async function assemble(
   checkSources(config.sources);
   const opened = await openDataDir(config, log, closers);
   const { store, identity, name, trust, isFounder, audit } = opened;
-  const { exchange, grpc, http, network, listen } = await openListeners(listeners, opened, () => self.grpc, closers);
-  const bound = { listen, grpc: grpc.address, http: http.address };
+  const { exchange, grpc, http, network, sso, bound } = await openListeners(wanted, opened, () => self.grpc, closers);
 
   const executor = openThreadPool(config, log);
   closers.push(() => executor.close());
@@ -207,7 +206,7 @@ async function assemble(
   const forget = forgetHandler({ node: driver, catalog: kept, clearCaches: clearCache, trust, log });
   const served = { node: driver, finder, revocations, clocks, diskUse, tails, alerts, clearCache, forget };
   grpc.serve(served);
-  const admin = adminService(trust, self.listen, () => driver.view());
+  const admin = adminService(trust, self.listen, () => driver.view(), sso);
   closers.push(await openAdminServer(config.dataDir, served, admin, log, audit), () => stopping.abort());
   metrics.serve(driver, clocks, alerts);
   http.serve(metrics, driver);

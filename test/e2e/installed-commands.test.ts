@@ -226,6 +226,15 @@ const SCENARIOS: Readonly<Record<string, () => Promise<void>>> = {
     started.process.kill("SIGKILL");
   },
   "cluster token": async () => expect(await token()).toMatch(/^logmr-join-/),
+  "cluster sso apply": async () => {
+    writeFileSync(
+      join(home, "sso.yaml"),
+      "issuer: http://127.0.0.1:1\nclient_id: logmr\ngroups: {sre: {roles: [read]}}\n",
+    );
+    expect(await onNode("cluster", "sso", "apply", join(home, "sso.yaml"))).toContain("sre: read; all sources");
+  },
+  "cluster sso show": async () => expect(await onNode("cluster", "sso", "show")).toMatch(/--fingerprint [0-9a-f]{32}/),
+  "cluster sso off": async () => expect(await onNode("cluster", "sso", "off")).toBe("Single sign-on is off.\n"),
   login: async () => {
     await signIn("ada");
     expect(await queryAsUser()).toBe(ANSWER);

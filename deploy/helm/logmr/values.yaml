@@ -130,6 +130,14 @@ console:
   enabled: false
   # The Secret with the keys user.pem, which `logmr login` writes, and token, which people enter to sign in.
   credentialsSecret: logmr-console
+  # Single sign-on, after `logmr cluster sso apply`. It needs `url` and one replica.
+  sso:
+    # Printed by that command. Empty turns single sign-on off.
+    fingerprint: ""
+    # A Secret whose key `secret` is that of the provider's client. Empty for a public client.
+    secret: ""
+    # With true, the token of credentialsSecret works too.
+    keepToken: false
   # The address that people open, such as that of your Ingress. Not needed for kubectl port-forward.
   url: ""
   # A Secret of type kubernetes.io/tls. Without it, the console serves plain HTTP.

@@ -20,6 +20,7 @@ interface TokenFlags {
   readonly roles: readonly string[];
   readonly sources: readonly string[];
   readonly valid: number;
+  readonly renewFor?: number;
   readonly maxJobs?: number;
 }
 
@@ -49,6 +50,7 @@ export function tokenCommand(): Command {
       new Option("--sources <names>", "restrict the user to these sources").argParser(names).default([], "all"),
     )
     .addOption(option("--valid <time>", "expire the user's certificate after this time", parseDuration, "90d"))
+    .option("--renew-for <time>", "let the certificate renew itself until this long after the sign-in", parseDuration)
     .addOption(
       new Option("--max-jobs <count>", "limit the user's unfinished jobs (default: the nodes' --max-jobs)").argParser(
         wholeNumber(1, MAX_JOBS),
@@ -75,10 +77,11 @@ function invitation({ user, uses, reusable, for: forMs }: TokenFlags): string {
   return `For ${user ?? "a new node"} (usable ${times} within ${shortDuration(forMs)}):  ${command}`;
 }
 
-const userOf = (name: string, { roles, sources, valid, maxJobs }: TokenFlags): UserGrant => ({
+const userOf = (name: string, { roles, sources, valid, renewFor, maxJobs }: TokenFlags): UserGrant => ({
   name,
   roles: [...roles],
   sources: [...sources],
   validMs: BigInt(valid),
+  renewForMs: renewFor === undefined ? undefined : BigInt(renewFor),
   maxJobs,
 });

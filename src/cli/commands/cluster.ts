@@ -4,6 +4,7 @@ import { Command } from "commander";
 import { initCommand } from "./cluster-init.js";
 import { removeCommand, renewCommand } from "./cluster-remove.js";
 import { revokeCommand } from "./cluster-revoke.js";
+import { ssoCommand } from "./cluster-sso.js";
 import { tokenCommand } from "./cluster-token.js";
 
 export function clusterCommand(): Command {
@@ -11,6 +12,7 @@ export function clusterCommand(): Command {
     .description("manage tokens and certificates")
     .addCommand(initCommand())
     .addCommand(tokenCommand())
+    .addCommand(ssoCommand())
     .addCommand(removeCommand())
     .addCommand(renewCommand())
     .addCommand(revokeCommand());

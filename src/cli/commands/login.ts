@@ -1,75 +1,83 @@
-/** `logmr login`: exchanges a token for a certificate, which later commands use automatically. */
+/** `logmr login`: exchanges a token or a single sign-on for a certificate, which later commands use automatically. */
 
-import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import { formatHostPort, isHostPort, parseHostPort } from "../../base/host-port.js";
 import { shellWord } from "../../base/shell-word.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { withNode } from "../../client/remote/connect.js";
-import { saveSignedIn } from "../../client/remote/signed-in.js";
+import { type SignedIn, saveSignedIn, signedInOf } from "../../client/remote/signed-in.js";
 import { tokenProblem } from "../../node/adapters/grpc/node-problem.js";
 import { signIn } from "../../node/adapters/libp2p/redeem-token.js";
 import { AdmissionError } from "../../node/security/admission.js";
-import { type Credential, principalOf, serverName, type UserPrincipal } from "../../node/security/certificates.js";
+import { type Credential, newUserKey, serverName } from "../../node/security/certificates.js";
 import { decodeToken } from "../../node/security/tokens.js";
 import { replaceFile } from "../../runtime/replace-file.js";
+import { fingerprintOption } from "../options/fingerprint-option.js";
 import { standardOutput } from "../output/standard-streams.js";
 
 interface LoginFlags {
-  readonly token: string;
+  readonly token?: string;
+  readonly sso?: boolean;
+  readonly fingerprint?: string;
   readonly files?: string;
 }
 
 export function loginCommand(): Command {
   return new Command("login")
-    .description("sign in to a cluster with a token from logmr cluster token --user NAME")
-    .argument("<host:port>", "the peer-to-peer address of the node that created the token")
-    .requiredOption("--token <token>", "redeem this token")
+    .argument("<host:port>", "the peer-to-peer address of a node")
+    .option("--token <token>", "redeem this token from logmr cluster token --user NAME")
+    .addOption(new Option("--sso", "sign in with the cluster's identity provider, in a browser").conflicts("token"))
+    .addOption(fingerprintOption().conflicts("token"))
     .option("--files <dir>", "write ca.pem, cert.pem and key.pem to this directory instead of signing in")
-    .action(async (address: string, { token: text, files }: LoginFlags) => {
-      const token = decodeToken(text);
-      if (token === undefined)
-        throw new CommandError(EXIT.usage, "--token is not valid; a token starts with logmr-join-");
-      if (!isHostPort(address)) {
-        throw new CommandError(EXIT.usage, `${JSON.stringify(address)} is not HOST:PORT, such as 10.0.0.5:7400`);
-      }
-      const { privateKey: key, publicKey } = generateKeyPairSync("ec", {
-        namedCurve: "P-256",
-        publicKeyEncoding: { type: "spki", format: "pem" },
-        privateKeyEncoding: { type: "pkcs8", format: "pem" },
-      });
-      const answer = await signIn(address, token, publicKey).catch((error: unknown) => refuse(address, error));
-      const certificate = new X509Certificate(answer.certificate);
-      const principal = principalOf(certificate);
-      if (principal?.kind !== "user")
-        throw new CommandError(EXIT.failed, `${address} did not return a user certificate`);
-      const credential = { key, certificate: answer.certificate, issuer: answer.issuer };
-      if (files !== undefined) {
-        standardOutput().write(writeFiles(files, credential, principal, answer.grpc));
-        return;
-      }
-      const loginAddress = formatHostPort({ ...parseHostPort(answer.grpc), host: parseHostPort(address).host });
-      saveSignedIn(principal.cluster, credential, [answer.grpc], loginAddress);
-      // Listing the members also saves their addresses. It fails for a user who has only the metrics role.
-      await withNode([...new Set([answer.grpc, loginAddress])].join(), (client) => client.members()).catch(
-        () => undefined,
-      );
-      const until = new Date(certificate.validTo).toISOString().slice(0, 10);
-      standardOutput().write(
-        `Signed in to ${principal.cluster} as ${principal.name} until ${until}: ${permissionsText(principal)}.\n`,
-      );
-    });
+    .action(runLogin);
 }
 
-/** For example, `read, submit; sources web`. */
-const permissionsText = ({ roles, sources }: UserPrincipal): string =>
-  `${roles.join(", ")}; ${sources === "all" ? "all sources" : `sources ${sources.join(", ")}`}`;
+async function runLogin(address: string, { token, sso, fingerprint, files }: LoginFlags): Promise<void> {
+  if (token === undefined && sso !== true) throw new CommandError(EXIT.usage, "pass --token TOKEN or --sso");
+  if (!isHostPort(address)) {
+    throw new CommandError(EXIT.usage, `${JSON.stringify(address)} is not HOST:PORT, such as 10.0.0.5:7400`);
+  }
+  const { credential, grpc } =
+    token === undefined
+      ? await (await import("../cluster/sso-login.js")).signInWithSso(address, fingerprint)
+      : await redeem(address, token);
+  const signedIn = signedInOf(credential);
+  if (files !== undefined) {
+    standardOutput().write(writeFiles(files, signedIn, grpc));
+    return;
+  }
+  const loginAddress = formatHostPort({ ...parseHostPort(grpc), host: parseHostPort(address).host });
+  saveSignedIn(signedIn.cluster, credential, [grpc], loginAddress);
+  // Listing the members also saves their addresses. It fails for a user who has only the metrics role.
+  await withNode([...new Set([grpc, loginAddress])].join(), (client) => client.members()).catch(() => undefined);
+  standardOutput().write(
+    `Signed in to ${signedIn.cluster} as ${signedIn.name} ${termOf(signedIn)}: ${signedIn.rights}.\n`,
+  );
+}
+
+async function redeem(
+  address: string,
+  text: string,
+): Promise<{ readonly credential: Credential; readonly grpc: string }> {
+  const token = decodeToken(text);
+  if (token === undefined) throw new CommandError(EXIT.usage, "--token is not valid; a token starts with logmr-join-");
+  const { key, publicKey } = newUserKey();
+  const { certificate, issuer, grpc } = await signIn(address, token, publicKey).catch((error: unknown) =>
+    refuse(address, error),
+  );
+  return { credential: { key, certificate, issuer }, grpc };
+}
+
+function termOf({ expiresAt, renewal }: SignedIn): string {
+  const [day = "", time = ""] = expiresAt.toISOString().split("T");
+  if (renewal === "sso") return `until ${day} ${time.slice(0, "14:02".length)} UTC`;
+  return `until ${day}${renewal ? `, renewed by use until ${new Date(renewal.untilMs).toISOString().split("T")[0]}` : ""}`;
+}
 
 /** Writes the PEM files and returns instructions for configuring a TLS client. */
-function writeFiles(directory: string, credential: Credential, { cluster, name }: UserPrincipal, grpc: string): string {
-  const { certificate, key, issuer } = credential;
+function writeFiles(directory: string, { certificate, key, issuer, cluster, name }: SignedIn, grpc: string): string {
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   const contents = { "ca.pem": issuer, "cert.pem": certificate, "key.pem": key };
   for (const [file, text] of Object.entries(contents)) replaceFile(join(directory, file), text, 0o600);

@@ -7,19 +7,23 @@ import { createServer as createTlsServer } from "node:https";
 import { createSecureContext } from "node:tls";
 import { Command, InvalidArgumentError } from "commander";
 import { formatHostPort, type HostPort, isHostPort, isLoopback, parseHostPort } from "../../base/host-port.js";
+import { messageOf } from "../../base/message-of.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { serveConsole } from "../../console/server.js";
+import { SignIn } from "../../console/sign-in/sign-in.js";
 import { asInputError } from "../../sources/model/input-error.js";
 import { openBrowser } from "../console/open-browser.js";
 import { openScope, type ScopeFlags } from "../console/open-scope.js";
+import { type SsoFlags, ssoOptionsOf } from "../console/open-sign-in.js";
 import { tokenOf } from "../console/token.js";
+import { fingerprintOption } from "../options/fingerprint-option.js";
 import { GROUP } from "../options/option-groups.js";
 import { addFormatOptions, addResourceOptions } from "../options/query-options.js";
 import { nodeOption } from "../output/listing.js";
 import { printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 
-interface Flags extends ScopeFlags {
+interface Flags extends ScopeFlags, SsoFlags {
   readonly listen?: HostPort;
   readonly tokenFile?: string;
   readonly tlsCert?: string;
@@ -44,6 +48,12 @@ export function uiCommand(): Command {
       "--dashboards <file>",
       "keep dashboards and views in this YAML file (default: the cluster, or ~/.config/logmr/dashboards.yaml)",
     )
+    .option(
+      "--sso <host:port>",
+      "let people sign in with their own rights, through the node at this peer-to-peer address",
+    )
+    .addOption(fingerprintOption())
+    .option("--sso-secret-file <file>", "read the secret of the identity provider's client from this file")
     .option("--no-open", "do not open a browser")
     .optionsGroup(GROUP.input)
     .action(runUi);
@@ -54,15 +64,19 @@ async function runUi(inputs: readonly string[], flags: Flags): Promise<void> {
   const { listen: address = DEFAULT_ADDRESS, tokenFile } = flags;
   const { host } = address;
   const tls = readTls(flags);
-  const token = tokenOf(tokenFile, !isLoopback(host) || flags.url !== undefined);
-  const scope = await openScope("ui", inputs, flags);
+  const sso = ssoOptionsOf(inputs, flags);
+  const hasToken = sso === undefined || tokenFile !== undefined;
+  const token = hasToken ? tokenOf(tokenFile, !isLoopback(host) || flags.url !== undefined) : undefined;
+  const scope = await openScope("ui", inputs, flags, hasToken);
   const server = tls === undefined ? createServer() : createTlsServer(tls);
-  const port = await listen(server, address, flags.listen === undefined);
-  serveConsole(server, { token, host, publicUrl: flags.url, scope });
-  for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(EXIT.done));
+  const port = await listen(server, address, flags.listen === undefined && sso === undefined);
   const reachable = formatHostPort({ host: host === "0.0.0.0" || host === "::" ? "localhost" : host, port });
   const base = flags.url?.href ?? `${tls === undefined ? "http" : "https"}://${reachable}/`;
-  const signedIn = `${base}#token=${encodeURIComponent(token)}`;
+  const signIn = sso && new SignIn({ ...sso, url: base });
+  serveConsole(server, { token, host, publicUrl: flags.url, scope, signIn });
+  for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(EXIT.done));
+  signIn?.providerHost().catch((error: unknown) => printNotes([`nobody can sign in yet: ${messageOf(error)}`]));
+  const signedIn = token === undefined ? base : `${base}#token=${encodeURIComponent(token)}`;
   // The token of a file outlives this process, so it must not end up in a service's log.
   const url = tokenFile === undefined ? signedIn : base;
   standardOutput().write(`${JSON.stringify({ ready: true, url, listen: formatHostPort({ host, port }) })}\n`);

@@ -3,7 +3,7 @@
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { nodeFor } from "../../client/open-client.js";
 import { defaultNode } from "../../client/remote/default-node.js";
-import { ClusterWatch } from "../../console/cluster-watch.js";
+import { type ClusterView, ClusterWatch } from "../../console/cluster-watch.js";
 import type { Scope } from "../../console/scope.js";
 import { stateOfInputs } from "../../sources/local/inputs.js";
 import { isUrl } from "../../sources/objects/object-url.js";
@@ -12,23 +12,35 @@ import type { QueryFlags } from "../options/query-options.js";
 export type ScopeFlags = Pick<QueryFlags, "node" | "format" | "countries" | "threads" | "memory"> &
   Pick<Scope, "dashboards">;
 
+const UNSEEN: ClusterView = { addresses: [], node: "", members: [], changes: [] };
+
 /**
  * Fails early if the inputs cannot be read. Returns a function that gives the current scope. Its first call starts
- * watching the cluster, which keeps the process alive.
+ * watching the cluster, which keeps the process alive. Without `hasOwnRights`, only the people who sign in can reach the cluster.
  */
 export async function openScope(
   command: Scope["command"],
   inputs: readonly string[],
   flags: ScopeFlags,
+  hasOwnRights = true,
 ): Promise<() => Scope> {
   const { format, threads, memory: memoryBytes, dashboards } = flags;
-  const watch = await checkInputs(command, inputs, flags);
+  const watch = hasOwnRights ? await checkInputs(command, inputs, flags) : undefined;
   const countries = flags.countries ?? (process.env.LOGMR_COUNTRIES || undefined);
   let isWatching = false;
   return () => {
     if (!isWatching) void watch?.watch();
     isWatching = true;
-    return { command, inputs, format, threads, memoryBytes, countries, dashboards, cluster: watch?.view };
+    return {
+      command,
+      inputs,
+      format,
+      threads,
+      memoryBytes,
+      countries,
+      dashboards,
+      cluster: hasOwnRights ? watch?.view : UNSEEN,
+    };
   };
 }
 

@@ -247,11 +247,12 @@ export const COMMANDS: readonly LazyCommand[] = [
   },
   {
     name: "login",
-    usage: "HOST:PORT --token TOKEN",
-    description: "sign in to a cluster with a token",
+    usage: "HOST:PORT --token TOKEN|--sso",
+    description: "sign in to a cluster with a token or single sign-on",
     examples: [
       "logmr login 10.0.0.5:7400 --token logmr-join-Q2cf",
       "logmr login 10.0.0.5:7400 --token logmr-join-Q2cf --files certificates",
+      "logmr login 10.0.0.5:7400 --sso",
     ],
     load: async () => (await import("../commands/login.js")).loginCommand(),
   },

@@ -3,9 +3,12 @@
 import { credentials, type ServiceError, status } from "@grpc/grpc-js";
 import {
   AdminClient,
+  type ApplySsoResponse,
   type CreateTokenRequest,
   type CreateTokenResponse,
   type FirstSeenResponse,
+  type GetSsoResponse,
+  type SsoSettings,
 } from "../../generated/logmr/v1/admin.js";
 import { CLIENT_CHANNEL_OPTIONS } from "../../node/adapters/grpc/channel.js";
 
@@ -21,6 +24,15 @@ export class LocalAdmin {
 
   createToken(request: CreateTokenRequest): Promise<CreateTokenResponse> {
     return call((done) => this.#client.createToken(request, done));
+  }
+
+  /** Without settings, turns single sign-on off. */
+  applySso(settings: SsoSettings | undefined): Promise<ApplySsoResponse> {
+    return call((done) => this.#client.applySso({ settings }, done));
+  }
+
+  getSso(): Promise<GetSsoResponse> {
+    return call((done) => this.#client.getSso({}, done));
   }
 
   async firstSeen(): Promise<ReadonlyMap<string, number>> {

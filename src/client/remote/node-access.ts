@@ -5,9 +5,11 @@ import { certificateRequiredText, nodeProblem } from "../../node/adapters/grpc/n
 import { probeTls } from "../../node/adapters/grpc/probe-tls.js";
 import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
 import { EXPIRY_WARNING_MS, expiredText } from "../../node/security/callers.js";
+import { actingPerson } from "./acting.js";
 import { hasOwnNode } from "./default-node.js";
 import { findNode } from "./find-node.js";
 import { NodeClient } from "./node-client.js";
+import { isDue, renew } from "./renewal.js";
 import type { NodeAccess } from "./roaming-client.js";
 import { addressesOf, allSignedIn, markSuperseded, type SignedIn, saveNodes } from "./signed-in.js";
 
@@ -24,7 +26,10 @@ export class SignedAccess implements NodeAccess {
   readonly #byAddress = new Map<string, SignedIn>();
   readonly #warn: (line: string) => void;
   readonly #superseded = new Set(this.#signedIn.filter(({ isSuperseded }) => isSuperseded));
-  #chosen: SignedIn | undefined;
+  /** A person is never served through the admin socket or in plaintext. */
+  readonly #isForPerson = actingPerson() !== undefined;
+  #chosen: SignedIn | undefined = this.#isForPerson ? this.#signedIn[0] : undefined;
+  #renewal: Promise<void> | undefined;
 
   /** `warn` receives a message if the certificate expires soon. */
   constructor(warn: (line: string) => void = (line) => void process.stderr.write(line)) {
@@ -33,7 +38,7 @@ export class SignedAccess implements NodeAccess {
 
   readonly open = (address: string): NodeClient => {
     this.#chosen ??= this.#byAddress.get(address);
-    return new NodeClient(address, isSocketAddress(address) ? undefined : this.#chosen);
+    return new NodeClient(address, isSocketAddress(address) && !this.#isForPerson ? undefined : this.#chosen);
   };
 
   readonly find = (addresses: readonly string[]): ReturnType<typeof findNode> =>
@@ -64,7 +69,8 @@ export class SignedAccess implements NodeAccess {
   }
 
   async #problemAt(address: string, signal: AbortSignal): Promise<string | undefined> {
-    if (isSocketAddress(address)) return await nodeProblem(address, signal);
+    if (isSocketAddress(address))
+      return this.#isForPerson ? `${address} takes no certificate` : await nodeProblem(address, signal);
     const known = this.#chosen ?? this.#signedIn.find((signedIn) => addressesOf(signedIn).includes(address));
     if (known !== undefined) return await this.#secureProblem(address, known, signal);
     const problem = await nodeProblem(address, signal);
@@ -98,10 +104,21 @@ export class SignedAccess implements NodeAccess {
       return `${address} does not accept your certificate; the node may be out of date or removed from the cluster`;
     }
     this.#byAddress.set(address, signedIn);
-    if (expiresAt.getTime() - Date.now() < EXPIRY_WARNING_MS) {
-      this.#warn(`logmr: your certificate for ${cluster} expires on ${day(expiresAt)}; sign in again before then\n`);
-    }
+    this.#renewal ??= this.#renewOrWarn(address, signedIn);
+    await this.#renewal;
     return undefined;
+  }
+
+  /** Everyone knows that a single sign-on lasts only hours, so its end gets no warning. */
+  async #renewOrWarn(address: string, signedIn: SignedIn): Promise<void> {
+    const { cluster, expiresAt, renewal } = signedIn;
+    if (renewal === "sso") return;
+    const hasFailed = isDue(signedIn) && !(await renew(address, signedIn));
+    const endMs = renewal === undefined || hasFailed ? expiresAt.getTime() : renewal.untilMs;
+    if (endMs - Date.now() >= EXPIRY_WARNING_MS) return;
+    this.#warn(
+      `logmr: your certificate for ${cluster} expires on ${day(new Date(endMs))}; sign in again before then\n`,
+    );
   }
 }
 

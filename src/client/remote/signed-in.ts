@@ -4,12 +4,19 @@
  */
 
 import { X509Certificate } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { accessSync, constants, existsSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { type Credential, issuerNumberOf, principalOf } from "../../node/security/certificates.js";
+import {
+  type Credential,
+  issuerNumberOf,
+  principalOf,
+  type Renewal,
+  rightsText,
+} from "../../node/security/certificates.js";
 import { replaceFile } from "../../runtime/replace-file.js";
 import { configDirectory } from "../config-directory.js";
 import { CommandError, EXIT } from "../exit-codes.js";
+import { actingPerson } from "./acting.js";
 
 export interface SignedIn extends Credential {
   readonly cluster: string;
@@ -19,6 +26,9 @@ export interface SignedIn extends Credential {
   /** The gRPC address on the host that the user signed in to. It may be a load balancer, which outlives every node. */
   readonly loginAddress: string | undefined;
   readonly expiresAt: Date;
+  readonly renewal: Renewal | undefined;
+  /** For example, `read, submit; sources web`. */
+  readonly rights: string;
   readonly issuerNumber: number;
   /** Whether a node has presented a newer issuer. The old issuer's key may be on a stolen machine. */
   readonly isSuperseded: boolean;
@@ -75,13 +85,51 @@ export function markSuperseded({ cluster, certificate }: SignedIn): void {
   }
 }
 
-/** Loads the credentials for all clusters. Throws a CommandError for an unusable file. */
+/** Whether credentials can be replaced. Those of a Kubernetes Secret cannot. */
+export function canSave(): boolean {
+  try {
+    accessSync(configDirectory(), constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Replaces a certificate, unless the user has signed in again in the meantime. Returns false if that fails. */
+export function saveCertificate({ cluster, certificate }: SignedIn, renewed: string): boolean {
+  try {
+    const text = readFileSync(pathOf(cluster), "utf8");
+    if (text.includes(certificate)) replaceFile(pathOf(cluster), text.replace(certificate, renewed), 0o600);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Loads the credentials for all clusters, or returns those of the person for whom a console acts. Throws a CommandError for an
+ * unusable file.
+ */
 export function allSignedIn(): readonly SignedIn[] {
+  const person = actingPerson();
+  if (person !== undefined) return [signedInOf(person)];
   if (!existsSync(configDirectory())) return [];
   return readdirSync(configDirectory())
     .filter((name) => name.endsWith(".pem"))
     .sort()
     .map((name) => read(join(configDirectory(), name)));
+}
+
+/** Describes a credential that has no file. Throws unless it has a user certificate. */
+export function signedInOf(credential: Credential): SignedIn {
+  const parsed = new X509Certificate(credential.certificate);
+  const principal = principalOf(parsed);
+  if (principal?.kind !== "user") throw new Error("not a user certificate");
+  const { cluster, name, renewal } = principal;
+  return {
+    ...{ ...credential, cluster, name, renewal, rights: rightsText(principal), expiresAt: new Date(parsed.validTo) },
+    ...{ nodes: [], loginAddress: undefined, issuerNumber: issuerNumberOf(parsed), isSuperseded: false },
+  };
 }
 
 function read(path: string): SignedIn {
@@ -90,25 +138,11 @@ function read(path: string): SignedIn {
   }
   const text = readFileSync(path, "utf8");
   const [key = "", certificate = "", issuer = ""] = text.match(PEM) ?? [];
+  const valuesOf = (prefix: string): readonly string[] =>
+    text.split("\n").flatMap((line) => (line.startsWith(prefix) ? line.slice(prefix.length) : []));
+  const saved = { nodes: valuesOf(NODE_LINE), loginAddress: valuesOf(LOGIN_LINE)[0] };
   try {
-    const parsed = new X509Certificate(certificate);
-    const principal = principalOf(parsed);
-    if (principal?.kind !== "user") throw new Error("not a user certificate");
-    const valuesOf = (prefix: string): readonly string[] =>
-      text.split("\n").flatMap((line) => (line.startsWith(prefix) ? line.slice(prefix.length) : []));
-    const addresses = { nodes: valuesOf(NODE_LINE), loginAddress: valuesOf(LOGIN_LINE)[0] };
-    const { cluster, name } = principal;
-    const issuerState = { issuerNumber: issuerNumberOf(parsed), isSuperseded: text.startsWith(SUPERSEDED_LINE) };
-    return {
-      key,
-      certificate,
-      issuer,
-      cluster,
-      name,
-      ...addresses,
-      expiresAt: new Date(parsed.validTo),
-      ...issuerState,
-    };
+    return { ...signedInOf({ key, certificate, issuer }), ...saved, isSuperseded: text.startsWith(SUPERSEDED_LINE) };
   } catch (cause) {
     throw new CommandError(EXIT.usage, `${path} is damaged; delete it and sign in again with logmr login`, cause);
   }

@@ -31,9 +31,13 @@ const OFFLINE = { code: "offline", message: "The connection to logmr ui was lost
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** Returns a successful response. Throws an {@link ApiError}, or the signal's reason. */
-export async function request(name: string, body: object = {}, abort?: AbortSignal): Promise<Response> {
+export const request = (name: string, body: object = {}, abort?: AbortSignal): Promise<Response> =>
+  post(`api/v1/${name}`, body, abort);
+
+/** Like {@link request}, for any path of the console. */
+export async function post(path: string, body: object, abort?: AbortSignal): Promise<Response> {
   const sent = token.peek();
-  const response = await fetch(`api/v1/${name}`, {
+  const response = await fetch(path, {
     method: "POST",
     headers: { Authorization: `Bearer ${sent}`, "Content-Type": "application/json" },
     body: JSON.stringify(body),

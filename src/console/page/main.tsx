@@ -2,5 +2,7 @@
 
 import { render } from "preact";
 import { Shell } from "./shell.js";
+import { finishSignIn } from "./sign-in.js";
 
+void finishSignIn();
 render(<Shell />, document.body.appendChild(document.createElement("div")));

@@ -1,12 +1,14 @@
-/** The frame around every page: the navigation, the warning bands, and the sign-in form. */
+/** The frame around every page: the navigation and the warning bands. */
 
-import type { JSX, TargetedSubmitEvent } from "preact";
+import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { rules, watchRules } from "./alerts/rules.js";
-import { setToken, token } from "./api.js";
+import { token } from "./api.js";
 import { health } from "./cluster/health.js";
 import { href, pageName } from "./location.js";
+import { Logo } from "./logo.js";
 import { nameOf, PAGES, type Page } from "./pages.js";
+import { Account, isFinishing, SignIn } from "./sign-in.js";
 import { connection, hasStatus, status, watchStatus } from "./status.js";
 import { lastRange, switchZone } from "./time-range.js";
 import { zoneName } from "./times.js";
@@ -36,6 +38,7 @@ export function Shell(): JSX.Element {
     if (token.value !== null) watchStatus(controller.signal);
     return () => controller.abort();
   }, [token.value]);
+  if (isFinishing.value) return <main />;
   if (token.value === null) return <SignIn isRefused={hasTried} onSubmit={() => setTried(true)} />;
   return <Frame />;
 }
@@ -64,20 +67,6 @@ function Frame(): JSX.Element {
     </div>
   );
 }
-
-const Logo = (): JSX.Element => (
-  <span class="mark">
-    <svg width="16" height="16" viewBox="0 0 16 16" aria-hidden="true">
-      <path
-        d="M2.5 14.5v-4M8 14.5v-13M13.5 14.5v-8"
-        stroke="var(--accent-fill)"
-        stroke-width="3"
-        stroke-linecap="round"
-      />
-    </svg>
-    logmr
-  </span>
-);
 
 function Rail({
   pages,
@@ -115,6 +104,7 @@ function Rail({
           </button>
         </p>
       )}
+      <Account />
     </nav>
   );
 }
@@ -142,40 +132,5 @@ function Band(): JSX.Element | null {
         What to do
       </a>
     </p>
-  );
-}
-
-function SignIn({ isRefused, onSubmit }: { readonly isRefused: boolean; onSubmit(): void }): JSX.Element {
-  const submit = (event: TargetedSubmitEvent<HTMLFormElement>): void => {
-    event.preventDefault();
-    onSubmit();
-    // A header cannot hold other characters, and no token has them.
-    setToken(
-      String(new FormData(event.currentTarget).get("token"))
-        .trim()
-        .replace(/[^!-~]/g, "?"),
-    );
-  };
-  return (
-    <main>
-      <form class="card sign-in" onSubmit={submit}>
-        <Logo />
-        <h1>Sign in</h1>
-        <p class="muted">
-          Open the link that <code>logmr ui</code> printed, or enter the token from its <code>--token-file</code>.
-        </p>
-        <label>
-          Token <input class="field" name="token" type="password" autocomplete="current-password" required />
-        </label>
-        {isRefused && (
-          <p class="bad" role="alert">
-            The console did not accept this token.
-          </p>
-        )}
-        <button type="submit" class="btn primary">
-          Sign in
-        </button>
-      </form>
-    </main>
   );
 }

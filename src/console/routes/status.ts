@@ -1,3 +1,4 @@
+import { signedInOf } from "../../client/remote/signed-in.js";
 import type { ClusterView } from "../cluster-watch.js";
 import { jsonRoute } from "../route.js";
 import { inputsOf, nodeFlagOf } from "../scope.js";
@@ -11,6 +12,8 @@ export interface ConsoleStatus {
   /** The options with which a command reads the logs as the console does, such as `["--node", "10.0.0.5:7401"]`. */
   readonly flags: readonly string[];
   readonly cluster: ClusterView | undefined;
+  /** Who sent the request, with single sign-on. `expiresMs` is a Unix time. */
+  readonly person?: { readonly name: string; readonly rights: string; readonly expiresMs: number };
 }
 
 export const statusRoute = jsonRoute({
@@ -29,12 +32,14 @@ export const statusRoute = jsonRoute({
     const isShown = ({ name }: { readonly name: string }): boolean =>
       inputs.some((input) => input.startsWith(`${name}:`));
     const members = cluster?.members.map((member) => ({ ...member, sources: member.sources.filter(isShown) })) ?? [];
+    const person = scope.person && signedInOf(scope.person);
     return {
       inputs,
       isLocal: cluster === undefined,
       format: format ?? null,
       flags: flags.flatMap(([flag, value]) => (value === undefined ? [] : [flag, value])),
       cluster: cluster && { ...cluster, members },
+      ...(person && { person: { name: person.name, rights: person.rights, expiresMs: person.expiresAt.getTime() } }),
     };
   },
 });

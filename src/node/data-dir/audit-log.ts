@@ -34,6 +34,8 @@ export interface AuditEntry {
   readonly sources: "all" | readonly string[] | null;
   /** The name of the gRPC status code, such as `OK`. A tail has an earlier entry with `STARTED`. */
   readonly outcome: string;
+  /** Why a single sign-on was refused. */
+  readonly reason?: string;
   /** Only for the call `AuditLog.Gap`: the number of entries that are missing before this one. */
   readonly missing?: number;
 }

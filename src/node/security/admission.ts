@@ -4,6 +4,7 @@
  *
  *     member     member →, ← member, then each side sends welcome or refused, or the file if its issuer is newer
  *     applicant  applicant →, ← member, then, only if that is the token's cluster: secret →, ← file or certificate
+ *                with single sign-on, instead of the secret: find-provider →, ← provider; or id-token →, ← certificate
  */
 
 import type { NodeId } from "../../base/ids.js";
@@ -19,7 +20,8 @@ import {
 } from "./cluster-file.js";
 import { type Message, messageOf } from "./messages.js";
 import { isPassFor } from "./passes.js";
-import { isTokenOf, type NewToken, type Redeemer, type Redemption, type Token } from "./tokens.js";
+import { type SingleSignOn, SSO_IS_OFF } from "./sso/single-sign-on.js";
+import { fingerprintOf, type NewToken, type Redeemer, type Redemption, type Token, type UserGrant } from "./tokens.js";
 import type { Trust } from "./trust.js";
 
 /** An encrypted connection to a peer whose id has been authenticated. */
@@ -41,9 +43,12 @@ export interface Admission {
   readonly grpc: () => string;
   /** Resolves with a token's grant, or with the reason for refusing it. Rejects if the applicant should retry. */
   readonly redeem: (redemption: Redemption, by: Redeemer) => Promise<Pick<NewToken, "user"> | string>;
+  readonly sso: Pick<SingleSignOn, "provider" | "signIn">;
 }
 
-/** An applicant's request. */
+type ApplicantRequest = Message<"join" | "sign-in" | "find-provider" | "id-token">;
+
+/** The request of an applicant with a token. */
 export type TokenRequest = Omit<Message<"join">, "secret"> | Omit<Message<"sign-in">, "secret">;
 
 /** The peer refused the request or belongs to another cluster. Retrying will not help. */
@@ -53,6 +58,8 @@ export class AdmissionError extends Error {
 
 /** Maximum size of a message from a peer that has not been admitted. */
 const MAX_UNAUTHENTICATED_BYTES = 4 * 1024;
+/** An ID token can list hundreds of groups. */
+const MAX_REQUEST_BYTES = 64 * 1024;
 /** Large enough for a cluster file that lists 10,000 nodes. */
 const MAX_FILE_BYTES = 1024 * 1024;
 
@@ -107,26 +114,51 @@ function checkPeer(
   );
 }
 
-async function serveApplicant({ trust, grpc, redeem }: Admission, channel: HandshakeChannel): Promise<never> {
-  const redemption = await receiveMessage(channel, ["join", "sign-in"], MAX_UNAUTHENTICATED_BYTES);
-  const by = {
-    peer: channel.peer,
-    name: redemption.kind === "join" ? safeText(redemption.name) : "a client",
-    address: channel.address,
-  };
-  const granted = await redeem(redemption, by);
-  const { file } = trust;
-  if (typeof granted === "string") {
-    await channel.send({ kind: "refused", reason: granted });
-  } else if (redemption.kind === "join" || granted.user === undefined) {
-    await channel.send({ kind: "file", text: encodeClusterFile(file) });
-  } else {
-    const { validMs, ...user } = granted.user;
-    const count = trust.revocationList.countOf(user.name);
-    const certificate = await issueUserCertificate(file, { ...user, count }, redemption.publicKey, validMs);
-    await channel.send({ kind: "certificate", certificate, issuer: file.issuer, grpc: grpc() });
-  }
+async function serveApplicant(admission: Admission, channel: HandshakeChannel): Promise<never> {
+  const request = await receiveMessage(channel, ["join", "sign-in", "find-provider", "id-token"], MAX_REQUEST_BYTES);
+  const answer = await answerOf(request, admission, channel);
+  await channel.send(typeof answer === "string" ? { kind: "refused", reason: answer } : answer);
   return await closeWith(channel, "the peer connected only to redeem a token");
+}
+
+/** A string is the reason for a refusal. */
+async function answerOf(
+  request: ApplicantRequest,
+  admission: Admission,
+  { peer, address }: HandshakeChannel,
+): Promise<Message | string> {
+  const { trust, redeem, sso } = admission;
+  if (request.kind === "find-provider") {
+    const provider = sso.provider();
+    return provider === undefined ? SSO_IS_OFF : { kind: "provider", ...provider };
+  }
+  if (request.kind === "id-token") {
+    const user = await sso.signIn(request, address);
+    return typeof user === "string" ? user : await certify(admission, user, request.publicKey);
+  }
+  const granted = await redeem(request, {
+    peer,
+    name: request.kind === "join" ? safeText(request.name) : "a client",
+    address,
+  });
+  if (typeof granted === "string") return granted;
+  if (request.kind === "join" || granted.user === undefined)
+    return { kind: "file", text: encodeClusterFile(trust.file) };
+  return await certify(admission, granted.user, request.publicKey);
+}
+
+async function certify(
+  { trust, grpc }: Admission,
+  grant: UserGrant,
+  publicKey: string,
+): Promise<Message<"certificate">> {
+  const { file, revocationList } = trust;
+  const { validMs, renewForMs, isFromSso, ...rights } = grant;
+  const renewal =
+    renewForMs === undefined ? isFromSso && ("sso" as const) : { validMs, untilMs: Date.now() + renewForMs };
+  const user = { ...rights, count: revocationList.countOf(rights.name), ...(renewal && { renewal }) };
+  const certificate = await issueUserCertificate(file, user, publicKey, validMs);
+  return { kind: "certificate", certificate, issuer: file.issuer, grpc: grpc() };
 }
 
 /** Waits for the peer to read the last message and close the connection, then throws. */
@@ -135,15 +167,20 @@ async function closeWith(channel: HandshakeChannel, reason: string): Promise<nev
   throw new Error(reason);
 }
 
+/** Starts an applicant's side of the handshake. Returns the member's fingerprint, or undefined if its pass is not valid. */
+export async function greetMember(channel: HandshakeChannel): Promise<string | undefined> {
+  await channel.send({ kind: "applicant" });
+  const { issuer, pass } = await receiveMessage(channel, ["member"], MAX_UNAUTHENTICATED_BYTES);
+  return isPassFor(issuer, channel.peer, pass) ? fingerprintOf(issuer) : undefined;
+}
+
 /** Runs an applicant's side of the handshake and returns the credentials. Throws if the token is refused. */
 export async function presentToken(
   token: Token,
   request: TokenRequest,
   channel: HandshakeChannel,
 ): Promise<Message<"file"> | Message<"certificate">> {
-  await channel.send({ kind: "applicant" });
-  const member = await receiveMessage(channel, ["member"], MAX_UNAUTHENTICATED_BYTES);
-  if (!isTokenOf(token, member.issuer) || !isPassFor(member.issuer, channel.peer, member.pass)) {
+  if ((await greetMember(channel)) !== token.issuer) {
     throw new AdmissionError(
       `the node at ${channel.address} does not belong to the token's cluster; the token was not sent`,
     );
@@ -152,6 +189,24 @@ export async function presentToken(
   const answer = await receiveMessage(channel, ["refused", "file", "certificate"], MAX_FILE_BYTES);
   if (answer.kind === "refused") throw new AdmissionError(`${channel.address}: ${safeText(answer.reason)}`);
   return answer;
+}
+
+/** Like {@link presentToken}, for a step of single sign-on. `kind` is that of the expected answer. */
+export async function requestSso<Kind extends "provider" | "certificate">(
+  fingerprint: string,
+  request: Message<"find-provider" | "id-token">,
+  kind: Kind,
+  channel: HandshakeChannel,
+): Promise<Message<Kind>> {
+  if ((await greetMember(channel)) !== fingerprint) {
+    const advice = "get the current one from logmr cluster sso show";
+    throw new AdmissionError(`the node at ${channel.address} does not have the fingerprint ${fingerprint}; ${advice}`);
+  }
+  await channel.send(request);
+  const answer = await receiveMessage(channel, ["refused", kind], MAX_FILE_BYTES);
+  const refused = messageOf(answer, ["refused"]);
+  if (refused !== undefined) throw new AdmissionError(safeText(refused.reason));
+  return answer as Message<Kind>;
 }
 
 async function receiveMessage<Kind extends Message["kind"]>(

@@ -59,12 +59,13 @@ export class Callers {
     return expiresAtMs < Date.now() ? { problem: expiredText(new Date(expiresAtMs)) } : principal;
   }
 
-  /** The latest expiration time of the certificates that each user has presented here, as Unix time in milliseconds. */
+  /** When each user who has called this node will need a new token, as Unix time in milliseconds. */
   get expirations(): ReadonlyMap<string, number> {
     const expirations = new Map<string, number>();
     for (const { principal, expiresAtMs } of this.#cache.values()) {
-      if (principal?.kind === "user")
-        expirations.set(principal.name, Math.max(expiresAtMs, expirations.get(principal.name) ?? 0));
+      if (principal?.kind !== "user" || principal.renewal === "sso") continue;
+      const endMs = principal.renewal?.untilMs ?? expiresAtMs;
+      expirations.set(principal.name, Math.max(endMs, expirations.get(principal.name) ?? 0));
     }
     return expirations;
   }

@@ -50,7 +50,12 @@ export interface UserPrincipal {
   readonly sources: "all" | readonly string[];
   /** Maximum number of unfinished jobs. If absent, the node's limit applies. */
   readonly maxJobs?: number;
+  /** What happens when the certificate nears its end. If absent, the user needs a new token. */
+  readonly renewal?: Renewal;
 }
+
+/** A certificate renews itself for `validMs` at a time until `untilMs`, a Unix time, or needs a new single sign-on. */
+export type Renewal = { readonly validMs: number; readonly untilMs: number } | "sso";
 
 /** The identity in a certificate. */
 export type Principal = NodePrincipal | UserPrincipal;
@@ -116,13 +121,14 @@ export async function issueUserCertificate(
 ): Promise<string> {
   const { ExtendedKeyUsage, ExtendedKeyUsageExtension, SubjectAlternativeNameExtension } = await x509();
   const principal: UserPrincipal = { kind: "user", cluster: file.cluster, ...user };
+  const uris = [uriOf(principal), ...(user.renewal === undefined ? [] : [renewalUri(user.renewal)])];
   return await sign({
     issuer: issuerOf(file),
     subject: { name: subjectName(file, `user ${user.name}`), publicKey: createPublicKey(publicKey) },
     notAfter: new Date(Math.min(Date.now() + validMs, NEVER.getTime())),
     extensions: [
       new ExtendedKeyUsageExtension([ExtendedKeyUsage.clientAuth]),
-      new SubjectAlternativeNameExtension([{ type: "url", value: uriOf(principal) }]),
+      new SubjectAlternativeNameExtension(uris.map((value) => ({ type: "url" as const, value }))),
     ],
   });
 }
@@ -143,7 +149,31 @@ export function principalOf(certificate: X509Certificate): Principal | undefined
     roles: ROLES.filter((role) => roles.split(SEPARATOR).includes(role)),
     sources: sources === ALL ? "all" : sources.split(SEPARATOR).filter((source) => source !== ""),
     ...(maxJobs === undefined ? {} : { maxJobs: Number(maxJobs) }),
+    ...renewalOf(certificate),
   };
+}
+
+/** A URI of its own, which nodes of version 0.2 ignore. */
+const renewalUri = (renewal: Renewal): string =>
+  `logmr-renewal:${renewal === "sso" ? renewal : `${renewal.validMs}/${renewal.untilMs}`}`;
+
+function renewalOf({ subjectAltName = "" }: X509Certificate): Pick<UserPrincipal, "renewal"> {
+  const [found, validMs, untilMs] = /, URI:logmr-renewal:(?:sso|(\d+)\/(\d+))$/.exec(subjectAltName) ?? [];
+  if (found === undefined) return {};
+  return { renewal: validMs === undefined ? "sso" : { validMs: Number(validMs), untilMs: Number(untilMs) } };
+}
+
+/** For example, `read, submit; sources web`. */
+export const rightsText = ({
+  roles,
+  sources,
+}: { readonly roles: readonly string[] } & Pick<UserPrincipal, "sources">): string =>
+  `${roles.join(", ")}; ${sources === "all" ? "all sources" : `sources ${sources.join(", ")}`}`;
+
+/** Creates the key pair of a user, in PEM. */
+export function newUserKey(): { readonly key: string; readonly publicKey: string } {
+  const { privateKey, publicKey } = newKeyPair();
+  return { key: pemOf(privateKey), publicKey: publicKey.export({ type: "spki", format: "pem" }).toString() };
 }
 
 /** Neither character can occur in a source name. */

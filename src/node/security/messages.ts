@@ -16,6 +16,19 @@ const FIELDS = {
   join: { secret: "string", name: "string" },
   /** Redeems a user token. `publicKey` is the key to certify, in PEM. */
   "sign-in": { secret: "string", publicKey: "string" },
+  /** Asks how to sign in with single sign-on. */
+  "find-provider": {},
+  /** The cluster's identity provider. See `sso/provider.ts`. */
+  provider: {
+    issuer: "string",
+    scope: "string",
+    clientId: "string",
+    cliClientId: "string",
+    cliClientSecret: "string",
+    cliPort: "number",
+  },
+  /** Exchanges an ID token for a certificate. The access token reads the claims that the ID token lacks. */
+  "id-token": { idToken: "string", accessToken: "string", publicKey: "string" },
   welcome: {},
   refused: { reason: "string" },
   /** The content of `cluster.json`. */

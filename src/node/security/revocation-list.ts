@@ -3,7 +3,7 @@
  * are revoked. Nodes merge their lists by taking the maximum.
  */
 
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { replaceFile } from "../../runtime/replace-file.js";
 
 export type RevocationCounts = Readonly<Record<string, number>>;
@@ -17,6 +17,9 @@ interface StoredList {
 export class RevocationList {
   readonly #path: string;
   readonly #listeners: ((name: string) => void)[] = [];
+  readonly #revokedAtMs = new Map<string, number>();
+  /** When the list was last changed before this process started. */
+  readonly #storedAtMs: number;
   #issuer: string;
   #counts: ReadonlyMap<string, number>;
 
@@ -28,6 +31,7 @@ export class RevocationList {
     this.#path = path;
     this.#issuer = issuer;
     const stored = existsSync(path) ? (JSON.parse(readFileSync(path, "utf8")) as StoredList) : undefined;
+    this.#storedAtMs = stored === undefined ? 0 : statSync(path).mtimeMs;
     this.#counts = new Map(stored?.issuer === issuer ? Object.entries(stored.counts) : []);
   }
 
@@ -38,6 +42,11 @@ export class RevocationList {
   /** Returns 0 for a user who was never revoked. */
   countOf(name: string): number {
     return this.#counts.get(name) ?? 0;
+  }
+
+  /** Returns a Unix time no earlier than when this node learned of a user's last revocation, or 0 if there was none. */
+  revokedAtMs(name: string): number {
+    return this.countOf(name) === 0 ? 0 : (this.#revokedAtMs.get(name) ?? this.#storedAtMs);
   }
 
   /** Revokes all certificates of a user, and returns the new count. */
@@ -52,6 +61,7 @@ export class RevocationList {
     const raised = Object.entries(counts).filter(([name, count]) => count > this.countOf(name));
     if (raised.length === 0) return;
     this.#save(new Map([...this.#counts, ...raised]));
+    for (const [name] of raised) this.#revokedAtMs.set(name, Date.now());
     for (const [name] of raised) for (const listener of this.#listeners) listener(name);
   }
 

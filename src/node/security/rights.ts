@@ -36,6 +36,7 @@ export const RIGHTS: Readonly<Record<string, Row>> = {
   "/logmr.v1.Cluster/ListMembers": BY_SOURCE,
   "/logmr.v1.Cluster/ListSources": BY_SOURCE,
   "/logmr.v1.Cluster/RetireMember": LOCAL,
+  "/logmr.v1.Cluster/RenewCertificate": { ...USERS, metrics: "all" },
   "/logmr.v1.Cluster/Revoke": { admin: "all" },
   "/logmr.v1.Cluster/ClearCache": { admin: "all", node: "all" },
   "/logmr.v1.Cluster/Forget": { admin: "all", node: "all" },
@@ -64,10 +65,13 @@ export const RIGHTS: Readonly<Record<string, Row>> = {
   "/logmr.v1.Admin/CreateToken": LOCAL,
   "/logmr.v1.Admin/FirstSeen": LOCAL,
   "/logmr.v1.Admin/Renew": LOCAL,
+  "/logmr.v1.Admin/ApplySso": LOCAL,
+  "/logmr.v1.Admin/GetSso": LOCAL,
 };
 
 /** Calls that read logs or change state. They are recorded in the audit log. */
 export const AUDITED: ReadonlySet<string> = new Set([
+  "/logmr.v1.Admin/ApplySso",
   "/logmr.v1.Admin/CreateToken",
   "/logmr.v1.Admin/Renew",
   "/logmr.v1.Alerts/ApplyRules",
@@ -77,6 +81,7 @@ export const AUDITED: ReadonlySet<string> = new Set([
   "/logmr.v1.Cluster/ClearCache",
   "/logmr.v1.Cluster/Forget",
   "/logmr.v1.Cluster/ListSources",
+  "/logmr.v1.Cluster/RenewCertificate",
   "/logmr.v1.Cluster/RetireMember",
   "/logmr.v1.Cluster/Revoke",
   "/logmr.v1.Dashboards/ApplyDashboards",

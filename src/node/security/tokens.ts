@@ -14,6 +14,9 @@ import type { Message } from "./messages.js";
 /** The permissions that a user token grants. */
 export interface UserGrant extends Pick<UserPrincipal, "name" | "roles" | "sources" | "maxJobs"> {
   readonly validMs: number;
+  /** How long after the sign-in the certificate may renew itself. */
+  readonly renewForMs?: number;
+  readonly isFromSso?: true;
 }
 
 export interface NewToken {
@@ -35,7 +38,7 @@ export type Redemption = Pick<Message<"join" | "sign-in">, "kind" | "secret">;
 /** A decoded token. `issuer` lets the applicant authenticate the cluster before it reveals the secret. */
 export interface Token {
   readonly secret: string;
-  /** The first half of {@link issuerHash}. */
+  /** See {@link fingerprintOf}. */
   readonly issuer: string;
 }
 
@@ -52,12 +55,13 @@ export function decodeToken(text: string): Token | undefined {
 
 /** `secret` is 32 hex digits, and `issuer` is the certificate that the token is bound to. */
 export const encodeToken = (secret: string, issuer: string): string =>
-  PREFIX + Buffer.from(secret + issuerHash(issuer).slice(0, HEX_DIGITS), "hex").toString("base64url");
+  PREFIX + Buffer.from(secret + fingerprintOf(issuer), "hex").toString("base64url");
+
+/** Identifies a cluster's issuer in 32 hex digits. */
+export const fingerprintOf = (issuer: string): string => issuerHash(issuer).slice(0, HEX_DIGITS);
 
 /** A secret starts with these four hex digits, so that other nodes can find its creator. */
 export const creatorTag = (creator: NodeId): string => hash("sha256", creator, "hex").slice(0, 4);
-
-export const isTokenOf = (token: Token, issuer: string): boolean => issuerHash(issuer).startsWith(token.issuer);
 
 export const UNKNOWN_TOKEN =
   "unknown token: it has expired or was revoked, or the node that created it was restarted or is unreachable. " +

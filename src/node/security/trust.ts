@@ -36,6 +36,8 @@ export interface Trust {
    */
   onRenewed(listener: (before: ClusterFile) => void): void;
   readonly revocationList: RevocationList;
+  /** The file with the settings of single sign-on. */
+  readonly ssoPath: string;
 }
 
 const trustDirectory = (dataDir: string): string => join(dataDir, TRUST);
@@ -131,6 +133,10 @@ class NodeTrust implements Trust {
     this.tokens.revoke();
     this.revocationList.reset(issuerHash(file.issuer));
     for (const listener of this.#listeners) listener(before);
+  }
+
+  get ssoPath(): string {
+    return join(trustDirectory(this.#dataDir), "sso.json");
   }
 
   get cluster(): string {

@@ -1,6 +1,14 @@
 {{- if .Values.console.enabled }}
 {{- $console := .Values.console }}
 {{- $name := printf "%s-console" (include "logmr.name" .) }}
+{{- $sso := $console.sso | default dict }}
+{{- $hasToken := or (not $sso.fingerprint) $sso.keepToken }}
+{{- if and $sso.fingerprint (gt (int $console.replicas) 1) }}
+{{- fail "console.sso needs console.replicas=1, because a console keeps its sessions in memory" }}
+{{- end }}
+{{- if and $sso.fingerprint (not $console.url) }}
+{{- fail "console.sso needs console.url, to which the identity provider redirects" }}
+{{- end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -37,7 +45,16 @@ spec:
           args:
             - --listen=0.0.0.0:7403
             - --node={{ include "logmr.name" . }}:7401
+            {{- if $hasToken }}
             - --token-file=/etc/logmr-console/token
+            {{- end }}
+            {{- if $sso.fingerprint }}
+            - --sso={{ include "logmr.name" . }}:7400
+            - --fingerprint={{ $sso.fingerprint }}
+            {{- if $sso.secret }}
+            - --sso-secret-file=/etc/logmr-sso/secret
+            {{- end }}
+            {{- end }}
             {{- with $console.url }}
             - {{ printf "--url=%s" . | quote }}
             {{- end }}
@@ -58,11 +75,17 @@ spec:
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
           volumeMounts:
+            {{- if $hasToken }}
             - { name: credentials, mountPath: /etc/logmr-console, readOnly: true }
+            {{- end }}
+            {{- if $sso.secret }}
+            - { name: sso, mountPath: /etc/logmr-sso, readOnly: true }
+            {{- end }}
             {{- if $console.tlsSecret }}
             - { name: tls, mountPath: /etc/logmr-tls, readOnly: true }
             {{- end }}
       volumes:
+        {{- if $hasToken }}
         # The console signs in as a user. It never gets cluster.json, which would make it a node.
         - name: credentials
           secret:
@@ -70,6 +93,11 @@ spec:
             items: [{ key: user.pem, path: logmr/user.pem }, { key: token, path: token }]
             # 0440: logmr refuses credentials that are world-readable.
             defaultMode: 288
+        {{- end }}
+        {{- with $sso.secret }}
+        - name: sso
+          secret: { secretName: {{ quote . }}, defaultMode: 288 }
+        {{- end }}
         {{- with $console.tlsSecret }}
         - name: tls
           secret: { secretName: {{ quote . }}, defaultMode: 288 }

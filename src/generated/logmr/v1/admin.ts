@@ -51,7 +51,11 @@ export interface UserGrant {
     | bigint
     | undefined;
   /** Maximum number of unfinished jobs, at least 1. Default: the node's --max-jobs. */
-  maxJobs?: number | undefined;
+  maxJobs?:
+    | number
+    | undefined;
+  /** Lets the certificate renew itself until this many milliseconds after the sign-in. It must exceed valid_ms. */
+  renewForMs?: bigint | undefined;
 }
 
 export interface CreateTokenResponse {
@@ -83,6 +87,67 @@ export interface RenewRequest {
 }
 
 export interface RenewResponse {
+}
+
+export interface ApplySsoRequest {
+  /** Absent to turn single sign-on off. */
+  settings: SsoSettings | undefined;
+}
+
+export interface ApplySsoResponse {
+  status: SsoStatus | undefined;
+}
+
+export interface GetSsoRequest {
+}
+
+export interface GetSsoResponse {
+  status: SsoStatus | undefined;
+}
+
+export interface SsoStatus {
+  /** Absent if single sign-on is off. */
+  settings:
+    | SsoSettings
+    | undefined;
+  /** HOST:PORT of this node's peer-to-peer listener, where people sign in. */
+  address: string;
+  /** Identifies the cluster's issuer to clients that have no token. */
+  fingerprint: string;
+  /** Problems that did not prevent the change, such as a provider that does not respond. */
+  warnings: string[];
+}
+
+/** The file of logmr cluster sso apply, with its defaults filled in. See docs/sign-in.md. */
+export interface SsoSettings {
+  issuer: string;
+  clientId: string;
+  scopes: string[];
+  nameClaim: string;
+  groupsClaim: string;
+  /** Set if the claim email_verified is not required. */
+  trustsUnverified: boolean;
+  validSeconds: number;
+  cliClientId: string;
+  cliClientSecret: string;
+  cliPort: number;
+  /** The first match applies. */
+  groups: SsoGroup[];
+}
+
+export interface SsoGroup {
+  /** A value of the groups claim. If it is absent, address is set. */
+  group?:
+    | string
+    | undefined;
+  /** An email address, or a domain such as @example.com, in lower case. */
+  address?:
+    | string
+    | undefined;
+  /** As in UserGrant, but without the role code. */
+  roles: string[];
+  sources: string[];
+  maxJobs?: number | undefined;
 }
 
 function createBaseCreateTokenRequest(): CreateTokenRequest {
@@ -168,7 +233,7 @@ export const CreateTokenRequest: MessageFns<CreateTokenRequest> = {
 };
 
 function createBaseUserGrant(): UserGrant {
-  return { name: "", roles: [], sources: [], validMs: undefined, maxJobs: undefined };
+  return { name: "", roles: [], sources: [], validMs: undefined, maxJobs: undefined, renewForMs: undefined };
 }
 
 export const UserGrant: MessageFns<UserGrant> = {
@@ -190,6 +255,12 @@ export const UserGrant: MessageFns<UserGrant> = {
     }
     if (message.maxJobs !== undefined) {
       writer.uint32(40).int32(message.maxJobs);
+    }
+    if (message.renewForMs !== undefined) {
+      if (BigInt.asIntN(64, message.renewForMs) !== message.renewForMs) {
+        throw new globalThis.Error("value provided for field message.renewForMs of type int64 too large");
+      }
+      writer.uint32(48).int64(message.renewForMs);
     }
     return writer;
   },
@@ -245,6 +316,14 @@ export const UserGrant: MessageFns<UserGrant> = {
             }
 
             message.maxJobs = reader.int32();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.renewForMs = reader.int64() as bigint;
             continue;
           }
         }
@@ -564,6 +643,516 @@ export const RenewResponse: MessageFns<RenewResponse> = {
   },
 };
 
+function createBaseApplySsoRequest(): ApplySsoRequest {
+  return { settings: undefined };
+}
+
+export const ApplySsoRequest: MessageFns<ApplySsoRequest> = {
+  encode(message: ApplySsoRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.settings !== undefined) {
+      SsoSettings.encode(message.settings, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ApplySsoRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseApplySsoRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.settings = SsoSettings.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseApplySsoResponse(): ApplySsoResponse {
+  return { status: undefined };
+}
+
+export const ApplySsoResponse: MessageFns<ApplySsoResponse> = {
+  encode(message: ApplySsoResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.status !== undefined) {
+      SsoStatus.encode(message.status, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ApplySsoResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseApplySsoResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.status = SsoStatus.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseGetSsoRequest(): GetSsoRequest {
+  return {};
+}
+
+export const GetSsoRequest: MessageFns<GetSsoRequest> = {
+  encode(_: GetSsoRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): GetSsoRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseGetSsoRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseGetSsoResponse(): GetSsoResponse {
+  return { status: undefined };
+}
+
+export const GetSsoResponse: MessageFns<GetSsoResponse> = {
+  encode(message: GetSsoResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.status !== undefined) {
+      SsoStatus.encode(message.status, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): GetSsoResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseGetSsoResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.status = SsoStatus.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSsoStatus(): SsoStatus {
+  return { settings: undefined, address: "", fingerprint: "", warnings: [] };
+}
+
+export const SsoStatus: MessageFns<SsoStatus> = {
+  encode(message: SsoStatus, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.settings !== undefined) {
+      SsoSettings.encode(message.settings, writer.uint32(10).fork()).join();
+    }
+    if (message.address !== "") {
+      writer.uint32(18).string(message.address);
+    }
+    if (message.fingerprint !== "") {
+      writer.uint32(26).string(message.fingerprint);
+    }
+    for (const v of message.warnings) {
+      writer.uint32(34).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SsoStatus {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSsoStatus();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.settings = SsoSettings.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.address = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.fingerprint = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.warnings.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSsoSettings(): SsoSettings {
+  return {
+    issuer: "",
+    clientId: "",
+    scopes: [],
+    nameClaim: "",
+    groupsClaim: "",
+    trustsUnverified: false,
+    validSeconds: 0,
+    cliClientId: "",
+    cliClientSecret: "",
+    cliPort: 0,
+    groups: [],
+  };
+}
+
+export const SsoSettings: MessageFns<SsoSettings> = {
+  encode(message: SsoSettings, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.issuer !== "") {
+      writer.uint32(10).string(message.issuer);
+    }
+    if (message.clientId !== "") {
+      writer.uint32(18).string(message.clientId);
+    }
+    for (const v of message.scopes) {
+      writer.uint32(26).string(v!);
+    }
+    if (message.nameClaim !== "") {
+      writer.uint32(34).string(message.nameClaim);
+    }
+    if (message.groupsClaim !== "") {
+      writer.uint32(42).string(message.groupsClaim);
+    }
+    if (message.trustsUnverified !== false) {
+      writer.uint32(48).bool(message.trustsUnverified);
+    }
+    if (message.validSeconds !== 0) {
+      writer.uint32(56).uint32(message.validSeconds);
+    }
+    if (message.cliClientId !== "") {
+      writer.uint32(66).string(message.cliClientId);
+    }
+    if (message.cliClientSecret !== "") {
+      writer.uint32(74).string(message.cliClientSecret);
+    }
+    if (message.cliPort !== 0) {
+      writer.uint32(80).uint32(message.cliPort);
+    }
+    for (const v of message.groups) {
+      SsoGroup.encode(v!, writer.uint32(90).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SsoSettings {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSsoSettings();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.issuer = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.clientId = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.scopes.push(reader.string());
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.nameClaim = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.groupsClaim = reader.string();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.trustsUnverified = reader.bool();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.validSeconds = reader.uint32();
+            continue;
+          }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.cliClientId = reader.string();
+            continue;
+          }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.cliClientSecret = reader.string();
+            continue;
+          }
+          case 10: {
+            if (tag !== 80) {
+              break;
+            }
+
+            message.cliPort = reader.uint32();
+            continue;
+          }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.groups.push(SsoGroup.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSsoGroup(): SsoGroup {
+  return { group: undefined, address: undefined, roles: [], sources: [], maxJobs: undefined };
+}
+
+export const SsoGroup: MessageFns<SsoGroup> = {
+  encode(message: SsoGroup, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.group !== undefined) {
+      writer.uint32(10).string(message.group);
+    }
+    if (message.address !== undefined) {
+      writer.uint32(18).string(message.address);
+    }
+    for (const v of message.roles) {
+      writer.uint32(26).string(v!);
+    }
+    for (const v of message.sources) {
+      writer.uint32(34).string(v!);
+    }
+    if (message.maxJobs !== undefined) {
+      writer.uint32(40).int32(message.maxJobs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SsoGroup {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSsoGroup();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.group = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.address = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.roles.push(reader.string());
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.sources.push(reader.string());
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.maxJobs = reader.int32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
 /**
  * Administration of a node. This service is available only on the Unix socket DIR/trust/admin.sock, never on a TCP
  * port.
@@ -602,6 +1191,25 @@ export const AdminService = {
     responseSerialize: (value: RenewResponse): Buffer => Buffer.from(RenewResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): RenewResponse => RenewResponse.decode(value),
   },
+  /** Replaces the settings of single sign-on on all nodes. A new issuer turns single sign-on off. */
+  applySso: {
+    path: "/logmr.v1.Admin/ApplySso" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ApplySsoRequest): Buffer => Buffer.from(ApplySsoRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ApplySsoRequest => ApplySsoRequest.decode(value),
+    responseSerialize: (value: ApplySsoResponse): Buffer => Buffer.from(ApplySsoResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ApplySsoResponse => ApplySsoResponse.decode(value),
+  },
+  getSso: {
+    path: "/logmr.v1.Admin/GetSso" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: GetSsoRequest): Buffer => Buffer.from(GetSsoRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): GetSsoRequest => GetSsoRequest.decode(value),
+    responseSerialize: (value: GetSsoResponse): Buffer => Buffer.from(GetSsoResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): GetSsoResponse => GetSsoResponse.decode(value),
+  },
 } as const;
 
 export interface AdminServer extends UntypedServiceImplementation {
@@ -611,6 +1219,9 @@ export interface AdminServer extends UntypedServiceImplementation {
   firstSeen: handleUnaryCall<FirstSeenRequest, FirstSeenResponse>;
   /** Replaces the cluster's issuer. This revokes all certificates and tokens, and removes all members not listed. */
   renew: handleUnaryCall<RenewRequest, RenewResponse>;
+  /** Replaces the settings of single sign-on on all nodes. A new issuer turns single sign-on off. */
+  applySso: handleUnaryCall<ApplySsoRequest, ApplySsoResponse>;
+  getSso: handleUnaryCall<GetSsoRequest, GetSsoResponse>;
 }
 
 export interface AdminClient extends Client {
@@ -661,6 +1272,37 @@ export interface AdminClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: RenewResponse) => void,
+  ): ClientUnaryCall;
+  /** Replaces the settings of single sign-on on all nodes. A new issuer turns single sign-on off. */
+  applySso(
+    request: ApplySsoRequest,
+    callback: (error: ServiceError | null, response: ApplySsoResponse) => void,
+  ): ClientUnaryCall;
+  applySso(
+    request: ApplySsoRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ApplySsoResponse) => void,
+  ): ClientUnaryCall;
+  applySso(
+    request: ApplySsoRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ApplySsoResponse) => void,
+  ): ClientUnaryCall;
+  getSso(
+    request: GetSsoRequest,
+    callback: (error: ServiceError | null, response: GetSsoResponse) => void,
+  ): ClientUnaryCall;
+  getSso(
+    request: GetSsoRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: GetSsoResponse) => void,
+  ): ClientUnaryCall;
+  getSso(
+    request: GetSsoRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: GetSsoResponse) => void,
   ): ClientUnaryCall;
 }
 

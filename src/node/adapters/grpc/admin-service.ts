@@ -1,4 +1,4 @@
-/** The `logmr.v1.Admin` service: creates tokens and replaces the issuer. */
+/** The `logmr.v1.Admin` service: creates tokens, sets up single sign-on and replaces the issuer. */
 
 import { type ServerUnaryCall, type sendUnaryData, status } from "@grpc/grpc-js";
 import { nodeId } from "../../../base/ids.js";
@@ -7,20 +7,23 @@ import { nameList } from "../../../base/name-list.js";
 import type { View } from "../../../cluster/member.js";
 import type {
   AdminServer,
+  ApplySsoRequest,
   CreateTokenRequest,
   FirstSeenRequest,
   FirstSeenResponse,
+  GetSsoRequest,
+  GetSsoResponse,
   RenewRequest,
   RenewResponse,
-  UserGrant as WireGrant,
 } from "../../../generated/logmr/v1/admin.js";
 import { sourceNames } from "../../../planner/source-files.js";
-import { isRole, isUserName } from "../../security/certificates.js";
 import { renewCluster } from "../../security/cluster-file.js";
+import { grantOf, rightsOf } from "../../security/grants.js";
 import { reusableToken } from "../../security/reusable-tokens.js";
-import type { UserGrant } from "../../security/tokens.js";
+import { isSafeUrl } from "../../security/sso/provider.js";
+import type { SingleSignOn } from "../../security/sso/single-sign-on.js";
+import { fingerprintOf, type UserGrant } from "../../security/tokens.js";
 import type { Trust } from "../../security/trust.js";
-import { isSourceName } from "../../settings/config.js";
 import { type Refusal, refusal } from "./error-details.js";
 
 /** The error for an operation that requires a secured cluster. */
@@ -30,10 +33,14 @@ export function unsecuredNodeError(): Refusal {
 }
 
 const REDEEM_MS = 30 * 60_000;
-const VALID_MS = 90 * 24 * 60 * 60_000;
 
-/** `trust` is undefined on a node without credentials. `listen` is the advertised peer-to-peer address. */
-export function adminService(trust: Trust | undefined, listen: string, view: () => View): AdminServer {
+/** `trust` and `sso` are undefined on a node without credentials. `listen` is the advertised peer-to-peer address. */
+export function adminService(
+  trust: Trust | undefined,
+  listen: string,
+  view: () => View,
+  sso?: SingleSignOn,
+): AdminServer {
   const secured =
     <Request, Response>(answer: (trust: Trust, request: Request) => Response | Promise<Response>) =>
     ({ request }: ServerUnaryCall<Request, Response>, callback: sendUnaryData<Response>): void => {
@@ -50,7 +57,24 @@ export function adminService(trust: Trust | undefined, listen: string, view: () 
         refuse,
       );
     };
+  const ssoStatus = async ({ file }: Trust): Promise<GetSsoResponse> => {
+    const granted = (sso?.settings?.groups ?? []).flatMap(({ sources }) => sources).filter((source) => source !== "*");
+    const problem = await sso?.problem();
+    const warnings = [
+      ...warnOfUnknownSources([...new Set(granted)], sourceNames(view())),
+      ...(problem ? [problem] : []),
+    ];
+    return { status: { settings: sso?.settings, address: listen, fingerprint: fingerprintOf(file.issuer), warnings } };
+  };
   return {
+    applySso: secured((known: Trust, { settings }: ApplySsoRequest) => {
+      if (settings !== undefined && !isSafeUrl(settings.issuer)) throw new Error("the issuer must be an https:// URL");
+      if (settings?.groups.some((group) => rightsOf(group).roles.includes("code")))
+        throw new Error("the role code can be granted only by a token");
+      sso?.apply(settings);
+      return ssoStatus(known);
+    }),
+    getSso: secured((known: Trust, _request: GetSsoRequest) => ssoStatus(known)),
     createToken: secured(({ tokens, file, users }: Trust, request: CreateTokenRequest) => {
       const { uses = 1, redeemMs, user } = request;
       const token = { uses, redeemMs: Number(redeemMs ?? REDEEM_MS) };
@@ -71,27 +95,6 @@ export function adminService(trust: Trust | undefined, listen: string, view: () 
       await trust.renew(await renewCluster(trust.file, [trust.id, ...stays.map(nodeId)], recoveryKey));
       return {};
     }),
-  };
-}
-
-/** Validates a grant and applies the defaults. */
-function grantOf({ name, roles, sources, validMs, maxJobs }: WireGrant): UserGrant {
-  if (!isUserName(name))
-    throw new Error("a user name must start with a letter or digit, and have up to 64 letters, digits and . _ @ + -");
-  const known = roles.filter(isRole);
-  if (known.length === 0 || known.length < roles.length)
-    throw new Error("the valid roles are metrics, read, submit, admin and code");
-  const isAll = sources.length === 0 || sources.join() === "*";
-  const invalid = isAll ? undefined : sources.find((source) => !isSourceName(source));
-  if (invalid !== undefined)
-    throw new Error(`${JSON.stringify(invalid)} is not a valid source name; separate names with commas`);
-  if (maxJobs !== undefined && maxJobs < 1) throw new Error("max_jobs must be at least 1");
-  return {
-    name,
-    roles: known,
-    sources: isAll ? "all" : sources,
-    validMs: Number(validMs ?? VALID_MS),
-    ...(maxJobs === undefined ? {} : { maxJobs }),
   };
 }
 

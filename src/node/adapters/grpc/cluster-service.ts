@@ -20,6 +20,7 @@ import type { CallerCheck } from "./caller-check.js";
 import type { ClearCaches } from "./clear-cache.js";
 import { refusal } from "./error-details.js";
 import { fitInMessage } from "./fit-in-message.js";
+import { renewalHandler } from "./renew-certificate.js";
 import type { ServedTails } from "./tail-service.js";
 import { type MemberNotes, memberToWire, sourceFileToWire } from "./wire-cluster.js";
 
@@ -37,11 +38,12 @@ export interface ServedNode {
 }
 
 export function clusterService(
-  { node, finder, revocations, clocks, diskUse, clearCache, forget }: ServedNode,
+  { node, finder, revocations, clocks, diskUse, clearCache, forget, tails }: ServedNode,
   callers: CallerCheck,
 ): ClusterServer {
   return {
     forget,
+    renewCertificate: renewalHandler(tails.trust),
     clearCache: async ({ request }, callback) => callback(null, await clearCache(request)),
     listMembers: (call, callback) => {
       const { self, members, awaited } = node.view();

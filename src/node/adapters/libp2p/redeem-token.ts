@@ -1,10 +1,16 @@
-/** Redeems a token at the node that created it, to join the cluster or sign in. */
+/** An applicant's requests to a node: joining the cluster or signing in, with a token or with single sign-on. */
 
 import "./with-resolvers.js";
 import { tcp } from "@libp2p/tcp";
 import { yamux } from "@libp2p/yamux";
 import { createLibp2p } from "libp2p";
-import { presentToken, type TokenRequest } from "../../security/admission.js";
+import {
+  AdmissionError,
+  greetMember,
+  type HandshakeChannel,
+  presentToken,
+  requestSso,
+} from "../../security/admission.js";
 import { type ClusterFile, decodeClusterFile } from "../../security/cluster-file.js";
 import type { Message } from "../../security/messages.js";
 import type { Token } from "../../security/tokens.js";
@@ -15,35 +21,55 @@ import { memberEncrypter } from "./member-encrypter.js";
 
 const TIMEOUT_MS = 10_000;
 
-/** Returns the cluster file for a joining node. Throws like {@link redeem}. */
+/** Returns the cluster file for a joining node. Throws like {@link request}. */
 export async function join(address: string, token: Token, identity: Identity, name: string): Promise<ClusterFile> {
-  const answer = await redeem(address, token, identity, { kind: "join", name });
+  const answer = await request(address, (channel) => presentToken(token, { kind: "join", name }, channel), identity);
   if (answer.kind !== "file") throw new Error(`${address} did not return a cluster file`);
   return decodeClusterFile(answer.text);
 }
 
-/** Returns a user certificate for a public key in PEM. Throws like {@link redeem}. */
+/** Returns a user certificate for a public key in PEM. Throws like {@link request}. */
 export async function signIn(address: string, token: Token, publicKey: string): Promise<Message<"certificate">> {
-  const answer = await redeem(address, token, await temporaryIdentity(), { kind: "sign-in", publicKey });
+  const answer = await request(address, (channel) => presentToken(token, { kind: "sign-in", publicKey }, channel));
   if (answer.kind !== "certificate") throw new Error(`${address} did not return a certificate`);
   return answer;
 }
 
-/**
- * Redeems a token at a peer-to-peer address. Throws an AdmissionError if the node refuses it, and another error if the
- * node does not respond.
- */
-async function redeem(
+/** Returns the fingerprint that a node claims. Throws like {@link request}. */
+export const askForFingerprint = (address: string): Promise<string> =>
+  request(address, async (channel) => {
+    const fingerprint = await greetMember(channel);
+    if (fingerprint === undefined) throw new AdmissionError(`${address} is not a member of the cluster that it names`);
+    return fingerprint;
+  });
+
+/** Throws like {@link request}. */
+export const askForProvider = (address: string, fingerprint: string): Promise<Message<"provider">> =>
+  request(address, (channel) => requestSso(fingerprint, { kind: "find-provider" }, "provider", channel));
+
+/** Throws like {@link request}. */
+export const presentIdToken = (
   address: string,
-  token: Token,
-  { privateKey }: Identity,
-  request: TokenRequest,
-): Promise<Message<"file"> | Message<"certificate">> {
-  let answer: Message<"file"> | Message<"certificate"> | undefined;
+  fingerprint: string,
+  tokens: Message<"id-token">,
+): Promise<Message<"certificate">> =>
+  request(address, (channel) => requestSso(fingerprint, tokens, "certificate", channel));
+
+/**
+ * Runs a handshake with the node at a peer-to-peer address. Throws an AdmissionError if the node refuses the request, and
+ * another error if it does not respond.
+ */
+async function request<Answer>(
+  address: string,
+  handshake: (channel: HandshakeChannel) => Promise<Answer>,
+  identity?: Identity,
+): Promise<Answer> {
+  const { privateKey } = identity ?? (await temporaryIdentity());
+  let answer: Answer | undefined;
   let problem: unknown;
   const encrypter = memberEncrypter(async (channel) => {
     try {
-      answer = await presentToken(token, request, channel);
+      answer = await handshake(channel);
     } catch (error) {
       problem = error;
     }

@@ -44,4 +44,7 @@ export const MATRIX: Readonly<Record<string, readonly Who[]>> = {
   "/logmr.v1.Admin/CreateToken": ["local"],
   "/logmr.v1.Admin/FirstSeen": ["local"],
   "/logmr.v1.Admin/Renew": ["local"],
+  "/logmr.v1.Admin/ApplySso": ["local"],
+  "/logmr.v1.Admin/GetSso": ["local"],
+  "/logmr.v1.Cluster/RenewCertificate": ["local", "metrics", "read", "submit", "admin"],
 };

@@ -7,6 +7,7 @@ import { type Identity, loadIdentity } from "../../../../src/node/adapters/libp2
 import { type Libp2pPeerNetwork, openPeerNetwork } from "../../../../src/node/adapters/libp2p/peer-network.js";
 import type { Admission } from "../../../../src/node/security/admission.js";
 import type { ClusterFile } from "../../../../src/node/security/cluster-file.js";
+import { SingleSignOn } from "../../../../src/node/security/sso/single-sign-on.js";
 import { TokenRelay } from "../../../../src/node/security/token-relay.js";
 import { openTrust, saveClusterFile, type Trust } from "../../../../src/node/security/trust.js";
 import { processClock } from "../../../../src/runtime/clock.js";
@@ -46,7 +47,12 @@ export async function securedNode(
   const trust = await openTrust(dataDir, identity.id);
   if (trust === undefined) throw new Error("no trust");
   const relay = new TokenRelay(trust, processClock);
-  const admission = { trust, grpc: () => "127.0.0.1:7401", redeem: relay.redeem.bind(relay) };
+  const admission = {
+    trust,
+    grpc: () => "127.0.0.1:7401",
+    redeem: relay.redeem.bind(relay),
+    sso: new SingleSignOn(trust, () => undefined),
+  };
   return { dataDir, trust, ...(await openNode(identity, admission, relay)) };
 }
 

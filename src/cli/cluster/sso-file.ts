@@ -1,0 +1,113 @@
+/** Reads the YAML file of `logmr cluster sso apply`. See docs/sign-in.md. */
+
+import type { Node } from "yaml";
+import { durationMs } from "../../base/duration.js";
+import { messageOf } from "../../base/message-of.js";
+import { YamlFile } from "../../base/yaml-file.js";
+import type { SsoGroup, SsoSettings } from "../../generated/logmr/v1/admin.js";
+import { rightsOf } from "../../node/security/grants.js";
+import { isSafeUrl } from "../../node/security/sso/provider.js";
+
+const KEYS = [
+  ...["issuer", "client_id", "groups", "scopes", "name_claim", "groups_claim", "verify_email", "valid"],
+  ...["cli_client_id", "cli_client_secret", "cli_port"],
+];
+const GROUP_KEYS = ["roles", "sources", "max_jobs"];
+const GROUP_PREFIX = "group:";
+const DEFAULT_VALID_MS = 8 * 3_600_000;
+const MAX_VALID_MS = 30 * 24 * 3_600_000;
+const DEFAULT_CLI_PORT = 7404;
+const MAX_PORT = 65_535;
+const MAX_JOBS = 1000;
+
+/** The values of one mapping. Each method throws a YamlError with the line of a wrong value. */
+class Fields {
+  readonly #file: YamlFile;
+  readonly #mapping: Node;
+  readonly #values: ReadonlyMap<string, Node>;
+
+  constructor(file: YamlFile, mapping: Node, keys: readonly string[]) {
+    this.#file = file;
+    this.#mapping = mapping;
+    this.#values = new Map(file.entries(mapping, `a mapping with the keys ${keys.join(", ")}`));
+    const unknown = [...this.#values.keys()].find((key) => !keys.includes(key));
+    if (unknown === "client_secret")
+      throw this.mistake(unknown, "give the client's secret to logmr ui --sso-secret-file");
+    if (unknown !== undefined) throw this.mistake(unknown, `unknown key "${unknown}"; use ${keys.join(", ")}`);
+  }
+
+  mistake(key: string, problem: string): Error {
+    return this.#file.mistake(this.#file.keyOf(this.#mapping, key), problem);
+  }
+
+  node(key: string): Node {
+    const node = this.#values.get(key);
+    if (node === undefined) throw this.mistake(key, `"${key}" is missing`);
+    return node;
+  }
+
+  text(key: string, fallback?: string): string {
+    return fallback !== undefined && !this.#values.has(key) ? fallback : this.#file.text(this.node(key)).trim();
+  }
+
+  /** Also takes one string with commas or spaces. */
+  list(key: string, fallback?: readonly string[]): string[] {
+    if (fallback !== undefined && !this.#values.has(key)) return [...fallback];
+    const node = this.node(key);
+    const items =
+      "items" in node
+        ? this.#file.items(node, `"${key}" must be a list`).map((item) => this.#file.text(item))
+        : this.text(key).split(/[\s,]+/);
+    if (items.length === 0 || items.includes("")) throw this.mistake(key, `"${key}" must not be empty`);
+    return items;
+  }
+
+  integer(key: string, max: number): number | undefined {
+    const text = this.text(key, "");
+    if (text === "") return undefined;
+    if (/^[1-9]\d*$/.test(text) && Number(text) <= max) return Number(text);
+    throw this.mistake(key, `"${key}" must be an integer from 1 to ${max}`);
+  }
+}
+
+/** Applies the defaults. Throws a YamlError that names the line. */
+export function parseSsoFile(path: string, content: string): SsoSettings {
+  const file = new YamlFile(path, content);
+  if (file.contents === null) throw file.mistake(0, "the file is empty; it needs issuer, client_id and groups");
+  const fields = new Fields(file, file.contents, KEYS);
+  const issuer = fields.text("issuer").replace(/\/\.well-known\/openid-configuration$/, "");
+  if (!isSafeUrl(issuer)) throw fields.mistake("issuer", '"issuer" must be the https:// URL of the provider');
+  const validMs = durationMs(fields.text("valid", `${DEFAULT_VALID_MS}ms`)) ?? 0;
+  if (validMs < 1000 || validMs > MAX_VALID_MS) throw fields.mistake("valid", '"valid" must be a time from 1s to 30d');
+  const verifies = fields.text("verify_email", "true").toLowerCase();
+  if (!/^(?:true|false)$/.test(verifies)) throw fields.mistake("verify_email", '"verify_email" must be true or false');
+  const groups = file.entries(fields.node("groups"), "a mapping of groups, such as sre: {roles: [read, submit]}");
+  return {
+    issuer,
+    clientId: fields.text("client_id"),
+    scopes: [...new Set(["openid", ...fields.list("scopes", ["email", "profile"])])],
+    nameClaim: fields.text("name_claim", "email"),
+    groupsClaim: fields.text("groups_claim", "groups"),
+    trustsUnverified: verifies === "false",
+    validSeconds: Math.round(validMs / 1000),
+    cliClientId: fields.text("cli_client_id", fields.text("client_id")),
+    cliClientSecret: fields.text("cli_client_secret", ""),
+    cliPort: fields.integer("cli_port", MAX_PORT) ?? DEFAULT_CLI_PORT,
+    groups: groups.map(([name, node]) => groupOf(name, new Fields(file, node, GROUP_KEYS))),
+  };
+}
+
+function groupOf(name: string, fields: Fields): SsoGroup {
+  const [roles, sources] = [fields.list("roles"), fields.list("sources", [])];
+  const rights = { roles, sources, maxJobs: fields.integer("max_jobs", MAX_JOBS) };
+  if (roles.includes("code")) throw fields.mistake("roles", "the role code can be granted only by a token");
+  if (roles.includes("admin") && sources.length > 0)
+    throw fields.mistake("sources", "the role admin reads all sources; remove it, or remove sources");
+  try {
+    rightsOf(rights);
+  } catch (error) {
+    throw fields.mistake("roles", messageOf(error));
+  }
+  if (name.startsWith(GROUP_PREFIX)) return { group: name.slice(GROUP_PREFIX.length), ...rights };
+  return { ...(name.includes("@") ? { address: name.toLowerCase() } : { group: name }), ...rights };
+}

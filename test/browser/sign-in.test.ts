@@ -1,0 +1,68 @@
+/** Two people of different groups in one console. */
+
+import type { Page } from "playwright-core";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { Processes } from "../e2e/node-process.js";
+import { startSsoCluster } from "../e2e/sso-cluster.js";
+import { describeInChromium, textOf } from "./chromium.js";
+import { checkLooks } from "./console.js";
+
+describeInChromium("Single sign-on", ({ visit }) => {
+  const processes = new Processes();
+  let cluster: Awaited<ReturnType<typeof startSsoCluster>>;
+  beforeAll(async () => {
+    cluster = await startSsoCluster(processes);
+  });
+  afterAll(async () => {
+    cluster.provider.close();
+    await processes.close();
+  });
+
+  async function signIn(page: Page, account: string): Promise<void> {
+    await page.getByRole("button", { name: "Continue with 127.0.0.1" }).click();
+    await page.getByRole("link", { name: account }).click();
+  }
+
+  it("returns each person to their link, and shows only their logs on every page", async () => {
+    const people = [
+      { account: "ada", own: "shop", other: /billing/ },
+      { account: "bob", own: "billing", other: /shop/ },
+    ];
+    const tabs = await Promise.all(
+      people.map(async ({ account, own, other }) => {
+        const { page, errors } = await visit(`${cluster.url}#/explore?q=text`);
+        const responses: Promise<string>[] = [];
+        page.on(
+          "response",
+          (response) => response.url().includes("/api/") && responses.push(response.text().catch(() => "")),
+        );
+        await signIn(page, account);
+        await page.getByText(`text of ${own}`).first().waitFor();
+        expect(page.url()).toContain("#/explore?q=text");
+        expect(await textOf(page, ".account")).toContain(`${account}@example.com`);
+        for (const link of await page.getByRole("navigation").getByRole("link").all()) {
+          await link.click();
+          await page.getByRole("heading", { level: 1 }).first().waitFor({ state: "attached" });
+          expect(await textOf(page, "body")).not.toMatch(other);
+        }
+        expect(errors).toEqual([]);
+        return { page, responses, other };
+      }),
+    );
+    for (const { page, responses, other } of tabs) {
+      await page.getByRole("button", { name: "Sign out" }).click();
+      await page.getByRole("heading", { name: "Sign in" }).waitFor();
+      await page.close();
+      expect((await Promise.all(responses)).join()).not.toMatch(other);
+    }
+    const submitters = cluster.audit().filter(({ call }) => call === "Jobs.Submit");
+    expect(new Set(submitters.map(({ name }) => name))).toEqual(new Set(["ada@example.com", "bob@example.com"]));
+  });
+
+  it("tells a person without a role why there is no access", async () => {
+    const { page } = await visit(cluster.url);
+    await signIn(page, "intern");
+    expect(await page.getByRole("alert").textContent()).toContain("intern@example.com has no access");
+    await checkLooks(page, "sign-in-refused");
+  });
+});
