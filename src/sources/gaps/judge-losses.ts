@@ -94,6 +94,10 @@ function kindOfLoss(
 
 function gapOf(kind: Gap["kind"], file: SeenFile, files: readonly SeenFile[], { sinceMs, nowMs }: Losses): RecordedGap {
   const { path, head, fromMs, toMs, mtimeMs, isEncoded } = file;
+  // If only the end was cut off, the file still starts with the same text.
+  const rest = files.find((other) => other !== file && other.path === path && other.head?.crc32 === head?.crc32);
+  if (rest !== undefined)
+    return { kind, path, fromMs: Math.floor(Math.min(rest.toMs, toMs)), toMs: Math.ceil(toMs), foundMs: nowMs };
   const later = files.filter((other) => other.head !== undefined && other.fromMs > fromMs);
   const nextMs = Math.min(nowMs, ...later.map((other) => other.fromMs));
   // A log that was being written may have got more lines after the last poll.

@@ -92,6 +92,16 @@ test.each<[string, Record<string, number>, (() => void)[]]>([
 test.each<[string, Record<string, number>, (() => void)[], string[]]>([
   ["truncation", ROTATED, [() => write("app.log", "")], ["truncated app.log 2-3"]],
   ["truncation and growth", ROTATED, [() => write("app.log", hour(3) + hour(4))], ["truncated app.log 2-3"]],
+  [
+    "loss of the end",
+    { "app.log": 0 },
+    [
+      () => write("app.log", hour(0) + hour(1)),
+      () => write("app.log", hour(0)),
+      () => write("app.log", hour(0) + hour(2)),
+    ],
+    ["truncated app.log 1-2"],
+  ],
   ["removal of the live file", ROTATED, atOnce(() => remove("app.log")), ["removed app.log 2-3"]],
   ["removal of a middle file", ROTATED, [() => remove("app.log.1")], ["removed app.log.1 1-2"]],
   [
