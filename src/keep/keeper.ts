@@ -9,11 +9,11 @@ import { messageOf } from "../base/message-of.js";
 import type { Gap } from "../job/gaps.js";
 import type { Log } from "../ports/log.js";
 import type { SourceScope } from "../sources/catalog/confined-directory.js";
-import { hasChangedSince, watchOnce } from "../sources/follow/source-watch.js";
 import { keptPlace } from "./copying/kept-place.js";
 import { SourceCopier } from "./copying/source-copier.js";
 import { DISK_BYTES, type KeepSettings } from "./keep-settings.js";
 import type { KeeperStatus } from "./keeper-status.js";
+import { PollSchedule } from "./poll-schedule.js";
 import { type Limits, mergedBytesOf, retainedSegment, retentionAt } from "./retention.js";
 import type { SegmentArchive } from "./segments/segment-archive.js";
 import type { Retention } from "./segments/segment-format.js";
@@ -21,21 +21,12 @@ import { writeSegment } from "./segments/write-segment.js";
 import type { SegmentStore } from "./stores/segment-store.js";
 import { Upkeep } from "./upkeep.js";
 
-/** While logs are written, polls are at least this far apart, and take at most this share of the time. */
-const ACTIVE = { intervalMs: 200, share: 0.05, maxMs: 1_000 };
-/** After {@link IDLE_AFTER_MS} the directories are watched. Polls go on, because network file systems send no events. */
-const IDLE = { intervalMs: 2_000, share: 0.003, maxMs: 10_000 };
-const IDLE_AFTER_MS = 12_000;
-/** After a longer pause between polls, files may have come and gone unseen. */
-const DOWNTIME_MS = { active: 3_500, watched: 20_000 };
 /** Queries wait for a round to end. */
 const ROUND_MS = 200;
 const MAX_PENDING_BYTES = 8 * 2 ** 20;
 /** An idle keeper commits this often, which advances the watermark. */
 const HEARTBEAT_MS = 60_000;
 const RETRY_MS = 2_000;
-/** File times come from a coarser clock than `Date.now()`. */
-const CLOCK_MARGIN_MS = 1_000;
 
 export interface KeeperOptions extends Limits, Pick<KeepSettings, "delayMs" | "minFreeShare"> {
   readonly source: string;
@@ -55,6 +46,7 @@ export interface KeeperOptions extends Limits, Pick<KeepSettings, "delayMs" | "m
 export class Keeper {
   readonly options: KeeperOptions;
   readonly #upkeep: Upkeep;
+  readonly #schedule: PollSchedule;
   /** Undefined until the newest segment is known. */
   #copier: SourceCopier | undefined;
   #retention: Retention;
@@ -62,19 +54,10 @@ export class Keeper {
   #watermarkMs = 0;
   #lastCommit = 0;
   #committedAtMs = 0;
-  /** When the last poll began, or undefined before the first one. */
-  #polledAtMs: number | undefined;
-  #pollMs = 0;
-  #minPollMs = Number.POSITIVE_INFINITY;
-  /** Whether the directories were watched when the last poll began. */
-  #wasWatched = false;
   #hasBacklog = false;
-  #activeAtMs = Date.now();
   #pause: KeeperStatus["pause"] = "starting";
   readonly #problems = new Map<string, string>();
   #queue: Promise<unknown> = Promise.resolve();
-  #unwatch: (() => void) | undefined;
-  #wake: () => void = () => undefined;
   #isStopped = false;
   /** Resolves after the first attempt to load the segments. */
   readonly #loaded: Promise<void>;
@@ -82,6 +65,7 @@ export class Keeper {
   constructor(options: KeeperOptions) {
     this.options = options;
     this.#retention = { ageMs: options.ageMs };
+    this.#schedule = new PollSchedule(options.scope);
     this.#upkeep = new Upkeep({
       archive: options.archive,
       limits: () => this.#limits,
@@ -135,7 +119,7 @@ export class Keeper {
       const copier = this.#copier ?? this.#begin();
       if (copier === undefined)
         throw new Error(this.#problems.get("start") ?? "the destination has not been listed yet");
-      if ((this.#polledAtMs ?? 0) <= askedAtMs && (await this.#poll(copier))) this.#activate();
+      if (!this.#schedule.hasPolledSince(askedAtMs)) await this.#poll(copier);
       if (this.#pause === "starting") await this.#updatePause();
       for (let isDone = false; !isDone; ) {
         if (this.#pause === undefined)
@@ -144,8 +128,7 @@ export class Keeper {
             ({ isGone }) => isGone,
           );
         isDone = !this.#isFull(copier);
-        if (!isDone || [...copier.copies].some(({ isGone, pendingBytes }) => isGone && pendingBytes > 0))
-          await this.#commit(copier);
+        if (!isDone || [...copier.copies].some(({ needsCommit }) => needsCommit)) await this.#commit(copier);
       }
       return inspect(copier);
     });
@@ -173,8 +156,7 @@ export class Keeper {
   /** Commits and uploads what has been written so far, and ends. */
   async stop(): Promise<void> {
     this.#isStopped = true;
-    this.#unwatch?.();
-    this.#wake();
+    this.#schedule.stop();
     await this.#attempt("copy", () => this.#exclusively(() => this.#round(true)));
     this.#copier?.close();
     await this.#attempt("upload", () => this.#upkeep.stop());
@@ -241,9 +223,7 @@ export class Keeper {
     const copier = this.#copier ?? this.#begin();
     if (copier === undefined || (this.#isStopped && !isLast)) return false;
     // A backlog is copied in many rounds, between which a large source is not listed each time.
-    const isPollDue =
-      !this.#hasBacklog || isLast || Date.now() - (this.#polledAtMs ?? 0) >= this.#pollIntervalOf(ACTIVE);
-    if (isPollDue && (await this.#poll(copier))) this.#activate();
+    if (!this.#hasBacklog || isLast || this.#schedule.isDue) await this.#poll(copier);
     const wasPaused = this.#pause !== undefined;
     await this.#updatePause();
     if (this.#pause !== undefined) {
@@ -278,25 +258,13 @@ export class Keeper {
     return bytes >= Math.min(MAX_PENDING_BYTES, mergedBytesOf(this.#limits));
   }
 
-  async #poll(copier: SourceCopier): Promise<boolean> {
-    const { scope, archive } = this.options;
-    const [nowMs, startMs] = [Date.now(), performance.now()];
-    const newest = archive.set.segments.at(-1);
-    const seenMs = this.#polledAtMs ?? (newest?.watermarkMs || newest?.endMs);
-    const maxPauseMs = (this.#wasWatched ? DOWNTIME_MS.watched : DOWNTIME_MS.active) + this.#minPollMs;
-    const wasDown = this.#polledAtMs === undefined || nowMs - this.#polledAtMs > maxPauseMs;
-    this.#wasWatched = this.#unwatch !== undefined;
-    if (
-      seenMs !== undefined &&
-      wasDown &&
-      hasChangedSince(scope.directory, scope.excluded ?? [], seenMs - CLOCK_MARGIN_MS)
-    )
-      copier.gaps.push({ kind: "downtime", fromMs: seenMs - CLOCK_MARGIN_MS, toMs: nowMs });
-    this.#polledAtMs = nowMs;
-    const hasChanged = await copier.poll();
-    this.#pollMs = performance.now() - startMs;
-    this.#minPollMs = Math.min(this.#minPollMs, this.#pollMs);
-    return hasChanged;
+  #poll(copier: SourceCopier): Promise<void> {
+    const newest = this.options.archive.set.segments.at(-1);
+    return this.#schedule.run(
+      () => copier.poll(),
+      newest?.watermarkMs || newest?.endMs,
+      (gap) => copier.gaps.push(gap),
+    );
   }
 
   async #commit(copier: SourceCopier): Promise<void> {
@@ -305,7 +273,7 @@ export class Keeper {
     // A number is not reused even if its segment has been deleted, so that the gap shows.
     const number = Math.max(archive.set.lastCommit, this.#lastCommit) + 1;
     this.#retention = retentionAt(this.#retention, ageMs, nowMs);
-    await copier.commit(async ({ frames, streams, gaps, files }) => {
+    await copier.commit(async ({ frames, index, streams, gaps, files }) => {
       const newBytes = frames.reduce((sum, { storedBytes }) => sum + storedBytes, 0);
       const retained = archive.set.lostStart ?? retainedSegment(archive.set.segments, this.#limits, newBytes, nowMs);
       const header = {
@@ -323,7 +291,7 @@ export class Keeper {
         gaps,
         state: { sinceMs: this.#sinceMs, retention: this.#retention, files, retained },
       };
-      archive.addOwn(await writeSegment(local, header, frames));
+      archive.addOwn(await writeSegment(local, header, frames, () => index));
     });
     this.#lastCommit = number;
     this.#committedAtMs = nowMs;
@@ -349,38 +317,14 @@ export class Keeper {
     else if (before !== "starting") log.info({ source }, "Keeping has resumed");
   }
 
-  #activate(): void {
-    this.#activeAtMs = Date.now();
-    if (this.#unwatch === undefined) return;
-    this.#unwatch();
-    this.#unwatch = undefined;
-    this.#wake();
-  }
-
-  #pollIntervalOf({ intervalMs, share, maxMs }: typeof ACTIVE): number {
-    return Math.min(Math.max(intervalMs, this.#pollMs / share), maxMs);
-  }
-
   async #wait(): Promise<void> {
-    const { scope, delayMs, archive } = this.options;
+    const { delayMs, archive } = this.options;
     if (this.#isStopped) return;
-    const isIdle = Date.now() - this.#activeAtMs > IDLE_AFTER_MS;
-    if (isIdle && this.#unwatch === undefined) {
-      this.#unwatch = watchOnce(scope.directory, scope.excluded ?? [], () => this.#activate());
-      // One more poll finds what was written before the watch began.
-      if (this.#unwatch !== undefined) return;
-      this.#activeAtMs = Date.now();
-    }
-    const hasNews = this.#copier !== undefined && this.#hasNews(this.#copier) && this.#pause === undefined;
-    const intervalMs = this.#pollIntervalOf(isIdle && archive.spoolBytes === 0 ? IDLE : ACTIVE);
-    const commitMs = this.#committedAtMs + (hasNews ? delayMs : this.#heartbeatMs) - Date.now();
-    const waitMs = commitMs > 0 ? Math.min(intervalMs, commitMs) : intervalMs;
-    await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, this.#problems.has("copy") ? RETRY_MS : waitMs);
-      this.#wake = () => {
-        clearTimeout(timer);
-        resolve();
-      };
+    await this.#schedule.wait(archive.spoolBytes > 0, (intervalMs) => {
+      if (this.#problems.has("copy")) return RETRY_MS;
+      const hasNews = this.#copier !== undefined && this.#hasNews(this.#copier) && this.#pause === undefined;
+      const commitMs = this.#committedAtMs + (hasNews ? delayMs : this.#heartbeatMs) - Date.now();
+      return commitMs > 0 ? Math.min(intervalMs, commitMs) : intervalMs;
     });
   }
 

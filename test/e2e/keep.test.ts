@@ -15,6 +15,7 @@ import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { KeepCluster, numberedLines, QUICKLY, segmentsIn } from "./keep-cluster.js";
+import { eventually } from "./node-process.js";
 import { until } from "./tail-cluster.js";
 
 const KEEP = ["--keep", "web=7d", ...QUICKLY];
@@ -82,6 +83,24 @@ test("Each line counts once while its file is renamed, copied, compressed, moved
   copyFileSync(away, at("app.log.3"));
   await cluster.start("a", KEEP);
   expect(await cluster.rows("a", COUNT)).toEqual(once(22_500));
+});
+
+test("A log that is rewritten counts once, with the lines that were cut off its start", async () => {
+  writeFileSync(at("app.log"), numberedLines(0, 1000));
+  await cluster.start("a", KEEP);
+  const commit = () => cluster.run("a", ["forget", "nothing", "web:", "--dry-run"]);
+  await commit();
+  execFileSync("sed", ["-i", "s/paid/settled/", at("app.log")]);
+  expect(await cluster.rows("a", COUNT)).toEqual(once(1000));
+  await commit();
+  // An editor may write in place, and while the node is down.
+  await cluster.kill("a");
+  writeFileSync(at("app.log"), numberedLines(400, 1100).replaceAll("paid", "settled"));
+  await cluster.start("a", KEEP);
+  expect(await cluster.rows("a", COUNT)).toEqual(once(1100));
+  rmSync(at("app.log"));
+  expect(await cluster.rows("a", `${COUNT} WHERE msg LIKE '%settled'`)).toEqual(once(1100));
+  expect((await cluster.run("a", ["forget", "paid", "web:", "--dry-run"])).stdout).toContain("1,000 records");
 });
 
 test("A removed log gives the answers that its file gave", async () => {
@@ -213,11 +232,16 @@ test("The size limit deletes the oldest segments and no other file, and a shorte
   expect(await cluster.rows("a", "SELECT max(n) AS last FROM 'web:'")).toEqual([{ last: 23_999 }]);
 });
 
-test("Keeping pauses on a disk that is too full, and catches up afterward", async () => {
+test("Keeping pauses on a disk that is too full, reports what is lost meanwhile, and catches up afterward", async () => {
   writeFileSync(at("app.log"), numberedLines(0, 100));
   const node = await cluster.start("a", ["--keep", "web=7d", "--keep-min-free", "99%"]);
   await until(() => node.log().includes("Keeping is paused"), node.log);
   expect(await cluster.rows("a", COUNT)).toEqual(once(100));
+  await writeAndRemove({ "lost.log": numberedLines(200, 210) });
+  await eventually(async () => {
+    const seen = await cluster.run("a", ["query", COUNT]);
+    return { found: /"web:lost.log" .* may be missing/.test(seen.stderr) || undefined, seen };
+  });
   await stop("a");
   expect(segmentsIn(cluster.keptIn("a")).length).toBeLessThanOrEqual(1);
   await cluster.start("a", KEEP);

@@ -1,4 +1,4 @@
-/** Searches of kept logs skip the frames that the indexes of merged segments rule out. */
+/** Searches of kept logs skip the frames that the indexes of their segments rule out. */
 
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -45,7 +45,7 @@ test("A search reads only the frames around its matches, also through a stand-in
   await eventually(async () => {
     const seen = await search("b", "absent-everywhere");
     return {
-      found: (seen.bytes + seen.skippedBytes === totalBytes && seen.skippedBytes > totalBytes / 3) || undefined,
+      found: (seen.bytes + seen.skippedBytes === totalBytes && seen.skippedBytes > totalBytes * 0.9) || undefined,
       seen,
     };
   });

@@ -88,14 +88,14 @@ export async function keptSearch(
   );
   await node.stop();
   const diskBytes = sumOf(segments, ({ storedBytes }) => storedBytes);
-  const mergedBytes = sumOf(segments, ({ isMerged, textBytes }) => (isMerged ? textBytes : 0));
-  const indexShare = sumOf(segments, ({ index }) => index?.bytes ?? 0) / mergedBytes;
+  const indexedBytes = sumOf(segments, ({ index, textBytes }) => (index === undefined ? 0 : textBytes));
+  const indexShare = sumOf(segments, ({ index }) => index?.bytes ?? 0) / indexedBytes;
   return [
     {
       name: `keeping ${formatByteSize(size)}`,
       figure: `${((ingestion.cpuSeconds * GIB) / size).toFixed(1)} s of CPU per GiB, ${formatByteSize(diskBytes)} on disk`,
     },
-    { name: "text that is not merged yet, and has no index", figure: formatByteSize(size - mergedBytes) },
+    { name: "text without an index", figure: formatByteSize(size - indexedBytes) },
     {
       name: "size of the indexes",
       figure: `${percent(indexShare)} of their text`,

@@ -17,6 +17,8 @@ import type { KeeperState, Stream } from "../segments/segment-format.js";
 import type { SegmentSet } from "../segments/segment-set.js";
 import type { EncodedFrame } from "../segments/write-segment.js";
 import { headOfArchive, type ImportOutcome, importArchive, openArchive } from "./archive-import.js";
+import { PendingFrames } from "./pending-frames.js";
+import { findRewrites } from "./rewrites.js";
 import { newStreamId, StreamCopy } from "./stream-copy.js";
 
 /** Only an open file can be read to its end after it has been removed. */
@@ -43,6 +45,7 @@ export interface CopierOptions {
 /** What a commit stores. */
 export interface Batch {
   readonly frames: readonly EncodedFrame[];
+  readonly index: Uint8Array | undefined;
   readonly streams: readonly Stream[];
   readonly gaps: readonly Gap[];
   readonly files: KeeperState["files"];
@@ -71,6 +74,7 @@ export class SourceCopier {
   /** By stream ID, for about a minute. */
   readonly #changes = new Map<string, { readonly change: number; readonly atMs: number }>();
   readonly #retryAtMs = new WeakMap<StreamCopy, number>();
+  readonly #pending = new PendingFrames();
   readonly gaps: Gap[] = [];
   #import: RunningImport | undefined;
   #polledAtMs = 0;
@@ -89,7 +93,7 @@ export class SourceCopier {
       const kept = saved.get(file.position.id);
       if (kept === undefined) continue;
       const id = kept.position.stream;
-      this.#copies.set(id, new StreamCopy(id, file, kept, segments.streams.get(id)?.stream));
+      this.#copies.set(id, new StreamCopy(id, file, kept, this.#pending, segments.streams.get(id)?.stream));
     }
   }
 
@@ -128,6 +132,7 @@ export class SourceCopier {
       const copy = this.#copies.get(file.position.stream ?? "") ?? (await this.#adopt(file));
       if (copy !== undefined) this.#update(copy, file);
     }
+    for (const copy of await findRewrites([...this.copies], this.#options.segments)) this.#noteChange(copy);
     for (const [id, { atMs }] of this.#changes) if (startMs - atMs > 60_000) this.#changes.delete(id);
     this.#polledAtMs = startMs;
     return (
@@ -175,12 +180,14 @@ export class SourceCopier {
     const changed = [...this.copies].filter(({ isChanged }) => isChanged);
     for (const copy of changed) copy.compress();
     await commit({
-      frames: changed.flatMap(({ frames }) => frames),
+      frames: this.#pending.frames,
+      index: this.#pending.takeIndex(),
       streams: changed.filter(({ keptBytes }) => keptBytes > 0).map(({ stream }) => stream),
       gaps: [...this.gaps],
       files: [...this.#copies.values()].map(({ saved }) => saved),
     });
     for (const copy of changed) Object.assign(copy, { frames: [], isChanged: false });
+    this.#pending.clear();
     this.#ended.clear();
     this.gaps.length = 0;
   }
@@ -207,7 +214,7 @@ export class SourceCopier {
     const isGone = file.relation === undefined;
     if (isGone !== copy.isGone || (path !== copy.path && copy.archive === "imported")) this.#noteChange(copy);
     copy.isChanged ||= path !== copy.path;
-    Object.assign(copy, { path, isGone });
+    Object.assign(copy, { path, isGone }, !isGone && { rewritten: undefined });
   }
 
   /** Whether lines may be lost if the stream's file does not return. */
@@ -255,7 +262,7 @@ export class SourceCopier {
       covers:
         isIgnored && head === undefined && isCompressedPath(path) ? this.#streamAt(uncompressedPath(path)) : undefined,
     };
-    const copy = ended ?? new StreamCopy(stream?.id ?? newStreamId(), file, saved, stream);
+    const copy = ended ?? new StreamCopy(stream?.id ?? newStreamId(), file, saved, this.#pending, stream);
     Object.assign(copy, { file, archive: saved.archive });
     const resumed = isIgnored ? {} : stream?.fingerprint;
     file.position = { ...file.position, ...resumed, stream: copy.id };

@@ -15,6 +15,7 @@ import {
   type StreamFormat,
 } from "../segments/segment-format.js";
 import { type EncodedFrame, encodeFrame } from "../segments/write-segment.js";
+import type { PendingFrames } from "./pending-frames.js";
 import { boundsOf, detectFormat, type StreamText, succeeding } from "./stream-format.js";
 
 /** Text is compressed once less than this remains of a frame. */
@@ -41,16 +42,25 @@ export class StreamCopy {
   mtimeMs: number;
   fingerprint: Fingerprint | undefined;
   format: StreamFormat | undefined;
+  rewritten: Stream["rewritten"];
   /** Whether the next segment needs an entry for the stream. */
   isChanged = false;
   /** Compressed, but not committed. */
   frames: EncodedFrame[] = [];
+  readonly #pending: PendingFrames;
   #parts: Buffer[] = [];
   #partBytes = 0;
   #detectedAtMs = Number.NEGATIVE_INFINITY;
 
   /** `stream` is what the segments have of it, if anything. */
-  constructor(id: string, file: FollowedFile, saved: Omit<KeptFile, "position">, stream?: Stream) {
+  constructor(
+    id: string,
+    file: FollowedFile,
+    saved: Omit<KeptFile, "position">,
+    pending: PendingFrames,
+    stream?: Stream,
+  ) {
+    this.#pending = pending;
     this.id = id;
     this.file = file;
     file.position = { ...file.position, stream: id };
@@ -64,11 +74,12 @@ export class StreamCopy {
     this.mtimeMs = stream?.mtimeMs ?? file.state?.mtimeMs ?? 0;
     this.fingerprint = stream?.fingerprint;
     this.format = stream?.format;
+    this.rewritten = stream?.rewritten;
   }
 
   get stream(): Stream {
-    const { id, path, isGone, mtimeMs, fingerprint, format } = this;
-    return { id, log: this.file.position.log, path, isGone, mtimeMs, fingerprint, format };
+    const { id, path, isGone, mtimeMs, fingerprint, format, rewritten } = this;
+    return { id, log: this.file.position.log, path, isGone, mtimeMs, fingerprint, format, rewritten };
   }
 
   get saved(): KeptFile {
@@ -79,6 +90,11 @@ export class StreamCopy {
   /** The memory that the next commit frees. */
   get pendingBytes(): number {
     return this.frames.reduce((sum, { storedBytes }) => sum + storedBytes, this.#partBytes);
+  }
+
+  /** Whether a query would be wrong before the next commit. */
+  get needsCommit(): boolean {
+    return this.isGone && (this.pendingBytes > 0 || (this.isChanged && this.rewritten !== undefined));
   }
 
   /** Reads the next complete records of the open file. Returns false if there are none. */
@@ -135,7 +151,9 @@ export class StreamCopy {
     if (first === undefined) return;
     const text = this.#parts.length === 1 ? first : Buffer.concat(this.#parts);
     const times = boundsOf(text, this.format);
-    this.frames.push(encodeFrame(text, { stream: this.id, offset: this.keptBytes - text.length, times }));
+    const frame = encodeFrame(text, { stream: this.id, offset: this.keptBytes - text.length, times });
+    this.frames.push(frame);
+    this.#pending.add(frame, text);
     this.#parts = [];
     this.#partBytes = 0;
   }

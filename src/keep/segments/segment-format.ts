@@ -6,6 +6,7 @@
 import { crc32 } from "node:zlib";
 import type { Gap } from "../../job/gaps.js";
 import type { Encoding } from "../../job/manifest.js";
+import type { ByteRange } from "../../job/tree.js";
 import type { FilePosition } from "../../sources/follow/followed-file.js";
 import type { FramePlace } from "../../sources/kept/frame-reader.js";
 import { compressFrame, decompressFrame } from "../../sources/kept/zstd-codec.js";
@@ -62,6 +63,8 @@ export interface Stream {
   /** Absent until text has been kept. */
   readonly fingerprint?: Fingerprint | undefined;
   readonly format?: StreamFormat | undefined;
+  /** The part that a newer stream has too, because the file was rewritten. Queries skip it. */
+  readonly rewritten?: ByteRange | undefined;
 }
 
 /** What the keeper needs to resume with a file. */

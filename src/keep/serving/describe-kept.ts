@@ -17,8 +17,9 @@ import { ALL_TIMES, type KeptFrame, type KeptStream } from "../segments/segment-
 import { formatOfKept } from "./kept-format.js";
 import { contentOf, coverageOf, generationOf } from "./kept-version.js";
 
-/** Limits the size of a manifest. */
+/** Limits the size of a manifest. A stream may have one more range for every `RANGE_BYTES` that they span. */
 const MAX_RANGES = 64;
+const RANGE_BYTES = 16 * 2 ** 20;
 
 /** A stream, and the path under which a query sees it. */
 export interface NamedStream {
@@ -93,9 +94,9 @@ async function describeStream(
       ...(error instanceof FormatError && { hasFormatError: true }),
     };
   }
-  if (needed.length === 0 && !mayBeEmpty) return undefined;
+  const ranges = without(fewRanges(coverageOf(needed)), stream.rewritten);
+  if (ranges.length === 0 && !mayBeEmpty) return undefined;
   const coverage = coverageOf(frames);
-  const ranges = fewRanges(coverageOf(needed));
   const [start = 0, end = 0] = [coverage[0]?.start, coverage.at(-1)?.end];
   const size = format.encoding === undefined ? end : end - start;
   const generation = generationOf({ stream: stream.id, node, ranges, content: contentOf(intersect(ranges, coverage)) });
@@ -129,15 +130,22 @@ function retainedPart(frames: readonly KeptFrame[]): Partial<FileDescription> {
   return { size, scanSize: size, sealedSize: 0, ...definedOnly({ firstMs: times[0]?.[0], lastMs: times.at(-1)?.[1] }) };
 }
 
+const without = (ranges: readonly ByteRange[], hole: ByteRange | undefined): readonly ByteRange[] =>
+  hole === undefined
+    ? ranges
+    : intersect(ranges, [
+        { start: 0, end: hole.start },
+        { start: hole.end, end: Number.POSITIVE_INFINITY },
+      ]);
+
 /** Joins the closest ranges if there are too many. */
 export function fewRanges(ranges: readonly ByteRange[]): readonly ByteRange[] {
-  if (ranges.length <= MAX_RANGES) return ranges;
-  const holes = ranges.slice(1).map(({ start }, index) => ({ start: ranges[index]?.end ?? 0, end: start }));
-  const widest = holes
-    .sort((left, right) => right.end - right.start - (left.end - left.start))
-    .slice(0, MAX_RANGES - 1);
-  widest.sort((left, right) => left.start - right.start);
   const [start = 0, end = 0] = [ranges[0]?.start, ranges.at(-1)?.end];
+  const maxRanges = MAX_RANGES + Math.floor((end - start) / RANGE_BYTES);
+  if (ranges.length <= maxRanges) return ranges;
+  const holes = ranges.slice(1).map(({ start }, index) => ({ start: ranges[index]?.end ?? 0, end: start }));
+  const widest = holes.sort((left, right) => right.end - right.start - (left.end - left.start)).slice(0, maxRanges - 1);
+  widest.sort((left, right) => left.start - right.start);
   return [start, ...widest.map((hole) => hole.end)].map((from, index) => ({
     start: from,
     end: widest[index]?.start ?? end,

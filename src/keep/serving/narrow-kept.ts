@@ -1,6 +1,6 @@
 /** Narrows what a job reads of kept logs to the frames that the indexes of their segments do not rule out. */
 
-import { type IndexMatches, searchIndexAsync } from "../../engine/front/text-index.js";
+import { type IndexMatches, searchIndex, searchIndexAsync } from "../../engine/front/text-index.js";
 import { intersect } from "../../engine/plan-ranges.js";
 import type { IndexNeedles } from "../../job/needles.js";
 import type { ByteRange } from "../../job/tree.js";
@@ -13,6 +13,8 @@ import { contentOf, coverageOf, generationOf, type KeptVersion, parseGeneration 
 /** The last line of a record starts at most this far after the record. */
 const RECORD_REACH_BYTES = 1024 * 1024;
 const PARALLEL_SEARCHES = 16;
+/** One read of this size costs less than several reads of single rows. */
+const SMALL_INDEX_BYTES = 128 * 1024;
 /** The indexes that have not been searched by then are ignored. The planner waits a little longer. */
 const SEARCH_MS = 10_000;
 
@@ -45,7 +47,7 @@ export async function narrowKept(
   );
   return files.flatMap(({ path, version, frames }) => {
     const coverage = coverageOf(frames);
-    const ranges = fewRanges(intersect(version.ranges, coverageOf(framesWithMatches(frames, absent))));
+    const ranges = intersect(version.ranges, fewRanges(coverageOf(framesWithMatches(frames, absent))));
     const parts = intersect(ranges, coverage);
     const ruledOutBytes = bytesIn(intersect(version.ranges, coverage)) - bytesIn(parts);
     if (ruledOutBytes <= 0) return [];
@@ -107,8 +109,11 @@ async function absentClauses(
 async function searchSegment(segment: Segment, needles: IndexNeedles): Promise<IndexMatches | undefined> {
   const { index } = segment;
   if (index === undefined) return undefined;
-  return await searchIndexAsync((start, length) => {
+  const read = (start: number, length: number): Promise<Buffer> => {
     const { store, object } = copyOf(segment);
     return store.read(object, index.at + start, index.at + Math.min(index.bytes, start + length));
-  }, needles);
+  };
+  if (index.bytes > SMALL_INDEX_BYTES) return await searchIndexAsync(read, needles);
+  const whole = await read(0, index.bytes).catch(() => undefined);
+  return whole && searchIndex((start, length) => whole.subarray(start, start + length), needles);
 }

@@ -2,6 +2,7 @@ import { mkdtempSync, openSync, rmSync, truncateSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { PendingFrames } from "../../../src/keep/copying/pending-frames.js";
 import { StreamCopy } from "../../../src/keep/copying/stream-copy.js";
 import { FileText } from "../../../src/sources/follow/file-text.js";
 import { FollowedFile } from "../../../src/sources/follow/followed-file.js";
@@ -17,7 +18,7 @@ test("A stream does not take its format from a file that has just been truncated
     file.close();
     rmSync(directory, { recursive: true });
   });
-  const copy = new StreamCopy("s", file, { keptBytes: 0, readAtMs: 0, isSettled: false });
+  const copy = new StreamCopy("s", file, { keptBytes: 0, readAtMs: 0, isSettled: false }, new PendingFrames());
   truncateSync(join(directory, "app.log"));
   expect(await copy.read(undefined)).toBe(false);
   file.attach(opened("app.log.1"));

@@ -1,0 +1,44 @@
+/** The frames of the next commit, with their index. They are indexed as they are cut, while their text is still at hand. */
+
+import { IndexBuilder } from "../../engine/front/text-index.js";
+import type { EncodedFrame } from "../segments/write-segment.js";
+
+/** Reading less text costs no more than searching its index. */
+const MIN_INDEXED_BYTES = 64 * 1024;
+
+export class PendingFrames {
+  #frames: EncodedFrame[] = [];
+  /** The texts that are not indexed yet, because they are too short so far. */
+  #texts: Buffer[] = [];
+  #textBytes = 0;
+  #builder: IndexBuilder | undefined;
+
+  /** In the order in which the index has them. */
+  get frames(): readonly EncodedFrame[] {
+    return this.#frames;
+  }
+
+  add(frame: EncodedFrame, text: Buffer): void {
+    this.#frames.push(frame);
+    this.#texts.push(text);
+    this.#textBytes += text.length;
+    if (this.#textBytes < MIN_INDEXED_BYTES) return;
+    this.#builder ??= new IndexBuilder();
+    for (const one of this.#texts.splice(0)) {
+      this.#builder.add(one);
+      this.#builder.interrupt();
+    }
+  }
+
+  /** Returns the index of all frames, if they have one. After a commit that failed, they do not. */
+  takeIndex(): Uint8Array | undefined {
+    const indexedBytes = this.#builder?.textBytes ?? 0;
+    const index = indexedBytes === 0 ? undefined : this.#builder?.finish();
+    return indexedBytes === this.#textBytes ? index : undefined;
+  }
+
+  /** Call it after {@link takeIndex}. */
+  clear(): void {
+    [this.#frames, this.#texts, this.#textBytes] = [[], [], 0];
+  }
+}

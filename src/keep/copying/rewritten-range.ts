@@ -1,0 +1,113 @@
+/**
+ * Recognizes a log that `sed -i` or an editor has written again, so that its lines do not count twice. Mistaking a new log for a
+ * rewritten one would hide lines, so a shared banner or a shared second is not enough.
+ */
+
+import type { ByteRange } from "../../job/tree.js";
+import { edgeTimeOf } from "../../sources/sampling/seek-time.js";
+
+const SAMPLE_BYTES = 32 * 1024;
+const SAMPLE_LINES = 32;
+/** A line is searched this far around the place that its time suggests. */
+const WINDOW_BYTES = 1024 * 1024;
+/** Without timestamps, this many different lines must be the same. */
+const MIN_UNTIMED_LINES = 8;
+
+export interface ComparedText {
+  readonly size: number;
+  /** Returns fewer bytes at the end, and where the text is no longer kept. */
+  read(offset: number, length: number): Promise<Buffer> | Buffer;
+}
+
+interface Line {
+  /** With its newline, and one character per byte. */
+  readonly text: string;
+  readonly offset: number;
+}
+
+/** Returns the complete lines in a part of a text. */
+async function linesOf(text: ComparedText, from: number, length: number): Promise<readonly Line[]> {
+  const start = Math.max(0, from);
+  const found = (await text.read(start, length)).toString("latin1").matchAll(/(?<=^|\n)[^\n]*\n/g);
+  return Array.from(found, (match) => ({ text: match[0], offset: start + match.index })).slice(start > 0 ? 1 : 0);
+}
+
+const lastLinesOf = (text: ComparedText, bytes: number): Promise<readonly Line[]> =>
+  linesOf(text, text.size - bytes, bytes);
+
+/** Returns the range of `old` that `next` has in place of it, or undefined if `next` is another log. `format` is that of `old`. */
+export async function rewrittenRange(
+  old: ComparedText,
+  next: ComparedText,
+  format: string,
+): Promise<ByteRange | undefined> {
+  const timeOf = ({ text }: Line): number | undefined => edgeTimeOf(format, Buffer.from(text, "latin1"), 0, "first");
+  const head = (await linesOf(next, 0, SAMPLE_BYTES)).slice(0, SAMPLE_LINES);
+  const firstMs = head.map(timeOf).find((time) => time !== undefined);
+  if (firstMs === undefined) return await untimedRange(old, next, head);
+  const lastMs = lastTimeOf(await lastLinesOf(old, SAMPLE_BYTES), timeOf);
+  if (lastMs === undefined || firstMs >= lastMs) return undefined;
+  const timesOf = (lines: readonly Line[]): number[] => lines.flatMap((line) => timeOf(line) ?? []);
+  const oldTimes = timesOf((await linesOf(old, 0, SAMPLE_BYTES)).slice(0, SAMPLE_LINES));
+  const sameTimes = timesOf(head).slice(0, oldTimes.length);
+  // An edit may have changed every line.
+  const isEdited = new Set(sameTimes).size > 1 && sameTimes.every((time, index) => time === oldTimes[index]);
+  let start = 0;
+  if (!isEdited) {
+    const near = await linesAround(old, firstMs, timeOf);
+    const earlier = head.filter((line) => (timeOf(line) ?? Number.POSITIVE_INFINITY) <= lastMs);
+    const shared = sharedLines(earlier, near);
+    if (2 * shared.length < earlier.length || new Set(timesOf(shared)).size < 2) return undefined;
+    start = startOf(head, near);
+  }
+  // A program that still has the old file open appends lines that the new one lacks.
+  const nextLastMs = lastTimeOf(await lastLinesOf(next, SAMPLE_BYTES), timeOf) ?? lastMs;
+  const around = nextLastMs < lastMs ? await linesAround(old, nextLastMs + 1, timeOf) : [];
+  return { start, end: around.find((line) => (timeOf(line) ?? 0) > nextLastMs)?.offset ?? old.size };
+}
+
+/** The runs of a program can start alike, so the new text must also have the last lines of the old one. */
+async function untimedRange(
+  old: ComparedText,
+  next: ComparedText,
+  head: readonly Line[],
+): Promise<ByteRange | undefined> {
+  const tail = (await lastLinesOf(old, SAMPLE_BYTES)).slice(-SAMPLE_LINES);
+  const near = await linesOf(old, 0, WINDOW_BYTES);
+  const isShared = (lines: readonly Line[], among: readonly Line[]): boolean =>
+    new Set(sharedLines(lines, among).map(({ text }) => text)).size >= Math.max(MIN_UNTIMED_LINES, lines.length / 2);
+  if (!isShared(head, near) || !isShared(tail, await lastLinesOf(next, WINDOW_BYTES))) return undefined;
+  return { start: startOf(head, near), end: old.size };
+}
+
+function sharedLines(lines: readonly Line[], among: readonly Line[]): readonly Line[] {
+  const texts = new Set(among.map(({ text }) => text));
+  return lines.filter(({ text }) => texts.has(text));
+}
+
+/** Returns the offset of the old line that the new text starts with. Any lines before the first shared one were edited. */
+function startOf(head: readonly Line[], old: readonly Line[]): number {
+  const [first] = sharedLines(head, old);
+  const edited = first === undefined ? 0 : head.indexOf(first);
+  return old[Math.max(0, old.findIndex(({ text }) => text === first?.text) - edited)]?.offset ?? 0;
+}
+
+function lastTimeOf(lines: readonly Line[], timeOf: (line: Line) => number | undefined): number | undefined {
+  const last = lines.findLast((line) => timeOf(line) !== undefined);
+  return last && timeOf(last);
+}
+
+/** Returns the lines near the first one with at least this time. */
+async function linesAround(
+  text: ComparedText,
+  timeMs: number,
+  timeOf: (line: Line) => number | undefined,
+): Promise<readonly Line[]> {
+  let [low, high] = [0, text.size];
+  while (high - low > WINDOW_BYTES / 4) {
+    const middle = Math.floor((low + high) / 2);
+    if ((lastTimeOf(await linesOf(text, middle, SAMPLE_BYTES), timeOf) ?? 0) < timeMs) low = middle;
+    else high = middle;
+  }
+  return await linesOf(text, low - SAMPLE_BYTES, WINDOW_BYTES);
+}

@@ -1,0 +1,100 @@
+/** Decides when a keeper polls its source: often while logs are written, and on a change while they are idle. */
+
+import type { Gap } from "../job/gaps.js";
+import type { SourceScope } from "../sources/catalog/confined-directory.js";
+import { hasChangedSince, watchOnce } from "../sources/follow/source-watch.js";
+
+/** While logs are written, polls are at least this far apart, and take at most this share of the time. */
+const ACTIVE = { intervalMs: 200, share: 0.05, maxMs: 1_000 };
+/** After {@link IDLE_AFTER_MS} the directories are watched. Polls go on, because network file systems send no events. */
+const IDLE = { intervalMs: 2_000, share: 0.003, maxMs: 10_000 };
+const IDLE_AFTER_MS = 12_000;
+/** After a longer pause between polls, files may have come and gone unseen. */
+const DOWNTIME_MS = { active: 3_500, watched: 20_000 };
+/** File times come from a coarser clock than `Date.now()`. */
+const CLOCK_MARGIN_MS = 1_000;
+
+export class PollSchedule {
+  readonly #scope: SourceScope;
+  /** When the last poll began, or undefined before the first one. */
+  #polledAtMs: number | undefined;
+  #pollMs = 0;
+  #minPollMs = Number.POSITIVE_INFINITY;
+  /** Whether the directories were watched when the last poll began. */
+  #wasWatched = false;
+  #activeAtMs = Date.now();
+  #unwatch: (() => void) | undefined;
+  #wake: () => void = () => undefined;
+
+  constructor(scope: SourceScope) {
+    this.#scope = scope;
+  }
+
+  /** Whether a poll has begun after this time, in Unix milliseconds. */
+  hasPolledSince(timeMs: number): boolean {
+    return (this.#polledAtMs ?? 0) > timeMs;
+  }
+
+  /** Whether a source that is being written needs another poll. */
+  get isDue(): boolean {
+    return !this.hasPolledSince(Date.now() - this.#intervalOf(ACTIVE));
+  }
+
+  /**
+   * Runs `poll`, which returns whether anything has changed. Reports a gap first if files may have come and gone unseen.
+   * `keptUntilMs` is when the previous process last polled, if there was one.
+   */
+  async run(poll: () => Promise<boolean>, keptUntilMs: number | undefined, onGap: (gap: Gap) => void): Promise<void> {
+    const { directory, excluded = [] } = this.#scope;
+    const [nowMs, startMs] = [Date.now(), performance.now()];
+    const seenMs = this.#polledAtMs ?? keptUntilMs;
+    const maxPauseMs = (this.#wasWatched ? DOWNTIME_MS.watched : DOWNTIME_MS.active) + this.#minPollMs;
+    const wasDown = this.#polledAtMs === undefined || nowMs - this.#polledAtMs > maxPauseMs;
+    this.#wasWatched = this.#unwatch !== undefined;
+    if (seenMs !== undefined && wasDown && hasChangedSince(directory, excluded, seenMs - CLOCK_MARGIN_MS))
+      onGap({ kind: "downtime", fromMs: seenMs - CLOCK_MARGIN_MS, toMs: nowMs });
+    this.#polledAtMs = nowMs;
+    const hasChanged = await poll();
+    this.#pollMs = performance.now() - startMs;
+    this.#minPollMs = Math.min(this.#minPollMs, this.#pollMs);
+    if (hasChanged) this.#activate();
+  }
+
+  /**
+   * Resolves when the next poll is due. `waitMsOf` may change the interval until then, and `isBusy` keeps it short although the
+   * logs are idle.
+   */
+  async wait(isBusy: boolean, waitMsOf: (intervalMs: number) => number): Promise<void> {
+    const isIdle = Date.now() - this.#activeAtMs > IDLE_AFTER_MS;
+    if (isIdle && this.#unwatch === undefined) {
+      this.#unwatch = watchOnce(this.#scope.directory, this.#scope.excluded ?? [], () => this.#activate());
+      // One more poll finds what was written before the watch began.
+      if (this.#unwatch !== undefined) return;
+      this.#activeAtMs = Date.now();
+    }
+    await new Promise<void>((resolve) => {
+      const timer = setTimeout(resolve, waitMsOf(this.#intervalOf(isIdle && !isBusy ? IDLE : ACTIVE)));
+      this.#wake = () => {
+        clearTimeout(timer);
+        resolve();
+      };
+    });
+  }
+
+  /** Stops watching, and ends a wait. */
+  stop(): void {
+    this.#unwatch?.();
+    this.#wake();
+  }
+
+  #activate(): void {
+    this.#activeAtMs = Date.now();
+    if (this.#unwatch === undefined) return;
+    this.stop();
+    this.#unwatch = undefined;
+  }
+
+  #intervalOf({ intervalMs, share, maxMs }: typeof ACTIVE): number {
+    return Math.min(Math.max(intervalMs, this.#pollMs / share), maxMs);
+  }
+}
