@@ -17,6 +17,8 @@ export interface Dimension {
   readonly sql: string;
   /** Whether the SQL is so slow that the search for incidents evaluates it only for the matches. */
   readonly isCostly?: boolean;
+  /** Returns the value from `_file`, if the SQL reads nothing else. */
+  ofPath?(path: string): string;
   /** Returns the search text for a value. */
   search(value: string): string;
 }
@@ -61,7 +63,8 @@ const EXCEPTION: Dimension = {
   isCostly: true,
   sql: `coalesce(${STACK_TRACES.map(
     ([text = "", regex = ""]) =>
-      `CASE WHEN contains(_raw, ${sqlString(text)}) THEN nullif(regexp_extract(_raw, ${sqlString(regex)}, 1), '') END`,
+      // A scan evaluates every branch of a CASE, so only an argument that is NULL saves the search.
+      `nullif(regexp_extract(CASE WHEN contains(_raw, ${sqlString(text)}) THEN _raw END, ${sqlString(regex)}, 1), '')`,
   ).join(", ")})`,
   search: visibleTerm,
 };
@@ -79,7 +82,7 @@ function fileDimension(files: readonly LogFile[]): Dimension {
     paths.length > MAX_LISTED_FILES
       ? `regexp_replace(regexp_extract(_file, '[^/:]*$'), ${sqlString(SUFFIXES.source)}, '')`
       : `CASE ${branches.join(" ")} END`;
-  return { field: "file", sql, search: (stem) => `_file:/${literalRegex(stem)}([-_.][^\\/]*)?$/` };
+  return { field: "file", sql, ofPath: stemOf, search: (stem) => `_file:/${literalRegex(stem)}([-_.][^\\/]*)?$/` };
 }
 
 export interface Machine extends Dimension {

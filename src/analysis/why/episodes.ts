@@ -4,7 +4,7 @@
  */
 
 import { type GapTimes, mayFeignRise } from "../../job/gaps.js";
-import { binomialEvidence, dispersionOf, fraction, rangeSums, sum } from "./statistics.js";
+import { binomialEvidence, dispersionOf, fraction, RangeSums, sum } from "./statistics.js";
 
 export interface Histogram {
   /** The start of the first bucket, in milliseconds since 1970 UTC. */
@@ -98,9 +98,9 @@ class Scan {
   readonly #dispersion: number;
   readonly #hasTraffic: boolean;
   /** Sums over the buckets that are not masked. */
-  readonly #buckets: ReturnType<typeof rangeSums>;
-  readonly #matches: ReturnType<typeof rangeSums>;
-  readonly #traffic: ReturnType<typeof rangeSums>;
+  readonly #buckets: RangeSums;
+  readonly #matches: RangeSums;
+  readonly #traffic: RangeSums;
 
   constructor({ matches, traffic = [] }: Histogram, masked: readonly Period[], dispersion: number) {
     const open = matches.map(() => 1);
@@ -108,9 +108,9 @@ class Scan {
     this.#length = matches.length;
     this.#dispersion = dispersion;
     this.#hasTraffic = 4 * sum(traffic) >= sum(matches);
-    this.#buckets = rangeSums(open);
-    this.#matches = rangeSums(open.map((isOpen, index) => isOpen * (matches[index] ?? 0)));
-    this.#traffic = rangeSums(open.map((isOpen, index) => isOpen * (traffic[index] ?? 0)));
+    this.#buckets = new RangeSums(open);
+    this.#matches = new RangeSums(open.map((isOpen, index) => isOpen * (matches[index] ?? 0)));
+    this.#traffic = new RangeSums(open.map((isOpen, index) => isOpen * (traffic[index] ?? 0)));
   }
 
   strongest(): Episode | undefined {
@@ -131,35 +131,37 @@ class Scan {
   }
 
   #isCandidate(from: number, until: number): boolean {
-    const matches = this.#matches(from, until);
-    const [first, last] = [this.#matches(from, from + 1), this.#matches(until - 1, until)];
-    if (matches < MIN_MATCHES || this.#buckets(from, until) < until - from) return false;
+    const matches = this.#matches.of(from, until);
+    const [first, last] = [this.#matches.of(from, from + 1), this.#matches.of(until - 1, until)];
+    if (matches < MIN_MATCHES || this.#buckets.of(from, until) < until - from) return false;
     return matches >= MIN_BURST_MATCHES || (first > 0 && first < matches && last < matches);
   }
 
   /** Tests how the matches from `start` on are divided. The rate must have risen both per bucket and per record. */
   #evidence(start: number, from: number, until: number): number {
-    const [matches, before] = [this.#matches(from, until), this.#buckets(start, from)];
+    const [matches, before] = [this.#matches.of(from, until), this.#buckets.of(start, from)];
     if (before < MIN_BASELINE) return 0;
     const byTime = (until - from) / before;
-    const byTraffic = this.#hasTraffic ? this.#traffic(from, until) / (this.#traffic(start, from) + 1) : 0;
+    const byTraffic = this.#hasTraffic ? this.#traffic.of(from, until) / (this.#traffic.of(start, from) + 1) : 0;
     const kind = this.#hasTraffic ? "withTraffic" : until - from <= MAX_SHORT_BUCKETS ? "short" : "long";
     const odds = Math.max(byTime, byTraffic) * TOLERANCE[kind];
-    return binomialEvidence(matches, this.#matches(start, until), odds / (1 + odds)) / this.#dispersion;
+    return binomialEvidence(matches, this.#matches.of(start, until), odds / (1 + odds)) / this.#dispersion;
   }
 
   #exposure(from: number, until: number): number {
-    return this.#hasTraffic ? this.#traffic(from, until) + this.#matches(from, until) : this.#buckets(from, until);
+    return this.#hasTraffic
+      ? this.#traffic.of(from, until) + this.#matches.of(from, until)
+      : this.#buckets.of(from, until);
   }
 
   #rates(start: number, { from, until }: Period): Rates {
-    const low = (this.#matches(start, from) + 0.5) / (this.#exposure(start, from) + 0.5);
-    return { low, high: Math.max(1.1 * low, fraction(this.#matches(from, until), this.#exposure(from, until))) };
+    const low = (this.#matches.of(start, from) + 0.5) / (this.#exposure(start, from) + 0.5);
+    return { low, high: Math.max(1.1 * low, fraction(this.#matches.of(from, until), this.#exposure(from, until))) };
   }
 
   /** The Poisson evidence that some buckets have the high rate rather than the low one. */
   #gain(from: number, until: number, { low, high }: Rates): number {
-    const gain = this.#matches(from, until) * Math.log(high / low) - (high - low) * this.#exposure(from, until);
+    const gain = this.#matches.of(from, until) * Math.log(high / low) - (high - low) * this.#exposure(from, until);
     return gain / this.#dispersion;
   }
 
@@ -173,11 +175,11 @@ class Scan {
     }
     const rates = this.#rates(start, period);
     const [from, { until }] = [this.#rampStart(period, rates), period];
-    const usual = fraction(this.#matches(start, from), this.#buckets(start, from));
-    const isLast = this.#buckets(until, this.#length) === this.#length - until;
+    const usual = fraction(this.#matches.of(start, from), this.#buckets.of(start, from));
+    const isLast = this.#buckets.of(until, this.#length) === this.#length - until;
     const isOngoing =
       isLast && (until + 1 >= this.#length || this.#gain(until, this.#length, rates) > -CALM_EVIDENCE / 2);
-    return { from, until, matches: this.#matches(from, until), usual, isOngoing };
+    return { from, until, matches: this.#matches.of(from, until), usual, isOngoing };
   }
 
   #peak({ from, until }: Period, rates: Rates): number {
@@ -190,7 +192,7 @@ class Scan {
   /** Walks away from the peak, and returns the bucket at which the cumulative gain is highest. */
   #edge(peak: number, direction: -1 | 1, rates: Rates): number {
     let [edge, best, total] = [peak, 0, 0];
-    for (let index = peak + direction; this.#buckets(index, index + 1) === 1; index += direction) {
+    for (let index = peak + direction; this.#buckets.of(index, index + 1) === 1; index += direction) {
       total += this.#gain(index, index + 1, rates);
       if (total > best) [edge, best] = [index, total];
       else if (best - total > CALM_EVIDENCE && Math.abs(index - edge) > 2) break;
@@ -205,7 +207,7 @@ class Scan {
     let [found, best] = [from, step + RAMP_EVIDENCE];
     for (
       let lead = 1;
-      lead <= reach && this.#buckets(from - lead, from) === lead;
+      lead <= reach && this.#buckets.of(from - lead, from) === lead;
       lead += Math.ceil(lead / RAMP_STEPS)
     ) {
       const stride = Math.ceil(lead / RAMP_STEPS);

@@ -51,7 +51,7 @@ export function durationOf({ name, type }: ResultColumn): Duration {
   const unit = UNIT.exec(wordsOf(name))?.findIndex((group, index) => index > 0 && group !== undefined);
   const value = type === "string" ? `CAST(${sqlName(name)} AS DOUBLE)` : sqlName(name);
   const msPerUnit = MS_PER_UNIT[(unit ?? 0) - 1] ?? (type === "i64" ? 1 : 1000);
-  return { name, isText: type === "string", msPerUnit, sql: `${value} * ${msPerUnit}` };
+  return { name, isText: type === "string", msPerUnit, sql: msPerUnit === 1 ? value : `${value} * ${msPerUnit}` };
 }
 
 /** Returns the columns that hold how long a request took, the most likely first. */

@@ -79,7 +79,7 @@ export async function sampleValues(
     ...chosen,
     `left(_raw, ${MAX_TEXT})`,
     `left(_message, ${MAX_TEXT})`,
-    ...dimensions.map(({ sql }) => sql),
+    ...dimensions.map(({ sql, ofPath }) => (ofPath === undefined ? sql : "_file")),
   ];
   const sql = `SELECT ${select.join(", ")} FROM logs WHERE ${chosen.join(" OR ")}
     ORDER BY CASE ${ranks.join(" ")} END LIMIT ${sum(strata.map(({ size }) => size))}`;
@@ -124,7 +124,7 @@ const valuesOf = (
 ): SampledRecord => ({
   inColumns: dimensions.flatMap((dimension, index) => {
     const value = textOf(cells[index]);
-    return value === null ? [] : { dimension, value };
+    return value === null ? [] : { dimension, value: dimension.ofPath?.(value) ?? value };
   }),
   inText: textValuesOf(String(raw), String(message), names, embedded),
 });

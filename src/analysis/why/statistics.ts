@@ -22,10 +22,25 @@ export function proportionEvidence([count, total]: Proportion, [otherCount, othe
 
 /** Returns a function that sums `values` from one index up to another in constant time. Indexes are clamped. */
 export function rangeSums(values: readonly number[]): (from: number, until: number) => number {
-  const sums = new Float64Array(values.length + 1);
-  for (const [index, value] of values.entries()) sums[index + 1] = (sums[index] ?? 0) + value;
-  const upTo = (index: number): number => sums[Math.max(0, Math.min(values.length, index))] ?? 0;
-  return (from, until) => upTo(until) - upTo(from);
+  const sums = new RangeSums(values);
+  return (from, until) => sums.of(from, until);
+}
+
+/** Like {@link rangeSums}, for inner loops. A method can be inlined, unlike one of many closures. */
+export class RangeSums {
+  readonly #sums: Float64Array;
+
+  constructor(values: readonly number[]) {
+    const sums = new Float64Array(values.length + 1);
+    for (let index = 0; index < values.length; index += 1) sums[index + 1] = (sums[index] ?? 0) + (values[index] ?? 0);
+    this.#sums = sums;
+  }
+
+  of(from: number, until: number): number {
+    const sums = this.#sums;
+    const last = sums.length - 1;
+    return (sums[Math.max(0, Math.min(last, until))] ?? 0) - (sums[Math.max(0, Math.min(last, from))] ?? 0);
+  }
 }
 
 const TRIMMED_FRACTION = 0.01;

@@ -134,6 +134,11 @@ export class Batch {
     else if (typeof value === "number") view.setFloat64(cell, value, true);
   }
 
+  /** Whether any of the first `rows` rows is live. */
+  hasLiveRow(rows: number): boolean {
+    return this.kernels.memory.texts.subarray(this.live, this.live + rows).includes(1);
+  }
+
   /** Stores strings, and returns the address of an array of their spans. */
   storeSpans(texts: readonly Uint8Array[]): Address {
     const spans = this.#allocate(Math.max(1, texts.length) * SPAN_BYTES);

@@ -1,13 +1,32 @@
 /** Static analysis of filter expressions. */
 
 import { isComputedInKernels } from "../functions/catalog.js";
-import type { Expression } from "../plan.js";
+import { ARITHMETIC as ARITHMETIC_FUNCTIONS } from "../functions/scalar/arithmetic.js";
+import type { CallExpression, Expression } from "../plan.js";
 
 /** Whether evaluating an expression may count a malformed field. */
 export function mayFail(expression: Expression): boolean {
   if (expression.kind !== "call") return false;
-  return expression.function === "cast" || !isComputedInKernels(expression) || expression.arguments.some(mayFail);
+  const isFallibleCast = expression.function === "cast" && !isWidening(expression);
+  return isFallibleCast || !isComputedInKernels(expression) || expression.arguments.some(mayFail);
 }
+
+/** Whether a cast has a result for every value. */
+const isWidening = ({ type, arguments: [from] }: CallExpression): boolean =>
+  from?.type === "i64" && (type === "f64" || type === "string");
+
+/** Whether a call in the expression converts values, and counts those in live rows that do not convert. */
+export const countsMalformed = (expression: Expression): boolean =>
+  hasCall(expression, (call) => call.function === "quantity" || (call.function === "cast" && !isWidening(call)));
+
+const ARITHMETIC: ReadonlySet<string> = new Set(["abs", ...ARITHMETIC_FUNCTIONS.map(({ name }) => name)]);
+
+/** Whether the expression has integer arithmetic, which fails the query if it overflows in a live row. */
+export const mayOverflow = (expression: Expression): boolean =>
+  hasCall(expression, (call) => call.type !== "f64" && ARITHMETIC.has(call.function));
+
+const hasCall = (expression: Expression, test: (call: CallExpression) => boolean): boolean =>
+  expression.kind === "call" && (test(expression) || expression.arguments.some((part) => hasCall(part, test)));
 
 /** Functions that succeed for every string, even though they may fall back to JavaScript. */
 const TOTAL_FUNCTIONS: ReadonlySet<string> = new Set([

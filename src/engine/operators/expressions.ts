@@ -1,6 +1,6 @@
 /**
  * Compiles expressions to sequences of kernel calls, evaluating common subexpressions once. Every expression is
- * evaluated for all rows of a batch. Values in rows that are not live are ignored, and never raise an error.
+ * evaluated for all rows of a batch, unless it is the same in all of them. Values in rows that are not live are ignored, and never raise an error.
  */
 
 import type { CallExpression, Expression, MapPlan, ValueType } from "../plan.js";
@@ -8,9 +8,11 @@ import type { Batch, Column } from "./batch.js";
 import type { Compilation } from "./calls/call-compiler.js";
 import { callCompiler } from "./calls/call-compilers.js";
 import { compileMemoized } from "./calls/memoized.js";
+import { countsMalformed } from "./conditions.js";
 import { expressionText } from "./expression-text.js";
 import { literalValue } from "./literals.js";
 import type { Step } from "./step.js";
+import { uniformColumn } from "./uniform-column.js";
 
 /** Provides a batch's columns by field name. */
 export interface FieldSource {
@@ -18,6 +20,8 @@ export interface FieldSource {
   column(name: string, type: ValueType): Column;
   /** Returns the type of a hidden field. Another file's field of that name may give the query a wider type. */
   typeOf?(name: string): ValueType | undefined;
+  /** Whether a field has the same value in all rows of a batch. */
+  isUniform?(name: string): boolean;
 }
 
 export class ExpressionCompiler implements Compilation {
@@ -72,14 +76,30 @@ export class ExpressionCompiler implements Compilation {
       case "literal":
         return this.batch.constant(expression.type, literalValue(expression));
       case "call":
-        return this.#compileCall(expression);
+        return this.#isUniform(expression) ? this.#compileUniform(expression) : this.#compileCall(expression);
       default:
         throw new Error(`Assertion failed: a ${expression.kind} reference cannot appear in a map plan`);
     }
   }
 
+  /** Whether an expression has the same value in all rows of a batch, and counts no row as malformed. */
+  #isUniform(expression: Expression): boolean {
+    if (expression.kind === "literal") return true;
+    if (expression.kind === "field") return this.#fields.isUniform?.(expression.name) === true;
+    if (expression.kind !== "call") return false;
+    return expression.arguments.every((argument) => this.#isUniform(argument)) && !countsMalformed(expression);
+  }
+
+  #compileUniform(call: CallExpression): Column {
+    const earlier = this.#steps.length;
+    const computed = this.#compileCall(call);
+    const [column, step] = uniformColumn(this.batch, computed, this.#steps.splice(earlier));
+    this.addStep(step);
+    return column;
+  }
+
   #compileCall(call: CallExpression): Column {
-    // All rows of a file have the same path, so a lookup is much faster than matching it again.
+    // A lookup of the path is faster than matching it for each batch, and needs no automaton.
     const [text] = call.arguments;
     const extractsPath = call.function === "regexp_extract" && text?.kind === "field" && text.name === "_file";
     const compile = extractsPath ? undefined : callCompiler(call.function);

@@ -108,6 +108,10 @@ export class FieldColumns {
     return this.#context.columns.get(this.#resolveName(name));
   }
 
+  isUniform(name: string): boolean {
+    return this.find(name)?.isConstant ?? this.find(name) === undefined;
+  }
+
   /** The columns whose values are valid only in the rows that parsed. */
   get parsedColumns(): readonly Column[] {
     return [...this.#context.columns.values()].filter((column) => column !== this.offset);

@@ -8,7 +8,7 @@ import type { Address } from "../kernels/kernel-exports.js";
 import type { PlanGroups } from "../partial/plan-groups.js";
 import type { Expression, MapPlan } from "../plan.js";
 import { Batch, type Column } from "./batch.js";
-import { conjunctsOf, isInfallible } from "./conditions.js";
+import { conjunctsOf, countsMalformed, isInfallible, mayFail, mayOverflow } from "./conditions.js";
 import { Dictionary } from "./dictionaries/dictionary.js";
 import { SharedKeys } from "./dictionaries/shared-keys.js";
 import { expressionsOf, stringUses } from "./dictionaries/string-uses.js";
@@ -17,10 +17,15 @@ import { ExpressionCompiler, type FieldSource } from "./expressions.js";
 import { PlanSteps } from "./plan-steps.js";
 import type { ScanFailures, Step } from "./step.js";
 
+/** A call that this many plans make after their filters is evaluated once, before those filters. */
+const MANY_PLANS = 4;
+
 export class SharedSteps {
   readonly #batch: Batch;
-  /** Copy of `live` before any filter. */
+  /** Copy of `live` before any plan's own filter. */
   readonly #parsed: Address;
+  /** Drops the rows that fail a condition of all plans. */
+  readonly #commonFilter: readonly Step[];
   readonly #common: readonly Step[];
   readonly #plans: readonly Pick<PlanSteps, "position" | "setOrigin" | "run">[];
   readonly #sharedKeys: SharedKeys | undefined;
@@ -34,6 +39,12 @@ export class SharedSteps {
     const compiler = new ExpressionCompiler(batch, fields);
     // The sides of a join return rows, which gain nothing from dictionaries or shared keys.
     const plans = groupings.flatMap(({ plan }) => (plan.rows === undefined ? plan : []));
+    const conditions = plans.length < groupings.length ? [] : earlyConditions(plans);
+    for (const condition of conditions) {
+      const { vector } = compiler.compile(condition);
+      compiler.addStep((rows) => batch.kernels.call.keepTrue(vector, batch.live, rows));
+    }
+    this.#commonFilter = compiler.takeSteps();
     const defined = plans.length < 2 ? [] : defineDictionaries(compiler, plans);
     const known = defined.flatMap(({ columns }) => columns);
     const common = commonExpressions(plans, new Set(known.map(({ expression }) => expressionText(expression)))).map(
@@ -67,6 +78,8 @@ export class SharedSteps {
     const { call } = kernels;
     const [first, ...others] = this.#plans;
     if (others.length === 0) return first?.run(rows, failures) ?? 0;
+    for (const step of this.#commonFilter) step(rows, failures);
+    if (!this.#batch.hasLiveRow(rows)) return 0;
     this.#sharedKeys?.keepBounded();
     for (const step of this.#common) step(rows, failures);
     call.copyMemory(this.#parsed, live, rows);
@@ -120,7 +133,8 @@ function defineDictionaries(compiler: ExpressionCompiler, plans: readonly MapPla
 
 /**
  * Returns the infallible calls that several plans evaluate, innermost first, excluding those in `known`. Calls that are
- * needed only after a plan-specific filter are left to that plan, because most batches may have no rows that pass it.
+ * needed only after a plan-specific filter are left to that plan, because most batches may have no rows that pass it,
+ * unless many plans need them.
  */
 function commonExpressions(plans: readonly MapPlan[], known: ReadonlySet<string>): readonly Expression[] {
   if (plans.length < 2) return [];
@@ -141,12 +155,19 @@ function commonExpressions(plans: readonly MapPlan[], known: ReadonlySet<string>
   }
   const needed = new Set(users.values());
   for (const plan of plans) for (const expression of expressionsOf(plan)) visit(expression, plan);
-  return [...needed]
+  return [...users.values()]
+    .filter((use) => needed.has(use) || (use.plans.size >= MANY_PLANS && !mayOverflow(use.expression)))
     .filter((use) => use.plans.size > 1 && isInfallible(use.expression))
     .map(({ expression }) => expression);
 }
 
 const conditionsOf = ({ filter }: MapPlan): readonly Expression[] => (filter === null ? [] : conjunctsOf(filter));
+
+/** Returns the common conditions to apply before anything else, if that cannot change the count of malformed fields. */
+function earlyConditions(plans: readonly MapPlan[]): readonly Expression[] {
+  if (plans.length < 2 || plans.some(({ filter }) => filter !== null && countsMalformed(filter))) return [];
+  return commonConditions(plans).filter((condition) => !mayFail(condition));
+}
 
 /** Returns the conditions common to all plans, such as those from `--where` and `--since`. */
 function commonConditions(plans: readonly MapPlan[]): readonly Expression[] {

@@ -61,29 +61,28 @@ class MoveWriter {
 
   /** Returns the address of a transition's move list, or 0 if it has no moves and needs no special handling. */
   addressOf({ next, threads, match }: TaggedStep, isRest: boolean): Address {
-    const moves = [
-      ...(match === undefined ? [] : this.#movesOf(match, 0)),
-      ...threads.flatMap((thread, index) => this.#movesOf(thread, index + 1)),
-    ];
-    const ordered = sequentialize(
-      moves.filter(({ target, source }) => target !== source),
-      this.#spare,
-    );
-    if (ordered.length === 0 && !isRest && next > MATCHED) return 0;
-    const addresses = ordered.flatMap(({ target, source }) => [this.#addressOf(target), this.#addressOf(source)]);
-    const words = [isRest ? FLAG_NEXT_IS_REST : 0, ordered.length, ...addresses];
-    const key = words.join(" ");
-    const address = this.#written.get(key) ?? this.#batch.storeWords(words);
+    const moves: Move[] = [];
+    if (match !== undefined) this.#addMoves(moves, match, 0);
+    for (const [index, thread] of threads.entries()) this.#addMoves(moves, thread, index + 1);
+    const key = `${isRest} ${next > MATCHED} ${moves.map(({ target, source }) => `${target} ${source}`)}`;
+    const address = this.#written.get(key) ?? this.#store(sequentialize(moves, this.#spare), next, isRest);
     this.#written.set(key, address);
     return address;
   }
 
+  #store(ordered: readonly Move[], next: number, isRest: boolean): Address {
+    if (ordered.length === 0 && !isRest && next > MATCHED) return 0;
+    const addresses = ordered.flatMap(({ target, source }) => [this.#addressOf(target), this.#addressOf(source)]);
+    return this.#batch.storeWords([isRest ? FLAG_NEXT_IS_REST : 0, ordered.length, ...addresses]);
+  }
+
   /** `area` is 0 for the match, or the thread's index plus 1. */
-  #movesOf({ source, slots }: CaptureSource, area: number): readonly Move[] {
-    return this.#slots.map((slot, index) => ({
-      target: area * this.#slots.length + index,
-      source: slots.includes(slot) ? CURRENT_POSITION : (source + 1) * this.#slots.length + index,
-    }));
+  #addMoves(moves: Move[], from: CaptureSource, area: number): void {
+    for (const [index, slot] of this.#slots.entries()) {
+      const target = area * this.#slots.length + index;
+      const source = from.slots.includes(slot) ? CURRENT_POSITION : (from.source + 1) * this.#slots.length + index;
+      if (target !== source) moves.push({ target, source });
+    }
   }
 
   readonly #addressOf = (register: number): Address =>

@@ -40,9 +40,13 @@ interface State {
   readonly before: number | undefined;
 }
 
+/** Every scan compiles its expressions once per format. */
+const built = new WeakMap<PatternProgram, Automaton | undefined>();
+
 /** Returns undefined if the DFA would be too large. */
 export function buildAutomaton(program: PatternProgram): Automaton | undefined {
-  return new AutomatonBuilder(program).build();
+  if (!built.has(program)) built.set(program, new AutomatonBuilder(program).build());
+  return built.get(program);
 }
 
 class AutomatonBuilder {

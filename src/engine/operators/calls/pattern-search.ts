@@ -22,6 +22,17 @@ const VECTOR_BITS = 128;
 /** `groups` lists the capture groups to track. Returns undefined if the DFA would be too large. */
 export function storeSearch(
   batch: Batch,
+  pattern: CompiledPattern,
+  groups: readonly number[],
+): PatternSearch | undefined {
+  // The programs of all formats use the same copy, because storing a DFA can take longer than scanning a small file.
+  const stored = batch.shared(`searches ${groups}`, () => new Map<CompiledPattern, PatternSearch | undefined>());
+  if (!stored.has(pattern)) stored.set(pattern, newSearch(batch, pattern, groups));
+  return stored.get(pattern);
+}
+
+function newSearch(
+  batch: Batch,
   { node, program }: CompiledPattern,
   groups: readonly number[],
 ): PatternSearch | undefined {

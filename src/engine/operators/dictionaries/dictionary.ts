@@ -122,7 +122,8 @@ export class Dictionary {
     const { call, memory } = kernels;
     const count = call.selectLive(live, rows, selection);
     // A format may define a field that a log never contains, such as the virtual host. One lookup then covers all rows.
-    const searched = call.areAllNull(this.#source.vector, rows) === 0 ? count : Math.min(1, count);
+    const isUniform = this.#source.isConstant === true || call.areAllNull(this.#source.vector, rows) !== 0;
+    const searched = isUniform ? Math.min(1, count) : count;
     this.#lookUp(searched);
     if (searched < count) call.repeatEntry(memory.view.getUint32(groups, true), groups, count);
     if (count < rows) call.repeatEntry(this.#nullEntry, this.#entries, rows);

@@ -27,6 +27,8 @@ export function stringUses(plans: readonly MapPlan[]): readonly StringUse[] {
       if (expression.kind === "call") for (const argument of expression.arguments) visit(argument);
       return;
     }
+    // Whole records hardly ever repeat.
+    if (subject.kind === "field" && subject.name === "_raw") return;
     const use = uses.get(expressionText(subject)) ?? { subject, calls: new Map<string, Expression>(), count: 0 };
     uses.set(expressionText(subject), use);
     use.count += 1;
