@@ -28,8 +28,11 @@ export function matchingRanges(filter: Expression | null, origin: FileOrigin): r
 function rangesOfComparison(call: CallExpression, { fileName, nodeName }: FileOrigin): readonly ByteRange[] {
   const [column, constant] = call.arguments;
   if (column?.kind !== "field" || constant?.kind !== "literal" || constant.value === null) return EVERYTHING;
-  if (call.function === "eq" && (column.name === "_file" || column.name === "_node")) {
-    return constant.value === (column.name === "_file" ? fileName : nodeName) ? EVERYTHING : [];
+  if ((call.function === "eq" || call.function === "in") && (column.name === "_file" || column.name === "_node")) {
+    const value = column.name === "_file" ? fileName : nodeName;
+    const mayEqual = (other: Expression, index: number): boolean =>
+      index > 0 && (other.kind !== "literal" || other.value === value);
+    return call.arguments.some(mayEqual) ? EVERYTHING : [];
   }
   if (column.name !== RECORD_OFFSET || constant.type !== "i64") return EVERYTHING;
   const offset = Number(constant.value);

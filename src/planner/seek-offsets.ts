@@ -4,7 +4,7 @@ import { definedOnly } from "../base/defined-only.js";
 import { DAY_MS } from "../base/time-units.js";
 import type { Seek } from "../job/request.js";
 import type { InputFile } from "../sources/model/source.js";
-import { type SeekResult, seekTime } from "../sources/sampling/seek-time.js";
+import { MARGIN_BYTES, type SeekResult, seekTime } from "../sources/sampling/seek-time.js";
 
 export interface SeekableFile extends SeekResult {
   /** Includes the holder, so that only the files of one machine are compared. */
@@ -84,9 +84,13 @@ function newestArchives(files: readonly SeekableFile[], bytes: number): readonly
 /** Seeks in local files. Throws an InputError if one cannot be read. */
 export function seekInputs(inputs: readonly InputFile[], seek: Seek | undefined): readonly number[] {
   if (seek === undefined) return [];
+  const { sinceMs } = seek;
+  const rotated = new Set(inputs.flatMap(({ path, encoding }) => (encoding === undefined ? [] : rotationOf(path).log)));
   const files = inputs.map((input): SeekableFile => {
     const { path, size, mtimeMs, startMs, encoding } = input;
-    const found = seek.sinceMs === undefined ? {} : seekTime(input, seek.sinceMs);
+    // A small file is read whole. Its start matters only for the archives of its log.
+    const isNeeded = (size ?? 0) > MARGIN_BYTES || (rotated.size > 0 && rotated.has(rotationOf(path).log));
+    const found = sinceMs !== undefined && isNeeded ? seekTime(input, sinceMs) : {};
     return { path, size, mtimeMs, isEncoded: encoding !== undefined, ...definedOnly({ startMs }), ...found };
   });
   return seekOffsets(files, seek);

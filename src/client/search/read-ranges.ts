@@ -1,6 +1,6 @@
 /** Reads the records around given offsets. The engine reads only the byte ranges that the condition on `_offset` allows. */
 
-import { fileCondition } from "../../base/sql-text.js";
+import { sqlString } from "../../base/sql-text.js";
 import { fileKeyOf, type LogRecord, type RecordPosition, recordOf } from "../../engine/front/search.js";
 import type { Value } from "../../job/result.js";
 import type { Snapshot } from "../query-client.js";
@@ -18,8 +18,10 @@ const MAX_SQL_CHARACTERS = 16 * 1024;
 const MAX_QUERY_BYTES = 8 * 1024 * 1024;
 /** Reading a gap of this size is cheaper than another range. */
 const MAX_GAP_BYTES = 4096;
+/** Ranges are widened to multiples of this, so that many small files have the same ones and share a condition. */
+const BLOCK_BYTES = 512;
 
-/** Returns the records by {@link fileKeyOf}, in file order. `columns` is a select list for `recordOf`. */
+/** Returns the records by {@link fileKeyOf}, in file order, with some near the ranges. `columns` is a select list for `recordOf`. */
 export async function readRanges(
   snapshot: Snapshot,
   ranges: readonly FileRange[],
@@ -90,24 +92,35 @@ export function indexAt(records: readonly RecordPosition[], offset: number): num
   return low;
 }
 
-/** Sorts the ranges of each file, and merges those that overlap. */
+const byPosition = (left: FileRange, right: FileRange): number => left.start - right.start || left.end - right.end;
+
+const widened = ({ node, file, start, end }: FileRange): FileRange => ({
+  node,
+  file,
+  start: Math.floor(Math.max(0, start) / BLOCK_BYTES) * BLOCK_BYTES,
+  end: Math.ceil(end / BLOCK_BYTES) * BLOCK_BYTES,
+});
+
+/** Sorts the ranges of each file, and merges those that overlap. Files with the same single range become adjacent. */
 function coalesce(ranges: readonly FileRange[]): readonly FileRange[] {
-  return [...groupByFile(ranges).values()].flatMap((ofFile) => {
+  const files = [...groupByFile(ranges.map(widened)).values()].map((ofFile) => {
     const merged: FileRange[] = [];
-    for (const range of ofFile.sort((left, right) => left.start - right.start)) {
+    for (const range of ofFile.sort(byPosition)) {
       const last = merged.at(-1);
       if (last === undefined || range.start > last.end + MAX_GAP_BYTES) merged.push(range);
       else merged[merged.length - 1] = { ...last, end: Math.max(last.end, range.end) };
     }
     return merged;
   });
+  const single = files.filter(({ length }) => length === 1).flat();
+  return [...files.filter(({ length }) => length > 1).flat(), ...single.sort(byPosition)];
 }
 
 function* batchesOf(ranges: readonly FileRange[]): Iterable<readonly FileRange[]> {
   let batch: FileRange[] = [];
   let [bytes, characters] = [0, 0];
   for (const range of ranges) {
-    for (let start = Math.max(0, range.start); start < range.end; ) {
+    for (let { start } = range; start < range.end; ) {
       const end = Math.min(range.end, start + MAX_QUERY_BYTES - bytes);
       if (batch.at(-1)?.file !== range.file) characters += range.file.length;
       batch.push({ ...range, start, end });
@@ -121,10 +134,18 @@ function* batchesOf(ranges: readonly FileRange[]): Iterable<readonly FileRange[]
   if (batch.length > 0) yield batch;
 }
 
+/** A scan tests every alternative in every file, so files with the same ranges are listed in one. */
 function rangesCondition(ranges: readonly FileRange[]): string {
-  const files = [...groupByFile(ranges).values()].flatMap((ofFile) => {
+  const filesByTest = new Map<string, string[]>();
+  for (const ofFile of groupByFile(ranges).values()) {
+    const [{ node, file } = { node: null, file: "" }] = ofFile;
     const offsets = ofFile.map(({ start, end }) => `_offset BETWEEN ${start} AND ${end - 1}`);
-    return ofFile.slice(0, 1).map((range) => `${fileCondition(range)} AND (${offsets.join(" OR ")})`);
-  });
-  return `(${files.join(" OR ")})`;
+    const test = `${node === null ? "" : `_node = ${sqlString(node)} AND `}(${offsets.join(" OR ")})`;
+    if (filesByTest.get(test)?.push(file) === undefined) filesByTest.set(test, [file]);
+  }
+  return `(${[...filesByTest].map(([test, files]) => `${filesCondition(files)} AND ${test}`).join(" OR ")})`;
 }
+
+/** Older nodes skip the other files only for an equality. */
+const filesCondition = (files: readonly string[]): string =>
+  files.length === 1 ? `_file = ${sqlString(files.join())}` : `_file IN (${files.map(sqlString).join(", ")})`;

@@ -11,7 +11,7 @@ import { withReader } from "../reading/open-reader.js";
 
 const KIB = 1024;
 /** This much before the start time is read in any case. A file of up to this size is therefore read completely. */
-const MARGIN_BYTES = 4096 * KIB;
+export const MARGIN_BYTES = 4096 * KIB;
 /** The margin is dropped for a file that ended this long before the start time. */
 const FAR_MS = 24 * 3_600_000;
 /** A file whose timestamps go back by more than this is not in time order. */

@@ -26,6 +26,7 @@ const KEYS = [
   "date_trunc('hour', time)",
   "CASE WHEN url IN ('/a/1', '/b/2') THEN url END",
   "is_bot(user_agent)",
+  "upper(split_part(_file, '.', 1))",
 ];
 const AGGREGATES = [
   "count(*)",
@@ -35,18 +36,22 @@ const AGGREGATES = [
   "count(DISTINCT url)",
   "max(time)",
   "count_if(ends_with(url, '1'))",
+  "max(CAST(bytes AS DOUBLE) * 2)",
 ];
-const CONDITIONS = ["", "WHERE status >= 400", "WHERE user_agent IS NOT NULL", "WHERE url LIKE '/a%'"];
+const CONDITIONS = ["", "AND status >= 400", "AND user_agent IS NOT NULL", "AND url LIKE '/a%'"];
 
-const sql = fc
+/** As `--since` does, this adds the same condition to every query. */
+const COMMON = ["true", "time >= '2026-03-02T12:00:00Z'", "status = 500", "time < '2026-03-01T00:00:00Z'"];
+
+const query = fc
   .record({
     keys: fc.uniqueArray(fc.constantFrom(...KEYS), { minLength: 1, maxLength: 4 }),
     aggregates: fc.uniqueArray(fc.constantFrom(...AGGREGATES), { minLength: 1, maxLength: 3 }),
     condition: fc.constantFrom(...CONDITIONS),
   })
-  .map(({ keys, aggregates, condition }) => {
+  .map(({ keys, aggregates, condition }) => (common: string) => {
     const places = keys.map((_, index) => index + 1);
-    return `SELECT ${[...keys, ...aggregates].join(", ")} ${condition} GROUP BY ${places} ORDER BY ${places}`;
+    return `SELECT ${[...keys, ...aggregates].join(", ")} WHERE ${common} ${condition} GROUP BY ${places} ORDER BY ${places}`;
   });
 
 const AGENTS = [
@@ -79,9 +84,11 @@ const planOf = (text: string): QueryPlan => compileQuery(text, { nowMs: 0, field
 test("results of queries that share a scan", () => {
   fc.assert(
     fc.property(
-      fc.array(sql, { minLength: 2, maxLength: 6 }),
+      fc.array(query, { minLength: 2, maxLength: 6 }),
+      fc.constantFrom(...COMMON),
       fc.array(line, { minLength: 1, maxLength: 400, size: "max" }),
-      (queries, lines) => {
+      (parts, common, lines) => {
+        const queries = parts.map((withCondition) => withCondition(common));
         // More than one batch, so that entries cached from the first rows are used.
         const text = bytesOf(lines.join("").repeat(Math.ceil(5000 / lines.length)));
         const plans = queries.map(planOf);

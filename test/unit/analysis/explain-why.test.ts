@@ -234,8 +234,5 @@ test("Columns are classified by their names and types", () => {
     (name) => ({ name, type: "i64" }) as const,
   );
   expect(dimensionsOf([...texts, ...numbers])).toEqual(["cache_status", "k8s.ns", "runtime", "batch_size"]);
-  expect(durationsOf([...texts, ...numbers]).map(({ sql }) => sql)).toEqual([
-    '"responseTime" * 1',
-    '"latency_us" * 0.001',
-  ]);
+  expect(durationsOf([...texts, ...numbers]).map(({ sql }) => sql)).toEqual(['"responseTime"', '"latency_us" * 0.001']);
 });
