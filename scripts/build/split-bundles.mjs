@@ -44,6 +44,20 @@ export const loadRedeeming = {
   },
 };
 
+/** The commands that have a bundle of their own. See src/cli/launch/code-cache.ts. */
+export const BUNDLED_COMMANDS = ["query", "search"];
+
+/** Omits all other commands. The launcher never loads this bundle for them. */
+export const onlyCommand = (name) => ({
+  name: "only-command",
+  setup(build) {
+    build.onResolve({ filter: /\/commands\// }, ({ path, importer, kind }) => {
+      const isCommand = kind === "dynamic-import" && basename(importer) === "lazy-commands.ts";
+      return isCommand && basename(path) !== `${name}.js` ? { path, external: true } : undefined;
+    });
+  },
+});
+
 /** The NATS packages share their error classes, so they must be in one bundle. */
 export const NATS = "src/node/adapters/nats/client.ts";
 

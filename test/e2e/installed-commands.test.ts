@@ -325,7 +325,7 @@ describe("The installed package", () => {
     renameSync(join(directory, "warm-up.js"), join(bundles, "warm-up.js"));
     await logmr("formats");
     await eventually(async () =>
-      codeCaches().length === 2 ? { found: true, seen: [] } : { seen: readdirSync(bundles) },
+      codeCaches().length === 4 ? { found: true, seen: [] } : { seen: readdirSync(bundles) },
     );
   });
 

@@ -114,7 +114,7 @@ function expectCodeOfThisNode(folder: string): void {
   // An in-place upgrade may leave another build's code cache, which V8 would run.
   const names = code.map((file) => file.replace(/-[0-9a-f]{12}-/, "-"));
   expect(names).not.toEqual(code);
-  expect(names.sort()).toEqual([`client${suffix}`, `scan${suffix}`]);
+  expect(names.sort()).toEqual(["client", "query", "scan", "search"].map((name) => name + suffix));
 }
 
 test("The tarball works in an empty project (skipped if npm cannot reach a registry)", async (context) => {

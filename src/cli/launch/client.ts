@@ -1,8 +1,7 @@
 /** Entry point of the client bundle, `dist/bin/client.js`. */
 
-import { type PrestartedThreads, registerPrestarted } from "../../runtime/prestarted-threads.js";
-
-export { registerPrestarted };
+export { registerPrestarted } from "../../runtime/prestarted-threads.js";
+export { runCommand } from "./command.js";
 
 // Everything else is imported on first use, because each program needs only a part of this bundle.
 
@@ -19,10 +18,3 @@ export async function serveConsole(): Promise<void> {
 }
 
 export const loadWarmUpScans = () => import("./warm-up-scans.js");
-
-/** Runs the command line and sets `process.exitCode`. `prestarted` are the threads that the launcher has started. */
-export async function runCommand(prestarted?: PrestartedThreads): Promise<void> {
-  if (prestarted !== undefined) registerPrestarted(prestarted);
-  const { runClient } = await import("../logmr.js");
-  await runClient(process.argv.slice(2));
-}

@@ -11,12 +11,18 @@ import { join } from "node:path";
 import { Script } from "node:vm";
 import type * as scan from "../../executor/worker.js";
 import type * as client from "./client.js";
+import type * as command from "./command.js";
 
 /** The bundles that have a code cache, and their exports. Restoring a cache takes time in proportion to its size. */
 interface Bundles {
   readonly client: typeof client;
   readonly scan: typeof scan;
+  /** These run only the command of their name, so the other commands do not add to their startup time. */
+  readonly query: typeof command;
+  readonly search: typeof command;
 }
+
+export const BUNDLE_NAMES: readonly (keyof Bundles)[] = ["client", "scan", "query", "search"];
 
 /** Digest of the bundles, defined by the build. */
 declare const BUNDLE_DIGEST: string;

@@ -4,7 +4,7 @@
 import { spawn } from "node:child_process";
 import { accessSync, constants, existsSync } from "node:fs";
 import { join } from "node:path";
-import { codeCacheOf, loadBundle } from "./code-cache.js";
+import { BUNDLE_NAMES, codeCacheOf, loadBundle } from "./code-cache.js";
 import { prestartThreads } from "./prestart-threads.js";
 
 /** Time allowed for cleanup, such as closing files and stopping threads, after a command has finished. */
@@ -12,7 +12,7 @@ const LINGER_MS = 1_000;
 
 /** Creates the code caches in the background if the package has none for this version of Node and is writable. */
 function ensureCodeCache(): void {
-  if (existsSync(codeCacheOf("client")) && existsSync(codeCacheOf("scan"))) return;
+  if (BUNDLE_NAMES.every((name) => existsSync(codeCacheOf(name)))) return;
   try {
     accessSync(__dirname, constants.W_OK);
   } catch {
@@ -25,7 +25,8 @@ function ensureCodeCache(): void {
 
 async function main(): Promise<void> {
   const prestarted = prestartThreads(process.argv.slice(2), __dirname);
-  await loadBundle("client").runCommand(prestarted);
+  const [, , command] = process.argv;
+  await loadBundle(command === "query" || command === "search" ? command : "client").runCommand(prestarted);
   // If packets are dropped, a pending connection would keep the process alive for two minutes. All output is written by
   // now.
   setTimeout(() => process.exit(), LINGER_MS).unref();

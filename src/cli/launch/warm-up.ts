@@ -49,18 +49,30 @@ const SEARCHES = [
   ["app.log", "/ca.t/", "-n", "1", "--output", "text", "--quiet"],
   ["plain.log", "level:warn", "-n", "1", "-C", "1", "--quiet"],
   ["pod.log", "cart", "-n", "1", "--quiet"],
+  [".", '"cart 17"', "--quiet"],
+  [".", "level:error 17", "--since", "2026-03-02", "--output", "text", "--quiet"],
 ] as const;
 
-async function warmClient(directory: string): Promise<void> {
-  const script = compileBundle("client");
-  const queries = QUERIES.map((query, index) => ["query", ...query, `--output=${OUTPUTS[index % OUTPUTS.length]}`]);
-  const commands = [...queries, ...SEARCHES.map((search) => ["search", ...search])];
+const QUERY_COMMANDS = QUERIES.map((query, index) => [
+  "query",
+  ...query,
+  `--output=${OUTPUTS[index % OUTPUTS.length]}`,
+]);
+const SEARCH_COMMANDS = SEARCHES.map((search) => ["search", ...search]);
+
+/** Each of `commands` has a name, a file in `directory`, and then the other arguments. */
+async function warmCommands(
+  bundle: "client" | "query" | "search",
+  commands: readonly (readonly string[])[],
+  directory: string,
+): Promise<void> {
+  const script = compileBundle(bundle);
   for (const [command = "", file = "", ...rest] of commands) {
     process.argv.splice(2, Number.POSITIVE_INFINITY, command, ...rest, join(directory, file));
-    await loadBundle("client", script).runCommand();
+    await loadBundle(bundle, script).runCommand();
     if (process.exitCode) throw new Error(`The warm-up command failed: ${rest.join(" ")}`);
   }
-  replaceFile(codeCacheOf("client"), script.createCachedData(), 0o644);
+  replaceFile(codeCacheOf(bundle), script.createCachedData(), 0o644);
 }
 
 /** The inputs are too small for a scan thread, so its bundle runs in this thread and gets its requests through a channel. */
@@ -82,7 +94,9 @@ async function main(): Promise<void> {
       const lines = Array.from({ length: LINES }, (_, index) => `${line.replaceAll("7", String(index % 200))}\n`);
       writeFileSync(join(directory, name), lines.join(""));
     }
-    await warmClient(directory);
+    await warmCommands("search", SEARCH_COMMANDS, directory);
+    await warmCommands("query", QUERY_COMMANDS, directory);
+    await warmCommands("client", [...QUERY_COMMANDS, ...SEARCH_COMMANDS], directory);
     await warmScanThread(directory);
   } finally {
     rmSync(directory, { recursive: true });

@@ -1,0 +1,10 @@
+/** Entry point of the bundle of a single command, such as `dist/bin/search.js`. */
+
+import { type PrestartedThreads, registerPrestarted } from "../../runtime/prestarted-threads.js";
+
+/** Runs the command line and sets `process.exitCode`. `prestarted` are the threads that the launcher has started. */
+export async function runCommand(prestarted?: PrestartedThreads): Promise<void> {
+  if (prestarted !== undefined) registerPrestarted(prestarted);
+  const { runClient } = await import("../logmr.js");
+  await runClient(process.argv.slice(2));
+}
