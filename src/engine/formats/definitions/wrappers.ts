@@ -3,7 +3,8 @@
  * such as `docker:combined` names the wrapper and then the inner format.
  */
 
-import { innerTexts } from "../interpreter/join-texts.js";
+import { innerTexts, wrapperReader } from "../interpreter/join-texts.js";
+import { sampleCache } from "../lines/sample-cache.js";
 import {
   COMMON_FIELDS,
   type Derivation,
@@ -122,13 +123,32 @@ export function messageWrapper(format: Format): Wrapper {
   };
 }
 
-/** Returns the number of lines that the wrapper parses. */
-export const countWrapped = ({ operations, streams }: Wrapper, lines: readonly Uint8Array[]): number =>
-  innerTexts({ wrapper: operations, streams }, lines).length;
+/** Tests whether the wrapper parses at least `count` of the lines. It reads no more of them than it takes to decide. */
+export function wrapsAtLeast({ operations, streams }: Wrapper, lines: readonly Uint8Array[], count: number): boolean {
+  const read = lines.length < count ? undefined : wrapperReader({ wrapper: operations, streams });
+  let missing = count;
+  for (let index = 0; missing > 0 && missing <= lines.length - index; index += 1) {
+    const line = lines[index];
+    if (line !== undefined && read?.(line) !== undefined) missing -= 1;
+  }
+  return missing <= 0;
+}
+
+/** By the name of a wrapper. Detection unwraps the same lines to choose a format, and again to find other formats. */
+const knownTexts = sampleCache<Uint8Array, Map<string, readonly Uint8Array[]>>();
 
 /** Returns the inner lines, dropping those that the wrapper does not parse. */
-export const unwrapLines = (
-  { operations, streams, part }: Wrapper,
+export function unwrapLines(
+  { name, operations, streams, part }: Wrapper,
   lines: readonly Uint8Array[],
-): readonly Uint8Array[] =>
-  innerTexts({ wrapper: operations, streams, ...(part === undefined ? {} : { part }) }, lines);
+): readonly Uint8Array[] {
+  if (part !== undefined) return innerTexts({ wrapper: operations, streams, part }, lines);
+  const read = wrapperReader({ wrapper: operations, streams: [] });
+  return lines.flatMap((line) => {
+    const byName = knownTexts.entries.get(line) ?? new Map<string, readonly Uint8Array[]>();
+    const row = byName.has(name) ? undefined : read(line);
+    const texts = byName.get(name) ?? (row === undefined ? [] : [new Uint8Array(row.text)]);
+    knownTexts.entries.set(line, byName.set(name, texts));
+    return texts;
+  });
+}

@@ -9,7 +9,7 @@ import { containsDirective } from "../definitions/changing-format.js";
 import { formatByName, shortName, wrapperByName } from "../definitions/formats.js";
 import { withPairs } from "../definitions/pairs.js";
 import { plainFormatString } from "../definitions/plain.js";
-import { countWrapped, unwrapLines } from "../definitions/wrappers.js";
+import { unwrapLines, wrapsAtLeast } from "../definitions/wrappers.js";
 import { inferPlain } from "../inference/infer-plain.js";
 import { runFieldProgram } from "../interpreter/field-program.js";
 import { classifyLine } from "../lines/classify-line.js";
@@ -150,9 +150,7 @@ function detectInside(wrapper: Wrapper, sample: SampleLines, depth: number): str
   const alike = (lines: readonly Uint8Array[]): readonly Uint8Array[] =>
     lines.filter((line) => wrapper.looksLike?.test(latin1Of(line)) !== false);
   const probes = spread(sampled, GIVE_UP_LINES);
-  const wrapped = alike(probes);
-  const isHalf = (count: number): boolean => count * 2 >= probes.length;
-  if (!isHalf(wrapped.length) || !isHalf(countWrapped(wrapper, wrapped))) return undefined;
+  if (!wrapsAtLeast(wrapper, alike(probes), probes.length / 2)) return undefined;
   const [head = [], inner = []] = [sample.head, sampled].map((lines) => unwrapLines(wrapper, alike(lines)));
   const inside = { head, sampled: withoutComments(inner), referenceMs };
   // A wrapper that needs an inner format is rejected around any plain text, so its details are not worth inferring.

@@ -123,6 +123,8 @@ function ignoredZoneIn([clock]: readonly Clock[], micros: bigint): string | unde
 }
 
 const TIME = new Set([RECORD_TIME]);
+/** Matches wherever {@link CLOCKS} finds a zone other than `Z`, and takes far less time to compile. */
+const MAY_HAVE_ZONE = /\d:\d\d:\d\d[\d.,: (AaPpMm\x80-\xff]*(?:[+-]\d|[A-Z][A-Za-z]|",")/;
 
 /**
  * Returns the zone for `tz(…)` if the timestamps all name the same one in a way that the format does not parse, as in
@@ -137,8 +139,10 @@ export function unparsedZone(text: string, lines: readonly Uint8Array[]): string
     const time = runFieldProgram(formatByName(text), line, TIME)?.values.get(RECORD_TIME);
     return typeof time === "bigint" ? [ignoredZoneIn(clocks, time)] : [];
   };
+  const probes = [...spread(lines, PROBED_LINES), ...lines.slice(-1)];
+  if (!probes.some((line) => MAY_HAVE_ZONE.test(textOf(line)))) return undefined;
   let found: string | undefined;
-  for (const line of [...spread(lines, PROBED_LINES), ...lines.slice(-1)]) {
+  for (const line of probes) {
     for (const zone of zoneOf(line)) {
       if (zone === undefined || zone !== (found ?? zone)) return undefined;
       found = zone;

@@ -89,8 +89,12 @@ function thirdsOf(lines: readonly Uint8Array[]): readonly Uint8Array[] {
   ];
 }
 
+const follows = (line: Uint8Array, previous: Uint8Array): boolean =>
+  line.buffer === previous.buffer && line.byteOffset === previous.byteOffset + previous.length + 1;
+
 /** Lines can be joined into records only if they are adjacent in one buffer. */
 function inOneBuffer(lines: readonly Uint8Array[]): readonly Uint8Array[] {
+  if (lines.every((line, index) => index === 0 || follows(line, lines[index - 1] ?? line))) return lines;
   const buffer = new Uint8Array(lines.reduce((sum, { length }) => sum + length + 1, 0)).fill(NEWLINE);
   let end = -1;
   return lines.map((line) => {

@@ -52,7 +52,9 @@ const NAMED = [
   "%m%d/%H%M%S",
 ];
 
+/** V8 compiles a pattern when it is first used, which takes longer than reading a small log. */
 let timestamps: readonly RegExp[] | undefined;
+const HAS_MONTH = new RegExp(MONTH);
 
 /** Returns the layouts to try. If two match equally many lines, the earlier one is better. */
 export function layoutsIn(lines: readonly string[]): readonly string[] {
@@ -60,8 +62,9 @@ export function layoutsIn(lines: readonly string[]): readonly string[] {
     ([date]) => new RegExp(String.raw`(?<![A-Za-z0-9]|\d[-/.])(?<date>${date})${CLOCK}${SUFFIX}`),
   );
   const meridiem = lines.every((line) => US_TIME.test(line)) ? " %p" : "";
+  const withMonth = lines.filter((line) => HAS_MONTH.test(line));
   const guessed = timestamps.flatMap((timestamp, index) =>
-    lines.flatMap((line) => {
+    (timestamp.source.includes(MONTH) ? withMonth : lines).flatMap((line) => {
       const { date, gap, mark, seconds, colon, half, zone = "", offset } = timestamp.exec(line)?.groups ?? {};
       const [shape = "", ...patterns] = DATES[index] ?? [];
       if (date === undefined || (seconds === undefined && mark !== ":")) return [];

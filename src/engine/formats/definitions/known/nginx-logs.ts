@@ -76,6 +76,7 @@ function lazyTemplate(
   return {
     ...traits,
     takesPairs: true,
+    isCandidate: ({ sampled }) => !template.includes('"$request"') || sampled.some((line) => line.includes(0x22)),
     get required() {
       return program().required;
     },
