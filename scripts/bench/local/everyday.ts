@@ -96,6 +96,7 @@ function tasksFor(logs: string, options: EverydayOptions): readonly Task[] {
       contenders: [
         logmr("search", ["search", "needle", many]),
         logmr("search -C 1", ["search", "needle", "-C", "1", many]),
+        logmr("why", ["why", many]),
       ],
       isSlow: true,
     },
