@@ -54,6 +54,7 @@ export const NOTE_IMPORTANCE = {
   "sampled-columns": "warning",
   "seek-skipped": "warning",
   "empty-range": "warning",
+  "no-chart": "warning",
   "several-offsets": "warning",
   "suspect-condition": "warning",
   /** A note from a node of another version, with a code or text that this version does not know. */

@@ -27,7 +27,7 @@ import {
 import { separateQuery } from "../options/sql-argument.js";
 import { nodeOption } from "../output/listing.js";
 import { checkNotRead, writeOutputFile } from "../output/output-file.js";
-import { defaultFormat, type OutputFormat, printTable, tableBlocks } from "../output/print-table.js";
+import { defaultFormat, OUTPUT_FORMATS, type OutputFormat, printTable, tableBlocks } from "../output/print-table.js";
 import {
   emptyResultNotes,
   networkNotes,
@@ -41,6 +41,8 @@ import { endWithOutput, standardError, standardOutput } from "../output/standard
 export interface Flags extends QueryFlags {
   readonly wait?: number;
   readonly stats?: boolean;
+  /** Set by `--output chart`. A result without a chart is printed as `output`. */
+  readonly drawsChart?: boolean;
 }
 
 /** Flags that a local query would ignore. */
@@ -59,7 +61,7 @@ export function queryCommand(): Command {
     .argument("<sql>", "a SELECT statement; without FROM, it reads the inputs")
     .argument("[inputs...]", OPTIONAL_INPUTS_HELP)
     .action(runQuery);
-  return addRequestOptions(addSqlOptions(command));
+  return addRequestOptions(addSqlOptions(command, [...OUTPUT_FORMATS, "chart"]));
 }
 
 /** Adds the options that {@link runRequest} reads, other than those for the input. */
@@ -75,7 +77,14 @@ export function addRequestOptions(command: Command): Command {
   );
 }
 
-async function runQuery(first: string, others: readonly string[], flags: Flags): Promise<void> {
+async function runQuery(
+  first: string,
+  others: readonly string[],
+  given: Omit<Flags, "output"> & { readonly output?: OutputFormat | "chart" },
+): Promise<void> {
+  const { output, ...rest } = given;
+  const flags: Flags =
+    output === "chart" ? { ...rest, output: "table", drawsChart: true } : { ...rest, ...(output && { output }) };
   const [sql, inputs] = separateQuery(first, others);
   const startedMs = monotonicMs();
   if (inputs.length === 0 && existsSync(sql)) {
@@ -116,7 +125,10 @@ export async function runRequest(
     await client.query({ ...request, ...times, ...directOutput(flags) }, async (result) => {
       if (flags.o !== undefined) checkNotRead(flags.o, result.paths);
       const warnings = [...result.notes, ...requestNotes, ...seekNotes(result.stats.skippedBytes)];
+      const chart =
+        flags.drawsChart && (await import("../output/print-chart.js")).chartOutput(sql, result.table, times);
       const hints = [
+        ...(chart ? chart.notes : []),
         ...(await networkNotes(sql)),
         ...(result.isWritten ? [] : await emptyResultNotes(sql, result.table)),
       ];
@@ -126,7 +138,8 @@ export async function runRequest(
       // the notes come first, unless they are only hints or a count of unparsed lines.
       const isUrgent = warnings.length > 0 || result.status.state !== "COMPLETED";
       const reported = isUrgent && standardOutput().isTTY !== true ? report() : undefined;
-      if (!result.isWritten) await print(shown(result.table, formatOf(flags)), flags);
+      if (chart && chart.print !== undefined) await chart.print(flags.o);
+      else if (!result.isWritten) await print(shown(result.table, formatOf(flags)), flags);
       const all = reported ?? report();
       if (flags.stats) standardError().write(`${statsLine(result, all, monotonicMs() - startedMs)}\n`);
     });

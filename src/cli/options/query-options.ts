@@ -104,9 +104,9 @@ export const addTimeOptions = (command: Command, defaultZone: string): Command =
       printNotes(noteOnRecentTimes(action.opts()), action.opts());
     });
 
-export const tableFormatOption = (): Option =>
-  new Option("--output <format>", `print as ${OUTPUT_FORMATS.join(", ")} (default: table on a terminal, else ndjson)`)
-    .argParser(outputOf(OUTPUT_FORMATS, { md: "markdown" }))
+export const tableFormatOption = (formats: readonly string[] = OUTPUT_FORMATS): Option =>
+  new Option("--output <format>", `print as ${formats.join(", ")} (default: table on a terminal, else ndjson)`)
+    .argParser(outputOf(formats, { md: "markdown" }))
     .helpGroup(GROUP.output);
 
 /** `-o -` means standard output. */
@@ -161,20 +161,20 @@ export const addSeekOption = (command: Command): Command =>
     });
 
 /** Adds the options for the input and the result of a query or a job. */
-export function addScanOptions(command: Command): Command {
+export function addScanOptions(command: Command, formats?: readonly string[]): Command {
   command
     .optionsGroup(GROUP.input)
     .option("--allow-incomplete", "return a partial result if some input is unavailable, and exit with code 4")
     .option("--access-logs", "skip the inputs that are not access logs, as logmr report does");
   return addInputOptions(addSeekOption(command))
-    .addOption(tableFormatOption())
+    .addOption(tableFormatOption(formats))
     .optionsGroup(GROUP.output)
     .addOption(maxResultOption());
 }
 
 /** Adds the options of a single SQL query, for `query` and `submit`. */
-export const addSqlOptions = (command: Command): Command =>
-  addScanOptions(command)
+export const addSqlOptions = (command: Command, formats?: readonly string[]): Command =>
+  addScanOptions(command, formats)
     .addOption(noIndexOption().helpGroup(GROUP.input))
     .option("--explain", "print the plan and the files to read, without running the query");
 

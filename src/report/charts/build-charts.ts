@@ -78,9 +78,13 @@ export function buildCharts(input: ChartInput, options: ChartOptions = {}): Char
     const kind = options.kind !== undefined && kinds.includes(options.kind) ? options.kind : usual;
     return { kind, kinds, charts: kind === "table" ? [] : build(kind) };
   };
-  const topOf = (kind: ChartKind): number => (kind === "bar" ? options.topBars : undefined) ?? options.top ?? TOP_SERIES;
+  const topOf = (kind: ChartKind): number =>
+    (kind === "bar" ? options.topBars : undefined) ?? options.top ?? TOP_SERIES;
   if (time === null) {
-    return chosen(["bar", "stat", "table"], shape.labels.length > 0 ? "bar" : "stat", (kind) =>
+    const kinds = shape.labels.length > 0 ? (["bar", "stat", "table"] as const) : (["stat", "bar", "table"] as const);
+    // A table is better if a chart would omit a column, or would separate the measurements of a row.
+    const drawn = shape.labels.length > 0 ? shape.labels.length + 1 : shape.measurements.length;
+    return chosen(kinds, drawn === table.columns.length ? kinds[0] : "table", (kind) =>
       sets.map((set) => ({
         ...described(set),
         ...figuresOfRows({ ...input, groups, labeler }, set, topOf(kind)),

@@ -126,7 +126,8 @@ function termsOf(expression: Expression): Readonly<Record<"factors" | "divisors"
     return { factors: [expression], divisors: [] };
   }
   const [left, right] = [termsOf(expression.left), termsOf(expression.right)];
-  const [above, below] = expression.operator === "*" ? [right.factors, right.divisors] : [right.divisors, right.factors];
+  const [above, below] =
+    expression.operator === "*" ? [right.factors, right.divisors] : [right.divisors, right.factors];
   return { factors: [...left.factors, ...above], divisors: [...left.divisors, ...below] };
 }
 

@@ -83,7 +83,9 @@ const byName = (left: Candidate, right: Candidate): number =>
 /** Selects the lines of all groups but `shown`. */
 function restFilter(shown: readonly LineFilter[]): LineFilter {
   if (!shown.every(({ isExact }) => isExact)) return UNKNOWN_FILTER;
-  const excluded = shown.map(({ terms }) => terms.join(" ")).map((text) => (/^-| /.test(text) ? `-(${text})` : `-${text}`));
+  const excluded = shown
+    .map(({ terms }) => terms.join(" "))
+    .map((text) => (/^-| /.test(text) ? `-(${text})` : `-${text}`));
   return { terms: excluded, isExact: true };
 }
 

@@ -74,7 +74,9 @@ function timeLines(chart: TimeChart, terminal: ChartTerminal): string[] {
   const pen: Pen = (index, character) =>
     colored(paint, series[index]?.color ?? 0, character ?? symbols[terminal.colors ? 0 : index % symbols.length] ?? "");
   const edges = stacked(series.map(({ values }) => values));
-  const { min, max } = extremesOf(kind === "bars" ? edges.flatMap(({ to }) => to) : series.flatMap((one) => one.values));
+  const { min, max } = extremesOf(
+    kind === "bars" ? edges.flatMap(({ to }) => to) : series.flatMap((one) => one.values),
+  );
   const axis = valueAxis(min ?? 0, max ?? 0, chart.unit, 4);
   const margin = widest(axis.ticks.map(({ text }) => text)) + 1;
   const perColumn = Math.max(1, Math.ceil(intervals.length / (terminal.width - margin)));

@@ -8,13 +8,13 @@ import type { BacktestEvent } from "../../routes/alerts.js";
 import { count, counted } from "../format.js";
 import { href } from "../location.js";
 import { Button, Dot } from "../parts.js";
-import { TimeBars } from "../query/result-chart.js";
 import { useEvents } from "../requests.js";
 import { clusterCommand } from "../status.js";
 import { timeOptions } from "../time-range.js";
 import { clock } from "../times.js";
 import { copy } from "../toast.js";
 import { STATES } from "./rules.js";
+import { TimeBars } from "./time-bars.js";
 
 const MAX_SHOWN = 10;
 /** The default time range of a replay. */

@@ -3,29 +3,13 @@
 import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { readableSqlName } from "../../../base/sql-text.js";
-import type { FieldsEvent, QueryEvent, QueryOutcome } from "../../routes/query.js";
-import { messageOf, request } from "../api.js";
+import type { FieldsEvent, QueryEvent } from "../../routes/query.js";
 import { JobRows } from "../cluster/jobs-page.js";
-import { bytes, counted, duration } from "../format.js";
-import { href, params, setParams } from "../location.js";
-import {
-  Button,
-  Caveats,
-  Meter,
-  Problem,
-  ProgressText,
-  SelectionControls,
-  selection,
-  selectionWords,
-  withGapsHint,
-} from "../parts.js";
+import { params, setParams } from "../location.js";
+import { Button, Meter, Problem, ProgressText, SelectionControls, selection, withGapsHint } from "../parts.js";
 import { type Streamed, useEvents } from "../requests.js";
-import { save } from "../save.js";
-import { commandLine } from "../status.js";
-import { copy, toast } from "../toast.js";
 import { EXAMPLES, QueryHelpers, remember } from "./query-helpers.js";
-import { canChart, ResultChart } from "./result-chart.js";
-import { ResultTable } from "./result-table.js";
+import { QueryResult, ShareQuery } from "./query-result.js";
 import type { SqlEditor } from "./sql-editor.js";
 
 /** The editor's text while another page is shown, and the query in the URL at that time. */
@@ -37,7 +21,8 @@ export function QueryPage(): JSX.Element {
   const [runs, setRuns] = useState(0);
   const [canceled, setCanceled] = useState<URLSearchParams>();
   const isCanceled = canceled === params.value;
-  const query = useEvents<QueryEvent>("query/events", sql && !isCanceled ? { sql, ...selected } : undefined, runs);
+  const body = sql && !isCanceled ? { sql, ...selected, chart: true } : undefined;
+  const query = useEvents<QueryEvent>("query/events", body, runs);
   const { fields } = useEvents<FieldsEvent>("fields", { inputs: selected.inputs }).events;
   const run = (text = editor.current?.text() ?? ""): void => {
     if (text.trim() === "") return;
@@ -48,31 +33,33 @@ export function QueryPage(): JSX.Element {
     setRuns((previous) => previous + 1);
   };
   const { parent, editor } = useEditor(sql, fields, run);
+  const outcome = sql === null ? undefined : query.events.result;
   return (
-    <div class="page">
-      <h1>Query</h1>
-      <div class="query-layout">
-        <div>
-          <div class="card">
-            <div class="query-editor" ref={parent} />
-            <div class="page-tools">
-              <Button kind="primary" onClick={() => run()}>
-                Run
-              </Button>
-              <kbd>Ctrl ⏎</kbd>
-              <span class="grow" />
-              <SelectionControls />
-            </div>
-          </div>
-          <Problem text={withGapsHint(query.error)} />
-          {isCanceled && <p class="page-empty">The query was canceled.</p>}
-          {query.events.result !== undefined && sql !== null ? (
-            <Result sql={sql} outcome={query.events.result} elapsedMs={query.elapsedMs} />
-          ) : (
-            query.isRunning && <Running query={query} onCancel={() => setCanceled(params.value)} />
-          )}
+    <div class="explore query-page">
+      <div class="headline">
+        <h1>Query</h1>
+      </div>
+      {sql !== null && outcome !== undefined && <ShareQuery sql={sql} outcome={outcome} />}
+      <div class="card query-input">
+        <div class="query-editor" ref={parent} />
+        <div class="page-tools">
+          <Button kind="primary" onClick={() => run()}>
+            Run
+          </Button>
+          <kbd class="wide-only">Ctrl ⏎</kbd>
+          <span class="grow" />
+          <SelectionControls />
         </div>
-        <QueryHelpers fields={fields} onInsert={(text) => editor.current?.insert(text)} onChoose={run} />
+      </div>
+      <QueryHelpers fields={fields} onInsert={(text) => editor.current?.insert(text)} onChoose={run} />
+      <div class="query-output">
+        <Problem text={withGapsHint(query.error)} />
+        {isCanceled && <p class="page-empty">The query was canceled.</p>}
+        {sql !== null && outcome !== undefined ? (
+          <QueryResult sql={sql} outcome={outcome} elapsedMs={query.elapsedMs} />
+        ) : (
+          query.isRunning && <Running query={query} onCancel={() => setCanceled(params.value)} />
+        )}
       </div>
     </div>
   );
@@ -128,54 +115,5 @@ function Running({ query, onCancel }: { readonly query: Streamed<QueryEvent>; on
       </div>
       {job !== undefined && doneBytes > 0 && query.elapsedMs > 1_000 && <JobRows id={job.id} />}
     </div>
-  );
-}
-
-interface ResultProps {
-  readonly sql: string;
-  readonly outcome: QueryOutcome;
-  readonly elapsedMs: number;
-}
-
-function Result({ sql, outcome, elapsedMs }: ResultProps): JSX.Element {
-  const { inputs, since, until, missing, unparsed, noteLines } = outcome;
-  const [view, setView] = useState(outcome.columns[0]?.type === "timestamp" ? "Chart" : "Table");
-  const range = { since, until, tz: selection().tz, allowIncomplete: selection().allowIncomplete };
-  const link = new URL(href("query", { since, until }, params.value), location.href).href;
-  // A query that starts with a comment would be read as an option.
-  const command = commandLine(["query", sql.replace(/^-/, " -"), ...selectionWords(range)], inputs);
-  const download = async (): Promise<void> =>
-    save("result.csv", await (await request("query", { sql, inputs, ...range, output: "csv" })).blob());
-  return (
-    <section class="card query-result" aria-label="Result">
-      <div class="page-tools">
-        {canChart(outcome) && (
-          <span class="seg">
-            {["Table", "Chart"].map((name) => (
-              <button key={name} type="button" aria-pressed={name === view} onClick={() => setView(name)}>
-                {name}
-              </button>
-            ))}
-          </span>
-        )}
-        <span class="grow" role="status">
-          {counted(outcome.totalRows, "row")}{" "}
-          <span class="muted">
-            from {bytes(outcome.bytes)} in {duration(elapsedMs)}
-          </span>
-        </span>
-        <Button onClick={() => void download().catch((error) => toast(messageOf(error)))}>CSV</Button>
-        <Button onClick={() => copy(link, "Link")}>Copy link</Button>
-        <Button onClick={() => copy(command, "Command")}>Copy command</Button>
-      </div>
-      <Caveats missing={missing} noteLines={noteLines} />
-      {unparsed > 0 && (
-        <p class="page-note">
-          Skipped {counted(unparsed, "line")} that did not parse. To see them, query <code>FROM unparsed()</code>.
-        </p>
-      )}
-
-      {view === "Chart" && canChart(outcome) ? <ResultChart table={outcome} /> : <ResultTable table={outcome} />}
-    </section>
   );
 }

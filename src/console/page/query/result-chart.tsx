@@ -1,99 +1,91 @@
-/** Draws one small chart per numeric column: over time if the first column is a time, and otherwise one bar per row. */
+/** The charts of the Query page, each with its caption and legend. */
 
 import type { JSX } from "preact";
-import type { ShownTable } from "../../routes/tables.js";
-import { count, visible } from "../format.js";
-import { clock } from "../times.js";
-import { isNumber } from "./result-table.js";
+import { TOP_SERIES } from "../../../report/charts/build-charts.js";
+import { type Chart, type FigureChart, isTimeChart, type TimeChart } from "../../../report/charts/chart-model.js";
+import { valueText, widthText } from "../../../report/charts/units.js";
+import type { ChartContext } from "../charts/chart-context.js";
+import { Bars, Stat } from "../charts/figures.js";
+import { SeriesTable, useHiding } from "../charts/legends.js";
+import { shiftText, ZoomOut } from "../charts/time-controls.js";
+import { TimePlot } from "../charts/time-plot.js";
+import { count, listed, visible } from "../format.js";
+import { params, setParams } from "../location.js";
+import { zoneName } from "../times.js";
 
-const MAX_NAMED_BARS = 30;
+/** More colors could not be told apart. */
+export const MAX_SERIES = 18;
 
-export interface Point {
-  readonly timeMs: number;
-  readonly value: number;
-  readonly isBad?: boolean;
+interface Props<Drawn extends Chart> {
+  readonly chart: Drawn;
+  readonly context: ChartContext;
 }
 
-export const canChart = ({ columns, rows }: ShownTable): boolean => rows.length > 1 && columns.slice(1).some(isNumber);
+export const ResultChart = ({ chart, context }: Props<Chart>): JSX.Element =>
+  isTimeChart(chart) ? <OverTime chart={chart} context={context} /> : <ByLabel chart={chart} context={context} />;
 
-export function ResultChart({ table: { columns, rows, totalRows } }: { readonly table: ShownTable }): JSX.Element {
-  const isOverTime = columns[0]?.type === "timestamp";
-  const shown = isOverTime ? rows : rows.slice(0, MAX_NAMED_BARS);
-  const charts = columns.map((column, index) => {
-    if (index === 0 || !isNumber(column)) return null;
-    const values = shown.map((row) => Number(row[index] ?? Number.NaN));
-    const max = Math.max(0, ...values.filter(Number.isFinite));
-    const points = shown.map(([time], row) => ({ timeMs: Date.parse(time ?? ""), value: values[row] ?? 0 }));
-    return (
-      <figure key={column.name}>
-        <figcaption>
-          <b>{column.name}</b> <span class="muted">up to {count(max)}</span>
-        </figcaption>
-        {isOverTime ? (
-          <TimeBars points={points} label={`${column.name} over time`} />
-        ) : (
-          shown.map((row, place) => (
-            <p key={row} class="chart-bar">
-              <span style={{ backgroundSize: `${Math.max(0, (100 * (values[place] || 0)) / max)}% 100%` }}>
-                {visible(row[0] ?? "NULL")}
-              </span>
-              {row[index] ?? "NULL"}
-            </p>
-          ))
-        )}
-      </figure>
-    );
-  });
+function OverTime({ chart, context }: Props<TimeChart>): JSX.Element {
+  const hiding = useHiding();
+  const { title, series, rest, unit } = chart;
+  const total = series.filter(({ color }) => color !== "rest").length + rest.names.length;
+  const intro = rest.isSummed ? "The others are" : `Not drawn, at most ${valueText(rest.peak, unit)}:`;
+  const isCompared = series.some(({ earlier }) => earlier !== null);
   return (
-    <div class="chart">
-      {charts}
-      {shown.length < totalRows && (
-        <p class="muted">
-          The chart has the first {count(shown.length)} of {count(totalRows)} rows.
+    <figure>
+      <figcaption>
+        <b>{visible(title)}</b>
+        <span class="grow">per {widthText(chart.width)}</span>
+        {context.shiftMs !== undefined && (
+          <span>
+            {isCompared ? <i class="series-key is-earlier" /> : "Nothing to compare "}
+            {shiftText(context.shiftMs)}
+          </span>
+        )}
+        <ZoomOut />
+        <span>{zoneName()}</span>
+      </figcaption>
+      <TimePlot chart={chart} context={context} hidden={hiding.hidden} title={title} isTall />
+      <SeriesTable chart={chart} hiding={hiding} shiftMs={context.shiftMs} />
+      {(rest.names.length > 0 || (params.value.has("all") && total > TOP_SERIES)) && (
+        <p class="query-more">
+          {rest.names.length > 0 && <span>{`${intro} ${visible(listed(rest.names))}`}</span>}
+          <MoreSeries total={total} />
         </p>
       )}
-    </div>
+    </figure>
   );
 }
 
-interface TimeBarsProps {
-  readonly points: readonly Point[];
-  readonly label: string;
-  /** Drawn as a dashed line. */
-  readonly threshold?: number | undefined;
+function MoreSeries({ total }: { readonly total: number }): JSX.Element {
+  const showsAll = params.value.has("all");
+  const more = total > MAX_SERIES ? `the top ${MAX_SERIES}` : `all ${total}`;
+  return (
+    <button type="button" class="link" onClick={() => setParams({ all: showsAll ? "" : "1" }, { replace: true })}>
+      Draw {showsAll ? `the top ${TOP_SERIES}` : more}
+    </button>
+  );
 }
 
-/** Each bar is placed at its time, so a period without rows appears as a gap. */
-export function TimeBars({ points: all, label, threshold }: TimeBarsProps): JSX.Element | null {
-  const points = all.filter(({ timeMs, value }) => Number.isFinite(timeMs + value));
-  const times = [...new Set(points.map(({ timeMs }) => timeMs))].sort((left, right) => left - right);
-  const [first, last] = [times[0], times.at(-1)];
-  if (first === undefined || last === undefined) return null;
-  const stepMs = times.length === 1 ? 1 : Math.min(...times.slice(1).map((time, index) => time - (times[index] ?? 0)));
-  const values = [0, threshold ?? 0, ...points.map(({ value }) => value)];
-  const [min, max] = [Math.min(...values), Math.max(...values)];
-  const x = (ms: number): number => (100 * ms) / (last - first + stepMs);
-  const y = (value: number): number => (100 * (max - value)) / (max - min || 1);
+function ByLabel({ chart, context }: Props<FigureChart>): JSX.Element {
+  const { kind, title, figures, totalFigures } = chart;
   return (
-    <div class="time-bars">
-      <svg viewBox="0 0 100 100" preserveAspectRatio="none" role="img" aria-label={label}>
-        {points.map((point) => (
-          <rect
-            key={point}
-            class={point.isBad ? "bad" : ""}
-            x={x(point.timeMs - first)}
-            y={y(Math.max(0, point.value))}
-            width={Math.max(0.15, 0.85 * x(stepMs))}
-            height={Math.abs(y(0) - y(point.value))}
-          >
-            <title>{`${clock(point.timeMs)}: ${count(point.value)}`}</title>
-          </rect>
-        ))}
-        {threshold !== undefined && <path d={`M0 ${y(threshold)}H100`} />}
-      </svg>
-      <p class="muted">
-        <span>{clock(first)}</span> <span>{clock(last)}</span>
-      </p>
-    </div>
+    <figure>
+      <figcaption>
+        <b>{visible(title)}</b>
+        {figures.length < totalFigures && `${figures.length} of ${count(totalFigures)}`}
+      </figcaption>
+      {kind === "bar" ? (
+        <Bars chart={chart} context={context} />
+      ) : (
+        <div class="query-stats">
+          {figures.map((figure) => (
+            <div class="card" key={figure}>
+              <p class="clip muted">{visible(figure.name)}</p>
+              <Stat chart={chart} context={context} figure={figure} />
+            </div>
+          ))}
+        </div>
+      )}
+    </figure>
   );
 }

@@ -1,0 +1,95 @@
+/** The charts without a time axis: one bar per label, and one large number. */
+
+import type { JSX } from "preact";
+import type { Figure, FigureChart } from "../../../report/charts/chart-model.js";
+import { extremesOf } from "../../../report/charts/time-chart.js";
+import { changeOf, valueText } from "../../../report/charts/units.js";
+import { visible } from "../format.js";
+import { spanOf } from "../times.js";
+import { type ChartContext, linesLink } from "./chart-context.js";
+import { cssColor } from "./colors.js";
+import { Value } from "./readings.js";
+import { shiftText } from "./time-controls.js";
+
+export function Change({ value, earlier }: Pick<Figure, "value" | "earlier">): JSX.Element | null {
+  const change = changeOf(value, earlier);
+  return change === undefined ? null : <span class={change.isLarge ? "change is-large" : "change"}>{change.text}</span>;
+}
+
+interface FiguresProps {
+  readonly chart: FigureChart;
+  readonly context: ChartContext;
+}
+
+export function Bars({ chart: { figures, unit }, context }: FiguresProps): JSX.Element {
+  const highest = Math.max(...figures.map(({ value }) => Math.abs(value ?? 0))) || 1;
+  return (
+    <ul class="label-bars">
+      {figures.map(({ name, value, earlier, color, filter }) => (
+        <li key={name}>
+          <a href={linesLink(context, filter)} class={`is-${color}`} title={name}>
+            <span class="clip" style={{ backgroundSize: `${(100 * Math.abs(value ?? 0)) / highest}% 100%` }}>
+              {visible(name)}
+            </span>
+            <span>
+              <Value value={value} unit={unit} /> <Change value={value} earlier={earlier} />
+            </span>
+          </a>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+/** A small chart without axes. It starts at 0, and breaks at gaps. */
+export function Spark({ history, color }: Pick<Figure, "history" | "color">): JSX.Element | null {
+  const { min, max } = extremesOf([0, ...history]);
+  if (history.length < 2 || min === null || max === null) return null;
+  const runs: (readonly [x: number, y: number])[][] = [];
+  for (const [index, value] of history.entries()) {
+    if (value === null) continue;
+    if ((history[index - 1] ?? null) === null) runs.push([]);
+    runs.at(-1)?.push([(100 * index) / (history.length - 1), 100 - (100 * (value - min)) / (max - min || 1)]);
+  }
+  const line = runs.map((run) => `M${run.join("L")}h0`).join("");
+  const area = runs.map((run) => `M${run[0]?.[0]},100L${run.join("L")}V100Z`).join("");
+  return (
+    <svg
+      class="spark"
+      viewBox="0 0 100 100"
+      preserveAspectRatio="none"
+      aria-hidden="true"
+      style={{ color: cssColor(color) }}
+    >
+      <path d={area} />
+      <path d={line} />
+    </svg>
+  );
+}
+
+interface StatProps extends FiguresProps {
+  readonly figure: Figure;
+  /** Whether some logs are missing, so that the true value of a count is at least the one shown. */
+  readonly isLowerBound?: boolean;
+}
+
+export function Stat({ chart: { unit, span }, context, figure, isLowerBound = false }: StatProps): JSX.Element {
+  const { value, earlier, filter } = figure;
+  const sign = isLowerBound ? "≥ " : "";
+  const period = span === null ? "" : spanOf(span, context.range);
+  return (
+    <div class="stat-figure">
+      <div>
+        <p>
+          <a href={linesLink(context, filter, span)} title={period && `From ${period}`}>
+            {sign}
+            <Value value={value} unit={unit} />
+          </a>
+          {!isLowerBound && <Change value={value} earlier={earlier} />}
+        </p>
+        <small>{earlier === null ? period : `${sign}${valueText(earlier, unit)} ${shiftText(context.shiftMs)}`}</small>
+      </div>
+      <Spark {...figure} />
+    </div>
+  );
+}

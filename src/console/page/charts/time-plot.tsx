@@ -1,0 +1,168 @@
+/** A chart over time. uPlot draws it on a canvas. The cursor, the markers and the tooltip are elements above it. */
+
+import type { JSX } from "preact";
+import { useEffect, useId, useMemo, useRef } from "preact/hooks";
+import type { TimeChart } from "../../../report/charts/chart-model.js";
+import { extremesOf, stacked } from "../../../report/charts/time-chart.js";
+import { valueAxis, valueText } from "../../../report/charts/units.js";
+import { visible } from "../format.js";
+import { timeIn, zoneName } from "../times.js";
+import type { ChartContext } from "./chart-context.js";
+import { seriesColor } from "./colors.js";
+import type { Drawing } from "./plot-canvas.js";
+import { intervalText, Readings } from "./readings.js";
+import { readingOrder, useCursor } from "./use-cursor.js";
+
+const PIXELS_PER_CHARACTER = 6.6;
+/** A marker has no label if the next one is closer than this share of the width. */
+const MIN_LABELED_SHARE = 0.12;
+
+function drawingOf(chart: TimeChart, hidden: ReadonlySet<string>, steps: number): Drawing {
+  const { kind, intervals, width } = chart;
+  const shown = chart.series.filter(({ name }) => !hidden.has(name));
+  const compared = shown.flatMap((series) => (series.earlier ? { series, values: series.earlier } : []));
+  const total = stacked(compared.map(({ values }) => values)).at(-1);
+  const earlier =
+    kind === "line"
+      ? compared.map(({ series, values }) => ({ color: seriesColor(chart, series), values }))
+      : [total ?? []].flat().map(({ to }) => ({ color: "var(--text)", values: to }));
+  const values = shown.map((series) => series.values);
+  const drawn = [
+    ...(kind === "line" ? values : stacked(values).map(({ to }) => to)),
+    ...earlier.map((one) => one.values),
+  ];
+  const { min, max } = extremesOf(drawn.flat());
+  const axis = valueAxis(min ?? 0, max ?? 0, chart.unit, steps);
+  const span = { sinceMs: intervals[0]?.sinceMs ?? 0, untilMs: intervals.at(-1)?.untilMs ?? 1 };
+  // A point sits at the end of its interval, so that a rise never precedes its cause. An incomplete bar is cut off.
+  const positions = intervals.map(({ sinceMs, untilMs, isComplete }, place) => {
+    if (kind === "line") return untilMs;
+    if (isComplete || !("ms" in width) || intervals.length === 1) return (sinceMs + untilMs) / 2;
+    return place === 0 ? untilMs - width.ms / 2 : sinceMs + width.ms / 2;
+  });
+  const left = Math.max(
+    38,
+    Math.ceil(Math.max(...axis.ticks.map(({ text }) => text.length)) * PIXELS_PER_CHARACTER) + 9,
+  );
+  return { chart, shown, span, axis, positions, earlier, margin: { top: 22, left, bottom: 20 } };
+}
+
+interface TimePlotProps {
+  readonly chart: TimeChart;
+  readonly context: ChartContext;
+  /** The names of the series that the legend hides. */
+  readonly hidden: ReadonlySet<string>;
+  /** The accessible name. */
+  readonly title: string;
+  readonly isTall?: boolean;
+}
+
+export function TimePlot({ chart, context, hidden, title, isTall }: TimePlotProps): JSX.Element {
+  const drawing = useMemo(() => drawingOf(chart, hidden, isTall ? 5 : 4), [chart, hidden]);
+  const { span, axis, margin, positions, shown } = drawing;
+  const [root, canvas, area] = [
+    useRef<HTMLDivElement>(null),
+    useRef<HTMLDivElement>(null),
+    useRef<HTMLDivElement>(null),
+  ];
+  useEffect(() => {
+    let [isCurrent, remove] = [true, (): void => undefined];
+    void import("./plot-canvas.js").then(({ draw }) => {
+      if (isCurrent && canvas.current !== null) remove = draw(canvas.current, drawing);
+    });
+    return () => {
+      isCurrent = false;
+      remove();
+    };
+  }, [drawing, zoneName()]);
+  const { own, place, selection, isKeyboard, clear, handlers } = useCursor(drawing, root);
+  useEffect(() => {
+    if (own?.isPinned && isKeyboard) root.current?.querySelector("a")?.focus();
+  }, [own?.isPinned]);
+  const onKeyDown = (event: KeyboardEvent): void => {
+    if (event.key !== "Escape" || own === undefined) return;
+    clear();
+    area.current?.focus();
+  };
+  const shareOf = (ms: number): number => Math.max(0, Math.min(1, (ms - span.sinceMs) / (span.untilMs - span.sinceMs)));
+  const x = (ms: number): string => `${100 * shareOf(ms)}%`;
+  const y = (value: number): string => `${(100 * (axis.max - value)) / (axis.max - axis.min)}%`;
+  const helpId = useId();
+  const spoken = own === undefined || place < 0 ? chart.intervals.length - 1 : place;
+  return (
+    // biome-ignore lint/a11y/noStaticElementInteractions: Esc closes the tooltip from any control in it
+    <div class="plot" ref={root} onKeyDown={onKeyDown}>
+      <div class="plot-canvas" ref={canvas} aria-hidden="true" />
+      <div class="plot-area" style={margin}>
+        <Markers drawing={drawing} context={context} shareOf={shareOf} />
+        {selection && (
+          <div
+            class="plot-brush"
+            style={{ left: x(selection.sinceMs), right: `calc(100% - ${x(selection.untilMs)})` }}
+          />
+        )}
+        {place >= 0 && !selection && (
+          <div class="plot-hair" style={{ left: x(positions[place] ?? 0) }}>
+            {(chart.kind === "line" ? shown : []).map((series) => {
+              const value = series.values[place] ?? null;
+              return value !== null && <i style={{ top: y(value), background: seriesColor(chart, series) }} />;
+            })}
+          </div>
+        )}
+        <div
+          {...handlers}
+          ref={area}
+          role="slider"
+          tabIndex={0}
+          aria-label={`${title} over time`}
+          aria-describedby={helpId}
+          aria-valuemin={1}
+          aria-valuemax={chart.intervals.length}
+          aria-valuenow={spoken + 1}
+          aria-valuetext={spokenText(drawing, spoken, own?.series)}
+        />
+      </div>
+      <p id={helpId} hidden>
+        Left and Right move in time, and Up and Down choose a series. Enter leads to its lines. To zoom, select with
+        Shift, and press Enter.
+      </p>
+      {own !== undefined && place >= 0 && !selection && (
+        <Readings {...{ drawing, context, place, ...own }} share={shareOf(positions[place] ?? 0)} />
+      )}
+    </div>
+  );
+}
+
+/** Names the interval and its values, the chosen series first. */
+function spokenText(drawing: Drawing, place: number, chosen: string | undefined): string {
+  const values = readingOrder(drawing, place)
+    .toSorted((left, right) => Number(right.name === chosen) - Number(left.name === chosen))
+    .map(({ name, values }) => `${name} ${valueText(values[place] ?? null, drawing.chart.unit)}`);
+  return `${intervalText(drawing, place)}: ${values.join(", ")}`;
+}
+
+interface MarkersProps {
+  readonly drawing: Drawing;
+  readonly context: ChartContext;
+  shareOf(ms: number): number;
+}
+
+function Markers({ drawing: { span }, context, shareOf }: MarkersProps): JSX.Element {
+  const markers = context.markers.filter(({ timeMs }) => span.sinceMs <= timeMs && timeMs < span.untilMs);
+  const flags = markers.map(({ timeMs, value }, index) => {
+    const [share, next] = [shareOf(timeMs), markers[index + 1]];
+    const room = (next === undefined ? 1 : shareOf(next.timeMs)) - share;
+    const isBefore = next === undefined && room < MIN_LABELED_SHARE && shareOf(markers[index - 1]?.timeMs ?? 0) < 0.6;
+    const edges = isBefore
+      ? { right: `${100 * room}%`, width: "25%" }
+      : { left: `${100 * share}%`, width: `${100 * room}%` };
+    return (
+      <p key={value} class={isBefore ? "plot-marker is-before" : "plot-marker"} style={edges}>
+        <span class="clip" title={`${value} first appears at ${timeIn(span, timeMs)}`}>
+          {visible(value)}
+        </span>
+      </p>
+    );
+  });
+  return <>{flags}</>;
+}

@@ -1,0 +1,130 @@
+/** The result of the Query page, as a chart or a table. The URL holds the kind of chart and the comparison. */
+
+import type { JSX } from "preact";
+import { useMemo } from "preact/hooks";
+import { durationMs } from "../../../base/duration.js";
+import { buildCharts } from "../../../report/charts/build-charts.js";
+import type { ChartInput, ChartKind, Charts } from "../../../report/charts/chart-model.js";
+import type { QueryEvent, QueryOutcome } from "../../routes/query.js";
+import { messageOf, request } from "../api.js";
+import type { ChartContext } from "../charts/chart-context.js";
+import { CompareMenu, comparedShift } from "../charts/time-controls.js";
+import { Choice, Mark } from "../explore/parts.js";
+import { bytes, counted, duration } from "../format.js";
+import { href, params, setParams } from "../location.js";
+import { Button, Caveats, selection, selectionWords } from "../parts.js";
+import { useEvents } from "../requests.js";
+import { save } from "../save.js";
+import { commandLine } from "../status.js";
+import { isoOf } from "../times.js";
+import { copy, toast } from "../toast.js";
+import { MAX_SERIES, ResultChart } from "./result-chart.js";
+import { ResultTable } from "./result-table.js";
+
+const KIND_NAMES = { line: "Line", bars: "Stacked bars", bar: "Bar", stat: "Stat", table: "Table" } as const;
+const MAX_BARS = 30;
+
+interface ResultProps {
+  readonly sql: string;
+  readonly outcome: QueryOutcome;
+}
+
+/** The options that repeat the query for the same times. */
+const fixedOptions = ({ since, until }: QueryOutcome) => {
+  const { tz, allowIncomplete } = selection();
+  return { since, until, tz, allowIncomplete };
+};
+
+export function ShareQuery({ sql, outcome }: ResultProps): JSX.Element {
+  const { since, until, inputs } = outcome;
+  const link = new URL(href("query", { since, until }, params.value), location.href).href;
+  // A query that starts with a comment would be read as an option.
+  const command = commandLine(["query", sql.replace(/^-/, " -"), ...selectionWords(fixedOptions(outcome))], inputs);
+  return (
+    <div class="share-buttons">
+      <Button onClick={() => copy(link, "Link")}>Copy link</Button>
+      <Button onClick={() => copy(command, "Command")}>Copy command</Button>
+    </div>
+  );
+}
+
+const inputOf = (outcome: QueryOutcome | undefined): ChartInput | undefined =>
+  outcome?.chart !== undefined && "shape" in outcome.chart ? outcome.chart : undefined;
+
+/** Runs the query again for the earlier period, if the URL asks for one. */
+function useEarlier({ sql, outcome }: ResultProps) {
+  const input = inputOf(outcome);
+  const { sinceMs, untilMs } = input?.range ?? {};
+  // All time has no earlier period, but each interval in it does.
+  const canCompare = input !== undefined && (sinceMs !== undefined || input.shape.time !== null);
+  const shiftMs = canCompare ? durationMs(comparedShift() ?? "") : undefined;
+  const [since, until] = [sinceMs, untilMs].map((ms) => (ms && shiftMs ? isoOf(ms - shiftMs) : undefined));
+  const body = { sql, inputs: outcome.inputs, ...fixedOptions(outcome), since, until, chart: true };
+  const { events, error, isRunning } = useEvents<QueryEvent>("query/events", shiftMs === undefined ? undefined : body);
+  const { result } = events;
+  const problem = error ?? (result?.chart && "problem" in result.chart ? result.chart.problem : undefined);
+  const table = inputOf(result)?.table;
+  return { canCompare, shiftMs: isRunning ? undefined : shiftMs, table, problem, missing: result?.missing };
+}
+
+export function QueryResult({ sql, outcome, elapsedMs }: ResultProps & { readonly elapsedMs: number }): JSX.Element {
+  const { inputs, missing, unparsed, noteLines, totalRows } = outcome;
+  const input = inputOf(outcome);
+  const { canCompare, shiftMs, table, ...compared } = useEarlier({ sql, outcome });
+  const asked = (Object.keys(KIND_NAMES) as ChartKind[]).find((kind) => kind === params.value.get("chart"));
+  const top = params.value.has("all") || asked === "stat" ? MAX_SERIES : undefined;
+  const { kind, kinds, charts, problem } = useMemo((): Charts => {
+    if (input === undefined || totalRows === 0) return { kind: "table", kinds: [], charts: [] };
+    const earlier = table && shiftMs ? { table, shiftMs } : undefined;
+    return buildCharts({ ...input, earlier }, { kind: asked, top, topBars: MAX_BARS });
+  }, [input, table, shiftMs, asked, top]);
+  const { sinceMs, untilMs } = input?.range ?? {};
+  const range =
+    untilMs === undefined || (sinceMs ?? outcome.until) === undefined ? undefined : { sinceMs: sinceMs ?? 0, untilMs };
+  const context: ChartContext = {
+    inputs: [...inputs, ...(input?.shape.sources ?? [])],
+    search: "",
+    range,
+    shiftMs,
+    markers: [],
+  };
+  const noChart = problem ?? (outcome.chart && "problem" in outcome.chart ? outcome.chart.problem : undefined);
+  const download = async (): Promise<void> =>
+    save("result.csv", await (await request("query", { sql, inputs, ...fixedOptions(outcome), output: "csv" })).blob());
+  const options = Object.fromEntries(kinds.map((one) => [one, KIND_NAMES[one]]));
+  return (
+    <section class="card query-result" aria-label="Result">
+      <div class="page-tools">
+        {kinds.length > 1 && (
+          <Choice label="Show as" options={options} value={kind} onChange={(chart) => setParams({ chart })} />
+        )}
+        {kind !== "table" && canCompare && <CompareMenu />}
+        <span class="grow muted">{noChart && `No chart: ${noChart}.`}</span>
+        <Button onClick={() => void download().catch((error) => toast(messageOf(error)))}>Download CSV</Button>
+      </div>
+      <Caveats missing={missing} noteLines={noteLines} />
+      {unparsed > 0 && (
+        <p class="page-note">
+          Skipped {counted(unparsed, "line")} that did not parse. To see them, query <code>FROM unparsed()</code>.
+        </p>
+      )}
+      {compared.problem !== undefined && <p class="page-note">The earlier period is not drawn: {compared.problem}</p>}
+      {compared.missing !== undefined && <p class="page-note">The earlier period lacks {compared.missing}.</p>}
+      {kind === "table" ? (
+        <ResultTable table={outcome} />
+      ) : (
+        <div class="query-charts">
+          {charts.map((chart) => (
+            <ResultChart key={chart.title} chart={chart} context={context} />
+          ))}
+        </div>
+      )}
+      <p class="query-foot" role="status">
+        <Mark tone={missing === undefined ? "good" : "error"} />
+        <span>
+          <b>{counted(totalRows, "row")}</b> from {bytes(outcome.bytes)} in {duration(elapsedMs)}
+        </span>
+      </p>
+    </section>
+  );
+}
