@@ -74,6 +74,7 @@ describeInChromium("The console of a cluster", ({ visit }) => {
 
   const go = (name: string): Promise<void> => page.getByRole("navigation").getByRole("link", { name }).click();
   const result = (): Locator => page.getByRole("region", { name: "Result" });
+  const showTable = (): Promise<void> => result().getByRole("button", { name: "Table" }).click();
   const jobs = async (): Promise<readonly JobStatus[]> =>
     (await (await ui.call("jobs")).json()) as readonly JobStatus[];
   async function runQuery(sql: string): Promise<void> {
@@ -149,7 +150,7 @@ describeInChromium("The console of a cluster", ({ visit }) => {
     await page.keyboard.insertText("-- by node\nSELECT _node, count(*) AS lines GROUP BY 1 ORDER BY 1");
     for (const key of ["Tab", "Tab", "Tab", "ArrowDown", "ArrowDown", "Shift+Tab", "Shift+Tab", "Enter"])
       await page.keyboard.press(key);
-    await result().waitFor();
+    await showTable();
     const command = await copied(page, "Copy command");
     expect(command).toMatch(/ --since \d{4}-/);
     const { stdout } = await ui.run(`${command} --output csv`);
@@ -162,7 +163,8 @@ describeInChromium("The console of a cluster", ({ visit }) => {
     await runQuery(
       "SELECT time_bucket('1 minute', _time) AS minute, count(*) AS lines, count_if(_level = 'error') AS errors GROUP BY 1",
     );
-    await page.getByRole("img", { name: "errors over time" }).waitFor();
+    await result().getByRole("button", { name: "Line", exact: true }).click();
+    await page.getByRole("slider", { name: "lines, errors over time" }).waitFor();
     await checkLooks(page, "chart");
     await runQuery("SELECT stauts");
     expect(await textOf(page, "[role=alert]")).toMatch(/status.*\^/s);
@@ -280,6 +282,7 @@ describeInChromium("The console of a cluster", ({ visit }) => {
     await result()
       .getByText(/This result lacks .* on web-1/)
       .waitFor();
+    await showTable();
     expect((await cellsOf(result())).map(([node]) => node)).toEqual(["web-2", "web-3"]);
     expect(await ui.run(await copied(page, "Copy command"))).toMatchObject({ code: 4 });
     await checkLooks(page, "incomplete");
@@ -291,7 +294,7 @@ describeInChromium("The console of a cluster", ({ visit }) => {
   it.each(["one_input", "two_inputs"] as const)("repeats the waiting job %s with its files and times", async (name) => {
     await go("Jobs");
     await page.locator(".job", { hasText: name }).getByRole("link", { name: "New query without web-1" }).click();
-    await result().getByRole("columnheader", { name }).waitFor();
+    await result().locator("figcaption", { hasText: name }).waitFor();
     const { stdout } = await ui.run(
       `logmr query ${WAITING_JOBS[name]} --allow-incomplete --output csv --node ${cluster.nodes["web-2"]?.grpc}`,
     );

@@ -47,7 +47,8 @@ export function Readings({ drawing, context, place, series: name, share, isPinne
     const width = box.current?.parentElement?.clientWidth ?? 0;
     if (box.current === null) return;
     const [x, own] = [margin.left + share * (width - margin.left), box.current.offsetWidth];
-    box.current.style.left = `${Math.max(0, x + GAP_PIXELS + own > width ? x - GAP_PIXELS - own : x + GAP_PIXELS)}px`;
+    const left = x + GAP_PIXELS + own > width ? x - GAP_PIXELS - own : x + GAP_PIXELS;
+    box.current.style.left = `clamp(0px, ${left}px, 100% - ${own}px)`;
   });
   const rows = readingOrder(drawing, place);
   const chosen = rows.find((series) => series.name === name) ?? rows[0];
@@ -56,7 +57,7 @@ export function Readings({ drawing, context, place, series: name, share, isPinne
   const isSameDay = earlierMs !== undefined && !isLong(span) && dayOf(earlierMs) === dayOf(interval.sinceMs);
   const why = { tab: "why", select: `${isoOf(interval.sinceMs)}/${isoOf(interval.untilMs)}` };
   return (
-    <div class={isPinned ? "readings is-pinned" : "readings"} ref={box} style={{ top: margin.top }}>
+    <div class={isPinned ? "readings is-pinned" : "readings"} ref={box} style={{ top: `${margin.top + 4}px` }}>
       <p class="reading">
         <b>{intervalText(drawing, place)}</b>
         {earlierMs !== undefined && <span class="earlier">{isSameDay ? "Earlier" : dayOf(earlierMs)}</span>}

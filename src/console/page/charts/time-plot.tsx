@@ -93,7 +93,7 @@ export function TimePlot({ chart, context, hidden, title, isTall }: TimePlotProp
     // biome-ignore lint/a11y/noStaticElementInteractions: Esc closes the tooltip from any control in it
     <div class="plot" ref={root} onKeyDown={onKeyDown}>
       <div class="plot-canvas" ref={canvas} aria-hidden="true" />
-      <div class="plot-area" style={margin}>
+      <div class="plot-area" style={{ inset: `${margin.top}px 0 ${margin.bottom}px ${margin.left}px` }}>
         <Markers drawing={drawing} context={context} shareOf={shareOf} />
         {selection && (
           <div

@@ -91,8 +91,8 @@ export function QueryHelpers({ fields, onInsert, onChoose }: Props): JSX.Element
           <li key={title}>
             <button type="button" onClick={onClick}>
               <span class={tab === "Examples" ? "" : "mono"}>{visible(title)}</span>
-              <span class="muted">{aside}</span>
-              {detail && <span class="muted query-detail">{visible(detail)}</span>}
+              <span class="muted query-detail">{visible(detail ?? "")}</span>
+              <span class="muted query-type">{aside}</span>
             </button>
           </li>
         ))}
