@@ -6,7 +6,7 @@ import type { Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { type RunningConsole, startConsole } from "../e2e/console-process.js";
 import { Processes } from "../e2e/node-process.js";
-import { attributes, boxOf, describeInChromium, drag, type Tab, textOf } from "./chromium.js";
+import { attributes, boxOf, describeInChromium, drag, type Tab } from "./chromium.js";
 import { checkLooks } from "./console.js";
 
 const START_MS = Date.parse("2026-03-02T10:00:00Z");
@@ -62,7 +62,8 @@ describeInChromium("A chart", ({ visit }) => {
     await page.locator("a:focus", { hasText: "Show these lines" }).waitFor();
     await checkLooks(page, "pinned-chart");
     expect(await page.locator("img").count()).toBe(0);
-    expect(await textOf(page, ".query-helpers ul")).not.toContain("(");
+    const fields = await page.locator(".query-helpers .mono").allTextContents();
+    expect(fields.filter((name) => !name.startsWith("_"))).toEqual(["time", "level", "route", "status", "msg"]);
     await page.keyboard.press("Enter");
     await page.locator(".timeline", { hasText: new RegExp(`(?<!\\d)${counts[0]} lines`) }).waitFor();
   });
