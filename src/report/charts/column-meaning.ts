@@ -48,7 +48,7 @@ const nameOfItem = ({ alias, expression }: Select["items"][number]): string | nu
   alias ?? (expression.kind === "name" ? expression.name : null);
 
 /** The first SELECT of a UNION names and describes its columns. */
-export const firstSelect = (query: SyntaxQuery): Select =>
+const firstSelect = (query: SyntaxQuery): Select =>
   query.kind === "select" ? query : firstSelect(query.arms[0] as SyntaxQuery);
 
 /** Returns the meaning of a query's column, which has this position and name. */

@@ -42,7 +42,7 @@ export function Bars({ chart: { figures, unit }, context }: FiguresProps): JSX.E
 }
 
 /** A small chart without axes. It starts at 0, and breaks at gaps. */
-export function Spark({ history, color }: Pick<Figure, "history" | "color">): JSX.Element | null {
+function Spark({ history, color }: Pick<Figure, "history" | "color">): JSX.Element | null {
   const { min, max } = extremesOf([0, ...history]);
   if (history.length < 2 || min === null || max === null) return null;
   const runs: (readonly [x: number, y: number])[][] = [];

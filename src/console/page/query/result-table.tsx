@@ -4,7 +4,7 @@ import type { ShownTable } from "../../routes/tables.js";
 import { count, visible } from "../format.js";
 import { Grid } from "../parts.js";
 
-export const isNumber = ({ type }: ResultColumn): boolean => type === "i64" || type === "f64";
+const isNumber = ({ type }: ResultColumn): boolean => type === "i64" || type === "f64";
 
 /** Values are shown as `logmr query` prints them. */
 export const ResultTable = ({ table: { columns, rows, totalRows } }: { readonly table: ShownTable }): JSX.Element => (
