@@ -80,9 +80,9 @@ export function addRequestOptions(command: Command): Command {
 async function runQuery(
   first: string,
   others: readonly string[],
-  given: Omit<Flags, "output"> & { readonly output?: OutputFormat | "chart" },
+  parsed: Omit<Flags, "output"> & { readonly output?: OutputFormat | "chart" },
 ): Promise<void> {
-  const { output, ...rest } = given;
+  const { output, ...rest } = parsed;
   const flags: Flags =
     output === "chart" ? { ...rest, output: "table", drawsChart: true } : { ...rest, ...(output && { output }) };
   const [sql, inputs] = separateQuery(first, others);
