@@ -44,7 +44,7 @@ describeInChromium("A chart", ({ visit }) => {
 
   beforeAll(async () => {
     writeFileSync(file, LOG.join(""));
-    ui = await startConsole(processes, [file]);
+    ui = await startConsole(processes, [file, "--dashboards", join(processes.directory, "saved.yaml")]);
     tab = await visit(ui.url);
     page = tab.page;
     await page.getByRole("navigation").waitFor();
@@ -86,9 +86,21 @@ describeInChromium("A chart", ({ visit }) => {
     await page.getByText("1,260 rows").waitFor();
   });
 
+  it("becomes a panel whose interval follows the dashboard's range", async () => {
+    await open();
+    await page.getByRole("button", { name: "Add to dashboard" }).click();
+    await page.getByText("SELECT $time AS t, route").waitFor();
+    await page.getByLabel("Name").fill("Shop API");
+    await page.getByRole("button", { name: "Add panel" }).click();
+    await page.getByRole("region", { name: "N by route" }).getByRole("slider").press("Home");
+    await expect.poll(async () => (await readings())[0]).toBe(linesOf(119, 0));
+  });
+
   it("is drawn in a terminal, where a result without one is a table", async () => {
     const { stdout } = await ui.run(`logmr query "${SQL}" ${file} --output chart`);
     expect(stdout).toMatch(/^n by route {2}per minute, UTC.* 11:00 .* 2 others +3 +7 +7\n$/s);
+    const zoned = await ui.run(`logmr query "${SQL}" ${file} --output chart --tz Asia/Tokyo`);
+    expect(zoned.stdout).toMatch(/^n by route {2}per minute, Asia.Tokyo.* 20:00 /s);
     const table = await ui.run(`logmr query "SELECT status LIMIT 1" ${file} --output chart`);
     expect(table).toMatchObject({ code: 0, stdout: expect.stringMatching(/^status\n/) });
     expect(table.stderr).toContain("a chart needs a numeric aggregate");

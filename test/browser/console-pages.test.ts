@@ -148,7 +148,7 @@ describeInChromium("The console of a cluster", ({ visit }) => {
     await page.getByRole("button", { name: /^_level/ }).waitFor();
     await page.getByRole("textbox", { name: "SQL" }).press("Control+a");
     await page.keyboard.insertText("-- by node\nSELECT _node, count(*) AS lines GROUP BY 1 ORDER BY 1");
-    for (const key of ["Tab", "Tab", "Tab", "ArrowDown", "ArrowDown", "Shift+Tab", "Shift+Tab", "Enter"])
+    for (const key of ["Tab", "Tab", "Tab", "Enter", "Tab", "Tab", "Tab", "Enter", "Shift+Tab", "Shift+Tab", "Enter"])
       await page.keyboard.press(key);
     await showTable();
     const command = await copied(page, "Copy command");
@@ -190,6 +190,7 @@ describeInChromium("The console of a cluster", ({ visit }) => {
     await other.getByRole("link", { name: "Sources" }).click();
     expect(await other.getByRole("navigation").getByRole("link").allTextContents()).toEqual([
       "Explore",
+      "Dashboards",
       "Query",
       "Sources",
       "Report",

@@ -4,8 +4,8 @@ import { microsOf } from "../../base/unix-time.js";
 import type { TimeRange } from "../../client/query-client.js";
 import { type Note, noteOf } from "../../job/note.js";
 import type { LazyResultTable } from "../../job/result.js";
-import { buildCharts, chartProblem } from "../../report/charts/build-charts.js";
-import { chartShape, chartTable } from "../../report/charts/chart-shape.js";
+import { buildCharts } from "../../report/charts/build-charts.js";
+import { chartInput } from "../../report/charts/chart-input.js";
 import { localTime } from "../../report/local-time.js";
 import { terminalCharts } from "../../report/terminal/terminal-chart.js";
 import { reportTerminal } from "../report/report-terminal.js";
@@ -25,13 +25,11 @@ const noChart = (problem = ""): ChartOutput => ({ notes: [noteOf("no-chart", `pr
 /** `table` is the result of `sql` for the given range. */
 export function chartOutput(sql: string, table: LazyResultTable, times: TimeRange): ChartOutput {
   if (table.rows.length === 0) return { notes: [] };
-  const shape = chartShape(sql, table);
-  const problem = chartProblem(shape, table.rows.length);
-  if (problem !== undefined) return noChart(problem);
-  const { sinceMs, untilMs = Date.now(), timeZone } = times;
-  const range = { ...(sinceMs !== undefined && { sinceMs }), untilMs: Math.min(untilMs, Date.now()) };
+  const input = chartInput(sql, table, times, Date.now());
+  if ("problem" in input) return noChart(input.problem);
+  const [{ shape }, { timeZone }] = [input, times];
   const kind = shape.time !== null ? undefined : shape.labels.length > 0 ? "bar" : "stat";
-  const built = buildCharts({ shape, table: chartTable(table), range }, { kind, topBars: MAX_BARS });
+  const built = buildCharts(input, { kind, topBars: MAX_BARS });
   if (built.charts.length === 0) return noChart(built.problem);
   const offsetMs = (ms: number): number => Number(localTime(microsOf(ms), timeZone) - microsOf(ms)) / 1000;
   return {

@@ -14,7 +14,7 @@
  */
 
 import type { Dashboard, Definitions, Saved, SavedKind } from "../../job/dashboard.js";
-import type { ResultColumn } from "../../job/result.js";
+import type { ChartShape, ChartTable } from "../../report/charts/chart-model.js";
 import type { Coverage, Interval } from "../explore/model.js";
 
 export interface SavedItem<Kind extends SavedKind = SavedKind> extends Saved<Kind> {
@@ -87,18 +87,14 @@ export interface RangeEvent {
   readonly logsEndMs: number | null;
 }
 
-/** A whole result, of at most 50,000 rows. A timestamp is a number, and an integer beyond 2^53 is text. */
-export interface PanelTable {
-  readonly columns: readonly ResultColumn[];
-  readonly rows: readonly (readonly (number | string | boolean | null)[])[];
-}
-
 export interface PanelEvent {
   readonly type: "panel";
   readonly index: number;
-  readonly table: PanelTable;
+  readonly table: ChartTable;
+  /** The role of each column in a chart. Its filter does not repeat `search`. */
+  readonly shape: ChartShape;
   /** The result for the earlier range, with its own times. For a stat without `compare`, that is a day earlier. */
-  readonly earlier?: { readonly shiftMs: number; readonly table: PanelTable };
+  readonly earlier?: { readonly shiftMs: number; readonly table: ChartTable };
   /** Gives `table` when it is run over `inputs` and `range`. It includes the filter, and has no `$time`. */
   readonly sql: string;
   /** The range that was read. Unlike the one that is shown, it ends with a whole bucket if it reaches the present. */

@@ -6,12 +6,14 @@ import { DAY_MS, msOf } from "../../base/time-units.js";
 import type { Snapshot } from "../../client/query-client.js";
 import { parseSearch, type Search, withTerm } from "../../engine/front/search.js";
 import type { Dashboard, Panel } from "../../job/dashboard.js";
+import { chartTable } from "../../report/charts/chart-shape.js";
 import { coverageOf } from "../explore/lines.js";
 import type { Interval } from "../explore/model.js";
 import type { Emit } from "../route.js";
 import type { PanelsEvent } from "./model.js";
-import { panelErrorEvent, panelTable, tooManyRows } from "./panel-event.js";
+import { panelErrorEvent, tooManyRows } from "./panel-event.js";
 import { PanelFilter, type Selection } from "./panel-filter.js";
+import { panelShape } from "./panel-shape.js";
 import { type Answer, MAX_ROWS, type Outcome, type ScanQuery, SharedScan } from "./shared-scan.js";
 import type { TimeFrame } from "./time-frame.js";
 
@@ -162,8 +164,9 @@ class SourcePanels {
     return {
       type: "panel",
       index,
-      table: panelTable(answer.table),
-      ...(earlier && { earlier: { shiftMs: shiftOf(panel, compareMs) ?? 0, table: panelTable(earlier.table) } }),
+      table: chartTable(answer.table),
+      ...(earlier && { earlier: { shiftMs: shiftOf(panel, compareMs) ?? 0, table: chartTable(earlier.table) } }),
+      shape: panelShape({ panel, search }, answer, frame.stepMs, filter.columnOf(panel.by ?? "")),
       sql: answer.sql,
       range: frame.read,
       inputs: snapshot.names,

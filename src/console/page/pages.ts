@@ -5,6 +5,7 @@ import { AlertsPage } from "./alerts/alerts-page.js";
 import { JobsPage } from "./cluster/jobs-page.js";
 import { OverviewPage } from "./cluster/overview-page.js";
 import { SourcesPage } from "./cluster/sources-page.js";
+import { DashboardsPage } from "./dashboards/dashboards-page.js";
 import { ExplorePage } from "./explore/explore-page.js";
 import { QueryPage } from "./query/query-page.js";
 import { ReportPage } from "./report-page.js";
@@ -24,6 +25,12 @@ export const PAGES: readonly Page[] = [
     title: "Explore",
     icon: "M7 2.5a4.5 4.5 0 1 0 0 9 4.5 4.5 0 0 0 0-9ZM10.5 10.5 14 14",
     component: ExplorePage,
+    hasTimeRange: true,
+  },
+  {
+    title: "Dashboards",
+    icon: "M2.5 2.5H7v6H2.5ZM9.5 2.5h4v3h-4ZM9.5 8h4v5.5h-4ZM2.5 11H7v2.5H2.5Z",
+    component: DashboardsPage,
     hasTimeRange: true,
   },
   {

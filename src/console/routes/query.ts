@@ -9,10 +9,8 @@ import type { ClientOptions, QueryObserver, QueryResult } from "../../client/que
 import { timesOf } from "../../client/time-range.js";
 import { AGGREGATE_NAMES, SCALAR_NAMES, sourcesOfQuery } from "../../engine/front/sql.js";
 import { type NoteLines, noteTexts } from "../../job/note.js";
-import type { LazyResultTable } from "../../job/result.js";
-import { chartProblem } from "../../report/charts/build-charts.js";
-import type { ChartInput, Span } from "../../report/charts/chart-model.js";
-import { chartShape, chartTable } from "../../report/charts/chart-shape.js";
+import { chartInput } from "../../report/charts/chart-input.js";
+import type { ChartInput } from "../../report/charts/chart-model.js";
 import { type BodyOf, flag, required, SELECTION, text } from "../parameters.js";
 import { type Emit, eventRoute, route } from "../route.js";
 import { optionsOf } from "../scope.js";
@@ -25,7 +23,6 @@ const QUERY = {
 };
 
 const PROGRESS_INTERVAL_MS = 200;
-const MAX_CHART_CHARACTERS = 16_000_000;
 
 export async function runQuery<Output>(
   body: BodyOf<typeof QUERY>,
@@ -85,26 +82,15 @@ export function progressObserver(emit: Emit<QueryProgress>): QueryObserver {
   };
 }
 
-/** Returns the whole result for a chart, or the reason why it has none. `range` ends when the query began, at the latest. */
-function chartOf(sql: string, table: LazyResultTable, range: Partial<Span>): NonNullable<QueryOutcome["chart"]> {
-  const shape = chartShape(sql, table);
-  const problem = chartProblem(shape, table.rows.length);
-  if (problem !== undefined) return { problem };
-  const whole = chartTable(table);
-  let characters = 0;
-  for (const row of whole.rows) for (const cell of row) characters += typeof cell === "string" ? cell.length : 0;
-  if (characters <= MAX_CHART_CHARACTERS) return { shape, table: whole, range };
-  return { problem: "the labels of the result are too long for a chart; shorten them with left()" };
-}
-
 export const queryEventsRoute = eventRoute({
   name: "query/events",
   summary: "Run SQL and stream the events job and progress, then a result with the first 1,000 rows as text.",
   body: { ...QUERY, chart: flag("Add all rows to the result, up to 50,000, with the role of each column in a chart.") },
   async run(body, { options }, emit: Emit<QueryEvent>) {
     const observer = { ...progressObserver(emit), onJob: (id: string) => void emit({ type: "job", id }) };
-    const { sinceMs, untilMs } = timesOf(body, undefined, "");
-    const range = { ...(sinceMs !== undefined && { sinceMs }), untilMs: Math.min(untilMs ?? Date.now(), Date.now()) };
+    const nowMs = Date.now();
+    const times = timesOf({ ...body, nowMs }, undefined, "");
+    const { sinceMs, untilMs } = times;
     const [since, until] = [sinceMs, untilMs].map((ms) => (ms === undefined ? undefined : exactIsoOf(ms)));
     const inputs = sourcesOfQuery(body.sql).includes(null) ? options.inputs : [];
     await runQuery({ ...body, since, until }, { ...options, observer }, ({ table, status, notes, leftOut }) => {
@@ -122,7 +108,7 @@ export const queryEventsRoute = eventRoute({
         inputs,
         since,
         until,
-        ...(body.chart === true && { chart: chartOf(body.sql, table, range) }),
+        ...(body.chart === true && { chart: chartInput(body.sql, table, times, nowMs) }),
       });
     });
   },

@@ -36,11 +36,11 @@ const WIDER = "use a wider interval, a shorter time range or fewer labels";
 const onlyTable = (problem: string): Charts => ({ kind: "table", kinds: ["table"], charts: [], problem });
 
 /** Returns why a result of this shape and size has no chart, or undefined. It needs no rows. */
-export function chartProblem({ time, measurements }: ChartShape, rows: number): string | undefined {
+export function chartProblem({ measurements }: ChartShape, rows: number): string | undefined {
   if (measurements.length === 0) return "a chart needs a numeric aggregate, such as count(*), or a column named value";
   if (rows <= MAX_CHART_ROWS) return undefined;
   const [actual, limit] = [rows, MAX_CHART_ROWS].map((count) => count.toLocaleString("en-US"));
-  return `the result has ${actual} rows, and a chart takes at most ${limit}; ${time === null ? "add a LIMIT" : WIDER}`;
+  return `the result has ${actual} rows, and a chart takes at most ${limit}; ${WIDER}`;
 }
 
 /** With labels, each measurement gets its own chart. Without them, the measurements of one unit share a chart. */

@@ -5,6 +5,8 @@ import type { LineFilter, Span } from "../../../report/charts/chart-model.js";
 import { href, type Params } from "../location.js";
 import { rangeParams } from "../time-range.js";
 
+export const KIND_NAMES = { line: "Line", bars: "Stacked bars", bar: "Bar", stat: "Stat", table: "Table" } as const;
+
 export interface ChartContext {
   /** The logs that were read. Empty for all. */
   readonly inputs: readonly string[];

@@ -11,8 +11,11 @@ import { Key } from "./colors.js";
 import { Change } from "./figures.js";
 import { Value } from "./readings.js";
 import { shiftText } from "./time-controls.js";
+import { cursorPlace } from "./use-cursor.js";
 
-export interface Hiding {
+const MAX_KEYS_WITH_VALUES = 4;
+
+interface Hiding {
   readonly hidden: ReadonlySet<string>;
   toggle(name: string): void;
 }
@@ -41,6 +44,37 @@ const Toggle = ({ chart, hiding, series, children }: LegendProps & { series: Ser
     {children}
   </button>
 );
+
+/** Returns the length of the directories that all names start with, such as `/api/v1`. */
+function sharedPathLength(names: readonly string[]): number {
+  const [first = ""] = names;
+  let end = names.length < 2 ? 0 : first.lastIndexOf("/");
+  while (end > 0 && !names.every((name) => name.startsWith(first.slice(0, end + 1))))
+    end = first.lastIndexOf("/", end - 1);
+  return Math.max(0, end);
+}
+
+/** While the cursor is over any chart, each key shows its value at that time. */
+export function KeysRow({ children, ...legend }: LegendProps & { readonly children?: ComponentChildren }): JSX.Element {
+  const { series: all, unit } = legend.chart;
+  // Many keys wrap, and their values would move the chart under the pointer.
+  const isLong = all.length > MAX_KEYS_WITH_VALUES;
+  const place = isLong ? -1 : cursorPlace(legend.chart);
+  const shared = sharedPathLength(all.flatMap(({ name, color }) => (color === "rest" ? [] : name)));
+  return (
+    <div class={isLong ? "keys-row is-long" : "keys-row"}>
+      {all.map((series) => (
+        <Toggle key={series.name} {...legend} series={series}>
+          <span class="clip">
+            {visible(shared > 0 && series.color !== "rest" ? `…${series.name.slice(shared)}` : series.name)}
+          </span>
+          {place >= 0 && <b>{valueText(series.values[place] ?? null, unit)}</b>}
+        </Toggle>
+      ))}
+      {children}
+    </div>
+  );
+}
 
 /** "Last" is the last complete interval. */
 export function SeriesTable({

@@ -47,7 +47,7 @@ export function CompareMenu(): JSX.Element {
     </span>
   );
   return (
-    <Popover class="btn menu compare-menu" label={label}>
+    <Popover class={`btn menu compare-menu${chosen ? " is-set" : ""}`} label={label}>
       {[undefined, ...SHIFTS].map((shift) => (
         <button
           type="button"

@@ -30,7 +30,7 @@ const placeAt = ({ intervals }: TimeChart, ms: number | undefined): number =>
   ms === undefined ? -1 : intervals.findIndex(({ sinceMs, untilMs }) => sinceMs <= ms && ms < untilMs);
 
 /** Returns the index of the chart's interval under the cursor, or -1. */
-const cursorPlace = (chart: TimeChart): number => placeAt(chart, cursor.value?.timeMs);
+export const cursorPlace = (chart: TimeChart): number => placeAt(chart, cursor.value?.timeMs);
 
 const nearest = (distances: readonly number[]): number =>
   distances.reduce((best, distance, index) => (distance < (distances[best] ?? 0) ? index : best), 0);

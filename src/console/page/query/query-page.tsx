@@ -56,7 +56,12 @@ export function QueryPage(): JSX.Element {
         <Problem text={withGapsHint(query.error)} />
         {isCanceled && <p class="page-empty">The query was canceled.</p>}
         {sql !== null && outcome !== undefined ? (
-          <QueryResult sql={sql} outcome={outcome} elapsedMs={query.elapsedMs} />
+          <QueryResult
+            sql={sql}
+            outcome={outcome}
+            hasVersions={fields?.fields.includes("version") === true}
+            elapsedMs={query.elapsedMs}
+          />
         ) : (
           query.isRunning && <Running query={query} onCancel={() => setCanceled(params.value)} />
         )}

@@ -4,11 +4,13 @@ import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { durationMs } from "../../../base/duration.js";
 import { buildCharts } from "../../../report/charts/build-charts.js";
-import type { ChartInput, ChartKind, Charts } from "../../../report/charts/chart-model.js";
+import { type ChartInput, type ChartKind, type Charts, isTimeChart } from "../../../report/charts/chart-model.js";
+import type { PanelsEvent } from "../../dashboards/model.js";
 import type { QueryEvent, QueryOutcome } from "../../routes/query.js";
 import { messageOf, request } from "../api.js";
-import type { ChartContext } from "../charts/chart-context.js";
+import { type ChartContext, KIND_NAMES } from "../charts/chart-context.js";
 import { CompareMenu, comparedShift } from "../charts/time-controls.js";
+import { AddButton } from "../dashboards/add-dialog.js";
 import { Choice, Mark } from "../explore/parts.js";
 import { bytes, counted, duration } from "../format.js";
 import { href, params, setParams } from "../location.js";
@@ -21,8 +23,8 @@ import { copy, toast } from "../toast.js";
 import { MAX_SERIES, ResultChart } from "./result-chart.js";
 import { ResultTable } from "./result-table.js";
 
-const KIND_NAMES = { line: "Line", bars: "Stacked bars", bar: "Bar", stat: "Stat", table: "Table" } as const;
 const MAX_BARS = 30;
+const MAX_MARKER_BYTES = 2 ** 30;
 
 interface ResultProps {
   readonly sql: string;
@@ -67,8 +69,35 @@ function useEarlier({ sql, outcome }: ResultProps) {
   return { canCompare, shiftMs: isRunning ? undefined : shiftMs, table, problem, missing: result?.missing };
 }
 
-export function QueryResult({ sql, outcome, elapsedMs }: ResultProps & { readonly elapsedMs: number }): JSX.Element {
-  const { inputs, missing, unparsed, noteLines, totalRows } = outcome;
+/** Finds where each value of the field `version` first appears. That takes another scan, so large logs get no markers. */
+function useMarkers({ inputs, since = "all", until, bytes }: QueryOutcome, isWanted: boolean): ChartContext["markers"] {
+  const dashboard = { name: "markers", sources: inputs, markers: "version", panels: [] };
+  const isCheap = inputs.length > 0 && bytes <= MAX_MARKER_BYTES;
+  const { events } = useEvents<PanelsEvent>(
+    "dashboards/panels",
+    isWanted && isCheap ? { dashboard, since, until } : undefined,
+  );
+  return events.markers?.markers ?? [];
+}
+
+/** In a panel, the width of the time bucket follows the dashboard's range. */
+function panelOf({ sql, outcome }: ResultProps, title = "Result", chart: ChartKind | undefined) {
+  const bucketSql = inputOf(outcome)?.shape.time?.bucketSql;
+  return {
+    title: title.replace(/^./, (letter) => letter.toUpperCase()),
+    sql: (bucketSql ? sql.split(bucketSql).join("$time") : sql).trim(),
+    ...(chart && { chart }),
+  };
+}
+
+interface QueryResultProps extends ResultProps {
+  readonly elapsedMs: number;
+  /** Whether the logs have the field `version`. */
+  readonly hasVersions: boolean;
+}
+
+export function QueryResult({ sql, outcome, elapsedMs, hasVersions }: QueryResultProps): JSX.Element {
+  const { inputs, missing, totalRows } = outcome;
   const input = inputOf(outcome);
   const { canCompare, shiftMs, table, ...compared } = useEarlier({ sql, outcome });
   const asked = (Object.keys(KIND_NAMES) as ChartKind[]).find((kind) => kind === params.value.get("chart"));
@@ -81,12 +110,13 @@ export function QueryResult({ sql, outcome, elapsedMs }: ResultProps & { readonl
   const { sinceMs, untilMs } = input?.range ?? {};
   const range =
     untilMs === undefined || (sinceMs ?? outcome.until) === undefined ? undefined : { sinceMs: sinceMs ?? 0, untilMs };
+  const markers = useMarkers(outcome, hasVersions && charts.some(isTimeChart));
   const context: ChartContext = {
     inputs: [...inputs, ...(input?.shape.sources ?? [])],
     search: "",
     range,
     shiftMs,
-    markers: [],
+    markers,
   };
   const noChart = problem ?? (outcome.chart && "problem" in outcome.chart ? outcome.chart.problem : undefined);
   const download = async (): Promise<void> =>
@@ -101,15 +131,12 @@ export function QueryResult({ sql, outcome, elapsedMs }: ResultProps & { readonl
         {kind !== "table" && canCompare && <CompareMenu />}
         <span class="grow muted">{noChart && `No chart: ${noChart}.`}</span>
         <Button onClick={() => void download().catch((error) => toast(messageOf(error)))}>Download CSV</Button>
+        <AddButton
+          panel={panelOf({ sql, outcome }, charts[0]?.title, kind === asked ? kind : undefined)}
+          inputs={inputs}
+        />
       </div>
-      <Caveats missing={missing} noteLines={noteLines} />
-      {unparsed > 0 && (
-        <p class="page-note">
-          Skipped {counted(unparsed, "line")} that did not parse. To see them, query <code>FROM unparsed()</code>.
-        </p>
-      )}
-      {compared.problem !== undefined && <p class="page-note">The earlier period is not drawn: {compared.problem}</p>}
-      {compared.missing !== undefined && <p class="page-note">The earlier period lacks {compared.missing}.</p>}
+      <Notes outcome={outcome} compared={compared} />
       {kind === "table" ? (
         <ResultTable table={outcome} />
       ) : (
@@ -128,3 +155,21 @@ export function QueryResult({ sql, outcome, elapsedMs }: ResultProps & { readonl
     </section>
   );
 }
+
+interface NotesProps {
+  readonly outcome: QueryOutcome;
+  readonly compared: Readonly<Record<"problem" | "missing", string | undefined>>;
+}
+
+const Notes = ({ outcome: { missing, unparsed, noteLines }, compared }: NotesProps): JSX.Element => (
+  <>
+    <Caveats missing={missing} noteLines={noteLines} />
+    {unparsed > 0 && (
+      <p class="page-note">
+        Skipped {counted(unparsed, "line")} that did not parse. To see them, query <code>FROM unparsed()</code>.
+      </p>
+    )}
+    {compared.problem !== undefined && <p class="page-note">The earlier period is not drawn: {compared.problem}</p>}
+    {compared.missing !== undefined && <p class="page-note">The earlier period lacks {compared.missing}.</p>}
+  </>
+);

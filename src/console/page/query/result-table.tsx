@@ -6,10 +6,18 @@ import { Grid } from "../parts.js";
 
 const isNumber = ({ type }: ResultColumn): boolean => type === "i64" || type === "f64";
 
+interface ResultTableProps {
+  readonly table: ShownTable;
+  readonly label?: string;
+}
+
 /** Values are shown as `logmr query` prints them. */
-export const ResultTable = ({ table: { columns, rows, totalRows } }: { readonly table: ShownTable }): JSX.Element => (
+export const ResultTable = ({
+  table: { columns, rows, totalRows },
+  label = "Result",
+}: ResultTableProps): JSX.Element => (
   <div class="result-table">
-    <Grid label="Result">
+    <Grid label={label}>
       <thead>
         <tr>
           {columns.map((column) => (

@@ -1,0 +1,157 @@
+/** The forms for a dashboard's settings and for one of its panels. */
+
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { definedOnly } from "../../../base/defined-only.js";
+import { type Dashboard, PANEL_CHARTS, PANEL_UNITS, type Panel } from "../../../job/dashboard.js";
+import { KIND_NAMES } from "../charts/chart-context.js";
+import { Choice } from "../explore/parts.js";
+import { Field, FormDialog, type FormValues, listOf } from "./form-dialog.js";
+import { nameFor, type Outcome, type Stored, saveDashboard } from "./saving.js";
+
+interface DialogProps {
+  onOutcome(outcome: Outcome): void;
+  onClose(): void;
+}
+
+const reported = async (saving: Promise<Outcome>, onOutcome: DialogProps["onOutcome"]): Promise<Outcome> => {
+  onOutcome(await saving);
+  return await saving;
+};
+
+interface SettingsProps extends DialogProps {
+  readonly heading: string;
+  readonly initial: Omit<Dashboard, "name">;
+  /** Undefined to create a dashboard. */
+  readonly base?: Stored | undefined;
+}
+
+export function SettingsDialog({ heading, initial, base, onOutcome, onClose }: SettingsProps): JSX.Element {
+  const submit = (value: FormValues, known: Stored | undefined): Promise<Outcome> => {
+    const definition = {
+      name: known?.definition.name ?? value("name") ?? nameFor(value("title") ?? ""),
+      ...definedOnly({
+        title: value("title"),
+        sources: listOf(value("sources")),
+        since: value("since"),
+        variables: listOf(value("variables")),
+        markers: value("markers"),
+      }),
+      panels: (known?.definition ?? initial).panels,
+    };
+    return reported(saveDashboard({ definition }, known), onOutcome);
+  };
+  return (
+    <FormDialog title={heading} action="Save" base={base} onSubmit={submit} onClose={onClose}>
+      <Field label="Title" name="title" value={initial.title} isRequired={base === undefined} />
+      {base === undefined && <Field label="Name in links and files" name="name" placeholder="from the title" />}
+      <Field label="Sources" name="sources" value={initial.sources?.join(", ")} placeholder="all" />
+      <Field
+        label="Variables: fields with a menu"
+        name="variables"
+        value={initial.variables?.join(", ")}
+        placeholder="tenant, route"
+      />
+      <Field label="Time range" name="since" value={initial.since} placeholder="1h" isNarrow />
+      <Field label="Flag new values of" name="markers" value={initial.markers} placeholder="version" isNarrow />
+    </FormDialog>
+  );
+}
+
+const QUERY_KINDS = { search: "Count a search", sql: "SQL" } as const;
+const EXAMPLE_SQL = "SELECT $time, route, p95(duration_ms) GROUP BY ALL";
+
+function panelOf(value: FormValues, kind: keyof typeof QUERY_KINDS): Panel {
+  const numberOf = (name: string): number | undefined => Number(value(name)) || undefined;
+  return {
+    title: value("title") ?? "",
+    ...definedOnly({
+      ...(kind === "sql" ? { sql: value("sql") } : { search: value("search") ?? "", by: value("by") }),
+      sources: listOf(value("sources")),
+      chart: PANEL_CHARTS.find((chart) => chart === value("chart")),
+      top: numberOf("top"),
+      unit: PANEL_UNITS.find((unit) => unit === value("unit")),
+      width: numberOf("width"),
+    }),
+  };
+}
+
+/** Replaces `original`, which someone else may have moved or changed. If it is gone, `panel` is added. */
+function withPanel({ panels }: Dashboard, original: Panel | undefined, panel: Panel): readonly Panel[] {
+  const tests = [
+    (other: Panel) => other === original,
+    (other: Panel) => JSON.stringify(other) === JSON.stringify(original),
+    (other: Panel) => other.title === original?.title,
+  ];
+  const index = tests.map((test) => panels.findIndex(test)).find((found) => found >= 0);
+  return index === undefined ? [...panels, panel] : panels.with(index, panel);
+}
+
+const Select = (props: {
+  label: string;
+  name: string;
+  value: string | undefined;
+  options: readonly (readonly [string, string])[];
+}): JSX.Element => {
+  const [value, setValue] = useState(props.value ?? "");
+  return (
+    <label>
+      {props.label}
+      <select class="field" name={props.name} value={value} onChange={(event) => setValue(event.currentTarget.value)}>
+        {[["", "Automatic"], ...props.options].map(([key, text]) => (
+          <option key={key} value={key}>
+            {text}
+          </option>
+        ))}
+      </select>
+    </label>
+  );
+};
+
+interface PanelDialogProps extends DialogProps {
+  readonly base: Stored;
+  /** Undefined to add a panel. */
+  readonly panel: Panel | undefined;
+}
+
+export function PanelDialog({ base, panel, onOutcome, onClose }: PanelDialogProps): JSX.Element {
+  const [kind, setKind] = useState<keyof typeof QUERY_KINDS>(panel?.sql === undefined ? "search" : "sql");
+  const submit = (value: FormValues, known: Stored = base): Promise<Outcome> => {
+    const panels = withPanel(known.definition, panel, panelOf(value, kind));
+    return reported(saveDashboard({ definition: { ...known.definition, panels } }, known), onOutcome);
+  };
+  return (
+    <FormDialog
+      title={panel === undefined ? "Add panel" : "Edit panel"}
+      intro="The panel follows the dashboard’s time range, filter and variables."
+      action="Save"
+      {...{ base, onClose }}
+      onSubmit={submit}
+    >
+      <Field label="Title" name="title" value={panel?.title} isRequired />
+      <div class="is-wide">
+        <Choice<keyof typeof QUERY_KINDS> label="Kind of query" options={QUERY_KINDS} value={kind} onChange={setKind} />
+      </div>
+      <div class="is-group" hidden={kind === "sql"}>
+        <Field label="Search" name="search" value={panel?.search} placeholder="level:error, or empty for all lines" />
+        <Field label="Group by" name="by" value={panel?.by} placeholder="a field, node, level or pattern" />
+      </div>
+      <label class="is-wide" hidden={kind !== "sql"}>
+        SQL, with $time for an interval that fits the range
+        <textarea
+          class="field mono"
+          name="sql"
+          defaultValue={panel?.sql ?? ""}
+          placeholder={EXAMPLE_SQL}
+          required={kind === "sql"}
+          spellcheck={false}
+        />
+      </label>
+      <Field label="Sources" name="sources" value={panel?.sources?.join(", ")} placeholder="those of the dashboard" />
+      <Select label="Chart" name="chart" value={panel?.chart} options={Object.entries(KIND_NAMES)} />
+      <Select label="Unit" name="unit" value={panel?.unit} options={PANEL_UNITS.map((unit) => [unit, unit])} />
+      <Field label="Top" name="top" value={panel?.top} placeholder="5" max={1000} isNarrow />
+      <Field label="Width, of 12" name="width" value={panel?.width} max={12} isNarrow />
+    </FormDialog>
+  );
+}

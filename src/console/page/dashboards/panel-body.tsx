@@ -1,0 +1,127 @@
+/** The content of a panel that has loaded: its charts, or a table. */
+
+import type { JSX } from "preact";
+import {
+  type Chart,
+  type ChartTable,
+  type FigureChart,
+  isTimeChart,
+  type TimeChart,
+} from "../../../report/charts/chart-model.js";
+import { valueText } from "../../../report/charts/units.js";
+import type { PanelEvent } from "../../dashboards/model.js";
+import { type ChartContext, linesLink } from "../charts/chart-context.js";
+import { Bars, Stat } from "../charts/figures.js";
+import { KeysRow, useHiding } from "../charts/legends.js";
+import { Value } from "../charts/readings.js";
+import { TimePlot } from "../charts/time-plot.js";
+import { Template } from "../explore/parts.js";
+import { count, listed, visible } from "../format.js";
+import { Grid, Head } from "../parts.js";
+import { Popover } from "../popover.js";
+import { ResultTable } from "../query/result-table.js";
+import { stampOf } from "../times.js";
+
+const MAX_NAMED_REST = 20;
+
+interface ChartProps<Drawn extends Chart> {
+  readonly chart: Drawn;
+  readonly context: ChartContext;
+  readonly event: PanelEvent;
+  readonly title: string;
+}
+
+export const isPartial = ({ coverage }: PanelEvent): boolean =>
+  coverage.missing.length + coverage.absentNodes.length > 0;
+
+export function PanelChart({ chart, ...props }: ChartProps<Chart>): JSX.Element {
+  if (isTimeChart(chart)) return <OverTime chart={chart} {...props} />;
+  if (chart.kind === "bar") return <Bars chart={chart} context={props.context} />;
+  const isLowerBound = isPartial(props.event) && chart.unit === "count";
+  const isNamed =
+    chart.totalFigures > 1 || props.event.shape.labels.length > 0 || props.event.shape.measurements.length > 1;
+  const stats = chart.figures.map((figure) => (
+    <div key={figure.name}>
+      {isNamed && <p class="clip muted">{visible(figure.name)}</p>}
+      <Stat {...{ chart, figure, isLowerBound }} context={props.context} />
+    </div>
+  ));
+  return <div class="panel-stats">{stats}</div>;
+}
+
+function OverTime({ chart, context, event, title }: ChartProps<TimeChart>): JSX.Element {
+  const hiding = useHiding();
+  const { rest, unit } = chart;
+  const { absentNodes } = event.coverage;
+  const isByNode = event.shape.labels.some(({ field }) => field === "_node");
+  return (
+    <>
+      <TimePlot chart={chart} context={context} hidden={hiding.hidden} title={title} />
+      <KeysRow chart={chart} hiding={hiding}>
+        {!rest.isSummed && rest.names.length > 0 && (
+          <Popover class="link" alignsEnd label={`${count(rest.names.length)} more`}>
+            <p>Not drawn, at most {valueText(rest.peak, unit)}:</p>
+            <ul>
+              {rest.names.slice(0, MAX_NAMED_REST).map((name) => (
+                <li key={name}>
+                  <span class="clip">{visible(name)}</span>
+                </li>
+              ))}
+            </ul>
+          </Popover>
+        )}
+        {isByNode && absentNodes.length > 0 && (
+          <span class="bad">
+            {visible(listed(absentNodes))} {absentNodes.length === 1 ? "is" : "are"} missing
+          </span>
+        )}
+      </KeysRow>
+    </>
+  );
+}
+
+/** The counts of a search by one field. Each row leads to its lines. */
+export function CountTable({
+  chart,
+  context,
+  title,
+  by,
+}: Omit<ChartProps<FigureChart>, "event"> & { readonly by: string }): JSX.Element {
+  return (
+    <Grid label={`Rows of ${title}`}>
+      <Head names={[">Lines", visible(by === "pattern" ? "Pattern" : by)]} />
+      <tbody>
+        {chart.figures.map(({ name, value, filter }) => (
+          <tr key={name}>
+            <td class="right">
+              <Value value={value} unit={chart.unit} />
+            </td>
+            <td class="wide mono">
+              <a href={linesLink(context, filter)} title={name}>
+                {by === "pattern" ? <Template pattern={name} /> : visible(name)}
+              </a>
+            </td>
+          </tr>
+        ))}
+      </tbody>
+    </Grid>
+  );
+}
+
+export function RowsTable({
+  table: { columns, rows },
+  top,
+  title,
+}: {
+  readonly table: ChartTable;
+  readonly top: number;
+  readonly title: string;
+}): JSX.Element {
+  const shown = rows.slice(0, top).map((row) =>
+    row.map((cell, index) => {
+      const isTime = typeof cell === "number" && columns[index]?.type === "timestamp";
+      return isTime ? stampOf(cell).replace(".000", "") : cell === null ? null : String(cell);
+    }),
+  );
+  return <ResultTable table={{ columns, rows: shown, totalRows: rows.length }} label={`Rows of ${title}`} />;
+}
