@@ -1,20 +1,19 @@
 /** `npm run check:kubernetes`: tests the Helm chart on a disposable cluster with three or more nodes. */
 
-import { execFileSync } from "node:child_process";
-import { randomBytes } from "node:crypto";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { builtFile, packageRoot } from "../../src/base/package-root.js";
-import { readFlags, refuse, run, ScriptError } from "../command-line.js";
-import { Workspace } from "../demo/lib/workspace.js";
+import { choice, readFlags, refuse, run, ScriptError } from "../command-line.js";
+import { PodLogCheck } from "./deployment/pod-logs.js";
+import { CHART, Release, TIMEOUT } from "./deployment/release.js";
 import { eventually, expectEqual, expectMatch, step, Tool } from "./deployment/steps.js";
 import * as pods from "./deployment/test-pods.js";
 
 const HELP = `Usage: npm run check:kubernetes -- --repository NAME --tag VERSION --next-tag VERSION [flags]
 
-Install the chart in a new namespace, then upgrade and scale it under a query loop. Use a disposable cluster: the check
-leaves files in /var/tmp/logmr-check* on each host. After a failure, it keeps the namespace.
+Test the chart in two parts, each in a new namespace. "logs" queries the default chart while pods and their files come and
+go. "upgrades" upgrades and scales it under a query loop. Use a disposable cluster: the check leaves files in
+/var/tmp/logmr-check* on each host. After a failure, it keeps the namespace.
 
+  --only logs|upgrades  run one part; logs needs no --next-tag, and any number of nodes
   --repository NAME     the image repository, from which all nodes can pull
   --tag VERSION         the version to install
   --next-tag VERSION    the version to upgrade to, such as one from: npm run package -- --version 99.0.0 --out DIR
@@ -27,19 +26,19 @@ leaves files in /var/tmp/logmr-check* on each host. After a failure, it keeps th
 const text = { type: "string" } as const;
 const flags = readFlags(HELP, {
   ...{ repository: text, tag: text, "next-tag": text, "shell-image": text },
-  ...{ kubectl: text, helm: text, "stop-node": text },
+  ...{ only: text, kubectl: text, helm: text, "stop-node": text },
 });
 const required = (name: keyof typeof flags): string => flags[name] ?? refuse(`--${name} is required`);
-const [repository, tag, nextTag] = [required("repository"), required("tag"), required("next-tag")];
-const namespace = `logmr-check-${randomBytes(3).toString("hex")}`;
-const kubectl = new Tool(`${flags.kubectl ?? "kubectl"} --namespace ${namespace}`);
-const helm = new Tool(`${flags.helm ?? "helm"} --namespace ${namespace}`);
+const parts = choice("--only", flags.only, ["logs", "upgrades"], String);
+const [repository, tag] = [required("repository"), required("tag")];
+const nextTag = parts.includes("upgrades") ? required("next-tag") : "";
+const shellImage = flags["shell-image"] ?? "busybox";
+const release = new Release(flags);
+const { namespace, kubectl, helm } = release;
 
-const CHART = join(packageRoot(), "deploy/helm/logmr");
-const TIMEOUT = "--timeout=10m";
+const DEFAULT_VALUES = { image: { repository, tag }, nodes: { dataHostPath: "/var/tmp/logmr-check-data" } };
 const VALUES = {
-  image: { repository, tag },
-  nodes: { dataHostPath: "/var/tmp/logmr-check-data" },
+  ...DEFAULT_VALUES,
   workers: {
     enabled: true,
     sharedLogs: { archive: { hostPath: { path: pods.SHARED_DIRECTORY } } },
@@ -50,22 +49,6 @@ const VALUES = {
 const WRITER_LOGS = `'pods:${namespace}_writer-*/**'`;
 const IS_WRITER = `namespace = '${namespace}' AND pod LIKE 'writer-%'`;
 
-let hosts: readonly string[] = [];
-
-const list = async (kind: string, path: string, ...args: readonly string[]): Promise<string[]> =>
-  (await kubectl.run(["get", kind, `--output=jsonpath={.items[*]${path}}`, ...args])).split(" ").sort();
-const apply = (manifest: object): Promise<string> => kubectl.run(["apply", "--filename=-"], JSON.stringify(manifest));
-
-async function podOn(host: string | undefined): Promise<string> {
-  const selectors = ["--selector=app.kubernetes.io/component=node", `--field-selector=spec.nodeName=${host}`];
-  return (await list("pods", ".metadata.name", ...selectors))[0] ?? "";
-}
-
-/** Returns the arguments of kubectl that run the client on the first host. */
-const logmr = async (...args: readonly string[]): Promise<string[]> => {
-  return ["exec", await podOn(hosts[0]), "--", "logmr", ...args];
-};
-
 async function awaitRollout(): Promise<void> {
   for (const workload of ["daemonset/logmr", "deployment/logmr-worker"]) {
     await kubectl.run(["rollout", "status", workload, TIMEOUT]);
@@ -75,21 +58,11 @@ async function awaitRollout(): Promise<void> {
 const upgrade = (...settings: readonly string[]): Promise<string> =>
   helm.run(["upgrade", "logmr", CHART, "--reuse-values", ...settings.map((one) => `--set-string=${one}`)]);
 
-/** Waits until the cluster has exactly one live member with each of these versions, and no other member. */
-const expectMembers = (versions: readonly string[]): Promise<void> =>
-  eventually(async () => {
-    const members: readonly { state: string; version: string }[] = JSON.parse(
-      await kubectl.run(await logmr("members")),
-    );
-    const found = members.map(({ state, version }) => `${state} ${version}`);
-    expectEqual("members", found.sort(), versions.map((version) => `alive ${version}`).sort());
-  });
-
-const everywhere = (version: string, workers = 1): string[] => Array(hosts.length + workers).fill(version);
+const everywhere = (version: string, workers = 1): string[] => Array(release.hosts.length + workers).fill(version);
 
 /** The queries of the loop, with their results. The second one also reads the logs of the pods that come and go. */
 function expectedResults(): ReadonlyMap<string, number> {
-  const written = hosts.length * (pods.WRITTEN_LINES.app + pods.WRITTEN_LINES.nginx);
+  const written = release.hosts.length * (pods.WRITTEN_LINES.app + pods.WRITTEN_LINES.nginx);
   const count = (from: string, where = "true"): string =>
     `SELECT count(*) AS n FROM ${from} WHERE ${where} AND _raw <> 'query ?'`;
   return new Map([
@@ -100,16 +73,13 @@ function expectedResults(): ReadonlyMap<string, number> {
 }
 
 async function install(): Promise<void> {
-  hosts = await list("nodes", ".metadata.name");
-  if (hosts.length < 3) throw new ScriptError(`the check needs three nodes, but the cluster has ${hosts.length}`);
-  await kubectl.run(["create", "namespace", namespace]);
-  await apply(pods.writers(flags["shell-image"] ?? "busybox"));
-  const { directory } = new Workspace(tmpdir());
-  execFileSync(process.execPath, [builtFile("bin/logmr.js"), "cluster", "init"], { cwd: directory });
-  await kubectl.run(["create", "secret", "generic", "logmr", `--from-file=${join(directory, "cluster.json")}`]);
+  await release.prepare();
+  const { length } = release.hosts;
+  if (length < 3) throw new ScriptError(`the check needs three nodes, but the cluster has ${length}`);
+  await release.apply(pods.writers(shellImage));
   await kubectl.run(["rollout", "status", "daemonset/writer", TIMEOUT]);
-  await helm.run(["install", "logmr", CHART, "--values=-", "--wait", TIMEOUT], JSON.stringify(VALUES));
-  await expectMembers(everywhere(tag));
+  await release.install(VALUES);
+  await release.expectMembers(everywhere(tag));
 }
 
 async function validateOptions(): Promise<void> {
@@ -121,10 +91,10 @@ async function validateOptions(): Promise<void> {
 
 async function countLines(): Promise<void> {
   const sql = `SELECT pod, container, count(*) AS n FROM 'pods:**' WHERE ${IS_WRITER} GROUP BY ALL ORDER BY 1, 2`;
-  const expected = (await list("pods", ".metadata.name", "--selector=app=writer")).flatMap((pod) =>
+  const expected = (await release.list("pods", ".metadata.name", "--selector=app=writer")).flatMap((pod) =>
     Object.entries(pods.WRITTEN_LINES).map(([container, n]) => ({ pod, container, n })),
   );
-  expectEqual("lines", JSON.parse(await kubectl.run(await logmr("query", sql, "--output=json"))), expected);
+  expectEqual("lines", await release.json("query", sql), expected);
 }
 
 async function attempts(): Promise<readonly pods.Attempt[]> {
@@ -134,8 +104,10 @@ async function attempts(): Promise<readonly pods.Attempt[]> {
 }
 
 async function startClient(): Promise<void> {
-  const token = await kubectl.run(await logmr("cluster", "token", "--user=check"));
-  await apply(pods.client(`${repository}:${tag}`, hosts[0] ?? "", token, [...expectedResults().keys()]));
+  const token = await kubectl.run(await release.logmr("cluster", "token", "--user=check"));
+  await release.apply(
+    pods.client(`${repository}:${tag}`, release.hosts[0] ?? "", token, [...expectedResults().keys()]),
+  );
   await eventually(async () => expectEqual("the client runs", (await attempts()).length > 0, true));
 }
 
@@ -156,34 +128,34 @@ const underLoad = (change: () => Promise<void>) => async (): Promise<string> => 
 
 async function canary(): Promise<void> {
   await upgrade(`nodes.imageTag=${nextTag}`, "nodes.updateStrategy=OnDelete");
-  await kubectl.run(["delete", "pod", await podOn(hosts[1])]);
-  await expectMembers([nextTag, ...everywhere(tag).slice(1)]);
+  await kubectl.run(["delete", "pod", await release.podOn(release.hosts[1])]);
+  await release.expectMembers([nextTag, ...everywhere(tag).slice(1)]);
 }
 
 async function rollBack(): Promise<void> {
   await helm.run(["rollback", "logmr"]);
   await awaitRollout();
-  await expectMembers(everywhere(tag));
+  await release.expectMembers(everywhere(tag));
 }
 
 async function rollOut(setting: string): Promise<void> {
   await upgrade(setting);
   await awaitRollout();
-  await expectMembers(everywhere(nextTag));
+  await release.expectMembers(everywhere(nextTag));
 }
 
 async function scale(): Promise<void> {
   for (const workers of [4, 1]) {
     await kubectl.run(["scale", "deployment/logmr-worker", `--replicas=${workers}`]);
-    await expectMembers(everywhere(nextTag, workers));
+    await release.expectMembers(everywhere(nextTag, workers));
   }
 }
 
 async function loseNode(stop: Tool): Promise<void> {
-  const lost = hosts.at(-1) ?? "";
+  const lost = release.hosts.at(-1) ?? "";
   await kubectl.run(["delete", "pod", "client"]);
   await stop.run([lost]);
-  const query = await logmr("query", `SELECT count(*) FROM ${WRITER_LOGS}`);
+  const query = await release.logmr("query", `SELECT count(*) FROM ${WRITER_LOGS}`);
   for (const [extra, exitCode] of [[[], 5] as const, [["--allow-incomplete"], 4] as const]) {
     const { code, stderr } = await kubectl.attempt([...query, ...extra]);
     expectMatch("error", stderr, new RegExp(`\\b${lost}\\b`));
@@ -191,7 +163,18 @@ async function loseNode(stop: Tool): Promise<void> {
   }
 }
 
-await run("check:kubernetes", async () => {
+async function checkLogs(): Promise<void> {
+  const defaults = new Release(flags);
+  await step(`helm install with the default values in the namespace ${defaults.namespace}`, async () => {
+    await defaults.prepare();
+    await defaults.install(DEFAULT_VALUES);
+    await defaults.expectMembers(defaults.hosts.map(() => tag));
+  });
+  await new PodLogCheck(defaults, shellImage).run();
+  await defaults.remove();
+}
+
+async function checkUpgrades(): Promise<void> {
   await step(`helm install in the namespace ${namespace}`, install);
   await step("the API server accepts the optional resources", validateOptions);
   await step("the lines of each pod and container are counted exactly", countLines);
@@ -210,6 +193,10 @@ await run("check:kubernetes", async () => {
   const stop = flags["stop-node"];
   if (stop === undefined) process.stdout.write("skipped  a lost node is named (needs --stop-node)\n");
   else await step("a lost node is named", () => loseNode(new Tool(stop)));
-  await helm.run(["uninstall", "logmr"]);
-  await kubectl.run(["delete", "namespace", namespace, "--wait=false"]);
+  await release.remove();
+}
+
+await run("check:kubernetes", async () => {
+  if (parts.includes("logs")) await checkLogs();
+  if (parts.includes("upgrades")) await checkUpgrades();
 });

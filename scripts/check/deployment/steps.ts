@@ -36,6 +36,23 @@ export class Tool {
     });
   }
 
+  /** Starts a command that runs until it is stopped. */
+  start(args: readonly string[]): { stdout(): string; stop(): void } {
+    // A process group of its own lets `stop` end the children of a wrapper script.
+    const child = spawn("sh", ["-c", `${this.#command} "$@"`, "sh", ...args], {
+      detached: true,
+      stdio: ["ignore", "pipe", "inherit"],
+    });
+    let stdout = "";
+    child.stdout.setEncoding("utf8").on("data", (text: string) => {
+      stdout += text;
+    });
+    const stop = (): void => {
+      if (child.pid !== undefined && child.exitCode === null && child.signalCode === null) process.kill(-child.pid);
+    };
+    return { stdout: () => stdout, stop };
+  }
+
   /** Resolves with the trimmed stdout. Throws a {@link ScriptError} if the command fails. */
   async run(args: readonly string[], input?: string | Uint8Array): Promise<string> {
     const { code, stdout, stderr } = await this.attempt(args, input);
