@@ -4,6 +4,7 @@ import { DASHBOARD_ROUTES } from "./dashboards/routes.js";
 import { EXPLORE_ROUTES } from "./explore/routes.js";
 import { openApiOf } from "./openapi.js";
 import { jsonRoute, type Route } from "./route.js";
+import { ALERT_CHANGE_ROUTES } from "./routes/alert-changes.js";
 import { alertBacktestRoute, alertsRoute } from "./routes/alerts.js";
 import { cancelRoute, jobResultRoute, jobsRoute } from "./routes/jobs.js";
 import { fieldsRoute, queryEventsRoute, queryRoute } from "./routes/query.js";
@@ -29,6 +30,7 @@ export const ROUTES: readonly Route[] = [
   ...DASHBOARD_ROUTES,
   alertsRoute,
   alertBacktestRoute,
+  ...ALERT_CHANGE_ROUTES,
   jsonRoute({
     name: "openapi.json",
     summary: "Describe this API.",

@@ -16,11 +16,15 @@ export interface AlertRule {
   readonly windowMs: number;
   /** How long the condition must hold before the alert fires. */
   readonly forMs: number;
+  /** How long an alert goes on firing after its condition last held. */
+  readonly keepFiringMs?: number;
   /** Names of receivers. */
   readonly notify: readonly string[];
   /** Added to each alert, such as `severity: page`. */
   readonly labels: Labels;
   readonly description?: string;
+  /** The console that notifications link to, unless their receiver names one. It ends with a slash. */
+  readonly consoleUrl?: string;
   /** The rule as its file spells it. */
   readonly yaml?: string;
 }
@@ -59,8 +63,22 @@ export interface NewPatternCondition {
   readonly search: string;
 }
 
-/** A URL may contain a secret, so it must not be logged or shown to users other than admins. */
-export type Receiver = { readonly name: string } & (
-  | { readonly kind: "webhook" | "alertmanager"; readonly url: string }
-  | { readonly kind: "nats"; readonly url: string; readonly subject: string }
+export const WEBHOOK_SERVICES = ["slack", "google-chat", "discord", "teams", "pagerduty"] as const;
+export type WebhookService = (typeof WEBHOOK_SERVICES)[number];
+
+/**
+ * The URL, headers and key may be secrets, so they must not be logged or shown. A service is a kind of webhook, because a
+ * node of version 0.2 would report the delivery to an unknown kind as done.
+ */
+export type Receiver = {
+  readonly name: string;
+  readonly url: string;
+  /** By name in lower case. */
+  readonly headers?: Readonly<Record<string, string>>;
+  /** The console that notifications link to. It ends with a slash. */
+  readonly consoleUrl?: string;
+} & (
+  | { readonly kind: "webhook"; readonly service?: WebhookService; readonly routingKey?: string }
+  | { readonly kind: "alertmanager" }
+  | { readonly kind: "nats"; readonly subject: string }
 );

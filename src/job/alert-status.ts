@@ -45,7 +45,7 @@ export interface Alert extends Breach {
   readonly resumedMs?: number;
   /** How often `firing` has followed another state. It distinguishes the notifications that repeat a state. */
   readonly round?: number;
-  /** The first of the latest consecutive ticks at which only a gap kept the alert from ending. */
+  /** The first of the latest consecutive ticks at which only a gap or `keep_firing_for` kept the alert from ending. */
   readonly heldMs?: number;
 }
 
@@ -78,7 +78,7 @@ export interface Transition {
 /** Further breaches are dropped until an alert resolves. */
 export const MAX_ALERTS_PER_RULE = 100;
 
-export interface Timing extends Pick<AlertRule, "name" | "everyMs" | "forMs"> {
+export interface Timing extends Pick<AlertRule, "name" | "everyMs" | "forMs" | "keepFiringMs"> {
   /** Distinguishes a rule from a deleted one of the same name, which may have used the same tick for an ID. */
   readonly epoch?: number;
 }
@@ -139,7 +139,8 @@ export function advanceRule(rule: Timing, previous: RuleStatus | undefined, obse
   for (const [key, { heldMs = tickMs, ...alert }] of alerts) {
     if (breached.has(key)) alerts.set(key, alert);
     if (isUnknown || breached.has(key)) continue;
-    if (alert.activeMs !== undefined && gapFromMs < heldMs) {
+    const keepsFiring = alert.firingMs !== undefined && tickMs - heldMs < (rule.keepFiringMs ?? 0);
+    if (keepsFiring || (alert.activeMs !== undefined && gapFromMs < heldMs)) {
       alerts.set(key, { ...alert, heldMs });
       isFiring ||= alert.firingMs !== undefined;
       continue;

@@ -155,6 +155,11 @@ const SCENARIOS: Readonly<Record<string, () => Promise<void>>> = {
       await onNode("alerts", "silence", "busy");
       expect(await onNode("alerts", "list", "--output", "json")).toMatch(/"silencedUntil": ?"2/);
     }),
+  "alerts send-test": async () => {
+    writeFileSync(join(home, "receivers.yaml"), "receivers:\n  - {name: down, slack: 'http://127.0.0.1:1/hook'}\n");
+    await onNode("alerts", "apply", "receivers.yaml");
+    await expect(onNode("alerts", "send-test", "down")).rejects.toThrow("did not accept the test notification");
+  },
   "alerts delete": async () => {
     await expect(onNode("alerts", "delete", "busy")).rejects.toThrow(/busy/);
   },

@@ -8,11 +8,12 @@ export const ruleDuration = (ms: number): string => shortDuration(ms).replace(".
 const sourceLabel = (source: string): string => source.replace(/:\*\*$/, "");
 
 /** Describes a rule in one line, such as `status:>=500 in web: more than 25 lines in 5 min, for 2 min`. */
-export function describeRule({ condition, sources, windowMs, forMs }: AlertRule): string {
+export function describeRule({ condition, sources, windowMs, forMs, keepFiringMs }: AlertRule): string {
   const subject = condition.kind === "sql" ? "SQL" : condition.search || "all lines";
   const place = sources.length === 0 ? "" : ` in ${sources.map(sourceLabel).join(", ")}`;
   const window = condition.kind === "sql" && condition.ignoresWindow === true ? "" : ` in ${ruleDuration(windowMs)}`;
-  return `${subject}${place}: ${testOf(condition)}${window}${forMs === 0 ? "" : `, for ${ruleDuration(forMs)}`}`;
+  const kept = keepFiringMs === undefined ? "" : `, and ${ruleDuration(keepFiringMs)} after that`;
+  return `${subject}${place}: ${testOf(condition)}${window}${forMs === 0 ? "" : `, for ${ruleDuration(forMs)}`}${kept}`;
 }
 
 function testOf(condition: AlertRule["condition"]): string {

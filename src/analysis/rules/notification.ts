@@ -7,6 +7,7 @@ import { shellWord } from "../../base/shell-word.js";
 import type { AlertRule, Labels } from "../../job/alert-rule.js";
 import type { AlertEvent } from "../../job/alert-status.js";
 import { type Evidence, windowOf } from "./alert-evidence.js";
+import { consoleLink } from "./console-link.js";
 import { describeRule, ruleDuration } from "./describe-rule.js";
 import { atTick, sourcesOfRuleSql } from "./rule-sql.js";
 
@@ -31,6 +32,8 @@ export interface Notification {
   readonly reason: string | null;
   /** A shell command that shows more. */
   readonly command: string;
+  /** The page of the console that shows the lines. Absent if no console is known. */
+  readonly link?: string;
 }
 
 const MAX_QUOTED_COLUMNS = 200;
@@ -59,7 +62,12 @@ export function combineLabels(own: readonly (readonly [string, string])[], fixed
   return { ...Object.fromEntries(labels), ...fixed };
 }
 
-export function notificationOf(rule: AlertRule, event: AlertEvent, evidence: Evidence): Notification {
+export function notificationOf(
+  rule: AlertRule,
+  event: AlertEvent,
+  evidence: Evidence,
+  consoleUrl = rule.consoleUrl,
+): Notification {
   const { state, alert, tickMs, unknown } = event;
   const { samples = [], nodes = [], finding = null, lines = null } = evidence;
   const value = rule.condition.kind === "new-pattern" ? lines : alert.value;
@@ -96,6 +104,7 @@ export function notificationOf(rule: AlertRule, event: AlertEvent, evidence: Evi
       reason: unknown ?? null,
       command,
     },
+    ...(consoleUrl !== undefined && { link: consoleLink(consoleUrl, rule, event) }),
   };
 }
 

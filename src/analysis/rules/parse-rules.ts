@@ -5,8 +5,9 @@ import { durationMs } from "../../base/duration.js";
 import { YamlFile } from "../../base/yaml-file.js";
 import { suggestion } from "../../engine/front/display.js";
 import { checkSearch, parseSearch } from "../../engine/front/search.js";
-import type { AlertRule, Bounds, Labels, Receiver, RuleCondition, RuleSet } from "../../job/alert-rule.js";
+import type { AlertRule, Bounds, Labels, RuleCondition, RuleSet } from "../../job/alert-rule.js";
 import { Mapping, namedItems } from "../yaml-mapping.js";
+import { httpUrlOf, parseReceiver, RECEIVER_KEYS } from "./parse-receivers.js";
 import { awaitsEmptyGroup, checkRuleSql, sourcesOfRuleSql, usesCurrentTime } from "./rule-sql.js";
 
 export interface ParseOptions {
@@ -28,10 +29,9 @@ const DEFAULT_WINDOW_MS = 300_000;
 const SOURCE = /^([A-Za-z0-9][\w.-]{0,63})(?::(.*))?$/;
 /** The label names that every version of Alertmanager accepts. */
 const LABEL_NAME = /^[A-Za-z_]\w*$/;
-const RECEIVER_KINDS = ["webhook", "alertmanager", "nats"] as const;
 const RULE_KEYS = [
   ...["name", "search", "sql", "sources", "every", "window", "above", "below", "anomaly", "new-pattern"],
-  ...["for", "notify", "labels", "description"],
+  ...["for", "keep_firing_for", "notify", "labels", "description"],
 ];
 
 /** Throws a YamlError with the line of the first mistake. */
@@ -40,39 +40,29 @@ export function parseRules(path: string, text: string, options: ParseOptions = {
   const yaml = new YamlFile(path, isTooLarge ? "" : text);
   if (isTooLarge) throw yaml.mistake(0, "the file is larger than 1 MiB; split it");
   if (yaml.contents === null) throw yaml.mistake(0, 'the file is empty; expected "rules" or "receivers"');
-  const file = new Mapping(yaml, yaml.contents, "a rules file", ["rules", "receivers"]);
-  const receivers = namedItems(file, "receivers", "a receiver", ["name", ...RECEIVER_KINDS], MAX_RULES).map(
-    parseReceiver,
-  );
+  const file = new Mapping(yaml, yaml.contents, "a rules file", ["rules", "receivers", "console"]);
+  const linked = file.get("console") && { consoleUrl: consoleUrlOf(file) };
+  const receivers = namedItems(file, "receivers", "a receiver", RECEIVER_KEYS, MAX_RULES).map((receiver) => ({
+    ...parseReceiver(receiver),
+    ...linked,
+  }));
   const { knownReceivers, hasInputs = false } = options;
   const names = [...new Set([...receivers.map(({ name }) => name), ...(knownReceivers ?? [])])];
   const known = knownReceivers === undefined && names.length === 0 ? undefined : names;
   const rules = namedItems(file, "rules", "a rule", RULE_KEYS, MAX_RULES).map((rule) => ({
     ...parseRule(rule, known, hasInputs),
+    ...linked,
     yaml: linesOf(yaml.source, rule.node),
   }));
   return { rules, receivers };
 }
 
-function parseReceiver(receiver: Mapping): Receiver {
-  const name = receiver.required("name");
-  const [kind, other] = RECEIVER_KINDS.filter((key) => receiver.get(key) !== undefined);
-  if (kind === undefined || other !== undefined) {
-    throw receiver.mistake(other ?? "name", 'a receiver needs exactly one of "webhook", "alertmanager" and "nats"');
-  }
-  if (kind !== "nats") return { name, kind, url: urlOf(receiver, kind, /^https?:\/\//, "http:// or https://") };
-  const nats = new Mapping(receiver.yaml, receiver.get(kind) ?? receiver.node, "a NATS receiver", ["url", "subject"]);
-  const subject = nats.required("subject");
-  if (!/^[^\s.*>]+(?:\.[^\s.*>]+)*$/.test(subject)) {
-    throw nats.mistake("subject", `invalid subject "${subject}"; write one such as alerts.logs, without wildcards`);
-  }
-  return { name, kind, url: urlOf(nats, "url", /^(?:nats|tls):\/\//, "nats:// or tls://"), subject };
-}
-
-function urlOf(mapping: Mapping, key: string, scheme: RegExp, expected: string): string {
-  const url = mapping.required(key);
-  if (scheme.test(url) && URL.canParse(url)) return url;
-  throw mapping.mistake(key, `"${key}" is not a valid URL; it must begin with ${expected}`);
+/** Drops a token or a page that was copied with the address. */
+function consoleUrlOf(file: Mapping): string {
+  const { origin, pathname } = new URL(httpUrlOf(file, "console"));
+  const url = origin + pathname.replace(/\/?$/, "/");
+  if (/^[\w.~:/[\]%-]{1,200}$/.test(url)) return url;
+  throw file.mistake("console", '"console" must be the address of the console, such as https://logs.example.com');
 }
 
 function parseRule(rule: Mapping, receivers: readonly string[] | undefined, hasInputs: boolean): AlertRule {
@@ -97,6 +87,7 @@ function parseRule(rule: Mapping, receivers: readonly string[] | undefined, hasI
   if (condition.kind === "new-pattern" && Math.ceil(forMs / everyMs) * everyMs >= windowMs) {
     throw rule.mistake("for", 'a pattern is new for only one window, so this rule could never fire; shorten "for"');
   }
+  const keepFiringMs = durationOf(rule, "keep_firing_for") ?? 0;
   const description = rule.text("description")?.slice(0, MAX_TEXT_CHARACTERS);
   return {
     name: rule.required("name"),
@@ -105,6 +96,7 @@ function parseRule(rule: Mapping, receivers: readonly string[] | undefined, hasI
     everyMs,
     windowMs,
     forMs,
+    ...(keepFiringMs > 0 && { keepFiringMs }),
     notify: [...new Set(notify)],
     labels: labelsOf(rule),
     ...(description !== undefined && { description }),
@@ -115,7 +107,7 @@ function durationOf(rule: Mapping, key: string): number | undefined {
   const text = rule.text(key);
   if (text === undefined) return undefined;
   const ms = text === "0" ? 0 : durationMs(text);
-  if (ms !== undefined && ms % 1000 === 0 && (ms > 0 || key === "for")) return ms;
+  if (ms !== undefined && ms % 1000 === 0 && (ms > 0 || key.endsWith("for"))) return ms;
   throw rule.mistake(key, `"${key}" is "${text}"; expected a duration of 1s or more, such as 30s, 5m or 2h`);
 }
 

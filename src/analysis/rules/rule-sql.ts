@@ -80,6 +80,23 @@ export function withLimit(sql: string, rows: number): string {
   return limit !== null || offset > 0 ? sql : `${sql.slice(0, endOf(sql))} LIMIT ${rows}`;
 }
 
+/** Turns the query of a chart into one with a row per series, by removing its time buckets, ORDER BY and LIMIT. */
+export function withoutTimeBuckets(sql: string): string {
+  const { query } = parseStatement(sql);
+  if (query.kind !== "select") return sql;
+  const clauses = clausesOf(sql, query.items);
+  const items = query.items.map(({ start }, index) =>
+    sql.slice(start, query.items[index + 1]?.start ?? clauses[0]?.start).replace(/,?\s*$/, ""),
+  );
+  const kept = items.filter((item) => !/^(?:time_bucket|date_trunc)\s*\(/i.test(item));
+  if (kept.length === items.length || kept.length === 0) return sql;
+  const rest = clauses.flatMap(({ keyword, start }, index) => {
+    if (keyword === "group") return kept.every(callsAggregate) ? [] : "GROUP BY ALL";
+    return ["", "order", "limit"].includes(keyword) ? [] : sql.slice(start, clauses[index + 1]?.start).trim();
+  });
+  return [sql.slice(0, query.items[0]?.start) + kept.join(", "), ...rest].join("\n");
+}
+
 /** Returns the offset after the last token, ignoring a semicolon. */
 const endOf = (sql: string): number =>
   tokenize(sql).findLast(({ kind, text }) => kind !== "end" && !(kind === "symbol" && text === ";"))?.end ?? 0;

@@ -3,6 +3,7 @@
 import { Command, Option } from "commander";
 import { describeRule } from "../../analysis/rules/describe-rule.js";
 import { safeText } from "../../base/safe-text.js";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { AlertCalls } from "../../client/remote/alerts-client.js";
 import { replicationNotes } from "../../client/remote/replication-notes.js";
 import { failureText } from "../../cluster/alerts/failure-text.js";
@@ -61,7 +62,12 @@ export function alertsCommand(): Command {
           .default(DEFAULT_SILENCE_MS, "1h"),
       )
       .addOption(new Option("--end", "end the silence").conflicts("for"))
+      .option("--comment <text>", "say why the rule is silenced")
       .action(silence),
+    new Command("send-test")
+      .description("send a test notification to a receiver")
+      .argument("<receiver>", "the name of the receiver")
+      .action(sendTest),
   ];
   const alerts = new Command("alerts");
   for (const command of commands) alerts.addCommand(command.addOption(nodeOption()));
@@ -105,9 +111,21 @@ async function remove(name: string, flags: Flags & { readonly receiver?: boolean
   printNotes(replicationNotes(replication));
 }
 
-async function silence(name: string, flags: Flags & { readonly for: number; readonly end?: boolean }): Promise<void> {
-  const { until, replication } = await call(flags, (alerts) => alerts.silence(name, flags.end ? 0 : flags.for));
+async function silence(
+  name: string,
+  flags: Flags & { readonly for: number; readonly end?: boolean; readonly comment?: string },
+): Promise<void> {
+  const { until, replication } = await call(flags, (alerts) =>
+    alerts.silence(name, flags.end ? 0 : flags.for, flags.comment),
+  );
   const outcome = until === undefined ? "is not silenced" : `is silenced until ${timeText(until)}`;
   standardOutput().write(`rule ${safeText(name)} ${outcome}\n`);
   printNotes(replicationNotes(replication));
+}
+
+async function sendTest(name: string, flags: Flags): Promise<void> {
+  const { error } = await call(flags, (alerts) => alerts.testReceiver(name));
+  if (error !== undefined)
+    throw new CommandError(EXIT.failed, `${name} did not accept the test notification: ${error}`);
+  standardOutput().write(`receiver ${safeText(name)} accepted the test notification\n`);
 }

@@ -6,7 +6,10 @@ import type {
   AlertsClient,
   ApplyRulesResponse,
   DeleteRuleResponse,
+  ListedReceiver,
+  ListReceiversResponse,
   SilenceRuleResponse,
+  TestReceiverResponse,
 } from "../../generated/logmr/v1/alerts.js";
 import { readStream } from "../../node/adapters/grpc/read-stream.js";
 import type { RunCall } from "./service-call.js";
@@ -41,7 +44,20 @@ export class AlertCalls {
   }
 
   /** A duration of 0 ends the silence. */
-  silence(name: string, durationMs: number): Promise<SilenceRuleResponse> {
-    return this.#call((options, done) => this.#client.silenceRule({ name, durationMs }, new Metadata(), options, done));
+  silence(name: string, durationMs: number, comment?: string): Promise<SilenceRuleResponse> {
+    const request = { name, durationMs, comment };
+    return this.#call((options, done) => this.#client.silenceRule(request, new Metadata(), options, done));
+  }
+
+  async receivers(): Promise<readonly ListedReceiver[]> {
+    const { receivers } = await this.#call<ListReceiversResponse>((options, done) =>
+      this.#client.listReceivers({}, new Metadata(), options, done),
+    );
+    return receivers;
+  }
+
+  /** The node waits for the receiver, so this call has no deadline of its own. */
+  testReceiver(name: string): Promise<TestReceiverResponse> {
+    return this.#call((_options, done) => this.#client.testReceiver({ name }, done));
   }
 }

@@ -72,7 +72,7 @@ export interface EntryValues {
   readonly view: StoredItem | null;
   readonly receiver: Receiver | null;
   readonly rule: AppliedRule | null;
-  readonly silence: { readonly untilMs: number };
+  readonly silence: { readonly untilMs: number; readonly by?: string; readonly comment?: string };
   readonly evaluation: Evaluation;
   readonly notifications: readonly Notification[];
 }

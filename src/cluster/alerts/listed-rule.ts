@@ -16,6 +16,9 @@ export interface ListedRule {
   /** A warning that does not affect the state. */
   readonly note: string | null;
   readonly silencedUntil: string | null;
+  /** Who set the current silence, and why, if that is known. */
+  readonly silencedBy?: string;
+  readonly silenceComment?: string;
   readonly rule: AlertRule;
   readonly file: string;
   /** Null for local access, and on nodes without credentials. */

@@ -146,10 +146,18 @@ export function deleteReceiver(
   return { code: "in-use", message: `the receiver ${name} is used by ${nameList(users)}; remove it from notify first` };
 }
 
+export interface SilenceRequest {
+  readonly name: string;
+  readonly durationMs: number;
+  readonly comment?: string | undefined;
+}
+
+const MAX_COMMENT_CHARACTERS = 500;
+
 /** Replaces the rule's silence. A duration of 0 ends it. */
 export function silenceRule(
   table: AlertTable,
-  { name, durationMs }: { readonly name: string; readonly durationMs: number },
+  { name, durationMs, comment }: SilenceRequest,
   editor: Editor,
   wallMs: number,
 ): (Planned & { readonly untilMs: number }) | ChangeRefusal {
@@ -157,5 +165,10 @@ export function silenceRule(
   if ("code" in rule) return rule;
   const version = versionAfter(table.get("silence", name), wallMs);
   const untilMs = durationMs === 0 ? 0 : wallMs + durationMs;
-  return { entries: [{ kind: "silence", name, epoch: rule.epoch, version, value: { untilMs } }], untilMs };
+  const value = {
+    untilMs,
+    ...(editor.applier && { by: editor.applier.name }),
+    ...(comment && { comment: comment.slice(0, MAX_COMMENT_CHARACTERS) }),
+  };
+  return { entries: [{ kind: "silence", name, epoch: rule.epoch, version, value }], untilMs };
 }

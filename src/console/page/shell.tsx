@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { rules, watchRules } from "./alerts/rules.js";
+import { isPaging, rules, watchRules } from "./alerts/rules.js";
 import { token } from "./api.js";
 import { health } from "./cluster/health.js";
 import { href, pageName } from "./location.js";
@@ -76,7 +76,7 @@ function Rail({
   readonly current: Page | undefined;
 }): JSX.Element {
   const badges: Readonly<Record<string, number>> = {
-    Alerts: rules.value.value?.filter(({ state }) => state === "firing").length ?? 0,
+    Alerts: rules.value.value?.filter(isPaging).length ?? 0,
     Overview: health.value.absent.length,
   };
   const { cluster, inputs } = status.value;

@@ -10,10 +10,17 @@ import { required, SELECTION, text } from "../parameters.js";
 import { type Emit, eventRoute, jsonRoute } from "../route.js";
 import { confinementOf, nodeOf, type Scope } from "../scope.js";
 
-async function visibleRules(scope: Scope): Promise<readonly ListedRule[]> {
+export async function visibleRules(scope: Scope): Promise<readonly ListedRule[]> {
   const limits = confinementOf(scope);
   const rules = await listAlerts(nodeOf(scope));
   return rules.filter(({ rule }) => rule.sources.every((source) => permitsSource(limits, source)));
+}
+
+/** Throws an {@link HttpError} if there is no such rule. */
+export function findRule(rules: readonly ListedRule[], name: string): ListedRule {
+  const found = rules.find((candidate) => candidate.name === name);
+  if (found !== undefined) return found;
+  throw new HttpError({ status: 404, code: "not-found", message: `there is no rule ${JSON.stringify(name)}` });
 }
 
 export const alertsRoute = jsonRoute({
@@ -39,10 +46,7 @@ export const alertBacktestRoute = eventRoute({
   },
   async run({ name, ...times }, { options, scope }, emit: Emit<BacktestEvent>) {
     const { backtestLogs } = await import("../../client/backtest-logs.js");
-    const listed = (await visibleRules(scope)).find((candidate) => candidate.name === name);
-    if (listed === undefined) {
-      throw new HttpError({ status: 404, code: "not-found", message: `there is no rule ${JSON.stringify(name)}` });
-    }
+    const listed = findRule(await visibleRules(scope), name);
     // Nodes evaluate a rule without the console's --format.
     const { backtests } = await backtestLogs(
       { ...options, inputs: [], format: undefined },

@@ -14,6 +14,7 @@ import {
   type Editor,
   isVisible,
   type Planned,
+  type SilenceRequest,
   silenceRule,
   sourcesOfRule,
 } from "../../cluster/alerts/rule-changes.js";
@@ -35,6 +36,7 @@ import { EvaluationJobs } from "./evaluation-jobs.js";
 import { NodeDashboards } from "./node-dashboards.js";
 import { listedRule, type ShownState, shownState } from "./rule-listing.js";
 import { ruleWorker } from "./rule-worker.js";
+import { testAlert } from "./test-notification.js";
 
 const MAX_FILE_NAME_CHARACTERS = 256;
 const MAX_SILENCE_MS = 365 * 86_400_000;
@@ -134,11 +136,34 @@ export class NodeAlerts {
     return this.#change(permit, (editor, wallMs) => deleteReceiver(this.#driver.table, name, editor, wallMs));
   }
 
+  /** Returns each receiver's name and kind, ordered by name. */
+  receivers(): readonly { readonly name: string; readonly kind: string }[] {
+    const { table } = this.#driver;
+    const all = table
+      .receiverNames()
+      .toSorted()
+      .flatMap((name) => table.get("receiver", name)?.value ?? []);
+    return all.map((receiver) => ({
+      name: receiver.name,
+      kind: ("service" in receiver && receiver.service) || receiver.kind,
+    }));
+  }
+
+  /** Sends a test notification. `error` says why the receiver did not accept it. */
+  async testReceiver(name: string, permit: Permit): Promise<{ readonly error: string | undefined } | AlertRefusal> {
+    const receiver = this.#driver.table.get("receiver", name)?.value;
+    if (!receiver)
+      return { code: "not-found", message: `there is no receiver named ${JSON.stringify(name.slice(0, 100))}` };
+    const { rule, events } = testAlert(
+      receiver,
+      permit.submitter?.name,
+      Math.round(this.#options.clocks.clusterTime().wallMs),
+    );
+    return { error: await this.#notifier.test(rule, events, receiver) };
+  }
+
   /** `untilMs` is 0 if the request ends the silence. */
-  async silence(
-    request: { readonly name: string; readonly durationMs: number },
-    permit: Permit,
-  ): Outcome<{ readonly untilMs: number }> {
+  async silence(request: SilenceRequest, permit: Permit): Outcome<{ readonly untilMs: number }> {
     if (!(request.durationMs >= 0 && request.durationMs <= MAX_SILENCE_MS)) {
       return { code: "invalid-argument", message: "a silence can last up to one year" };
     }

@@ -1,5 +1,6 @@
 /** Describes rules for clients and metrics. */
 
+import { definedOnly } from "../../base/defined-only.js";
 import type { AlertTable, LiveRule } from "../../cluster/alerts/alert-table.js";
 import type { FailingReceiver, ListedAlert, ListedRule } from "../../cluster/alerts/listed-rule.js";
 import { failingDeliveries, inDeliveryOrder, isPending } from "../../cluster/alerts/notifications.js";
@@ -64,6 +65,7 @@ export function listedRule(table: AlertTable, entry: LiveRule, wallMs: number, s
   const tickMs = last?.status.tickMs ?? 0;
   const recent = last?.ruleVersion === entry.version ? last.recent : [];
   const untilMs = table.silencedUntilMs(name, wallMs);
+  const silence = untilMs === undefined ? undefined : table.get("silence", name)?.value;
   return {
     name,
     state,
@@ -72,6 +74,7 @@ export function listedRule(table: AlertTable, entry: LiveRule, wallMs: number, s
     reason,
     note: last?.status.note ?? null,
     silencedUntil: untilMs === undefined ? null : iso(untilMs),
+    ...definedOnly({ silencedBy: silence?.by, silenceComment: silence?.comment }),
     rule,
     file,
     appliedBy: applier?.name ?? null,

@@ -112,3 +112,18 @@ describe("backfillRule", () => {
     expect([backfill.status.state, sentOf([...events, ...backfill.events])]).toEqual([state, expected]);
   });
 });
+
+test.each([
+  ["#...", ["A firing 0", "A resolved 3"]],
+  ["#..#...", ["A firing 0", "A resolved 6"]],
+  ["#...#", ["A firing 0", "A resolved 3", "B firing 4"]],
+])("with keep_firing_for of two ticks, %s sends %j", (ticks, expected) => {
+  let status: RuleStatus | undefined;
+  const events = [...ticks].flatMap((tick, index) => {
+    const observation = { ...(OUTCOMES[tick] as Outcome), tickMs: index * 1000 };
+    const next = advanceRule({ name: "a", everyMs: 1000, forMs: 0, keepFiringMs: 2000 }, status, observation);
+    status = next.status;
+    return next.events;
+  });
+  expect(sentOf(events)).toEqual(expected);
+});

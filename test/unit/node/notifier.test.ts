@@ -8,7 +8,7 @@ import type { AlertRule, Receiver } from "../../../src/job/alert-rule.js";
 import { type AlertEvent, advanceRule } from "../../../src/job/alert-status.js";
 import { postableAlerts } from "../../../src/node/adapters/notify/alertmanager.js";
 import { Notifier } from "../../../src/node/adapters/notify/notifier.js";
-import { webhookBody } from "../../../src/node/adapters/notify/webhook-body.js";
+import { webhookBodies } from "../../../src/node/adapters/notify/webhook-body.js";
 import { incidentRecords, logOf, minute, ruleOf } from "../analysis/rule-logs.js";
 
 const { run } = logOf(incidentRecords());
@@ -173,7 +173,8 @@ describe("a webhook", () => {
     ["https://discord.com/api/webhooks/1/t", ["content", "allowed_mentions"]],
     ["https://discord.com/api/webhooks/1/t/slack", expect.arrayContaining(["id", "text"])],
   ])("at %s gets the keys that the service accepts", (url, keys) => {
-    expect(Object.keys(webhookBody(url, notificationOf(RULE, FIRING, {})))).toEqual(keys);
+    const [body = {}] = webhookBodies({ name: "chat", kind: "webhook", url }, FIRING, notificationOf(RULE, FIRING, {}));
+    expect(Object.keys(body)).toEqual(keys);
   });
 });
 

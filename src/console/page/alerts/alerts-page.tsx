@@ -1,19 +1,22 @@
-/** The state of the alert rules. The page only reads them: they are changed with `logmr alerts`. */
+/** The alert rules with their states, and the buttons that change them. */
 
 import type { JSX } from "preact";
 import { describeRule } from "../../../analysis/rules/describe-rule.js";
 import { failureText } from "../../../cluster/alerts/failure-text.js";
 import type { ListedRule } from "../../../cluster/alerts/listed-rule.js";
-import { count, counted, listed } from "../format.js";
+import { messageOf } from "../api.js";
+import { count, counted, listed, visible } from "../format.js";
 import { href, params, setParams } from "../location.js";
-import { CommandBox, Grid, Head, Problem, Verdict } from "../parts.js";
-import { clusterCommand } from "../status.js";
+import { Button, Grid, Head, Problem, Verdict } from "../parts.js";
 import { TimeRange } from "../time-range.js";
 import { clock } from "../times.js";
+import { toast } from "../toast.js";
+import { AlertDialogs } from "./alert-dialogs.js";
 import { exploreLink, REPLAYED, RuleDetails, State, thresholdOf } from "./rule-details.js";
-import { rules, STATES } from "./rules.js";
+import { changeRule, rules, STATES } from "./rules.js";
 
-const urgencyOf = ({ state }: ListedRule): number => Object.keys(STATES).indexOf(state);
+const urgencyOf = ({ state, silencedUntil }: ListedRule): number =>
+  Object.keys(STATES).indexOf(silencedUntil === null ? state : "resolved");
 
 export function AlertsPage(): JSX.Element {
   const { value, error } = rules.value;
@@ -39,7 +42,7 @@ export function AlertsPage(): JSX.Element {
       {sorted.length > 0 && (
         <div class="card alert-rules">
           <Grid label="Alert rules">
-            <Head names={["State", "Rule", "Recent values", ">Value", "Last evaluation"]} />
+            <Head names={["State", "Rule", "Recent values", ">Value", "Last evaluation", ">Silence"]} />
             <tbody>
               {sorted.map((rule) => (
                 <RuleRow key={rule.name} listed={rule} />
@@ -51,26 +54,41 @@ export function AlertsPage(): JSX.Element {
       {value !== undefined && (
         <div class="alert-help">
           <p class="muted">
-            {value.length === 0 && "There are no alert rules yet. "}
-            Rules are YAML files. To draft one, search in <a href={href("explore")}>Explore</a> and choose “Alert on
-            this”. Then apply the file:
+            {value.length === 0 && "There are no alert rules yet. "}A new alert can also start from a search in{" "}
+            <a href={href("explore")}>Explore</a>, or from a chart.
           </p>
-          <CommandBox command={clusterCommand("alerts", "apply", "rules.yaml")} />
+          <p>
+            <Button kind="primary" onClick={() => setParams({ new: "1" })}>
+              New alert
+            </Button>
+          </p>
         </div>
       )}
+      <AlertDialogs rules={sorted} />
     </div>
   );
 }
 
-function Summary({ sorted }: { readonly sorted: readonly ListedRule[] }): JSX.Element | null {
+/** Silenced rules are only counted. */
+function Summary({ sorted: all }: { readonly sorted: readonly ListedRule[] }): JSX.Element {
+  const sorted = all.filter(({ silencedUntil }) => silencedUntil === null);
+  const silenced = all.length > sorted.length && `${count(all.length - sorted.length)} silenced.`;
   const [worst] = sorted;
-  if (worst === undefined) return null;
+  if (worst === undefined)
+    return (
+      <Verdict tone="warn" headline={all.length === 1 ? `${all[0]?.name} is silenced.` : "All rules are silenced."} />
+    );
   const { state, since, value, reason, rule } = worst;
   const names = sorted.filter((other) => other.state === state).map(({ name }) => name);
   const okCount = sorted.filter((other) => other.state === "ok").length;
   if (state === "ok") {
     return (
-      <Verdict tone="good" headline={okCount === 1 ? `${worst.name} is OK.` : `All ${count(okCount)} rules are OK.`} />
+      <Verdict
+        tone="good"
+        headline={okCount === 1 ? `${worst.name} is OK.` : `${silenced ? "" : "All "}${count(okCount)} rules are OK.`}
+      >
+        {silenced && <p class="muted">{silenced}</p>}
+      </Verdict>
     );
   }
   const link = exploreLink(worst, "why");
@@ -85,7 +103,7 @@ function Summary({ sorted }: { readonly sorted: readonly ListedRule[] }): JSX.El
         {link !== undefined && state !== "unknown" && <a href={link}>See what’s different</a>}
       </p>
       <p class="muted">
-        {count(okCount)} of {counted(sorted.length, "rule")} OK.
+        {count(okCount)} of {counted(all.length, "rule")} OK. {silenced}
       </p>
     </Verdict>
   );
@@ -93,6 +111,13 @@ function Summary({ sorted }: { readonly sorted: readonly ListedRule[] }): JSX.El
 
 function RuleRow({ listed: row }: { readonly listed: ListedRule }): JSX.Element {
   const { name, state, since, value, reason, silencedUntil, evaluatedAt, evaluatedBy, failing = [] } = row;
+  const silence = [row.silencedBy && `by ${row.silencedBy}`, row.silenceComment && `“${row.silenceComment}”`]
+    .filter(Boolean)
+    .join(": ");
+  const endSilence = (): Promise<void> =>
+    changeRule("silence", { name, minutes: 0 }, `${name} is not silenced.`).catch((error: unknown) =>
+      toast(messageOf(error)),
+    );
   const isOpen = params.value.get("rule") === name;
   return (
     <>
@@ -110,6 +135,7 @@ function RuleRow({ listed: row }: { readonly listed: ListedRule }): JSX.Element 
           >
             <b>{name}</b>
             <small>{describeRule(row.rule)}</small>
+            {silence !== "" && <small class="silence">Silenced {visible(silence)}</small>}
           </button>
         </td>
         <td>
@@ -122,10 +148,21 @@ function RuleRow({ listed: row }: { readonly listed: ListedRule }): JSX.Element 
           {evaluatedAt === null ? "not yet" : `${clock(evaluatedAt)} by ${evaluatedBy}`}
           {reason !== null && <small>incomplete</small>}
         </td>
+        <td class="right">
+          {silencedUntil === null ? (
+            <Button kind={state === "firing" ? "" : "quiet"} onClick={() => setParams({ silence: name })}>
+              Silence
+            </Button>
+          ) : (
+            <Button kind="" onClick={endSilence}>
+              End
+            </Button>
+          )}
+        </td>
       </tr>
       {isOpen && (
         <tr>
-          <td colSpan={5} class="grid-details">
+          <td colSpan={6} class="grid-details">
             <RuleDetails listed={row} />
           </td>
         </tr>

@@ -1,18 +1,17 @@
 /** An opened rule: its backtest, its current alerts, its history and its YAML. */
 
 import type { JSX } from "preact";
+import type { Backtest } from "../../../analysis/rules/backtest.js";
 import { HOUR_MS } from "../../../base/time-units.js";
 import type { ListedRule } from "../../../cluster/alerts/listed-rule.js";
 import type { AlertRule, Labels } from "../../../job/alert-rule.js";
 import type { BacktestEvent } from "../../routes/alerts.js";
 import { count, counted } from "../format.js";
-import { href } from "../location.js";
+import { href, setParams } from "../location.js";
 import { Button, Dot } from "../parts.js";
 import { useEvents } from "../requests.js";
-import { clusterCommand } from "../status.js";
 import { timeOptions } from "../time-range.js";
 import { clock } from "../times.js";
-import { copy } from "../toast.js";
 import { STATES } from "./rules.js";
 import { TimeBars } from "./time-bars.js";
 
@@ -105,9 +104,10 @@ export function RuleDetails({ listed }: { readonly listed: ListedRule }): JSX.El
               Show the lines
             </a>
           )}
-          <Button kind="" onClick={() => copy(clusterCommand("alerts", "silence", name, "--for", "1h"), "Command")}>
-            Copy silence command
+          <Button kind="" onClick={() => setParams({ edit: name })}>
+            Edit
           </Button>
+          <Button onClick={() => setParams({ delete: name })}>Delete</Button>
         </p>
       </div>
     </div>
@@ -121,13 +121,6 @@ function Replay({ listed: { name, rule, appliedAt } }: { readonly listed: Listed
     return <p class="muted">{error ?? backtest?.error ?? backtest?.note ?? "Replaying the rule…"}</p>;
   }
   const { episodes, unknown, from, until } = backtest;
-  const points = backtest.points.map(({ time, value }, index, all) => {
-    const end = all[index + 1]?.time;
-    const isBad = episodes.some(
-      ({ firedAt, resolvedAt }) => (end === undefined || firedAt < end) && (resolvedAt === null || resolvedAt > time),
-    );
-    return { timeMs: Date.parse(time), value: value ?? Number.NaN, isBad };
-  });
   return (
     <>
       <p>
@@ -140,7 +133,26 @@ function Replay({ listed: { name, rule, appliedAt } }: { readonly listed: Listed
         </b>{" "}
         {unknown !== null && <span class="warn">The replay is incomplete: {unknown}.</span>}
       </p>
-      <TimeBars points={points} label="Highest value over time" threshold={thresholdOf(rule)} />
+      <BacktestBars backtest={backtest} threshold={thresholdOf(rule)} />
     </>
   );
+}
+
+/** The bars during which an alert would have fired are red. */
+export function BacktestBars({
+  backtest,
+  threshold,
+}: {
+  readonly backtest: Backtest;
+  readonly threshold: number | undefined;
+}): JSX.Element {
+  const { episodes } = backtest;
+  const points = backtest.points.map(({ time, value }, index, all) => {
+    const end = all[index + 1]?.time;
+    const isBad = episodes.some(
+      ({ firedAt, resolvedAt }) => (end === undefined || firedAt < end) && (resolvedAt === null || resolvedAt > time),
+    );
+    return { timeMs: Date.parse(time), value: value ?? Number.NaN, isBad };
+  });
+  return <TimeBars points={points} label="Highest value over time" threshold={threshold} />;
 }

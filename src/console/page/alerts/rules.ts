@@ -2,8 +2,10 @@
 
 import { signal } from "@preact/signals";
 import type { ListedRule } from "../../../cluster/alerts/listed-rule.js";
+import { request } from "../api.js";
 import type { Tone } from "../parts.js";
 import { type Polled, poll } from "../requests.js";
+import { toast } from "../toast.js";
 
 const POLL_MS = 4_000;
 
@@ -14,6 +16,21 @@ export function watchRules(abort: AbortSignal): void {
     rules.value = result;
   });
 }
+
+/** Calls a route below `alerts/`, shows `done` with the response's notes, and updates the rules. Throws like `request`. */
+export async function changeRule(action: "save" | "silence" | "delete", body: object, done: string): Promise<void> {
+  const { notes }: { readonly notes: readonly string[] } = await (await request(`alerts/${action}`, body)).json();
+  toast([done, ...notes].join(" "));
+  // If this fails, the next poll says why.
+  const value = await request("alerts").then(
+    (response) => response.json(),
+    () => undefined,
+  );
+  if (value !== undefined) rules.value = { value };
+}
+
+/** Whether a rule is firing, and notifies someone of it. */
+export const isPaging = ({ state, silencedUntil }: ListedRule): boolean => state === "firing" && silencedUntil === null;
 
 /** From the most to the least urgent. */
 export const STATES: Readonly<

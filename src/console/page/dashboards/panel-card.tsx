@@ -7,6 +7,7 @@ import { buildCharts } from "../../../report/charts/build-charts.js";
 import { type Chart, type Charts, isTimeChart } from "../../../report/charts/chart-model.js";
 import { widthText } from "../../../report/charts/units.js";
 import type { MarkersEvent, PanelEvent } from "../../dashboards/model.js";
+import { AlertLink } from "../alerts/alert-link.js";
 import { messageOf, request } from "../api.js";
 import { type ChartContext, linesLink } from "../charts/chart-context.js";
 import { gapOf } from "../explore/verdict.js";
@@ -132,6 +133,7 @@ export function PanelCard({ panel, result, markers, edits, onDragStart, onRetry 
               >
                 Open in Query
               </a>
+              <AlertLink sql={event.sql} inputs={event.inputs} />
               {built?.kind !== "table" && (
                 <MenuItem onClick={() => setShowsRows(!showsRows)}>Show as a {showsRows ? "chart" : "table"}</MenuItem>
               )}

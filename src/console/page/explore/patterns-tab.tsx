@@ -14,20 +14,13 @@ import { go, narrowed, openAround } from "./view.js";
 
 const PAGE_PATTERNS = 200;
 
-/** Bars from left to right, scaled to `highest`. `limit` draws a line at that value. */
-export function Sparkline({
-  values,
-  limit,
-}: {
-  readonly values: readonly number[];
-  readonly limit?: number;
-}): JSX.Element {
-  const highest = Math.max(1, limit ?? 0, ...values);
+/** Bars from left to right, scaled to the highest. */
+function Sparkline({ values }: { readonly values: readonly number[] }): JSX.Element {
+  const highest = Math.max(1, ...values);
   const bars = values.map((value, x) => (value > 0 ? `M${x} 1v${-Math.max(0.06, value / highest)}h.8V1z` : ""));
   return (
     <svg class="sparkline" viewBox={`0 0 ${values.length} 1`} preserveAspectRatio="none" aria-hidden="true">
       <path d={bars.join("")} />
-      {limit !== undefined && <path class="flag" d={`M0 ${1 - limit / highest}H${values.length}`} />}
     </svg>
   );
 }

@@ -3,11 +3,12 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { phraseTerm } from "../../../engine/front/search.js";
+import { newDraft } from "../alerts/draft.js";
+import { RuleDialog } from "../alerts/rule-dialog.js";
 import { href, params } from "../location.js";
 import { commandLine, status } from "../status.js";
 import { rangeParams } from "../time-range.js";
 import { copy } from "../toast.js";
-import { AlertDialog } from "./alert-dialog.js";
 import type { FixedSearch, SearchResult } from "./use-search.js";
 import type { Table } from "./use-table.js";
 import { gapOf } from "./verdict.js";
@@ -81,7 +82,14 @@ export function Share({ result, question, table }: ShareProps): JSX.Element {
         condition !== undefined,
       )}
       {button("Alert on this", () => setDrafting(true))}
-      {isDrafting && search && <AlertDialog search={search} onClose={() => setDrafting(false)} />}
+      {isDrafting && search && (
+        <RuleDialog
+          initial={newDraft(search.text || "level:>=error", false, status.value.isLocal ? [] : search.inputs)}
+          files={search.inputs}
+          until={search.until}
+          onClose={() => setDrafting(false)}
+        />
+      )}
     </div>
   );
 }

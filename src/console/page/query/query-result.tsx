@@ -7,6 +7,7 @@ import { buildCharts } from "../../../report/charts/build-charts.js";
 import { type ChartInput, type ChartKind, type Charts, isTimeChart } from "../../../report/charts/chart-model.js";
 import type { PanelsEvent } from "../../dashboards/model.js";
 import type { QueryEvent, QueryOutcome } from "../../routes/query.js";
+import { AlertLink } from "../alerts/alert-link.js";
 import { messageOf, request } from "../api.js";
 import { type ChartContext, KIND_NAMES } from "../charts/chart-context.js";
 import { CompareMenu, comparedShift } from "../charts/time-controls.js";
@@ -131,6 +132,7 @@ export function QueryResult({ sql, outcome, elapsedMs, hasVersions }: QueryResul
         {kind !== "table" && canCompare && <CompareMenu />}
         <span class="grow muted">{noChart && `No chart: ${noChart}.`}</span>
         <Button onClick={() => void download().catch((error) => toast(messageOf(error)))}>Download CSV</Button>
+        <AlertLink class="btn quiet" sql={sql} inputs={inputs} />
         <AddButton
           panel={panelOf({ sql, outcome }, charts[0]?.title, kind === asked ? kind : undefined)}
           inputs={inputs}

@@ -92,6 +92,8 @@ export interface SilenceRuleRequest {
   name: string;
   /** Replaces any earlier silence. 0 ends the silence. The maximum is one year. */
   durationMs: number;
+  /** Why the rule is silenced. It is cut to 500 characters. */
+  comment?: string | undefined;
 }
 
 export interface SilenceRuleResponse {
@@ -100,6 +102,28 @@ export interface SilenceRuleResponse {
     | undefined;
   /** The end of the silence, in ISO 8601. Absent if the request ended it. */
   until?: string | undefined;
+}
+
+export interface ListReceiversRequest {
+}
+
+export interface ListReceiversResponse {
+  receivers: ListedReceiver[];
+}
+
+export interface ListedReceiver {
+  name: string;
+  /** Its key in a rules file, such as "webhook" or "slack". */
+  kind: string;
+}
+
+export interface TestReceiverRequest {
+  name: string;
+}
+
+export interface TestReceiverResponse {
+  /** Why the receiver did not accept the notification. Absent if it did. */
+  error?: string | undefined;
 }
 
 function createBaseRuleReplication(): RuleReplication {
@@ -662,7 +686,7 @@ export const DeleteReceiverResponse: MessageFns<DeleteReceiverResponse> = {
 };
 
 function createBaseSilenceRuleRequest(): SilenceRuleRequest {
-  return { name: "", durationMs: 0 };
+  return { name: "", durationMs: 0, comment: undefined };
 }
 
 export const SilenceRuleRequest: MessageFns<SilenceRuleRequest> = {
@@ -672,6 +696,9 @@ export const SilenceRuleRequest: MessageFns<SilenceRuleRequest> = {
     }
     if (message.durationMs !== 0) {
       writer.uint32(17).double(message.durationMs);
+    }
+    if (message.comment !== undefined) {
+      writer.uint32(26).string(message.comment);
     }
     return writer;
   },
@@ -703,6 +730,14 @@ export const SilenceRuleRequest: MessageFns<SilenceRuleRequest> = {
             }
 
             message.durationMs = reader.double();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.comment = reader.string();
             continue;
           }
         }
@@ -760,6 +795,236 @@ export const SilenceRuleResponse: MessageFns<SilenceRuleResponse> = {
             }
 
             message.until = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseListReceiversRequest(): ListReceiversRequest {
+  return {};
+}
+
+export const ListReceiversRequest: MessageFns<ListReceiversRequest> = {
+  encode(_: ListReceiversRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ListReceiversRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseListReceiversRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseListReceiversResponse(): ListReceiversResponse {
+  return { receivers: [] };
+}
+
+export const ListReceiversResponse: MessageFns<ListReceiversResponse> = {
+  encode(message: ListReceiversResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.receivers) {
+      ListedReceiver.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ListReceiversResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseListReceiversResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.receivers.push(ListedReceiver.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseListedReceiver(): ListedReceiver {
+  return { name: "", kind: "" };
+}
+
+export const ListedReceiver: MessageFns<ListedReceiver> = {
+  encode(message: ListedReceiver, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.kind !== "") {
+      writer.uint32(18).string(message.kind);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ListedReceiver {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseListedReceiver();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.kind = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseTestReceiverRequest(): TestReceiverRequest {
+  return { name: "" };
+}
+
+export const TestReceiverRequest: MessageFns<TestReceiverRequest> = {
+  encode(message: TestReceiverRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): TestReceiverRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseTestReceiverRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseTestReceiverResponse(): TestReceiverResponse {
+  return { error: undefined };
+}
+
+export const TestReceiverResponse: MessageFns<TestReceiverResponse> = {
+  encode(message: TestReceiverResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.error !== undefined) {
+      writer.uint32(10).string(message.error);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): TestReceiverResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseTestReceiverResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.error = reader.string();
             continue;
           }
         }
@@ -838,6 +1103,28 @@ export const AlertsService = {
     responseSerialize: (value: SilenceRuleResponse): Buffer => Buffer.from(SilenceRuleResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): SilenceRuleResponse => SilenceRuleResponse.decode(value),
   },
+  /** Lists the receivers without their URLs, ordered by name. */
+  listReceivers: {
+    path: "/logmr.v1.Alerts/ListReceivers" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListReceiversRequest): Buffer => Buffer.from(ListReceiversRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListReceiversRequest => ListReceiversRequest.decode(value),
+    responseSerialize: (value: ListReceiversResponse): Buffer =>
+      Buffer.from(ListReceiversResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListReceiversResponse => ListReceiversResponse.decode(value),
+  },
+  /** Sends a made-up alert to a receiver from this node, in one attempt. */
+  testReceiver: {
+    path: "/logmr.v1.Alerts/TestReceiver" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: TestReceiverRequest): Buffer => Buffer.from(TestReceiverRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): TestReceiverRequest => TestReceiverRequest.decode(value),
+    responseSerialize: (value: TestReceiverResponse): Buffer =>
+      Buffer.from(TestReceiverResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): TestReceiverResponse => TestReceiverResponse.decode(value),
+  },
 } as const;
 
 export interface AlertsServer extends UntypedServiceImplementation {
@@ -854,6 +1141,10 @@ export interface AlertsServer extends UntypedServiceImplementation {
   deleteReceiver: handleUnaryCall<DeleteReceiverRequest, DeleteReceiverResponse>;
   /** Holds back a rule's notifications. The rule is still evaluated. */
   silenceRule: handleUnaryCall<SilenceRuleRequest, SilenceRuleResponse>;
+  /** Lists the receivers without their URLs, ordered by name. */
+  listReceivers: handleUnaryCall<ListReceiversRequest, ListReceiversResponse>;
+  /** Sends a made-up alert to a receiver from this node, in one attempt. */
+  testReceiver: handleUnaryCall<TestReceiverRequest, TestReceiverResponse>;
 }
 
 export interface AlertsClient extends Client {
@@ -930,6 +1221,38 @@ export interface AlertsClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SilenceRuleResponse) => void,
+  ): ClientUnaryCall;
+  /** Lists the receivers without their URLs, ordered by name. */
+  listReceivers(
+    request: ListReceiversRequest,
+    callback: (error: ServiceError | null, response: ListReceiversResponse) => void,
+  ): ClientUnaryCall;
+  listReceivers(
+    request: ListReceiversRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ListReceiversResponse) => void,
+  ): ClientUnaryCall;
+  listReceivers(
+    request: ListReceiversRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ListReceiversResponse) => void,
+  ): ClientUnaryCall;
+  /** Sends a made-up alert to a receiver from this node, in one attempt. */
+  testReceiver(
+    request: TestReceiverRequest,
+    callback: (error: ServiceError | null, response: TestReceiverResponse) => void,
+  ): ClientUnaryCall;
+  testReceiver(
+    request: TestReceiverRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: TestReceiverResponse) => void,
+  ): ClientUnaryCall;
+  testReceiver(
+    request: TestReceiverRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: TestReceiverResponse) => void,
   ): ClientUnaryCall;
 }
 

@@ -6,7 +6,7 @@ import type { AlertsServer, RuleReplication } from "../../../generated/logmr/v1/
 import type { AlertRefusal } from "../../alerts/alert-refusal.js";
 import type { NodeAlerts } from "../../alerts/node-alerts.js";
 import type { CallerCheck } from "./caller-check.js";
-import { refusal } from "./error-details.js";
+import { type Refusal, refusal } from "./error-details.js";
 import { writeAll } from "./frames.js";
 
 const CODES = {
@@ -25,7 +25,7 @@ const MAX_MESSAGE_CHARACTERS = 1000;
 
 export type ServedAlerts = Pick<
   NodeAlerts,
-  "apply" | "list" | "deleteRule" | "deleteReceiver" | "silence" | "dashboards"
+  "apply" | "list" | "deleteRule" | "deleteReceiver" | "silence" | "receivers" | "testReceiver" | "dashboards"
 >;
 
 export function alertsService(alerts: ServedAlerts, callers: CallerCheck): AlertsServer {
@@ -51,6 +51,12 @@ export function alertsService(alerts: ServedAlerts, callers: CallerCheck): Alert
       answer(alerts.deleteRule(call.request.name, callers.permit(call)), callback, onlyReplication),
     deleteReceiver: (call, callback) =>
       answer(alerts.deleteReceiver(call.request.name, callers.permit(call)), callback, onlyReplication),
+    listReceivers: (_call, callback) => callback(null, { receivers: [...alerts.receivers()] }),
+    testReceiver: async (call, callback) => {
+      const outcome = await alerts.testReceiver(call.request.name, callers.permit(call));
+      if ("code" in outcome) callback(refusalOf(outcome));
+      else callback(null, outcome);
+    },
     silenceRule: (call, callback) =>
       answer(alerts.silence(call.request, callers.permit(call)), callback, ({ untilMs }, replication) => ({
         replication,
@@ -58,6 +64,9 @@ export function alertsService(alerts: ServedAlerts, callers: CallerCheck): Alert
       })),
   };
 }
+
+const refusalOf = ({ code, message }: AlertRefusal): Refusal =>
+  refusal(CODES[code], message.slice(0, MAX_MESSAGE_CHARACTERS), { reason: code.toUpperCase().replaceAll("-", "_") });
 
 export const onlyReplication = (_: Replicated, replication: RuleReplication) => ({ replication });
 
@@ -69,9 +78,6 @@ export function answer<Outcome extends Replicated, Response>(
 ): Promise<void> {
   return pending.then((outcome) => {
     if ("copies" in outcome) callback(null, toWire(outcome, { copies: outcome.copies, absent: [...outcome.absent] }));
-    else {
-      const reason = outcome.code.toUpperCase().replaceAll("-", "_");
-      callback(refusal(CODES[outcome.code], outcome.message.slice(0, MAX_MESSAGE_CHARACTERS), { reason }));
-    }
+    else callback(refusalOf(outcome));
   }, callback);
 }

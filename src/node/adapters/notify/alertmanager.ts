@@ -10,6 +10,7 @@ interface PostableAlert {
   readonly annotations: Labels;
   readonly startsAt: string;
   readonly endsAt: string;
+  readonly generatorURL?: string;
 }
 
 /** As with Prometheus, an alert outlives several missed refreshes before it expires. */
@@ -32,7 +33,7 @@ export function alertsUrl(url: string): string {
 export function postableAlerts(
   rule: AlertRule,
   { state, alert, tickMs, backfill, isImmediate }: AlertEvent,
-  { id, text, value, samples, nodes, command }: Notification,
+  { id, text, value, samples, nodes, command, link }: Notification,
   nowMs: number,
 ): readonly PostableAlert[] {
   // Notification templates insert labels and annotations without escaping them.
@@ -56,6 +57,7 @@ export function postableAlerts(
     annotations,
     startsAt: isoTime(startMs),
     endsAt: isoTime(state === kind ? expiryMs : Math.max(startMs, endMs)),
+    ...(link !== undefined && { generatorURL: link }),
   });
   const { firingMs, unknownMs, resumedMs } = alert;
   // While the logs are incomplete, both alerts may be open.

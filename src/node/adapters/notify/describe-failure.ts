@@ -8,14 +8,15 @@ const MAX_COLUMNS = 250;
 /** Shorter parts of a path or a query, such as `api`, are too common to hide and too short to be secrets. */
 const MIN_SECRET_CHARACTERS = 8;
 
-/** Returns one line. Servers often repeat the request's path in an error page, so every part of `url` is hidden. */
-export function describeFailure(error: unknown, url: string): string {
+/** Returns one line. Servers often repeat the request's path in an error page, so every part of `url` is hidden, as are `others`. */
+export function describeFailure(error: unknown, url: string, others: readonly string[] = []): string {
   // A host with several addresses fails with one error per address, and no message of its own.
   const message = messageOf(error instanceof AggregateError ? error.errors[0] : error);
   const { host, hostname, username, password, pathname, search } = new URL(url);
   const parts = `${pathname}${search}`.split(/[/?&=]/).filter((part) => part.length >= MIN_SECRET_CHARACTERS);
   const basic = username === "" ? "" : Buffer.from(percentDecode(`${username}:${password}`)).toString("base64");
-  const secrets = [host, hostname, password || username, basic, pathname + search, pathname, ...parts]
+  const words = others.flatMap((other) => other.split(" ")).filter((word) => word.length >= MIN_SECRET_CHARACTERS);
+  const secrets = [host, hostname, password || username, basic, pathname + search, pathname, ...parts, ...words]
     .flatMap((secret) => [secret, percentDecode(secret)])
     .filter((secret) => secret.length > 1)
     .sort((left, right) => right.length - left.length);

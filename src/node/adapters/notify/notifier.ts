@@ -11,7 +11,7 @@ import { describeFailure } from "./describe-failure.js";
 import { EvidenceCache } from "./evidence-cache.js";
 import { postJson, RefusedError } from "./post-json.js";
 import { Slots } from "./slots.js";
-import { webhookBody } from "./webhook-body.js";
+import { webhookBodies } from "./webhook-body.js";
 
 const TIMEOUT_MS = 30_000;
 /** The delay doubles after each failure. */
@@ -47,6 +47,12 @@ interface Delivery extends SendOptions {
   /** There is no retry after this time. */
   readonly giveUpMs: number;
 }
+
+const failureAt = (receiver: Receiver, error: unknown): string =>
+  describeFailure(error, receiver.url, [
+    ...Object.values(receiver.headers ?? {}),
+    ("routingKey" in receiver && receiver.routingKey) || "",
+  ]);
 
 export class Notifier {
   readonly #clock: Clock;
@@ -92,6 +98,16 @@ export class Notifier {
     if (!this.#queueOf(receiver).tails.has(rule.name)) void this.#enqueue({ rule, events, receiver, run, giveUpMs: 0 });
   }
 
+  /** Makes one attempt for each event, outside the receiver's queue. Resolves to why one failed, or to undefined. */
+  async test(rule: AlertRule, events: readonly AlertEvent[], receiver: Receiver): Promise<string | undefined> {
+    try {
+      for (const event of events) await this.#attempt({ rule, events: [event], receiver, run: undefined, giveUpMs: 0 });
+      return undefined;
+    } catch (error) {
+      return failureAt(receiver, error);
+    }
+  }
+
   close(): void {
     this.#isClosed = true;
     for (const cancel of this.#cancels) cancel();
@@ -135,7 +151,7 @@ export class Notifier {
         return isSent;
       } catch (error) {
         if (isStopped()) break;
-        const reason = describeFailure(error, receiver.url);
+        const reason = failureAt(receiver, error);
         if (!queue.isFailing)
           this.#log.warn({ receiver: receiver.name, reason }, "Cannot deliver a notification; retrying");
         queue.isFailing = true;
@@ -157,17 +173,18 @@ export class Notifier {
     const notified = await Promise.all(
       events.map(async (event) => ({
         event,
-        content: notificationOf(rule, event, await this.#evidence.get(rule, event, run)),
+        content: notificationOf(rule, event, await this.#evidence.get(rule, event, run), receiver.consoleUrl),
       })),
     );
     if (receiver.kind === "alertmanager") {
       const alerts = notified.flatMap(({ event, content }) =>
         postableAlerts(rule, event, content, this.#clock.wallMs()),
       );
-      await this.#post(alertsUrl(receiver.url), alerts);
+      await this.#post(alertsUrl(receiver.url), alerts, receiver);
     }
     for (const { event, content } of notified) {
-      if (receiver.kind === "webhook") await this.#post(receiver.url, webhookBody(receiver.url, content));
+      for (const body of receiver.kind === "webhook" ? webhookBodies(receiver, event, content) : [])
+        await this.#post(receiver.url, body, receiver);
       if (receiver.kind !== "nats") continue;
       const { publishOnce } = await import("../nats/client.js");
       // A stream must not drop a repeated state as a duplicate.
@@ -182,10 +199,10 @@ export class Notifier {
     return true;
   }
 
-  async #post(url: string, body: unknown): Promise<void> {
+  async #post(url: string, body: unknown, { headers }: Receiver): Promise<void> {
     const request = new AbortController();
     const stop = this.#after(TIMEOUT_MS, () => request.abort(new Error(`no response within ${TIMEOUT_MS / 1000} s`)));
-    await postJson(url, body, request.signal).finally(stop);
+    await postJson(url, body, request.signal, headers).finally(stop);
   }
 
   #sleep(ms: number): Promise<void> | undefined {

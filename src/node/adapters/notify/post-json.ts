@@ -30,12 +30,13 @@ export class RefusedError extends Error {
  * Resolves on a 2xx status. Credentials in the URL become basic authentication, and redirects are not followed. Unlike
  * `fetch`, this accepts every port. A {@link RefusedError} quotes the response, which may repeat the URL.
  */
-export function postJson(url: string, value: unknown, signal: AbortSignal): Promise<void> {
+export function postJson(url: string, value: unknown, signal: AbortSignal, extraHeaders: object = {}): Promise<void> {
   const body = JSON.stringify(value);
   const headers = {
     "content-type": "application/json",
     "content-length": Buffer.byteLength(body),
     "user-agent": "logmr",
+    ...extraHeaders,
   };
   const request = url.startsWith("https:") ? httpsRequest : httpRequest;
   return new Promise((resolve, reject) => {

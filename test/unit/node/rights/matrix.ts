@@ -33,6 +33,8 @@ export const MATRIX: Readonly<Record<string, readonly Who[]>> = {
   "/logmr.v1.Alerts/ApplyRules": ["local", "submit", "admin"],
   "/logmr.v1.Alerts/ListRules": ["local", "read", "submit", "admin"],
   "/logmr.v1.Alerts/DeleteRule": ["local", "submit", "admin"],
+  "/logmr.v1.Alerts/ListReceivers": ["local", "read", "submit", "admin"],
+  "/logmr.v1.Alerts/TestReceiver": ["local", "submit", "admin"],
   "/logmr.v1.Alerts/DeleteReceiver": ["local", "admin"],
   "/logmr.v1.Alerts/SilenceRule": ["local", "submit", "admin"],
   "/logmr.v1.Exchange/Who": ["local", "node"],

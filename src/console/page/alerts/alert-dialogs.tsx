@@ -1,0 +1,59 @@
+/** Opens the dialog that the URL asks for, so that other pages can link to a new alert. */
+
+import type { JSX } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import type { ListedRule } from "../../../cluster/alerts/listed-rule.js";
+import { request } from "../api.js";
+import { params, setParams } from "../location.js";
+import { status } from "../status.js";
+import { ChangeDialog } from "./change-dialog.js";
+import { draftOf, newDraft } from "./draft.js";
+import { RuleDialog } from "./rule-dialog.js";
+import { changeRule } from "./rules.js";
+import { SilenceDialog } from "./silence-dialog.js";
+
+const DIALOG_PARAMS = ["new", "sql", "in", "edit", "silence", "delete"];
+
+const onClose = (): void =>
+  setParams(Object.fromEntries(DIALOG_PARAMS.map((name) => [name, undefined])), { replace: true });
+
+export function AlertDialogs({ rules }: { readonly rules: readonly ListedRule[] }): JSX.Element | null {
+  const named = (param: string): ListedRule | undefined => rules.find(({ name }) => name === params.value.get(param));
+  const [edited, silenced, deleted] = [named("edit"), named("silence"), named("delete")];
+  if (params.value.has("new")) return <NewRule />;
+  if (edited !== undefined)
+    return <RuleDialog initial={draftOf(edited.rule)} appliedAt={edited.appliedAt} onClose={onClose} />;
+  if (silenced !== undefined) return <SilenceDialog name={silenced.name} onClose={onClose} />;
+  if (deleted === undefined) return null;
+  const { name } = deleted;
+  return (
+    <ChangeDialog
+      title={`Delete ${name}`}
+      isNarrow
+      action="Delete"
+      onSubmit={() => changeRule("delete", { name }, `${name} is deleted.`)}
+      onClose={onClose}
+    >
+      <p>Its history is deleted too, and its open alerts are resolved.</p>
+    </ChangeDialog>
+  );
+}
+
+function NewRule(): JSX.Element | null {
+  const charted = params.value.get("sql");
+  const [sql, setSql] = useState<string>();
+  useEffect(() => {
+    if (charted === null) return;
+    // A query with a mistake is shown as it is, and its replay names the mistake.
+    void request("alerts/draft", { sql: charted })
+      .then((response) => response.json())
+      .then(
+        (draft) => setSql(draft.sql),
+        () => setSql(charted),
+      );
+  }, [charted]);
+  if (charted !== null && sql === undefined) return null;
+  const named = params.value.getAll("in");
+  const inputs = named.length > 0 ? named : status.value.inputs;
+  return <RuleDialog initial={newDraft(sql ?? "level:>=error", sql !== undefined, inputs)} onClose={onClose} />;
+}

@@ -1,0 +1,139 @@
+/** Creates or edits a rule, and replays it after each edit. For local files, it only drafts the rule. */
+
+import type { JSX } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import type { Backtest } from "../../../analysis/rules/backtest.js";
+import { DAY_MS } from "../../../base/time-units.js";
+import type { BacktestEvent } from "../../explore/analysis-routes.js";
+import { useAnswer } from "../explore/use-stream.js";
+import { counted, numberOf, visible } from "../format.js";
+import { Button } from "../parts.js";
+import { commandLine, status } from "../status.js";
+import { clockOf, dayOf, isoOf } from "../times.js";
+import { copy } from "../toast.js";
+import { ChangeDialog } from "./change-dialog.js";
+import { type Draft, rulesFileOf, slugOf } from "./draft.js";
+import { BacktestBars } from "./rule-details.js";
+import { ConditionFields, NotifyFields } from "./rule-fields.js";
+import { changeRule } from "./rules.js";
+
+const USUAL_FACTOR = 4;
+const MIN_THRESHOLD = 5;
+/** A replay starts once typing has paused for this long. */
+const PAUSE_MS = 400;
+
+/** The median value of a window. */
+function usualOf({ points }: Backtest): number {
+  const values = points.flatMap(({ value }) => value ?? []).sort((left, right) => left - right);
+  return values[values.length >> 1] ?? 0;
+}
+
+function outcomeOf(backtest: Backtest, isSql: boolean): string {
+  const { episodes, from, until, error, unknown, note } = backtest;
+  if (error !== null || from === null || until === null) return error ?? note ?? "";
+  const span = [from, until]
+    .map((time) => `${dayOf(Date.parse(time))} ${clockOf(Date.parse(time)).slice(0, 5)}`)
+    .join(" to ");
+  // The value of a query with several rows is the number of its alerts.
+  const hasLabels = isSql && episodes.some(({ labels }) => Object.keys(labels).length > 0);
+  return [
+    `It would ${episodes.length === 0 ? "not have fired" : `have fired ${counted(episodes.length, "time")}`} from ${span}.`,
+    episodes.some(({ resolvedAt }) => resolvedAt === null) ? "It would still be firing." : "",
+    hasLabels || (isSql && usualOf(backtest) === 0) ? "" : `The usual value is ${numberOf(usualOf(backtest))}.`,
+    unknown === null ? "" : `The replay is incomplete: ${unknown}.`,
+  ].join(" ");
+}
+
+function usePaused(text: string): string {
+  const [paused, setPaused] = useState(text);
+  useEffect(() => {
+    const timer = setTimeout(() => setPaused(text), PAUSE_MS);
+    return () => clearTimeout(timer);
+  }, [text]);
+  return paused;
+}
+
+interface RuleDialogProps {
+  readonly initial: Draft;
+  /** That of the rule that is edited. Absent for a new rule. */
+  readonly appliedAt?: string | undefined;
+  /** The local files to replay the rule on. */
+  readonly files?: readonly string[];
+  /** The end of the replayed day, in ISO 8601. The default is now. */
+  readonly until?: string | undefined;
+  onClose(): void;
+}
+
+export function RuleDialog({ initial, appliedAt: given, files = [], onClose, ...props }: RuleDialogProps): JSX.Element {
+  const [draft, setDraft] = useState(initial);
+  // These stay as they were, although the page behind the dialog moves on.
+  const [{ until, appliedAt, sources }] = useState({
+    until: props.until ?? isoOf(Date.now()),
+    appliedAt: given,
+    sources: initial.sources,
+  });
+  const [showsYaml, setShowsYaml] = useState(false);
+  const { isLocal } = status.value;
+  const inputs = isLocal ? files : draft.sources.map((source) => (source.includes(":") ? source : `${source}:`));
+  const replayed = usePaused(rulesFileOf({ ...draft, name: "draft", sources: [], notify: [], description: "" }));
+  const body = { inputs, rules: replayed, since: isoOf(Date.parse(until) - DAY_MS), until };
+  const { answer, error } = useAnswer<BacktestEvent>("explore/backtest", body);
+  const [backtest] = answer?.backtests ?? [];
+  const [isProposed, setProposed] = useState(initial.limit !== "" || appliedAt !== undefined);
+  useEffect(() => {
+    if (backtest === undefined || isProposed) return;
+    setProposed(true);
+    const limit = String(
+      Number(Math.max(draft.isSql ? 0 : MIN_THRESHOLD, USUAL_FACTOR * usualOf(backtest)).toPrecision(3)),
+    );
+    setDraft((before) => ({ ...before, limit: before.limit || limit }));
+  }, [backtest]);
+  const rules = rulesFileOf(draft, isLocal ? undefined : location.href.split(/[?#]/)[0]);
+  const isCurrent =
+    isProposed && replayed === rulesFileOf({ ...draft, name: "draft", sources: [], notify: [], description: "" });
+  const shown = isCurrent ? backtest : undefined;
+  const fields = { draft, onChange: (changes: Partial<Draft>) => setDraft({ ...draft, ...changes }) };
+  return (
+    <ChangeDialog
+      title={appliedAt === undefined ? "New alert" : `Edit ${draft.name}`}
+      action={isLocal ? undefined : appliedAt === undefined ? "Create alert" : "Save"}
+      buttons={
+        <>
+          <Button kind="" onClick={() => setShowsYaml(!showsYaml)}>
+            Show {showsYaml ? "replay" : "YAML"}
+          </Button>
+          <Button kind={isLocal ? "primary" : ""} onClick={() => copy(rules, "YAML")}>
+            Copy YAML
+          </Button>
+        </>
+      }
+      onSubmit={() => changeRule("save", { rules, appliedAt }, `${draft.name} is saved.`)}
+      onClose={onClose}
+    >
+      <ConditionFields {...fields} isNew={appliedAt === undefined} sources={sources} />
+      {showsYaml ? (
+        <pre class="code">{rules}</pre>
+      ) : (
+        <section class="card rule-replay" aria-label="Replay">
+          <p role="status">
+            {visible(error ?? (shown === undefined ? "Replaying the last day…" : outcomeOf(shown, draft.isSql)))}
+          </p>
+          {shown && (
+            <BacktestBars
+              backtest={shown}
+              threshold={draft.isSql || draft.limit === "" ? undefined : Number(draft.limit)}
+            />
+          )}
+        </section>
+      )}
+      {isLocal ? (
+        <p class="muted">
+          Rules run on a cluster. To test this one here, save it and run{" "}
+          <code>{commandLine(["alerts", "test", `${slugOf(draft.name)}.yaml`], files)}</code>
+        </p>
+      ) : (
+        <NotifyFields {...fields} />
+      )}
+    </ChangeDialog>
+  );
+}

@@ -1,0 +1,95 @@
+/** The routes that change a cluster's alert rules. The node checks the user's rights, and the console its own inputs. */
+
+import type { AlertCalls } from "../../client/remote/alerts-client.js";
+import { withNode } from "../../client/remote/connect.js";
+import { replicationNotes } from "../../client/remote/replication-notes.js";
+import { checkSources } from "../../sources/model/confinement.js";
+import { failureOf, HttpError } from "../failure.js";
+import { integer, required, text } from "../parameters.js";
+import { jsonRoute, type Route } from "../route.js";
+import { nodeOf, type Scope } from "../scope.js";
+import { findRule, visibleRules } from "./alerts.js";
+
+const FILE = "the console";
+const MAX_SILENCE_MINUTES = 365 * 24 * 60;
+const NAME = required(text("The name of the rule."));
+
+const call = <Response>(scope: Scope, use: (alerts: AlertCalls) => Promise<Response>): Promise<Response> =>
+  withNode(nodeOf(scope), (client) => client.alerts(use));
+
+const usage = (message: string): HttpError => new HttpError({ status: 400, code: "usage", message });
+
+const saveRoute = jsonRoute({
+  name: "alerts/save",
+  summary: "Create or replace one rule, and return notes.",
+  body: {
+    rules: required(text("A rules file with one rule and no receivers, in YAML.")),
+    appliedAt: text("That of the rule to replace. Without it, the name must be new."),
+  },
+  async run({ rules: yaml, appliedAt }, scope) {
+    const { parseRules } = await import("../../analysis/rules/parse-rules.js");
+    const { rules, receivers } = await Promise.resolve()
+      .then(() => parseRules(FILE, yaml))
+      .catch((error: unknown) => Promise.reject(usage(failureOf(error).message)));
+    const [rule, another] = rules;
+    if (rule === undefined || another !== undefined || receivers.length > 0)
+      throw usage("the console saves one rule at a time; use logmr alerts apply for receivers");
+    checkSources(rule.sources);
+    const current = (await call(scope, (alerts) => alerts.list())).find(({ name }) => name === rule.name);
+    if (current?.appliedAt !== appliedAt) {
+      const change = current === undefined ? "was deleted" : `was changed by ${current.appliedBy ?? "someone else"}`;
+      const message =
+        appliedAt === undefined
+          ? `a rule named ${rule.name} exists; choose another name`
+          : `${rule.name} ${change} in the meantime; open it again`;
+      throw new HttpError({ status: 409, code: "conflict", message });
+    }
+    if (current !== undefined) findRule(await visibleRules(scope), rule.name);
+    const { notes, replication } = await call(scope, (alerts) => alerts.apply(FILE, yaml));
+    return { notes: [...notes, ...replicationNotes(replication)] };
+  },
+});
+
+const silenceRoute = jsonRoute({
+  name: "alerts/silence",
+  summary: "Hold back the notifications of a rule, and return notes.",
+  body: {
+    name: NAME,
+    minutes: required(integer("How long the silence lasts. 0 ends it.", 0, MAX_SILENCE_MINUTES)),
+    comment: text("Why the rule is silenced."),
+  },
+  isQuick: true,
+  async run({ name, minutes, comment }, scope) {
+    findRule(await visibleRules(scope), name);
+    const { replication } = await call(scope, (alerts) => alerts.silence(name, minutes * 60_000, comment));
+    return { notes: replicationNotes(replication) };
+  },
+});
+
+const deleteRoute = jsonRoute({
+  name: "alerts/delete",
+  summary: "Delete a rule with its history, and return notes.",
+  body: { name: NAME },
+  isQuick: true,
+  async run({ name }, scope) {
+    findRule(await visibleRules(scope), name);
+    return { notes: replicationNotes((await call(scope, (alerts) => alerts.delete("rule", name))).replication) };
+  },
+});
+
+const receiversRoute = jsonRoute({
+  name: "alerts/receivers",
+  summary: "List the names and kinds of the receivers.",
+  body: {},
+  isQuick: true,
+  run: (_body, scope) => call(scope, (alerts) => alerts.receivers()),
+});
+
+const draftRoute = jsonRoute({
+  name: "alerts/draft",
+  summary: "Turn the query of a chart into that of a rule, which has one row per series.",
+  body: { sql: required(text("The query.")) },
+  run: async ({ sql }) => ({ sql: (await import("../../analysis/rules/rule-sql.js")).withoutTimeBuckets(sql) }),
+});
+
+export const ALERT_CHANGE_ROUTES: readonly Route[] = [saveRoute, silenceRoute, deleteRoute, receiversRoute, draftRoute];
