@@ -8,6 +8,7 @@ const IN_PROCESS =
 /** Tests of the development scripts, and those that take too long for the quick suite. */
 const TOO_SLOW = [
   /^test\/unit\/scripts\//,
+  /\/analysis\/dashboards\.test/,
   /\/(?:scan|formats|spill|regex|expressions|key-graph|kept-groups|lines|buckets)\.property\.test/,
   /\/(?:memory-budget|encoded-files|thread-pools|many-files|lmdb-store|encrypted-store|expansion|large-and-joined-inputs)\.test/,
   /\/(?:incident-verdict|explain-why|find-incidents|speculation|live-report)\.test/,

@@ -65,13 +65,23 @@ async function resolveRange(snapshot: Snapshot, { since, ...flags }: TimeFlags):
   return { range: { sinceMs: startMs, untilMs: endMs }, logsEndMs };
 }
 
-/** Returns the time of the newest record, or null if that is between `sinceMs` and the current time. */
-export async function endOfLogs(snapshot: Snapshot, sinceMs: number, nowMs: number): Promise<number | null> {
+/**
+ * Returns the time of the newest record, or null if that is between `sinceMs` and the current time. `repeats` is that of the
+ * snapshot's client.
+ */
+export async function endOfLogs(
+  snapshot: Snapshot,
+  sinceMs: number,
+  nowMs: number,
+  repeats = false,
+): Promise<number | null> {
   // A bound that rarely changes lets a repeated request use cached groups, which need a plan of their own for each seek.
   const bound = sqlTimestamp(microsOf(Math.ceil((nowMs + MAX_AHEAD_MS) / HOUR_MS) * HOUR_MS));
   const newest = async (seek: { readonly newestBytes: number } | { readonly sinceMs: number }) => {
     const sql = `SELECT max(_time)${"sinceMs" in seek ? ", count(*)" : ""} FROM records() WHERE _time < ${bound}`;
-    const [[time] = []] = (await snapshot.query({ sql, seek })).table.rows;
+    // A cluster caches nothing of a growing file in which it seeks.
+    const readsAll = "sinceMs" in seek && repeats && snapshot.traits.hasNodes;
+    const [[time] = []] = (await snapshot.query(readsAll ? { sql } : { sql, seek })).table.rows;
     return typeof time === "bigint" ? msOf(time) : null;
   };
   const guess = await newest({ newestBytes: END_BYTES });
