@@ -107,13 +107,15 @@ class JournalFeed {
     const newest = this.#selection.units.length > 0 ? await findEntry(whole) : undefined;
     const warnings: string[] = [];
     const options = { cursor, sinceMs: start.timeMicros / 1000, maxEntryBytes: MAX_ENTRY_BYTES };
+    const startedMs = Date.now();
     let open: readonly JournalEntry[] = [];
     for await (const read of readEntries(this.#selection, { ...options, onWarning: (text) => warnings.push(text) })) {
       const entries = read.filter(({ timeMicros }) => cursor !== undefined || timeMicros >= start.timeMicros);
       open = yield* this.#deliver([...open, ...entries], "more");
     }
     // The rest of a stack trace may be on its way. The next poll then reads its first entries again.
-    const isOpen = Math.abs(Date.now() - (open.at(-1)?.timeMicros ?? 0) / 1000) < CONTINUATION_MS;
+    const lastMs = (open.at(-1)?.timeMicros ?? 0) / 1000;
+    const isOpen = lastMs > startedMs - CONTINUATION_MS && lastMs < Date.now() + CONTINUATION_MS;
     if (!isOpen) yield* this.#deliver(open, "ended");
     if (layoutOf(listJournalFiles(whole)) !== now.layout) yield* this.#reportVacuumed(start);
     for (const warning of warnings) yield* this.#report("unreadable", warning);

@@ -25,6 +25,11 @@ describe("the message of a journal entry", () => {
     expect((await query([entry(message, { priority })], "SELECT _level, _message")).rows).toEqual([expected]);
   });
 
+  test.each(["_level = 'error'", "_pattern = 'no cart'"])("is read if a query names only %s", async (condition) => {
+    const lines = [entry('{"level":"error","msg":"no cart"}'), entry("started")];
+    expect((await query(lines, `SELECT count(*) WHERE ${condition}`)).rows).toEqual(["1"]);
+  });
+
   test("has fields, whatever the format of its unit", async () => {
     const lines = [entry('{"status":500}'), entry("served status=502", { unit: "api" }), entry("started")];
     expect((await query(lines, "SELECT _SYSTEMD_UNIT, status WHERE status >= 500")).rows).toEqual([

@@ -55,7 +55,7 @@ const DERIVATIONS: readonly Derivation[] = [
     pattern: String.raw`([IWEF]|trce|dbug|warn|fail|crit)(?:\d{4} \d\d:|: [A-Z])`,
     field: JOURNAL_LEVELS.label,
   },
-  { kind: "pick", as: "message", sources: [{ field: MESSAGE }], field: "uncolored message" },
+  { kind: "pick", as: "message", sources: [{ field: JOURNAL_TEXT }], field: "uncolored message" },
   { kind: "level-within", from: "uncolored message", search: "strict", field: JOURNAL_LEVELS.text },
 ];
 
