@@ -86,10 +86,7 @@ export class Keeper {
 
   get status(): KeeperStatus {
     const { source, archive, maxBytes, local } = this.options;
-    const { segments, streams, storedBytes } = archive.set;
-    let oldestMs = Number.POSITIVE_INFINITY;
-    for (const { times, stream } of streams.values())
-      oldestMs = Math.min(oldestMs, Number.isFinite(times[0]) ? times[0] : stream.mtimeMs);
+    const { segments, oldestMs, storedBytes } = archive.set;
     return {
       source,
       location: (archive.stores.remote ?? local).location,

@@ -78,6 +78,8 @@ export class SegmentSet {
   #segments: Segment[] = [];
   readonly #streams = new Map<string, KeptStream>();
   #state: KeeperState | undefined;
+  /** Cached, because every poll of the keeper reports it. */
+  #oldestMs: number | undefined;
 
   get segments(): readonly Segment[] {
     return this.#segments;
@@ -97,6 +99,15 @@ export class SegmentSet {
     return Math.max(this.#segments.at(-1)?.last ?? 0, ...[...this.unreadable.values()].map(({ last }) => last));
   }
 
+  /** The earliest time in any stream, or infinity. A stream without times counts with its last write. */
+  get oldestMs(): number {
+    this.#oldestMs ??= [...this.#streams.values()].reduce(
+      (min, { times, stream }) => Math.min(min, Number.isFinite(times[0]) ? times[0] : stream.mtimeMs),
+      Number.POSITIVE_INFINITY,
+    );
+    return this.#oldestMs;
+  }
+
   get storedBytes(): number {
     return this.#segments.reduce((sum, { storedBytes }) => sum + storedBytes, 0);
   }
@@ -109,6 +120,7 @@ export class SegmentSet {
   add(footer: Footer, copies: Pick<Segment, "local" | "remote">): readonly Segment[] {
     const { frames: listed, streams, state, ...rest } = footer;
     const { name = "", bytes = 0 } = (copies.local ?? copies.remote)?.object ?? {};
+    this.#oldestMs = undefined;
     const frames: KeptFrame[] = [];
     const textBytes = listed.reduce((sum, frame) => sum + frame.bytes, 0);
     const segment: Segment = {
@@ -146,6 +158,7 @@ export class SegmentSet {
 
   remove(segments: readonly Segment[]): void {
     if (segments.length === 0) return;
+    this.#oldestMs = undefined;
     const removed = new Set(segments);
     this.#segments = this.#segments.filter((segment) => !removed.has(segment));
     for (const id of new Set(segments.flatMap(({ streamIds }) => streamIds))) {
