@@ -11,7 +11,7 @@ const TOO_SLOW = [
   /\/analysis\/dashboards\.test/,
   /\/(?:scan|formats|spill|regex|expressions|key-graph|kept-groups|lines|buckets)\.property\.test/,
   /\/(?:memory-budget|encoded-files|thread-pools|many-files|lmdb-store|encrypted-store|expansion|large-and-joined-inputs)\.test/,
-  /\/(?:incident-verdict|explain-why|find-incidents|speculation|live-report)\.test/,
+  /\/(?:incident-verdict|explain-why|find-incidents|line-routes|speculation|live-report)\.test/,
 ];
 /** Source text of a test that starts a process or a server. */
 const STARTS_PROCESSES = /node:child_process|\bcreateServer\b/;

@@ -337,6 +337,16 @@ describeInChromium("Explore", ({ visit }) => {
       const longest = Math.max(...records.map(({ raw }) => Number(/"duration_ms":([\d.]+)/.exec(raw)?.[1] ?? 0)));
       await page.locator("[data-index='0'] .is-number", { hasText: String(longest) }).waitFor();
       expect((await download(page, "Text")).toSorted()).toEqual(records.flatMap(({ raw }) => raw.split("\n")).sort());
+      await page.getByText("Views", { exact: true }).click();
+      await button(page, "Save this view").click();
+      await page.getByLabel("Name").fill("Slow <b>requests</b>");
+      await checkLooks(page, "explore-save");
+      await page.getByRole("button", { name: "Save", exact: true }).click();
+      await page.getByText("View saved.").waitFor();
+      await show();
+      await page.getByRole("navigation").getByRole("link", { name: "Slow <b>requests</b>" }).click();
+      await page.getByRole("button", { name: /^duration_ms ?, descending/ }).waitFor();
+      expect(await page.getByRole("combobox").inputValue()).toBe("_file:*app.log");
     });
 
     test("without a node, it names the node and counts the lines of the others", async () => {

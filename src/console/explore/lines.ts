@@ -40,9 +40,9 @@ function summaryOf(record: LogRecord): Pick<Line, "message" | "details" | "folde
   };
 }
 
-/** Returns the columns whose values the rows of a table get. A name in parentheses describes the logs, and is no column. */
+/** Returns the columns whose values the rows of a table get. */
 export const tableFields = ({ fields }: Snapshot): readonly string[] =>
-  [...fields].filter((name) => !/^[_(]/.test(name) && !RESTATED.test(name)).slice(0, MAX_FIELDS);
+  [...fields].filter((name) => !name.startsWith("_") && !RESTATED.test(name)).slice(0, MAX_FIELDS);
 
 /** `columns` are the names of `record.values`. The keys of the record add those that the format's sample lacks. */
 function fieldsOf(record: LogRecord, columns: readonly string[]): Pick<Line, "fields" | "hasKeys"> {

@@ -5,9 +5,11 @@ import { useEffect, useState } from "preact/hooks";
 import { isPaging, rules, watchRules } from "./alerts/rules.js";
 import { token } from "./api.js";
 import { health } from "./cluster/health.js";
+import { visible } from "./format.js";
 import { href, pageName } from "./location.js";
 import { Logo } from "./logo.js";
 import { nameOf, PAGES, type Page } from "./pages.js";
+import { saved, viewLink, watchSaved } from "./saved.js";
 import { Account, isFinishing, SignIn } from "./sign-in.js";
 import { connection, hasStatus, status, watchStatus } from "./status.js";
 import { lastRange, switchZone } from "./time-range.js";
@@ -54,6 +56,7 @@ function Frame(): JSX.Element {
   useEffect(() => {
     const controller = new AbortController();
     if (!status.value.isLocal) watchRules(controller.signal);
+    watchSaved(controller.signal);
     return () => controller.abort();
   }, [status.value.isLocal]);
   return (
@@ -96,6 +99,7 @@ function Rail({
           </li>
         ))}
       </ul>
+      <SavedLinks />
       {hasStatus.value && (
         <p class="rail-foot">
           {cluster === undefined ? "Reading" : "Connected to"} <b>{cluster?.node ?? inputs.join(", ")}</b>
@@ -106,6 +110,34 @@ function Rail({
       )}
       <Account />
     </nav>
+  );
+}
+
+const MAX_SAVED_LINKS = 12;
+
+function SavedLinks(): JSX.Element | null {
+  const { dashboards = [], views = [] } = saved.value ?? {};
+  const links = [
+    ...dashboards.map(({ definition }) => ({
+      ...definition,
+      link: href("dashboards", { name: definition.name }),
+      icon: "M2.5 2.5h4v6h-4ZM9.5 2.5h4v3h-4ZM2.5 11.5h4v2h-4ZM9.5 8.5h4v5h-4Z",
+    })),
+    ...views.map(({ definition }) => ({ ...definition, link: viewLink(definition), icon: "M4 2.5h8v11l-4-3-4 3Z" })),
+  ];
+  if (links.length === 0) return null;
+  return (
+    <section class="rail-saved" aria-label="Saved">
+      <p>Saved</p>
+      {links.slice(0, MAX_SAVED_LINKS).map(({ name, title, link, icon }) => (
+        <a key={icon + name} href={link}>
+          <svg width="14" height="14" viewBox="0 0 16 16" aria-hidden="true">
+            <path d={icon} />
+          </svg>
+          <span class="clip">{visible(title ?? name)}</span>
+        </a>
+      ))}
+    </section>
   );
 }
 

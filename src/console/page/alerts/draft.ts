@@ -29,12 +29,12 @@ export interface Draft {
   readonly rest?: { readonly every: string; readonly below?: number | undefined; readonly labels: Labels };
 }
 
-export const slugOf = (text: string): string =>
+export const slugOf = (text: string, fallback = "my-alert"): string =>
   text
     .toLowerCase()
     .replace(/[^a-z0-9]+/g, "-")
     .slice(0, 40)
-    .replace(/^-|-$/g, "") || "my-alert";
+    .replace(/^-|-$/g, "") || fallback;
 
 const sourceOf = (input: string): string => input.replace(/:(?:\*\*)?$/, "");
 

@@ -9,6 +9,7 @@ import { href, params } from "../location.js";
 import { commandLine, status } from "../status.js";
 import { rangeParams } from "../time-range.js";
 import { copy } from "../toast.js";
+import { SavedViews } from "./saved-views.js";
 import type { FixedSearch, SearchResult } from "./use-search.js";
 import type { Table } from "./use-table.js";
 import { gapOf } from "./verdict.js";
@@ -74,6 +75,7 @@ export function Share({ result, question, table }: ShareProps): JSX.Element {
   const isCommandReady = view.value.tab !== "why" || question !== undefined;
   return (
     <div class="share-buttons">
+      <SavedViews table={table} />
       {button("Copy link", (fixed) => copy(linkOf(fixed), "Link"))}
       {button("Copy command", (fixed) => copy(commandOf(table.search ?? fixed, question), "Command"), isCommandReady)}
       {button(

@@ -1,0 +1,180 @@
+/** The Views menu, and the dialog that saves the current view. */
+
+import type { JSX, TargetedSubmitEvent } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import type { View } from "../../../job/dashboard.js";
+import type { SavedItem } from "../../dashboards/model.js";
+import { slugOf } from "../alerts/draft.js";
+import { messageOf } from "../api.js";
+import { visible } from "../format.js";
+import { params } from "../location.js";
+import { closePopover, Popover } from "../popover.js";
+import { changeSaved, saved, viewLink } from "../saved.js";
+import { status } from "../status.js";
+import { rangeLabel } from "../time-range.js";
+import { toast } from "../toast.js";
+import { NEWEST_FIRST } from "./columns.js";
+import { Choice } from "./parts.js";
+import type { FixedSearch } from "./use-search.js";
+import type { Table } from "./use-table.js";
+import { view } from "./view.js";
+
+const titleOf = ({ definition }: SavedItem<"view">): string => definition.title ?? definition.name;
+
+function unusedName(title: string, views: readonly SavedItem<"view">[]): string {
+  const [slug, used] = [slugOf(title, "view"), new Set(views.map(({ definition }) => definition.name))];
+  let name = slug;
+  for (let number = 2; used.has(name); number++) name = `${slug}-${number}`;
+  return name;
+}
+
+function definitionOf(search: FixedSearch, { columns, sort }: Table, isFixed: boolean): Omit<View, "name"> {
+  const { isLocal } = status.value;
+  const { since, until } = isFixed ? search : view.value;
+  return {
+    // On a cluster, the sources decide who may open it.
+    ...((!isLocal || params.value.has("in")) && {
+      sources: search.inputs.map((input) => (isLocal ? input : input.replace(/:$/, ""))),
+    }),
+    search: search.text,
+    since: since ?? "all",
+    ...(until !== undefined && { until }),
+    // Without any, the view would get the suggested columns.
+    columns: columns.length === 0 ? ["message"] : columns.map(({ name }) => name),
+    ...(sort !== NEWEST_FIRST && { sort }),
+  };
+}
+
+function SaveDialog({
+  search,
+  table,
+  onClose,
+}: {
+  readonly search: FixedSearch;
+  readonly table: Table;
+  onClose(): void;
+}): JSX.Element {
+  const dialog = useRef<HTMLDialogElement>(null);
+  useEffect(() => dialog.current?.showModal(), []);
+  // The list stays as the user saw it, so that a view that changes meanwhile is a conflict instead of being overwritten.
+  const [views, setViews] = useState(saved.value?.views ?? []);
+  const [title, setTitle] = useState("");
+  const [range, setRange] = useState<"moving" | "fixed">(view.value.until === undefined ? "moving" : "fixed");
+  const [error, setError] = useState<string>();
+  const existing = views.find((item) => titleOf(item) === title.trim());
+  const submit = async (event: TargetedSubmitEvent<HTMLFormElement>): Promise<void> => {
+    event.preventDefault();
+    const name = existing?.definition.name ?? unusedName(title, views);
+    const definition = { name, title: title.trim(), ...definitionOf(search, table, range === "fixed") };
+    try {
+      await changeSaved("views/save", { definition, version: existing?.version });
+      dialog.current?.close();
+      toast("View saved.");
+    } catch (cause) {
+      setError(messageOf(cause));
+      setViews(saved.value?.views ?? views);
+    }
+  };
+  return (
+    <dialog class="alert-dialog view-dialog" ref={dialog} onClose={onClose} aria-labelledby="view-title">
+      <form onSubmit={submit}>
+        <h2 id="view-title">Save view</h2>
+        <p class="muted">
+          It keeps the sources, search, columns and order.{" "}
+          {status.value.isLocal
+            ? `It is stored in ${saved.value?.file}.`
+            : "Everyone who may read these sources can open it."}
+        </p>
+        <div class="draft">
+          <label>
+            Name{" "}
+            <input
+              class="field"
+              required
+              pattern=".*\S.*"
+              maxLength={80}
+              value={title}
+              onInput={({ currentTarget }) => setTitle(currentTarget.value)}
+            />
+          </label>
+        </div>
+        {view.value.until === undefined && search.until !== undefined && (
+          <Choice
+            label="Time range"
+            options={{ moving: rangeLabel(view.value.since), fixed: "These exact times" }}
+            value={range}
+            onChange={setRange}
+          />
+        )}
+        {error !== undefined && (
+          <p class="bad" role="alert">
+            {visible(error)}
+          </p>
+        )}
+        <div class="actions">
+          <span class="muted grow">{existing !== undefined && "A view with this name exists."}</span>
+          <button type="button" class="btn quiet" onClick={() => dialog.current?.close()}>
+            Cancel
+          </button>
+          <button type="submit" class="btn primary">
+            {existing === undefined ? "Save" : "Replace"}
+          </button>
+        </div>
+      </form>
+    </dialog>
+  );
+}
+
+function ViewItem({ item }: { readonly item: SavedItem<"view"> }): JSX.Element {
+  const { definition, version, changedBy } = item;
+  const title = visible(titleOf(item));
+  const remove = (): void => {
+    if (!confirm(`Delete the view “${title}”?`)) return;
+    changeSaved("views/delete", { name: definition.name, version }).then(
+      () => toast("View deleted."),
+      (error) => toast(messageOf(error)),
+    );
+  };
+  return (
+    <li>
+      <a class="clip grow" href={viewLink(definition)} onClick={({ currentTarget }) => closePopover(currentTarget)}>
+        {title}
+      </a>
+      <small>{visible(changedBy ?? "")}</small>
+      <button type="button" class="btn quiet" aria-label={`Delete ${title}`} onClick={remove}>
+        ×
+      </button>
+    </li>
+  );
+}
+
+export function SavedViews({ table }: { readonly table: Table }): JSX.Element {
+  const [isSaving, setSaving] = useState(false);
+  const { views = [], problem = null } = saved.value ?? {};
+  return (
+    <>
+      <Popover class="btn quiet menu" alignsEnd label="Views">
+        {(problem !== null || views.length === 0) && (
+          <p class="aside">{visible(problem ?? "No view has been saved yet.")}</p>
+        )}
+        <ul class="views">
+          {views.map((item) => (
+            <ViewItem key={item.definition.name} item={item} />
+          ))}
+        </ul>
+        <button
+          type="button"
+          class="menu-end"
+          disabled={table.search === undefined}
+          onClick={({ currentTarget }) => {
+            closePopover(currentTarget);
+            setSaving(true);
+          }}
+        >
+          Save this view…
+        </button>
+      </Popover>
+      {isSaving && table.search && <SaveDialog search={table.search} table={table} onClose={() => setSaving(false)} />}
+    </>
+  );
+}
