@@ -99,7 +99,7 @@ function SaveDialog({
           </label>
         </div>
         {view.value.until === undefined && search.until !== undefined && (
-          <Choice
+          <Choice<typeof range>
             label="Time range"
             options={{ moving: rangeLabel(view.value.since), fixed: "These exact times" }}
             value={range}
