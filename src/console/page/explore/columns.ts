@@ -1,5 +1,6 @@
 /** Chooses and measures the columns of the table, from its first lines. */
 
+import { parsePodPath } from "../../../job/pods.js";
 import type { Line } from "../../explore/model.js";
 import { ROUTE_FIELD } from "./incident-text.js";
 
@@ -11,6 +12,8 @@ const MAX_SUGGESTED = 6;
 /** In characters: the suggested columns together, and any one column. */
 const MAX_SUGGESTED_WIDTH = 70;
 const MAX_WIDTH = 36;
+/** A pod has three names, and gets the full width. */
+const MAX_FILE_WIDTH = 20;
 /** A field is suggested only if this share of the lines have it, and its values are short. */
 const MIN_SHARE = 0.25;
 const MAX_SUGGESTED_LENGTH = 28;
@@ -53,11 +56,12 @@ export function columnsOf(
     const [isNumeric, isDuration] = [values.every((value) => NUMBER.test(value)), durations.includes(name)];
     const isInMessage = 2 * own.filter(({ value, line }) => line.message.includes(value)).length > own.length;
     const isLabel = distinct > 1 && 2 * distinct <= own.length && (name === FILE || length <= MAX_SUGGESTED_LENGTH);
+    const maxWidth = name === FILE && parsePodPath(lines[0]?.file ?? "") === undefined ? MAX_FILE_WIDTH : MAX_WIDTH;
     return {
       name,
       share: own.length / lines.length,
       // The header also has room for its arrow.
-      width: Math.min(MAX_WIDTH, Math.max(labelOf(name).length + 2, length + Number(isDuration))),
+      width: Math.min(maxWidth, Math.max(labelOf(name).length + 2, length + Number(isDuration))),
       isNumeric,
       longest: isDuration && isNumeric ? Math.max(...values.map(Number)) : undefined,
       isTelling: isDuration || STATUS.test(name) || (isLabel && !isInMessage),
