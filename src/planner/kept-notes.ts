@@ -51,7 +51,7 @@ const CAUSES: ReadonlyMap<string, string> = new Map([
   ["truncated", "a file was truncated"],
   ["removed", "a file was removed"],
   ["rotated", "the kubelet rotated them away"],
-  ["downtime", "files changed while the node was not running"],
+  ["downtime", "files changed while the node was stopped or stalled"],
   ["segment-missing", "a segment is missing"],
 ]);
 

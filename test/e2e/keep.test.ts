@@ -76,7 +76,7 @@ test("Each line counts once while its file is renamed, copied, compressed, moved
   expect(await cluster.rows("a", COUNT)).toEqual(once(22_500));
   const { stderr } = await cluster.run("a", ["query", COUNT]);
   expect(stderr).toMatch(/Lines of "web" on a may be missing in \d+ gaps since \S+: .*a file was truncated/);
-  expect(stderr).toContain("files changed while the node was not running");
+  expect(stderr).toContain("files changed while the node was stopped or stalled");
   expect((await cluster.run("a", ["query", COUNT, "--until", "2026-03-03"])).stderr).toBe("");
 
   await cluster.kill("a");

@@ -333,11 +333,11 @@ LIKE compares text, but status is an integer; if the column also has text, write
                         ^
 
 -- An ordered comparison suggests no cast, because numbers sort differently as text.
-SELECT count(*) WHERE bytes > '1KB'
+SELECT count(*) WHERE bytes > 'big'
 ----
 error bad-literal
-'1KB' is not an integer
-  SELECT count(*) WHERE bytes > '1KB'
+'big' is not an integer
+  SELECT count(*) WHERE bytes > 'big'
                                 ^
 
 -- A constant that is not a timestamp shows how to write one.

@@ -6,7 +6,7 @@
 
 import { sqlBucket, sqlName, sqlTime } from "../../base/sql-text.js";
 import {
-  AGGREGATE_NAMES,
+  isAggregateName,
   parseStatement,
   SYNONYMS,
   type SyntaxExpression,
@@ -35,7 +35,7 @@ const COMBINERS: ReadonlyMap<string, (column: string) => string> = new Map([
 const isCall = (part: object): part is Call => "kind" in part && part.kind === "call";
 const functionOf = ({ call }: Call): string => SYNONYMS.get(call.name) ?? call.name;
 const isAggregate = (part: object): part is Call =>
-  isCall(part) && part.call.over === null && [...AGGREGATE_NAMES, "count_if"].includes(functionOf(part));
+  isCall(part) && part.call.over === null && isAggregateName(part.call.name);
 const aggregatesIn = (root: object): readonly Call[] => partsOf(root, isAggregate).filter(isAggregate);
 
 /** Returns the names outside aggregates, in lowercase. */

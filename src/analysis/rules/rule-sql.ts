@@ -3,8 +3,8 @@
 import { isoTime } from "../../base/iso-time.js";
 import { sqlString } from "../../base/sql-text.js";
 import {
-  AGGREGATE_NAMES,
   compileQuery,
+  isAggregateName,
   parseStatement,
   QueryError,
   type SyntaxItem,
@@ -122,7 +122,7 @@ const compact = (expression: string): string => expression.toLowerCase().replace
 const callsAggregate = (expression: string): boolean =>
   tokenize(expression).some(({ kind, text }, index, tokens) => {
     const word = kind === "word" ? text.toLowerCase() : "";
-    return word === "over" || (AGGREGATE_NAMES.includes(word) && tokens[index + 1]?.text === "(");
+    return word === "over" || (isAggregateName(word) && tokens[index + 1]?.text === "(");
   });
 
 /** Returns the select items of a query and its subqueries, innermost first. A CTE is visited once. */

@@ -27,7 +27,7 @@ export {
   tablesOfQuery,
 } from "../sql/compile-query.js";
 export { hintsOnConditions, hintsOnNetworks } from "../sql/condition-hints.js";
-export { FUNCTION_NAMES, SYNONYMS } from "../sql/expressions/bind-call.js";
+export { FUNCTION_NAMES, isAggregateName, SYNONYMS } from "../sql/expressions/bind-call.js";
 export { checkCondition, parseStatement } from "../sql/parsing/parse-query.js";
 export { type QueryFacts, queryFactsOf } from "../sql/parsing/query-facts.js";
 export type { SyntaxExpression, SyntaxItem, SyntaxQuery, SyntaxSource } from "../sql/parsing/syntax.js";

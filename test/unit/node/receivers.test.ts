@@ -131,6 +131,7 @@ test.each([
     "SELECT route, p95(ms) AS slow\nWHERE status < 500\nGROUP BY ALL",
   ],
   ["SELECT count(*), date_trunc('hour', time) FROM logs GROUP BY ALL;", "SELECT count(*)\nFROM logs"],
+  ["SELECT date_trunc('hour', time), countif(status > 499) GROUP BY 1", "SELECT countif(status > 499)"],
   ["SELECT route, count(*) GROUP BY 1", "SELECT route, count(*) GROUP BY 1"],
 ])("the rule for the chart of %s has a row per series", (sql, expected) =>
   expect(withoutTimeBuckets(sql)).toBe(expected),

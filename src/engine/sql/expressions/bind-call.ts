@@ -62,6 +62,12 @@ export const SYNONYMS: ReadonlyMap<string, string> = new Map([
   ["countif", "count_if"],
 ]);
 
+/** Tests a lowercase function name, which may be a synonym. */
+export function isAggregateName(name: string): boolean {
+  const canonical = SYNONYMS.get(name) ?? name;
+  return canonical === "count_if" || AGGREGATE_NAMES.includes(canonical);
+}
+
 /** These return an integer argument as an integer, because a double could lose precision. */
 const ROUNDING: ReadonlySet<string> = new Set(["round", "trunc"]);
 
