@@ -45,6 +45,8 @@ export const NOTE_IMPORTANCE = {
   "clock-skew": "warning",
   "no-records-in-range": "warning",
   "not-a-field": "warning",
+  "unknown-unit": "warning",
+  "shadowed-field": "warning",
   "ambiguous-node": "warning",
   "no-such-label": "warning",
   "no-such-zone": "warning",

@@ -2,7 +2,7 @@
 
 import type { Gap } from "../job/gaps.js";
 import type { SourceScope } from "../sources/catalog/confined-directory.js";
-import { hasChangedSince, watchOnce } from "../sources/follow/source-watch.js";
+import { lastChangeMs, watchOnce } from "../sources/follow/source-watch.js";
 
 /** While logs are written, polls are at least this far apart, and take at most this share of the time. */
 const ACTIVE = { intervalMs: 200, share: 0.05, maxMs: 1_000 };
@@ -22,6 +22,8 @@ export class PollSchedule {
   #minPollMs = Number.POSITIVE_INFINITY;
   /** Whether the directories were watched when the last poll began. */
   #wasWatched = false;
+  /** The change that ended the last watch. The poll that it caused has seen it. */
+  #seenChangeMs: number | undefined;
   #activeAtMs = Date.now();
   #unwatch: (() => void) | undefined;
   #wake: () => void = () => undefined;
@@ -50,9 +52,12 @@ export class PollSchedule {
     const seenMs = this.#polledAtMs ?? keptUntilMs;
     const maxPauseMs = (this.#wasWatched ? DOWNTIME_MS.watched : DOWNTIME_MS.active) + this.#minPollMs;
     const wasDown = this.#polledAtMs === undefined || nowMs - this.#polledAtMs > maxPauseMs;
+    const hasWoken = this.#wasWatched && this.#unwatch === undefined;
     this.#wasWatched = this.#unwatch !== undefined;
-    if (seenMs !== undefined && wasDown && hasChangedSince(directory, excluded, seenMs - CLOCK_MARGIN_MS))
+    const changeMs = wasDown || hasWoken ? lastChangeMs(directory, excluded) : 0;
+    if (seenMs !== undefined && wasDown && changeMs >= seenMs - CLOCK_MARGIN_MS && changeMs !== this.#seenChangeMs)
       onGap({ kind: "downtime", fromMs: seenMs - CLOCK_MARGIN_MS, toMs: nowMs });
+    if (hasWoken && Number.isFinite(changeMs)) this.#seenChangeMs = changeMs;
     this.#polledAtMs = nowMs;
     const hasChanged = await poll();
     this.#pollMs = performance.now() - startMs;

@@ -25,7 +25,13 @@ import type { LogPlace } from "../sources/follow/log-place.js";
 import { InputError } from "../sources/model/input-error.js";
 import type { PodTable } from "../sources/model/pod-table.js";
 import { SAMPLE_BYTES, sampleOf } from "../sources/sampling/sample.js";
-import { CONTINUATION_MS, completeBytes, type Outlook } from "./complete-records.js";
+import {
+  CONTINUATION_MS,
+  completeBytes,
+  endsInPartialLine,
+  type Outlook,
+  PARTIAL_LINE_MS,
+} from "./complete-records.js";
 import { RecordMatcher } from "./record-matcher.js";
 
 export interface FeedRequest extends Pick<FollowFeedRequest, "ageMs" | "cursor" | "node"> {
@@ -158,7 +164,9 @@ class Feed {
       if (read === undefined) return undefined;
       const isAtEnd = read.bytes.length < maxBytes || maxBytes >= file.unreadBytes;
       const bytes = withNewlines(begun.length === 0 ? read.bytes : Buffer.concat([begun, read.bytes]), lineEnd);
-      const count = completeBytes(bytes, parsing.matcher.format, isAtEnd ? outlookOf(file) : "more");
+      const { format } = parsing.matcher;
+      const waitMs = endsInPartialLine(bytes, format) ? PARTIAL_LINE_MS : CONTINUATION_MS;
+      const count = completeBytes(bytes, format, isAtEnd ? outlookOf(file, waitMs) : "more");
       if (count === 0 && isAtEnd) return undefined;
       if (count === 0) continue;
       const chunk = {
@@ -239,10 +247,10 @@ function begunLine(text: FileText, offset: number, lineEnd: LineEnd): Buffer {
   return isAtLineEnd ? Buffer.alloc(0) : lineBefore(text, offset, lineEnd);
 }
 
-function outlookOf({ isFinal, wasRotated, idleMs }: FollowedFile): Outlook {
+function outlookOf({ isFinal, wasRotated, idleMs }: FollowedFile, waitMs = CONTINUATION_MS): Outlook {
   if (isFinal || (wasRotated && idleMs >= ROTATED_IDLE_MS)) return "ended";
   // The last record of a rotated file must not be held back until after the first ones of its successor.
-  return wasRotated || idleMs >= CONTINUATION_MS ? "idle" : "more";
+  return wasRotated || idleMs >= waitMs ? "idle" : "more";
 }
 
 export const recordToWire = ({ time, offset, raw, level, message, match }: LogRecord): TailRecord => ({

@@ -63,7 +63,7 @@ async function screenByText(
   if (result?.status.state !== "COMPLETED") return { inputs: inputs.map(withFormat) };
   const matching = new Set(Array.from(result.table.rows, ([path]) => path));
   const needed = inputs.flatMap((input) => {
-    if (input.deferred === undefined || matching.has(input.path) || hasTemplates(input.deferred.head))
+    if (input.deferred === undefined || matching.has(input.path) || hasHiddenText(input.deferred.head))
       return withFormat(input);
     // A note on a file, for example that its copy was skipped, comes with the queries that read it.
     return input.note === undefined ? [] : input;
@@ -74,9 +74,10 @@ async function screenByText(
   return { inputs: needed.length > 0 ? needed : smallest(inputs), screened: { lines, bytes, ruledOutBytes } };
 }
 
-/** A message whose template is filled in can have text that no line has. */
-function hasTemplates({ buffer, byteOffset, length }: Uint8Array): boolean {
-  return [...TEMPLATE_KEYS.keys()].some((key) => Buffer.from(buffer, byteOffset, length).includes(`${key}"`));
+/** A filled-in template can have text that no line has, and so can a journal entry whose message is an array of bytes. */
+function hasHiddenText({ buffer, byteOffset, length }: Uint8Array): boolean {
+  const keys = [...TEMPLATE_KEYS.keys(), "__REALTIME_TIMESTAMP"];
+  return keys.some((key) => Buffer.from(buffer, byteOffset, length).includes(`${key}"`));
 }
 
 /** The search itself then meets the error, and reports it as usual. */

@@ -1,17 +1,46 @@
 /** Points out records that a field test cannot match, because they would otherwise be missing silently. */
 
 import { nameList } from "../../base/name-list.js";
+import { EMBEDDED_PREFIX } from "../../engine/front/formats.js";
 import { fieldTestsOf, type Search, SearchCompiler, ZONE } from "../../engine/front/search.js";
 import { type Note, type NoteCode, noteOf } from "../../job/note.js";
 import type { Snapshot } from "../query-client.js";
+import { withPredicate } from "./with-predicate.js";
 
 /** How much of the end of each file is checked. Checking everything would take longer than the search. */
 const SAMPLE_BYTES = 1024 * 1024;
+const POD_FIELDS = ["namespace", "workload", "pod", "container"];
 
 export const fieldNotes = async (snapshot: Snapshot, search: Search): Promise<readonly Note[]> => [
   ...(await zoneNotes(snapshot, search)),
   ...(await recordNotes(snapshot, search)),
 ];
+
+/** For a search without matches: points out a field inside the text that would match, but has the name of a column. */
+export async function shadowedFieldNotes(snapshot: Snapshot, search: Search): Promise<readonly Note[]> {
+  if (snapshot.traits.hasAccessLog || snapshot.traits.hasStructuredLog) return [];
+  const notes: Note[] = [];
+  for (const test of fieldTestsOf(search.root)) {
+    if (test.operator !== ":" || test.name === "level" || !snapshot.fields.has(test.name)) continue;
+    const name = EMBEDDED_PREFIX + test.name;
+    const root = {
+      kind: "and",
+      operands: [
+        { ...test, name },
+        { kind: "not", operand: test },
+      ],
+    } as const;
+    const { table } = await withPredicate({ ...search, root }, snapshot, (predicate) =>
+      snapshot.query({
+        sql: `SELECT 1 FROM records() WHERE ${predicate} LIMIT 1`,
+        seek: { newestBytes: SAMPLE_BYTES },
+      }),
+    );
+    const text = `"${test.name}" is a column of this log; to search the ${test.name}=… inside its text, use ${name}`;
+    if ([...table.rows].length > 0) notes.push(noteOf("shadowed-field", text, [], { name: test.name }));
+  }
+  return notes;
+}
 
 /** Names the zone tests that match no zone of the inputs. */
 async function zoneNotes(snapshot: Snapshot, search: Search): Promise<readonly Note[]> {
@@ -32,11 +61,20 @@ async function zoneNotes(snapshot: Snapshot, search: Search): Promise<readonly N
     );
 }
 
-async function recordNotes(snapshot: Snapshot, { root }: Search): Promise<readonly Note[]> {
-  const tests = fieldTestsOf(root).filter(({ name }) => name !== "node" && name !== "_file");
+/** Counts the records and their levels in a sample of the pods that the search is limited to, or of all logs. */
+function countLevels(snapshot: Snapshot, search: Search): ReturnType<Snapshot["query"]> {
+  const count = (where = ""): ReturnType<Snapshot["query"]> =>
+    snapshot.query({ sql: `SELECT count(*), count(_level) FROM logs${where}`, seek: { newestBytes: SAMPLE_BYTES } });
+  const terms = search.root.kind === "and" ? search.root.operands : [];
+  const operands = terms.filter((term) => term.kind === "field" && POD_FIELDS.includes(term.name));
+  if (operands.length === 0 || !snapshot.traits.hasContainerText) return count();
+  return withPredicate({ ...search, root: { kind: "and", operands } }, snapshot, (pods) => count(` WHERE ${pods}`));
+}
+
+async function recordNotes(snapshot: Snapshot, search: Search): Promise<readonly Note[]> {
+  const tests = fieldTestsOf(search.root).filter(({ name }) => name !== "node" && name !== "_file");
   if (tests.length === 0) return [];
-  const sql = "SELECT count(*), count(_level) FROM logs";
-  const { table, stats } = await snapshot.query({ sql, seek: { newestBytes: SAMPLE_BYTES } });
+  const { table, stats } = await countLevels(snapshot, search);
   const [[rows = 0n, withLevel = 0n] = []] = table.rows;
   const withoutLevel = tests.some(({ name }) => name === "level") ? Number(rows) - Number(withLevel) : 0;
   const { unparsed, lines } = table.counters;

@@ -13,7 +13,7 @@ import { allSelection, streamAllMatches } from "./all-matches.js";
 import { withContext } from "./context.js";
 import { cursorOf } from "./cursor.js";
 import { emptyRangeNotes } from "./empty-range.js";
-import { fieldNotes } from "./field-notes.js";
+import { fieldNotes, shadowedFieldNotes } from "./field-notes.js";
 import { countMatches, countsOf, type MatchCount } from "./histogram.js";
 import { MatchQuery, matchSql, type SearchCoverage } from "./match-query.js";
 import { newestMatches, newestSelection } from "./newest-matches.js";
@@ -185,6 +185,7 @@ async function searchSnapshot(snapshot: Snapshot, given: SearchRequest, events: 
   const mayBeEmpty = count === 0 && limit !== 0 && cursor === undefined && request.explainsEmptyRange === true;
   const advise = async (): Promise<readonly Note[]> => [
     ...(mayBeEmpty ? await emptyRangeNotes(snapshot, request) : []),
+    ...(count === 0 && limit !== 0 && cursor === undefined ? await shadowedFieldNotes(snapshot, request.search) : []),
     ...(await fieldNotes(snapshot, request.search)),
   ];
   const advice = await advise().catch((error: unknown) => {

@@ -33,6 +33,7 @@ export { hasVerbatimLines } from "../formats/inference/verbatim-lines.js";
 export { type FieldExample, fieldExamples } from "../formats/interpreter/field-examples.js";
 export { runFieldProgram } from "../formats/interpreter/field-program.js";
 export { recordsOf } from "../formats/interpreter/join-records.js";
+export { wrapperReader } from "../formats/interpreter/join-texts.js";
 export type { FieldValue } from "../formats/interpreter/values.js";
 export { whyUnparsed } from "../formats/interpreter/why-unparsed.js";
 export { splitLines } from "../formats/lines/lines.js";

@@ -11,6 +11,7 @@ import { type Note, noteOf } from "../../job/note.js";
 import { LABEL_PREFIX } from "../../job/pods.js";
 import { queryErrorOf } from "../../job/query-error-details.js";
 import { CONTAINER_TEXT, EMBEDDED_NAMES, FILLED_MESSAGE, isOptionalColumn } from "../formats/model/pick.js";
+import { quantityOf } from "../functions/scalar/quantity.js";
 import { QueryError } from "../sql/query-error.js";
 import type { Search } from "./parse-search.js";
 import { isNodeTest, NODE, type SearchScope, ZONE } from "./search-scope.js";
@@ -98,6 +99,11 @@ export class SearchCompiler {
       const text = `"${name}" is not a field, so the term was searched for as text${hint}`;
       return noteOf("not-a-field", text, [], { name });
     });
+    for (const { name, operator, value } of fieldTestsOf(search.root)) {
+      if (operator === ":" || value.kind !== "word" || !this.#fields.has(name) || !hasUnknownUnit(value.text)) continue;
+      const text = `${value.text} is not a size or a duration, so it was compared as text; write it like 1.5MB or 200ms`;
+      notes.push(noteOf("unknown-unit", text));
+    }
     if (this.#scope.hasNodes && this.#fields.has(NODE) && testsNode(search)) {
       const text = 'node: selects a node of the cluster; to select the field "node", write `node`:';
       notes.push(noteOf("ambiguous-node", text));
@@ -119,6 +125,8 @@ export class SearchCompiler {
     return undefined;
   }
 }
+
+const hasUnknownUnit = (text: string): boolean => /^\d[\d.,]*[a-z]+$/i.test(text) && quantityOf(text) === null;
 
 /** Reports a mistake before any input is opened. Throws a QueryError that points into the search text. */
 export function checkSearch(search: Search): void {

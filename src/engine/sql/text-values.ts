@@ -99,8 +99,10 @@ export const orderedValuesOf = (expression: Expression): Expression =>
  */
 export function comparedValues(name: string, left: Expression, right: Expression): readonly [Expression, Expression] {
   if (!isFlexible(left) && !isFlexible(right)) return [asBytes(left, right), asBytes(right, left)];
-  if ([left, right].every((side) => contentOf(side) === "codes" || isLiteral(side))) return [left, right];
   const isOrdered = name !== "eq" && name !== "ne";
+  const isCode = (side: Expression): boolean =>
+    contentOf(side) === "codes" || (isLiteral(side) && !(isOrdered && hasClearUnit(String(side.value))));
+  if (isCode(left) && isCode(right)) return [left, right];
   if (isFlexible(left) && isFlexible(right)) return isOrdered ? [valuesOf(left), valuesOf(right)] : [left, right];
   if (isFlexible(right)) {
     const [column, constant] = comparedWithConstant(right, left, isOrdered);

@@ -48,7 +48,8 @@ export function problemWithKeeping(
 ): string | undefined {
   for (const [index, { source: name }] of rules.entries()) {
     const source = sources.find((one) => one.name === name);
-    if (source === undefined) return `keep names the source "${name}", which logs does not declare`;
+    if (source === undefined)
+      return `cannot keep "${name}": there is no such source; declare it with --logs ${name}=DIR`;
     if (rules.findIndex((rule) => rule.source === name) !== index) return `keep names the source "${name}" twice`;
     if (source.shared)
       return `keep names the shared source "${name}", of which every node would keep a copy; declare it with --logs on one node`;

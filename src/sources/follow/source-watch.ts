@@ -23,11 +23,10 @@ function directoriesIn(root: string, excluded: readonly string[]): readonly stri
   return found;
 }
 
-/** Whether a file may have been created, renamed or removed since a time, in Unix milliseconds. */
-export function hasChangedSince(root: string, excluded: readonly string[], sinceMs: number): boolean {
-  const isChanged = (path: string): boolean =>
-    (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? sinceMs) >= sinceMs;
-  return directoriesIn(root, excluded)?.some(isChanged) ?? true;
+/** Returns when a file was last created, renamed or removed, in Unix milliseconds, or Infinity if that is unknown. */
+export function lastChangeMs(root: string, excluded: readonly string[]): number {
+  const changeMsOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? Infinity;
+  return Math.max(...(directoriesIn(root, excluded)?.map(changeMsOf) ?? [Infinity]));
 }
 
 /**

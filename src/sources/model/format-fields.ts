@@ -113,7 +113,8 @@ export function parseSuppliedFields(supplied: readonly string[]): {
     hasAccessLog: !fields.delete(HAS_NO_ACCESS_LOG) && ACCESS_LOG_FIELDS.every((name) => fields.has(name)),
     hasStructuredLog: fields.delete(HAS_STRUCTURED_LOG),
     hasShadowingKey: fields.delete(HAS_SHADOWING_KEY),
-    hasContainerText: fields.delete(CONTAINER_TEXT),
+    // The planner wraps the entries of a journal later.
+    hasContainerText: fields.delete(CONTAINER_TEXT) || fields.has("__REALTIME_TIMESTAMP"),
     hasTemplates: fields.delete(FILLED_MESSAGE),
     hasJournal: fields.has("__CURSOR"),
   };

@@ -38,6 +38,7 @@ test("the kernel finds the same fields inside text as the reference implementati
       " a=",
       " A=",
       ",a=",
+      ' "a"=',
       " b=",
       ",b=",
       "a.b=",

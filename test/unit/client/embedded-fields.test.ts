@@ -28,6 +28,8 @@ describe("a field inside text is a column", () => {
   test.each<[string, string, string, unknown[]]>([
     ["klog", klog(String.raw`"No user=eve" err="no \"user=mallory\"" user="ada l" tries=3`), "user, err, tries", ["ada l", 'no "user=mallory"', 3n]],
     ["klog's multiline value", klog('"Failed" output=<\n\tno space\n > exit=2'), "output, exit", ["no space", 2n]],
+    ["klogr", klog('sync "msg"="done" "key"="shop/web" "tries"=3'), "key, tries", ["shop/web", 3n]],
+    ["a sentence", monolog("Asked zone=example.org. for user=ada. It took=1.5s. and gave status=500."), "zone, user, took, status", ["example.org.", "ada", "1.5s", 500n]],
     ["zap", '2026-03-02T10:15:30.123Z\tINFO\tshop/cart.go:17\tsaved\t{"cart": 7, "took": 0.5, "new": true}', "cart, took, new", [7n, 0.5, true]],
     ["Monolog", monolog('Paid {"user":{"id":9},"a.b":"x"} {"ip":"192.0.2.7"}'), '"user.id", "a.b", ip', [9n, "x", "192.0.2.7"]],
     ["truncated JSON", monolog('Paid {"id":9,"note":"cut of'), "id, note", [9n, "cut of"]],

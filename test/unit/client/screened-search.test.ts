@@ -20,6 +20,7 @@ const LOGS = {
   "idle.log": "2026-03-02 10:15:33,000 - shop - INFO - idle\n",
   "colors.log": "2026-03-02T10:15:34Z INFO disk \x1b[31mfull\x1b[0m\n",
   "latin.log": Buffer.from("2026-03-02T10:15:35Z INFO caf\xe9 open\n", "latin1"),
+  "journal.json": `${JSON.stringify({ __REALTIME_TIMESTAMP: "1772446537000000", MESSAGE: [...Buffer.from("\x1b[31mjammed")] })}\n`,
   "pod.log": "2026-03-02T10:15:36Z stdout P split in\n2026-03-02T10:15:36Z stdout F  two\n",
 };
 for (const [name, content] of Object.entries(LOGS)) writeFileSync(join(directory, name), content);
@@ -39,6 +40,7 @@ test.each([
   ['"disk full"', ["colors.log"]],
   ["café", ["latin.log"]],
   ['"split in two"', ["pod.log"]],
+  ["jammed", ["journal.json"]],
   ["shop -cart -order", ["idle.log"]],
   ["nowhere", []],
 ])("%s is found in %j", async (text, files) => {
@@ -56,7 +58,7 @@ test("a snapshot omits the files that cannot match, and a query can name fewer s
       const { table } = await query({ sql: "SELECT DISTINCT _file ORDER BY 1", ...(onlyFiles && { onlyFiles }) });
       return table.rows.map(([path]) => basename(String(path)));
     };
-    expect(await filesRead()).toEqual(["colors.log", "idle.log", "latin.log", "pod.log"]);
+    expect(await filesRead()).toEqual(["colors.log", "idle.log", "journal.json", "latin.log", "pod.log"]);
     expect(await filesRead(new Set([join(directory, "idle.log")]))).toEqual(["idle.log"]);
   });
 });

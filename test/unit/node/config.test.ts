@@ -183,7 +183,7 @@ describe("a node's configuration", () => {
     [{ logs: "web=/a", keep: "web" }, /^--keep is "web"; expected NAME=AGE or NAME=AGE:SIZE/],
     [{ logs: "web=/a", keep: "web=3M" }, /expected NAME=AGE/],
     [{ logs: "web=/a", keep: "web=3d:200" }, /a size of 1MiB or more/],
-    [{ logs: "web=/a", keep: "wbe=3d" }, /"wbe", which logs does not declare/],
+    [{ logs: "web=/a", keep: "wbe=3d" }, /cannot keep "wbe": there is no such source/],
     [{ logs: "web=/a", keep: ["web=3d", "web=4d"] }, /twice/],
     [{ "shared-logs": "web=/a", keep: "web=3d" }, /every node would keep a copy/],
     [{ logs: "web=/a/b", keep: "web=3d", "keep-in": "/a" }, /contains the source "web"/],

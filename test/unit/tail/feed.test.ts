@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { expect, onTestFinished, test } from "vitest";
 import { localPlace } from "../../../src/sources/follow/log-place.js";
+import { CONTINUATION_MS } from "../../../src/tail/complete-records.js";
 import { followFeed } from "../../../src/tail/feed.js";
 import { followStream } from "../../../src/tail/stdin-feed.js";
 
@@ -45,4 +46,24 @@ test("lines on standard input may end with carriage returns", async () => {
   const input = Readable.from(["one\r", "two\rthree\r"].map((part) => Buffer.from(part)));
   for await (const { records } of followStream(input, QUERY)) lines.push(...records.map(({ raw }) => raw));
   expect(lines).toEqual(["one", "two", "three"]);
+});
+
+test("a feed waits for the rest of a line that a container runtime split", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "logmr-feed-"));
+  const log = join(directory, "0.log");
+  const [part, rest] = ["2026-03-02T10:15:31Z stdout P split in", "2026-03-02T10:15:32Z stdout F  two"];
+  writeFileSync(log, "2026-03-02T10:15:30Z stdout F old\n");
+  const ended = new AbortController();
+  const feed = followFeed(localPlace([directory]), { query: QUERY, cursor: undefined }, directory, ended.signal);
+  await feed.next();
+  appendFileSync(log, `${part}\n`);
+  const writer = setTimeout(() => appendFileSync(log, `${rest}\n`), 5 * CONTINUATION_MS);
+  onTestFinished(() => {
+    clearTimeout(writer);
+    ended.abort();
+    rmSync(directory, { recursive: true });
+  });
+  const lines: string[] = [];
+  for await (const { records } of feed) if (lines.push(...records.map(({ raw }) => raw)) > 0) break;
+  expect(lines).toEqual([`${part}\n${rest}`]);
 });

@@ -120,8 +120,8 @@ export function extendLike(format: Format, sampled: Format): Format {
     });
   };
   for (const field of CANONICAL_FIELDS) add(field, canonicalValue(field.name));
-  if (format.joins !== undefined && format.joins.entries === undefined) {
-    // Only the message includes the continuation lines of a multiline record.
+  if (format.joins !== undefined) {
+    // Only the message includes the continuation lines of a multiline record, and the text of journald's byte arrays.
     const texts = [...(format.joins.startShapes === undefined ? [] : sources.message), { field: RECORD_TEXT }];
     add({ name: CONTAINER_TEXT, type: "string", description: "the unwrapped text" }, { as: "text", sources: texts });
   }

@@ -5,6 +5,7 @@
  * | written as | by |
  * |---|---|
  * | `key=value`, `key="a b"`, `key='a b'`, `key=[a b]` | klog, logfmt, most programs |
+ * | `"key"="value"` | klogr |
  * | `key=<value>` | Postfix, and klog for a value of several lines |
  * | `user=ada,app=pgAdmin 4,client=…` | PostgreSQL's prefix |
  * | `, key: value` | nginx's error log |
@@ -31,6 +32,9 @@ const NEXT_PAIR = /[\0- ]|$|[A-Za-z_@][\w@.-]*=/y;
 const IN_APOSTROPHES = /(?:[^'\n]|'(?=[A-Za-z\d]))*/y;
 const LABELED_VALUE = /(?:[^,\n]|,(?! ))*/y;
 const LIST_ITEM = /[^=\n]*(?=,[\w@.-]*=)/y;
+const QUOTED_KEY = /^"[A-Za-z_@][\w@.-]*"=$/;
+/** A final period is not part of `500.`, `1.5s.` or `ada.`, but it is part of `example.org.` and `..`. */
+const ENDS_SENTENCE = /^(?:\d.*|[^.]*)(?<=[A-Za-z\d])\.$/s;
 const JSON_SCALAR = /[^\0- ,}]*/y;
 
 const isOpener = (character = ""): boolean => /[([{]/.test(character);
@@ -49,7 +53,9 @@ class FieldScanner {
       else if (text[at] === '"' && hasQuotes && !/[A-Za-z\d]/.test(text[at - 1] ?? "")) {
         const close = this.#closingQuote(at);
         hasQuotes = close < text.length;
-        at = (hasQuotes ? close : at) + 1;
+        if (QUOTED_KEY.test(text.slice(at, close + 2)))
+          at = this.#scanPair(text.slice(at + 1, close), close + 2, false);
+        else at = (hasQuotes ? close : at) + 1;
       } else at += 1;
     }
   }
@@ -106,7 +112,7 @@ class FieldScanner {
     }
     const wordEnd = this.#endOfWord(isOpener(text[value]) ? this.#endOfBrackets(value) : value);
     const end = isInList && text[wordEnd] === " " ? this.#after(LIST_ITEM, wordEnd) : wordEnd;
-    const last = end > value && text[end - 1] === ":" ? end - 1 : end;
+    const last = end > value && (text[end - 1] === ":" || ENDS_SENTENCE.test(text.slice(value, end))) ? end - 1 : end;
     const angles = Number(/^<.*>$/s.test(text.slice(value, last)));
     this.#keep(key, value + angles, last - angles);
     return end;

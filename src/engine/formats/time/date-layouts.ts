@@ -33,7 +33,7 @@ const DATES: readonly (readonly [string, ...string[]])[] = [
 ];
 
 const CLOCK = String.raw`(?<gap>[-,:@_|T\][ ]{1,3}?)(?: \d|\d\d?)(?<mark>[:.-])\d\d(?<seconds>\k<mark>\d\d(?:[.,]\d+|(?<colon>:)\d{3,9})?)?`;
-const SUFFIX = String.raw`(?<half> ?[\x80-\xff]*[AaPp](?:\.[ \x80-\xff]*)?[Mm]\b\.?)?(?: (?<zone>[A-Z]{3,5})\b(?<offset>[+-]\d\d)?)?`;
+const SUFFIX = String.raw`(?<half> ?[\x80-\xff]*[AaPp](?:\.[ \x80-\xff]*)?[Mm]\b\.?)?(?: (?<zone>[A-Z]{3,5})\b(?<offset>[+-]\d)?)?`;
 
 /** After a US date, AM or PM counts even if the message follows it without a space, provided that every line has one. */
 const US_TIME = /\d\/\d\d?\/\d{2,4},? \d\d?:[\d:.]+ [AP]M/;

@@ -93,7 +93,8 @@ function set(reading: Reading, part: NumberPart, value: number | undefined): boo
 
 /** Reads `Z`, `+hh:mm`, `+hhmm` or `+hh`, with an optional space before the sign. */
 function takeOffset(reading: Reading): boolean {
-  const offset = take(reading, /[Zz]| ?([+-])([01]\d|2[0-3])(?::?([0-5]\d))?/y);
+  // After the name of UTC, one digit suffices, as in `GMT+2`.
+  const offset = take(reading, /[Zz]| ?([+-])([01]\d|2[0-3]|(?<=[A-Za-z][CT].)\d(?!\d))(?::?([0-5]\d))?/y);
   if (offset === undefined) return false;
   const [, sign, hours = "0", minutes = "0"] = offset;
   reading.zoneMinutes = (Number(hours) * 60 + Number(minutes)) * (sign === "-" ? -1 : 1);

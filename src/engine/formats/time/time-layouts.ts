@@ -19,6 +19,8 @@ const CLOCK = String.raw`(\d\d):(\d\d):(\d\d)`;
 const FRACTION = String.raw`(?:[.,](\d+))?`;
 const ISO = new RegExp(String.raw`^(\d{4})([-/])(\d\d)\2(\d\d)[Tt \t]${CLOCK}${FRACTION}`);
 const ZONE = /^ ?([+-])([01]\d|2[0-3])(?::?([0-5]\d)|(?![A-Za-z0-9:]))/;
+/** After the name of UTC, as in `GMT+2` and `GMT+5:30`. */
+const SHORT_OFFSET = /^([+-])(\d)(?![A-Za-z0-9])(?::([0-5]\d))?/;
 /** Most other words after a timestamp, such as levels, do not end like a zone name. */
 const ZONE_NAME = /^ ([A-Z]{2,4}[BCKTZ])(?![A-Za-z0-9])/;
 const CLF_LOCAL = new RegExp(String.raw`^(\d\d)/([A-Z][a-z]{2})/(\d{4}):${CLOCK}${FRACTION}`);
@@ -92,7 +94,9 @@ function parseIso(text: string): ParsedTime | undefined {
   if (named !== null && minutesEast !== undefined && name === "") {
     return { micros: micros - BigInt(minutesEast) * 60_000_000n, length: all.length + named[0].length };
   }
-  const [zone = "", sign, zoneHours = "0", zoneMinutes = "0"] = ZONE.exec(after.slice(name.length)) ?? [];
+  const offset = after.slice(name.length);
+  const [zone = "", sign, zoneHours = "0", zoneMinutes = "0"] =
+    (name === "" ? null : SHORT_OFFSET.exec(offset)) ?? ZONE.exec(offset) ?? [];
   if (name + zone === "") return { micros: fromLogZone(micros), length: all.length };
   const shift = BigInt((Number(zoneHours) * 60 + Number(zoneMinutes)) * 60) * 1_000_000n;
   return { micros: sign === "-" ? micros + shift : micros - shift, length: all.length + name.length + zone.length };

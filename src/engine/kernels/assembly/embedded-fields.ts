@@ -156,6 +156,10 @@ function scanText(): void {
       if (byte == QUOTE && hasQuotes && !isWordByte(byteAt(at - 1))) {
         const close = closingQuote(at);
         hasQuotes = close < textEnd;
+        if (hasQuotes && byteAt(close + 1) == EQUALS && isKeyStart(byteAt(at + 1)) && endOfKey(at + 1) == close) {
+          at = scanPair(at + 1, close, close + 2);
+          continue;
+        }
         if (hasQuotes) at = close;
       }
       at++;
@@ -170,7 +174,7 @@ function scanWord(key: usize): usize {
   const next = byteAt(keyEnd);
   if (next != EQUALS && next != COLON) return keyEnd;
   if (!isKeyStart(byteAt(key)) || !(before <= SPACE || before == COLON || isOpener(before) || isSeparator(before))) return keyEnd;
-  if (next == EQUALS) return byteAt(keyEnd + 1) == EQUALS ? keyEnd : scanPair(key, keyEnd);
+  if (next == EQUALS) return byteAt(keyEnd + 1) == EQUALS ? keyEnd : scanPair(key, keyEnd, keyEnd + 1);
   if (before == SPACE && byteAt(key - 2) == COMMA && byteAt(keyEnd + 1) == SPACE && isName(nameStart, key, keyEnd)) {
     const value = keyEnd + 2;
     let end = value;
@@ -181,9 +185,8 @@ function scanWord(key: usize): usize {
   return keyEnd;
 }
 
-function scanPair(key: usize, keyEnd: usize): usize {
+function scanPair(key: usize, keyEnd: usize, value: usize): usize {
   const isWanted = isName(nameStart, key, keyEnd);
-  const value = keyEnd + 1;
   const first = byteAt(value);
   let end = value + 1;
   if (first == QUOTE) {
@@ -204,11 +207,19 @@ function scanPair(key: usize, keyEnd: usize): usize {
   end = endOfWord(isOpener(first) ? endOfBrackets(value) : value);
   if (byteAt(key - 1) == COMMA && byteAt(end) == SPACE) end = endOfListItem(end);
   if (isWanted) {
-    const last = end > value && byteAt(end - 1) == COLON ? end - 1 : end;
+    const last = end > value && (byteAt(end - 1) == COLON || endsSentence(value, end)) ? end - 1 : end;
     const isAngled = usize(first == 0x3c && last > value + 1 && byteAt(last - 1) == 0x3e);
     keep(TEXT, value + isAngled, last - isAngled);
   }
   return end;
+}
+
+/** Whether a value ends in a period that is not part of it. */
+function endsSentence(value: usize, end: usize): bool {
+  if (end < value + 2 || byteAt(end - 1) != DOT || !isWordByte(byteAt(end - 2))) return false;
+  if (byteAt(value) - 0x30 < 10) return true;
+  for (let at = value; at < end - 1; at++) if (byteAt(at) == DOT) return false;
+  return true;
 }
 
 function endOfWord(start: usize): usize {

@@ -212,7 +212,9 @@ function takeOffset(end: usize): bool {
   const sign = cursor < end ? u32(load<u8>(cursor)) : 0;
   if (sign == 0x2b || sign == 0x2d) {
     cursor++;
-    const hours = takeNumber(end, 2, 2);
+    // After the name of UTC, one digit suffices, as in `GMT+2`.
+    const isNamed = cursor == start + 1 && (load<u8>(start - 1) == 0x54 || load<u8>(start - 1) == 0x43) && isLetter(start - 2, end);
+    const hours = takeNumber(end, isNamed ? 1 : 2, 2);
     if (hours < 24) {
       const hoursEnd = cursor;
       if (cursor < end && load<u8>(cursor) == 0x3a) cursor++;

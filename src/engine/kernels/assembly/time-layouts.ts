@@ -305,8 +305,19 @@ function takeZoneName(time: i64, start: usize, end: usize): i64 {
   if (offset == NO_TIME) return time;
   timeEnd = at;
   // An offset may follow the name of UTC, as in `GMT+0200`.
-  if (offset == 0 && !isZulu && at < end && (load<u8>(at) == 0x2b || load<u8>(at) == 0x2d)) return takeZone(time, end);
+  if (offset == 0 && !isZulu && at < end && (load<u8>(at) == 0x2b || load<u8>(at) == 0x2d)) return takeNamedOffset(time, end);
   return time - offset * 60 * MICROS_PER_SECOND;
+}
+
+/** Like {@link takeZone} at a sign, but the hours may have one digit, as in `GMT+2` and `GMT+5:30`. */
+function takeNamedOffset(time: i64, end: usize): i64 {
+  const at = timeEnd;
+  const hours = u32(load<u8>(at, 1)) - 0x30;
+  if (at + 2 > end || hours > 9 || (at + 2 < end && isWordByte(load<u8>(at, 2)))) return takeZone(time, end);
+  const minutes = at + 5 <= end && load<u8>(at, 2) == 0x3a ? twoDigits(at + 3) : 255;
+  timeEnd = at + (minutes > 59 ? 2 : 5);
+  const zone = i64(hours * 60 + (minutes > 59 ? 0 : minutes)) * 60 * MICROS_PER_SECOND;
+  return load<u8>(at) == 0x2b ? time - zone : time + zone;
 }
 
 function fourDigits(at: usize): u32 {
