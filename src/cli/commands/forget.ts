@@ -22,7 +22,8 @@ interface ForgetFlags extends TimeFlags {
 
 const MAX_EXAMPLES = 5;
 const UNCHANGED =
-  "This does not change the original log files, backups, old versions of objects in a bucket, alert notifications or the audit log.";
+  "This does not change the original log files, backups, old versions of objects in a bucket, alert notifications or the audit log.\n" +
+  "Restart the nodes to erase the deleted results from the free pages of their stores.";
 
 export function forgetCommand(): SearchCommand {
   const command = new SearchCommand("forget")

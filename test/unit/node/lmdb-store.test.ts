@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { open } from "lmdb";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { VertexKey } from "../../../src/base/ids.js";
+import type { JobId, VertexKey } from "../../../src/base/ids.js";
 import { ForeignStoreError } from "../../../src/node/adapters/lmdb/environment.js";
 import { openLmdbStore } from "../../../src/node/adapters/lmdb/store.js";
 import type { VertexCacheOptions } from "../../../src/node/adapters/lmdb/vertex-cache.js";
@@ -40,6 +40,24 @@ const fill = (): Promise<void> =>
     store.putVertex(VERTEX, PARTIAL);
     for (let index = 0; index < 50; index += 1) await putRecord(store, `job${index}`, "record".repeat(2_000));
   });
+
+test("The next start erases deleted values on request, and keeps the others", async () => {
+  const isOnDisk = () => [readFileSync(storePath()).includes("secret"), readFileSync(verticesPath()).includes(PARTIAL)];
+  await fill();
+  await withStore(async ({ store }) => {
+    await putRecord(store, "gone", "secret".repeat(20_000));
+    store.deleteRecord("gone" as JobId);
+    store.clearVertices();
+    store.eraseAtNextStart();
+  });
+  expect(isOnDisk()).toEqual([true, true]);
+  await withStore(async ({ store }) => {
+    expect(Object.keys(recordsOf(store))).toHaveLength(50);
+    store.putVertex(VERTEX, Buffer.from("new"));
+  });
+  expect(isOnDisk()).toEqual([false, false]);
+  await withStore(async ({ store }) => expect(store.hasVertex(VERTEX)).toBe(true));
+});
 
 test("Stored values survive closing and reopening", async () => {
   await fill();

@@ -17,7 +17,7 @@ export type ClearCaches = (request: ClearCacheRequest) => Promise<ClearCacheResp
 
 export function cacheClearer(
   node: Pick<NodeDriver, "view" | "deleteFinishedJobs" | "clearCacheHints">,
-  store: { clearVertices(): void },
+  store: { clearVertices(): void; eraseAtNextStart(): void },
   trust: Trust | undefined,
   log: Log,
 ): ClearCaches {
@@ -25,6 +25,7 @@ export function cacheClearer(
     if (results) node.deleteFinishedJobs();
     store.clearVertices();
     node.clearCacheHints();
+    if (results) store.eraseAtNextStart();
     log.info({ results }, "Cache cleared");
   };
   return async ({ results, thisNodeOnly }) => {

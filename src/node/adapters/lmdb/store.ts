@@ -25,6 +25,7 @@ import {
   storedValue,
   type Table,
 } from "./environment.js";
+import { isErasureRequested, requestErasure, withoutFreePages } from "./free-pages.js";
 import type { Preallocator } from "./preallocator.js";
 import { convertRecords, keyInUse, openRecordTables, RECORD_TABLE_NAMES, removeCopy } from "./record-tables.js";
 import { VertexCache, type VertexCacheOptions } from "./vertex-cache.js";
@@ -64,18 +65,21 @@ export async function openLmdbStore(dataDir: string, options: StoreOptions = {})
   const records = join(dataDir, RECORDS_FILE);
   const vertices = join(dataDir, VERTICES_FILE);
   try {
+    const erases = isErasureRequested(dataDir);
+    if (erases) rmSync(vertices, { force: true });
     const damaged = await Promise.all([
       clearDamaged(records, RECORD_TABLE_NAMES),
       clearDamaged(vertices, ["vertices"]),
     ]);
     const keys = { key: dataKey(), oldKey: options.oldKey };
     const movedAside = damaged[0]?.movedTo;
-    const { durable, wasConverted } = await openRecords(dataDir, keys, movedAside);
+    const { durable: found, wasConverted } = await openRecords(dataDir, keys, movedAside);
+    const durable = erases ? await withoutFreePages(dataDir, records, found, keys.key) : found;
     hideFromOthers(records);
     const cached = openEnvironment(vertices, true);
     const { disk = () => diskUseAt(dataDir) } = options;
     const files = new VertexFiles(join(dataDir, VERTICES_DIRECTORY));
-    const store = new LmdbStore(durable, cached, new VertexCache(cached, files, { ...options, disk }), disk);
+    const store = new LmdbStore(dataDir, durable, cached, new VertexCache(cached, files, { ...options, disk }), disk);
     return {
       store,
       damaged: damaged.filter((file) => file !== null),
@@ -128,6 +132,7 @@ function hideFromOthers(path: string): void {
 }
 
 class LmdbStore implements Store {
+  readonly #dataDir: string;
   readonly #environments: readonly Environment[];
   readonly #preallocator: Preallocator;
   readonly #key = dataKey();
@@ -138,7 +143,8 @@ class LmdbStore implements Store {
   /** Bytes of uncommitted writes to the records file. */
   #pendingBytes = 0;
 
-  constructor(durable: Environment, cached: Environment, vertices: VertexCache, disk: () => DiskUse) {
+  constructor(dataDir: string, durable: Environment, cached: Environment, vertices: VertexCache, disk: () => DiskUse) {
+    this.#dataDir = dataDir;
     this.#environments = [durable, cached];
     this.#preallocator = durable.preallocator;
     const { records, states } = openRecordTables(durable, this.#key);
@@ -210,6 +216,11 @@ class LmdbStore implements Store {
   /** Deletes every cached vertex and zone map. Throws if the disk fails. */
   clearVertices(): void {
     this.#vertices.clear();
+  }
+
+  /** Makes the next start erase what has been deleted. Throws if the disk fails. */
+  eraseAtNextStart(): void {
+    requestErasure(this.#dataDir);
   }
 
   /** Returns the disk usage and the size of the store. Throws on I/O errors. */
