@@ -114,7 +114,6 @@ describe("a cluster of three processes", () => {
     ["an unknown column", "SELECT statsu FROM 'web:*.log' GROUP BY 1", 2, /did you mean "status"/],
     ["an unknown source", "SELECT count(*) FROM 'wbe:*.log'", 3, /did you mean "web"/],
     ["no file", "SELECT count(*) FROM 'web:*.nothing'", 3, /no file of "web" matches/],
-    ["no source", "SELECT count(*) FROM logs", 2, /FROM 'NAME:glob'/],
     ["a path that leaves the source", "SELECT count(*) FROM 'web:../secret.log'", 3, /no file of "web" matches/],
     ["an empty query", "  ", 2, /is empty|the query ends here/],
   ])("rejects %s with an exit code and a remedy", async (_what, sql, code, message) => {
@@ -122,6 +121,13 @@ describe("a cluster of three processes", () => {
       const refused = await runClient([...command, sql, "--node", grpcOf(1)]);
       expect(refused).toMatchObject({ code, stdout: "", stderr: expect.stringMatching(message) });
     }
+  });
+
+  test("requires a source for a job, whereas a query reads all sources", async () => {
+    const run = (...command: string[]) => runClient([...command, "SELECT count(*) FROM logs", "--node", grpcOf(1)]);
+    const stderr = expect.stringMatching(/FROM 'NAME:glob'/);
+    expect(await run("submit")).toMatchObject({ code: 2, stdout: "", stderr });
+    expect(await run("query", "--explain")).toMatchObject({ code: 0, stdout: expect.stringContaining("web") });
   });
 
   test("explains a query without creating a job", async () => {
