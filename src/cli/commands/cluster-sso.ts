@@ -61,7 +61,7 @@ function print({ status }: GetSsoResponse): void {
           `In a terminal, with the redirect URI http://localhost:${settings.cliPort}/${CALLBACK_PATH}:`,
           `  logmr login ${address} --sso --fingerprint ${fingerprint}`,
           `For a console, with the redirect URI URL/${CALLBACK_PATH}:`,
-          `  logmr ui --sso ${address} --fingerprint ${fingerprint} --url URL`,
+          `  logmr ui --sso ${address} --fingerprint ${fingerprint} --sso-secret-file FILE --url URL`,
         ];
   standardOutput().write(lines.map((line) => `${safeText(line)}\n`).join(""));
 }
