@@ -76,6 +76,8 @@ export interface JobStatus {
   readonly submitter: string | null;
   /** Names of the sources that the job reads. */
   readonly sources: readonly string[];
+  /** What a user must be permitted to read to see the job; see `reachOf`. Absent if it equals `sources`. Not sent to clients. */
+  readonly reach?: readonly string[];
   /** Progress per node. Only the node that computes the root fills this in. */
   readonly nodeProgress: readonly NodeProgress[];
 }

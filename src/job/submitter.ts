@@ -14,9 +14,10 @@ export const RULES_SUBMITTER = "alert rules";
 export const isEvaluation = (request: { readonly submitter?: Submitter }): boolean =>
   request.submitter?.name === RULES_SUBMITTER;
 
-/** Names of sources. */
+/** Names of sources, and parts of sources as `NAME:glob`; see `source-rights.ts`. */
 export type Sources = "all" | readonly string[];
 
+/** Whether the whole source is included. */
 export const includesSource = (sources: Sources, source: string): boolean =>
   sources === "all" || sources.includes(source);
 

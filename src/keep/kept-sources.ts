@@ -2,6 +2,7 @@
 
 import { digestOf } from "../base/digest.js";
 import type { ManifestFile } from "../job/manifest.js";
+import { compilePermitted, permittedGlobs } from "../job/source-rights.js";
 import type { Log } from "../ports/log.js";
 import type { DescribeRequest, FileDescription, OpenOutcome } from "../ports/source-catalog.js";
 import { dataKey } from "../runtime/encryption.js";
@@ -148,5 +149,6 @@ export class KeptSources {
 
 function filterOf({ options }: Keeper, request: DescribeRequest): StreamFilter {
   const directory = new ConfinedDirectory(options.scope);
-  return { request, excludes: (path) => directory.excludes(path) };
+  const { matches } = compilePermitted(permittedGlobs(request.submitter?.sources, request.source));
+  return { request, excludes: (path) => directory.excludes(path) || !matches(path) };
 }

@@ -7,7 +7,7 @@ import type { PlanRefusal } from "../cluster/job/job-events.js";
 import type { Member } from "../cluster/member.js";
 import { type MissingFileSet, type MissingInput, SEMANTICS_VERSION } from "../job/manifest.js";
 import type { JobRequest } from "../job/request.js";
-import { USER_CODE } from "../job/revisions.js";
+import { LIMITED_RIGHTS, USER_CODE } from "../job/revisions.js";
 import type { PlanJob } from "../ports/planner.js";
 import { watermarkText } from "./kept-notes.js";
 import type { FoundFiles, SourceFile, UnreachableHolder } from "./source-files.js";
@@ -101,9 +101,11 @@ function missingMessage({ source, found }: FoundInput, unknown: number, allowInc
   const refusesCode = differences.has(USER_CODE);
   const version = refusesCode
     ? "user code"
-    : differences.size === 0
-      ? `semantics version ${SEMANTICS_VERSION}`
-      : `this node's revision of ${nameList([...differences].map((name) => name.replace(":", " ")))}`;
+    : differences.has(LIMITED_RIGHTS)
+      ? "rights on part of a source"
+      : differences.size === 0
+        ? `semantics version ${SEMANTICS_VERSION}`
+        : `this node's revision of ${nameList([...differences].map((name) => name.replace(":", " ")))}`;
   const problems = [
     silent.length > 0 && unavailable(silent, "is not responding", "are not responding"),
     incompatible.length > 0 && unavailable(incompatible, `does not support ${version}`, `do not support ${version}`),

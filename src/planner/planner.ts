@@ -27,7 +27,8 @@ import {
   type Revisions,
   USER_CODE,
 } from "../job/revisions.js";
-import { forbiddenMessage, includesSource } from "../job/submitter.js";
+import { haveSameLimits, includesPartOf } from "../job/source-rights.js";
+import { forbiddenMessage } from "../job/submitter.js";
 import type { Clock } from "../ports/clock.js";
 import type { PlanJob, Planner } from "../ports/planner.js";
 import type { DescribeRequest } from "../ports/source-catalog.js";
@@ -185,7 +186,7 @@ function permittedGlobs({ request, view }: PlanJob): readonly SourceGlob[] | Pla
   const globs = sourceGlobsOf(request, sourceNames(view));
   const { submitter } = request;
   if ("code" in globs) return globs;
-  const forbidden = submitter && globs.find(({ source }) => !includesSource(submitter.sources, source));
+  const forbidden = submitter && globs.find(({ source }) => !includesPartOf(submitter.sources, source));
   if (forbidden !== undefined && submitter !== undefined)
     return { code: "forbidden", message: forbiddenMessage(submitter, forbidden.source) };
   // The FROM clauses of a query are separate tables, whereas its inputs form one.
@@ -229,6 +230,7 @@ function planContinuation(job: PlanJob, header: Header, earlier: Manifest, submi
 function canContinue({ request }: PlanJob, earlier: Manifest): boolean {
   const { request: before, lacking, seek } = earlier;
   if (earlier.omitsHolders === true) return false;
+  if (!haveSameLimits(request.submitter?.sources, before.submitter?.sources)) return false;
   if (request.seek !== undefined && canonicalJson(request.seek) !== canonicalJson(seek ?? null)) return false;
   if (!covers(earlier.extent, request.extent ?? request)) return false;
   const hasSameInputs = JSON.stringify(fromTextsOf(request)) === JSON.stringify(fromTextsOf(before));

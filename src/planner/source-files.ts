@@ -4,18 +4,21 @@
  */
 
 import { compare } from "../base/compare.js";
-import { compileGlob, preferExactMatch } from "../base/glob.js";
+import { preferExactMatch } from "../base/glob.js";
 import type { NodeId } from "../base/ids.js";
 import { nameList } from "../base/name-list.js";
 import type { Member, View } from "../cluster/member.js";
 import { type Note, noteOf } from "../job/note.js";
-import { isEvaluation } from "../job/submitter.js";
+import { LIMITED_RIGHTS } from "../job/revisions.js";
+import { isLimited } from "../job/source-rights.js";
+import { isEvaluation, type Sources } from "../job/submitter.js";
 import type { Clock } from "../ports/clock.js";
 import type { Exchange } from "../ports/exchange.js";
 import type { DescribeRequest, FileDescription, SourceCatalog } from "../ports/source-catalog.js";
 import { askHolders } from "./ask-holders.js";
 import type { Describe } from "./ask-remote-holders.js";
 import { downNodeNote, gapNotes, goneNodeNotes, type NodeGaps } from "./kept-notes.js";
+import { type CachedFile, LastListings, type ListedPart } from "./last-listings.js";
 import type { MergedFiles } from "./merge-holders.js";
 import { askStandIns, endsBefore, watermarksOf } from "./stand-ins.js";
 
@@ -52,11 +55,6 @@ export interface UnreachableHolder {
   readonly disagreements?: readonly string[];
   /** Set if a stand-in has described the logs that the holder kept before this time, in Unix milliseconds. */
   readonly watermarkMs?: number;
-}
-
-export interface CachedFile {
-  readonly path: string;
-  readonly bytes: number;
 }
 
 /** The members that offer a source. */
@@ -101,12 +99,6 @@ const gapsOf = ({ holders, description: { gaps, keptNode } }: SourceFile): reado
 /** According to the local view. The holder must not have left. */
 const isRunning = (holder: Member): boolean => holder.state !== "dead";
 
-/** Per holder; enough to name the files that a result is missing. */
-const MAX_CACHED_FILES = 10_000;
-
-/** Per holder. */
-const MAX_CACHED_GLOBS = 100;
-
 /** After this long, a job reads all files of a holder instead of waiting for its indexes. */
 const INDEX_TIMEOUT_MS = 12_000;
 
@@ -114,10 +106,7 @@ export class SourceFinder {
   readonly #catalog: SourceCatalog;
   readonly #exchange: Exchange;
   readonly #clock: Pick<Clock, "nowMs" | "setTimer">;
-  /** The last known files of each holder, by source and node. */
-  readonly #lastListed = new Map<string, Map<string, number>>();
-  /** The globs that produced `#lastListed`, by the same key. */
-  readonly #listedGlobs = new Map<string, Set<string>>();
+  readonly #listings = new LastListings();
 
   constructor(catalog: SourceCatalog, exchange: Exchange, clock: Pick<Clock, "nowMs" | "setTimer">) {
     this.#catalog = catalog;
@@ -136,6 +125,8 @@ export class SourceFinder {
     computes: (holder: Member) => boolean = () => true,
   ): void {
     const { source, glob } = request;
+    const permitted = request.submitter?.sources;
+    const ignoresLimits = ({ revisions }: Member): boolean => isLimited(permitted) && !revisions?.[LIMITED_RIGHTS];
     const offers = offersOf(view, source);
     const privateListings = offers.private.map((member) => ({ node: member.id, holders: [member] }));
     const listings = [
@@ -158,7 +149,8 @@ export class SourceFinder {
     let waiting = listings.length;
     if (waiting === 0) finish();
     for (const { node, holders: offering } of listings) {
-      const holders = offering.filter(computes);
+      const holders = offering.filter((holder) => computes(holder) && !ignoresLimits(holder));
+      const part = { source, node, permitted };
       this.#describe(view, node, holders, request, (described) => {
         // Nobody reads the notes of a rule's job, so it requires every holder.
         const maySkip = described === "unreachable" && !isEvaluation(request);
@@ -169,23 +161,22 @@ export class SourceFinder {
           notes.push(noteOf("node-skipped", text));
         } else if (described === "unreachable") {
           const why = holders.length === 0 && offering.some(isRunning) ? "version" : "silent";
-          const remembered = this.#cachedFiles(source, node, glob);
           unreachable.push({
             members: offering,
             node,
-            remembered,
-            mayHaveMore: !this.#wasListed(source, node, glob),
+            remembered: this.#listings.filesOf(part, glob),
+            mayHaveMore: !this.#listings.includes(part, glob),
             why,
+            ...(why === "version" && offering.every(ignoresLimits) && { disagreements: [LIMITED_RIGHTS] }),
           });
         } else {
           const listed = described.files.filter(({ gaps }) => gaps === undefined);
-          if (listed.length === 0) notes.push(...this.#noteEmpty(source, node, glob, holders));
+          if (listed.length === 0) notes.push(...this.#noteEmpty(part, glob, holders));
           notes.push(...described.notes);
           if (node !== null) present.push(...holders);
           // Which kept logs are listed depends on the time range.
-          this.#cacheListing(
-            source,
-            node,
+          this.#listings.record(
+            part,
             glob,
             listed.filter(({ isKept }) => isKept !== true),
           );
@@ -276,10 +267,12 @@ export class SourceFinder {
   }
 
   /** Returns the size of a node's private source as last listed, or undefined if it was never listed. */
-  lastSeen(source: string, node: NodeId): { readonly files: number; readonly bytes: number } | undefined {
-    const known = this.#lastListed.get(`${source}\0${node}`);
-    if (known === undefined) return undefined;
-    return { files: known.size, bytes: [...known.values()].reduce((sum, bytes) => sum + bytes, 0) };
+  lastSeen(
+    source: string,
+    node: NodeId,
+    permitted?: Sources,
+  ): { readonly files: number; readonly bytes: number } | undefined {
+    return this.#listings.totalOf({ source, node, permitted });
   }
 
   /**
@@ -287,49 +280,19 @@ export class SourceFinder {
    * required. This node may have listed them before the new node announced that it was reached.
    */
   #untriedHolder(source: string, node: NodeId | null, [holder]: readonly Member[]): Member | undefined {
-    const isUntried = node !== null && holder?.isUntried === true && this.lastSeen(source, node) === undefined;
+    const isUntried = node !== null && holder?.isUntried === true && !this.#listings.hasListed(source, node);
     return isUntried ? holder : undefined;
   }
 
-  /**
-   * Drops the files that no longer exist. If all are gone, keeps them, so that a note can report how many there were.
-   */
-  #cacheListing(source: string, node: NodeId | null, glob: string, descriptions: readonly FileDescription[]): void {
-    const key = `${source}\0${node ?? ""}`;
-    const known = this.#lastListed.get(key) ?? new Map<string, number>();
-    const { matches } = compileGlob(glob);
-    if (descriptions.length > 0) for (const path of known.keys()) if (matches(path)) known.delete(path);
-    for (const { path, size } of descriptions) {
-      if (known.size < MAX_CACHED_FILES) known.set(path, size);
-    }
-    this.#lastListed.set(key, known);
-    const globs = this.#listedGlobs.get(key) ?? new Set<string>();
-    if (globs.size < MAX_CACHED_GLOBS) this.#listedGlobs.set(key, globs.add(glob));
-  }
-
-  /** Whether an earlier listing included every file that matches the glob. */
-  #wasListed(source: string, node: NodeId | null, glob: string): boolean {
-    const key = `${source}\0${node ?? ""}`;
-    const wider = /\/|\*\*/.test(glob) ? ["**"] : ["**", "*"];
-    return this.#lastListed.get(key)?.has(glob) || [glob, ...wider].some((one) => this.#listedGlobs.get(key)?.has(one));
-  }
-
   /** A directory that has become empty may be a missing mount. */
-  #noteEmpty(source: string, node: NodeId | null, glob: string, holders: readonly Member[]): readonly Note[] {
-    const before = this.#cachedFiles(source, node, glob)?.length ?? 0;
+  #noteEmpty(part: ListedPart, glob: string, holders: readonly Member[]): readonly Note[] {
+    const before = this.#listings.filesOf(part, glob)?.length ?? 0;
     if (before === 0) return [];
-    const isAll = this.#cachedFiles(source, node, "**")?.length === before;
+    const isAll = this.#listings.filesOf(part, "**")?.length === before;
     const amount = before === 1 ? "1 file" : `${before} files`;
-    const where = `"${source}" on ${nameList(holders.map(({ name }) => name))}`;
+    const where = `"${part.source}" on ${nameList(holders.map(({ name }) => name))}`;
     const text = `${where} ${isAll ? "is empty" : `has nothing that matches "${glob}"`} and had ${amount}`;
     return [noteOf("source-empty", text)];
-  }
-
-  #cachedFiles(source: string, node: NodeId | null, glob: string): readonly CachedFile[] | undefined {
-    const known = this.#lastListed.get(`${source}\0${node ?? ""}`);
-    if (known === undefined) return undefined;
-    const { matches } = compileGlob(glob);
-    return [...known].filter(([path]) => matches(path)).map(([path, bytes]) => ({ path, bytes }));
   }
 
   #describerFor({ self }: View): Describe {

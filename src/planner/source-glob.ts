@@ -4,7 +4,8 @@ import type { PlanRefusal } from "../cluster/job/job-events.js";
 import type { View } from "../cluster/member.js";
 import { nearestName } from "../engine/front/display.js";
 import { sourcesOfQuery, tablesOfQuery } from "../engine/front/sql.js";
-import { includesSource, type Submitter } from "../job/submitter.js";
+import { includesPartOf } from "../job/source-rights.js";
+import type { Submitter } from "../job/submitter.js";
 import type { QueryParameters } from "./query-state.js";
 
 /** Each input is a separate request to the holders of its source. */
@@ -34,7 +35,7 @@ export function sourceGlobsOf(
   request: QueryParameters & { readonly submitter?: Submitter | undefined },
   known: readonly string[],
 ): readonly SourceGlob[] | PlanRefusal {
-  const visible = known.filter((source) => includesSource(request.submitter?.sources ?? "all", source));
+  const visible = known.filter((source) => includesPartOf(request.submitter?.sources ?? "all", source));
   const offered = visible.length === 0 ? "this cluster offers no sources yet" : `it offers ${visible.join(", ")}`;
   if (request.inputs !== undefined && (request.inputs.length > MAX_INPUTS || sourcesOfQuery(request.sql)[0] !== null)) {
     return {

@@ -6,7 +6,7 @@ import { messageOf } from "../base/message-of.js";
 import type { FeedBatch } from "../generated/logmr/v1/tail.js";
 import type { SourceScope } from "../sources/catalog/confined-directory.js";
 import { sourcePlace } from "../sources/follow/log-place.js";
-import { logName, parseJournalName, selectUnits } from "../sources/journal/journal-name.js";
+import { logName, parseJournalName, permittedUnits, selectUnits } from "../sources/journal/journal-name.js";
 import { type PodEntry, PodTable } from "../sources/model/pod-table.js";
 import { type FeedRequest, followFeed } from "./feed.js";
 import { followJournal } from "./journal-feed.js";
@@ -16,6 +16,8 @@ export interface FeedOrder {
   readonly request: FeedRequest;
   /** A directory, or the location of a journal. */
   readonly scope: SourceScope | string;
+  /** The globs of the units of a journal that the caller may read. Undefined for all units. */
+  readonly units: readonly string[] | undefined;
   readonly temporaryDirectory: string;
   readonly port: MessagePort;
 }
@@ -33,13 +35,13 @@ assert(parentPort !== null, "this module runs in a worker thread");
 let pods: PodTable | undefined;
 
 async function* follow(
-  { request, scope, temporaryDirectory }: FeedOrder,
+  { request, scope, units, temporaryDirectory }: FeedOrder,
   signal: AbortSignal,
 ): AsyncGenerator<FeedBatch, void> {
   const { query, source = "" } = request;
   if (typeof scope !== "string")
     return yield* followFeed(sourcePlace(scope, query.inputs), { ...request, pods }, temporaryDirectory, signal);
-  const selection = selectUnits(parseJournalName(scope), query.inputs, source);
+  const selection = selectUnits(permittedUnits(parseJournalName(scope), units, source), query.inputs, source);
   yield* followJournal(selection, logName(selection.units), request, signal);
 }
 

@@ -3,6 +3,7 @@
 import { MessageChannel, Worker } from "node:worker_threads";
 import { builtFile } from "../base/package-root.js";
 import type { FeedBatch } from "../generated/logmr/v1/tail.js";
+import { permittedGlobs } from "../job/source-rights.js";
 import type { Sources } from "../job/submitter.js";
 import { THREAD_OPTIONS } from "../runtime/prestarted-threads.js";
 import type { NodeCatalog } from "../sources/catalog/node-catalog.js";
@@ -70,7 +71,14 @@ export class NodeFeeds {
     signal.addEventListener("abort", close);
     const origin = request.node !== undefined && this.#zone !== "" && { zone: this.#zone };
     const zoned = { ...request, ...origin, query: { ...query, format: this.#catalog.formatFor(source, query.format) } };
-    const order: FeedOrder = { request: zoned, scope, temporaryDirectory: this.#temporaryDirectory, port: port2 };
+    const units = permittedGlobs(permitted, source);
+    const order: FeedOrder = {
+      request: zoned,
+      scope,
+      units,
+      temporaryDirectory: this.#temporaryDirectory,
+      port: port2,
+    };
     this.#count += 1;
     clearTimeout(this.#idleTimer);
     this.#thread ??= this.#startThread();

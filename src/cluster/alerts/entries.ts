@@ -35,7 +35,7 @@ export interface Evaluation {
   readonly ruleVersion: number;
   /** The values of consecutive ticks, ending with this one. Null if a tick has none. */
   readonly recent: readonly (number | null)[];
-  /** The sources that were read. They include those that the rule's own sources link into. */
+  /** The reach of the rule's jobs so far. It includes the sources that the rule's own sources link into. */
   readonly sources: readonly string[];
   /** The name of the evaluating node. */
   readonly node: string;
@@ -55,7 +55,7 @@ export interface Gap {
 /** A dashboard or a saved view. */
 export interface StoredItem {
   readonly definition: Dashboard | View;
-  /** The names of the sources that it reads. */
+  /** The sources that it reads, as `NAME` or `NAME:glob`. */
   readonly sources: Sources;
   /** The user who created it. Like `changedBy`, it is absent for local access, and on nodes without credentials. */
   readonly owner?: string;

@@ -12,7 +12,8 @@ import {
   type SavedChange,
   type SavedRefusal,
 } from "../../job/saved-changes.js";
-import { forbiddenMessage, includesSource, type Sources } from "../../job/submitter.js";
+import { includesPartOf, isWithinRights, reachOf, sourceOfEntry } from "../../job/source-rights.js";
+import { forbiddenMessage, type Sources } from "../../job/submitter.js";
 import type { AlertTable } from "./alert-table.js";
 import { type Entry, type StoredItem, versionAfter } from "./entries.js";
 import type { ChangeRefusal, Editor, Planned } from "./rule-changes.js";
@@ -39,7 +40,16 @@ function liveItem(table: AlertTable, { kind, name }: ItemName): LiveItem | undef
 function isVisible({ value: { sources, owner } }: LiveItem, { applier }: Editor): boolean {
   const permitted: Sources = applier?.sources ?? "all";
   if (sources === "all") return permitted === "all" || owner === applier?.name;
-  return sources.every((source) => includesSource(permitted, source));
+  return isWithinRights(sources, permitted);
+}
+
+/** Panels run with their viewer's rights, so only an item's text needs protection. It concerns what its author could read. */
+function reachOfItem(inputs: Sources, { applier }: Editor): Sources {
+  const permitted = applier?.sources ?? "all";
+  if (inputs === "all") return inputs;
+  return inputs.flatMap((input) =>
+    isWithinRights([input], permitted) ? input : reachOf(permitted, [sourceOfEntry(input)]),
+  );
 }
 
 export const visibleItems = (table: AlertTable, editor: Editor): readonly Saved[] =>
@@ -56,8 +66,8 @@ function ownerRefusal(entry: LiveItem | undefined, editor: Editor): ChangeRefusa
 }
 
 function sourceRefusal({ applier }: Editor, item: ItemRequest["items"][number]): ChangeRefusal | undefined {
-  const sources = item.sources === "all" ? [] : item.sources;
-  const source = sources.find((each) => !includesSource(applier?.sources ?? "all", each));
+  const sources = item.sources === "all" ? [] : item.sources.map(sourceOfEntry);
+  const source = sources.find((each) => !includesPartOf(applier?.sources ?? "all", each));
   if (applier === undefined || source === undefined) return undefined;
   return { code: "forbidden", message: `${item.kind} ${item.definition.name}: ${forbiddenMessage(applier, source)}` };
 }
@@ -74,7 +84,7 @@ export function applyItems(
   );
   if (refusal !== undefined) return refusal;
   const planned = items.map((item): { readonly entry: LiveItem; readonly action: SavedChange["action"] } => {
-    const { kind, definition, sources } = item;
+    const { kind, definition } = item;
     const { name } = definition;
     const [last, before] = [table.get(kind, name), liveItem(table, { kind, name })];
     const action = actionOf(before && savedOf(before), item);
@@ -84,7 +94,7 @@ export function applyItems(
     const next = versionAfter(last, wallMs);
     const value: StoredItem = {
       definition,
-      sources,
+      sources: reachOfItem(item.sources, editor),
       ...(owner !== undefined && { owner }),
       ...(changedBy !== undefined && { changedBy }),
       changedMs: wallMs,

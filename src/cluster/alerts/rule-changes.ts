@@ -3,7 +3,8 @@
 import { canonicalJson } from "../../base/canonical-json.js";
 import { nameList } from "../../base/name-list.js";
 import type { AlertRule, RuleSet } from "../../job/alert-rule.js";
-import { forbiddenMessage, includesSource, type Sources } from "../../job/submitter.js";
+import { includesPartOf, isLimited, isWithinRights, reachOf, sourceOfEntry } from "../../job/source-rights.js";
+import { forbiddenMessage, type Sources } from "../../job/submitter.js";
 import type { AlertTable, LiveRule } from "./alert-table.js";
 import { type Applier, type Entry, type EntryOf, versionAfter } from "./entries.js";
 
@@ -34,20 +35,27 @@ export interface Change {
   readonly action: "created" | "updated" | "unchanged";
 }
 
-export const sourcesOfRule = ({ sources }: AlertRule): readonly string[] => [
-  ...new Set(sources.map((input) => input.split(":", 1)[0] ?? "")),
-];
+export const sourcesOfRule = ({ sources }: AlertRule): readonly string[] => [...new Set(sources.map(sourceOfEntry))];
 
 /** Tests whether a user with these sources may see a rule, its values and its history. */
 export function isVisible(table: AlertTable, { name, value }: LiveRule, permitted: Sources): boolean {
-  const sources = [...sourcesOfRule(value.rule), ...(table.get("evaluation", name)?.value.sources ?? [])];
-  return sources.every((source) => includesSource(permitted, source));
+  const reach = reachOf(value.applier?.sources, sourcesOfRule(value.rule));
+  return isWithinRights([...reach, ...(table.get("evaluation", name)?.value.sources ?? [])], permitted);
 }
+
+/** A limited user's name may have had wider rights before. */
+const isOwnRule = (table: AlertTable, entry: LiveRule, applier: Applier | undefined): boolean =>
+  entry.value.applier?.name === applier?.name &&
+  (applier === undefined || !isLimited(applier.sources) || isVisible(table, entry, applier.sources));
 
 const forbidden = (message: string): ChangeRefusal => ({ code: "forbidden", message });
 
-function ownerRefusal(entry: LiveRule | undefined, { applier, isAdmin }: Editor): ChangeRefusal | undefined {
-  if (entry === undefined || isAdmin || entry.value.applier?.name === applier?.name) return undefined;
+function ownerRefusal(
+  table: AlertTable,
+  entry: LiveRule | undefined,
+  { applier, isAdmin }: Editor,
+): ChangeRefusal | undefined {
+  if (entry === undefined || isAdmin || isOwnRule(table, entry, applier)) return undefined;
   return forbidden(`the rule ${entry.name} belongs to another user; only that user or an admin can change it`);
 }
 
@@ -57,9 +65,9 @@ function applyRefusal(table: AlertTable, { rules, receivers }: RuleSet, editor: 
     return forbidden("only an admin can define receivers; remove them from the file, and use existing ones in notify");
   }
   for (const rule of rules) {
-    const source = sourcesOfRule(rule).find((each) => !includesSource(applier?.sources ?? "all", each));
+    const source = sourcesOfRule(rule).find((each) => !includesPartOf(applier?.sources ?? "all", each));
     if (applier && source !== undefined) return forbidden(`rule ${rule.name}: ${forbiddenMessage(applier, source)}`);
-    const refusal = ownerRefusal(table.rule(rule.name), editor);
+    const refusal = ownerRefusal(table, table.rule(rule.name), editor);
     if (refusal !== undefined) return refusal;
   }
   const tooMany = (what: string, names: readonly string[], limit: number): ChangeRefusal | undefined => {
@@ -117,9 +125,8 @@ export function applyRules(
 /** A rule that the client may not see is reported as missing. */
 function findRule(table: AlertTable, name: string, { applier }: Editor): LiveRule | ChangeRefusal {
   const entry = table.rule(name);
-  const isOwn = applier !== undefined && entry?.value.applier?.name === applier.name;
-  if (entry !== undefined && (isOwn || isVisible(table, entry, applier?.sources ?? "all"))) return entry;
-  return notFound("rule", name);
+  const isKnown = entry && (isOwnRule(table, entry, applier) || isVisible(table, entry, applier?.sources ?? "all"));
+  return isKnown ? entry : notFound("rule", name);
 }
 
 const notFound = (kind: Change["kind"], name: string): ChangeRefusal => ({
@@ -130,7 +137,9 @@ const notFound = (kind: Change["kind"], name: string): ChangeRefusal => ({
 export function deleteRule(table: AlertTable, name: string, editor: Editor, wallMs: number): Planned | ChangeRefusal {
   const entry = findRule(table, name, editor);
   if ("code" in entry) return entry;
-  return ownerRefusal(entry, editor) ?? { entries: [successor(table, { kind: "rule", name, value: null }, wallMs)] };
+  return (
+    ownerRefusal(table, entry, editor) ?? { entries: [successor(table, { kind: "rule", name, value: null }, wallMs)] }
+  );
 }
 
 export function deleteReceiver(

@@ -6,7 +6,7 @@ import type { JobId, NodeId } from "../../base/ids.js";
 import { isoTime } from "../../base/iso-time.js";
 import { nameList } from "../../base/name-list.js";
 import { malformedNotes, mismatchedColumns } from "../../job/findings.js";
-import { sourcesOfJob } from "../../job/job-sources.js";
+import { reachOfJob, sourcesOfJob } from "../../job/job-sources.js";
 import { parseLegacyQueryError } from "../../job/legacy-messages.js";
 import {
   holderOf,
@@ -89,9 +89,14 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
     ...invalidQueryOf(entry.shown.failure),
     ...(entry.shown.failure?.code === "INPUT_CHANGED" && { hasInputChanged: true }),
     submitter: manifest.request.submitter?.name ?? null,
-    sources: sourcesOfJob(manifest),
+    ...accessOf(manifest),
     nodeProgress: entry.rootHere && !ended ? progressByNode(entry, view, doneByNode(entry.id)) : [],
   };
+}
+
+function accessOf(manifest: Manifest): Pick<JobStatus, "sources" | "reach"> {
+  const sources = sourcesOfJob(manifest);
+  return { sources, ...reachOfJob(manifest, sources) };
 }
 
 function invalidQueryOf(failure: JobEntry["shown"]["failure"]): Pick<JobStatus, "isQueryInvalid" | "queryError"> {

@@ -1,7 +1,8 @@
 /** The files that a keeper follows: all of a source. */
 
-import type { SourceScope } from "../../sources/catalog/confined-directory.js";
-import { snapshotOf } from "../../sources/files/snapshot.js";
+import { dirname } from "node:path";
+import { ConfinedDirectory, type SourceScope } from "../../sources/catalog/confined-directory.js";
+import { type Snapshot, snapshotOf } from "../../sources/files/snapshot.js";
 import { type LogPlace, sourcePlace } from "../../sources/follow/log-place.js";
 import type { Listing } from "../../sources/model/source.js";
 
@@ -10,6 +11,7 @@ const MAX_LISTING_AGE_MS = 300_000;
 
 export function keptPlace(scope: SourceScope): LogPlace {
   const place = sourcePlace(scope, ["**"]);
+  const directory = new ConfinedDirectory(scope);
   let last: { readonly listing: Listing; readonly atMs: number } | undefined;
   const list: LogPlace["list"] = async () => {
     const atMs = performance.now();
@@ -24,9 +26,23 @@ export function keptPlace(scope: SourceScope): LogPlace {
     }
     const [found = { files: new Map(), problems: [] }] = await place.list();
     // Symlinks into other sources are left to those sources, whose readers may differ.
-    last = { listing: { ...found, problems: found.problems.filter(({ code }) => code !== "skipped") }, atMs };
+    const problems = found.problems.filter(({ code }) => code !== "skipped");
+    last = { listing: { ...found, files: withoutAliases(found.files, directory), problems }, atMs };
     return [last.listing];
   };
   // The glob matches every file, so no directory needs to be listed again for rotated ones.
   return { ...place, list, namesIn: () => [] };
+}
+
+/**
+ * The path of a stream decides who may read it, so a log must not be kept under the name of a symlink to it. That omits the
+ * links to other listed files, and to anything in the source outside their own directory.
+ */
+function withoutAliases(files: Snapshot, directory: ConfinedDirectory): Snapshot {
+  const isAlias = (link: string): boolean => {
+    const own = link.includes("/") ? `${dirname(link)}/` : "";
+    return directory.targetsOf(link).some((target) => files.has(target) || !target.startsWith(own));
+  };
+  const kept = [...files].filter(([path, stat]) => stat?.isSymlink !== true || !isAlias(path));
+  return kept.length === files.size ? files : new Map(kept);
 }

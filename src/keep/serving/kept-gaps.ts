@@ -3,6 +3,7 @@
 import { compileGlob } from "../../base/glob.js";
 import { unrotatedPath } from "../../base/rotated-names.js";
 import type { Gap } from "../../job/gaps.js";
+import { compilePermitted, permittedGlobs } from "../../job/source-rights.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
 import { describeGaps } from "../../sources/gaps/describe-gaps.js";
 import { keptNameAt } from "./select-streams.js";
@@ -13,13 +14,14 @@ import { keptNameAt } from "./select-streams.js";
  */
 export function describeKeptGaps(
   gaps: readonly Gap[],
-  { glob, extent }: DescribeRequest,
+  { source, glob, extent, submitter }: DescribeRequest,
   paths: readonly string[],
 ): readonly FileDescription[] {
   if (gaps.length === 0) return [];
   const { matches } = compileGlob(glob);
+  const permitted = compilePermitted(permittedGlobs(submitter?.sources, source));
   const logs = new Set(paths.map(unrotatedPath));
   const isRead = (path: string, { toMs }: Gap): boolean =>
-    matches(path) || logs.has(unrotatedPath(path)) || matches(keptNameAt(path, toMs));
+    permitted.matches(path) && (matches(path) || logs.has(unrotatedPath(path)) || matches(keptNameAt(path, toMs)));
   return describeGaps(gaps, extent, isRead);
 }

@@ -28,7 +28,7 @@ function keptName(stream: Stream): string {
 
 export interface StreamFilter {
   readonly request: DescribeRequest;
-  /** Whether `--exclude` covers a path. */
+  /** Whether `--exclude` covers a path, or the submitter may not read it. */
   excludes(path: string): boolean;
 }
 

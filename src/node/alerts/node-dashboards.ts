@@ -18,6 +18,7 @@ import { conflictCopyOf, includesEdit, isLiveItem, savedOf } from "../../cluster
 import type { View } from "../../cluster/member.js";
 import type { Saved } from "../../job/dashboard.js";
 import { type ApplyRequest, changedMeanwhile, type DeleteRequest, type SavedChange } from "../../job/saved-changes.js";
+import { sourceOfEntry } from "../../job/source-rights.js";
 import { sourceNames } from "../../planner/source-files.js";
 import type { Permit } from "../security/rights.js";
 import type { AlertRefusal } from "./alert-refusal.js";
@@ -56,10 +57,10 @@ export class NodeDashboards {
     const { table } = this.#replica;
     let items: ItemRequest["items"];
     try {
-      items = parseDashboards(file.slice(-MAX_FILE_NAME_CHARACTERS), yaml, { isCluster: true }).map((item) => {
-        const inputs = sourcesOfItem(item);
-        return { ...item, sources: inputs === "all" ? inputs : [...new Set(inputs.map(sourceNameOf))] };
-      });
+      items = parseDashboards(file.slice(-MAX_FILE_NAME_CHARACTERS), yaml, { isCluster: true }).map((item) => ({
+        ...item,
+        sources: sourcesOfItem(item),
+      }));
     } catch (error) {
       return { code: "invalid-argument", message: messageOf(error) };
     }
@@ -70,7 +71,7 @@ export class NodeDashboards {
     if ("code" in applied) return applied;
     const offered = sourceNames(view);
     const notes = items.flatMap(({ kind, definition, sources }) =>
-      (sources === "all" ? [] : sources)
+      [...new Set(sources === "all" ? [] : sources.map(sourceOfEntry))]
         .filter((source) => !offered.includes(source))
         .map((source) => `no member has the source "${source}", which the ${kind} ${definition.name} reads`),
     );
@@ -98,5 +99,3 @@ export class NodeDashboards {
     return changedMeanwhile(first, isLiveItem(winner) ? savedOf(winner).changedBy : undefined);
   }
 }
-
-const sourceNameOf = (input: string): string => input.split(":", 1)[0] ?? "";

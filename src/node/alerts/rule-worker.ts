@@ -15,13 +15,13 @@ export function ruleWorker(
   revocationOf: (applier: Applier | undefined) => string | undefined,
   scopeOf?: () => SearchScope,
 ): RuleWorker {
-  /** Adds the sources that the queries read to `sources`. */
+  /** Adds the reach of the queries to `sources`. */
   const runner = (occasion: Occasion, sources = new Set<string>()): RunRuleQuery => {
     const run: RunRuleQuery = async (query) => {
       const revocation = revocationOf(occasion.applier);
       if (revocation !== undefined) throw new Error(revocation);
       const result = await jobs.run(query, occasion);
-      for (const source of result.status.sources) sources.add(source);
+      for (const source of result.status.reach ?? result.status.sources) sources.add(source);
       return result;
     };
     return Object.assign(run, { scope: scopeOf?.() });

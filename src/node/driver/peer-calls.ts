@@ -1,7 +1,7 @@
 /** Handles calls from peers: pulling vertices, storing and fetching records, and describing files. */
 
 import { decodeRecord } from "../../cluster/job/record-codec.js";
-import { includesSource } from "../../job/submitter.js";
+import { includesPartOf } from "../../job/source-rights.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { ExchangeHandlers, PullRequest, PullResponder } from "../../ports/exchange.js";
 import type { SourceCatalog } from "../../ports/source-catalog.js";
@@ -35,7 +35,7 @@ export class PeerCalls {
         done(record && this.#parts.jobEffects.encode(record));
       },
       onDescribe: (describeRequest, done) => {
-        const isAllowed = includesSource(describeRequest.submitter?.sources ?? "all", describeRequest.source);
+        const isAllowed = includesPartOf(describeRequest.submitter?.sources ?? "all", describeRequest.source);
         if (isAllowed) this.#catalog.describe(describeRequest, done);
         else done("forbidden");
       },

@@ -3,7 +3,8 @@
  * is not listed is denied.
  */
 
-import { includesSource, type Sources, type Submitter } from "../../job/submitter.js";
+import { includesPartOf, isLimited, isWithinRights } from "../../job/source-rights.js";
+import type { Sources, Submitter } from "../../job/submitter.js";
 import type { NodePrincipal, Role, UserPrincipal } from "./certificates.js";
 
 /** `local` is a caller on the admin socket or, on a node without credentials, any caller. */
@@ -100,6 +101,8 @@ export interface OwnedJob {
   readonly submitter: string | null;
   /** The sources that the job reads. */
   readonly sources: readonly string[];
+  /** See `JobStatus.reach`. */
+  readonly reach?: readonly string[];
 }
 
 /** A caller's permissions for one call. */
@@ -133,18 +136,21 @@ export class Permit {
     return this.#caller.kind === "local" || (this.#caller.kind === "user" && this.#caller.roles.includes("code"));
   }
 
+  /** Whether the caller may read at least part of the source. */
   allowsSource(source: string): boolean {
-    return includesSource(this.sources, source);
+    return includesPartOf(this.sources, source);
   }
 
   get allowsAllJobs(): boolean {
     return this.#scopes.has("all");
   }
 
-  allowsJob({ submitter, sources }: OwnedJob): boolean {
+  allowsJob({ submitter, sources, reach = sources }: OwnedJob): boolean {
     if (this.allowsAllJobs) return true;
     const isOwn = this.#scopes.has("own-jobs") && this.#caller.kind === "user" && submitter === this.#caller.name;
-    return isOwn || (this.#scopes.has("own-sources") && sources.every((source) => this.allowsSource(source)));
+    // A limited user's name may have had wider rights before.
+    if (isOwn && !isLimited(this.sources)) return true;
+    return (isOwn || this.#scopes.has("own-sources")) && isWithinRights(reach, this.sources);
   }
 
   get sources(): Sources {

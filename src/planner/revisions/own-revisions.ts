@@ -8,6 +8,7 @@ import {
   EMBEDDED_FIELDS,
   FORMAT_PREFIX,
   FUNCTION_PREFIX,
+  LIMITED_RIGHTS,
   MICROSECOND_RANGE,
   type Revisions,
 } from "../../job/revisions.js";
@@ -37,6 +38,7 @@ export const VERSIONED_NAMES: ReadonlySet<string> = new Set([
   ...[...VERSIONED_STEPS, ...FORMAT_MARKERS].map((name) => FORMAT_PREFIX + name),
   MICROSECOND_RANGE,
   EMBEDDED_FIELDS,
+  LIMITED_RIGHTS,
 ]);
 
 /** A name that was added after the baseline has revision 1, so it differs from a node that lacks it. */

@@ -12,11 +12,13 @@ import {
   EMBEDDED_FIELDS,
   FORMAT_PREFIX,
   FUNCTION_PREFIX,
+  LIMITED_RIGHTS,
   MICROSECOND_RANGE,
   type Revisions,
   type Semantics,
   USER_CODE_REVISIONS,
 } from "../../job/revisions.js";
+import { isLimited } from "../../job/source-rights.js";
 import type { FoundFiles, SourceFile, UnreachableHolder } from "../source-files.js";
 import { OWN_REVISIONS, VERSIONED_NAMES } from "./own-revisions.js";
 
@@ -39,6 +41,7 @@ export function requestRevisions(
     ...[...texts].flatMap(formatWords).map((name) => FORMAT_PREFIX + name),
     ...((request.sinceOffsetMicros ?? request.untilOffsetMicros) === undefined ? [] : [MICROSECOND_RANGE]),
     ...(allSupport(members, EMBEDDED_FIELDS) ? [EMBEDDED_FIELDS] : []),
+    ...(isLimited(request.submitter?.sources) ? [LIMITED_RIGHTS] : []),
   ]);
   const foreign = new Set(members.flatMap(({ revisions = {} }) => Object.keys(revisions)));
   const named = ownRevisionsOf([...candidates].filter((name) => VERSIONED_NAMES.has(name) || foreign.has(name)));

@@ -2,9 +2,11 @@
 
 import { closeSync, fstatSync } from "node:fs";
 import { join } from "node:path";
+import { definedOnly } from "../../base/defined-only.js";
 import type { SourceOffer } from "../../cluster/member.js";
 import { isEncoding, type ManifestFile } from "../../job/manifest.js";
-import { includesSource, type Sources } from "../../job/submitter.js";
+import { includesPartOf, permittedGlobs } from "../../job/source-rights.js";
+import type { Sources } from "../../job/submitter.js";
 import type { Clock } from "../../ports/clock.js";
 import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
 import { identityOf } from "../files/file-identity.js";
@@ -78,16 +80,20 @@ export class DirectoryCatalog implements SourceCatalog {
   /** Returns what a job may reach through a source if it may read the `permitted` sources. */
   scopeOf(source: string, permitted: Sources): SourceScope | undefined {
     const own = this.#sources.find(({ name }) => name === source);
+    // Keepers and jobs that open a file pass rights without the source itself.
+    const partOf = (name: string): Pick<SourceScope, "permitted"> =>
+      includesPartOf(permitted, name) ? definedOnly({ permitted: permittedGlobs(permitted, name) }) : {};
     const linkTargets = [
       // Sources come first: they win over a `--follow-links` of the same directory.
       ...this.#sources.map(({ name, directory }) => ({
         directory,
         source: name,
-        isPermitted: includesSource(permitted, name),
+        isPermitted: includesPartOf(permitted, name),
+        ...partOf(name),
       })),
       ...this.#linkTargets.map((directory) => ({ directory, isPermitted: true })),
     ];
-    return own && { directory: own.directory, excluded: own.excluded ?? [], linkTargets };
+    return own && { directory: own.directory, excluded: own.excluded ?? [], linkTargets, ...partOf(source) };
   }
 
   describe(

@@ -1,6 +1,7 @@
 /** Serves an S3 prefix or an HTTP URL. A manifest has the version of each object, so opening one needs no request. */
 
 import { isEncoding, type ManifestFile } from "../../job/manifest.js";
+import { permittedGlobs } from "../../job/source-rights.js";
 import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
 import { unreadableFile } from "../model/unreadable-file.js";
 import { displayName, isS3Url, problemWithUrl } from "../objects/object-url.js";
@@ -32,7 +33,8 @@ export class ObjectCatalog implements SourceCatalog {
   }
 
   describe({ source, submitter, ...rest }: DescribeRequest, done: (files: readonly FileDescription[]) => void): void {
-    const request = { ...rest, location: this.#location.root, wallMs: this.#wallMs() };
+    const permitted = permittedGlobs(submitter?.sources, source);
+    const request = { ...rest, permitted, location: this.#location.root, wallMs: this.#wallMs() };
     this.#inspector.call("describeObjects", request, (files) =>
       done(files ?? [unreadableFile(rest.glob, "sampling an object crashed; narrow the glob to find the object")]),
     );

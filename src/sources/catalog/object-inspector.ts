@@ -2,6 +2,7 @@
 
 import { digestOf } from "../../base/digest.js";
 import { FormatError } from "../../engine/front/formats.js";
+import { compilePermitted } from "../../job/source-rights.js";
 import { samplePagesOf } from "../../job/vertex-key.js";
 import type { Locator } from "../../ports/executor.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
@@ -25,6 +26,8 @@ import type { OpenArchives } from "./open-archives.js";
 
 export interface ObjectRequest extends Omit<DescribeRequest, "source" | "submitter"> {
   readonly location: string;
+  /** The globs of the objects that the submitter may read. Undefined for all objects. */
+  readonly permitted?: readonly string[] | undefined;
   readonly wallMs: number;
 }
 
@@ -53,11 +56,12 @@ export class ObjectInspector {
     const { glob, detail, extent = {} } = request;
     const location = new ObjectLocation(request.location);
     const { bucket, key } = splitS3Url(location.root);
+    const { matches: isPermitted } = compilePermitted(request.permitted);
     try {
       const listing = await (isS3Url(location.root)
-        ? listBucket(bucket, key, glob, extent)
+        ? listBucket(bucket, key, glob, extent, isPermitted)
         : listUrl(location.root, {}));
-      const objects = location.select(listing.objects, glob);
+      const objects = location.select(listing.objects, glob).filter(({ path }) => isPermitted(path));
       const exampleOf = exampleFinder<NamedObject>();
       const found = await describeEach(objects, async (object) => {
         if (location.urlOf(object.path) === undefined)

@@ -6,6 +6,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { compileGlob } from "../../base/glob.js";
 import { DAY_MS } from "../../base/time-units.js";
+import { compilePermitted } from "../../job/source-rights.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
 import { ConfinedDirectory, type SourceScope } from "../catalog/confined-directory.js";
 import { watchOnce } from "../follow/source-watch.js";
@@ -72,10 +73,11 @@ export class GapWatcher {
 
   /** Returns the entry for the gaps that a request covers, if any. `listed` are the files that it has just found. */
   async describe(
-    { glob, extent }: Pick<DescribeRequest, "glob" | "extent">,
+    { glob, extent, permitted }: Pick<DescribeRequest, "glob" | "extent"> & Pick<SourceScope, "permitted">,
     listed: readonly Pick<FileDescription, "path" | "size">[],
   ): Promise<readonly FileDescription[]> {
-    const { matches } = compileGlob(glob);
+    const globs = [compileGlob(glob), compilePermitted(permitted)];
+    const matches = (path: string): boolean => globs.every((each) => each.matches(path));
     if (!this.watched.isKept && (this.#costMs < CHEAP_MS || this.#differsFrom(listed, matches))) await this.#poll();
     const gaps = this.record.gaps.filter(({ foundMs }) => Date.now() - foundMs < REMEMBERED_MS);
     if (gaps.length === 0) return [];

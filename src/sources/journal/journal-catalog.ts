@@ -7,6 +7,7 @@ import { setImmediate, setTimeout } from "node:timers/promises";
 import { messageOf } from "../../base/message-of.js";
 import { FormatError } from "../../engine/front/formats.js";
 import type { ManifestFile } from "../../job/manifest.js";
+import { permittedGlobs } from "../../job/source-rights.js";
 import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
 import { descriptionOf } from "../catalog/job-description.js";
 import { InputError } from "../model/input-error.js";
@@ -15,7 +16,7 @@ import { formatOf } from "../sampling/sample.js";
 import { KEY_SAMPLE_BYTES } from "../sampling/sample-keys.js";
 import { seekTime } from "../sampling/seek-time.js";
 import { JournalCopies } from "./journal-copies.js";
-import { dayFileName, type JournalSelection, parseJournalName, selectUnits } from "./journal-name.js";
+import { dayFileName, type JournalSelection, parseJournalName, permittedUnits, selectUnits } from "./journal-name.js";
 import { journalBytes } from "./journal-source.js";
 import { findEntry } from "./journalctl.js";
 import type { Spool } from "./spool.js";
@@ -79,23 +80,24 @@ export class JournalCatalog implements SourceCatalog {
   }
 
   /** A listing shows the journal as one file, because the size of each day is known only after it has been copied. */
-  async #summarize({ format }: DescribeRequest): Promise<readonly FileDescription[]> {
-    const size = journalBytes(this.#declared);
-    const newest = await findEntry(this.#declared);
+  async #summarize(request: DescribeRequest): Promise<readonly FileDescription[]> {
+    const { format } = request;
+    const permitted = this.#permittedFor(request);
+    // The journal's files have the entries of all units.
+    const size = permitted === this.#declared ? journalBytes(permitted) : 0;
+    const newest = await findEntry(permitted);
     const sample = { bytes: Buffer.from(newest?.line ?? "", "latin1"), referenceMs: Date.now() };
     const sizes = { size, scanSize: size, sealedSize: 0, mtimeMs: (newest?.timeMicros ?? 0) / 1000 };
     return [{ path: ALL_UNITS, ...sizes, format: formatOf(sample, format).format, leafDigests: [] }];
   }
 
-  async #describeDays({
-    source,
-    glob,
-    extent,
-    format,
-    samplesKeys,
-    seekMs,
-  }: DescribeRequest): Promise<readonly FileDescription[]> {
-    const selection = selectUnits(this.#declared, [glob], source);
+  #permittedFor({ source, submitter }: DescribeRequest): JournalSelection {
+    return permittedUnits(this.#declared, permittedGlobs(submitter?.sources, source), source);
+  }
+
+  async #describeDays(request: DescribeRequest): Promise<readonly FileDescription[]> {
+    const { source, glob, extent, format, samplesKeys, seekMs } = request;
+    const selection = selectUnits(this.#permittedFor(request), [glob], source);
     const { spools, note } = await this.#copies.read(selection, extent);
     const keySampleBytes = samplesKeys === true ? KEY_SAMPLE_BYTES / spools.length : 0;
     const files: FileDescription[] = [];

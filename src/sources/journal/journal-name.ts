@@ -77,6 +77,22 @@ export function selectUnits(declared: JournalSelection, globs: readonly string[]
   throw new InputError("forbidden", source, problem);
 }
 
+/**
+ * Returns the part of a node's journal that the `permitted` globs select, or all of it if they are undefined. Throws an
+ * {@link InputError} if they select nothing.
+ */
+export function permittedUnits(
+  declared: JournalSelection,
+  permitted: readonly string[] | undefined,
+  source: string,
+): JournalSelection {
+  if (permitted === undefined) return declared;
+  const isDeclared = (unit: string): boolean => includesSelection(declared, { ...declared, units: [unit] });
+  const units = permitted.flatMap(expandBraces).filter((unit) => UNIT.test(unit) && isDeclared(unit));
+  if (units.length > 0) return { ...declared, units: [...new Set(units)].sort() };
+  throw new InputError("forbidden", source, `"${source}" has no unit that you may read.`);
+}
+
 /** Names the entries of some units like a log file. */
 export const logName = (units: readonly string[]): string => unitsText(units) || "journal";
 

@@ -86,27 +86,33 @@ async function listHttp(url: string): Promise<ObjectListing> {
 
 /**
  * Lists the keys under `directory`, which is empty or ends in a slash, whose rest matches `glob`. A glob that ends in a slash
- * matches everything below. Brackets are a character class only if nothing matches them as text. Throws a {@link FetchError}.
+ * matches everything below. Brackets are a character class only if nothing matches them as text. Other keys than those whose
+ * rest `isPermitted` do not exist. Throws a {@link FetchError}.
  */
 export async function listBucket(
   bucket: string,
   directory: string,
   glob: string,
   extent: Extent,
+  isPermitted: (path: string) => boolean = () => true,
 ): Promise<ObjectListing> {
+  const place = { bucket, directory, isPermitted };
   const whole = glob.endsWith("/") ? `${glob}**` : glob;
   if (whole.includes("[")) {
     const [literal = ""] = whole.split(/[*?{]/);
-    const asText = await listMatches({ bucket, directory, glob: whole.replaceAll("[", "[[]"), literal }, extent);
+    const asText = await listMatches({ ...place, glob: whole.replaceAll("[", "[[]"), literal }, extent);
     if (asText.objects.length > 0) return asText;
   }
-  return await listMatches({ bucket, directory, glob: whole, literal: whole.split(WILDCARD)[0] ?? "" }, extent);
+  return await listMatches({ ...place, glob: whole, literal: whole.split(WILDCARD)[0] ?? "" }, extent);
 }
 
 /** `literal` is the text with which every match of `glob` starts. */
-type Selection = Readonly<Record<"bucket" | "directory" | "glob" | "literal", string>>;
+type Selection = Readonly<Record<"bucket" | "directory" | "glob" | "literal", string>> & {
+  readonly isPermitted: (path: string) => boolean;
+};
 
-async function listMatches({ bucket, directory, glob, literal }: Selection, extent: Extent): Promise<ObjectListing> {
+async function listMatches(selection: Selection, extent: Extent): Promise<ObjectListing> {
+  const { bucket, directory, glob, literal, isPermitted } = selection;
   const pattern = compileGlob(glob);
   const isFlat = !/\/|\*\*/.test(glob.slice(literal.length));
   const query = { "list-type": "2", prefix: directory + literal, ...(isFlat && { delimiter: "/" }) };
@@ -125,7 +131,7 @@ async function listMatches({ bucket, directory, glob, literal }: Selection, exte
       const partition = hasExtent ? partitionOutside(key, extent) : undefined;
       unneeded = partition;
       // A key that ends in a slash is the marker of a folder.
-      if (!key.startsWith(directory) || key.endsWith("/") || !pattern.matches(path)) continue;
+      if (!key.startsWith(directory) || key.endsWith("/") || !pattern.matches(path) || !isPermitted(path)) continue;
       if (TEST_OBJECT.test(key) && path !== literal) continue;
       if (partition !== undefined) skipped.add(partition);
       if (archiveClass !== undefined && (await archived.isUnreadable(object, archiveClass))) {
@@ -138,8 +144,9 @@ async function listMatches({ bucket, directory, glob, literal }: Selection, exte
     }
     // Until one object is known, even old partitions are listed: the query needs its format.
     if (objects.size === 0 && lastSkipped === undefined) unneeded = undefined;
-    if (unneeded !== undefined) skipped.add(unneeded);
-    unneeded ??= unmatchedDirectory(directory, entries.at(-1)?.[0] ?? "", pattern);
+    const [lastKey = ""] = entries.at(-1) ?? [];
+    if (unneeded !== undefined && isPermitted(lastKey.slice(directory.length))) skipped.add(unneeded);
+    unneeded ??= unmatchedDirectory(directory, lastKey, pattern);
     if (token === undefined) next = undefined;
     else if (unneeded !== undefined && unneeded !== jumpedPast) next = { "start-after": unneeded + LAST_CHARACTER };
     else if (token !== next["continuation-token"]) next = { "continuation-token": token };

@@ -59,7 +59,7 @@ export function clusterService(
           absentMs,
           awaitedMs,
           clockSkewMs: skewMs?.get(id) ?? 0,
-          lastSeen: (source) => finder.lastSeen(source, id),
+          lastSeen: (source) => finder.lastSeen(source, id, permit.sources),
         };
       };
       const disk = diskUse?.();

@@ -14,7 +14,8 @@ import {
   type TailQuery,
   type TailServer,
 } from "../../../generated/logmr/v1/tail.js";
-import { forbiddenMessage, includesSource, type Submitter } from "../../../job/submitter.js";
+import { includesPartOf } from "../../../job/source-rights.js";
+import { forbiddenMessage, type Submitter } from "../../../job/submitter.js";
 import { sourceNames } from "../../../planner/source-files.js";
 import { sourceGlobsOf } from "../../../planner/source-glob.js";
 import { ClusterTail, type ClusterTailRequest, NO_RESPONSE } from "../../../tail/cluster-tail.js";
@@ -82,7 +83,7 @@ export function tailService(node: NodeService, served: ServedTails, callers: Cal
         const { query, source, submitter: wire, ...rest } = call.request;
         const { submitter } = submitterFromWire(wire);
         if (query === undefined) return invalid("the request has no query");
-        if (submitter !== undefined && !includesSource(submitter.sources, source)) return forbidden(submitter, source);
+        if (submitter !== undefined && !includesPartOf(submitter.sources, source)) return forbidden(submitter, source);
         call.sendMetadata(new Metadata());
         const batches = served.feeds.follow({ ...rest, query, source }, submitter?.sources ?? "all", signal);
         for await (const batch of batches) await send({ batch });
@@ -195,7 +196,7 @@ function checkRequest(
     const isUnknown = globs.code === "source-unknown";
     return isUnknown ? refusal(status.NOT_FOUND, globs.message, { reason: "SOURCE_UNKNOWN" }) : invalid(globs.message);
   }
-  const denied = submitter && globs.find(({ source }) => !includesSource(submitter.sources, source));
+  const denied = submitter && globs.find(({ source }) => !includesPartOf(submitter.sources, source));
   return submitter && denied && forbidden(submitter, denied.source);
 }
 
@@ -233,6 +234,7 @@ async function* followAt(
   } catch (error) {
     const { code, details } = error as Partial<ServiceError>;
     if (code === status.UNIMPLEMENTED) throw new FeedError("is starting, or runs a version without tail");
+    if (code === status.PERMISSION_DENIED) throw new FeedError("does not support rights on part of a source");
     throw new FeedError(code === status.ABORTED ? details : NO_RESPONSE);
   } finally {
     clearTimeout(timeout);

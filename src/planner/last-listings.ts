@@ -1,0 +1,78 @@
+/** The files that each holder last listed, so that a result can name those of a holder that is down. */
+
+import { compileGlob } from "../base/glob.js";
+import type { NodeId } from "../base/ids.js";
+import { limitsKeyOf } from "../job/source-rights.js";
+import type { Sources } from "../job/submitter.js";
+import type { FileDescription } from "../ports/source-catalog.js";
+
+export interface CachedFile {
+  readonly path: string;
+  readonly bytes: number;
+}
+
+/** A source on one node, or a shared one, as a user sees it. Each set of limited rights has listings of its own. */
+export interface ListedPart {
+  readonly source: string;
+  readonly node: NodeId | null;
+  readonly permitted: Sources | undefined;
+}
+
+interface Listing {
+  /** Sizes by path. */
+  readonly files: Map<string, number>;
+  /** The globs that found them. */
+  readonly globs: Set<string>;
+}
+
+/** Per listing; enough to name the files that a result is missing. */
+const MAX_CACHED_FILES = 10_000;
+const MAX_CACHED_GLOBS = 100;
+
+const holderKeyOf = (source: string, node: NodeId | null): string => `${source}\0${node ?? ""}`;
+
+export class LastListings {
+  /** By holder, and then by rights. */
+  readonly #holders = new Map<string, Map<string, Listing>>();
+
+  /** Drops the files that no longer exist. If all are gone, keeps them, so that a note can report how many there were. */
+  record(part: ListedPart, glob: string, descriptions: readonly FileDescription[]): void {
+    const { files, globs }: Listing = this.#listingOf(part) ?? { files: new Map(), globs: new Set() };
+    const { matches } = compileGlob(glob);
+    if (descriptions.length > 0) for (const path of files.keys()) if (matches(path)) files.delete(path);
+    for (const { path, size } of descriptions) if (files.size < MAX_CACHED_FILES) files.set(path, size);
+    if (globs.size < MAX_CACHED_GLOBS) globs.add(glob);
+    const key = holderKeyOf(part.source, part.node);
+    const listings = this.#holders.get(key) ?? new Map<string, Listing>();
+    this.#holders.set(key, listings.set(limitsKeyOf(part.permitted), { files, globs }));
+  }
+
+  /** Whether the holder has responded to any user. */
+  hasListed(source: string, node: NodeId): boolean {
+    return this.#holders.has(holderKeyOf(source, node));
+  }
+
+  /** Whether an earlier listing included every file that matches the glob. */
+  includes(part: ListedPart, glob: string): boolean {
+    const listing = this.#listingOf(part);
+    const wider = /\/|\*\*/.test(glob) ? ["**"] : ["**", "*"];
+    return listing !== undefined && (listing.files.has(glob) || [glob, ...wider].some((one) => listing.globs.has(one)));
+  }
+
+  /** Returns undefined if the part was never listed. */
+  filesOf(part: ListedPart, glob: string): readonly CachedFile[] | undefined {
+    const files = this.#listingOf(part)?.files;
+    const { matches } = compileGlob(glob);
+    return files && [...files].filter(([path]) => matches(path)).map(([path, bytes]) => ({ path, bytes }));
+  }
+
+  /** Returns undefined if the part was never listed. */
+  totalOf(part: ListedPart): { readonly files: number; readonly bytes: number } | undefined {
+    const files = this.#listingOf(part)?.files;
+    return files && { files: files.size, bytes: [...files.values()].reduce((sum, bytes) => sum + bytes, 0) };
+  }
+
+  #listingOf({ source, node, permitted }: ListedPart): Listing | undefined {
+    return this.#holders.get(holderKeyOf(source, node))?.get(limitsKeyOf(permitted));
+  }
+}
