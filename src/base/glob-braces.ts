@@ -31,6 +31,18 @@ export function expandBraces(glob: string): readonly string[] {
   return [...expanded];
 }
 
+/** Splits a list of globs at the commas outside braces. */
+export function splitList(list: string): readonly string[] {
+  const globs = [""];
+  let depth = 0;
+  for (const character of list) {
+    depth = Math.max(0, depth + Number(character === "{") - Number(character === "}"));
+    if (character === "," && depth === 0) globs.push("");
+    else globs[globs.length - 1] += character;
+  }
+  return globs;
+}
+
 /** Finds the first closing brace pair that contains a comma or a numeric range. */
 function firstChoice(glob: string): Choice | undefined {
   const opened: { readonly start: number; readonly commas: number[] }[] = [];

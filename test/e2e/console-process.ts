@@ -83,7 +83,11 @@ export async function startSecuredCluster(
   const [firstName = "", ...others] = Object.keys(flagsByName);
   const dataDir = (name: string): readonly string[] => ["--data-dir", join(processes.directory, `data-${name}`)];
   const start = (name: string, ...flags: readonly string[]): Promise<NodeProcess> =>
-    processes.node(["--name", name, "--threads", "1", ...dataDir(name), ...flags, ...(flagsByName[name] ?? [])], undefined, nodeVariables);
+    processes.node(
+      ["--name", name, "--threads", "1", ...dataDir(name), ...flags, ...(flagsByName[name] ?? [])],
+      undefined,
+      nodeVariables,
+    );
   const token = async (...flags: readonly string[]): Promise<string> =>
     (await runClient(["cluster", "token", ...dataDir(firstName), ...flags])).stdout.trim();
   const first = await start(firstName, "--new-cluster");

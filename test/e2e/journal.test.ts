@@ -5,7 +5,7 @@ import { mkdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "no
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { EXIT } from "../../src/client/exit-codes.js";
-import { startConsole } from "./console-process.js";
+import { startConsole, startSecuredCluster } from "./console-process.js";
 import { MarkerSearch } from "./find-marker.js";
 import { JournalWriter, missingJournalTools } from "./journal-writer.js";
 import { type Finished, freePort, Processes, runClient } from "./node-process.js";
@@ -83,6 +83,18 @@ describe.skipIf(MISSING !== "")(`The journal${MISSING}`, () => {
     });
     history = writeHistory("history").journal;
     input = `journal:${history.directory}`;
+  });
+
+  test("shows a limited user only the permitted units", async () => {
+    const cluster = await startSecuredCluster(processes, { limited: ["--logs", `system=${input}`] });
+    const user = await cluster.signIn("ada", "--sources", "system:php*");
+    const query = (from: string) => runClient(["query", COUNT, from], user);
+    expect((await query("system:")).stdout).toBe('{"n":48}\n');
+    expect(await query("system:nginx")).toMatchObject({ stdout: "", stderr: expect.stringContaining("only the units php*") });
+    const following = new TailProcess(["system:nginx"], undefined, user);
+    processes.adopt(following.process);
+    await following.until(() => JSON.stringify([following.gaps, following.stderr]).includes("only the units php*"));
+    await following.interrupt();
   });
 
   test("has the entries that journalctl has, and passes units and times to it", async () => {

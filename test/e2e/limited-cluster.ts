@@ -115,13 +115,19 @@ export class LimitedCluster {
 
   #writeLogs(node: string): void {
     this.#kubernetes.nodes.add(node);
-    for (const [directory, word] of [[SHOP, "shop"], [TREASURY, "treasury"]]) {
+    for (const [directory, word] of [
+      [SHOP, "shop"],
+      [TREASURY, "treasury"],
+    ]) {
       const [namespace, name, uid] = directory.split("_");
       this.#kubernetes.change("ADDED", node, { namespace, name, uid, labels: { team: word, [word]: "yes" } });
       this.write(`${node}/pods/${directory}/app/0.log`, linesOf(word));
       this.write(`${node}/pods/${directory}/gone/0.log`, linesOf(`${word}_old`));
       // As with Docker, the container runtime has the file.
-      this.#link(`${node}/pods/${directory}/docker/0.log`, this.write(`${node}/runtime/${uid}.log`, linesOf(`${word}_docker`)));
+      this.#link(
+        `${node}/pods/${directory}/docker/0.log`,
+        this.write(`${node}/runtime/${uid}.log`, linesOf(`${word}_docker`)),
+      );
       this.#link(`${node}/links/app_${word}_1.log`, `../pods/${directory}/app/0.log`);
     }
     this.write(`${node}/pods/${TREASURY}/app/.treasury.log`, linesOf("treasury_dot"));

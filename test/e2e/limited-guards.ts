@@ -61,9 +61,18 @@ export const COMMAND_GUARDS: Readonly<Record<string, string | readonly Guard<rea
   index: "reads local files",
   detect: [[["pods:", "bucket:"], /shop_id/]],
   formats: "lists what is built in",
-  submit: [[[ALL, "--wait", "--id", "taken"], /taken/], [[ALL, "--wait"], /shop paid/]],
-  status: [[["$JOB"], DENIED], [["$OWN"], /COMPLETED/]],
-  result: [[["$JOB"], DENIED], [["$OWN"], /shop paid/]],
+  submit: [
+    [[ALL, "--wait", "--id", "taken"], /taken/],
+    [[ALL, "--wait"], /shop paid/],
+  ],
+  status: [
+    [["$JOB"], DENIED],
+    [["$OWN"], /COMPLETED/],
+  ],
+  result: [
+    [["$JOB"], DENIED],
+    [["$OWN"], /shop paid/],
+  ],
   cancel: [[["$JOB"], DENIED]],
   jobs: [[[], /COMPLETED/]],
   members: [[[], /pods/]],
@@ -84,7 +93,9 @@ export const COMMAND_GUARDS: Readonly<Record<string, string | readonly Guard<rea
   "cluster token": "needs local access",
   "cluster remove": "needs local access",
   "cluster renew": "needs local access",
-  "cluster sso": "needs local access",
+  "cluster sso apply": "needs local access",
+  "cluster sso show": "needs local access",
+  "cluster sso off": "needs local access",
   "cluster revoke": [[["ada"], DENIED]],
   "encryption keygen": "creates a local file",
   "encryption audit-log": "reads local files",
@@ -95,15 +106,24 @@ export const COMMAND_GUARDS: Readonly<Record<string, string | readonly Guard<rea
 const PODS = { inputs: ["pods:"] };
 const SEARCH = { ...PODS, text: "paid" };
 const RECORD = { ...PODS, node: "a", offset: 0 };
-const HOUR = { since: new Date(Date.now() - 3_600_000).toISOString(), until: new Date(Date.now() + 3_600_000).toISOString() };
-const PANELS = [{ title: "All", search: "", by: "namespace" }, { title: "Files", sql: "SELECT _file, count(*) GROUP BY 1" }];
+const HOUR = {
+  since: new Date(Date.now() - 3_600_000).toISOString(),
+  until: new Date(Date.now() + 3_600_000).toISOString(),
+};
+const PANELS = [
+  { title: "All", search: "", by: "namespace" },
+  { title: "Files", sql: "SELECT _file, count(*) GROUP BY 1" },
+];
 const RECORDS: readonly Guard<object>[] = [
   [{ ...RECORD, file: FILE }, /shop paid/],
   [{ ...RECORD, file: LINK }, /"error"/],
 ];
 
 export const ROUTE_GUARDS: Readonly<Record<string, readonly Guard<object>[]>> = {
-  query: [[{ sql: ALL }, /shop paid/], ...HIDDEN_INPUTS.map((from): Guard<object> => [{ sql: `SELECT * FROM '${from}'` }, NO_FILE])],
+  query: [
+    [{ sql: ALL }, /shop paid/],
+    ...HIDDEN_INPUTS.map((from): Guard<object> => [{ sql: `SELECT * FROM '${from}'` }, NO_FILE]),
+  ],
   "query/events": [[{ sql: ALL }, /shop paid/]],
   search: [[SEARCH, /shop paid/]],
   fields: [[{}, /shop_id/]],
@@ -112,7 +132,10 @@ export const ROUTE_GUARDS: Readonly<Record<string, readonly Guard<object>[]>> = 
   usage: [[{}, /scannedBytes/]],
   sources: [[{}, /shop_cart/]],
   jobs: [[{}, /COMPLETED/]],
-  "jobs/result": [[{ id: "$JOB" }, DENIED], [{ id: "$OWN" }, /shop paid/]],
+  "jobs/result": [
+    [{ id: "$JOB" }, DENIED],
+    [{ id: "$OWN" }, /shop paid/],
+  ],
   "jobs/cancel": [[{ id: "$JOB" }, DENIED]],
   "explore/search": [[{ ...SEARCH, withFields: true }, /shop paid/]],
   "explore/lines": [[{ ...SEARCH, withFields: true }, /shop paid/]],
@@ -126,26 +149,37 @@ export const ROUTE_GUARDS: Readonly<Record<string, readonly Guard<object>[]>> = 
   "explore/tail": [[{ ...SEARCH, since: "1h" }, /shop_live paid/]],
   dashboards: [[{}, /for-shop/]],
   "dashboards/automatic": [[{ source: "pods" }, /panels/]],
-  "dashboards/panels": [[{ dashboard: { name: "all", sources: ["pods"], variables: ["namespace"], panels: PANELS } }, /shop_cart/]],
+  "dashboards/panels": [
+    [{ dashboard: { name: "all", sources: ["pods"], variables: ["namespace"], panels: PANELS } }, /shop_cart/],
+  ],
   "dashboards/save": [[{ definition: { name: "ledger", sources: ["pods"] } }, /belongs to another user/]],
   "dashboards/delete": [[{ name: "ledger", version: "1" }, NO_ITEM]],
   "views/save": [[{ definition: { name: "ledger", sources: ["pods"] } }, /belongs to another user/]],
   "views/delete": [[{ name: "ledger", version: "1" }, NO_ITEM]],
   alerts: [[{}, /shop_cart/]],
-  "alerts/backtest": [[{ name: "ledger" }, NO_RULE], [{ name: "own", since: "10s" }, /backtest/]],
+  "alerts/backtest": [
+    [{ name: "ledger" }, NO_RULE],
+    [{ name: "own", since: "10s" }, /backtest/],
+  ],
   "openapi.json": [[{}, /openapi/]],
 };
 
 export const TOOL_GUARDS: Readonly<Record<string, readonly Guard<object>[]>> = {
   sources: [[{}, /shop_cart/]],
   search: [[SEARCH, /shop paid/]],
-  context: [[{ file: FILE, node: "a", offset: 0, scope: "all" }, /shop paid/], [{ file: LINK, node: "a", offset: 0 }, /no /]],
+  context: [
+    [{ file: FILE, node: "a", offset: 0, scope: "all" }, /shop paid/],
+    [{ file: LINK, node: "a", offset: 0 }, /no /],
+  ],
   query: [[{ sql: ALL }, /shop/]],
   patterns: [[PODS, /shop/]],
   why: [[PODS, /error/]],
 };
 
-const ON_JOBS: readonly Guard<object>[] = [[{ jobId: "$JOB" }, DENIED], [{ jobId: "$OWN" }, /pods/]];
+const ON_JOBS: readonly Guard<object>[] = [
+  [{ jobId: "$JOB" }, DENIED],
+  [{ jobId: "$OWN" }, /pods/],
+];
 const FORBIDDEN: readonly Guard<object>[] = [[{}, DENIED]];
 const forbidden = (service: string, methods: readonly string[]) =>
   Object.fromEntries(methods.map((method) => [`/logmr.v1.${service}/${method}`, FORBIDDEN]));
@@ -175,7 +209,9 @@ export const RPC_GUARDS: Readonly<Record<string, string | readonly Guard<object>
   "/logmr.v1.Alerts/ListRules": [[{}, /shop_cart/]],
   "/logmr.v1.Alerts/DeleteRule": [[{ name: "ledger" }, NO_RULE]],
   "/logmr.v1.Alerts/SilenceRule": [[{ name: "ledger", durationMs: 1000 }, NO_RULE]],
-  "/logmr.v1.Dashboards/ApplyDashboards": [[{ file: "saved.yaml", yaml: savedOf("ledger", "pods") }, /belongs to another user/]],
+  "/logmr.v1.Dashboards/ApplyDashboards": [
+    [{ file: "saved.yaml", yaml: savedOf("ledger", "pods") }, /belongs to another user/],
+  ],
   "/logmr.v1.Dashboards/ListDashboards": [[{}, /for-shop/]],
   "/logmr.v1.Dashboards/DeleteDashboard": [[{ name: "ledger" }, NO_ITEM]],
   ...forbidden("Alerts", ["DeleteReceiver"]),
@@ -183,6 +219,9 @@ export const RPC_GUARDS: Readonly<Record<string, string | readonly Guard<object>
   ...forbidden("Cluster", ["RetireMember", "Revoke", "ClearCache", "Forget"]),
   ...forbidden("Exchange", ["Who", "Pull", "PullMany", "Replicate", "FetchRecord", "Describe"]),
   ...Object.fromEntries(
-    ["CreateToken", "FirstSeen", "Renew", "ApplySso", "GetSso"].map((method) => [`/logmr.v1.Admin/${method}`, [[{}, /does not implement|does not have permission/]]]),
+    ["CreateToken", "FirstSeen", "Renew", "ApplySso", "GetSso"].map((method) => [
+      `/logmr.v1.Admin/${method}`,
+      [[{}, /does not implement|does not have permission/]],
+    ]),
   ),
 };

@@ -110,8 +110,14 @@ test("Every command, route, tool and RPC has a guard", async () => {
   const lacking = (names: readonly string[], guards: object) => names.filter((name) => !(name in guards));
   expect([
     ...lacking(client.commands.flatMap(namesOf), COMMAND_GUARDS),
-    ...lacking(ROUTES.map(({ name }) => name), ROUTE_GUARDS),
-    ...lacking(TOOLS.map(({ name }) => name), TOOL_GUARDS),
+    ...lacking(
+      ROUTES.map(({ name }) => name),
+      ROUTE_GUARDS,
+    ),
+    ...lacking(
+      TOOLS.map(({ name }) => name),
+      TOOL_GUARDS,
+    ),
     // A node denies every call that is not in this table.
     ...lacking(Object.keys(RIGHTS), RPC_GUARDS),
   ]).toEqual([]);
@@ -119,7 +125,9 @@ test("Every command, route, tool and RPC has a guard", async () => {
 
 test("A user with all sources sees the other namespace, also through the symlinks, and fills the caches", async () => {
   const links = ["file.log", "dot.log", "chain.log", "directory/docker/*"].map((name) => `pods:${SHOP}/link/${name}`);
-  const scalars = [...links, "links:fake*", "web:link.log", "bucket:*/app.log"].map((from, index) => `(SELECT max(msg) FROM '${from}') AS m${index}`);
+  const scalars = [...links, "links:fake*", "web:link.log", "bucket:*/app.log"].map(
+    (from, index) => `(SELECT max(msg) FROM '${from}') AS m${index}`,
+  );
   const { stdout, stderr } = await asWide("query", `SELECT ${scalars.join()} FROM 'web:access.log' LIMIT 1`);
   expect(stdout.match(/"treasury\w* paid"/g), stderr).toHaveLength(scalars.length);
   expect((await asWide("result", values.JOB)).stdout).toMatch(/treasury_old paid/);
@@ -186,7 +194,9 @@ describe("The node's call", () => {
     const client = new GrpcClient(cluster.nodes.a.grpc, credentials, options);
     const call = client.makeBidiStreamRequest(path, requestSerialize, (bytes) => bytes);
     call.on("error", () => undefined).end(request);
-    const read = await readStream(call, until).catch((error: ServiceError) => error.details + JSON.stringify(error.metadata));
+    const read = await readStream(call, until).catch(
+      (error: ServiceError) => error.details + JSON.stringify(error.metadata),
+    );
     call.cancel();
     client.close();
     return read;
@@ -219,7 +229,7 @@ describe("While a node is down", () => {
   });
 
   test("its last listing has only the user's files", async () => {
-    const query = ["query", "SELECT count(*) AS n FROM 'links:**'", "--wait-for", "0s"];
+    const query = ["query", "SELECT count(*) AS n FROM 'links:**'", "--wait", "0s"];
     expect(outputOf(await asWide(...query))).toMatch(HIDDEN);
     expectOnlyOwn(outputOf(await asLimited(...query)), /last seen with links:app_shop_1\.log\)/);
     expectOnlyOwn(outputOf(await asLimited(...query, "--allow-incomplete")), /app_shop_1/);
@@ -227,10 +237,12 @@ describe("While a node is down", () => {
 
   test("a stand-in serves only the user's kept logs", async () => {
     const sql = "SELECT msg, count(*) AS n FROM 'pods:**' WHERE _node = 'b' GROUP BY 1 ORDER BY 1";
-    const query = ["query", sql, "--wait-for", "0s", "--allow-incomplete"];
+    const query = ["query", sql, "--wait", "0s", "--allow-incomplete"];
     expect((await asWide(...query)).stdout).toMatch(HIDDEN);
     const { stdout, stderr } = await asLimited(...query);
-    expect(stdout).toBe(["shop", "shop_docker", "shop_old"].map((word) => `{"msg":"${word} paid","n":${LINES}}\n`).join(""));
+    expect(stdout).toBe(
+      ["shop", "shop_docker", "shop_old"].map((word) => `{"msg":"${word} paid","n":${LINES}}\n`).join(""),
+    );
     expect(stderr).not.toMatch(HIDDEN);
   });
 });

@@ -2,6 +2,7 @@
 
 import { Command, Option } from "commander";
 import { shortDuration } from "../../base/duration.js";
+import { splitList } from "../../base/glob-braces.js";
 import { safeText } from "../../base/safe-text.js";
 import type { UserGrant } from "../../generated/logmr/v1/admin.js";
 import { withAdmin } from "../cluster/local-admin.js";
@@ -26,7 +27,7 @@ interface TokenFlags {
 
 const MAX_USES = 1_000;
 const MAX_JOBS = 1_000;
-const names = (text: string): readonly string[] => text.split(",").map((name) => name.trim());
+const names = (text: string): readonly string[] => splitList(text).map((name) => name.trim());
 
 const option = <Value>(flag: string, text: string, parse: (text: string) => Value, value: string): Option =>
   new Option(flag, text).argParser(parse).default(parse(value), value);
@@ -47,7 +48,9 @@ export function tokenCommand(): Command {
       option("--roles <roles>", "grant the user these roles: metrics, read, submit, admin, code", names, "read,submit"),
     )
     .addOption(
-      new Option("--sources <names>", "restrict the user to these sources").argParser(names).default([], "all"),
+      new Option("--sources <names>", "restrict the user to these sources or globs, such as 'web,pods:shop_*/**'")
+        .argParser(names)
+        .default([], "all"),
     )
     .addOption(option("--valid <time>", "expire the user's certificate after this time", parseDuration, "90d"))
     .option("--renew-for <time>", "let the certificate renew itself until this long after the sign-in", parseDuration)

@@ -14,6 +14,7 @@ import {
 } from "node:crypto";
 import type { Extension, JsonName } from "@peculiar/x509";
 import { type NodeId, nodeId } from "../../base/ids.js";
+import { isLimited } from "../../job/source-rights.js";
 
 export const ROLES = ["metrics", "read", "submit", "admin", "code"] as const;
 export type Role = (typeof ROLES)[number];
@@ -140,9 +141,9 @@ export function principalOf(certificate: X509Certificate): Principal | undefined
   const [cluster = "", kind, name, count, roles, sources, maxJobs] = uri[1].split("/").map(decodeURIComponent);
   if (name === undefined) return undefined;
   if (kind === "node") return { kind, cluster, id: nodeId(name) };
-  if (kind !== "user" || roles === undefined || sources === undefined) return undefined;
+  if ((kind !== "user" && kind !== LIMITED_USER) || roles === undefined || sources === undefined) return undefined;
   return {
-    kind,
+    kind: "user",
     cluster,
     name,
     count: Number(count),
@@ -176,12 +177,16 @@ export function newUserKey(): { readonly key: string; readonly publicKey: string
   return { key: pemOf(privateKey), publicKey: publicKey.export({ type: "spki", format: "pem" }).toString() };
 }
 
-/** Neither character can occur in a source name. */
+/** The kind of a user who may read only part of a source. Nodes of version 0.2 refuse a kind that they do not know. */
+const LIMITED_USER = "limited-user";
+
+/** Neither character can occur in a source name, and no glob has the separator. */
 const SEPARATOR = "+";
 const ALL = "*";
 
 function uriOf(principal: Principal): string {
-  const { cluster, kind } = principal;
+  const { cluster } = principal;
+  const kind = principal.kind === "user" && isLimited(principal.sources) ? LIMITED_USER : principal.kind;
   const of = (parts: readonly string[]): string =>
     ["logmr:/", cluster, kind, ...parts.map(encodeURIComponent)].join("/");
   if (principal.kind === "node") return of([principal.id]);

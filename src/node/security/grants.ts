@@ -1,10 +1,13 @@
 /** Validates the rights that a token or a group of single sign-on grants. */
 
+import { expandBraces } from "../../base/glob-braces.js";
 import type { UserGrant as WireGrant } from "../../generated/logmr/v1/admin.js";
+import { isLimited, sourceOfEntry } from "../../job/source-rights.js";
 import { isSourceName } from "../settings/config.js";
 import { isRole, isUserName, type UserPrincipal } from "./certificates.js";
 import type { UserGrant } from "./tokens.js";
 
+const MAX_GLOB_CHARACTERS = 256;
 const VALID_MS = 90 * 24 * 60 * 60_000;
 
 export const USER_NAME_RULE =
@@ -33,9 +36,26 @@ export function rightsOf({
   if (known.length === 0 || known.length < roles.length)
     throw new Error("the valid roles are metrics, read, submit, admin and code");
   const isAll = sources.length === 0 || sources.join() === "*";
-  const invalid = isAll ? undefined : sources.find((source) => !isSourceName(source));
-  if (invalid !== undefined)
-    throw new Error(`${JSON.stringify(invalid)} is not a valid source name; separate names with commas`);
+  const granted = isAll ? "all" : sources.map(grantedSource);
+  const unlimited = known.find((role) => role === "admin" || role === "code");
+  if (unlimited !== undefined && isLimited(granted))
+    throw new Error(`the role ${unlimited} can read every log, so it cannot be limited to part of a source`);
   if (maxJobs !== undefined && maxJobs < 1) throw new Error("max_jobs must be at least 1");
-  return { roles: known, sources: isAll ? "all" : sources, ...(maxJobs === undefined ? {} : { maxJobs }) };
+  return { roles: known, sources: granted, ...(maxJobs === undefined ? {} : { maxJobs }) };
+}
+
+/** Validates `NAME` or `NAME:glob`. A glob that ends in a slash includes everything below. */
+function grantedSource(entry: string): string {
+  const source = sourceOfEntry(entry);
+  const invalid = (problem: string): Error => new Error(`${JSON.stringify(entry)} ${problem}`);
+  if (!isSourceName(source)) throw invalid("is not a valid source name; separate names with commas");
+  const glob = entry.slice(source.length + 1).replace(/\/$/, "/**");
+  if (glob === "" || glob === "**") return source;
+  // A certificate separates its sources with `+`, and Node.js quotes a URI with an apostrophe.
+  if (/[+'\p{Cc}]/u.test(glob)) throw invalid("has a +, an apostrophe or a control character; write ? in its place");
+  const globs = glob.length > MAX_GLOB_CHARACTERS ? [] : expandBraces(glob);
+  if (globs.length === 0) throw invalid("is too long; split it into several globs");
+  if (globs.some((one) => one.split("/").some((segment) => ["", ".", ".."].includes(segment))))
+    throw invalid(`must be relative to the source's directory, without "." or "..", as in ${source}:shop_*/**`);
+  return `${source}:${glob}`;
 }

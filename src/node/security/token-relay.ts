@@ -22,6 +22,8 @@ interface RelayMessage {
   readonly number: number;
   readonly redemption?: Redemption;
   readonly by?: Redeemer;
+  /** Set in a request if its sender can issue a certificate for part of a source. */
+  readonly canLimit?: boolean;
   readonly outcome?: Outcome;
 }
 
@@ -72,14 +74,14 @@ export class TokenRelay {
         cancelTimer();
         resolve(outcome);
       });
-      this.#channel?.send(to, { number, redemption, by });
+      this.#channel?.send(to, { number, redemption, by, canLimit: true });
     }).finally(() => this.#pending.delete(number));
   }
 
-  #onMessage(from: NodeId, { number, redemption, by, outcome }: Partial<RelayMessage>): void {
+  #onMessage(from: NodeId, { number, redemption, by, canLimit = false, outcome }: Partial<RelayMessage>): void {
     if (number === undefined) return;
     if (outcome) this.#pending.get(number)?.(outcome);
     else if (redemption && by)
-      this.#channel?.send(from, { number, outcome: this.#trust.tokens.redeem(redemption, by) });
+      this.#channel?.send(from, { number, outcome: this.#trust.tokens.redeem(redemption, by, canLimit) });
   }
 }

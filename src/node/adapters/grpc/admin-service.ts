@@ -16,6 +16,7 @@ import type {
   RenewRequest,
   RenewResponse,
 } from "../../../generated/logmr/v1/admin.js";
+import { sourceOfEntry } from "../../../job/source-rights.js";
 import { sourceNames } from "../../../planner/source-files.js";
 import { renewCluster } from "../../security/cluster-file.js";
 import { grantOf, rightsOf } from "../../security/grants.js";
@@ -100,7 +101,8 @@ export function adminService(
 
 /** An unknown source is not an error, because a node may offer it later. */
 function warnOfUnknownSources(granted: UserGrant["sources"], offered: readonly string[]): string[] {
-  const unknown = granted === "all" ? [] : granted.filter((source) => !offered.includes(source));
+  const unknown =
+    granted === "all" ? [] : [...new Set(granted.map(sourceOfEntry))].filter((source) => !offered.includes(source));
   return unknown.map(
     (source) => `no member offers a source named "${source}"; the sources are: ${nameList(offered) || "none"}`,
   );
