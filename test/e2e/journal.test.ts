@@ -90,7 +90,10 @@ describe.skipIf(MISSING !== "")(`The journal${MISSING}`, () => {
     const user = await cluster.signIn("ada", "--sources", "system:php*");
     const query = (from: string) => runClient(["query", COUNT, from], user);
     expect((await query("system:")).stdout).toBe('{"n":48}\n');
-    expect(await query("system:nginx")).toMatchObject({ stdout: "", stderr: expect.stringContaining("only the units php*") });
+    expect(await query("system:nginx")).toMatchObject({
+      stdout: "",
+      stderr: expect.stringContaining("only the units php*"),
+    });
     const following = new TailProcess(["system:nginx"], undefined, user);
     processes.adopt(following.process);
     await following.until(() => JSON.stringify([following.gaps, following.stderr]).includes("only the units php*"));

@@ -20,15 +20,16 @@ export const SHOP = `shop_cart-v1-x2k9p_${UID}1`;
 export const TREASURY = `treasury_treasury-v1-x2k9p_${UID}2`;
 export const LINES = 20;
 
-export const linesOf = (word: string, count = LINES): string =>
+/** By default, the lines precede a rule's first tick. */
+export const linesOf = (word: string, count = LINES, ageMs = 180_000): string =>
   Array.from({ length: count }, (_, index) => {
-    const time = new Date(Date.now() - (count - index) * 1000).toISOString();
+    const time = new Date(Date.now() - ageMs - (count - index) * 1000).toISOString();
     const fields = { level: index % 2 ? "info" : "error", msg: `${word} paid`, [`${word}_id`]: index, duration_ms: 5 };
     return `${time} stdout F ${JSON.stringify(fields)}\n`;
   }).join("");
 
 export const ruleOf = (name: string, sources: string): string =>
-  `rules: [{name: ${name}, sql: "SELECT _file, count(*) AS value GROUP BY 1", sources: ["${sources}"], every: 5s, window: 1h}]`;
+  `rules: [{name: ${name}, sql: "SELECT _file, count(*) AS value GROUP BY 1", sources: ["${sources}"], every: 1m, window: 1h}]`;
 export const savedOf = (name: string, sources: string): string =>
   ["dashboards", "views"].map((kind) => `${kind}: [{name: ${name}, sources: ["${sources}"]}]\n`).join("");
 

@@ -41,7 +41,7 @@ export const HIDDEN_INPUTS = [
 /** A string is the reason why the command cannot show anything of a cluster to a user. */
 export const COMMAND_GUARDS: Readonly<Record<string, string | readonly Guard<readonly string[]>[]>> = {
   query: [
-    [["SELECT *, _file, _raw, workload, labels.team FROM 'pods:**'"], /shop_docker paid/],
+    [["SELECT *, _file, _raw, workload, label.team FROM 'pods:**'"], /shop_docker paid/],
     [["SELECT count(*) AS n FROM 'pods:**'"], count(2 * 3 * LINES)],
     [["SELECT DISTINCT _raw FROM logs", "web:pods/**", "links:", "bucket:"], /shop paid/],
     [["SELECT no_such_id FROM 'pods:**'"], /no_such_id/],
@@ -82,7 +82,8 @@ export const COMMAND_GUARDS: Readonly<Record<string, string | readonly Guard<rea
   "alerts list": [[["--output", "json"], /shop_cart/]],
   "alerts delete": [[["ledger"], NO_RULE]],
   "alerts silence": [[["ledger"], NO_RULE]],
-  "alerts test": [[["$RULE", "--since", "10s", "--output", "json"], /ledger/]],
+  "alerts send-test": [[["ledger"], /no receiver named/]],
+  "alerts test": [[["$RULE", "--since", "2m", "--output", "json"], /ledger/]],
   "dashboards apply": [[["$SAVED"], /belongs to another user/]],
   "dashboards list": [[[], /for-shop/]],
   "dashboards show": [[["ledger"], NO_ITEM]],
@@ -145,7 +146,7 @@ export const ROUTE_GUARDS: Readonly<Record<string, readonly Guard<object>[]>> = 
   "explore/context": RECORDS.map(([body, shows]) => [{ ...body, scope: "all" }, shows]),
   "explore/patterns": [[SEARCH, /shop/]],
   "explore/why": [[PODS, /"why"/]],
-  "explore/backtest": [[{ rules: ruleOf("test", "pods"), since: "10s" }, /backtest/]],
+  "explore/backtest": [[{ rules: ruleOf("test", "pods"), since: "2m" }, /backtest/]],
   "explore/tail": [[{ ...SEARCH, since: "1h" }, /shop_live paid/]],
   dashboards: [[{}, /for-shop/]],
   "dashboards/automatic": [[{ source: "pods" }, /panels/]],
@@ -159,8 +160,13 @@ export const ROUTE_GUARDS: Readonly<Record<string, readonly Guard<object>[]>> = 
   alerts: [[{}, /shop_cart/]],
   "alerts/backtest": [
     [{ name: "ledger" }, NO_RULE],
-    [{ name: "own", since: "10s" }, /backtest/],
+    [{ name: "own", since: "2m" }, /backtest/],
   ],
+  "alerts/save": [[{ rules: ruleOf("ledger", "pods") }, /belongs to another user/]],
+  "alerts/silence": [[{ name: "ledger", minutes: 1 }, NO_RULE]],
+  "alerts/delete": [[{ name: "ledger" }, NO_RULE]],
+  "alerts/receivers": [[{}, /\[\]/]],
+  "alerts/draft": [[{ sql: ALL }, /SELECT/]],
   "openapi.json": [[{}, /openapi/]],
 };
 
@@ -207,6 +213,8 @@ export const RPC_GUARDS: Readonly<Record<string, string | readonly Guard<object>
   "/logmr.v1.Tail/Follow": [[{ query: { inputs: ["pods:", "links:", "web:"] } }, /shop_live paid/]],
   "/logmr.v1.Alerts/ApplyRules": [[{ file: "rules.yaml", yaml: ruleOf("ledger", "pods") }, /belongs to another user/]],
   "/logmr.v1.Alerts/ListRules": [[{}, /shop_cart/]],
+  "/logmr.v1.Alerts/ListReceivers": "lists the receivers, which all users share",
+  "/logmr.v1.Alerts/TestReceiver": [[{ name: "ledger" }, /no receiver named/]],
   "/logmr.v1.Alerts/DeleteRule": [[{ name: "ledger" }, NO_RULE]],
   "/logmr.v1.Alerts/SilenceRule": [[{ name: "ledger", durationMs: 1000 }, NO_RULE]],
   "/logmr.v1.Dashboards/ApplyDashboards": [

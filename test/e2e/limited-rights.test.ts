@@ -1,6 +1,6 @@
 /** For a user who is limited to one namespace, the others do not exist. `limited-guards.ts` has the cases. */
 
-import { rmSync, truncateSync } from "node:fs";
+import { readFileSync, rmSync, truncateSync } from "node:fs";
 import { get } from "node:https";
 import { text } from "node:stream/consumers";
 import { Client as GrpcClient, type ServiceError } from "@grpc/grpc-js";
@@ -8,9 +8,6 @@ import { loadFileDescriptorSetFromBuffer, type ServiceDefinition } from "@grpc/p
 import { Client as McpClient } from "@modelcontextprotocol/sdk/client/index.js";
 import { StdioClientTransport } from "@modelcontextprotocol/sdk/client/stdio.js";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { COMMANDS } from "../../src/cli/program/lazy-commands.js";
-import type { CommandOutline } from "../../src/cli/program/program-outline.js";
-import { programOutlines } from "../../src/cli/program/program-outlines.js";
 import { NodeClient } from "../../src/client/remote/node-client.js";
 import { ROUTES } from "../../src/console/routes.js";
 import { descriptorSetBase64 } from "../../src/generated/descriptor-set.js";
@@ -45,7 +42,7 @@ function testGuards<Request>(
 ): void {
   for (const [name, cases] of Object.entries(guards)) {
     for (const [request, shows] of typeof cases === "string" ? [] : cases) {
-      test(`${name} ${JSON.stringify(request).slice(0, 100)}`, async () =>
+      test.concurrent(`${name} ${JSON.stringify(request).slice(0, 100)}`, async () =>
         expectOnlyOwn(await send(name, filled(request), shows), shows));
     }
   }
@@ -54,8 +51,8 @@ function testGuards<Request>(
 /** Appends to both namespaces, the other one first, until `follow` has seen the user's own lines. */
 async function whileWriting<Result>(follow: () => Promise<Result>): Promise<Result> {
   const timer = setInterval(() => {
-    cluster.write(`a/pods/${TREASURY}/app/0.log`, linesOf("treasury_live", 1));
-    cluster.write(`a/pods/${SHOP}/app/0.log`, linesOf("shop_live", 1));
+    cluster.write(`a/pods/${TREASURY}/app/0.log`, linesOf("treasury_live", 1, 0));
+    cluster.write(`a/pods/${SHOP}/app/0.log`, linesOf("shop_live", 1, 0));
   }, 300);
   return await follow().finally(() => clearInterval(timer));
 }
@@ -75,7 +72,7 @@ beforeAll(async () => {
   credential = await cluster.credential();
   // The other namespace gets a gap, and both get a log that is only kept.
   await asWide("sources");
-  await cluster.until(() => asWide("query", "SELECT DISTINCT labels.team FROM 'pods:**'"), HIDDEN);
+  await cluster.until(() => asWide("query", "SELECT DISTINCT label.team FROM 'pods:tr*/app/*'"), /"treasury"/);
   for (const node of ["a", "b"]) {
     for (const pod of [SHOP, TREASURY]) rmSync(cluster.at(`${node}/pods/${pod}/gone`), { recursive: true });
   }
@@ -101,15 +98,18 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.close());
 
-test("Every command, route, tool and RPC has a guard", async () => {
-  const [client] = await programOutlines(COMMANDS);
-  const namesOf = ({ name, commands }: CommandOutline): readonly string[] => [
-    ...(commands.length === 0 || name === "members" ? [name] : []),
-    ...commands.flatMap(namesOf).map((inner) => `${name} ${inner}`),
-  ];
+test("Every command, route, tool and RPC has a guard", () => {
+  // The command reference is generated, and much cheaper to read than the commands are to load.
+  const reference = readFileSync(new URL("../../docs/commands.md", import.meta.url), "utf8");
+  const commands = [...reference.matchAll(/^## logmr (.+)$/gm)].map(([, name]) => name);
+  const isGroup = (name: string): boolean => name !== "members" && commands.some((one) => one.startsWith(`${name} `));
+  expect(commands).toContain("query");
   const lacking = (names: readonly string[], guards: object) => names.filter((name) => !(name in guards));
   expect([
-    ...lacking(client.commands.flatMap(namesOf), COMMAND_GUARDS),
+    ...lacking(
+      commands.filter((name) => !isGroup(name)),
+      COMMAND_GUARDS,
+    ),
     ...lacking(
       ROUTES.map(({ name }) => name),
       ROUTE_GUARDS,

@@ -132,7 +132,8 @@ describe.skipIf(RELEASED === undefined)("During a rolling upgrade (skipped witho
 
   test("old nodes refuse a user who may read part of a source, and never widen the rights", async () => {
     const variables = { XDG_CONFIG_HOME: join(directory, "limited") };
-    const limited = (through: string, ...flags: string[]) => runClient([...flags, "--node", nodes.get(through).grpc], variables);
+    const limited = (through: string, ...flags: string[]) =>
+      runClient([...flags, "--node", nodes.get(through).grpc], variables);
     const grant = ["--data-dir", dataDirOf("three"), "--user", "ada", "--sources", "web:app.json"];
     const token = (await newClient(["cluster", "token", ...grant])).stdout.trim();
     const login = (through: string) => runClient(["login", nodes.get(through).listen, "--token", token], variables);
@@ -140,18 +141,36 @@ describe.skipIf(RELEASED === undefined)("During a rolling upgrade (skipped witho
     expect((await login("three")).code).toBe(0);
 
     const files = ["query", "SELECT DISTINCT _node, _file FROM 'web:*'"];
-    expect(await limited("one", ...files)).toMatchObject({ stdout: "", stderr: expect.stringContaining("does not identify a user") });
-    expect(await limited("three", ...files)).toMatchObject({ stdout: "", stderr: expect.stringContaining("do not support rights on part of a source") });
-    expect(await limited("three", ...files, "--allow-incomplete")).toMatchObject({ code: 4, stdout: '{"_node":"three","_file":"web:app.json"}\n' });
+    expect(await limited("one", ...files)).toMatchObject({
+      stdout: "",
+      stderr: expect.stringContaining("does not identify a user"),
+    });
+    expect(await limited("three", ...files)).toMatchObject({
+      stdout: "",
+      stderr: expect.stringContaining("do not support rights on part of a source"),
+    });
+    expect(await limited("three", ...files, "--allow-incomplete")).toMatchObject({
+      code: 4,
+      stdout: '{"_node":"three","_file":"web:app.json"}\n',
+    });
 
     const tail = new TailProcess(["web:", "--node", nodes.get("three").grpc], undefined, variables);
     processes.adopt(tail.process);
-    await tail.until(() => JSON.stringify([tail.gaps, tail.stderr]).includes("does not support rights on part of a source"));
+    await tail.until(() =>
+      JSON.stringify([tail.gaps, tail.stderr]).includes("does not support rights on part of a source"),
+    );
     await tail.interrupt();
     expect(tail.records.filter(({ node, file }) => node !== "three" || file !== "web:app.json")).toEqual([]);
 
     // With this many rules, an old node evaluates some. Their intervals differ, so that each has its own place on the ring.
-    const rules = Array.from({ length: 16 }, (_, index) => ({ name: `rule-${index}`, sources: ["web"], every: `${5 + index}s`, window: `${5 + index}s`, search: "needle", above: 0 }));
+    const rules = Array.from({ length: 16 }, (_, index) => ({
+      name: `rule-${index}`,
+      sources: ["web"],
+      every: `${5 + index}s`,
+      window: `${5 + index}s`,
+      search: "needle",
+      above: 0,
+    }));
     writeFileSync(join(directory, "rules.yaml"), JSON.stringify({ rules }));
     const applied = await limited("three", "alerts", "apply", join(directory, "rules.yaml"));
     expect(applied.code, applied.stderr).toBe(0);

@@ -8,18 +8,18 @@ import { freePort, type Processes, runClient } from "./node-process.js";
 
 export async function startSsoCluster(processes: Processes) {
   const at = (name: string): string => join(processes.directory, name);
-  for (const source of ["shop", "billing"]) {
-    mkdirSync(at(source));
-    const record = { time: new Date().toISOString(), level: "error", message: `text of ${source}` };
-    writeFileSync(at(`${source}/${source}.log`), `${JSON.stringify(record)}\n`);
+  for (const team of ["shop", "billing"]) {
+    mkdirSync(at(`pods/${team}`), { recursive: true });
+    const record = { time: new Date().toISOString(), level: "error", message: `text of ${team}` };
+    writeFileSync(at(`pods/${team}/app.log`), `${JSON.stringify(record)}\n`);
   }
   const [consolePort, cliPort] = [await freePort(), await freePort()];
   const url = `http://127.0.0.1:${consolePort}/`;
   const [provider, cluster] = await Promise.all([
     startIdentityProvider({ console: `${url}sso/callback`, cli: `http://localhost:${cliPort}/sso/callback` }),
     startSecuredCluster(processes, {
-      one: ["--logs", `shop=${at("shop")}`],
-      two: ["--logs", `billing=${at("billing")}`],
+      one: ["--logs", `pods=${at("pods")}`],
+      two: [],
     }),
   ]);
   writeFileSync(at("secret"), `${CLIENT_SECRET}\n`);
@@ -30,8 +30,8 @@ client_id: console
 cli_client_id: cli
 cli_port: ${cliPort}
 groups:
-  shop: {roles: [read, submit], sources: [shop]}
-  billing: {roles: [read, submit], sources: [billing]}
+  shop: {roles: [read, submit], sources: ["pods:shop/**"]}
+  billing: {roles: [read, submit], sources: ["pods:billing/**"]}
 `,
   );
   const admin = (...words: readonly string[]) => runClient([...words, "--data-dir", at("data-one")]);

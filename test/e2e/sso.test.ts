@@ -54,7 +54,11 @@ async function idToken(changes: object = {}, key?: Awaited<ReturnType<typeof new
 describe("A node", () => {
   test("certifies the person of an ID token once, with the rights of the first matching group", async () => {
     const present = await idToken({ groups: ["billing", "shop"] });
-    expect(JSON.parse(await present())).toMatchObject({ name: "eve@example.com", sources: ["shop"], renewal: "sso" });
+    expect(JSON.parse(await present())).toMatchObject({
+      name: "eve@example.com",
+      sources: ["pods:shop/**"],
+      renewal: "sso",
+    });
     expect(await present()).toContain("already been used");
     expect(await present(cluster.one)).toContain("already been used");
   });
@@ -125,7 +129,7 @@ describe("logmr login --sso", () => {
     );
     expect((await fetch(callback.replace("state=", "state=x"))).status).toBe(400);
     expect(await (await fetch(callback)).text()).toContain("You are signed in");
-    expect((await printed)[0]).toMatch(/as ada@example.com until .* UTC: read, submit; sources shop\.$/);
+    expect((await printed)[0]).toMatch(/as ada@example.com until .* UTC: read, submit; sources pods:shop\/\*\*\.$/);
     expect((await ended)[0]).toBe(0);
     expect(await runClient(["query", ALL], user())).toEqual({
       code: 0,
@@ -161,7 +165,7 @@ describe("The console", () => {
       ["text of billing"],
       ["text of shop"],
     ]);
-    expect(await query(ada, ["billing:"])).toContain("ada@example.com may not read billing");
+    expect(await query(ada, ["pods:billing/**"])).toContain("no file of");
     for (const route of ["status", "jobs"]) {
       expect(await (await post(`api/v1/${route}`, {}, bob)).text()).not.toMatch(/shop|PRIVATE KEY/);
     }

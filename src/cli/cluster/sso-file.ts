@@ -2,6 +2,7 @@
 
 import type { Node } from "yaml";
 import { durationMs } from "../../base/duration.js";
+import { splitList } from "../../base/glob-braces.js";
 import { messageOf } from "../../base/message-of.js";
 import { YamlFile } from "../../base/yaml-file.js";
 import type { SsoGroup, SsoSettings } from "../../generated/logmr/v1/admin.js";
@@ -57,7 +58,7 @@ class Fields {
     const items =
       "items" in node
         ? this.#file.items(node, `"${key}" must be a list`).map((item) => this.#file.text(item))
-        : this.text(key).split(/[\s,]+/);
+        : [...splitList(this.text(key).replace(/[\s,]+/g, ","))];
     if (items.length === 0 || items.includes("")) throw this.mistake(key, `"${key}" must not be empty`);
     return items;
   }

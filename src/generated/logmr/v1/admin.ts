@@ -44,7 +44,7 @@ export interface UserGrant {
   name: string;
   /** Any of metrics, read, submit and admin. */
   roles: string[];
-  /** The sources that the user may read. Empty means all. */
+  /** The sources that the user may read, as NAME or NAME:glob. Empty means all. */
   sources: string[];
   /** Lifetime of the certificate, in milliseconds. Default: 90 days. */
   validMs?:
