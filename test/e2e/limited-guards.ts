@@ -41,7 +41,7 @@ export const HIDDEN_INPUTS = [
 /** A string is the reason why the command cannot show anything of a cluster to a user. */
 export const COMMAND_GUARDS: Readonly<Record<string, string | readonly Guard<readonly string[]>[]>> = {
   query: [
-    [["SELECT *, _file, _raw, workload, label.team FROM 'pods:**'"], /shop_docker paid/],
+    [[`SELECT *, _file, _raw, workload, "label.team" FROM 'pods:**'`], /shop_docker paid/],
     [["SELECT count(*) AS n FROM 'pods:**'"], count(2 * 3 * LINES)],
     [["SELECT DISTINCT _raw FROM logs", "web:pods/**", "links:", "bucket:"], /shop paid/],
     [["SELECT no_such_id FROM 'pods:**'"], /no_such_id/],
@@ -50,7 +50,10 @@ export const COMMAND_GUARDS: Readonly<Record<string, string | readonly Guard<rea
     [["SELECT (SELECT max(msg) FROM 'pods:**') AS last FROM 'web:access.log'"], /shop_old paid/],
     [[ALL, "--explain"], /shop_cart/],
   ],
-  search: [[["paid", "pods:", "links:", "bucket:", "web:", "-C", "2"], /shop_old paid/]],
+  search: [
+    [["label.none:x", "pods:"], /has the label "none"/],
+    [["paid", "pods:", "links:", "bucket:", "web:", "-C", "2"], /shop_old paid/],
+  ],
   tail: "is tested separately, because it does not end",
   patterns: [[["pods:"], /shop/]],
   why: [[["pods:"], /error/]],

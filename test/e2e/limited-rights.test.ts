@@ -72,7 +72,7 @@ beforeAll(async () => {
   credential = await cluster.credential();
   // The other namespace gets a gap, and both get a log that is only kept.
   await asWide("sources");
-  await cluster.until(() => asWide("query", "SELECT DISTINCT label.team FROM 'pods:tr*/app/*'"), /"treasury"/);
+  await cluster.until(() => asWide("query", `SELECT DISTINCT "label.team" FROM 'pods:tr*/app/*'`), /"treasury"/);
   for (const node of ["a", "b"]) {
     for (const pod of [SHOP, TREASURY]) rmSync(cluster.at(`${node}/pods/${pod}/gone`), { recursive: true });
   }
