@@ -56,7 +56,7 @@ export const COMMAND_GUARDS: Readonly<Record<string, string | readonly Guard<rea
   ],
   tail: "is tested separately, because it does not end",
   patterns: [[["pods:"], /shop/]],
-  why: [[["pods:"], /error/]],
+  why: [[["pods:"], /Errors/]],
   report: [[["web:", "--output", "json"], /\/shop/]],
   ui: "has the guards of the routes",
   mcp: "has the guards of the tools",
@@ -65,7 +65,7 @@ export const COMMAND_GUARDS: Readonly<Record<string, string | readonly Guard<rea
   detect: [[["pods:", "bucket:"], /shop_id/]],
   formats: "lists what is built in",
   submit: [
-    [[ALL, "--wait", "--id", "taken"], /taken/],
+    [[ALL, "--wait", "--id", "taken"], /client key is already used/],
     [[ALL, "--wait"], /shop paid/],
   ],
   status: [
@@ -182,7 +182,7 @@ export const TOOL_GUARDS: Readonly<Record<string, readonly Guard<object>[]>> = {
   ],
   query: [[{ sql: ALL }, /shop/]],
   patterns: [[PODS, /shop/]],
-  why: [[PODS, /error/]],
+  why: [[PODS, /error/i]],
 };
 
 const ON_JOBS: readonly Guard<object>[] = [

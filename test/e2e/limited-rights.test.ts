@@ -92,7 +92,7 @@ beforeAll(async () => {
     OWN: (await asLimited("submit", ALL)).stdout.trim(),
     RULE: cluster.write("rule.yaml", ruleOf("ledger", "pods")),
     SAVED: cluster.write("saved.yaml", savedOf("ledger", "pods")),
-    CODE: cluster.write("job.js", "export default { map() {} };"),
+    CODE: cluster.write("job.js", "export default { map() {}, reduce() {} };"),
   });
   await cluster.until(() => asLimited("alerts", "list", "--output", "json"), /shop_cart/);
 });
