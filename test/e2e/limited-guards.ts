@@ -129,7 +129,7 @@ export const ROUTE_GUARDS: Readonly<Record<string, readonly Guard<object>[]>> = 
     ...HIDDEN_INPUTS.map((from): Guard<object> => [{ sql: `SELECT * FROM '${from}'` }, NO_FILE]),
   ],
   "query/events": [[{ sql: ALL }, /shop paid/]],
-  search: [[SEARCH, /shop paid/]],
+  search: [[SEARCH, /shop\w* paid/]],
   fields: [[{}, /shop_id/]],
   report: [[{ inputs: ["web:"] }, /\/shop/]],
   status: [[{}, /pods/]],
@@ -148,7 +148,7 @@ export const ROUTE_GUARDS: Readonly<Record<string, readonly Guard<object>[]>> = 
   "explore/record": RECORDS,
   "explore/context": RECORDS.map(([body, shows]) => [{ ...body, scope: "all" }, shows]),
   "explore/patterns": [[SEARCH, /shop/]],
-  "explore/why": [[PODS, /"why"/]],
+  "explore/why": [[PODS, /"summary"/]],
   "explore/backtest": [[{ rules: ruleOf("test", "pods"), since: "2m" }, /backtest/]],
   "explore/tail": [[{ ...SEARCH, since: "1h" }, /shop_live paid/]],
   dashboards: [[{}, /for-shop/]],
@@ -175,7 +175,7 @@ export const ROUTE_GUARDS: Readonly<Record<string, readonly Guard<object>[]>> = 
 
 export const TOOL_GUARDS: Readonly<Record<string, readonly Guard<object>[]>> = {
   sources: [[{}, /shop_cart/]],
-  search: [[SEARCH, /shop paid/]],
+  search: [[SEARCH, /shop\w* paid/]],
   context: [
     [{ file: FILE, node: "a", offset: 0, scope: "all" }, /shop paid/],
     [{ file: LINK, node: "a", offset: 0 }, /no /],
@@ -186,8 +186,8 @@ export const TOOL_GUARDS: Readonly<Record<string, readonly Guard<object>[]>> = {
 };
 
 const ON_JOBS: readonly Guard<object>[] = [
-  [{ jobId: "$JOB" }, DENIED],
-  [{ jobId: "$OWN" }, /pods/],
+  [{ job_id: "$JOB" }, DENIED],
+  [{ job_id: "$OWN" }, /pods/],
 ];
 const FORBIDDEN: readonly Guard<object>[] = [[{}, DENIED]];
 const forbidden = (service: string, methods: readonly string[]) =>
@@ -210,7 +210,7 @@ export const RPC_GUARDS: Readonly<Record<string, string | readonly Guard<object>
   "/logmr.v1.Jobs/Submit": [[{ request: { sql: "SELECT * FROM 'pods:tr*/**'" } }, NO_FILE]],
   "/logmr.v1.Jobs/GetStatus": ON_JOBS,
   "/logmr.v1.Jobs/WatchStatus": ON_JOBS,
-  "/logmr.v1.Jobs/GetResult": [...ON_JOBS, [{ jobId: "$JOB", preview: true }, DENIED]],
+  "/logmr.v1.Jobs/GetResult": [...ON_JOBS, [{ job_id: "$JOB", preview: true }, DENIED]],
   "/logmr.v1.Jobs/List": [[{}, /pods/]],
   "/logmr.v1.Jobs/Cancel": ON_JOBS,
   "/logmr.v1.Tail/Follow": [[{ query: { inputs: ["pods:", "links:", "web:"] } }, /shop_live paid/]],
@@ -219,7 +219,7 @@ export const RPC_GUARDS: Readonly<Record<string, string | readonly Guard<object>
   "/logmr.v1.Alerts/ListReceivers": "lists the receivers, which all users share",
   "/logmr.v1.Alerts/TestReceiver": [[{ name: "ledger" }, /no receiver named/]],
   "/logmr.v1.Alerts/DeleteRule": [[{ name: "ledger" }, NO_RULE]],
-  "/logmr.v1.Alerts/SilenceRule": [[{ name: "ledger", durationMs: 1000 }, NO_RULE]],
+  "/logmr.v1.Alerts/SilenceRule": [[{ name: "ledger", duration_ms: 1000 }, NO_RULE]],
   "/logmr.v1.Dashboards/ApplyDashboards": [
     [{ file: "saved.yaml", yaml: savedOf("ledger", "pods") }, /belongs to another user/],
   ],
