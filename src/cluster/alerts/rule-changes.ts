@@ -59,6 +59,21 @@ function ownerRefusal(
   return forbidden(`the rule ${entry.name} belongs to another user; only that user or an admin can change it`);
 }
 
+/** A rule runs with the rights of whoever applied it last, so a change by an admin could reveal other files to its receivers. */
+function wideningRefusal(entry: LiveRule | undefined, rule: AlertRule, editor: Editor): ChangeRefusal | undefined {
+  const { sources: limits = "all" } = entry?.value.applier ?? {};
+  if (entry === undefined || !isLimited(limits)) return undefined;
+  const before = reachOf(limits, sourcesOfRule(entry.value.rule));
+  const inputs = rule.sources.filter((input) => includesPartOf(before, sourceOfEntry(input)));
+  const isWithin = (input: string): boolean =>
+    isWithinRights([input], before) || isWithinRights(reachOf(editor.applier?.sources, [sourceOfEntry(input)]), before);
+  if (inputs.every(isWithin)) return undefined;
+  return forbidden(
+    `the rule ${rule.name} reads only ${nameList(before)}, and with your rights it would read more; ` +
+      "write that as its sources, or delete the rule first",
+  );
+}
+
 function applyRefusal(table: AlertTable, { rules, receivers }: RuleSet, editor: Editor): ChangeRefusal | undefined {
   const { applier, isAdmin } = editor;
   if (receivers.length > 0 && !isAdmin) {
@@ -67,7 +82,8 @@ function applyRefusal(table: AlertTable, { rules, receivers }: RuleSet, editor: 
   for (const rule of rules) {
     const source = sourcesOfRule(rule).find((each) => !includesPartOf(applier?.sources ?? "all", each));
     if (applier && source !== undefined) return forbidden(`rule ${rule.name}: ${forbiddenMessage(applier, source)}`);
-    const refusal = ownerRefusal(table, table.rule(rule.name), editor);
+    const entry = table.rule(rule.name);
+    const refusal = ownerRefusal(table, entry, editor) ?? wideningRefusal(entry, rule, editor);
     if (refusal !== undefined) return refusal;
   }
   const tooMany = (what: string, names: readonly string[], limit: number): ChangeRefusal | undefined => {

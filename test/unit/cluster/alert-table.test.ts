@@ -91,6 +91,18 @@ describe("With a rule of ada over web", () => {
   });
 });
 
+test.each([
+  ["an admin", ["pods"], ADMIN, "forbidden"],
+  ["an admin", ["pods:*_api/**"], ADMIN, "forbidden"],
+  ["an admin", ["pods:shop_*/**", "web"], ADMIN, undefined],
+  ["its owner", ["pods"], user("ada", "pods:shop_*/**"), undefined],
+])("If %s gives a limited user's rule the sources %j, it is never widened", (_who, sources, editor, code) => {
+  const table = new AlertTable();
+  merged(table, apply(table, [ruleOf("a", { sources: ["pods"] })], user("ada", "pods:shop_*/**")));
+  const outcome = apply(table, [ruleOf("a", { sources })], editor);
+  expect("code" in outcome ? outcome.code : undefined).toBe(code);
+});
+
 test("The history keeps open and undelivered episodes, and the last 20 others", () => {
   const notification = (tickMs: number, state: "firing" | "resolved", outcome: "sent" | "pending"): Notification => ({
     event: { state, tickMs, alert: { id: String(tickMs), startMs: tickMs, labels: {}, value: 1 } },

@@ -33,13 +33,17 @@ function drawingOf(chart: TimeChart, hidden: ReadonlySet<string>, steps: number)
   ];
   const { min, max } = extremesOf(drawn.flat());
   const axis = valueAxis(min ?? 0, max ?? 0, chart.unit, steps);
-  const span = { sinceMs: intervals[0]?.sinceMs ?? 0, untilMs: intervals.at(-1)?.untilMs ?? 1 };
-  // A point sits at the end of its interval, so that a rise never precedes its cause. An incomplete bar is cut off.
+  // A point sits at the end of its interval, so that a rise never precedes its cause. An incomplete bar keeps its width.
   const positions = intervals.map(({ sinceMs, untilMs, isComplete }, place) => {
     if (kind === "line") return untilMs;
     if (isComplete || !("ms" in width) || intervals.length === 1) return (sinceMs + untilMs) / 2;
     return place === 0 ? untilMs - width.ms / 2 : sinceMs + width.ms / 2;
   });
+  const halfBarMs = kind !== "line" && "ms" in width && intervals.length > 1 ? width.ms / 2 : 0;
+  const span = {
+    sinceMs: Math.min(intervals[0]?.sinceMs ?? 0, (positions[0] ?? 0) - halfBarMs),
+    untilMs: Math.max(intervals.at(-1)?.untilMs ?? 1, (positions.at(-1) ?? 0) + halfBarMs),
+  };
   const left = Math.max(
     38,
     Math.ceil(Math.max(...axis.ticks.map(({ text }) => text.length)) * PIXELS_PER_CHARACTER) + 9,
