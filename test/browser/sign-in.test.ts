@@ -50,8 +50,10 @@ describeInChromium("Single sign-on", ({ visit }) => {
       }),
     );
     for (const { page, responses, other } of tabs) {
+      await page.evaluate(() => localStorage.setItem("logmr-queries", '["SELECT 1"]'));
       await page.getByRole("button", { name: "Sign out" }).click();
       await page.getByRole("heading", { name: "Sign in" }).waitFor();
+      expect(await page.evaluate(() => localStorage.getItem("logmr-queries"))).toBeNull();
       await page.close();
       expect((await Promise.all(responses)).join()).not.toMatch(other);
     }

@@ -196,7 +196,7 @@ describe("The console", () => {
     const [{ token: ada }, { token: bob }] = [await signIn("ada"), await signIn("bob")];
     await post("sso/sign-out", {}, ada);
     expect((await post("api/v1/status", {}, ada)).status).toBe(401);
-    await cluster.admin("cluster", "revoke", "bob@example.com");
+    await cluster.admin("cluster", "revoke", "Bob@example.com");
     expect(await query(bob)).not.toContain("text of");
     await eventually(async () => ({
       found: (await post("api/v1/status", {}, bob)).status === 401 || undefined,

@@ -14,7 +14,11 @@ export function revokeCommand(): Command {
     .argument("<name>", "the user name, as given to logmr cluster token --user NAME")
     .addOption(nodeOption())
     .action(async (name: string, { node }: { readonly node?: string }) => {
-      const { knowing: informed, absent, unknownUser } = await withNode(node, (client) => client.revoke(name));
+      const revoke = (user: string) => withNode(node, (client) => client.revoke(user));
+      const asGiven = await revoke(name);
+      // Single sign-on writes an address in lower case.
+      const retries = asGiven.unknownUser && name.includes("@") && name !== name.toLowerCase();
+      const { knowing: informed, absent, unknownUser } = retries ? await revoke(name.toLowerCase()) : asGiven;
       const reach = `on ${informed} of ${informed + absent.length} nodes`;
       const pending = absent.length === 0 ? "" : `; ${safeText(nameList(absent))} will be updated after reconnecting`;
       standardOutput().write(`Revoked all certificates and tokens of ${safeText(name)} ${reach}${pending}.\n`);

@@ -6,6 +6,7 @@ import { useEffect, useState } from "preact/hooks";
 import type { SignInMethods } from "../sign-in/serve-sign-in.js";
 import { messageOf, post, setToken, token } from "./api.js";
 import { Logo } from "./logo.js";
+import { clearHistory } from "./query/history.js";
 import { status } from "./status.js";
 import { stampOf } from "./times.js";
 
@@ -22,6 +23,8 @@ export async function finishSignIn(): Promise<void> {
   const [, code] = /^#sign-in=(\w+)$/.exec(location.hash) ?? [];
   if (code === undefined) return;
   isFinishing.value = true;
+  // The previous person's session may have expired in this browser.
+  clearHistory();
   const state = sessionStorage.getItem(STATE_KEY);
   sessionStorage.removeItem(STATE_KEY);
   location.replace(sessionStorage.getItem(RETURN_KEY) || "#/explore");
@@ -50,6 +53,7 @@ async function signOut(): Promise<void> {
   await post("sso/sign-out", {}).catch(() => undefined);
   sessionStorage.setItem(OTHER_KEY, "");
   setToken(null);
+  clearHistory();
   history.replaceState(null, "", "#/explore");
   location.reload();
 }

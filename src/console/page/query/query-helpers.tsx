@@ -5,9 +5,8 @@ import { useState } from "preact/hooks";
 import { readableSqlName } from "../../../base/sql-text.js";
 import type { FieldsEvent } from "../../routes/query.js";
 import { visible } from "../format.js";
+import { readHistory } from "./history.js";
 
-const HISTORY_KEY = "logmr-queries";
-const MAX_HISTORY = 30;
 const TABS = ["Fields", "Examples", "History"] as const;
 const TYPE_NAMES = { i64: "integer", f64: "number", bool: "boolean", string: "text", timestamp: "time" };
 
@@ -36,11 +35,6 @@ export const EXAMPLES = [
   },
   { field: "_file", title: "Lines that did not parse", sql: "SELECT _file, _raw\nFROM unparsed()\nLIMIT 20" },
 ] as const;
-
-const readHistory = (): readonly string[] => JSON.parse(localStorage.getItem(HISTORY_KEY) ?? "[]");
-
-export const remember = (sql: string): void =>
-  localStorage.setItem(HISTORY_KEY, JSON.stringify([...new Set([sql, ...readHistory()])].slice(0, MAX_HISTORY)));
 
 interface Props {
   readonly fields: FieldsEvent | undefined;

@@ -8,7 +8,8 @@ import { JobRows } from "../cluster/jobs-page.js";
 import { params, setParams } from "../location.js";
 import { Button, Meter, Problem, ProgressText, SelectionControls, selection, withGapsHint } from "../parts.js";
 import { type Streamed, useEvents } from "../requests.js";
-import { EXAMPLES, QueryHelpers, remember } from "./query-helpers.js";
+import { remember } from "./history.js";
+import { EXAMPLES, QueryHelpers } from "./query-helpers.js";
 import { QueryResult, ShareQuery } from "./query-result.js";
 import type { SqlEditor } from "./sql-editor.js";
 
