@@ -13,14 +13,13 @@ import { writeLibraryTypes } from "./library.mjs";
 import { writeLicenses } from "./licenses.mjs";
 import { fingerprintOf, once, root, run } from "./setup.mjs";
 import {
-  BUNDLED_COMMANDS,
   copyProtos,
   LMDB,
   loadRedeeming,
   loadSplitBundles,
   MCP_SDK,
   NATS,
-  onlyCommand,
+  onlyQueryCommands,
   prepareLmdb,
   RARELY_USED,
   REDEEMING,
@@ -132,14 +131,12 @@ const whole = { ...commonJs, plugins: [] };
 const { zstd, ...rarelyUsed } = RARELY_USED;
 const built = await Promise.all([
   build({ ...cached, outdir: "dist/bin" }),
-  ...BUNDLED_COMMANDS.map((name) =>
-    build({
-      ...cached,
-      plugins: [onlyCommand(name), ...cached.plugins],
-      outdir: "dist/bin",
-      entryPoints: { [name]: "src/cli/launch/command.ts" },
-    }),
-  ),
+  build({
+    ...cached,
+    plugins: [onlyQueryCommands, ...cached.plugins],
+    outdir: "dist/bin",
+    entryPoints: { query: "src/cli/launch/command.ts" },
+  }),
   build({ ...commonJs, plugins: [...commonJs.plugins, loadRedeeming], outdir: "dist/bin", entryPoints: product }),
   build({ ...node, outdir: "dist/bin", entryPoints: { redeeming: REDEEMING } }),
   build({ ...node, outdir: "dist/bin", entryPoints: { "logmr-node": "src/cli/logmr-node.ts" } }),
@@ -169,7 +166,7 @@ if (Object.keys(built[0].metafile.inputs).some((path) => path.startsWith("node_m
   throw new Error("dist/bin/client.js includes libp2p, which slows down every command: see loadRedeeming");
 }
 const digest = createHash("sha256");
-for (const name of [...Object.keys(cached.entryPoints), ...BUNDLED_COMMANDS]) {
+for (const name of [...Object.keys(cached.entryPoints), "query"]) {
   const text = readFileSync(join(root, `dist/bin/${name}.js`), "utf8");
   // The launchers read the bundle as Latin-1.
   const [nonAscii] = /[^\0-\x7f]+/.exec(text) ?? [];

@@ -44,19 +44,16 @@ export const loadRedeeming = {
   },
 };
 
-/** The commands that have a bundle of their own. See src/cli/launch/code-cache.ts. */
-export const BUNDLED_COMMANDS = ["query", "search"];
-
-/** Omits all other commands. The launcher never loads this bundle for them. */
-export const onlyCommand = (name) => ({
-  name: "only-command",
+/** Omits all commands but `query` and `search`. The launcher never loads this bundle for the others. */
+export const onlyQueryCommands = {
+  name: "only-query-commands",
   setup(build) {
     build.onResolve({ filter: /\/commands\// }, ({ path, importer, kind }) => {
       const isCommand = kind === "dynamic-import" && basename(importer) === "lazy-commands.ts";
-      return isCommand && basename(path) !== `${name}.js` ? { path, external: true } : undefined;
+      return isCommand && !["query.js", "search.js"].includes(basename(path)) ? { path, external: true } : undefined;
     });
   },
-});
+};
 
 /** The NATS packages share their error classes, so they must be in one bundle. */
 export const NATS = "src/node/adapters/nats/client.ts";

@@ -330,7 +330,7 @@ describe("The installed package", () => {
     renameSync(join(directory, "warm-up.js"), join(bundles, "warm-up.js"));
     await logmr("formats");
     await eventually(async () =>
-      codeCaches().length === 4 ? { found: true, seen: [] } : { seen: readdirSync(bundles) },
+      codeCaches().length === 3 ? { found: true, seen: [] } : { seen: readdirSync(bundles) },
     );
   });
 

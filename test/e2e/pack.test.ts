@@ -4,7 +4,7 @@
  */
 
 import { spawn, spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, lstatSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { createInterface } from "node:readline";
@@ -96,7 +96,8 @@ function sizeOf(folder: string): {
   };
   const packages = Object.keys(lock.packages).filter((path) => path !== "" && existsSync(join(folder, path))).length;
   const files = readdirSync(join(folder, "node_modules"), { recursive: true, encoding: "utf8" });
-  const sizes = files.map((file) => statSync(join(folder, "node_modules", file)).size);
+  // A link in .bin must not count its program again.
+  const sizes = files.map((file) => lstatSync(join(folder, "node_modules", file)).size);
   return { packages, bytes: sizes.reduce((sum, size) => sum + size, 0), files };
 }
 
@@ -114,7 +115,7 @@ function expectCodeOfThisNode(folder: string): void {
   // An in-place upgrade may leave another build's code cache, which V8 would run.
   const names = code.map((file) => file.replace(/-[0-9a-f]{12}-/, "-"));
   expect(names).not.toEqual(code);
-  expect(names.sort()).toEqual(["client", "query", "scan", "search"].map((name) => name + suffix));
+  expect(names.sort()).toEqual(["client", "query", "scan"].map((name) => name + suffix));
 }
 
 test("The tarball works in an empty project (skipped if npm cannot reach a registry)", async (context) => {

@@ -17,12 +17,11 @@ import type * as command from "./command.js";
 interface Bundles {
   readonly client: typeof client;
   readonly scan: typeof scan;
-  /** These run only the command of their name, so the other commands do not add to their startup time. */
+  /** Runs only `query` and `search`, so the other commands do not add to their startup time. */
   readonly query: typeof command;
-  readonly search: typeof command;
 }
 
-export const BUNDLE_NAMES: readonly (keyof Bundles)[] = ["client", "scan", "query", "search"];
+export const BUNDLE_NAMES: readonly (keyof Bundles)[] = ["client", "scan", "query"];
 
 /** Digest of the bundles, defined by the build. */
 declare const BUNDLE_DIGEST: string;

@@ -1,4 +1,4 @@
-/** Entry point of the bundle of a single command, such as `dist/bin/search.js`. */
+/** Entry point of `dist/bin/query.js`, which has only the commands `query` and `search`. */
 
 import { type PrestartedThreads, registerPrestarted } from "../../runtime/prestarted-threads.js";
 

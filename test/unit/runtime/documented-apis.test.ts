@@ -18,8 +18,7 @@ test("No shipped file changes V8 flags at run time or uses natives syntax", () =
 
 test("The cached bundles have no dynamic import, which fails in a script restored from the code cache", () => {
   const importing = bundlesMatching(/[^.\w]import\(["'`]/);
-  for (const bundle of ["bin/client.js", "bin/query.js", "bin/scan.js", "bin/search.js"])
-    expect(importing).not.toContain(bundle);
+  for (const bundle of ["bin/client.js", "bin/query.js", "bin/scan.js"]) expect(importing).not.toContain(bundle);
 });
 
 test("No npm script passes flags to Node, because V8 flags differ between releases", () => {
