@@ -9,6 +9,8 @@ import { SplitLines } from "./split-lines.js";
 /** A column ends when half of its bits are set, within these limits on its text. */
 const MIN_COLUMN_BYTES = COLUMN_BITS / 8 / MAX_SIZE_SHARE + 32 * 1024;
 const MAX_COLUMN_BYTES = 4 * 2 ** 20;
+/** A column ends early to keep a container log apart from other text, as long as the average column has this much text. */
+const MIN_SEPARATE_BYTES = MIN_COLUMN_BYTES / 2;
 /** The text is indexed, and the bits are counted, in steps of this size. */
 const STEP_BYTES = 128 * 1024;
 /** A longer line is not indexed, so its column is always read. */
@@ -24,6 +26,7 @@ export class IndexBuilder {
   #columns: BuiltColumn[] = [];
   #flags = 0;
   #splitLines = new SplitLines();
+  #isNewPart = false;
   /** The start of the last line, which has not been indexed yet. */
   #rest: Uint8Array[] = [];
   #restBytes = 0;
@@ -63,6 +66,7 @@ export class IndexBuilder {
       else this.#columns.push({ ...last, flags: last.flags | UNJOINED });
     }
     this.#splitLines = new SplitLines();
+    this.#isNewPart = true;
   }
 
   /** Returns the index of all text so far, and starts a new one. */
@@ -82,6 +86,7 @@ export class IndexBuilder {
 
   #addLines(end: Buffer): void {
     const lines = this.#rest.length === 0 ? end : Buffer.concat([...this.#rest, end]);
+    if (this.#isNewPart) this.#separate(lines);
     if (this.#restBytes > MAX_LINE_BYTES) this.#flags |= INCOMPLETE;
     this.#addGrams(lines);
     const isJoined = (this.#flags & UNJOINED) === 0 && this.#splitLines.add(lines, this.#indexedBytes, this.#addGrams);
@@ -92,6 +97,15 @@ export class IndexBuilder {
     if (this.#columnBytes < MIN_COLUMN_BYTES) return;
     const setBits = this.#pack();
     if (setBits * 2 >= COLUMN_BITS || this.#columnBytes >= MAX_COLUMN_BYTES) this.#endColumn(setBits);
+  }
+
+  /** Other text makes a column {@link UNJOINED}, so every search of a container log in that column would have to read it. */
+  #separate(lines: Buffer): void {
+    this.#isNewPart = false;
+    const isAffordable = this.#indexedBytes >= (this.#columns.length + 1) * MIN_SEPARATE_BYTES;
+    if (this.#columnBytes === 0 || !isAffordable || (this.#flags & INCOMPLETE) !== 0) return;
+    const isJoined = new SplitLines().add(lines.subarray(0, lines.indexOf(NEWLINE) + 1), 0, () => undefined);
+    if (isJoined !== ((this.#flags & UNJOINED) === 0)) this.#endColumn(this.#pack());
   }
 
   readonly #addGrams = (text: Uint8Array): void => {
