@@ -129,8 +129,11 @@ test.skipIf(!hasPrometheus || !isRoot)(
     await until((alerts) => alerts.length === 0);
 
     const filler = join(small, "filler");
-    spawnSync("dd", ["if=/dev/zero", `of=${filler}`, "bs=64k"], { stdio: "ignore" });
-    await until((alerts) => alerts.includes("LogmrDiskAlmostFull"));
+    await until((alerts) => {
+      // The node frees space when it deletes its temporary files, so the disk is filled again on every check.
+      spawnSync("dd", ["if=/dev/zero", `of=${filler}`, "bs=64k", "oflag=append", "conv=notrunc"], { stdio: "ignore" });
+      return alerts.includes("LogmrDiskAlmostFull");
+    });
     rmSync(filler);
     await until((alerts) => alerts.length === 0);
     expect((await runClient(["members", "--node", first.grpc])).code).toBe(0);
