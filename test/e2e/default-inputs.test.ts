@@ -85,6 +85,7 @@ test.skipIf(process.platform !== "linux").each([
   ["the empty pipe of a program", `exec ${QUERY} < <(true)`, answer("remote"), /standard input is empty/],
   ["the empty pipe of a cron job", `true | (${QUERY}; exit)`, answer("remote"), /^$/],
   ["the pipe of a script", `cat piped.log | (${QUERY}; exit)`, answer("piped"), /reading standard input/],
+  ["a script for 0.2", `cat piped.log | (${QUERY}; exit)`, answer("piped"), /LOGMR_STDIN=explicit/],
   ["--quiet in a script", `cat piped.log | (${QUERY} --quiet; exit)`, answer("piped"), /reading standard input/],
   ["--node", `cat piped.log | ${QUERY} --node $LOGMR_NODE`, answer("remote"), /standard input was ignored/],
   [
@@ -105,6 +106,20 @@ test.skipIf(process.platform !== "linux").each([
   ["a loop over a pipe", 'cat words.txt | while read w; do logmr search -c "$w" web:; done', "3\n3\n", /^$/],
 ])("with %s, a note appears only if the user may have meant the other input", async (_, script, stdout, stderr) => {
   expect(await shell(script)).toEqual({ code: 0, stdout, stderr: expect.stringMatching(stderr) });
+});
+
+test.each([
+  ['cat words.txt | while read w; do logmr search -c "$w"; done', "3\n3\n"],
+  [`cat piped.log | ${QUERY}`, answer("remote")],
+  [`cat piped.log | ${QUERY} -`, answer("piped")],
+  [`unset LOGMR_NODE; cat piped.log | ${QUERY}`, answer("piped")],
+])("with LOGMR_STDIN=explicit, a default cluster wins unless - is given: %s", async (script, stdout) => {
+  expect(await shell(`export LOGMR_STDIN=explicit; ${script}`)).toMatchObject({ code: 0, stdout });
+});
+
+test("an unknown value of LOGMR_STDIN is refused", async () => {
+  const stderr = expect.stringContaining('LOGMR_STDIN is "never"');
+  expect(await shell(`LOGMR_STDIN=never ${QUERY} </dev/null`)).toEqual({ code: 2, stdout: "", stderr });
 });
 
 test("alerts test replays a rule with a plain word over the rule's own sources", async () => {

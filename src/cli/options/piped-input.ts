@@ -5,6 +5,7 @@
 
 import { fstatSync, readFileSync, readlinkSync, type Stats, statSync } from "node:fs";
 import { namedInputs } from "../../client/default-inputs.js";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { defaultNode } from "../../client/remote/default-node.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
 import { isSource } from "../../sources/model/is-source.js";
@@ -25,20 +26,31 @@ const SHELL = /\/(?:(?:ba|da|fi|k|z)?sh|busybox)$/;
 
 /**
  * Returns `inputs`, or `["-"]` if neither they nor `sql` name any logs and data is piped in. With `hasDefault`, the command has
- * something else to read even without a cluster.
+ * something else to read even without a cluster. Throws a {@link CommandError} for an unknown value of `LOGMR_STDIN`.
  */
 export async function inputsOrPipe(
   inputs: readonly string[],
   flags: Flags,
   { sql, hasDefault = false }: { readonly sql?: string; readonly hasDefault?: boolean } = {},
 ): Promise<readonly string[]> {
+  const isExplicit = isStdinExplicit();
   const stdin = redirectedStdin();
   if (stdin === undefined) return inputs;
   const [named] = await namedInputs(inputs, sql);
-  if (named === undefined && flags.node === undefined) return (await readsPipe(stdin, flags, hasDefault)) ? ["-"] : [];
+  const mayReadPipe = named === undefined && flags.node === undefined && !(isExplicit && hasDefaultCluster());
+  if (mayReadPipe) return (await readsPipe(stdin, flags, hasDefault)) ? ["-"] : [];
   const namesCluster = named === undefined || (!isJournalName(named) && (await isSource(named)));
   if (namesCluster && !inputs.includes("-")) noteIgnoredPipe(flags);
   return inputs;
+}
+
+/** With `LOGMR_STDIN=explicit`, a default cluster wins over piped data, as it did in version 0.2. */
+function isStdinExplicit(): boolean {
+  const value = (process.env.LOGMR_STDIN ?? "").trim();
+  if (value === "") return false;
+  if (value.toLowerCase() === "explicit") return true;
+  const advice = "set it to explicit to prefer a default cluster to piped data, or unset it";
+  throw new CommandError(EXIT.usage, `LOGMR_STDIN is ${JSON.stringify(value)}; ${advice}`);
 }
 
 async function readsPipe(stdin: Stats, flags: Flags, hasDefault: boolean): Promise<boolean> {
@@ -59,7 +71,7 @@ async function readsPipe(stdin: Stats, flags: Flags, hasDefault: boolean): Promi
 function noteOnChoice(stdin: Stats, state: StdinState): string | undefined {
   const inheritance = inheritanceOf(stdin);
   if (state === "data" && inheritance === "inherited")
-    return "reading standard input; to read the cluster instead, name a source or add </dev/null";
+    return "reading standard input; to read the cluster instead, name a source, add </dev/null or set LOGMR_STDIN=explicit";
   if (state === "ended" && stdin.isFile() && stdin.size > 0)
     return "reading the cluster, because standard input is a partly read file; pass - to read its rest, or add </dev/null";
   if (state === "idle" && stdin.isFIFO())

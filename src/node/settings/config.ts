@@ -112,6 +112,7 @@ const NON_NODE_VARIABLES: ReadonlySet<string> = new Set([
   "LOGMR_NODE",
   "LOGMR_FORMATS",
   "LOGMR_COUNTRIES",
+  "LOGMR_STDIN",
   "LOGMR_CONFIG",
 ]);
 
