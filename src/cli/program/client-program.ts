@@ -4,9 +4,11 @@ import { Command, Option } from "commander";
 import { packageVersion } from "../../base/package-root.js";
 import { withDataDir } from "../options/data-dir-option.js";
 import { withCustomFormats } from "../options/formats-option.js";
-import { wrappedFor } from "../output/print-message.js";
+import { printMessage, wrappedFor } from "../output/print-message.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
 import { addExamples, fitHelp } from "./help-text.js";
+import { ignoredFlagNotes } from "./ignored-flags.js";
+import { recordFlags } from "./written-flags.js";
 
 export interface LazyCommand {
   readonly name: string;
@@ -67,5 +69,14 @@ export async function programWith(
     }
     program.addCommand(command);
   }
-  return program;
+  const written = recordFlags(program);
+  return program.hook("preAction", (_program, action) => {
+    const notes = ignoredFlagNotes(namesOf(action).join(" "), written);
+    if (!written.has("--quiet")) for (const note of notes) printMessage(note);
+  });
+}
+
+/** Returns the words that select a command, without the program's name. */
+function namesOf(command: Command): readonly string[] {
+  return command.parent === null ? [] : [...namesOf(command.parent), command.name()];
 }
