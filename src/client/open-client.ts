@@ -11,6 +11,7 @@ import type { ClientOptions, QueryClient } from "./query-client.js";
 export async function openClient(options: ClientOptions, sql?: string): Promise<QueryClient> {
   const node = await nodeFor(options, sql);
   if (node === undefined) return new (await import("./local/local-client.js")).LocalQueryClient(options);
+  options.observer?.onCluster?.();
   return new (await import("./remote/remote-client.js")).RemoteQueryClient({ ...options, node });
 }
 

@@ -109,6 +109,8 @@ export interface ClientOptions {
 export interface QueryObserver {
   /** `totalBytes` is undefined for standard input. */
   onProgress?: ((doneBytes: number, totalBytes: number | undefined) => void) | undefined;
+  /** The inputs are a cluster's sources. Called for each client that is opened. */
+  onCluster?(): void;
   /** The cluster is waiting for missing nodes before it accepts the job. */
   onWaiting?(members: readonly AbsentMember[]): void;
   /** The cluster has accepted a job for the query. */

@@ -122,6 +122,18 @@ test("an unknown value of LOGMR_STDIN is refused", async () => {
   expect(await shell(`LOGMR_STDIN=never ${QUERY} </dev/null`)).toEqual({ code: 2, stdout: "", stderr });
 });
 
+test.each([
+  [`${QUERY} --threads 1`, ["--threads"]],
+  [`${QUERY} web: --memory 1GiB --tz log`, ["--memory"]],
+  ["logmr search failed --threads 1", ["--threads"]],
+  [`${QUERY} --threads 1 --quiet`, []],
+  [`${QUERY} piped.log --threads 1`, []],
+])("a flag for local files gets one note on a cluster: %s", async (script, flags) => {
+  const { code, stderr } = await shell(`${script} </dev/null`);
+  expect(code, stderr).toBe(0);
+  expect(stderr.match(/\S+(?= has no effect)/g) ?? []).toEqual(flags);
+});
+
 test("alerts test replays a rule with a plain word over the rule's own sources", async () => {
   const { code, stdout } = await shell(
     "logmr alerts test rules.yaml --since 2026-03-02 --until 2026-03-03 --output json </dev/null",

@@ -6,6 +6,7 @@ import { withDefaultInputs } from "../../client/default-inputs.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { openClient } from "../../client/open-client.js";
 import { checkCondition } from "../../engine/front/sql.js";
+import { noteLocalFlags } from "../options/local-flags.js";
 import { GROUP } from "../options/option-groups.js";
 import { inputsOrPipe } from "../options/piped-input.js";
 import {
@@ -63,6 +64,8 @@ async function runReport(named: readonly string[], flags: ReportFlags): Promise<
   const form = flags.output ?? (o === undefined ? undefined : reportFormatOfFile(o)) ?? "terminal";
   const settings = { ...flags, inputs, form, panels: await readPanels(flags), quiet: flags.quiet || live };
   const client = await openClient({ ...clientOptionsOf(inputs, settings), node, accessLogsOnly: true });
+  // The observer of a live report is quiet.
+  if (live && client.node !== undefined) noteLocalFlags(flags);
   if (live) await (await import("../report/follow-report.js")).followReport(client, settings);
   const text = await reportText(client, settings);
   // The other formats escape control characters wherever they are written.

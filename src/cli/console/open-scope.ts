@@ -7,6 +7,7 @@ import { type ClusterView, ClusterWatch } from "../../console/cluster-watch.js";
 import type { Scope } from "../../console/scope.js";
 import { stateOfInputs } from "../../sources/local/inputs.js";
 import { isUrl } from "../../sources/objects/object-url.js";
+import { noteLocalFlags } from "../options/local-flags.js";
 import type { QueryFlags } from "../options/query-options.js";
 
 export type ScopeFlags = Pick<QueryFlags, "node" | "format" | "countries" | "threads" | "memory"> &
@@ -26,6 +27,7 @@ export async function openScope(
 ): Promise<() => Scope> {
   const { format, threads, memory: memoryBytes, dashboards } = flags;
   const watch = hasOwnRights ? await checkInputs(inputs, flags) : undefined;
+  if (watch !== undefined || !hasOwnRights) noteLocalFlags(flags);
   const countries = flags.countries ?? (process.env.LOGMR_COUNTRIES || undefined);
   let isWatching = false;
   return () => {

@@ -14,6 +14,7 @@ import { OUTPUT_FORMATS, type OutputFormat } from "../output/print-table.js";
 import { printNotes } from "../output/result-notes.js";
 import { stderrObserver } from "../output/stderr-observer.js";
 import { parseDuration } from "./durations.js";
+import { noteLocalFlags } from "./local-flags.js";
 import { GROUP } from "./option-groups.js";
 import { oneOf, outputOf, wholeNumber } from "./value-parsers.js";
 
@@ -72,7 +73,7 @@ export function clientOptionsOf(
     memoryBytes: flags.memory,
     clientKey: flags.id,
     deadlineMs: flags.deadline,
-    observer: stderrObserver(flags, waitMs),
+    observer: { ...stderrObserver(flags, waitMs), onCluster: () => noteLocalFlags(flags) },
     cancelsOnInterrupt: true,
   };
 }
