@@ -11,6 +11,7 @@ import type { ForgetResponse } from "../../generated/logmr/v1/cluster.js";
 import { addTimeOptions } from "../options/query-options.js";
 import { confirm } from "../output/confirm.js";
 import { nodeOption, textOnlyOption } from "../output/listing.js";
+import { printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 import { SearchCommand } from "../search/search-arguments.js";
 
@@ -57,6 +58,7 @@ async function forget(text: string, inputs: string[], flags: ForgetFlags): Promi
       `no node keeps ${inputs.join(" or ")}; logmr forget changes only the logs that --keep has copied`,
     );
   }
+  printNotes(notKeptNotes(inputs, preview));
   output.write(previewText(preview));
   if (flags.dryRun === true) return refuseFailures(preview);
   // Without matches, an interrupted run may still have left old segments and cached results.
@@ -76,6 +78,13 @@ async function forget(text: string, inputs: string[], flags: ForgetFlags): Promi
     reason: `the cache was not cleared: ${reason}`,
   }));
   refuseFailures({ failures: [...result.failures, ...uncleared] });
+}
+
+function notKeptNotes(inputs: readonly string[], { logs, failures }: ForgetResponse): readonly string[] {
+  // A node that has failed may keep any of them.
+  if (failures.length > 0) return [];
+  const notKept = inputs.filter((input) => !logs.some(({ source }) => input.startsWith(`${source}:`)));
+  return notKept.map((input) => `no node keeps ${input}, so nothing is removed from it`);
 }
 
 const recordsOf = ({ logs }: ForgetResponse): number => logs.reduce((sum, { records }) => sum + Number(records), 0);
