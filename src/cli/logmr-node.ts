@@ -24,12 +24,14 @@ import {
   parseNodeConfig,
   type SettingSource,
 } from "../node/settings/config.js";
+import { ignoredSettings } from "../node/settings/ignored-settings.js";
 import { type Listeners, resolveListeners } from "../node/settings/listeners.js";
-import { SETTING_NAMES } from "../node/settings/node-settings.js";
+import { NODE_SETTINGS, SETTING_NAMES } from "../node/settings/node-settings.js";
 import type { RunningNode } from "../node/start-node.js";
 import type { Log } from "../ports/log.js";
 import { loopbackNote } from "./cluster/loopback-note.js";
 import { nodeCommand } from "./program/node-command.js";
+import { overwrittenFlags, overwrittenNote, recordFlags } from "./program/written-flags.js";
 
 const RESOLVE_RETRY_MS = 1_000;
 
@@ -40,9 +42,10 @@ const STOP_TIMEOUT_MS = 9_500;
 const ORIGINAL_ENVIRONMENT = { ...process.env };
 
 /** Reads the flags, the environment and the configuration file, in that order of precedence. */
-function readConfig(arguments_: readonly string[]): NodeConfig {
-  const command = nodeCommand().parse(arguments_, { from: "user" });
-  const given = command.opts<Record<string, unknown>>();
+function readConfig(arguments_: readonly string[]): { config: NodeConfig; ignored: readonly string[] } {
+  const command = nodeCommand();
+  const written = recordFlags(command);
+  const given = command.parse(arguments_, { from: "user" }).opts<Record<string, unknown>>();
   const flags = SETTING_NAMES.map((name) => [name, given[camelCase(name)]]).filter(([, value]) => value !== undefined);
   const sources: SettingSource[] = [
     { label: (name) => `--${name}`, values: Object.fromEntries(flags) as Record<string, unknown> },
@@ -50,7 +53,13 @@ function readConfig(arguments_: readonly string[]): NodeConfig {
   ];
   const file = given.config ?? (ORIGINAL_ENVIRONMENT.LOGMR_CONFIG || undefined);
   if (typeof file === "string") sources.push(fileSettings(file));
-  return parseNodeConfig(sources);
+  const repeatable = SETTING_NAMES.filter((name) => NODE_SETTINGS[name].repeated).map((name) => `--${name}`);
+  const overwritten = overwrittenFlags(written, repeatable).map(overwrittenNote);
+  return { config: parseNodeConfig(sources), ignored: [...overwritten, ...ignoredSettings(sources)] };
+}
+
+function logIgnored(ignored: readonly string[], log: Log): void {
+  if (ignored.length > 0) log.warn({ ignored }, "Some settings have no effect");
 }
 
 const camelCase = (name: string): string => name.replace(/-([a-z])/g, (_dash, letter: string) => letter.toUpperCase());
@@ -106,9 +115,10 @@ function stopOnSignals(node: RunningNode, log: Log): void {
 function reloadOnSignal(node: RunningNode, log: LeveledLog, started: NodeConfig): void {
   process.on("SIGHUP", () => {
     try {
-      const config = readConfig(process.argv.slice(2));
+      const { config, ignored } = readConfig(process.argv.slice(2));
       node.reload(config);
       log.setLevel(config.logLevel);
+      logIgnored(ignored, log);
       const sources = config.sources.map(({ name }) => name);
       log.info({ sources, needRestart: settingsNeedingRestart(started, config) }, "Reloaded the configuration");
     } catch (error) {
@@ -162,14 +172,16 @@ function hideToken(token: string | undefined): void {
 async function main(): Promise<void> {
   // The reader of stdout may close the pipe after the help text or the ready line.
   process.stdout.on("error", () => undefined);
-  const config = readConfig(process.argv.slice(2));
+  const { config, ignored } = readConfig(process.argv.slice(2));
   if (nodeCommand().parse(process.argv.slice(2), { from: "user" }).opts().checkConfig === true) {
     const { checkSources } = await import("../node/settings/check-sources.js");
     checkSources(config.sources);
+    for (const warning of ignored) process.stderr.write(`logmr-node: warning: ${warning}\n`);
     return;
   }
   hideToken(config.token);
   const log = openStderrLog(config.logLevel, config.logFormat);
+  logIgnored(ignored, log);
   const listeners = await listenersOf(config, log);
   // Libraries report some errors, such as a reset stream or a failed commit, both to the caller and as a rejection.
   process.on("unhandledRejection", (reason) => log.error({ reason: String(reason) }, "Unhandled promise rejection"));

@@ -96,6 +96,7 @@ export interface SettingSource {
   /** Formats a setting's name as it is written in this source, for error messages. */
   readonly label: (name: string) => string;
   readonly values: Readonly<Record<string, unknown>>;
+  readonly isEnvironment?: boolean;
 }
 
 /** The files that these settings name are excluded from all sources. */
@@ -126,7 +127,7 @@ export function environmentSettings(environment: Readonly<Record<string, string 
     const known = (NODE_SETTINGS as Readonly<Record<string, Setting>>)[name];
     values[name] = known?.repeated === true ? text.split(",").map((part) => part.trim()) : text;
   }
-  return { label: environmentName, values };
+  return { label: environmentName, values, isEnvironment: true };
 }
 
 /** For example, `LOGMR_DATA_DIR` for `data-dir`. */
