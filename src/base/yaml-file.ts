@@ -50,6 +50,9 @@ function withoutPasteDamage(text: string): string {
   return repaired.join("\n");
 }
 
+/** Receives a message about a harmless part of a file that has no effect. It begins with `FILE:LINE:`. */
+export type OnWarning = (message: string) => void;
+
 export class YamlFile {
   /** The text to which the ranges of nodes refer. */
   readonly source: string;
@@ -58,9 +61,11 @@ export class YamlFile {
   readonly #path: string;
   readonly #document: Document;
   readonly #lines = new LineCounter();
+  readonly #onWarning: OnWarning | undefined;
 
   /** Throws a {@link YamlError} for invalid YAML. */
-  constructor(path: string, content: string) {
+  constructor(path: string, content: string, onWarning?: OnWarning) {
+    this.#onWarning = onWarning;
     this.#path = path;
     this.source = withoutPasteDamage(content);
     const document = parseDocument(this.source, { lineCounter: this.#lines });
@@ -68,8 +73,20 @@ export class YamlFile {
     const fence = this.source.search(new RegExp(FENCE, "m"));
     if (fence >= 0) throw this.mistake(fence, "this line is a Markdown code fence; keep only the YAML in the file");
     const [error] = document.errors;
+    if (error?.code === "MULTIPLE_DOCS")
+      throw this.mistake(error.pos[0], "a second YAML document begins here; merge the documents, or split the file");
     if (error !== undefined) throw this.mistake(error.pos[0], error.message.split("\n")[0] ?? "");
+    // The parser drops an unknown tag, so `search: !healthz` would match every record.
+    const tag = document.warnings.find(({ code }) => code === "TAG_RESOLVE_FAILED");
+    if (tag !== undefined) {
+      const problem = `${this.source.slice(...tag.pos)} is an unsupported YAML tag`;
+      throw this.mistake(tag.pos[0], `${problem}; if it is text, put the value in quotes`);
+    }
     this.contents = document.contents;
+  }
+
+  warn(place: Node, problem: string): void {
+    this.#onWarning?.(this.mistake(place, problem).message);
   }
 
   /** Returns the whole file as JavaScript values. */

@@ -50,11 +50,14 @@ function headersOf(receiver: Mapping): Pick<Receiver, "headers"> {
   const { yaml } = receiver;
   const node = receiver.get("headers");
   if (node === undefined) return {};
+  const seen = new Set<string>();
   const entries = yaml.entries(node, "headers, such as {Authorization: Bearer TOKEN}").map(([name, value]) => {
     const text = yaml.text(value).trim();
     if (!HEADER_NAME.test(name) || FRAMING_HEADERS.includes(name.toLowerCase()))
       throw yaml.mistake(value, `"${name}" cannot be set as a header`);
     if (!HEADER_VALUE.test(text)) throw yaml.mistake(value, `the header "${name}" must be one line of ASCII`);
+    if (seen.has(name.toLowerCase())) yaml.warn(value, `the header "${name}" is set twice; the last value is used`);
+    seen.add(name.toLowerCase());
     return [name.toLowerCase(), text];
   });
   return { headers: Object.fromEntries(entries) };

@@ -2,7 +2,7 @@
 
 import type { Node } from "yaml";
 import { durationMs } from "../../base/duration.js";
-import { YamlFile } from "../../base/yaml-file.js";
+import { type OnWarning, YamlFile } from "../../base/yaml-file.js";
 import { suggestion } from "../../engine/front/display.js";
 import { checkSearch, parseSearch } from "../../engine/front/search.js";
 import type { AlertRule, Bounds, Labels, RuleCondition, RuleSet } from "../../job/alert-rule.js";
@@ -15,6 +15,7 @@ export interface ParseOptions {
   readonly knownReceivers?: readonly string[];
   /** Whether a rule may omit `sources`, because the caller supplies the inputs. */
   readonly hasInputs?: boolean;
+  readonly onWarning?: OnWarning;
 }
 
 const MAX_FILE_CHARACTERS = 1024 * 1024;
@@ -37,7 +38,7 @@ const RULE_KEYS = [
 /** Throws a YamlError with the line of the first mistake. */
 export function parseRules(path: string, text: string, options: ParseOptions = {}): RuleSet {
   const isTooLarge = text.length > MAX_FILE_CHARACTERS;
-  const yaml = new YamlFile(path, isTooLarge ? "" : text);
+  const yaml = new YamlFile(path, isTooLarge ? "" : text, options.onWarning);
   if (isTooLarge) throw yaml.mistake(0, "the file is larger than 1 MiB; split it");
   if (yaml.contents === null) throw yaml.mistake(0, 'the file is empty; expected "rules" or "receivers"');
   const file = new Mapping(yaml, yaml.contents, "a rules file", ["rules", "receivers", "console"]);
@@ -88,7 +89,7 @@ function parseRule(rule: Mapping, receivers: readonly string[] | undefined, hasI
     throw rule.mistake("for", 'a pattern is new for only one window, so this rule could never fire; shorten "for"');
   }
   const keepFiringMs = durationOf(rule, "keep_firing_for") ?? 0;
-  const description = rule.text("description")?.slice(0, MAX_TEXT_CHARACTERS);
+  const description = rule.text("description");
   return {
     name: rule.required("name"),
     condition,
@@ -99,8 +100,14 @@ function parseRule(rule: Mapping, receivers: readonly string[] | undefined, hasI
     ...(keepFiringMs > 0 && { keepFiringMs }),
     notify: [...new Set(notify)],
     labels: labelsOf(rule),
-    ...(description !== undefined && { description }),
+    ...(description !== undefined && { description: shortened(rule, "description", description) }),
   };
+}
+
+function shortened({ yaml, node }: Mapping, key: string, text: string): string {
+  if (text.length > MAX_TEXT_CHARACTERS)
+    yaml.warn(yaml.keyOf(node, key), `a value in "${key}" is cut to ${MAX_TEXT_CHARACTERS} characters`);
+  return text.slice(0, MAX_TEXT_CHARACTERS);
 }
 
 function durationOf(rule: Mapping, key: string): number | undefined {
@@ -198,7 +205,7 @@ function labelsOf(rule: Mapping): Labels {
   const entries = node === undefined ? [] : rule.yaml.entries(node, "labels, such as {severity: page}");
   return Object.fromEntries(
     entries.map(([name, value]) => {
-      if (LABEL_NAME.test(name)) return [name, rule.yaml.text(value).slice(0, MAX_TEXT_CHARACTERS)];
+      if (LABEL_NAME.test(name)) return [name, shortened(rule, "labels", rule.yaml.text(value))];
       throw rule.yaml.mistake(value, `invalid label name "${name}"; use letters, digits and underscores`);
     }),
   );

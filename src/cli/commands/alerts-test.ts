@@ -65,7 +65,8 @@ async function runTest(path: string, named: readonly string[], flags: Flags): Pr
   const { backtestLogs } = await import("../../client/backtest-logs.js");
   const yaml = readRulesFile(path);
   const inputs = /^(?:-|\/dev\/stdin)$/.test(path) ? named : await inputsOrPipe(named, flags, { hasDefault: true });
-  const { rules } = parseRules(path, yaml, { hasInputs: inputs.length > 0 });
+  const onWarning = (message: string): void => printNotes([message], flags);
+  const { rules } = parseRules(path, yaml, { hasInputs: inputs.length > 0, onWarning });
   if (rules.length === 0) throw new CommandError(EXIT.usage, `${path} has no rules to test`);
   const range = timesOf(flags);
   const { backtests, notes, unparsed } = await backtestLogs(clientOptionsOf(inputs, flags, 0), rules, range);

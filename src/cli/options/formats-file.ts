@@ -4,7 +4,8 @@
  */
 
 import { isScalar, type Node } from "yaml";
-import { YamlFile } from "../../base/yaml-file.js";
+import { type OnWarning, YamlFile } from "../../base/yaml-file.js";
+import { nearestName } from "../../engine/front/display.js";
 import {
   CUSTOM_NAME,
   customFormatString,
@@ -26,15 +27,15 @@ export interface NamedFormat {
 }
 
 /** Throws a YamlError with the file name and line of a mistake. */
-export function parseFormatsFile(path: string, content: string): readonly NamedFormat[] {
-  return new FormatsFile(path, content).formats();
+export function parseFormatsFile(path: string, content: string, onWarning?: OnWarning): readonly NamedFormat[] {
+  return new FormatsFile(path, content, onWarning).formats();
 }
 
 class FormatsFile {
   readonly #yaml: YamlFile;
 
-  constructor(path: string, content: string) {
-    this.#yaml = new YamlFile(path, content);
+  constructor(path: string, content: string, onWarning: OnWarning | undefined) {
+    this.#yaml = new YamlFile(path, content, onWarning);
   }
 
   formats(): readonly NamedFormat[] {
@@ -82,6 +83,11 @@ class FormatsFile {
     const from = parts.get("from");
     if (from === undefined) throw this.#yaml.mistake(node, `${field} needs "from": its key in the log`);
     const unitNode = parts.get("unit");
+    // Without its unit, every value of the field would be off by a factor.
+    const typo = [...parts].find(([key]) => nearestName(key, ["unit"]) !== undefined);
+    if (unitNode === undefined && typo !== undefined)
+      throw this.#yaml.mistake(typo[1], `unknown key "${typo[0]}"; did you mean "unit"?`);
+    this.#warnOfUnknown(parts, "a field", ["from", "unit"]);
     const unit = unitNode === undefined ? undefined : this.#yaml.text(unitNode);
     if (unit !== undefined && !isTimeUnit(unit)) {
       throw this.#yaml.mistake(
@@ -92,12 +98,19 @@ class FormatsFile {
     return { field, from: this.#yaml.text(from), ...(unit === undefined ? {} : { unit }) };
   }
 
+  #warnOfUnknown(parts: ReadonlyMap<string, Node>, noun: string, keys: readonly string[]): void {
+    for (const [key, value] of parts) {
+      if (!keys.includes(key)) this.#yaml.warn(value, `"${key}" has no effect; ${noun} has "${keys.join('" and "')}"`);
+    }
+  }
+
   /** The keys of JSON and logfmt are inferred from all samples together. */
   #testSamples(text: string, definition: Node, samples: readonly Node[]): void {
     const cases = samples.map((sample) => {
       const parts = new Map(this.#yaml.entries(sample, `"line" and "expect"`));
       const line = parts.get("line");
       if (line === undefined) throw this.#yaml.mistake(sample, 'a sample needs a "line"');
+      this.#warnOfUnknown(parts, "a sample", ["line", "expect"]);
       const expect = parts.get("expect");
       const expected = expect === undefined ? [] : this.#yaml.entries(expect, "a mapping from field names to values");
       return { line, bytes: Buffer.from(this.#yaml.text(line)), expected };

@@ -3,7 +3,9 @@
 import { readFileSync } from "node:fs";
 import type { Command } from "commander";
 import { messageOf } from "../../base/message-of.js";
+import { safeText } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { printMessage } from "../output/print-message.js";
 import type { NamedFormat } from "./formats-file.js";
 import { GROUP } from "./option-groups.js";
 
@@ -33,7 +35,9 @@ export function withCustomFormats(command: Command): Command {
       const path = formats ?? process.env.LOGMR_FORMATS;
       if (path === undefined || path === "") return;
       const { parseFormatsFile } = await import("./formats-file.js");
-      const own = parseFormatsFile(path, contentOf(path));
+      const own = parseFormatsFile(path, contentOf(path), (warning) => {
+        if (action.getOptionValue("quiet") !== true) printMessage(safeText(warning));
+      });
       action.setOptionValue("ownFormats", own);
       if (format !== undefined) {
         action.setOptionValue("format", await withText(format, own));

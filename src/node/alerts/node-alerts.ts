@@ -110,9 +110,11 @@ export class NodeAlerts {
   ): Outcome<{ readonly changes: readonly Change[]; readonly notes: readonly string[] }> {
     const { table } = this.#driver;
     const file = request.file.slice(-MAX_FILE_NAME_CHARACTERS);
+    const warnings: string[] = [];
+    const onWarning = (message: string): void => void warnings.push(message);
     let set: RuleSet;
     try {
-      set = parseRules(file, request.yaml, { knownReceivers: table.receiverNames() });
+      set = parseRules(file, request.yaml, { knownReceivers: table.receiverNames(), onWarning });
     } catch (error) {
       return { code: "invalid-argument", message: messageOf(error) };
     }
@@ -124,7 +126,7 @@ export class NodeAlerts {
     );
     return await this.#change(permit, (editor, wallMs) => {
       const applied = applyRules(table, { ...set, file }, editor, wallMs);
-      return "code" in applied ? applied : { ...applied, notes };
+      return "code" in applied ? applied : { ...applied, notes: [...warnings, ...notes] };
     });
   }
 
