@@ -2,7 +2,7 @@
 
 import { isScalar, stringify } from "yaml";
 import { definedOnly } from "../../base/defined-only.js";
-import { YamlFile } from "../../base/yaml-file.js";
+import { type OnWarning, YamlFile } from "../../base/yaml-file.js";
 import { suggestion } from "../../engine/front/display.js";
 import { checkSearch, parseSearch } from "../../engine/front/search.js";
 import { parseInterval, parseInZone } from "../../engine/front/time.js";
@@ -16,6 +16,7 @@ export interface ParseOptions {
   readonly isCluster?: boolean;
   /** False to accept invalid SQL and searches, so that only their panels fail. */
   readonly checksQueries?: boolean;
+  readonly onWarning?: OnWarning;
 }
 
 const MAX_FILE_CHARACTERS = 1024 * 1024;
@@ -40,7 +41,7 @@ const OTHER_TIME =
 /** Returns the dashboards and then the views. Throws a YamlError with the line of the first mistake. */
 export function parseDashboards(path: string, text: string, options: ParseOptions = {}): readonly Item[] {
   const isTooLarge = text.length > MAX_FILE_CHARACTERS;
-  const yaml = new YamlFile(path, isTooLarge ? "" : text);
+  const yaml = new YamlFile(path, isTooLarge ? "" : text, options.onWarning);
   if (isTooLarge) throw yaml.mistake(0, "a dashboards file can have at most 1 MiB");
   if (yaml.contents === null || (isScalar(yaml.contents) && yaml.contents.value === null)) return [];
   const file = new Mapping(yaml, yaml.contents, "a dashboards file", ["dashboards", "views"]);
@@ -114,9 +115,12 @@ function parsePanel(panel: Mapping, options: ParseOptions): Panel {
       throw panel.mistake("sources", `the SQL reads ${named} instead; remove "sources", or write FROM logs`);
     }
   }
+  const chart = choiceOf(panel, "chart", PANEL_CHARTS);
+  if (chart === "table" && by === undefined && optionalText(panel, "unit") !== undefined)
+    panel.yaml.warn(panel.yaml.keyOf(panel.node, "unit"), '"unit" has no effect on a table without "by"');
   return {
     title,
-    ...definedOnly({ sources, search, by, sql, chart: choiceOf(panel, "chart", PANEL_CHARTS) }),
+    ...definedOnly({ sources, search, by, sql, chart }),
     ...definedOnly({ top: integerOf(panel, "top", MAX_TOP), unit: choiceOf(panel, "unit", PANEL_UNITS) }),
     ...definedOnly({ width: integerOf(panel, "width", GRID_COLUMNS) }),
   };

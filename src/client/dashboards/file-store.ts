@@ -55,7 +55,8 @@ export class FileStore implements SavedStore {
   }
 
   async apply({ file, yaml, version }: ApplyRequest): ReturnType<SavedStore["apply"]> {
-    const items = parseDashboards(file, yaml);
+    const notes: string[] = [];
+    const items = parseDashboards(file, yaml, { onWarning: (message) => notes.push(message) });
     return await this.#locked((text, stored) => {
       refuse(applyRefusal(stored, items, version));
       const changes = items.map((item) => ({
@@ -64,7 +65,7 @@ export class FileStore implements SavedStore {
       }));
       const changed = items.filter((_, index) => changes[index]?.action !== "unchanged");
       if (changed.length > 0) this.#write(text, stored, changed, []);
-      return { changes, notes: [] };
+      return { changes, notes };
     });
   }
 

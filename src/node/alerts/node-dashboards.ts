@@ -55,9 +55,11 @@ export class NodeDashboards {
     permit: Permit,
   ): Outcome<{ readonly changes: readonly SavedChange[]; readonly notes: readonly string[] }> {
     const { table } = this.#replica;
+    const warnings: string[] = [];
+    const options = { isCluster: true, onWarning: (message: string): void => void warnings.push(message) };
     let items: ItemRequest["items"];
     try {
-      items = parseDashboards(file.slice(-MAX_FILE_NAME_CHARACTERS), yaml, { isCluster: true }).map((item) => ({
+      items = parseDashboards(file.slice(-MAX_FILE_NAME_CHARACTERS), yaml, options).map((item) => ({
         ...item,
         sources: sourcesOfItem(item),
       }));
@@ -76,7 +78,7 @@ export class NodeDashboards {
         .map((source) => `no member has the source "${source}", which the ${kind} ${definition.name} reads`),
     );
     const edits = applied.entries.filter((_, index) => applied.changes[index]?.action !== "unchanged");
-    return (await this.#withdrawLost(edits, permit)) ?? { ...applied, notes };
+    return (await this.#withdrawLost(edits, permit)) ?? { ...applied, notes: [...warnings, ...notes] };
   }
 
   delete(request: DeleteRequest, permit: Permit): Outcome {

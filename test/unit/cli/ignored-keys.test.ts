@@ -15,7 +15,7 @@ function warningsOf(text: string): readonly string[] {
   const warnings: string[] = [];
   const onWarning = (message: string): void => void warnings.push(message);
   if (text.startsWith("a:")) parseFormatsFile("f", text, onWarning);
-  else if (text.startsWith("views:")) parseDashboards("f", text);
+  else if (/^(?:views|dashboards):/.test(text)) parseDashboards("f", text, { onWarning });
   else parseRules("f", text, { onWarning });
   return warnings;
 }
@@ -34,6 +34,7 @@ test.each([
   ['f:5: a value in "description" is cut', rule(`description: ${LONG}`)],
   ['f:5: a value in "labels" is cut', rule(`labels: {team: ${LONG}}`)],
   ['f:1: the header "x-key" is set twice', receiver("headers: {X-Key: a, x-key: b}")],
+  ['f:1: "unit" has no effect', "dashboards: [{name: a, panels: [{title: t, search: x, chart: table, unit: ms}]}]"],
   ['f:3: "comment" has no effect', format("unit: ms, comment: latency")],
   ['f:4: "expected" has no effect', format("unit: ms", "expected: {took: 2}")],
 ])("a file loads with the warning %s", (message, text) => {
