@@ -11,16 +11,15 @@ import type { Workspace } from "./workspace.js";
 
 export interface DemoRun {
   readonly seed: number;
-  /** A generated log. It is hard-linked under `copies` names to make the job last long enough. */
+  /** The log is hard-linked under `copies` names to make the job last long enough. */
   readonly log: string;
   readonly copies: number;
+  /** Returns the SQL for the operand of a FROM clause. */
+  readonly query: (from: string) => string;
   readonly print: (text: string) => void;
 }
 
 const NODE_NAMES = ["anna", "bert", "cleo"] as const;
-const QUERY = (from: string): string =>
-  `SELECT url, count(*) AS hits, sum(bytes) AS bytes FROM ${from} WHERE status < 500 ` +
-  "GROUP BY url ORDER BY bytes DESC LIMIT 20";
 
 const POLL_MS = 20;
 const MEMBERS_TIMEOUT_MS = 15_000;
@@ -30,7 +29,7 @@ const EARLIEST_KILL = 0.1;
 const LATEST_KILL = 0.5;
 
 /** Returns whether the two results are identical. Throws a {@link DemoError} if a step fails. */
-export async function runDemo(workspace: Workspace, { seed, log, copies, print }: DemoRun): Promise<boolean> {
+export async function runDemo(workspace: Workspace, { seed, log, copies, query, print }: DemoRun): Promise<boolean> {
   const random = new SeededRandom(seed);
   const logs = linkLogs(workspace, log, copies);
   print(`1. Three nodes start on this machine; all hold the same ${copies} log files as "web".`);
@@ -39,7 +38,7 @@ export async function runDemo(workspace: Workspace, { seed, log, copies, print }
   try {
     await waitForMembers(views, print);
     const [entryNode, victim, witness] = pickNodes(nodes, random);
-    const jobId = await submit(entryNode, print);
+    const jobId = await submit(entryNode, query("'web:*.log'"), print);
     const point = EARLIEST_KILL + ((LATEST_KILL - EARLIEST_KILL) * random.below(1000)) / 1000;
     const reached = await coverageBeyond(point, views, jobId);
     await victim.kill();
@@ -48,7 +47,7 @@ export async function runDemo(workspace: Workspace, { seed, log, copies, print }
     print(`4. logmr result ${jobId} --node ${witness.grpc} (${witness.name}, which did not receive the query)`);
     const clustered = await runLogmr(["result", jobId, "--node", witness.grpc, "--output", "json"]);
     print(`   The answer came ${seconds(start)} after the kill.`);
-    return await compareWithLocal(logs, clustered, print);
+    return await compareWithLocal(logs, query("logs"), clustered, print);
   } catch (error) {
     if (!(error instanceof DemoError)) throw error;
     throw new DemoError([error.message, ...nodes.map((node) => node.report())].join("\n\n"));
@@ -62,7 +61,7 @@ function linkLogs(workspace: Workspace, log: string, copies: number): string {
   const logs = join(workspace.directory, "logs");
   mkdirSync(logs);
   for (let copy = 1; copy <= copies; copy += 1)
-    linkSync(log, join(logs, `access-${String(copy).padStart(3, "0")}.log`));
+    linkSync(log, join(logs, `copy-${String(copy).padStart(3, "0")}.log`));
   return logs;
 }
 
@@ -107,8 +106,7 @@ function pickNodes(nodes: readonly LocalNode[], random: SeededRandom): readonly 
   return [at(0), at(1 + turn), at(2 - turn)];
 }
 
-async function submit(entryNode: LocalNode, print: (text: string) => void): Promise<string> {
-  const sql = QUERY("'web:*.log'");
+async function submit(entryNode: LocalNode, sql: string, print: (text: string) => void): Promise<string> {
   print(`2. logmr submit "${sql}" --node ${entryNode.grpc} (${entryNode.name})`);
   const jobId = (await runLogmr(["submit", sql, "--node", entryNode.grpc])).trim();
   print(`   The job is ${jobId}.`);
@@ -121,7 +119,7 @@ async function coverageBeyond(point: number, views: readonly ClusterView[], jobI
   for (;;) {
     const statuses = await Promise.all(views.map((view) => view.status(jobId)));
     const known = statuses.filter((status): status is JobStatus => status !== undefined);
-    if (known.some(({ state }) => state !== JobState.RUNNING)) {
+    if (known.some(({ state, coverage }) => state !== JobState.RUNNING || coverage >= 1)) {
       throw new DemoError("the job ended before anything could be killed: use a larger --size or more --copies");
     }
     const coverage = Math.max(0, ...known.map((status) => status.coverage));
@@ -133,17 +131,15 @@ async function coverageBeyond(point: number, views: readonly ClusterView[], jobI
   }
 }
 
-async function compareWithLocal(logs: string, clustered: string, print: (text: string) => void): Promise<boolean> {
+async function compareWithLocal(
+  logs: string,
+  sql: string,
+  clustered: string,
+  print: (text: string) => void,
+): Promise<boolean> {
   const files = readdirSync(logs).sort();
   print("5. The same query without a cluster: logmr query … logs/*.log");
-  const local = await runLogmr([
-    "query",
-    QUERY("logs"),
-    ...files.map((file) => join(logs, file)),
-    "--output",
-    "json",
-    "--quiet",
-  ]);
+  const local = await runLogmr(["query", sql, ...files.map((file) => join(logs, file)), "--output", "json", "--quiet"]);
   const equal = clustered === local;
   print(`   ${Buffer.byteLength(clustered)} and ${Buffer.byteLength(local)} bytes of JSON; first rows:`);
   for (const line of clustered.split("\n").slice(0, 4)) print(`     ${line}`);
