@@ -50,11 +50,12 @@ extract_journal_tools() {
   done
 }
 
-# Debian has neither SeaweedFS nor Consul.
+# Programs that Debian lacks.
 install_conda_tools() {
   local packages=()
   command -v weed >/dev/null || packages+=(seaweedfs)
   command -v consul >/dev/null || packages+=(consul)
+  command -v grpcurl >/dev/null || packages+=(grpcurl)
   [ ${#packages[@]} -gt 0 ] || return 0
   command -v micromamba >/dev/null || fail "${packages[*]} (install micromamba first)"
   timeout 600 micromamba create --quiet --yes --prefix "$tools/conda" --channel conda-forge "${packages[@]}" >/dev/null
@@ -71,5 +72,5 @@ install_tools() {
   install_debian_tools
   install_python_grpc
   has_browser || fail Chromium
-  for tool in goaccess logrotate age zstd journalctl systemd-journal-remote consul "${servers[@]}"; do works "$tool" || fail "$tool"; done
+  for tool in goaccess logrotate age zstd journalctl systemd-journal-remote consul grpcurl "${servers[@]}"; do works "$tool" || fail "$tool"; done
 }

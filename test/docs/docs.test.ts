@@ -3,6 +3,7 @@
  * `LOGMR_DOCS_UPDATE=1` writes the actual output into the pages instead.
  */
 
+import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -48,19 +49,23 @@ function update(page: string, results: readonly (readonly [Step, Outcome])[]): v
 
 const EXAMPLE = /^```(?:console|js|sql)$/m;
 const isRun = ({ notRun }: Step): boolean => notRun === undefined;
+const hasGrpcurl = spawnSync("grpcurl", ["-version"]).status === 0;
+const isInstalled = ({ command }: Step): boolean => hasGrpcurl || !command.startsWith("grpcurl ");
 
-test.skipIf(process.platform !== "linux").each(PAGES.filter((page) => EXAMPLE.test(read(page))))(
+test.skipIf(process.platform !== "linux").for(PAGES.filter((page) => EXAMPLE.test(read(page))))(
   "%s: each command prints the documented output (on Linux, where every machine in the manual gets an address)",
-  async (page) => {
-    const run = stepsOf(page, read(page)).filter(isRun);
+  { timeout: LONGEST_MS + 20_000 },
+  async (page, { skip }) => {
+    const steps = stepsOf(page, read(page)).filter(isRun);
+    const run = steps.filter(isInstalled);
     const outcomes = await runCommands(run.map(({ command }) => command));
     const results = run.map((step, index) => [step, outcomes[index] ?? { output: "", code: undefined }] as const);
     if (isUpdate) update(page, results);
     const problems = results.flatMap(([step, outcome]) => problemWith(page, step, outcome) ?? []);
     if (problems.length > 0 && !isUpdate) expect.fail(`${problems.length} examples differ\n\n${problems.join("\n\n")}`);
     expect(outcomes).toHaveLength(run.length);
+    if (run.length < steps.length) skip("needs grpcurl; the page's other commands passed");
   },
-  LONGEST_MS + 20_000,
 );
 
 test("Commands that cannot be run in a test use valid names and flags", () => {

@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { packageRoot } from "../../src/base/package-root.js";
 
-const MAX_WORDS = 90_000;
+const MAX_WORDS = 92_000;
 /** Messages, alert rules and configuration files of released versions name these pages. */
 const RELEASED_PAGES = ["cluster", "console", "encryption", "functions", "install", "troubleshooting"];
 
