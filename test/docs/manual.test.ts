@@ -1,9 +1,10 @@
 /** Checks the manual as a whole: its index, its size, and the links to and within it. */
 
-import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { packageRoot } from "../../src/base/package-root.js";
+import { brokenLinks, referenceProblems } from "./broken-links.js";
 
 const MAX_WORDS = 92_000;
 /** Messages, alert rules and configuration files of released versions name these pages. */
@@ -20,31 +21,8 @@ const MARKDOWN = ["README.md", "CONTRIBUTING.md", "CHANGELOG.md", ...MANUAL].con
   ["deploy", "scripts", "test"].flatMap((directory) => filesIn(directory, /README\.md$/)),
 );
 
-const proseOf = (page: string): string => read(page).replace(/^ *```.*?^ *```/gms, "");
-
-/** The anchors that GitHub generates for headings. */
-const anchorsOf = (page: string): readonly string[] =>
-  [...proseOf(page).matchAll(/^#+ (.+)$/gm)].map(([, title = ""]) =>
-    title
-      .toLowerCase()
-      .replace(/[^\p{L}\p{N} _-]/gu, "")
-      .replaceAll(" ", "-"),
-  );
-
-/** Returns why a reference is broken. Empty if the file and the heading exist. */
-function problemsWith(file: string, target: string, anchor: string | undefined): string[] {
-  if (!existsSync(join(root, target))) return [`${file}: there is no ${target}`];
-  return anchor === undefined || anchorsOf(target).includes(anchor) ? [] : [`${file}: ${target} has no #${anchor}`];
-}
-
 test("Links and images lead to a file and a heading that exist", () => {
-  const link = /(?:\]\(|\bsrc(?:set)?=")(?!https?:)([^)#"\s]*)(?:#([^)"\s]*))?[)"]/g;
-  const broken = MARKDOWN.flatMap((page) =>
-    [...proseOf(page).matchAll(link)].flatMap(([, path = "", anchor]) =>
-      problemsWith(page, path === "" ? page : join(dirname(page), path), anchor),
-    ),
-  );
-  expect(broken).toEqual([]);
+  expect(brokenLinks(root, MARKDOWN)).toEqual([]);
 });
 
 test("Messages, comments and deployment files name pages and headings that exist", () => {
@@ -53,7 +31,7 @@ test("Messages, comments and deployment files name pages and headings that exist
   );
   const broken = files.flatMap((file) =>
     [...read(file).matchAll(/(?<![\w/])(docs\/[\w/-]+\.md)(?:#([\w-]+))?/g)].flatMap(([, page = "", anchor]) =>
-      problemsWith(file, page, anchor),
+      referenceProblems(root, file, page, anchor),
     ),
   );
   expect(broken).toEqual([]);

@@ -9,7 +9,10 @@ import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterAll, expect, type TestContext, test } from "vitest";
+import { type Target, writePortableTree, writeSystemTree } from "../../scripts/release/package/file-trees.js";
+import { put } from "../../scripts/release/package/tools.js";
 import { packageRoot } from "../../src/base/package-root.js";
+import { brokenLinks } from "../docs/broken-links.js";
 import { stepsOf } from "../docs/page-steps.js";
 import { writeSampleLogs } from "../docs/sample-logs.js";
 import { install, pack, run } from "./installed-package.js";
@@ -119,9 +122,32 @@ function expectCodeOfThisNode(folder: string): void {
   expect(names.sort()).toEqual(["client", "query", "scan"].map((name) => name + suffix));
 }
 
+/** `manual` is the name of the manual's directory in `root`. */
+function expectDocumentation(root: string, manual: string): void {
+  const files = readdirSync(root, { recursive: true, encoding: "utf8" });
+  const forOtherTools = ["proto/logmr/v1/jobs.proto", "deploy/prometheus/alerts.yml", "deploy/grafana/logmr.json"];
+  expect(files).toEqual(expect.arrayContaining(["README.md", `${manual}/README.md`, ...forOtherTools]));
+  const pages = files.filter((file) => file.endsWith(".md") && !file.startsWith("node_modules/"));
+  expect(brokenLinks(root, pages)).toEqual([]);
+}
+
+test("The portable archive and the system packages have every file that their manual links to", async () => {
+  // Binaries for another architecture are never run, so empty files can stand in for them.
+  const nodeDirectory = join(directory, "native");
+  for (const file of ["bin/node", "LICENSE", "addon"]) put(join(nodeDirectory, file), "");
+  const arch = process.arch === "x64" ? "arm64" : "x64";
+  const addon = join(nodeDirectory, "addon");
+  const target: Target = { arch, version: "1.0.0", nodeVersion: "24.0.0", nodeDirectory, addon, glibcMinor: 28 };
+  await writePortableTree(join(directory, "portable"), target);
+  expectDocumentation(join(directory, "portable"), "docs");
+  await writeSystemTree(join(directory, "system"), target);
+  expectDocumentation(join(directory, "system/usr/share/doc/logmr"), "manual");
+}, 120_000);
+
 test("The tarball works in an empty project (skipped if npm cannot reach a registry)", async (context) => {
   const folder = install(join(directory, "from-tarball"), pack(directory), context.skip);
   expectToBeSmall(folder);
+  expectDocumentation(join(folder, "node_modules/logmr"), "docs");
   expectCodeOfThisNode(folder);
   for (const node of nodes(context)) await expectToWork(folder, node);
 }, 900_000);
@@ -131,6 +157,7 @@ test("A git URL works in an empty project (skipped if npm cannot reach a registr
   if (clone.code !== 0) context.skip(`there is no repository to clone: ${clone.err}`);
   const folder = install(join(directory, "from-git"), `git+file://${join(directory, "clone")}`, context.skip);
   expectToBeSmall(folder);
+  expectDocumentation(join(folder, "node_modules/logmr"), "docs");
   expectCodeOfThisNode(folder);
   for (const node of nodes(context)) await expectToWork(folder, node);
 }, 900_000);

@@ -44,7 +44,7 @@ export async function writePortableTree(directory: string, target: Target): Prom
     put(join(directory, "bin", program), template("launcher.sh", { PROGRAM: program, GLIBC_MINOR: glibcMinor }), 0o755);
   }
   cpSync(inProject("deploy/systemd"), join(directory, "systemd"), { recursive: true });
-  for (const file of ["LICENSE", "CHANGELOG.md"]) put(join(directory, file), read(file));
+  put(join(directory, "LICENSE"), read("LICENSE"));
   if (process.platform === "linux" && process.arch === target.arch) {
     await execute(join(directory, "libexec/node"), [join(directory, "dist/bin/warm-up.js")]);
   }
@@ -71,10 +71,20 @@ export async function writeSystemTree(root: string, target: Target): Promise<voi
     put(join(root, `usr/share/man/man1/${page}.gz`), gzipSync(read(`dist/man/${page}`), { level: 9 }));
   }
   put(join(root, "usr/share/doc/logmr/changelog.gz"), gzipSync(read("CHANGELOG.md"), { level: 9 }));
-  renameSync(join(root, PREFIX, "docs"), join(root, "usr/share/doc/logmr/manual"));
+  moveDocumentation(join(root, PREFIX), join(root, "usr/share/doc/logmr"));
   const thirdParties = `Third-party licenses are in ${PREFIX}/dist/LICENSES.txt and ${PREFIX}/libexec/node.LICENSE.`;
   put(join(root, "usr/share/doc/logmr/copyright"), `${thirdParties}\n\n${read("LICENSE")}`);
   await normalizeModes(root);
+}
+
+/** Moves the manual together with the targets of its relative links. */
+function moveDocumentation(from: string, to: string): void {
+  renameSync(join(from, "docs"), join(to, "manual"));
+  // The README and the changelog link to the manual by this name.
+  symlinkSync("manual", join(to, "docs"));
+  for (const name of ["proto", "deploy", "CHANGELOG.md", "CONTRIBUTING.md", "README.md"]) {
+    renameSync(join(from, name), join(to, name));
+  }
 }
 
 /** Makes the result independent of the umask. */
