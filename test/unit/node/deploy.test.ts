@@ -45,6 +45,12 @@ describe("The shipped files for Prometheus and Grafana", () => {
     expect(requested.filter(({ metric }) => !names.has(metric))).toEqual([]);
   });
 
+  test("chart every metric of kept logs and alert rules", async () => {
+    const names = [...(await exported())].filter((name) => /^logmr_(?:keep|alert)_/.test(name));
+    expect(names).toEqual(expect.arrayContaining(["logmr_keep_gaps", "logmr_alert_state"]));
+    expect(metricsIn(deployed("grafana/logmr.json"))).toEqual(expect.arrayContaining(names));
+  });
+
   const promtool = spawnSync("promtool", ["--version"]).status === 0;
   test.skipIf(!promtool)(`alert over the faults that they name${promtool ? "" : " (needs promtool)"}`, () => {
     const file = join(packageRoot(), "deploy/prometheus/alerts.test.yml");
