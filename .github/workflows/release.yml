@@ -19,6 +19,7 @@ jobs:
           node-version: "24"
       - run: scripts/release/build.sh "$GITHUB_REF_NAME" "$IMAGE"
       - run: scripts/release/verify-node.sh
+      - run: npm run tool -- audit
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
           name: files

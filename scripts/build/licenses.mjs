@@ -28,10 +28,10 @@ export function writeLicenses(metafiles) {
   const intro = "logmr includes the following third-party software and data.";
   const text = [intro, ...sections, ...DATA_LICENSES.map((file) => read(file))].join(SEPARATOR);
   writeFileSync(join(root, "dist/LICENSES.txt"), `${text}\n`);
-  // The input for the software bill of materials. See scripts/release/package/sbom.ts.
+  // The input for the software bill of materials and for the audit. See scripts/release.
   const packages = [...directories].sort().map((directory) => {
     const { name, version, license } = JSON.parse(read(directory, "package.json"));
-    return { name, version, license };
+    return { name, version, license, directory };
   });
   writeFileSync(join(root, "dist/bundled-packages.json"), JSON.stringify(packages));
 }
