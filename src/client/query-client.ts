@@ -55,7 +55,6 @@ export interface FollowEvents {
   onDisconnected(): Promise<void>;
 }
 
-/** Settings that apply to all queries of a client. */
 /** What a file must have to be needed. */
 export type InputScreen =
   /** A line that satisfies this SQL condition on `_raw`. */
@@ -63,6 +62,7 @@ export type InputScreen =
   /** Records at or after this time, assuming that the logs are in time order. */
   | { readonly sinceMs: number };
 
+/** Settings that apply to all queries of a client. */
 export interface ClientOptions {
   /** Files, directories, globs, `-`, or sources such as `web:access.log`. Empty if the query's FROM names the inputs. */
   readonly inputs: readonly string[];

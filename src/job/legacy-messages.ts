@@ -1,6 +1,6 @@
 /**
- * Recovers types from the notes and errors of version 0.2, whose nodes and stored jobs have only text. This is the only
- * code that may match the text of a message. The patterns describe that release, so they do not follow later rewording.
+ * Recovers types from the notes and errors of version 0.2, whose nodes and stored jobs have only text. The patterns
+ * describe that release, so they do not follow later rewording.
  */
 
 import { definedOnly } from "../base/defined-only.js";
