@@ -9,6 +9,7 @@ import {
   type Node,
   type Pair,
   parseDocument,
+  visit,
   type YAMLMap,
 } from "yaml";
 
@@ -83,6 +84,21 @@ export class YamlFile {
       throw this.mistake(tag.pos[0], `${problem}; if it is text, put the value in quotes`);
     }
     this.contents = document.contents;
+    this.#checkProperties();
+  }
+
+  /** An unquoted value loses a leading `! ` or `&word`, which are a tag and an anchor in YAML. */
+  #checkProperties(): void {
+    const aliases = new Set<string>();
+    visit(this.#document, { Alias: (_, { source }) => void aliases.add(source) });
+    visit(this.#document, {
+      Scalar: (_, node) => {
+        const advice = "if it is text, put the value in quotes";
+        if (node.tag === "!") throw this.mistake(node, `! is an unsupported YAML tag; ${advice}`);
+        if (node.anchor !== undefined && !aliases.has(node.anchor))
+          this.warn(node, `&${node.anchor} is an unused YAML anchor; ${advice}`);
+      },
+    });
   }
 
   warn(place: Node, problem: string): void {

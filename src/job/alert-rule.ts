@@ -82,3 +82,6 @@ export type Receiver = {
   | { readonly kind: "alertmanager" }
   | { readonly kind: "nats"; readonly subject: string }
 );
+
+/** A longer comment on a silence is cut. */
+export const MAX_COMMENT_CHARACTERS = 500;

@@ -74,3 +74,6 @@ export interface Saved<Kind extends SavedKind = SavedKind> extends Item<Kind> {
   /** Unix milliseconds. Absent for a local file. */
   readonly changedMs?: number;
 }
+
+/** A chart with more series could not be read. */
+export const MAX_SERIES = 30;

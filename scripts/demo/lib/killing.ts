@@ -60,8 +60,7 @@ export async function runDemo(workspace: Workspace, { seed, log, copies, query, 
 function linkLogs(workspace: Workspace, log: string, copies: number): string {
   const logs = join(workspace.directory, "logs");
   mkdirSync(logs);
-  for (let copy = 1; copy <= copies; copy += 1)
-    linkSync(log, join(logs, `copy-${String(copy).padStart(3, "0")}.log`));
+  for (let copy = 1; copy <= copies; copy += 1) linkSync(log, join(logs, `copy-${String(copy).padStart(3, "0")}.log`));
   return logs;
 }
 

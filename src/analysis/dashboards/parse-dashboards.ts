@@ -6,7 +6,15 @@ import { type OnWarning, YamlFile } from "../../base/yaml-file.js";
 import { suggestion } from "../../engine/front/display.js";
 import { checkSearch, parseSearch } from "../../engine/front/search.js";
 import { parseInterval, parseInZone } from "../../engine/front/time.js";
-import { type Dashboard, type Item, PANEL_CHARTS, PANEL_UNITS, type Panel, type View } from "../../job/dashboard.js";
+import {
+  type Dashboard,
+  type Item,
+  MAX_SERIES,
+  PANEL_CHARTS,
+  PANEL_UNITS,
+  type Panel,
+  type View,
+} from "../../job/dashboard.js";
 import { MAX_SAVED_ITEMS } from "../../job/saved-changes.js";
 import { Mapping, namedItems } from "../yaml-mapping.js";
 import { checkPanelSql, sourceOfPanelSql } from "./panel-sql.js";
@@ -116,6 +124,8 @@ function parsePanel(panel: Mapping, options: ParseOptions): Panel {
     }
   }
   const chart = choiceOf(panel, "chart", PANEL_CHARTS);
+  if ((chart === "line" || chart === "bars") && (integerOf(panel, "top", MAX_TOP) ?? 0) > MAX_SERIES)
+    panel.yaml.warn(panel.yaml.keyOf(panel.node, "top"), `a chart over time shows at most ${MAX_SERIES} series`);
   if (chart === "table" && by === undefined && optionalText(panel, "unit") !== undefined)
     panel.yaml.warn(panel.yaml.keyOf(panel.node, "unit"), '"unit" has no effect on a table without "by"');
   return {

@@ -8,6 +8,7 @@ import type { AlertCalls } from "../../client/remote/alerts-client.js";
 import { replicationNotes } from "../../client/remote/replication-notes.js";
 import { failureText } from "../../cluster/alerts/failure-text.js";
 import type { ListedRule } from "../../cluster/alerts/listed-rule.js";
+import { MAX_COMMENT_CHARACTERS } from "../../job/alert-rule.js";
 import { parseDuration } from "../options/durations.js";
 import {
   type ListingColumn,
@@ -120,6 +121,8 @@ async function silence(
   );
   const outcome = until === undefined ? "is not silenced" : `is silenced until ${timeText(until)}`;
   standardOutput().write(`rule ${safeText(name)} ${outcome}\n`);
+  if ((flags.comment?.length ?? 0) > MAX_COMMENT_CHARACTERS)
+    printNotes([`--comment is cut to ${MAX_COMMENT_CHARACTERS} characters`]);
   printNotes(replicationNotes(replication));
 }
 

@@ -117,7 +117,7 @@ async function runSearch(first: string | undefined, others: readonly string[], f
   const isPaged = flags.all === true && layout.isTTY && flags.count !== true;
   const pager = isPaged ? (await import("../search/pager.js")).openPager() : undefined;
   // A progress bar would draw over the pager.
-  const shown = isPaged ? { ...options, observer: undefined } : options;
+  const shown = isPaged ? { ...options, observer: { onCluster: () => options.observer?.onCluster?.() } } : options;
   const searchInto = async (destination: Destination) => {
     const output = new SearchOutput(request, flags, layout, destination);
     const summary = await searchLogs(shown, request, output).catch((error: unknown) => {

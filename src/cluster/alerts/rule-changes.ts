@@ -3,6 +3,7 @@
 import { canonicalJson } from "../../base/canonical-json.js";
 import { nameList } from "../../base/name-list.js";
 import type { AlertRule, RuleSet } from "../../job/alert-rule.js";
+import { MAX_COMMENT_CHARACTERS } from "../../job/alert-rule.js";
 import { includesPartOf, isLimited, isWithinRights, reachOf, sourceOfEntry } from "../../job/source-rights.js";
 import { forbiddenMessage, type Sources } from "../../job/submitter.js";
 import type { AlertTable, LiveRule } from "./alert-table.js";
@@ -176,8 +177,6 @@ export interface SilenceRequest {
   readonly durationMs: number;
   readonly comment?: string | undefined;
 }
-
-const MAX_COMMENT_CHARACTERS = 500;
 
 /** Replaces the rule's silence. A duration of 0 ends it. */
 export function silenceRule(

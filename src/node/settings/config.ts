@@ -242,7 +242,7 @@ function queueOf(given: (name: SettingName) => readonly string[]): QueueConfig |
 
 function refuseUnknown(source: SettingSource): void {
   for (const name of Object.keys(source.values)) {
-    if (name in NODE_SETTINGS) continue;
+    if (Object.hasOwn(NODE_SETTINGS, name)) continue;
     const nearest = nearestName(name, SETTING_NAMES);
     const hint =
       nearest === undefined ? `the settings are ${SETTING_NAMES.join(", ")}` : `did you mean ${source.label(nearest)}?`;

@@ -1,6 +1,8 @@
 /** Finds valid settings that have no effect. They are only warnings, so that a node still starts after an upgrade. */
 
+import { durationMs } from "../../base/duration.js";
 import type { SettingSource } from "./config.js";
+import { MIN_DELAY_MS } from "./keeping.js";
 import { SETTING_NAMES, type SettingName } from "./node-settings.js";
 
 type Relation = Readonly<Partial<Record<SettingName, SettingName>>>;
@@ -41,7 +43,14 @@ export function ignoredSettings(sources: readonly SettingSource[]): readonly str
     if (needed !== undefined && !isSet(needed)) return [`${source.label(name)} has no effect without --${needed}`];
     return disabler !== undefined && isSet(disabler) ? [`${source.label(name)} has no effect with --${disabler}`] : [];
   });
-  return [...unused, ...replacedExclusions(sources), ...replacedZones(sources)];
+  return [...unused, ...replacedExclusions(sources), ...replacedZones(sources), ...raisedDelay(sources)];
+}
+
+function raisedDelay(sources: readonly SettingSource[]): readonly string[] {
+  const [delay = ""] = valuesOf(winnerOf(sources, "keep-delay"), "keep-delay");
+  return (durationMs(delay) ?? MIN_DELAY_MS) < MIN_DELAY_MS
+    ? [`keep-delay is raised to its minimum of ${MIN_DELAY_MS}ms`]
+    : [];
 }
 
 function winnerOf(sources: readonly SettingSource[], name: SettingName): SettingSource | undefined {

@@ -15,7 +15,7 @@ import { isWithin } from "../../sources/files/walk-files.js";
 import { isS3Url, problemWithUrl } from "../../sources/objects/object-url.js";
 import type { SettingName } from "./node-settings.js";
 
-const MIN_DELAY_MS = 100;
+export const MIN_DELAY_MS = 100;
 
 export function problemWithDestination(text: string): string | undefined {
   if (!isS3Url(text))

@@ -23,6 +23,7 @@ function warningsOf(text: string): readonly string[] {
 test.each([
   ["f:5: !healthz is an unsupported YAML tag", rule("search: !healthz")],
   ["f:3: !debug is an unsupported YAML tag", "views:\n- name: a\n  search: !debug timeout"],
+  ["f:5: ! is an unsupported YAML tag", rule("search: ! healthz")],
   ["f:5: Map keys must be unique", rule("above: 2")],
   ["f:2: a second YAML document", "rules: []\n---\nreceivers: []"],
   ['f:3: unknown key "units"', format("units: ms")],
@@ -35,6 +36,8 @@ test.each([
   ['f:5: a value in "labels" is cut', rule(`labels: {team: ${LONG}}`)],
   ['f:1: the header "x-key" is set twice', receiver("headers: {X-Key: a, x-key: b}")],
   ['f:1: "unit" has no effect', "dashboards: [{name: a, panels: [{title: t, search: x, chart: table, unit: ms}]}]"],
+  ["f:5: &debug is an unused YAML anchor", rule("search: &debug timeout")],
+  ["at most 30 series", "dashboards: [{name: a, panels: [{title: t, search: x, by: y, chart: line, top: 31}]}]"],
   ['f:3: "comment" has no effect', format("unit: ms, comment: latency")],
   ['f:4: "expected" has no effect', format("unit: ms", "expected: {took: 2}")],
 ])("a file loads with the warning %s", (message, text) => {
@@ -45,6 +48,7 @@ test.each([
   ["a standard tag", rule("search: !!str 500")],
   ["a quoted exclamation mark", rule('description: "!important"')],
   ["a document marker", `---\n${rule("search: timeout")}`],
+  ["an anchor with an alias", rule("search: &text timeout\n  description: *text")],
   ["a unit", format("unit: ms")],
 ])("%s gets no warning", (_, text) => {
   expect(warningsOf(text)).toEqual([]);

@@ -16,6 +16,7 @@ function warningsOf(values: Flags, variables: Variables): readonly string[] {
 test.each<[Flags, Variables, string]>([
   [{ "keep-in": "/kept" }, {}, "--keep-in has no effect without --keep"],
   [{ keep: [] }, { LOGMR_KEEP_DELAY: "1s" }, "LOGMR_KEEP_DELAY has no effect without --keep"],
+  [{ keep: ["web=1d"], "keep-delay": "10ms" }, {}, "keep-delay is raised to its minimum of 100ms"],
   [{ "queue-sources": ["web"] }, {}, "--queue-sources has no effect without --queue"],
   [{ "consul-service": "logs" }, {}, "--consul-service has no effect without --consul"],
   [{ "kubernetes-retire-after": "1m" }, {}, "has no effect without --kubernetes-node"],

@@ -1,11 +1,11 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import { MAX_COMMENT_CHARACTERS } from "../../../job/alert-rule.js";
 import { clock } from "../times.js";
 import { ChangeDialog } from "./change-dialog.js";
 import { changeRule } from "./rules.js";
 
 const DURATIONS = { 30: "30 min", 60: "1 hour", 120: "2 hours", 480: "8 hours", 1440: "1 day", 10080: "1 week" };
-const MAX_COMMENT_CHARACTERS = 500;
 
 export function SilenceDialog({ name, onClose }: { readonly name: string; onClose(): void }): JSX.Element {
   const [minutes, setMinutes] = useState(120);

@@ -3,6 +3,7 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import type { Panel } from "../../../job/dashboard.js";
+import { MAX_SERIES } from "../../../job/dashboard.js";
 import { buildCharts } from "../../../report/charts/build-charts.js";
 import { type Chart, type Charts, isTimeChart } from "../../../report/charts/chart-model.js";
 import { widthText } from "../../../report/charts/units.js";
@@ -23,8 +24,6 @@ import { nameFor } from "./saving.js";
 import type { PanelResult } from "./use-panels.js";
 
 const DEFAULT_ROWS = 100;
-/** A chart with more series could not be read. */
-const MAX_SERIES = 30;
 
 /** A button of a menu, which closes when it is pressed. */
 export const MenuItem = ({
