@@ -2,12 +2,9 @@
 
 import { sqlBucket } from "../../base/sql-text.js";
 import { MINUTE_MS } from "../../base/time-units.js";
-import { parseStatement, QueryError, type SyntaxQuery, type SyntaxSource } from "../../engine/front/sql.js";
+import { type Edit, edited, parseStatement, positionOfSource, QueryError, selectsOf } from "../../engine/front/sql.js";
 import type { Dashboard, Item, Panel } from "../../job/dashboard.js";
-import { checkRuleSql, type Edit, edited, withoutSource } from "../rules/rule-sql.js";
-
-/** A SELECT as the parser returns it. */
-export type Select = Required<Extract<SyntaxQuery, { readonly kind: "select" }>>;
+import { checkRuleSql, withoutSource } from "../rules/rule-sql.js";
 
 /** Matches strings, quoted names and comments too, in order to skip them. */
 const PLACEHOLDER = /'[^']*'|"[^"]*"|--[^\n]*|\/\*[\s\S]*?\*\/|(?<![\p{L}\p{N}_$])\$\{?(\w+)\}?/gu;
@@ -33,38 +30,24 @@ function parsePanelSql(sql: string): ReturnType<typeof parseStatement> {
   }
 }
 
-/** Returns a part of a syntax tree and all objects below it, except those below a part for which `isLeaf` is true. */
-export function partsOf(root: object, isLeaf: (part: object) => boolean = () => false): readonly object[] {
-  const found = new Set([root]);
-  for (const parent of found) {
-    const children: readonly unknown[] = isLeaf(parent) ? [] : Object.values(parent);
-    for (const child of children) if (typeof child === "object" && child !== null) found.add(child);
-  }
-  return [...found];
-}
-
-/** Returns every SELECT of a query, including CTEs and subqueries. */
-export const selectsOf = (query: SyntaxQuery): readonly Select[] =>
-  partsOf(query).filter((part): part is Select => "kind" in part && part.kind === "select");
-
 /** Replaces `$time` with a time bucket, which is named `time` if it is selected. The query then reads `FROM logs`. */
 export function expandPanelSql(sql: string, stepMs: number): string {
   const items = selectsOf(parsePanelSql(sql).query).flatMap((select) => select.items);
-  const edits = timeOffsets(sql).map((start): Edit => {
-    const end = start + TIME.length;
-    const isColumn = items.some((item) => item.alias === null && item.start === start && item.end === end);
-    return [start, end, `${sqlBucket(stepMs / 1000)}${isColumn ? " AS time" : ""}`];
+  const edits = timeOffsets(sql).flatMap((start): readonly Edit[] => {
+    const bucket: Edit = [start, start + TIME.length, sqlBucket(stepMs / 1000)];
+    const item = items.find(({ expression }) => expression.kind === "name" && expression.start === start);
+    return item?.alias === null ? [bucket, [item.end, item.end, " AS time"]] : [bucket];
   });
   return withoutSource(edited(sql, edits));
 }
 
 /** Finds the mistakes that do not depend on the columns of the logs. */
 export function checkPanelSql(sql: string): void {
-  const { lookups, logs } = parsePanelSql(sql);
+  const { query, lookups, logs } = parsePanelSql(sql);
   const [, second = lookups[0]] = new Set(logs.flatMap(({ from }) => from ?? []));
   if (second !== undefined) {
     const problem = 'a panel cannot name a second log in its SQL; list both in "sources", and write FROM logs';
-    throw new QueryError("not-supported", sql, sql.indexOf(second), problem);
+    throw new QueryError("not-supported", sql, positionOfSource(query, second), problem);
   }
   checkRuleSql(expandPanelSql(sql, MINUTE_MS));
 }
@@ -85,31 +68,4 @@ export function sourcesOfItem({ definition }: Item): readonly string[] | "all" {
   const parts =
     "panels" in definition ? definition.panels.map((panel) => sourcesOfPanel(definition, panel)) : [sources];
   return parts.some(({ length }) => length === 0) ? "all" : [...new Set([...sources, ...parts.flat()])];
-}
-
-/** Returns the edits that add a condition to the WHERE or HAVING of a SELECT. */
-export function conditionEdits(
-  { places }: Select,
-  keyword: keyof Select["places"],
-  condition: string,
-): readonly Edit[] {
-  const { start, end } = places[keyword];
-  if (start === end) return [[start, end, ` ${keyword.toUpperCase()} ${condition}`]];
-  return [
-    [start, start, "("],
-    [end, end, `) AND ${condition}`],
-  ];
-}
-
-const readsLogs = (source: SyntaxSource): boolean =>
-  source.kind === "join" ? readsLogs(source.left) || readsLogs(source.right) : source.kind === "logs";
-
-/** Adds a condition to every SELECT that reads logs. It must not have a top-level OR. */
-export function withCondition(sql: string, condition: string): string {
-  if (condition === "true") return sql;
-  const selects = selectsOf(parseStatement(sql).query).filter(({ source }) => readsLogs(source));
-  return edited(
-    sql,
-    selects.flatMap((select) => conditionEdits(select, "where", condition)),
-  );
 }

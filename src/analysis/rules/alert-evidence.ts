@@ -3,13 +3,14 @@
 import { sqlString } from "../../base/sql-text.js";
 import { HOUR_MS, MINUTE_MS } from "../../base/time-units.js";
 import { fieldNamesOf, parseSearch } from "../../engine/front/search.js";
+import { recordsOfRow, withClockAt } from "../../engine/front/sql.js";
 import type { AlertRule } from "../../job/alert-rule.js";
 import type { AlertEvent } from "../../job/alert-status.js";
 import type { RunQuery } from "../run-query.js";
 import { explainWhy } from "../why/explain-why.js";
 import type { Explanation, Finding } from "../why/why-model.js";
 import { floorTo, type RunRuleQuery, runSearches } from "./rule-query.js";
-import { atTick, recordsOfRow, withoutSource } from "./rule-sql.js";
+import { withoutSource } from "./rule-sql.js";
 
 export interface Evidence {
   /** The newest matching records, oldest first. */
@@ -48,7 +49,7 @@ export async function* collectEvidence(
   const { pattern } = alert.labels;
   const own =
     test.kind === "sql"
-      ? recordsOfRow(atTick(withoutSource(test.sql), tickMs), alert.labels)
+      ? recordsOfRow(withClockAt(withoutSource(test.sql), tickMs), alert.labels)
       : pattern === undefined
         ? "true"
         : `_pattern = ${sqlString(pattern)}`;

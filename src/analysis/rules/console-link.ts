@@ -2,10 +2,11 @@
 
 import { isoTime } from "../../base/iso-time.js";
 import { HOUR_MS } from "../../base/time-units.js";
+import { withClockAt } from "../../engine/front/sql.js";
 import type { AlertRule } from "../../job/alert-rule.js";
 import type { AlertEvent } from "../../job/alert-status.js";
 import { windowOf } from "./alert-evidence.js";
-import { atTick, sourcesOfRuleSql } from "./rule-sql.js";
+import { sourcesOfRuleSql } from "./rule-sql.js";
 
 /** A longer link would crowd the text out of a chat message, so the rule's page stands in for it. */
 const MAX_CHARACTERS = 1000;
@@ -25,7 +26,7 @@ export function consoleLink(consoleUrl: string, rule: AlertRule, { state, tickMs
   const link =
     condition.kind === "sql"
       ? linkTo("query", [
-          ["sql", atTick(condition.sql, tickMs)],
+          ["sql", withClockAt(condition.sql, tickMs)],
           ...(sourcesOfRuleSql(condition.sql).length === 0 ? inputs : []),
           ...range(windowOf(rule, tickMs).sinceMs).slice(condition.ignoresWindow === true ? 1 : 0),
         ])

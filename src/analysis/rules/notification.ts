@@ -4,12 +4,13 @@ import { isoTime } from "../../base/iso-time.js";
 import { nameList } from "../../base/name-list.js";
 import { fitWidth, safeText } from "../../base/safe-text.js";
 import { shellWord } from "../../base/shell-word.js";
+import { withClockAt } from "../../engine/front/sql.js";
 import type { AlertRule, Labels } from "../../job/alert-rule.js";
 import type { AlertEvent } from "../../job/alert-status.js";
 import { type Evidence, windowOf } from "./alert-evidence.js";
 import { consoleLink } from "./console-link.js";
 import { describeRule, ruleDuration } from "./describe-rule.js";
-import { atTick, sourcesOfRuleSql } from "./rule-sql.js";
+import { sourcesOfRuleSql } from "./rule-sql.js";
 
 export interface Notification {
   /** Identifies the episode. A duplicate has the same `id` and `state` as the notification before it. */
@@ -142,7 +143,7 @@ function commandOf(rule: AlertRule, { state, tickMs, alert, isTest }: AlertEvent
       const inputs = sourcesOfRuleSql(condition.sql).length === 0 ? sources : [];
       return [
         "query",
-        atTick(condition.sql, tickMs),
+        withClockAt(condition.sql, tickMs),
         ...inputs,
         ...window.slice(condition.ignoresWindow === true ? 2 : 0),
       ];

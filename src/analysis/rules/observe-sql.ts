@@ -7,6 +7,14 @@
 
 import { shortDuration } from "../../base/duration.js";
 import { isNumeric, plainText } from "../../engine/front/display.js";
+import {
+  emptyGroupsSql,
+  emptyGroupValue,
+  measurementTest,
+  windowedSql,
+  withClockAt,
+  withLimit,
+} from "../../engine/front/sql.js";
 import type { AlertRule, SqlCondition } from "../../job/alert-rule.js";
 import { type Breach, MAX_ALERTS_PER_RULE, type Observation } from "../../job/alert-status.js";
 import type { ResultColumn, Value } from "../../job/result.js";
@@ -20,16 +28,7 @@ import {
   type RunRuleQuery,
   type TickSpan,
 } from "./rule-query.js";
-import {
-  atTick,
-  everyGroupSql,
-  isCountColumn,
-  measurementTest,
-  sourcesOfRuleSql,
-  windowedSql,
-  withLimit,
-  withoutSource,
-} from "./rule-sql.js";
+import { sourcesOfRuleSql, withoutSource } from "./rule-sql.js";
 import { type KnownGroups, knownGroups, MAX_KNOWN_GROUPS } from "./silent-groups.js";
 
 type Row = readonly Value[];
@@ -70,14 +69,19 @@ class SqlRule {
     this.#isMeasurement = measurementTest(this.#sql);
   }
 
-  /** Finds the groups to expect, if a count of 0 meets the condition. */
+  /** Finds the groups to expect, if a group without records meets the condition. */
   async findGroups({ firstMs }: TickSpan): Promise<void> {
-    const windowed = (this.#condition.below ?? 0) > 0 ? everyGroupSql(this.#sql) : undefined;
-    if (windowed === undefined) return;
+    const { below } = this.#condition;
+    const emptied = emptyGroupsSql(this.#sql);
+    if (below === undefined || emptied === undefined) return;
+    const [windowed, value] = [windowedSql(emptied), emptyGroupValue(emptied)];
+    if (windowed === undefined || !(value === undefined || value < below)) return;
     const groups = await knownGroups(this.#rule, windowed, { firstMs, inputs: this.#inputs }, this.#run);
     const { labeled, valueColumn } = this.#rolesOf(groups.result.table.columns.slice(0, -2));
     const hasTimeKey = labeled.some(({ type }) => type === "timestamp");
-    if (!hasTimeKey && valueColumn !== undefined && isCountColumn(this.#sql, valueColumn.name)) this.#groups = groups;
+    if (hasTimeKey || valueColumn === undefined) return;
+    const isBelow = (row: Row): boolean => Number(row[valueColumn.index] ?? Number.NaN) < below;
+    this.#groups = { ...groups, before: (tickMs) => groups.before(tickMs).filter(isBelow) };
   }
 
   /** Runs one query per tick. */
@@ -86,7 +90,7 @@ class SqlRule {
     const strideMs = everyMs * Math.ceil(((lastMs - firstMs) / everyMs + 1) / MAX_QUERIES);
     const observations: Observation[] = [];
     for (let tickMs = firstMs; tickMs <= lastMs; tickMs += strideMs) {
-      const sql = withLimit(atTick(this.#sql, tickMs), MAX_ROWS + 1);
+      const sql = withLimit(withClockAt(this.#sql, tickMs), MAX_ROWS + 1);
       const since = this.#condition.ignoresWindow !== true && { sinceMs: tickMs - windowMs };
       const result = await this.#run({ sql, inputs: this.#inputs, ...since, untilMs: tickMs });
       observations.push({
@@ -151,7 +155,7 @@ class SqlRule {
     return { measured, labeled, valueColumn: numeric.find(({ name }) => name.toLowerCase() === "value") ?? numeric[0] };
   }
 
-  /** Like `#observe`, with a row of value 0 for each expected group that the window lacks. */
+  /** Like `#observe`, with a row for each expected group that the window lacks. */
   #observeAt(
     tickMs: number,
     columns: readonly ResultColumn[],
@@ -160,20 +164,16 @@ class SqlRule {
   ): Omit<Observation, "tickMs"> {
     const groups = this.#groups;
     if (groups === undefined || rows.length > MAX_ROWS) return this.#observe(columns, rows, caveats);
-    const { measured, labeled, valueColumn } = this.#rolesOf(columns);
+    const { labeled } = this.#rolesOf(columns);
     const keyOf = (row: Row): string =>
       JSON.stringify(labeled.map(({ index, type }) => plainText(row[index] ?? null, type)));
     const absent = new Map(groups.before(tickMs).map((row) => [keyOf(row), row]));
     for (const row of rows) absent.delete(keyOf(row));
-    const zeros = [...absent.values()].slice(0, MAX_ROWS - rows.length).map((row) => {
-      const zero = [...row];
-      for (const { index } of measured) zero[index] = index === valueColumn?.index ? 0 : null;
-      return zero;
-    });
+    const empty = [...absent.values()].slice(0, MAX_ROWS - rows.length);
     const note = groups.result.table.rows.length >= MAX_KNOWN_GROUPS && {
       note: "the logs have too many groups to notice every group that disappears",
     };
-    return this.#observe(columns, [...rows, ...zeros], { ...note, ...caveatsOf(groups.result, this.#sql), ...caveats });
+    return this.#observe(columns, [...rows, ...empty], { ...note, ...caveatsOf(groups.result, this.#sql), ...caveats });
   }
 
   #observe(columns: readonly ResultColumn[], rows: readonly Row[], caveats: Caveats): Omit<Observation, "tickMs"> {

@@ -5,10 +5,11 @@ import { durationMs } from "../../base/duration.js";
 import { type OnWarning, YamlFile } from "../../base/yaml-file.js";
 import { suggestion } from "../../engine/front/display.js";
 import { checkSearch, parseSearch } from "../../engine/front/search.js";
+import { usesCurrentTime } from "../../engine/front/sql.js";
 import type { AlertRule, Bounds, Labels, RuleCondition, RuleSet } from "../../job/alert-rule.js";
 import { Mapping, namedItems } from "../yaml-mapping.js";
 import { httpUrlOf, parseReceiver, RECEIVER_KEYS } from "./parse-receivers.js";
-import { awaitsEmptyGroup, checkRuleSql, sourcesOfRuleSql, usesCurrentTime } from "./rule-sql.js";
+import { awaitsEmptyGroup, checkRuleSql, ruleWarnings, sourcesOfRuleSql } from "./rule-sql.js";
 
 export interface ParseOptions {
   /** The receivers that the cluster already has. Without them, `notify` is checked only if the file has receivers. */
@@ -84,6 +85,7 @@ function parseRule(rule: Mapping, receivers: readonly string[] | undefined, hasI
     );
   });
   const condition = conditionOf(rule);
+  for (const warning of ruleWarnings({ name: rule.required("name"), condition })) rule.yaml.warn(rule.node, warning);
   const forMs = durationOf(rule, "for") ?? 0;
   if (condition.kind === "new-pattern" && Math.ceil(forMs / everyMs) * everyMs >= windowMs) {
     throw rule.mistake("for", 'a pattern is new for only one window, so this rule could never fire; shorten "for"');

@@ -4,17 +4,17 @@
  */
 
 import { DAY_MS, msOf } from "../../base/time-units.js";
+import { type WindowedSql, withLimit } from "../../engine/front/sql.js";
 import type { AlertRule } from "../../job/alert-rule.js";
 import type { Value } from "../../job/result.js";
 import { floorTo, type RuleResult, type RunRuleQuery, type TickSpan } from "./rule-query.js";
-import type { WindowedSql } from "./rule-sql.js";
 
 /** Of groups and days. */
 export const MAX_KNOWN_GROUPS = 30_000;
 
 export interface KnownGroups {
   readonly result: RuleResult;
-  /** Returns a row of the rule's query for each group and day before a tick's window. */
+  /** Returns a row of the query for each group and day before a tick's window. */
   readonly before: (tickMs: number) => readonly (readonly Value[])[];
 }
 
@@ -25,7 +25,7 @@ export async function knownGroups(
   run: RunRuleQuery,
 ): Promise<KnownGroups> {
   const baselineMs = (tickMs: number): number => floorTo(tickMs - windowMs, DAY_MS) - DAY_MS;
-  const sql = `${keyedBy("date_trunc('day', _time)", "min(_time)")}\nLIMIT ${MAX_KNOWN_GROUPS}`;
+  const sql = withLimit(keyedBy("date_trunc('day', _time)", "min(_time)"), MAX_KNOWN_GROUPS);
   const result = await run({ sql, inputs, sinceMs: baselineMs(firstMs) });
   const sightings = result.table.rows.map((row) => ({ row, timeMs: msOf(row.at(-1)) }));
   return {

@@ -1,12 +1,16 @@
 /** Runs the queries of a dashboard over one snapshot, in as few scans as possible. A query that fails affects no other. */
 
-import { withCondition } from "../../analysis/dashboards/panel-sql.js";
-import { sharableSelect, slidingSql, spanCondition } from "../../analysis/dashboards/sliding-sql.js";
-import { withLimit } from "../../analysis/rules/rule-sql.js";
 import { definedOnly } from "../../base/defined-only.js";
 import type { QueryResult, Snapshot } from "../../client/query-client.js";
 import type { SearchCompiler } from "../../engine/front/search.js";
-import { columnNamesOf } from "../../engine/front/sql.js";
+import {
+  columnNamesOf,
+  sharableSelect,
+  slidingSql,
+  spanCondition,
+  withCondition,
+  withLimit,
+} from "../../engine/front/sql.js";
 import { queryErrorOf } from "../../job/query-error-details.js";
 import type { ResultTable } from "../../job/result.js";
 import { withoutZonedText } from "../../report/zoned-text.js";

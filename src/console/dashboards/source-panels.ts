@@ -1,10 +1,11 @@
 /** Computes the panels that read the same inputs. For the dashboard's own sources, adds the variables' values and the markers. */
 
-import { expandPanelSql, withCondition } from "../../analysis/dashboards/panel-sql.js";
+import { expandPanelSql } from "../../analysis/dashboards/panel-sql.js";
 import { readableSqlName, sqlBucket, sqlName } from "../../base/sql-text.js";
 import { DAY_MS, msOf } from "../../base/time-units.js";
 import type { Snapshot } from "../../client/query-client.js";
 import { parseSearch, type Search, withTerm } from "../../engine/front/search.js";
+import { withCondition } from "../../engine/front/sql.js";
 import type { Dashboard, Panel } from "../../job/dashboard.js";
 import { chartTable } from "../../report/charts/chart-shape.js";
 import { coverageOf } from "../explore/lines.js";

@@ -89,7 +89,7 @@ const draftRoute = jsonRoute({
   name: "alerts/draft",
   summary: "Turn the query of a chart into that of a rule, which has one row per series.",
   body: { sql: required(text("The query.")) },
-  run: async ({ sql }) => ({ sql: (await import("../../analysis/rules/rule-sql.js")).withoutTimeBuckets(sql) }),
+  run: async ({ sql }) => ({ sql: (await import("../../engine/front/sql.js")).withoutTimeBuckets(sql) }),
 });
 
 export const ALERT_CHANGE_ROUTES: readonly Route[] = [saveRoute, silenceRoute, deleteRoute, receiversRoute, draftRoute];

@@ -29,10 +29,22 @@ export {
 export { hintsOnConditions, hintsOnNetworks } from "../sql/condition-hints.js";
 export { FUNCTION_NAMES, isAggregateName, SYNONYMS } from "../sql/expressions/bind-call.js";
 export { checkCondition, parseStatement } from "../sql/parsing/parse-query.js";
-export { type QueryFacts, queryFactsOf } from "../sql/parsing/query-facts.js";
 export type { SyntaxExpression, SyntaxItem, SyntaxQuery, SyntaxSource } from "../sql/parsing/syntax.js";
 export { tokenize } from "../sql/parsing/tokens.js";
 export { QueryError } from "../sql/query-error.js";
 export { type FieldName, FieldNames } from "../sql/scope.js";
 export { textLookup } from "../sql/text-lookup.js";
+export { type Edit, edited, withClockAt, withCondition, withLimit, withSource } from "../sql/tree/edit-query.js";
+export {
+  emptyGroupsSql,
+  emptyGroupValue,
+  hasGroups,
+  measuresGroupSize,
+  selectsEmptyGroups,
+} from "../sql/tree/empty-groups.js";
+export { positionOfSource, type QueryFacts, queryFactsOf, usesCurrentTime } from "../sql/tree/query-facts.js";
+export { measurementTest, recordsOfRow } from "../sql/tree/result-roles.js";
+export { slidingSql, spanCondition } from "../sql/tree/sliding-sql.js";
+export { sharableSelect, type WindowedSql, windowedSql, withoutTimeBuckets } from "../sql/tree/time-buckets.js";
+export { selectsOf } from "../sql/tree/walk.js";
 export { indexNeedlesOf } from "../text-index/plan-needles.js";

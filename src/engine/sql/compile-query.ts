@@ -7,7 +7,6 @@
  * time.
  */
 
-import { sqlString } from "../../base/sql-text.js";
 import type { QueryPlan } from "../plan.js";
 import type { CompileOptions } from "./compile-options.js";
 import { withJoinedScans } from "./joins/bind-join.js";
@@ -15,6 +14,7 @@ import { parseStatement } from "./parsing/parse-query.js";
 import { QueryError } from "./query-error.js";
 import { QueryBinder } from "./selects/bind-query.js";
 import { withTimeDisplay } from "./time-forms.js";
+import { withSource } from "./tree/edit-query.js";
 
 /**
  * Returns the plan of a query, or of its first subquery whose result is not yet in `options.parts`. Throws a QueryError
@@ -66,12 +66,6 @@ export const hasStages = (sql: string): boolean => parseStatement(sql).hasStages
 
 /** Rewrites `FROM logs`, table functions and omitted FROM clauses to read `source`. Throws a QueryError for a syntax error. */
 export function bindSource(sql: string, source: string): string {
-  const literal = sqlString(source);
   const unbound = parseStatement(sql).logs.filter(({ from }) => from === null);
-  return unbound
-    .sort((left, right) => right.start - left.start)
-    .reduce((text, { reference: [start, end], readsUnparsed, readsAll }) => {
-      const table = readsUnparsed ? `unparsed(${literal})` : readsAll === true ? `records(${literal})` : literal;
-      return text.slice(0, start) + (start === end ? ` FROM ${table}` : table) + text.slice(end);
-    }, sql);
+  return withSource(sql, unbound, source);
 }

@@ -2,6 +2,8 @@
 
 import { parseStatement } from "./parsing/parse-query.js";
 import type { SyntaxExpression, SyntaxNode } from "./parsing/syntax.js";
+import { functionOf } from "./tree/expression-facts.js";
+import { partsOf } from "./tree/walk.js";
 
 /** Returns the source text of an expression. */
 type TextOf = (node: SyntaxExpression) => string;
@@ -16,7 +18,7 @@ const WILDCARD = /^[*%](?![\dA-F]{2})|[*%]$/;
 /** Returns corrections for a query that found nothing. Throws a QueryError on a syntax error. */
 export function hintsOnConditions(sql: string): readonly string[] {
   const textOf: TextOf = ({ start, end }) => sql.slice(start, end).trim();
-  const hints = [...conditionsIn(parseStatement(sql).query)].flatMap((condition) => {
+  const hints = conditionsIn(sql).flatMap((condition) => {
     const help = hintFor(condition, textOf);
     return help === undefined ? [] : [`${textOf(condition)} ${help}`];
   });
@@ -27,8 +29,8 @@ export function hintsOnConditions(sql: string): readonly string[] {
 export function hintsOnNetworks(sql: string): readonly string[] {
   const textOf: TextOf = ({ start, end }) => sql.slice(start, end).trim();
   // The result of ip_prefix is a network, and so is a column that the query computes with it.
-  if (/\bip_prefix\s*\(/i.test(sql)) return [];
-  const hints = [...conditionsIn(parseStatement(sql).query)].flatMap((condition) => {
+  if (partsOf([parseStatement(sql).query]).some((part) => functionOf(part) === "ip_prefix")) return [];
+  const hints = conditionsIn(sql).flatMap((condition) => {
     const operands = operandsOf(condition);
     const texts = operands.flatMap((operand) => (operand.kind === "string" ? operand.value : []));
     const isRange =
@@ -51,13 +53,8 @@ function operandsOf(condition: Condition): readonly SyntaxExpression[] {
     : [condition.operand, condition.pattern];
 }
 
-/** Yields every comparison in a syntax tree. A CTE is visited once. */
-function* conditionsIn(syntax: unknown, visited = new Set<unknown>()): Iterable<Condition> {
-  if (typeof syntax !== "object" || syntax === null || visited.has(syntax)) return;
-  visited.add(syntax);
-  if ("kind" in syntax && COMPARISONS.has(syntax.kind)) yield syntax as Condition;
-  for (const part of Object.values(syntax)) yield* conditionsIn(part, visited);
-}
+const conditionsIn = (sql: string): readonly Condition[] =>
+  partsOf([parseStatement(sql).query]).filter((part): part is Condition => COMPARISONS.has(part.kind));
 
 const COMPARISONS: ReadonlySet<unknown> = new Set<Condition["kind"]>(["binary", "in", "between", "like", "ilike"]);
 

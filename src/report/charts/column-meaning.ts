@@ -1,7 +1,7 @@
 /** Finds what a column of a result means, by following its expression through aliases and subqueries. */
 
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../base/time-units.js";
-import { AGGREGATE_NAMES, type SyntaxQuery, type SyntaxSource } from "../../engine/front/sql.js";
+import { AGGREGATE_NAMES, SYNONYMS, type SyntaxQuery, type SyntaxSource } from "../../engine/front/sql.js";
 import { parseInterval } from "../../engine/front/time.js";
 import { allOf, type BucketWidth, type LineFilter, UNKNOWN_FILTER, type Unit } from "./chart-model.js";
 import { type Expression, filterOf, selectsErrors } from "./condition-search.js";
@@ -145,12 +145,12 @@ function isPercentage(expression: Expression, select: Select): boolean {
 function meaningOfCall(expression: Expression, call: Call, select: Select): Meaning {
   const [first, second] = call.arguments;
   const argument = first === undefined ? {} : meaningOf(first, select);
-  const { name } = call;
+  const name = SYNONYMS.get(call.name) ?? call.name;
   const unit = KEEPS_UNIT.test(name) ? argument.unit : undefined;
   if (call.over !== null) return { isMeasured: true, unit };
   if (AGGREGATE_NAMES.includes(name) || COUNTS.test(name) || KEEPS_UNIT.test(name)) {
     const isCount = COUNTS.test(name);
-    const conditions = [call.filter, /^count_?if$/.test(name) ? (first ?? null) : null];
+    const conditions = [call.filter, name === "count_if" ? (first ?? null) : null];
     const isDistinct = call.distinct || name === "approx_count_distinct";
     const subject = call.arguments.length === 1 && call.filter === null ? argument.field : undefined;
     const title = subject && (isDistinct && isCount ? `distinct ${subject}` : `${name} of ${subject}`);
@@ -174,7 +174,7 @@ function meaningOfCall(expression: Expression, call: Call, select: Select): Mean
 
 function widthOf(name: string, argument: Expression | undefined): BucketWidth | undefined {
   const text = argument?.kind === "string" ? argument.value : argument?.kind === "interval" ? argument.text : "";
-  if (/^date_?trunc$/.test(name)) return TRUNCATIONS.get(text.toLowerCase().replace(/s$/, ""));
+  if (name === "date_trunc") return TRUNCATIONS.get(text.toLowerCase().replace(/s$/, ""));
   const micros = name === "time_bucket" ? parseInterval(text) : undefined;
   return micros === undefined || micros < 1000n ? undefined : { ms: Number(micros) / 1000 };
 }

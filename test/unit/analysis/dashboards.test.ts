@@ -2,13 +2,16 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test, vi } from "vitest";
-import { expandPanelSql, sourcesOfItem, withCondition } from "../../../src/analysis/dashboards/panel-sql.js";
+import { expandPanelSql, sourcesOfItem } from "../../../src/analysis/dashboards/panel-sql.js";
 import { dashboardsYaml, parseDashboards } from "../../../src/analysis/dashboards/parse-dashboards.js";
-import { slidingSql } from "../../../src/analysis/dashboards/sliding-sql.js";
 import { HOUR_MS, MINUTE_MS } from "../../../src/base/time-units.js";
 import { openClient } from "../../../src/client/open-client.js";
 import { expectedFrame } from "../../../src/console/dashboards/time-frame.js";
+import { slidingSql, withCondition } from "../../../src/engine/front/sql.js";
+import { chartShape } from "../../../src/report/charts/chart-shape.js";
 import { SHOP_DASHBOARD, shopLines } from "../../e2e/shop-logs.js";
+import { RandomStream } from "../../sim/random-stream.js";
+import { plainSql, respelledSql } from "./respelled-sql.js";
 
 const withPanel = (panel: string): string =>
   `dashboards:\n  - name: a\n    panels:\n      - title: b\n        ${panel}\n`;
@@ -94,6 +97,34 @@ describe("A sliding range", () => {
     const exact = expandPanelSql(sql, stepMs);
     return { read, exact, sliding: slidingSql(exact, read, held, stepMs) };
   }
+
+  test.each([
+    "SELECT [$time], [route], [avg|mean([duration_ms])] AS a_, [stddev|stddev_samp(status)] AS b_ GROUP BY ALL",
+    "SELECT [lower|lcase([route])] AS r_, [count_if|countif([[status] > 200])] AS n_ GROUP BY [lower|lcase(route)]",
+    "SELECT [route], [count(*)] AS n_ WHERE [status = 200] OR [status = 500] GROUP BY [1] HAVING [[n_] > [1]] ORDER BY [[sum(status)] * [2]], 1",
+  ])("gives the same panel for every spelling of %s", async (template) => {
+    const random = new RandomStream(Number(process.env.LOGMR_SEED ?? 1), template);
+    const client = await openClient({ inputs: [log], threads: 1 });
+    const panelOf = async (sql: string, slides: boolean) => {
+      const { read, exact, sliding = "" } = slidingAt(sql, nowMs);
+      const { table } = await client.snapshot("", ({ query }) =>
+        query(slides ? { sql: sliding } : { sql: exact, ...read }),
+      );
+      const { time, measurements } = chartShape(exact, table);
+      return {
+        columns: table.columns,
+        rows: table.rows,
+        time,
+        roles: measurements.map(({ filter: _, ...role }) => role),
+      };
+    };
+    const expected = await panelOf(plainSql(template), false);
+    expect(expected.rows.length).toBeGreaterThan(1);
+    for (let round = 0; round < 12; round += 1) {
+      const sql = respelledSql(template, random);
+      expect(await panelOf(sql, true), sql).toEqual(expected);
+    }
+  });
 
   test.each([
     "SELECT $time, route, p95(duration_ms) GROUP BY ALL HAVING count(*) > 1 OR route = '/cart' ORDER BY 1 LIMIT 9",

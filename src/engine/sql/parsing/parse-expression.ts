@@ -37,60 +37,66 @@ export const parseExpression = (cursor: TokenCursor): SyntaxExpression => cursor
 
 function parseChain(cursor: TokenCursor, kind: "and" | "or"): SyntaxExpression {
   const readOperand = (): SyntaxExpression => (kind === "or" ? parseChain(cursor, "and") : parseNot(cursor));
+  const { start } = cursor.peek();
   const first = readOperand();
   if (!cursor.isKeyword(kind)) return first;
   const operands = [first];
   while (cursor.takeKeywords(kind)) operands.push(readOperand());
-  return { kind, operands, start: first.start, end: cursor.lastEnd };
+  return { kind, operands, start, end: cursor.lastEnd };
 }
 
 function parseNot(cursor: TokenCursor): SyntaxExpression {
   if (!cursor.isKeyword("not")) return parseComparison(cursor);
   const { start } = cursor.next();
   const operand = cursor.nested(() => parseNot(cursor));
-  return { kind: "not", operand, start, end: operand.end };
+  return { kind: "not", operand, start, end: cursor.lastEnd };
 }
 
 function parseComparison(cursor: TokenCursor): SyntaxExpression {
+  const { start } = cursor.peek();
   let left = parseBinary(cursor, COMPARISONS, parsePredicate);
-  while (cursor.takeKeywords("is")) left = parseIs(cursor, left);
+  while (cursor.takeKeywords("is")) left = parseIs(cursor, left, start);
   return left;
 }
 
-function parseIs(cursor: TokenCursor, operand: SyntaxExpression): SyntaxExpression {
+function parseIs(cursor: TokenCursor, operand: SyntaxExpression, start: number): SyntaxExpression {
   const negated = cursor.takeKeywords("not");
-  const range = { start: operand.start, end: cursor.peek().end };
+  const range = { start, end: cursor.peek().end };
   if (cursor.takeKeywords("null")) return negateIf(negated, { kind: "is-null", operand, ...range });
   if (cursor.takeKeywords("true")) return negateIf(negated, { kind: "is-boolean", value: true, operand, ...range });
   if (cursor.takeKeywords("false")) return negateIf(negated, { kind: "is-boolean", value: false, operand, ...range });
   if (cursor.takeKeywords("distinct")) {
     cursor.expectKeyword("from");
     const right = parsePredicate(cursor);
-    return negateIf(negated, { kind: "is-distinct", left: operand, right, start: operand.start, end: right.end });
+    return negateIf(negated, { kind: "is-distinct", left: operand, right, start, end: cursor.lastEnd });
   }
   throw cursor.unexpected("expected NULL, TRUE or FALSE after IS", ["NULL", "TRUE", "FALSE"]);
 }
 
 function parsePredicate(cursor: TokenCursor): SyntaxExpression {
+  const { start } = cursor.peek();
   let operand = parseConcatenation(cursor);
   while (true) {
     const negated =
       cursor.isKeyword("not") &&
       ["in", "like", "ilike", "between", "similar"].some((word) => cursor.isKeyword(word, 1));
     if (negated) cursor.next();
-    const predicate = parsePredicateTail(cursor, operand);
+    const predicate = parsePredicateTail(cursor, operand, start);
     if (predicate === undefined) return operand;
     operand = negateIf(negated, predicate);
   }
 }
 
-function parsePredicateTail(cursor: TokenCursor, operand: SyntaxExpression): SyntaxExpression | undefined {
-  const { start } = operand;
+function parsePredicateTail(
+  cursor: TokenCursor,
+  operand: SyntaxExpression,
+  start: number,
+): SyntaxExpression | undefined {
   if (cursor.takeKeywords("between")) {
     const low = parseConcatenation(cursor);
     cursor.expectKeyword("and");
     const high = parseConcatenation(cursor);
-    return { kind: "between", operand, low, high, start, end: high.end };
+    return { kind: "between", operand, low, high, start, end: cursor.lastEnd };
   }
   if (cursor.isKeyword("in") && cursor.isSymbol("(", 1) && isQueryAhead(cursor, 2)) {
     cursor.next();
@@ -104,19 +110,19 @@ function parsePredicateTail(cursor: TokenCursor, operand: SyntaxExpression): Syn
   for (const kind of ["like", "ilike"] as const) {
     if (!cursor.takeKeywords(kind)) continue;
     const pattern = parseConcatenation(cursor);
-    if (cursor.takeKeywords("escape")) return escapedLike(cursor, kind, operand, pattern);
-    return { kind, operand, pattern, start, end: pattern.end };
+    if (cursor.takeKeywords("escape")) return { ...escapedLike(cursor, kind, operand, pattern), start };
+    return { kind, operand, pattern, start, end: cursor.lastEnd };
   }
   if (cursor.takeKeywords("similar", "to")) {
     const pattern = parseConcatenation(cursor);
     const call = { ...PLAIN_CALL, name: "regexp_full_match", arguments: [operand, pattern] };
-    return { kind: "call", call, start, end: pattern.end };
+    return { kind: "call", call, start, end: cursor.lastEnd };
   }
   const symbol = cursor.peek();
   if (symbol.kind === "symbol" && MATCHING.has(symbol.text)) {
     cursor.next();
     const pattern = parseConcatenation(cursor);
-    const match: SyntaxExpression = { kind: "matches", operand, pattern, start, end: pattern.end };
+    const match: SyntaxExpression = { kind: "matches", operand, pattern, start, end: cursor.lastEnd };
     return negateIf(symbol.text === "!~", match);
   }
   if (cursor.takeKeywords("isnull")) return { kind: "is-null", operand, start, end: cursor.lastEnd };
@@ -176,6 +182,7 @@ function parseBinary(
   operators: ReadonlyMap<string, BinaryOperator>,
   readOperand: (cursor: TokenCursor) => SyntaxExpression,
 ): SyntaxExpression {
+  const { start } = cursor.peek();
   let left = readOperand(cursor);
   for (let length = 1; ; length += 1) {
     const token = cursor.peek();
@@ -186,7 +193,7 @@ function parseBinary(
     }
     cursor.next();
     const right = readOperand(cursor);
-    left = { kind: "binary", operator, left, right, start: left.start, end: right.end };
+    left = { kind: "binary", operator, left, right, start, end: cursor.lastEnd };
   }
 }
 
@@ -194,16 +201,17 @@ function parseUnary(cursor: TokenCursor): SyntaxExpression {
   if (cursor.isSymbol("-")) {
     const { start } = cursor.next();
     const operand = cursor.nested(() => parseUnary(cursor));
-    return { kind: "negate", operand, start, end: operand.end };
+    return { kind: "negate", operand, start, end: cursor.lastEnd };
   }
   if (cursor.takeSymbol("+")) return cursor.nested(() => parseUnary(cursor));
-  return parseSuffix(cursor, parsePrimary(cursor, parseExpression));
+  return parseSuffix(cursor);
 }
 
 const PLAIN_CALL = { star: false, distinct: false, filter: null, over: null } as const;
 
-function parseSuffix(cursor: TokenCursor, primary: SyntaxExpression): SyntaxExpression {
-  let operand = primary;
+function parseSuffix(cursor: TokenCursor): SyntaxExpression {
+  const { start } = cursor.peek();
+  let operand = parsePrimary(cursor, parseExpression);
   for (let length = 1; ; length += 1) {
     const isZoned = cursor.takeKeywords("at", "time", "zone");
     if (!isZoned && !cursor.takeSymbol("::")) break;
@@ -211,12 +219,12 @@ function parseSuffix(cursor: TokenCursor, primary: SyntaxExpression): SyntaxExpr
     if (isZoned) {
       const zone = parsePrimary(cursor, parseExpression);
       const call = { ...PLAIN_CALL, name: "timezone", arguments: [zone, operand] };
-      operand = { kind: "call", call, start: operand.start, end: cursor.lastEnd };
+      operand = { kind: "call", call, start, end: cursor.lastEnd };
       continue;
     }
     const typeStart = cursor.peek().start;
     const typeName = parseTypeName(cursor);
-    operand = { kind: "cast", operand, typeName, typeStart, start: operand.start, end: cursor.lastEnd };
+    operand = { kind: "cast", operand, typeName, typeStart, start, end: cursor.lastEnd };
   }
   refuseSymbol(cursor);
   return operand;

@@ -10,6 +10,8 @@ import { type QueryReader, TokenCursor } from "./token-cursor.js";
 
 export interface SyntaxStatement {
   readonly query: SyntaxQuery;
+  /** The offset after the last token of the query, before any semicolon. */
+  readonly end: number;
   /** Every reference to logs, in source order. */
   readonly logs: readonly SyntaxLogs[];
   /** The files on the right of a JOIN. If they are small tables, they are read first and sent with the query. */
@@ -42,6 +44,7 @@ function readStatement(sql: string): SyntaxStatement {
   const cursor = new TokenCursor(sql, reader);
   refuseOthers(cursor);
   const query = reader.read(cursor);
+  const end = cursor.lastEnd;
   cursor.takeSymbol(";");
   refuseRest(cursor);
   if (cursor.peek().kind === "end") {
@@ -54,7 +57,7 @@ function readStatement(sql: string): SyntaxStatement {
     const columnNames = [...reader.columnNames];
     const scanned = [...logs.map(({ from }) => from), ...(logs.some(({ from }) => from === null) ? [] : queried)];
     const tables = [...lookups].filter((from) => !scanned.includes(from));
-    return { query, logs, lookups: [...lookups], tables, columnNames, queried, uses, hasStars, hasStages };
+    return { query, end, logs, lookups: [...lookups], tables, columnNames, queried, uses, hasStars, hasStages };
   }
   if (cursor.isKeyword("select")) throw cursor.failure("not-supported", "only one statement at a time is supported");
   if (CLAUSES.some((clause) => cursor.isKeyword(clause.toLowerCase()))) {
@@ -80,7 +83,8 @@ function takeAll(cursor: TokenCursor): boolean {
   return isAll;
 }
 
-const readsLogs = (source: SyntaxSource): boolean =>
+/** Whether FROM names logs outside of its subqueries. */
+export const readsLogs = (source: SyntaxSource): boolean =>
   source.kind === "join" ? readsLogs(source.left) || readsLogs(source.right) : source.kind === "logs";
 
 /** A UNION of a CTE with itself doubles the rows. This many arms may come from reuse, beyond those that the query spells out. */
@@ -189,7 +193,7 @@ class StatementReader implements QueryReader {
     }
     const tail = parseTail(cursor);
     const hasTail = tail.orderBy.length > 0 || tail.limit !== null || tail.offset > 0;
-    if (!hasTail) return query;
+    if (!hasTail) return { ...tail, ...query };
     const isFree = query.orderBy.length === 0 && query.limit === null && query.offset === 0;
     return isFree
       ? { ...query, ...tail }

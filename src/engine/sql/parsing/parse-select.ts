@@ -32,8 +32,12 @@ const REFUSED_WORDS: ReadonlyMap<string, string> = new Map([
 export function parseSelect(cursor: TokenCursor): Omit<SyntaxSelect, "id"> {
   const { start } = cursor.peek();
   // Accepts `FROM logs SELECT status`, and `FROM logs` alone for all columns.
-  const named = cursor.isKeyword("from") ? parseFrom(cursor) : undefined;
-  if (named !== undefined && !cursor.isKeyword("select")) return parseClauses(cursor, start, named, false, ALL_COLUMNS);
+  const readFrom = (): Placed<SyntaxSource> => placed(cursor, 1, () => parseFrom(cursor));
+  const named = cursor.isKeyword("from") ? readFrom() : undefined;
+  if (named !== undefined && !cursor.isKeyword("select")) {
+    const all = placed(cursor, 0, () => ALL_COLUMNS);
+    return parseClauses(cursor, start, named, false, all);
+  }
   cursor.expectKeyword("select");
   const distinct = cursor.takeKeywords("distinct");
   if (distinct && cursor.isKeyword("on"))
@@ -43,8 +47,8 @@ export function parseSelect(cursor: TokenCursor): Omit<SyntaxSelect, "id"> {
     );
   if (!distinct) cursor.takeKeywords("all");
   refuseTop(cursor);
-  const list = parseItems(cursor);
-  return parseClauses(cursor, start, named ?? parseFrom(cursor), distinct, list);
+  const list = placed(cursor, 0, () => parseItems(cursor));
+  return parseClauses(cursor, start, named ?? readFrom(), distinct, list);
 }
 
 type SelectList = Pick<SyntaxSelect, "items" | "stars">;
@@ -55,13 +59,13 @@ const ALL_COLUMNS: SelectList = { items: [], stars: [{ start: 0, end: 0, before:
 function parseClauses(
   cursor: TokenCursor,
   start: number,
-  source: SyntaxSource,
+  [source, from]: Placed<SyntaxSource>,
   distinct: boolean,
-  { items, stars }: SelectList,
+  [{ items, stars }, list]: Placed<SelectList>,
 ): Omit<SyntaxSelect, "id"> {
   refuseRest(cursor);
   const [where, wherePlace] = parseCondition(cursor, "where");
-  const groupBy = takeWithBy(cursor, "group") ? parseGroupBy(cursor) : [];
+  const [groupBy, groupPlace] = placed(cursor, 2, () => (takeWithBy(cursor, "group") ? parseGroupBy(cursor) : []));
   const [having, havingPlace] = parseCondition(cursor, "having");
   const windows = new Map<string, SyntaxWindow>();
   if (cursor.takeKeywords("window")) {
@@ -74,21 +78,31 @@ function parseClauses(
   const qualify = cursor.takeKeywords("qualify") ? parseExpression(cursor) : null;
   refuseRest(cursor);
   const clauses = { distinct, items, stars, source, where, groupBy, having, qualify, windows };
-  return { kind: "select", ...clauses, ...NO_TAIL, start, places: { where: wherePlace, having: havingPlace } };
+  const rest = { start: havingPlace.end, end: cursor.lastEnd };
+  const places = { list, from, where: wherePlace, groupBy: groupPlace, having: havingPlace, rest };
+  return { kind: "select", ...clauses, ...NO_TAIL, start, places };
 }
 
-function parseCondition(cursor: TokenCursor, keyword: string): readonly [SyntaxExpression | null, TextRange] {
-  if (!cursor.takeKeywords(keyword)) return [null, { start: cursor.lastEnd, end: cursor.lastEnd }];
-  const { start } = cursor.peek();
-  return [parseExpression(cursor), { start, end: cursor.lastEnd }];
+const parseCondition = (cursor: TokenCursor, keyword: string): Placed<SyntaxExpression | null> =>
+  placed(cursor, 1, () => (cursor.takeKeywords(keyword) ? parseExpression(cursor) : null));
+
+type Placed<Clause> = readonly [Clause, TextRange];
+
+/** Parses an optional clause that starts with this many keywords, and returns the range of the text after them too. */
+function placed<Clause>(cursor: TokenCursor, keywords: number, parse: () => Clause): Placed<Clause> {
+  const { start } = cursor.peek(keywords);
+  return [parse(), { start: Math.min(start, cursor.lastEnd), end: cursor.lastEnd }];
 }
 
 export const NO_TAIL: SyntaxTail = { orderBy: [], limit: null, offset: 0 };
 
 /** Parses ORDER BY, LIMIT and OFFSET. */
 export function parseTail(cursor: TokenCursor): SyntaxTail {
+  const start = cursor.lastEnd;
   const orderBy = takeWithBy(cursor, "order") ? parseOrderBy(cursor, parseExpression) : [];
-  return { orderBy, ...parseLimit(cursor) };
+  const end = cursor.lastEnd;
+  const counts = parseLimit(cursor);
+  return { orderBy, ...counts, tailPlaces: { orderBy: { start, end }, limit: { start: end, end: cursor.lastEnd } } };
 }
 
 function parseItems(cursor: TokenCursor): SelectList {

@@ -182,6 +182,8 @@ export interface SyntaxTail {
   readonly orderBy: readonly SyntaxSortKey[];
   readonly limit: number | null;
   readonly offset: number;
+  /** The text of ORDER BY, and that of LIMIT and OFFSET, each from the end of the previous token. Empty for an absent clause. */
+  readonly tailPlaces?: Readonly<Record<"orderBy" | "limit", TextRange>>;
 }
 
 export interface SyntaxUnion extends SyntaxTail {
@@ -216,10 +218,10 @@ export interface SyntaxSelect extends SyntaxTail {
   readonly having: SyntaxExpression | null;
   readonly qualify: SyntaxExpression | null;
   /**
-   * The text of each condition. For an absent clause, the range is empty and marks where the clause would go. A SELECT that the
-   * compiler builds has no text.
+   * The text of each clause after its keywords. `rest` is all of WINDOW and QUALIFY. For an absent clause, the range is empty
+   * and marks where the clause would go. A SELECT that the compiler builds has no text.
    */
-  readonly places?: Readonly<Record<"where" | "having", TextRange>>;
+  readonly places?: Readonly<Record<"list" | "from" | "where" | "groupBy" | "having" | "rest", TextRange>>;
   /** The WINDOW clause, by lowercase name. */
   readonly windows: ReadonlyMap<string, SyntaxWindow>;
   readonly start: number;

@@ -4,25 +4,30 @@
  * scan, so a refresh reads only the appended lines, and still counts lines that were written late.
  */
 
-import { sqlBucket, sqlName, sqlTime } from "../../base/sql-text.js";
+import { sqlBucket, sqlName, sqlTime } from "../../../base/sql-text.js";
+import { parseStatement } from "../parsing/parse-query.js";
+import type { SyntaxExpression, SyntaxItem, TextRange } from "../parsing/syntax.js";
+import { conditionEdits, type Edit, edited, withCondition } from "./edit-query.js";
 import {
-  isAggregateName,
-  parseStatement,
-  SYNONYMS,
-  type SyntaxExpression,
-  type SyntaxItem,
-} from "../../engine/front/sql.js";
-import { type Edit, edited, usesCurrentTime } from "../rules/rule-sql.js";
-import { conditionEdits, partsOf, type Select, selectsOf, withCondition } from "./panel-sql.js";
+  aggregatesIn,
+  type Call,
+  functionOf,
+  isAggregated,
+  isSameExpression,
+  isWindowCall,
+  itemName,
+  namesIn,
+  textOf,
+} from "./expression-facts.js";
+import { sharableSelect } from "./time-buckets.js";
+import { groupKeysOf, partsOf, selectsOf, sortedExpressions, type WrittenSelect } from "./walk.js";
 
-export interface Span {
+interface Span {
   /** Inclusive, in Unix milliseconds. */
   readonly sinceMs: number;
   /** Exclusive. */
   readonly untilMs: number;
 }
-
-type Call = Extract<SyntaxExpression, { readonly kind: "call" }>;
 
 const BUCKET = '"_bucket"';
 
@@ -32,30 +37,8 @@ const COMBINERS: ReadonlyMap<string, (column: string) => string> = new Map([
   ...["sum", "min", "max"].map((name) => [name, (column: string) => `${name}(${column})`] as const),
 ]);
 
-const isCall = (part: object): part is Call => "kind" in part && part.kind === "call";
-const functionOf = ({ call }: Call): string => SYNONYMS.get(call.name) ?? call.name;
-const isAggregate = (part: object): part is Call =>
-  isCall(part) && part.call.over === null && isAggregateName(part.call.name);
-const aggregatesIn = (root: object): readonly Call[] => partsOf(root, isAggregate).filter(isAggregate);
-
-/** Returns the names outside aggregates, in lowercase. */
-const namesIn = (root: object): readonly string[] =>
-  partsOf(root, isAggregate).flatMap((part) =>
-    "kind" in part && part.kind === "name" && "name" in part ? String(part.name).toLowerCase() : [],
-  );
-
 export const spanCondition = ({ sinceMs, untilMs }: Span, time = "_time"): string =>
   `${time} >= ${sqlTime(sinceMs)} AND ${time} < ${sqlTime(untilMs)}`;
-
-/** Returns the query's only SELECT if the query can share a scan with others. Throws a QueryError for a syntax error. */
-export function sharableSelect(sql: string): Select | undefined {
-  const root = parseStatement(sql).query;
-  const [query, other] = selectsOf(root);
-  if (query === undefined || query !== root || other !== undefined) return undefined;
-  if (query.source.kind !== "logs" || query.source.readsUnparsed) return undefined;
-  const isAggregated = aggregatesIn(query.items).length > 0 || (query.groupBy !== "all" && query.groupBy.length > 0);
-  return isAggregated && !usesCurrentTime(sql) ? query : undefined;
-}
 
 /**
  * Returns a query that scans `held` and has the rows of `sql` over `span`. Both ranges must consist of whole buckets. Returns
@@ -66,38 +49,37 @@ export function slidingSql(sql: string, span: Span, held: Span, stepMs: number):
   const select = sharableSelect(bounded);
   if (select === undefined) return undefined;
   const bucket = sqlBucket(stepMs / 1000);
-  const keys = [...select.items, ...(select.groupBy === "all" ? [] : select.groupBy)];
-  return keys.some(({ start, end }) => bounded.slice(start, end) === bucket)
+  const keys = [...select.items.map(({ expression }) => expression), ...groupKeysOf(select)];
+  const [wanted] = selectsOf(parseStatement(`SELECT ${bucket}`).query).flatMap(({ items }) => items);
+  return keys.some((key) => wanted !== undefined && isSameExpression(key, wanted.expression))
     ? edited(bounded, conditionEdits(select, "having", spanCondition(span, bucket)))
     : combinedSql(bounded, select, bucket, span);
 }
 
 /** Groups by the bucket too, and combines the buckets of `span` in an outer query. */
-function combinedSql(sql: string, select: Select, bucket: string, span: Span): string | undefined {
-  const { items, having, orderBy, places, source, limit, offset } = select;
-  const textOf = ({ start, end }: Pick<SyntaxItem, "start" | "end">): string => sql.slice(start, end);
-  const keys = items.filter((item) => aggregatesIn(item).length === 0);
-  const calls = aggregatesIn([items, having, orderBy]);
-  const grouping = groupingOf(select, keys, textOf);
-  if (grouping === undefined || source.kind !== "logs" || !isCombinable(select, keys, calls)) return undefined;
-  const partials = [...new Set(calls.map(textOf))];
+function combinedSql(sql: string, select: WrittenSelect, bucket: string, span: Span): string | undefined {
+  const { items, having, orderBy, places, limit, offset } = select;
+  const keys = items.filter((item) => !isAggregated(item));
+  const calls = aggregatesIn([...items.map(({ expression }) => expression), having, ...sortedExpressions(orderBy)]);
+  const grouping = groupingOf(select, keys);
+  if (grouping === undefined || !isCombinable(select, keys, calls)) return undefined;
+  const partials = [...new Set(calls.map((call) => textOf(sql, call)))];
   const partialName = (text: string): string => `"_partial${partials.indexOf(text)}"`;
-  const combined = ({ start, end }: Pick<SyntaxItem, "start" | "end">): string => {
+  const combined = ({ start, end }: TextRange): string => {
     const edits = calls
       .filter((call) => call.start >= start && call.end <= end)
       .map((call): Edit => {
-        const text = COMBINERS.get(functionOf(call))?.(partialName(textOf(call))) ?? "";
+        const text = COMBINERS.get(functionOf(call))?.(partialName(textOf(sql, call))) ?? "";
         return [call.start - start, call.end - start, text];
       });
     return edited(sql.slice(start, end), edits);
   };
   // A plain column keeps the name that it has in the logs, whose case may differ from that in the query.
-  const nameOf = (item: SyntaxItem): string =>
-    sqlName(item.alias ?? (item.expression.kind === "name" ? item.expression.name : textOf(item)));
+  const nameOf = (item: SyntaxItem): string => sqlName(itemName(sql, item));
   const isPlain = ({ alias, expression }: SyntaxItem): boolean => alias === null && expression.kind === "name";
   const inner = [
     `${bucket} AS ${BUCKET}`,
-    ...keys.map((key) => (isPlain(key) ? textOf(key) : `${textOf(key)} AS ${nameOf(key)}`)),
+    ...keys.map((key) => (isPlain(key) ? textOf(sql, key) : `${textOf(sql, key)} AS ${nameOf(key)}`)),
     ...partials.map((text) => `${text} AS ${partialName(text)}`),
   ];
   const outer = items.map((item) => (keys.includes(item) ? nameOf(item) : `${combined(item)} AS ${nameOf(item)}`));
@@ -105,10 +87,9 @@ function combinedSql(sql: string, select: Select, bucket: string, span: Span): s
     const key = expression === "all" ? "ALL" : combined(expression);
     return `${key} ${descending ? "DESC" : "ASC"} NULLS ${nullsFirst ? "FIRST" : "LAST"}`;
   });
-  const from = source.readsAll === true ? "records()" : "logs";
   return [
     `SELECT ${outer.join(", ")}`,
-    `FROM (SELECT ${inner.join(", ")} FROM ${from} WHERE ${textOf(places.where)} GROUP BY ALL)`,
+    `FROM (SELECT ${inner.join(", ")} FROM ${textOf(sql, places.from) || "logs"} WHERE ${textOf(sql, places.where)} GROUP BY ALL)`,
     `WHERE ${spanCondition(span, BUCKET)}`,
     ...(grouping.length === 0 ? [] : [`GROUP BY ${grouping.join(", ")}`]),
     ...(having === null ? [] : [`HAVING ${combined(places.having)}`]),
@@ -118,13 +99,15 @@ function combinedSql(sql: string, select: Select, bucket: string, span: Span): s
   ].join(" ");
 }
 
-function isCombinable(select: Select, keys: readonly SyntaxItem[], calls: readonly Call[]): boolean {
+function isCombinable(select: WrittenSelect, keys: readonly SyntaxItem[], calls: readonly Call[]): boolean {
   const { items, having, distinct, stars, qualify } = select;
   const measures = items.filter((item) => !keys.includes(item));
   const aliases = measures.map(({ alias }) => alias?.toLowerCase());
-  const hasWindows = partsOf(select).some((part) => isCall(part) && part.call.over !== null);
+  const hasWindows = partsOf([select]).some(isWindowCall);
   // Outside an aggregate, a column of the logs would not mean the same in the outer query.
-  const readsColumns = namesIn([measures, having]).some((name) => !aliases.includes(name));
+  const readsColumns = namesIn([...measures.map(({ expression }) => expression), having]).some(
+    (name) => !aliases.includes(name),
+  );
   if (distinct || stars.length > 0 || qualify !== null || hasWindows || readsColumns) return false;
   return calls.every(
     (each) => COMBINERS.has(functionOf(each)) && !each.call.distinct && each.call.arguments.length <= 1,
@@ -132,21 +115,18 @@ function isCombinable(select: Select, keys: readonly SyntaxItem[], calls: readon
 }
 
 /** Returns the group keys as positions in the select list, or undefined unless they are exactly the selected `keys`. */
-function groupingOf(
-  { items, groupBy }: Select,
-  keys: readonly SyntaxItem[],
-  textOf: (range: Pick<SyntaxItem, "start" | "end">) => string,
-): readonly number[] | undefined {
+function groupingOf({ items, groupBy }: WrittenSelect, keys: readonly SyntaxItem[]): readonly number[] | undefined {
   const itemOf = (key: SyntaxExpression): SyntaxItem | undefined => {
     if (key.kind === "number") return items[Number(key.text) - 1];
     const name = key.kind === "name" ? key.name.toLowerCase() : undefined;
     // An alias that is also a column, as in `lower(url) AS url`, is ambiguous.
     const isAliasOf = (item: SyntaxItem): boolean =>
-      name !== undefined && item.alias?.toLowerCase() === name && !namesIn(item).includes(name);
-    return keys.find(({ expression }) => textOf(expression) === textOf(key)) ?? keys.find(isAliasOf);
+      name !== undefined && item.alias?.toLowerCase() === name && !namesIn([item.expression]).includes(name);
+    return keys.find(({ expression }) => isSameExpression(expression, key)) ?? keys.find(isAliasOf);
   };
   const grouped = groupBy === "all" ? keys : groupBy.map(itemOf);
   const isSame =
-    grouped.length === keys.length && keys.every((key) => grouped.includes(key) && namesIn(key).length > 0);
+    grouped.length === keys.length &&
+    keys.every((key) => grouped.includes(key) && namesIn([key.expression]).length > 0);
   return isSame ? grouped.map((key) => (key === undefined ? 0 : items.indexOf(key) + 1)) : undefined;
 }

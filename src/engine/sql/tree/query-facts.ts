@@ -1,7 +1,9 @@
 /** What a query does with the canonical columns and with time, as far as its syntax shows. */
 
-import { parseStatement } from "./parse-query.js";
-import type { SyntaxExpression, SyntaxQuery, SyntaxSortKey, SyntaxSource } from "./syntax.js";
+import { parseStatement } from "../parsing/parse-query.js";
+import type { SyntaxExpression, SyntaxQuery, SyntaxSortKey } from "../parsing/syntax.js";
+import { isClock } from "./expression-facts.js";
+import { partsOf, type SyntaxPart } from "./walk.js";
 
 export interface QueryFacts {
   /** The column names that expressions refer to, in lowercase. */
@@ -14,17 +16,14 @@ export interface QueryFacts {
   readonly ordersByTime: boolean;
 }
 
-type SyntaxPart = SyntaxExpression | SyntaxQuery | SyntaxSource | SyntaxSortKey;
-
 /** The last word of a name such as `@timestamp` or `event.time`. */
 const TIME_COLUMN = /(?:^|\W)(?:_?time|timestamp|ts)$/i;
-const CLOCKS: ReadonlySet<string> = new Set(["now", "current_timestamp", "get_current_timestamp"]);
 const INEQUALITIES: ReadonlySet<string> = new Set(["<", "<=", ">", ">="]);
 
 /** Throws a QueryError on a syntax error. */
 export function queryFactsOf(sql: string): QueryFacts {
   const { query, logs, columnNames } = parseStatement(sql);
-  const parts = partsOf(query);
+  const parts = partsOf([query]);
   return {
     columns: new Set(columnNames.map((name) => name.toLowerCase())),
     readsRecords: logs.some(({ readsAll }) => readsAll === true),
@@ -33,30 +32,31 @@ export function queryFactsOf(sql: string): QueryFacts {
   };
 }
 
-/** Returns the tagged nodes and the sort keys of a tree. A CTE is visited once, however often it is used. */
-function partsOf(query: SyntaxQuery): readonly SyntaxPart[] {
-  const found = new Set<object>([query]);
-  for (const parent of found) {
-    for (const child of parent instanceof Map ? parent.values() : Object.values(parent)) {
-      if (typeof child === "object" && child !== null) found.add(child);
-    }
-  }
-  return [...found].filter((part): part is SyntaxPart => "kind" in part || "descending" in part);
-}
+/** Whether a query calls `now()` or a relative. Throws a QueryError on a syntax error. */
+export const usesCurrentTime = (sql: string): boolean => partsOf([parseStatement(sql).query]).some(isClock);
+
+/** Returns the offset of the first reference to these files. */
+export const positionOfSource = (query: SyntaxQuery, from: string): number =>
+  partsOf([query]).flatMap((part) => (part.kind === "logs" && part.from === from ? part.reference : []))[0] ?? 0;
 
 const nameOf = (expression: SyntaxExpression | "all"): string =>
   expression !== "all" && expression.kind === "name" ? expression.name.toLowerCase() : "";
 
 function isTimeFilter(part: SyntaxPart): boolean {
-  if (!("kind" in part)) return false;
-  if (part.kind === "call") return CLOCKS.has(part.call.name);
+  if (part.kind === "call") return isClock(part);
   if (part.kind === "between") return TIME_COLUMN.test(nameOf(part.operand));
   if (part.kind !== "binary" || !INEQUALITIES.has(part.operator)) return false;
   return [part.left, part.right].some((side) => TIME_COLUMN.test(nameOf(side)));
 }
 
 function isTimeOrder(part: SyntaxPart): boolean {
-  if (!("kind" in part)) return nameOf(part.expression) === "_time";
+  if (sortKeysOf(part).some(({ expression }) => nameOf(expression) === "_time")) return true;
   if (part.kind !== "call" || (part.call.name !== "min" && part.call.name !== "max")) return false;
   return part.call.arguments.some((argument) => nameOf(argument) === "_time");
+}
+
+function sortKeysOf(part: SyntaxPart): readonly SyntaxSortKey[] {
+  if (part.kind === "call") return [...(part.call.orderBy ?? []), ...(part.call.over?.orderBy ?? [])];
+  if (part.kind === "select") return [part, ...part.windows.values()].flatMap(({ orderBy }) => orderBy);
+  return "arms" in part ? part.orderBy : [];
 }
