@@ -11,6 +11,7 @@ const FILE_MODE = 0o644;
 /** Throws a {@link CommandError} if `path` cannot be written, so that the command fails before it does any work. */
 export function checkOutputFile(path: string): void {
   try {
+    if (/\.parquet$/i.test(path)) throw new Error("Parquet is not supported; write a .csv or .ndjson file");
     const existing = statOf(path);
     if (existing?.isDirectory()) throw new Error("it is a directory");
     accessSync(existing === undefined || existing.isFile() ? dirname(realPathOf(path)) : path, constants.W_OK);

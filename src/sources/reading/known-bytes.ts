@@ -42,6 +42,8 @@ const UNSUPPORTED: readonly FileType[] = [
   { magic: "LZIP", title: "lzip-compressed", tool: "lzip -dc" },
   { magic: [0x1f, 0x9d], title: "compressed by compress (.Z)", tool: "zcat" },
   { magic: [0x5d, 0x00, 0x00], title: "lzma-compressed", tool: "xzcat --format=lzma" },
+  // The first page header follows the magic number, which could otherwise start a line of text.
+  { magic: "PAR1\x15", title: "a Parquet file", tool: "parquet cat" },
   { magic: "ElfFile\0", title: "a Windows event log", tool: "evtx_dump -o jsonl" },
 ];
 
