@@ -271,9 +271,13 @@ export interface RowColumn {
 /** Which unmatched rows a join keeps: none, or those of one or both sides in LEFT, RIGHT and FULL JOIN. */
 export type PreservedSides = "matches" | "left" | "right" | "both";
 
+/** The left rows that a SEMI or ANTI JOIN returns, once each: those with a match, or those without. */
+export type JoinFilter = "semi" | "anti";
+
 /** A hash join. Each side ends in a row query without a limit, whose output columns are keys of its rows. */
 export interface JoinStep {
   readonly keeps: PreservedSides;
+  readonly filter?: JoinFilter;
   /** This many output columns of each side, from the first, must be equal. */
   readonly keyCount: number;
   /** The rest of ON, over the columns of the stage. */

@@ -29,6 +29,9 @@ export const EMBEDDED_FIELDS = "feature:embedded-fields";
 /** The jobs of a user who is limited to part of a source have this revision, because other nodes cannot apply the limit. */
 export const LIMITED_RIGHTS = "feature:limited-rights";
 
+/** A job has this revision if its SQL has syntax that version 0.3.0 misreads or rejects, such as ANTI JOIN. */
+export const SQL_SYNTAX = "feature:sql-syntax";
+
 /** A job has this revision if an index has ruled out some of its files. See `Manifest.indexed`. */
 export const INDEX_REVISIONS: Revisions = { "feature:index": 1 };
 

@@ -212,14 +212,15 @@ function joinedRows(grammar: Grammar): GeneratedQuery {
   const { random } = grammar;
   const terms = [grammar.anyAtom(), grammar.anyAtom(), grammar.anyAtom()];
   const [left, right] = [whereOf(grammar), whereOf(grammar)];
-  const join = random.pick(["JOIN", "LEFT JOIN", "RIGHT JOIN", "FULL JOIN"]);
+  const join = random.pick(["JOIN", "LEFT JOIN", "RIGHT JOIN", "FULL JOIN", "SEMI JOIN", "ANTI JOIN"]);
+  const isFilter = /SEMI|ANTI/.test(join);
   const conditions = ["a.inner1 = b.inner1", "a.inner2 < b.inner2", "a.inner1 IS NULL", "b.inner2 IS NOT NULL", "true"];
-  const [on, where] = [random.pick(conditions), random.pick(conditions)];
+  const [on, where] = [random.pick(conditions), random.pick(isFilter ? ["a.inner1 IS NULL", "true"] : conditions)];
   const query = (side: 0 | 1): string => {
     const rows = `SELECT ${listed(terms, side === 0 ? "ours" : "theirs")} FROM logs`;
     // A lookup cannot hold this character, so it makes the join scan both sides however small they are.
     const joined = `(${rows}${left[side]}) AS a ${join} (SELECT *, '${mark}' AS mark FROM (${rows}${right[side]}) AS r) AS b`;
-    const counts = "count(*) AS n, count(a.inner2) AS l, count(b.mark) AS r, min(b.inner2) AS least";
+    const counts = `count(*) AS n, count(a.inner2) AS l, ${isFilter ? "min(inner2), max(inner0)" : "count(b.mark) AS r, min(b.inner2) AS least"}`;
     return `SELECT a.inner1 AS k, ${counts} FROM ${joined} ON a.inner0 = b.inner0 AND ${on} WHERE ${where} GROUP BY 1 ORDER BY 1 NULLS LAST`;
   };
   const mark = random.pick(["x", "\ufffd"]);

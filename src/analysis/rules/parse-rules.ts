@@ -5,7 +5,7 @@ import { durationMs } from "../../base/duration.js";
 import { type OnWarning, YamlFile } from "../../base/yaml-file.js";
 import { suggestion } from "../../engine/front/display.js";
 import { checkSearch, parseSearch } from "../../engine/front/search.js";
-import { usesCurrentTime } from "../../engine/front/sql.js";
+import { usesCurrentTime, withExplicitJoins } from "../../engine/front/sql.js";
 import type { AlertRule, Bounds, Labels, RuleCondition, RuleSet } from "../../job/alert-rule.js";
 import { Mapping, namedItems } from "../yaml-mapping.js";
 import { httpUrlOf, parseReceiver, RECEIVER_KEYS } from "./parse-receivers.js";
@@ -142,7 +142,7 @@ function conditionOf(rule: Mapping): RuleCondition {
       );
     }
     const ignoresWindow = rule.get("window") === undefined && usesCurrentTime(sql);
-    return { kind: "sql", sql, ...bounds, ...(ignoresWindow && { ignoresWindow }) };
+    return { kind: "sql", sql: withExplicitJoins(sql), ...bounds, ...(ignoresWindow && { ignoresWindow }) };
   }
   if (kind === undefined) {
     throw rule.mistake("name", 'this rule has no condition; add "above", "below", "anomaly", "new-pattern" or "sql"');

@@ -34,7 +34,15 @@ export { tokenize } from "../sql/parsing/tokens.js";
 export { QueryError } from "../sql/query-error.js";
 export { type FieldName, FieldNames } from "../sql/scope.js";
 export { textLookup } from "../sql/text-lookup.js";
-export { type Edit, edited, withClockAt, withCondition, withLimit, withSource } from "../sql/tree/edit-query.js";
+export {
+  type Edit,
+  edited,
+  withClockAt,
+  withCondition,
+  withExplicitJoins,
+  withLimit,
+  withSource,
+} from "../sql/tree/edit-query.js";
 export {
   emptyGroupsSql,
   emptyGroupValue,

@@ -22,7 +22,7 @@ import { type PairColumn, type PairSide, RowPairs } from "./row-pairs.js";
 type RowQuery = Pick<QueryPlan, "map" | "finish">;
 
 interface Side extends PairSide {
-  /** Whether its rows without a match are part of the result. */
+  /** Whether its rows without a match are part of the result or, in a SEMI JOIN, those with a match. */
   readonly isPreserved: boolean;
 }
 
@@ -33,6 +33,7 @@ export class HashJoin {
   readonly left: Side;
   readonly right: Side;
   readonly #batch: Batch;
+  readonly #filter: JoinStep["filter"];
   readonly #sideBytes: number;
   readonly #columns: readonly PairColumn[];
   readonly #cursor: Address;
@@ -47,12 +48,13 @@ export class HashJoin {
     kernels.memory.releaseAll();
     const batch = new Batch(kernels);
     this.#batch = batch;
+    this.#filter = join.filter;
     this.#sideBytes = Math.floor(budget.bytes / 2);
     const right = lastStageOf(join.right);
     const sideOf = (query: RowQuery, name: "left" | "right"): Side => ({
       input: new JoinInput(batch, { ...budget, bytes: this.#sideBytes }, query, join.keyCount),
       list: batch.newList(),
-      isPreserved: join.keeps === name || join.keeps === "both",
+      isPreserved: join.keeps === name || join.keeps === "both" || (name === "left" && join.filter !== undefined),
     });
     this.left = sideOf(left, "left");
     this.right = sideOf(right, "right");
@@ -91,10 +93,13 @@ export class HashJoin {
       indexed.input.load(range);
       this.#index(indexed.input);
       for (const _run of probed.input.loadRuns(range)) {
-        for (const count of this.#equalKeys(probed, indexed)) yield keepMatches(count);
-        if (probed.isPreserved) yield* this.#unmatched(probed, indexed);
+        for (const count of this.#equalKeys(probed, indexed)) {
+          const kept = keepMatches(count);
+          yield this.#filter === undefined ? kept : 0;
+        }
+        if (probed.isPreserved) yield* this.#preserved(probed, indexed);
       }
-      if (indexed.isPreserved) yield* this.#unmatched(indexed, probed);
+      if (indexed.isPreserved) yield* this.#preserved(indexed, probed);
     }
   }
 
@@ -144,11 +149,14 @@ export class HashJoin {
     }
   }
 
-  *#unmatched({ input: { rows }, list }: Side, other: Side): Iterable<number> {
+  *#preserved({ input: { rows }, list }: Side, other: Side): Iterable<number> {
     const { call, memory } = this.#batch.kernels;
+    const isMatched = Number(this.#filter === "semi");
     memory.bytes.fill(0, other.list, other.list + BATCH_ROWS * 4);
     for (const { start, end } of rows.blocks()) {
-      yield* this.#listAll(start, end, () => call.listUnmatchedRows(this.#cursor, rows.address, end, list, BATCH_ROWS));
+      yield* this.#listAll(start, end, () =>
+        call.listJoinRows(this.#cursor, rows.address, isMatched, end, list, BATCH_ROWS),
+      );
     }
   }
 

@@ -181,7 +181,7 @@ export interface KernelExports {
   prefetchJoinRows(cursor: number, table: number, start: number, end: number): void;
   findJoinPairs(cursor: number, keys: number, indexKeys: number, table: number, end: number, probed: number, found: number, capacity: number): number;
   keepJoinPairs(condition: number, left: number, right: number, from: number, count: number, to: number): number;
-  listUnmatchedRows(cursor: number, table: number, end: number, out: number, capacity: number): number;
+  listJoinRows(cursor: number, table: number, isMatched: number, end: number, out: number, capacity: number): number;
   indexLookup(table: number): void;
   findLookupRows(table: number, keys: number, live: number, out: number, rows: number): void;
   readLookupValues(table: number, numbers: number, out: number, rows: number): void;

@@ -11,6 +11,7 @@ import {
   LIMITED_RIGHTS,
   MICROSECOND_RANGE,
   type Revisions,
+  SQL_SYNTAX,
 } from "../../job/revisions.js";
 import { BASELINE } from "./baseline.js";
 
@@ -44,6 +45,7 @@ export const VERSIONED_NAMES: ReadonlySet<string> = new Set([
   MICROSECOND_RANGE,
   EMBEDDED_FIELDS,
   LIMITED_RIGHTS,
+  SQL_SYNTAX,
 ]);
 
 /** A name that was added after the baseline has revision 1, so it differs from a node that lacks it. */

@@ -2,7 +2,7 @@
 
 import type { Member } from "../../cluster/member.js";
 import { shortName } from "../../engine/front/formats.js";
-import { SYNONYMS, tokenize } from "../../engine/front/sql.js";
+import { queryFactsOf, SYNONYMS, tokenize } from "../../engine/front/sql.js";
 import type { QueryPlan } from "../../engine/plan.js";
 import { type ManifestFile, stepsOf, VERSIONED_STEPS } from "../../job/manifest.js";
 import type { JobRequest } from "../../job/request.js";
@@ -16,6 +16,7 @@ import {
   MICROSECOND_RANGE,
   type Revisions,
   type Semantics,
+  SQL_SYNTAX,
   USER_CODE_REVISIONS,
 } from "../../job/revisions.js";
 import { isLimited } from "../../job/source-rights.js";
@@ -36,8 +37,10 @@ export function requestRevisions(
   members: readonly Member[],
 ): Revisions {
   const texts = new Set([...formats, ...(request.format === undefined ? [] : [request.format])]);
+  const queries = [request.sql, ...(request.also ?? [])];
   const candidates = new Set([
-    ...[request.sql, ...(request.also ?? [])].flatMap(calledNames).map((name) => FUNCTION_PREFIX + name),
+    ...(queries.some((sql) => queryFactsOf(sql).isMisreadByOldNodes) ? [SQL_SYNTAX] : []),
+    ...queries.flatMap(calledNames).map((name) => FUNCTION_PREFIX + name),
     ...[...texts].flatMap(formatWords).map((name) => FORMAT_PREFIX + name),
     ...((request.sinceOffsetMicros ?? request.untilOffsetMicros) === undefined ? [] : [MICROSECOND_RANGE]),
     ...(allSupport(members, EMBEDDED_FIELDS) ? [EMBEDDED_FIELDS] : []),

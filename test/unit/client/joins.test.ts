@@ -79,6 +79,23 @@ test.each(["INNER", "LEFT", "RIGHT", "FULL"])("a %s JOIN that spills has the rig
   );
 });
 
+describe.each(["SEMI", "ANTI"])("%s JOIN", (kind) => {
+  test.each([
+    ["true", () => true],
+    ["a.ms > 9 AND b.ms > 40", (a: Entry, b: Entry) => a.ms > 9 && b.ms > 40],
+    ["a.ms <= b.ms", (a: Entry, b: Entry) => a.ms <= b.ms],
+  ])("returns each left row at most once, in order, with the condition %s", async (condition, on) => {
+    for (const rows of [ROWS, 5000, 0]) {
+      const right = `(SELECT * FROM '${appLog}' WHERE n < ${rows})`;
+      const sql = `SELECT n FROM logs a ${kind} JOIN ${right} b ON a.id = b.id AND ${condition} WHERE ms < 90`;
+      const matched = new Set(expected("INNER", web, app.slice(0, rows), on).map(([a]) => a));
+      const kept = web.filter((a) => a.ms < 90 && matched.has(a) === (kind === "SEMI"));
+      const { table } = await query(sql, { memoryBytes: LITTLE_MEMORY });
+      expect(textOf(table.rows)).toBe(textOf(kept.map(({ n }) => [n])));
+    }
+  });
+});
+
 test("WHERE applies after the unmatched rows are added, and --since before", async () => {
   const sql = `SELECT a.n, b.n FROM logs a LEFT JOIN '${appLog}' b USING (id) WHERE a.ms < 50 AND b.ms IS NULL`;
   const { table, notes } = await query(sql, { sinceMs: START_MS + 1_000_000 });

@@ -134,13 +134,13 @@ export function keepJoinPairs(condition: Vector, left: usize, right: usize, from
   return kept;
 }
 
-/** Lists up to `capacity` rows that are not marked as matched, from the cursor up to `end`. Returns their count. */
-export function listUnmatchedRows(cursor: JoinCursor, table: GroupTable, end: usize, out: usize, capacity: u32): u32 {
+/** Lists up to `capacity` rows whose mark equals `isMatched`, from the cursor up to `end`. Returns their count. */
+export function listJoinRows(cursor: JoinCursor, table: GroupTable, isMatched: u32, end: usize, out: usize, capacity: u32): u32 {
   let count: u32 = 0;
   let row = cursor.row;
   for (; row < end && count < capacity; row = nextRow(table, row)) {
     store<u32>(out + (count << 2), row);
-    count += ~load<u32>(row) & MATCHED;
+    count += u32((load<u32>(row) & MATCHED) == isMatched);
   }
   cursor.row = row;
   return count;

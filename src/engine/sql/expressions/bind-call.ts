@@ -73,9 +73,9 @@ const ROUNDING: ReadonlySet<string> = new Set(["round", "trunc"]);
 
 /** Accepts `strftime('%H', time)` for `strftime(time, '%H')`, as DuckDB does. */
 function timeFirst(node: CallNode): CallNode {
-  const [first, second] = node.call.arguments;
+  const [first, second, ...others] = node.call.arguments;
   if (node.call.name !== "strftime" || first?.kind !== "string" || second === undefined) return node;
-  return second.kind === "string" ? node : { ...node, call: { ...node.call, arguments: [second, first] } };
+  return second.kind === "string" ? node : { ...node, call: { ...node.call, arguments: [second, first, ...others] } };
 }
 
 export function bindCall(binder: Binder, original: CallNode, scope: Scope): Expression {
@@ -96,6 +96,9 @@ export function bindCall(binder: Binder, original: CallNode, scope: Scope): Expr
   if (star || distinct || filter !== null || over !== null) {
     const what = star ? "*" : distinct ? "DISTINCT" : filter !== null ? "FILTER" : "OVER";
     throw binder.failure("type-mismatch", node.start, `${name}() is not an aggregate and does not accept ${what}`);
+  }
+  if (node.call.orderBy !== undefined) {
+    throw binder.failure("type-mismatch", node.start, `${name}() is not an aggregate and does not accept ORDER BY`);
   }
   return special === undefined ? bindScalar(binder, node, name, scope) : special(binder, node, scope);
 }

@@ -45,6 +45,9 @@ export function bindOrdered(
   const [first, second] = operands;
   if (first === undefined) throw binder.failure("type-mismatch", node.start, `${name}() takes an argument`);
   if (name === "max_by" || name === "min_by") {
+    if (node.call.orderBy !== undefined) {
+      throw binder.failure("not-supported", node.start, `${name}() orders by its second argument; remove ORDER BY`);
+    }
     const order = sortable(binder, name, second ?? first);
     const known = withoutNulls(binder, filter, [first.expression, order], node);
     const definition = definitionOf(name === "max_by" ? "last" : "first");
@@ -79,6 +82,19 @@ function listOf(
     throw binder.failure("not-supported", node.start, problem);
   }
   const parameters = key?.descending === true ? [1] : [];
+  const [value] = node.call.arguments;
+  if (
+    distinct &&
+    key !== undefined &&
+    value !== undefined &&
+    canonicalJson(binder.bind(value, scope)) !== canonicalJson(operandOf(binder, key, scope).expression)
+  ) {
+    throw binder.failure(
+      "not-supported",
+      node.start,
+      "with DISTINCT, an aggregate can only be ordered by its argument",
+    );
+  }
   if (distinct)
     return aggregateReference(binder, { definition: definitionOf("list_distinct"), argument, parameters }, filter);
   const sorted = key === undefined ? undefined : operandOf(binder, key, scope);

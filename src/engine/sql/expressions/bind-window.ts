@@ -62,6 +62,13 @@ export function bindWindow(binder: Binder, node: CallNode, name: string, scope: 
     const problem = `the window function ${name}() is not allowed in ${scope.clause}${advice}`;
     throw binder.failure("grouping", node.start, problem);
   }
+  if (node.call.orderBy !== undefined && WINDOW_ONLY.has(SAME_AS.get(name) ?? name)) {
+    throw binder.failure(
+      "not-supported",
+      node.start,
+      `ORDER BY inside ${name}() is not supported; move it into OVER (…)`,
+    );
+  }
   const inside: Scope = { ...scope, clause: `the window of ${name}()`, windows: false };
   const written = binder.context.windowNamed(over);
   const order = written.orderBy.flatMap(({ expression: key, ...direction }): readonly SortKey[] => {

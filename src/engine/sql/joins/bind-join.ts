@@ -17,8 +17,9 @@ import type { StatementContext } from "../selects/bind-select.js";
 import { definitionOf, filtered, type Relation } from "../selects/relation.js";
 import { shownFields } from "../selects/select-items.js";
 import { hashJoinRelation } from "./hash-join-relation.js";
-import { bindCondition } from "./join-condition.js";
+import { bindCondition, sideOf } from "./join-condition.js";
 import { Lookup } from "./lookup-join.js";
+import { joinedWithKeys } from "./semi-join.js";
 
 /** The right side of a JOIN. */
 export interface JoinedTable {
@@ -37,6 +38,9 @@ const MAX_JOINED_SCANS = 16;
 export function bindJoin(statement: StatementContext, join: SyntaxJoin, left: Relation, table: JoinedTable): Relation {
   const { relation: right, rows } = table;
   const condition = bindCondition(statement, join, left, right);
+  const needsOnlyKeys = join.filter !== undefined && condition.others.every((other) => sideOf(other) !== undefined);
+  if (rows === undefined && needsOnlyKeys && condition.keys.length > 0)
+    return joinedWithKeys(join, left, right, condition);
   if (rows === undefined) return hashJoinRelation(join, { left, right }, condition);
   const lookup = new Lookup(
     condition,
@@ -45,6 +49,7 @@ export function bindJoin(statement: StatementContext, join: SyntaxJoin, left: Re
       right.columns.map(({ type }) => type),
     ),
   );
+  if (join.filter !== undefined && (needsOnlyKeys || lookup.isUnique)) return lookup.joined(join, left, right.columns);
   const { keeps } = join;
   if (lookup.isUnique && (keeps === "matches" || keeps === "left")) {
     return { ...lookup.joined(join, left, right.columns), areColumnsOpen: left.areColumnsOpen || right.areColumnsOpen };

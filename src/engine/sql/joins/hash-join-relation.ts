@@ -23,7 +23,7 @@ import { POSITION } from "../selects/bind-rows.js";
 import { packKeys } from "../selects/pack-keys.js";
 import { definitionOf, filtered, type Halves, type Relation, withMapFields } from "../selects/relation.js";
 import { columnsOf, tablesOf } from "./join-columns.js";
-import { type JoinCondition, type JoinSide, rightIndexOf, sideOf } from "./join-condition.js";
+import { type JoinCondition, type JoinSide, sideOf, withRightColumns } from "./join-condition.js";
 import { inJoinOrder } from "./join-order.js";
 
 const SIDES = ["left", "right"] as const;
@@ -77,14 +77,19 @@ class HashJoinBinder {
     const columns = carried("left", left.columns);
     const tables = left.tables && new Map([...left.tables].map(([name, own]) => [name, carried("left", own)]));
     const added = carried("right", right.columns);
-    const order = SIDES.flatMap((side) => (this.#sides[side].order ?? [POSITION]).map((key) => this.#carry(side, key)));
+    const shown = SIDES.slice(0, join.filter === undefined ? 2 : 1);
+    const order = shown.flatMap((side) => (this.#sides[side].order ?? [POSITION]).map((key) => this.#carry(side, key)));
+    const rows: Pick<Relation, "filter" | "order" | "plan"> = {
+      filter: null,
+      order,
+      plan: (halves) => this.#plan(...inJoinOrder(halves, order)),
+    };
+    if (join.filter !== undefined) return { ...left, columns, ...(tables && { tables }), ...rows };
     return {
       columns: columnsOf(join, { columns: this.#withCoalesced(columns, added) }, added),
       tables: tablesOf(join, { columns, ...(tables && { tables }) }, added),
       areColumnsOpen: left.areColumnsOpen || right.areColumnsOpen,
-      filter: null,
-      order,
-      plan: (halves) => this.#plan(...inJoinOrder(halves, order)),
+      ...rows,
     };
   }
 
@@ -129,12 +134,8 @@ class HashJoinBinder {
     return placeholder;
   }
 
-  /** Rewrites a part of ON that reads one side, so that this side can compute it. */
   #own(expression: Expression): Expression {
-    return withFields(expression, (field) => {
-      const column = this.#sides.right.columns[rightIndexOf(field) ?? -1];
-      return column === undefined ? field : definitionOf(column);
-    });
+    return withRightColumns(expression, this.#sides.right);
   }
 
   /**
@@ -184,6 +185,7 @@ class HashJoinBinder {
       columns: output.map(({ name, expression: { type } }) => ({ name, type })),
       join: {
         keeps: this.#join.keeps,
+        ...(this.#join.filter && { filter: this.#join.filter }),
         keyCount: this.#condition.keys.length,
         condition: withFields(on, define),
         right,

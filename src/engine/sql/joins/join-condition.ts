@@ -1,13 +1,13 @@
 /** Binds ON and USING, and divides them into join keys and other conditions. */
 
-import { type Expression, type FieldExpression, innerName } from "../../plan.js";
+import { type Expression, type FieldExpression, innerName, withFields } from "../../plan.js";
 import { flattened, isBool } from "../canonical.js";
 import { type Operand, unify } from "../coerce.js";
 import { ExpressionBinder } from "../expressions/bind-expression.js";
 import type { SyntaxExpression, SyntaxJoin } from "../parsing/syntax.js";
 import { type FieldName, FieldNames, type Scope } from "../scope.js";
 import type { StatementContext } from "../selects/bind-select.js";
-import type { Relation } from "../selects/relation.js";
+import { definitionOf, type Relation } from "../selects/relation.js";
 import { asIntegerKey, contentOf, hasNumbers } from "../text-values.js";
 import { tablesOf, unshadowed } from "./join-columns.js";
 
@@ -44,6 +44,13 @@ export function sideOf(expression: Expression): JoinSide | undefined {
   visit(expression);
   return sides.size === 1 ? [...sides][0] : undefined;
 }
+
+/** Rewrites a part of ON that reads one side, so that this side can compute it. */
+export const withRightColumns = (expression: Expression, { columns }: Relation): Expression =>
+  withFields(expression, (field) => {
+    const column = columns[rightIndexOf(field) ?? -1];
+    return column === undefined ? field : definitionOf(column);
+  });
 
 /** Throws a QueryError. */
 export function bindCondition(

@@ -57,7 +57,7 @@ export class Lookup {
     return this.#hasKeys ? negated(call("is_null", "bool", this.#found)) : literalOf("bool", this.#firstRow >= 0);
   }
 
-  /** Returns the result of an inner or left join, if the keys are unique. `columns` describe the table. */
+  /** Returns the result of a join that keeps no unmatched right row, and needs one match per key. `columns` describe the table. */
   joined(join: SyntaxJoin, left: Relation, columns: readonly FieldName[]): Relation {
     // Without keys, the only row is a constant, which a query may use outside its aggregates.
     const values = columns.map((column, index): Expression => {
@@ -71,6 +71,10 @@ export class Lookup {
       "and",
       this.#others.map((condition) => withFields(condition, (field) => values[rightIndexOf(field) ?? -1] ?? field)),
     );
+    if (join.filter !== undefined) {
+      const matches = connected("and", [this.isFound, call("coalesce", "bool", holds, literalOf("bool", false))]);
+      return filtered(left, [join.filter === "semi" ? matches : negated(matches)]);
+    }
     const isInner = join.keeps === "matches";
     const added = columns.map((column, index): FieldName => {
       const value = values[index] ?? literalOf(column.type, null);

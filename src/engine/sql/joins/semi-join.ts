@@ -3,12 +3,12 @@
  * SELECT are left-joined with the distinct values, so each row gains a hidden column that is NULL unless its value was found.
  */
 
-import { innerName, withFields } from "../../plan.js";
+import { innerName } from "../../plan.js";
 import type { SyntaxExpression, SyntaxJoin, SyntaxNode, SyntaxSource } from "../parsing/syntax.js";
 import type { StatementContext } from "../selects/bind-select.js";
-import { type BoundQuery, definitionOf, queryRelation, type Relation } from "../selects/relation.js";
+import { type BoundQuery, filtered, queryRelation, type Relation } from "../selects/relation.js";
 import { hashJoinRelation } from "./hash-join-relation.js";
-import { bindCondition, rightField } from "./join-condition.js";
+import { bindCondition, type JoinCondition, rightField, sideOf, withRightColumns } from "./join-condition.js";
 
 /** The name of the hidden column. */
 export const foundValueName = ({ query }: SyntaxNode<"in-query">): string => innerName(`list ${query.id}`);
@@ -31,23 +31,49 @@ export function semiJoinRelation(
   const right = { kind: "query", query, columnNames: null, qualifiers: [], start } as const;
   const join: SyntaxJoin = { kind: "join", left: source, right, keeps: "left", on, using: [], qualifiers: [], start };
   const values = queryRelation(list, [name]);
-  const [column] = values.columns;
   const [key] = bindCondition(statement, join, left, values).keys;
-  if (column === undefined || key === undefined) return undefined;
-  const { type } = key.right;
-  if (type === "timestamp" && statement.zone !== undefined) return undefined;
+  if (key === undefined || (key.right.type === "timestamp" && statement.zone !== undefined)) return undefined;
+  return joinedWithKeys(join, left, values, { keys: [key], others: [] }, [name]);
+}
+
+/**
+ * Joins with the distinct keys of the right side, so that a left row has at most one match. Each condition other than the keys
+ * must read one side only. The keys become hidden columns with `names`.
+ */
+export function joinedWithKeys(
+  join: SyntaxJoin,
+  left: Relation,
+  right: Relation,
+  { keys, others }: JoinCondition,
+  names: readonly string[] = [],
+): Relation {
+  const own = others.filter((condition) => sideOf(condition) === "right");
+  const { filter } = filtered(
+    right,
+    own.map((condition) => withRightColumns(condition, right)),
+  );
+  const columns = keys.map(({ right: { type } }, index) => ({
+    name: names[index] ?? innerName(`key ${index}`),
+    type,
+    isHidden: true,
+  }));
   // The values are made distinct after their conversion, because "1" and "01" would otherwise both match a row.
-  const plan = values.plan({
-    map: { filter: values.filter, keys: [withFields(key.right, () => definitionOf(column))], aggregates: [] },
+  const plan = right.plan({
+    map: { filter, keys: keys.map((key) => withRightColumns(key.right, right)), aggregates: [] },
     finish: {
-      columns: [{ name, expression: { kind: "key", type, index: 0 } }],
+      columns: columns.map(({ name, type }, index) => ({ name, expression: { kind: "key", type, index } })),
       having: null,
       orderBy: [],
       limit: null,
       offset: 0,
     },
   });
-  const distinct = queryRelation({ plan, columns: [{ name, type, isHidden: true }] }, []);
-  const keys = [{ left: key.left, right: rightField(0, type) }];
-  return hashJoinRelation(join, { left, right: distinct }, { keys, others: [] });
+  return hashJoinRelation(
+    join,
+    { left, right: queryRelation({ plan, columns }, []) },
+    {
+      keys: keys.map((key, index) => ({ left: key.left, right: rightField(index, key.right.type) })),
+      others: others.filter((condition) => !own.includes(condition)),
+    },
+  );
 }

@@ -56,6 +56,9 @@ function parseComparison(cursor: TokenCursor): SyntaxExpression {
   const { start } = cursor.peek();
   let left = parseBinary(cursor, COMPARISONS, parsePredicate);
   while (cursor.takeKeywords("is")) left = parseIs(cursor, left, start);
+  if (cursor.isKeyword("isnull") || cursor.isKeyword("notnull")) {
+    throw cursor.unexpected("expected parentheses around IS, or AS before an alias");
+  }
   return left;
 }
 

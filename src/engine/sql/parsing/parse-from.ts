@@ -16,6 +16,7 @@ export function parseFrom(cursor: TokenCursor): SyntaxSource {
   }
   let source: SyntaxSource = parseTable(cursor);
   while (isJoinAhead(cursor)) source = parseJoin(cursor, source);
+  refuseOtherJoin(cursor);
   if (cursor.isSymbol(",")) throw cursor.failure("not-supported", "several tables in FROM need JOIN … ON a = b");
   return source;
 }
@@ -28,23 +29,76 @@ const JOINS: ReadonlyMap<string, PreservedSides> = new Map([
   ["left", "left"],
   ["right", "right"],
   ["full", "both"],
+  ["semi", "matches"],
+  ["anti", "left"],
 ]);
 
-const isJoinAhead = (cursor: TokenCursor): boolean => [...JOINS.keys()].some((word) => cursor.isKeyword(word));
+const FILTERS = ["semi", "anti"] as const;
+
+/** The kinds of joins that other dialects have, with their replacements. */
+const OTHER_JOINS: ReadonlyMap<string, string> = new Map([
+  [
+    "asof",
+    "write JOIN … ON a.id = b.id AND a.time >= b.time QUALIFY row_number() OVER (PARTITION BY a._file, a._offset ORDER BY b.time DESC) = 1",
+  ],
+  ["positional", "select row_number() OVER () AS n on each side, and write JOIN … USING (n)"],
+  ["any", "write SEMI JOIN, or group the right side by its key"],
+]);
+
+const isJoinAhead = (cursor: TokenCursor, ahead = 0): boolean =>
+  [...JOINS.keys()].some((word) => cursor.isKeyword(word, ahead)) && !isAliasAhead(cursor, ahead);
+
+/** Whether SEMI or ANTI is an alias. These words are not reserved. */
+const isAliasAhead = (cursor: TokenCursor, ahead: number): boolean =>
+  FILTERS.some(
+    (word) => cursor.isKeyword(word, ahead) && (!cursor.isKeyword("join", ahead + 1) || cursor.isTableName(word)),
+  );
+
+/** Throws a QueryError if a join of an unsupported kind starts `ahead` tokens from here. */
+function refuseOtherJoin(cursor: TokenCursor, ahead = 0): void {
+  const { kind, text, start } = cursor.peek(ahead);
+  const help = kind === "word" ? OTHER_JOINS.get(text.toLowerCase()) : undefined;
+  if (help === undefined || !isJoinAhead(cursor, ahead + 1) || cursor.isTableName(text.toLowerCase())) return;
+  throw cursor.failure("not-supported", `${text.toUpperCase()} JOIN is not supported; ${help}`, start);
+}
+
+function parseTableAlias(cursor: TokenCursor): string | null {
+  refuseOtherJoin(cursor);
+  if (cursor.takeKeywords("as")) {
+    if (
+      ["symbol", "end"].includes(cursor.peek().kind) ||
+      (isJoinAhead(cursor) && isReserved(cursor.peek()) && !cursor.isTableName(cursor.peek().text.toLowerCase()))
+    )
+      throw cursor.unexpected("expected a name after AS");
+    return cursor.next().text;
+  }
+  if (isJoinAhead(cursor)) return null;
+  if (cursor.peek().kind !== "word" || isReserved(cursor.peek())) return takeAlias(cursor);
+  refuseOtherJoin(cursor, 1);
+  const word = cursor.peek().text.toLowerCase();
+  if (FILTERS.some((filter) => filter === word) && isJoinAhead(cursor, 1) && !cursor.isTableName(word))
+    throw cursor.failure("syntax", `write ${word.toUpperCase()} JOIN, or AS ${word} for an alias`);
+  return isJoinAhead(cursor, 1) ? cursor.next().text : takeAlias(cursor);
+}
+
+const isReserved = ({ text }: Token): boolean => RESERVED_WORDS.has(text.toLowerCase());
 
 function parseJoin(cursor: TokenCursor, left: SyntaxSource): SyntaxSource {
   const { start, text } = cursor.peek();
-  const keeps = JOINS.get(text.toLowerCase()) ?? "matches";
-  const isCross = cursor.isKeyword("cross");
-  if (!cursor.isKeyword("join")) cursor.next();
-  if (keeps !== "matches") cursor.takeKeywords("outer");
+  const first = text.toLowerCase();
+  if (first !== "join") cursor.next();
+  const filter = FILTERS.find((word) => first === word || (first === "left" && cursor.takeKeywords(word)));
+  const keeps = JOINS.get(filter ?? first) ?? "matches";
+  if (keeps !== "matches" && filter === undefined) cursor.takeKeywords("outer");
   cursor.expectKeyword("join");
   const right = cursor.queries.readJoined(() => parseTable(cursor));
-  const qualifiers = [...left.qualifiers, ...right.qualifiers];
-  const join = { kind: "join", left, right, keeps, qualifiers, start } as const;
-  if (isCross) return { ...join, on: null, using: [] };
+  const qualifiers = filter === undefined ? [...left.qualifiers, ...right.qualifiers] : left.qualifiers;
+  const filtering = filter && { filter, omitsLeft: first === filter };
+  const join = { kind: "join", left, right, keeps, ...filtering, qualifiers, start } as const;
+  if (first === "cross") return { ...join, on: null, using: [] };
   if (cursor.takeKeywords("using")) {
-    const using = parseColumnNames(cursor) ?? [];
+    const using = parseColumnNames(cursor);
+    if (using === null) throw cursor.unexpected("expected the columns of USING in parentheses");
     for (const name of using) cursor.queries.columnNames.add(name);
     return { ...join, on: null, using };
   }
@@ -67,16 +121,15 @@ export function parseColumnNames(cursor: TokenCursor): readonly string[] | null 
 
 function parseTable(cursor: TokenCursor): SyntaxLogs | SyntaxTable {
   const token = cursor.peek();
-  const aliasOf = (): string | null => (cursor.takeKeywords("as") ? cursor.next().text : takeAlias(cursor));
   const logs = (from: string | null, table = "logs"): SyntaxLogs => {
     const reference = [token.start, cursor.lastEnd] as const;
-    const qualifiers = [...new Set([table, "logs"]), ...listed(aliasOf())];
+    const qualifiers = [...new Set([table, "logs"]), ...listed(parseTableAlias(cursor))];
     const [readsUnparsed, readsAll] = [table === "unparsed", table === "records"];
     return registerLogs(cursor, { from, readsUnparsed, readsAll, reference, qualifiers });
   };
   if (cursor.isSymbol("(")) {
     const query = parseSubquery(cursor);
-    const alias = aliasOf();
+    const alias = parseTableAlias(cursor);
     const columnNames = alias === null ? null : parseColumnNames(cursor);
     return { kind: "query", query, columnNames, qualifiers: alias === null ? [] : [alias], start: token.start };
   }
@@ -97,7 +150,7 @@ function parseTable(cursor: TokenCursor): SyntaxLogs | SyntaxTable {
   const named = cursor.queries.named(token.text);
   if (named !== undefined) {
     cursor.next();
-    const alias = aliasOf();
+    const alias = parseTableAlias(cursor);
     const columnNames = (alias === null ? null : parseColumnNames(cursor)) ?? named.columnNames;
     return { kind: "query", query: named.query, columnNames, qualifiers: [alias ?? token.text], start: token.start };
   }

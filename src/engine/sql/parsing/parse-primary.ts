@@ -150,6 +150,8 @@ function parseCall(cursor: TokenCursor, readExpression: ReadExpression): SyntaxE
   if (cursor.isKeyword("within") && cursor.isKeyword("group", 1) && cursor.isSymbol("(", 2)) {
     throw cursor.failure("not-supported", "WITHIN GROUP is not supported; write quantile(column, 0.95)");
   }
+  if (cursor.isKeyword("export_state"))
+    throw cursor.failure("not-supported", "EXPORT_STATE is not supported; for an alias, write AS export_state");
   const over = cursor.takeKeywords("over") ? parseWindow(cursor, readExpression) : null;
   if (over !== null) cursor.queries.noteWindow();
   const call = { ...plain, star, distinct, filter, over, ...(orderBy === undefined ? {} : { orderBy }) };

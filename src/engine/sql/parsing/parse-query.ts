@@ -160,8 +160,7 @@ class StatementReader implements QueryReader {
       const name = cursor.next().text;
       const columnNames = parseColumnNames(cursor);
       cursor.expectKeyword("as");
-      cursor.takeKeywords("not");
-      cursor.takeKeywords("materialized");
+      if (!cursor.takeKeywords("not", "materialized")) cursor.takeKeywords("materialized");
       const query = parseSubquery(cursor);
       this.#named = new Map([...this.#named, [name.toLowerCase(), { query, columnNames }]]);
     } while (cursor.takeSymbol(","));

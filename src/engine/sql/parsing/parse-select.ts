@@ -71,6 +71,7 @@ function parseClauses(
   if (cursor.takeKeywords("window")) {
     do {
       const name = cursor.next().text.toLowerCase();
+      if (windows.has(name)) throw cursor.failure("syntax", `the window "${name}" is defined twice; rename one`);
       cursor.expectKeyword("as");
       windows.set(name, parseWindow(cursor, parseExpression));
     } while (cursor.takeSymbol(","));

@@ -9,6 +9,8 @@ export function parseTypeName(cursor: TokenCursor): string {
   if (name === "double") cursor.takeKeywords("precision");
   if (name === "timestamp" && !cursor.takeKeywords("with", "time", "zone"))
     cursor.takeKeywords("without", "time", "zone");
+  if (cursor.isKeyword("array"))
+    throw cursor.failure("not-supported", "ARRAY types are not supported; for an alias, write AS array");
   if (cursor.isSymbol("(")) throw cursor.failure("not-supported", `parameters of the type ${name} are not supported`);
   return name;
 }

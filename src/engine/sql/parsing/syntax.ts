@@ -1,6 +1,6 @@
 /** The syntax tree of a query, before names and types are resolved. */
 
-import type { PreservedSides } from "../../plan.js";
+import type { JoinFilter, PreservedSides } from "../../plan.js";
 
 /** A half-open range of the query text. */
 export interface TextRange {
@@ -161,6 +161,10 @@ export interface SyntaxJoin {
   readonly left: SyntaxSource;
   readonly right: SyntaxLogs | SyntaxTable;
   readonly keeps: PreservedSides;
+  /** An ANTI JOIN keeps the unmatched rows of the left side, and a SEMI JOIN keeps none. */
+  readonly filter?: JoinFilter;
+  /** Set for SEMI or ANTI without the optional LEFT. */
+  readonly omitsLeft?: boolean;
   /** Null for CROSS JOIN and USING. */
   readonly on: SyntaxExpression | null;
   /** The columns of USING. */

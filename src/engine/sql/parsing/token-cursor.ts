@@ -25,6 +25,7 @@ export class TokenCursor {
   readonly sql: string;
   readonly queries: QueryReader;
   readonly #tokens: readonly Token[];
+  readonly #tableNames = new Map<string, boolean>();
   #at = 0;
   #depth = 0;
 
@@ -59,6 +60,19 @@ export class TokenCursor {
   isSymbol(symbol: string, ahead = 0): boolean {
     const token = this.peek(ahead);
     return token.kind === "symbol" && token.text === symbol;
+  }
+
+  /** Whether a lowercase word qualifies columns, and otherwise occurs only once: as the alias of their table. */
+  isTableName(word: string): boolean {
+    const known = this.#tableNames.get(word);
+    if (known !== undefined) return known;
+    const followers = this.#tokens.filter((_, index) => {
+      const token = this.#tokens[index - 1];
+      return token?.kind !== "string" && token?.text.toLowerCase() === word;
+    });
+    const isName = followers.length > 1 && followers.filter(({ text }) => text !== ".").length === 1;
+    this.#tableNames.set(word, isName);
+    return isName;
   }
 
   /** Consumes the keywords if all of them come next. */

@@ -205,7 +205,7 @@ export class QueryBinder implements Subqueries {
   /** `hasStar` says whether the enclosing SELECT has a `*`. */
   #joinOf(written: SyntaxJoin, hasStar: boolean): Relation {
     const join = withOwnQualifiers(written);
-    const { relation, ...rows } = this.#joinedOf(join.right, hasStar);
+    const { relation, ...rows } = this.#joinedOf(join.right, hasStar && join.filter === undefined);
     const left = join.left.kind === "query" ? this.#subqueryOf(join.left) : this.#relationOf(join.left, hasStar);
     const columns = withPrecedence(join, left, relation.columns);
     return bindJoin(this.#context, join, left, { relation: { ...relation, columns }, ...rows });

@@ -224,8 +224,17 @@ function contextOf(statement: StatementContext, select: SyntaxSelect, relation: 
       throw new QueryError("grouping", statement.sql, window.start, `window "${window.base}" refers to itself`);
     }
     const known = windowNamed(named, depth + 1);
+    if (window.partitionBy.length > 0 && known.partitionBy.length > 0) {
+      throw new QueryError(
+        "grouping",
+        statement.sql,
+        window.start,
+        `window "${window.base}" already has PARTITION BY; remove one`,
+      );
+    }
     return {
       ...known,
+      partitionBy: [...known.partitionBy, ...window.partitionBy],
       orderBy: window.orderBy.length > 0 ? window.orderBy : known.orderBy,
       frame: window.frame ?? known.frame,
     };

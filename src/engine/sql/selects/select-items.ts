@@ -21,7 +21,8 @@ export function expandStars(
   select: SyntaxSelect,
   columns: readonly FieldName[],
 ): readonly SyntaxItem[] {
-  const { source } = select;
+  let { source } = select;
+  while (source.kind === "join" && source.filter !== undefined) source = source.left;
   const readsLogs = source.kind !== "query";
   const shown = readsLogs ? shownFields(columns, source.kind === "logs" && source.readsUnparsed) : columns;
   const items: SyntaxItem[] = [];

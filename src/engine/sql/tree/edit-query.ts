@@ -88,3 +88,15 @@ export function withSource(sql: string, references: readonly SyntaxLogs[], sourc
   });
   return edited(sql, edits);
 }
+
+/**
+ * Spells SEMI and ANTI JOIN with LEFT, for SQL that nodes will parse. Versions up to 0.3.0 reject that form, whereas they take
+ * the bare keyword for an alias and run an inner join.
+ */
+export function withExplicitJoins(sql: string): string {
+  const joins = partsOf([parseStatement(sql).query]).filter((part) => part.kind === "join" && part.omitsLeft === true);
+  return editedKeepingNames(
+    sql,
+    joins.map(({ start }) => [start, start, "LEFT "]),
+  );
+}

@@ -10,6 +10,8 @@ export interface QueryFacts {
   readonly columns: ReadonlySet<string>;
   /** Whether any FROM clause is `records()`. */
   readonly readsRecords: boolean;
+  /** Whether it has a SEMI or ANTI JOIN, or adds PARTITION BY to a named window. */
+  readonly isMisreadByOldNodes: boolean;
   /** Whether it compares a timestamp column with a bound, or reads the clock. */
   readonly filtersByTime: boolean;
   /** Whether it compares the `_time` of different rows, by sorting or with `min` or `max`. */
@@ -27,6 +29,7 @@ export function queryFactsOf(sql: string): QueryFacts {
   return {
     columns: new Set(columnNames.map((name) => name.toLowerCase())),
     readsRecords: logs.some(({ readsAll }) => readsAll === true),
+    isMisreadByOldNodes: parts.some(isMisread),
     filtersByTime: parts.some(isTimeFilter),
     ordersByTime: parts.some(isTimeOrder),
   };
@@ -59,4 +62,10 @@ function sortKeysOf(part: SyntaxPart): readonly SyntaxSortKey[] {
   if (part.kind === "call") return [...(part.call.orderBy ?? []), ...(part.call.over?.orderBy ?? [])];
   if (part.kind === "select") return [part, ...part.windows.values()].flatMap(({ orderBy }) => orderBy);
   return "arms" in part ? part.orderBy : [];
+}
+
+function isMisread(part: SyntaxPart): boolean {
+  if (part.kind === "join") return part.filter !== undefined;
+  const windows = part.kind === "select" ? [...part.windows.values()] : part.kind === "call" ? [part.call.over] : [];
+  return windows.some((window) => window !== null && window.base !== null && window.partitionBy.length > 0);
 }
