@@ -44,10 +44,9 @@ export function isVisible(table: AlertTable, { name, value }: LiveRule, permitte
   return isWithinRights([...reach, ...(table.get("evaluation", name)?.value.sources ?? [])], permitted);
 }
 
-/** A limited user's name may have had wider rights before. */
+/** A user's name may have had wider rights before. */
 const isOwnRule = (table: AlertTable, entry: LiveRule, applier: Applier | undefined): boolean =>
-  entry.value.applier?.name === applier?.name &&
-  (applier === undefined || !isLimited(applier.sources) || isVisible(table, entry, applier.sources));
+  entry.value.applier?.name === applier?.name && (applier === undefined || isVisible(table, entry, applier.sources));
 
 const forbidden = (message: string): ChangeRefusal => ({ code: "forbidden", message });
 

@@ -6,7 +6,7 @@
  * or cached data. That protects against bugs, not against a compromised node.
  */
 
-import { includesPartOf, isLimited, isWithinRights } from "../../job/source-rights.js";
+import { includesPartOf, isWithinRights } from "../../job/source-rights.js";
 import type { Sources, Submitter } from "../../job/submitter.js";
 import type { NodePrincipal, Role, UserPrincipal } from "./certificates.js";
 
@@ -151,8 +151,7 @@ export class Permit {
   allowsJob({ submitter, sources, reach = sources }: OwnedJob): boolean {
     if (this.allowsAllJobs) return true;
     const isOwn = this.#scopes.has("own-jobs") && this.#caller.kind === "user" && submitter === this.#caller.name;
-    // A limited user's name may have had wider rights before.
-    if (isOwn && !isLimited(this.sources)) return true;
+    // Owning a job is not enough, because the name may have had wider rights before.
     return (isOwn || this.#scopes.has("own-sources")) && isWithinRights(reach, this.sources);
   }
 

@@ -75,6 +75,11 @@ describe("With a rule of ada over web", () => {
     ["bob can silence it", silence(user("bob", "web")), undefined],
     ["a user without the source cannot find it", silence(user("eve", "app")), "not-found"],
     ["ada can delete it", deleteRule(table, "a", ada, 0), undefined],
+    [
+      "ada cannot replace it after losing web",
+      apply(table, [ruleOf("a", { sources: ["app"] })], user("ada", "app")),
+      "forbidden",
+    ],
     ["an admin can delete it", deleteRule(table, "a", ADMIN, 0), undefined],
     ["its receiver cannot be deleted", deleteReceiver(table, "hook", ADMIN, 0), "in-use"],
     ["1000 more rules are too many", apply(table, many), "too-many"],

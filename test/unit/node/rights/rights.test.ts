@@ -87,6 +87,14 @@ describe("For jobs", () => {
     expect(seen(CALLERS[who], call)).toEqual(may);
   });
 
+  test.each(["GetResult", "GetStatus", "WatchStatus", "List"])(
+    "%s hides an own job over a source that was lost",
+    (call) => {
+      const permit = permitFor(person("read", "submit"), `/logmr.v1.Jobs/${call}`);
+      expect(permit?.allowsJob({ submitter: "ada", sources: ["bank"] })).toBe(false);
+    },
+  );
+
   test("roles are additive", () => {
     expect(seen(person("read", "submit"), "GetResult")).toEqual([true, true, false, false]);
     expect(seen(person("read", "submit"), "Cancel")).toEqual([true, false, false, false]);
