@@ -162,7 +162,11 @@ async function assemble(
   const planner = new SourcePlanner(identity.id, finder, processClock);
   const protocol = protocolOf(config);
   const shared = { clock: processClock, network, store, protocol, trust, log };
-  const { revocations, clocks, alerts } = openSideChannels({ ...shared, node: (): NodeDriver => driver });
+  const { revocations, clocks, alerts } = openSideChannels({
+    proxyReceivers: config.proxyReceivers,
+    ...shared,
+    node: (): NodeDriver => driver,
+  });
   closers.push(clocks.start());
   const peerNetwork = watchDials(alerts.network, firstCall, log, onUnusable);
   const jobGuard = new OutOfMemoryGuard(config.dataDir, name, log);

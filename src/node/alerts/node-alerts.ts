@@ -47,6 +47,7 @@ export interface NodeAlertsOptions extends Omit<AlertPorts, "worker"> {
   readonly protocol: Protocol;
   readonly trust: Trust | undefined;
   readonly log: Log;
+  readonly proxyReceivers?: boolean;
   /** The node is created after its network, so this is not called before {@link NodeAlerts.start}. */
   readonly node: () => NodeService;
 }

@@ -66,6 +66,7 @@ export interface NodeConfig {
   readonly maxJobs: number | undefined;
   readonly queue: QueueConfig | undefined;
   readonly kubernetes: KubernetesSettings | undefined;
+  readonly proxyReceivers: boolean;
   readonly logLevel: LogLevel;
   readonly logFormat: LogFormat | undefined;
   readonly backWithinMs: number | undefined;
@@ -191,6 +192,7 @@ export function parseNodeConfig(sources: readonly SettingSource[]): NodeConfig {
     maxJobs: maxJobs === undefined ? undefined : Number(maxJobs),
     queue: queueOf(given),
     kubernetes: kubernetesOf(first),
+    proxyReceivers: first("proxy-receivers") === "true",
     logLevel: (first("log-level") as LogLevel | undefined) ?? "info",
     logFormat: first("log-format") as LogFormat | undefined,
     backWithinMs: durationMs(first("back-within") ?? ""),

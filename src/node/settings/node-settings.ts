@@ -200,6 +200,11 @@ export const NODE_SETTINGS = {
     "TIME",
     "retire a dead member once its Kubernetes node has been deleted for this long (default: 2m)",
   ),
+  "proxy-receivers": setting(
+    "switch",
+    "",
+    "send notifications through https_proxy or http_proxy, except to hosts in no_proxy",
+  ),
   "log-level": choice(LOG_LEVELS, "log messages of at least this severity (default: info)"),
   "log-format": choice(
     LOG_FORMATS,

@@ -46,7 +46,7 @@ export const basicAuthorization = ({ username, password }: URL): string | undefi
     : `Basic ${Buffer.from(unescapeUrl(`${username}:${password}`)).toString("base64")}`;
 
 /** A proxy tunnels HTTPS, and forwards plain HTTP requests that name the whole URL. */
-async function routeOf(
+export async function routeOf(
   origin: URL,
   path: string,
   headers: Headers,
@@ -56,7 +56,13 @@ async function routeOf(
   const { protocol, hostname, port } = isForwarded ? proxy : origin;
   const agent = await agentFor(protocol, isForwarded ? undefined : proxy);
   const route = { agent, protocol, hostname: bareHost(hostname), port, timeout: IDLE_TIMEOUT_MS };
-  if (!isForwarded) return { ...route, path, headers };
+  if (proxy === undefined) return { ...route, path, headers };
+  if (!isForwarded) {
+    // In a tunnel to an IP address, the agent would compare the certificate with "localhost".
+    const { checkServerIdentity: check } = await import("node:tls");
+    const checkServerIdentity: typeof check = (_host, certificate) => check(route.hostname, certificate);
+    return { ...route, path, headers, ...{ checkServerIdentity } };
+  }
   const authorization = basicAuthorization(proxy);
   const added = { host: origin.host, ...(authorization && { "proxy-authorization": authorization }) };
   return { ...route, path: origin.origin + path, headers: { ...headers, ...added } };

@@ -113,6 +113,7 @@ describe("a node's configuration", () => {
       consulTokenFile: "text",
       ephemeral: false,
       replaceDead: true,
+      proxyReceivers: true,
       name: "text",
       dataDir: "/d",
       encryptionKeyFile: "text",

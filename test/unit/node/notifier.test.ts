@@ -219,3 +219,34 @@ test("Alertmanager receives an expiry that each refresh extends, with the same l
     [{ ...alert, endsAt: "2026-03-10T12:38:00.000Z" }],
   ]);
 });
+
+test.each([
+  ["Discord gets the API version whose Retry-After is in seconds", 204, ["/api/v10"]],
+  ["A relay for Discord without that version gets its own URL", 404, ["/api/v10", "/api"]],
+])("%s", async (_, status, prefixes) => {
+  const { notifier, received, port } = await setUp((response, count) =>
+    response.writeHead(count === 1 ? status : 204).end(),
+  );
+  const path = "/webhooks/1/t?thread_id=2";
+  const url = `http://127.0.0.1:${port}/api${path}`;
+  expect(
+    await notifier.test(RULE, [FIRING], { name: "chat", kind: "webhook", service: "discord", url }),
+  ).toBeUndefined();
+  expect(received.map(({ request }) => request.url)).toEqual(prefixes.map((prefix) => prefix + path));
+});
+
+test.each([true, false])(
+  "With proxyReceivers %s, a receiver follows http_proxy or ignores it",
+  async (proxyReceivers) => {
+    const [proxy, direct] = [await setUp(accept), await setUp(accept)];
+    vi.stubEnv("http_proxy", `http://127.0.0.1:${proxy.port}`);
+    vi.stubEnv("no_proxy", "localhost");
+    cleanups.push(() => vi.unstubAllEnvs());
+    const clock = { nowMs: () => 0, wallMs: () => 0, setTimer: () => () => undefined };
+    // This spelling of loopback is not exempt from the proxy.
+    const url = direct.receiver.url.replace("127.0.0.1", "[::ffff:7f00:1]");
+    await new Notifier({ clock, log: direct.log, proxyReceivers }).test(RULE, [FIRING], { ...direct.receiver, url });
+    const { received } = proxyReceivers ? proxy : direct;
+    expect(received.map(({ request }) => request.headers.authorization)).toEqual([`Basic ${btoa("ada:p@ss")}`]);
+  },
+);

@@ -11,7 +11,7 @@ import { describeFailure } from "./describe-failure.js";
 import { EvidenceCache } from "./evidence-cache.js";
 import { postJson, RefusedError } from "./post-json.js";
 import { Slots } from "./slots.js";
-import { webhookBodies } from "./webhook-body.js";
+import { webhookBodies, webhookUrls } from "./webhook-body.js";
 
 const TIMEOUT_MS = 30_000;
 /** The delay doubles after each failure. */
@@ -31,6 +31,13 @@ interface ReceiverQueue {
   /** Set by Retry-After, on the monotonic clock. */
   pausedUntilMs: number;
   isFailing: boolean;
+}
+
+interface NotifierOptions {
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Whether HTTP requests follow `https_proxy`, `no_proxy` and the like. */
+  readonly proxyReceivers?: boolean;
 }
 
 interface SendOptions {
@@ -57,13 +64,15 @@ const failureAt = (receiver: Receiver, error: unknown): string =>
 export class Notifier {
   readonly #clock: Clock;
   readonly #log: Log;
+  readonly #usesProxy: boolean;
   readonly #evidence: EvidenceCache;
   readonly #queues = new Map<string, ReceiverQueue>();
   /** Cancels the waits and requests in progress. */
   readonly #cancels = new Set<() => void>();
   #isClosed = false;
 
-  constructor({ clock, log }: { readonly clock: Clock; readonly log: Log }) {
+  constructor({ clock, log, proxyReceivers = false }: NotifierOptions) {
+    this.#usesProxy = proxyReceivers;
     this.#clock = clock;
     this.#log = log;
     this.#evidence = new EvidenceCache(clock, log);
@@ -184,7 +193,7 @@ export class Notifier {
     }
     for (const { event, content } of notified) {
       for (const body of receiver.kind === "webhook" ? webhookBodies(receiver, event, content) : [])
-        await this.#post(receiver.url, body, receiver);
+        await this.#postToWebhook(body, receiver);
       if (receiver.kind !== "nats") continue;
       const { publishOnce } = await import("../nats/client.js");
       // A stream must not drop a repeated state as a duplicate.
@@ -199,10 +208,20 @@ export class Notifier {
     return true;
   }
 
+  async #postToWebhook(body: unknown, receiver: Receiver): Promise<void> {
+    const { url, fallback } = webhookUrls(receiver);
+    try {
+      await this.#post(url, body, receiver);
+    } catch (error) {
+      if (fallback === undefined || !(error instanceof RefusedError && error.isPermanent)) throw error;
+      await this.#post(fallback, body, receiver);
+    }
+  }
+
   async #post(url: string, body: unknown, { headers }: Receiver): Promise<void> {
     const request = new AbortController();
     const stop = this.#after(TIMEOUT_MS, () => request.abort(new Error(`no response within ${TIMEOUT_MS / 1000} s`)));
-    await postJson(url, body, request.signal, headers).finally(stop);
+    await postJson(url, body, request.signal, headers, this.#usesProxy).finally(stop);
   }
 
   #sleep(ms: number): Promise<void> | undefined {

@@ -1,7 +1,7 @@
 /** Sends JSON to a webhook or to Alertmanager. */
 
-import { request as httpRequest, type IncomingMessage } from "node:http";
-import { request as httpsRequest } from "node:https";
+import type { IncomingMessage } from "node:http";
+import { sendRequest } from "../../../sources/objects/send-request.js";
 
 /** The client errors that can pass: timeout, conflict, locked, too early, and too many requests. */
 const TEMPORARY_STATUSES = [408, 409, 423, 425, 429];
@@ -22,7 +22,7 @@ export class RefusedError extends Error {
     const isClientError = statusCode >= 400 && statusCode < 500 && !TEMPORARY_STATUSES.includes(statusCode);
     this.isPermanent = (isClientError && !("retry-after" in headers)) || PERMANENT_REDIRECTS.includes(statusCode);
     const after = headers["retry-after"] ?? "";
-    this.retryAfterMs = (/^\d+$/.test(after) ? Number(after) * 1000 : Date.parse(after) - Date.now()) || 0;
+    this.retryAfterMs = (/^\d+(?:\.\d+)?$/.test(after) ? Number(after) * 1000 : Date.parse(after) - Date.now()) || 0;
   }
 }
 
@@ -30,26 +30,24 @@ export class RefusedError extends Error {
  * Resolves on a 2xx status. Credentials in the URL become basic authentication, and redirects are not followed. Unlike
  * `fetch`, this accepts every port. A {@link RefusedError} quotes the response, which may repeat the URL.
  */
-export function postJson(url: string, value: unknown, signal: AbortSignal, extraHeaders: object = {}): Promise<void> {
+export async function postJson(
+  url: string,
+  value: unknown,
+  signal: AbortSignal,
+  extraHeaders: object = {},
+  usesProxy = false,
+): Promise<void> {
   const body = JSON.stringify(value);
   const headers = {
     "content-type": "application/json",
-    "content-length": Buffer.byteLength(body),
+    "content-length": String(Buffer.byteLength(body)),
     "user-agent": "logmr",
     ...extraHeaders,
   };
-  const request = url.startsWith("https:") ? httpsRequest : httpRequest;
-  return new Promise((resolve, reject) => {
-    request(url, { method: "POST", headers, signal, agent: false }, (response) => {
-      const status = response.statusCode ?? 0;
-      if (status >= 200 && status < 300) {
-        resolve();
-        response.destroy();
-      } else void startOf(response).then((text) => reject(new RefusedError(response, text)));
-    })
-      .on("error", (error) => reject(signal.aborted ? signal.reason : error))
-      .end(body);
-  });
+  const response = await sendRequest(url, { method: "POST", headers, body, signal, usesProxy });
+  const status = response.statusCode ?? 0;
+  if (status < 200 || status >= 300) throw new RefusedError(response, await startOf(response));
+  response.destroy();
 }
 
 /** Returns the start of a response's body, and closes the connection. Never rejects. */

@@ -116,6 +116,22 @@ function serviceAt(url: string): WebhookService | undefined {
   return DISCORD_HOST.test(hostname) && !pathname.endsWith("/slack") ? "discord" : undefined;
 }
 
+/**
+ * Returns the URL to post to, and one to use if that is refused. Discord hands out URLs without a version. They select API v6,
+ * whose Retry-After is in milliseconds. A relay that imitates Discord may have no versioned path.
+ */
+export function webhookUrls({ url, service }: Pick<Webhook, "url" | "service">): {
+  readonly url: string;
+  readonly fallback?: string;
+} {
+  const versioned = new URL(url);
+  const isDiscord = DISCORD_HOST.test(versioned.hostname);
+  const path = versioned.pathname.replace(/^\/api\/(?:v[67]\/)?webhooks\//, "/api/v10/webhooks/");
+  if (path === versioned.pathname || !(isDiscord || service === "discord")) return { url };
+  versioned.pathname = path;
+  return { url: versioned.href, ...(!isDiscord && { fallback: url }) };
+}
+
 export function webhookBodies(receiver: Webhook, event: AlertEvent, notification: Notification): readonly object[] {
   const service = receiver.service ?? serviceAt(receiver.url);
   if (service !== undefined) return BODIES[service](notification, event, receiver);
