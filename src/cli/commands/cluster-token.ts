@@ -1,9 +1,10 @@
 /** `logmr cluster token`: creates a token with which a node joins or a user signs in. */
 
-import { Command, Option } from "commander";
+import { Command, InvalidArgumentError, Option } from "commander";
 import { shortDuration } from "../../base/duration.js";
 import { splitList } from "../../base/glob-braces.js";
 import { safeText } from "../../base/safe-text.js";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { UserGrant } from "../../generated/logmr/v1/admin.js";
 import { withAdmin } from "../cluster/local-admin.js";
 import { loopbackNote } from "../cluster/loopback-note.js";
@@ -27,7 +28,13 @@ interface TokenFlags {
 
 const MAX_USES = 1_000;
 const MAX_JOBS = 1_000;
-const names = (text: string): readonly string[] => splitList(text).map((name) => name.trim());
+const USER_FLAGS: readonly string[] = ["roles", "sources", "valid", "renew-for", "max-jobs"];
+
+function names(text: string): readonly string[] {
+  // An unset shell variable must not grant all sources.
+  if (/^[\s,]*$/.test(text)) throw new InvalidArgumentError("Expected at least one name.");
+  return splitList(text).map((name) => name.trim());
+}
 
 const option = <Value>(flag: string, text: string, parse: (text: string) => Value, value: string): Option =>
   new Option(flag, text).argParser(parse).default(parse(value), value);
@@ -59,7 +66,8 @@ export function tokenCommand(): Command {
         wholeNumber(1, MAX_JOBS),
       ),
     )
-    .action(async (flags: TokenFlags) => {
+    .action(async (flags: TokenFlags, command: Command) => {
+      if (flags.user === undefined) refuseUserFlags(command);
       const user = flags.user === undefined ? undefined : userOf(flags.user, flags);
       const request = { uses: flags.uses, redeemMs: BigInt(flags.for), user, reusable: flags.reusable };
       const { token, address, warnings } = await withAdmin(flags.dataDir, (admin) => admin.createToken(request));
@@ -72,6 +80,15 @@ export function tokenCommand(): Command {
       const note = loopbackNote(address);
       stream.write(`${invitation(flags)} ${address} --token ${token}\n${note === undefined ? "" : `${note}\n`}`);
     });
+}
+
+function refuseUserFlags(command: Command): void {
+  const given = command.options.find(
+    (flag) => USER_FLAGS.includes(flag.name()) && command.getOptionValueSource(flag.attributeName()) === "cli",
+  );
+  if (given === undefined) return;
+  const reason = "without it, the token admits a node, which can read every log and never expires";
+  throw new CommandError(EXIT.usage, `${given.long} needs --user NAME; ${reason}`);
 }
 
 function invitation({ user, uses, reusable, for: forMs }: TokenFlags): string {

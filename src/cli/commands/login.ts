@@ -15,6 +15,7 @@ import { type Credential, newUserKey, serverName } from "../../node/security/cer
 import { decodeToken } from "../../node/security/tokens.js";
 import { replaceFile } from "../../runtime/replace-file.js";
 import { fingerprintOption } from "../options/fingerprint-option.js";
+import { printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 
 interface LoginFlags {
@@ -45,6 +46,8 @@ async function runLogin(address: string, { token, sso, fingerprint, files }: Log
       : await redeem(address, token);
   const signedIn = signedInOf(credential);
   if (files !== undefined) {
+    if (typeof signedIn.renewal === "object")
+      printNotes(["warning: the token's --renew-for has no effect with --files; use a token with a longer --valid"]);
     standardOutput().write(writeFiles(files, signedIn, grpc));
     return;
   }

@@ -70,7 +70,8 @@ const ECDSA = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
 /** The DNS name in every node certificate, regardless of the node's address. */
 export const serverName = (cluster: string): string => `${cluster}.logmr.internal`;
 
-const USER_NAME = /^[A-Za-z0-9][A-Za-z0-9._@+-]{0,63}$/;
+/** Includes the punctuation of Entra ID's `userPrincipalName`. */
+const USER_NAME = /^[A-Za-z0-9][A-Za-z0-9._@+'!#^~-]{0,63}$/;
 
 export const isUserName = (text: string): boolean => USER_NAME.test(text);
 
@@ -169,7 +170,7 @@ export const rightsText = ({
   roles,
   sources,
 }: { readonly roles: readonly string[] } & Pick<UserPrincipal, "sources">): string =>
-  `${roles.join(", ")}; ${sources === "all" ? "all sources" : `sources ${sources.join(", ")}`}`;
+  `${roles.join(", ")}; ${sources === "all" || roles.includes("admin") ? "all sources" : `sources ${sources.join(", ")}`}`;
 
 /** Creates the key pair of a user, in PEM. */
 export function newUserKey(): { readonly key: string; readonly publicKey: string } {
@@ -187,8 +188,9 @@ const ALL = "*";
 function uriOf(principal: Principal): string {
   const { cluster } = principal;
   const kind = principal.kind === "user" && isLimited(principal.sources) ? LIMITED_USER : principal.kind;
+  // Node.js quotes a URI with an apostrophe, which `encodeURIComponent` leaves as it is.
   const of = (parts: readonly string[]): string =>
-    ["logmr:/", cluster, kind, ...parts.map(encodeURIComponent)].join("/");
+    ["logmr:/", cluster, kind, ...parts.map(encodeURIComponent)].join("/").replaceAll("'", "%27");
   if (principal.kind === "node") return of([principal.id]);
   const sources = principal.sources === "all" ? ALL : principal.sources.join(SEPARATOR);
   const maxJobs = principal.maxJobs === undefined ? [] : [String(principal.maxJobs)];

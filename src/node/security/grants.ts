@@ -11,7 +11,7 @@ const MAX_GLOB_CHARACTERS = 256;
 const VALID_MS = 90 * 24 * 60 * 60_000;
 
 export const USER_NAME_RULE =
-  "a user name must start with a letter or digit, and have up to 64 letters, digits and . _ @ + -";
+  "a user name must start with a letter or digit, and have up to 64 letters, digits and . _ @ + - ' ! # ^ ~";
 
 /** Applies the defaults. Throws an error with a message for the user. */
 export function grantOf({ name, validMs, renewForMs, ...rights }: WireGrant): UserGrant {
@@ -40,8 +40,24 @@ export function rightsOf({
   const unlimited = known.find((role) => role === "admin" || role === "code");
   if (unlimited !== undefined && isLimited(granted))
     throw new Error(`the role ${unlimited} can read every log, so it cannot be limited to part of a source`);
+  if (known.includes("admin") && !isAll)
+    throw new Error("the role admin reads all sources; remove it, or remove --sources");
   if (maxJobs !== undefined && maxJobs < 1) throw new Error("max_jobs must be at least 1");
   return { roles: known, sources: granted, ...(maxJobs === undefined ? {} : { maxJobs }) };
+}
+
+/** Returns a warning for each limit of valid rights that has no effect. */
+export function ineffectiveLimits({
+  roles,
+  sources,
+  maxJobs,
+}: Pick<WireGrant, "roles" | "sources" | "maxJobs">): string[] {
+  const submits = roles.some((role) => role !== "read" && role !== "metrics");
+  const covered = sources.filter((entry) => entry.includes(":") && sources.includes(sourceOfEntry(entry)));
+  return [
+    ...(maxJobs === undefined || submits ? [] : ["the job limit has no effect without the role submit"]),
+    ...covered.map((entry) => `"${entry}" limits nothing, because all of "${sourceOfEntry(entry)}" is granted too`),
+  ];
 }
 
 /** Validates `NAME` or `NAME:glob`. A glob that ends in a slash includes everything below. */
