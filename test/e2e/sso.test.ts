@@ -3,11 +3,11 @@
 import { spawn } from "node:child_process";
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { presentIdToken } from "../../src/node/adapters/libp2p/redeem-token.js";
+import { askForProvider, presentIdToken } from "../../src/node/adapters/libp2p/redeem-token.js";
 import { newUserKey, principalOf } from "../../src/node/security/certificates.js";
 import { nonceOf } from "../../src/node/security/sso/provider.js";
 import { browse, newSigningKey } from "./identity-provider.js";
@@ -28,13 +28,13 @@ const nowSeconds = (): number => Math.floor(Date.now() / 1000);
 const ALL = "SELECT _message";
 
 /** Returns a function that presents one ID token to a node, and resolves to the person's name or to the refusal. */
-async function idToken(changes: object = {}, key?: Awaited<ReturnType<typeof newSigningKey>>) {
+async function idToken(changes: object = {}, key?: Awaited<ReturnType<typeof newSigningKey>>, startStamp?: string) {
   const { publicKey } = newUserKey();
   const person = { sub: "eve", email: "eve@example.com", email_verified: true, groups: ["shop"] };
   const token = {
     iss: cluster.provider.issuer,
     aud: "console",
-    nonce: nonceOf(publicKey),
+    nonce: nonceOf(publicKey, startStamp),
     iat: nowSeconds(),
     exp: nowSeconds() + 600,
   };
@@ -45,6 +45,7 @@ async function idToken(changes: object = {}, key?: Awaited<ReturnType<typeof new
       idToken: signed,
       accessToken: "none",
       publicKey,
+      startStamp,
     }).then(
       ({ certificate }) => JSON.stringify(principalOf(new X509Certificate(certificate))),
       (error: Error) => error.message,
@@ -99,6 +100,18 @@ describe("A node", () => {
       return { found: seen.includes('"name"') || undefined, seen };
     });
     expect(await old()).toContain("was not signed");
+  });
+
+  test("dates a backdated token by the start of its sign-in, at any node", async () => {
+    const stamp = async () => (await askForProvider(cluster.one, cluster.fingerprint)).startStamp;
+    const present = async (startStamp?: string, ageSeconds = 300) =>
+      (await idToken({ email: "back@example.com", iat: nowSeconds() - ageSeconds }, undefined, startStamp))();
+    const before = await stamp();
+    await cluster.admin("cluster", "revoke", "back@example.com");
+    expect(await present(await stamp())).toContain('"count":1');
+    expect(await present(before)).toContain("was revoked");
+    expect(await present(before?.replace(/^\d+/, `${Date.now()}`))).toContain("did not start at this cluster");
+    expect(await present(await stamp(), 700)).toContain("not issued in the last");
   });
 
   test("refuses a token from before the person was revoked", async () => {
@@ -245,6 +258,46 @@ describe("A certificate", () => {
       code: 2,
       stderr: expect.stringContaining("--renew-for must be longer than --valid"),
     });
+  });
+});
+
+describe("Nothing is silently ignored", () => {
+  test.each([
+    ...["--roles=read", "--sources=web", "--valid=90d", "--renew-for=1y", "--max-jobs=1"].map(
+      (flag) => [flag, 2, "needs --user"] as const,
+    ),
+    ["--user=ada --roles=admin --sources=pods", 2, "admin reads all sources"],
+    ["--user=ada --sources=", 2, "at least one name"],
+    ["--user=ada --roles=read --max-jobs=1", 0, "no effect without the role submit"],
+    ["--user=ada --sources=pods,pods:shop/**", 0, "limits nothing"],
+  ] as const)("in cluster token %s", async (flags, code, message) => {
+    expect(await cluster.admin("cluster", "token", ...flags.split(" "))).toMatchObject({
+      code,
+      stderr: expect.stringContaining(message),
+    });
+  });
+
+  test("in login --files", async () => {
+    const token = (await cluster.admin("cluster", "token", "--user=bot", "--renew-for=1y")).stdout.trim();
+    const { stderr } = await runClient(["login", cluster.one, "--token", token, "--files", cluster.at("pem")]);
+    expect(stderr).toContain("--renew-for has no effect with --files");
+  });
+
+  test("in the settings", async () => {
+    expect((await cluster.admin("cluster", "sso", "apply", cluster.at("sso.yaml"))).stderr).toBe("");
+    const groups = ["@a.example", "ada@a.example", "*@b.example"].map((key) => `"${key}": {roles: [read]}`);
+    const keys = "client_id: x\ncli_port:\ncli_client_secret: y\ngroups_claim: teams";
+    writeFileSync(cluster.at("odd.yaml"), `issuer: ${cluster.provider.issuer}\n${keys}\ngroups: {${groups}}`);
+    const { code, stderr } = await cluster.admin("cluster", "sso", "apply", cluster.at("odd.yaml"));
+    const warnings = [
+      'odd.yaml:3: "cli_port" is empty',
+      "matches first",
+      "no wildcards",
+      "groups_claim has no",
+      "is public",
+    ];
+    expect(stderr.trim().split("\n")).toEqual(warnings.map((text) => expect.stringContaining(text)));
+    expect(code).toBe(0);
   });
 });
 

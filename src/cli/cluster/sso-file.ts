@@ -7,13 +7,14 @@ import { messageOf } from "../../base/message-of.js";
 import { YamlFile } from "../../base/yaml-file.js";
 import type { SsoGroup, SsoSettings } from "../../generated/logmr/v1/admin.js";
 import { rightsOf } from "../../node/security/grants.js";
-import { isSafeUrl } from "../../node/security/sso/provider.js";
+import { CLIENT_AUTH_METHODS, isSafeUrl } from "../../node/security/sso/provider.js";
 
 const KEYS = [
   ...["issuer", "client_id", "groups", "scopes", "name_claim", "groups_claim", "verify_email", "valid"],
-  ...["cli_client_id", "cli_client_secret", "cli_port"],
+  ...["cli_client_id", "cli_client_secret", "cli_port", "client_auth", "use_proxy"],
 ];
 const GROUP_KEYS = ["roles", "sources", "max_jobs"];
+const BOOLEANS: readonly string[] = ["true", "false"];
 const GROUP_PREFIX = "group:";
 const DEFAULT_VALID_MS = 8 * 3_600_000;
 const MAX_VALID_MS = 30 * 24 * 3_600_000;
@@ -63,6 +64,19 @@ class Fields {
     return items;
   }
 
+  choice(key: string, choices: readonly string[]): string | undefined {
+    if (!this.#values.has(key)) return undefined;
+    const text = this.text(key).toLowerCase();
+    if (choices.includes(text)) return text;
+    throw this.mistake(key, `"${key}" must be ${choices.join(" or ")}`);
+  }
+
+  /** Returns a message for each key without a value, as a template with an unset variable leaves it. */
+  emptyValues(): string[] {
+    const empty = [...this.#values].filter(([key, node]) => !("items" in node) && this.text(key) === "");
+    return empty.map(([key]) => this.mistake(key, `"${key}" is empty; give it a value, or remove it`).message);
+  }
+
   integer(key: string, max: number): number | undefined {
     const text = this.text(key, "");
     if (text === "") return undefined;
@@ -72,7 +86,7 @@ class Fields {
 }
 
 /** Applies the defaults. Throws a YamlError that names the line. */
-export function parseSsoFile(path: string, content: string): SsoSettings {
+export function parseSsoFile(path: string, content: string, warn?: (message: string) => void): SsoSettings {
   const file = new YamlFile(path, content);
   if (file.contents === null) throw file.mistake(0, "the file is empty; it needs issuer, client_id and groups");
   const fields = new Fields(file, file.contents, KEYS);
@@ -80,21 +94,25 @@ export function parseSsoFile(path: string, content: string): SsoSettings {
   if (!isSafeUrl(issuer)) throw fields.mistake("issuer", '"issuer" must be the https:// URL of the provider');
   const validMs = durationMs(fields.text("valid", `${DEFAULT_VALID_MS}ms`)) ?? 0;
   if (validMs < 1000 || validMs > MAX_VALID_MS) throw fields.mistake("valid", '"valid" must be a time from 1s to 30d');
-  const verifies = fields.text("verify_email", "true").toLowerCase();
-  if (!/^(?:true|false)$/.test(verifies)) throw fields.mistake("verify_email", '"verify_email" must be true or false');
-  const groups = file.entries(fields.node("groups"), "a mapping of groups, such as sre: {roles: [read, submit]}");
+  const groups = file
+    .entries(fields.node("groups"), "a mapping of groups, such as sre: {roles: [read, submit]}")
+    .map(([name, node]) => [name, new Fields(file, node, GROUP_KEYS)] as const);
+  for (const mapping of [fields, ...groups.map(([, rights]) => rights)])
+    for (const message of mapping.emptyValues()) warn?.(message);
   return {
     issuer,
     clientId: fields.text("client_id"),
     scopes: [...new Set(["openid", ...fields.list("scopes", ["email", "profile"])])],
     nameClaim: fields.text("name_claim", "email"),
     groupsClaim: fields.text("groups_claim", "groups"),
-    trustsUnverified: verifies === "false",
+    trustsUnverified: fields.choice("verify_email", BOOLEANS) === "false",
+    usesProxy: fields.choice("use_proxy", BOOLEANS) === "true" || undefined,
+    clientAuth: fields.choice("client_auth", CLIENT_AUTH_METHODS),
     validSeconds: Math.round(validMs / 1000),
     cliClientId: fields.text("cli_client_id", fields.text("client_id")),
     cliClientSecret: fields.text("cli_client_secret", ""),
     cliPort: fields.integer("cli_port", MAX_PORT) ?? DEFAULT_CLI_PORT,
-    groups: groups.map(([name, node]) => groupOf(name, new Fields(file, node, GROUP_KEYS))),
+    groups: groups.map(([name, rights]) => groupOf(name, rights)),
   };
 }
 

@@ -25,7 +25,11 @@ export function ssoCommand(): Command {
     .argument("<file>", "the settings, in YAML; - reads standard input")
     .action(async (path: string, { dataDir }: Flags) => {
       const settings = readSettings(path);
-      print(await withAdmin(dataDir, (admin) => admin.applySso(settings)));
+      const response = await withAdmin(dataDir, (admin) => admin.applySso(settings));
+      const applied = response.status?.settings;
+      if (applied?.usesProxy !== settings.usesProxy || applied?.clientAuth !== settings.clientAuth)
+        printNotes(["warning: this node ignores use_proxy and client_auth; upgrade it, and apply the file again"]);
+      print(response);
     });
   const show = new Command("show")
     .description("print the settings, and the commands with which people sign in")
@@ -40,7 +44,9 @@ export function ssoCommand(): Command {
 
 function readSettings(path: string): SsoSettings {
   try {
-    return parseSsoFile(path, readFileSync(path === "-" ? 0 : path, "utf8"));
+    return parseSsoFile(path, readFileSync(path === "-" ? 0 : path, "utf8"), (warning) =>
+      printNotes([`warning: ${warning}`]),
+    );
   } catch (error) {
     throw error instanceof YamlError ? new CommandError(EXIT.usage, error.message, error) : asInputError(error, path);
   }

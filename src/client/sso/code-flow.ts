@@ -3,10 +3,18 @@
  * certificate. The console and `logmr login --sso` both use it.
  */
 
+import type { ClientAuth } from "openid-client";
 import { safeText } from "../../base/safe-text.js";
 import { tokenProblem } from "../../node/adapters/grpc/node-problem.js";
 import { type Credential, newUserKey } from "../../node/security/certificates.js";
-import { discover, nonceOf, type Provider, ProviderError } from "../../node/security/sso/provider.js";
+import {
+  CLIENT_AUTH_METHODS,
+  discover,
+  isGoogle,
+  nonceOf,
+  type Provider,
+  ProviderError,
+} from "../../node/security/sso/provider.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 
 const TIMEOUT_SECONDS = 10;
@@ -43,24 +51,34 @@ export const providerOf = (cluster: SsoCluster): Promise<Provider> =>
 /** With `asksForAccount`, the provider asks for a password even if it knows the person. Throws a {@link CommandError}. */
 export async function startSignIn(
   cluster: SsoCluster,
-  { issuer, scope }: Provider,
+  provider: Provider,
   client: SsoClient,
   asksForAccount = false,
 ): Promise<SignInStarted> {
+  const { issuer, scope, clientAuth, startStamp } = provider;
   const oidc = await import("openid-client");
   const failed = (cause: unknown): never => {
+    // The token endpoint challenges a client whose basic authentication has failed.
+    if (cause instanceof oidc.WWWAuthenticateChallengeError)
+      throw signInFailure(issuer, cause, { error: "invalid_client" });
     const isRefusal = cause instanceof oidc.AuthorizationResponseError || cause instanceof oidc.ResponseBodyError;
     throw signInFailure(issuer, cause, isRefusal ? cause : undefined);
   };
-  const authentication = client.secret === "" ? undefined : oidc.ClientSecretPost(client.secret);
-  const configuration = await discover(issuer, client.id, TIMEOUT_SECONDS, authentication).catch(failed);
+  const sendSecret: ClientAuth = (server, ...request) => {
+    const offered = server.token_endpoint_auth_methods_supported;
+    const method = clientAuth ?? CLIENT_AUTH_METHODS.find((known) => offered?.includes(known));
+    const authenticate = method === "client_secret_basic" ? oidc.ClientSecretBasic : oidc.ClientSecretPost;
+    return authenticate(client.secret)(server, ...request);
+  };
+  const authentication = client.secret === "" ? undefined : sendSecret;
+  const configuration = await discover(provider, client.id, TIMEOUT_SECONDS, authentication).catch(failed);
   const { key, publicKey } = newUserKey();
-  const [state, nonce, verifier] = [oidc.randomState(), nonceOf(publicKey), oidc.randomPKCECodeVerifier()];
+  const [state, nonce, verifier] = [oidc.randomState(), nonceOf(publicKey, startStamp), oidc.randomPKCECodeVerifier()];
   const url = oidc.buildAuthorizationUrl(configuration, {
     ...{ redirect_uri: client.redirectUri, scope, state, nonce },
     ...{ code_challenge: await oidc.calculatePKCECodeChallenge(verifier), code_challenge_method: "S256" },
     // Google supports only the first value, and Keycloak only the second.
-    ...(asksForAccount && { prompt: issuer.includes("//accounts.google.com") ? "select_account" : "login" }),
+    ...(asksForAccount && { prompt: isGoogle(issuer) ? "select_account" : "login" }),
   });
   return {
     url: url.href,
@@ -71,7 +89,7 @@ export async function startSignIn(
       const { id_token: idToken = "", access_token: accessToken } = await oidc
         .authorizationCodeGrant(configuration, callback, checks)
         .catch(failed);
-      const tokens = { kind: "id-token", idToken, accessToken, publicKey } as const;
+      const tokens = { kind: "id-token", idToken, accessToken, publicKey, startStamp } as const;
       const present = async (address: string) =>
         (await handshakes()).presentIdToken(address, cluster.fingerprint, tokens);
       const { certificate, issuer: authority, grpc } = await atAnyNode(cluster, present);
@@ -87,7 +105,9 @@ function signInFailure(
 ): CommandError {
   if (refusal !== undefined) {
     const reason = safeText([refusal.error, refusal.error_description ?? []].flat().join(": "));
-    return new CommandError(EXIT.unreachable, `the identity provider refused the sign-in (${reason})`, cause);
+    const advice =
+      refusal.error === "invalid_client" ? "; an administrator must check the client's secret and client_auth" : "";
+    return new CommandError(EXIT.unreachable, `the identity provider refused the sign-in (${reason})${advice}`, cause);
   }
   const { message } = cause instanceof ProviderError ? cause : new ProviderError(issuer, cause);
   return new CommandError(EXIT.unreachable, message, cause);

@@ -37,13 +37,20 @@ const FIELDS = {
   certificate: { certificate: "string", issuer: "string", grpc: "string" },
 } as const satisfies Record<string, Readonly<Record<string, "string" | "number">>>;
 
+/** The fields that version 0.3 does not send. */
+const OPTIONAL_FIELDS = {
+  provider: { clientAuth: "string", usesProxy: "boolean", startStamp: "string" },
+  "id-token": { startStamp: "string" },
+} as const;
+
 type Kind = keyof typeof FIELDS;
-type ValueOf<Type> = Type extends "number" ? number : string;
+type ValueOf<Type> = Type extends "number" ? number : Type extends "boolean" ? boolean : string;
+type OptionalOf<Of> = Of extends keyof typeof OPTIONAL_FIELDS ? (typeof OPTIONAL_FIELDS)[Of] : unknown;
 
 export type Message<Of extends Kind = Kind> = {
   [Each in Of]: { readonly kind: Each } & {
     readonly [Name in keyof (typeof FIELDS)[Each]]: ValueOf<(typeof FIELDS)[Each][Name]>;
-  };
+  } & { readonly [Name in keyof OptionalOf<Each>]?: ValueOf<OptionalOf<Each>[Name]> | undefined };
 }[Of];
 
 /** Returns the value if it is a well-formed message of one of the given kinds. */
@@ -53,5 +60,7 @@ export function messageOf<Of extends Kind>(value: unknown, kinds: readonly Of[])
   const kind = kinds.find((known) => known === fields.kind);
   if (kind === undefined) return undefined;
   const isComplete = Object.entries(FIELDS[kind]).every(([name, type]) => typeof fields[name] === type);
-  return isComplete ? (value as Message<Of>) : undefined;
+  const optional = Object.entries((OPTIONAL_FIELDS as Partial<Record<Kind, object>>)[kind] ?? {});
+  const isTyped = optional.every(([name, type]) => [type, "undefined"].includes(typeof fields[name]));
+  return isComplete && isTyped ? (value as Message<Of>) : undefined;
 }

@@ -133,6 +133,12 @@ export interface SsoSettings {
   cliPort: number;
   /** The first match applies. */
   groups: SsoGroup[];
+  /** client_secret_basic or client_secret_post. If it is absent, the provider's metadata decides. */
+  clientAuth?:
+    | string
+    | undefined;
+  /** Set if requests to the provider follow https_proxy and no_proxy. */
+  usesProxy?: boolean | undefined;
 }
 
 export interface SsoGroup {
@@ -908,6 +914,8 @@ function createBaseSsoSettings(): SsoSettings {
     cliClientSecret: "",
     cliPort: 0,
     groups: [],
+    clientAuth: undefined,
+    usesProxy: undefined,
   };
 }
 
@@ -945,6 +953,12 @@ export const SsoSettings: MessageFns<SsoSettings> = {
     }
     for (const v of message.groups) {
       SsoGroup.encode(v!, writer.uint32(90).fork()).join();
+    }
+    if (message.clientAuth !== undefined) {
+      writer.uint32(98).string(message.clientAuth);
+    }
+    if (message.usesProxy !== undefined) {
+      writer.uint32(104).bool(message.usesProxy);
     }
     return writer;
   },
@@ -1048,6 +1062,22 @@ export const SsoSettings: MessageFns<SsoSettings> = {
             }
 
             message.groups.push(SsoGroup.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 12: {
+            if (tag !== 98) {
+              break;
+            }
+
+            message.clientAuth = reader.string();
+            continue;
+          }
+          case 13: {
+            if (tag !== 104) {
+              break;
+            }
+
+            message.usesProxy = reader.bool();
             continue;
           }
         }

@@ -19,9 +19,10 @@ import type {
 import { sourceOfEntry } from "../../../job/source-rights.js";
 import { sourceNames } from "../../../planner/source-files.js";
 import { renewCluster } from "../../security/cluster-file.js";
-import { grantOf, rightsOf } from "../../security/grants.js";
+import { grantOf, ineffectiveLimits, rightsOf } from "../../security/grants.js";
 import { reusableToken } from "../../security/reusable-tokens.js";
 import { isSafeUrl } from "../../security/sso/provider.js";
+import { settingsWarnings } from "../../security/sso/settings-warnings.js";
 import type { SingleSignOn } from "../../security/sso/single-sign-on.js";
 import { fingerprintOf, type UserGrant } from "../../security/tokens.js";
 import type { Trust } from "../../security/trust.js";
@@ -63,6 +64,7 @@ export function adminService(
     const problem = await sso?.problem();
     const warnings = [
       ...warnOfUnknownSources([...new Set(granted)], sourceNames(view())),
+      ...(sso?.settings ? settingsWarnings(sso.settings) : []),
       ...(problem ? [problem] : []),
     ];
     return { status: { settings: sso?.settings, address: listen, fingerprint: fingerprintOf(file.issuer), warnings } };
@@ -86,6 +88,7 @@ export function adminService(
       const grant = user === undefined ? {} : { user: grantOf(user) };
       if (user !== undefined) users.record(user.name);
       const warnings = warnOfUnknownSources(grant.user?.sources ?? "all", sourceNames(view()));
+      if (user !== undefined) warnings.push(...ineffectiveLimits(user));
       return { token: tokens.make(file.issuer, { ...token, ...grant }), address: listen, warnings };
     }),
     firstSeen: secured(({ firstSeen }: Trust, _request: FirstSeenRequest): FirstSeenResponse => {

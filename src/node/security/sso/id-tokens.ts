@@ -2,10 +2,12 @@
 
 import type { errors, JWTPayload, JWTVerifyGetKey } from "jose";
 import type { Configuration } from "openid-client";
-import { discover, isSafeUrl, type Provider, ProviderError } from "./provider.js";
+import { discover, fetchThroughProxy, isSafeUrl, type Provider, ProviderError } from "./provider.js";
 
 /** A token is presented right after it was issued. */
 export const MAX_AGE_SECONDS = 300;
+/** Entra ID sets `iat` this far back. */
+export const BACKDATED_SECONDS = 300;
 export const CLOCK_TOLERANCE_SECONDS = 30;
 /** The handshake that waits for the requests has five seconds. */
 const TIMEOUT_SECONDS = 2;
@@ -64,12 +66,13 @@ export class IdTokens {
     }
   }
 
-  /** Returns the claims. Throws a {@link SignInError} or a {@link ProviderError}. */
-  async verify(idToken: string, nonce: string): Promise<JWTPayload> {
+  /** Returns the claims. `isStamped` is true if the nonce has a start stamp. Throws a {@link SignInError} or a {@link ProviderError}. */
+  async verify(idToken: string, nonce: string, isStamped: boolean): Promise<JWTPayload> {
     const { jwtVerify, errors } = await import("jose");
     const { issuer, keyOf } = await this.discover();
     const audience = [this.#provider.clientId, this.#provider.cliClientId];
-    const times = { maxTokenAge: MAX_AGE_SECONDS, clockTolerance: CLOCK_TOLERANCE_SECONDS };
+    const maxTokenAge = MAX_AGE_SECONDS + (isStamped ? BACKDATED_SECONDS : 0);
+    const times = { maxTokenAge, clockTolerance: CLOCK_TOLERANCE_SECONDS };
     const checks = { issuer, audience, algorithms: ALGORITHMS, requiredClaims: ["exp", "sub"], ...times };
     const { payload } = await jwtVerify(idToken, keyOf, checks).catch((cause: unknown) => {
       const problem = problemOf(cause, errors);
@@ -95,13 +98,17 @@ export class IdTokens {
   }
 
   async #discover(): Promise<Keys> {
-    const { issuer, clientId } = this.#provider;
-    const configuration = await discover(issuer, clientId, TIMEOUT_SECONDS);
+    const { issuer, clientId, usesProxy } = this.#provider;
+    const configuration = await discover(this.#provider, clientId, TIMEOUT_SECONDS);
     const metadata = configuration.serverMetadata();
     const { jwks_uri: url = "" } = metadata;
     if (!isSafeUrl(url)) throw new ProviderError(issuer, "its jwks_uri is not an HTTPS URL");
-    const { createRemoteJWKSet } = await import("jose");
-    const options = { timeoutDuration: TIMEOUT_SECONDS * 1000, cooldownDuration: KEYS_COOLDOWN_MS };
+    const { createRemoteJWKSet, customFetch } = await import("jose");
+    const options = {
+      timeoutDuration: TIMEOUT_SECONDS * 1000,
+      cooldownDuration: KEYS_COOLDOWN_MS,
+      ...(usesProxy && { [customFetch]: fetchThroughProxy }),
+    };
     return { issuer: metadata.issuer, configuration, keyOf: createRemoteJWKSet(new URL(url), options) };
   }
 }

@@ -14,9 +14,10 @@ import { issuerHash } from "../cluster-file.js";
 import type { Message } from "../messages.js";
 import type { UserGrant } from "../tokens.js";
 import type { Trust } from "../trust.js";
-import { CLOCK_TOLERANCE_SECONDS, IdTokens, MAX_AGE_SECONDS, SignInError } from "./id-tokens.js";
+import { BACKDATED_SECONDS, CLOCK_TOLERANCE_SECONDS, IdTokens, MAX_AGE_SECONDS, SignInError } from "./id-tokens.js";
 import { grantFor, hasAllClaims, nameOf } from "./map-claims.js";
 import { nonceOf, type Provider, ProviderError } from "./provider.js";
+import { startStampOf, startTimeOf } from "./start-stamp.js";
 
 type SsoTrust = Pick<Trust, "file" | "revocationList" | "users" | "ssoPath">;
 
@@ -30,17 +31,28 @@ interface SsoState {
 
 interface SsoMessage {
   readonly state?: SsoState;
+  /** Accompanies the state, except from nodes of version 0.3. */
+  readonly readsStamps?: true;
   /** The nonce of an ID token that was just used. */
   readonly used?: string;
 }
 
 export const SSO_IS_OFF = "single sign-on is not set up; an administrator must run logmr cluster sso apply";
 /** After this time, a token is refused for its age. */
-const REMEMBERED_MS = (MAX_AGE_SECONDS + 2 * CLOCK_TOLERANCE_SECONDS) * 1000;
+const REMEMBERED_MS = (MAX_AGE_SECONDS + BACKDATED_SECONDS + 2 * CLOCK_TOLERANCE_SECONDS) * 1000;
 
-const providerOf = ({ issuer, scopes, clientId, cliClientId, cliClientSecret, cliPort }: SsoSettings): Provider => ({
+const providerOf = ({
+  issuer,
+  scopes,
+  clientId,
+  cliClientId,
+  cliClientSecret,
+  cliPort,
+  clientAuth,
+  usesProxy,
+}: SsoSettings): Provider => ({
   ...{ issuer, scope: scopes.join(" "), clientId },
-  ...{ cliClientId, cliClientSecret, cliPort },
+  ...{ cliClientId, cliClientSecret, cliPort, clientAuth, usesProxy },
 });
 
 export class SingleSignOn {
@@ -48,6 +60,8 @@ export class SingleSignOn {
   readonly #audit: (entry: AuditEntry) => void;
   /** When each nonce was used, oldest first. */
   readonly #used = new Map<string, number>();
+  /** These peers would refuse a nonce with a start stamp, and a sign-in may end at any node. */
+  readonly #olderPeers = new Set<string>();
   #state: SsoState;
   #idTokens: IdTokens | undefined;
   #channel: SideChannel<SsoMessage> | undefined;
@@ -64,10 +78,14 @@ export class SingleSignOn {
   /** Starts replicating over `network`, and returns the network for all other users. */
   attach(network: PeerNetwork): PeerNetwork {
     this.#channel = new SideChannel(network, SIDE_CHANNEL_TAGS.sso, {
-      onConnected: (peer) => this.#state.version > 0 && this.#channel?.send(peer, { state: this.#state }),
-      onMessage: (_from, { state, used }) => {
+      onConnected: (peer) =>
+        this.#state.version > 0 && this.#channel?.send(peer, { state: this.#state, readsStamps: true }),
+      onMessage: (from, { state, used, readsStamps }) => {
         if (typeof used === "string") this.#markUsed(used);
-        if (typeof state === "object" && state !== null) this.#merge(state as SsoState);
+        if (typeof state !== "object" || state === null) return;
+        if (readsStamps === true) this.#olderPeers.delete(from);
+        else this.#olderPeers.add(from);
+        this.#merge(state as SsoState);
       },
     });
     return this.#channel.network;
@@ -97,23 +115,30 @@ export class SingleSignOn {
   /** A sign-in follows, so the provider's metadata is fetched meanwhile. */
   provider(): Provider | undefined {
     void this.problem();
-    return this.settings && providerOf(this.settings);
+    const isMixed = [...(this.#channel?.peers ?? [])].some((peer) => this.#olderPeers.has(peer));
+    const startStamp = isMixed ? undefined : startStampOf(this.#trust.file.issuerKey, Date.now());
+    return this.settings && { ...providerOf(this.settings), startStamp };
   }
 
   /** Returns the grant, or the reason for refusing it. `from` is the client's address. */
-  async signIn({ idToken, accessToken, publicKey }: Message<"id-token">, from: string): Promise<UserGrant | string> {
+  async signIn(
+    { idToken, accessToken, publicKey, startStamp }: Message<"id-token">,
+    from: string,
+  ): Promise<UserGrant | string> {
     const entry = { from, call: "Sso.SignIn", job: null, sql: null };
     let name: string | null = null;
     try {
       const { settings } = this;
       if (settings === undefined) throw new SignInError(SSO_IS_OFF);
-      const nonce = nonceOf(publicKey);
+      const nonce = nonceOf(publicKey, startStamp);
+      const startedMs = startStamp === undefined ? 0 : startTimeOf(this.#trust.file.issuerKey, startStamp);
+      if (startedMs === undefined) throw new SignInError("the sign-in did not start at this cluster; sign in again");
       const idTokens = this.#idTokensOf(settings);
-      const verified = await idTokens.verify(idToken, nonce);
+      const verified = await idTokens.verify(idToken, nonce, startedMs > 0);
       const claims = hasAllClaims(verified, settings) ? verified : await idTokens.withUserInfo(verified, accessToken);
       name = nameOf(claims, settings);
       const grant = grantFor(name, claims, settings);
-      if ((verified.iat ?? 0) * 1000 <= this.#trust.revocationList.revokedAtMs(name))
+      if (Math.max((verified.iat ?? 0) * 1000, startedMs) <= this.#trust.revocationList.revokedAtMs(name))
         throw new SignInError(`${name} was revoked after the ID token was issued; sign in again`);
       if (this.#used.has(nonce)) throw new SignInError("the ID token has already been used; sign in again");
       this.#markUsed(nonce);
@@ -144,7 +169,7 @@ export class SingleSignOn {
     if (!this.#isCurrent(state) || (lead <= 0 && this.#isCurrent(known))) return;
     this.#state = state;
     this.#idTokens = undefined;
-    this.#broadcast({ state });
+    this.#broadcast({ state, readsStamps: true });
     replaceFile(this.#trust.ssoPath, `${JSON.stringify(state)}\n`, 0o600);
   }
 

@@ -7,6 +7,8 @@ const READ = "{roles: [read], sources: [web]}";
 const GOOGLE = `issuer: https://accounts.google.com\nclient_id: x\ngroups: {"@Example.com": ${READ}}`;
 const ENTRA = `${HEAD}name_claim: preferred_username\nverify_email: false\ngroups: {0f6c2a1e-0000-4000-8000-000000000001: ${READ}}`;
 const ADA = { email: "Ada@example.com", email_verified: true };
+const TIERS = `${HEAD}groups: {bob@example.com: ${READ}, contractors: ${READ}, "@example.com": {roles: [read]}}`;
+const OMITTED = { ...ADA, _claim_names: { groups: "src1" } };
 
 function outcome(file: string, claims: Record<string, unknown>): string {
   const settings = parseSsoFile("sso.yaml", file);
@@ -56,6 +58,11 @@ test.each([
   ],
   ["another domain", `${HEAD}groups: {"@ample.com": ${READ}}`, ADA, "has no access"],
   ["no verification", `${HEAD}groups: {"@example.com": ${READ}}`, { email: "ada@example.com" }, "has not verified"],
+  ["omitted groups before a domain", TIERS, OMITTED, "too many groups"],
+  ["hasgroups before a domain", TIERS, { ...ADA, hasgroups: true }, "too many groups"],
+  ["omitted groups after an address", TIERS, { ...OMITTED, email: "bob@example.com" }, "reads web"],
+  ["another omitted claim", TIERS, { ...ADA, _claim_names: { address: "src1" } }, "reads all"],
+  ["a directory user of Okta", TIERS, { ...ADA, email_verified: false }, "verify_email: false"],
   ["no name", `${HEAD}groups: {sre: ${READ}}`, { groups: ["sre"] }, 'no claim "email"'],
 ])("%s", (_, file, claims, expected) => expect(outcome(file, claims)).toContain(expected));
 
@@ -76,5 +83,6 @@ test.each([
   [`${HEAD}groups:\n  sre: {roles: [read], sources: []}`, 'sso.yaml:4: "sources" must not be empty'],
   [`${HEAD}groups:\n  sre: {roles: [read], source: web}`, 'sso.yaml:4: unknown key "source"'],
   [`${HEAD}groups:\n  sre: {roles: reader}`, "sso.yaml:4: the valid roles"],
+  [`${HEAD}client_auth: jwt\ngroups: {}`, 'sso.yaml:3: "client_auth" must be client_secret_post or'],
   [`${HEAD}valid: 1y\ngroups: {}`, 'sso.yaml:3: "valid" must be'],
 ])("%j is refused", (file, message) => expect(() => parseSsoFile("sso.yaml", file)).toThrow(message));
