@@ -1,5 +1,6 @@
 /** Two people of different groups in one console. */
 
+import { readFileSync } from "node:fs";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { Processes } from "../e2e/node-process.js";
@@ -59,6 +60,38 @@ describeInChromium("Single sign-on", ({ visit }) => {
     }
     const submitters = cluster.audit().filter(({ call }) => call === "Jobs.Submit");
     expect(new Set(submitters.map(({ name }) => name))).toEqual(new Set(["ada@example.com", "bob@example.com"]));
+  });
+
+  it("asks for the account in any tab after a sign-out, until someone has signed in", async () => {
+    const { page } = await visit(cluster.url);
+    await signIn(page, "ada");
+    await page.getByRole("button", { name: "Sign out" }).waitFor();
+    await Promise.all([page.waitForEvent("load"), page.getByRole("button", { name: "Sign out" }).click()]);
+    await page.getByRole("heading", { name: "Sign in" }).waitFor();
+    for (const attempt of ["first", "after an abandoned one"]) {
+      const [tab] = await Promise.all([
+        page.context().waitForEvent("page"),
+        page.evaluate('open(location.href, "", "noopener")'),
+      ]);
+      const [request] = await Promise.all([
+        tab.waitForRequest(/\/auth\?/),
+        tab.getByRole("button", { name: "Continue with" }).click(),
+      ]);
+      expect(request.url(), attempt).toContain("prompt=login");
+    }
+  });
+
+  it("gives a person CSV without formulas, however a spreadsheet splits it", async () => {
+    const sql = `SELECT -1 AS n, 'a;=1+1;b' AS s, 'a;"@b\t+c\n=d' AS t`;
+    const { page } = await visit(`${cluster.url}#/query?sql=${encodeURIComponent(`${sql}, _message`)}`);
+    await signIn(page, "ada");
+    const [download] = await Promise.all([
+      page.waitForEvent("download"),
+      page.getByRole("button", { name: "Download CSV" }).click(),
+    ]);
+    expect(readFileSync(await download.path(), "utf8")).toBe(
+      `n,s,t,_message\r\n-1,a;'=1+1;b,"a;'""@b\t'+c\n'=d",text of shop\r\n`,
+    );
   });
 
   it("tells a person without a role why there is no access", async () => {

@@ -30,7 +30,7 @@ export function ReportPage(): JSX.Element {
       <div class="page-tools">
         <h1 class="grow">Report</h1>
         <SelectionControls />
-        {html !== undefined && <Button onClick={() => save("report.html", new Blob([html]))}>Save</Button>}
+        {html !== undefined && <Button onClick={() => void save("report.html", new Blob([html]))}>Save</Button>}
         <Button onClick={() => copy(command(), "Command")}>Copy command</Button>
       </div>
       <Problem text={withGapsHint(error)} />

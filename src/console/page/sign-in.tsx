@@ -30,19 +30,19 @@ export async function finishSignIn(): Promise<void> {
   location.replace(sessionStorage.getItem(RETURN_KEY) || "#/explore");
   try {
     setToken((await (await post("sso/finish", { code, state })).json()).token);
+    localStorage.removeItem(OTHER_KEY);
   } catch (error) {
     problem.value = messageOf(error);
   }
   isFinishing.value = false;
 }
 
-/** Asks for the account, instead of reusing the provider's session. */
+/** In local storage, from a sign-out to the next sign-in: every tab asks for the account, instead of reusing the provider's session. */
 const OTHER_KEY = "logmr-sign-in-other";
 
 function startSignIn(): void {
   const state = crypto.getRandomValues(new BigUint64Array(2)).join("");
-  const isOther = problem.value !== undefined || sessionStorage.getItem(OTHER_KEY) !== null;
-  sessionStorage.removeItem(OTHER_KEY);
+  const isOther = problem.value !== undefined || localStorage.getItem(OTHER_KEY) !== null;
   sessionStorage.setItem(STATE_KEY, state);
   sessionStorage.setItem(RETURN_KEY, location.hash);
   location.assign(`sso/start?state=${state}${isOther ? "&other" : ""}`);
@@ -50,8 +50,8 @@ function startSignIn(): void {
 
 /** Reloads the page, so that nothing of this person remains in it. */
 async function signOut(): Promise<void> {
+  localStorage.setItem(OTHER_KEY, "");
   await post("sso/sign-out", {}).catch(() => undefined);
-  sessionStorage.setItem(OTHER_KEY, "");
   setToken(null);
   clearHistory();
   history.replaceState(null, "", "#/explore");

@@ -149,7 +149,7 @@ function Actions({
       <Popover class="btn quiet menu" alignsEnd label="More">
         <MenuItem onClick={copyLink}>Copy link to this time range</MenuItem>
         <MenuItem onClick={loaded.refresh}>Refresh now</MenuItem>
-        <MenuItem onClick={() => save(`${definition.name}.yaml`, new Blob([yaml]))}>Download YAML</MenuItem>
+        <MenuItem onClick={() => void save(`${definition.name}.yaml`, new Blob([yaml]))}>Download YAML</MenuItem>
         {stored && (
           <>
             <hr />

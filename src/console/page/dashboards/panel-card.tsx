@@ -75,7 +75,7 @@ function noteOf(panel: Panel, chart: Chart | undefined, { event, frame }: PanelR
 
 async function download(title: string, { sql, inputs, range }: PanelEvent): Promise<void> {
   const body = { sql, inputs, ...rangeParams(range), tz: zoneOption(), allowIncomplete: true, output: "csv" };
-  save(`${nameFor(title)}.csv`, await (await request("query", body)).blob());
+  await save(`${nameFor(title)}.csv`, await (await request("query", body)).blob());
 }
 
 interface PanelCardProps {

@@ -79,7 +79,7 @@ export function YamlView({ stored, file, onOutcome }: YamlViewProps): JSX.Elemen
           <Button kind="primary" onClick={() => void submit(conflict === undefined ? base : conflict.newer)}>
             {conflict?.newer === undefined ? "Save" : "Overwrite their version"}
           </Button>
-          <Button kind="" onClick={() => save(`${name}.yaml`, new Blob([text]))}>
+          <Button kind="" onClick={() => void save(`${name}.yaml`, new Blob([text]))}>
             Download
           </Button>
           {draft !== undefined && <Button onClick={discard}>Discard my changes</Button>}

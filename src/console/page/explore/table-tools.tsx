@@ -88,7 +88,7 @@ export function DownloadMenu({ table: { search, sort, columns } }: { readonly ta
       output,
       columns: columns.map(({ name }) => name),
     });
-    save(file, await response.blob());
+    await save(file, await response.blob());
     const [missing, notes] = ["Missing", "Notes"].map((name) => response.headers.get(`Logmr-${name}`));
     // A header may be cut off within an escape.
     const decoded = (text: string): string =>

@@ -121,7 +121,10 @@ export function QueryResult({ sql, outcome, elapsedMs, hasVersions }: QueryResul
   };
   const noChart = problem ?? (outcome.chart && "problem" in outcome.chart ? outcome.chart.problem : undefined);
   const download = async (): Promise<void> =>
-    save("result.csv", await (await request("query", { sql, inputs, ...fixedOptions(outcome), output: "csv" })).blob());
+    await save(
+      "result.csv",
+      await (await request("query", { sql, inputs, ...fixedOptions(outcome), output: "csv" })).blob(),
+    );
   const options = Object.fromEntries(kinds.map((one) => [one, KIND_NAMES[one]]));
   return (
     <section class="card query-result" aria-label="Result">
