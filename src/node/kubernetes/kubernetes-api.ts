@@ -71,8 +71,10 @@ export class KubernetesApi {
     return certificate === undefined ? undefined : digestOf(certificate).slice(0, 16);
   }
 
+  /** Reads the server's cache, because etcd cannot select by node. The list may be stale until a watch has caught up. */
   async listPods(): Promise<ApiObject & { readonly items: readonly ApiObject[] | null }> {
-    return JSON.parse(await text(await this.#get(this.#podsPath({}), "PartialObjectMetadataList", TIMEOUT_MS)));
+    const path = this.#podsPath({ resourceVersion: "0" });
+    return JSON.parse(await text(await this.#get(path, "PartialObjectMetadataList", TIMEOUT_MS)));
   }
 
   /** Yields the changes after `resourceVersion`, until the server ends the watch. */

@@ -21,6 +21,8 @@ const MIN_RETRY_MS = 500;
 const MAX_RETRY_MS = 30_000;
 /** The status with which a watch ends if the server no longer has the changes since its resource version. */
 const GONE = 410;
+/** The status for a resource version that the server has not reached, as after etcd was restored. */
+const TOO_NEW = 504;
 
 export interface PodWatcherOptions {
   readonly api: Pick<KubernetesApi, "listPods" | "watchPods">;
@@ -36,6 +38,8 @@ export class PodWatcher implements WatchedPods {
   readonly #listeners = new Set<(entry: PodEntry) => void>();
   #saving: NodeJS.Timeout | undefined;
   #failures = 0;
+  /** The resource version at which a broken watch resumes. Empty if the pods must be listed. */
+  #version = "";
 
   constructor(options: PodWatcherOptions) {
     this.#options = options;
@@ -61,13 +65,15 @@ export class PodWatcher implements WatchedPods {
   async run(signal: AbortSignal, onAttempt: () => void): Promise<void> {
     while (!signal.aborted) {
       try {
-        const version = await this.#list();
+        this.#version ||= await this.#list();
         onAttempt();
-        await this.#watch(version, signal);
+        await this.#watch(signal);
       } catch (error) {
         if (signal.aborted) break;
         onAttempt();
-        if (!(error instanceof KubernetesError && error.status.code === GONE)) this.#reportFailure(error);
+        const code = error instanceof KubernetesError ? error.status.code : undefined;
+        if (code === GONE || code === TOO_NEW) this.#version = "";
+        if (code !== GONE) this.#reportFailure(error);
       }
       // The random part keeps the nodes from returning to a restarted server all at once.
       const delayMs = Math.min(MAX_RETRY_MS, MIN_RETRY_MS * 2 ** this.#failures) * (0.5 + Math.random() / 2);
@@ -87,11 +93,11 @@ export class PodWatcher implements WatchedPods {
     return metadata.resourceVersion ?? "";
   }
 
-  async #watch(listed: string, signal: AbortSignal): Promise<void> {
-    for (let version = listed; ; await sleep(MIN_RETRY_MS, undefined, { signal })) {
-      for await (const { type, object } of this.#options.api.watchPods(version)) {
+  async #watch(signal: AbortSignal): Promise<void> {
+    for (; ; await sleep(MIN_RETRY_MS, undefined, { signal })) {
+      for await (const { type, object } of this.#options.api.watchPods(this.#version)) {
         this.#reportSuccess();
-        version = object.metadata.resourceVersion ?? version;
+        this.#version = object.metadata.resourceVersion ?? this.#version;
         if (type === "BOOKMARK") continue;
         this.#update({ ...podEntry(object.metadata), ...(type === "DELETED" && { deletedMs: Date.now() }) });
       }
