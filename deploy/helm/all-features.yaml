@@ -26,3 +26,6 @@ networkPolicy:
   clients: [{ namespaceSelector: { matchLabels: { team: operations } } }]
   monitoring: [{ namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: monitoring } } }]
 podMonitor: { enabled: true, serverName: example.logmr.internal }
+extraEnv: [{ name: NODE_EXTRA_CA_CERTS, value: /etc/private-ca/ca.crt }]
+extraVolumes: [{ name: private-ca, configMap: { name: private-ca, optional: true } }]
+extraVolumeMounts: [{ name: private-ca, mountPath: /etc/private-ca, readOnly: true }]

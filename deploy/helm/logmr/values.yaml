@@ -12,6 +12,14 @@ credentialsSecret: logmr
 # Additional settings for all nodes, named like the flags of logmr-node. For example: {gone-after: 10m}
 settings: {}
 
+# Added to the nodes, the workers and the console, for example for https_proxy or a private CA:
+#   extraEnv: [{name: NODE_EXTRA_CA_CERTS, value: /etc/private-ca/ca.crt}]
+#   extraVolumes: [{name: private-ca, configMap: {name: private-ca}}]
+#   extraVolumeMounts: [{name: private-ca, mountPath: /etc/private-ca, readOnly: true}]
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
 # The zone of all pods, for a cluster that spans data centers. See docs/cluster.md.
 zone: ""
 # The HOST:PORT of nodes outside this release to join, such as those of another zone. They need the same cluster.json,

@@ -158,6 +158,9 @@ spec:
         - name: LOGMR_{{ $name | upper | replace "-" "_" }}
           value: {{ join "," $value | quote }}
         {{- end }}
+        {{- range $root.Values.extraEnv }}
+        - {{ toJson . }}
+        {{- end }}
       {{- with .s3 }}
         {{- with .region }}
         - { name: AWS_REGION, value: {{ quote . }} }
@@ -210,6 +213,9 @@ spec:
         {{- range $path, $_ := .mounts }}
         - { name: logs-{{ sha256sum $path | trunc 8 }}, mountPath: {{ quote $path }}, readOnly: true }
         {{- end }}
+        {{- range $root.Values.extraVolumeMounts }}
+        - {{ toJson . }}
+        {{- end }}
   volumes:
     - name: data
       {{- if .dataPath }}
@@ -232,6 +238,9 @@ spec:
     {{- with $root.Values.encryption.secret }}
     - name: encryption
       secret: { secretName: {{ quote . }}, defaultMode: 288 }
+    {{- end }}
+    {{- range $root.Values.extraVolumes }}
+    - {{ toJson . }}
     {{- end }}
     {{- range $path, $volume := .mounts }}
     - name: logs-{{ sha256sum $path | trunc 8 }}

@@ -29,6 +29,9 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
+      {{- with include "logmr.priorityClass" . }}
+      priorityClassName: {{ . }}
+      {{- end }}
       imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
       nodeSelector: {{ toJson $console.nodeSelector }}
       tolerations: {{ toJson $console.tolerations }}
@@ -64,6 +67,9 @@ spec:
             {{- end }}
           env:
             - { name: XDG_CONFIG_HOME, value: /etc/logmr-console }
+            {{- range .Values.extraEnv }}
+            - {{ toJson . }}
+            {{- end }}
           ports:
             - { name: console, containerPort: 7403 }
           readinessProbe:
@@ -84,6 +90,9 @@ spec:
             {{- if $console.tlsSecret }}
             - { name: tls, mountPath: /etc/logmr-tls, readOnly: true }
             {{- end }}
+            {{- range .Values.extraVolumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
       volumes:
         {{- if $hasToken }}
         # The console signs in as a user. It never gets cluster.json, which would make it a node.
@@ -101,6 +110,9 @@ spec:
         {{- with $console.tlsSecret }}
         - name: tls
           secret: { secretName: {{ quote . }}, defaultMode: 288 }
+        {{- end }}
+        {{- range .Values.extraVolumes }}
+        - {{ toJson . }}
         {{- end }}
 ---
 apiVersion: v1

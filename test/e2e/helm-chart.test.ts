@@ -1,0 +1,33 @@
+/** The pods that the Helm chart renders. */
+
+import { execFileSync, spawnSync } from "node:child_process";
+import { describe, expect, test } from "vitest";
+import { parseAllDocuments } from "yaml";
+
+const hasHelm = spawnSync("helm", ["version"]).status === 0;
+
+function podsWith(values: object): object[] {
+  const input = JSON.stringify({ console: { enabled: true }, workers: { enabled: true }, ...values });
+  const flags = ["template", "deploy/helm/logmr", "--kube-version=1.30.0", "--values=-"];
+  const documents = parseAllDocuments(execFileSync("helm", flags, { input, encoding: "utf8" }));
+  return documents.flatMap((document) => document.toJS()?.spec?.template?.spec ?? []);
+}
+
+describe.skipIf(!hasHelm)(`The nodes, the workers and the console${hasHelm ? "" : " (needs helm)"}`, () => {
+  test("have a priority class", () => {
+    const pod = { priorityClassName: expect.stringContaining("logmr") };
+    expect(podsWith({})).toMatchObject([pod, pod, pod]);
+  });
+
+  test("get the extra variables and volumes", () => {
+    const extraEnv = [{ name: "NODE_EXTRA_CA_CERTS", value: "/ca/ca.crt" }];
+    const extraVolumes = [{ name: "ca", configMap: { name: "ca" } }];
+    const extraVolumeMounts = [{ name: "ca", mountPath: "/ca" }];
+    const container = {
+      env: expect.arrayContaining(extraEnv),
+      volumeMounts: expect.arrayContaining(extraVolumeMounts),
+    };
+    const pod = { containers: [container], volumes: expect.arrayContaining(extraVolumes) };
+    expect(podsWith({ extraEnv, extraVolumes, extraVolumeMounts })).toMatchObject([pod, pod, pod]);
+  });
+});
