@@ -1,18 +1,12 @@
 /** Serves the tools on standard input and output. See https://modelcontextprotocol.io/specification. */
 
+import { PassThrough } from "node:stream";
 import { packageVersion } from "../base/package-root.js";
 import { failureOf } from "../console/failure.js";
 import { jsonSchemaOf } from "../console/parameters.js";
 import type { Scope } from "../console/scope.js";
 import { WorkerPool } from "../console/worker-pool.js";
-import {
-  CallToolRequestSchema,
-  ErrorCode,
-  ListToolsRequestSchema,
-  McpError,
-  Server,
-  StdioServerTransport,
-} from "./sdk.js";
+import { ProtocolError, ProtocolErrorCode, Server, StdioServerTransport, serveStdio } from "./sdk.js";
 import { shortenTo } from "./tool.js";
 import { TOOLS } from "./tools.js";
 
@@ -26,11 +20,36 @@ const MAX_ERROR_LENGTH = 2000;
 export async function serveTools(scope: () => Scope): Promise<void> {
   const workers = new WorkerPool(scope());
   let allDone = Promise.resolve();
+  const run: WorkerPool["run"] = (...call) => {
+    const running = workers.run(...call);
+    allDone = Promise.allSettled([allDone, running]).then(() => undefined);
+    return running;
+  };
+  // The SDK would drop the calls in progress at the end of its input.
+  const input = process.stdin.pipe(new PassThrough(), { end: false });
+  await new Promise<void>((resolve) => {
+    // The SDK starts the last calls, and sends their answers, in later microtasks.
+    const finish = (): void => void setImmediate(() => void allDone.then(() => setImmediate(resolve)));
+    process.stdin.once("end", finish).once("error", finish);
+    process.stdout.on("error", () => resolve());
+    const transport = new (class extends StdioServerTransport {
+      override close(): Promise<void> {
+        return super.close().finally(resolve);
+      }
+    })(input);
+    // The client's first message selects the revision of the protocol.
+    serveStdio(() => createServer(scope, run), { transport });
+  });
+  process.stdin.unpipe(input);
+  workers.close();
+}
+
+function createServer(scope: () => Scope, run: WorkerPool["run"]): Server {
   const server = new Server(
     { name: "logmr", version: packageVersion() },
     { capabilities: { tools: {} }, instructions: INSTRUCTIONS },
   );
-  server.setRequestHandler(ListToolsRequestSchema, () => ({
+  server.setRequestHandler("tools/list", () => ({
     tools: TOOLS.map(({ name, summary, body }) => ({
       name,
       description: summary,
@@ -38,15 +57,14 @@ export async function serveTools(scope: () => Scope): Promise<void> {
       annotations: { readOnlyHint: true, openWorldHint: false },
     })),
   }));
-  server.setRequestHandler(CallToolRequestSchema, async ({ params: { name, arguments: json = {} } }, { signal }) => {
+  server.setRequestHandler("tools/call", async ({ params: { name, arguments: json = {} } }, { mcpReq }) => {
     const names = TOOLS.map((tool) => tool.name);
-    if (!names.includes(name)) throw new McpError(ErrorCode.InvalidParams, `unknown tool; use ${names.join(", ")}`);
+    if (!names.includes(name))
+      throw new ProtocolError(ProtocolErrorCode.InvalidParams, `unknown tool; use ${names.join(", ")}`);
     const parts: string[] = [];
     const reply = { start: () => undefined, write: async (text: string) => void parts.push(text) };
-    const running = workers.run({ name, json, scope: scope() }, reply, signal);
-    allDone = Promise.allSettled([allDone, running]).then(() => undefined);
     try {
-      await running;
+      await run({ name, json, scope: scope() }, reply, mcpReq.signal);
       return { content: [{ type: "text", text: parts.join("").trimEnd() }] };
     } catch (error) {
       return {
@@ -55,13 +73,5 @@ export async function serveTools(scope: () => Scope): Promise<void> {
       };
     }
   });
-  const closed = new Promise<void>((resolve) => {
-    server.onclose = resolve;
-    // The SDK sends the last answers in later microtasks.
-    process.stdin.once("close", () => void allDone.then(() => setImmediate(resolve)));
-    process.stdout.on("error", () => resolve());
-  });
-  await server.connect(new StdioServerTransport());
-  await closed;
-  workers.close();
+  return server;
 }
