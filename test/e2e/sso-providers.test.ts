@@ -11,6 +11,7 @@ import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import { SignJWT } from "jose";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { askForProvider } from "../../src/node/adapters/libp2p/redeem-token.js";
 import { startSecuredCluster } from "./console-process.js";
 import { newSigningKey } from "./identity-provider.js";
 import { CLIENT_FILE, environment, freePort, Processes, runClient } from "./node-process.js";
@@ -106,7 +107,7 @@ afterAll(async () => {
 });
 
 /** Returns the text of the browser's last page, or the error of a command. */
-async function signIn(given: Quirks): Promise<string> {
+async function signIn(given: Quirks, address = node, program = CLIENT_FILE): Promise<string> {
   quirks = given;
   proxied.clear();
   const port = await freePort();
@@ -117,8 +118,8 @@ async function signIn(given: Quirks): Promise<string> {
   );
   const { stdout, stderr } = await admin("cluster", "sso", "apply", at("sso.yaml"));
   if (stderr !== "") return stderr;
-  const flags = ["login", node, "--sso", "--fingerprint", /--fingerprint (\w+)/.exec(stdout)?.[1] ?? ""];
-  const child = spawn(process.execPath, [CLIENT_FILE, ...flags], { env: { ...environment(), ...user } });
+  const flags = ["login", address, "--sso", "--fingerprint", /--fingerprint (\w+)/.exec(stdout)?.[1] ?? ""];
+  const child = spawn(process.execPath, [program, ...flags], { env: { ...environment(), ...user } });
   processes.adopt(child);
   const ended = once(child, "exit");
   let last = "";
@@ -154,4 +155,21 @@ test("An address with an apostrophe signs in, and can be revoked", async () => {
 test("use_proxy sends every request to the provider through the proxy", async () => {
   expect(await signIn({ settings: "use_proxy: true" })).toContain("You are signed in");
   expect([...proxied].sort()).toEqual(["/.well-known/openid-configuration", "/keys", "/token", "/user"]);
+});
+
+const RELEASED = process.env.LOGMR_RELEASED_0_3;
+
+test.skipIf(!RELEASED)("Clients and nodes of version 0.3 take part in sign-in (needs LOGMR_RELEASED_0_3)", async () => {
+  expect(await signIn({}, node, `${RELEASED}/dist/bin/logmr.js`)).toContain("You are signed in");
+  const token = (await admin("cluster", "token")).stdout.trim();
+  const listeners = ["listen", "grpc", "http"].map((name) => `--${name}=127.0.0.1:0`);
+  const flags = [...listeners, "--data-dir", at("data-old"), "--join", node, "--token", token];
+  const old = await processes.command(process.execPath, [`${RELEASED}/dist/bin/logmr-node.js`, ...flags]);
+  const [, fingerprint = ""] = /--fingerprint (\w+)/.exec((await admin("cluster", "sso", "show")).stdout) ?? [];
+  const isStamped = async (): Promise<boolean> => "startStamp" in (await askForProvider(node, fingerprint));
+  const wait = { timeout: 60_000, interval: 500 };
+  await expect.poll(isStamped, wait).toBe(false);
+  expect(await signIn({}, old.listen)).toContain("You are signed in");
+  old.process.kill();
+  await expect.poll(isStamped, wait).toBe(true);
 });
