@@ -1,12 +1,12 @@
 /** Runs an analysis on local files or a cluster's sources, and collects what its queries report about the input. */
 
 import type { RunQuery } from "../analysis/run-query.js";
+import { withPredicate } from "../analysis/search/with-predicate.js";
 import { definedOnly } from "../base/defined-only.js";
 import { checkSearch, type Search } from "../engine/front/search.js";
 import { distinctNotes, type Note } from "../job/note.js";
 import type { ClientOptions, QueryResult, Snapshot } from "./query-client.js";
 import { withReachableLogs } from "./search/search-logs.js";
-import { withPredicate } from "./search/with-predicate.js";
 
 export interface AnalysisOptions {
   readonly search?: Search | undefined;

@@ -2,6 +2,7 @@
 
 import { type Backtest, type BacktestRange, backtestRules } from "../analysis/rules/backtest.js";
 import type { RunRuleQuery } from "../analysis/rules/rule-query.js";
+import { searchScopeOf } from "../analysis/search/with-predicate.js";
 import { clusterScope, parseSearch, type SearchScope } from "../engine/front/search.js";
 import type { AlertRule } from "../job/alert-rule.js";
 import { distinctNotes, type Note } from "../job/note.js";
@@ -10,7 +11,6 @@ import { inMemory } from "../job/result.js";
 import { CommandError } from "./exit-codes.js";
 import { openClient } from "./open-client.js";
 import type { BufferedQuery, ClientOptions, QueryResult } from "./query-client.js";
-import { searchScopeOf } from "./search/with-predicate.js";
 
 export interface LogsBacktest {
   readonly backtests: readonly Backtest[];

@@ -1,11 +1,18 @@
 /** Streams all matches of a search, oldest first. */
 
+import {
+  hasRange,
+  type Match,
+  matchOf,
+  OLDEST_FIRST,
+  orTimeless,
+  rangeCondition,
+} from "../../analysis/search/matches.js";
+import { withNeighborTimes } from "../../analysis/search/neighbor-times.js";
 import { fileKeyOf, type LogRecord } from "../../engine/front/search.js";
 import type { MatchQuery, MatchSelection } from "./match-query.js";
-import { withNeighborTimes } from "./neighbor-times.js";
 import { batchesOf, RecordReader } from "./record-batches.js";
 import type { SearchRequest } from "./search-request.js";
-import { hasRange, type Match, matchOf, OLDEST_FIRST, orTimeless, rangeCondition } from "./search-request.js";
 import { SortedMatches } from "./sorted-matches.js";
 
 export type OnMatches = (matches: readonly Match[]) => Promise<void>;

@@ -1,11 +1,18 @@
 /** Adds the neighboring records of the same file to matches, like `grep -C`. */
 
+import type { Match } from "../../analysis/search/matches.js";
+import {
+  type FileRange,
+  groupByFile,
+  indexAt,
+  readLastOffsets,
+  readRanges,
+} from "../../analysis/search/read-ranges.js";
 import { compareRecords, fileKeyOf, type LogRecord } from "../../engine/front/search.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import type { Snapshot } from "../query-client.js";
 import { columnsOf } from "./match-query.js";
-import { type FileRange, groupByFile, indexAt, readLastOffsets, readRanges } from "./read-ranges.js";
-import type { Match, SearchRequest } from "./search-request.js";
+import type { SearchRequest } from "./search-request.js";
 
 /** Consecutive records of one file, at least one of which is a match. */
 export type Hunk = readonly LogRecord[];

@@ -1,11 +1,12 @@
 /** Explains a time range without any records, which often means that the user or the log is in another time zone. */
 
+import { hasRange, rangeCondition } from "../../analysis/search/matches.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { microsOf } from "../../base/unix-time.js";
 import { offsetOfMoment, offsetsOf, timestampParts, timeZoneNamed } from "../../engine/front/time.js";
 import { type Note, noteOf } from "../../job/note.js";
 import type { Snapshot } from "../query-client.js";
-import { hasRange, rangeCondition, type SearchRequest } from "./search-request.js";
+import type { SearchRequest } from "./search-request.js";
 
 /** Of a larger input, only the end of each file is read. */
 const MAX_SCANNED_BYTES = 64 * 1024 * 1024;

@@ -1,11 +1,11 @@
 /** Points out records that a field test cannot match, because they would otherwise be missing silently. */
 
+import { withPredicate } from "../../analysis/search/with-predicate.js";
 import { nameList } from "../../base/name-list.js";
 import { EMBEDDED_PREFIX } from "../../engine/front/formats.js";
 import { fieldTestsOf, type Search, SearchCompiler, ZONE } from "../../engine/front/search.js";
 import { type Note, type NoteCode, noteOf } from "../../job/note.js";
 import type { Snapshot } from "../query-client.js";
-import { withPredicate } from "./with-predicate.js";
 
 /** How much of the end of each file is checked. Checking everything would take longer than the search. */
 const SAMPLE_BYTES = 1024 * 1024;

@@ -1,13 +1,13 @@
 /** Counts the matches of a search over time. */
 
+import { hasRange, type Match, orTimeless, rangeCondition } from "../../analysis/search/matches.js";
+import { withNeighborTimes } from "../../analysis/search/neighbor-times.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { POSITION_COLUMNS, recordOf } from "../../engine/front/search.js";
 import { noteOf } from "../../job/note.js";
 import type { Value } from "../../job/result.js";
 import { MatchQuery } from "./match-query.js";
-import { withNeighborTimes } from "./neighbor-times.js";
 import { HAS_TIMESTAMPS } from "./newest-matches.js";
-import { hasRange, type Match, orTimeless, rangeCondition } from "./search-request.js";
 
 /** The number of matches in a second, given as Unix microseconds. Null stands for those without a timestamp. */
 export type MatchCount = readonly [time: bigint | null, count: number];

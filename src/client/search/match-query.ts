@@ -1,5 +1,7 @@
 /** Runs the queries that find the matches of a search, and collects what they report about the input. */
 
+import { allOf, isInRange, type Match } from "../../analysis/search/matches.js";
+import { withPredicate } from "../../analysis/search/with-predicate.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { nameList } from "../../base/name-list.js";
 import { sqlName } from "../../base/sql-text.js";
@@ -15,8 +17,7 @@ import {
 import { type Note, noteOf } from "../../job/note.js";
 import type { Seek } from "../../job/request.js";
 import type { QueryResult, Snapshot } from "../query-client.js";
-import { allOf, isInRange, type Match, type SearchRequest } from "./search-request.js";
-import { withPredicate } from "./with-predicate.js";
+import type { SearchRequest } from "./search-request.js";
 
 export interface MatchSelection {
   /** Combined with the search by AND. */

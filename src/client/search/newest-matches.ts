@@ -5,15 +5,22 @@
  * 2. No match that is older than all of those can be in the result, so seek to that time and search from there.
  */
 
+import {
+  allOf,
+  hasRange,
+  type Match,
+  orTimeless,
+  rangeCondition,
+  sqlTimestamp,
+} from "../../analysis/search/matches.js";
+import { withNeighborTimes } from "../../analysis/search/neighbor-times.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { sqlString } from "../../base/sql-text.js";
 import { compareRecords, type LogRecord, type RecordPosition } from "../../engine/front/search.js";
 import type { Seek } from "../../job/request.js";
 import type { MatchQuery, MatchSelection } from "./match-query.js";
-import { withNeighborTimes } from "./neighbor-times.js";
 import { RecordReader } from "./record-batches.js";
 import type { SearchRequest } from "./search-request.js";
-import { allOf, hasRange, type Match, orTimeless, rangeCondition, sqlTimestamp } from "./search-request.js";
 
 const FIRST_ROUND_BYTES = 256 * 1024;
 const GROWTH = 32;

@@ -1,5 +1,7 @@
 /** Runs a search as a series of SQL queries, over local files or a cluster's sources. */
 
+import { hasRange, type Match } from "../../analysis/search/matches.js";
+import { withPredicate } from "../../analysis/search/with-predicate.js";
 import {
   checkSearch,
   fieldTestsOf,
@@ -25,9 +27,8 @@ import { MatchQuery, matchSql, type SearchCoverage } from "./match-query.js";
 import { newestMatches, newestSelection } from "./newest-matches.js";
 import { withRecentStart } from "./recent-start.js";
 import { respellingNotes } from "./respelling-notes.js";
-import { hasRange, type Match, type SearchRequest } from "./search-request.js";
+import type { SearchRequest } from "./search-request.js";
 import { missingUnitNotes } from "./unit-notes.js";
-import { withPredicate } from "./with-predicate.js";
 
 export interface SearchEvents {
   /** Receives the records in order. With context, each call has one run of consecutive records of one file. */

@@ -1,8 +1,4 @@
-/** The request for a search, and the SQL conditions that its steps share. */
-
-import { microsOf } from "../../base/unix-time.js";
-import type { LogRecord, RecordPosition, Search } from "../../engine/front/search.js";
-import { isoTimestamp } from "../../engine/front/time.js";
+import type { RecordPosition, Search } from "../../engine/front/search.js";
 import type { TimeRange } from "../query-client.js";
 
 /** The newest matches are held in memory. */
@@ -30,40 +26,4 @@ export interface SearchRequest extends Omit<TimeRange, "seek"> {
   readonly columns?: readonly string[] | undefined;
   /** Omits the level and message, which saves parsing. */
   readonly isRawOnly?: boolean | undefined;
-}
-
-/** A match at its place in the order. If the record has no timestamp, `time` is that of a neighbor in its file. */
-export interface Match extends RecordPosition {
-  readonly record: LogRecord;
-}
-
-export const matchOf = (record: LogRecord, time = record.time): Match => {
-  const { node, file, offset } = record;
-  return { time, node, file, offset, record };
-};
-
-/** The order of `compareRecords`. */
-export const OLDEST_FIRST = "_time NULLS FIRST, _node NULLS FIRST, _file, _offset";
-
-export const sqlTimestamp = (micros: bigint): string => `TIMESTAMP '${isoTimestamp(micros)}'`;
-
-/** Joins the conditions that are not empty. */
-export const allOf = (...conditions: readonly string[]): string =>
-  conditions.filter((condition) => condition !== "" && condition !== "true").join(" AND ") || "true";
-
-export function rangeCondition({ sinceMs, untilMs }: TimeRange): string {
-  const since = sinceMs === undefined ? "" : `_time >= ${sqlTimestamp(microsOf(sinceMs))}`;
-  return allOf(since, untilMs === undefined ? "" : `_time < ${sqlTimestamp(microsOf(untilMs))}`);
-}
-
-/** Records without a timestamp pass, because their place in time is determined later. */
-export const orTimeless = (condition: string): string =>
-  condition === "true" ? "" : `(_time IS NULL OR ${condition})`;
-
-export const hasRange = ({ sinceMs, untilMs }: TimeRange): boolean => sinceMs !== undefined || untilMs !== undefined;
-
-export function isInRange({ time }: RecordPosition, range: TimeRange): boolean {
-  if (time === null) return !hasRange(range);
-  const { sinceMs, untilMs } = range;
-  return (sinceMs === undefined || time >= microsOf(sinceMs)) && (untilMs === undefined || time < microsOf(untilMs));
 }

@@ -2,10 +2,10 @@
 
 import { tmpdir } from "node:os";
 import { deserialize, serialize } from "node:v8";
+import type { Match } from "../../analysis/search/matches.js";
 import { compareRecords } from "../../engine/front/search.js";
 import { SpillFile } from "../../runtime/spill-file.js";
 import { batchesOf, bytesOf } from "./record-batches.js";
-import type { Match } from "./search-request.js";
 
 const RUN_BYTES = 3 * 1024 * 1024;
 /** Merging holds one block of each run. */

@@ -1,9 +1,9 @@
 /** Compiles the searches, the filter and the variables of a dashboard for the logs of one snapshot. */
 
+import { allOf } from "../../analysis/search/matches.js";
+import { searchScopeOf } from "../../analysis/search/with-predicate.js";
 import { sqlName, sqlString } from "../../base/sql-text.js";
 import type { Snapshot } from "../../client/query-client.js";
-import { allOf } from "../../client/search/search-request.js";
-import { searchScopeOf } from "../../client/search/with-predicate.js";
 import { fieldTerm, NODE, parseSearch, type Search, SearchCompiler } from "../../engine/front/search.js";
 
 export interface Selection {

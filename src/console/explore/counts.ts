@@ -1,12 +1,12 @@
 /** Counts the matches of a search by time and level, and by the values of some columns, in one scan. */
 
 import { IS_ERROR, isErrorLevel } from "../../analysis/error-conditions.js";
+import { allOf, hasRange, orTimeless, rangeCondition } from "../../analysis/search/matches.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { sqlBucket, sqlName } from "../../base/sql-text.js";
 import { DAY_MS, msOf } from "../../base/time-units.js";
 import { placeTimeless, type TimelessRow } from "../../client/search/histogram.js";
 import type { MatchQuery } from "../../client/search/match-query.js";
-import { allOf, hasRange, orTimeless, rangeCondition } from "../../client/search/search-request.js";
 import { fieldFilterOf, fieldTerm, parseSearch, type Search } from "../../engine/front/search.js";
 import type { ResultTable } from "../../job/result.js";
 import { facetName } from "./embedded-facets.js";

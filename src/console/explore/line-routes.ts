@@ -1,6 +1,7 @@
 /** The routes that read the matches of a search with a fixed time range: a page, a download, and the response times. */
 
 import { IS_ERROR } from "../../analysis/error-conditions.js";
+import { allOf, rangeCondition } from "../../analysis/search/matches.js";
 import { durationsOf } from "../../analysis/why/fields.js";
 import { sqlName, sqlString } from "../../base/sql-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
@@ -8,7 +9,6 @@ import type { ClientOptions, Snapshot } from "../../client/query-client.js";
 import { parseCursor } from "../../client/search/cursor.js";
 import { MatchQuery } from "../../client/search/match-query.js";
 import { searchLabel, withReachableLogs } from "../../client/search/search-logs.js";
-import { allOf, rangeCondition } from "../../client/search/search-request.js";
 import { type TimeFlags, timesOf } from "../../client/time-range.js";
 import { parseSearch } from "../../engine/front/search.js";
 import { extentOf } from "../../job/extent.js";

@@ -1,5 +1,6 @@
 /** Prepares records for the rows of a list, and reads them a page at a time. */
 
+import type { Match } from "../../analysis/search/matches.js";
 import { msOf } from "../../base/time-units.js";
 import { noteLines } from "../../client/note-lines.js";
 import type { Snapshot } from "../../client/query-client.js";
@@ -8,7 +9,6 @@ import { cursorOf } from "../../client/search/cursor.js";
 import type { MatchQuery, SearchCoverage } from "../../client/search/match-query.js";
 import { newestMatches } from "../../client/search/newest-matches.js";
 import { fieldsOfRecord } from "../../client/search/record-fields.js";
-import type { Match } from "../../client/search/search-request.js";
 import { type LogRecord, matchFinder, type Search } from "../../engine/front/search.js";
 import { noteTexts } from "../../job/note.js";
 import type { Coverage, Line, LinesEvent } from "./model.js";

@@ -1,5 +1,7 @@
 /** The routes for one record: its fields, and the lines around it. */
 
+import { type Match, matchOf, OLDEST_FIRST } from "../../analysis/search/matches.js";
+import { withNeighborTimes } from "../../analysis/search/neighbor-times.js";
 import { machineOf } from "../../analysis/why/dimensions.js";
 import { fileCondition } from "../../base/sql-text.js";
 import { HOUR_MS, msOf } from "../../base/time-units.js";
@@ -8,11 +10,9 @@ import type { Snapshot } from "../../client/query-client.js";
 import { unwrappedRecord } from "../../client/search/container-line.js";
 import { withContext } from "../../client/search/context.js";
 import { MatchQuery, type SearchCoverage } from "../../client/search/match-query.js";
-import { withNeighborTimes } from "../../client/search/neighbor-times.js";
 import { cursorCondition, newestMatches } from "../../client/search/newest-matches.js";
 import { fieldsOfRecord } from "../../client/search/record-fields.js";
 import { withReachableLogs } from "../../client/search/search-logs.js";
-import { type Match, matchOf, OLDEST_FIRST } from "../../client/search/search-request.js";
 import { plainText } from "../../engine/front/display.js";
 import {
   compareRecords,

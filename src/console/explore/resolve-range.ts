@@ -1,11 +1,11 @@
 /** Turns the time range of a request into fixed times, so that every count of a view covers the same lines. */
 
+import { sqlTimestamp } from "../../analysis/search/matches.js";
 import { HOUR_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
 import { microsOf } from "../../base/unix-time.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { ClientOptions, Snapshot } from "../../client/query-client.js";
 import { searchLabel, withReachableLogs } from "../../client/search/search-logs.js";
-import { sqlTimestamp } from "../../client/search/search-request.js";
 import { type TimeFlags, timesOf } from "../../client/time-range.js";
 import { covers, type Extent, extentOf } from "../../job/extent.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";

@@ -7,13 +7,13 @@
 
 import { findSilence } from "../../analysis/anomaly/silence.js";
 import type { RunQuery } from "../../analysis/run-query.js";
+import { rangeCondition } from "../../analysis/search/matches.js";
 import { durationsOf } from "../../analysis/why/fields.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { DAY_MS, msOf } from "../../base/time-units.js";
 import type { ClientOptions, Snapshot } from "../../client/query-client.js";
 import { fieldNotes } from "../../client/search/field-notes.js";
 import { MatchQuery } from "../../client/search/match-query.js";
-import { rangeCondition } from "../../client/search/search-request.js";
 import { checkSearch, parseSearch, type Search } from "../../engine/front/search.js";
 import { QueryError } from "../../engine/front/sql.js";
 import type { ResultTable } from "../../job/result.js";

@@ -1,5 +1,6 @@
 /** Reads all matches of a search in the order of a column. */
 
+import { hasRange, orTimeless, rangeCondition } from "../../analysis/search/matches.js";
 import { durationsOf } from "../../analysis/why/fields.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { fileCondition, sqlName, sqlString } from "../../base/sql-text.js";
@@ -7,7 +8,6 @@ import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { Snapshot } from "../../client/query-client.js";
 import { placeTimeless } from "../../client/search/histogram.js";
 import type { MatchQuery, MatchSelection } from "../../client/search/match-query.js";
-import { hasRange, orTimeless, rangeCondition } from "../../client/search/search-request.js";
 import type { ResultTable } from "../../job/result.js";
 import { coverageOf, lineMaker } from "./lines.js";
 import type { LinesEvent } from "./model.js";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { matchOf } from "../../../src/client/search/search-request.js";
+import { matchOf } from "../../../src/analysis/search/matches.js";
 import { SortedMatches } from "../../../src/client/search/sorted-matches.js";
 import { compareRecords, recordOf } from "../../../src/engine/front/search.js";
 

@@ -1,16 +1,16 @@
 /** Places records without a timestamp, such as a crash dump in a JSON log, at the time of the preceding record. */
 
 import { fileKeyOf, type LogRecord, POSITION_COLUMNS } from "../../engine/front/search.js";
-import type { Snapshot } from "../query-client.js";
+import type { SearchedLogs } from "./matches.js";
+import { type Match, matchOf } from "./matches.js";
 import { type FileRange, groupByFile, streamRanges } from "./read-ranges.js";
-import { type Match, matchOf } from "./search-request.js";
 
 /** How far to look for a timestamp on each side of a record, at first and at most. */
 const NEAR_BYTES = 2 * 1024;
 const FAR_BYTES = 256 * 1024;
 
 /** If no timestamp precedes a record, it takes the following one. If there is none nearby, its time stays null. */
-export async function withNeighborTimes(snapshot: Snapshot, records: readonly LogRecord[]): Promise<Match[]> {
+export async function withNeighborTimes(snapshot: SearchedLogs, records: readonly LogRecord[]): Promise<Match[]> {
   const matches = records.filter(({ time }) => time !== null).map((record) => matchOf(record));
   let pending = records.filter(({ time }) => time === null);
   for (const bytes of snapshot.fields.has("_time") ? [NEAR_BYTES, FAR_BYTES] : []) {

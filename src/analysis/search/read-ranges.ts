@@ -3,8 +3,8 @@
 import { sqlString } from "../../base/sql-text.js";
 import { fileKeyOf, type LogRecord, type RecordPosition, recordOf } from "../../engine/front/search.js";
 import type { Value } from "../../job/result.js";
-import type { Snapshot } from "../query-client.js";
-import { allOf } from "./search-request.js";
+import type { SearchedLogs } from "./matches.js";
+import { allOf } from "./matches.js";
 
 /** Selects the records that start at an offset from `start` up to, but not including, `end`. */
 export interface FileRange extends Pick<RecordPosition, "node" | "file"> {
@@ -23,7 +23,7 @@ const BLOCK_BYTES = 512;
 
 /** Returns the records by {@link fileKeyOf}, in file order, with some near the ranges. `columns` is a select list for `recordOf`. */
 export async function readRanges(
-  snapshot: Snapshot,
+  snapshot: SearchedLogs,
   ranges: readonly FileRange[],
   columns: string,
 ): Promise<ReadonlyMap<string, readonly LogRecord[]>> {
@@ -34,7 +34,7 @@ export async function readRanges(
 
 /** Like {@link readRanges}, but holds no rows, and skips those that do not satisfy `condition`. */
 export async function streamRanges(
-  snapshot: Snapshot,
+  snapshot: SearchedLogs,
   ranges: readonly FileRange[],
   columns: string,
   condition: string,
@@ -50,7 +50,7 @@ export async function streamRanges(
 
 /** Returns the offset of the last record of each file, by {@link fileKeyOf}. Reading starts at the given records. */
 export async function readLastOffsets(
-  snapshot: Snapshot,
+  snapshot: SearchedLogs,
   records: readonly RecordPosition[],
 ): Promise<ReadonlyMap<string, number>> {
   const offsets = new Map<string, number>();
@@ -58,7 +58,7 @@ export async function readLastOffsets(
   for (const batch of batchesOf(rests)) {
     const condition = rangesCondition(batch.map((range) => ({ ...range, end: Number.MAX_SAFE_INTEGER })));
     const sql = `SELECT NULL, _node, _file, max(_offset) FROM records() WHERE ${condition} GROUP BY _node, _file`;
-    for (const row of (await snapshot.query({ sql, onlyFiles: filesOf(batch) })).table.rows) {
+    for (const row of await snapshot.stream({ sql, onlyFiles: filesOf(batch) }, async ({ table }) => [...table.rows])) {
       const last = recordOf(row);
       offsets.set(fileKeyOf(last), last.offset);
     }

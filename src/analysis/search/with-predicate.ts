@@ -2,9 +2,9 @@
 
 import { NODE, type Search, SearchCompiler, type SearchScope, testsNode } from "../../engine/front/search.js";
 import type { Note } from "../../job/note.js";
-import type { Snapshot } from "../query-client.js";
+import type { SearchedLogs } from "./matches.js";
 
-type Logs = Pick<Snapshot, "fields" | "traits" | "paths">;
+type Logs = Pick<SearchedLogs, "fields" | "traits" | "paths">;
 
 /** Returns what `searches` need to know about the logs. */
 export async function searchScopeOf(
@@ -16,7 +16,7 @@ export async function searchScopeOf(
   // Looking for a key that the samples lack would read all logs of a cluster, only to select one of its nodes.
   if (hasNodes) return { ...scope, hasNodeField: fields.has(NODE) };
   if (!searches.some(testsNode)) return scope;
-  const { machineOf } = await import("../../analysis/why/dimensions.js");
+  const { machineOf } = await import("../why/dimensions.js");
   return { ...scope, machine: machineOf(paths.map((path) => ({ node: null, path })))?.sql };
 }
 
