@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import { parseByteSize } from "../base/byte-size.js";
 import { durationMs } from "../base/duration.js";
+import type { ServerEncryption } from "../sources/objects/put-object.js";
 
 /** One value of `--keep`. */
 export interface KeepRule {
@@ -16,6 +17,8 @@ export interface KeepSettings {
   readonly rules: readonly KeepRule[];
   /** An absolute path or an `s3://` URL. Undefined keeps the segments in the data directory. */
   readonly destination: string | undefined;
+  /** Requested with each upload to a bucket. */
+  readonly encryption?: ServerEncryption;
   /** New lines are committed at least this often. */
   readonly delayMs: number;
   /** Keeping pauses while less of a disk is free, from 0 to 1. */

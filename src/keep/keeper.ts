@@ -8,6 +8,7 @@ import { shortDuration } from "../base/duration.js";
 import { messageOf } from "../base/message-of.js";
 import type { Gap } from "../job/gaps.js";
 import type { Log } from "../ports/log.js";
+import { processClock } from "../runtime/clock.js";
 import type { SourceScope } from "../sources/catalog/confined-directory.js";
 import { keptPlace } from "./copying/kept-place.js";
 import { SourceCopier } from "./copying/source-copier.js";
@@ -15,9 +16,11 @@ import { DISK_BYTES, type KeepSettings } from "./keep-settings.js";
 import type { KeeperStatus } from "./keeper-status.js";
 import { PollSchedule } from "./poll-schedule.js";
 import { type Limits, mergedBytesOf, retainedSegment, retentionAt } from "./retention.js";
+import { FIRST_PROVISIONAL_COMMIT, renumberProvisional } from "./segments/provisional-segments.js";
 import type { SegmentArchive } from "./segments/segment-archive.js";
 import type { Retention } from "./segments/segment-format.js";
 import { writeSegment } from "./segments/write-segment.js";
+import { SteadyTime } from "./steady-time.js";
 import type { SegmentStore } from "./stores/segment-store.js";
 import { Upkeep } from "./upkeep.js";
 
@@ -27,6 +30,8 @@ const MAX_PENDING_BYTES = 8 * 2 ** 20;
 /** An idle keeper commits this often, which advances the watermark. */
 const HEARTBEAT_MS = 60_000;
 const RETRY_MS = 2_000;
+/** How long copying waits for the first response of the destination. */
+const CONNECT_MS = 2_000;
 
 export interface KeeperOptions extends Limits, Pick<KeepSettings, "delayMs" | "minFreeShare"> {
   readonly source: string;
@@ -53,7 +58,11 @@ export class Keeper {
   #sinceMs = Date.now();
   #watermarkMs = 0;
   #lastCommit = 0;
-  #committedAtMs = 0;
+  #committedAtMs = Number.NEGATIVE_INFINITY;
+  #time = new SteadyTime(processClock);
+  #isLoaded = false;
+  /** Whether all segments are known, and have their final numbers. */
+  #isConnected = false;
   #hasBacklog = false;
   #pause: KeeperStatus["pause"] = "starting";
   readonly #problems = new Map<string, string>();
@@ -68,16 +77,27 @@ export class Keeper {
     this.#schedule = new PollSchedule(options.scope);
     this.#upkeep = new Upkeep({
       archive: options.archive,
+      time: () => this.#time,
       limits: () => this.#limits,
       hasRoom: (side) => this.#hasRoom(side),
       onOutcome: (task, problem) => this.#report(task, problem),
     });
-    this.#loaded = this.#attempt("start", () => options.archive.load());
+    this.#loaded = this.#load();
     void this.#run();
   }
 
   get #limits(): Limits {
     return { ageMs: this.#retention.ageMs, maxBytes: this.options.maxBytes };
+  }
+
+  /** The time by which segments age, in Unix milliseconds. */
+  get steadyMs(): number {
+    return this.#time.nowMs();
+  }
+
+  /** Why the segments at the destination are not known, if they are not. */
+  get unlistedReason(): string | undefined {
+    return this.#isConnected ? undefined : (this.#problems.get("list") ?? "the destination does not respond");
   }
 
   get gaps(): readonly Gap[] {
@@ -111,11 +131,10 @@ export class Keeper {
    */
   async inspect<Result>(inspect: (copier: SourceCopier) => Result): Promise<Result> {
     await this.#loaded;
-    const askedAtMs = Date.now();
+    const askedAtMs = performance.now();
     return await this.#exclusively(async () => {
       const copier = this.#copier ?? this.#begin();
-      if (copier === undefined)
-        throw new Error(this.#problems.get("start") ?? "the destination has not been listed yet");
+      if (copier === undefined) throw new Error(this.#problems.get("start") ?? "the keeper has stopped");
       if (!this.#schedule.hasPolledSince(askedAtMs)) await this.#poll(copier);
       if (this.#pause === "starting") await this.#updatePause();
       for (let isDone = false; !isDone; ) {
@@ -165,21 +184,43 @@ export class Keeper {
     return result;
   }
 
-  async #run(): Promise<void> {
+  #load(): Promise<void> {
+    return this.#attempt("start", async () => {
+      const { archive } = this.options;
+      await archive.load();
+      this.#isConnected = archive.isListed;
+      await Promise.race([this.#connect(), sleep(CONNECT_MS, undefined, { ref: false })]);
+      this.#isLoaded = true;
+    });
+  }
+
+  async #connect(): Promise<void> {
     const { archive } = this.options;
-    await this.#loaded;
-    while (!this.#isStopped && (this.#problems.has("start") || !archive.isListed)) {
-      await this.#attempt("start", async () => {
-        if (archive.set.segments.length === 0) await archive.load();
-        await archive.sync(true);
+    while (!this.#isStopped && !this.#isConnected) {
+      await this.#attempt("list", async () => {
+        // Copying goes on until the destination responds.
+        await archive.stores.remote?.directories();
+        await this.#exclusively(async () => {
+          await archive.sync(true);
+          await renumberProvisional(archive);
+          [this.#lastCommit, this.#isConnected] = [0, true];
+        });
       });
-      if (this.#problems.has("start")) await sleep(RETRY_MS);
+      if (!this.#isConnected) await sleep(RETRY_MS);
+    }
+  }
+
+  async #run(): Promise<void> {
+    await this.#loaded;
+    while (!this.#isStopped && !this.#isLoaded) {
+      await sleep(RETRY_MS);
+      await this.#load();
     }
     while (!this.#isStopped) {
       await this.#attempt("copy", async () => {
         this.#hasBacklog = await this.#exclusively(() => this.#round(false));
       });
-      await this.#attempt("delete", () => this.#upkeep.run());
+      if (this.#isConnected) await this.#attempt("delete", () => this.#upkeep.run());
       this.options.onStatus();
       if (!this.#hasBacklog || this.#problems.has("copy")) await this.#wait();
     }
@@ -188,11 +229,14 @@ export class Keeper {
   /** Resumes from the newest segment. Returns undefined if that is not known. */
   #begin(): SourceCopier | undefined {
     const { archive, ageMs, scope, requested, nextChange, log, source } = this.options;
-    if (!archive.isListed || this.#isStopped) return undefined;
-    const { state, segments } = archive.set;
+    if (!this.#isLoaded || this.#isStopped) return undefined;
+    const { segments } = archive.set;
+    // A listing that failed halfway has only old segments.
+    const state = this.#isConnected || segments.at(-1)?.local ? archive.set.state : undefined;
+    this.#time = new SteadyTime(processClock, segments.at(-1));
     this.#sinceMs = state?.sinceMs ?? this.#sinceMs;
     this.#watermarkMs = segments.at(-1)?.watermarkMs ?? 0;
-    this.#retention = retentionAt(state?.retention, ageMs, Date.now());
+    this.#retention = retentionAt(state?.retention, ageMs, this.steadyMs);
     if (this.#retention.shorter !== undefined) {
       const [from, age] = [
         new Date(this.#retention.shorter.fromMs).toISOString(),
@@ -208,6 +252,7 @@ export class Keeper {
       segments: archive.set,
       requested,
       nextChange,
+      steadyMs: () => this.steadyMs,
       state: { sinceMs: this.#sinceMs, retention: this.#retention, files: state?.files ?? [] },
       importsOldArchives: () => archive.set.storedBytes < this.options.maxBytes / 2,
       onProblem: (reason) => log.warn({ source, reason }, "A file is not kept"),
@@ -233,7 +278,7 @@ export class Keeper {
     const readAtMs = await copier.copy(() => performance.now() < deadlineMs && !this.#isFull(copier));
     this.#watermarkMs = readAtMs ?? this.#watermarkMs;
     const isFull = this.#isFull(copier);
-    const sinceCommitMs = Date.now() - this.#committedAtMs;
+    const sinceCommitMs = performance.now() - this.#committedAtMs;
     const isDue = sinceCommitMs >= (this.#hasNews(copier) ? this.options.delayMs : this.#heartbeatMs);
     if (isFull || isDue || isLast) await this.#commit(copier);
     return isFull || performance.now() >= deadlineMs;
@@ -268,11 +313,18 @@ export class Keeper {
     const { source, node, zone, archive, local, ageMs } = this.options;
     const nowMs = Date.now();
     // A number is not reused even if its segment has been deleted, so that the gap shows.
-    const number = Math.max(archive.set.lastCommit, this.#lastCommit) + 1;
-    this.#retention = retentionAt(this.#retention, ageMs, nowMs);
+    const isProvisional = !this.#isConnected && (archive.provisional.length > 0 || !archive.set.segments.at(-1)?.local);
+    const number = Math.max(
+      archive.set.lastCommit + 1,
+      this.#lastCommit + 1,
+      isProvisional ? FIRST_PROVISIONAL_COMMIT : 0,
+    );
+    this.#retention = retentionAt(this.#retention, ageMs, this.steadyMs);
     await copier.commit(async ({ frames, index, streams, gaps, files }) => {
       const newBytes = frames.reduce((sum, { storedBytes }) => sum + storedBytes, 0);
-      const retained = archive.set.lostStart ?? retainedSegment(archive.set.segments, this.#limits, newBytes, nowMs);
+      const retained = isProvisional
+        ? undefined
+        : (archive.set.lostStart ?? retainedSegment(archive.set.segments, this.#limits, newBytes, this.#time));
       const header = {
         source,
         node,
@@ -283,6 +335,8 @@ export class Keeper {
         isMerged: false,
         startMs: nowMs,
         endMs: nowMs,
+        steady: this.#time.read(),
+        ...(isProvisional && { isProvisional }),
         watermarkMs: this.#watermarkMs,
         streams,
         gaps,
@@ -291,7 +345,7 @@ export class Keeper {
       archive.addOwn(await writeSegment(local, header, frames, () => index));
     });
     this.#lastCommit = number;
-    this.#committedAtMs = nowMs;
+    this.#committedAtMs = performance.now();
   }
 
   async #hasRoom(side: "local" | "remote"): Promise<boolean> {
@@ -320,7 +374,7 @@ export class Keeper {
     await this.#schedule.wait(archive.spoolBytes > 0, (intervalMs) => {
       if (this.#problems.has("copy")) return RETRY_MS;
       const hasNews = this.#copier !== undefined && this.#hasNews(this.#copier) && this.#pause === undefined;
-      const commitMs = this.#committedAtMs + (hasNews ? delayMs : this.#heartbeatMs) - Date.now();
+      const commitMs = this.#committedAtMs + (hasNews ? delayMs : this.#heartbeatMs) - performance.now();
       return commitMs > 0 ? Math.min(intervalMs, commitMs) : intervalMs;
     });
   }

@@ -9,6 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import { builtFile } from "../base/package-root.js";
 import { isKeptGeneration, type ManifestFile } from "../job/manifest.js";
+import { storedGlobOf } from "../job/stored-view.js";
 import type { Log } from "../ports/log.js";
 import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../ports/source-catalog.js";
 import { THREAD_OPTIONS } from "../runtime/prestarted-threads.js";
@@ -135,6 +136,10 @@ export class KeptCatalog implements SourceCatalog {
   }
 
   async #describeOwn(request: DescribeRequest): Promise<readonly FileDescription[]> {
+    if (storedGlobOf(request.glob) !== undefined) {
+      const files = await this.#call("describeStored", this.#inZone(request));
+      return files instanceof Error ? [unreadableFile("(kept logs)", files.message)] : files;
+    }
     for (const deadlineMs = performance.now() + SETTLE_MS; ; ) {
       const seenChange = Atomics.load(this.#counters, COUNTERS.changes);
       const own = await new Promise<readonly FileDescription[]>((resolve) => this.#inner.describe(request, resolve));

@@ -3,10 +3,12 @@
 import { digestOf } from "../base/digest.js";
 import type { ManifestFile } from "../job/manifest.js";
 import { compilePermitted, permittedGlobs } from "../job/source-rights.js";
+import { storedGlobOf } from "../job/stored-view.js";
 import type { Log } from "../ports/log.js";
 import type { DescribeRequest, FileDescription, OpenOutcome } from "../ports/source-catalog.js";
 import { dataKey } from "../runtime/encryption.js";
 import { ConfinedDirectory } from "../sources/catalog/confined-directory.js";
+import { unreadableFile } from "../sources/model/unreadable-file.js";
 import { isS3Url } from "../sources/objects/object-url.js";
 import type { ForgetRequest, Forgotten } from "./forgetting/forget.js";
 import { DISK_BYTES, footersDirectory, keptDirectory } from "./keep-settings.js";
@@ -18,7 +20,13 @@ import { describeKeptGaps } from "./serving/kept-gaps.js";
 import { parseGeneration } from "./serving/kept-version.js";
 import { narrowKept } from "./serving/narrow-kept.js";
 import { openKept } from "./serving/open-kept.js";
-import { type Selection, type StreamFilter, selectStreams, unreadableSegments } from "./serving/select-streams.js";
+import {
+  type Selection,
+  type StreamFilter,
+  selectStreams,
+  streamsOfAbsent,
+  unreadableSegments,
+} from "./serving/select-streams.js";
 import { StandIn } from "./serving/stand-in.js";
 import { openDestination } from "./stores/destination.js";
 import { DirectoryStore } from "./stores/directory-store.js";
@@ -42,7 +50,13 @@ export class KeptSources {
   constructor(start: ThreadStart, log: Log, onStatus: () => void) {
     const { node, zone, dataDir, destination, counters, delayMs, minFreeShare } = start;
     const spool = new DirectoryStore(keptDirectory(dataDir), { key: dataKey() });
-    const remote = destination === undefined ? undefined : openDestination(destination);
+    const remote =
+      destination === undefined
+        ? undefined
+        : openDestination(destination, {
+            encryption: start.encryption,
+            onWarning: (message) => log.warn({ destination }, message),
+          });
     const footers = new DirectoryStore(footersDirectory(dataDir), { key: dataKey() }).below(
       digestOf(destination ?? ""),
     );
@@ -54,10 +68,11 @@ export class KeptSources {
       const archive = new SegmentArchive({ local, remote: remote?.below(own), footers: footers.below(own) }, onRemoved);
       const maxBytes = given ?? (isS3Url(destination ?? "") ? Number.POSITIVE_INFINITY : DISK_BYTES);
       const options = { source, node, zone, scope, requested, archive, local, ageMs, maxBytes, delayMs, minFreeShare };
-      this.#keepers.set(source, new Keeper({ ...options, log, nextChange, onStatus }));
+      const keeper = new Keeper({ ...options, log, nextChange, onStatus });
+      this.#keepers.set(source, keeper);
       if (remote === undefined) continue;
       const stores = { remote: remote.below(source), footers: footers.below(source) };
-      this.#standIns.set(source, new StandIn({ ...stores, node, ageMs, onRemoved }));
+      this.#standIns.set(source, new StandIn({ ...stores, node, ageMs, onRemoved, steadyMs: () => keeper.steadyMs }));
     }
   }
 
@@ -73,16 +88,35 @@ export class KeptSources {
   }: ListedRequest): Promise<Omit<Selection, "streams"> & { readonly files: readonly FileDescription[] }> {
     const keeper = this.#keeperOf(request.source);
     const { set } = keeper.options.archive;
+    await keeper.options.archive.noticeRestores();
     const { streams, replaced, unsettled } = await keeper.inspect((copier) =>
       selectStreams(set, copier, filterOf(keeper, request), { listed: new Set(listed), seenChange }),
     );
     const files = await describeKept(streams, request, { needsColumns: listed.length === replaced.length });
     const gaps = describeKeptGaps(keeper.gaps, request, [...listed, ...streams.map(({ path }) => path)]);
+    const note = keeper.unlistedReason && `Logs that were kept earlier may be missing: ${keeper.unlistedReason}`;
     return {
-      files: [...files, ...unreadableSegments(set, request.extent), ...gaps],
+      files: [
+        ...(note ? [{ ...unreadableFile("(kept logs)", note), note }] : []),
+        ...files,
+        ...unreadableSegments(set, request.extent),
+        ...gaps,
+      ],
       replaced,
       unsettled,
     };
+  }
+
+  /** Describes all streams as the segments have them. See `stored-view.ts`. */
+  async describeStored(request: DescribeRequest): Promise<readonly FileDescription[]> {
+    const keeper = this.#keeperOf(request.source);
+    const { archive } = keeper.options;
+    await keeper.commitNow();
+    await archive.sync(true);
+    const files = await describeKept(streamsOfAbsent(archive.set, filterOf(keeper, request)), request, {
+      needsColumns: true,
+    });
+    return [...files, ...unreadableSegments(archive.set, request.extent)];
   }
 
   /** Describes the logs that absent nodes have kept. */
@@ -111,7 +145,6 @@ export class KeptSources {
       const { forgetRecords } = await import("./forgetting/forget.js");
       const keeper = this.#keeperOf(request.source);
       const { node, archive, requested } = keeper.options;
-      await keeper.commitNow();
       const former = request.members && (await this.#standIns.get(request.source)?.formerNodes(request.members));
       const forgotten: Forgotten[] = [];
       for (const target of [{ node, archive }, ...(former ?? [])])
@@ -137,7 +170,7 @@ export class KeptSources {
       node === undefined
         ? await this.#keepers.get(source)?.loadedArchive()
         : await this.#standIns.get(source)?.archiveOf(node);
-    return archive?.isListed === true ? archive : undefined;
+    return node === undefined || archive?.isListed === true ? archive : undefined;
   }
 
   #keeperOf(source: string): Keeper {
@@ -148,6 +181,7 @@ export class KeptSources {
 }
 
 function filterOf({ options }: Keeper, request: DescribeRequest): StreamFilter {
+  if (storedGlobOf(request.glob) !== undefined) return { request, excludes: () => request.submitter !== undefined };
   const directory = new ConfinedDirectory(options.scope);
   const { matches } = compilePermitted(permittedGlobs(request.submitter?.sources, request.source));
   return { request, excludes: (path) => directory.excludes(path) || !matches(path) };

@@ -11,20 +11,21 @@ const IDLE = { intervalMs: 2_000, share: 0.003, maxMs: 10_000 };
 const IDLE_AFTER_MS = 12_000;
 /** After a longer pause between polls, files may have come and gone unseen. */
 const DOWNTIME_MS = { active: 3_500, watched: 20_000 };
-/** File times come from a coarser clock than `Date.now()`. */
+/** File times come from a coarser clock than the wall clock. */
 const CLOCK_MARGIN_MS = 1_000;
 
 export class PollSchedule {
   readonly #scope: SourceScope;
   /** When the last poll began, or undefined before the first one. */
   #polledAtMs: number | undefined;
+  #polledWallMs: number | undefined;
   #pollMs = 0;
   #minPollMs = Number.POSITIVE_INFINITY;
   /** Whether the directories were watched when the last poll began. */
   #wasWatched = false;
   /** The change that ended the last watch. The poll that it caused has seen it. */
   #seenChangeMs: number | undefined;
-  #activeAtMs = Date.now();
+  #activeAtMs = performance.now();
   #unwatch: (() => void) | undefined;
   #wake: () => void = () => undefined;
 
@@ -32,14 +33,14 @@ export class PollSchedule {
     this.#scope = scope;
   }
 
-  /** Whether a poll has begun after this time, in Unix milliseconds. */
+  /** Whether a poll has begun after this monotonic time. */
   hasPolledSince(timeMs: number): boolean {
-    return (this.#polledAtMs ?? 0) > timeMs;
+    return (this.#polledAtMs ?? Number.NEGATIVE_INFINITY) > timeMs;
   }
 
   /** Whether a source that is being written needs another poll. */
   get isDue(): boolean {
-    return !this.hasPolledSince(Date.now() - this.#intervalOf(ACTIVE));
+    return !this.hasPolledSince(performance.now() - this.#intervalOf(ACTIVE));
   }
 
   /**
@@ -49,16 +50,16 @@ export class PollSchedule {
   async run(poll: () => Promise<boolean>, keptUntilMs: number | undefined, onGap: (gap: Gap) => void): Promise<void> {
     const { directory, excluded = [] } = this.#scope;
     const [nowMs, startMs] = [Date.now(), performance.now()];
-    const seenMs = this.#polledAtMs ?? keptUntilMs;
+    const seenMs = this.#polledWallMs ?? keptUntilMs;
     const maxPauseMs = (this.#wasWatched ? DOWNTIME_MS.watched : DOWNTIME_MS.active) + this.#minPollMs;
-    const wasDown = this.#polledAtMs === undefined || nowMs - this.#polledAtMs > maxPauseMs;
+    const wasDown = this.#polledAtMs === undefined || startMs - this.#polledAtMs > maxPauseMs;
     const hasWoken = this.#wasWatched && this.#unwatch === undefined;
     this.#wasWatched = this.#unwatch !== undefined;
     const changeMs = wasDown || hasWoken ? lastChangeMs(directory, excluded) : 0;
     if (seenMs !== undefined && wasDown && changeMs >= seenMs - CLOCK_MARGIN_MS && changeMs !== this.#seenChangeMs)
       onGap({ kind: "downtime", fromMs: seenMs - CLOCK_MARGIN_MS, toMs: nowMs });
     if (hasWoken && Number.isFinite(changeMs)) this.#seenChangeMs = changeMs;
-    this.#polledAtMs = nowMs;
+    [this.#polledAtMs, this.#polledWallMs] = [startMs, nowMs];
     const hasChanged = await poll();
     this.#pollMs = performance.now() - startMs;
     this.#minPollMs = Math.min(this.#minPollMs, this.#pollMs);
@@ -70,12 +71,12 @@ export class PollSchedule {
    * logs are idle.
    */
   async wait(isBusy: boolean, waitMsOf: (intervalMs: number) => number): Promise<void> {
-    const isIdle = Date.now() - this.#activeAtMs > IDLE_AFTER_MS;
+    const isIdle = performance.now() - this.#activeAtMs > IDLE_AFTER_MS;
     if (isIdle && this.#unwatch === undefined) {
       this.#unwatch = watchOnce(this.#scope.directory, this.#scope.excluded ?? [], () => this.#activate());
       // One more poll finds what was written before the watch began.
       if (this.#unwatch !== undefined) return;
-      this.#activeAtMs = Date.now();
+      this.#activeAtMs = performance.now();
     }
     await new Promise<void>((resolve) => {
       const timer = setTimeout(resolve, waitMsOf(this.#intervalOf(isIdle && !isBusy ? IDLE : ACTIVE)));
@@ -93,7 +94,7 @@ export class PollSchedule {
   }
 
   #activate(): void {
-    this.#activeAtMs = Date.now();
+    this.#activeAtMs = performance.now();
     if (this.#unwatch === undefined) return;
     this.stop();
     this.#unwatch = undefined;

@@ -3,6 +3,7 @@
 import { HOUR_MS } from "../base/time-units.js";
 import type { KeeperState, Retention } from "./segments/segment-format.js";
 import type { Segment } from "./segments/segment-set.js";
+import type { SteadyTime } from "./steady-time.js";
 
 const MIB = 2 ** 20;
 /** Time to notice a typing error, such as `3d` for `30d`. */
@@ -19,6 +20,8 @@ export function retentionAt(before: Retention | undefined, ageMs: number, nowMs:
   return nowMs >= fromMs ? { ageMs } : { ageMs: before.ageMs, shorter: { ageMs, fromMs } };
 }
 
+type Ages = Pick<SteadyTime, "ageOf">;
+
 export interface Limits {
   readonly ageMs: number;
   readonly maxBytes: number;
@@ -31,11 +34,11 @@ export const mergedBytesOf = ({ maxBytes }: Limits): number => Math.min(MERGED.s
 const retainedBytesOf = (limits: Limits): number => limits.maxBytes - 3 * mergedBytesOf(limits);
 
 /** Returns the oldest segments that exceed the limits. The newest one stays, because it has the keeper's state. */
-export function expiredSegments(segments: readonly Segment[], limits: Limits, nowMs: number): readonly Segment[] {
+export function expiredSegments(segments: readonly Segment[], limits: Limits, time: Ages): readonly Segment[] {
   let excessBytes = segments.reduce((sum, { storedBytes }) => sum + storedBytes, -retainedBytesOf(limits));
   const expired: Segment[] = [];
   for (const segment of segments.slice(0, -1)) {
-    if (excessBytes <= 0 && nowMs - segment.endMs <= limits.ageMs) break;
+    if (excessBytes <= 0 && time.ageOf(segment) <= limits.ageMs) break;
     expired.push(segment);
     excessBytes -= segment.storedBytes;
   }
@@ -47,10 +50,10 @@ export function retainedSegment(
   segments: readonly Segment[],
   limits: Limits,
   newBytes: number,
-  nowMs: number,
+  time: Ages,
 ): KeeperState["retained"] {
   const tighter = { ...limits, maxBytes: limits.maxBytes - newBytes - 3 * mergedBytesOf(limits) };
-  const expired = expiredSegments(segments, tighter, nowMs).length;
+  const expired = expiredSegments(segments, tighter, time).length;
   const segment = segments[expired];
   // The newest segment may have been spared only for being the newest.
   if (segment === undefined || (expired === segments.length - 1 && segment.storedBytes > retainedBytesOf(tighter)))
@@ -68,12 +71,12 @@ export function nextMerge(segments: readonly Segment[], limits: Limits, nowMs: n
     const [first, last] = [run[0], run.at(-1)];
     if (last === undefined && segment.isMerged) continue;
     const isNext = !segment.isMerged && segment.first === (last?.last ?? 0) + 1;
-    if (first !== undefined && (!isNext || segment.endMs - first.startMs > spanMs)) return run;
+    if (first !== undefined && (!isNext || Math.abs(segment.endMs - first.startMs) > spanMs)) return run;
     run.push(segment);
     storedBytes += segment.storedBytes;
     frames += segment.frames.length;
     textBytes += segment.textBytes;
     if (storedBytes >= mergedBytesOf(limits) || textBytes >= MERGED.textBytes || frames >= MERGED.frames) return run;
   }
-  return nowMs - (run[0]?.startMs ?? nowMs) > spanMs ? run : [];
+  return Math.abs(nowMs - (run[0]?.startMs ?? nowMs)) > spanMs ? run : [];
 }

@@ -28,7 +28,7 @@ export interface ThreadStart extends Omit<KeepSettings, "rules"> {
   readonly counters: Int32Array;
 }
 
-export type Operation = "describe" | "standIn" | "narrow" | "forget" | "open" | "flush" | "stop";
+export type Operation = "describe" | "describeStored" | "standIn" | "narrow" | "forget" | "open" | "flush" | "stop";
 
 export interface ThreadCall {
   readonly number: number;

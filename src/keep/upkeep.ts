@@ -6,6 +6,7 @@ import { expiredSegments, type Limits, mergedBytesOf, nextMerge } from "./retent
 import { mergeSegments } from "./segments/merge-segments.js";
 import { footerOf, type SegmentArchive } from "./segments/segment-archive.js";
 import type { Segment } from "./segments/segment-set.js";
+import type { SteadyTime } from "./steady-time.js";
 
 /** How often the stores are listed, to notice segments that something else has deleted. */
 const LOCAL_CHECK_MS = 60_000;
@@ -17,6 +18,7 @@ type Task = keyof typeof RETRY_MS;
 export interface UpkeepOptions {
   readonly archive: SegmentArchive;
   limits(): Limits;
+  time(): SteadyTime;
   /** Whether a store's disk has room for another segment. */
   hasRoom(side: "local" | "remote"): Promise<boolean>;
   /** Called after each run of a task, with undefined if it succeeded. */
@@ -27,7 +29,7 @@ export class Upkeep {
   readonly #options: UpkeepOptions;
   readonly #running = new Map<Task, Promise<void>>();
   readonly #retryAtMs = { merge: 0, upload: 0 };
-  readonly #checkedAtMs = { local: Date.now(), remote: 0 };
+  readonly #checkedAtMs = { local: performance.now(), remote: Number.NEGATIVE_INFINITY };
   /** Segments that are damaged, or were to be merged with a damaged one. */
   readonly #unmergeable = new WeakSet<Segment>();
   #isStopped = false;
@@ -40,7 +42,8 @@ export class Upkeep {
   async run(): Promise<void> {
     const { archive } = this.#options;
     const limits = this.#options.limits();
-    archive.expire(expiredSegments(archive.set.segments, limits, Date.now()));
+    archive.expire(expiredSegments(archive.set.segments, limits, this.#options.time()));
+    archive.expireArchived(this.#options.time().nowMs() - limits.ageMs);
     const usedBytes = archive.set.storedBytes + archive.discardedBytes;
     await archive.deleteDiscarded("local", usedBytes + 2 * mergedBytesOf(limits) > limits.maxBytes);
     this.#start("merge", () => this.#merge());
@@ -55,10 +58,10 @@ export class Upkeep {
   }
 
   #start(task: Task, work: () => Promise<void>): void {
-    if (this.#running.has(task) || this.#isStopped || Date.now() < this.#retryAtMs[task]) return;
+    if (this.#running.has(task) || this.#isStopped || performance.now() < this.#retryAtMs[task]) return;
     const end = (problem: string | undefined): void => {
       this.#running.delete(task);
-      if (problem !== undefined) this.#retryAtMs[task] = Date.now() + RETRY_MS[task];
+      if (problem !== undefined) this.#retryAtMs[task] = performance.now() + RETRY_MS[task];
       this.#options.onOutcome(task, problem);
     };
     this.#running.set(
@@ -73,11 +76,12 @@ export class Upkeep {
   async #merge(): Promise<void> {
     const { archive, limits, hasRoom } = this.#options;
     const { local } = archive.stores;
-    if (Date.now() - this.#checkedAtMs.local > LOCAL_CHECK_MS) {
-      this.#checkedAtMs.local = Date.now();
+    if (performance.now() - this.#checkedAtMs.local > LOCAL_CHECK_MS) {
+      this.#checkedAtMs.local = performance.now();
       await archive.checkLocal();
     }
-    while (local !== undefined && !this.#isStopped) {
+    // A merged segment would supersede those of a second writer.
+    while (local !== undefined && !this.#isStopped && !archive.hasSecondWriter) {
       const candidates = archive.set.segments.filter((segment) => !this.#unmergeable.has(segment));
       const segments = nextMerge(candidates, limits(), Date.now());
       if (segments.length === 0 || !(await hasRoom("local"))) return;
@@ -98,9 +102,9 @@ export class Upkeep {
 
   async #upload(): Promise<void> {
     const { archive, hasRoom } = this.#options;
-    if (Date.now() - this.#checkedAtMs.remote > REMOTE_CHECK_MS) {
+    if (performance.now() - this.#checkedAtMs.remote > REMOTE_CHECK_MS) {
       await archive.sync(true);
-      this.#checkedAtMs.remote = Date.now();
+      this.#checkedAtMs.remote = performance.now();
     }
     while (archive.spoolBytes > 0 && (await hasRoom("remote")) && (await archive.uploadNext()));
     await archive.dropUploaded();

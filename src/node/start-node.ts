@@ -207,7 +207,7 @@ async function assemble(
   const feeds = new NodeFeeds(files, config.dataDir, config.zone, kubernetes?.pods);
   const tails = { feeds, trust, stopping: stopping.signal };
   const clearCache = cacheClearer(driver, store, trust, log);
-  const forget = forgetHandler({ node: driver, catalog: kept, clearCaches: clearCache, trust, log });
+  const forget = forgetHandler({ ...shared, node: driver, catalog: kept, alerts, clearCaches: clearCache });
   const served = { node: driver, finder, revocations, clocks, diskUse, tails, alerts, clearCache, forget };
   grpc.serve(served);
   const admin = adminService(trust, self.listen, () => driver.view(), sso);

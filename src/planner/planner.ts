@@ -28,6 +28,7 @@ import {
   USER_CODE,
 } from "../job/revisions.js";
 import { haveSameLimits, includesPartOf } from "../job/source-rights.js";
+import { storedGlobOf } from "../job/stored-view.js";
 import { forbiddenMessage } from "../job/submitter.js";
 import type { Clock } from "../ports/clock.js";
 import type { PlanJob, Planner } from "../ports/planner.js";
@@ -190,6 +191,12 @@ function permittedGlobs({ request, view }: PlanJob): readonly SourceGlob[] | Pla
   const forbidden = submitter && globs.find(({ source }) => !includesPartOf(submitter.sources, source));
   if (forbidden !== undefined && submitter !== undefined)
     return { code: "forbidden", message: forbiddenMessage(submitter, forbidden.source) };
+  const stored = submitter && globs.find(({ glob }) => storedGlobOf(glob) !== undefined);
+  if (stored !== undefined)
+    return {
+      code: "forbidden",
+      message: `only a node's own user may read ${stored.from}; run the command on a node, without --node`,
+    };
   // The FROM clauses of a query are separate tables, whereas its inputs form one.
   return request.inputs === undefined ? globs : mergeJournalGlobs(globs, view);
 }

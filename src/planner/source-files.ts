@@ -11,6 +11,7 @@ import type { Member, View } from "../cluster/member.js";
 import { type Note, noteOf } from "../job/note.js";
 import { LIMITED_RIGHTS } from "../job/revisions.js";
 import { isLimited } from "../job/source-rights.js";
+import { storedGlobOf } from "../job/stored-view.js";
 import { isEvaluation, type Sources } from "../job/submitter.js";
 import type { Clock } from "../ports/clock.js";
 import type { Exchange } from "../ports/exchange.js";
@@ -239,7 +240,7 @@ export class SourceFinder {
         const skipped = view.members.filter(({ name }) => (watermarks.get(name) ?? -1) < (extent?.sinceMs ?? 0));
         const notes = [...goneNotes(skipped, source), ...found.notes, ...keptNotes];
         done({
-          files: preferExactMatch(glob, files, ({ description }) => description.path),
+          files: preferExactMatch(storedGlobOf(glob) ?? glob, files, ({ description }) => description.path),
           unreachable,
           holders: found.holders,
           notes: notes.sort((left, right) => compare(left.text, right.text)),

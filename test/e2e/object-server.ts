@@ -4,10 +4,12 @@ import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { buffer } from "node:stream/consumers";
 
 export interface SeenRequest {
   /** The object's `bucket/key`. Undefined for a listing. */
   readonly name: string | undefined;
+  readonly method: string;
   readonly url: URL;
   readonly headers: IncomingMessage["headers"];
 }
@@ -35,6 +37,8 @@ export function sendError(response: ServerResponse, status: number, code: string
 export class ObjectServer {
   readonly requests: SeenRequest[] = [];
   pageSize = 1000;
+  honorsConditions = true;
+  isVersioned = false;
   /** Runs first. It may change the request's headers, and returns true if it has responded. */
   intercept: ((request: SeenRequest, response: ServerResponse) => boolean) | undefined;
   readonly #objects = new Map<string, { readonly bytes: Buffer; readonly etag: string; readonly listed: string }>();
@@ -80,15 +84,35 @@ export class ObjectServer {
     this.#server.closeAllConnections();
   }
 
-  #serve({ url: target = "", headers }: IncomingMessage, response: ServerResponse): void {
+  /** The content of all objects, by `bucket/key`. */
+  get contents(): ReadonlyMap<string, Buffer> {
+    return new Map([...this.#objects].map(([name, { bytes }]) => [name, bytes]));
+  }
+
+  async #write(name: string, request: IncomingMessage, response: ServerResponse): Promise<unknown> {
+    const body = await buffer(request);
+    if (request.method === "DELETE") {
+      this.delete(name);
+      return response.writeHead(204, this.isVersioned ? { "x-amz-delete-marker": "true" } : {}).end();
+    }
+    if (this.honorsConditions && request.headers["if-none-match"] === "*" && this.#objects.has(name))
+      return sendError(response, 412, "PreconditionFailed");
+    this.put(name, body);
+    return response.writeHead(200, { etag: etagOf(body) }).end();
+  }
+
+  #serve(incoming: IncomingMessage, response: ServerResponse): void {
+    const { url: target = "", headers, method = "GET" } = incoming;
     const url = new URL(target, this.url);
     const name = url.searchParams.has("list-type")
       ? undefined
       : decodeURIComponent(target.slice(1).replace(/\?.*/, ""));
-    const request = { name, url, headers };
+    const request = { name, method, url, headers };
     this.requests.push(request);
     if (this.intercept?.(request, response) === true) return;
     if (name === undefined) response.end(this.#list(url));
+    else if (method === "PUT" || method === "DELETE")
+      this.#write(name, incoming, response).catch(() => response.destroy());
     else this.#get(name, headers, response);
   }
 

@@ -82,10 +82,10 @@ export class TailCluster {
   }
 
   /** A restarted node keeps its identity and gets new ports. */
-  async start(name: string, flags: readonly string[] = []): Promise<NodeProcess> {
+  async start(name: string, flags: readonly string[] = [], variables: NodeJS.ProcessEnv = {}): Promise<NodeProcess> {
     const seeds = [...this.#running.values()].flatMap(({ listen }) => ["--join", listen]);
     const own = ["--name", name, "--data-dir", join(this.directory, name), "--logs", `web=${this.logs(name)}`];
-    const node = await this.#processes.node([...own, "--threads", "1", ...seeds, ...flags]);
+    const node = await this.#processes.node([...own, "--threads", "1", ...seeds, ...flags], undefined, variables);
     this.#running.set(name, node);
     return node;
   }

@@ -3,6 +3,7 @@
 import { formatByteSize } from "../../base/byte-size.js";
 import { compare } from "../../base/compare.js";
 import { safeText } from "../../base/safe-text.js";
+import { shellWord } from "../../base/shell-word.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { withNode } from "../../client/remote/connect.js";
 import { type TimeFlags, timesOf } from "../../client/time-range.js";
@@ -58,6 +59,7 @@ async function forget(text: string, inputs: string[], flags: ForgetFlags): Promi
       `no node keeps ${inputs.join(" or ")}; logmr forget changes only the logs that --keep has copied`,
     );
   }
+  if (preview.logs.length === 0) return refuseFailures(preview);
   printNotes(notKeptNotes(inputs, preview));
   output.write(previewText(preview));
   if (flags.dryRun === true) return refuseFailures(preview);
@@ -69,10 +71,17 @@ async function forget(text: string, inputs: string[], flags: ForgetFlags): Promi
   const warning = `${unreached}This permanently removes ${countText(preview)}, and deletes all cached and stored query results.`;
   if (flags.yes !== true && !(await confirm(warning))) return;
   const result = await withNode(flags.node, (client) => client.forget({ ...query, dryRun: false }));
-  const cleared = result.uncleared.length === 0 ? ", and cleared the caches and stored results" : "";
+  const cleared =
+    result.uncleared.length === 0 && result.logs.length > 0 ? ", and cleared the caches and stored results" : "";
   output.write(
     `${result.failures.length === 0 ? "Removed" : "Tried to remove"} ${countText(result)}${cleared}.\n${UNCHANGED}\n`,
   );
+  if (result.rules.length > 0) {
+    const commands = result.rules.map((rule) => `  logmr alerts delete ${safeText(shellWord(rule))}\n`).join("");
+    output.write(
+      `The labels of some alerts have values from these logs. To erase them, delete their rules and apply them again:\n${commands}`,
+    );
+  }
   const uncleared = result.uncleared.map(({ name, reason }) => ({
     name,
     reason: `the cache was not cleared: ${reason}`,

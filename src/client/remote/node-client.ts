@@ -252,7 +252,7 @@ export class NodeClient {
 
   /** Counts or removes kept records. There is no deadline, because the nodes read all their segments. */
   async forget(query: ForgetQuery): Promise<ForgetResponse> {
-    const request = { query, thisNodeOnly: false, standsInFor: [], members: [] };
+    const request = { query, thisNodeOnly: false, standsInFor: [], members: [], selection: undefined };
     return await this.#call<ForgetResponse>((done) => this.#cluster.forget(request, new Metadata(), done));
   }
 

@@ -8,7 +8,7 @@ import { FileText } from "../../sources/follow/file-text.js";
 import { CHECKED_BYTES, type FollowedFile } from "../../sources/follow/followed-file.js";
 import type { LogPlace } from "../../sources/follow/log-place.js";
 import { compressionOf, isBinary } from "../../sources/reading/known-bytes.js";
-import { FRAME_BYTES } from "../segments/segment-format.js";
+import { type Fingerprint, FRAME_BYTES } from "../segments/segment-format.js";
 import type { StreamCopy } from "./stream-copy.js";
 import { textInMemory } from "./stream-format.js";
 
@@ -94,6 +94,30 @@ export async function headOfArchive(place: LogPlace, file: FollowedFile): Promis
     return archive && (await readPrefix(archive.parts, CHECKED_BYTES)).bytes.subarray(0, CHECKED_BYTES);
   } catch {
     return new Uint8Array();
+  } finally {
+    if (typeof archive === "object") archive.text.close();
+  }
+}
+
+/** Whether an archive has a stream's text up to its end. */
+export async function archiveContinues(
+  place: LogPlace,
+  file: FollowedFile,
+  known: Fingerprint | undefined,
+): Promise<boolean> {
+  let archive: ReturnType<typeof openArchive>;
+  try {
+    archive = openArchive(place, file);
+    if (typeof archive !== "object" || known === undefined) return false;
+    let [last, offset] = [Buffer.alloc(0), 0];
+    for await (const part of archive.parts) {
+      last = Buffer.concat([last, part.subarray(0, known.offset - offset)]).subarray(-CHECKED_BYTES);
+      offset += part.length;
+      if (offset >= known.offset) return crc32(last) === known.lastCrc32;
+    }
+    return false;
+  } catch {
+    return false;
   } finally {
     if (typeof archive === "object") archive.text.close();
   }

@@ -16,7 +16,7 @@ import { isBeingWritten } from "../../sources/model/quiet-time.js";
 import type { KeeperState, Stream } from "../segments/segment-format.js";
 import type { SegmentSet } from "../segments/segment-set.js";
 import type { EncodedFrame } from "../segments/write-segment.js";
-import { headOfArchive, type ImportOutcome, importArchive, openArchive } from "./archive-import.js";
+import { archiveContinues, headOfArchive, type ImportOutcome, importArchive, openArchive } from "./archive-import.js";
 import { PendingFrames } from "./pending-frames.js";
 import { findRewrites } from "./rewrites.js";
 import { newStreamId, StreamCopy } from "./stream-copy.js";
@@ -39,6 +39,8 @@ export interface CopierOptions {
   importsOldArchives(): boolean;
   /** Returns the next value of a counter, to date a change in how a stream must be read. */
   nextChange(): number;
+  /** Returns the time by which files age, in Unix milliseconds. */
+  steadyMs(): number;
   onProblem(message: string): void;
 }
 
@@ -250,10 +252,16 @@ export class SourceCopier {
     const head = isIgnored ? await headOfArchive(this.#options.place, file) : undefined;
     // The next poll finds it under its new name.
     if (head === "moved") return undefined;
-    const stream = mayReturn ? this.#returningStream(file, head) : undefined;
+    const candidate = mayReturn ? this.#returningStream(file, head) : undefined;
+    // The path of a stream decides who may read it, so the start of an archive is not enough to move it.
+    const isElsewhere = isIgnored && candidate !== undefined && unrotatedPath(candidate.path) !== unrotatedPath(path);
+    const stream =
+      isElsewhere && !(await archiveContinues(this.#options.place, file, candidate.fingerprint))
+        ? undefined
+        : candidate;
     const ended = this.#ended.get(stream?.id ?? "");
     const lastFrame = segments.streams.get(stream?.id ?? "")?.frames.at(-1);
-    const isTooOld = Date.now() - mtimeMs > state.retention.ageMs;
+    const isTooOld = this.#options.steadyMs() - mtimeMs > state.retention.ageMs;
     const saved = {
       keptBytes: lastFrame === undefined ? 0 : lastFrame.offset + lastFrame.bytes,
       readAtMs: Math.min(this.#polledAtMs || state.sinceMs, mtimeMs),
@@ -309,7 +317,7 @@ export class SourceCopier {
     const isDue = (copy: StreamCopy): boolean =>
       copy.archive === "pending" &&
       !copy.isGone &&
-      (this.#retryAtMs.get(copy) ?? 0) <= Date.now() &&
+      (this.#retryAtMs.get(copy) ?? 0) <= performance.now() &&
       (this.#isAwaited(copy, true) || this.#options.importsOldArchives());
     if (this.#import !== undefined && !isDue(this.#import.copy)) this.#stopImport();
     const copy =
@@ -333,7 +341,7 @@ export class SourceCopier {
     } catch (error) {
       this.#stopImport();
       const isUnfinished = isBeingWritten(copy.file.state?.mtimeMs ?? 0, Date.now());
-      this.#retryAtMs.set(copy, Date.now() + (isUnfinished ? SETTLED_MS : IMPORT_RETRY_MS));
+      this.#retryAtMs.set(copy, performance.now() + (isUnfinished ? SETTLED_MS : IMPORT_RETRY_MS));
       if (!isUnfinished) this.#options.onProblem(`"${copy.path}" cannot be decompressed: ${messageOf(error)}`);
     }
     await setImmediate();

@@ -1,21 +1,18 @@
-/** Removes the records that match a search from the segments of one source on one node. */
+/** Removes records from the segments of one source on one node. */
 
 import { messageOf } from "../../base/message-of.js";
-import { parseSearch } from "../../engine/front/search.js";
-import type { Extent } from "../../job/extent.js";
 import type { ByteRange } from "../../job/tree.js";
 import type { SegmentArchive } from "../segments/segment-archive.js";
 import type { Segment } from "../segments/segment-set.js";
+import { SEGMENT_PROBLEMS } from "../serving/describe-kept.js";
 import { formatOfKept } from "../serving/kept-format.js";
-import { type StreamFilter, streamsOfAbsent } from "../serving/select-streams.js";
-import { findRecords, isSearchable } from "./find-records.js";
+import { isSearchable, recordRanges } from "./record-ranges.js";
 import { type Removals, removalsIn, rewriteSegment } from "./rewrite-segment.js";
 
 export interface ForgetRequest {
   readonly source: string;
-  readonly glob: string;
-  readonly search: string;
-  readonly extent: Extent | undefined;
+  /** The ascending offsets of the records, by the ID of their stream. */
+  readonly records: ReadonlyMap<string, readonly number[]>;
   /** False to only count the records. */
   readonly removes: boolean;
   /** If set, the segments at the destination of all nodes that have none of these names are included. */
@@ -43,8 +40,6 @@ export interface ForgetTarget {
 const MAX_EXAMPLES = 3;
 const MAX_EXAMPLE_CHARACTERS = 200;
 const MAX_PROBLEMS = 5;
-/** Bounds the memory of one call. The next call removes more. */
-const MAX_RECORDS = 1_000_000;
 /** A merge can replace a segment while it is rewritten, or take the name of its next revision. */
 const MAX_ATTEMPTS = 3;
 
@@ -64,31 +59,30 @@ export async function forgetRecords(target: ForgetTarget, request: ForgetRequest
 }
 
 async function findAll(
-  { node, archive: { set }, requested }: ForgetTarget,
-  { source, glob, search: text, extent }: ForgetRequest,
+  { archive: { set }, requested }: ForgetTarget,
+  request: ForgetRequest,
 ): Promise<Omit<Forgotten, "node"> & { readonly removals: Removals; readonly problems: string[] }> {
-  const search = parseSearch(text);
   const removals = new Map<string, ByteRange[]>();
   const examples: string[] = [];
-  const problems = [...set.unreadable.values()].map(({ location }) => `${location} cannot be read`);
+  const problems = [...set.unreadable.values()].map(
+    ({ location, problem }) => `${location} ${SEGMENT_PROBLEMS[problem]}`,
+  );
   let [records, bytes] = [0, 0];
-  // What was kept before an `--exclude` was added must be removable too.
-  const filter: StreamFilter = { request: { source, glob, detail: "names" }, excludes: () => false };
-  for (const { path, kept } of streamsOfAbsent(set, filter)) {
+  for (const [id, offsets] of request.records) {
+    const kept = set.streams.get(id);
+    if (kept === undefined) continue;
     const ranges: ByteRange[] = [];
     try {
       const format = await formatOfKept(kept, requested);
       if (!isSearchable(format)) throw new Error("its records are parts of a JSON document, or are not UTF-8");
-      const origin = { file: `${source}:${path}`, node, zone: set.segments.at(-1)?.zone || undefined };
-      for await (const { record, ranges: own } of findRecords(kept, format, { search, extent, origin })) {
-        if (records === MAX_RECORDS) throw new Error(`more than ${MAX_RECORDS} records match`);
+      for await (const { text, ranges: own } of recordRanges(kept, format, offsets)) {
         records += 1;
-        if (examples.length < MAX_EXAMPLES) examples.push(record.raw.slice(0, MAX_EXAMPLE_CHARACTERS));
+        if (examples.length < MAX_EXAMPLES) examples.push(text.toString().trimEnd().slice(0, MAX_EXAMPLE_CHARACTERS));
         for (const range of own) bytes += range.end - range.start;
         ranges.push(...own);
       }
     } catch (error) {
-      problems.push(`"${path}" was not searched to its end: ${messageOf(error)}`);
+      problems.push(`"${kept.stream.path}" was skipped: ${messageOf(error)}`);
     }
     removals.set(
       kept.stream.id,

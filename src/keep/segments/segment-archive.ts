@@ -5,7 +5,7 @@
 
 import { isNotFound } from "../../sources/files/walk-files.js";
 import { damagedSegment } from "../../sources/kept/frame-reader.js";
-import type { SegmentStore, StoredObject } from "../stores/segment-store.js";
+import { SecondWriterError, type SegmentStore, type StoredObject } from "../stores/segment-store.js";
 import {
   encodeFooter,
   type Footer,
@@ -13,12 +13,14 @@ import {
   numbersOf,
   readFooter,
   type SegmentNumbers,
+  TRAILER_BYTES,
 } from "./segment-format.js";
 import { copyOf, type Segment, type SegmentCopy, SegmentSet } from "./segment-set.js";
 import type { WrittenSegment } from "./write-segment.js";
 
 /** A scan reads a segment for at most this long after it has located it. */
 const IN_USE_MS = 300_000;
+const RESTORE_CHECK_MS = 10_000;
 const PARALLEL_READS = 16;
 const UPLOAD_PART_BYTES = 1024 * 1024;
 
@@ -38,19 +40,14 @@ interface Discarded extends SegmentCopy {
 
 type Listed = StoredObject & SegmentNumbers;
 
-/** Another process writes under this node's name. */
-class SecondWriterError extends Error {
-  override readonly name = "SecondWriterError";
-
-  constructor(location: string) {
-    super(
-      `${location} was written by another node with the same name. Give each node its own --name, and each cluster its own --keep-in`,
-    );
-  }
-}
-
 const footerAt = ({ store, object }: SegmentCopy): Promise<Footer | FooterProblem> =>
-  readFooter(object.bytes, (start, end) => store.read(object, start, end));
+  object.archived
+    ? Promise.resolve("archived")
+    : readFooter(object.bytes, (start, end) => store.read(object, start, end));
+
+/** The trailer has the checksum of the footer, which has those of the frames. */
+const trailerAt = ({ store, object }: SegmentCopy): Promise<Buffer> =>
+  store.read(object, Math.max(0, object.bytes - TRAILER_BYTES), object.bytes);
 
 /** Throws if the footer cannot be read. */
 export async function footerOf(segment: Segment): Promise<Footer> {
@@ -76,11 +73,14 @@ export class SegmentArchive {
   readonly stores: ArchiveStores;
   /** Whether the set is known to have all segments. */
   isListed = false;
-  /** When a scan last located a segment, in Unix milliseconds. */
-  usedAtMs = 0;
+  /** When a scan last located a segment, on the monotonic clock. */
+  usedAtMs = Number.NEGATIVE_INFINITY;
+  /** Once set, nothing at the destination is changed anymore. */
+  #secondWriter: SecondWriterError | undefined;
   readonly #onRemoved: () => void;
+  #restoreCheckMs = Number.POSITIVE_INFINITY;
   #discarded: Discarded[] = [];
-  /** Uploads take turns, so that no segment is sent twice. */
+  /** Uploads and listings take turns, so that no segment is sent twice. */
   #uploads: Promise<unknown> = Promise.resolve();
   /** The first commit of this process. */
   #firstOwn = Number.POSITIVE_INFINITY;
@@ -89,6 +89,15 @@ export class SegmentArchive {
   constructor(stores: ArchiveStores, onRemoved: () => void) {
     this.stores = stores;
     this.#onRemoved = onRemoved;
+  }
+
+  get hasSecondWriter(): boolean {
+    return this.#secondWriter !== undefined;
+  }
+
+  /** The segments that need their final numbers before anything is uploaded. */
+  get provisional(): readonly Segment[] {
+    return this.set.segments.at(-1)?.isProvisional ? this.#unsent.filter(({ isProvisional }) => isProvisional) : [];
   }
 
   /** The size of the segments that await their upload. */
@@ -135,14 +144,41 @@ export class SegmentArchive {
       else known.remote = { store: remote, object };
       isCached = true;
     }
-    this.isListed = remote === undefined || isCached || this.set.segments[0]?.first === 1;
+    this.isListed =
+      remote === undefined || (this.provisional.length === 0 && (isCached || this.set.segments[0]?.first === 1));
   }
 
   /**
    * Lists the remote store, and updates the set. With `cleansUp`, superseded segments are discarded. Throws a
    * {@link SecondWriterError}, or what the store throws.
    */
-  async sync(cleansUp: boolean): Promise<void> {
+  sync(cleansUp: boolean): Promise<void> {
+    return this.#inTurn(() => this.#sync(cleansUp));
+  }
+
+  /** Lists the destination again if it had archived segments a while ago. Never rejects. */
+  async noticeRestores(): Promise<void> {
+    if (performance.now() < this.#restoreCheckMs) return;
+    this.#restoreCheckMs = Number.POSITIVE_INFINITY;
+    await this.sync(true).catch(() => undefined);
+  }
+
+  #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
+    const result = this.#uploads.then(() => (this.#secondWriter ? Promise.reject(this.#secondWriter) : work()));
+    this.#uploads = result.catch((error: unknown) => {
+      if (error instanceof SecondWriterError) this.#secondWriter = error;
+    });
+    return result;
+  }
+
+  /** Segments of two writers often have the same size, so one that this process has not uploaded is compared. */
+  async #isCopyOf({ storedBytes, local, remote, last }: Segment, copy: SegmentCopy): Promise<boolean> {
+    if (storedBytes !== copy.object.bytes) return false;
+    if (remote !== undefined || local === undefined || last < this.#firstOwn || copy.object.archived) return true;
+    return (await trailerAt(local)).equals(await trailerAt(copy));
+  }
+
+  async #sync(cleansUp: boolean): Promise<void> {
     const { remote } = this.stores;
     if (remote === undefined) return;
     const listed = await this.#dropMissing("remote", remote);
@@ -151,7 +187,8 @@ export class SegmentArchive {
     const unknown: Listed[] = [];
     for (const object of listed) {
       const segment = known.get(object.name);
-      if (segment?.storedBytes === object.bytes) segment.remote = { store: remote, object };
+      if (segment !== undefined && (await this.#isCopyOf(segment, { store: remote, object })))
+        segment.remote = { store: remote, object };
       else if (segment !== undefined && segment.remote === undefined)
         throw new SecondWriterError(`${remote.location}/${object.name}`);
       else if (!discarded.has(object.name)) {
@@ -167,6 +204,8 @@ export class SegmentArchive {
       }
     }
     await this.#addListed(remote, unknown, cleansUp);
+    this.#restoreCheckMs =
+      performance.now() + (listed.some(({ archived }) => archived) ? RESTORE_CHECK_MS : Number.POSITIVE_INFINITY);
     this.isListed = true;
   }
 
@@ -192,11 +231,18 @@ export class SegmentArchive {
     for (const segment of segments) this.#discard(segment);
   }
 
+  /** Expires the archived segments without a known footer that were uploaded before this Unix time. */
+  expireArchived(beforeMs: number): void {
+    for (const { location, copy } of this.set.unreadable.values()) {
+      if ((copy.object.archived?.storedMs || beforeMs) >= beforeMs) continue;
+      this.set.unreadable.delete(location);
+      this.#discard({ local: undefined, remote: copy });
+    }
+  }
+
   /** Uploads the oldest segment that the destination lacks. Returns false if there is none. Throws like `sync`. */
   uploadNext(): Promise<boolean> {
-    const result = this.#uploads.then(() => this.#uploadNext());
-    this.#uploads = result.catch(() => undefined);
-    return result;
+    return this.#inTurn(() => this.#uploadNext());
   }
 
   /** Uploads all segments, and deletes every discarded copy at once, even if a scan still reads it. Throws like `sync`. */
@@ -211,14 +257,15 @@ export class SegmentArchive {
     const [segment] = this.#unsent;
     const { remote } = this.stores;
     const local = segment?.local;
-    if (segment === undefined || local === undefined || remote === undefined) return false;
+    if (segment === undefined || local === undefined || remote === undefined || this.provisional.length > 0)
+      return false;
     const object = await remote.put(segment.name, partsOf(local)).catch((error: unknown) => {
       // The local copy is deleted once it has been merged.
       if (this.set.segments.includes(segment)) throw error;
     });
     if (object === undefined) return true;
     // The response to an earlier attempt may have been lost.
-    if (object === "exists") await this.sync(true);
+    if (object === "exists") await this.#sync(true);
     else segment.remote = { store: remote, object };
     if (segment.remote === undefined && this.set.segments.includes(segment))
       throw new Error(`${remote.location}/${segment.name} is not listed`);
@@ -243,11 +290,12 @@ export class SegmentArchive {
   /** Deletes the discarded copies in one store that are due, or all of them if space `isNeeded`. */
   async deleteDiscarded(side: "local" | "remote", isNeeded = false): Promise<void> {
     const store = this.stores[side];
+    if (side === "remote" && this.#secondWriter) throw this.#secondWriter;
     for (const discarded of this.#discarded.filter((one) => one.store === store)) {
       const { object, dueMs, successor } = discarded;
       const isAwaited =
         side === "remote" && successor?.remote === undefined && this.#unsent.some((one) => one === successor);
-      if (isAwaited || (dueMs > Date.now() && !isNeeded)) continue;
+      if (isAwaited || (dueMs > performance.now() && !isNeeded)) continue;
       if (side === "remote") await this.stores.footers?.delete(object.name);
       await store?.delete(object.name);
       this.#discarded = this.#discarded.filter((one) => one !== discarded);
@@ -261,7 +309,7 @@ export class SegmentArchive {
   #discard({ local, remote }: Pick<Segment, "local" | "remote">, successor?: Segment): void {
     if (local !== undefined) this.#discarded.push({ ...local, dueMs: this.usedAtMs + IN_USE_MS });
     // A stand-in may be reading a segment that has been replaced.
-    const usedAtMs = successor === undefined ? this.usedAtMs : Date.now();
+    const usedAtMs = successor === undefined ? this.usedAtMs : performance.now();
     if (remote !== undefined) this.#discarded.push({ ...remote, dueMs: usedAtMs + IN_USE_MS, successor });
   }
 
@@ -312,13 +360,14 @@ export class SegmentArchive {
         const isNamedAlike = typeof footer === "object" && footer.first === first && footer.last === last;
         this.set.unreadable.delete(location);
         if (this.set.isSuperseded(listedObject)) {
-          if (isNamedAlike && cleansUp) this.#discard(copies, this.#successorOf(footer));
+          if ((isNamedAlike || footer === "archived") && cleansUp)
+            this.#discard(copies, this.#successorOf(listedObject));
         } else if (isNamedAlike) {
           this.#add(footer, copies);
           if (!isLocal && footer.isMerged) await this.#cacheFooter(footer, object).catch(() => undefined);
         } else {
           const problem = typeof footer === "string" ? footer : "damaged";
-          this.set.unreadable.set(location, { first, last, revision, location, problem });
+          this.set.unreadable.set(location, { first, last, revision, location, problem, copy: { store, object } });
         }
       }
     }

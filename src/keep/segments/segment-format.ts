@@ -22,7 +22,7 @@ export const SKIPPABLE_MAGIC = { footer: 0x184d2a5a, index: 0x184d2a5b } as cons
 export const SKIPPABLE_HEADER_BYTES = 8;
 const SIGNATURE = "LMRS";
 /** Four 32-bit numbers and the signature. */
-const TRAILER_BYTES = 20;
+export const TRAILER_BYTES = 20;
 /** Most footers are read with one request. */
 const FIRST_READ_BYTES = 64 * 1024;
 
@@ -106,6 +106,12 @@ export interface SegmentNumbers {
   readonly revision: number;
 }
 
+/** A reading of `SteadyTime`, in Unix milliseconds, with the jumps of the wall clock that it does not include yet. */
+export interface SteadyReading {
+  readonly timeMs: number;
+  readonly jumps: readonly { readonly byMs: number; readonly ageMs: number }[];
+}
+
 export interface Footer extends SegmentNumbers {
   readonly source: string;
   readonly node: string;
@@ -116,6 +122,10 @@ export interface Footer extends SegmentNumbers {
   readonly endMs: number;
   /** Everything that was written before this time is in this segment, in an earlier one, or in a gap. */
   readonly watermarkMs: number;
+  /** As of the last commit. */
+  readonly steady?: SteadyReading | undefined;
+  /** It was written before the destination could be listed, and gets other numbers before its upload. */
+  readonly isProvisional?: boolean | undefined;
   readonly isMerged: boolean;
   /** In the order in which they are stored. */
   readonly frames: readonly Frame[];
@@ -170,7 +180,7 @@ export function encodeFooter(footer: Footer): Buffer {
 export const hasSignature = (end: Buffer): boolean => end.subarray(-SIGNATURE.length).toString() === SIGNATURE;
 
 /** Why a file with the name of a segment has no footer. */
-export type FooterProblem = "damaged" | "newer-version";
+export type FooterProblem = "damaged" | "newer-version" | "archived";
 
 /** Reads the footer of a segment of `size` bytes. Throws what `read` throws. */
 export async function readFooter(

@@ -48,6 +48,7 @@ export interface KeptStream {
 export interface UnreadableSegment extends SegmentNumbers {
   readonly location: string;
   readonly problem: FooterProblem;
+  readonly copy: SegmentCopy;
 }
 
 export const ALL_TIMES: TimeBounds = [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
@@ -57,6 +58,8 @@ export function copyOf({ local, remote }: Segment): SegmentCopy {
   assert(copy !== undefined, "a segment has a copy");
   return copy;
 }
+
+export const isArchived = (segment: Segment): boolean => copyOf(segment).object.archived !== undefined;
 
 /** Returns the compressed bytes of a frame, unverified. */
 export function readStored({ segment, at, storedBytes }: KeptFrame): Promise<Buffer> {
@@ -72,7 +75,7 @@ export function verifiedText(frame: KeptFrame, stored: Buffer): Buffer {
 }
 
 export class SegmentSet {
-  /** Files that have the name of a segment, but no footer that this version can read. They are never deleted. */
+  /** Files that have the name of a segment, but no footer that this version can read. Only archived ones expire. */
   readonly unreadable = new Map<string, UnreadableSegment>();
   /** In order, without superseded ones. */
   #segments: Segment[] = [];
@@ -146,7 +149,9 @@ export class SegmentSet {
     }
     for (const stream of streams) {
       const kept = this.#streams.get(stream.id);
-      if (kept !== undefined && kept.commit <= footer.last) Object.assign(kept, { stream, commit: footer.last });
+      // The number of a provisional segment must not outrank those that replace it.
+      if (kept !== undefined && kept.commit <= footer.last)
+        Object.assign(kept, { stream, commit: footer.isProvisional ? 0 : footer.last });
     }
     if (footer.last >= (this.#segments.at(-1)?.last ?? 0)) this.#state = state;
     const superseded = this.#segments.filter((other) => supersedes(segment, other));
@@ -180,8 +185,12 @@ export class SegmentSet {
 
   /** The recorded gaps, and one for each break in the numbers of the segments. */
   get gaps(): readonly Gap[] {
+    const archivedEnds = new Set(
+      [...this.unreadable.values()].flatMap(({ problem, last }) => (problem === "archived" ? last : [])),
+    );
     return this.#segments.flatMap((segment, index): readonly Gap[] => {
       const before = this.#segments[index - 1];
+      if (segment.isProvisional || archivedEnds.has(segment.first - 1)) return segment.gaps;
       const lost = before === undefined ? this.lostStart : undefined;
       if (lost !== undefined)
         return [{ kind: "segment-missing", fromMs: lost.fromMs, toMs: segment.startMs }, ...segment.gaps];

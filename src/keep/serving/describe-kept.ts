@@ -9,17 +9,25 @@ import { messageOf } from "../../base/message-of.js";
 import { FormatError } from "../../engine/front/formats.js";
 import { intersect } from "../../engine/plan-ranges.js";
 import type { Extent } from "../../job/extent.js";
+import { storedGlobOf } from "../../job/stored-view.js";
 import { type ByteRange, LEAF_BYTES } from "../../job/tree.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
 import { unreadableFile } from "../../sources/model/unreadable-file.js";
-import type { StreamFormat, TimeBounds } from "../segments/segment-format.js";
-import { ALL_TIMES, type KeptFrame, type KeptStream } from "../segments/segment-set.js";
+import type { FooterProblem, StreamFormat, TimeBounds } from "../segments/segment-format.js";
+import { ALL_TIMES, copyOf, isArchived, type KeptFrame, type KeptStream } from "../segments/segment-set.js";
 import { formatOfKept } from "./kept-format.js";
 import { contentOf, coverageOf, generationOf } from "./kept-version.js";
 
 /** Limits the size of a manifest. A stream may have one more range for every `RANGE_BYTES` that they span. */
 const MAX_RANGES = 64;
 const RANGE_BYTES = 16 * 2 ** 20;
+
+/** Each follows the location of a segment. */
+export const SEGMENT_PROBLEMS: Readonly<Record<FooterProblem, string>> = {
+  damaged: "is damaged: restore it, or delete it to go on without its lines",
+  "newer-version": "was written by a newer version of logmr",
+  archived: "is in an archive storage class: restore it first",
+};
 
 /** A stream, and the path under which a query sees it. */
 export interface NamedStream {
@@ -94,7 +102,15 @@ async function describeStream(
       ...(error instanceof FormatError && { hasFormatError: true }),
     };
   }
-  const ranges = without(fewRanges(coverageOf(needed)), stream.rewritten);
+  const archived = needed.find(({ segment }) => isArchived(segment))?.segment;
+  if (archived !== undefined) {
+    const problem = `${copyOf(archived).store.location}/${archived.name} ${SEGMENT_PROBLEMS.archived}`;
+    return { ...unreadableFile(path, problem), ...origin };
+  }
+  const ranges = without(
+    fewRanges(coverageOf(needed)),
+    storedGlobOf(request.glob) === undefined ? stream.rewritten : undefined,
+  );
   if (ranges.length === 0 && !mayBeEmpty) return undefined;
   const coverage = coverageOf(frames);
   const [start = 0, end = 0] = [coverage[0]?.start, coverage.at(-1)?.end];

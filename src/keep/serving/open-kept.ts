@@ -25,7 +25,7 @@ export function openKept(
   );
   const runs = coverageOf(frames);
   if (contentOf(intersect(ranges, runs)) !== version.content) return "input-changed";
-  archive.usedAtMs = Date.now();
+  archive.usedAtMs = performance.now();
   const locators = new Map<Segment, Locator>();
   const locatorOf = (segment: Segment): Locator => {
     const { store, object } = copyOf(segment);

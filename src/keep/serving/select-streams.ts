@@ -3,12 +3,13 @@
 import { compileGlob } from "../../base/glob.js";
 import { uncompressedPath } from "../../base/rotated-names.js";
 import type { Extent } from "../../job/extent.js";
+import { storedGlobOf } from "../../job/stored-view.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
 import { unreadableFile } from "../../sources/model/unreadable-file.js";
 import type { SourceCopier } from "../copying/source-copier.js";
 import type { Stream } from "../segments/segment-format.js";
 import type { KeptStream, SegmentSet } from "../segments/segment-set.js";
-import { mayBeInRange, type NamedStream, overlaps } from "./describe-kept.js";
+import { mayBeInRange, type NamedStream, overlaps, SEGMENT_PROBLEMS } from "./describe-kept.js";
 import { coverageOf } from "./kept-version.js";
 
 /** Matches the suffix of `app.log.1` and `0.log.20260302-101010`. The digits in `worker.1.log` may be part of its name. */
@@ -62,7 +63,7 @@ function matching(
     const name = baseName(state);
     counts.set(name, (counts.get(name) ?? 0) + 1);
   }
-  const { matches } = compileGlob(request.glob);
+  const { matches } = compileGlob(storedGlobOf(request.glob) ?? request.glob);
   return candidates.flatMap((kept) => {
     const state = stateOf(kept);
     const { id, path, log } = state.stream;
@@ -152,10 +153,5 @@ export const unreadableSegments = (set: SegmentSet, extent: Extent | undefined):
   [...set.unreadable.values()]
     .filter((segment) => !set.isSuperseded(segment) && overlaps(set.timesAround(segment), extent))
     .map(({ location, problem, first }) =>
-      unreadableFile(
-        `(segment ${first})`,
-        problem === "damaged"
-          ? `${location} is damaged: restore it, or delete it to go on without its lines`
-          : `${location} was written by a newer version of logmr`,
-      ),
+      unreadableFile(`(segment ${first})`, `${location} ${SEGMENT_PROBLEMS[problem]}`),
     );

@@ -1,5 +1,6 @@
 /** Serves the segments that other nodes have stored at the destination, while those nodes are dead or gone. */
 
+import { storedGlobOf } from "../../job/stored-view.js";
 import type { FileDescription, StandInRequest } from "../../ports/source-catalog.js";
 import { unreadableFile } from "../../sources/model/unreadable-file.js";
 import { SegmentArchive } from "../segments/segment-archive.js";
@@ -28,6 +29,8 @@ export interface StandInOptions {
   /** This node's name, and the age for which it keeps the source. */
   readonly node: string;
   readonly ageMs: number;
+  /** Returns the time by which segments age, in Unix milliseconds. */
+  steadyMs(): number;
   onRemoved(): void;
 }
 
@@ -69,10 +72,17 @@ export class StandIn {
       nowMs,
     );
     const lastLeftAtMs = [...leftAt.values()].reduce((max, atMs) => Math.max(max, atMs), Number.NEGATIVE_INFINITY);
-    const problem = await catchUpOrFail(this.#nodeListing, Math.min(nowMs, lastLeftAtMs + LEAVING_MS));
+    const isStored = storedGlobOf(filter.request.glob) !== undefined;
+    const problem = await catchUpOrFail(
+      this.#nodeListing,
+      isStored ? nowMs : Math.min(nowMs, lastLeftAtMs + LEAVING_MS),
+    );
+    if (isStored && problem !== undefined) return [unreadableFile("(kept logs)", problem)];
     const nodes = new Set([...this.#nodes, ...dead].filter(isAbsent));
     const described = await Promise.all(
-      [...nodes].map((node) => this.#describeNode(node, filter, dead.includes(node), leftAt.get(node))),
+      [...nodes].map((node) =>
+        this.#describeNode(node, filter, dead.includes(node), isStored ? nowMs : leftAt.get(node)),
+      ),
     );
     return [...described.flat(), ...unlisted(problem)];
   }
@@ -123,7 +133,7 @@ export class StandIn {
     const absent = this.#absentNode(node);
     const { archive, listing } = absent;
     const { set } = archive;
-    absent.absentAtMs = Date.now();
+    absent.absentAtMs = this.#options.steadyMs();
     const isSilent = Date.now() - (set.segments.at(-1)?.endMs ?? Date.now()) > SILENT_MS;
     // What a gone node has kept no longer changes, so any listing from after its last upload will do.
     const sinceMs = Math.min(performance.now(), leftAtMs + (isSilent ? 0 : LEAVING_MS));
@@ -178,10 +188,13 @@ export class StandIn {
       const { archive } = absent;
       const ageMs = Math.max(this.#options.ageMs, archive.set.state?.retention.ageMs ?? Number.POSITIVE_INFINITY);
       // A segment expires only if its node was still absent after that, so a node that has returned keeps control.
-      const expired = archive.set.segments.filter(({ endMs }) => absent.absentAtMs - endMs > ageMs);
+      const expired = archive.set.segments.filter(
+        ({ endMs, steady }) => absent.absentAtMs - Math.max(endMs, steady?.timeMs ?? endMs) > ageMs,
+      );
       try {
         if (expired.length > 0) await archive.sync(true);
         archive.expire(expired);
+        archive.expireArchived(absent.absentAtMs - ageMs);
         await archive.deleteDiscarded("remote");
       } catch {
         return;

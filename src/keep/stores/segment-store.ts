@@ -9,6 +9,19 @@ export interface StoredObject {
   readonly bytes: number;
   /** The ETag in a bucket. Empty in a directory. */
   readonly version: string;
+  /** Set if it must be restored from an archive storage class before it can be read. `storedMs` is the Unix time of its upload. */
+  readonly archived?: { readonly storedMs: number };
+}
+
+/** Another process writes under this node's name. */
+export class SecondWriterError extends Error {
+  override readonly name = "SecondWriterError";
+
+  constructor(location: string) {
+    super(
+      `${location} was written by another node with the same name. Give each node its own --name, and each cluster its own --keep-in`,
+    );
+  }
 }
 
 /** Objects are immutable. Every method throws if the storage fails. */

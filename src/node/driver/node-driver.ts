@@ -14,6 +14,7 @@ import type { View } from "../../cluster/member.js";
 import type { Epoch } from "../../cluster/membership/epoch.js";
 import type { DescriptionChanges } from "../../cluster/membership/membership-events.js";
 import { ReductionCore } from "../../cluster/reduction/reduction-core.js";
+import type { Manifest } from "../../job/manifest.js";
 import type { JobRequest } from "../../job/request.js";
 import { isTerminal, type JobState, type JobStatus } from "../../job/status.js";
 import type { Cancel } from "../../ports/clock.js";
@@ -197,6 +198,11 @@ export class NodeDriver implements NodeService {
 
   status(id: JobId, done: JobCallback<JobStatus>): Cancel {
     return this.#clients.status(id, done);
+  }
+
+  /** Returns undefined if the job is unknown or the status is stale. */
+  manifestOf(status: JobStatus): Manifest | undefined {
+    return this.#jobs.manifestOf(status);
   }
 
   watch(id: JobId, onStatus: JobCallback<JobStatus>): Cancel {

@@ -14,6 +14,8 @@ const NEEDS: Relation = {
   "keep-in": "keep",
   "keep-delay": "keep",
   "keep-min-free": "keep",
+  "keep-sse": "keep",
+  "keep-sse-key": "keep",
   "queue-sources": "queue",
   "queue-user": "queue",
   "queue-name": "queue",

@@ -13,6 +13,7 @@ import {
 import type { DeclaredSource } from "../../sources/catalog/node-catalog.js";
 import { isWithin } from "../../sources/files/walk-files.js";
 import { isS3Url, problemWithUrl } from "../../sources/objects/object-url.js";
+import type { ServerEncryption } from "../../sources/objects/put-object.js";
 import type { SettingName } from "./node-settings.js";
 
 export const MIN_DELAY_MS = 100;
@@ -27,7 +28,10 @@ export function problemWithDestination(text: string): string | undefined {
 /** `given` returns the validated values of a setting. */
 export function keepSettingsOf(given: (name: SettingName) => readonly string[]): KeepSettings {
   const [[destination], [delay = ""], [minFree]] = [given("keep-in"), given("keep-delay"), given("keep-min-free")];
+  const [keyId] = given("keep-sse-key");
+  const [algorithm = keyId && "aws:kms"] = given("keep-sse");
   return {
+    ...(algorithm !== undefined && { encryption: { algorithm, keyId } }),
     rules: given("keep").flatMap((text) => parseKeepRule(text) ?? []),
     destination: destination && (isS3Url(destination) ? destination.replace(/\/+$/, "") : resolve(destination)),
     delayMs: Math.max(MIN_DELAY_MS, durationMs(delay) ?? DEFAULT_DELAY_MS),
@@ -41,11 +45,22 @@ export function segmentDirectories({ rules, destination }: KeepSettings, dataDir
   return rules.length === 0 ? [] : [keptDirectory(dataDir), footersDirectory(dataDir), ...shared];
 }
 
+function problemWithEncryption({ algorithm, keyId }: ServerEncryption, destination = ""): string | undefined {
+  if (keyId !== undefined && algorithm === "AES256") return "keep-sse-key needs --keep-sse aws:kms, not AES256";
+  if (keyId !== undefined && !/^[\w:/-]+$/.test(keyId))
+    return `keep-sse-key is "${keyId}"; expected the ARN of a KMS key`;
+  return isS3Url(destination)
+    ? undefined
+    : "keep-sse and keep-sse-key apply only to a bucket; add --keep-in s3://BUCKET/PREFIX";
+}
+
 export function problemWithKeeping(
-  { rules, destination }: KeepSettings,
+  { rules, destination, encryption }: KeepSettings,
   sources: readonly DeclaredSource[],
   dataDir: string,
 ): string | undefined {
+  const problem = encryption && problemWithEncryption(encryption, destination);
+  if (problem !== undefined) return problem;
   for (const [index, { source: name }] of rules.entries()) {
     const source = sources.find((one) => one.name === name);
     if (source === undefined)

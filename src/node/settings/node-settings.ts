@@ -136,6 +136,8 @@ export const NODE_SETTINGS = {
     "DIR",
     "store the segments in DIR or s3://BUCKET/PREFIX, where other nodes read them if this one dies (default: in --data-dir)",
   ),
+  "keep-sse": choice(["AES256", "aws:kms", "aws:kms:dsse"], "request server-side encryption from the bucket"),
+  "keep-sse-key": setting("text", "ARN", "encrypt with this KMS key (default: the AWS managed key)"),
   "keep-delay": setting("duration", "TIME", "store new lines at least this often (default: 10s)"),
   "keep-min-free": setting("percent", "PERCENT", "pause keeping while less of the disk is free (default: 20%)"),
   "allow-code": setting("switch", "", "run the map and reduce functions of logmr run, for users with the role code"),

@@ -13,6 +13,7 @@ import {
   type Revisions,
   SQL_SYNTAX,
 } from "../../job/revisions.js";
+import { STORED_VIEW_FEATURE } from "../../job/stored-view.js";
 import { BASELINE } from "./baseline.js";
 
 /**
@@ -46,6 +47,7 @@ export const VERSIONED_NAMES: ReadonlySet<string> = new Set([
   EMBEDDED_FIELDS,
   LIMITED_RIGHTS,
   SQL_SYNTAX,
+  STORED_VIEW_FEATURE,
 ]);
 
 /** A name that was added after the baseline has revision 1, so it differs from a node that lacks it. */

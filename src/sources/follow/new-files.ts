@@ -154,6 +154,11 @@ export class NewFiles {
           : (offset: number) => spoolText(text.decompressed(compression), offset - MAX_LINE_BYTES, directory);
       const files = head === undefined || head.length === 0 ? [] : [...this.#follower.files];
       for (const file of files.filter((one) => head !== undefined && one.hasHead(head) && mayContinue(one, entry))) {
+        // Without a comparison, only the name relates an archive to its original.
+        if (spool === undefined && unrotatedPath(path) !== unrotatedPath(file.position.path)) {
+          if (file.missing !== undefined) return false;
+          continue;
+        }
         const outcome = await this.#compareWithOriginal(file, spool);
         if (outcome === "different") continue;
         if (outcome === "read") this.#replace(file, entry, text, { offset: 0, isIgnored: true });

@@ -143,8 +143,8 @@ export async function readFailure(response: Response): Promise<{ code: string; r
   return { code: /<Code>([\w.]{1,64})<\/Code>/.exec(text)?.[1] ?? "", region };
 }
 
-export const changedError = (): FetchError =>
-  new FetchError("changed", "it was replaced while it was being read. Run the query again");
+export const changedError = (status?: number): FetchError =>
+  new FetchError("changed", "it was replaced while it was being read. Run the query again", status);
 
 const STATUS_ADVICE: Readonly<Record<number, string>> = {
   202: "The server is still preparing the content",
@@ -154,7 +154,7 @@ const STATUS_ADVICE: Readonly<Record<number, string>> = {
 /** Returns the error for an unsuccessful response. `advice` is a sentence without its period. */
 export function statusError({ host }: URL, response: Response, code: string, advice?: string): FetchError {
   const { statusCode: status = 0, headers } = response;
-  if (status === 412) return changedError();
+  if (status === 412) return changedError(status);
   const isTransient = [202, 408, 429, 500, 502, 503, 504].includes(status) || code === "RequestTimeout";
   const fault = isTransient ? "transient" : status === 404 || status === 410 ? "missing" : "refused";
   const problem = `${host} responded with ${status} ${code || (http.STATUS_CODES[status] ?? "")}`.trim();

@@ -185,16 +185,33 @@ type Entry = readonly [key: string, object: ListedObject, archiveClass: string |
 /** Returns the names of the prefixes directly below `directory`, which is empty or ends in a slash. Throws a {@link FetchError}. */
 export async function listDirectories(bucket: string, directory: string): Promise<readonly string[]> {
   const names = new Set<string>();
+  for await (const { prefixes } of pagesOf(bucket, { prefix: directory, delimiter: "/" }))
+    for (const prefix of prefixes) names.add(prefix.slice(directory.length, -1));
+  return [...names];
+}
+
+/** Yields every object whose key starts with `prefix`, including those that must be restored first. Throws a {@link FetchError}. */
+export async function* listPrefix(
+  bucket: string,
+  prefix: string,
+): AsyncGenerator<ListedObject & { readonly isArchived: boolean }> {
+  const archived = new ArchivedObjects();
+  for await (const { entries } of pagesOf(bucket, { prefix })) {
+    for (const [, object, archiveClass] of entries)
+      yield {
+        ...object,
+        isArchived: archiveClass !== undefined && (await archived.isUnreadable(object, archiveClass)),
+      };
+  }
+}
+
+async function* pagesOf(bucket: string, query: Readonly<Record<string, string>>): AsyncGenerator<Page> {
   const tokens = new Set<string>();
   for (let next: Readonly<Record<string, string>> = {}; ; ) {
-    const { prefixes, token } = await fetchPage(bucket, {
-      "list-type": "2",
-      prefix: directory,
-      delimiter: "/",
-      ...next,
-    });
-    for (const prefix of prefixes) names.add(prefix.slice(directory.length, -1));
-    if (token === undefined) return [...names];
+    const page = await fetchPage(bucket, { "list-type": "2", ...query, ...next });
+    yield page;
+    const { token } = page;
+    if (token === undefined) return;
     if (tokens.has(token)) throw new FetchError("refused", "the server repeats a page of the listing");
     tokens.add(token);
     next = { "continuation-token": token };

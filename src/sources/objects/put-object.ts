@@ -12,10 +12,29 @@ const PRECONDITION_FAILED = 412;
 /** Another conditional request for the key is under way. */
 const CONFLICT = 409;
 
+/** Server-side encryption, as in the headers of S3's PutObject. */
+export interface ServerEncryption {
+  /** `AES256`, `aws:kms` or `aws:kms:dsse`. */
+  readonly algorithm: string;
+  readonly keyId?: string | undefined;
+}
+
+export interface PutOptions {
+  /** Whether to send `If-None-Match: *`. */
+  readonly isConditional: boolean;
+  readonly encryption?: ServerEncryption | undefined;
+}
+
 /** Returns the new object's ETag, or undefined if the key is taken. An earlier attempt of this call may have taken it. */
-export async function putNewObject(url: string, body: Uint8Array): Promise<string | undefined> {
+export async function putObject(
+  url: string,
+  body: Uint8Array,
+  { isConditional, encryption }: PutOptions,
+): Promise<string | undefined> {
   const headers = {
-    "if-none-match": "*",
+    ...(isConditional && { "if-none-match": "*" }),
+    ...(encryption && { "x-amz-server-side-encryption": encryption.algorithm }),
+    ...(encryption?.keyId && { "x-amz-server-side-encryption-aws-kms-key-id": encryption.keyId }),
     "content-type": "application/zstd",
     "content-length": String(body.length),
     // A bucket with Object Lock requires it.
@@ -37,12 +56,15 @@ export async function putNewObject(url: string, body: Uint8Array): Promise<strin
   return etag === "" ? ((await probeObject(url)).version ?? "") : quotedEtag(etag);
 }
 
-/** Succeeds if there is no such object. */
-export const deleteObject = (url: string): Promise<void> =>
+/** Succeeds if there is no such object. A versioned bucket keeps the object, and only marks it as deleted. */
+export const deleteObject = (url: string): Promise<"deleted" | "marked"> =>
   withRetries(url, async () => {
     try {
-      await readBody(await s3Get({ ...splitS3Url(url), write: { method: "DELETE" } }), () => undefined);
+      const response = await s3Get({ ...splitS3Url(url), write: { method: "DELETE" } });
+      await readBody(response, () => undefined);
+      return response.headers["x-amz-delete-marker"] === "true" ? "marked" : "deleted";
     } catch (error) {
       if (!(error instanceof FetchError) || error.fault !== "missing") throw error;
+      return "deleted";
     }
   });

@@ -65,7 +65,7 @@ export async function s3Get(request: S3Request): Promise<Response> {
     const { code, region: named = region } = await readFailure(response);
     const isWriteDenied = write !== undefined && code === "AccessDenied" && keys !== undefined;
     const advice = isWriteDenied
-      ? "The credentials need s3:PutObject and s3:DeleteObject"
+      ? "The credentials need s3:PutObject and s3:DeleteObject, and with a KMS key, kms:GenerateDataKey and kms:Decrypt. If a policy requires an encryption header, set --keep-sse"
       : adviceOn(status, code, credentials);
     const error = statusError(origin, response, code, advice);
     if (corrections === MAX_CORRECTIONS) throw error;

@@ -9,11 +9,14 @@ import { mergeSegments } from "../../../src/keep/segments/merge-segments.js";
 import { footerOf, SegmentArchive } from "../../../src/keep/segments/segment-archive.js";
 import { readStored, verifiedText } from "../../../src/keep/segments/segment-set.js";
 import { encodeFrame, writeSegment } from "../../../src/keep/segments/write-segment.js";
+import { SteadyTime } from "../../../src/keep/steady-time.js";
 import { DirectoryStore } from "../../../src/keep/stores/directory-store.js";
 import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
 
 const DAY_MS = 86_400_000;
 const LIMITS = { ageMs: DAY_MS, maxBytes: 2 ** 30 };
+
+const at = (wallMs: number): SteadyTime => new SteadyTime({ nowMs: () => 0, wallMs: () => wallMs });
 
 let directory: string;
 beforeEach(async () => {
@@ -37,7 +40,7 @@ async function commit(archive: SegmentArchive, line: string): Promise<void> {
   const { set, stores } = archive;
   const [number, nowMs] = [set.lastCommit + 1, Date.now()];
   const last = set.streams.get("s")?.frames.at(-1);
-  const retained = retainedSegment(set.segments, LIMITS, 0, nowMs);
+  const retained = retainedSegment(set.segments, LIMITS, 0, at(nowMs));
   const header = {
     ...{ source: "web", node: "a", zone: "", first: number, last: number, revision: 0, isMerged: false },
     ...{ startMs: nowMs, endMs: nowMs, watermarkMs: nowMs, gaps: [] },
@@ -93,11 +96,11 @@ test.each([0, 1])("Segment %i is a gap if something other than retention deletes
 
 test("Segments expire by age and by size, except for the newest", async () => {
   const { segments, storedBytes } = (await uploaded(["a", "b", "c"])).set;
-  expect(expiredSegments(segments, LIMITS, Date.now())).toEqual([]);
-  expect(expiredSegments(segments, LIMITS, Date.now() + 2 * DAY_MS).map(({ first }) => first)).toEqual([1, 2]);
-  expect(expiredSegments(segments, { ...LIMITS, maxBytes: storedBytes }, Date.now()).map(({ first }) => first)).toEqual(
-    [1],
-  );
+  expect(expiredSegments(segments, LIMITS, at(Date.now()))).toEqual([]);
+  expect(expiredSegments(segments, LIMITS, at(Date.now() + 2 * DAY_MS)).map(({ first }) => first)).toEqual([1, 2]);
+  expect(
+    expiredSegments(segments, { ...LIMITS, maxBytes: storedBytes }, at(Date.now())).map(({ first }) => first),
+  ).toEqual([1]);
 });
 
 test("A shorter age takes effect after a day, and a longer one at once", () => {

@@ -22,7 +22,7 @@ beforeEach(async () => {
   await loadZstd();
   vi.useFakeTimers({ toFake: ["setTimeout", "setInterval", "clearTimeout"] });
   const stores = { remote: storeAt("remote"), footers: storeAt("footers") };
-  standIn = new StandIn({ ...stores, node: "a", ageMs: 1e9, onRemoved: () => undefined });
+  standIn = new StandIn({ ...stores, node: "a", ageMs: 1e9, steadyMs: Date.now, onRemoved: () => undefined });
 });
 afterEach(() => {
   vi.useRealTimers();

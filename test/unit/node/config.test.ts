@@ -150,6 +150,7 @@ describe("a node's configuration", () => {
       keep: {
         rules: [{ source: "logs", ageMs: 30 * 86_400_000, maxBytes: 2 ** 30 }],
         destination: "s3://bucket/logs",
+        encryption: { algorithm: "aws:kms:dsse", keyId: "text" },
         delayMs: 90_000,
         minFreeShare: 0.1,
       },

@@ -50,7 +50,7 @@ export interface ForgetQuery {
   search: string;
   /** NAME: or NAME:glob. Empty means all sources. */
   inputs: string[];
-  /** Only the records with a timestamp in this range of Unix milliseconds. The end is exclusive. */
+  /** Only the records in this range of Unix milliseconds. The end is exclusive. */
   sinceMs?: bigint | undefined;
   untilMs?:
     | bigint
@@ -68,6 +68,19 @@ export interface ForgetRequest {
   /** The sources for which the node also covers the segments of the nodes that are not in members. */
   standsInFor: string[];
   members: string[];
+  /** The records that the search has found. Without it, the node runs the search. */
+  selection: ForgetSelection | undefined;
+}
+
+export interface ForgetSelection {
+  streams: SelectedRecords[];
+}
+
+export interface SelectedRecords {
+  /** The ID of a stream in the segments. */
+  stream: string;
+  /** The offset of each record, minus that of the previous one. */
+  offsetDeltas: bigint[];
 }
 
 export interface ForgetResponse {
@@ -77,6 +90,8 @@ export interface ForgetResponse {
   failures: UnclearedNode[];
   /** Nodes that still have their cache. */
   uncleared: UnclearedNode[];
+  /** The alert rules whose state or history has values from these sources. */
+  rules: string[];
 }
 
 export interface ForgottenLogs {
@@ -376,7 +391,7 @@ export const ForgetQuery: MessageFns<ForgetQuery> = {
 };
 
 function createBaseForgetRequest(): ForgetRequest {
-  return { query: undefined, thisNodeOnly: false, standsInFor: [], members: [] };
+  return { query: undefined, thisNodeOnly: false, standsInFor: [], members: [], selection: undefined };
 }
 
 export const ForgetRequest: MessageFns<ForgetRequest> = {
@@ -392,6 +407,9 @@ export const ForgetRequest: MessageFns<ForgetRequest> = {
     }
     for (const v of message.members) {
       writer.uint32(34).string(v!);
+    }
+    if (message.selection !== undefined) {
+      ForgetSelection.encode(message.selection, writer.uint32(42).fork()).join();
     }
     return writer;
   },
@@ -441,6 +459,134 @@ export const ForgetRequest: MessageFns<ForgetRequest> = {
             message.members.push(reader.string());
             continue;
           }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.selection = ForgetSelection.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseForgetSelection(): ForgetSelection {
+  return { streams: [] };
+}
+
+export const ForgetSelection: MessageFns<ForgetSelection> = {
+  encode(message: ForgetSelection, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.streams) {
+      SelectedRecords.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ForgetSelection {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseForgetSelection();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.streams.push(SelectedRecords.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSelectedRecords(): SelectedRecords {
+  return { stream: "", offsetDeltas: [] };
+}
+
+export const SelectedRecords: MessageFns<SelectedRecords> = {
+  encode(message: SelectedRecords, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.stream !== "") {
+      writer.uint32(10).string(message.stream);
+    }
+    if (message.offsetDeltas.length !== 0) {
+      writer.uint32(18).fork();
+      for (const v of message.offsetDeltas) {
+        if (BigInt.asUintN(64, v) !== v) {
+          throw new globalThis.Error("a value provided in array field offsetDeltas of type uint64 is too large");
+        }
+        writer.uint64(v);
+      }
+      writer.join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SelectedRecords {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSelectedRecords();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.stream = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag === 16) {
+              message.offsetDeltas.push(reader.uint64() as bigint);
+
+              continue;
+            }
+
+            if (tag === 18) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.offsetDeltas.push(reader.uint64() as bigint);
+              }
+
+              continue;
+            }
+
+            break;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -455,7 +601,7 @@ export const ForgetRequest: MessageFns<ForgetRequest> = {
 };
 
 function createBaseForgetResponse(): ForgetResponse {
-  return { logs: [], failures: [], uncleared: [] };
+  return { logs: [], failures: [], uncleared: [], rules: [] };
 }
 
 export const ForgetResponse: MessageFns<ForgetResponse> = {
@@ -468,6 +614,9 @@ export const ForgetResponse: MessageFns<ForgetResponse> = {
     }
     for (const v of message.uncleared) {
       UnclearedNode.encode(v!, writer.uint32(26).fork()).join();
+    }
+    for (const v of message.rules) {
+      writer.uint32(34).string(v!);
     }
     return writer;
   },
@@ -507,6 +656,14 @@ export const ForgetResponse: MessageFns<ForgetResponse> = {
             }
 
             message.uncleared.push(UnclearedNode.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.rules.push(reader.string());
             continue;
           }
         }

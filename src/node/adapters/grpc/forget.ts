@@ -1,29 +1,37 @@
-/** The handler of `Cluster/Forget`, which forwards the request to every node that offers its sources. */
+/** The handler of `Cluster/Forget`, which runs the search, and sends each node the positions of its matching records. */
 
 import { Metadata, status } from "@grpc/grpc-js";
+import type { NodeId } from "../../../base/ids.js";
 import { messageOf } from "../../../base/message-of.js";
+import type { ListedRule } from "../../../cluster/alerts/listed-rule.js";
+import { sourcesOfRule } from "../../../cluster/alerts/rule-changes.js";
 import type { Member, View } from "../../../cluster/member.js";
-import { checkSearch, parseSearch } from "../../../engine/front/search.js";
+import { checkSearch, fieldNamesOf, parseSearch } from "../../../engine/front/search.js";
 import {
   ClusterClient,
   type ClusterServer,
   type ForgetQuery,
   type ForgetRequest,
   type ForgetResponse,
+  type ForgetSelection,
 } from "../../../generated/logmr/v1/cluster.js";
 import { extentOf } from "../../../job/extent.js";
+import { LABEL_PREFIX } from "../../../job/pods.js";
+import { STORED_VIEW_FEATURE } from "../../../job/stored-view.js";
 import type { KeptCatalog } from "../../../keep/kept-catalog.js";
 import { sourceNames } from "../../../planner/source-files.js";
 import { type SourceGlob, sourceGlobsOf } from "../../../planner/source-glob.js";
 import type { Log } from "../../../ports/log.js";
+import type { NodeAlerts } from "../../alerts/node-alerts.js";
 import type { Trust } from "../../security/trust.js";
+import { type SelectedStream, type SelectingNode, selectKept } from "../../select-kept.js";
 import { CHANNEL_OPTIONS } from "./channel.js";
 import type { ClearCaches } from "./clear-cache.js";
 import { refusal } from "./error-details.js";
 import { channelSecurity } from "./secure-channel.js";
 
-interface ForgetParts {
-  readonly node: { view(): View };
+interface ForgetParts extends SelectingNode {
+  readonly alerts: Pick<NodeAlerts, "list">;
   readonly catalog: Pick<KeptCatalog, "forget">;
   readonly clearCaches: ClearCaches;
   readonly trust: Trust | undefined;
@@ -46,10 +54,24 @@ async function forget(parts: ForgetParts, request: ForgetRequest): Promise<Forge
   const { query } = request;
   if (query === undefined || query.search.trim() === "")
     throw new Error("the search is empty, so it would match every record");
-  checkSearch(parseSearch(query.search));
+  const search = parseSearch(query.search);
+  checkSearch(search);
   const view = parts.node.view();
   const globs = globsOf(query, view);
-  if (request.thisNodeOnly) return { ...(await forgetOwn(parts, globs, request)), uncleared: [] };
+  if (request.thisNodeOnly && request.selection !== undefined)
+    return { ...(await forgetOwn(parts, globs, request)), uncleared: [], rules: [] };
+  const timeOf = (ms: bigint | undefined): number | undefined => (ms === undefined ? undefined : Number(ms));
+  const extent = extentOf({ sinceMs: timeOf(query.sinceMs), untilMs: timeOf(query.untilMs) });
+  const { streams, problems, hasFailed } = await selectKept(parts, search, globs, extent);
+  const unsearched = problems.map((reason) => ({ name: "the cluster", reason }));
+  if (hasFailed) return { logs: [], failures: unsearched, uncleared: [], rules: [] };
+  if (request.thisNodeOnly) {
+    const { logs, failures } = await forgetOwn(parts, globs, {
+      ...request,
+      selection: selectionFor(view.self, streams),
+    });
+    return { logs, failures: [...failures, ...unsearched], uncleared: [], rules: [] };
+  }
   const members = view.members.filter(({ state }) => state !== "left");
   const holders = members.filter(({ sources }) =>
     sources.some(({ name, shared }) => !shared && globs.some(({ source }) => source === name)),
@@ -58,12 +80,16 @@ async function forget(parts: ForgetParts, request: ForgetRequest): Promise<Forge
     holders.map(async (holder): Promise<Outcome> => {
       const own = {
         query,
+        selection: selectionFor(holder.id, streams),
         thisNodeOnly: true,
         members: members.map(({ name }) => name),
         standsInFor: standInSources(holder, holders),
       };
       try {
         if (holder.state === "dead") throw new Error("is down; start it or retire it");
+        // Release 0.3 runs the search by itself, without the labels of pods.
+        if (!holder.revisions?.[STORED_VIEW_FEATURE] && fieldNamesOf(search).some(needsPodMetadata))
+          throw new Error("runs an older version of logmr, which would remove other records for this search");
         return await (holder.id === view.self ? forgetOwn(parts, globs, own) : forward(holder, own, parts.trust));
       } catch (error) {
         return { logs: [], failures: [{ name: holder.name, reason: messageOf(error) }] };
@@ -73,9 +99,34 @@ async function forget(parts: ForgetParts, request: ForgetRequest): Promise<Forge
   const { uncleared = [] } = query.dryRun ? {} : await parts.clearCaches({ results: true, thisNodeOnly: false });
   return {
     logs: outcomes.flatMap(({ logs }) => logs),
-    failures: outcomes.flatMap(({ failures }) => failures),
+    failures: [...outcomes.flatMap(({ failures }) => failures), ...unsearched],
     uncleared,
+    rules: parts.alerts.list("all").flatMap((rule) => (hasValuesFrom(rule, globs) ? rule.name : [])),
   };
+}
+
+const needsPodMetadata = (field: string): boolean => field.startsWith(LABEL_PREFIX) || field === "workload";
+
+/** A value may be computed from a record, so it cannot be compared with the removed text. */
+function hasValuesFrom({ rule, alerts, history }: ListedRule, globs: readonly SourceGlob[]): boolean {
+  const sources = sourcesOfRule(rule);
+  const isRead = sources.length === 0 || globs.some(({ source }) => sources.includes(source));
+  return isRead && [...alerts, ...history].some(({ labels }) => Object.keys(labels).length > 0);
+}
+
+const selectionFor = (member: NodeId, streams: readonly SelectedStream[]): ForgetSelection => ({
+  streams: streams
+    .filter(({ holder = member }) => holder === member)
+    .map(({ stream, offsets }) => ({
+      stream,
+      offsetDeltas: offsets.map((offset, at) => BigInt(offset - (offsets[at - 1] ?? 0))),
+    })),
+});
+
+function offsetsOf(deltas: readonly bigint[]): readonly number[] {
+  const offsets: number[] = [];
+  for (const delta of deltas) offsets.push((offsets.at(-1) ?? 0) + Number(delta));
+  return offsets;
 }
 
 function globsOf({ inputs }: ForgetQuery, view: View): readonly SourceGlob[] {
@@ -102,21 +153,16 @@ const standInSources = (holder: Member, holders: readonly Member[]): string[] =>
 async function forgetOwn(
   { catalog, log }: ForgetParts,
   globs: readonly SourceGlob[],
-  { query, members, standsInFor }: ForgetRequest,
+  { query, members, standsInFor, selection }: ForgetRequest,
 ): Promise<Outcome> {
   const removes = query?.dryRun === false;
-  const timeOf = (ms: bigint | undefined): number | undefined => (ms === undefined ? undefined : Number(ms));
-  const common = {
-    search: query?.search ?? "",
-    extent: extentOf({ sinceMs: timeOf(query?.sinceMs), untilMs: timeOf(query?.untilMs) }),
-    removes,
-  };
+  const records = new Map(selection?.streams.map(({ stream, offsetDeltas }) => [stream, offsetsOf(offsetDeltas)]));
   const outcome: Outcome = { logs: [], failures: [] };
-  for (const { source, glob } of globs) {
+  for (const { source } of globs) {
     const forgotten = await catalog.forget({
-      ...common,
+      records,
+      removes,
       source,
-      glob,
       members: standsInFor.includes(source) ? members : undefined,
     });
     for (const { node, records, bytes, examples, problems } of forgotten) {
@@ -135,7 +181,7 @@ async function forgetOwn(
   return outcome;
 }
 
-/** The call has no deadline, because it reads all segments of the member. */
+/** The call has no deadline, because it may rewrite all segments of the member. */
 function forward(member: Member, request: ForgetRequest, trust: Trust | undefined): Promise<Outcome> {
   const { credentials, options } = channelSecurity(trust?.credential, member.id);
   const client = new ClusterClient(member.grpc, credentials, { ...CHANNEL_OPTIONS, ...options });

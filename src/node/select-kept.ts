@@ -1,0 +1,198 @@
+/** Finds the kept records that `logmr forget` removes. It compiles and runs the search as `logmr search` does, as ordinary jobs. */
+
+import { randomUUID } from "node:crypto";
+import {
+  allOf,
+  hasRange,
+  isInRange,
+  orTimeless,
+  rangeCondition,
+  type SearchedLogs,
+} from "../analysis/search/matches.js";
+import { withNeighborTimes } from "../analysis/search/neighbor-times.js";
+import { withPredicate } from "../analysis/search/with-predicate.js";
+import { assert } from "../base/assert.js";
+import type { NodeId } from "../base/ids.js";
+import { nameList } from "../base/name-list.js";
+import type { Protocol } from "../cluster/protocol.js";
+import { PREFER_CANONICAL } from "../engine/front/formats.js";
+import {
+  clusterScope,
+  fileKeyOf,
+  POSITION_COLUMNS,
+  type RecordPosition,
+  recordOf,
+  type Search,
+} from "../engine/front/search.js";
+import type { Extent } from "../job/extent.js";
+import { allFilesOf } from "../job/manifest.js";
+import type { QueryErrorDetails } from "../job/query-error-details.js";
+import { DEFAULT_DEADLINE_MS } from "../job/request.js";
+import type { LazyResultTable } from "../job/result.js";
+import type { JobStatus } from "../job/status.js";
+import { STORED_VIEW } from "../job/stored-view.js";
+import { parseGeneration } from "../keep/serving/kept-version.js";
+import type { SourceGlob } from "../planner/source-glob.js";
+import { parseSuppliedFields, SUPPLIED_FIELDS } from "../sources/model/format-fields.js";
+import type { NodeDriver } from "./driver/node-driver.js";
+import type { FinishedJob, SubmitRefusal, Submitted } from "./node-service.js";
+
+/** Bounds the memory of one call, and the size of its messages. The next call finds more. */
+const MAX_RECORDS = 1_000_000;
+const PAGE_ROWS = 250_000;
+
+export interface SelectingNode {
+  readonly node: Pick<NodeDriver, "view" | "submit" | "result" | "manifestOf">;
+  readonly protocol: Pick<Protocol, "maxResultBytes">;
+}
+
+export interface SelectedStream {
+  readonly stream: string;
+  /** The node that has kept it, or undefined if that is absent. */
+  readonly holder: NodeId | undefined;
+  /** Ascending. */
+  readonly offsets: number[];
+}
+
+export interface KeptSelection {
+  readonly streams: readonly SelectedStream[];
+  /** Why more records may match. */
+  readonly problems: readonly string[];
+  /** Whether nothing could be searched. */
+  readonly hasFailed?: boolean;
+}
+
+class JobError extends Error {
+  readonly code: SubmitRefusal["code"] | "failed";
+  readonly queryError: QueryErrorDetails | undefined;
+
+  constructor({
+    code,
+    message,
+    queryError,
+  }: Pick<JobError, "code" | "message"> & Partial<Pick<JobError, "queryError">>) {
+    super(message);
+    this.code = code;
+    this.queryError = queryError;
+  }
+}
+
+/** Throws if the search does not fit the logs. */
+export async function selectKept(
+  parts: SelectingNode,
+  search: Search,
+  globs: readonly SourceGlob[],
+  extent: Extent | undefined,
+): Promise<KeptSelection> {
+  const jobs = new StoredJobs(parts, globs, extent);
+  try {
+    const logs = await jobs.open();
+    const problems: string[] = [];
+    let count = 0;
+    for await (const position of matchesOf(logs, search, extent ?? {})) {
+      count += 1;
+      if (count > MAX_RECORDS) {
+        problems.push(`more than ${MAX_RECORDS} records match`);
+        break;
+      }
+      const stream = jobs.streams.get(fileKeyOf(position));
+      assert(stream !== undefined, "every match is in a kept stream");
+      stream.offsets.push(position.offset);
+    }
+    const streams = [...jobs.streams.values()].filter(({ offsets }) => offsets.length > 0);
+    for (const { offsets } of streams) offsets.sort((left, right) => left - right);
+    return { streams, problems: [...problems, ...jobs.problems] };
+  } catch (error) {
+    if (!(error instanceof JobError) || error.queryError !== undefined) throw error;
+    return error.code === "no-files"
+      ? { streams: [], problems: [] }
+      : { streams: [], problems: [error.message], hasFailed: true };
+  }
+}
+
+async function* matchesOf(logs: SearchedLogs, search: Search, range: Extent): AsyncGenerator<RecordPosition> {
+  for (let skipped = 0; ; skipped += PAGE_ROWS) {
+    const page = await withPredicate(search, logs, (predicate) => {
+      const condition = allOf(predicate, orTimeless(rangeCondition(range)));
+      const sql = `SELECT ${POSITION_COLUMNS} FROM records() WHERE ${condition} ORDER BY _node, _file, _offset LIMIT ${PAGE_ROWS} OFFSET ${skipped}`;
+      return logs.stream({ sql }, async ({ table }) => Array.from(table.rows, (row) => recordOf(row)));
+    });
+    yield* hasRange(range) ? (await withNeighborTimes(logs, page)).filter((match) => isInRange(match, range)) : page;
+    if (page.length < PAGE_ROWS) return;
+  }
+}
+
+/** A series of jobs over one snapshot of the segments. */
+class StoredJobs {
+  /** By {@link fileKeyOf}. */
+  readonly streams = new Map<string, SelectedStream>();
+  readonly problems = new Set<string>();
+  readonly #parts: SelectingNode;
+  readonly #inputs: readonly string[];
+  readonly #extent: Extent | undefined;
+  #previous: JobStatus | undefined;
+
+  constructor(parts: SelectingNode, globs: readonly SourceGlob[], extent: Extent | undefined) {
+    this.#parts = parts;
+    this.#inputs = globs.map(({ source, glob }) => `${source}:${STORED_VIEW}${glob}`);
+    this.#extent = extent;
+  }
+
+  async open(): Promise<SearchedLogs> {
+    const [[listed = "[]"] = []] = (await this.#run(`SELECT "${SUPPLIED_FIELDS}" FROM records() LIMIT 1`)).rows;
+    const { fields, traits } = parseSuppliedFields([...JSON.parse(String(listed)), "_node"]);
+    const suffix = traits.hasShadowingKey ? PREFER_CANONICAL : "";
+    return {
+      fields,
+      traits: { ...traits, ...clusterScope(this.#parts.node.view().members) },
+      paths: [],
+      stream: async ({ sql }, consume) => await consume({ table: await this.#run(sql + suffix) }),
+    };
+  }
+
+  async #run(sql: string): Promise<LazyResultTable> {
+    const { node, protocol } = this.#parts;
+    const request = {
+      ...{ sql, title: "forget", inputs: this.#inputs, allowIncomplete: true },
+      ...{ deadlineMs: DEFAULT_DEADLINE_MS, maxResultBytes: protocol.maxResultBytes },
+      ...(this.#extent && { extent: this.#extent }),
+      ...(this.#previous && { continues: this.#previous.id }),
+    };
+    const submitted = await new Promise<Submitted | SubmitRefusal>((resolve) =>
+      node.submit(randomUUID(), request, resolve),
+    );
+    if ("code" in submitted) throw new JobError(submitted);
+    const job = await new Promise<FinishedJob | undefined>((resolve) => node.result(submitted.jobId, resolve));
+    if (job?.table === undefined)
+      throw new JobError({
+        code: "failed",
+        message: job?.status.error ?? "the search has no result",
+        queryError: job?.status.queryError,
+      });
+    const { missing, notes } = job.status;
+    if (missing.length > 0) this.problems.add([`${nameList(missing)} could not be searched`, ...notes].join("; "));
+    this.#previous = job.status;
+    this.#identifyFiles(job.status);
+    return job.table;
+  }
+
+  /** Rotation gives a name to another stream, so only the job's own manifest says which text a row is from. */
+  #identifyFiles(status: JobStatus): void {
+    const changed = new JobError({ code: "failed", message: "the logs changed during the search" });
+    const manifest = this.#parts.node.manifestOf(status);
+    if (manifest === undefined) throw changed;
+    const names = new Map(this.#parts.node.view().members.map(({ id, name }) => [id, name]));
+    for (const { source, path, node, generation = "" } of allFilesOf(manifest)) {
+      const version = parseGeneration(generation);
+      if (version === undefined || node === null) continue;
+      const key = fileKeyOf({ node: version.node ?? names.get(node) ?? null, file: `${source}:${path}` });
+      const known = this.streams.get(key) ?? {
+        stream: version.stream,
+        holder: version.node === undefined ? node : undefined,
+        offsets: [],
+      };
+      if (known.stream !== version.stream) throw changed;
+      this.streams.set(key, known);
+    }
+  }
+}
