@@ -7,16 +7,16 @@ const LAYERS = [
   ["engine", "cluster"],
   ["ports", "analysis"],
   ["runtime"],
-  ["sources"],
+  ["sources", "credentials"],
   ["planner"],
-  ["executor"],
-  ["tail"],
+  ["executor", "wire"],
+  ["tail", "transport"],
   ["keep"],
   ["node"],
-  ["client"],
+  ["client", "charts"],
   ["report", "demo"],
-  ["console"],
-  ["mcp"],
+  ["service"],
+  ["console", "mcp"],
   ["cli"],
 ];
 
@@ -29,15 +29,16 @@ const layerRules = LAYERS.flatMap((layer, index) =>
   })),
 );
 
-/** Each directory of `src/engine/formats` may import only those before it. */
-const FORMAT_LAYERS = "model lines time canonical interpreter definitions inference detection doubts".split(" ");
-
-const formatRules = FORMAT_LAYERS.slice(0, -1).map((directory, index) => ({
-  name: `formats-${directory}`,
-  severity: "error",
-  from: { path: `^src/engine/formats/${directory}/` },
-  to: { path: `^src/engine/formats/(${FORMAT_LAYERS.slice(index + 1).join("|")})/` },
-}));
+/** Returns rules by which each of these subdirectories may import only those before it. */
+function orderRules(name, parent, order) {
+  const directories = order.split(" ");
+  return directories.slice(0, -1).map((directory, index) => ({
+    name: `${name}-${directory}`,
+    severity: "error",
+    from: { path: `^${parent}/${directory}/` },
+    to: { path: `^${parent}/(${directories.slice(index + 1).join("|")})/` },
+  }));
+}
 
 const IO_PACKAGES =
   "node_modules/(libp2p|@libp2p|@chainsafe|@multiformats|@grpc|@peculiar|grpc-health-check|lmdb|pino)/";
@@ -46,7 +47,30 @@ const IO_PACKAGES =
 module.exports = {
   forbidden: [
     ...layerRules,
-    ...formatRules,
+    ...orderRules(
+      "formats",
+      "src/engine/formats",
+      "model lines canonical interpreter definitions inference detection doubts",
+    ),
+    ...orderRules(
+      "sources",
+      "src/sources",
+      "model files decoding objects kept reading archives duplicates sampling index journal local follow gaps catalog",
+    ),
+    {
+      name: "client-imports-no-node",
+      comment: "Only a local job embeds a node. What both ends of a call need is in wire, transport and credentials.",
+      severity: "error",
+      from: { path: "^src/(client|charts|report|service|console|mcp)/", pathNot: "^src/client/local/local-job[.]ts$" },
+      to: { path: "^src/node/" },
+    },
+    {
+      name: "front-ends-import-no-report",
+      comment: "Use charts, or an operation of the service.",
+      severity: "error",
+      from: { path: "^src/(console|mcp)/" },
+      to: { path: "^src/report/" },
+    },
     {
       name: "detection-names-no-format",
       comment: "Give the definition a trait or a detector. Only the entry point, which resolves --format, needs names.",
@@ -56,10 +80,10 @@ module.exports = {
     },
     {
       name: "sources-building-blocks",
-      comment: "These directories serve every kind of source, so they know neither discovery nor its callers.",
+      comment: "These directories serve every kind of source, so they do not depend on discovery.",
       severity: "error",
       from: { path: "^src/sources/(model|files|decoding|reading|sampling)/" },
-      to: { path: "^src/sources/(discover[.]ts|(catalog|duplicates|follow|journal|local)/)" },
+      to: { path: "^src/sources/discover[.]ts" },
     },
     {
       name: "engine-front",
@@ -88,9 +112,9 @@ module.exports = {
     },
     {
       name: "only-adapters-do-io",
-      comment: "The remote client is the other end of the gRPC adapter, and node/security needs X.509.",
+      comment: "The remote client is the other end of the gRPC adapter, and credentials need X.509.",
       severity: "error",
-      from: { path: "^src/", pathNot: "^src/(node/adapters/|node/security/|client/remote/|generated/)" },
+      from: { path: "^src/", pathNot: "^src/(node/adapters/|credentials/|wire/|transport/|client/remote/|generated/)" },
       to: { path: IO_PACKAGES },
     },
     {

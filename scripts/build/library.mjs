@@ -8,7 +8,7 @@ import { root } from "./setup.mjs";
 /** The files in `src/client/library/` with public types. Their declarations may import only each other and the model. */
 const PUBLIC = ["query", "search", "tail", "run", "define-job", "patterns", "why", "types", "logmr-error"];
 /** Relative to that directory. */
-const WHY_MODEL = "../../analysis/why/why-model";
+const WHY_MODEL = "../../analysis/series/why-model";
 
 export function writeLibraryTypes() {
   mkdirSync(join(root, "dist/library"), { recursive: true });

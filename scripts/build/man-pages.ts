@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { builtFile, packageVersion } from "../../src/base/package-root.js";
-import { COMMANDS } from "../../src/cli/program/lazy-commands.js";
+import { COMMANDS } from "../../src/cli/lazy-commands.js";
 import { programOutlines } from "../../src/cli/program/program-outlines.js";
 import { manPage } from "./lib/man-page.js";
 

@@ -34,7 +34,7 @@ const SPLIT_BUNDLES = new Map([
 ]);
 
 /** Redeeming a token is rare and needs libp2p, which is larger than the whole client. */
-export const REDEEMING = "src/node/adapters/libp2p/redeem-token.ts";
+export const REDEEMING = "src/transport/libp2p/redeem-token.ts";
 
 /** Makes the client load that code from a separate bundle. */
 export const loadRedeeming = {
@@ -56,7 +56,7 @@ export const onlyQueryCommands = {
 };
 
 /** The NATS packages share their error classes, so they must be in one bundle. */
-export const NATS = "src/node/adapters/nats/client.ts";
+export const NATS = "src/transport/nats/client.ts";
 
 export const MCP_SDK = "src/mcp/sdk.ts";
 

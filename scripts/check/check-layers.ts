@@ -34,11 +34,16 @@ const FORBIDDEN_IMPORTS: Readonly<Record<string, string>> = {
   report: "console",
   demo: "report",
   console: "mcp",
-  mcp: "cli",
+  mcp: "console",
+  service: "console",
+  charts: "report",
+  credentials: "node",
+  wire: "node",
+  transport: "node",
 };
 
 const FORMATS = "src/engine/formats";
-const FORMAT_LAYERS = ["model", "lines", "time", "canonical", "interpreter", "definitions", "inference", "detection"];
+const FORMAT_LAYERS = ["model", "lines", "canonical", "interpreter", "definitions", "inference", "detection"];
 
 /** One violation of each rule, by rule name. */
 const CANARY: Readonly<Record<string, { readonly file: string; readonly source: string }>> = {
@@ -58,7 +63,10 @@ const CANARY: Readonly<Record<string, { readonly file: string; readonly source: 
     file: `${FORMATS}/detection/name-canary.ts`,
     source: 'import "../definitions/known/target.js";',
   },
-  "sources-building-blocks": { file: "src/sources/reading/canary.ts", source: 'import "../local/target.js";' },
+  "client-imports-no-node": { file: "src/client/remote/canary.ts", source: 'import "../../node/target.js";' },
+  "front-ends-import-no-report": { file: "src/console/canary.ts", source: 'import "../report/target.js";' },
+  "sources-building-blocks": { file: "src/sources/files/canary.ts", source: 'import "../discover.js";' },
+  "sources-reading": { file: "src/sources/reading/canary.ts", source: 'import "../local/target.js";' },
   "cores-import-no-packages": { file: "src/cluster/npm-canary.ts", source: 'import "lmdb";' },
   "cores-import-no-node-modules": { file: "src/cluster/fs-canary.ts", source: 'import "node:fs";' },
   "driver-imports-only-ports": { file: "src/node/driver/canary.ts", source: 'import "../adapters/target.js";' },
@@ -102,6 +110,7 @@ function plantCanary(directory: string): void {
   for (const { file, source } of Object.values(CANARY)) write(file, source);
   for (const file of CANARY_TARGETS) write(file, "");
   write("test/target.ts", "");
+  write("src/sources/discover.ts", "");
   write("src/job/cycle.ts", 'import "./back.js";');
   writeFileSync(join(directory, "package.json"), readFileSync(join(packageRoot(), "package.json")));
   writeFileSync(join(directory, "tsconfig.json"), readFileSync(join(packageRoot(), "tsconfig.json")));

@@ -9,7 +9,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { WhyResult } from "../../src/analysis/why/why-model.js";
+import type { WhyResult } from "../../src/analysis/series/why-model.js";
 import { MINUTE_MS } from "../../src/base/time-units.js";
 import { DEFAULT_INCIDENT, type Truth } from "../../src/demo/incident.js";
 import { NODES, type Scenario } from "../../src/demo/scenarios.js";

@@ -1,7 +1,7 @@
 /** Writes the reference in docs/commands.md from the command definitions. With `--check`, fails if the page is out of date. */
 
+import { COMMANDS } from "../../src/cli/lazy-commands.js";
 import { OPTIONAL_INPUTS_HELP } from "../../src/cli/options/query-options.js";
-import { COMMANDS } from "../../src/cli/program/lazy-commands.js";
 import type { CommandOutline, OutlineFlag } from "../../src/cli/program/program-outline.js";
 import { programOutlines } from "../../src/cli/program/program-outlines.js";
 import { writeTables } from "./manual/write-tables.js";

@@ -4,7 +4,7 @@
  * and SIGINT shut it down gracefully with exit code 0; a second signal exits immediately.
  */
 
-import "../node/adapters/libp2p/with-resolvers.js";
+import "../transport/libp2p/with-resolvers.js";
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";

@@ -8,10 +8,10 @@ import { CommanderError } from "commander";
 import { messageOf } from "../base/message-of.js";
 import { safeLines } from "../base/safe-text.js";
 import { CommandError, EXIT, exitCodeOf } from "../client/exit-codes.js";
+import { COMMANDS } from "./lazy-commands.js";
 import { isSql } from "./options/sql-argument.js";
 import { printMessage } from "./output/print-message.js";
 import { programWith } from "./program/client-program.js";
-import { COMMANDS } from "./program/lazy-commands.js";
 
 /** Out of memory or disk space. The message says what to do, and a stack trace would not help. */
 const EXPLAINED_ERRORS: ReadonlySet<string> = new Set(["SpillError", "KernelError"]);

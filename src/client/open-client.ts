@@ -1,9 +1,9 @@
 /** Decides whether inputs are local files or cluster sources, and loads only the client that is needed. */
 
+import { isSource } from "../sources/files/is-source.js";
 import { hasJournalPath, isJournalName, JOURNAL } from "../sources/journal/journal-name.js";
 import { confinement } from "../sources/model/confinement.js";
-import { isSource } from "../sources/model/is-source.js";
-import { displayName } from "../sources/objects/object-url.js";
+import { displayName } from "../sources/model/object-url.js";
 import { CommandError, EXIT } from "./exit-codes.js";
 import type { ClientOptions, QueryClient } from "./query-client.js";
 

@@ -8,12 +8,12 @@ import type { RowFormat } from "../engine/front/execution.js";
 import type { CanonicalOrigins, FieldExample } from "../engine/front/formats.js";
 import type { SearchScope } from "../engine/front/search.js";
 import type { FollowResponse, TailQuery } from "../generated/logmr/v1/tail.js";
+import type { AbsentMember } from "../job/absent-member.js";
 import type { Extent } from "../job/extent.js";
 import type { Note } from "../job/note.js";
 import type { JobCode, JobPriority, Seek } from "../job/request.js";
 import type { LazyResultTable, ResultTable } from "../job/result.js";
 import type { JobStatus } from "../job/status.js";
-import type { AbsentMember } from "../node/node-service.js";
 import type { FormatTraits } from "../sources/model/format-fields.js";
 
 export interface QueryClient {

@@ -1,8 +1,8 @@
 /** Runs `logmr why` for the command, the library and the console. */
 
-import { LOOK_BACK_MS } from "../analysis/why/compare-window.js";
+import { LOOK_BACK_MS } from "../analysis/causes/compare-window.js";
+import type { WhyRequest, WhyResult } from "../analysis/series/why-model.js";
 import { explainWhy, WhyError } from "../analysis/why/explain-why.js";
-import type { WhyRequest, WhyResult } from "../analysis/why/why-model.js";
 import { HOUR_MS } from "../base/time-units.js";
 import { fieldTestsOf, type Search } from "../engine/front/search.js";
 import { timeZoneNamed } from "../engine/front/time.js";

@@ -3,7 +3,7 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { IncomingHttpHeaders } from "node:http";
 import { isIP } from "node:net";
-import { HttpError } from "./failure.js";
+import { HttpError } from "../service/failure.js";
 
 export interface Access {
   /** Absent if people can sign in only with single sign-on. */

@@ -1,8 +1,8 @@
 /** Describes the routes in OpenAPI 3.1. */
 
 import { packageVersion } from "../base/package-root.js";
-import { jsonSchemaOf } from "./parameters.js";
-import { MEDIA_TYPES, type Route } from "./route.js";
+import { jsonSchemaOf } from "../service/parameters.js";
+import { MEDIA_TYPES, type Route } from "../service/route.js";
 
 const STRING = { type: "string" };
 

@@ -2,7 +2,7 @@
 
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { formatByteSize } from "../base/byte-size.js";
-import { failureOf, HttpError } from "./failure.js";
+import { failureOf, HttpError } from "../service/failure.js";
 
 const MAX_BODY_BYTES = 2 ** 20;
 

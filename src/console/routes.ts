@@ -1,16 +1,16 @@
 /** The route table of the HTTP API. */
 
+import { fieldsRoute, queryEventsRoute, queryRoute } from "../service/operations/query.js";
+import { reportRoute } from "../service/operations/report.js";
+import { sourcesRoute } from "../service/operations/sources.js";
+import { jsonRoute, type Route } from "../service/route.js";
 import { DASHBOARD_ROUTES } from "./dashboards/routes.js";
 import { EXPLORE_ROUTES } from "./explore/routes.js";
 import { openApiOf } from "./openapi.js";
-import { jsonRoute, type Route } from "./route.js";
 import { ALERT_CHANGE_ROUTES } from "./routes/alert-changes.js";
 import { alertBacktestRoute, alertsRoute } from "./routes/alerts.js";
 import { cancelRoute, jobResultRoute, jobsRoute } from "./routes/jobs.js";
-import { fieldsRoute, queryEventsRoute, queryRoute } from "./routes/query.js";
-import { reportRoute } from "./routes/report.js";
 import { searchRoute } from "./routes/search.js";
-import { sourcesRoute } from "./routes/sources.js";
 import { statusRoute } from "./routes/status.js";
 import { usageRoute } from "./routes/usage.js";
 

@@ -7,17 +7,17 @@ import { once } from "node:events";
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { actAs } from "../client/remote/acting.js";
 import { closeSignalOf, serveRequests } from "../runtime/http-requests.js";
+import { failureOf, HttpError } from "../service/failure.js";
+import { type ErrorEvent, MEDIA_TYPES, type Reply, type Route } from "../service/route.js";
+import { confinementOf, type Scope } from "../service/scope.js";
+import { WorkerPool } from "../service/worker-pool.js";
 import { confine } from "../sources/model/confinement.js";
 import { type Access, bearerOf, checkSite, checkToken } from "./access.js";
 import { type Asset, loadAssets } from "./assets.js";
-import { failureOf, HttpError } from "./failure.js";
 import { checkMethod, readJson } from "./read-request.js";
-import { type ErrorEvent, MEDIA_TYPES, type Reply, type Route } from "./route.js";
 import { ROUTES } from "./routes.js";
-import { confinementOf, type Scope } from "./scope.js";
 import { serveSignIn } from "./sign-in/serve-sign-in.js";
 import type { SignIn } from "./sign-in/sign-in.js";
-import { WorkerPool } from "./worker-pool.js";
 
 const API = "/api/v1/";
 /**

@@ -5,8 +5,8 @@
 
 import { isUtf8 } from "node:buffer";
 import type { RowSequence, Value } from "../job/result.js";
+import type { RowBatches } from "./batches/row-batches.js";
 import { BATCH_TEXT_BYTES, doubleOfOrdered, orderedOfDouble } from "./kernels/layout.js";
-import type { RowBatches } from "./operators/row-batches.js";
 import type { ValueType } from "./plan.js";
 
 export const CELL_BYTES = 8;

@@ -1,9 +1,9 @@
 /** Evaluates the parts of a filter that depend only on a file's path and node, so that other files need not be read. */
 
 import type { Value } from "../job/result.js";
+import { ScalarError } from "./errors/scalar-error.js";
 import { scalarFunction } from "./functions/catalog.js";
 import { literalValue } from "./functions/literal-value.js";
-import { ScalarError } from "./functions/scalar-error.js";
 import type { Expression, MapPlan } from "./plan.js";
 
 /** The values of `_file` and `_node`. Undefined stands for any value. */

@@ -5,12 +5,12 @@
  * of a regular expression.
  */
 
+import { Batch } from "./batches/batch.js";
+import { PlanError } from "./errors/plan-error.js";
 import { columnOf } from "./finish/windows-in-order.js";
 import { listedAggregate } from "./functions/aggregates/aggregates.js";
 import { Kernels } from "./kernels/kernels.js";
-import { Batch } from "./operators/batch.js";
 import { ExpressionCompiler } from "./operators/expressions.js";
-import { PlanError } from "./operators/plan-error.js";
 import type { AggregateCall, CallExpression, Expression, FinishPlan, MapPlan, WindowCall } from "./plan.js";
 
 let kernels: Kernels | undefined;

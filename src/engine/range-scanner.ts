@@ -4,23 +4,23 @@ import { assert } from "../base/assert.js";
 import { type Finding, fromClauseFinding } from "../job/findings.js";
 import { formatWithin, segmentsOf } from "../job/format-segments.js";
 import type { ScanCounters } from "../job/result.js";
+import type { Batch } from "./batches/batch.js";
 import type { ByteReader } from "./byte-reader.js";
 import { directiveOf } from "./formats/definitions/changing-format.js";
 import { formatWithKeys } from "./formats/inference/record-keys.js";
 import type { Address } from "./kernels/kernel-exports.js";
-import type { Batch } from "./operators/batch.js";
-import { BatchProgram } from "./operators/batch-program.js";
-import type { DerivedGroups } from "./operators/derived-groups.js";
 import { filePositionOf } from "./operators/file-position.js";
 import type { UnparsedLine } from "./operators/first-unparsed.js";
 import { LineReader } from "./operators/line-reader.js";
 import { type LineRange, LineSplitter } from "./operators/line-splitter.js";
 import { readFully } from "./operators/read-fully.js";
 import { inputEnded } from "./operators/scan-error.js";
-import { SegmentedProgram } from "./operators/segmented-program.js";
 import { SmallFiles } from "./operators/small-files.js";
 import { noFailures } from "./operators/step.js";
-import type { PlanGroups } from "./partial/plan-groups.js";
+import { BatchProgram } from "./pipeline/batch-program.js";
+import type { DerivedGroups } from "./pipeline/derived-groups.js";
+import type { PlanGroups } from "./pipeline/plan-groups.js";
+import { SegmentedProgram } from "./pipeline/segmented-program.js";
 import type { ScanEvents } from "./scan-events.js";
 
 /** A file range to scan. */

@@ -9,27 +9,27 @@ import { canonicalJson } from "../base/canonical-json.js";
 import type { Digest } from "../base/ids.js";
 import { addCounters, NO_COUNTERS, type ScanCounters } from "../job/result.js";
 import type { Accumulator, FoundGroups, PlanFamily } from "./accumulator.js";
+import { Batch } from "./batches/batch.js";
 import type { ByteReader } from "./byte-reader.js";
 import type { RowFormat, RowWriter } from "./finish/row-writer.js";
 import type { Kernels } from "./kernels/kernels.js";
-import { Batch } from "./operators/batch.js";
-import { DerivedGroups } from "./operators/derived-groups.js";
 import type { UnparsedLine } from "./operators/first-unparsed.js";
 import type { FedRows } from "./operators/row-feeder.js";
 import { ALL_GROUPS, type GroupBucket } from "./partial/group-bucket.js";
 import type { GroupRow, GroupRows } from "./partial/group-rows.js";
 import { openEnds, openPartial, verifyChecksum } from "./partial/partial-format.js";
 import type { SpilledRuns } from "./partial/partial-spill.js";
+import type { RowSchema } from "./partial/row-schema.js";
+import { type RowSource, rangeOf, sourceOf } from "./partial/row-source.js";
+import { type PartialHead, PendingPartial } from "./partial/seal-partial.js";
+import { DerivedGroups } from "./pipeline/derived-groups.js";
 import {
   DEFAULT_SLOT_SEED,
   PlanGroups,
   type RowBlock,
   type SpilledGroups,
   type TablePlace,
-} from "./partial/plan-groups.js";
-import type { RowSchema } from "./partial/row-schema.js";
-import { type RowSource, rangeOf, sourceOf } from "./partial/row-source.js";
-import { type PartialHead, PendingPartial } from "./partial/seal-partial.js";
+} from "./pipeline/plan-groups.js";
 import { type FinishPlan, inputOrderLimit, type MapPlan, mapPlanDigest, type RowColumn } from "./plan.js";
 import { RangeScanner, type VertexRange } from "./range-scanner.js";
 import type { ScanEvents } from "./scan-events.js";

@@ -9,7 +9,7 @@ import { messageOf } from "../base/message-of.js";
 import type { Gap } from "../job/gaps.js";
 import type { Log } from "../ports/log.js";
 import { processClock } from "../runtime/clock.js";
-import type { SourceScope } from "../sources/catalog/confined-directory.js";
+import type { SourceScope } from "../sources/files/confined-directory.js";
 import { keptPlace } from "./copying/kept-place.js";
 import { SourceCopier } from "./copying/source-copier.js";
 import { DISK_BYTES, type KeepSettings } from "./keep-settings.js";

@@ -1,7 +1,7 @@
 /** Decides when a keeper polls its source: often while logs are written, and on a change while they are idle. */
 
 import type { Gap } from "../job/gaps.js";
-import type { SourceScope } from "../sources/catalog/confined-directory.js";
+import type { SourceScope } from "../sources/files/confined-directory.js";
 import { lastChangeMs, watchOnce } from "../sources/follow/source-watch.js";
 
 /** While logs are written, polls are at least this far apart, and take at most this share of the time. */

@@ -1,7 +1,7 @@
 /** The messages between a node's main thread and its keeper thread. */
 
 import type { Log } from "../ports/log.js";
-import type { SourceScope } from "../sources/catalog/confined-directory.js";
+import type { SourceScope } from "../sources/files/confined-directory.js";
 import type { KeepRule, KeepSettings } from "./keep-settings.js";
 import type { KeeperStatus } from "./keeper-status.js";
 

@@ -1,12 +1,12 @@
 /** The tools that run the analyses of `logmr patterns` and `logmr why`. */
 
-import type { Incident, WhyResult } from "../analysis/why/why-model.js";
+import type { Incident, WhyResult } from "../analysis/series/why-model.js";
 import { logPatterns } from "../client/log-patterns.js";
 import { timesOf } from "../client/time-range.js";
 import { whyLogs, windowOf } from "../client/why-logs.js";
-import { flag, integer, text } from "../console/parameters.js";
-import { optionsOf } from "../console/scope.js";
 import { parseSearch } from "../engine/front/search.js";
+import { flag, integer, text } from "../service/parameters.js";
+import { optionsOf } from "../service/scope.js";
 import { SEARCH_TEXT, SELECTION } from "./selection.js";
 import { type Shorten, tool } from "./tool.js";
 

@@ -1,10 +1,10 @@
 /** The tool that runs SQL. */
 
-import { integer, required, text } from "../console/parameters.js";
-import { runQuery } from "../console/routes/query.js";
-import { optionsOf } from "../console/scope.js";
 import { plainText } from "../engine/front/display.js";
 import type { ResultColumn, Value } from "../job/result.js";
+import { runQuery } from "../service/operations/query.js";
+import { integer, required, text } from "../service/parameters.js";
+import { optionsOf } from "../service/scope.js";
 import { SELECTION } from "./selection.js";
 import { type Shorten, tool } from "./tool.js";
 

@@ -3,11 +3,11 @@
 import { parseCursor } from "../client/search/cursor.js";
 import { searchLogs } from "../client/search/search-logs.js";
 import { timesOf } from "../client/time-range.js";
-import { readContext } from "../console/explore/record-routes.js";
-import { choice, integer, required, text } from "../console/parameters.js";
-import { optionsOf } from "../console/scope.js";
 import { type LogRecord, parseSearch } from "../engine/front/search.js";
 import { isoTimestamp } from "../engine/front/time.js";
+import { readContext } from "../service/operations/read-context.js";
+import { choice, integer, required, text } from "../service/parameters.js";
+import { optionsOf } from "../service/scope.js";
 import { SEARCH_TEXT, SELECTION } from "./selection.js";
 import { type Shorten, tool } from "./tool.js";
 

@@ -1,6 +1,6 @@
 /** The parameters with which a tool selects logs. */
 
-import { SELECTION as CONSOLE_SELECTION, text, texts } from "../console/parameters.js";
+import { SELECTION as CONSOLE_SELECTION, text, texts } from "../service/parameters.js";
 
 export const SELECTION = {
   ...CONSOLE_SELECTION,

@@ -2,10 +2,10 @@
 
 import { PassThrough } from "node:stream";
 import { packageVersion } from "../base/package-root.js";
-import { failureOf } from "../console/failure.js";
-import { jsonSchemaOf } from "../console/parameters.js";
-import type { Scope } from "../console/scope.js";
-import { WorkerPool } from "../console/worker-pool.js";
+import { failureOf } from "../service/failure.js";
+import { jsonSchemaOf } from "../service/parameters.js";
+import type { Scope } from "../service/scope.js";
+import { WorkerPool } from "../service/worker-pool.js";
 import { ProtocolError, ProtocolErrorCode, Server, StdioServerTransport, serveStdio } from "./sdk.js";
 import { shortenTo } from "./tool.js";
 import { TOOLS } from "./tools.js";

@@ -4,10 +4,10 @@ import { basename } from "node:path";
 import { unrotatedPath } from "../base/rotated-names.js";
 import type { QueryResult } from "../client/query-client.js";
 import { withReachableLogs } from "../client/search/search-logs.js";
-import { text } from "../console/parameters.js";
-import { type ListedFile, listSources } from "../console/routes/sources.js";
-import { optionsOf, type Scope } from "../console/scope.js";
 import { noteOf } from "../job/note.js";
+import { type ListedFile, listSources } from "../service/operations/sources.js";
+import { text } from "../service/parameters.js";
+import { optionsOf, type Scope } from "../service/scope.js";
 import { cellValue } from "./query-tool.js";
 import { shortenTo, tool } from "./tool.js";
 

@@ -3,9 +3,9 @@
 import { missingText } from "../client/missing-text.js";
 import { noteLines } from "../client/note-lines.js";
 import type { QueryResult } from "../client/query-client.js";
-import type { BodyOf, Parameters } from "../console/parameters.js";
-import { jsonRoute, type Route } from "../console/route.js";
-import type { Scope } from "../console/scope.js";
+import type { BodyOf, Parameters } from "../service/parameters.js";
+import { jsonRoute, type Route } from "../service/route.js";
+import type { Scope } from "../service/scope.js";
 
 /** Shortens a text from the logs. Values that are passed to another call, such as file names, must stay whole. */
 export type Shorten = (text: string) => string;

@@ -1,6 +1,6 @@
 /** The tools of `logmr mcp`. None of them changes anything. */
 
-import type { Route } from "../console/route.js";
+import type { Route } from "../service/route.js";
 import { patternsTool, whyTool } from "./analysis-tools.js";
 import { queryTool } from "./query-tool.js";
 import { contextTool, searchTool } from "./record-tools.js";

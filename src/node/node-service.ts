@@ -7,6 +7,7 @@ import type { JobId, NodeId } from "../base/ids.js";
 import type { JobBacklog } from "../cluster/job/job-core.js";
 import type { PlanRefusal, WaitLimits } from "../cluster/job/job-events.js";
 import type { View } from "../cluster/member.js";
+import type { AbsentMember } from "../job/absent-member.js";
 import type { JobRequest } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
 import type { JobState, JobStatus } from "../job/status.js";
@@ -38,14 +39,6 @@ export type SubmitRefusal =
       readonly message: string;
     }
   | { readonly code: "too-few-copies"; readonly message: string; readonly jobId: JobId; readonly copies: number };
-
-/** A member that this node considers dead or away. */
-export interface AbsentMember {
-  readonly name: string;
-  readonly absentMs: number;
-  /** The longest that queries wait for it, measured from its departure. Undefined if it is not expected back. */
-  readonly returnMs: number | undefined;
-}
 
 /** Per-call options of a submission, which are not part of the job's request. */
 export interface SubmitTerms {

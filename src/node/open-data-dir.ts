@@ -3,8 +3,8 @@
 import { hostname } from "node:os";
 import type { Log } from "../ports/log.js";
 import { openFilesWarning } from "../runtime/open-files.js";
-import type { Audit } from "./adapters/grpc/audit-calls.js";
-import { type Identity, loadIdentity } from "./adapters/libp2p/identity.js";
+import { type Identity, loadIdentity } from "../transport/libp2p/identity.js";
+import type { Audit } from "./adapters/grpc/services/audit-calls.js";
 import { type OpenedStore, openLmdbStore } from "./adapters/lmdb/store.js";
 import { AuditLog } from "./data-dir/audit-log.js";
 import { lockDataDir } from "./data-dir/data-dir-lock.js";

@@ -1,7 +1,7 @@
 /** Chooses the report that suits the logs, requests or messages, and runs its queries over a snapshot. */
 
 import type { RunQuery } from "../analysis/run-query.js";
-import { durationsOf } from "../analysis/why/fields.js";
+import { durationsOf } from "../analysis/series/fields.js";
 import { offsetOfLog } from "../client/log-zone.js";
 import { missingText } from "../client/missing-text.js";
 import type { BufferedQuery, ClientOptions, QueryResult, Snapshot, TimeRange } from "../client/query-client.js";

@@ -5,12 +5,12 @@ import type { QueryAnswer, RunQuery } from "../analysis/run-query.js";
 import { fitWidth } from "../base/safe-text.js";
 import { collectWith, type ReportOptions } from "./access-report.js";
 import { rowsOf } from "./answer-rows.js";
+import { collectVerdict } from "./collect-verdict.js";
 import { collectCube } from "./cube/collect-cube.js";
 import type { Cube } from "./cube/cube.js";
 import { rankingQueries } from "./cube/notable-members.js";
 import type { AccessReport } from "./report-model.js";
 import { type LogSample, speculate } from "./speculation.js";
-import { collectVerdict } from "./verdict/collect-verdict.js";
 
 const MAX_UNPARSED_LINES = 20;
 /** Lines are truncated to this width, because binary files can have lines of several megabytes. */

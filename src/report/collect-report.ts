@@ -2,9 +2,9 @@
 
 import type { RunQuery } from "../analysis/run-query.js";
 import { collectWith, type ReportOptions } from "./access-report.js";
+import { collectVerdict } from "./collect-verdict.js";
 import type { AccessReport } from "./report-model.js";
 import { type LogSample, speculate } from "./speculation.js";
-import { collectVerdict } from "./verdict/collect-verdict.js";
 
 /** Takes one scan if `sample` predicts all the queries, and two otherwise. Rethrows errors of the runners. */
 export async function collectReport(run: RunQuery, options: ReportOptions, sample?: LogSample): Promise<AccessReport> {

@@ -1,10 +1,10 @@
 /** The additional scans with which a report finds its incidents and their causes. */
 
+import { compareWindows } from "../analysis/causes/compare-window.js";
 import type { IncidentOptions } from "../analysis/incidents/find-incidents.js";
 import type { RunQuery } from "../analysis/run-query.js";
-import { compareWindows } from "../analysis/why/compare-window.js";
+import type { WhyRequest, WhyResult } from "../analysis/series/why-model.js";
 import { columnsOf, explainWhy, filesOf, within } from "../analysis/why/explain-why.js";
-import type { WhyRequest, WhyResult } from "../analysis/why/why-model.js";
 import { analyzeLogs, analyzeSnapshot } from "../client/analyze-logs.js";
 import type { ClientOptions, Snapshot, TimeRange } from "../client/query-client.js";
 import { extentOf } from "../job/extent.js";

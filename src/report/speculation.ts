@@ -7,10 +7,10 @@
 import { listQueries, runNamed, runnerFrom } from "../analysis/run-named.js";
 import type { QueryAnswer, RunQuery } from "../analysis/run-query.js";
 import { collectWith, type ReportOptions } from "./access-report.js";
+import { verdictQueries } from "./collect-verdict.js";
 import type { CellShape } from "./cube/cube-queries.js";
 import { cubeQueries, shapeOf } from "./cube/cube-shape.js";
 import { rankingQueries } from "./cube/notable-members.js";
-import { verdictQueries } from "./verdict/collect-verdict.js";
 
 export interface LogSample {
   readonly run: RunQuery;

@@ -14,7 +14,8 @@ import { findDuplicates, NO_DUPLICATES } from "./duplicates/find-duplicates.js";
 import { type Attempt, type CopiedFile, GrowingCopies, mayBeGrowing } from "./duplicates/growing-copies.js";
 import { identityOf } from "./files/file-identity.js";
 import { readerAt, readRange } from "./files/read-at.js";
-import { type FileStat, mayMissFiles, type Snapshot } from "./files/snapshot.js";
+import { mayMissFiles } from "./files/snapshot.js";
+import type { FileStat, Snapshot } from "./model/file-state.js";
 import { asInputError, InputError } from "./model/input-error.js";
 import type { DescribedFile, Listing, Source } from "./model/source.js";
 

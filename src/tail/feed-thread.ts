@@ -4,7 +4,7 @@ import { type MessagePort, parentPort } from "node:worker_threads";
 import { assert } from "../base/assert.js";
 import { messageOf } from "../base/message-of.js";
 import type { FeedBatch } from "../generated/logmr/v1/tail.js";
-import type { SourceScope } from "../sources/catalog/confined-directory.js";
+import type { SourceScope } from "../sources/files/confined-directory.js";
 import { sourcePlace } from "../sources/follow/log-place.js";
 import { logName, parseJournalName, permittedUnits, selectUnits } from "../sources/journal/journal-name.js";
 import { type PodEntry, PodTable } from "../sources/model/pod-table.js";

@@ -4,7 +4,7 @@
  */
 
 import { setImmediate, setTimeout } from "node:timers/promises";
-import { machineOf } from "../analysis/why/dimensions.js";
+import { machineOf } from "../analysis/series/dimensions.js";
 import { DAY_MS } from "../base/time-units.js";
 import { FormatError } from "../engine/front/formats.js";
 import { type LogRecord, parseSearch, testsNode } from "../engine/front/search.js";
@@ -26,7 +26,7 @@ import type { LogPlace } from "../sources/follow/log-place.js";
 import { InputError } from "../sources/model/input-error.js";
 import type { PodTable } from "../sources/model/pod-table.js";
 import { readsJson } from "../sources/reading/encodings.js";
-import { SAMPLE_BYTES, sampleOf } from "../sources/sampling/sample.js";
+import { SAMPLE_BYTES, sampleOf } from "../sources/reading/sample.js";
 import {
   CONTINUATION_MS,
   completeBytes,

@@ -14,7 +14,7 @@ import { JOURNAL, type JournalSelection } from "../sources/journal/journal-name.
 import { journalBytes } from "../sources/journal/journal-source.js";
 import { findEntry, readEntries } from "../sources/journal/journalctl.js";
 import { InputError } from "../sources/model/input-error.js";
-import { SAMPLE_BYTES } from "../sources/sampling/sample.js";
+import { SAMPLE_BYTES } from "../sources/reading/sample.js";
 import { CONTINUATION_MS, completeBytes, type Outlook } from "./complete-records.js";
 import { type FeedRequest, recordToWire } from "./feed.js";
 import { RecordMatcher } from "./record-matcher.js";

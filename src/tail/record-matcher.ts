@@ -10,7 +10,7 @@ import { noteOnUnknownPods } from "../planner/query-pods.js";
 import { formatsToScan } from "../planner/query-state.js";
 import { batchFormIn } from "../sources/decoding/json-form.js";
 import { readsJson } from "../sources/reading/encodings.js";
-import { SAMPLE_BYTES } from "../sources/sampling/sample.js";
+import { SAMPLE_BYTES } from "../sources/reading/sample.js";
 import { BatchRecords } from "./batch-records.js";
 import { type Chunk, ChunkScanner } from "./chunk-scanner.js";
 import { ContextWindow } from "./context-window.js";

@@ -1,10 +1,10 @@
 import { type AddressInfo, createServer } from "node:net";
 import { expect, test } from "vitest";
 import { nodeId } from "../../src/base/ids.js";
-import { GrpcExchange } from "../../src/node/adapters/grpc/exchange.js";
-import { type GrpcServer, openGrpcServer } from "../../src/node/adapters/grpc/server.js";
+import { makeCluster } from "../../src/credentials/cluster-file.js";
+import { GrpcExchange } from "../../src/node/adapters/grpc/peers/exchange.js";
+import { type GrpcServer, openGrpcServer } from "../../src/node/adapters/grpc/services/server.js";
 import { MemoryExchanges } from "../../src/node/adapters/memory/exchange.js";
-import { makeCluster } from "../../src/node/security/cluster-file.js";
 import { removeTrusts, trustOf } from "../unit/node/rights/secured-node.js";
 import { exchangeContract } from "./exchange.js";
 import { memberAt, SLICE_REQUEST } from "./exchange-pair.js";

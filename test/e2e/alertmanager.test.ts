@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import type { Receiver } from "../../src/job/alert-rule.js";
 import { advanceRule, type Observation, type RuleStatus } from "../../src/job/alert-status.js";
-import { Notifier } from "../../src/node/adapters/notify/notifier.js";
+import { Notifier } from "../../src/node/alerts/notify/notifier.js";
 import { processClock } from "../../src/runtime/clock.js";
 import { ruleOf } from "../unit/analysis/rule-logs.js";
 import { freePort, Processes } from "./node-process.js";

@@ -9,7 +9,7 @@ import { NodeClient } from "../../src/client/remote/node-client.js";
 import { runningRecord } from "../../src/cluster/job/job-record.js";
 import { encodeRecord } from "../../src/cluster/job/record-codec.js";
 import { manifestDigest } from "../../src/job/manifest.js";
-import { GrpcExchange } from "../../src/node/adapters/grpc/exchange.js";
+import { GrpcExchange } from "../../src/node/adapters/grpc/peers/exchange.js";
 import { manifestOf, memberOf } from "../unit/cluster/cluster-cores.js";
 import { type NodeProcess, Processes, runClient, runNode } from "./node-process.js";
 

@@ -13,7 +13,7 @@ import type { Member } from "../../src/cluster/member.js";
 import { type Manifest, manifestDigest } from "../../src/job/manifest.js";
 import { jobIdOf } from "../../src/job/request.js";
 import type { Submitter } from "../../src/job/submitter.js";
-import { GrpcExchange } from "../../src/node/adapters/grpc/exchange.js";
+import { GrpcExchange } from "../../src/node/adapters/grpc/peers/exchange.js";
 import { readClusterFile } from "../../src/node/security/trust.js";
 import { memberAt } from "../contract/exchange-pair.js";
 import { removeTrusts, trustOf } from "../unit/node/rights/secured-node.js";

@@ -11,8 +11,8 @@ import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
 import type { Command } from "commander";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { COMMANDS } from "../../src/cli/lazy-commands.js";
 import { programWith } from "../../src/cli/program/client-program.js";
-import { COMMANDS } from "../../src/cli/program/lazy-commands.js";
 import { install, pack } from "./installed-package.js";
 import { environment, eventually, type NodeProcess, Processes } from "./node-process.js";
 

@@ -5,7 +5,7 @@
 
 import { appendFileSync, mkdirSync, readFileSync, renameSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Credential } from "../../src/node/security/certificates.js";
+import type { Credential } from "../../src/credentials/certificates.js";
 import { type SecuredCluster, startSecuredCluster } from "./console-process.js";
 import { QUICKLY } from "./keep-cluster.js";
 import { KubernetesServer } from "./kubernetes-server.js";

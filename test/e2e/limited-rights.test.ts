@@ -10,11 +10,11 @@ import { StdioClientTransport } from "@modelcontextprotocol/sdk/client/stdio.js"
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { NodeClient } from "../../src/client/remote/node-client.js";
 import { ROUTES } from "../../src/console/routes.js";
+import type { Credential } from "../../src/credentials/certificates.js";
 import { descriptorSetBase64 } from "../../src/generated/descriptor-set.js";
 import { TOOLS } from "../../src/mcp/tools.js";
-import { channelSecurity } from "../../src/node/adapters/grpc/secure-channel.js";
-import type { Credential } from "../../src/node/security/certificates.js";
 import { RIGHTS } from "../../src/node/security/rights.js";
+import { channelSecurity } from "../../src/transport/grpc/secure-channel.js";
 import { type RunningConsole, startConsole } from "./console-process.js";
 import { HIDDEN, LINES, LimitedCluster, linesOf, ruleOf, SHOP, savedOf, TREASURY } from "./limited-cluster.js";
 import { COMMAND_GUARDS, type Guard, ROUTE_GUARDS, RPC_GUARDS, TOOL_GUARDS } from "./limited-guards.js";

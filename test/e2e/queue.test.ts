@@ -1,7 +1,7 @@
 import { DiscardPolicy, jetstreamManager } from "@nats-io/jetstream";
 import { nanos } from "@nats-io/transport-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { publishOnce } from "../../src/node/adapters/nats/client.js";
+import { publishOnce } from "../../src/transport/nats/client.js";
 import { eventually } from "./node-process.js";
 import { hasNats, QueueCluster } from "./queue-cluster.js";
 

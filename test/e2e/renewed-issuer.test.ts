@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { NodeClient } from "../../src/client/remote/node-client.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES } from "../../src/job/request.js";
-import { socketAddress } from "../../src/node/adapters/grpc/node-address.js";
+import { socketAddress } from "../../src/transport/grpc/node-address.js";
 import { eventually, Processes, runClient } from "./node-process.js";
 
 const NODES = 3;

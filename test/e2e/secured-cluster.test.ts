@@ -3,8 +3,8 @@
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { makeCluster } from "../../src/credentials/cluster-file.js";
 import { jobIdOf } from "../../src/job/request.js";
-import { makeCluster } from "../../src/node/security/cluster-file.js";
 import { eventually, type NodeProcess, Processes, runClient, runNode } from "./node-process.js";
 
 const processes = new Processes();

@@ -11,7 +11,7 @@ import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import { SignJWT } from "jose";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { askForProvider } from "../../src/node/adapters/libp2p/redeem-token.js";
+import { askForProvider } from "../../src/transport/libp2p/redeem-token.js";
 import { startSecuredCluster } from "./console-process.js";
 import { newSigningKey } from "./identity-provider.js";
 import { CLIENT_FILE, environment, freePort, Processes, runClient } from "./node-process.js";

@@ -2,7 +2,7 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { get } from "node:https";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { encodeClusterFile, makeCluster } from "../../src/node/security/cluster-file.js";
+import { encodeClusterFile, makeCluster } from "../../src/credentials/cluster-file.js";
 import { eventually, freePort, Processes, runClient } from "./node-process.js";
 
 const processes = new Processes();

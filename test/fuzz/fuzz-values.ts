@@ -2,11 +2,11 @@
 
 import { formatByName } from "../../src/engine/formats/definitions/formats.js";
 import { detectFormat } from "../../src/engine/formats/detection/detect-format.js";
-import { parseTime } from "../../src/engine/formats/time/time-layouts.js";
 import { CALLABLE_FUNCTIONS, scalarFunction } from "../../src/engine/functions/catalog.js";
-import { isoTimestamp } from "../../src/engine/functions/scalar/calendar.js";
 import { castValue } from "../../src/engine/functions/scalar/cast.js";
 import type { ValueType } from "../../src/engine/plan.js";
+import { isoTimestamp } from "../../src/engine/time/calendar.js";
+import { parseTime } from "../../src/engine/time/time-layouts.js";
 import type { Value } from "../../src/job/result.js";
 import type { RandomStream } from "../sim/random-stream.js";
 import { SAMPLES } from "../unit/engine/formats/sample-lines.js";

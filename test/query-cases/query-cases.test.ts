@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from "vitest";
 import { runLocalQuery } from "../../src/client/local/local-query.js";
+import { QueryError } from "../../src/engine/errors/query-error.js";
 import { plainText } from "../../src/engine/finish/cell-text.js";
-import { QueryError } from "../../src/engine/sql/query-error.js";
 import type { ResultTable } from "../../src/job/result.js";
 import { caseFiles } from "./read-cases.js";
 

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from "vitest";
-import type { ClusterClaim, Hello } from "../../src/cluster/identity/hello.js";
 import { OwnCluster } from "../../src/cluster/identity/own-cluster.js";
+import type { ClusterClaim, Hello } from "../../src/cluster/membership/hello.js";
 import { ClusterMeetings } from "./cluster-meetings.js";
 import { replaceGetter, replaceMethod } from "./mutation.js";
 

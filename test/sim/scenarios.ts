@@ -6,7 +6,7 @@ import { JobTable } from "../../src/cluster/job/job-table.js";
 import { FailureDetector } from "../../src/cluster/membership/failure-detector.js";
 import { VertexTasks } from "../../src/cluster/reduction/computing/vertex-tasks.js";
 import { VertexFetch } from "../../src/cluster/reduction/fetching/vertex-fetch.js";
-import { VertexFetches } from "../../src/cluster/reduction/fetching/vertex-fetches.js";
+import { VertexFetches } from "../../src/cluster/reduction/vertex-fetches.js";
 import { FileCheckSchedule } from "../../src/node/driver/file-check-schedule.js";
 import { VertexWorker } from "../../src/node/driver/vertex-worker.js";
 import type { Exchange } from "../../src/ports/exchange.js";

@@ -3,8 +3,8 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { NodeClient } from "../../../src/client/remote/node-client.js";
-import { socketAddress } from "../../../src/node/adapters/grpc/node-address.js";
-import { adminSocket } from "../../../src/node/data-dir/admin-socket.js";
+import { socketAddress } from "../../../src/transport/grpc/node-address.js";
+import { adminSocket } from "../../../src/transport/local/admin-socket.js";
 import { ChaosNode } from "./chaos-node.js";
 import { type ArenaCredentials, CHAOS_USER } from "./credentials.js";
 import type { Capability, Host } from "./host.js";

@@ -3,8 +3,8 @@
 import { generateKeyPairSync } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Credential, issueUserCertificate } from "../../../src/node/security/certificates.js";
-import { encodeClusterFile, makeCluster } from "../../../src/node/security/cluster-file.js";
+import { type Credential, issueUserCertificate } from "../../../src/credentials/certificates.js";
+import { encodeClusterFile, makeCluster } from "../../../src/credentials/cluster-file.js";
 
 export interface ArenaCredentials {
   /** Path of the file for `--trust`. */

@@ -3,7 +3,7 @@
  * a replay gives the same result as a live evaluation. `docs/decisions/0106-anomaly-detection.md` cites the methods.
  */
 
-import { Baseline, type Basis, type Forecast, type Spread } from "./baseline.js";
+import { Baseline, type Basis, type Forecast, type Spread } from "../series/baseline.js";
 
 export interface Series {
   /** The start of the first bucket, in milliseconds since 1970 UTC. */

@@ -2,11 +2,11 @@
 
 import { HOUR_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
+import type { Spread } from "../series/baseline.js";
+import { type Buckets, bucketsOf, columnOf, type LogSpan, perMinute, whereClause, widened } from "../series/buckets.js";
+import type { Histogram } from "../series/find-onset.js";
+import type { TimeWindow } from "../series/why-model.js";
 import { withoutStrays } from "../strays.js";
-import type { Histogram } from "../why/find-onset.js";
-import type { TimeWindow } from "../why/why-model.js";
-import type { Spread } from "./baseline.js";
-import { type Buckets, bucketsOf, columnOf, type LogSpan, perMinute, whereClause, widened } from "./buckets.js";
 import { canJudge, type Deviation, findAnomalies, MIN_HISTORY, nextRange } from "./detector.js";
 
 export interface SeriesScope extends LogSpan {

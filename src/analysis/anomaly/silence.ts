@@ -6,20 +6,11 @@ import { sqlString } from "../../base/sql-text.js";
 import { MINUTE_MS, msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
-import { fraction, sum } from "../why/statistics.js";
-import type { Spread } from "./baseline.js";
-import { type Buckets, bucketsOf, columnOf, type LogSpan, perMinute, whereClause, widened } from "./buckets.js";
+import type { Spread } from "../series/baseline.js";
+import { type Buckets, bucketsOf, columnOf, type LogSpan, perMinute, whereClause, widened } from "../series/buckets.js";
+import { MAX_PARTS, originsQuery, type SilenceScope } from "../series/origins-query.js";
+import { fraction, sum } from "../series/statistics.js";
 import { findAnomalies } from "./detector.js";
-
-export interface SilenceScope extends LogSpan {
-  /** A SQL condition that limits the records. */
-  readonly where?: string | undefined;
-  readonly hasNodes: boolean;
-  /** SQL for the machine that wrote a record, if the log names it. */
-  readonly host?: string | undefined;
-  /** Returns the machine that a local path belongs to, if the path identifies one. */
-  readonly machineOf?: ((path: string) => string | undefined) | undefined;
-}
 
 export interface SilentOrigin {
   /** A `file` includes its rotated files, and is named as it was before rotation. */
@@ -59,16 +50,7 @@ const MIN_SILENCE_MS = 2 * MINUTE_MS;
 const MIN_RECORDS = 20;
 /** An origin that starts within this time of another's end has replaced it, as a new pod does. */
 const HANDOVER_MS = 5 * MINUTE_MS;
-/** With more files and hosts than this, nothing is reported. */
-const MAX_PARTS = 50_000;
 const MAX_SUSPECTS = 12;
-
-/** Returns the query whose result {@link silenceCheck} starts from, for callers that add it to a scan of their own. */
-export function originsQuery({ where, hasNodes, host }: Omit<SilenceScope, keyof LogSpan>): string {
-  const keys = ["_file", hasNodes ? "_node" : "''", host === undefined ? "''" : `CAST(${host} AS text)`];
-  const columns = `${keys.join(", ")}, count(_time), min(_time), max(_time)`;
-  return `SELECT ${columns} FROM logs ${whereClause(where)} GROUP BY 1, 2, 3 LIMIT ${MAX_PARTS + 1}`;
-}
 
 /** Returns the origins that are silent at the end of the logs. Scans up to twice, and rethrows errors of `run`. */
 export async function findSilence(run: RunQuery, scope: SilenceScope): Promise<readonly SilentOrigin[]> {

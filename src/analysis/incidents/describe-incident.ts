@@ -1,12 +1,12 @@
 /** Turns what was detected and compared into the plain JSON of an incident, with its sentences. */
 
-import type { WindowComparison } from "../why/compare-window.js";
-import { type FieldValue, PATTERN } from "../why/dimensions.js";
-import type { Histogram } from "../why/find-onset.js";
-import { sum } from "../why/statistics.js";
-import { type Clock, causeSentence, riseSentence, silenceSentence } from "../why/summary.js";
-import { indexAt, isoOf, type Timeline } from "../why/timeline.js";
-import type { Explanation, FirstRecord, Incident, Series, TimeWindow } from "../why/why-model.js";
+import type { WindowComparison } from "../causes/compare-window.js";
+import { type Clock, causeSentence, riseSentence, silenceSentence } from "../causes/summary.js";
+import { type FieldValue, PATTERN } from "../series/dimensions.js";
+import type { Histogram } from "../series/find-onset.js";
+import { sum } from "../series/statistics.js";
+import { indexAt, isoOf, type Timeline } from "../series/timeline.js";
+import type { Explanation, FirstRecord, Incident, Series, TimeWindow } from "../series/why-model.js";
 import { comparedWindow } from "./detect-incidents.js";
 import type { Outage } from "./outages.js";
 import type { Surge } from "./surges.js";

@@ -10,11 +10,18 @@ import { visibleTerm } from "../../engine/front/search.js";
 import { type SilentOrigin, silenceCheck } from "../anomaly/silence.js";
 import { runNamed } from "../run-named.js";
 import type { RunQuery } from "../run-query.js";
-import { type Dimension, type FieldValue, machineOf, valueSql } from "../why/dimensions.js";
-import { findRises, mostRelevant } from "../why/find-onset.js";
-import { type Candidates, type Logs, SAMPLE_SIZE, type Stratum, sampleValues, unionOf } from "../why/sample-values.js";
-import { sum } from "../why/statistics.js";
-import { countIn, overlaps, rangeOf } from "../why/time-windows.js";
+import { type Dimension, type FieldValue, machineOf, valueSql } from "../series/dimensions.js";
+import { findRises, mostRelevant } from "../series/find-onset.js";
+import {
+  type Candidates,
+  type Logs,
+  SAMPLE_SIZE,
+  type Stratum,
+  sampleValues,
+  unionOf,
+} from "../series/sample-values.js";
+import { sum } from "../series/statistics.js";
+import { countIn, overlaps, rangeOf } from "../series/time-windows.js";
 import {
   bucketQuery,
   countsOf,
@@ -26,8 +33,8 @@ import {
   sizeClassesOf,
   sizeClassesSql,
   type Timeline,
-} from "../why/timeline.js";
-import type { TimeWindow } from "../why/why-model.js";
+} from "../series/timeline.js";
+import type { TimeWindow } from "../series/why-model.js";
 import { errorGroups } from "./error-signals.js";
 import { activitySql, findGaps, type Gap, recursDaily } from "./gaps.js";
 import { groupSignals, type Signal, type SignalGroup } from "./signals.js";

@@ -1,11 +1,11 @@
 /** Finds the rises among the matches of single values, which the total can hide, and groups them with its rises. */
 
 import { MINUTE_MS } from "../../base/time-units.js";
-import { excessMatches, findRises, type Rise } from "../why/find-onset.js";
-import { fraction, type Proportion, proportionEvidence, sum } from "../why/statistics.js";
-import { countIn } from "../why/time-windows.js";
-import { type Grid, indexAt, type Timeline } from "../why/timeline.js";
-import type { TimeWindow } from "../why/why-model.js";
+import { excessMatches, findRises, type Rise } from "../series/find-onset.js";
+import { fraction, type Proportion, proportionEvidence, sum } from "../series/statistics.js";
+import { countIn } from "../series/time-windows.js";
+import { type Grid, indexAt, type Timeline } from "../series/timeline.js";
+import type { TimeWindow } from "../series/why-model.js";
 import { groupSignals, type Signal, type SignalGroup } from "./signals.js";
 import type { Tallies, ValueSeries } from "./value-series.js";
 

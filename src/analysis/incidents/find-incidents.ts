@@ -11,13 +11,13 @@ import {
   type Moment,
   type Target,
   type WindowComparison,
-} from "../why/compare-window.js";
-import { mostRelevant } from "../why/find-onset.js";
-import type { Logs } from "../why/sample-values.js";
-import { clockOf, withDates } from "../why/summary.js";
-import { countIn, overlaps } from "../why/time-windows.js";
-import type { Measures, Timeline } from "../why/timeline.js";
-import type { Baseline, Finding, Incident } from "../why/why-model.js";
+} from "../causes/compare-window.js";
+import { clockOf, withDates } from "../causes/summary.js";
+import { mostRelevant } from "../series/find-onset.js";
+import type { Logs } from "../series/sample-values.js";
+import { countIn, overlaps } from "../series/time-windows.js";
+import type { Measures, Timeline } from "../series/timeline.js";
+import type { Baseline, Finding, Incident } from "../series/why-model.js";
 import { type MatchWords, silenceIncident, surgeIncident } from "./describe-incident.js";
 import {
   comparedWindow,

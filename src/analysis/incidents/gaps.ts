@@ -2,12 +2,12 @@
 
 import { DAY_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
-import { whereClause } from "../anomaly/buckets.js";
-import type { Dimension, FieldValue } from "../why/dimensions.js";
-import { dispersionOf, fraction, rangeSums } from "../why/statistics.js";
-import { countIn } from "../why/time-windows.js";
-import { bucketSql, type Grid, indexAt, type Timeline } from "../why/timeline.js";
-import type { TimeWindow } from "../why/why-model.js";
+import { whereClause } from "../series/buckets.js";
+import type { Dimension, FieldValue } from "../series/dimensions.js";
+import { dispersionOf, fraction, rangeSums } from "../series/statistics.js";
+import { countIn } from "../series/time-windows.js";
+import { bucketSql, type Grid, indexAt, type Timeline } from "../series/timeline.js";
+import type { TimeWindow } from "../series/why-model.js";
 
 /** With more pairs of a machine and a bucket, no gaps are reported. */
 const MAX_ROWS = 100_000;

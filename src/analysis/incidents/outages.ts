@@ -1,12 +1,12 @@
 /** Gives one form to the machines and logs that are silent, and to those that were. */
 
 import { fieldTerm, visibleTerm } from "../../engine/front/search.js";
-import type { Spread } from "../anomaly/baseline.js";
 import type { SilentOrigin } from "../anomaly/silence.js";
-import { type LogFile, machineOf, valueSql } from "../why/dimensions.js";
-import type { Histogram } from "../why/find-onset.js";
-import { endOf, type Timeline } from "../why/timeline.js";
-import type { TimeWindow } from "../why/why-model.js";
+import type { Spread } from "../series/baseline.js";
+import { type LogFile, machineOf, valueSql } from "../series/dimensions.js";
+import type { Histogram } from "../series/find-onset.js";
+import { endOf, type Timeline } from "../series/timeline.js";
+import type { TimeWindow } from "../series/why-model.js";
 import type { Detection } from "./detect-incidents.js";
 
 export interface Outage extends TimeWindow, Pick<SilentOrigin, "share" | "condition"> {

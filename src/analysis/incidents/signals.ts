@@ -4,11 +4,11 @@
  */
 
 import { MINUTE_MS } from "../../base/time-units.js";
-import type { FieldValue } from "../why/dimensions.js";
-import type { Rise } from "../why/find-onset.js";
-import { binomialEvidence, dispersionOf } from "../why/statistics.js";
-import { countIn, overlaps } from "../why/time-windows.js";
-import type { Grid } from "../why/timeline.js";
+import type { FieldValue } from "../series/dimensions.js";
+import type { Rise } from "../series/find-onset.js";
+import { binomialEvidence, dispersionOf } from "../series/statistics.js";
+import { countIn, overlaps } from "../series/time-windows.js";
+import type { Grid } from "../series/timeline.js";
 
 /** A rise of all matches, or of those with one value. Its series cover the grid of the timeline. */
 export interface Signal {

@@ -1,9 +1,9 @@
 /** Finds the periods in which requests were slow, each with the threshold at which its rise is clearest. */
 
-import { findRises, type Rise } from "../why/find-onset.js";
-import { fraction, rangeSums, sum } from "../why/statistics.js";
-import { overlaps } from "../why/time-windows.js";
-import { CLASSES_PER_DOUBLING, type Grid, indexAt, type SizeClasses } from "../why/timeline.js";
+import { findRises, type Rise } from "../series/find-onset.js";
+import { fraction, rangeSums, sum } from "../series/statistics.js";
+import { overlaps } from "../series/time-windows.js";
+import { CLASSES_PER_DOUBLING, type Grid, indexAt, type SizeClasses } from "../series/timeline.js";
 
 /** Without a rise, the requests above about this quantile are slow. */
 const SLOW_QUANTILE = 0.95;

@@ -3,8 +3,8 @@
  * test: the durations of these few values are then counted in full.
  */
 
-import { fraction, rangeSums, sum } from "../why/statistics.js";
-import { CLASSES_PER_DOUBLING, type SizeClasses } from "../why/timeline.js";
+import { fraction, rangeSums, sum } from "../series/statistics.js";
+import { CLASSES_PER_DOUBLING, type SizeClasses } from "../series/timeline.js";
 import type { Tallies, ValueSeries } from "./value-series.js";
 
 /** In doublings: the rise of the value's mean, and by how much that must exceed the rise of the other values. */

@@ -1,11 +1,11 @@
 /** Decides which records and which period make up the incident that a group of signals shows. */
 
 import { MINUTE_MS } from "../../base/time-units.js";
-import { type FieldValue, PATTERN, valueSql } from "../why/dimensions.js";
-import { excessMatches, type Rise } from "../why/find-onset.js";
-import { sum } from "../why/statistics.js";
-import { countIn, hullOf, overlaps } from "../why/time-windows.js";
-import { type Grid, indexAt } from "../why/timeline.js";
+import { type FieldValue, PATTERN, valueSql } from "../series/dimensions.js";
+import { excessMatches, type Rise } from "../series/find-onset.js";
+import { sum } from "../series/statistics.js";
+import { countIn, hullOf, overlaps } from "../series/time-windows.js";
+import { type Grid, indexAt } from "../series/timeline.js";
 import { haveSameOnset, type Signal, type SignalGroup } from "./signals.js";
 
 /** A signal describes its incident only if it has this fraction of the matches of the largest. */

@@ -3,7 +3,7 @@
 import { sqlString } from "../../base/sql-text.js";
 import { fieldTerm } from "../../engine/front/search.js";
 import type { ResultColumn } from "../../job/result.js";
-import { type Duration, durationOf, durationsOf } from "../why/fields.js";
+import { type Duration, durationOf, durationsOf } from "../series/fields.js";
 
 const MAX_FIELDS = 3;
 const IN_MESSAGE = `CAST(nullif(regexp_extract(_message, ${sqlString(String.raw`\b(\d+(?:\.\d+)?) ?ms\b`)}, 1), '') AS DOUBLE)`;

@@ -2,9 +2,9 @@
 
 import { msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
-import { whereClause } from "../anomaly/buckets.js";
-import type { FieldValue } from "../why/dimensions.js";
-import { type Candidates, candidateSql } from "../why/sample-values.js";
+import { whereClause } from "../series/buckets.js";
+import type { FieldValue } from "../series/dimensions.js";
+import { type Candidates, candidateSql } from "../series/sample-values.js";
 import {
   bucketSql,
   CLASSES_PER_DOUBLING,
@@ -13,7 +13,7 @@ import {
   type Measures,
   matchAggregates,
   sizeClassSql,
-} from "../why/timeline.js";
+} from "../series/timeline.js";
 
 export interface Tallies {
   readonly records: number[];

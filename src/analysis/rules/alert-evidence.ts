@@ -7,8 +7,8 @@ import { recordsOfRow, withClockAt } from "../../engine/front/sql.js";
 import type { AlertRule } from "../../job/alert-rule.js";
 import type { AlertEvent } from "../../job/alert-status.js";
 import type { RunQuery } from "../run-query.js";
+import type { Explanation, Finding } from "../series/why-model.js";
 import { explainWhy } from "../why/explain-why.js";
-import type { Explanation, Finding } from "../why/why-model.js";
 import { floorTo, type RunRuleQuery, runSearches } from "./rule-query.js";
 import { withoutSource } from "./rule-sql.js";
 

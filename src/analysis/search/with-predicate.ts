@@ -16,7 +16,7 @@ export async function searchScopeOf(
   // Looking for a key that the samples lack would read all logs of a cluster, only to select one of its nodes.
   if (hasNodes) return { ...scope, hasNodeField: fields.has(NODE) };
   if (!searches.some(testsNode)) return scope;
-  const { machineOf } = await import("../why/dimensions.js");
+  const { machineOf } = await import("../series/dimensions.js");
   return { ...scope, machine: machineOf(paths.map((path) => ({ node: null, path })))?.sql };
 }
 

@@ -5,18 +5,7 @@ import { definedOnly } from "../../base/defined-only.js";
 import { sqlName } from "../../base/sql-text.js";
 import { DAY_MS } from "../../base/time-units.js";
 import type { ResultColumn, ResultTable } from "../../job/result.js";
-import { IS_ERROR, IS_ERROR_BY_WORDS } from "../error-conditions.js";
-import { explanationOf, type MatchWords, seriesOf, slowNoun, UNEXPLAINED } from "../incidents/describe-incident.js";
-import { slowCondition } from "../incidents/detect-incidents.js";
-import { type FoundIncident, findIncidents, MIN_SLOW_MS } from "../incidents/find-incidents.js";
-import { findSlowRises, slowestRequests } from "../incidents/slow-rises.js";
-import { timingOf } from "../incidents/timing.js";
-import type { RunQuery } from "../run-query.js";
-import { compareWindows, LOOK_BACK_MS } from "./compare-window.js";
-import type { LogFile } from "./dimensions.js";
-import { findOnset } from "./find-onset.js";
-import type { Logs } from "./sample-values.js";
-import { sum } from "./statistics.js";
+import { compareWindows, LOOK_BACK_MS } from "../causes/compare-window.js";
 import {
   calmSentences,
   capitalized,
@@ -27,10 +16,21 @@ import {
   splitSentence,
   truncationSentence,
   withDates,
-} from "./summary.js";
-import { countIn } from "./time-windows.js";
-import { type Measures, readTimeline, type Timeline, textOf } from "./timeline.js";
-import type { TimeWindow, WhyRequest, WhyResult } from "./why-model.js";
+} from "../causes/summary.js";
+import { IS_ERROR, IS_ERROR_BY_WORDS } from "../error-conditions.js";
+import { explanationOf, type MatchWords, seriesOf, slowNoun, UNEXPLAINED } from "../incidents/describe-incident.js";
+import { slowCondition } from "../incidents/detect-incidents.js";
+import { type FoundIncident, findIncidents, MIN_SLOW_MS } from "../incidents/find-incidents.js";
+import { findSlowRises, slowestRequests } from "../incidents/slow-rises.js";
+import { timingOf } from "../incidents/timing.js";
+import type { RunQuery } from "../run-query.js";
+import type { LogFile } from "../series/dimensions.js";
+import { findOnset } from "../series/find-onset.js";
+import type { Logs } from "../series/sample-values.js";
+import { sum } from "../series/statistics.js";
+import { countIn } from "../series/time-windows.js";
+import { type Measures, readTimeline, type Timeline, textOf } from "../series/timeline.js";
+import type { TimeWindow, WhyRequest, WhyResult } from "../series/why-model.js";
 
 const MAX_TIMELINE_BUCKETS = 360;
 /** If fewer than this share of the records have a level, errors are always recognized by their words too. */

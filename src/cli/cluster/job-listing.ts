@@ -3,7 +3,7 @@
 import { shortDuration } from "../../base/duration.js";
 import { percent } from "../../base/percent.js";
 import { isEndUnknown, type JobStatus } from "../../job/status.js";
-import type { ListingColumn } from "../output/listing.js";
+import type { ListingColumn } from "../options/listing.js";
 
 export const JOB_COLUMNS: readonly ListingColumn<JobStatus>[] = [
   { name: "id", type: "string", value: (job) => job.id, isKey: true },

@@ -3,8 +3,8 @@
 import { formatByteSize } from "../../base/byte-size.js";
 import { shortDuration } from "../../base/duration.js";
 import { safeText } from "../../base/safe-text.js";
-import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
 import { describeSkew } from "../../node/clock-skew.js";
+import type { ListedMember } from "../../wire/wire-cluster.js";
 
 /** Number of trailing id characters that distinguish members with the same name. */
 const ID_SUFFIX_LENGTH = 4;

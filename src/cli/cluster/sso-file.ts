@@ -5,9 +5,9 @@ import { durationMs } from "../../base/duration.js";
 import { splitList } from "../../base/glob-braces.js";
 import { messageOf } from "../../base/message-of.js";
 import { YamlFile } from "../../base/yaml-file.js";
+import { CLIENT_AUTH_METHODS, isSafeUrl } from "../../credentials/provider.js";
 import type { SsoGroup, SsoSettings } from "../../generated/logmr/v1/admin.js";
 import { rightsOf } from "../../node/security/grants.js";
-import { CLIENT_AUTH_METHODS, isSafeUrl } from "../../node/security/sso/provider.js";
 
 const KEYS = [
   ...["issuer", "client_id", "groups", "scopes", "name_claim", "groups_claim", "verify_email", "valid"],

@@ -6,11 +6,11 @@ import { messageOf } from "../../base/message-of.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { allSignedIn } from "../../client/remote/signed-in.js";
 import { atAnyNode, providerOf, type SignInStarted, startSignIn } from "../../client/sso/code-flow.js";
-import { askForFingerprint } from "../../node/adapters/libp2p/redeem-token.js";
-import { CALLBACK_PATH } from "../../node/security/sso/provider.js";
-import { fingerprintOf } from "../../node/security/tokens.js";
-import { openBrowser } from "../console/open-browser.js";
+import { CALLBACK_PATH } from "../../credentials/provider.js";
+import { fingerprintOf } from "../../credentials/tokens.js";
+import { askForFingerprint } from "../../transport/libp2p/redeem-token.js";
 import { confirm } from "../output/confirm.js";
+import { openBrowser } from "../output/open-browser.js";
 import { standardError } from "../output/standard-streams.js";
 
 const WAIT_MS = 10 * 60_000;

@@ -11,6 +11,7 @@ import { isoTimestamp } from "../../engine/front/time.js";
 import type { AlertRule } from "../../job/alert-rule.js";
 import { localTime } from "../../report/local-time.js";
 import { withCustomFormats } from "../options/formats-option.js";
+import { jsonLine, type ListingFormat, listingOutputOption, nodeOption } from "../options/listing.js";
 import { GROUP } from "../options/option-groups.js";
 import { inputsOrPipe } from "../options/piped-input.js";
 import {
@@ -21,7 +22,6 @@ import {
   type QueryFlags,
   verboseOption,
 } from "../options/query-options.js";
-import { jsonLine, type ListingFormat, listingOutputOption, nodeOption } from "../output/listing.js";
 import { wrappedFor } from "../output/print-message.js";
 import { noteInputs, printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";

@@ -16,7 +16,7 @@ import {
   listingOutputOption,
   listingText,
   nodeOption,
-} from "../output/listing.js";
+} from "../options/listing.js";
 import { printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 import { alertsTestCommand, readRulesFile } from "./alerts-test.js";

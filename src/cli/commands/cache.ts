@@ -5,7 +5,7 @@ import { safeText } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { withNode } from "../../client/remote/connect.js";
 import { withDataDir } from "../options/data-dir-option.js";
-import { nodeOption } from "../output/listing.js";
+import { nodeOption } from "../options/listing.js";
 import { standardOutput } from "../output/standard-streams.js";
 
 interface ClearFlags {

@@ -2,7 +2,7 @@
 
 import { Command } from "commander";
 import { withNode } from "../../client/remote/connect.js";
-import { nodeOption } from "../output/listing.js";
+import { nodeOption } from "../options/listing.js";
 import { standardOutput } from "../output/standard-streams.js";
 
 export function cancelCommand(): Command {

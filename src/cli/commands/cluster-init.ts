@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { Command } from "commander";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
-import { encodeClusterFile, makeCluster } from "../../node/security/cluster-file.js";
+import { encodeClusterFile, makeCluster } from "../../credentials/cluster-file.js";
 import { replaceFile } from "../../runtime/replace-file.js";
 import { standardOutput } from "../output/standard-streams.js";
 

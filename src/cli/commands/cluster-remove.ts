@@ -13,7 +13,7 @@ import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { withNode } from "../../client/remote/connect.js";
 import { localNode } from "../../client/remote/default-node.js";
 import type { ListedCluster } from "../../client/remote/node-client.js";
-import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
+import type { ListedMember } from "../../wire/wire-cluster.js";
 import { withAdmin } from "../cluster/local-admin.js";
 import { dataDirOption } from "../options/data-dir-option.js";
 import { standardOutput } from "../output/standard-streams.js";

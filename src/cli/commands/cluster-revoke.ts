@@ -5,7 +5,7 @@ import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
 import { withNode } from "../../client/remote/connect.js";
 import { withDataDir } from "../options/data-dir-option.js";
-import { nodeOption } from "../output/listing.js";
+import { nodeOption } from "../options/listing.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
 
 export function revokeCommand(): Command {

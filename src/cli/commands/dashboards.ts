@@ -6,9 +6,9 @@ import { compare } from "../../base/compare.js";
 import { messageOf } from "../../base/message-of.js";
 import { safeDocument, safeText } from "../../base/safe-text.js";
 import { readText } from "../../client/dashboards/file-store.js";
-import { openSavedStore } from "../../client/dashboards/open-saved-store.js";
 import type { SavedStore } from "../../client/dashboards/saved-store.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { openSavedStore } from "../../client/open-saved-store.js";
 import type { Saved } from "../../job/dashboard.js";
 import { findItem, type ItemName, itemNotFound } from "../../job/saved-changes.js";
 import {
@@ -17,7 +17,7 @@ import {
   listingOutputOption,
   listingText,
   nodeOption,
-} from "../output/listing.js";
+} from "../options/listing.js";
 import { printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 

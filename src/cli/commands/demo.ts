@@ -11,7 +11,7 @@ import { parseTime } from "../../client/time-range.js";
 import { DemoDirectory, dashboardsFileOf } from "../../demo/demo-directory.js";
 import { DEMO_HOURS, demoIncident } from "../../demo/demo-incident.js";
 import type { Incident } from "../../demo/incident.js";
-import { isUrl } from "../../sources/objects/object-url.js";
+import { isUrl } from "../../sources/model/object-url.js";
 import {
   type ConsoleFlags,
   listenOption,

@@ -4,7 +4,7 @@ import { Command } from "commander";
 import { withNode } from "../../client/remote/connect.js";
 import { withoutContinued } from "../../job/status.js";
 import { JOB_COLUMNS } from "../cluster/job-listing.js";
-import { type ListingFormat, listingOutputOption, listingText, nodeOption } from "../output/listing.js";
+import { type ListingFormat, listingOutputOption, listingText, nodeOption } from "../options/listing.js";
 import { standardOutput } from "../output/standard-streams.js";
 
 export function jobsCommand(): Command {

@@ -3,9 +3,9 @@
 import { Command } from "commander";
 import { EXIT } from "../../client/exit-codes.js";
 import { openScope, type ScopeFlags } from "../console/open-scope.js";
+import { nodeOption } from "../options/listing.js";
 import { GROUP } from "../options/option-groups.js";
 import { addFormatOptions, addResourceOptions } from "../options/query-options.js";
-import { nodeOption } from "../output/listing.js";
 import { printNotes } from "../output/result-notes.js";
 
 export function mcpCommand(): Command {

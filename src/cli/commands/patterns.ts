@@ -7,6 +7,7 @@ import { MAX_LIMIT } from "../../client/search/search-request.js";
 import { timesOf } from "../../client/time-range.js";
 import { parseSearch } from "../../engine/front/search.js";
 import { formatCount } from "../../report/figures.js";
+import { jsonLine, type ListingFormat, listingOutputOption, nodeOption } from "../options/listing.js";
 import { GROUP } from "../options/option-groups.js";
 import { inputsOrPipe } from "../options/piped-input.js";
 import {
@@ -18,7 +19,6 @@ import {
   verboseOption,
 } from "../options/query-options.js";
 import { wholeNumber } from "../options/value-parsers.js";
-import { jsonLine, type ListingFormat, listingOutputOption, nodeOption } from "../output/listing.js";
 import { wrappedFor } from "../output/print-message.js";
 import { noteWarnings, printNotes } from "../output/result-notes.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";

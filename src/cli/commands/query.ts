@@ -14,6 +14,7 @@ import { type Note, noteOf, noteTexts } from "../../job/note.js";
 import { inMemory, type LazyResultTable } from "../../job/result.js";
 import { monotonicMs } from "../../runtime/clock.js";
 import { parseDuration } from "../options/durations.js";
+import { nodeOption } from "../options/listing.js";
 import { inputsOrPipe } from "../options/piped-input.js";
 import {
   addJobOptions,
@@ -26,7 +27,6 @@ import {
   type QueryFlags,
 } from "../options/query-options.js";
 import { separateQuery } from "../options/sql-argument.js";
-import { nodeOption } from "../output/listing.js";
 import { checkNotRead, writeOutputFile } from "../output/output-file.js";
 import { defaultFormat, OUTPUT_FORMATS, type OutputFormat, printTable, tableBlocks } from "../output/print-table.js";
 import {

@@ -6,6 +6,7 @@ import { withDefaultInputs } from "../../client/default-inputs.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { openClient } from "../../client/open-client.js";
 import { checkCondition } from "../../engine/front/sql.js";
+import { nodeOption } from "../options/listing.js";
 import { noteLocalFlags } from "../options/local-flags.js";
 import { GROUP } from "../options/option-groups.js";
 import { inputsOrPipe } from "../options/piped-input.js";
@@ -19,7 +20,6 @@ import {
   OPTIONAL_INPUTS_HELP,
 } from "../options/query-options.js";
 import { outputOf, wholeNumber } from "../options/value-parsers.js";
-import { nodeOption } from "../output/listing.js";
 import { writeOutputFile } from "../output/output-file.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
 import { REPORT_FORMATS, type ReportFormat, reportFormatOfFile } from "../report/report-formats.js";

@@ -5,10 +5,10 @@ import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { withNode } from "../../client/remote/connect.js";
-import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
+import type { ListedMember } from "../../wire/wire-cluster.js";
 import { idSuffix, lossText } from "../cluster/member-lines.js";
+import { nodeOption } from "../options/listing.js";
 import { confirm } from "../output/confirm.js";
-import { nodeOption } from "../output/listing.js";
 import { standardOutput } from "../output/standard-streams.js";
 
 interface RetireFlags {

@@ -11,6 +11,7 @@ import { MAX_CONTEXT, type SearchRequest } from "../../client/search/search-requ
 import { timesOf } from "../../client/time-range.js";
 import { ignoringCase, type LogRecord, parseSearch } from "../../engine/front/search.js";
 import { monotonicMs } from "../../runtime/clock.js";
+import { nodeOption } from "../options/listing.js";
 import { GROUP } from "../options/option-groups.js";
 import { inputsOrPipe } from "../options/piped-input.js";
 import {
@@ -22,7 +23,6 @@ import {
   OPTIONAL_INPUTS_HELP,
 } from "../options/query-options.js";
 import { wholeNumber } from "../options/value-parsers.js";
-import { nodeOption } from "../output/listing.js";
 import { checkNotRead } from "../output/output-file.js";
 import { notesJson, noteWarnings } from "../output/result-notes.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";

@@ -15,7 +15,6 @@ import { unrotatedPath } from "../../base/rotated-names.js";
 import { safeText } from "../../base/safe-text.js";
 import { unreachableNote, withNode } from "../../client/remote/connect.js";
 import { shortName } from "../../engine/front/formats.js";
-import { GROUP } from "../options/option-groups.js";
 import {
   type ListingColumn,
   type ListingFormat,
@@ -23,7 +22,8 @@ import {
   listingOutputOption,
   listingText,
   nodeOption,
-} from "../output/listing.js";
+} from "../options/listing.js";
+import { GROUP } from "../options/option-groups.js";
 import { wrappedFor } from "../output/print-message.js";
 import { printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";

@@ -8,9 +8,9 @@ import type { RoamingClient } from "../../client/remote/roaming-client.js";
 import type { JobStatus } from "../../job/status.js";
 import { JOB_COLUMNS } from "../cluster/job-listing.js";
 import { LiveStatus } from "../cluster/live-status.js";
+import { jsonLine, type ListingFormat, listingOutputOption, listingText, nodeOption } from "../options/listing.js";
 import { GROUP } from "../options/option-groups.js";
 import { verboseOption } from "../options/query-options.js";
-import { jsonLine, type ListingFormat, listingOutputOption, listingText, nodeOption } from "../output/listing.js";
 import { noteInputs } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 

@@ -8,6 +8,7 @@ import { withNode } from "../../client/remote/connect.js";
 import { awaitResult, jobRequestOf, submitJob } from "../../client/remote/jobs.js";
 import { RemoteQueryClient } from "../../client/remote/remote-client.js";
 import { timesOf } from "../../client/time-range.js";
+import { nodeOption } from "../options/listing.js";
 import { noteIgnoredPipe } from "../options/piped-input.js";
 import {
   addJobOptions,
@@ -16,7 +17,6 @@ import {
   clientOptionsOf,
   type QueryFlags,
 } from "../options/query-options.js";
-import { nodeOption } from "../output/listing.js";
 import { printTable } from "../output/print-table.js";
 import { printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";

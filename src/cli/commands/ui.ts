@@ -10,10 +10,10 @@ import {
   tokenFileOption,
 } from "../console/start-console.js";
 import { fingerprintOption } from "../options/fingerprint-option.js";
+import { nodeOption } from "../options/listing.js";
 import { GROUP } from "../options/option-groups.js";
 import { inputsOrPipe } from "../options/piped-input.js";
 import { addFormatOptions, addResourceOptions, OPTIONAL_INPUTS_HELP } from "../options/query-options.js";
-import { nodeOption } from "../output/listing.js";
 import { printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 

@@ -5,6 +5,7 @@ import { safeDocument } from "../../base/safe-text.js";
 import { shellWord } from "../../base/shell-word.js";
 import { timesOf } from "../../client/time-range.js";
 import { type WhyLogsRequest, whyJson, whyLogs, windowOf } from "../../client/why-logs.js";
+import { nodeOption } from "../options/listing.js";
 import { GROUP } from "../options/option-groups.js";
 import {
   addInputOptions,
@@ -14,10 +15,9 @@ import {
   verboseOption,
 } from "../options/query-options.js";
 import { oneOf, outputOf } from "../options/value-parsers.js";
-import { nodeOption } from "../output/listing.js";
+import { reportTerminal } from "../output/report-terminal.js";
 import { noteWarnings } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
-import { reportTerminal } from "../report/report-terminal.js";
 import {
   ignoreCaseOption,
   inputWords,

@@ -3,10 +3,10 @@
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { nodeFor } from "../../client/open-client.js";
 import { defaultNode } from "../../client/remote/default-node.js";
-import { type ClusterView, ClusterWatch } from "../../console/cluster-watch.js";
-import type { Scope } from "../../console/scope.js";
+import { type ClusterView, ClusterWatch } from "../../service/cluster-watch.js";
+import type { Scope } from "../../service/scope.js";
 import { stateOfInputs } from "../../sources/local/inputs.js";
-import { isUrl } from "../../sources/objects/object-url.js";
+import { isUrl } from "../../sources/model/object-url.js";
 import { noteLocalFlags } from "../options/local-flags.js";
 import type { QueryFlags } from "../options/query-options.js";
 
@@ -60,7 +60,7 @@ async function checkInputs(inputs: readonly string[], flags: ScopeFlags): Promis
   if (inputs.length === 0) {
     throw new CommandError(EXIT.usage, "no input; name files or directories, such as /var/log, or pass --node");
   }
-  const { checkInput } = await import("../../client/tail/local-tail.js");
+  const { checkInput } = await import("../../client/local/local-tail.js");
   for (const input of inputs) if (!isUrl(input)) checkInput(input);
   await stateOfInputs(inputs.filter(isUrl));
   return undefined;

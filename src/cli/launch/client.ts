@@ -5,7 +5,7 @@ export { runCommand } from "./command.js";
 
 // Everything else is imported on first use, because each program needs only a part of this bundle.
 
-export const serveQuery = async (): Promise<void> => (await import("../../client/library/serve-query.js")).serveQuery();
+export const serveQuery = async (): Promise<void> => (await import("../../client/serve-query.js")).serveQuery();
 
 export const loadLocalQuery = () => import("../../client/local/local-query.js");
 
@@ -14,7 +14,7 @@ export async function serveConsole(): Promise<void> {
   const routes = process.argv.includes("mcp")
     ? (await import("../../mcp/tools.js")).TOOLS
     : (await import("../../console/routes.js")).ROUTES;
-  await (await import("../../console/worker.js")).serveRequests(routes);
+  await (await import("../../service/worker.js")).serveRequests(routes);
 }
 
 export const loadWarmUpScans = () => import("./warm-up-scans.js");

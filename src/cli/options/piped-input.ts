@@ -7,8 +7,8 @@ import { fstatSync, readFileSync, readlinkSync, type Stats, statSync } from "nod
 import { namedInputs } from "../../client/default-inputs.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { defaultNode } from "../../client/remote/default-node.js";
+import { isSource } from "../../sources/files/is-source.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
-import { isSource } from "../../sources/model/is-source.js";
 import { peekStdin, type StdinState } from "../../sources/reading/stdin-peek.js";
 import { printNotes } from "../output/result-notes.js";
 

@@ -1,15 +1,15 @@
 /** `logmr query --output chart`. */
 
 import { microsOf } from "../../base/unix-time.js";
+import { buildCharts } from "../../charts/build-charts.js";
+import { chartInput } from "../../charts/chart-input.js";
 import type { TimeRange } from "../../client/query-client.js";
 import { type Note, noteOf } from "../../job/note.js";
 import type { LazyResultTable } from "../../job/result.js";
-import { buildCharts } from "../../report/charts/build-charts.js";
-import { chartInput } from "../../report/charts/chart-input.js";
 import { localTime } from "../../report/local-time.js";
 import { terminalCharts } from "../../report/terminal/terminal-chart.js";
-import { reportTerminal } from "../report/report-terminal.js";
 import { writeOutputFile } from "./output-file.js";
+import { reportTerminal } from "./report-terminal.js";
 import { standardOutput } from "./standard-streams.js";
 
 const MAX_BARS = 30;

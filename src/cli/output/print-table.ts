@@ -1,8 +1,8 @@
 /** Prints result tables in the requested format, or in the default format for the stream. */
 
 import { safeDocument } from "../../base/safe-text.js";
+import { csvFormat, jsonFormat, markdownFormat, ndjsonFormat } from "../../client/text-formats.js";
 import type { LazyResultTable } from "../../job/result.js";
-import { csvFormat, jsonFormat, markdownFormat, ndjsonFormat } from "../../report/text-formats.js";
 import type { OutputStream } from "./standard-streams.js";
 import { tableFormat } from "./table-format.js";
 import { terminalColumns } from "./terminal-columns.js";

@@ -1,8 +1,8 @@
 import type { QueryObserver } from "../../client/query-client.js";
-import { WaitingNote } from "../cluster/waiting-note.js";
 import { ProgressBar } from "./progress-bar.js";
 import { type NoteFlags, noteInputs, printNotes } from "./result-notes.js";
 import { standardError } from "./standard-streams.js";
+import { WaitingNote } from "./waiting-note.js";
 
 /** Shows a query's progress and notes on stderr. `waitMs` is the value of `--wait`. */
 export function stderrObserver(flags: NoteFlags, waitMs?: number): QueryObserver {

@@ -2,6 +2,7 @@
 
 import { safeText } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { csvFormat, markdownFormat, markdownText } from "../../client/text-formats.js";
 import type { Cube } from "../../report/cube/cube.js";
 import { formatCount } from "../../report/figures.js";
 import { renderJson } from "../../report/json-report.js";
@@ -11,7 +12,6 @@ import { tableOfPanel, tableOfRows } from "../../report/report-tables.js";
 import { filesText, periodText, type Report, summaryFigures, titleOf } from "../../report/report-texts.js";
 import { renderTerminal } from "../../report/terminal/terminal-report.js";
 import type { TerminalOptions } from "../../report/terminal/terminal-style.js";
-import { csvFormat, markdownFormat, markdownText } from "../../report/text-formats.js";
 import { caveatsOf } from "../../report/verdict/verdict.js";
 
 interface RenderContext {

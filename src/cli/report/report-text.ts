@@ -12,13 +12,13 @@ import { noteTexts } from "../../job/note.js";
 import { buildReport, type PanelQuery } from "../../report/build-report.js";
 import { queryArguments } from "../../report/query-arguments.js";
 import type { Report } from "../../report/report-texts.js";
-import { displayName } from "../../sources/objects/object-url.js";
+import { displayName } from "../../sources/model/object-url.js";
 import { clientOptionsOf, type QueryFlags } from "../options/query-options.js";
 import { checkNotRead } from "../output/output-file.js";
+import { reportTerminal } from "../output/report-terminal.js";
 import { networkNotes, noteWarnings, printNotes, seekNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 import { REPORT_FORMATS, type ReportFormat } from "./report-formats.js";
-import { reportTerminal } from "./report-terminal.js";
 
 export interface ReportSettings extends Omit<QueryFlags, "output"> {
   readonly form: ReportFormat;

@@ -9,8 +9,8 @@ import { type LogRecord, type MatchRange, matchFinder, recordJson, type Search }
 import { offsetOfMoment, offsetsOf, timestampParts, timeZoneNamed } from "../../engine/front/time.js";
 import { parsePodPath, podColor } from "../../job/pods.js";
 import { asciiText, HUES, type Paint, painter, type TerminalOptions } from "../../report/terminal/terminal-style.js";
+import { reportTerminal } from "../output/report-terminal.js";
 import { standardOutput } from "../output/standard-streams.js";
-import { reportTerminal } from "../report/report-terminal.js";
 
 export const RECORD_OUTPUTS = ["text", "raw", "unwrapped", "ndjson"] as const;
 export type RecordOutput = (typeof RECORD_OUTPUTS)[number];

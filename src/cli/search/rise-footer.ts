@@ -1,8 +1,8 @@
 /** The last lines of a search whose matches rose: when that began, and the command that explains it. */
 
-import { findOnset } from "../../analysis/why/find-onset.js";
-import { clockOf, riseSentence } from "../../analysis/why/summary.js";
-import { MAX_SPAN_MS } from "../../analysis/why/timeline.js";
+import { clockOf, riseSentence } from "../../analysis/causes/summary.js";
+import { findOnset } from "../../analysis/series/find-onset.js";
+import { MAX_SPAN_MS } from "../../analysis/series/timeline.js";
 import { printableCommand, shellWord } from "../../base/shell-word.js";
 import { MINUTE_MS } from "../../base/time-units.js";
 import type { MatchCount } from "../../client/search/histogram.js";

@@ -7,7 +7,7 @@ import { shellWord } from "../../base/shell-word.js";
 import { MAX_LIMIT } from "../../client/search/search-request.js";
 import { ignoringCase, parseSearch, type Search } from "../../engine/front/search.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
-import { displayName, isS3Url, isUrl } from "../../sources/objects/object-url.js";
+import { displayName, isS3Url, isUrl } from "../../sources/model/object-url.js";
 import { GROUP } from "../options/option-groups.js";
 import { hasDefaultCluster, inputsOrPipe } from "../options/piped-input.js";
 import { addInputOptions, type QueryFlags, verboseOption } from "../options/query-options.js";

@@ -1,8 +1,8 @@
 /** Formats the result of `logmr why` for a terminal. If its verdict would scroll away, it is repeated at the end. */
 
 import { basename } from "node:path";
-import { type Clock, clockOf, countText, endsOf, percentText, periodText } from "../../analysis/why/summary.js";
-import type { Explanation, Incident, WhyResult } from "../../analysis/why/why-model.js";
+import { type Clock, clockOf, countText, endsOf, percentText, periodText } from "../../analysis/causes/summary.js";
+import type { Explanation, Incident, WhyResult } from "../../analysis/series/why-model.js";
 import { displayWidth, fitWidth, safeText } from "../../base/safe-text.js";
 import { printableCommand, shellWord } from "../../base/shell-word.js";
 import { MINUTE_MS } from "../../base/time-units.js";

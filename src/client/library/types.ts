@@ -1,6 +1,6 @@
 /** The public types of the library. */
 
-import type { WhyResult } from "../../analysis/why/why-model.js";
+import type { WhyResult } from "../../analysis/series/why-model.js";
 
 export interface QueryOptions {
   /**

@@ -15,7 +15,7 @@ import { formatNotes } from "../../planner/format-notes.js";
 import { readRange } from "../../sources/files/read-at.js";
 import { type InputFile, inspectInputs } from "../../sources/local/inputs.js";
 import { withReader } from "../../sources/reading/open-reader.js";
-import { SAMPLE_BYTES, sampleOf } from "../../sources/sampling/sample.js";
+import { SAMPLE_BYTES, sampleOf } from "../../sources/reading/sample.js";
 import type { DetectedFile } from "../query-client.js";
 import { runLocalQuery } from "./local-query.js";
 

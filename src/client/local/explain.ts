@@ -20,7 +20,7 @@ import { readLookups } from "./local-query.js";
 async function downloadSteps(inputs: readonly InputFile[]): Promise<readonly ExplainedStep[]> {
   const objects = inputs.flatMap(({ locator }) => objectOf(locator) ?? []);
   if (objects.length === 0) return [];
-  const { requests, bytes } = (await import("../../sources/objects/describe-objects.js")).downloadCost(objects);
+  const { requests, bytes } = (await import("../../sources/sampling/describe-objects.js")).downloadCost(objects);
   return [
     ["download", `about ${formatByteSize(bytes)} in ${counted(requests, "request")}, after the listing`],
     ...inputs.flatMap(({ note }): readonly ExplainedStep[] => (note === undefined ? [] : [["note", note]])),

@@ -2,12 +2,12 @@
 
 import { messageOf } from "../../base/message-of.js";
 import { IndexBuilder } from "../../engine/front/text-index.js";
+import { isSource } from "../../sources/files/is-source.js";
 import { userIndexDirectory } from "../../sources/index/index-directories.js";
 import { indexFile } from "../../sources/index/index-file.js";
 import { type IndexSizes, IndexStore, indexNameOf, isIndexable } from "../../sources/index/index-store.js";
 import { type InputFile, inspectInputs } from "../../sources/local/inputs.js";
 import { asInputError, InputError } from "../../sources/model/input-error.js";
-import { isSource } from "../../sources/model/is-source.js";
 import { STDIN } from "../../sources/reading/stdin-reader.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 

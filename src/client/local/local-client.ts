@@ -6,7 +6,7 @@ import type { ResultTable } from "../../job/result.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
 import { stateOfInputs } from "../../sources/local/inputs.js";
 import { refuseToFollowUrls } from "../../sources/model/input-error.js";
-import { isUrl } from "../../sources/objects/object-url.js";
+import { isUrl } from "../../sources/model/object-url.js";
 import { STDIN } from "../../sources/reading/stdin-reader.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import type {
@@ -94,7 +94,7 @@ export class LocalQueryClient implements QueryClient {
     if (inputs.length === 0) {
       throw new CommandError(EXIT.usage, 'no input; name files, directories, globs, "-", or a source such as web:');
     }
-    const { tailLocal } = await import("../tail/local-tail.js");
+    const { tailLocal } = await import("./local-tail.js");
     await tailLocal({ ...request, inputs: [...inputs], format }, onResponse, outputs);
   }
 

@@ -22,7 +22,7 @@ import { refuseChanged } from "../../sources/files/file-version.js";
 import { type InputFile, scanSourceOf } from "../../sources/local/inputs.js";
 import { fieldsOfFormats } from "../../sources/model/format-fields.js";
 import { InputError } from "../../sources/model/input-error.js";
-import { displayName } from "../../sources/objects/object-url.js";
+import { displayName } from "../../sources/model/object-url.js";
 import { openStdin, STDIN } from "../../sources/reading/stdin-reader.js";
 import type { QueryResult } from "../query-client.js";
 import { leftOutOf } from "./left-out.js";

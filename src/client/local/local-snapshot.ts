@@ -10,7 +10,7 @@ import { samplePieces } from "../../sources/local/sampled-inputs.js";
 import { withWholeLines } from "../../sources/local/whole-lines.js";
 import { parseSuppliedFields, suppliedFields } from "../../sources/model/format-fields.js";
 import { asInputError } from "../../sources/model/input-error.js";
-import { displayName } from "../../sources/objects/object-url.js";
+import { displayName } from "../../sources/model/object-url.js";
 import { STDIN } from "../../sources/reading/stdin-reader.js";
 import { preferCanonical } from "../prefer-canonical.js";
 import type { BufferedQuery, ClientOptions, Snapshot } from "../query-client.js";

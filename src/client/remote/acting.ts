@@ -2,7 +2,7 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { assert } from "../../base/assert.js";
-import type { Credential } from "../../node/security/certificates.js";
+import type { Credential } from "../../credentials/certificates.js";
 
 /** A person's certificate, or `self` for the credentials of the user who runs this process. */
 export type Actor = Credential | "self";

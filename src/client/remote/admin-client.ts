@@ -10,7 +10,7 @@ import {
   type GetSsoResponse,
   type SsoSettings,
 } from "../../generated/logmr/v1/admin.js";
-import { CLIENT_CHANNEL_OPTIONS } from "../../node/adapters/grpc/channel.js";
+import { CLIENT_CHANNEL_OPTIONS } from "../../transport/grpc/channel.js";
 
 type Done<Response> = (error: ServiceError | null, response: Response) => void;
 

@@ -11,7 +11,7 @@ import type {
   SilenceRuleResponse,
   TestReceiverResponse,
 } from "../../generated/logmr/v1/alerts.js";
-import { readStream } from "../../node/adapters/grpc/read-stream.js";
+import { readStream } from "../../transport/grpc/read-stream.js";
 import type { RunCall } from "./service-call.js";
 
 export class AlertCalls {

@@ -1,7 +1,7 @@
 /** Connects to a cluster, and maps the errors of its nodes to exit codes. */
 
 import { isHostPort } from "../../base/host-port.js";
-import { isSocketAddress } from "../../node/adapters/grpc/node-address.js";
+import { isSocketAddress } from "../../transport/grpc/node-address.js";
 import { CommandError, EXIT, type ExitCode } from "../exit-codes.js";
 import { defaultNode } from "./default-node.js";
 import { noNodeRespondsError } from "./find-node.js";

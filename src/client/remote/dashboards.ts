@@ -9,7 +9,7 @@ import {
 } from "../../generated/logmr/v1/dashboards.js";
 import { isSavedKind, type Saved } from "../../job/dashboard.js";
 import type { SavedChange } from "../../job/saved-changes.js";
-import { readStream } from "../../node/adapters/grpc/read-stream.js";
+import { readStream } from "../../transport/grpc/read-stream.js";
 import type { SavedStore } from "../dashboards/saved-store.js";
 import { withNode } from "./connect.js";
 import { replicationNotes } from "./replication-notes.js";

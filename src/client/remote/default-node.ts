@@ -6,9 +6,9 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { nameList } from "../../base/name-list.js";
-import { socketAddress } from "../../node/adapters/grpc/node-address.js";
-import { adminSocket } from "../../node/data-dir/admin-socket.js";
-import { defaultDataDir } from "../../node/settings/default-data-dir.js";
+import { socketAddress } from "../../transport/grpc/node-address.js";
+import { adminSocket } from "../../transport/local/admin-socket.js";
+import { defaultDataDir } from "../../transport/local/default-data-dir.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import { addressesOf, allSignedIn } from "./signed-in.js";
 

@@ -1,6 +1,6 @@
 /** Finds the first of several nodes that responds. */
 
-import { nodeProblem } from "../../node/adapters/grpc/node-problem.js";
+import { nodeProblem } from "../../transport/grpc/node-problem.js";
 
 /** Delay before the next address is tried in parallel. A slow node can still win. */
 const STAGGER_MS = 1_000;

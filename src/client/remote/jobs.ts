@@ -3,11 +3,11 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout } from "node:timers/promises";
 import { definedOnly } from "../../base/defined-only.js";
+import type { AbsentMember } from "../../job/absent-member.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest, jobIdOf } from "../../job/request.js";
 import type { ResultTable } from "../../job/result.js";
 import { isTerminal } from "../../job/status.js";
 import { boundsOf } from "../../job/time-bounds.js";
-import type { AbsentMember } from "../../node/node-service.js";
 import { checkSources, confinement } from "../../sources/model/confinement.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import type { ClientOptions, QueryObserver, QueryRequest } from "../query-client.js";

@@ -5,7 +5,7 @@ import { sqlString } from "../../base/sql-text.js";
 import { encodeResult } from "../../cluster/job/result-codec.js";
 import type { JobRequest } from "../../job/request.js";
 import type { ResultTable } from "../../job/result.js";
-import { isSource } from "../../sources/model/is-source.js";
+import { isSource } from "../../sources/files/is-source.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 
 const MIB = 2 ** 20;

@@ -1,10 +1,10 @@
 /** Connects to nodes with the user's credentials for their cluster, or in plaintext if the cluster has none. */
 
-import { isSocketAddress } from "../../node/adapters/grpc/node-address.js";
-import { certificateRequiredText, nodeProblem } from "../../node/adapters/grpc/node-problem.js";
-import { probeTls } from "../../node/adapters/grpc/probe-tls.js";
-import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
-import { EXPIRY_WARNING_MS, expiredText } from "../../node/security/callers.js";
+import { EXPIRY_WARNING_MS, expiredText } from "../../credentials/expiry.js";
+import { isSocketAddress } from "../../transport/grpc/node-address.js";
+import { certificateRequiredText, nodeProblem } from "../../transport/grpc/node-problem.js";
+import { probeTls } from "../../transport/grpc/probe-tls.js";
+import type { ListedMember } from "../../wire/wire-cluster.js";
 import { actingPerson } from "./acting.js";
 import { hasOwnNode } from "./default-node.js";
 import { findNode } from "./find-node.js";

@@ -1,6 +1,7 @@
 /** A promise-based client for the services of one node. */
 
 import { type ChannelCredentials, type Client, status as code, Metadata, type ServiceError } from "@grpc/grpc-js";
+import type { Credential } from "../../credentials/certificates.js";
 import {
   type ClearCacheResponse,
   ClusterClient,
@@ -13,22 +14,21 @@ import {
 } from "../../generated/logmr/v1/cluster.js";
 import { JobsClient, type JobStatus as WireStatus } from "../../generated/logmr/v1/jobs.js";
 import { type FollowRequest, type FollowResponse, TailClient } from "../../generated/logmr/v1/tail.js";
+import type { AbsentMember } from "../../job/absent-member.js";
 import { parseLegacyQueryError, parseLegacyRefusal } from "../../job/legacy-messages.js";
 import type { QueryErrorDetails } from "../../job/query-error-details.js";
 import type { JobRequest } from "../../job/request.js";
 import type { ResultTable } from "../../job/result.js";
 import type { JobStatus } from "../../job/status.js";
-import { CLIENT_CHANNEL_OPTIONS } from "../../node/adapters/grpc/channel.js";
-import { errorInfoOf } from "../../node/adapters/grpc/error-details.js";
-import { grpcTarget } from "../../node/adapters/grpc/node-address.js";
-import { readStream } from "../../node/adapters/grpc/read-stream.js";
-import { channelSecurity } from "../../node/adapters/grpc/secure-channel.js";
-import { waitingOf } from "../../node/adapters/grpc/waiting-metadata.js";
-import { type ListedMember, memberFromWire } from "../../node/adapters/grpc/wire-cluster.js";
-import { requestToWire, statusFromWire } from "../../node/adapters/grpc/wire-jobs.js";
-import { queryErrorFromMetadata } from "../../node/adapters/grpc/wire-query-error.js";
-import type { AbsentMember } from "../../node/node-service.js";
-import type { Credential } from "../../node/security/certificates.js";
+import { CLIENT_CHANNEL_OPTIONS } from "../../transport/grpc/channel.js";
+import { grpcTarget } from "../../transport/grpc/node-address.js";
+import { readStream } from "../../transport/grpc/read-stream.js";
+import { channelSecurity } from "../../transport/grpc/secure-channel.js";
+import { errorInfoOf } from "../../wire/error-details.js";
+import { waitingOf } from "../../wire/waiting-metadata.js";
+import { type ListedMember, memberFromWire } from "../../wire/wire-cluster.js";
+import { requestToWire, statusFromWire } from "../../wire/wire-jobs.js";
+import { queryErrorFromMetadata } from "../../wire/wire-query-error.js";
 import { ResultCollector } from "./result-collector.js";
 import type { RunCall, ServiceClass } from "./service-call.js";
 

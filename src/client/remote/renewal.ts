@@ -1,9 +1,9 @@
 /** Renews the user's certificate, if its token allowed that. */
 
 import { ClusterClient } from "../../generated/logmr/v1/cluster.js";
-import { CLIENT_CHANNEL_OPTIONS } from "../../node/adapters/grpc/channel.js";
-import { grpcTarget } from "../../node/adapters/grpc/node-address.js";
-import { channelSecurity } from "../../node/adapters/grpc/secure-channel.js";
+import { CLIENT_CHANNEL_OPTIONS } from "../../transport/grpc/channel.js";
+import { grpcTarget } from "../../transport/grpc/node-address.js";
+import { channelSecurity } from "../../transport/grpc/secure-channel.js";
 import { canSave, type SignedIn, saveCertificate } from "./signed-in.js";
 
 const TIMEOUT_MS = 5000;

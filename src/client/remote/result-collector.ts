@@ -3,12 +3,7 @@
 import type { GetResultResponse, ResultHeader, ResultRest } from "../../generated/logmr/v1/jobs.js";
 import type { ResultTable, Value } from "../../job/result.js";
 import type { JobStatus } from "../../job/status.js";
-import {
-  columnTypeFromWire,
-  countersFromWire,
-  statusFromWire,
-  valueFromWire,
-} from "../../node/adapters/grpc/wire-jobs.js";
+import { columnTypeFromWire, countersFromWire, statusFromWire, valueFromWire } from "../../wire/wire-jobs.js";
 
 export class ResultCollector {
   #status: JobStatus | undefined;

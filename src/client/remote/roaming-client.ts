@@ -9,7 +9,7 @@ import { AlertsClient } from "../../generated/logmr/v1/alerts.js";
 import type { FollowRequest, FollowResponse } from "../../generated/logmr/v1/tail.js";
 import type { JobRequest } from "../../job/request.js";
 import type { JobStatus } from "../../job/status.js";
-import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
+import type { ListedMember } from "../../wire/wire-cluster.js";
 import { AlertCalls } from "./alerts-client.js";
 import { findNode, noNodeRespondsError } from "./find-node.js";
 import {

@@ -12,7 +12,7 @@ import {
   principalOf,
   type Renewal,
   rightsText,
-} from "../../node/security/certificates.js";
+} from "../../credentials/certificates.js";
 import { replaceFile } from "../../runtime/replace-file.js";
 import { configDirectory } from "../config-directory.js";
 import { CommandError, EXIT } from "../exit-codes.js";

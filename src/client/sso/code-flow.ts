@@ -5,8 +5,7 @@
 
 import type { ClientAuth } from "openid-client";
 import { safeText } from "../../base/safe-text.js";
-import { tokenProblem } from "../../node/adapters/grpc/node-problem.js";
-import { type Credential, newUserKey } from "../../node/security/certificates.js";
+import { type Credential, newUserKey } from "../../credentials/certificates.js";
 import {
   CLIENT_AUTH_METHODS,
   discover,
@@ -14,13 +13,14 @@ import {
   nonceOf,
   type Provider,
   ProviderError,
-} from "../../node/security/sso/provider.js";
+} from "../../credentials/provider.js";
+import { tokenProblem } from "../../transport/grpc/node-problem.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 
 const TIMEOUT_SECONDS = 10;
 
 /** Loaded on demand, because most consoles never need libp2p. */
-const handshakes = () => import("../../node/adapters/libp2p/redeem-token.js");
+const handshakes = () => import("../../transport/libp2p/redeem-token.js");
 
 export interface SsoCluster {
   /** Peer-to-peer addresses, which are tried in order. */

@@ -216,7 +216,7 @@ export class Tail {
     files: readonly (Pick<LogRecord, "file"> & Pick<FilePosition, "log">)[],
   ): Promise<readonly string[]> {
     const { inputs } = this.#options;
-    if (this.#node === undefined) return await (await import("./local-tail.js")).inputsWithFiles(inputs);
+    if (this.#node === undefined) return await (await import("../local/local-tail.js")).inputsWithFiles(inputs);
     if (inputs.length === 0) return [...new Set(files.map(({ file }) => sourceOf(file)))];
     return inputs.filter((input) => {
       const source = sourceOf(input);

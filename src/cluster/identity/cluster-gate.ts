@@ -8,11 +8,11 @@
 
 import type { NodeId } from "../../base/ids.js";
 import { isRetired, type Member, type View } from "../member.js";
+import type { Hello } from "../membership/hello.js";
 import { MemberTable } from "../membership/member-table.js";
 import type { MembershipInput } from "../membership/membership-events.js";
 import type { MembershipMessage } from "../membership/messages.js";
 import type { Protocol } from "../protocol.js";
-import type { Hello } from "./hello.js";
 import type { OwnCluster } from "./own-cluster.js";
 
 export type GateInput = MembershipInput | { readonly kind: "hello"; readonly from: NodeId; readonly hello: Hello };

@@ -3,8 +3,14 @@
 import { digestOf } from "../../base/digest.js";
 import type { NodeId } from "../../base/ids.js";
 import { decodeJson, encodeJson } from "../../base/json-bytes.js";
+import {
+  belongToSameCluster,
+  type ClusterClaim,
+  type Hello,
+  isClusterName,
+  sharedCluster,
+} from "../membership/hello.js";
 import type { Protocol } from "../protocol.js";
-import { belongToSameCluster, type ClusterClaim, type Hello, isClusterName, sharedCluster } from "./hello.js";
 
 /** Key in the store. */
 export const CLUSTER_STATE_KEY = "cluster";

@@ -3,9 +3,9 @@
 import { type NodeId, nodeId } from "../../base/ids.js";
 import { decodeJson, encodeJson } from "../../base/json-bytes.js";
 import { MAX_REVISIONS } from "../../job/revisions.js";
-import { isClusterName } from "../identity/hello.js";
 import type { Member, MemberState, Retirement } from "../member.js";
 import { areBlockedPorts } from "../reachability/reach-messages.js";
+import { isClusterName } from "./hello.js";
 
 /** Concatenated bucket digests of the sender's table, 16 hex digits each. The number of buckets is a power of two. */
 export interface CompareMessage {

@@ -7,7 +7,6 @@ import type { JobId, VertexKey } from "../../base/ids.js";
 import { ALL_BUCKETS, type FinishedVertex, hashBuckets } from "../../job/hash-bucket.js";
 import { Cover } from "./cover.js";
 import { VertexFetch } from "./fetching/vertex-fetch.js";
-import { type FetchOutcomes, VertexFetches } from "./fetching/vertex-fetches.js";
 import { lostDetail } from "./lost-values.js";
 import type { VertexFailure } from "./reduction-events.js";
 import type { ReductionState } from "./reduction-state.js";
@@ -15,6 +14,7 @@ import { bucketBitsFor, RootBuckets } from "./root-buckets.js";
 import { doneBytesOf, doneSpansOf } from "./root-progress.js";
 import type { RunningJob } from "./running-job.js";
 import { shortlistOf } from "./shortlist.js";
+import { type FetchOutcomes, VertexFetches } from "./vertex-fetches.js";
 import { keyOfWant, type VertexWant, WHOLE } from "./vertex-want.js";
 
 /** After this many failed bucketed merges, the root is merged whole. */

@@ -13,7 +13,6 @@ import { type Manifest, manifestDigest } from "../../job/manifest.js";
 import type { View } from "../member.js";
 import type { Waiter } from "./computing/vertex-task.js";
 import type { VertexTasks } from "./computing/vertex-tasks.js";
-import type { VertexFetches } from "./fetching/vertex-fetches.js";
 import { JobContext } from "./job-context.js";
 import { JobRoots } from "./job-roots.js";
 import { Previews } from "./previews.js";
@@ -22,6 +21,7 @@ import { type ReductionOptions, ReductionState } from "./reduction-state.js";
 import { doneByNode, queuedBytesOf } from "./root-progress.js";
 import { type RunningJob, runningJob } from "./running-job.js";
 import { OwnSlowness } from "./stragglers/own-slowness.js";
+import type { VertexFetches } from "./vertex-fetches.js";
 import { keyOfWant, type VertexWant } from "./vertex-want.js";
 
 type Input<Kind extends ReductionInput["kind"]> = Extract<ReductionInput, { kind: Kind }>;

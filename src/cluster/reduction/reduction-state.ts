@@ -15,8 +15,8 @@ import { HeldValues } from "./held-values.js";
 import { JobContext } from "./job-context.js";
 import type { Pull, ReductionEffect } from "./reduction-events.js";
 import type { RunningJob } from "./running-job.js";
-import { MemberLoads } from "./stragglers/member-loads.js";
-import { ScanRates } from "./stragglers/scan-rates.js";
+import { MemberLoads } from "./speeds/member-loads.js";
+import { ScanRates } from "./speeds/scan-rates.js";
 
 export interface ReductionOptions {
   readonly protocol: Protocol;

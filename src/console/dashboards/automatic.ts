@@ -1,8 +1,8 @@
 /** Builds the dashboard of a source from its columns. It has only the panels whose fields exist. */
 
 import { IS_ERROR } from "../../analysis/error-conditions.js";
-import { machineOf } from "../../analysis/why/dimensions.js";
-import { durationsOf } from "../../analysis/why/fields.js";
+import { machineOf } from "../../analysis/series/dimensions.js";
+import { durationsOf } from "../../analysis/series/fields.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { sqlName } from "../../base/sql-text.js";
 import type { Snapshot } from "../../client/query-client.js";

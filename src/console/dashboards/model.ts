@@ -13,8 +13,8 @@
  * mistake. For YAML, the message begins with the line.
  */
 
+import type { ChartShape, ChartTable } from "../../charts/chart-model.js";
 import type { Dashboard, Definitions, Saved, SavedKind } from "../../job/dashboard.js";
-import type { ChartShape, ChartTable } from "../../report/charts/chart-model.js";
 import type { Coverage, Interval } from "../explore/model.js";
 
 export interface SavedItem<Kind extends SavedKind = SavedKind> extends Saved<Kind> {

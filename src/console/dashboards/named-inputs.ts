@@ -1,10 +1,10 @@
 /** Finds the inputs that the `sources` of a dashboard name. */
 
 import { basename, join } from "node:path";
+import { inputsOf, type Scope } from "../../service/scope.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
 import { listInputs } from "../../sources/local/inputs.js";
-import { isUrl } from "../../sources/objects/object-url.js";
-import { inputsOf, type Scope } from "../scope.js";
+import { isUrl } from "../../sources/model/object-url.js";
 
 /** The name of a source, and an optional glob. */
 const SOURCE = /^(\w[\w.-]*)(?::([^/].*)?)?$/;

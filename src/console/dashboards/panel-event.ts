@@ -1,7 +1,7 @@
 /** Builds the parts of the events that describe one panel. */
 
 import { queryErrorOf } from "../../job/query-error-details.js";
-import { failureOf } from "../failure.js";
+import { failureOf } from "../../service/failure.js";
 import type { PanelErrorEvent } from "./model.js";
 import { MAX_ROWS } from "./shared-scan.js";
 

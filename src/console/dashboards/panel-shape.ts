@@ -1,10 +1,10 @@
 /** Finds the roles of a panel's columns in a chart. */
 
 import { expandPanelSql } from "../../analysis/dashboards/panel-sql.js";
+import { allOf, type ChartShape } from "../../charts/chart-model.js";
+import { chartShape } from "../../charts/chart-shape.js";
 import type { Search } from "../../engine/front/search.js";
 import type { Panel } from "../../job/dashboard.js";
-import { allOf, type ChartShape } from "../../report/charts/chart-model.js";
-import { chartShape } from "../../report/charts/chart-shape.js";
 import type { Answer } from "./shared-scan.js";
 
 const ERROR_TERM = /^(?:_?level:(?:>=)?(?:error|fatal)|[\w.]*status(?:_?code)?:?(?:>=)?5(?:\d\d|xx))$/i;

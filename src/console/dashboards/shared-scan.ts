@@ -1,6 +1,7 @@
 /** Runs the queries of a dashboard over one snapshot, in as few scans as possible. A query that fails affects no other. */
 
 import { definedOnly } from "../../base/defined-only.js";
+import { withoutZonedText } from "../../charts/zoned-text.js";
 import type { QueryResult, Snapshot } from "../../client/query-client.js";
 import type { SearchCompiler } from "../../engine/front/search.js";
 import {
@@ -13,7 +14,6 @@ import {
 } from "../../engine/front/sql.js";
 import { queryErrorOf } from "../../job/query-error-details.js";
 import type { ResultTable } from "../../job/result.js";
-import { withoutZonedText } from "../../report/zoned-text.js";
 import type { Interval } from "../explore/model.js";
 import type { TimeFrame } from "./time-frame.js";
 

@@ -3,14 +3,14 @@
 import { expandPanelSql } from "../../analysis/dashboards/panel-sql.js";
 import { readableSqlName, sqlBucket, sqlName } from "../../base/sql-text.js";
 import { DAY_MS, msOf } from "../../base/time-units.js";
+import { chartTable } from "../../charts/chart-shape.js";
 import type { Snapshot } from "../../client/query-client.js";
 import { parseSearch, type Search, withTerm } from "../../engine/front/search.js";
 import { withCondition } from "../../engine/front/sql.js";
 import type { Dashboard, Panel } from "../../job/dashboard.js";
-import { chartTable } from "../../report/charts/chart-shape.js";
+import type { Emit } from "../../service/route.js";
 import { coverageOf } from "../explore/lines.js";
 import type { Interval } from "../explore/model.js";
-import type { Emit } from "../route.js";
 import type { PanelsEvent } from "./model.js";
 import { panelErrorEvent, tooManyRows } from "./panel-event.js";
 import { PanelFilter, type Selection } from "./panel-filter.js";

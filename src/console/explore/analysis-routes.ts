@@ -3,15 +3,15 @@
 import type { PatternResult } from "../../analysis/patterns/find-patterns.js";
 import type { Backtest } from "../../analysis/rules/backtest.js";
 import { parseRules } from "../../analysis/rules/parse-rules.js";
-import type { WhyResult } from "../../analysis/why/why-model.js";
+import type { WhyResult } from "../../analysis/series/why-model.js";
 import type { Analyzed } from "../../client/analyze-logs.js";
 import { backtestLogs } from "../../client/backtest-logs.js";
 import { logPatterns } from "../../client/log-patterns.js";
 import { timesOf } from "../../client/time-range.js";
 import { whyLogs, windowOf } from "../../client/why-logs.js";
 import { parseSearch } from "../../engine/front/search.js";
-import { choice, required, SELECTION, text } from "../parameters.js";
-import { type Emit, eventRoute } from "../route.js";
+import { choice, required, SELECTION, text } from "../../service/parameters.js";
+import { type Emit, eventRoute } from "../../service/route.js";
 import { coverageOf } from "./lines.js";
 import type { Coverage } from "./model.js";
 import { SEARCH } from "./search-route.js";

@@ -1,6 +1,6 @@
 /** Chooses the fields inside text whose values are worth counting, from the newest records. */
 
-import { isDimension } from "../../analysis/why/fields.js";
+import { isDimension } from "../../analysis/series/fields.js";
 import type { Snapshot } from "../../client/query-client.js";
 import { EMBEDDED_NAMES, EMBEDDED_PREFIX } from "../../engine/front/formats.js";
 import { embeddedSearchName, embeddedValuesOf, fieldNamesOf, type Search } from "../../engine/front/search.js";

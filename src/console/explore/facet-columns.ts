@@ -1,6 +1,6 @@
 /** Chooses the columns whose values are worth counting, from a sample of the newest records. */
 
-import { dimensionsOf } from "../../analysis/why/fields.js";
+import { dimensionsOf } from "../../analysis/series/fields.js";
 import { sqlName } from "../../base/sql-text.js";
 import type { Snapshot } from "../../client/query-client.js";
 import { fieldNamesOf, type Search } from "../../engine/front/search.js";

@@ -2,7 +2,7 @@
 
 import { IS_ERROR } from "../../analysis/error-conditions.js";
 import { allOf, rangeCondition } from "../../analysis/search/matches.js";
-import { durationsOf } from "../../analysis/why/fields.js";
+import { durationsOf } from "../../analysis/series/fields.js";
 import { sqlName, sqlString } from "../../base/sql-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { ClientOptions, Snapshot } from "../../client/query-client.js";
@@ -13,10 +13,10 @@ import { type TimeFlags, timesOf } from "../../client/time-range.js";
 import { parseSearch } from "../../engine/front/search.js";
 import { extentOf } from "../../job/extent.js";
 import type { Value } from "../../job/result.js";
-import { choice, flag, required, text, texts } from "../parameters.js";
-import { type Emit, eventRoute, route } from "../route.js";
-import { sendTable } from "../routes/tables.js";
-import { optionsOf } from "../scope.js";
+import { sendTable } from "../../service/operations/tables.js";
+import { choice, flag, required, text, texts } from "../../service/parameters.js";
+import { type Emit, eventRoute, route } from "../../service/route.js";
+import { optionsOf } from "../../service/scope.js";
 import { pageOfLines, tableFields } from "./lines.js";
 import type { DurationsEvent, LinesEvent, Percentiles } from "./model.js";
 import { DEFAULT_LIMIT, LIMIT, SEARCH, WITH_FIELDS } from "./search-route.js";

@@ -9,7 +9,7 @@ import { searchLabel, withReachableLogs } from "../../client/search/search-logs.
 import { type TimeFlags, timesOf } from "../../client/time-range.js";
 import { covers, type Extent, extentOf } from "../../job/extent.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
-import { isUrl } from "../../sources/objects/object-url.js";
+import { isUrl } from "../../sources/model/object-url.js";
 import type { StartEvent } from "./model.js";
 import { gridOf } from "./time-grid.js";
 

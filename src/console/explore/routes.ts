@@ -1,6 +1,6 @@
 /** The routes of the Explore page. */
 
-import type { Route } from "../route.js";
+import type { Route } from "../../service/route.js";
 import { backtestRoute, patternsRoute, whyRoute } from "./analysis-routes.js";
 import { downloadRoute, durationsRoute, linesRoute } from "./line-routes.js";
 import { contextRoute, recordRoute } from "./record-routes.js";

@@ -1,7 +1,7 @@
 /** Reads all matches of a search in the order of a column. */
 
 import { hasRange, orTimeless, rangeCondition } from "../../analysis/search/matches.js";
-import { durationsOf } from "../../analysis/why/fields.js";
+import { durationsOf } from "../../analysis/series/fields.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { fileCondition, sqlName, sqlString } from "../../base/sql-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";

@@ -5,7 +5,7 @@ import { RateLimit } from "../../client/tail/rate-limit.js";
 import { Tail } from "../../client/tail/tail-logs.js";
 import { timesOf } from "../../client/time-range.js";
 import { parseSearch } from "../../engine/front/search.js";
-import { type Emit, eventRoute } from "../route.js";
+import { type Emit, eventRoute } from "../../service/route.js";
 import { lineMaker } from "./lines.js";
 import type { Interval, TailEvent } from "./model.js";
 import { SEARCH } from "./search-route.js";

@@ -1,7 +1,7 @@
 /** Calls the console's HTTP API. */
 
 import { signal } from "@preact/signals";
-import type { ErrorEvent } from "../route.js";
+import type { ErrorEvent } from "../../service/route.js";
 
 /** A cookie would also be sent to every other port of this host, so the token is kept in local storage. */
 const TOKEN_KEY = "logmr-token";

@@ -1,7 +1,7 @@
 /** Shows the page that `logmr report` writes, in a sandboxed frame. */
 
 import type { JSX, TargetedEvent } from "preact";
-import type { ReportEvent } from "../routes/report.js";
+import type { ReportEvent } from "../../service/operations/report.js";
 import {
   Button,
   Caveats,

@@ -3,7 +3,7 @@
 import { signal } from "@preact/signals";
 import type { JSX, TargetedSubmitEvent } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import type { SignInMethods } from "../sign-in/serve-sign-in.js";
+import type { SignInMethods } from "../sign-in/model.js";
 import { endReason, messageOf, post, setToken, token } from "./api.js";
 import { Logo } from "./logo.js";
 import { clearHistory } from "./query/history.js";

@@ -3,11 +3,11 @@
 import type { AlertCalls } from "../../client/remote/alerts-client.js";
 import { withNode } from "../../client/remote/connect.js";
 import { replicationNotes } from "../../client/remote/replication-notes.js";
+import { failureOf, HttpError } from "../../service/failure.js";
+import { integer, required, text } from "../../service/parameters.js";
+import { jsonRoute, type Route } from "../../service/route.js";
+import { nodeOf, type Scope } from "../../service/scope.js";
 import { checkSources } from "../../sources/model/confinement.js";
-import { failureOf, HttpError } from "../failure.js";
-import { integer, required, text } from "../parameters.js";
-import { jsonRoute, type Route } from "../route.js";
-import { nodeOf, type Scope } from "../scope.js";
 import { findRule, visibleRules } from "./alerts.js";
 
 const FILE = "the console";

@@ -4,11 +4,11 @@ import type { Backtest } from "../../analysis/rules/backtest.js";
 import { listAlerts } from "../../client/remote/alerts.js";
 import { timesOf } from "../../client/time-range.js";
 import type { ListedRule } from "../../cluster/alerts/listed-rule.js";
+import { HttpError } from "../../service/failure.js";
+import { required, SELECTION, text } from "../../service/parameters.js";
+import { type Emit, eventRoute, jsonRoute } from "../../service/route.js";
+import { confinementOf, nodeOf, type Scope } from "../../service/scope.js";
 import { permitsSource } from "../../sources/model/confinement.js";
-import { HttpError } from "../failure.js";
-import { required, SELECTION, text } from "../parameters.js";
-import { type Emit, eventRoute, jsonRoute } from "../route.js";
-import { confinementOf, nodeOf, type Scope } from "../scope.js";
 
 export async function visibleRules(scope: Scope): Promise<readonly ListedRule[]> {
   const limits = confinementOf(scope);

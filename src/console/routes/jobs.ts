@@ -6,12 +6,12 @@ import type { RoamingClient } from "../../client/remote/roaming-client.js";
 import { lookupsOfQuery, sourcesOfQuery } from "../../engine/front/sql.js";
 import type { NoteLines } from "../../job/note.js";
 import { type JobStatus, withoutContinued } from "../../job/status.js";
+import { HttpError } from "../../service/failure.js";
+import { type ShownTable, shownTable } from "../../service/operations/tables.js";
+import { required, text } from "../../service/parameters.js";
+import { type Emit, eventRoute, jsonRoute } from "../../service/route.js";
+import { confinementOf, nodeOf, type Scope } from "../../service/scope.js";
 import { permitsSource } from "../../sources/model/confinement.js";
-import { HttpError } from "../failure.js";
-import { required, text } from "../parameters.js";
-import { type Emit, eventRoute, jsonRoute } from "../route.js";
-import { confinementOf, nodeOf, type Scope } from "../scope.js";
-import { type ShownTable, shownTable } from "./tables.js";
 
 const JOB = { id: required(text("The ID of the job.")) };
 

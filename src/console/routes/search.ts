@@ -4,10 +4,10 @@ import { MAX_CONTEXT, MAX_LIMIT } from "../../client/search/search-request.js";
 import { timesOf } from "../../client/time-range.js";
 import { type LogRecord, parseSearch } from "../../engine/front/search.js";
 import { NO_COUNTERS, type ResultColumn, type Value } from "../../job/result.js";
-import { flag, integer, required, SELECTION, text } from "../parameters.js";
-import { route } from "../route.js";
-import { optionsOf } from "../scope.js";
-import { OUTPUT, OUTPUTS, sendTable } from "./tables.js";
+import { OUTPUT, OUTPUTS, sendTable } from "../../service/operations/tables.js";
+import { flag, integer, required, SELECTION, text } from "../../service/parameters.js";
+import { route } from "../../service/route.js";
+import { optionsOf } from "../../service/scope.js";
 
 const DEFAULT_LIMIT = 1_000;
 

@@ -1,7 +1,7 @@
 import { signedInOf } from "../../client/remote/signed-in.js";
-import type { ClusterView } from "../cluster-watch.js";
-import { jsonRoute } from "../route.js";
-import { inputsOf, nodeFlagOf } from "../scope.js";
+import type { ClusterView } from "../../service/cluster-watch.js";
+import { jsonRoute } from "../../service/route.js";
+import { inputsOf, nodeFlagOf } from "../../service/scope.js";
 
 export interface ConsoleStatus {
   /** The paths or sources that requests can select. */

@@ -1,6 +1,6 @@
 import { withNode } from "../../client/remote/connect.js";
 import type { ListedCluster } from "../../client/remote/node-client.js";
-import { jsonRoute } from "../route.js";
+import { jsonRoute } from "../../service/route.js";
 
 /** Each node needs a connection of its own. */
 const MAX_NODES = 32;

@@ -1,17 +1,11 @@
 /** Maps the paths below `/sso/` to the steps of a sign-in. */
 
 import type { IncomingMessage, ServerResponse } from "node:http";
+import { MEDIA_TYPES } from "../../service/route.js";
 import { bearerOf } from "../access.js";
 import { checkMethod, readJson } from "../read-request.js";
-import { MEDIA_TYPES } from "../route.js";
+import type { SignInMethods } from "./model.js";
 import type { SignIn } from "./sign-in.js";
-
-/** How people can sign in. */
-export interface SignInMethods {
-  /** The host of the identity provider. Empty if it is not known yet, and null without single sign-on. */
-  readonly provider: string | null;
-  readonly hasToken: boolean;
-}
 
 /** Returns false if the path is none of them. */
 export async function serveSignIn(

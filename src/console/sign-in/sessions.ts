@@ -3,10 +3,10 @@
 import { hash, randomBytes } from "node:crypto";
 import { actAs } from "../../client/remote/acting.js";
 import { signedInOf } from "../../client/remote/signed-in.js";
-import type { Credential } from "../../node/security/certificates.js";
-import { ClusterWatch } from "../cluster-watch.js";
-import { HttpError } from "../failure.js";
-import type { Scope } from "../scope.js";
+import type { Credential } from "../../credentials/certificates.js";
+import { ClusterWatch } from "../../service/cluster-watch.js";
+import { HttpError } from "../../service/failure.js";
+import type { Scope } from "../../service/scope.js";
 
 /** The oldest session of a person ends when there would be more. */
 const MAX_PER_PERSON = 20;

@@ -6,8 +6,8 @@
 import { randomBytes } from "node:crypto";
 import { messageOf } from "../../base/message-of.js";
 import { providerOf, type SignInStarted, type SsoCluster, startSignIn } from "../../client/sso/code-flow.js";
-import { CALLBACK_PATH } from "../../node/security/sso/provider.js";
-import { HttpError } from "../failure.js";
+import { CALLBACK_PATH } from "../../credentials/provider.js";
+import { HttpError } from "../../service/failure.js";
 import { Sessions } from "./sessions.js";
 
 export interface SsoOptions extends SsoCluster {

@@ -3,7 +3,7 @@
  * After scans and merges, it has `reduce` replace the values of each key with one.
  */
 
-import type { Batch, Column } from "../operators/batch.js";
+import type { Batch, Column } from "../batches/batch.js";
 import { RowFeeder } from "../operators/row-feeder.js";
 import { partialSchemaOf } from "../partial/partial-schema.js";
 import type { PartialTable } from "../partial/partial-table.js";

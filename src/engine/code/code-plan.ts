@@ -3,6 +3,7 @@
  * that have not been reduced yet. The kernels merge, spill and divide such partials without running any user code.
  */
 
+import { QueryError } from "../errors/query-error.js";
 import { CODE_VALUES } from "../functions/aggregates/code-values.js";
 import {
   ascending,
@@ -15,7 +16,6 @@ import {
   type RowStage,
   type UserCode,
 } from "../plan.js";
-import { QueryError } from "../sql/query-error.js";
 
 const textField = (name: string) => ({ kind: "field", type: "string", name: innerName(name) }) as const;
 const textKey = (index: number): Expression => ({ kind: "key", type: "string", index });

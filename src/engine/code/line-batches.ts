@@ -1,8 +1,8 @@
 /** Reads the tab-separated lines that user code outputs as batches of string columns, without creating any string. */
 
+import type { ReadColumn, RowBatches } from "../batches/row-batches.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
-import type { ReadColumn, RowBatches } from "../operators/row-batches.js";
 
 const [TAB, NEWLINE] = [9, 10];
 const NO_NULLS = new Uint8Array(BATCH_ROWS);

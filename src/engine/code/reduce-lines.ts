@@ -1,7 +1,7 @@
 /** Sends keys with their values to the job's `reduce`. */
 
 import type { Value } from "../../job/result.js";
-import type { RowBatches } from "../operators/row-batches.js";
+import type { RowBatches } from "../batches/row-batches.js";
 import type { UserCode } from "../plan.js";
 import { CodeProcess } from "./code-process.js";
 import { MESSAGE_BYTES, REQUEST } from "./code-protocol.js";

@@ -1,10 +1,10 @@
 /** Finds the keys that have several rows in the side table of a job with user code. */
 
+import type { Batch } from "../batches/batch.js";
 import { unsignedNumber } from "../functions/aggregates/numbers.js";
 import { GroupTable } from "../kernels/group-table.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { ROW } from "../kernels/layout.js";
-import type { Batch } from "../operators/batch.js";
 import { GroupProbe } from "../partial/group-probe.js";
 import { KeyReader } from "../partial/key-reader.js";
 import type { PartialTable } from "../partial/partial-table.js";

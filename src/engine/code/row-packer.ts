@@ -1,7 +1,7 @@
 /** Copies the selected rows of batches into requests for user code. See `BatchHeader` for the layout. */
 
+import type { Batch, Column } from "../batches/batch.js";
 import { VECTOR } from "../kernels/layout.js";
-import type { Batch, Column } from "../operators/batch.js";
 import { ScratchBuffer } from "../operators/scratch-buffer.js";
 import { type BatchHeader, CELL_BYTES } from "./code-protocol.js";
 

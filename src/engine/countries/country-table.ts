@@ -5,7 +5,7 @@
 
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import { assert } from "../../base/assert.js";
-import { ScalarError } from "../functions/scalar-error.js";
+import { ScalarError } from "../errors/scalar-error.js";
 
 const WORD_BYTES = 4;
 const CODE_CHARACTERS = 2;

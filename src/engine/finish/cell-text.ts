@@ -1,7 +1,7 @@
 /** Formats values as text and JSON, consistently across output formats. */
 
 import type { ResultColumn, Value } from "../../job/result.js";
-import { isoTimestamp } from "../functions/scalar/calendar.js";
+import { isoTimestamp } from "../time/calendar.js";
 
 /** Formats a value as plain text. NULL becomes the empty string. */
 export function plainText(value: Value, type: ResultColumn["type"]): string {

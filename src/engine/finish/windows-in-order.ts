@@ -4,9 +4,9 @@
  * `window-rows.ts` computes all other windows, and all windows over spilled rows.
  */
 
+import type { RowBatches } from "../batches/row-batches.js";
 import { fieldsOfMap } from "../operators/expressions.js";
 import { TIME } from "../operators/plan-steps.js";
-import type { RowBatches } from "../operators/row-batches.js";
 import type { FrameColumn, GroupColumn, GroupRow, GroupRows, OrderedColumn } from "../partial/group-rows.js";
 import { clampDistance } from "../partial/rows-in-order.js";
 import {

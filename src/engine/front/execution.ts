@@ -1,7 +1,7 @@
 /** Runs plans: scans bytes into partials, merges them and turns them into rows. */
 
 export type { Accumulator, FoundGroups, MergeAccumulator, ScanAccumulator, SealAccumulator } from "../accumulator.js";
-export { answerOf } from "../finish/answer.js";
+export { answerOf } from "../answer/answer.js";
 export {
   combineFinish,
   type FinishOutput,
@@ -11,11 +11,11 @@ export {
   planParallelFinish,
   runFinishTask,
   sealFirstRows,
-} from "../finish/parallel-finish.js";
+} from "../answer/parallel-finish.js";
+export { type QueryWorkspaces, runQuery } from "../answer/run-query.js";
+export { type Answers, allResults, type GroupedAnswer } from "../answer/shared-plans.js";
+export { runStages } from "../answer/stages.js";
 export { areRowsWritable, type RowFormat, RowWriter } from "../finish/row-writer.js";
-export { type Answers, allResults, type GroupedAnswer } from "../finish/shared-plans.js";
-export { runStages } from "../finish/stages.js";
-export { type QueryWorkspaces, runQuery } from "../join/run-query.js";
 export type { UnparsedLine } from "../operators/first-unparsed.js";
 export type { ScanEvents } from "../scan-events.js";
 export { VertexAccumulator } from "../vertex-accumulator.js";

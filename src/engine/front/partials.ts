@@ -1,15 +1,15 @@
 /** Reads and divides partials. A node's main thread needs this, but not the operators. */
 
+export { PartialError } from "../errors/partial-error.js";
 export { coversResult, topKCandidatesIn, topKCandidatesOf, topKOrder } from "../finish/top-k.js";
 export { SMALL_FILE_BYTES } from "../operators/small-files.js";
 export { ALL_GROUPS, type GroupBucket, groupBucketOf } from "../partial/group-bucket.js";
 export { minResultBytes } from "../partial/min-result-size.js";
-export { PartialError } from "../partial/partial-error.js";
 export { type PartialBytes, scannedLinesOf } from "../partial/partial-format.js";
 export { hasSideTables } from "../partial/partial-schema.js";
 export { hasOnlyPrefixes, isSliceable, partialSize } from "../partial/partial-size.js";
 export type { SpilledRuns } from "../partial/partial-spill.js";
-export type { RowBlock } from "../partial/plan-groups.js";
 export { MARKED_BUCKETS, marksAround, type RowMarks } from "../partial/row-marks.js";
 export type { RowSource } from "../partial/row-source.js";
 export { PendingPartial } from "../partial/seal-partial.js";
+export type { RowBlock } from "../pipeline/plan-groups.js";

@@ -1,6 +1,7 @@
 /** The SQL compiler. */
 
 export { withUserCode } from "../code/code-plan.js";
+export { QueryError } from "../errors/query-error.js";
 export { AGGREGATE_NAMES } from "../functions/aggregate-catalog.js";
 export { SCALAR_NAMES } from "../functions/catalog.js";
 export { programName } from "../functions/scalar/program-name.js";
@@ -31,7 +32,6 @@ export { FUNCTION_NAMES, isAggregateName, SYNONYMS } from "../sql/expressions/bi
 export { checkCondition, parseStatement } from "../sql/parsing/parse-query.js";
 export type { SyntaxExpression, SyntaxItem, SyntaxQuery, SyntaxSource } from "../sql/parsing/syntax.js";
 export { tokenize } from "../sql/parsing/tokens.js";
-export { QueryError } from "../sql/query-error.js";
 export { type FieldName, FieldNames } from "../sql/scope.js";
 export { textLookup } from "../sql/text-lookup.js";
 export {

@@ -26,10 +26,10 @@ import { TEXT_SHAPES } from "./scalar/text-shapes.js";
 import { TIME } from "./scalar/time.js";
 import { TIME_DIFFERENCES } from "./scalar/time-differences.js";
 import { TIME_PARTS } from "./scalar/time-parts.js";
-import { TIME_ZONES } from "./scalar/time-zone.js";
 import { URLS } from "./scalar/urls.js";
 import { USER_AGENTS } from "./scalar/user-agents.js";
 import { WRITTEN_TIME } from "./scalar/written-time.js";
+import { TIME_ZONES } from "./scalar/zone-functions.js";
 import type { FunctionManual, ScalarFunction } from "./scalar-function.js";
 import { CONDITIONALS, CURRENT_TIME_FUNCTIONS } from "./special-forms.js";
 

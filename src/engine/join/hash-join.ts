@@ -5,13 +5,13 @@
 
 import { assert } from "../../base/assert.js";
 import { formatByteSize } from "../../base/byte-size.js";
+import { Batch, type Column } from "../batches/batch.js";
+import type { RowBatches } from "../batches/row-batches.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { BATCH_ROWS, BATCH_TEXT_BYTES, VECTOR } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
-import { Batch, type Column } from "../operators/batch.js";
 import { ExpressionCompiler } from "../operators/expressions.js";
-import type { RowBatches } from "../operators/row-batches.js";
 import { noFailures, type Step } from "../operators/step.js";
 import { SPILL_PARTITIONS } from "../partial/spilled-table.js";
 import { type JoinStep, lastStageOf, type QueryPlan, type RowColumn } from "../plan.js";

@@ -1,15 +1,15 @@
 /** One side of a hash join: copies of its rows, in memory or spilled in partitions by the hash of the join keys. */
 
 import type { FoundGroups } from "../accumulator.js";
+import type { Batch } from "../batches/batch.js";
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
-import type { Batch } from "../operators/batch.js";
 import { storeOrder } from "../partial/kernel-order.js";
 import { type PartialSchema, partialSchemaOf } from "../partial/partial-schema.js";
 import { PartialTable } from "../partial/partial-table.js";
-import { DEFAULT_SLOT_SEED } from "../partial/plan-groups.js";
 import { RunWriter, SpilledTable } from "../partial/spilled-table.js";
+import { DEFAULT_SLOT_SEED } from "../pipeline/plan-groups.js";
 import { ascending, type QueryPlan } from "../plan.js";
 import type { MemoryBudget } from "../spill-space.js";
 

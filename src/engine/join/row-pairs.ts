@@ -1,11 +1,11 @@
 /** Reads pairs of joined rows as column batches. */
 
 import { assert } from "../../base/assert.js";
+import type { ReadColumn, RowBatches } from "../batches/row-batches.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { BATCH_ROWS, OUTPUT_TYPE } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
-import type { ReadColumn, RowBatches } from "../operators/row-batches.js";
 import type { JoinInput } from "./join-input.js";
 
 /** An input, and a list of addresses of its rows. Address 0 stands for a row of NULLs. */

@@ -1,8 +1,8 @@
 /** Compiles a format's cleanup to kernel calls. See formats/model/cleanup.ts. */
 
+import type { Batch, Column } from "../batches/batch.js";
 import { CLEANUPS, type Cleanup } from "../formats/model/cleanup.js";
 import type { Address } from "../kernels/kernel-exports.js";
-import type { Batch, Column } from "./batch.js";
 import { ScratchBuffer } from "./scratch-buffer.js";
 import type { Step } from "./step.js";
 

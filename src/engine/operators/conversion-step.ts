@@ -1,10 +1,10 @@
 /** A column of tokens to convert to typed values. */
 
 import { unreachable } from "../../base/assert.js";
+import type { Column } from "../batches/batch.js";
 import type { Conversion } from "../formats/model/format.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, VECTOR } from "../kernels/layout.js";
-import type { Column } from "./batch.js";
 import { type FieldContext, layoutArguments } from "./field-context.js";
 
 export interface Tokens {

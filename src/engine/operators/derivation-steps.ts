@@ -1,8 +1,8 @@
 /** Compiles derived fields to kernel calls. */
 
+import type { Column } from "../batches/batch.js";
 import type { Derivation } from "../formats/model/format.js";
 import { FACILITIES, SEVERITIES } from "../formats/model/syslog-names.js";
-import type { Column } from "./batch.js";
 import { conversionStep } from "./conversion-step.js";
 import { asciiCodes, type FieldContext, layoutArguments, wordOf } from "./field-context.js";
 import { hostDerivationStep } from "./host-derivation-step.js";

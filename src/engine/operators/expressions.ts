@@ -3,8 +3,8 @@
  * evaluated for all rows of a batch, unless it is the same in all of them. Values in rows that are not live are ignored, and never raise an error.
  */
 
+import type { Batch, Column } from "../batches/batch.js";
 import type { CallExpression, Expression, MapPlan, ValueType } from "../plan.js";
-import type { Batch, Column } from "./batch.js";
 import type { Compilation } from "./calls/call-compiler.js";
 import { callCompiler } from "./calls/call-compilers.js";
 import { compileMemoized } from "./calls/memoized.js";

@@ -4,6 +4,7 @@
  * needed.
  */
 
+import type { Batch, Column } from "../batches/batch.js";
 import { RECORD_OFFSET, RECORD_ZONE, withCanonicalFields } from "../formats/canonical/canonical-fields.js";
 import { recordOperationOf } from "../formats/canonical/sampled-keys.js";
 import { fieldOf } from "../formats/definitions/formats.js";
@@ -17,10 +18,9 @@ import {
 } from "../formats/model/format.js";
 import { keysOf, RECORD_TEXT } from "../formats/model/pick.js";
 import { resolveField } from "../formats/model/synonyms.js";
-import { inLogZone } from "../formats/time/log-zone.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { ValueType } from "../plan.js";
-import type { Batch, Column } from "./batch.js";
+import { inLogZone } from "../time/log-zone.js";
 import { cleanColumn, cleanLinesStep } from "./cleanup-steps.js";
 import { derivationStep, requireStep } from "./derivation-steps.js";
 import { FieldContext } from "./field-context.js";

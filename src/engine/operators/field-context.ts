@@ -1,12 +1,12 @@
 /** State shared while compiling a field program: the batch, the needed fields and their columns. */
 
 import { assert } from "../../base/assert.js";
+import type { Batch, Column } from "../batches/batch.js";
 import type { RecordOperation, TimeLayout } from "../formats/model/format.js";
-import { patternBytes } from "../formats/time/strptime.js";
 import type { Address, VectorAddress } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, TIME_LAYOUT } from "../kernels/layout.js";
 import type { ValueType } from "../plan.js";
-import type { Batch, Column } from "./batch.js";
+import { patternBytes } from "../time/strptime.js";
 import { ScratchBuffer } from "./scratch-buffer.js";
 
 const NOT_NEEDED = 0;

@@ -1,5 +1,5 @@
+import { PlanError } from "../errors/plan-error.js";
 import { POSITION_FILE_BYTES } from "../plan.js";
-import { PlanError } from "./plan-error.js";
 
 /** Positions must fit in an i64. */
 const MAX_FILES = 2 ** 63 / POSITION_FILE_BYTES;

@@ -1,7 +1,7 @@
 /** Finds the first unparsed line of a scan, so that the user can see an example of what was skipped. */
 
+import type { Batch } from "../batches/batch.js";
 import type { Address } from "../kernels/kernel-exports.js";
-import type { Batch } from "./batch.js";
 
 /** A line that does not match its format, such as a banner in an access log. */
 export interface UnparsedLine {

@@ -1,11 +1,11 @@
 /** The grouping operator: finds each selected row's group, with a strategy chosen by key type. */
 
 import { assert } from "../../base/assert.js";
+import type { Batch, Column } from "../batches/batch.js";
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { KEY_KIND } from "../kernels/layout.js";
 import type { ValueType } from "../plan.js";
-import type { Batch, Column } from "./batch.js";
 import type { Compilation } from "./calls/call-compiler.js";
 import { ScratchBuffer } from "./scratch-buffer.js";
 

@@ -1,9 +1,9 @@
 /** Compiles a derivation that has no kernel to a loop over the live rows. */
 
+import type { Column } from "../batches/batch.js";
 import { deriveOnHost } from "../formats/interpreter/host-derivations.js";
 import type { HostDerivation } from "../formats/model/host-derivation.js";
 import { VECTOR } from "../kernels/layout.js";
-import type { Column } from "./batch.js";
 import type { FieldContext } from "./field-context.js";
 import type { Step } from "./step.js";
 

@@ -3,13 +3,13 @@
  * in Rails. The distance is limited, so that a scan that starts anywhere finds the same line.
  */
 
+import type { Batch, Column } from "../batches/batch.js";
 import type { ByteReader } from "../byte-reader.js";
 import { RECORD_TIME } from "../formats/canonical/canonical-fields.js";
 import { runFieldProgram } from "../formats/interpreter/field-program.js";
 import type { Format } from "../formats/model/format.js";
 import { latin1Of } from "../formats/model/latin1.js";
 import { LINE_BYTES, VECTOR } from "../kernels/layout.js";
-import type { Batch, Column } from "./batch.js";
 
 const REACH_BYTES = 256 * 1024;
 /** Only this much of a line is tested. */

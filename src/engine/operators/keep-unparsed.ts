@@ -1,7 +1,7 @@
 /** The step of `FROM records()` that turns the records that did not parse into rows. */
 
+import type { Batch, Column } from "../batches/batch.js";
 import { BATCH_ROWS, VECTOR } from "../kernels/layout.js";
-import type { Batch, Column } from "./batch.js";
 import type { Step } from "./step.js";
 
 /** Returns a step that sets `columns` to NULL in the rows that are not live, where their values are unspecified. */

@@ -1,8 +1,8 @@
 /** Memoizes `levelOfText` in kernel memory, so that JavaScript runs once per distinct token instead of once per row. */
 
+import type { Batch } from "../batches/batch.js";
 import type { Level } from "../formats/model/levels.js";
 import type { Address } from "../kernels/kernel-exports.js";
-import type { Batch } from "./batch.js";
 
 /** Keep in sync with assembly/picks.ts. */
 const TABLE_BYTES = 1024 * 32;

@@ -1,8 +1,8 @@
 /** Converts plan literals to their kernel representation. */
 
 import { assert } from "../../base/assert.js";
+import { PlanError } from "../errors/plan-error.js";
 import type { Expression, LiteralExpression } from "../plan.js";
-import { PlanError } from "./plan-error.js";
 
 /** Returns strings as UTF-8, and integers and timestamps as bigint. */
 export function literalValue(literal: LiteralExpression): bigint | number | boolean | Uint8Array | null {

@@ -1,8 +1,8 @@
 /** The location of each row in the logs, as the `first` and `last` kernels expect it: time, file and position. */
 
 import { digestOf } from "../../base/digest.js";
+import type { Batch, Column } from "../batches/batch.js";
 import type { Address } from "../kernels/kernel-exports.js";
-import type { Batch, Column } from "./batch.js";
 
 const HASH_HEX_DIGITS = 16;
 

@@ -1,7 +1,7 @@
 /** Compiles `_pattern` to a kernel call. */
 
+import type { Batch, Column } from "../batches/batch.js";
 import { MAX_PATTERN_BYTES } from "../functions/scalar/pattern-of.js";
-import type { Batch, Column } from "./batch.js";
 import { ScratchBuffer } from "./scratch-buffer.js";
 import type { Step } from "./step.js";
 

@@ -1,11 +1,11 @@
 /** Compiles the operations for fields that precede a log message to kernel calls. */
 
 import { unreachable } from "../../base/assert.js";
+import type { Batch } from "../batches/batch.js";
 import { CLEAR_LEVELS, COMMON_LEVELS, DETAILS, LEVEL_NAMES } from "../formats/model/levels.js";
 import { LEVEL_SEARCHES, type MessageDerivation } from "../formats/model/message-derivations.js";
 import type { WordOperation } from "../formats/model/word-operations.js";
 import type { Address } from "../kernels/kernel-exports.js";
-import type { Batch } from "./batch.js";
 import { asciiCodes, type FieldContext, layoutArguments } from "./field-context.js";
 import type { Step } from "./step.js";
 

@@ -3,12 +3,12 @@
  * then parses the rows that are still pending, and its values are copied into the main format's columns.
  */
 
+import type { Batch } from "../batches/batch.js";
 import { canonicalValue } from "../formats/canonical/canonical-fields.js";
 import { supplies } from "../formats/interpreter/supplied-columns.js";
 import type { Format } from "../formats/model/format.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, LINE_BYTES } from "../kernels/layout.js";
-import type { Batch } from "./batch.js";
 import { FieldColumns } from "./field-columns.js";
 import { clearUnparsedStep } from "./keep-unparsed.js";
 import { noFailures, type Step } from "./step.js";

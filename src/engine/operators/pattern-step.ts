@@ -1,9 +1,9 @@
 /** Parses lines with a regular expression, using the DFA from {@link storeTaggedDfa}. */
 
+import type { Batch } from "../batches/batch.js";
 import type { FieldOperation } from "../formats/model/format.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { compileLinePattern } from "../regex/line-pattern.js";
-import type { Batch } from "./batch.js";
 import type { FieldContext } from "./field-context.js";
 import { storeTaggedDfa } from "./tagged-dfa.js";
 

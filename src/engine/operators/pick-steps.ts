@@ -1,12 +1,12 @@
 /** Compiles a pick, which takes the first usable value from a list of sources, to kernel calls. */
 
+import type { Batch, Column } from "../batches/batch.js";
 import { timeOfText } from "../formats/canonical/times.js";
 import { textOfToken } from "../formats/interpreter/values.js";
 import { levelOfText } from "../formats/model/levels.js";
 import { keysOf, type PickDerivation, type Source } from "../formats/model/pick.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { VECTOR } from "../kernels/layout.js";
-import type { Batch, Column } from "./batch.js";
 import { conversionStep, type Tokens } from "./conversion-step.js";
 import type { FieldContext, KeySlot } from "./field-context.js";
 import { LevelCache, levelSpan } from "./level-cache.js";

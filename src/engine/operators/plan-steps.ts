@@ -5,13 +5,13 @@
 
 import { assert } from "../../base/assert.js";
 import { canonicalJson } from "../../base/canonical-json.js";
+import type { Batch, Column } from "../batches/batch.js";
 import { recordsPositions } from "../functions/aggregates/listed-aggregate.js";
 import type { VectorAddress } from "../kernels/kernel-exports.js";
 import type { PartialSchema, SideTable } from "../partial/partial-schema.js";
 import type { PartialTable } from "../partial/partial-table.js";
 import type { AccumulatorPlace } from "../partial/row-schema.js";
 import type { AggregateCall, Expression, FieldExpression, MapPlan, PositionExpression } from "../plan.js";
-import type { Batch, Column } from "./batch.js";
 import type { SharedKeys } from "./dictionaries/shared-keys.js";
 import { ExpressionCompiler, type FieldSource, fieldsOfMap } from "./expressions.js";
 import { compileGroupLookup, type GroupLookup, groupable } from "./group-lookup.js";

@@ -1,12 +1,12 @@
 /** Compiles JSON, logfmt and CSV parsing. One kernel splits a line into tokens, and others convert them to values. */
 
+import type { Column } from "../batches/batch.js";
 import { hasBlanks, pathKey } from "../formats/interpreter/records.js";
 import type { RecordField, RecordOperation } from "../formats/model/format.js";
 import { recordFieldsOf } from "../formats/model/format.js";
 import { pathsOf } from "../formats/model/pick.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { KEY_GRAPH, RECORD_NONE } from "../kernels/layout.js";
-import type { Column } from "./batch.js";
 import { conversionStep } from "./conversion-step.js";
 import { asciiCodes, type FieldContext } from "./field-context.js";
 import type { OperationSteps, Step } from "./step.js";

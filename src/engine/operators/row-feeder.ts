@@ -3,16 +3,16 @@
  */
 
 import type { Value } from "../../job/result.js";
-import { ScalarError } from "../functions/scalar-error.js";
+import type { Batch, Column } from "../batches/batch.js";
+import type { RowBatches } from "../batches/row-batches.js";
+import { ScalarError } from "../errors/scalar-error.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, BATCH_TEXT_BYTES, VECTOR } from "../kernels/layout.js";
 import type { PartialSchema } from "../partial/partial-schema.js";
 import type { PartialTable } from "../partial/partial-table.js";
 import type { MapPlan, RowColumn, ValueType } from "../plan.js";
-import type { Batch, Column } from "./batch.js";
 import type { FieldSource } from "./expressions.js";
 import { fieldsRead, PlanSteps } from "./plan-steps.js";
-import type { RowBatches } from "./row-batches.js";
 import { noFailures } from "./step.js";
 
 /** Maximum UTF-8 size of one UTF-16 code unit. */

@@ -5,6 +5,7 @@
  */
 
 import type { Finding } from "../../job/findings.js";
+import { PlanError } from "../errors/plan-error.js";
 import type { Address, VectorAddress } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { KernelOrder } from "../partial/kernel-order.js";
@@ -12,7 +13,6 @@ import type { PartialSchema } from "../partial/partial-schema.js";
 import type { PartialTable } from "../partial/partial-table.js";
 import { TableRows } from "../partial/table-rows.js";
 import { type RowSelection, sortKeysOf } from "../plan.js";
-import { PlanError } from "./plan-error.js";
 
 /** Minimum number of excess rows to collect before pruning. */
 const SLACK_ROWS = 8192;

@@ -1,9 +1,9 @@
 /** A buffer for the data that a step produces from one batch. It is allocated on first use, and grows in powers of two. */
 
+import type { Batch } from "../batches/batch.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { LOAD_SLACK_BYTES } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
-import type { Batch } from "./batch.js";
 
 export class ScratchBuffer {
   readonly #batch: Batch;

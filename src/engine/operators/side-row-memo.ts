@@ -1,9 +1,9 @@
 /** Host side of assembly/side-row-memo.ts: allocates the memo and invalidates it. */
 
+import type { Batch } from "../batches/batch.js";
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Address, VectorAddress } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
-import type { Batch } from "./batch.js";
 
 /** 128 KiB, so that hot entries stay in the L2 cache. */
 const ENTRY_BITS = 13;

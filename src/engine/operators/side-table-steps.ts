@@ -1,13 +1,13 @@
 /** Compiles the steps that fill the side tables of variable-size aggregates, one batch at a time. */
 
 import { assert, unreachable } from "../../base/assert.js";
+import type { Column } from "../batches/batch.js";
 import { REGISTER_BITS } from "../functions/aggregates/approximate-distinct.js";
 import { COUNT_KEY } from "../functions/aggregates/exact-parts.js";
 import type { SideTableName } from "../functions/aggregates/listed-aggregate.js";
 import type { VectorAddress } from "../kernels/kernel-exports.js";
 import type { SideTable } from "../partial/partial-schema.js";
 import type { PartialTable } from "../partial/partial-table.js";
-import type { Column } from "./batch.js";
 import type { ExpressionCompiler } from "./expressions.js";
 import { compileGroupLookup, groupable } from "./group-lookup.js";
 import type { LocationColumns } from "./location-columns.js";

@@ -1,9 +1,9 @@
 /** Stores a set of needles in the layout of assembly/needles.ts. */
 
+import type { Batch } from "../batches/batch.js";
 import { SHORT_ESCAPED } from "../functions/scalar/escapes.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { MAX_NEEDLE_BYTES, type Needle } from "../regex/needles.js";
-import type { Batch } from "./batch.js";
 
 const BYTES_AT = 16;
 const MASKS_AT = BYTES_AT + MAX_NEEDLE_BYTES;

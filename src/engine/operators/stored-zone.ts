@@ -1,8 +1,8 @@
 /** Stores a time zone's offsets in kernel memory. See assembly/time-zones.ts. */
 
-import { offsetsOf } from "../functions/scalar/time-zone.js";
+import type { Batch } from "../batches/batch.js";
 import type { Address } from "../kernels/kernel-exports.js";
-import type { Batch } from "./batch.js";
+import { offsetsOf } from "../time/time-zone.js";
 
 export interface StoredZone {
   readonly address: Address;

@@ -1,9 +1,9 @@
 /** Stores a tagged DFA, which extracts capture groups, as the `TaggedDfa` structure in assembly/tagged-dfa.ts. */
 
+import type { Batch, Column } from "../batches/batch.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { MATCHED, START, type TaggedAutomaton, type TaggedStep } from "../regex/tagged-automaton.js";
 import type { CaptureSource } from "../regex/thread-closure.js";
-import type { Batch, Column } from "./batch.js";
 
 const FLAG_NEXT_IS_REST = 1;
 /** A move source that means the current text position rather than a register. */

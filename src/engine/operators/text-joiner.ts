@@ -1,12 +1,12 @@
 /** Joins the wrapped lines of a batch into records. See assembly/join-texts.ts. */
 
 import { assert } from "../../base/assert.js";
+import type { Batch } from "../batches/batch.js";
 import { PLAIN } from "../formats/definitions/plain.js";
 import { entryGapOf, wrappedReachOf } from "../formats/lines/record-shapes.js";
 import { type Format, keepEmpty, type RecordJoin } from "../formats/model/format.js";
 import type { Address, VectorAddress } from "../kernels/kernel-exports.js";
 import { LINE_BYTES, SPAN_BYTES, TEXT_JOIN } from "../kernels/layout.js";
-import type { Batch } from "./batch.js";
 import { MAX_CLEANUP_GROWTH } from "./cleanup-steps.js";
 import { FieldColumns } from "./field-columns.js";
 import type { JoinedRows, RowJoiner, SplitLines } from "./line-splitter.js";

@@ -3,8 +3,8 @@
  * dropped before its other columns are computed.
  */
 
+import type { Column } from "../batches/batch.js";
 import type { Expression, MapPlan } from "../plan.js";
-import type { Column } from "./batch.js";
 import type { ExpressionCompiler } from "./expressions.js";
 import { groupable } from "./group-lookup.js";
 import type { RowLimit } from "./row-limit.js";

@@ -2,11 +2,11 @@
 
 import type { Finding } from "../../job/findings.js";
 import { mergeFindings } from "../../job/findings.js";
+import type { Batch, Column } from "../batches/batch.js";
 import { TOKEN_CLASS, widened } from "../formats/model/guessed-types.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { VECTOR } from "../kernels/layout.js";
 import type { GuessedType } from "../plan.js";
-import type { Batch, Column } from "./batch.js";
 import type { Tokens } from "./conversion-step.js";
 import type { ScanFailures, Step } from "./step.js";
 

@@ -1,7 +1,7 @@
 /** Evaluates a call once per batch if its inputs are the same in every row, such as `_file` or a field that the format lacks. */
 
+import type { Batch, Column } from "../batches/batch.js";
 import { VECTOR } from "../kernels/layout.js";
-import type { Batch, Column } from "./batch.js";
 import type { Step } from "./step.js";
 
 /** `steps` fill `computed`. Returns a constant column, and the step that sets it by running them on one row. */

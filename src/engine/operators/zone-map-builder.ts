@@ -4,9 +4,9 @@
  * A plan that does not read the time builds none, because parsing it just in case would slow down all such queries.
  */
 
+import type { Batch, Column } from "../batches/batch.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { TimeSpan } from "../plan-time.js";
-import type { Batch, Column } from "./batch.js";
 
 const INITIAL_MIN = 2n ** 63n - 1n;
 const INITIAL_MAX = -(2n ** 63n);

@@ -4,7 +4,7 @@
  */
 
 import type { Finding } from "../../job/findings.js";
-import { PartialError } from "./partial-error.js";
+import { PartialError } from "../errors/partial-error.js";
 
 /** Layout of one finding. The field name follows, padded to a multiple of 8 bytes. */
 const FINDING = { tokenClass: 0, nameBytes: 4, position: 8, sizeBytes: 16 } as const;

@@ -4,9 +4,9 @@
  */
 
 import { ALL_BUCKETS } from "../../job/hash-bucket.js";
+import { PartialError } from "../errors/partial-error.js";
 import { ROW } from "../kernels/layout.js";
 import type { SortKey } from "../plan.js";
-import { PartialError } from "./partial-error.js";
 
 /** Bucket number `index` out of `of` buckets. */
 export interface GroupBucket {

@@ -2,12 +2,12 @@
 
 import { assert } from "../../base/assert.js";
 import type { Value } from "../../job/result.js";
+import type { ReadColumn } from "../batches/row-batches.js";
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { BATCH_ROWS, OUTPUT_TYPE } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
-import type { ReadColumn } from "../operators/row-batches.js";
 import type { GroupColumn } from "./group-rows.js";
 import { storeOrder } from "./kernel-order.js";
 import type { PartialSchema } from "./partial-schema.js";

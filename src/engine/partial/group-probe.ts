@@ -3,12 +3,12 @@
  * the fixed-width keys.
  */
 
+import type { Batch } from "../batches/batch.js";
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { BATCH_ROWS, LOAD_SLACK_BYTES } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
-import type { Batch } from "../operators/batch.js";
 import type { PartialTable } from "./partial-table.js";
 import type { RowSchema } from "./row-schema.js";
 import { longestBlockBytes } from "./side-row-groups.js";

@@ -4,8 +4,8 @@
  */
 
 import type { Value } from "../../job/result.js";
+import type { RowBatches } from "../batches/row-batches.js";
 import type { FRAME_END, FRAME_OPERATOR } from "../kernels/layout.js";
-import type { RowBatches } from "../operators/row-batches.js";
 import type { SortKey } from "../plan.js";
 
 /** A row handle: opaque, valid until the table changes. */

@@ -6,8 +6,8 @@
 import { crc32 } from "node:zlib";
 import type { Digest } from "../../base/ids.js";
 import type { ScanCounters } from "../../job/result.js";
+import { PartialError } from "../errors/partial-error.js";
 import { decodeFindings, encodeFindings } from "./findings-codec.js";
-import { PartialError } from "./partial-error.js";
 import type { RowSchema } from "./row-schema.js";
 import type { RowSource } from "./row-source.js";
 

@@ -4,11 +4,11 @@
  */
 
 import { canonicalJson } from "../../base/canonical-json.js";
+import { PlanError } from "../errors/plan-error.js";
 import type { Aggregate } from "../functions/aggregates/aggregate.js";
 import { argumentTypesOf, fixedAggregate, listedAggregate } from "../functions/aggregates/aggregates.js";
 import type { ListedAggregate, SideTableKind } from "../functions/aggregates/listed-aggregate.js";
 import { SIDE_VALUE } from "../kernels/layout.js";
-import { PlanError } from "../operators/plan-error.js";
 import type { AggregateCall, Expression, MapPlan, ValueType } from "../plan.js";
 import { type AccumulatorPlace, type RowSchema, rowSchema } from "./row-schema.js";
 

@@ -1,11 +1,11 @@
 /** One table of a partial under construction, with its merger and sealer. */
 
+import type { Batch } from "../batches/batch.js";
 import { GroupTable } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
-import type { Batch } from "../operators/batch.js";
 import type { GroupBucket } from "./group-bucket.js";
 import type { RankedRows } from "./group-rows.js";
 import type { TableSize } from "./partial-format.js";

@@ -4,11 +4,11 @@
  * need all of them in memory at once.
  */
 
+import type { Batch } from "../batches/batch.js";
 import { COUNT } from "../functions/aggregates/count.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { LOAD_SLACK_BYTES, ROW } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
-import type { Batch } from "../operators/batch.js";
 import { GroupProbe } from "./group-probe.js";
 import { PartialTable } from "./partial-table.js";
 import { type RowSchema, rowSchema } from "./row-schema.js";

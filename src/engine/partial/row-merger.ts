@@ -3,13 +3,13 @@
  * aggregate.
  */
 
+import type { Batch } from "../batches/batch.js";
+import { PartialError } from "../errors/partial-error.js";
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { BATCH_ROWS, LOAD_SLACK_BYTES, ROW } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
-import type { Batch } from "../operators/batch.js";
 import { ALL_GROUPS, type GroupBucket } from "./group-bucket.js";
-import { PartialError } from "./partial-error.js";
 import { PartitionBucket } from "./partition-bucket.js";
 import type { RowSchema } from "./row-schema.js";
 import { type RowSource, sourceOf } from "./row-source.js";

@@ -1,8 +1,8 @@
 /** The layout of a table's rows: the offset of each accumulator, and the position of each key within the key bytes. */
 
+import { PlanError } from "../errors/plan-error.js";
 import type { Aggregate } from "../functions/aggregates/aggregate.js";
 import { ROW } from "../kernels/layout.js";
-import { PlanError } from "../operators/plan-error.js";
 import type { ValueType } from "../plan.js";
 
 /** Limited by the width of the null mask. */

@@ -3,12 +3,12 @@
  * positions, and running aggregates.
  */
 
+import type { ReadColumn, RowBatches } from "../batches/row-batches.js";
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { FRAME, FRAME_END, FRAME_OPERATOR, OUTPUT_TYPE } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
-import type { ReadColumn, RowBatches } from "../operators/row-batches.js";
 import { GroupColumns } from "./group-columns.js";
 import type { FrameColumn, GroupRow, OrderedColumn, OrderedColumns } from "./group-rows.js";
 import { storeOrder } from "./kernel-order.js";

@@ -4,11 +4,11 @@
  * partial is the same regardless of when or how often pruning ran.
  */
 
+import type { Batch } from "../batches/batch.js";
 import { GroupTable } from "../kernels/group-table.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { SORT_ENTRY_BYTES } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
-import type { Batch } from "../operators/batch.js";
 import { GroupProbe } from "./group-probe.js";
 import type { PartialSchema } from "./partial-schema.js";
 import type { PartialTable } from "./partial-table.js";

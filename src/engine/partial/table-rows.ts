@@ -1,11 +1,11 @@
 /** Implements {@link GroupRows} directly on a partial's tables. A row handle is the row's address. */
 
 import type { Value } from "../../job/result.js";
+import type { RowBatches } from "../batches/row-batches.js";
 import type { SideRows } from "../functions/aggregates/listed-aggregate.js";
 import { unsignedNumber } from "../functions/aggregates/numbers.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { ROW } from "../kernels/layout.js";
-import type { RowBatches } from "../operators/row-batches.js";
 import type { SortKey } from "../plan.js";
 import { ALL_GROUPS, type GroupBucket, isInBucket } from "./group-bucket.js";
 import { GroupColumns } from "./group-columns.js";

@@ -1,8 +1,8 @@
 /** Reads all groups of a hash bucket as column batches, in storage order, without building a full list or sorting. */
 
+import type { ReadColumn, RowBatches } from "../batches/row-batches.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
-import type { ReadColumn, RowBatches } from "../operators/row-batches.js";
 import type { GroupBucket } from "./group-bucket.js";
 import { GroupColumns } from "./group-columns.js";
 import type { GroupColumn } from "./group-rows.js";

@@ -1,6 +1,6 @@
 /** A cache of compiled patterns, and the regular expression functions on JavaScript strings. */
 
-import { checkStringLength } from "../functions/scalar-error.js";
+import { checkStringLength } from "../errors/scalar-error.js";
 import type { Captures } from "./assertions.js";
 import { GroupMatcher } from "./group-matcher.js";
 import { parsePattern } from "./parse-pattern.js";

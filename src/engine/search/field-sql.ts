@@ -1,9 +1,9 @@
 /** Compiles a field test to a SQL condition. The condition does not depend on the type of the column. */
 
 import { sqlString } from "../../base/sql-text.js";
+import { QueryError } from "../errors/query-error.js";
 import { LEVELS } from "../formats/model/levels.js";
 import { isCidrRange } from "../functions/scalar/addresses.js";
-import { QueryError } from "../sql/query-error.js";
 import type { FieldTest, Pattern } from "./parse-search.js";
 import { ignoresCase, partsOf, regexOf, regexOfParts } from "./pattern-regex.js";
 

@@ -3,7 +3,7 @@
 import { compare } from "../../base/compare.js";
 import { type PodPath, parsePodPath } from "../../job/pods.js";
 import type { Value } from "../../job/result.js";
-import { isoTimestamp } from "../functions/scalar/calendar.js";
+import { isoTimestamp } from "../time/calendar.js";
 
 /** Identifies a record and gives its place in the order of a search. */
 export interface RecordPosition {

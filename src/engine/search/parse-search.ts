@@ -3,9 +3,9 @@
  * parentheses. `compile-search.ts` compiles the result to a SQL condition.
  */
 
+import { QueryError } from "../errors/query-error.js";
 import { compilePattern } from "../regex/compiled-pattern.js";
 import { PatternError } from "../regex/pattern.js";
-import { QueryError } from "../sql/query-error.js";
 
 /** Offsets into the search text. */
 export interface Span {

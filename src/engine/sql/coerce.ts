@@ -3,6 +3,7 @@
  * '2024-01-31'`), and an integer becomes a double next to one. Nothing else is converted implicitly.
  */
 
+import { QueryError, type QueryErrorFacts } from "../errors/query-error.js";
 import { literalValue } from "../functions/literal-value.js";
 import { castValue } from "../functions/scalar/cast.js";
 import type { Expression, ValueType } from "../plan.js";
@@ -10,7 +11,6 @@ import { call } from "./canonical.js";
 import { isLiteral, literalOf, parseInterval, TYPE_NAMES } from "./literals.js";
 import { tokenize } from "./parsing/tokens.js";
 import { rangeOfClass } from "./pattern-hints.js";
-import { QueryError, type QueryErrorFacts } from "./query-error.js";
 import { ambiguousTextHint, contentOf, hasNumbers, isFlexible, isLongInteger, textAs } from "./text-values.js";
 
 /** An expression and its position in the query. */

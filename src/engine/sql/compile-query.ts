@@ -7,12 +7,12 @@
  * time.
  */
 
+import { QueryError } from "../errors/query-error.js";
 import type { QueryPlan } from "../plan.js";
+import { QueryBinder } from "./bind-query.js";
 import type { CompileOptions } from "./compile-options.js";
 import { withJoinedScans } from "./joins/bind-join.js";
 import { parseStatement } from "./parsing/parse-query.js";
-import { QueryError } from "./query-error.js";
-import { QueryBinder } from "./selects/bind-query.js";
 import { withTimeDisplay } from "./time-forms.js";
 import { withSource } from "./tree/edit-query.js";
 

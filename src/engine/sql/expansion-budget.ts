@@ -3,8 +3,8 @@
  * repeat their operands, so nesting them can double the size of the plan at every level.
  */
 
+import { QueryError } from "../errors/query-error.js";
 import type { Expression } from "../plan.js";
-import { QueryError } from "./query-error.js";
 
 /** Limit on one expression, in nodes. A query of the maximum length has about half as many before any expansion. */
 export const MAX_EXPRESSION_NODES = 65_536;

@@ -3,8 +3,8 @@
 import type { Value } from "../../job/result.js";
 import { CANONICAL_FIELDS } from "../formats/canonical/canonical-fields.js";
 import { synonymsOf } from "../formats/model/synonyms.js";
-import type { TimeZone } from "../functions/scalar/time-zone.js";
 import type { AggregateCall, Expression, SortKey, TextContent, ValueType, WindowFrame } from "../plan.js";
+import type { TimeZone } from "../time/time-zone.js";
 import type { ExpansionBudget } from "./expansion-budget.js";
 import type { SyntaxItem, SyntaxNode, SyntaxQuery, SyntaxWindow } from "./parsing/syntax.js";
 

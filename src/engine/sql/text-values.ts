@@ -4,10 +4,10 @@
  */
 
 import { literalValue } from "../functions/literal-value.js";
-import { parseTimestamp } from "../functions/scalar/calendar.js";
 import { castValue } from "../functions/scalar/cast.js";
 import { bytesOf, hasClearUnit, quantityOf } from "../functions/scalar/quantity.js";
 import { type Expression, isWrittenTimes, retyped, type TextContent, type ValueType } from "../plan.js";
+import { parseTimestamp } from "../time/calendar.js";
 import { call } from "./canonical.js";
 import { isLiteral, literalOf } from "./literals.js";
 

@@ -3,8 +3,8 @@
  * `time::date`. Plans store all three as microseconds. They differ in how they are printed and compared.
  */
 
-import type { TimeZone } from "../functions/scalar/time-zone.js";
 import type { AggregateCall, Expression, FinishPlan, QueryPlan } from "../plan.js";
+import type { TimeZone } from "../time/time-zone.js";
 import { call } from "./canonical.js";
 import { literalOf } from "./literals.js";
 import type { FieldName, TimeForm } from "./scope.js";

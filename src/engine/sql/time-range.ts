@@ -1,13 +1,13 @@
 /** Builds the predicate for `--since` and `--until`. */
 
 import { microsOf } from "../../base/unix-time.js";
+import { QueryError } from "../errors/query-error.js";
 import { RECORD_TIME } from "../formats/canonical/canonical-fields.js";
 import { COMMON_KEYS, listOf } from "../formats/canonical/profiles.js";
 import type { Expression } from "../plan.js";
 import { asFilter, call, connected, TRUE } from "./canonical.js";
 import type { CompileOptions } from "./compile-options.js";
 import { literalOf, TYPE_NAMES } from "./literals.js";
-import { QueryError } from "./query-error.js";
 import type { FieldName, FieldNames } from "./scope.js";
 import { ambiguousTextHint } from "./text-values.js";
 

@@ -1,8 +1,8 @@
 /** Copies the text of a compressed file, a frame at a time and without a temporary file. */
 
 import { crc32 } from "node:zlib";
-import { isTar } from "../../sources/archives/tar.js";
 import { type Parts, readPrefix } from "../../sources/decoding/parts.js";
+import { isTar } from "../../sources/decoding/tar.js";
 import { identityOf } from "../../sources/files/file-identity.js";
 import { FileText } from "../../sources/follow/file-text.js";
 import { CHECKED_BYTES, type FollowedFile } from "../../sources/follow/followed-file.js";

@@ -1,9 +1,10 @@
 /** The files that a keeper follows: all of a source. */
 
 import { dirname } from "node:path";
-import { ConfinedDirectory, type SourceScope } from "../../sources/catalog/confined-directory.js";
-import { type Snapshot, snapshotOf } from "../../sources/files/snapshot.js";
+import { ConfinedDirectory, type SourceScope } from "../../sources/files/confined-directory.js";
+import { snapshotOf } from "../../sources/files/snapshot.js";
 import { type LogPlace, sourcePlace } from "../../sources/follow/log-place.js";
+import type { Snapshot } from "../../sources/model/file-state.js";
 import type { Listing } from "../../sources/model/source.js";
 
 /** Permissions and the targets of symlinks can change without a change to a directory. */

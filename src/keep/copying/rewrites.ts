@@ -1,7 +1,7 @@
 /** Finds the streams whose lines a newer file at the same path has too. Queries then read those lines from that file alone. */
 
 import { textOfFrame } from "../../sources/kept/frame-reader.js";
-import { SAMPLE_BYTES } from "../../sources/sampling/sample.js";
+import { SAMPLE_BYTES } from "../../sources/reading/sample.js";
 import { readStored, type SegmentSet } from "../segments/segment-set.js";
 import { type ComparedText, rewrittenRange } from "./rewritten-range.js";
 import type { StreamCopy } from "./stream-copy.js";

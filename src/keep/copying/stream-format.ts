@@ -3,7 +3,7 @@
 import { directiveOf } from "../../engine/front/formats.js";
 import { type ReadAt, readRange } from "../../sources/files/read-at.js";
 import { headOf, sampleText } from "../../sources/reading/encodings.js";
-import { formatOf, sampleOf } from "../../sources/sampling/sample.js";
+import { formatOf, sampleOf } from "../../sources/reading/sample.js";
 import type { StreamFormat, TimeBounds } from "../segments/segment-format.js";
 import { timeBoundsOf } from "./time-bounds.js";
 

@@ -1,8 +1,8 @@
 /** The format in which a query reads a stream. The keeper has stored it, unless the query asks for another. */
 
 import { type DirectiveLine, directiveOf, formatFrom } from "../../engine/front/formats.js";
+import { SAMPLE_BYTES } from "../../sources/reading/sample.js";
 import { findDirectives } from "../../sources/sampling/find-directives.js";
-import { SAMPLE_BYTES } from "../../sources/sampling/sample.js";
 import { boundsOf, detectFormat, textInMemory } from "../copying/stream-format.js";
 import type { StreamFormat } from "../segments/segment-format.js";
 import { type KeptFrame, type KeptStream, readStored, verifiedText } from "../segments/segment-set.js";

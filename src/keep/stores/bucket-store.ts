@@ -2,10 +2,10 @@
 
 import { messageOf } from "../../base/message-of.js";
 import type { Locator } from "../../ports/executor.js";
+import { splitS3Url } from "../../sources/model/object-url.js";
 import { FetchError } from "../../sources/objects/fetch-error.js";
 import { fetchRange } from "../../sources/objects/fetch-object.js";
 import { listDirectories, listPrefix } from "../../sources/objects/list-objects.js";
-import { splitS3Url } from "../../sources/objects/object-url.js";
 import { deleteObject, putObject, type ServerEncryption } from "../../sources/objects/put-object.js";
 import { objectLocator } from "../../sources/reading/open-reader.js";
 import { SecondWriterError, type SegmentStore, type StoredObject } from "./segment-store.js";

@@ -1,4 +1,4 @@
-import { isS3Url } from "../../sources/objects/object-url.js";
+import { isS3Url } from "../../sources/model/object-url.js";
 import { type BucketOptions, BucketStore } from "./bucket-store.js";
 import { DirectoryStore } from "./directory-store.js";
 import type { SegmentStore } from "./segment-store.js";

@@ -9,8 +9,8 @@ import type { JobRequest } from "../../job/request.js";
 import { inMemory } from "../../job/result.js";
 import type { JobStatus } from "../../job/status.js";
 import { RULES_SUBMITTER } from "../../job/submitter.js";
-import { Slots } from "../adapters/notify/slots.js";
 import type { FinishedJob, NodeService, SubmitRefusal, Submitted } from "../node-service.js";
+import { Slots } from "./notify/slots.js";
 
 /** Further jobs of a node's rules wait, so that rules cannot occupy all planning slots. */
 const MAX_CONCURRENT_JOBS = 8;

@@ -19,21 +19,21 @@ import {
   sourcesOfRule,
 } from "../../cluster/alerts/rule-changes.js";
 import type { Protocol } from "../../cluster/protocol.js";
+import { issuerHash } from "../../credentials/cluster-file.js";
 import { clusterScope } from "../../engine/front/search.js";
 import type { RuleSet } from "../../job/alert-rule.js";
 import type { Sources } from "../../job/submitter.js";
 import { sourceNames } from "../../planner/source-files.js";
 import type { Log } from "../../ports/log.js";
 import type { PeerNetwork } from "../../ports/peer-network.js";
-import { Notifier } from "../adapters/notify/notifier.js";
 import type { NodeService } from "../node-service.js";
-import { issuerHash } from "../security/cluster-file.js";
 import type { Permit } from "../security/rights.js";
 import type { Trust } from "../security/trust.js";
 import { AlertDriver, type AlertPorts } from "./alert-driver.js";
 import type { AlertRefusal } from "./alert-refusal.js";
 import { EvaluationJobs } from "./evaluation-jobs.js";
 import { NodeDashboards } from "./node-dashboards.js";
+import { Notifier } from "./notify/notifier.js";
 import { listedRule, type ShownState, shownState } from "./rule-listing.js";
 import { ruleWorker } from "./rule-worker.js";
 import { testAlert } from "./test-notification.js";

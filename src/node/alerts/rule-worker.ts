@@ -4,9 +4,9 @@ import { backfillRules, evaluateRules, type RunRuleQuery } from "../../analysis/
 import type { Applier } from "../../cluster/alerts/entries.js";
 import type { Observed } from "../../cluster/alerts/rule-progress.js";
 import type { SearchScope } from "../../engine/front/search.js";
-import type { Notifier } from "../adapters/notify/notifier.js";
 import type { RuleWorker } from "./alert-driver.js";
 import type { EvaluationJobs, Occasion } from "./evaluation-jobs.js";
+import type { Notifier } from "./notify/notifier.js";
 
 /** `revocationOf` returns why a user's rules may no longer read logs, or undefined if they may. `scopeOf` describes the cluster. */
 export function ruleWorker(

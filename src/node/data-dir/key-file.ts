@@ -1,8 +1,8 @@
 /** The file with a node's data key. */
 
 import { messageOf } from "../../base/message-of.js";
+import { readSecret } from "../../credentials/secret-files.js";
 import { KEY_BYTES, type Key } from "../../runtime/encryption.js";
-import { readSecret } from "../security/trust.js";
 import { ConfigError } from "../settings/config.js";
 
 /** The keys of a data directory. Undefined stands for no encryption. */

@@ -5,7 +5,7 @@
 
 import { rmSync } from "node:fs";
 import { connect, createServer } from "node:net";
-import { socketPath } from "./socket-path.js";
+import { socketPath } from "../../transport/local/socket-path.js";
 
 const SOCKET_FILE = "owner";
 

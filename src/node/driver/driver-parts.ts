@@ -2,7 +2,7 @@
 
 import type { NodeId } from "../../base/ids.js";
 import type { JobCore } from "../../cluster/job/job-core.js";
-import type { AbsentMember } from "../node-service.js";
+import type { AbsentMember } from "../../job/absent-member.js";
 import type { DriverConfig } from "./driver-config.js";
 import type { Inbox } from "./inbox.js";
 import type { JobEffects } from "./job-effects.js";

@@ -6,7 +6,7 @@ import type { Retirement, View } from "../../cluster/member.js";
 import { type Epoch, staying } from "../../cluster/membership/epoch.js";
 import { Membership } from "../../cluster/membership/membership.js";
 import type { MembershipEffect } from "../../cluster/membership/membership-events.js";
-import type { AbsentMember } from "../node-service.js";
+import type { AbsentMember } from "../../job/absent-member.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
 import { GateDriver } from "./gate-driver.js";
 import type { Inbox } from "./inbox.js";

@@ -1,8 +1,8 @@
 /** Multiplexes the control messages of all cores over the peer network. The first byte identifies the core. */
 
 import { encodeJson } from "../../base/json-bytes.js";
-import { decodeHello, encodeHello, type Hello } from "../../cluster/identity/hello.js";
 import { decodeJobMessage, encodeJobMessage, type JobMessage } from "../../cluster/job/job-messages.js";
+import { decodeHello, encodeHello, type Hello } from "../../cluster/membership/hello.js";
 import {
   decodeMembershipMessage,
   encodeMembershipMessage,

@@ -12,10 +12,10 @@ import { type JobRequest, jobIdOf } from "../../job/request.js";
 import type { JobStatus } from "../../job/status.js";
 import type { Clock } from "../../ports/clock.js";
 import type { Log } from "../../ports/log.js";
+import type { Broker, QueueMessage } from "../../transport/nats/broker.js";
 import type { AuditEntry } from "../data-dir/audit-log.js";
 import type { FinishedJob, NodeService, SubmitRefusal, Submitted } from "../node-service.js";
 import type { QueueConfig } from "../settings/config.js";
-import type { Broker, QueueMessage } from "./broker.js";
 import { errorText, QueueError, requestOf, requestOfRetry, resultText, subjectToken } from "./queue-messages.js";
 
 export interface QueuePorts {

@@ -9,7 +9,7 @@ import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest } from "
 import type { LazyResultTable } from "../../job/result.js";
 import type { JobSelection, JobStatus } from "../../job/status.js";
 import { boundsOf } from "../../job/time-bounds.js";
-import type { QueueMessage } from "./broker.js";
+import type { QueueMessage } from "../../transport/nats/broker.js";
 
 /** Becomes the `error` of a result. */
 export class QueueError extends Error {

@@ -1,6 +1,6 @@
 import type { Log } from "../../ports/log.js";
 import { processClock } from "../../runtime/clock.js";
-import { type Audit, writeAudit } from "../adapters/grpc/audit-calls.js";
+import { type Audit, writeAudit } from "../adapters/grpc/services/audit-calls.js";
 import type { NodeService } from "../node-service.js";
 import type { Trust } from "../security/trust.js";
 import type { QueueConfig } from "../settings/config.js";
@@ -20,7 +20,8 @@ export function startQueue(
     node,
     clock: processClock,
     log,
-    openBroker: async () => await (await import("../adapters/nats/client.js")).openBroker({ ...config, credentials }),
+    openBroker: async () =>
+      await (await import("../../transport/nats/client.js")).openBroker({ ...config, credentials }),
     isRevoked: (user) => (trust?.revocationList.countOf(user) ?? 0) > 0,
     audit: (entry) => audit && writeAudit(audit, entry),
   });

@@ -1,6 +1,6 @@
+import { type ClusterFile, epochOf } from "../../credentials/cluster-file.js";
 import type { Log } from "../../ports/log.js";
 import type { NodeDriver } from "../driver/node-driver.js";
-import { type ClusterFile, epochOf } from "./cluster-file.js";
 import type { Trust } from "./trust.js";
 
 /** Returns the listener that restarts membership when the issuer changes. `before` is the previous cluster file. */

@@ -1,7 +1,8 @@
 /** Identifies callers by certificates that TLS has already verified. */
 
 import { X509Certificate } from "node:crypto";
-import { principalOf } from "./certificates.js";
+import { principalOf } from "../../credentials/certificates.js";
+import { expiredText } from "../../credentials/expiry.js";
 import type { Caller } from "./rights.js";
 import type { Trust } from "./trust.js";
 
@@ -26,9 +27,6 @@ const LOCAL: Caller = { kind: "local" };
 
 /** Size of the cache of parsed certificates; more than the expected number of concurrent users. */
 const MAX_CACHED = 1_000;
-
-/** Users are warned this long before their certificate expires. */
-export const EXPIRY_WARNING_MS = 14 * 24 * 3_600_000;
 
 const known = new WeakMap<Trust, Callers>();
 
@@ -82,6 +80,3 @@ export class Callers {
 }
 
 export const REVOKED_TEXT = "your certificate was revoked; sign in again";
-
-export const expiredText = (date: Date): string =>
-  `your certificate expired on ${date.toISOString().slice(0, 10)}; sign in again`;

@@ -1,11 +1,11 @@
 /** Validates the rights that a token or a group of single sign-on grants. */
 
 import { expandBraces } from "../../base/glob-braces.js";
+import { isRole, isUserName, type UserPrincipal } from "../../credentials/certificates.js";
+import type { UserGrant } from "../../credentials/tokens.js";
 import type { UserGrant as WireGrant } from "../../generated/logmr/v1/admin.js";
 import { isLimited, sourceOfEntry } from "../../job/source-rights.js";
 import { isSourceName } from "../settings/config.js";
-import { isRole, isUserName, type UserPrincipal } from "./certificates.js";
-import type { UserGrant } from "./tokens.js";
 
 const MAX_GLOB_CHARACTERS = 256;
 const VALID_MS = 90 * 24 * 60 * 60_000;

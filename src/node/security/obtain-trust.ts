@@ -3,20 +3,20 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
+import { type ClusterFile, isNewer, makeCluster } from "../../credentials/cluster-file.js";
+import { AdmissionError } from "../../credentials/handshake.js";
+import { hasClusterFile } from "../../credentials/secret-files.js";
+import { decodeToken } from "../../credentials/tokens.js";
 import type { Log } from "../../ports/log.js";
 import { replaceFile } from "../../runtime/replace-file.js";
-import { tokenProblem } from "../adapters/grpc/node-problem.js";
-import type { Identity } from "../adapters/libp2p/identity.js";
-import { join as joinAt } from "../adapters/libp2p/redeem-token.js";
+import { tokenProblem } from "../../transport/grpc/node-problem.js";
+import type { Identity } from "../../transport/libp2p/identity.js";
+import { join as joinAt } from "../../transport/libp2p/redeem-token.js";
 import { Seeds } from "../seeds.js";
 import { ConfigError, type NodeConfig } from "../settings/config.js";
 import { provisionedClusterFile, readTokenFile } from "../settings/credentials.js";
-import { AdmissionError } from "./admission.js";
-import { type ClusterFile, isNewer, makeCluster } from "./cluster-file.js";
-import { decodeToken } from "./tokens.js";
 import {
   deleteTrust,
-  hasClusterFile,
   openTrust,
   readClusterFile,
   removeUnfinishedSecrets,

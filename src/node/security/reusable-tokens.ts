@@ -4,8 +4,8 @@
  */
 
 import { createHmac, timingSafeEqual } from "node:crypto";
-import type { ClusterFile } from "./cluster-file.js";
-import { encodeToken } from "./tokens.js";
+import type { ClusterFile } from "../../credentials/cluster-file.js";
+import { encodeToken } from "../../credentials/tokens.js";
 
 /** The secret's 16 bytes are the expiry in Unix seconds, big-endian, and then the truncated HMAC. */
 const EXPIRY_BYTES = 4;

@@ -6,9 +6,9 @@
  * or cached data. That protects against bugs, not against a compromised node.
  */
 
+import type { NodePrincipal, Role, UserPrincipal } from "../../credentials/certificates.js";
 import { includesPartOf, isWithinRights } from "../../job/source-rights.js";
 import type { Sources, Submitter } from "../../job/submitter.js";
-import type { NodePrincipal, Role, UserPrincipal } from "./certificates.js";
 
 /** `local` is a caller on the admin socket or, on a node without credentials, any caller. */
 export type Caller = { readonly kind: "local" } | NodePrincipal | UserPrincipal;

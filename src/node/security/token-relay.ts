@@ -4,12 +4,18 @@
  */
 
 import type { NodeId } from "../../base/ids.js";
+import {
+  creatorTag,
+  NOT_A_SIGN_IN_TOKEN,
+  type Redeemer,
+  type Redemption,
+  UNKNOWN_TOKEN,
+} from "../../credentials/tokens.js";
 import type { Clock } from "../../ports/clock.js";
 import type { PeerNetwork } from "../../ports/peer-network.js";
 import { SIDE_CHANNEL_TAGS, SideChannel } from "../side-channel.js";
 import type { Admission } from "./admission.js";
 import { reusableExpiryMs } from "./reusable-tokens.js";
-import { creatorTag, NOT_A_SIGN_IN_TOKEN, type Redeemer, type Redemption, UNKNOWN_TOKEN } from "./tokens.js";
 import type { Trust } from "./trust.js";
 
 /** Shorter than the timeout of the handshake that waits for the reply. */

@@ -1,19 +1,24 @@
 /** The security state of a running node, stored in `DIR/trust`. */
 
-import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { NodeId } from "../../base/ids.js";
 import { messageOf } from "../../base/message-of.js";
+import { type Credential, issueNodeCredential } from "../../credentials/certificates.js";
+import {
+  type ClusterFile,
+  decodeClusterFile,
+  encodeClusterFile,
+  isNewer,
+  issuerHash,
+} from "../../credentials/cluster-file.js";
+import { passFor } from "../../credentials/passes.js";
+import { CLUSTER_FILE, hasClusterFile, readSecret, trustDirectory } from "../../credentials/secret-files.js";
+import { TokenRegistry } from "../../credentials/tokens.js";
 import { removeUnfinished, replaceFile } from "../../runtime/replace-file.js";
-import { type Credential, issueNodeCredential } from "./certificates.js";
-import { type ClusterFile, decodeClusterFile, encodeClusterFile, isNewer, issuerHash } from "./cluster-file.js";
 import { FirstSeen } from "./first-seen.js";
-import { passFor } from "./passes.js";
 import { RevocationList } from "./revocation-list.js";
-import { TokenRegistry } from "./tokens.js";
 
-const TRUST = "trust";
-const CLUSTER_FILE = "cluster.json";
 const REVOCATIONS_FILE = "ended.json";
 
 /** Only a secured node has a `Trust`. */
@@ -40,16 +45,12 @@ export interface Trust {
   readonly ssoPath: string;
 }
 
-const trustDirectory = (dataDir: string): string => join(dataDir, TRUST);
-
 /** Stores `cluster.json` in a data directory, which secures the node from its next start. */
 export function saveClusterFile(dataDir: string, file: ClusterFile): void {
   const directory = trustDirectory(dataDir);
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   replaceFile(join(directory, CLUSTER_FILE), encodeClusterFile(file), 0o600);
 }
-
-export const hasClusterFile = (dataDir: string): boolean => existsSync(join(trustDirectory(dataDir), CLUSTER_FILE));
 
 /** Deletes the credentials, so that the node can use a token to rejoin its cluster or join another one. */
 export function deleteTrust(dataDir: string): void {
@@ -75,12 +76,6 @@ export function readClusterFile(path: string): ClusterFile {
   } catch (error) {
     throw new Error(`cannot use ${path}: ${messageOf(error)}`);
   }
-}
-
-/** Reads a file, but throws if it is world-readable. */
-export function readSecret(path: string, encoding: BufferEncoding = "utf8"): string {
-  if ((statSync(path).mode & 0o004) !== 0) throw new Error("it is world-readable; restrict it with chmod 600");
-  return readFileSync(path, encoding);
 }
 
 class NodeTrust implements Trust {

@@ -13,7 +13,7 @@ import type { LogFormat, LogLevel } from "../../ports/log.js";
 import { MEMORY_SIZE_HINT, parseMemorySize } from "../../runtime/memory-size.js";
 import type { DeclaredSource } from "../../sources/catalog/node-catalog.js";
 import { sourceTypeOf } from "../../sources/catalog/source-types.js";
-import { defaultDataDir } from "./default-data-dir.js";
+import { defaultDataDir } from "../../transport/local/default-data-dir.js";
 import { keepSettingsOf, problemWithDestination, problemWithKeeping, segmentDirectories } from "./keeping.js";
 import { NODE_SETTINGS, SETTING_NAMES, type Setting, type SettingName, type SettingType } from "./node-settings.js";
 import { PART_SIZE_HINT, parsePartSize } from "./part-size.js";

@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf } from "../../base/message-of.js";
-import { hasClusterFile, readSecret } from "../security/trust.js";
+import { hasClusterFile, readSecret } from "../../credentials/secret-files.js";
 import { ConfigError, type NodeConfig } from "./config.js";
 
 /**

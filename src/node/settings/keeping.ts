@@ -12,7 +12,7 @@ import {
 } from "../../keep/keep-settings.js";
 import type { DeclaredSource } from "../../sources/catalog/node-catalog.js";
 import { isWithin } from "../../sources/files/walk-files.js";
-import { isS3Url, problemWithUrl } from "../../sources/objects/object-url.js";
+import { isS3Url, problemWithUrl } from "../../sources/model/object-url.js";
 import type { ServerEncryption } from "../../sources/objects/put-object.js";
 import type { SettingName } from "./node-settings.js";
 

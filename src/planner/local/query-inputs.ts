@@ -5,7 +5,7 @@ import { isJournalName } from "../../sources/journal/journal-name.js";
 import { type InputFile, type InspectionOptions, inspectInputs } from "../../sources/local/inputs.js";
 import { hasTime, isLog } from "../../sources/model/format-fields.js";
 import { InputError } from "../../sources/model/input-error.js";
-import { displayName } from "../../sources/objects/object-url.js";
+import { displayName } from "../../sources/model/object-url.js";
 import { type FilesByFrom, mergeSelections } from "../query-state.js";
 
 interface LocalQuery {

@@ -5,6 +5,7 @@ import { rowsOf } from "../answer-rows.js";
 import { localTime } from "../local-time.js";
 import type { ReportSummary } from "../report-model.js";
 import type { QueryParameters } from "../report-queries.js";
+import { slotSecondsOf } from "../time-slots.js";
 import { MAX_SECTIONS } from "./cell-key.js";
 import {
   type CellShape,
@@ -17,7 +18,6 @@ import {
 } from "./cube-queries.js";
 import { type Counted, type Distribution, fittingMembers, fittingSections, MIN_MEMBERS } from "./fit-cells.js";
 import { notableMembers, type Ranking, withNotable } from "./notable-members.js";
-import { slotSecondsOf } from "./time-slots.js";
 
 const HOUR_SECONDS = 3600;
 const MICROS_PER_SECOND = 1_000_000;

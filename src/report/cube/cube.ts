@@ -3,8 +3,8 @@
  * A filtered panel is the sum of the selected cells. The cube is plain JSON, built by logmr and read in the browser.
  */
 
+import type { SlotGrid } from "../time-slots.js";
 import type { Verdict } from "../verdict/verdict.js";
-import type { SlotGrid } from "./time-slots.js";
 
 /** The cells of one panel, as parallel columns. */
 export interface CubeTable {

@@ -1,8 +1,8 @@
 /** Encodes the cube for the page, within a size limit. */
 
 import { constants, deflateRawSync } from "node:zlib";
+import { widerSlots } from "../time-slots.js";
 import type { Cube, CubeTable, CubeVisitors, TableName } from "./cube.js";
-import { widerSlots } from "./time-slots.js";
 
 /** Reports are sent by email and opened on phones. */
 export const MAX_CHARACTERS = 700_000;

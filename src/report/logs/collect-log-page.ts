@@ -3,8 +3,8 @@
 import type { RunQuery } from "../../analysis/run-query.js";
 import type { ReportOptions } from "../access-report.js";
 import { type AnswerRow, rowsOf } from "../answer-rows.js";
-import type { SlotGrid } from "../cube/time-slots.js";
 import type { PanelRow } from "../report-model.js";
+import type { SlotGrid } from "../time-slots.js";
 import { collectLogWith, type LogAnswers, type Message } from "./collect-log-report.js";
 import { levelClassOf } from "./level-classes.js";
 import { MAX_BARS } from "./levels-panel.js";

@@ -1,9 +1,9 @@
 /** The timeline of errors, warnings and other lines. */
 
 import type { AnswerRow } from "../answer-rows.js";
-import type { SlotGrid } from "../cube/time-slots.js";
-import { DAY } from "../cube/time-slots.js";
 import type { Panel, PanelRow } from "../report-model.js";
+import type { SlotGrid } from "../time-slots.js";
+import { DAY } from "../time-slots.js";
 import { wallTimeText } from "../verdict/times.js";
 import { countLevels } from "./level-classes.js";
 

@@ -1,7 +1,7 @@
 /** Evaluates each file of a report on its own. */
 
 import type { AnswerRow } from "../answer-rows.js";
-import { gridOf } from "../verdict/collect-verdict.js";
+import { gridOf } from "../collect-verdict.js";
 import { type FileEvidence, MIN_SHARE } from "../verdict/evidence.js";
 import { MIN_COMPARED_RECORDS, type Periods, periodsOf } from "../verdict/periods.js";
 import { type FileContext, type FileRemarks, type FileShare, fileRemarks } from "../verdict/single-files.js";

@@ -4,8 +4,8 @@ import { IS_ERROR_BY_WORDS, LEVEL_OR_WORDS } from "../../analysis/error-conditio
 import { groupByPattern } from "../../analysis/patterns/count-patterns.js";
 import { sqlBucket } from "../../base/sql-text.js";
 import type { ReportOptions } from "../access-report.js";
-import type { SlotGrid } from "../cube/time-slots.js";
 import { clock, type QueryParameters, select } from "../report-queries.js";
+import type { SlotGrid } from "../time-slots.js";
 import type { IncidentScope, VerdictSpan } from "../verdict/incident.js";
 
 /** Candidate field names in lowercase, in order of preference. */

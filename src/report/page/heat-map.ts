@@ -1,8 +1,8 @@
 /** Requests by weekday and hour, averaged over the weeks of the selection. */
 
 import type { Cube } from "../cube/cube.js";
-import { DAY } from "../cube/time-slots.js";
 import { html, type Markup } from "../markup.js";
+import { DAY } from "../time-slots.js";
 import { HOUR, hourOfDay, twoDigits, WEEKDAYS, weekdayOf } from "../verdict/times.js";
 import { commandOf, hoursSql } from "./commands.js";
 import { drawer, panelHead } from "./panel-view.js";

@@ -1,9 +1,9 @@
 /** The interactive page. It rerenders from the cube whenever the selection or the view changes. */
 
 import type { Cube } from "../cube/cube.js";
-import { DAY } from "../cube/time-slots.js";
 import { formatBytes, formatCount, formatShare } from "../figures.js";
 import { html, type Markup } from "../markup.js";
+import { DAY } from "../time-slots.js";
 import { changesOf, type Finding, findingsOf } from "../verdict/findings.js";
 import { type Periods, periodsOf } from "../verdict/periods.js";
 import { dayText, HOUR, lengthText, rangeText } from "../verdict/times.js";

@@ -1,8 +1,8 @@
 /** The timeline: bars for the chosen metric, a separate lane for errors, and the selection. */
 
-import { DAY } from "../cube/time-slots.js";
 import { formatBytes, formatCount, formatSeconds } from "../figures.js";
 import { html, type Markup } from "../markup.js";
+import { DAY } from "../time-slots.js";
 import type { Periods } from "../verdict/periods.js";
 import { clockText, dayText, HOUR, monthName, monthsBetween, yearOf } from "../verdict/times.js";
 import { isWhole } from "./selection.js";

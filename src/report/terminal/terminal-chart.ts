@@ -8,10 +8,10 @@ import {
   type Series,
   type SeriesColor,
   type TimeChart,
-} from "../charts/chart-model.js";
-import { extremesOf, stacked } from "../charts/time-chart.js";
-import { lastComplete, timeTicks } from "../charts/time-intervals.js";
-import { type ValueAxis, valueAxis, valueText, widthText } from "../charts/units.js";
+} from "../../charts/chart-model.js";
+import { extremesOf, stacked } from "../../charts/time-chart.js";
+import { lastComplete, timeTicks } from "../../charts/time-intervals.js";
+import { type ValueAxis, valueAxis, valueText, widthText } from "../../charts/units.js";
 import { asciiText, type Paint, painter, type TerminalOptions } from "./terminal-style.js";
 import { bar, leftAligned, sparkline } from "./terminal-text.js";
 

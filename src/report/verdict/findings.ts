@@ -1,7 +1,7 @@
 /** Finds what needs attention in the comparison period, and what changed. */
 
-import type { SlotGrid } from "../cube/time-slots.js";
 import { formatCount, formatSeconds, formatShare } from "../figures.js";
+import type { SlotGrid } from "../time-slots.js";
 import type { SlotRange } from "./periods.js";
 import { clockText, dayText, HOUR } from "./times.js";
 

@@ -1,7 +1,5 @@
 /** Adds to a verdict the log's incidents with their causes, and the anomalies of its traffic. */
 
-import type { Spread } from "../../analysis/anomaly/baseline.js";
-import type { LogSpan } from "../../analysis/anomaly/buckets.js";
 import {
   expectedCount,
   findTrafficAnomalies,
@@ -13,29 +11,31 @@ import {
   type TrafficAnomaly,
   trustedSpan,
 } from "../../analysis/anomaly/log-anomalies.js";
+import { LOOK_BACK_MS } from "../../analysis/causes/compare-window.js";
 import { withScope } from "../../analysis/incidents/describe-incident.js";
 import { type FoundIncident, findIncidents, MIN_SLOW_MS } from "../../analysis/incidents/find-incidents.js";
 import type { Outage } from "../../analysis/incidents/outages.js";
 import type { Surge } from "../../analysis/incidents/surges.js";
 import type { Answers } from "../../analysis/run-named.js";
 import type { RunQuery } from "../../analysis/run-query.js";
-import { LOOK_BACK_MS } from "../../analysis/why/compare-window.js";
-import { columnsOf, filesOf } from "../../analysis/why/explain-why.js";
-import { countIn } from "../../analysis/why/time-windows.js";
+import type { Spread } from "../../analysis/series/baseline.js";
+import type { LogSpan } from "../../analysis/series/buckets.js";
+import { countIn } from "../../analysis/series/time-windows.js";
 import {
   type Measures,
   readTimeline,
   type Timeline,
   type TimelineQueries,
   timelineQueries,
-} from "../../analysis/why/timeline.js";
-import type { Explanation, TimeWindow, WhyRequest } from "../../analysis/why/why-model.js";
+} from "../../analysis/series/timeline.js";
+import type { Explanation, TimeWindow, WhyRequest } from "../../analysis/series/why-model.js";
+import { columnsOf, filesOf } from "../../analysis/why/explain-why.js";
 import { mayFeignDeviation } from "../../job/gaps.js";
 import type { ReportOptions } from "../access-report.js";
-import type { SlotGrid } from "../cube/time-slots.js";
 import { formatCount, formatSeconds } from "../figures.js";
 import { localTime } from "../local-time.js";
 import type { ReportSummary } from "../report-model.js";
+import type { SlotGrid } from "../time-slots.js";
 import type { Finding } from "./findings.js";
 import type { Periods } from "./periods.js";
 import { clockText, dayText } from "./times.js";

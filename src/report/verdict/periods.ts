@@ -1,6 +1,6 @@
 /** Chooses the periods to compare: the selection or the end of the log, and an earlier period of the same length. */
 
-import { DAY, type SlotGrid } from "../cube/time-slots.js";
+import { DAY, type SlotGrid } from "../time-slots.js";
 import { HOUR, lengthText } from "./times.js";
 
 /** A half-open range of slots. */

@@ -1,7 +1,7 @@
 /** Formats times and durations. All times are seconds since 1970 in the cube's time zone. */
 
 import { MONTH_ABBREVIATIONS } from "../../base/time-units.js";
-import { DAY } from "../cube/time-slots.js";
+import { DAY } from "../time-slots.js";
 
 export const HOUR = 3600;
 const MINUTE = 60;

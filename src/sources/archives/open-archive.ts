@@ -12,12 +12,12 @@ import { contentBytesOf, FileAppender, openTemporaryFile, type TemporaryFile } f
 import { decodedText } from "../decoding/decoded-text.js";
 import { DecodingError, inputErrorOf, serializeError } from "../decoding/decoding-error.js";
 import { partsFrom, UNEXPECTED_END } from "../decoding/parts.js";
+import { type TarMember, tarMembers } from "../decoding/tar.js";
 import { readerAt } from "../files/read-at.js";
 import { InputError } from "../model/input-error.js";
 import { FetchError } from "../objects/fetch-error.js";
 import { headOf, type OpenFile, sampleText } from "../reading/encodings.js";
 import { fileLocator } from "../reading/open-reader.js";
-import { type TarMember, tarMembers } from "./tar.js";
 
 /** The members are in the archive itself, or in a temporary file. */
 export interface OpenArchive extends TemporaryFile {

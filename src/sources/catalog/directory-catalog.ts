@@ -9,14 +9,14 @@ import { includesPartOf, permittedGlobs } from "../../job/source-rights.js";
 import type { Sources } from "../../job/submitter.js";
 import type { Clock } from "../../ports/clock.js";
 import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
+import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
 import { identityOf } from "../files/file-identity.js";
+import { PinnedFiles } from "../files/pinned-files.js";
 import type { WatchedSource } from "../gaps/gap-watcher.js";
 import { unreadableFile } from "../model/unreadable-file.js";
-import { ConfinedDirectory, type SourceScope } from "./confined-directory.js";
 import { FileInspector } from "./file-inspector.js";
 import { HeldFiles, isContentOf } from "./held-files.js";
 import type { MemberRequest } from "./inspector.js";
-import { PinnedFiles } from "./pinned-files.js";
 
 export interface NamedDirectory extends SourceOffer, Pick<SourceScope, "directory" | "excluded"> {
   /** The zone of timestamps that have none, unless a query names one. */

@@ -9,10 +9,12 @@ import type { IndexNeedles } from "../../job/needles.js";
 import type { Locator } from "../../ports/executor.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
 import type { Discovery } from "../discover.js";
+import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
 import { identityOf } from "../files/file-identity.js";
 import { versionWith } from "../files/file-version.js";
-import type { Snapshot } from "../files/snapshot.js";
+import { canReopen, MAX_PINNED_FILES, pathOfOpen } from "../files/pinned-files.js";
 import { IndexStore } from "../index/index-store.js";
+import type { Snapshot } from "../model/file-state.js";
 import { InputError } from "../model/input-error.js";
 import { isBeingWritten } from "../model/quiet-time.js";
 import type { DescribedFile, Listing, Source } from "../model/source.js";
@@ -22,12 +24,10 @@ import { describeFile } from "../sampling/describe-file.js";
 import { KEY_SAMPLE_BYTES } from "../sampling/sample-keys.js";
 import { seekTime } from "../sampling/seek-time.js";
 import { timeSpanOf } from "../sampling/time-span.js";
-import { ConfinedDirectory, type SourceScope } from "./confined-directory.js";
 import type { DescriptionCache } from "./description-cache.js";
 import type { FileGenerations } from "./file-generations.js";
 import { descriptionOf } from "./job-description.js";
 import type { OpenArchives } from "./open-archives.js";
-import { canReopen, MAX_PINNED_FILES, pathOfOpen } from "./pinned-files.js";
 
 export interface DirectoryRequest extends Omit<DescribeRequest, "source" | "submitter">, SourceScope {
   readonly wallMs: number;

@@ -9,9 +9,9 @@ import type { ManifestFile } from "../../job/manifest.js";
 import { foldDigests } from "../../job/vertex-key.js";
 import type { OpenOutcome } from "../../ports/source-catalog.js";
 import { identityOf } from "../files/file-identity.js";
+import { canReopen } from "../files/pinned-files.js";
 import { fileLocator } from "../reading/open-reader.js";
 import type { FileInspector } from "./file-inspector.js";
-import { canReopen } from "./pinned-files.js";
 
 /** Stays below the usual limit of 1024 descriptors per process. */
 const MAX_HELD_FILES = 512;

@@ -5,9 +5,9 @@ import type { ManifestFile } from "../../job/manifest.js";
 import type { Sources } from "../../job/submitter.js";
 import type { Log } from "../../ports/log.js";
 import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
+import type { SourceScope } from "../files/confined-directory.js";
 import { isWithin } from "../files/walk-files.js";
 import { BackgroundIndexer } from "../index/background-indexer.js";
-import type { SourceScope } from "./confined-directory.js";
 import { DirectoryCatalog, type NamedDirectory } from "./directory-catalog.js";
 import { type LocatedSource, type NodeContext, type ServedSource, sourceTypeOf } from "./source-types.js";
 

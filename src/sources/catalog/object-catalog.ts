@@ -3,8 +3,8 @@
 import { isEncoding, type ManifestFile } from "../../job/manifest.js";
 import { permittedGlobs } from "../../job/source-rights.js";
 import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
+import { displayName, isS3Url, problemWithUrl } from "../model/object-url.js";
 import { unreadableFile } from "../model/unreadable-file.js";
-import { displayName, isS3Url, problemWithUrl } from "../objects/object-url.js";
 import { objectLocator } from "../reading/open-reader.js";
 import { FileInspector } from "./file-inspector.js";
 import { ObjectLocation, parseGeneration } from "./object-location.js";

@@ -1,7 +1,7 @@
 /** Maps the paths of a node's source to URLs. Nothing else on a node builds the URL of an object. */
 
 import { compileGlob } from "../../base/glob.js";
-import { isS3Url, type ListedObject, splitS3Url } from "../objects/object-url.js";
+import { isS3Url, type ListedObject, splitS3Url } from "../model/object-url.js";
 
 export class ObjectLocation {
   /** An S3 prefix that ends in a slash, or the URL of the source's only file. */

@@ -5,7 +5,7 @@
 
 import { closeSync, fstatSync, openSync } from "node:fs";
 import { localArchive, type OpenArchive, openArchive } from "../archives/open-archive.js";
-import { pathOfOpen } from "./pinned-files.js";
+import { pathOfOpen } from "../files/pinned-files.js";
 
 /** As long as a job holds its other files: see `held-files.ts`. */
 const IDLE_MS = 3_600_000;

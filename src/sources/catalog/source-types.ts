@@ -3,8 +3,8 @@
 import type { SourceOffer } from "../../cluster/member.js";
 import type { Clock } from "../../ports/clock.js";
 import type { SourceCatalog } from "../../ports/source-catalog.js";
-import { JournalCatalog, problemWithJournal } from "../journal/journal-catalog.js";
-import { URL_SCHEME } from "../objects/object-url.js";
+import { URL_SCHEME } from "../model/object-url.js";
+import { JournalCatalog, problemWithJournal } from "./journal-catalog.js";
 import { ObjectCatalog, problemWithObjects } from "./object-catalog.js";
 
 /** A source that is declared as `NAME=LOCATION`, where the location is not a directory. */

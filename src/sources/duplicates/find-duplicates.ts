@@ -3,7 +3,7 @@
 import { closeSync, fstatSync, readSync } from "node:fs";
 import { nameList } from "../../base/name-list.js";
 import { identityOf } from "../files/file-identity.js";
-import type { FileStat, Snapshot } from "../files/snapshot.js";
+import type { FileStat, Snapshot } from "../model/file-state.js";
 import { InputError } from "../model/input-error.js";
 import { isBeingWritten } from "../model/quiet-time.js";
 import { type CompressedCopies, type CopyVerdict, hasGzipSizeOf } from "./compressed-copies.js";

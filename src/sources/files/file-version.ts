@@ -5,6 +5,7 @@
 
 import { closeSync, fstatSync, openSync, readSync, type Stats, statSync } from "node:fs";
 import { crc32Of } from "../../base/crc32.js";
+import type { FileVersion } from "../model/file-state.js";
 import { asInputError, InputError } from "../model/input-error.js";
 import { isBeingWritten } from "../model/quiet-time.js";
 
@@ -12,18 +13,6 @@ import { isBeingWritten } from "../model/quiet-time.js";
 export const HEAD_BYTES = 4 * 1024;
 
 type ChangeTimes = Pick<Stats, "ino" | "size" | "mtimeMs" | "ctimeMs">;
-
-/** Distinguishes a file from a later file with the same path. */
-export interface FileVersion {
-  readonly inode: number;
-  readonly size: number;
-  readonly mtimeMs: number;
-  /** The ctime. Undefined if it was so recent that the next change could have the same timestamp. */
-  readonly changedMs: number | undefined;
-  /** The CRC-32 of the first `headBytes` bytes. */
-  readonly headCrc32: number;
-  readonly headBytes: number;
-}
 
 /** Stores the versions of many files in one array. As an object, each takes 150 bytes. */
 export class FileVersions {

@@ -1,17 +1,8 @@
 /** A snapshot records which file each path refers to. Comparing two snapshots shows whether rotation hid a file or listed it twice. */
 
 import { lstatSync, type Stats, statSync } from "node:fs";
+import type { FileStat, Snapshot } from "../model/file-state.js";
 import { identityOf } from "./file-identity.js";
-
-/** The part of `Stats` that is kept per file. */
-export interface FileStat extends Pick<Stats, "dev" | "ino" | "size" | "mtimeMs" | "ctimeMs" | "birthtimeMs"> {
-  readonly isRegular: boolean;
-  /** Whether the path is a symlink. The other fields describe its target. */
-  readonly isSymlink: boolean;
-}
-
-/** By path. The value is undefined for a file that is missing or inaccessible, or whose source has no such metadata. */
-export type Snapshot = ReadonlyMap<string, FileStat | undefined>;
 
 const FIELDS_PER_FILE = 6;
 

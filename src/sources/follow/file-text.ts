@@ -10,7 +10,7 @@ import { skipLeadingNuls } from "../decoding/leading-nuls.js";
 import { type Parts, partsOf } from "../decoding/parts.js";
 import { diskBytesOf, endOfHole } from "../files/leading-hole.js";
 import { type ReadAt, readerAt } from "../files/read-at.js";
-import { SAMPLE_BYTES } from "../sampling/sample.js";
+import { SAMPLE_BYTES } from "../reading/sample.js";
 
 const OWNER_ONLY = 0o600;
 

@@ -1,7 +1,7 @@
 /** Finds the lines of a followed file. As in a query, they end with carriage returns if its start has no newline. */
 
 import { replaceCarriageReturns } from "../decoding/carriage-returns.js";
-import { SAMPLE_BYTES } from "../sampling/sample.js";
+import { SAMPLE_BYTES } from "../reading/sample.js";
 import type { FileText } from "./file-text.js";
 
 export const NEWLINE = 0x0a;

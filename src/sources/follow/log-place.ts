@@ -3,10 +3,11 @@
 import { constants, lstatSync, openSync, readdirSync, realpathSync } from "node:fs";
 import { basename, dirname, join, normalize } from "node:path";
 import { firstWordOf, unrotatedPath } from "../../base/rotated-names.js";
-import { ConfinedDirectory, type SourceScope } from "../catalog/confined-directory.js";
+import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
 import { identityOf } from "../files/file-identity.js";
-import { type FileStat, snapshotOf } from "../files/snapshot.js";
+import { snapshotOf } from "../files/snapshot.js";
 import { FileSource } from "../local/file-source.js";
+import type { FileStat } from "../model/file-state.js";
 import { asInputError, InputError } from "../model/input-error.js";
 import type { Listing } from "../model/source.js";
 

@@ -8,7 +8,7 @@ import { compileGlob } from "../../base/glob.js";
 import { DAY_MS } from "../../base/time-units.js";
 import { compilePermitted } from "../../job/source-rights.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
-import { ConfinedDirectory, type SourceScope } from "../catalog/confined-directory.js";
+import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
 import { watchOnce } from "../follow/source-watch.js";
 import { describeGaps } from "./describe-gaps.js";
 import type { SourceRecord } from "./gap-records.js";

@@ -8,7 +8,7 @@ import { diskBytesOf, endOfHole } from "../files/leading-hole.js";
 import { readerAt, readRange } from "../files/read-at.js";
 import { headOf, sampleText } from "../reading/encodings.js";
 import { stepOf } from "../reading/known-bytes.js";
-import { formatOf } from "../sampling/sample.js";
+import { formatOf } from "../reading/sample.js";
 import { edgeTimeOf } from "../sampling/seek-time.js";
 
 const CHECKED_BYTES = 4096;

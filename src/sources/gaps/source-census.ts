@@ -2,9 +2,9 @@
 
 import { dirname } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { ConfinedDirectory, type SourceScope } from "../catalog/confined-directory.js";
+import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
 import { identityOf } from "../files/file-identity.js";
-import type { FileStat } from "../files/snapshot.js";
+import type { FileStat } from "../model/file-state.js";
 import { InputError } from "../model/input-error.js";
 import type { Losses } from "./judge-losses.js";
 import {

@@ -7,7 +7,7 @@ import { FileAppender, openTemporaryFile, type TemporaryFile } from "../../runti
 import { readerAt } from "../files/read-at.js";
 import type { InputFile } from "../model/source.js";
 import { fileLocator } from "../reading/open-reader.js";
-import { formatOf, sampleOf } from "../sampling/sample.js";
+import { formatOf, sampleOf } from "../reading/sample.js";
 
 /** A descriptor number that is closed earlier could be reused while a span waits for a thread; see `held-files.ts`. */
 const CLOSE_DELAY_MS = 3_600_000;

@@ -6,17 +6,18 @@ import { join, relative } from "node:path";
 import { compileGlob, preferExactMatch, splitGlob } from "../../base/glob.js";
 import type { Locator } from "../../ports/executor.js";
 import { localArchive, openArchive } from "../archives/open-archive.js";
-import { type FileVersion, FileVersions, HEAD_BYTES, versionWith } from "../files/file-version.js";
-import { type Snapshot, snapshotOf } from "../files/snapshot.js";
+import { FileVersions, HEAD_BYTES, versionWith } from "../files/file-version.js";
+import { snapshotOf } from "../files/snapshot.js";
 import { skippedLink, walkFiles } from "../files/walk-files.js";
 import { type Confinement, confinement, forbiddenInput } from "../model/confinement.js";
+import type { FileVersion, Snapshot } from "../model/file-state.js";
 import { asInputError, InputError, isLikeSource } from "../model/input-error.js";
+import { isUrl } from "../model/object-url.js";
 import type { InputFile, Listing, Source } from "../model/source.js";
-import { isUrl } from "../objects/object-url.js";
 import { fileLocator } from "../reading/open-reader.js";
+import { formatOf } from "../reading/sample.js";
 import { describeFile } from "../sampling/describe-file.js";
 import { readHeads, sendToHelper } from "../sampling/file-heads.js";
-import { formatOf } from "../sampling/sample.js";
 
 /** With more files than this, the small ones are described in a batch. */
 const MANY_FILES = 100;

@@ -6,13 +6,13 @@ import type { Extent } from "../../job/extent.js";
 import { openArchive } from "../archives/open-archive.js";
 import { type Confinement, confinement, forbiddenInput } from "../model/confinement.js";
 import { InputError } from "../model/input-error.js";
+import { displayName, isS3Url, isUrl, type ListedObject, problemWithUrl } from "../model/object-url.js";
 import type { InputFile, Listing, Source } from "../model/source.js";
-import { describeEach, describeObject, exampleFinder, noteOnCopies } from "../objects/describe-objects.js";
 import { namingObject } from "../objects/fetch-error.js";
 import { listUrl, type ObjectListing } from "../objects/list-objects.js";
-import { displayName, isS3Url, isUrl, type ListedObject, problemWithUrl } from "../objects/object-url.js";
-import { Spool } from "../objects/spool.js";
 import { objectLocator } from "../reading/open-reader.js";
+import { describeEach, describeObject, exampleFinder, noteOnCopies } from "../sampling/describe-objects.js";
+import { Spool } from "../sampling/spool.js";
 import { holdTemporaryFiles } from "./file-source.js";
 
 export interface ObjectSourceOptions {

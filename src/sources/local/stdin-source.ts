@@ -4,8 +4,8 @@ import type { InputFile, Source } from "../model/source.js";
 import { readsJson } from "../reading/encodings.js";
 import { refuseEncodedStdin } from "../reading/known-bytes.js";
 import { STDIN_LOCATOR } from "../reading/open-reader.js";
+import { formatOf, SAMPLE_BYTES } from "../reading/sample.js";
 import { openStdin, STDIN } from "../reading/stdin-reader.js";
-import { formatOf, SAMPLE_BYTES } from "../sampling/sample.js";
 
 /** `format` is the value of `--format`. The sample is read at once, so that waiting for it does not count toward discovery's timeout. */
 export function stdinSource(format: string | undefined): Source<InputFile> {

@@ -5,8 +5,8 @@
 
 import { compileGlob } from "../../base/glob.js";
 import { nameList } from "../../base/name-list.js";
-import { displayName } from "../objects/object-url.js";
 import { InputError } from "./input-error.js";
+import { displayName } from "./object-url.js";
 
 export interface Confinement {
   /** The command whose arguments these are. */

@@ -1,6 +1,6 @@
 /** An input that cannot be read. The message names the path and says what to do. */
 
-import { displayName, isUrl } from "../objects/object-url.js";
+import { displayName, isUrl } from "./object-url.js";
 
 /** `none` and `ambiguous` are usage errors. The other codes describe a file. */
 export type InputErrorCode =

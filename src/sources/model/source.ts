@@ -5,8 +5,7 @@
 
 import type { Encoding } from "../../job/manifest.js";
 import type { Locator } from "../../ports/executor.js";
-import type { FileVersion } from "../files/file-version.js";
-import type { Snapshot } from "../files/snapshot.js";
+import type { FileVersion, Snapshot } from "./file-state.js";
 import type { InputError } from "./input-error.js";
 
 export interface Source<File extends DescribedFile> {

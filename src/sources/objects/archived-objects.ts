@@ -1,9 +1,9 @@
 /** Objects in an archive storage class, which must be restored before they can be read. */
 
 import { nameList } from "../../base/name-list.js";
+import type { ListedObject } from "../model/object-url.js";
 import { FetchError } from "./fetch-error.js";
 import { probeObject } from "./fetch-object.js";
-import type { ListedObject } from "./object-url.js";
 
 export const ARCHIVE_CLASSES: readonly string[] = ["GLACIER", "DEEP_ARCHIVE"];
 

@@ -2,9 +2,9 @@
 
 import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_threads";
 import { builtFile } from "../../base/package-root.js";
+import type { RemoteObject } from "../model/object-url.js";
 import { FetchError } from "./fetch-error.js";
 import type { FetchOrder, FetchReply, FetchThreadStart } from "./fetch-thread.js";
-import type { RemoteObject } from "./object-url.js";
 import { MIN_WINDOW_BYTES, nextWindow } from "./read-ahead-window.js";
 
 /** Longer than the retries of a request, and shorter than the stall timeout of a scan thread. */

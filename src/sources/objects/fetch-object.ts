@@ -1,5 +1,6 @@
 /** Downloads objects from S3 and HTTP servers. All functions retry, and throw a {@link FetchError}. */
 
+import { isS3Url, type ListedObject, type RemoteObject, splitS3Url } from "../model/object-url.js";
 import { FetchError } from "./fetch-error.js";
 import {
   basicAuthorization,
@@ -12,7 +13,6 @@ import {
   readFailure,
   statusError,
 } from "./http-get.js";
-import { isS3Url, type ListedObject, type RemoteObject, splitS3Url } from "./object-url.js";
 import { withRetries } from "./retries.js";
 import { s3Get } from "./s3-get.js";
 

@@ -5,9 +5,9 @@
  */
 
 import { type MessagePort, workerData } from "node:worker_threads";
+import type { RemoteObject } from "../model/object-url.js";
 import { FetchError, type FetchFault } from "./fetch-error.js";
 import { fetchRange } from "./fetch-object.js";
-import type { RemoteObject } from "./object-url.js";
 
 export interface FetchThreadStart {
   readonly port: MessagePort;

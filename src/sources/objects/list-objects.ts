@@ -8,12 +8,12 @@
 import { compileGlob, type Glob, preferExactMatch, splitGlob } from "../../base/glob.js";
 import { nameList } from "../../base/name-list.js";
 import type { Extent } from "../../job/extent.js";
+import { displayName, isS3Url, type ListedObject, splitS3Url } from "../model/object-url.js";
 import { ARCHIVE_CLASSES, ArchivedObjects } from "./archived-objects.js";
 import { partitionOutside } from "./date-partitions.js";
 import { FetchError } from "./fetch-error.js";
 import { probeObject, quotedEtag } from "./fetch-object.js";
 import { readText } from "./http-get.js";
-import { displayName, isS3Url, type ListedObject, splitS3Url } from "./object-url.js";
 import { withRetries } from "./retries.js";
 import { s3Get } from "./s3-get.js";
 

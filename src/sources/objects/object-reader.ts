@@ -3,9 +3,9 @@
 import { assert } from "../../base/assert.js";
 import type { ByteReader } from "../../engine/front/bytes.js";
 import type { Locator } from "../../ports/executor.js";
+import type { RemoteObject } from "../model/object-url.js";
 import { Download, readAheadBytes } from "./download.js";
 import { namingObject } from "./fetch-error.js";
-import type { RemoteObject } from "./object-url.js";
 import { alignedEnd, expectedAt, objectOf } from "./read-ahead.js";
 
 /** A smaller request takes just as long. */

@@ -1,10 +1,10 @@
 /** Creates and deletes objects in a bucket. Both functions retry, and throw a {@link FetchError}. */
 
 import { createHash } from "node:crypto";
+import { splitS3Url } from "../model/object-url.js";
 import { FetchError } from "./fetch-error.js";
 import { probeObject, quotedEtag } from "./fetch-object.js";
 import { readBody } from "./http-get.js";
-import { splitS3Url } from "./object-url.js";
 import { withRetries } from "./retries.js";
 import { s3Get } from "./s3-get.js";
 

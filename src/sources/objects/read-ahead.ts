@@ -1,8 +1,8 @@
 /** Downloads the chunks that a scan thread will read next, within one object or across many. */
 
 import type { Locator, ScanRange } from "../../ports/executor.js";
+import type { RemoteObject } from "../model/object-url.js";
 import { Download, readAheadBytes } from "./download.js";
-import type { RemoteObject } from "./object-url.js";
 
 /** Per thread. At 30 ms per request, this allows 1,000 small objects per second. */
 const READ_AHEAD_CHUNKS = 32;

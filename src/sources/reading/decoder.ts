@@ -16,10 +16,10 @@ import { type Parts, partsFrom } from "../decoding/parts.js";
 import type { ReadAt } from "../files/read-at.js";
 import { FrameReader } from "../kept/frame-reader.js";
 import { loadZstd } from "../kept/zstd-codec.js";
+import type { RemoteObject } from "../model/object-url.js";
 import { isBeingWritten } from "../model/quiet-time.js";
 import { FetchError } from "../objects/fetch-error.js";
 import { ObjectReader, type Piece } from "../objects/object-reader.js";
-import type { RemoteObject } from "../objects/object-url.js";
 import { BLOCKS, RingWriter, type SharedRing } from "./block-ring.js";
 import { type BlockSink, GzipMembers } from "./gzip-members.js";
 

@@ -3,7 +3,6 @@
 import { constants, gunzipSync } from "node:zlib";
 import { isDetected, parseSpec } from "../../engine/front/formats.js";
 import { type Encoding, type EncodingStep, isEncoding } from "../../job/manifest.js";
-import { isTar } from "../archives/tar.js";
 import { hasCarriageReturns, replaceCarriageReturns } from "../decoding/carriage-returns.js";
 import { decodedText } from "../decoding/decoded-text.js";
 import { DecodingError, inputErrorOf, serializeError } from "../decoding/decoding-error.js";
@@ -11,10 +10,11 @@ import { JSON_STEPS } from "../decoding/json-converter.js";
 import { jsonFormOf } from "../decoding/json-form.js";
 import { skipLeadingNuls } from "../decoding/leading-nuls.js";
 import { partsFrom, readPrefix } from "../decoding/parts.js";
+import { isTar } from "../decoding/tar.js";
 import { type ReadAt, readRange } from "../files/read-at.js";
 import { InputError } from "../model/input-error.js";
-import { SAMPLE_BYTES } from "../sampling/sample.js";
 import { stepOf } from "./known-bytes.js";
+import { SAMPLE_BYTES } from "./sample.js";
 
 /** An open file, an archive member or an object. `path` appears in errors. */
 export interface OpenFile {

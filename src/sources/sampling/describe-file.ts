@@ -13,7 +13,7 @@ import type { DeferredDetection, InputFile } from "../model/source.js";
 import { headOf, type OpenFile, sampleText } from "../reading/encodings.js";
 import { isBinary } from "../reading/known-bytes.js";
 import { fileLocator } from "../reading/open-reader.js";
-import { formatOf, sampleOf } from "./sample.js";
+import { formatOf, sampleOf } from "../reading/sample.js";
 import { startOf } from "./seek-time.js";
 import { firstTimeOf } from "./time-span.js";
 

@@ -8,12 +8,12 @@ import { crc32 } from "node:zlib";
 import { builtFile } from "../../base/package-root.js";
 import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { HELPER_OPTIONS, registerPrestarted, takePrestarted } from "../../runtime/prestarted-threads.js";
-import { isTar } from "../archives/tar.js";
 import { hasCarriageReturns } from "../decoding/carriage-returns.js";
 import { jsonFormOf } from "../decoding/json-form.js";
+import { isTar } from "../decoding/tar.js";
 import { HEAD_BYTES } from "../files/file-version.js";
 import { stepOf } from "../reading/known-bytes.js";
-import { formatOf, SAMPLE_BYTES } from "./sample.js";
+import { formatOf, SAMPLE_BYTES } from "../reading/sample.js";
 
 export interface FileHead {
   readonly format: string;

@@ -4,7 +4,7 @@ import { columnsInLines, keyedSpecOf, MAX_COLUMNS, splitLines, withColumns } fro
 import { type ReadAt, readRange } from "../files/read-at.js";
 import type { InputFile, SampledFormat } from "../model/source.js";
 import { isOneShot, withReader } from "../reading/open-reader.js";
-import { SAMPLE_BYTES } from "./sample.js";
+import { SAMPLE_BYTES } from "../reading/sample.js";
 
 /** Total number of bytes sampled for one query, divided evenly among its files. */
 export const KEY_SAMPLE_BYTES = 4 * 1024 * 1024;

@@ -5,10 +5,10 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { Batch } from "../../../src/engine/batches/batch.js";
 import { GroupTable } from "../../../src/engine/kernels/group-table.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { BEST_SIDE_ROW, SORT_ENTRY_BYTES } from "../../../src/engine/kernels/layout.js";
-import { Batch } from "../../../src/engine/operators/batch.js";
 import { openPartial } from "../../../src/engine/partial/partial-format.js";
 import { partialSchemaOf } from "../../../src/engine/partial/partial-schema.js";
 import { mapPlanDigest } from "../../../src/engine/plan.js";

@@ -3,9 +3,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { MergeAccumulator } from "../../../src/engine/accumulator.js";
-import { answerOf } from "../../../src/engine/finish/answer.js";
-import { combineFinish, isStageParallel, runFinishTask } from "../../../src/engine/finish/parallel-finish.js";
-import { runStages, type StageWorkspaces } from "../../../src/engine/finish/stages.js";
+import { answerOf } from "../../../src/engine/answer/answer.js";
+import { combineFinish, isStageParallel, runFinishTask } from "../../../src/engine/answer/parallel-finish.js";
+import { runStages, type StageWorkspaces } from "../../../src/engine/answer/stages.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import type { MapPlan, QueryPlan } from "../../../src/engine/plan.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";

@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { Batch } from "../../../src/engine/batches/batch.js";
 import { joinRecords } from "../../../src/engine/formats/interpreter/join-records.js";
 import { splitLines } from "../../../src/engine/formats/lines/lines.js";
 import { RULES } from "../../../src/engine/formats/lines/record-shapes.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
-import { Batch } from "../../../src/engine/operators/batch.js";
 import { recordRule } from "../../../src/engine/operators/record-rule.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { field, memoryReader, plan, tableOf, wholeRange } from "../../unit/engine/plans.js";

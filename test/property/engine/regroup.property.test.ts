@@ -2,6 +2,7 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { Batch } from "../../../src/engine/batches/batch.js";
 import { GroupTable } from "../../../src/engine/kernels/group-table.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import {
@@ -11,7 +12,6 @@ import {
   SORT_COUNTER_BYTES,
   SORT_ENTRY_BYTES,
 } from "../../../src/engine/kernels/layout.js";
-import { Batch } from "../../../src/engine/operators/batch.js";
 import { RowMerger } from "../../../src/engine/partial/row-merger.js";
 import { rowSchema } from "../../../src/engine/partial/row-schema.js";
 import type { ValueType } from "../../../src/engine/plan.js";

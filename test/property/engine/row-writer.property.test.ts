@@ -2,6 +2,7 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { csvFormat, ndjsonFormat } from "../../../src/client/text-formats.js";
 import { finishQuery } from "../../../src/engine/finish/finish-query.js";
 import { areRowsWritable } from "../../../src/engine/finish/row-writer.js";
 import { COMBINED } from "../../../src/engine/formats/definitions/known/access-log.js";
@@ -9,7 +10,6 @@ import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import type { QueryPlan } from "../../../src/engine/plan.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
-import { csvFormat, ndjsonFormat } from "../../../src/report/text-formats.js";
 import { memoryReader, wholeRange } from "../../unit/engine/plans.js";
 import { logText } from "./log-text.js";
 

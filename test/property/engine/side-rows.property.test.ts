@@ -1,12 +1,12 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { Batch, type Column } from "../../../src/engine/batches/batch.js";
 import { estimateDistinct, REGISTER_BITS } from "../../../src/engine/functions/aggregates/approximate-distinct.js";
 import { middleOfBin } from "../../../src/engine/functions/aggregates/approximate-quantile.js";
 import { nearestDouble } from "../../../src/engine/functions/aggregates/exact-parts.js";
 import type { VectorAddress } from "../../../src/engine/kernels/kernel-exports.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { VECTOR } from "../../../src/engine/kernels/layout.js";
-import { Batch, type Column } from "../../../src/engine/operators/batch.js";
 import { binOfDouble, fractionOf, partOfDouble, partOfSquare, rankOfBytes } from "./reference-side-rows.js";
 
 const kernels = Kernels.instantiate();

@@ -2,8 +2,8 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { sealFirstRows } from "../../../src/engine/answer/parallel-finish.js";
 import { finishLazily } from "../../../src/engine/finish/finish-query.js";
-import { sealFirstRows } from "../../../src/engine/finish/parallel-finish.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { groupBucketOf } from "../../../src/engine/partial/group-bucket.js";
 import { isSliceable, partialSize } from "../../../src/engine/partial/partial-size.js";

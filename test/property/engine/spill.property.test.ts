@@ -2,9 +2,9 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { answerOf } from "../../../src/engine/finish/answer.js";
+import { answerOf } from "../../../src/engine/answer/answer.js";
+import { runStages } from "../../../src/engine/answer/stages.js";
 import { finishQuery } from "../../../src/engine/finish/finish-query.js";
-import { runStages } from "../../../src/engine/finish/stages.js";
 import { COMBINED } from "../../../src/engine/formats/definitions/known/access-log.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import type { MapPlan, QueryPlan } from "../../../src/engine/plan.js";

@@ -2,11 +2,11 @@
 
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type Answer, answerOf } from "../../../src/engine/finish/answer.js";
-import { runStages, type StageWorkspaces } from "../../../src/engine/finish/stages.js";
+import { type Answer, answerOf } from "../../../src/engine/answer/answer.js";
+import { runStages, type StageWorkspaces } from "../../../src/engine/answer/stages.js";
+import { ScalarError } from "../../../src/engine/errors/scalar-error.js";
 import { windowsInOrder } from "../../../src/engine/finish/windows-in-order.js";
 import { COMBINED } from "../../../src/engine/formats/definitions/known/access-log.js";
-import { ScalarError } from "../../../src/engine/functions/scalar-error.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";

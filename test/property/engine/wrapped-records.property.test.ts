@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { Batch } from "../../../src/engine/batches/batch.js";
 import { formatByName } from "../../../src/engine/formats/definitions/formats.js";
 import { joinWrapped } from "../../../src/engine/formats/interpreter/join-texts.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
-import { Batch } from "../../../src/engine/operators/batch.js";
 import { TextJoiner } from "../../../src/engine/operators/text-joiner.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { bytesOf, field, memoryReader, plan, tableOf, wholeRange } from "../../unit/engine/plans.js";

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { VertexKey } from "../../../src/base/ids.js";
+import { Batch } from "../../../src/engine/batches/batch.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { BATCH_ROWS, VECTOR } from "../../../src/engine/kernels/layout.js";
-import { Batch } from "../../../src/engine/operators/batch.js";
 import { ZoneMapBuilder } from "../../../src/engine/operators/zone-map-builder.js";
 import type { MapPlan } from "../../../src/engine/plan.js";
 import { type RangeStats, type TimeSpan, timeLimitsOf } from "../../../src/engine/plan-time.js";

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import type { Incident } from "../../../src/analysis/why/why-model.js";
+import type { Incident } from "../../../src/analysis/series/why-model.js";
 import { whyText } from "../../../src/cli/search/why-text.js";
 import { openClient } from "../../../src/client/open-client.js";
 import { searchLogs } from "../../../src/client/search/search-logs.js";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { findOnset, type Rise } from "../../../src/analysis/why/find-onset.js";
+import { findOnset, type Rise } from "../../../src/analysis/series/find-onset.js";
 import { SeededRandom } from "../../../src/base/seeded-random.js";
 
 const MINUTE_MS = 60_000;

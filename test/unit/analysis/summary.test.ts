@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { causeSentence, clockOf } from "../../../src/analysis/why/summary.js";
+import { causeSentence, clockOf } from "../../../src/analysis/causes/summary.js";
 
 const onsetMs = Date.parse("2026-03-02T14:02:00Z");
 const finding = (field: string, value: string, more = {}) => ({

@@ -1,14 +1,14 @@
 import { describe, expect, it, vi } from "vitest";
 import { percent } from "../../../src/base/percent.js";
+import { COMMANDS } from "../../../src/cli/lazy-commands.js";
 import { wholeNumber } from "../../../src/cli/options/value-parsers.js";
 import { progressText } from "../../../src/cli/output/progress-bar.js";
-import { COMMANDS } from "../../../src/cli/program/lazy-commands.js";
 import { CommandError, EXIT, exitCodeOf } from "../../../src/client/exit-codes.js";
 import { parseTime, timesOf } from "../../../src/client/time-range.js";
+import { QueryError } from "../../../src/engine/errors/query-error.js";
+import { ScalarError } from "../../../src/engine/errors/scalar-error.js";
 import { FormatError } from "../../../src/engine/formats/model/format-error.js";
-import { ScalarError } from "../../../src/engine/functions/scalar-error.js";
 import { ScanError } from "../../../src/engine/operators/scan-error.js";
-import { QueryError } from "../../../src/engine/sql/query-error.js";
 import { InputError } from "../../../src/sources/model/input-error.js";
 
 const NOW_MS = Date.UTC(2024, 0, 31, 12);

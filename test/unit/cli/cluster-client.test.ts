@@ -4,7 +4,7 @@ import { EXIT } from "../../../src/client/exit-codes.js";
 import { jobRequestOf, runJob, submitJob, withdraw } from "../../../src/client/remote/jobs.js";
 import { NodeClientError, type SubmittedJob } from "../../../src/client/remote/node-client.js";
 import { type NodeCalls, RoamingClient } from "../../../src/client/remote/roaming-client.js";
-import { refusal } from "../../../src/node/adapters/grpc/error-details.js";
+import { refusal } from "../../../src/wire/error-details.js";
 
 const unexpectedCall = (): never => {
   throw new Error("unexpected call");

@@ -8,8 +8,8 @@ import type { JobRequest } from "../../../src/job/request.js";
 import { NO_COUNTERS, type ResultTable } from "../../../src/job/result.js";
 import type { JobStatus } from "../../../src/job/status.js";
 import { withoutContinued } from "../../../src/job/status.js";
-import { GrpcExchange } from "../../../src/node/adapters/grpc/exchange.js";
-import { type GrpcServer, openGrpcServer } from "../../../src/node/adapters/grpc/server.js";
+import { GrpcExchange } from "../../../src/node/adapters/grpc/peers/exchange.js";
+import { type GrpcServer, openGrpcServer } from "../../../src/node/adapters/grpc/services/server.js";
 import { answerWith } from "../node/answering-node.js";
 import { runningStatus } from "./running-status.js";
 

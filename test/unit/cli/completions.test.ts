@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
 import { manPage } from "../../../scripts/build/lib/man-page.js";
+import { COMMANDS } from "../../../src/cli/lazy-commands.js";
 import { completionScript } from "../../../src/cli/program/completions.js";
-import { COMMANDS } from "../../../src/cli/program/lazy-commands.js";
 import { programOutlines } from "../../../src/cli/program/program-outlines.js";
 
 const programs = await programOutlines(COMMANDS);

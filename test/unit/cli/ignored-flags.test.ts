@@ -1,9 +1,9 @@
 /** Parses command lines with the real commands, whose actions are replaced. */
 
 import { expect, test, vi } from "vitest";
+import { COMMANDS } from "../../../src/cli/lazy-commands.js";
 import { printMessage } from "../../../src/cli/output/print-message.js";
 import { programWith } from "../../../src/cli/program/client-program.js";
-import { COMMANDS } from "../../../src/cli/program/lazy-commands.js";
 
 vi.mock("../../../src/cli/output/print-message.js");
 

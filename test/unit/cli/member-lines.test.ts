@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { memberLines } from "../../../src/cli/cluster/member-lines.js";
 import { findMember } from "../../../src/cli/commands/retire.js";
-import type { ListedMember } from "../../../src/node/adapters/grpc/wire-cluster.js";
+import type { ListedMember } from "../../../src/wire/wire-cluster.js";
 import { member } from "../cluster/membership-node.js";
 
 const web = { name: "web", shared: false };

@@ -7,9 +7,9 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { defaultNode } from "../../../src/client/remote/default-node.js";
 import { SignedAccess } from "../../../src/client/remote/node-access.js";
 import { saveSignedIn } from "../../../src/client/remote/signed-in.js";
-import { GrpcExchange } from "../../../src/node/adapters/grpc/exchange.js";
-import { openGrpcServer } from "../../../src/node/adapters/grpc/server.js";
-import { type ClusterFile, makeCluster, renewCluster } from "../../../src/node/security/cluster-file.js";
+import { type ClusterFile, makeCluster, renewCluster } from "../../../src/credentials/cluster-file.js";
+import { GrpcExchange } from "../../../src/node/adapters/grpc/peers/exchange.js";
+import { openGrpcServer } from "../../../src/node/adapters/grpc/services/server.js";
 import { answerWith } from "../node/answering-node.js";
 import { credentialOf, removeTrusts, trustOf } from "../node/rights/secured-node.js";
 

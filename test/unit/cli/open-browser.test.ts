@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { openBrowser } from "../../../src/cli/console/open-browser.js";
+import { openBrowser } from "../../../src/cli/output/open-browser.js";
 
 test.each([false, true])(
   "The browser's launcher gets a private file instead of the URL with the token (snap: %s)",

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { displayWidth, safeText } from "../../../src/base/safe-text.js";
-import { listingText } from "../../../src/cli/output/listing.js";
+import { listingText } from "../../../src/cli/options/listing.js";
 import { formatTable, type OutputFormat } from "../../../src/cli/output/print-table.js";
 import { terminalColumns } from "../../../src/cli/output/terminal-columns.js";
 import { NO_COUNTERS, type ResultTable } from "../../../src/job/result.js";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { WaitingNote, waitingText } from "../../../src/cli/cluster/waiting-note.js";
+import { WaitingNote, waitingText } from "../../../src/cli/output/waiting-note.js";
 
 const five = { name: "web-5", absentMs: 4_200, returnMs: 60_000 };
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { runLocalQuery, streamLocalQuery } from "../../../src/client/local/local-query.js";
-import { csvFormat } from "../../../src/report/text-formats.js";
+import { csvFormat } from "../../../src/client/text-formats.js";
 
 const line = (row: number): string =>
   `10.0.0.1 - - [10/Oct/2024:13:00:00 +0000] "GET /${row} HTTP/1.1" 200 ${row} "-" "-"\n`;

@@ -7,7 +7,7 @@ import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { scalarFunction } from "../../../src/engine/functions/catalog.js";
-import { timeZoneNamed } from "../../../src/engine/functions/scalar/time-zone.js";
+import { timeZoneNamed } from "../../../src/engine/time/time-zone.js";
 
 /** Zones with 30 minutes of daylight saving time, with none, with abolished DST, and in the southern hemisphere. */
 const ZONES = ["Europe/Berlin", "Australia/Lord_Howe", "Asia/Kolkata", "America/Sao_Paulo", "America/St_Johns"];

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { nodeId } from "../../../src/base/ids.js";
-import { MemberLoads } from "../../../src/cluster/reduction/stragglers/member-loads.js";
+import { MemberLoads } from "../../../src/cluster/reduction/speeds/member-loads.js";
 import { viewOf } from "./cluster-cores.js";
 
 const VIEW = viewOf("a", "a b c d e f");

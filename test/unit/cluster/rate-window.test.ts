@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { RateWindow } from "../../../src/cluster/reduction/stragglers/rate-window.js";
+import { RateWindow } from "../../../src/cluster/reduction/speeds/rate-window.js";
 
 describe("The recent rate", () => {
   it("is unknown before the minimum time", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { isSlow, isVerySlow } from "../../../src/cluster/reduction/stragglers/slowness.js";
+import { isSlow, isVerySlow } from "../../../src/cluster/reduction/speeds/slowness.js";
 
 describe("A span is slow", () => {
   it.each([

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { downloadRoute, durationsRoute, linesRoute } from "../../../src/console/explore/line-routes.js";
 import type { DurationsEvent, LinesEvent } from "../../../src/console/explore/model.js";
-import type { Route } from "../../../src/console/route.js";
-import type { Scope } from "../../../src/console/scope.js";
+import type { Route } from "../../../src/service/route.js";
+import type { Scope } from "../../../src/service/scope.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-lines-"));
 afterAll(() => rmSync(directory, { recursive: true }));

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { MemoryShares } from "../../../src/console/memory-shares.js";
+import { MemoryShares } from "../../../src/service/memory-shares.js";
 
 const MIB = 2 ** 20;
 const { signal } = new AbortController();

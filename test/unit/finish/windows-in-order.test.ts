@@ -1,8 +1,8 @@
 /** Rows that the kernels pass to the next stage, in a thread that runs one plan repeatedly. */
 
 import { expect, test } from "vitest";
-import { answerOf } from "../../../src/engine/finish/answer.js";
-import { runStages } from "../../../src/engine/finish/stages.js";
+import { answerOf } from "../../../src/engine/answer/answer.js";
+import { runStages } from "../../../src/engine/answer/stages.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import type { MapPlan } from "../../../src/engine/plan.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";

@@ -1,7 +1,7 @@
 /** A stub node whose services return responses supplied by the test. */
 
 import type { NodeId } from "../../../src/base/ids.js";
-import type { GrpcServer } from "../../../src/node/adapters/grpc/server.js";
+import type { GrpcServer } from "../../../src/node/adapters/grpc/services/server.js";
 import { MemoryExchanges } from "../../../src/node/adapters/memory/exchange.js";
 import type { NodeService } from "../../../src/node/node-service.js";
 import { SourceFinder } from "../../../src/planner/source-files.js";

@@ -2,12 +2,12 @@ import { createServer as createHttpServer } from "node:http";
 import { type AddressInfo, createServer, type Server } from "node:net";
 import { afterEach, describe, expect, test } from "vitest";
 import { findNode } from "../../../src/client/remote/find-node.js";
-import { GrpcExchange } from "../../../src/node/adapters/grpc/exchange.js";
-import { nodeProblem, tokenProblem } from "../../../src/node/adapters/grpc/node-problem.js";
-import { openGrpcServer } from "../../../src/node/adapters/grpc/server.js";
-import { temporaryIdentity } from "../../../src/node/adapters/libp2p/identity.js";
+import { makeCluster } from "../../../src/credentials/cluster-file.js";
+import { GrpcExchange } from "../../../src/node/adapters/grpc/peers/exchange.js";
+import { openGrpcServer } from "../../../src/node/adapters/grpc/services/server.js";
 import { openPeerNetwork } from "../../../src/node/adapters/libp2p/peer-network.js";
-import { makeCluster } from "../../../src/node/security/cluster-file.js";
+import { nodeProblem, tokenProblem } from "../../../src/transport/grpc/node-problem.js";
+import { temporaryIdentity } from "../../../src/transport/libp2p/identity.js";
 import { removeTrusts, trustOf } from "./rights/secured-node.js";
 
 const closers: (() => unknown)[] = [];

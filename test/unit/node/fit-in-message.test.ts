@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { SourceFile } from "../../../src/generated/logmr/v1/cluster.js";
-import { MAX_MESSAGE_BYTES } from "../../../src/node/adapters/grpc/channel.js";
-import { fitInMessage } from "../../../src/node/adapters/grpc/fit-in-message.js";
+import { MAX_MESSAGE_BYTES } from "../../../src/transport/grpc/channel.js";
+import { fitInMessage } from "../../../src/transport/grpc/fit-in-message.js";
 
 const bytesOf = (file: SourceFile): number => SourceFile.encode(file).finish().length;
 const files = (count: number): readonly SourceFile[] =>

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { encodeFrame, FrameDecoder, MAX_FRAME_BYTES } from "../../../src/node/adapters/libp2p/framing.js";
+import { encodeFrame, FrameDecoder, MAX_FRAME_BYTES } from "../../../src/transport/libp2p/framing.js";
 
 test("Messages round-trip, however the stream splits them", () => {
   const messages = fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 20 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { GrpcExchange } from "../../../src/node/adapters/grpc/exchange.js";
-import { openGrpcServer } from "../../../src/node/adapters/grpc/server.js";
+import { GrpcExchange } from "../../../src/node/adapters/grpc/peers/exchange.js";
+import { openGrpcServer } from "../../../src/node/adapters/grpc/services/server.js";
 import { reflectService } from "../../e2e/reflection-client.js";
 import { answerWith } from "./answering-node.js";
 

@@ -9,8 +9,8 @@ import {
 } from "@grpc/grpc-js";
 import { expect, onTestFinished, test } from "vitest";
 import { ExchangeClient, type ExchangeServer, ExchangeService } from "../../../src/generated/logmr/v1/exchange.js";
-import { GuardedServer, guarded } from "../../../src/node/adapters/grpc/guarded-server.js";
-import { bind } from "../../../src/node/adapters/grpc/server.js";
+import { bind } from "../../../src/node/adapters/grpc/services/server.js";
+import { GuardedServer, guarded } from "../../../src/transport/grpc/guarded-server.js";
 
 type Handler = ExchangeServer["pullMany"];
 

@@ -2,9 +2,9 @@ import { expect, test, vi } from "vitest";
 import type { JobId } from "../../../src/base/ids.js";
 import { NO_COUNTERS } from "../../../src/job/result.js";
 import type { FinishedJob, SubmitRefusal } from "../../../src/node/node-service.js";
-import type { QueueMessage } from "../../../src/node/queue/broker.js";
 import { JobQueue } from "../../../src/node/queue/job-queue.js";
 import { processClock } from "../../../src/runtime/clock.js";
+import type { QueueMessage } from "../../../src/transport/nats/broker.js";
 import { runningStatus } from "../cli/running-status.js";
 
 const COMPLETED: FinishedJob = {

@@ -5,10 +5,10 @@ import { NodeClient, type NodeClientError } from "../../../src/client/remote/nod
 import { JobsClient } from "../../../src/generated/logmr/v1/jobs.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest } from "../../../src/job/request.js";
 import type { JobStatus } from "../../../src/job/status.js";
-import { errorInfoOf } from "../../../src/node/adapters/grpc/error-details.js";
-import { GrpcExchange } from "../../../src/node/adapters/grpc/exchange.js";
-import { type GrpcServer, openGrpcServer } from "../../../src/node/adapters/grpc/server.js";
+import { GrpcExchange } from "../../../src/node/adapters/grpc/peers/exchange.js";
+import { type GrpcServer, openGrpcServer } from "../../../src/node/adapters/grpc/services/server.js";
 import type { NodeService, SubmitRefusal } from "../../../src/node/node-service.js";
+import { errorInfoOf } from "../../../src/wire/error-details.js";
 import { answerWith } from "./answering-node.js";
 import { ID, STATUS } from "./job-status-sample.js";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { sourceFileToWire } from "../../../src/node/adapters/grpc/wire-cluster.js";
 import { OWN_REVISIONS } from "../../../src/planner/revisions/own-revisions.js";
+import { sourceFileToWire } from "../../../src/wire/wire-cluster.js";
 import { file, memberOf } from "../planner/planned-cluster.js";
 
 test("the last write stands in for the last line, unless the holder is too old to report times", () => {

@@ -3,8 +3,8 @@ import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { expect, test } from "vitest";
 import { parseHostPort } from "../../../src/base/host-port.js";
 import { nodeId } from "../../../src/base/ids.js";
-import { GrpcExchange } from "../../../src/node/adapters/grpc/exchange.js";
-import { openGrpcServer } from "../../../src/node/adapters/grpc/server.js";
+import { GrpcExchange } from "../../../src/node/adapters/grpc/peers/exchange.js";
+import { openGrpcServer } from "../../../src/node/adapters/grpc/services/server.js";
 import { memberAt, SLICE_REQUEST } from "../../contract/exchange-pair.js";
 
 /** A proxy to an address that can stop forwarding without closing, like a broken network. */

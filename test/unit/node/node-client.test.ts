@@ -2,8 +2,8 @@ import { status as code, Server, ServerCredentials, type sendUnaryData } from "@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { NodeClient } from "../../../src/client/remote/node-client.js";
 import { ClusterService } from "../../../src/generated/logmr/v1/cluster.js";
-import { GrpcExchange } from "../../../src/node/adapters/grpc/exchange.js";
-import { type GrpcServer, openGrpcServer } from "../../../src/node/adapters/grpc/server.js";
+import { GrpcExchange } from "../../../src/node/adapters/grpc/peers/exchange.js";
+import { type GrpcServer, openGrpcServer } from "../../../src/node/adapters/grpc/services/server.js";
 import { answerWith } from "./answering-node.js";
 
 let server: GrpcServer;

@@ -6,9 +6,9 @@ import { evaluateRules } from "../../../src/analysis/rules/evaluate-rules.js";
 import { type Notification, notificationOf } from "../../../src/analysis/rules/notification.js";
 import type { AlertRule, Receiver } from "../../../src/job/alert-rule.js";
 import { type AlertEvent, advanceRule } from "../../../src/job/alert-status.js";
-import { postableAlerts } from "../../../src/node/adapters/notify/alertmanager.js";
-import { Notifier } from "../../../src/node/adapters/notify/notifier.js";
-import { webhookBodies } from "../../../src/node/adapters/notify/webhook-body.js";
+import { postableAlerts } from "../../../src/node/alerts/notify/alertmanager.js";
+import { Notifier } from "../../../src/node/alerts/notify/notifier.js";
+import { webhookBodies } from "../../../src/node/alerts/notify/webhook-body.js";
 import { incidentRecords, logOf, minute, ruleOf } from "../analysis/rule-logs.js";
 
 const { run } = logOf(incidentRecords());

@@ -1,7 +1,7 @@
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import type { NodeId } from "../../../src/base/ids.js";
-import { temporaryIdentity } from "../../../src/node/adapters/libp2p/identity.js";
 import { type Libp2pPeerNetwork, openPeerNetwork } from "../../../src/node/adapters/libp2p/peer-network.js";
+import { temporaryIdentity } from "../../../src/transport/libp2p/identity.js";
 
 /** A node that records its events, and lets a test wait for one. */
 class Recorder {

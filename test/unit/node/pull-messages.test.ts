@@ -6,7 +6,7 @@ import {
   pullManyResponseToBytes,
   pullResponseFromBytes,
   pullResponseToBytes,
-} from "../../../src/node/adapters/grpc/pull-messages.js";
+} from "../../../src/node/adapters/grpc/peers/pull-messages.js";
 
 const generated = ExchangeService.pull;
 

@@ -10,7 +10,7 @@ import { draftOf, rulesFileOf } from "../../../src/console/page/alerts/draft.js"
 import { withoutTimeBuckets } from "../../../src/engine/front/sql.js";
 import type { AlertRule, Receiver } from "../../../src/job/alert-rule.js";
 import type { AlertEvent } from "../../../src/job/alert-status.js";
-import { Notifier } from "../../../src/node/adapters/notify/notifier.js";
+import { Notifier } from "../../../src/node/alerts/notify/notifier.js";
 import { testAlert } from "../../../src/node/alerts/test-notification.js";
 import { processClock } from "../../../src/runtime/clock.js";
 

@@ -4,8 +4,8 @@ import { nodeId } from "../../../src/base/ids.js";
 import { NodeClientError } from "../../../src/client/remote/node-client.js";
 import { type NodeCalls, RoamingClient } from "../../../src/client/remote/roaming-client.js";
 import type { MemberState } from "../../../src/cluster/member.js";
-import { type ErrorInfo, refusal } from "../../../src/node/adapters/grpc/error-details.js";
-import type { ListedMember } from "../../../src/node/adapters/grpc/wire-cluster.js";
+import { type ErrorInfo, refusal } from "../../../src/wire/error-details.js";
+import type { ListedMember } from "../../../src/wire/wire-cluster.js";
 
 const memberAt = (grpc: string, state: MemberState = "alive"): ListedMember => ({
   id: nodeId(grpc),

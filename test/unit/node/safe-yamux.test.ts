@@ -1,4 +1,4 @@
-import "../../../src/node/adapters/libp2p/with-resolvers.js";
+import "../../../src/transport/libp2p/with-resolvers.js";
 import type { Logger, MessageStream } from "@libp2p/interface";
 import { expect, test } from "vitest";
 import { safeYamux } from "../../../src/node/adapters/libp2p/safe-yamux.js";

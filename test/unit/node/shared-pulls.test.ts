@@ -1,9 +1,9 @@
 import { credentials } from "@grpc/grpc-js";
 import { expect, test } from "vitest";
 import { ExchangeClient, type PullManyResponse } from "../../../src/generated/logmr/v1/exchange.js";
-import { GrpcExchange } from "../../../src/node/adapters/grpc/exchange.js";
-import { pullToWire } from "../../../src/node/adapters/grpc/pull-client.js";
-import { openGrpcServer } from "../../../src/node/adapters/grpc/server.js";
+import { GrpcExchange } from "../../../src/node/adapters/grpc/peers/exchange.js";
+import { pullToWire } from "../../../src/node/adapters/grpc/peers/pull-client.js";
+import { openGrpcServer } from "../../../src/node/adapters/grpc/services/server.js";
 import { refuseAll, SLICE_REQUEST } from "../../contract/exchange-pair.js";
 
 /** The messages that a node sends for one small partial. */

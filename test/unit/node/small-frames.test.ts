@@ -1,7 +1,7 @@
 import type { MessageStream } from "@libp2p/interface";
 import { describe, expect, it } from "vitest";
 import { withBatchedWindowUpdates } from "../../../src/node/adapters/libp2p/batched-window-updates.js";
-import { withCoalescedWrites } from "../../../src/node/adapters/libp2p/coalesced-writes.js";
+import { withCoalescedWrites } from "../../../src/transport/libp2p/coalesced-writes.js";
 
 type Sent = Parameters<MessageStream["send"]>[0];
 

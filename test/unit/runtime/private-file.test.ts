@@ -18,7 +18,7 @@ import { isSealedFile, readSealedFile } from "../../../src/runtime/sealed-file.j
 import { SpillFile } from "../../../src/runtime/spill-file.js";
 import { readRange } from "../../../src/sources/files/read-at.js";
 import { spoolText } from "../../../src/sources/follow/file-text.js";
-import { SAMPLE_BYTES } from "../../../src/sources/sampling/sample.js";
+import { SAMPLE_BYTES } from "../../../src/sources/reading/sample.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-private-"));
 afterAll(() => rmSync(directory, { recursive: true }));

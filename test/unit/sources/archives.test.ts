@@ -7,8 +7,8 @@ import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import type { ManifestFile } from "../../../src/job/manifest.js";
 import { noteTexts } from "../../../src/job/note.js";
 import type { FileDescription, OpenOutcome } from "../../../src/ports/source-catalog.js";
-import { isTar, tarMembers } from "../../../src/sources/archives/tar.js";
 import { DirectoryCatalog } from "../../../src/sources/catalog/directory-catalog.js";
+import { isTar, tarMembers } from "../../../src/sources/decoding/tar.js";
 import { tarOf } from "./tar-archive.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-archives-"));

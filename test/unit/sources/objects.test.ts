@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { ObjectLocation } from "../../../src/sources/catalog/object-location.js";
+import { displayName } from "../../../src/sources/model/object-url.js";
 import { partitionOutside } from "../../../src/sources/objects/date-partitions.js";
-import { displayName } from "../../../src/sources/objects/object-url.js";
 import { addressOf } from "../../../src/sources/objects/s3-get.js";
 import { s3SettingsOf } from "../../../src/sources/objects/s3-settings.js";
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, expect, test } from "vitest";
-import { ConfinedDirectory } from "../../../src/sources/catalog/confined-directory.js";
+import { ConfinedDirectory } from "../../../src/sources/files/confined-directory.js";
 import { inspectInputs } from "../../../src/sources/local/inputs.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-leftovers-"));

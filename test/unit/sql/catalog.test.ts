@@ -3,12 +3,12 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { scalarFunction } from "../../../src/engine/functions/catalog.js";
-import { dateOfDays, daysOfDate, isoTimestamp, parseTimestamp } from "../../../src/engine/functions/scalar/calendar.js";
 import { castValue } from "../../../src/engine/functions/scalar/cast.js";
 import { compareText } from "../../../src/engine/functions/scalar/compare-values.js";
 import { matchesLike } from "../../../src/engine/functions/scalar/text.js";
 import { truncateTime } from "../../../src/engine/functions/scalar/time.js";
 import type { ValueType } from "../../../src/engine/plan.js";
+import { dateOfDays, daysOfDate, isoTimestamp, parseTimestamp } from "../../../src/engine/time/calendar.js";
 import type { Value } from "../../../src/job/result.js";
 
 function evaluate(name: string, values: readonly Value[], result: ValueType = "bool"): Value {

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { QueryError } from "../../../src/engine/errors/query-error.js";
 import { compileQuery, sourcesOfQuery } from "../../../src/engine/sql/compile-query.js";
-import { QueryError } from "../../../src/engine/sql/query-error.js";
 import { FIELDS } from "./fields.js";
 
 const NOW_MS = Date.UTC(2024, 0, 31, 12);

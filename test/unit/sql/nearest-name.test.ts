@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { editDistance, nearestName } from "../../../src/engine/sql/nearest-name.js";
+import { editDistance, nearestName } from "../../../src/engine/errors/nearest-name.js";
 
 describe("the nearest name", () => {
   it.each([

@@ -2,7 +2,7 @@
 
 import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { loadIdentity } from "../../../../src/node/adapters/libp2p/identity.js";
+import { loadIdentity } from "../../../../src/transport/libp2p/identity.js";
 import { type Arena, SETTLE_MS } from "../arena.js";
 import type { ChaosNode } from "../chaos-node.js";
 import type { FaultKind } from "../fault.js";

@@ -4,8 +4,8 @@ import type { NodeId } from "../../../base/ids.js";
 import type { View } from "../../member.js";
 import type { Protocol } from "../../protocol.js";
 import type { Pull, VertexProgress } from "../reduction-events.js";
-import { RateWindow } from "../stragglers/rate-window.js";
-import type { Measurement } from "../stragglers/slowness.js";
+import { RateWindow } from "../speeds/rate-window.js";
+import type { Measurement } from "../speeds/slowness.js";
 
 /** The state needed to evaluate an attempt. */
 export interface AttemptContext {

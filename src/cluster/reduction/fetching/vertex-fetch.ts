@@ -11,7 +11,7 @@ import { filesOf, spansOf, type Vertex } from "../../../job/tree.js";
 import type { View } from "../../member.js";
 import type { JobContext } from "../job-context.js";
 import type { Pull, VertexFailure, VertexProgress } from "../reduction-events.js";
-import type { SpeedClasses } from "../stragglers/member-loads.js";
+import type { SpeedClasses } from "../speeds/member-loads.js";
 import { keyOfWant, type VertexWant, WHOLE } from "../vertex-want.js";
 import { Attempt, type AttemptContext, type SpanMeasurement } from "./attempt.js";
 import type { FileRefusals } from "./file-refusals.js";

@@ -13,9 +13,9 @@ import type { Attempt } from "../fetching/attempt.js";
 import type { VertexFetch } from "../fetching/vertex-fetch.js";
 import type { ReductionState } from "../reduction-state.js";
 import { queuedBytesOf } from "../root-progress.js";
+import { medianOf } from "../speeds/slowness.js";
 import { QueueBalancer, type Waiting } from "./queue-balancer.js";
 import { SlowSpans } from "./slow-spans.js";
-import { medianOf } from "./slowness.js";
 import { IdleThreads } from "./takeover-candidates.js";
 
 /**

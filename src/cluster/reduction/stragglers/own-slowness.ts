@@ -4,7 +4,7 @@
  */
 
 import type { ReductionState } from "../reduction-state.js";
-import { medianOf, VERY_SLOW_SHARE } from "./slowness.js";
+import { medianOf, VERY_SLOW_SHARE } from "../speeds/slowness.js";
 
 /** How long the node stays slow after its last slow scan, since it gets no new scans to be measured by. */
 const SLOW_MS = 30_000;

@@ -13,7 +13,7 @@ import type { NodeId } from "../../../base/ids.js";
 import type { Attempt, SpanMeasurement } from "../fetching/attempt.js";
 import type { VertexFetch } from "../fetching/vertex-fetch.js";
 import type { ReductionState } from "../reduction-state.js";
-import { isSlow, isVerySlow } from "./slowness.js";
+import { isSlow, isVerySlow } from "../speeds/slowness.js";
 import { type IdleThreads, takeoverCandidates } from "./takeover-candidates.js";
 
 /** Fraction of a vertex's bytes that may be scanned twice. One duplicate span is always allowed. */

@@ -1,7 +1,7 @@
 /** What a chart needs from its page, and the links from a chart to Explore. */
 
+import type { LineFilter, Span } from "../../../charts/chart-model.js";
 import { parseSearch, withTerm } from "../../../engine/front/search.js";
-import type { LineFilter, Span } from "../../../report/charts/chart-model.js";
 import { href, type Params } from "../location.js";
 import { rangeParams } from "../time-range.js";
 

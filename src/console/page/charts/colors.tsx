@@ -1,7 +1,7 @@
 /** The colors of series, as CSS values, and the key that shows one in a legend. */
 
 import type { JSX } from "preact";
-import type { Series, SeriesColor, TimeChart } from "../../../report/charts/chart-model.js";
+import type { Series, SeriesColor, TimeChart } from "../../../charts/chart-model.js";
 
 const PALETTE_SIZE = 6;
 const TONES = { error: "var(--bad-fill)", warn: "var(--warn-fill)", rest: "var(--c0)" } as const;

@@ -1,9 +1,9 @@
 /** The charts without a time axis: one bar per label, and one large number. */
 
 import type { JSX } from "preact";
-import type { Figure, FigureChart } from "../../../report/charts/chart-model.js";
-import { extremesOf } from "../../../report/charts/time-chart.js";
-import { changeOf, valueText } from "../../../report/charts/units.js";
+import type { Figure, FigureChart } from "../../../charts/chart-model.js";
+import { extremesOf } from "../../../charts/time-chart.js";
+import { changeOf, valueText } from "../../../charts/units.js";
 import { visible } from "../format.js";
 import { spanOf } from "../times.js";
 import { type ChartContext, linesLink } from "./chart-context.js";

@@ -2,10 +2,10 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
-import type { Series, TimeChart } from "../../../report/charts/chart-model.js";
-import { extremesOf } from "../../../report/charts/time-chart.js";
-import { lastComplete } from "../../../report/charts/time-intervals.js";
-import { valueText } from "../../../report/charts/units.js";
+import type { Series, TimeChart } from "../../../charts/chart-model.js";
+import { extremesOf } from "../../../charts/time-chart.js";
+import { lastComplete } from "../../../charts/time-intervals.js";
+import { valueText } from "../../../charts/units.js";
 import { count, visible } from "../format.js";
 import { Key } from "./colors.js";
 import { Change } from "./figures.js";

@@ -1,10 +1,10 @@
 /** Draws the axes, lines and bars of a time chart with uPlot. It is loaded on demand, with the first chart. */
 
 import uPlot from "uplot";
-import type { Series, Span, TimeChart } from "../../../report/charts/chart-model.js";
-import { stacked } from "../../../report/charts/time-chart.js";
-import { timeTicks } from "../../../report/charts/time-intervals.js";
-import type { ValueAxis } from "../../../report/charts/units.js";
+import type { Series, Span, TimeChart } from "../../../charts/chart-model.js";
+import { stacked } from "../../../charts/time-chart.js";
+import { timeTicks } from "../../../charts/time-intervals.js";
+import type { ValueAxis } from "../../../charts/units.js";
 import { zoneOffsetMs } from "../times.js";
 import { seriesColor } from "./colors.js";
 

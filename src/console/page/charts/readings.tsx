@@ -2,8 +2,8 @@
 
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
-import type { Unit } from "../../../report/charts/chart-model.js";
-import { valueText } from "../../../report/charts/units.js";
+import type { Unit } from "../../../charts/chart-model.js";
+import { valueText } from "../../../charts/units.js";
 import { visible } from "../format.js";
 import { dayOf, isLong, isoOf, spanOf } from "../times.js";
 import { type ChartContext, linesLink } from "./chart-context.js";

@@ -3,8 +3,8 @@
 import type { JSX } from "preact";
 import { durationMs } from "../../../base/duration.js";
 import { DAY_MS } from "../../../base/time-units.js";
-import type { Span } from "../../../report/charts/chart-model.js";
-import { widthText } from "../../../report/charts/units.js";
+import type { Span } from "../../../charts/chart-model.js";
+import { widthText } from "../../../charts/units.js";
 import { params, setParams } from "../location.js";
 import { closePopover, Popover } from "../popover.js";
 import { rangeParams } from "../time-range.js";

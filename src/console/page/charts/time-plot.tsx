@@ -2,9 +2,9 @@
 
 import type { JSX } from "preact";
 import { useEffect, useId, useMemo, useRef } from "preact/hooks";
-import type { TimeChart } from "../../../report/charts/chart-model.js";
-import { extremesOf, stacked } from "../../../report/charts/time-chart.js";
-import { valueAxis, valueText } from "../../../report/charts/units.js";
+import type { TimeChart } from "../../../charts/chart-model.js";
+import { extremesOf, stacked } from "../../../charts/time-chart.js";
+import { valueAxis, valueText } from "../../../charts/units.js";
 import { visible } from "../format.js";
 import { timeIn, zoneName } from "../times.js";
 import type { ChartContext } from "./chart-context.js";

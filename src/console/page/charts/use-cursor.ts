@@ -3,9 +3,9 @@
 import { signal } from "@preact/signals";
 import type { RefObject, TargetedKeyboardEvent, TargetedPointerEvent } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { TimeChart } from "../../../report/charts/chart-model.js";
-import { stacked } from "../../../report/charts/time-chart.js";
-import { lastComplete } from "../../../report/charts/time-intervals.js";
+import type { TimeChart } from "../../../charts/chart-model.js";
+import { stacked } from "../../../charts/time-chart.js";
+import { lastComplete } from "../../../charts/time-intervals.js";
 import type { Drawing } from "./plot-canvas.js";
 import { zoom } from "./time-controls.js";
 

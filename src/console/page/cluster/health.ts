@@ -1,7 +1,7 @@
 /** The verdict on the cluster, from its member list. */
 
 import { computed } from "@preact/signals";
-import type { ListedMember } from "../../../node/adapters/grpc/wire-cluster.js";
+import type { ListedMember } from "../../../wire/wire-cluster.js";
 import { listed } from "../format.js";
 import type { Tone } from "../parts.js";
 import { status } from "../status.js";

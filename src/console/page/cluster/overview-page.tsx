@@ -2,8 +2,8 @@
 
 import type { JSX } from "preact";
 import { shellWord } from "../../../base/shell-word.js";
-import type { ListedMember } from "../../../node/adapters/grpc/wire-cluster.js";
-import type { ListedFile } from "../../routes/sources.js";
+import type { ListedFile } from "../../../service/operations/sources.js";
+import type { ListedMember } from "../../../wire/wire-cluster.js";
 import { bytes, counted, duration, listed } from "../format.js";
 import { href } from "../location.js";
 import { Card, CommandBox, Dot, Grid, Head, Verdict } from "../parts.js";

@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { groupByLog, type LogFiles, shortTime, totalsOf } from "../../../base/log-totals.js";
-import type { ListedFile, SourceListing } from "../../routes/sources.js";
+import type { ListedFile, SourceListing } from "../../../service/operations/sources.js";
 import { bytes, count, counted, listed, visible } from "../format.js";
 import { href } from "../location.js";
 import { Button, Card, Caveats, Grid, Head, Problem } from "../parts.js";

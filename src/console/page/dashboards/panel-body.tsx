@@ -7,8 +7,8 @@ import {
   type FigureChart,
   isTimeChart,
   type TimeChart,
-} from "../../../report/charts/chart-model.js";
-import { valueText } from "../../../report/charts/units.js";
+} from "../../../charts/chart-model.js";
+import { valueText } from "../../../charts/units.js";
 import type { PanelEvent } from "../../dashboards/model.js";
 import { type ChartContext, linesLink } from "../charts/chart-context.js";
 import { Bars, Stat } from "../charts/figures.js";
@@ -19,7 +19,7 @@ import { Template } from "../explore/parts.js";
 import { count, listed, visible } from "../format.js";
 import { Grid, Head } from "../parts.js";
 import { Popover } from "../popover.js";
-import { ResultTable } from "../query/result-table.js";
+import { ResultTable } from "../result-table.js";
 import { stampOf } from "../times.js";
 
 const MAX_NAMED_REST = 20;

@@ -2,11 +2,11 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
+import { buildCharts } from "../../../charts/build-charts.js";
+import { type Chart, type Charts, isTimeChart } from "../../../charts/chart-model.js";
+import { widthText } from "../../../charts/units.js";
 import type { Panel } from "../../../job/dashboard.js";
 import { MAX_SERIES } from "../../../job/dashboard.js";
-import { buildCharts } from "../../../report/charts/build-charts.js";
-import { type Chart, type Charts, isTimeChart } from "../../../report/charts/chart-model.js";
-import { widthText } from "../../../report/charts/units.js";
 import type { MarkersEvent, PanelEvent } from "../../dashboards/model.js";
 import { AlertLink } from "../alerts/alert-link.js";
 import { messageOf, request } from "../api.js";

@@ -10,10 +10,10 @@ import { setParams } from "../location.js";
 import { status } from "../status.js";
 import { rangeParams } from "../time-range.js";
 import { stampOf } from "../times.js";
+import { useAnswer } from "../use-stream.js";
 import { LineList } from "./line-list.js";
 import { keyOf, keysOf, type RowStyle } from "./line-row.js";
 import { Choice, Pending } from "./parts.js";
-import { useAnswer } from "./use-stream.js";
 import { gapOf } from "./verdict.js";
 import { type Anchor, type ContextScope, go, view } from "./view.js";
 

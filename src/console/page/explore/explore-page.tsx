@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import type { Incident } from "../../../analysis/why/why-model.js";
+import type { Incident } from "../../../analysis/series/why-model.js";
 import { visible } from "../format.js";
 import { setParams } from "../location.js";
 import { isLong } from "../times.js";

@@ -1,7 +1,7 @@
 /** A card for each incident. Selecting one marks its time in the histogram, and narrows the tabs to it. */
 
 import type { JSX } from "preact";
-import type { Incident } from "../../../analysis/why/why-model.js";
+import type { Incident } from "../../../analysis/series/why-model.js";
 import type { Interval } from "../../explore/model.js";
 import { visible } from "../format.js";
 import { incidentText } from "./incident-text.js";

@@ -1,7 +1,7 @@
 /** Words an incident for its card, or for the headline. */
 
-import { percentText } from "../../../analysis/why/summary.js";
-import type { Finding, Incident } from "../../../analysis/why/why-model.js";
+import { percentText } from "../../../analysis/causes/summary.js";
+import type { Finding, Incident } from "../../../analysis/series/why-model.js";
 import { MINUTE_MS } from "../../../base/time-units.js";
 import type { Interval } from "../../explore/model.js";
 import { numberOf } from "../format.js";

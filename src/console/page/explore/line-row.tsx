@@ -9,9 +9,9 @@ import { counted, visible } from "../format.js";
 import { status } from "../status.js";
 import { stampOf } from "../times.js";
 import { copy } from "../toast.js";
+import { useAnswer } from "../use-stream.js";
 import { type Column, FILE, valueIn } from "./columns.js";
 import { FilterButtons, Level, Marked } from "./parts.js";
-import { useAnswer } from "./use-stream.js";
 import { go, intervalText, narrowed, openAround, view } from "./view.js";
 
 export const keyOf = ({ node, file, offset }: LinePosition): string => JSON.stringify([node, file, offset]);

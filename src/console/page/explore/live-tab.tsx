@@ -4,11 +4,11 @@ import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { Line, Notice, TailEvent } from "../../explore/model.js";
 import { counted } from "../format.js";
+import { useStream } from "../use-stream.js";
 import { LineList } from "./line-list.js";
 import type { RowStyle } from "./line-row.js";
 import { Mark, Pending } from "./parts.js";
 import type { FixedSearch } from "./use-search.js";
-import { useStream } from "./use-stream.js";
 import { view } from "./view.js";
 
 /** Older rows are dropped, which keeps memory flat. */

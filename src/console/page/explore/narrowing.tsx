@@ -1,7 +1,7 @@
 /** A selected incident narrows the tabs to its own lines. It changes neither the search nor the facets. */
 
 import type { JSX } from "preact";
-import type { Incident } from "../../../analysis/why/why-model.js";
+import type { Incident } from "../../../analysis/series/why-model.js";
 import { HOUR_MS, MINUTE_MS } from "../../../base/time-units.js";
 import type { Interval } from "../../explore/model.js";
 import { counted, visible } from "../format.js";

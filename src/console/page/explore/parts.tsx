@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import type { Coverage } from "../../explore/model.js";
 import { visible } from "../format.js";
-import type { Request } from "./use-stream.js";
+import type { Request } from "../use-stream.js";
 import { gapOf } from "./verdict.js";
 import { toggleValue } from "./view.js";
 

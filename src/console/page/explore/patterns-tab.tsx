@@ -2,14 +2,14 @@
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import { percentText } from "../../../analysis/causes/summary.js";
 import type { Pattern } from "../../../analysis/patterns/find-patterns.js";
-import { percentText } from "../../../analysis/why/summary.js";
 import type { PatternsEvent } from "../../explore/analysis-routes.js";
 import { counted, numberOf, visible } from "../format.js";
 import { clockOf } from "../times.js";
+import { useAnswer } from "../use-stream.js";
 import { Gap, Level, Pending, Template } from "./parts.js";
 import type { FixedSearch } from "./use-search.js";
-import { useAnswer } from "./use-stream.js";
 import { go, narrowed, openAround } from "./view.js";
 
 const PAGE_PATTERNS = 200;

@@ -1,7 +1,7 @@
 /** The card with the counts by level, the histogram, and what the search has read. */
 
 import type { JSX } from "preact";
-import type { Incident } from "../../../analysis/why/why-model.js";
+import type { Incident } from "../../../analysis/series/why-model.js";
 import { nameList } from "../../../base/name-list.js";
 import type { CountsEvent, Interval } from "../../explore/model.js";
 import { bytes, counted, duration, numberOf, visible } from "../format.js";

@@ -1,13 +1,13 @@
 /** The response times of the matches, for the third lane of the histogram. They are read after the counts. */
 
 import { useState } from "preact/hooks";
-import type { Incident } from "../../../analysis/why/why-model.js";
+import type { Incident } from "../../../analysis/series/why-model.js";
 import type { DurationsEvent, Percentiles } from "../../explore/model.js";
 import { rangeParams } from "../time-range.js";
+import { useStream } from "../use-stream.js";
 import { valueIn } from "./columns.js";
 import { ROUTE_FIELD, routeOf } from "./incident-text.js";
 import type { SearchResult } from "./use-search.js";
-import { useStream } from "./use-stream.js";
 import { extentOf } from "./verdict.js";
 import { view } from "./view.js";
 

@@ -1,13 +1,13 @@
 /** The incidents of `logmr why` in the view's time range. They are sought only if the search is empty. */
 
 import { useRef } from "preact/hooks";
-import type { Incident } from "../../../analysis/why/why-model.js";
+import type { Incident } from "../../../analysis/series/why-model.js";
 import { HOUR_MS, MINUTE_MS } from "../../../base/time-units.js";
 import type { WhyEvent } from "../../explore/analysis-routes.js";
 import type { Interval } from "../../explore/model.js";
 import { isoOf, zoneOption } from "../times.js";
+import { useAnswer } from "../use-stream.js";
 import type { SearchResult } from "./use-search.js";
-import { useAnswer } from "./use-stream.js";
 import { view } from "./view.js";
 
 /** An outage of a day keeps its onset, because there are hours before it to compare with. */

@@ -4,7 +4,7 @@ import { useEffect, useState } from "preact/hooks";
 import type { CountsEvent, LinesEvent, MistakeEvent, SearchEvent, StartEvent } from "../../explore/model.js";
 import { rangeParams } from "../time-range.js";
 import { zoneName } from "../times.js";
-import { type Request, useRepeatOnNodeChange, useStream } from "./use-stream.js";
+import { type Request, useRepeatOnNodeChange, useStream } from "../use-stream.js";
 import { view } from "./view.js";
 
 export const FIRST_PAGE_LINES = 200;

@@ -3,10 +3,10 @@
 import { useMemo, useRef } from "preact/hooks";
 import { parsePodPath } from "../../../job/pods.js";
 import type { Line, LinesEvent } from "../../explore/model.js";
+import { type Request, useAnswer } from "../use-stream.js";
 import { absentColumn, type Column, columnsOf, FILE, NEWEST_FIRST, suggestedColumns } from "./columns.js";
 import type { Narrowing } from "./narrowing.js";
 import { FIRST_PAGE_LINES, type FixedSearch, type SearchResult } from "./use-search.js";
-import { type Request, useAnswer } from "./use-stream.js";
 import { view } from "./view.js";
 
 export interface Table {

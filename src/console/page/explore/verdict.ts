@@ -1,7 +1,7 @@
 /** Sums up the counts of a search in the page's headline. */
 
-import { findOnset, type Rise } from "../../../analysis/why/find-onset.js";
-import { percentText } from "../../../analysis/why/summary.js";
+import { percentText } from "../../../analysis/causes/summary.js";
+import { findOnset, type Rise } from "../../../analysis/series/find-onset.js";
 import { nameList } from "../../../base/name-list.js";
 import { HOUR_MS, MINUTE_MS } from "../../../base/time-units.js";
 import type { Counts, Coverage, Histogram, Interval } from "../../explore/model.js";

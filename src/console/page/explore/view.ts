@@ -2,7 +2,7 @@
 
 import { computed } from "@preact/signals";
 import { parseSearch, type Search, withTerm, withValue } from "../../../engine/front/search.js";
-import type { ListedMember } from "../../../node/adapters/grpc/wire-cluster.js";
+import type { ListedMember } from "../../../wire/wire-cluster.js";
 import type { Interval, Line, LinePosition } from "../../explore/model.js";
 import { params, setParams } from "../location.js";
 import { status } from "../status.js";

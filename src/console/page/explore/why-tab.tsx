@@ -2,20 +2,20 @@
 
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
+import { percentText } from "../../../analysis/causes/summary.js";
 import { IS_ERROR } from "../../../analysis/error-conditions.js";
-import { percentText } from "../../../analysis/why/summary.js";
-import type { Baseline, Explanation, Finding, Incident, PatternFinding } from "../../../analysis/why/why-model.js";
+import type { Baseline, Explanation, Finding, Incident, PatternFinding } from "../../../analysis/series/why-model.js";
 import { HOUR_MS, MINUTE_MS } from "../../../base/time-units.js";
 import { parseSearch } from "../../../engine/front/search.js";
 import type { WhyEvent } from "../../explore/analysis-routes.js";
 import type { Interval } from "../../explore/model.js";
 import { counted, visible } from "../format.js";
 import { clockOf, isoOf, spanOf, zoneOption } from "../times.js";
+import { useAnswer } from "../use-stream.js";
 import { LEVELS } from "./histogram.js";
 import { keysOf, LineRow, newLines, type RowStyle } from "./line-row.js";
 import { Choice, FilterButtons, Gap, Mark, Marked, Pending, Template } from "./parts.js";
 import type { FixedSearch } from "./use-search.js";
-import { useAnswer } from "./use-stream.js";
 import type { Spike } from "./verdict.js";
 import { BASELINES, FOCUSES, type Focus, go, intervalText, narrowed, openAround, view, zoom } from "./view.js";
 

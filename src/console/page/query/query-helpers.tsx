@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { readableSqlName } from "../../../base/sql-text.js";
-import type { FieldsEvent } from "../../routes/query.js";
+import type { FieldsEvent } from "../../../service/operations/query.js";
 import { visible } from "../format.js";
 import { readHistory } from "./history.js";
 

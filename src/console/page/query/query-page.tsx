@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { readableSqlName } from "../../../base/sql-text.js";
-import type { FieldsEvent, QueryEvent } from "../../routes/query.js";
+import type { FieldsEvent, QueryEvent } from "../../../service/operations/query.js";
 import { JobRows } from "../cluster/jobs-page.js";
 import { params, setParams } from "../location.js";
 import { Button, Meter, Problem, ProgressText, SelectionControls, selection, withGapsHint } from "../parts.js";

@@ -3,10 +3,10 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { durationMs } from "../../../base/duration.js";
-import { buildCharts } from "../../../report/charts/build-charts.js";
-import { type ChartInput, type ChartKind, type Charts, isTimeChart } from "../../../report/charts/chart-model.js";
+import { buildCharts } from "../../../charts/build-charts.js";
+import { type ChartInput, type ChartKind, type Charts, isTimeChart } from "../../../charts/chart-model.js";
+import type { QueryEvent, QueryOutcome } from "../../../service/operations/query.js";
 import type { PanelsEvent } from "../../dashboards/model.js";
-import type { QueryEvent, QueryOutcome } from "../../routes/query.js";
 import { AlertLink } from "../alerts/alert-link.js";
 import { messageOf, request } from "../api.js";
 import { type ChartContext, KIND_NAMES } from "../charts/chart-context.js";
@@ -17,12 +17,12 @@ import { bytes, counted, duration } from "../format.js";
 import { href, params, setParams } from "../location.js";
 import { Button, Caveats, selection, selectionWords } from "../parts.js";
 import { useEvents } from "../requests.js";
+import { ResultTable } from "../result-table.js";
 import { save } from "../save.js";
 import { commandLine } from "../status.js";
 import { isoOf } from "../times.js";
 import { copy, toast } from "../toast.js";
 import { MAX_SERIES, ResultChart } from "./result-chart.js";
-import { ResultTable } from "./result-table.js";
 
 const MAX_BARS = 30;
 const MAX_MARKER_BYTES = 2 ** 30;

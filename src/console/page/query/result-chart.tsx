@@ -1,9 +1,9 @@
 /** The charts of the Query page, each with its caption and legend. */
 
 import type { JSX } from "preact";
-import { TOP_SERIES } from "../../../report/charts/build-charts.js";
-import { type Chart, type FigureChart, isTimeChart, type TimeChart } from "../../../report/charts/chart-model.js";
-import { valueText, widthText } from "../../../report/charts/units.js";
+import { TOP_SERIES } from "../../../charts/build-charts.js";
+import { type Chart, type FigureChart, isTimeChart, type TimeChart } from "../../../charts/chart-model.js";
+import { valueText, widthText } from "../../../charts/units.js";
 import type { ChartContext } from "../charts/chart-context.js";
 import { Bars, Stat } from "../charts/figures.js";
 import { SeriesTable, useHiding } from "../charts/legends.js";

@@ -1,8 +1,8 @@
 /** Turns the batches of a `map` request into row objects, with the same values as the library's `query()`. */
 
 import { isAscii } from "node:buffer";
-import { isoTimestamp } from "../../functions/scalar/calendar.js";
 import { POSITION_FILE_BYTES, type ValueType } from "../../plan.js";
+import { isoTimestamp } from "../../time/calendar.js";
 import { type BatchHeader, CELL_BYTES } from "../code-protocol.js";
 
 type ReadCell = (row: number) => unknown;

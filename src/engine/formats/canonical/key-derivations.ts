@@ -1,5 +1,7 @@
 /** The derivations for keys whose values need more than a pick: timestamps in parts or in a layout, and message templates. */
 
+import { layoutOf } from "../../time/date-layouts.js";
+import { VALUE_REACH } from "../../time/date-values.js";
 import type { Derivation, Format } from "../model/format.js";
 import {
   FILLED_MESSAGE,
@@ -9,8 +11,6 @@ import {
   TEMPLATE_KEYS,
   WRITTEN_TIME,
 } from "../model/pick.js";
-import { layoutOf } from "../time/date-layouts.js";
-import { VALUE_REACH } from "../time/date-values.js";
 import { recordOperationOf } from "./sampled-keys.js";
 
 const textOf = (key: string, field: string): PickDerivation => ({

@@ -1,9 +1,9 @@
 /** Defines which values are timestamps for `_time`. The kernel handles the common forms and falls back to this code. */
 
 import { parseSpelledTime } from "../../functions/scalar/spelled-times.js";
-import { hasOffset } from "../../functions/scalar/time-zone.js";
-import { fromLogZone } from "../time/log-zone.js";
-import { parseTime } from "../time/time-layouts.js";
+import { fromLogZone } from "../../time/log-zone.js";
+import { parseTime } from "../../time/time-layouts.js";
+import { hasOffset } from "../../time/time-zone.js";
 
 const NUMBER = /^(\d+)(?:\.(\d+))?(?:[eE]\+?(\d+))?$/;
 /** Digits of a Unix time in seconds, milliseconds, microseconds and nanoseconds. */

@@ -8,7 +8,7 @@
  */
 
 import { unreachable } from "../../../base/assert.js";
-import { nearestName } from "../../sql/nearest-name.js";
+import { nearestName } from "../../errors/nearest-name.js";
 import { RECORD_REACH_BYTES, wrappedReachOf } from "../lines/record-shapes.js";
 import { cleanText } from "../model/cleanup.js";
 import type { FieldSpec, Format } from "../model/format.js";

@@ -6,7 +6,7 @@
  * instead of ignoring it. `tz` names a zone and not its rules, so nodes with different zone databases can disagree.
  */
 
-import { timeZoneNamed } from "../../functions/scalar/time-zone.js";
+import { timeZoneNamed } from "../../time/time-zone.js";
 import { CLEANUPS, type Cleanup } from "../model/cleanup.js";
 import type { Format } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";

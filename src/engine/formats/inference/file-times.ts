@@ -1,7 +1,8 @@
 /** Compares the timestamps of a sample with the file's modification time, to find their year and their zone. */
 
 import { DAY_MS, MINUTE_MS } from "../../../base/time-units.js";
-import type { TimeZone } from "../../functions/scalar/time-zone.js";
+import { parseTime } from "../../time/time-layouts.js";
+import type { TimeZone } from "../../time/time-zone.js";
 import { RECORD_TIME } from "../canonical/canonical-fields.js";
 import { formatByName } from "../definitions/formats.js";
 import { monthOf } from "../definitions/known/yearless-logs.js";
@@ -12,7 +13,6 @@ import type { Format } from "../model/format.js";
 import { type FormatSpec, hasMonth, mapMonths } from "../model/format-spec.js";
 import { latin1Of } from "../model/latin1.js";
 import { parseSpec, printBase, printPrefix, printSpec } from "../model/spec-syntax.js";
-import { parseTime } from "../time/time-layouts.js";
 
 const YEAR_MS = 365.25 * DAY_MS;
 const TIME = new Set([RECORD_TIME]);

@@ -1,5 +1,8 @@
 /** Finds the time and the level in lines that have no known format. */
 
+import { hasNoYear, layoutOf, layoutsIn } from "../../time/date-layouts.js";
+import type { TimeLayout } from "../../time/time-layout.js";
+import { findTime } from "../../time/time-layouts.js";
 import { monthOf } from "../definitions/known/yearless-logs.js";
 import { HAS_STATUS, plainFormatString, STATUS_OF_RAILS } from "../definitions/plain.js";
 import { hasLevel, levelIn } from "../interpreter/find-level.js";
@@ -9,10 +12,7 @@ import { startsRecord } from "../lines/record-shapes.js";
 import { isIndented, spread } from "../lines/sample-lines.js";
 import type { PlainSpec } from "../model/format-spec.js";
 import { levelPattern } from "../model/levels.js";
-import type { TimeLayout } from "../model/time-layout.js";
 import type { SampleLines } from "../model/traits.js";
-import { hasNoYear, layoutOf, layoutsIn } from "../time/date-layouts.js";
-import { findTime } from "../time/time-layouts.js";
 import { type Candidate, chooseLayout } from "./choose-layout.js";
 import { shapesWith, textShapes, tracesAsRecords } from "./choose-shapes.js";
 

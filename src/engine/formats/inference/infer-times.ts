@@ -4,6 +4,9 @@
  */
 
 import { type GuessedType, isWrittenTimes } from "../../plan.js";
+import { hasNoYear } from "../../time/date-layouts.js";
+import { layoutsOfValue, orderOf, readValue } from "../../time/date-values.js";
+import { inLogZone } from "../../time/log-zone.js";
 import { canonicalOrigins, OTHER_EVENT } from "../canonical/sources.js";
 import { timeOfText } from "../canonical/times.js";
 import { formatByName } from "../definitions/formats.js";
@@ -17,9 +20,6 @@ import { latin1Of } from "../model/latin1.js";
 import type { Roles } from "../model/pick.js";
 import type { RecordSpec } from "../model/record-spec.js";
 import type { SampleLines } from "../model/traits.js";
-import { hasNoYear } from "../time/date-layouts.js";
-import { layoutsOfValue, orderOf, readValue } from "../time/date-values.js";
-import { inLogZone } from "../time/log-zone.js";
 import { type Candidate, chooseLayout } from "./choose-layout.js";
 import { isPlaceholder } from "./token-classes.js";
 

@@ -3,14 +3,14 @@
  * zone or a misread timestamp in every format at once.
  */
 
-import { timeZoneNamed } from "../../functions/scalar/time-zone.js";
+import { timeZoneNamed } from "../../time/time-zone.js";
+import { ZONE_MINUTES } from "../../time/zone-names.js";
 import { RECORD_TIME } from "../canonical/canonical-fields.js";
 import { formatByName } from "../definitions/formats.js";
 import { runFieldProgram } from "../interpreter/field-program.js";
 import { hasProse } from "../interpreter/message-derivations.js";
 import { spread } from "../lines/sample-lines.js";
 import { latin1Of } from "../model/latin1.js";
-import { ZONE_MINUTES } from "../time/zone-names.js";
 
 interface Clock {
   /** Seconds since midnight, as written. */

@@ -1,9 +1,9 @@
 /** Reference implementation of the derivation kernels. Strings are Latin-1, one character per byte. */
 
 import { maskMessage, requestPattern } from "../../functions/scalar/pattern-of.js";
+import { findTime } from "../../time/time-layouts.js";
 import type { Derivation } from "../model/format.js";
 import { FACILITIES, SEVERITIES } from "../model/syslog-names.js";
-import { findTime } from "../time/time-layouts.js";
 import { deriveOnHost } from "./host-derivations.js";
 import { deriveMessagePart } from "./message-derivations.js";
 import { splitRequest, splitUrl } from "./request.js";

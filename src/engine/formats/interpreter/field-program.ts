@@ -1,6 +1,7 @@
 /** Reference implementation of the tokenizer kernels: runs a field program over one line. */
 
 import { compileLinePattern } from "../../regex/line-pattern.js";
+import { inLogZone } from "../../time/log-zone.js";
 import { withCanonicalFields } from "../canonical/canonical-fields.js";
 import { cleanText } from "../model/cleanup.js";
 import {
@@ -17,7 +18,6 @@ import {
 } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
 import { RECORD_TEXT } from "../model/pick.js";
-import { inLogZone } from "../time/log-zone.js";
 import { readAccessHead } from "./access-head.js";
 import { derive } from "./derivations.js";
 import { latin1OfUtf8, type ParsedRecord, parseRecord } from "./parsed-record.js";

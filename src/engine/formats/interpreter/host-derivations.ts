@@ -1,12 +1,12 @@
 /** Computes the derivations that have no kernel. Strings are Latin-1, one character per byte. */
 
-import { type TimeZone, timeZoneNamed } from "../../functions/scalar/time-zone.js";
+import { VALUE_REACH } from "../../time/date-values.js";
+import { inLogZone } from "../../time/log-zone.js";
+import { findTime } from "../../time/time-layouts.js";
+import { type TimeZone, timeZoneNamed } from "../../time/time-zone.js";
+import { ZONE_MINUTES } from "../../time/zone-names.js";
 import { timeOfText } from "../canonical/times.js";
 import type { HostDerivation } from "../model/host-derivation.js";
-import { VALUE_REACH } from "../time/date-values.js";
-import { inLogZone } from "../time/log-zone.js";
-import { findTime } from "../time/time-layouts.js";
-import { ZONE_MINUTES } from "../time/zone-names.js";
 import { fillTemplate } from "./fill-template.js";
 
 /** Includes the texts that are not zones, since looking one up is slow. */

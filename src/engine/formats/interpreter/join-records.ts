@@ -1,12 +1,12 @@
 /** Reference implementation of the kernels that join lines into records. */
 
+import { inLogZone } from "../../time/log-zone.js";
 import { withCanonicalFields } from "../canonical/canonical-fields.js";
 import { type LogRecord, splitLines } from "../lines/lines.js";
 import { RECORD_REACH_BYTES, startsRecord } from "../lines/record-shapes.js";
 import { cleanText } from "../model/cleanup.js";
 import { type Format, inputsOf, outputsOf } from "../model/format.js";
 import { RECORD_TEXT } from "../model/pick.js";
-import { inLogZone } from "../time/log-zone.js";
 import { derive } from "./derivations.js";
 import { type ParsedLine, readLine } from "./field-program.js";
 import { joinWrapped } from "./join-texts.js";

@@ -1,8 +1,8 @@
 /** Reference implementation of the derivations for application logs. Strings are Latin-1, one character per byte. */
 
+import { findTime } from "../../time/time-layouts.js";
 import { CLEAR_LEVELS, COMMON_LEVELS, DETAILS, LEVEL_NAMES } from "../model/levels.js";
 import { LEVEL_REACH, type LevelSearch, type MessageDerivation } from "../model/message-derivations.js";
-import { findTime } from "../time/time-layouts.js";
 
 const CLOSING: Readonly<Record<string, string>> = { "[": "]", "<": ">", "(": ")", "|": "|", "\t": "\t" };
 

@@ -2,8 +2,8 @@
 
 import { unreachable } from "../../../base/assert.js";
 import { compileLinePattern } from "../../regex/line-pattern.js";
+import { parseTime } from "../../time/time-layouts.js";
 import type { FieldOperation } from "../model/format.js";
-import { parseTime } from "../time/time-layouts.js";
 import { bytesOfLatin1, type FieldValue } from "./values.js";
 import { takeWord } from "./words.js";
 

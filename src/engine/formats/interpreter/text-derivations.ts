@@ -2,8 +2,8 @@
 
 import { unreachable } from "../../../base/assert.js";
 import { compileLinePattern } from "../../regex/line-pattern.js";
+import { parseTime } from "../../time/time-layouts.js";
 import type { TextDerivation } from "../model/text-derivation.js";
-import { parseTime } from "../time/time-layouts.js";
 import { findEmbeddedField } from "./embedded-fields.js";
 import { bytesOfLatin1, type Converted, convertToken, type FieldValue } from "./values.js";
 

@@ -1,8 +1,8 @@
 /** Reference implementation of the conversion kernels. Strings are Latin-1, one character per byte. */
 
 import { unreachable } from "../../../base/assert.js";
+import { parseTime } from "../../time/time-layouts.js";
 import type { Conversion } from "../model/format.js";
-import { parseTime } from "../time/time-layouts.js";
 import type { RecordToken, TokenKind } from "./records.js";
 
 /** A string is a byte array. An integer or a timestamp is a bigint. */

@@ -1,7 +1,8 @@
 /** A format is data: a program for the tokenizer, and the fields that it produces. */
 
-import type { TimeZone } from "../../functions/scalar/time-zone.js";
 import type { GuessedType, TextContent, ValueType } from "../../plan.js";
+import type { TimeLayout } from "../../time/time-layout.js";
+import type { TimeZone } from "../../time/time-zone.js";
 import type { Cleanup } from "./cleanup.js";
 import type { EmbeddedColumn } from "./format-spec.js";
 import type { HostDerivation } from "./host-derivation.js";
@@ -9,7 +10,6 @@ import type { MessageDerivation } from "./message-derivations.js";
 import type { PickDerivation, Roles } from "./pick.js";
 import { STANDARD_FIELDS } from "./standard-fields.js";
 import type { TextDerivation } from "./text-derivation.js";
-import type { TimeLayout } from "./time-layout.js";
 import type { Traits } from "./traits.js";
 import type { WordOperation } from "./word-operations.js";
 
@@ -23,7 +23,7 @@ export interface FieldSpec {
   readonly isHidden?: boolean;
 }
 
-export type { TimeLayout } from "./time-layout.js";
+export type { TimeLayout } from "../../time/time-layout.js";
 
 /**
  * The type of a value. A double is divided by `divisor`: 1000 converts milliseconds to seconds. `wholeDivisor` applies
@@ -396,3 +396,6 @@ export const fieldsNamed = (...names: readonly string[]): readonly FieldSpec[] =
 /** Makes an `enter` accept an empty remainder. */
 export const keepEmpty = (operation: FieldOperation): FieldOperation =>
   operation.kind === "enter" ? { ...operation, keepsEmpty: true } : operation;
+
+/** Some servers append the client's port to its address. */
+export const CLIENT_WITHOUT_PORT: Derivation = { kind: "without-port", from: "remote_addr", field: "remote_addr" };

@@ -1,6 +1,6 @@
 /** Derivations that have no kernel, because few logs need them. Scans run their reference implementation. */
 
-import type { TimeLayout } from "./time-layout.js";
+import type { TimeLayout } from "../../time/time-layout.js";
 
 export type HostDerivation =
   /** Parses a timestamp. If it has no zone, `other` supplies an offset, an abbreviation or an IANA name. */

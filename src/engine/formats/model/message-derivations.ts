@@ -1,6 +1,6 @@
 /** Derived fields of application and system logs. */
 
-import type { TimeLayout } from "./time-layout.js";
+import type { TimeLayout } from "../../time/time-layout.js";
 
 export type MessageDerivation =
   /** Expands a one-character code, such as `I` to `INFO`. Other values are unchanged. */

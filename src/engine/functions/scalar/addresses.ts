@@ -1,6 +1,6 @@
 /** Parses IP addresses, and implements `ip_prefix` and `ip_in_network`. */
 
-import { ScalarError } from "../scalar-error.js";
+import { ScalarError } from "../../errors/scalar-error.js";
 import type { ScalarFunction } from "../scalar-function.js";
 import { documented, strictFunction } from "./define-function.js";
 

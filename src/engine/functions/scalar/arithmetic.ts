@@ -5,8 +5,8 @@
  */
 
 import type { Value } from "../../../job/result.js";
+import { ScalarError } from "../../errors/scalar-error.js";
 import type { ValueType } from "../../plan.js";
-import { ScalarError } from "../scalar-error.js";
 import type { ScalarFunction } from "../scalar-function.js";
 
 const I64_BITS = 64;

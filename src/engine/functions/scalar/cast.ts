@@ -5,8 +5,8 @@
 
 import type { Value } from "../../../job/result.js";
 import type { ValueType } from "../../plan.js";
+import { parseTimestamp, timestampParts } from "../../time/calendar.js";
 import type { ScalarFunction } from "../scalar-function.js";
-import { parseTimestamp, timestampParts } from "./calendar.js";
 import { parseSpelledTime } from "./spelled-times.js";
 
 const I64_BITS = 64;

@@ -1,8 +1,8 @@
 /** Helpers for defining strict scalar functions, which return NULL if any argument is NULL. */
 
 import type { Value } from "../../../job/result.js";
+import { checkStringLength } from "../../errors/scalar-error.js";
 import type { ValueType } from "../../plan.js";
-import { checkStringLength } from "../scalar-error.js";
 import type { ScalarFunction } from "../scalar-function.js";
 
 type NonNull = Exclude<Value, null>;

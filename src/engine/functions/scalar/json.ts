@@ -3,7 +3,7 @@
  * yields NULL, because a column of a log often has JSON in only some rows.
  */
 
-import { ScalarError } from "../scalar-error.js";
+import { ScalarError } from "../../errors/scalar-error.js";
 import type { ScalarFunction } from "../scalar-function.js";
 import { documented, strictFunction } from "./define-function.js";
 

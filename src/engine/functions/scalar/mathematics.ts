@@ -1,7 +1,7 @@
 /** Mathematical functions. A result that is undefined, such as the square root of -1, is NULL. */
 
 import type { Value } from "../../../job/result.js";
-import { ScalarError } from "../scalar-error.js";
+import { ScalarError } from "../../errors/scalar-error.js";
 import type { ScalarFunction } from "../scalar-function.js";
 import { documented, inKernels, strictFunction } from "./define-function.js";
 

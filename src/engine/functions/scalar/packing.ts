@@ -4,7 +4,7 @@
  */
 
 import type { Value } from "../../../job/result.js";
-import { PartialError } from "../../partial/partial-error.js";
+import { PartialError } from "../../errors/partial-error.js";
 import type { ValueType } from "../../plan.js";
 import type { ScalarFunction } from "../scalar-function.js";
 

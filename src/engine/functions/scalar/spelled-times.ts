@@ -4,7 +4,7 @@
  * not accepted.
  */
 
-import { parseStrptime, STRPTIME_LETTERS } from "../../formats/time/strptime.js";
+import { parseStrptime, STRPTIME_LETTERS } from "../../time/strptime.js";
 
 /** strftime formats. `%z` accepts an optional offset, and `%T` an optional fraction. */
 const PATTERNS = [

@@ -1,7 +1,7 @@
 /** Functions that split and join strings. Positions count code points, starting at 1. */
 
 import type { Value } from "../../../job/result.js";
-import { checkStringLength } from "../scalar-error.js";
+import { checkStringLength } from "../../errors/scalar-error.js";
 import type { ScalarFunction } from "../scalar-function.js";
 import { documented, strictFunction, stringFunction } from "./define-function.js";
 

@@ -1,6 +1,6 @@
 /** Functions that pad, repeat and translate strings, and that split file paths. Lengths count code points. */
 
-import { checkStringLength } from "../scalar-error.js";
+import { checkStringLength } from "../../errors/scalar-error.js";
 import type { ScalarFunction } from "../scalar-function.js";
 import { documented, strictFunction, stringFunction } from "./define-function.js";
 import { concatenate } from "./text-parts.js";

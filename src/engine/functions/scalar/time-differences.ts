@@ -1,6 +1,5 @@
 /** Differences between timestamps, timestamps built from numbers, and the names of days and months. */
 
-import type { ScalarFunction } from "../scalar-function.js";
 import {
   type CivilDate,
   dateOfDays,
@@ -12,7 +11,8 @@ import {
   MICROS_PER_MINUTE,
   MICROS_PER_SECOND,
   timestampParts,
-} from "./calendar.js";
+} from "../../time/calendar.js";
+import type { ScalarFunction } from "../scalar-function.js";
 import { documented, inKernels, strictFunction } from "./define-function.js";
 import { FIXED_UNITS } from "./time.js";
 import { formatTime } from "./time-format.js";

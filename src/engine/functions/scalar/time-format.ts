@@ -1,6 +1,6 @@
 /** `strftime`, which formats timestamps with C's format specifiers. */
 
-import { dateOfDays, dayOfMicros, daysOfDate, floorTo, isoWeekOf, MICROS_PER_DAY } from "./calendar.js";
+import { dateOfDays, dayOfMicros, daysOfDate, floorTo, isoWeekOf, MICROS_PER_DAY } from "../../time/calendar.js";
 
 const MONTHS = "January February March April May June July August September October November December".split(" ");
 const DAYS = "Sunday Monday Tuesday Wednesday Thursday Friday Saturday".split(" ");

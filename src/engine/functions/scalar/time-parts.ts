@@ -1,6 +1,5 @@
 /** Date parts, time buckets, and conversions of timestamps. All of these work in UTC. */
 
-import type { ScalarFunction } from "../scalar-function.js";
 import {
   dateOfDays,
   dayOfMicros,
@@ -14,7 +13,8 @@ import {
   MICROS_PER_HOUR,
   MICROS_PER_MINUTE,
   MICROS_PER_SECOND,
-} from "./calendar.js";
+} from "../../time/calendar.js";
+import type { ScalarFunction } from "../scalar-function.js";
 import { documented, inKernels, strictFunction } from "./define-function.js";
 import { timeByPattern } from "./spelled-times.js";
 import { formatTime } from "./time-format.js";

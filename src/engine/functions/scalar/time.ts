@@ -1,7 +1,6 @@
 /** Units of time and `date_trunc`, in UTC. */
 
 import type { Value } from "../../../job/result.js";
-import type { ScalarFunction } from "../scalar-function.js";
 import {
   dateOfDays,
   dayOfMicros,
@@ -11,7 +10,8 @@ import {
   MICROS_PER_HOUR,
   MICROS_PER_MINUTE,
   MICROS_PER_SECOND,
-} from "./calendar.js";
+} from "../../time/calendar.js";
+import type { ScalarFunction } from "../scalar-function.js";
 import { documented } from "./define-function.js";
 
 /** The units that have a fixed length, in microseconds. */

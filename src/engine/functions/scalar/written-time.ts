@@ -4,7 +4,7 @@
  */
 
 import type { Value } from "../../../job/result.js";
-import { layoutsOfValue, orderOf, readValue } from "../../formats/time/date-values.js";
+import { layoutsOfValue, orderOf, readValue } from "../../time/date-values.js";
 import type { ScalarFunction } from "../scalar-function.js";
 import { castValue } from "./cast.js";
 

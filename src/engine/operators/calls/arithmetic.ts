@@ -1,9 +1,9 @@
 /** Compiles `+ - * / // %` and unary minus. Timestamps and intervals are integers in microseconds. */
 
+import type { Column } from "../../batches/batch.js";
+import { PlanError } from "../../errors/plan-error.js";
 import { OPERATION } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
-import type { Column } from "../batch.js";
-import { PlanError } from "../plan-error.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 
 const SYMBOLS = { add: "+", sub: "-", mul: "*", div: "//", mod: "%" } as const;

@@ -1,8 +1,8 @@
 /** Types and helpers for compiling scalar function calls to kernel calls. */
 
+import type { Batch, Column } from "../../batches/batch.js";
+import { PlanError } from "../../errors/plan-error.js";
 import type { CallExpression, Expression, ValueType } from "../../plan.js";
-import type { Batch, Column } from "../batch.js";
-import { PlanError } from "../plan-error.js";
 import type { Step } from "../step.js";
 
 /** A program under construction, to which call compilers add steps. */

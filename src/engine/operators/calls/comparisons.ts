@@ -1,10 +1,10 @@
 /** Compiles `= <> < <= > >=`, IN and IS NULL. */
 
 import { assert } from "../../../base/assert.js";
+import type { Column } from "../../batches/batch.js";
 import type { CompareKernel } from "../../kernels/kernel-types.js";
 import { COMPARISON } from "../../kernels/layout.js";
 import type { CallExpression, Expression, ValueType } from "../../plan.js";
-import type { Column } from "../batch.js";
 import { groupable } from "../group-lookup.js";
 import { literalValue } from "../literals.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";

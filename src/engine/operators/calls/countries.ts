@@ -1,11 +1,11 @@
 /** Compiles `country`, whose lookup table is stored in kernel memory. */
 
+import type { Batch, Column } from "../../batches/batch.js";
 import type { CountryTable } from "../../countries/country-table.js";
 import { countryOf, countryTable } from "../../functions/scalar/countries.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import { SPAN_BYTES, VECTOR } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
-import type { Batch, Column } from "../batch.js";
 import { literalText } from "../literals.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 

@@ -1,9 +1,9 @@
 /** Compiles AND, OR, NOT, coalesce and CASE. */
 
+import type { Column } from "../../batches/batch.js";
 import type { KernelExports } from "../../kernels/kernel-exports.js";
 import type { PairKernel } from "../../kernels/kernel-types.js";
 import type { CallExpression } from "../../plan.js";
-import type { Column } from "../batch.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 
 /** Left-folds a binary kernel over all arguments. */

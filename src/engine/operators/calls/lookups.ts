@@ -1,11 +1,11 @@
 /** Compiles `lookup` and `lookup_value`. Their tables are stored in kernel memory, once for the programs of all formats. */
 
+import type { Batch, Column } from "../../batches/batch.js";
 import { CELL_BYTES } from "../../constant-table.js";
 import { LOOKUP_HEADER_BYTES } from "../../functions/scalar/lookup.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import { OUTPUT_TYPE } from "../../kernels/layout.js";
 import type { CallExpression, ValueType } from "../../plan.js";
-import type { Batch, Column } from "../batch.js";
 import { groupable } from "../group-lookup.js";
 import { literalText } from "../literals.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";

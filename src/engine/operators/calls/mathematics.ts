@@ -3,10 +3,10 @@
  * implementation would differ in the last bit, and a result would then depend on the phase that computes it.
  */
 
+import type { Column } from "../../batches/batch.js";
 import { powerOfTen } from "../../functions/scalar/mathematics.js";
 import { DOUBLE_FUNCTION } from "../../kernels/layout.js";
 import type { CallExpression, Expression } from "../../plan.js";
-import type { Column } from "../batch.js";
 import { calculate } from "./arithmetic.js";
 import { argumentOf, type CallCompiler, type Compilation, callOf, integerOf } from "./call-compiler.js";
 import { compileMemoized } from "./memoized.js";

@@ -7,10 +7,12 @@
  */
 
 import type { Value } from "../../../job/result.js";
+import type { Batch, Column } from "../../batches/batch.js";
+import { PlanError } from "../../errors/plan-error.js";
+import { checkStringLength } from "../../errors/scalar-error.js";
 import { isPlaceholder } from "../../formats/inference/token-classes.js";
 import { scalarFunction } from "../../functions/catalog.js";
 import { literalValue } from "../../functions/literal-value.js";
-import { checkStringLength } from "../../functions/scalar-error.js";
 import type { CallTypes, ScalarFunction } from "../../functions/scalar-function.js";
 import { GroupTable } from "../../kernels/group-table.js";
 import type { VectorAddress } from "../../kernels/kernel-exports.js";
@@ -19,9 +21,7 @@ import type { LinearMemory, Region } from "../../kernels/linear-memory.js";
 import { KeyReader } from "../../partial/key-reader.js";
 import { type RowSchema, rowSchema } from "../../partial/row-schema.js";
 import type { CallExpression } from "../../plan.js";
-import type { Batch, Column } from "../batch.js";
 import { compileGroupLookup, type GroupLookup } from "../group-lookup.js";
-import { PlanError } from "../plan-error.js";
 import type { ScanFailures } from "../step.js";
 import type { Compilation } from "./call-compiler.js";
 import { MemoLimit } from "./memo-limit.js";

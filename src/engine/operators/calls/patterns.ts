@@ -1,6 +1,7 @@
 /** Compiles `regexp_matches` (also written `~`), `regexp_extract` and `regexp_replace`. */
 
-import { checkStringLength } from "../../functions/scalar-error.js";
+import type { Batch, Column } from "../../batches/batch.js";
+import { checkStringLength } from "../../errors/scalar-error.js";
 import { VECTOR } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
 import { buildAutomaton } from "../../regex/automaton.js";
@@ -15,7 +16,6 @@ import {
 import { needlesOfPattern } from "../../regex/needles.js";
 import { compileProgram, type PatternProgram } from "../../regex/pattern-program.js";
 import { requiredLiteral } from "../../regex/required-literal.js";
-import type { Batch, Column } from "../batch.js";
 import { literalText } from "../literals.js";
 import { ScratchBuffer } from "../scratch-buffer.js";
 import type { Step } from "../step.js";

@@ -1,8 +1,8 @@
 /** Stores the constants of an IN list as the `ValueList` structure in assembly/lists.ts. */
 
+import type { Batch } from "../../batches/batch.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import { orderedOfDouble } from "../../kernels/layout.js";
-import type { Batch } from "../batch.js";
 import type { literalValue } from "../literals.js";
 
 /** Up to this length, a linear scan is as fast as hashing. */

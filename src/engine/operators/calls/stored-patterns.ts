@@ -1,9 +1,9 @@
 /** Stores compiled regular expressions in the layouts of assembly/regex.ts and assembly/bit-nfa.ts. */
 
+import type { Batch } from "../../batches/batch.js";
 import { type Automaton, DEAD_STATE, FOUND_STATE } from "../../regex/automaton.js";
 import type { BitNfa } from "../../regex/bit-nfa.js";
 import type { RequiredLiteral } from "../../regex/required-literal.js";
-import type { Batch } from "../batch.js";
 
 const POSITION_SET_BYTES = 16;
 

@@ -1,8 +1,8 @@
 /** Compiles substring functions. Calls whose other arguments are not constant fall back to memoized evaluation. */
 
-import { checkStringLength } from "../../functions/scalar-error.js";
+import type { Column } from "../../batches/batch.js";
+import { checkStringLength } from "../../errors/scalar-error.js";
 import type { CallExpression, Expression } from "../../plan.js";
-import type { Column } from "../batch.js";
 import { ScratchBuffer } from "../scratch-buffer.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 import { compileMemoized } from "./memoized.js";

@@ -1,9 +1,9 @@
 /** Helpers for call compilers that derive string columns from other columns. */
 
-import { checkStringLength } from "../../functions/scalar-error.js";
+import type { Column } from "../../batches/batch.js";
+import { checkStringLength } from "../../errors/scalar-error.js";
 import type { Address, VectorAddress } from "../../kernels/kernel-exports.js";
 import type { Needles } from "../../regex/needles.js";
-import type { Column } from "../batch.js";
 import { ScratchBuffer } from "../scratch-buffer.js";
 import { storeNeedles } from "../stored-needles.js";
 import type { Compilation } from "./call-compiler.js";

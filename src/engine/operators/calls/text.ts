@@ -1,14 +1,14 @@
 /** Compiles string functions. Case conversion covers only ASCII letters. */
 
+import type { Batch, Column } from "../../batches/batch.js";
+import { PlanError } from "../../errors/plan-error.js";
 import { MAX_TEMPLATED_LENGTH } from "../../functions/scalar/message-template.js";
 import { hasCaseBeyondAscii } from "../../functions/scalar/text.js";
 import { LIKE_ANY_CHARACTER, MATCH_MODE } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
 import { needlesOfLike } from "../../regex/needles.js";
-import type { Batch, Column } from "../batch.js";
 import { literalText } from "../literals.js";
 import { maskStep } from "../mask-step.js";
-import { PlanError } from "../plan-error.js";
 import { ScratchBuffer } from "../scratch-buffer.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 import { compileMemoized, compileWithRest } from "./memoized.js";

@@ -1,11 +1,11 @@
 /** Compiles date and time functions, and `status_class`. */
 
+import type { Column } from "../../batches/batch.js";
+import { PlanError } from "../../errors/plan-error.js";
 import { finerUnit, timeFormatPieces } from "../../functions/scalar/time-format.js";
 import { BUCKET_ORIGIN_MICROS } from "../../functions/scalar/time-parts.js";
 import type { CallExpression, Expression } from "../../plan.js";
-import type { Column } from "../batch.js";
 import { literalText } from "../literals.js";
-import { PlanError } from "../plan-error.js";
 import { storeZone } from "../stored-zone.js";
 import {
   argumentOf,

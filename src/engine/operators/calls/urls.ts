@@ -1,9 +1,9 @@
 /** Compiles URL functions and string hashes. */
 
+import type { Batch, Column } from "../../batches/batch.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import { LOAD_SLACK_BYTES, SPAN_BYTES, VECTOR } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
-import type { Batch, Column } from "../batch.js";
 import { ScratchBuffer } from "../scratch-buffer.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 import { compileMemoized } from "./memoized.js";

@@ -4,10 +4,10 @@
  */
 
 import { assert } from "../../../base/assert.js";
+import type { Batch, Column } from "../../batches/batch.js";
 import { GroupTable } from "../../kernels/group-table.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import { ROW } from "../../kernels/layout.js";
-import type { Batch, Column } from "../batch.js";
 import { ExpressionCompiler } from "../expressions.js";
 import { type GroupLookup, stringLookup } from "../group-lookup.js";
 import { noFailures, type Step } from "../step.js";

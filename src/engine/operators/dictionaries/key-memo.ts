@@ -1,9 +1,9 @@
 /** Host side of assembly/key-memo.ts: allocates the memo and resets it. */
 
+import type { Batch } from "../../batches/batch.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import type { Kernels } from "../../kernels/kernels.js";
 import type { Region } from "../../kernels/linear-memory.js";
-import type { Batch } from "../batch.js";
 
 /** A set holds two entries. */
 const SET_BYTES = 32;

@@ -4,10 +4,10 @@
  * HTML report's CPU time.
  */
 
+import type { Batch, Column } from "../../batches/batch.js";
 import type { GroupTable } from "../../kernels/group-table.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import type { Expression, MapPlan } from "../../plan.js";
-import type { Batch, Column } from "../batch.js";
 import type { Compilation } from "../calls/call-compiler.js";
 import { expressionText } from "../expression-text.js";
 import { compileGroupLookup, type GroupLookup, groupable } from "../group-lookup.js";

@@ -1,7 +1,7 @@
 /** Binds `+ - * / // % ||` and unary minus, for numbers, timestamps and intervals. */
 
-import { MICROS_PER_DAY } from "../../functions/scalar/calendar.js";
 import type { Expression, ValueType } from "../../plan.js";
+import { MICROS_PER_DAY } from "../../time/calendar.js";
 import { converted, type Operand, unify } from "../coerce.js";
 import { isLiteral, isNull, literalOf, numberLiteral } from "../literals.js";
 import type { BinaryOperator, SyntaxNode } from "../parsing/syntax.js";

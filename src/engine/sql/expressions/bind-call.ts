@@ -1,17 +1,17 @@
 /** Binds function calls: aggregates, window functions, scalar functions and special forms such as `now()`. */
 
 import { assert } from "../../../base/assert.js";
+import { nearestName } from "../../errors/nearest-name.js";
+import { ScalarError } from "../../errors/scalar-error.js";
 import { AGGREGATE_NAMES, AGGREGATE_SYNONYMS } from "../../functions/aggregate-catalog.js";
 import { CALLABLE_FUNCTIONS, SCALAR_SYNONYMS, scalarFunction } from "../../functions/catalog.js";
 import { countryTable } from "../../functions/scalar/countries.js";
 import { parseJsonPath } from "../../functions/scalar/json.js";
-import { ScalarError } from "../../functions/scalar-error.js";
 import { WINDOW_ONLY } from "../../functions/windows/windows.js";
 import type { Expression, ValueType } from "../../plan.js";
 import { compilePattern, highestGroup } from "../../regex/compiled-pattern.js";
 import { converted, type Operand, quoteOperand, unify } from "../coerce.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
-import { nearestName } from "../nearest-name.js";
 import { replacementFor } from "../parsing/other-dialects.js";
 import type { SyntaxExpression } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";

@@ -4,10 +4,12 @@
  */
 
 import { definedOnly } from "../../../base/defined-only.js";
+import { nearestName } from "../../errors/nearest-name.js";
+import { QueryError, type QueryErrorCode } from "../../errors/query-error.js";
+import { ScalarError } from "../../errors/scalar-error.js";
 import { COMMON_FIELDS } from "../../formats/model/format.js";
 import { scalarFunction } from "../../functions/catalog.js";
 import { literalValue } from "../../functions/literal-value.js";
-import { ScalarError } from "../../functions/scalar-error.js";
 import type { Expression, ValueType } from "../../plan.js";
 import { call, connected, negated, orderOperands } from "../canonical.js";
 import {
@@ -21,9 +23,7 @@ import {
 } from "../coerce.js";
 import { type ColumnHint, columnHint, LISTED_HIDDEN_COLUMNS, suggestColumn } from "../column-hints.js";
 import { isLiteral, isNull, literalOf, numberLiteral, TYPE_NAMES } from "../literals.js";
-import { nearestName } from "../nearest-name.js";
 import type { SyntaxExpression, SyntaxNode, TextRange } from "../parsing/syntax.js";
-import { QueryError, type QueryErrorCode } from "../query-error.js";
 import type { BindingContext, Scope } from "../scope.js";
 import { textAs } from "../text-values.js";
 import { formOf, withForm } from "../time-forms.js";

@@ -2,19 +2,19 @@
 
 import { canonicalJson } from "../../../base/canonical-json.js";
 import { columnOfValues } from "../../constant-table.js";
+import { QueryError } from "../../errors/query-error.js";
 import { literalValue } from "../../functions/literal-value.js";
-import { parseTimestamp } from "../../functions/scalar/calendar.js";
 import { castValue } from "../../functions/scalar/cast.js";
 import { compareValues } from "../../functions/scalar/compare-values.js";
 import { lookupTable } from "../../functions/scalar/lookup.js";
 import { hasCaseBeyondAscii } from "../../functions/scalar/text.js";
 import { type Expression, innerName } from "../../plan.js";
+import { parseTimestamp } from "../../time/calendar.js";
 import { call, connected, negated } from "../canonical.js";
 import { converted, type Operand, operandFacts, quoteOperand, refuseAmbiguous, unify } from "../coerce.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import type { BinaryOperator, SyntaxExpression, SyntaxNode, TextRange } from "../parsing/syntax.js";
 import { likeAlternative, rangeOfClass, textAlternative } from "../pattern-hints.js";
-import { QueryError } from "../query-error.js";
 import type { Scope } from "../scope.js";
 import { comparedExactly, comparedValues, contentOf, hasNumbers, isLongInteger, numberOfText } from "../text-values.js";
 import { unifyTimeForms } from "./bind-zone.js";

@@ -4,9 +4,9 @@
  * converted.
  */
 
-import { MICROS_PER_DAY } from "../../functions/scalar/calendar.js";
-import { hasOffset, offsetsOf, parseInZone, type TimeZone, timeZoneNamed } from "../../functions/scalar/time-zone.js";
 import type { Expression, ValueType } from "../../plan.js";
+import { MICROS_PER_DAY } from "../../time/calendar.js";
+import { hasOffset, offsetsOf, parseInZone, type TimeZone, timeZoneNamed } from "../../time/time-zone.js";
 import type { Operand } from "../coerce.js";
 import { isLiteral, literalOf } from "../literals.js";
 import type { SyntaxNode, TextRange } from "../parsing/syntax.js";

@@ -1,9 +1,9 @@
 /** What the modules that bind one kind of expression need from the binder, which in turn calls them. */
 
+import type { QueryError, QueryErrorCode } from "../../errors/query-error.js";
 import type { Expression, ValueType } from "../../plan.js";
 import type { Operand } from "../coerce.js";
 import type { SyntaxExpression, TextRange } from "../parsing/syntax.js";
-import type { QueryError, QueryErrorCode } from "../query-error.js";
 import type { BindingContext, Scope } from "../scope.js";
 
 export interface Binder {

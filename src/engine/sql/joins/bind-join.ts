@@ -6,11 +6,11 @@
 
 import type { RowSequence } from "../../../job/result.js";
 import { ConstantTable } from "../../constant-table.js";
+import { QueryError } from "../../errors/query-error.js";
 import { synonymsOf } from "../../formats/model/synonyms.js";
 import { lastStageOf, type MapPlan, type QueryPlan, type RowStage } from "../../plan.js";
 import { TRUE } from "../canonical.js";
 import type { SyntaxJoin } from "../parsing/syntax.js";
-import { QueryError } from "../query-error.js";
 import type { FieldName } from "../scope.js";
 import { RowKeys, rowPlans } from "../selects/bind-rows.js";
 import type { StatementContext } from "../selects/bind-select.js";

@@ -1,6 +1,6 @@
 /** Recognizes the syntax of other query languages, and suggests the equivalent in logmr. */
 
-import { nearestName } from "../nearest-name.js";
+import { nearestName } from "../../errors/nearest-name.js";
 import type { TokenCursor } from "./token-cursor.js";
 
 const QUANTILE = "quantile(column, 0.95)";

@@ -1,7 +1,7 @@
 /** Parses FROM: logs, unparsed lines, subqueries, CTEs and joins. */
 
+import { suggestion } from "../../errors/nearest-name.js";
 import type { PreservedSides } from "../../plan.js";
-import { suggestion } from "../nearest-name.js";
 import { takeAlias } from "./parse-alias.js";
 import { parseExpression } from "./parse-expression.js";
 import { parseSubquery, RESERVED_WORDS } from "./parse-primary.js";

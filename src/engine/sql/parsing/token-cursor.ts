@@ -1,7 +1,7 @@
 /** A cursor over tokens. It compares keywords case-insensitively and limits the nesting depth. */
 
-import { suggestion } from "../nearest-name.js";
-import { QueryError, type QueryErrorCode } from "../query-error.js";
+import { suggestion } from "../../errors/nearest-name.js";
+import { QueryError, type QueryErrorCode } from "../../errors/query-error.js";
 import type { NamedQuery, SyntaxLogs, SyntaxQuery } from "./syntax.js";
 import { type Token, tokenize } from "./tokens.js";
 

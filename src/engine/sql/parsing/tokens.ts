@@ -1,6 +1,6 @@
 /** The SQL tokenizer. It runs in linear time, and the length of the text is limited. */
 
-import { QueryError } from "../query-error.js";
+import { QueryError } from "../../errors/query-error.js";
 
 const MAX_SQL_BYTES = 64 * 1024;
 

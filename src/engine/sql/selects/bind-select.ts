@@ -1,6 +1,8 @@
 /** Binds a SELECT: finds its keys, aggregates and output, and splits it into the map phase and the finish phase. */
 
 import { canonicalJson } from "../../../base/canonical-json.js";
+import { suggestion } from "../../errors/nearest-name.js";
+import { QueryError } from "../../errors/query-error.js";
 import { compareText } from "../../functions/scalar/compare-values.js";
 import {
   type AggregateCall,
@@ -15,9 +17,7 @@ import { refuseAmbiguous } from "../coerce.js";
 import { ExpressionBinder } from "../expressions/bind-expression.js";
 import { isWindowValue } from "../expressions/bind-window.js";
 import { isLiteral, isNull } from "../literals.js";
-import { suggestion } from "../nearest-name.js";
 import type { SyntaxExpression, SyntaxItem, SyntaxSelect, SyntaxWindow } from "../parsing/syntax.js";
-import { QueryError } from "../query-error.js";
 import { type BindingContext, type FieldName, FieldNames, type Scope } from "../scope.js";
 import { sortedBy } from "../text-values.js";
 import { formOf } from "../time-forms.js";

@@ -3,11 +3,11 @@
  * Every function throws a QueryError for a syntax error.
  */
 
+import { QueryError } from "../../errors/query-error.js";
 import { exactReader } from "../../finish/evaluate.js";
 import { compileQuery } from "../compile-query.js";
 import { parseStatement } from "../parsing/parse-query.js";
 import type { SyntaxExpression, SyntaxSelect } from "../parsing/syntax.js";
-import { QueryError } from "../query-error.js";
 import { editedKeepingNames, replacing } from "./edit-query.js";
 import { aggregatesIn, functionOf, isAggregated, itemName, namesIn, textOf } from "./expression-facts.js";
 import { keyItemsOf, measurementTest } from "./result-roles.js";

@@ -8,12 +8,12 @@ import { formatHostPort, parseHostPort } from "../../../base/host-port.js";
 import { messageOf } from "../../../base/message-of.js";
 import type { View } from "../../../cluster/member.js";
 import { blockedText } from "../../../cluster/reachability/blocked-port.js";
+import { secureContextOf } from "../../../credentials/secure-context.js";
 import type { Log } from "../../../ports/log.js";
 import { serveRequests } from "../../../runtime/http-requests.js";
 import type { NodeService } from "../../node-service.js";
 import { callersOf, type PeerCertificate } from "../../security/callers.js";
 import { type Permit, permitFor } from "../../security/rights.js";
-import { secureContextOf } from "../../security/secure-context.js";
 import type { Trust } from "../../security/trust.js";
 import type { NodeMetrics } from "../metrics/node-metrics.js";
 

@@ -4,7 +4,7 @@
  */
 
 import type { Connection, Stream } from "@libp2p/interface";
-import { encodeFrame } from "./framing.js";
+import { encodeFrame } from "../../../transport/libp2p/framing.js";
 
 export const CONTROL_PROTOCOL = "/logmr/1/control";
 

@@ -4,7 +4,7 @@
  * keep-alive tags are disabled.
  */
 
-import "./with-resolvers.js";
+import "../../../transport/libp2p/with-resolvers.js";
 import { setTimeout } from "node:timers/promises";
 import { type GossipSub, gossipsub, StrictSign } from "@chainsafe/libp2p-gossipsub";
 import { identify } from "@libp2p/identify";
@@ -14,17 +14,17 @@ import { tcp } from "@libp2p/tcp";
 import { createLibp2p } from "libp2p";
 import { formatHostPort, parseHostPort } from "../../../base/host-port.js";
 import { type NodeId, nodeId } from "../../../base/ids.js";
+import { issuerHash } from "../../../credentials/cluster-file.js";
 import { DIALED_SELF, type PeerNetwork, type PeerNetworkHandlers } from "../../../ports/peer-network.js";
+import { resolveMultiaddrs } from "../../../transport/libp2p/addresses.js";
+import { coalescingNoise } from "../../../transport/libp2p/coalesced-writes.js";
+import { dialProblem } from "../../../transport/libp2p/dial-problem.js";
+import { FrameDecoder } from "../../../transport/libp2p/framing.js";
+import type { Identity } from "../../../transport/libp2p/identity.js";
+import { memberEncrypter } from "../../../transport/libp2p/member-encrypter.js";
 import { type Admission, admit } from "../../security/admission.js";
-import { issuerHash } from "../../security/cluster-file.js";
 import type { Trust } from "../../security/trust.js";
-import { resolveMultiaddrs } from "./addresses.js";
-import { coalescingNoise } from "./coalesced-writes.js";
 import { CONTROL_PROTOCOL, ControlStreams } from "./control-streams.js";
-import { dialProblem } from "./dial-problem.js";
-import { FrameDecoder } from "./framing.js";
-import type { Identity } from "./identity.js";
-import { memberEncrypter } from "./member-encrypter.js";
 import { safeYamux } from "./safe-yamux.js";
 
 const TOPIC = "/logmr/1/gossip";

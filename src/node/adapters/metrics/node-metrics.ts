@@ -5,6 +5,7 @@
 
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import { isRetired, type MemberState, PROTOCOL_VERSION } from "../../../cluster/member.js";
+import { EXPIRY_WARNING_MS } from "../../../credentials/expiry.js";
 import { SEMANTICS_VERSION } from "../../../job/manifest.js";
 import { JOB_STATES } from "../../../job/status.js";
 import { includesSource, type Sources } from "../../../job/submitter.js";
@@ -13,7 +14,7 @@ import type { PullFailure } from "../../../ports/exchange.js";
 import type { NodeAlerts } from "../../alerts/node-alerts.js";
 import type { ClockSkew } from "../../clock-skew.js";
 import type { NodeService } from "../../node-service.js";
-import { type Callers, EXPIRY_WARNING_MS } from "../../security/callers.js";
+import type { Callers } from "../../security/callers.js";
 import { alertMetrics } from "./alert-metrics.js";
 import { keepMetrics } from "./keep-metrics.js";
 import { collectProcessMetrics } from "./process-metrics.js";

@@ -2,7 +2,7 @@
 
 import type { errors, JWTPayload, JWTVerifyGetKey } from "jose";
 import type { Configuration } from "openid-client";
-import { discover, fetchThroughProxy, isSafeUrl, type Provider, ProviderError } from "./provider.js";
+import { discover, fetchThroughProxy, isSafeUrl, type Provider, ProviderError } from "../../../credentials/provider.js";
 
 /** A token is presented right after it was issued. */
 export const MAX_AGE_SECONDS = 300;

@@ -2,12 +2,12 @@
 
 import { nameList } from "../../../base/name-list.js";
 import { safeText } from "../../../base/safe-text.js";
+import { isUserName } from "../../../credentials/certificates.js";
+import { isGoogle } from "../../../credentials/provider.js";
+import type { UserGrant } from "../../../credentials/tokens.js";
 import type { SsoGroup, SsoSettings } from "../../../generated/logmr/v1/admin.js";
-import { isUserName } from "../certificates.js";
 import { rightsOf, USER_NAME_RULE } from "../grants.js";
-import type { UserGrant } from "../tokens.js";
 import { SignInError } from "./id-tokens.js";
-import { isGoogle } from "./provider.js";
 
 type Claims = Readonly<Record<string, unknown>>;
 

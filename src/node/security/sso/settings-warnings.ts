@@ -1,8 +1,8 @@
 /** Finds the settings of single sign-on that are valid, but do not do what they appear to. */
 
+import { isGoogle } from "../../../credentials/provider.js";
 import type { SsoGroup, SsoSettings } from "../../../generated/logmr/v1/admin.js";
 import { ineffectiveLimits } from "../grants.js";
-import { isGoogle } from "./provider.js";
 
 /** Returns one sentence per finding, in the terms of the YAML file. */
 export function settingsWarnings(settings: SsoSettings): string[] {

@@ -5,18 +5,18 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { messageOf } from "../../../base/message-of.js";
+import { issuerHash } from "../../../credentials/cluster-file.js";
+import type { Message } from "../../../credentials/messages.js";
+import { nonceOf, type Provider, ProviderError } from "../../../credentials/provider.js";
+import type { UserGrant } from "../../../credentials/tokens.js";
 import type { SsoSettings } from "../../../generated/logmr/v1/admin.js";
 import type { PeerNetwork } from "../../../ports/peer-network.js";
 import { replaceFile } from "../../../runtime/replace-file.js";
 import type { AuditEntry } from "../../data-dir/audit-log.js";
 import { SIDE_CHANNEL_TAGS, SideChannel } from "../../side-channel.js";
-import { issuerHash } from "../cluster-file.js";
-import type { Message } from "../messages.js";
-import type { UserGrant } from "../tokens.js";
 import type { Trust } from "../trust.js";
 import { BACKDATED_SECONDS, CLOCK_TOLERANCE_SECONDS, IdTokens, MAX_AGE_SECONDS, SignInError } from "./id-tokens.js";
 import { grantFor, hasAllClaims, nameOf } from "./map-claims.js";
-import { nonceOf, type Provider, ProviderError } from "./provider.js";
 import { startStampOf, startTimeOf } from "./start-stamp.js";
 
 type SsoTrust = Pick<Trust, "file" | "revocationList" | "users" | "ssoPath">;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { ZONE_MINUTES } from "../../../../src/engine/formats/time/zone-names.js";
+import { ZONE_MINUTES } from "../../../../src/engine/time/zone-names.js";
 import { plan, run, TIME } from "../plans.js";
 
 /** The timestamp of the only row, or undefined if there is none. */

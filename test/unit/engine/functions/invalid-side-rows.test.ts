@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
+import { PartialError } from "../../../../src/engine/errors/partial-error.js";
 import { listedAggregate } from "../../../../src/engine/functions/aggregates/aggregates.js";
 import type { SideRows } from "../../../../src/engine/functions/aggregates/listed-aggregate.js";
-import { PartialError } from "../../../../src/engine/partial/partial-error.js";
 import type { ValueType } from "../../../../src/engine/plan.js";
 
 /** Side-table rows with these keys, whose accumulators hold `low` and 1. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { checkStringLength } from "../../../../src/engine/errors/scalar-error.js";
 import { scalarFunction } from "../../../../src/engine/functions/catalog.js";
-import { checkStringLength } from "../../../../src/engine/functions/scalar-error.js";
 import { BATCH_ROWS } from "../../../../src/engine/kernels/layout.js";
 
 test("a string that exceeds the runtime's limit is a query error", () => {

@@ -1,4 +1,4 @@
-import type { Role } from "../../../../src/node/security/certificates.js";
+import type { Role } from "../../../../src/credentials/certificates.js";
 
 /** The callers that may use each method. All others are denied. */
 type Who = "local" | "node" | Role;

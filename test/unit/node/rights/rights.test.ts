@@ -4,6 +4,7 @@ import { Server } from "@grpc/grpc-js";
 import { service as healthService } from "grpc-health-check";
 import { describe, expect, test } from "vitest";
 import { nodeId } from "../../../../src/base/ids.js";
+import type { Role } from "../../../../src/credentials/certificates.js";
 import { AdminService } from "../../../../src/generated/logmr/v1/admin.js";
 import { AlertsService } from "../../../../src/generated/logmr/v1/alerts.js";
 import { ClusterService } from "../../../../src/generated/logmr/v1/cluster.js";
@@ -11,8 +12,7 @@ import { DashboardsService } from "../../../../src/generated/logmr/v1/dashboards
 import { ExchangeService } from "../../../../src/generated/logmr/v1/exchange.js";
 import { JobsService } from "../../../../src/generated/logmr/v1/jobs.js";
 import { TailService } from "../../../../src/generated/logmr/v1/tail.js";
-import { addReflection } from "../../../../src/node/adapters/grpc/reflection.js";
-import type { Role } from "../../../../src/node/security/certificates.js";
+import { addReflection } from "../../../../src/node/adapters/grpc/services/reflection.js";
 import { type Caller, permitFor, RIGHTS } from "../../../../src/node/security/rights.js";
 import { MATRIX } from "./matrix.js";
 

@@ -5,12 +5,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { nodeId } from "../../../../src/base/ids.js";
-import {
-  type Credential,
-  issueUserCertificate,
-  type UserPrincipal,
-} from "../../../../src/node/security/certificates.js";
-import type { ClusterFile } from "../../../../src/node/security/cluster-file.js";
+import { type Credential, issueUserCertificate, type UserPrincipal } from "../../../../src/credentials/certificates.js";
+import type { ClusterFile } from "../../../../src/credentials/cluster-file.js";
 import { openTrust, saveClusterFile, type Trust } from "../../../../src/node/security/trust.js";
 
 const directories: string[] = [];

@@ -1,9 +1,9 @@
 import { X509Certificate } from "node:crypto";
 import { expect, test } from "vitest";
 import { splitList } from "../../../../src/base/glob-braces.js";
+import { issueUserCertificate, newUserKey, principalOf } from "../../../../src/credentials/certificates.js";
+import { makeCluster } from "../../../../src/credentials/cluster-file.js";
 import { isWithinRights, reachOf } from "../../../../src/job/source-rights.js";
-import { issueUserCertificate, newUserKey, principalOf } from "../../../../src/node/security/certificates.js";
-import { makeCluster } from "../../../../src/node/security/cluster-file.js";
 import { rightsOf } from "../../../../src/node/security/grants.js";
 
 const grant = (sources: string, roles = ["read"]) => rightsOf({ roles, sources: [...splitList(sources)] });

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { afterEach, beforeAll, describe, expect, it } from "vitest";
 import { parseHostPort } from "../../../../src/base/host-port.js";
-import { type ClusterFile, makeCluster, renewCluster } from "../../../../src/node/security/cluster-file.js";
+import { type ClusterFile, makeCluster, renewCluster } from "../../../../src/credentials/cluster-file.js";
 import { closeAll, dataDirectory, openNode, securedNode } from "./secured-cluster.js";
 
 let file: ClusterFile;

@@ -13,8 +13,8 @@ import {
   principalOf,
   serverName,
   type UserPrincipal,
-} from "../../../../src/node/security/certificates.js";
-import { type ClusterFile, makeCluster } from "../../../../src/node/security/cluster-file.js";
+} from "../../../../src/credentials/certificates.js";
+import { type ClusterFile, makeCluster } from "../../../../src/credentials/cluster-file.js";
 
 const DAY_MS = 24 * 60 * 60 * 1_000;
 const ADA = { name: "ada", count: 2, roles: ["read", "submit"], sources: ["web", "app-1"] } as const;

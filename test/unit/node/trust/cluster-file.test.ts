@@ -9,7 +9,7 @@ import {
   makeCluster,
   renewCluster,
   signedIssuer,
-} from "../../../../src/node/security/cluster-file.js";
+} from "../../../../src/credentials/cluster-file.js";
 
 let file: ClusterFile;
 let recovery: string;

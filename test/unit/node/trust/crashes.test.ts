@@ -8,11 +8,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { allSignedIn, saveSignedIn } from "../../../../src/client/remote/signed-in.js";
-import { type Identity, loadIdentity } from "../../../../src/node/adapters/libp2p/identity.js";
-import { type ClusterFile, makeCluster, renewCluster } from "../../../../src/node/security/cluster-file.js";
+import { type ClusterFile, makeCluster, renewCluster } from "../../../../src/credentials/cluster-file.js";
 import { obtainTrust } from "../../../../src/node/security/obtain-trust.js";
 import { saveClusterFile, type Trust } from "../../../../src/node/security/trust.js";
 import { parseNodeConfig } from "../../../../src/node/settings/config.js";
+import { type Identity, loadIdentity } from "../../../../src/transport/libp2p/identity.js";
 import { credentialOf } from "../rights/secured-node.js";
 import { filesIn, withPowerFor } from "./losing-power.js";
 

@@ -3,14 +3,14 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Identity, loadIdentity } from "../../../../src/node/adapters/libp2p/identity.js";
+import type { ClusterFile } from "../../../../src/credentials/cluster-file.js";
 import { type Libp2pPeerNetwork, openPeerNetwork } from "../../../../src/node/adapters/libp2p/peer-network.js";
 import type { Admission } from "../../../../src/node/security/admission.js";
-import type { ClusterFile } from "../../../../src/node/security/cluster-file.js";
 import { SingleSignOn } from "../../../../src/node/security/sso/single-sign-on.js";
 import { TokenRelay } from "../../../../src/node/security/token-relay.js";
 import { openTrust, saveClusterFile, type Trust } from "../../../../src/node/security/trust.js";
 import { processClock } from "../../../../src/runtime/clock.js";
+import { type Identity, loadIdentity } from "../../../../src/transport/libp2p/identity.js";
 
 const closers: (() => unknown)[] = [];
 

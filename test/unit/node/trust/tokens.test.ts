@@ -3,13 +3,14 @@
 import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import { afterEach, beforeAll, describe, expect, it } from "vitest";
 import { nodeId } from "../../../../src/base/ids.js";
-import { type Identity, temporaryIdentity } from "../../../../src/node/adapters/libp2p/identity.js";
-import { join, signIn } from "../../../../src/node/adapters/libp2p/redeem-token.js";
-import { AdmissionError, admit, type HandshakeChannel, presentToken } from "../../../../src/node/security/admission.js";
-import { principalOf } from "../../../../src/node/security/certificates.js";
-import { type ClusterFile, makeCluster, renewCluster } from "../../../../src/node/security/cluster-file.js";
+import { principalOf } from "../../../../src/credentials/certificates.js";
+import { type ClusterFile, makeCluster, renewCluster } from "../../../../src/credentials/cluster-file.js";
+import { AdmissionError, type HandshakeChannel, presentToken } from "../../../../src/credentials/handshake.js";
+import { decodeToken, type NewToken, type Token, TokenRegistry } from "../../../../src/credentials/tokens.js";
+import { admit } from "../../../../src/node/security/admission.js";
 import { reusableToken } from "../../../../src/node/security/reusable-tokens.js";
-import { decodeToken, type NewToken, type Token, TokenRegistry } from "../../../../src/node/security/tokens.js";
+import { type Identity, temporaryIdentity } from "../../../../src/transport/libp2p/identity.js";
+import { join, signIn } from "../../../../src/transport/libp2p/redeem-token.js";
 import { closeAll, dataDirectory, type SecuredNode, securedNode } from "./secured-cluster.js";
 
 const MACHINES: NewToken = { uses: 1, redeemMs: 60_000 };

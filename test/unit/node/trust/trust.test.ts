@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { nodeId } from "../../../../src/base/ids.js";
-import { makeCluster } from "../../../../src/node/security/cluster-file.js";
+import { makeCluster } from "../../../../src/credentials/cluster-file.js";
 import { openTrust, saveClusterFile, type Trust } from "../../../../src/node/security/trust.js";
 
 let dataDir: string;

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
+import { buildCharts, type ChartOptions } from "../../../../src/charts/build-charts.js";
+import type { Cell, ChartInput, FigureChart, TimeChart } from "../../../../src/charts/chart-model.js";
+import { chartShape } from "../../../../src/charts/chart-shape.js";
+import { stacked } from "../../../../src/charts/time-chart.js";
+import { valueAxis, valueText } from "../../../../src/charts/units.js";
 import type { ResultColumn } from "../../../../src/job/result.js";
-import { buildCharts, type ChartOptions } from "../../../../src/report/charts/build-charts.js";
-import type { Cell, ChartInput, FigureChart, TimeChart } from "../../../../src/report/charts/chart-model.js";
-import { chartShape } from "../../../../src/report/charts/chart-shape.js";
-import { stacked } from "../../../../src/report/charts/time-chart.js";
-import { valueAxis, valueText } from "../../../../src/report/charts/units.js";
 import { terminalCharts } from "../../../../src/report/terminal/terminal-chart.js";
 
 const MINUTE = 60_000;

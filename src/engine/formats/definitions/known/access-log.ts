@@ -7,7 +7,14 @@
 import { runFieldProgram } from "../../interpreter/field-program.js";
 import type { FieldValue } from "../../interpreter/values.js";
 import type { Detector } from "../../model/detector.js";
-import { type Derivation, type FieldOperation, type Format, fieldNamed, fieldsNamed } from "../../model/format.js";
+import {
+  CLIENT_WITHOUT_PORT,
+  type Derivation,
+  type FieldOperation,
+  type Format,
+  fieldNamed,
+  fieldsNamed,
+} from "../../model/format.js";
 
 const THROUGH_BYTES: readonly FieldOperation[] = [
   { kind: "access-head", host: "host", client: "remote_addr", user: "remote_user" },
@@ -24,9 +31,6 @@ const REFERER_AND_AGENT: readonly FieldOperation[] = [
   { kind: "literal", text: " " },
   { kind: "quoted", field: "user_agent" },
 ];
-
-/** Some servers append the client's port to its address. */
-export const CLIENT_WITHOUT_PORT: Derivation = { kind: "without-port", from: "remote_addr", field: "remote_addr" };
 
 /** Derives the method, URL, protocol, path and query from `request`. */
 export const REQUEST_PARTS: readonly Derivation[] = [

@@ -1,6 +1,7 @@
 /** Request logs of web framework servers that have their own format. */
 
 import {
+  CLIENT_WITHOUT_PORT,
   COMMON_FIELDS,
   type FieldOperation,
   type FieldSpec,
@@ -8,7 +9,6 @@ import {
   fieldNamed,
   fieldsNamed,
 } from "../../model/format.js";
-import { CLIENT_WITHOUT_PORT } from "./access-log.js";
 
 const SPACES: FieldOperation = { kind: "spaces" };
 const text = (literal: string): FieldOperation => ({ kind: "literal", text: literal });

@@ -1,7 +1,6 @@
 /** Transfer logs of ProFTPD, vsftpd, wu-ftpd and Pure-FTPd. */
 
-import { type FieldOperation, type Format, fieldsNamed } from "../../model/format.js";
-import { CLIENT_WITHOUT_PORT } from "./access-log.js";
+import { CLIENT_WITHOUT_PORT, type FieldOperation, type Format, fieldsNamed } from "../../model/format.js";
 
 const word = (field: string | null): FieldOperation => ({ kind: "until", delimiter: " ", field });
 

@@ -3,6 +3,7 @@
 import { isObject } from "../../lines/sample-lines.js";
 import type { Detector } from "../../model/detector.js";
 import {
+  CLIENT_WITHOUT_PORT,
   type Conversion,
   type Derivation,
   type FieldOperation,
@@ -11,7 +12,7 @@ import {
   type KeyedField,
 } from "../../model/format.js";
 import { latin1Of } from "../../model/latin1.js";
-import { ABSOLUTE_REQUEST_PARTS, CLIENT_WITHOUT_PORT } from "./access-log.js";
+import { ABSOLUTE_REQUEST_PARTS } from "./access-log.js";
 
 const MILLISECONDS = { type: "f64", divisor: 1000 } as const;
 

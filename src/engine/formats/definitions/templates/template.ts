@@ -4,8 +4,14 @@
  */
 
 import type { ValueType } from "../../../plan.js";
-import { type Derivation, type FieldOperation, type Format, fieldNamed, fieldsNamed } from "../../model/format.js";
-import { CLIENT_WITHOUT_PORT } from "../known/access-log.js";
+import {
+  CLIENT_WITHOUT_PORT,
+  type Derivation,
+  type FieldOperation,
+  type Format,
+  fieldNamed,
+  fieldsNamed,
+} from "../../model/format.js";
 import { parseApacheTemplate } from "./apache-template.js";
 import { withoutDirective } from "./log-directive.js";
 import { parseNginxTemplate } from "./nginx-template.js";

@@ -1,0 +1,60 @@
+/** Drops the values that stand out only because they accompany another, such as the region in which a failing node runs. */
+
+import type { ResultTable, Value } from "../../job/result.js";
+import { valueSql } from "../series/dimensions.js";
+import { type Proportion, sum } from "../series/statistics.js";
+import { windowSql } from "../series/time-windows.js";
+import type { Selection } from "./count-values.js";
+import { isEnriched, MIN_GAP, MIN_OTHERS, type RankedValue, shareOf } from "./rank-values.js";
+
+/** Each value can triple the number of groups. */
+const MAX_VALUES = 8;
+/** A value can explain another only if it occurs in this share of the other's matches. */
+const MIN_COVERAGE = 0.8;
+
+const comparedOf = (ranked: readonly RankedValue[]): readonly RankedValue[] =>
+  ranked.filter(({ baseline }) => baseline === "same-time").slice(0, MAX_VALUES);
+
+/** The machine and new values are always kept. */
+const isSuspect = ({ isNew, counts }: RankedValue): boolean => !isNew && counts.dimension.field !== "node";
+
+/** Returns the query that counts how the values occur together, or undefined if there is nothing to decide. */
+export function bystandersSql({ condition, window }: Selection, ranked: readonly RankedValue[]): string | undefined {
+  const values = comparedOf(ranked);
+  if (values.length < 2 || !values.some(isSuspect)) return undefined;
+  const tests = values.map(({ counts }) => valueSql(counts)).join(", ");
+  return `SELECT count(*), (${condition}) IS TRUE, ${tests} FROM logs WHERE ${windowSql(window)} GROUP BY ALL`;
+}
+
+/** `joint` is the result of {@link bystandersSql}. */
+export function withoutBystanders(
+  ranked: readonly RankedValue[],
+  joint: ResultTable | undefined,
+): readonly RankedValue[] {
+  if (joint === undefined) return ranked;
+  const [values, { rows }] = [comparedOf(ranked), joint];
+  /** How many of the matches or other records with the value `given` also have `value`. */
+  const within = (given: RankedValue, value: RankedValue, isMatch: boolean): Proportion => {
+    const has = (row: readonly Value[], one: RankedValue): Value | undefined => row[2 + values.indexOf(one)];
+    const count = (answer: boolean): number =>
+      sum(
+        rows.map((row) =>
+          row[1] === isMatch && has(row, given) === true && has(row, value) === answer ? Number(row[0]) : 0,
+        ),
+      );
+    return [count(true), count(true) + count(false)];
+  };
+  const explains = (cause: RankedValue, suspect: RankedValue): boolean => {
+    const [covered, others] = [within(suspect, cause, true), within(cause, suspect, false)];
+    const addsNothing = others[1] >= MIN_OTHERS && shareOf(within(cause, suspect, true)) - shareOf(others) < MIN_GAP;
+    return (
+      cause.isMajor &&
+      addsNothing &&
+      shareOf(covered) >= MIN_COVERAGE &&
+      isEnriched(covered, within(suspect, cause, false))
+    );
+  };
+  return ranked.filter(
+    (one) => !(values.includes(one) && isSuspect(one) && values.some((other) => explains(other, one))),
+  );
+}

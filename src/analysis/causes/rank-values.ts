@@ -1,0 +1,109 @@
+/** Decides which values set the matches in a window apart, and orders them. */
+
+import { MINUTE_MS } from "../../base/time-units.js";
+import { fraction, type Proportion, proportionEvidence, sum } from "../series/statistics.js";
+import type { Baseline } from "../series/why-model.js";
+import type { Counts, ValueCounts } from "./count-values.js";
+
+/** Half of the G statistic, which corresponds to about p = 0.0002. */
+const MIN_EVIDENCE = 7;
+const MIN_MATCHES = 4;
+/** The smallest difference between the share and the baseline's share. */
+export const MIN_GAP = 0.1;
+const MIN_ODDS_RATIO = 2.5;
+/** With fewer other records, or if this share of them has the value, the same time shows no contrast. */
+export const MIN_OTHERS = 10;
+const SATURATED = 0.9;
+/** A value that nearly all records have counts only if it appeared at most this long before the window. */
+const RECENT_MS = 15 * MINUTE_MS;
+/** The weight of a value that only restates the failure, or that the matches have always had. */
+const MINOR_WEIGHT = 0.35;
+/** Of values that select the same records, the machine and a new value say the most. */
+const PREFERRED_WEIGHT = 1.1;
+/** A value that only failures have usually describes the failure, unless it names a release or an exception. */
+const INFORMATIVE = /version|release|build|commit|revision|image|^exception$/i;
+const MAX_PER_FIELD = 3;
+const MAX_FINDINGS = 12;
+
+export interface RankedValue {
+  readonly counts: ValueCounts;
+  readonly share: number;
+  readonly baselineShare: number;
+  readonly baseline: Baseline;
+  readonly matches: number;
+  /** Whether the value is absent from the first half of the baseline period. */
+  readonly isNew: boolean;
+  /** True unless the value has the minor weight. */
+  readonly isMajor: boolean;
+  readonly score: number;
+}
+
+export interface Comparison {
+  /** The start of the window. */
+  readonly fromMs: number;
+  /** The time of the first record that was counted. */
+  readonly firstMs: number;
+  /** The number of matches in the window. */
+  readonly matches: number;
+  readonly baseline: Baseline | undefined;
+  /** Values by which the matches were narrowed, so that all earlier matches have them too. */
+  readonly narrowedTo: readonly string[];
+}
+
+export function rankValues(all: readonly ValueCounts[], comparison: Comparison): readonly RankedValue[] {
+  const ranked: RankedValue[] = [];
+  const found = all.flatMap((counts) => compare(counts, comparison) ?? []);
+  for (const next of found.sort((left, right) => right.score - left.score)) {
+    const { dimension, value } = next.counts;
+    const ofField = ranked.filter(({ counts }) => counts.dimension.field === dimension.field);
+    // A route or a network adds nothing to the one path or address that accounts for it.
+    const isRepeated = ofField.some(
+      ({ counts, matches }) =>
+        counts.value === value || (counts.dimension !== dimension && next.matches < 1.2 * matches),
+    );
+    if (!isRepeated && ofField.length < MAX_PER_FIELD) ranked.push(next);
+  }
+  return ranked.slice(0, MAX_FINDINGS);
+}
+
+export const shareOf = ([count, total]: Proportion): number => fraction(count, total);
+
+/** Whether the first proportion exceeds the second significantly, and by enough to matter. */
+export function isEnriched(proportion: Proportion, baseline: Proportion): boolean {
+  const [share, other] = [shareOf(proportion), shareOf(baseline)];
+  const hasHighOdds = share * (1 - other) >= MIN_ODDS_RATIO * other * (1 - share);
+  return hasHighOdds && share - other >= MIN_GAP && proportionEvidence(proportion, baseline) >= MIN_EVIDENCE;
+}
+
+function compare(counts: ValueCounts, comparison: Comparison): RankedValue | undefined {
+  const { fromMs, firstMs } = comparison;
+  const proportion = (kinds: readonly (keyof Counts)[], period: 0 | 1): Proportion => {
+    const total = (source: Counts): number => sum(kinds.map((kind) => source[kind][period]));
+    return [total(counts), total(counts.withField)];
+  };
+  const [now, sameTime] = [proportion(["matches"], 1), proportion(["others"], 1)];
+  const [before, matchesBefore] = [proportion(["matches", "others"], 0), proportion(["matches"], 0)];
+  const [[matches, withField], share] = [now, shareOf(now)];
+  if (matches < MIN_MATCHES || matches < (MIN_GAP / 2) * comparison.matches) return undefined;
+  const isSaturated = sameTime[1] >= MIN_OTHERS && shareOf(sameTime) >= SATURATED;
+  const isRecent = counts.firstMs >= fromMs - RECENT_MS && share >= shareOf(sameTime) - MIN_GAP / 2;
+  const baseline =
+    comparison.baseline ?? (sameTime[1] < MIN_OTHERS || (isSaturated && isRecent) ? "before" : "same-time");
+  const other = baseline === "before" ? before : sameTime;
+  const baselineShare = shareOf(other);
+  const isNew = counts.firstMs > (firstMs + fromMs) / 2 || (isRecent && counts.firstMs > firstMs + RECENT_MS);
+  // A field that is itself new has no baseline to test against.
+  if (other[1] === 0 ? !isNew || share < 0.5 : !isEnriched(now, other)) return undefined;
+  const isSymptom =
+    !INFORMATIVE.test(counts.dimension.field) &&
+    sum(counts.others) === 0 &&
+    (sum(counts.withField.others) > 0 || other[1] === 0);
+  const isHabitual =
+    matchesBefore[1] >= MIN_OTHERS &&
+    shareOf(matchesBefore) > share - MIN_GAP &&
+    !comparison.narrowedTo.includes(counts.value);
+  const isMajor = !isSymptom && !isHabitual;
+  const weight = !isMajor ? MINOR_WEIGHT : isNew || counts.dimension.field === "node" ? PREFERRED_WEIGHT : 1;
+  const score = (share - baselineShare) * Math.sqrt(Math.min(1, (2 * withField) / comparison.matches)) * weight;
+  return { counts, share, baselineShare, baseline, matches, isNew, isMajor, score };
+}

@@ -1,0 +1,21 @@
+import { type LogSpan, whereClause } from "./buckets.js";
+
+export interface SilenceScope extends LogSpan {
+  /** A SQL condition that limits the records. */
+  readonly where?: string | undefined;
+  readonly hasNodes: boolean;
+  /** SQL for the machine that wrote a record, if the log names it. */
+  readonly host?: string | undefined;
+  /** Returns the machine that a local path belongs to, if the path identifies one. */
+  readonly machineOf?: ((path: string) => string | undefined) | undefined;
+}
+
+/** With more files and hosts than this, nothing is reported. */
+export const MAX_PARTS = 50_000;
+
+/** Returns the query whose result {@link silenceCheck} starts from, for callers that add it to a scan of their own. */
+export function originsQuery({ where, hasNodes, host }: Omit<SilenceScope, keyof LogSpan>): string {
+  const keys = ["_file", hasNodes ? "_node" : "''", host === undefined ? "''" : `CAST(${host} AS text)`];
+  const columns = `${keys.join(", ")}, count(_time), min(_time), max(_time)`;
+  return `SELECT ${columns} FROM logs ${whereClause(where)} GROUP BY 1, 2, 3 LIMIT ${MAX_PARTS + 1}`;
+}

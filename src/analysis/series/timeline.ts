@@ -1,0 +1,177 @@
+/** The first scan: counts the matches, the other records and the durations over time, and lists the files. */
+
+import { sqlBucket } from "../../base/sql-text.js";
+import { HOUR_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
+import { gapsOfNotes, type LogGap } from "../../job/gaps.js";
+import type { ResultTable, Value } from "../../job/result.js";
+import { IS_ERROR_BY_WORDS } from "../error-conditions.js";
+import { type Answers, runNamed } from "../run-named.js";
+import type { RunQuery } from "../run-query.js";
+import { withoutStrays } from "../strays.js";
+import { whereClause } from "./buckets.js";
+import type { Histogram } from "./find-onset.js";
+import { originsQuery } from "./origins-query.js";
+import { sum } from "./statistics.js";
+import { MAX_SPAN_DAYS } from "./why-model.js";
+
+export const MAX_SPAN_MS = MAX_SPAN_DAYS * 24 * HOUR_MS;
+const MAX_BUCKETS = MAX_SPAN_MS / MINUTE_MS;
+/** A log with fewer minutes is counted again in shorter buckets. */
+const MIN_BUCKETS = 20;
+const SHORT_STEPS_MS = [1000, 5000, 10_000];
+/** The number of size classes from one duration to twice that duration. */
+export const CLASSES_PER_DOUBLING = 2;
+
+/** Warnings and errors often rise together, so only the other records measure the traffic. */
+const TROUBLE = "_level IN ('warn', 'error', 'fatal')";
+
+/** What the first scan counts. */
+export interface Measures {
+  /** A SQL condition that limits the records. */
+  readonly where?: string | undefined;
+  /** Selects the matches. */
+  readonly condition: string;
+  /** Whether to count the records without a level whose words suggest an error, too. */
+  readonly countsWords?: boolean | undefined;
+  /** SQL for a duration in milliseconds, or NULL for a record that is not a timed request. */
+  readonly durationSql?: string | undefined;
+  readonly hasNodes: boolean;
+  /** SQL for the machine that wrote a record, if the log names it. */
+  readonly host?: string | undefined;
+}
+
+export interface Grid extends Pick<Histogram, "startMs" | "stepMs" | "gaps"> {
+  readonly length: number;
+}
+
+export interface MatchSeries {
+  readonly matches: readonly number[];
+  /** The time of the first match in each bucket, or infinity. */
+  readonly firstMatchMs: readonly number[];
+}
+
+/** The number of requests by size class. Class `k` starts at 2^(k / {@link CLASSES_PER_DOUBLING}) milliseconds. */
+export type SizeClasses = Readonly<Record<string, number>>;
+
+export interface Timeline extends Grid, MatchSeries {
+  readonly gaps?: readonly LogGap[] | undefined;
+  readonly traffic: readonly number[];
+  readonly records: readonly number[];
+  readonly durations: readonly SizeClasses[];
+  /** See {@link Measures.countsWords}. */
+  readonly byWords: MatchSeries;
+  /** The time of the last record. */
+  readonly lastMs: number;
+  /** Whether the logs go back further than {@link MAX_SPAN_MS}. */
+  readonly isTruncated?: boolean;
+  /** The number of matches that have no timestamp. */
+  readonly undated: number;
+  readonly recordsWithLevel: number;
+  /** The result of `originsQuery`. */
+  readonly origins: ResultTable;
+}
+
+export type TimelineQueries = Readonly<{ buckets: string; words: string | undefined; origins: string }>;
+
+/** Returns the queries of {@link readTimeline}, for callers that add them to a scan of their own. */
+export function timelineQueries(measures: Measures, stepMs = MINUTE_MS): TimelineQueries {
+  const { where, condition, countsWords, durationSql } = measures;
+  const aggregates = [
+    ...["count(*)", "max(_time)", ...matchAggregates(condition)],
+    ...[`count(*) FILTER (WHERE (${condition} OR ${TROUBLE}) IS NOT TRUE)`, "count(_level)"],
+    ...(durationSql === undefined ? [] : [sizeClassesSql(durationSql)]),
+  ];
+  const words = countsWords && bucketQuery(stepMs, matchAggregates(IS_ERROR_BY_WORDS), where, "_level IS NULL");
+  return {
+    buckets: bucketQuery(stepMs, aggregates, where),
+    words: words || undefined,
+    origins: originsQuery(measures),
+  };
+}
+
+/** Returns undefined if no record has a timestamp. `given` has the results of {@link timelineQueries}. */
+export async function readTimeline(
+  run: RunQuery,
+  measures: Measures,
+  given?: Answers<TimelineQueries>,
+  stepMs = MINUTE_MS,
+): Promise<Timeline | undefined> {
+  const { buckets, words, origins } = given ?? (await runNamed(run, timelineQueries(measures, stepMs)));
+  const dated = withoutStrays(buckets.table.rows.filter(([time]) => time !== null));
+  const kept = dated.filter(([time]) => msOf(dated[0]?.[0]) - msOf(time) < MAX_SPAN_MS);
+  const [newest, oldest] = [kept[0], kept.at(-1)];
+  if (newest === undefined || oldest === undefined) return undefined;
+  const startMs = msOf(oldest[0]);
+  const grid = { startMs, stepMs, length: (msOf(newest[0]) - startMs) / stepMs + 1 };
+  if (stepMs === MINUTE_MS && grid.length < MIN_BUCKETS) {
+    return await readTimeline(run, measures, undefined, SHORT_STEPS_MS[Math.min(2, Math.floor(grid.length / 3))]);
+  }
+  const rows = rowsByBucket(kept, grid);
+  return {
+    ...grid,
+    ...matchSeriesOf(rows, 3),
+    records: countsOf(rows, 1),
+    traffic: countsOf(rows, 5),
+    lastMs: msOf(newest[2]),
+    isTruncated: kept.length < dated.length || buckets.table.rows.length === MAX_BUCKETS,
+    recordsWithLevel: sum(countsOf(rows, 6)),
+    durations: sizeClassesOf(rows, 7),
+    byWords: matchSeriesOf(rowsByBucket(words?.table.rows ?? [], grid), 1),
+    undated: Number(buckets.table.rows.find(([time]) => time === null)?.[3] ?? 0),
+    origins: origins.table,
+    gaps: gapsOfNotes(buckets.notes),
+  };
+}
+
+type Row = readonly Value[];
+
+/** Returns a query with one row for each of the newest buckets: its start, and then the aggregates. */
+export const bucketQuery = (
+  stepMs: number,
+  aggregates: readonly string[],
+  ...conditions: readonly (string | undefined)[]
+): string =>
+  `SELECT ${bucketSql(stepMs)}, ${aggregates.join(", ")} FROM logs ${whereClause(...conditions)}
+    GROUP BY 1 ORDER BY 1 DESC NULLS FIRST LIMIT ${MAX_BUCKETS}`;
+
+/** Returns the row of each bucket, or an empty one. Rows start with the time of their bucket. */
+export function rowsByBucket(rows: readonly Row[], grid: Grid): readonly Row[] {
+  const ordered = new Array<Row>(grid.length).fill([]);
+  for (const row of rows) {
+    const index = indexAt(grid, msOf(row[0]));
+    if (row[0] !== null && index >= 0 && index < grid.length) ordered[index] = row;
+  }
+  return ordered;
+}
+
+export const countsOf = (rows: readonly Row[], column: number): number[] => rows.map((row) => Number(row[column] ?? 0));
+
+/** The two aggregates that {@link matchSeriesOf} reads. */
+export const matchAggregates = (condition: string): readonly string[] =>
+  ["count(*)", "min(_time)"].map((aggregate) => `${aggregate} FILTER (WHERE ${condition})`);
+
+const matchSeriesOf = (rows: readonly Row[], column: number): MatchSeries => ({
+  matches: countsOf(rows, column),
+  firstMatchMs: rows.map((row) => (row[column + 1] == null ? Number.POSITIVE_INFINITY : msOf(row[column + 1]))),
+});
+
+/** SQL for the size class of a duration. A duration of 0 counts as a nanosecond. */
+export const sizeClassSql = (durationSql: string): string =>
+  `CAST(floor(${CLASSES_PER_DOUBLING} * log2(abs(${durationSql}) + 1e-6)) AS BIGINT)`;
+
+/** The aggregate that {@link sizeClassesOf} reads. */
+export const sizeClassesSql = (durationSql: string, condition = "true"): string =>
+  `histogram(${sizeClassSql(durationSql)})
+    FILTER (WHERE ${durationSql} IS NOT NULL AND ${condition})`;
+
+export const sizeClassesOf = (rows: readonly Row[], column: number): readonly SizeClasses[] =>
+  rows.map((row): SizeClasses => JSON.parse(String(row[column] ?? "{}")));
+
+/** Returns the index of the bucket that contains a time. It may be outside the grid. */
+export const indexAt = ({ startMs, stepMs }: Omit<Grid, "length">, timeMs: number): number =>
+  Math.floor((timeMs - startMs) / stepMs);
+export const endOf = ({ startMs, stepMs, length }: Grid): number => startMs + length * stepMs;
+
+export const bucketSql = (stepMs: number): string => sqlBucket(stepMs / 1000);
+export const textOf = (value: Value | undefined): string | null => (value == null ? null : String(value));
+export const isoOf = (ms: number): string => new Date(ms).toISOString();

@@ -1,0 +1,76 @@
+/** Splits the rows of a result by their labels, and names and colors the groups. */
+
+import { fieldTerm } from "../engine/front/search.js";
+import {
+  allOf,
+  type Cell,
+  type ChartShape,
+  type ChartTable,
+  type LineFilter,
+  type SeriesColor,
+  UNKNOWN_FILTER,
+} from "./chart-model.js";
+import { fieldPrefix, toneOfLevel } from "./condition-search.js";
+
+export type Row = readonly Cell[];
+
+/** The rows that have the same labels. */
+export interface Group {
+  readonly labels: Row;
+  readonly rows: Row[];
+}
+
+/** Returns the groups by a key that is the same in the result for another time range. */
+export function groupsOf({ labels }: ChartShape, rows: readonly Row[]): ReadonlyMap<string, Group> {
+  const groups = new Map<string, Group>();
+  for (const row of rows) {
+    const cells = labels.map(({ index }) => row[index] ?? null);
+    const key = JSON.stringify(cells);
+    const group = groups.get(key) ?? { labels: cells, rows: [] };
+    group.rows.push(row);
+    groups.set(key, group);
+  }
+  return groups;
+}
+
+/** NULL and non-finite values cannot be drawn. */
+export function numberIn(row: Row | undefined, index: number): number | null {
+  const value = Number(row?.[index] ?? Number.NaN);
+  return Number.isFinite(value) ? value : null;
+}
+
+export interface Labeler {
+  nameOf(labels: Row): string;
+  filterOf(labels: Row): LineFilter;
+  toneOf(labels: Row): "error" | "warn" | undefined;
+}
+
+export function labelerOf(shape: ChartShape, { columns }: ChartTable, groups: readonly Group[]): Labeler {
+  const textOf = (cell: Cell | undefined, place: number): string => {
+    const isTime = typeof cell === "number" && columns[shape.labels[place]?.index ?? 0]?.type === "timestamp";
+    return isTime ? new Date(cell).toISOString().replace(".000", "") : String(cell ?? "NULL");
+  };
+  // A search ignores case, which matters only if two values differ in nothing else.
+  const hasCaseTwins = shape.labels.map((_, place) => {
+    const texts = [...new Set(groups.map(({ labels }) => String(labels[place])))];
+    return new Set(texts.map((text) => text.toLowerCase())).size < texts.length;
+  });
+  const filterAt = (cell: Cell, place: number): LineFilter => {
+    const field = shape.labels[place]?.field ?? null;
+    if (field === null) return UNKNOWN_FILTER;
+    const term = cell === null ? `-${fieldPrefix(field)}*` : fieldTerm(field, textOf(cell, place), hasCaseTwins[place]);
+    return { terms: [term], isExact: true };
+  };
+  return {
+    nameOf: (labels) => labels.map((cell, place) => textOf(cell, place) || '""').join(", "),
+    filterOf: (labels) => allOf(...labels.map(filterAt)),
+    toneOf: (labels) =>
+      labels.length === 1 ? toneOfLevel(shape.labels[0]?.field ?? null, String(labels[0])) : undefined,
+  };
+}
+
+/** Keeps the first of each tone, so that no two series look alike, and numbers the others. */
+export function colorsOf(tones: readonly ("error" | "warn" | undefined)[]): readonly SeriesColor[] {
+  let next = 0;
+  return tones.map((tone, index) => (tone !== undefined && tones.indexOf(tone) === index ? tone : next++));
+}

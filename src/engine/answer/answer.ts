@@ -1,0 +1,98 @@
+/** Computes the result from an accumulator that holds a whole job, whether its groups are in memory or spilled. */
+
+import { assert } from "../../base/assert.js";
+import type { LazyResultTable, Value } from "../../job/result.js";
+import type { FoundGroups } from "../accumulator.js";
+import {
+  firstRows,
+  outputColumns,
+  outputGroups,
+  outputRows,
+  resultOfGroups,
+  rowsWanted,
+} from "../finish/finish-query.js";
+import { mergeSorted } from "../finish/merge-sorted.js";
+import { withinRankLimit } from "../finish/rank-limit.js";
+import { fullSortKeys, rowComparison } from "../finish/row-order.js";
+import type { OutputGroups } from "../finish/windows-in-order.js";
+import type { GroupReader, GroupRow } from "../partial/group-rows.js";
+import type { SpilledGroups } from "../pipeline/plan-groups.js";
+import type { QueryPlan } from "../plan.js";
+
+export interface Answer {
+  readonly table: LazyResultTable;
+  /** Number of groups before HAVING and LIMIT. */
+  readonly groups: number;
+  /** The groups that the result rows come from, if they are in memory. */
+  readonly shown?: OutputGroups;
+}
+
+/** The result rows are valid until the accumulator changes. Throws a SpillError. */
+export function answerOf(plan: QueryPlan, accumulator: FoundGroups): Answer {
+  const spilled = accumulator.spilledGroups();
+  if (spilled !== undefined) {
+    return (plan.map.code === undefined ? answerSpilled : answerUnsorted)(plan, spilled, accumulator);
+  }
+  const rows = accumulator.rows();
+  const shown = outputGroups(plan, rows);
+  return { table: resultOfGroups(plan, shown, accumulator.counters), groups: rows.count, shown };
+}
+
+/** Streams all groups, one hash range at a time. A plan with user code needs no more, because its next stage sorts them. */
+function answerUnsorted(plan: QueryPlan, { count, ranges }: SpilledGroups, { counters }: FoundGroups): Answer {
+  const length = count();
+  function* rows(): Iterator<readonly Value[]> {
+    for (const range of ranges()) yield* resultOfGroups(plan, { groups: range, rows: undefined }, counters).rows;
+  }
+  return {
+    table: { columns: outputColumns(plan), rows: { length, [Symbol.iterator]: rows }, counters },
+    groups: length,
+  };
+}
+
+/**
+ * An external sort. The groups are loaded one hash range at a time, and the top rows of each range are spilled as a
+ * sorted run. The runs are merged lazily as the result is read.
+ */
+function answerSpilled(plan: QueryPlan, { ranges, sorted }: SpilledGroups, { counters }: FoundGroups): Answer {
+  const { limit, offset } = plan.finish;
+  // Windows apply to the rows that remain after LIMIT and OFFSET, which are known only after all ranges are merged.
+  const isLimited = limit !== null || offset > 0;
+  let groups = 0;
+  let kept = 0;
+  for (const rows of ranges()) {
+    const found = firstRows(plan, rows);
+    const first = isLimited ? found : withinRankLimit(plan, rows, found);
+    sorted.add(rows, first);
+    groups += rows.count;
+    kept += first.length;
+  }
+  const readers = sorted.open();
+  const reader: GroupReader = sorted.reader();
+  const compare = rowComparison(fullSortKeys(plan), reader);
+  const length = Math.max(0, Math.min(kept, rowsWanted(plan)) - offset);
+  const rows = outputRows(
+    plan,
+    reader,
+    length,
+    oneAtATime(() => mergeSorted(readers, compare, offset, length)),
+  );
+  return { table: { columns: outputColumns(plan), rows, counters }, groups };
+}
+
+/**
+ * Rejects interleaved iteration. The run readers are shared, so an iterator that resumed after another had started
+ * would miss rows.
+ */
+function oneAtATime(begin: () => Iterable<GroupRow>): () => Iterable<GroupRow> {
+  let turns = 0;
+  return function* () {
+    turns += 1;
+    const turn = turns;
+    const check = (): void => assert(turn === turns, "a spilled result has one reader at a time");
+    for (const row of begin()) {
+      yield row;
+      check();
+    }
+  };
+}

@@ -1,0 +1,172 @@
+/**
+ * Map plans compiled for one format. It parses lines into columns and aggregates them. JavaScript only sequences kernel
+ * calls.
+ */
+
+import { assert } from "../../base/assert.js";
+import type { Batch } from "../batches/batch.js";
+import { RECORD_TIME, withCanonicalFields } from "../formats/canonical/canonical-fields.js";
+import { fieldOf } from "../formats/definitions/formats.js";
+import { RECORD_REACH_BYTES } from "../formats/lines/record-shapes.js";
+import type { Format } from "../formats/model/format.js";
+import type { Address } from "../kernels/kernel-exports.js";
+import { BATCH_ROWS } from "../kernels/layout.js";
+import { FieldColumns } from "../operators/field-columns.js";
+import { FirstUnparsed, type UnparsedLine } from "../operators/first-unparsed.js";
+import { InheritedTimes } from "../operators/inherited-times.js";
+import { keepUnparsedStep } from "../operators/keep-unparsed.js";
+import { prefilterOf } from "../operators/line-prefilter.js";
+import type { RecordRule, RowKind } from "../operators/line-splitter.js";
+import { mixedFormatStep } from "../operators/mixed-format-step.js";
+import { fieldsRead } from "../operators/plan-steps.js";
+import { recordRule } from "../operators/record-rule.js";
+import type { ScanFailures, Step } from "../operators/step.js";
+import { storeNeedles } from "../operators/stored-needles.js";
+import { TextJoiner } from "../operators/text-joiner.js";
+import { collectFindings } from "../operators/type-checks.js";
+import { ZoneMapBuilder } from "../operators/zone-map-builder.js";
+import { inputOrderLimit, POSITION_FILE_BYTES } from "../plan.js";
+import { timeFieldOf } from "../plan-time.js";
+import type { PlanGroups } from "./plan-groups.js";
+import { SharedSteps } from "./shared-steps.js";
+
+/** A program with many columns takes fewer rows per batch, so that its columns use about as much memory as 64 full ones. */
+const MAX_BATCH_VALUES = 64 * BATCH_ROWS;
+const MIN_BATCH_ROWS = BATCH_ROWS / 4;
+
+export class BatchProgram {
+  readonly #batch: Batch;
+  readonly #fields: FieldColumns;
+  /** One byte per line, set to 1 for ignored lines such as comments and headers. */
+  readonly #ignored: Address;
+  readonly #selectsUnparsed: boolean;
+  /** Set if the plan also reads the records that do not parse. */
+  readonly #keepUnparsed: Step | undefined;
+  /** Fills the field columns. */
+  readonly #parse: Step;
+  readonly #firstUnparsed: FirstUnparsed;
+  readonly #format: string;
+  readonly #steps: SharedSteps;
+  /**
+   * The first unparsed line, numbered within its batch. Stays undefined if the plan queries the unparsed lines
+   * themselves.
+   */
+  unparsed: UnparsedLine | undefined;
+  /** Undefined unless the scan reads the time of every row. */
+  readonly zoneMap: ZoneMapBuilder | undefined;
+  /** Undefined unless records inherit their time, and the scan reads it. */
+  readonly inheritedTimes: InheritedTimes | undefined;
+  /** The prefilter's `NeedleSet` (assembly/needles.ts), or undefined if there is none. */
+  readonly needle: Address | undefined;
+  /** Undefined if every line is its own record. */
+  readonly records: RecordRule | undefined;
+  readonly csv: RowKind["csv"];
+  readonly batchRows: number;
+  readonly joiner: RowKind["joiner"];
+  /**
+   * Whether a batch may mix lines from several files of one node. Requires single-line records and a plan that reads
+   * neither file names nor positions.
+   */
+  readonly canMixFiles: boolean;
+  /** Whether the result is the first rows in input order, so that findings need their positions. */
+  readonly #isLimitedByPosition: boolean;
+
+  /** Throws a `PlanError` if the kernels cannot compute a plan. */
+  constructor(batch: Batch, groupings: readonly PlanGroups[], format: Format) {
+    const [first] = groupings;
+    assert(first !== undefined, "there is a plan");
+    const { plan } = first;
+    const names = new Set(groupings.flatMap((grouping) => [...fieldsRead(grouping.plan, grouping.schema)]));
+    this.#batch = batch;
+    this.batchRows = Math.max(MIN_BATCH_ROWS, Math.min(BATCH_ROWS, Math.floor(MAX_BATCH_VALUES / names.size)));
+    this.records =
+      format.startShapes === undefined ? undefined : recordRule(batch.kernels, format.startShapes, RECORD_REACH_BYTES);
+    this.joiner = format.joins === undefined ? undefined : new TextJoiner(batch, format.joins);
+    const [start] = format.required;
+    this.csv =
+      start?.kind === "csv" ? { delimiter: start.delimiter.charCodeAt(0), columns: start.columns.length } : undefined;
+    this.#format = format.name;
+    this.#selectsUnparsed = plan.ofUnparsed === true;
+    this.#ignored = batch.kernels.memory.allocate(BATCH_ROWS).address;
+    this.#fields = new FieldColumns(batch, format, names, this.#ignored);
+    this.#parse =
+      mixedFormatStep(batch, format, this.#fields, {
+        names,
+        ignored: this.#ignored,
+        readsAll: plan.withUnparsed === true,
+      }) ?? ((rows, failures) => this.#fields.run(rows, failures));
+    const times = format.timedLines && this.#fields.find(RECORD_TIME);
+    this.inheritedTimes = times && new InheritedTimes(batch, format, times);
+    const needles = groupings.length > 1 || times !== undefined ? undefined : prefilterOf(plan, format);
+    this.needle = needles && storeNeedles(batch, needles);
+    this.#firstUnparsed = new FirstUnparsed(batch, this.#ignored, this.#fields.raw);
+    this.#isLimitedByPosition = inputOrderLimit(plan) !== undefined;
+    const time = timeFieldOf(names);
+    // A zone map is stored for the fields of the whole scan, but the side of a join reads only its own.
+    const readsTimes =
+      plan.input?.files === undefined &&
+      names.has(time) &&
+      fieldOf(withCanonicalFields(format), time)?.type === "timestamp";
+    this.zoneMap =
+      readsTimes && this.needle === undefined && !this.#selectsUnparsed && plan.withUnparsed !== true
+        ? new ZoneMapBuilder(batch, this.#fields.column(time, "timestamp"))
+        : undefined;
+    this.#steps = new SharedSteps(batch, groupings, this.#fields);
+    this.#keepUnparsed = plan.withUnparsed === true ? keepUnparsedStep(batch, this.#fields.parsedColumns) : undefined;
+    const hasRecords = this.records !== undefined || this.joiner !== undefined || this.csv !== undefined;
+    const readsPositions = this.#fields.offset !== undefined || this.#steps.positions.length > 0;
+    this.canMixFiles = !hasRecords && !this.#fields.readsFile && !readsPositions && times === undefined;
+  }
+
+  /** Sets the `_file`, `_node` and `_zone` fields for subsequent batches. */
+  setOrigin(fileName: string, nodeName: string | null, nodeZone?: string): void {
+    this.#fields.setOrigin(fileName, nodeName, nodeZone);
+    this.#steps.setOrigin(fileName, nodeName);
+  }
+
+  /**
+   * Aggregates the first `rows` lines of the batch, and returns the number that passed the filter. `origin` is the
+   * position that corresponds to address 0.
+   */
+  run(rows: number, failures: ScanFailures, origin: bigint): number {
+    const { kernels, lines, live } = this.#batch;
+    const { call } = kernels;
+    const { positions } = this.#steps;
+    for (const position of positions) call.positionLines(lines, rows, origin, position.vector);
+    const { offset } = this.#fields;
+    if (offset !== undefined && rows > 0) {
+      const first = BigInt(kernels.memory.view.getUint32(lines, true));
+      call.positionLines(lines, rows, ((origin + first) % BigInt(POSITION_FILE_BYTES)) - first, offset.vector);
+    }
+    const malformedBefore = failures.malformedFields;
+    this.inheritedTimes?.saveLines(rows);
+    this.#tokenize(rows, failures, origin);
+    this.inheritedTimes?.fill(rows, origin);
+    if (failures.mismatches.length > 0)
+      collectFindings(kernels, failures, this.#isLimitedByPosition ? positions[0] : undefined);
+    if (this.zoneMap !== undefined) {
+      this.zoneMap.malformedFields += failures.malformedFields - malformedBefore;
+      this.zoneMap.add(rows);
+    }
+    if (this.#selectsUnparsed) call.invertLive(live, this.#ignored, rows);
+    return this.#steps.run(rows, failures);
+  }
+
+  /** Fills the field columns, and captures the first unparsed line unless one is already known. */
+  #tokenize(rows: number, failures: ScanFailures, origin: bigint): void {
+    if (this.unparsed !== undefined || this.#keepUnparsed !== undefined) {
+      this.#parse(rows, failures);
+      this.#keepUnparsed?.(rows, failures);
+      return;
+    }
+    const unparsedBefore = failures.unparsed;
+    this.#batch.kernels.memory.bytes.fill(0, this.#ignored, this.#ignored + rows);
+    this.#firstUnparsed.begin(rows, this.joiner !== undefined);
+    this.#parse(rows, failures);
+    if (this.#selectsUnparsed || failures.unparsed === unparsedBefore) return;
+    const found = this.#firstUnparsed.find(rows);
+    if (found === undefined) return;
+    const { start, line, text } = found;
+    this.unparsed = { position: origin + BigInt(start), line, format: this.#format, text };
+  }
+}

@@ -1,0 +1,93 @@
+/**
+ * The table of date layouts for text, CSV, JSON and logfmt. It proposes layouts for lines or values, by translating the text
+ * around each time of day to a strftime pattern.
+ */
+
+import type { TimeLayout } from "./time-layout.js";
+import { ZONE_MINUTES } from "./zone-names.js";
+
+const MONTH = "(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)";
+/** A word that may be a month for `%B`. */
+const NAME = String.raw`[A-Za-z\x80-\xff]{3,18}\.?`;
+
+/** The shapes of dates, and the patterns that each may stand for. `$1` and `$2` are its separators. */
+const DATES: readonly (readonly [string, ...string[]])[] = [
+  [String.raw`\d{4}([-/.])\d\d?([-/.])\d\d?`, "%Y$1%m$2%d"],
+  [String.raw`\d{4}([-/. ])${MONTH}([-/. ])\d\d?`, "%Y$1%b$2%d"],
+  [String.raw`[A-Z][a-z]{2}(,?) [ \d]?\d ${MONTH} \d{4}`, "%a$1 %d %b %Y"],
+  [String.raw`[A-Z][a-z]{2}(,?) ${MONTH} [ \d]?\d(,?) \d{4}`, "%a$1 %b %d$2 %Y"],
+  [String.raw`\d\d?([-/. ]?)${MONTH}([-/. ]?)\d{4}`, "%d$1%b$2%Y"],
+  [String.raw`\d\d?([-/])${MONTH}([-/])\d\d`, "%d$1%b$2%y"],
+  [String.raw`${MONTH}([-/ ])[ \d]?\d(,? |[-/])\d{4}`, "%b$1%d$2%Y"],
+  [String.raw`\d\d?(\.? |[-/])${NAME}(,? |[-/])\d{4}`, "%d$1%B$2%Y"],
+  [String.raw`${NAME} [ \d]?\d(,?) \d{4}`, "%B %d$1 %Y"],
+  [String.raw`\d\d?\.\d\d?\.\d{4}`, "%d.%m.%Y"],
+  [String.raw`\d\d?([-/])\d\d?([-/])\d{4}`, "%m$1%d$2%Y", "%d$1%m$2%Y"],
+  [String.raw`\d\d?([-/.])\d\d?([-/.])\d\d`, "%m$1%d$2%y", "%d$1%m$2%y", "%y$1%m$2%d"],
+  [String.raw`(?:19|20)\d{6}`, "%Y%m%d"],
+  [String.raw`[12]\d{5}`, "%y%m%d"],
+  [String.raw`${MONTH}([- ])[ \d]?\d`, "%b$1%d"],
+  [String.raw`\d\d?([- ])${MONTH}`, "%d$1%b"],
+  [String.raw`\d\d-\d\d`, "%m-%d"],
+  [String.raw`\d\d/\d\d`, "%m/%d", "%d/%m"],
+];
+
+const CLOCK = String.raw`(?<gap>[-,:@_|T\][ ]{1,3}?)(?: \d|\d\d?)(?<mark>[:.-])\d\d(?<seconds>\k<mark>\d\d(?:[.,]\d+|(?<colon>:)\d{3,9})?)?`;
+const SUFFIX = String.raw`(?<half> ?[\x80-\xff]*[AaPp](?:\.[ \x80-\xff]*)?[Mm]\b\.?)?(?: (?<zone>[A-Z]{3,5})\b(?<offset>[+-]\d)?)?`;
+
+/** After a US date, AM or PM counts even if the message follows it without a space, provided that every line has one. */
+const US_TIME = /\d\/\d\d?\/\d{2,4},? \d\d?:[\d:.]+ [AP]M/;
+
+/** Layouts that the kernels parse faster, or whose date is not before the clock. */
+const NAMED = [
+  "iso",
+  "clf",
+  "clf-local",
+  "ctime",
+  "%a %b %d %T %Y",
+  "%a %b %d %T %Z %Y",
+  "%a %b %d %T %p %Z %Y",
+  "%b %d %T %Y",
+  ...["T", ":", "-", " "].map((gap) => `%Y%m%d${gap}%H%M%S%z`),
+  "%m%d/%H%M%S",
+];
+
+/** V8 compiles a pattern when it is first used, which takes longer than reading a small log. */
+let timestamps: readonly RegExp[] | undefined;
+const HAS_MONTH = new RegExp(MONTH);
+
+/** Returns the layouts to try. If two match equally many lines, the earlier one is better. */
+export function layoutsIn(lines: readonly string[]): readonly string[] {
+  timestamps ??= DATES.map(
+    ([date]) => new RegExp(String.raw`(?<![A-Za-z0-9]|\d[-/.])(?<date>${date})${CLOCK}${SUFFIX}`),
+  );
+  const meridiem = lines.every((line) => US_TIME.test(line)) ? " %p" : "";
+  const withMonth = lines.filter((line) => HAS_MONTH.test(line));
+  const guessed = timestamps.flatMap((timestamp, index) =>
+    (timestamp.source.includes(MONTH) ? withMonth : lines).flatMap((line) => {
+      const { date, gap, mark, seconds, colon, half, zone = "", offset } = timestamp.exec(line)?.groups ?? {};
+      const [shape = "", ...patterns] = DATES[index] ?? [];
+      if (date === undefined || (seconds === undefined && mark !== ":")) return [];
+      const clock = `%H${mark}%M${seconds === undefined ? "" : `${mark}%S`}${colon === undefined ? "" : ":%f"}`;
+      const named = offset === undefined ? " %Z" : ` ${zone}%z`;
+      const suffix = `${half?.replace(/[^ ].*/, "%p") ?? meridiem}${Object.hasOwn(ZONE_MINUTES, zone) ? named : "%z"}`;
+      return patterns.map((pattern) => date.replace(new RegExp(shape), pattern) + gap + clock + suffix);
+    }),
+  );
+  // A named layout would match too, but stop before a fraction that follows a colon.
+  return [...new Set([...guessed.filter((layout) => layout.includes("%f")), ...NAMED, ...guessed])];
+}
+
+export const hasNoYear = (layout: string): boolean => layout.includes("%") && !/%[Yy]/.test(layout);
+
+/** The layout of `/Date(1773482400000)/`, as .NET and PowerShell write it in JSON. */
+export const DOTNET_DATE = "dotnet";
+
+const NAMED_LAYOUTS = ["iso", "clf", "clf-local", "ctime", "any"] as const;
+
+/** Resolves a layout of a format string. `month` is the latest possible month, for a layout without a year. */
+export function layoutOf(time: string, month = "0000-01"): TimeLayout {
+  if (time === DOTNET_DATE) return { epoch: 1000 };
+  const [year = 0, monthOfYear = 1] = month.split("-").map(Number);
+  return NAMED_LAYOUTS.find((name) => name === time) ?? { strptime: time, lastMonth: year * 12 + monthOfYear - 1 };
+}

@@ -1,0 +1,136 @@
+/** The server side of the exchange: dispatches gRPC calls to the node's handlers. */
+
+import { type ServerWritableStream, status } from "@grpc/grpc-js";
+import type { JobId } from "../../../../base/ids.js";
+import type { DescribeRequest, DescribeResponse, ExchangeServer } from "../../../../generated/logmr/v1/exchange.js";
+import type { ExchangeHandlers } from "../../../../ports/exchange.js";
+import type { DescribeRequest as CatalogRequest, FileDescription } from "../../../../ports/source-catalog.js";
+import { monotonicMs } from "../../../../runtime/clock.js";
+import { guarded } from "../../../../transport/grpc/guarded-server.js";
+import { allMessagesOf } from "../../../../wire/file-descriptions.js";
+import { FrameJoiner, framesOf, MAX_RECORD_BYTES, writeAll } from "../../../../wire/frames.js";
+import { extentFromWire } from "../../../../wire/wire-extent.js";
+import { submitterFromWire } from "../../../../wire/wire-submitter.js";
+import { PROCESS_START } from "./process-start.js";
+import { servePull, servePulls } from "./serve-pulls.js";
+
+/** Timeout for receiving a record. A slower upload would hold memory after its sender has given up. */
+const RECORD_TIMEOUT_MS = 60_000;
+
+const NOT_STARTED = { code: status.UNAVAILABLE, details: "the node is starting or shutting down" };
+
+const runningMs = (): bigint => BigInt(Math.round(monotonicMs() - PROCESS_START.atMs));
+
+/** `handlers` returns undefined while the node is starting or shutting down. */
+export function exchangeServer(handlers: () => ExchangeHandlers | undefined): ExchangeServer {
+  return {
+    who: (_call, callback) => {
+      const serving = handlers();
+      if (serving === undefined) callback(NOT_STARTED);
+      else callback(null, { ...serving.onWho(), start: PROCESS_START.id, runningMs: runningMs() });
+    },
+    pull: (call) => {
+      const serving = handlers();
+      if (serving === undefined) call.emit("error", NOT_STARTED);
+      else servePull(serving, call);
+    },
+    pullMany: (call) => {
+      const serving = handlers();
+      if (serving === undefined) call.emit("error", NOT_STARTED);
+      else servePulls(serving, call);
+    },
+    replicate: (call, callback) => {
+      const serving = handlers();
+      if (serving === undefined) {
+        callback(NOT_STARTED);
+        return;
+      }
+      const joiner = new FrameJoiner(MAX_RECORD_BYTES);
+      const refuse = (code: status, details: string): void => {
+        clearTimeout(timer);
+        call.removeAllListeners("data").removeAllListeners("end").resume();
+        callback({ code, details });
+      };
+      const timer = setTimeout(() => {
+        refuse(status.DEADLINE_EXCEEDED, `the record did not arrive within ${RECORD_TIMEOUT_MS / 1000} s`);
+      }, RECORD_TIMEOUT_MS);
+      call.on("data", ({ data }: { data: Uint8Array }) => {
+        if (!joiner.push(data)) refuse(status.RESOURCE_EXHAUSTED, `the record exceeds ${MAX_RECORD_BYTES} bytes`);
+      });
+      call.on("error", () => clearTimeout(timer));
+      call.on("cancelled", () => clearTimeout(timer));
+      call.on("end", () => {
+        clearTimeout(timer);
+        serving.onReplicate(joiner.join(), (durable) =>
+          callback(null, { durable: durable === true, declined: durable === "declined" }),
+        );
+      });
+    },
+    fetchRecord: (call) => {
+      const serving = handlers();
+      if (serving === undefined) {
+        call.emit("error", NOT_STARTED);
+        return;
+      }
+      const send = (record: Uint8Array | undefined): void => {
+        if (record === undefined) {
+          call.emit("error", { code: status.NOT_FOUND, details: `this node has no job ${call.request.jobId}` });
+          return;
+        }
+        const isOpen = () => !call.cancelled;
+        writeAll(
+          call,
+          framesOf(record),
+          (data) => ({ data }),
+          isOpen,
+          () => call.end(),
+        );
+      };
+      serving.onFetchRecord(call.request.jobId as JobId, guarded(call, send));
+    },
+    describe: (call) => {
+      const serving = handlers();
+      if (serving === undefined) {
+        call.emit("error", NOT_STARTED);
+        return;
+      }
+      serving.onDescribe(
+        describeRequestOf(call.request),
+        guarded(call, (files) => sendFiles(call, call.request.source, files)),
+      );
+    },
+  };
+}
+
+function describeRequestOf(wire: DescribeRequest): CatalogRequest {
+  const { source, glob, namesOnly, format, samplesKeys, seekMs, standIn, needles } = wire;
+  const sampling = {
+    ...(format !== "" && { format }),
+    ...(samplesKeys && { samplesKeys }),
+    ...(seekMs !== undefined && { seekMs: Number(seekMs) }),
+    ...extentFromWire(wire),
+    ...(wire.keptGenerations.length > 0 && { keptGenerations: wire.keptGenerations }),
+    ...(standIn && { standIn }),
+    ...(needles && { needles: { ...needles, clauses: needles.clauses.map((clause) => clause.needles) } }),
+  };
+  const submitter = submitterFromWire(wire.submitter);
+  return { source, glob, detail: namesOnly ? "names" : "versions", ...sampling, ...submitter };
+}
+
+function sendFiles(
+  call: ServerWritableStream<DescribeRequest, DescribeResponse>,
+  source: string,
+  files: readonly FileDescription[] | "forbidden",
+): void {
+  if (files === "forbidden") {
+    call.emit("error", { code: status.PERMISSION_DENIED, details: `the submitter may not read ${source}` });
+    return;
+  }
+  writeAll(
+    call,
+    allMessagesOf(files),
+    (file) => ({ file }),
+    () => !call.cancelled,
+    () => call.end(),
+  );
+}

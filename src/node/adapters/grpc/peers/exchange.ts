@@ -1,0 +1,196 @@
+/**
+ * Transfers data between nodes over gRPC (proto/logmr/v1/exchange.proto). The client side keeps one channel per
+ * address, and the server side is registered with the node's gRPC server. Everything received from a peer has a size
+ * limit.
+ */
+
+import { connectivityState, status } from "@grpc/grpc-js";
+import type { JobId, NodeId } from "../../../../base/ids.js";
+import { generationOf, type Member } from "../../../../cluster/member.js";
+import { ExchangeClient, type ExchangeServer } from "../../../../generated/logmr/v1/exchange.js";
+import type { Cancel } from "../../../../ports/clock.js";
+import type { Exchange, ExchangeHandlers, PullEvents, PullRequest } from "../../../../ports/exchange.js";
+import type { DescribeRequest, FileDescription } from "../../../../ports/source-catalog.js";
+import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
+import { readStream } from "../../../../transport/grpc/read-stream.js";
+import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
+import { DescriptionJoiner } from "../../../../wire/file-descriptions.js";
+import { FrameJoiner, framesOf, MAX_RECORD_BYTES, writeAll } from "../../../../wire/frames.js";
+import { extentToWire } from "../../../../wire/wire-extent.js";
+import { submitterToWire } from "../../../../wire/wire-submitter.js";
+import type { Trust } from "../../../security/trust.js";
+import { exchangeServer } from "./exchange-server.js";
+import { startPull, type TransferEvents } from "./pull-client.js";
+import { SharedPulls } from "./shared-pulls.js";
+
+/** A backstop. Callers try another node long before this timeout. */
+const CALL_TIMEOUT_MS = 60_000;
+
+/** A frozen machine accepts connections but never responds, and gRPC would wait 20 s for it. */
+const CONNECT_TIMEOUT_MS = 4_000;
+
+interface PeerChannel {
+  /** The id and generation of the node that the channel was opened to. */
+  readonly id: NodeId;
+  readonly generation: number;
+  readonly client: ExchangeClient;
+  /** Pulls of values with an inline size limit. */
+  readonly values: SharedPulls;
+  readonly slices: SharedPulls;
+}
+
+export class GrpcExchange implements Exchange {
+  /** Keyed by address. */
+  readonly #channels = new Map<string, PeerChannel>();
+  readonly #trust: Trust | undefined;
+  #handlers: ExchangeHandlers | undefined;
+
+  constructor(trust?: Trust) {
+    this.#trust = trust;
+    trust?.onRenewed(() => this.#closeChannels());
+  }
+
+  /** The service to register with the gRPC server. Calls fail with UNAVAILABLE until {@link start}. */
+  readonly server: ExchangeServer = exchangeServer(() => this.#handlers);
+
+  start(handlers: ExchangeHandlers): void {
+    this.#handlers = handlers;
+  }
+
+  /** A node with a full disk must keep answering, so a partial that does not fit in its draft is pulled again into memory. */
+  pull(from: Member, request: PullRequest, events: PullEvents): Cancel {
+    const start = (newDraft: PullEvents["newDraft"]): Cancel =>
+      this.#transfer(from, request, {
+        ...events,
+        newDraft,
+        onNoSpace: () => {
+          cancel = start(undefined);
+        },
+      });
+    let cancel = start(events.newDraft);
+    return () => cancel();
+  }
+
+  #transfer(from: Member, request: PullRequest, events: TransferEvents): Cancel {
+    const { client, values, slices } = this.#channel(from);
+    const { want } = request;
+    if (want?.kind === "slice" || want?.kind === "slices") return slices.start(request, events);
+    const isSmall = want?.kind === "value" && want.inlineBytes !== undefined;
+    return isSmall ? values.start(request, events) : startPull(client, request, events);
+  }
+
+  replicate(to: Member, record: Uint8Array, done: (durable: boolean | "declined" | "unreachable") => void): void {
+    let open = true;
+    const call = this.#channel(to).client.replicate(withTimeout(), (error, response) => {
+      open = false;
+      if (error !== null) done("unreachable");
+      else done(response.declined ? "declined" : response.durable);
+    });
+    writeAll(
+      call,
+      framesOf(record),
+      (data) => ({ data }),
+      () => open,
+      () => call.end(),
+    );
+  }
+
+  fetchRecord(from: Member, jobId: JobId, done: (record: Uint8Array | "unreachable" | undefined) => void): void {
+    const joiner = new FrameJoiner(MAX_RECORD_BYTES);
+    const call = this.#channel(from).client.fetchRecord({ jobId }, withTimeout());
+    readStream(
+      call,
+      ({ data }) => {
+        if (!joiner.push(data)) call.cancel();
+      },
+      (error) => {
+        if (error === null) done(joiner.join());
+        else done(error.code === status.NOT_FOUND ? undefined : "unreachable");
+      },
+    );
+  }
+
+  describe(
+    from: Member,
+    {
+      source,
+      glob,
+      detail,
+      format = "",
+      samplesKeys = false,
+      seekMs,
+      extent,
+      needles,
+      keptGenerations = [],
+      submitter,
+      standIn,
+    }: DescribeRequest,
+    done: (files: readonly FileDescription[] | "unreachable") => void,
+  ): void {
+    const joiner = new DescriptionJoiner();
+    const describeRequest = {
+      source,
+      glob,
+      format,
+      samplesKeys,
+      seekMs: seekMs === undefined ? undefined : BigInt(seekMs),
+      ...extentToWire(extent),
+      needles: needles && { ...needles, clauses: needles.clauses.map((clause) => ({ needles: [...clause] })) },
+      keptGenerations: [...keptGenerations],
+      namesOnly: detail === "names",
+      standIn: standIn && {
+        present: [...standIn.present],
+        dead: [...standIn.dead],
+        departures: [...standIn.departures],
+      },
+      submitter: submitterToWire(submitter),
+    };
+    const { client } = this.#channel(from);
+    const call = client.describe(describeRequest, withTimeout());
+    const timer = setTimeout(() => {
+      if (client.getChannel().getConnectivityState(false) !== connectivityState.READY) call.cancel();
+    }, CONNECT_TIMEOUT_MS);
+    readStream(
+      call,
+      ({ file }) => {
+        if (!joiner.push(file)) call.cancel();
+      },
+      (error) => {
+        clearTimeout(timer);
+        done(error === null ? joiner.files : "unreachable");
+      },
+    );
+  }
+
+  /** Closes the channels. In-flight calls fail as unreachable. */
+  close(): void {
+    this.#handlers = undefined;
+    this.#closeChannels();
+  }
+
+  #closeChannels(): void {
+    for (const { client } of this.#channels.values()) client.close();
+    this.#channels.clear();
+  }
+
+  #channel(member: Member): PeerChannel {
+    const generation = generationOf(member.incarnation);
+    const known = this.#channels.get(member.grpc);
+    if (known !== undefined && known.id === member.id && known.generation >= generation) return known;
+    // Replace the channel to a restarted node, because the old one may be in a reconnect backoff of several seconds.
+    known?.client.close();
+    const { credentials, options } = channelSecurity(this.#trust?.credential, member.id);
+    const client = new ExchangeClient(member.grpc, credentials, { ...CHANNEL_OPTIONS, ...options });
+    const channel = {
+      id: member.id,
+      generation,
+      client,
+      values: new SharedPulls(client),
+      slices: new SharedPulls(client),
+    };
+    this.#channels.set(member.grpc, channel);
+    return channel;
+  }
+}
+
+const withTimeout = () => ({ deadline: Date.now() + CALL_TIMEOUT_MS });

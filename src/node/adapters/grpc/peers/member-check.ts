@@ -1,0 +1,50 @@
+/** Checks over fresh connections that a member's ports are reachable, and that the right node is behind them. */
+
+import type { Member } from "../../../../cluster/member.js";
+import type { PortProblem } from "../../../../cluster/reachability/blocked-port.js";
+import type { MemberCheck } from "../../../../ports/member-check.js";
+import { monotonicMs } from "../../../../runtime/clock.js";
+import { HTTP2_PREFACE, LIBP2P_PREFACE, probePort } from "../../../../transport/grpc/probe-port.js";
+import type { Trust } from "../../../security/trust.js";
+import { identityAt } from "./node-identity.js";
+
+/** Readable names for common error codes. */
+const REASONS: { readonly [code: string]: string } = { ETIMEDOUT: "timeout", ECONNREFUSED: "refused" };
+
+/** The identity of the node on a port rarely changes, and checking it costs both nodes a TLS handshake. */
+const IDENTIFY_INTERVAL_MS = 600_000;
+
+export class MemberCheckOverTcp implements MemberCheck {
+  readonly #trust: Trust | undefined;
+  /** Keyed by record, so a member that restarts or moves is identified again. */
+  readonly #identifiedUntilMs = new WeakMap<Member, number>();
+
+  constructor(trust?: Trust) {
+    this.#trust = trust;
+  }
+
+  check(member: Member, done: (problem: PortProblem | undefined) => void): void {
+    this.#check(member).then(done, () => done(undefined));
+  }
+
+  async #check(member: Member): Promise<PortProblem | undefined> {
+    const { listen, grpc } = member;
+    const peer = await connectionProblem(listen, LIBP2P_PREFACE);
+    if (peer !== undefined) return { port: "peer-to-peer", address: listen, why: peer };
+    const data = await connectionProblem(grpc, HTTP2_PREFACE);
+    if (data !== undefined) return { port: "gRPC", address: grpc, why: data };
+    if (monotonicMs() < (this.#identifiedUntilMs.get(member) ?? 0)) return undefined;
+    const answer = await identityAt(grpc, this.#trust?.credential);
+    if (answer === undefined) return undefined;
+    if (answer.id !== member.id)
+      return { port: "gRPC", address: grpc, why: `a different node responded: ${answer.id}` };
+    this.#identifiedUntilMs.set(member, monotonicMs() + IDENTIFY_INTERVAL_MS);
+    return undefined;
+  }
+}
+
+/** Returns why a connection cannot be opened, or undefined if it can. */
+async function connectionProblem(address: string, preface: Buffer): Promise<string | undefined> {
+  const outcome = await probePort(address, preface, new AbortController().signal);
+  return outcome.kind === "unconnected" ? (REASONS[outcome.code] ?? outcome.code) : undefined;
+}

@@ -1,0 +1,96 @@
+/**
+ * Multiplexes pulls from one node over a single call. Opening a call costs about as much as sending a megabyte, which
+ * is more than most responses contain. The call stays open briefly after the last pull, in case more follow.
+ */
+
+import type { ClientDuplexStream } from "@grpc/grpc-js";
+import {
+  type ExchangeClient,
+  ExchangeService,
+  type PullManyRequest,
+  type PullManyResponse,
+} from "../../../../generated/logmr/v1/exchange.js";
+import type { Cancel } from "../../../../ports/clock.js";
+import type { PullRequest } from "../../../../ports/exchange.js";
+import { readStream } from "../../../../transport/grpc/read-stream.js";
+import { Pull, pullToWire, type TransferEvents } from "./pull-client.js";
+import { pullManyResponseFromBytes } from "./pull-messages.js";
+
+/** An unused call is closed after one to two of these intervals. */
+const IDLE_MS = 100;
+
+interface SharedCall {
+  readonly stream: ClientDuplexStream<PullManyRequest, PullManyResponse>;
+  readonly pulls: Map<number, Pull>;
+  readonly idleTimer: NodeJS.Timeout;
+  isUsed: boolean;
+}
+
+export class SharedPulls {
+  readonly #channel: ExchangeClient;
+  #call: SharedCall | undefined;
+  #nextNumber = 1;
+
+  constructor(channel: ExchangeClient) {
+    this.#channel = channel;
+  }
+
+  start(request: PullRequest, events: TransferEvents): Cancel {
+    this.#call ??= this.#open();
+    const call = this.#call;
+    call.isUsed = true;
+    const number = this.#nextNumber;
+    this.#nextNumber += 1;
+    const pull = new Pull(events);
+    call.pulls.set(number, pull);
+    call.stream.write({ number, pull: pullToWire(request), takesEnd: true });
+    return () => {
+      if (!call.pulls.has(number)) return;
+      pull.withdraw();
+      this.#withdraw(call, number);
+    };
+  }
+
+  #open(): SharedCall {
+    const { path, requestSerialize } = ExchangeService.pullMany;
+    const stream = this.#channel.makeBidiStreamRequest(path, requestSerialize, pullManyResponseFromBytes);
+    const idleTimer = setInterval(() => this.#endIfIdle(call), IDLE_MS);
+    const call: SharedCall = { stream, pulls: new Map(), idleTimer, isUsed: true };
+    readStream(
+      call.stream,
+      (answer) => this.#handle(call, answer),
+      (error) => {
+        clearInterval(idleTimer);
+        if (this.#call === call) this.#call = undefined;
+        const pulls = [...call.pulls.values()];
+        call.pulls.clear();
+        for (const pull of pulls) pull.end(error);
+      },
+    );
+    return call;
+  }
+
+  #handle(call: SharedCall, { number, response, end }: PullManyResponse): void {
+    const pull = call.pulls.get(number);
+    if (pull === undefined || response === undefined) return;
+    const isWanted =
+      pull.handle(response) && (end === undefined || pull.handle({ event: { $case: "end", value: end } }));
+    if (!isWanted) this.#withdraw(call, number);
+    else if (pull.isDone) call.pulls.delete(number);
+  }
+
+  /** Withdraws a pull on the server. */
+  #withdraw(call: SharedCall, number: number): void {
+    call.stream.write({ number, pull: undefined, takesEnd: true });
+    call.pulls.delete(number);
+  }
+
+  #endIfIdle(call: SharedCall): void {
+    if (!call.isUsed && call.pulls.size === 0) {
+      clearInterval(call.idleTimer);
+      this.#call = undefined;
+      call.stream.end();
+    }
+    call.isUsed = false;
+  }
+}

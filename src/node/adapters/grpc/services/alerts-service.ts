@@ -1,0 +1,83 @@
+/** The `logmr.v1.Alerts` service. */
+
+import { type sendUnaryData, status } from "@grpc/grpc-js";
+import type { Replicated } from "../../../../cluster/alerts/alert-events.js";
+import type { AlertsServer, RuleReplication } from "../../../../generated/logmr/v1/alerts.js";
+import { type Refusal, refusal } from "../../../../wire/error-details.js";
+import { writeAll } from "../../../../wire/frames.js";
+import type { AlertRefusal } from "../../../alerts/alert-refusal.js";
+import type { NodeAlerts } from "../../../alerts/node-alerts.js";
+import type { CallerCheck } from "./caller-check.js";
+
+const CODES = {
+  "invalid-argument": status.INVALID_ARGUMENT,
+  forbidden: status.PERMISSION_DENIED,
+  "not-found": status.NOT_FOUND,
+  conflict: status.ALREADY_EXISTS,
+  "in-use": status.FAILED_PRECONDITION,
+  "not-stored": status.FAILED_PRECONDITION,
+  "too-many": status.RESOURCE_EXHAUSTED,
+  "not-joined": status.UNAVAILABLE,
+} as const satisfies Record<AlertRefusal["code"], status>;
+
+/** Status details travel in a header, whose size is limited. */
+const MAX_MESSAGE_CHARACTERS = 1000;
+
+export type ServedAlerts = Pick<
+  NodeAlerts,
+  "apply" | "list" | "deleteRule" | "deleteReceiver" | "silence" | "receivers" | "testReceiver" | "dashboards"
+>;
+
+export function alertsService(alerts: ServedAlerts, callers: CallerCheck): AlertsServer {
+  return {
+    applyRules: (call, callback) =>
+      answer(alerts.apply(call.request, callers.permit(call)), callback, (applied, replication) => ({
+        replication,
+        changes: [...applied.changes],
+        notes: [...applied.notes],
+      })),
+    listRules: (call) =>
+      writeAll(
+        call,
+        alerts.list(callers.permit(call).sources).values(),
+        (rule) => {
+          const { name, state, value, since } = rule;
+          return { name, state, value: value ?? undefined, since, json: JSON.stringify(rule) };
+        },
+        () => !call.cancelled,
+        () => call.end(),
+      ),
+    deleteRule: (call, callback) =>
+      answer(alerts.deleteRule(call.request.name, callers.permit(call)), callback, onlyReplication),
+    deleteReceiver: (call, callback) =>
+      answer(alerts.deleteReceiver(call.request.name, callers.permit(call)), callback, onlyReplication),
+    listReceivers: (_call, callback) => callback(null, { receivers: [...alerts.receivers()] }),
+    testReceiver: async (call, callback) => {
+      const outcome = await alerts.testReceiver(call.request.name, callers.permit(call));
+      if ("code" in outcome) callback(refusalOf(outcome));
+      else callback(null, outcome);
+    },
+    silenceRule: (call, callback) =>
+      answer(alerts.silence(call.request, callers.permit(call)), callback, ({ untilMs }, replication) => ({
+        replication,
+        until: untilMs === 0 ? undefined : new Date(untilMs).toISOString(),
+      })),
+  };
+}
+
+const refusalOf = ({ code, message }: AlertRefusal): Refusal =>
+  refusal(CODES[code], message.slice(0, MAX_MESSAGE_CHARACTERS), { reason: code.toUpperCase().replaceAll("-", "_") });
+
+export const onlyReplication = (_: Replicated, replication: RuleReplication) => ({ replication });
+
+/** Responds with the outcome of a change, or with its refusal. */
+export function answer<Outcome extends Replicated, Response>(
+  pending: Promise<Outcome | AlertRefusal>,
+  callback: sendUnaryData<Response>,
+  toWire: (outcome: Outcome, replication: RuleReplication) => Response,
+): Promise<void> {
+  return pending.then((outcome) => {
+    if ("copies" in outcome) callback(null, toWire(outcome, { copies: outcome.copies, absent: [...outcome.absent] }));
+    else callback(refusalOf(outcome));
+  }, callback);
+}

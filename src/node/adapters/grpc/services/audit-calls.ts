@@ -1,0 +1,125 @@
+/** An interceptor that audits reads of logs, changes of state, and denied calls. */
+
+import { ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
+import { definedOnly } from "../../../../base/defined-only.js";
+import { codeDigest } from "../../../../job/request.js";
+import type { Log } from "../../../../ports/log.js";
+import { callName } from "../../../../transport/grpc/call-name.js";
+import type { AuditEntry, AuditLog } from "../../../data-dir/audit-log.js";
+import type { Callers } from "../../../security/callers.js";
+import { AUDITED } from "../../../security/rights.js";
+
+/** The only message fields that are logged. Other fields may contain secrets. */
+interface AuditedFields {
+  readonly jobId?: string;
+  /** In a call of the `Alerts` or `Dashboards` service: the item, or the changes that a file caused. */
+  readonly name?: string;
+  readonly changes?: readonly { readonly name: string; readonly action: string }[];
+  /** In the response of {@link TEST_RECEIVER}. Only its presence is logged, because it quotes the receiver. */
+  readonly error?: string;
+  readonly request?: {
+    readonly sql?: string;
+    readonly also?: readonly string[];
+    readonly code?: { readonly rows: string; readonly bundle: string };
+  };
+  readonly query?: {
+    readonly search: string;
+    readonly inputs: readonly string[];
+    readonly sinceMs?: bigint;
+    readonly untilMs?: bigint;
+    readonly dryRun?: boolean;
+  };
+}
+
+const MAX_NAME_CHARACTERS = 100;
+const NAMES_CHANGES = /^\/logmr\.v1\.(?:Alerts|Dashboards)\//;
+const TEST_RECEIVER = "/logmr.v1.Alerts/TestReceiver";
+
+const timeOf = (ms: bigint | undefined): string | undefined =>
+  ms === undefined ? undefined : (new Date(Number(ms)).toJSON() ?? `${ms}`);
+
+export interface Audit {
+  readonly file: AuditLog;
+  readonly log: Log;
+}
+
+export function writeAudit({ file, log }: Audit, entry: AuditEntry): void {
+  try {
+    file.write(entry);
+  } catch (error) {
+    log.error({ ...entry, reason: String(error) }, "Cannot write the audit log");
+  }
+}
+
+/** `isLocal` is true for the server on the admin socket. */
+export function auditing(audit: Audit, callers: Callers, isLocal: boolean): ServerInterceptor {
+  return ({ path }, call) => {
+    const caller = callers.callerOf(call.getAuthContext().sslPeerCertificate);
+    if ("kind" in caller && caller.kind === "node") return new ServerInterceptingCall(call);
+    const user = "kind" in caller && caller.kind === "user" ? caller : undefined;
+    const from = isLocal ? null : call.getPeer();
+    let job: string | null = null;
+    let sql: string | null = null;
+    let code: string | undefined;
+    let isLogged = false;
+    let isUndelivered = false;
+    const changed: string[] = [];
+    const capture = ({ jobId, request, name, changes = [] }: AuditedFields): void => {
+      if (NAMES_CHANGES.test(path) && AUDITED.has(path)) {
+        if (name !== undefined) changed.push(name.slice(0, MAX_NAME_CHARACTERS));
+        changed.push(...changes.flatMap((change) => (change.action === "unchanged" ? [] : change.name)));
+      }
+      job ??= jobId || null;
+      code ??= request?.code && codeDigest(request.code);
+      sql ??= request?.code?.rows ?? null;
+      sql ??= request?.sql === undefined ? null : [request.sql, ...(request.also ?? [])].join("; ");
+    };
+    let tail: AuditedFields["query"];
+    const record = (outcome: string): void => {
+      const who = { name: user?.name ?? null, from };
+      const what = {
+        call: callName(path),
+        job,
+        sql,
+        ...(code && { code }),
+        ...(changed.length > 0 && { changed }),
+        ...(tail && {
+          search: tail.search,
+          inputs: tail.inputs,
+          ...definedOnly({ since: timeOf(tail.sinceMs), until: timeOf(tail.untilMs), dryRun: tail.dryRun }),
+        }),
+      };
+      writeAudit(audit, { time: new Date().toISOString(), ...who, ...what, sources: user?.sources ?? null, outcome });
+    };
+    const end = (outcome: status): void => {
+      const isRefused = outcome === status.PERMISSION_DENIED || outcome === status.UNAUTHENTICATED;
+      if (isLogged || !(isRefused || AUDITED.has(path))) return;
+      isLogged = true;
+      record(isUndelivered ? "NOT_DELIVERED" : status[outcome]);
+    };
+    return new ServerInterceptingCall(call, {
+      start: (next) =>
+        next({
+          onReceiveMessage: (message: AuditedFields, pass) => {
+            capture(message);
+            // A tail or a removal may run for a long time, or until the node crashes.
+            if (tail === undefined && message.query !== undefined) {
+              tail = message.query;
+              record("STARTED");
+            }
+            pass(message);
+          },
+          onCancel: () => end(status.CANCELLED),
+        }),
+      sendMessage: (message: AuditedFields, next) => {
+        capture(message);
+        isUndelivered = path === TEST_RECEIVER && message.error !== undefined;
+        next(message);
+      },
+      sendStatus: (sent, next) => {
+        end(sent.code ?? status.UNKNOWN);
+        next(sent);
+      },
+    });
+  };
+}

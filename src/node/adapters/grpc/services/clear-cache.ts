@@ -1,0 +1,69 @@
+/** Implements `Cluster/ClearCache`: clears this node's cache and forwards the request to every other member. */
+
+import { Metadata, status } from "@grpc/grpc-js";
+import { messageOf } from "../../../../base/message-of.js";
+import { isRetired, type Member } from "../../../../cluster/member.js";
+import {
+  type ClearCacheRequest,
+  type ClearCacheResponse,
+  ClusterClient,
+} from "../../../../generated/logmr/v1/cluster.js";
+import type { Log } from "../../../../ports/log.js";
+import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
+import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
+import type { NodeDriver } from "../../../driver/node-driver.js";
+import type { Trust } from "../../../security/trust.js";
+
+/** Shorter than the client's own timeout, so that the client receives the names of the nodes that did not respond. */
+const FORWARD_TIMEOUT_MS = 20_000;
+
+export type ClearCaches = (request: ClearCacheRequest) => Promise<ClearCacheResponse>;
+
+export function cacheClearer(
+  node: Pick<NodeDriver, "view" | "deleteFinishedJobs" | "clearCacheHints">,
+  store: { clearVertices(): void; eraseAtNextStart(): void },
+  trust: Trust | undefined,
+  log: Log,
+): ClearCaches {
+  const clearOwn = (results: boolean): void => {
+    if (results) node.deleteFinishedJobs();
+    store.clearVertices();
+    node.clearCacheHints();
+    if (results) store.eraseAtNextStart();
+    log.info({ results }, "Cache cleared");
+  };
+  return async ({ results, thisNodeOnly }) => {
+    const { self, members } = node.view();
+    const clear = async (member: Member): Promise<{ readonly name: string; readonly reason?: string }> => {
+      try {
+        if (member.id === self) clearOwn(results);
+        else await forward(member, results, trust);
+        return { name: member.name };
+      } catch (error) {
+        return { name: member.name, reason: messageOf(error) };
+      }
+    };
+    const targets = members.filter((member) => member.id === self || !(thisNodeOnly || isRetired(member)));
+    const outcomes = await Promise.all(targets.map(clear));
+    return {
+      cleared: outcomes.flatMap(({ name, reason }) => (reason === undefined ? [name] : [])),
+      uncleared: outcomes.flatMap(({ name, reason }) => (reason === undefined ? [] : [{ name, reason }])),
+    };
+  };
+}
+
+/** Rejects with the reason why the member's cache was not cleared. */
+function forward(member: Member, results: boolean, trust: Trust | undefined): Promise<void> {
+  const { credentials, options } = channelSecurity(trust?.credential, member.id);
+  const client = new ClusterClient(member.grpc, credentials, { ...CHANNEL_OPTIONS, ...options });
+  const timeout = { deadline: Date.now() + FORWARD_TIMEOUT_MS };
+  return new Promise((resolve, reject) => {
+    client.clearCache({ results, thisNodeOnly: true }, new Metadata(), timeout, (error, response) => {
+      client.close();
+      if (error?.code === status.UNIMPLEMENTED) reject(new Error("is starting, or runs an older version of logmr"));
+      else if (error !== null) reject(new Error(`not responding at ${member.grpc}`));
+      else if (response.cleared.includes(member.name)) resolve();
+      else reject(new Error(response.uncleared[0]?.reason ?? `another node is listening at ${member.grpc}`));
+    });
+  });
+}

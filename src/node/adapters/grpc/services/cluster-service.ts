@@ -1,0 +1,136 @@
+/** The `logmr.v1.Cluster` service: members and sources, as seen by this node. */
+
+import { status } from "@grpc/grpc-js";
+import { definedOnly } from "../../../../base/defined-only.js";
+import { isRetired, type Member } from "../../../../cluster/member.js";
+import { isUserName } from "../../../../credentials/certificates.js";
+import { type ClusterServer, SourceFile as WireFile } from "../../../../generated/logmr/v1/cluster.js";
+import { compareFiles } from "../../../../job/manifest.js";
+import { noteTexts } from "../../../../job/note.js";
+import { fileNotes } from "../../../../planner/file-notes.js";
+import { noteOnUnreadable } from "../../../../planner/missing-files.js";
+import { type FoundFiles, type SourceFile, type SourceFinder, sourceNames } from "../../../../planner/source-files.js";
+import { fitInMessage } from "../../../../transport/grpc/fit-in-message.js";
+import { refusal } from "../../../../wire/error-details.js";
+import { type MemberNotes, memberToWire, sourceFileToWire } from "../../../../wire/wire-cluster.js";
+import type { ClockSkew } from "../../../clock-skew.js";
+import type { NodeService } from "../../../node-service.js";
+import type { Revocations } from "../../../security/revocations.js";
+import type { DiskUse } from "../../lmdb/disk.js";
+import { unsecuredNodeError } from "./admin-service.js";
+import type { ServedAlerts } from "./alerts-service.js";
+import type { CallerCheck } from "./caller-check.js";
+import type { ClearCaches } from "./clear-cache.js";
+import { renewalHandler } from "./renew-certificate.js";
+import type { ServedTails } from "./tail-service.js";
+
+export interface ServedNode {
+  readonly node: NodeService;
+  readonly finder: SourceFinder;
+  /** Absent on a node without credentials. */
+  readonly revocations?: Revocations | undefined;
+  readonly clocks?: Pick<ClockSkew, "skewMs">;
+  readonly diskUse?: () => DiskUse | undefined;
+  readonly tails: ServedTails;
+  readonly alerts: ServedAlerts;
+  readonly clearCache: ClearCaches;
+  readonly forget: ClusterServer["forget"];
+}
+
+export function clusterService(
+  { node, finder, revocations, clocks, diskUse, clearCache, forget, tails }: ServedNode,
+  callers: CallerCheck,
+): ClusterServer {
+  return {
+    forget,
+    renewCertificate: renewalHandler(tails.trust),
+    clearCache: async ({ request }, callback) => callback(null, await clearCache(request)),
+    listMembers: (call, callback) => {
+      const { self, members, awaited } = node.view();
+      const permit = callers.permit(call);
+      const skewMs = clocks?.skewMs;
+      const listed = members
+        .filter((member) => call.request.all || !isRetired(member))
+        .map((member) => ({ ...member, sources: member.sources.filter(({ name }) => permit.allowsSource(name)) }));
+      const notesOf = ({ id, away }: Member): MemberNotes => {
+        const absentMs = node.absentMs(id);
+        const awaitedMs = awaited?.has(id) === true && away !== undefined ? away.returnMs - absentMs : 0;
+        return {
+          absentMs,
+          awaitedMs,
+          clockSkewMs: skewMs?.get(id) ?? 0,
+          lastSeen: (source) => finder.lastSeen(source, id, permit.sources),
+        };
+      };
+      const disk = diskUse?.();
+      const freeDisk = disk && disk.totalBytes > 0 ? disk.freeBytes / disk.totalBytes : undefined;
+      const usage = { uptimeMs: performance.now(), scannedBytes: node.scannedBytes(), freeDisk };
+      callback(null, { self, members: listed.map((member) => memberToWire(member, notesOf(member))), usage });
+    },
+    retireMember: (call, callback) => {
+      const { self, members } = node.view();
+      const member = members.find(({ id }) => id === call.request.id);
+      if (member === undefined) {
+        callback(
+          refusal(status.NOT_FOUND, `no member has the id ${call.request.id.slice(0, 100)}`, {
+            reason: "MEMBER_UNKNOWN",
+          }),
+        );
+      } else if (member.id === self) {
+        callback(
+          refusal(status.FAILED_PRECONDITION, "a node cannot retire itself; send the request to another node", {
+            reason: "OWN_MEMBER",
+          }),
+        );
+      } else {
+        node.retire(member.id, (copies) => callback(null, { copies }));
+      }
+    },
+    revoke: async ({ request: { name } }, callback) => {
+      if (revocations === undefined) {
+        callback(unsecuredNodeError());
+      } else if (!isUserName(name)) {
+        const problem = `${JSON.stringify(name.slice(0, 100))} is not a valid user name`;
+        callback(refusal(status.INVALID_ARGUMENT, problem, { reason: "INVALID_ARGUMENT" }));
+      } else {
+        const { acknowledgedBy, isKnownUser } = await revocations.revoke(name);
+        const { self, members } = node.view();
+        const others = members.filter((member) => member.id !== self && !isRetired(member));
+        const absent = others.filter(({ id }) => !acknowledgedBy.has(id)).map((member) => member.name);
+        callback(null, { knowing: others.length - absent.length + 1, absent, unknownUser: !isKnownUser });
+      }
+    },
+    listSources: (call, callback) => {
+      const view = node.view();
+      const permit = callers.permit(call);
+      const { submitter } = permit;
+      const format = call.request.format || undefined;
+      const isRequested = (name: string): boolean => call.request.name === "" || name === call.request.name;
+      const names = sourceNames(view).filter((name) => isRequested(name) && permit.allowsSource(name));
+      const answers = names.map((source) => {
+        const request = { source, glob: "**", detail: "names", ...definedOnly({ submitter, format }) } as const;
+        return new Promise<FoundFiles>((resolve) => finder.find(view, request, resolve));
+      });
+      return Promise.all(answers).then((found) => {
+        const all = found.flatMap((answer) => answer.files).sort(compareSourceFiles);
+        const listed = all.filter(
+          ({ description }) => description.problem === undefined || description.note === undefined,
+        );
+        const files = fitInMessage(listed.map(sourceFileToWire), (file) => WireFile.encode(file).finish().length);
+        const notes = [
+          ...found.flatMap((answer) => [...noteTexts(answer.notes), ...noteOnUnreadable(answer.files)]),
+          ...noteTexts(fileNotes(all)),
+        ];
+        const unreachable = names.filter((_, index) => (found[index]?.unreachable.length ?? 0) > 0);
+        callback(null, { files, unreachable, omitted: listed.length - files.length, notes });
+      });
+    },
+  };
+}
+
+function compareSourceFiles(left: SourceFile, right: SourceFile): number {
+  return compareFiles(
+    { source: left.source, node: left.node, path: left.description.path },
+    { source: right.source, node: right.node, path: right.description.path },
+  );
+}

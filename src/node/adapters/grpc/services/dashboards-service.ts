@@ -1,0 +1,39 @@
+/** The `logmr.v1.Dashboards` service. */
+
+import type { DashboardsServer, SavedItem } from "../../../../generated/logmr/v1/dashboards.js";
+import type { Saved } from "../../../../job/dashboard.js";
+import { writeAll } from "../../../../wire/frames.js";
+import type { NodeDashboards } from "../../../alerts/node-dashboards.js";
+import { answer, onlyReplication } from "./alerts-service.js";
+import type { CallerCheck } from "./caller-check.js";
+
+const itemToWire = ({ kind, definition, version, changedBy, changedMs = 0 }: Saved): SavedItem => ({
+  kind,
+  name: definition.name,
+  json: JSON.stringify(definition),
+  version,
+  changedBy,
+  changedMs,
+});
+
+export const dashboardsService = (dashboards: NodeDashboards, callers: CallerCheck): DashboardsServer => ({
+  applyDashboards: (call, callback) =>
+    answer(dashboards.apply(call.request, callers.permit(call)), callback, ({ changes, notes }, replication) => ({
+      replication,
+      changes: changes.map(({ saved, action }) => ({ name: saved.definition.name, action, item: itemToWire(saved) })),
+      notes: [...notes],
+    })),
+  listDashboards: (call) =>
+    writeAll(
+      call,
+      dashboards.list(callers.permit(call)).values(),
+      (saved) => ({ item: itemToWire(saved) }),
+      () => !call.cancelled,
+      () => call.end(),
+    ),
+  deleteDashboard: (call, callback) => {
+    const { name, isView, version } = call.request;
+    const request = { kind: isView ? "view" : "dashboard", name, version } as const;
+    return answer(dashboards.delete(request, callers.permit(call)), callback, onlyReplication);
+  },
+});

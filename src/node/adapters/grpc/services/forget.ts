@@ -1,0 +1,199 @@
+/** The handler of `Cluster/Forget`, which runs the search, and sends each node the positions of its matching records. */
+
+import { Metadata, status } from "@grpc/grpc-js";
+import type { NodeId } from "../../../../base/ids.js";
+import { messageOf } from "../../../../base/message-of.js";
+import type { ListedRule } from "../../../../cluster/alerts/listed-rule.js";
+import { sourcesOfRule } from "../../../../cluster/alerts/rule-changes.js";
+import type { Member, View } from "../../../../cluster/member.js";
+import { checkSearch, fieldNamesOf, parseSearch } from "../../../../engine/front/search.js";
+import {
+  ClusterClient,
+  type ClusterServer,
+  type ForgetQuery,
+  type ForgetRequest,
+  type ForgetResponse,
+  type ForgetSelection,
+} from "../../../../generated/logmr/v1/cluster.js";
+import { extentOf } from "../../../../job/extent.js";
+import { LABEL_PREFIX } from "../../../../job/pods.js";
+import { STORED_VIEW_FEATURE } from "../../../../job/stored-view.js";
+import type { KeptCatalog } from "../../../../keep/kept-catalog.js";
+import { sourceNames } from "../../../../planner/source-files.js";
+import { type SourceGlob, sourceGlobsOf } from "../../../../planner/source-glob.js";
+import type { Log } from "../../../../ports/log.js";
+import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
+import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
+import { refusal } from "../../../../wire/error-details.js";
+import type { NodeAlerts } from "../../../alerts/node-alerts.js";
+import type { Trust } from "../../../security/trust.js";
+import { type SelectedStream, type SelectingNode, selectKept } from "../../../select-kept.js";
+import type { ClearCaches } from "./clear-cache.js";
+
+interface ForgetParts extends SelectingNode {
+  readonly alerts: Pick<NodeAlerts, "list">;
+  readonly catalog: Pick<KeptCatalog, "forget">;
+  readonly clearCaches: ClearCaches;
+  readonly trust: Trust | undefined;
+  readonly log: Log;
+}
+
+type Outcome = Pick<ForgetResponse, "logs" | "failures">;
+
+export const forgetHandler =
+  (parts: ForgetParts): ClusterServer["forget"] =>
+  ({ request }, callback) => {
+    forget(parts, request).then(
+      (response) => callback(null, response),
+      (error: unknown) => callback(refusal(status.INVALID_ARGUMENT, messageOf(error), { reason: "INVALID_ARGUMENT" })),
+    );
+  };
+
+/** Throws if the request is invalid. */
+async function forget(parts: ForgetParts, request: ForgetRequest): Promise<ForgetResponse> {
+  const { query } = request;
+  if (query === undefined || query.search.trim() === "")
+    throw new Error("the search is empty, so it would match every record");
+  const search = parseSearch(query.search);
+  checkSearch(search);
+  const view = parts.node.view();
+  const globs = globsOf(query, view);
+  if (request.thisNodeOnly && request.selection !== undefined)
+    return { ...(await forgetOwn(parts, globs, request)), uncleared: [], rules: [] };
+  const timeOf = (ms: bigint | undefined): number | undefined => (ms === undefined ? undefined : Number(ms));
+  const extent = extentOf({ sinceMs: timeOf(query.sinceMs), untilMs: timeOf(query.untilMs) });
+  const { streams, problems, hasFailed } = await selectKept(parts, search, globs, extent);
+  const unsearched = problems.map((reason) => ({ name: "the cluster", reason }));
+  if (hasFailed) return { logs: [], failures: unsearched, uncleared: [], rules: [] };
+  if (request.thisNodeOnly) {
+    const { logs, failures } = await forgetOwn(parts, globs, {
+      ...request,
+      selection: selectionFor(view.self, streams),
+    });
+    return { logs, failures: [...failures, ...unsearched], uncleared: [], rules: [] };
+  }
+  const members = view.members.filter(({ state }) => state !== "left");
+  const holders = members.filter(({ sources }) =>
+    sources.some(({ name, shared }) => !shared && globs.some(({ source }) => source === name)),
+  );
+  const outcomes = await Promise.all(
+    holders.map(async (holder): Promise<Outcome> => {
+      const own = {
+        query,
+        selection: selectionFor(holder.id, streams),
+        thisNodeOnly: true,
+        members: members.map(({ name }) => name),
+        standsInFor: standInSources(holder, holders),
+      };
+      try {
+        if (holder.state === "dead") throw new Error("is down; start it or retire it");
+        // Release 0.3 runs the search by itself, without the labels of pods.
+        if (!holder.revisions?.[STORED_VIEW_FEATURE] && fieldNamesOf(search).some(needsPodMetadata))
+          throw new Error("runs an older version of logmr, which would remove other records for this search");
+        return await (holder.id === view.self ? forgetOwn(parts, globs, own) : forward(holder, own, parts.trust));
+      } catch (error) {
+        return { logs: [], failures: [{ name: holder.name, reason: messageOf(error) }] };
+      }
+    }),
+  );
+  const { uncleared = [] } = query.dryRun ? {} : await parts.clearCaches({ results: true, thisNodeOnly: false });
+  return {
+    logs: outcomes.flatMap(({ logs }) => logs),
+    failures: [...outcomes.flatMap(({ failures }) => failures), ...unsearched],
+    uncleared,
+    rules: parts.alerts.list("all").flatMap((rule) => (hasValuesFrom(rule, globs) ? rule.name : [])),
+  };
+}
+
+const needsPodMetadata = (field: string): boolean => field.startsWith(LABEL_PREFIX) || field === "workload";
+
+/** A value may be computed from a record, so it cannot be compared with the removed text. */
+function hasValuesFrom({ rule, alerts, history }: ListedRule, globs: readonly SourceGlob[]): boolean {
+  const sources = sourcesOfRule(rule);
+  const isRead = sources.length === 0 || globs.some(({ source }) => sources.includes(source));
+  return isRead && [...alerts, ...history].some(({ labels }) => Object.keys(labels).length > 0);
+}
+
+const selectionFor = (member: NodeId, streams: readonly SelectedStream[]): ForgetSelection => ({
+  streams: streams
+    .filter(({ holder = member }) => holder === member)
+    .map(({ stream, offsets }) => ({
+      stream,
+      offsetDeltas: offsets.map((offset, at) => BigInt(offset - (offsets[at - 1] ?? 0))),
+    })),
+});
+
+function offsetsOf(deltas: readonly bigint[]): readonly number[] {
+  const offsets: number[] = [];
+  for (const delta of deltas) offsets.push((offsets.at(-1) ?? 0) + Number(delta));
+  return offsets;
+}
+
+function globsOf({ inputs }: ForgetQuery, view: View): readonly SourceGlob[] {
+  const known = sourceNames(view);
+  if (inputs.length === 0) return known.map((source) => ({ from: `${source}:`, source, glob: "**" }));
+  const globs = sourceGlobsOf({ sql: "SELECT count(*)", inputs }, known);
+  if ("code" in globs) throw new Error(globs.message);
+  const repeated = globs.find(({ source }, index) => globs.findIndex((other) => other.source === source) !== index);
+  if (repeated !== undefined)
+    throw new Error(`"${repeated.source}" is named twice; combine its globs, as in {a,b}.log`);
+  return globs;
+}
+
+/** Of the live nodes that keep a source at one destination, the first rewrites the segments of former members. */
+const standInSources = (holder: Member, holders: readonly Member[]): string[] =>
+  holder.sources.flatMap(({ name, keptIn }) => {
+    const first = holders.find(
+      ({ state, sources }) =>
+        state === "alive" && sources.some((other) => other.name === name && other.keptIn === keptIn),
+    );
+    return keptIn !== undefined && first === holder ? name : [];
+  });
+
+async function forgetOwn(
+  { catalog, log }: ForgetParts,
+  globs: readonly SourceGlob[],
+  { query, members, standsInFor, selection }: ForgetRequest,
+): Promise<Outcome> {
+  const removes = query?.dryRun === false;
+  const records = new Map(selection?.streams.map(({ stream, offsetDeltas }) => [stream, offsetsOf(offsetDeltas)]));
+  const outcome: Outcome = { logs: [], failures: [] };
+  for (const { source } of globs) {
+    const forgotten = await catalog.forget({
+      records,
+      removes,
+      source,
+      members: standsInFor.includes(source) ? members : undefined,
+    });
+    for (const { node, records, bytes, examples, problems } of forgotten) {
+      outcome.logs.push({
+        node,
+        source,
+        records: BigInt(records),
+        bytes: BigInt(bytes),
+        examples: removes ? [] : [...examples],
+      });
+      outcome.failures.push(...problems.map((reason) => ({ name: node, reason })));
+      if (removes && records > 0)
+        log.info({ source, node, records }, `Removed ${records} records from the kept logs of "${source}" on ${node}`);
+    }
+  }
+  return outcome;
+}
+
+/** The call has no deadline, because it may rewrite all segments of the member. */
+function forward(member: Member, request: ForgetRequest, trust: Trust | undefined): Promise<Outcome> {
+  const { credentials, options } = channelSecurity(trust?.credential, member.id);
+  const client = new ClusterClient(member.grpc, credentials, { ...CHANNEL_OPTIONS, ...options });
+  return new Promise((resolve, reject) => {
+    client.forget(request, new Metadata(), (error, response) => {
+      client.close();
+      if (error === null) resolve(response);
+      else if (error.code === status.UNIMPLEMENTED) reject(new Error("is starting, or runs an older version of logmr"));
+      else
+        reject(
+          new Error(error.code === status.INVALID_ARGUMENT ? error.details : `is not responding at ${member.grpc}`),
+        );
+    });
+  });
+}

@@ -1,0 +1,320 @@
+/** The `logmr.v1.Jobs` service: validates requests and maps refusals to gRPC status codes. */
+
+import { randomUUID } from "node:crypto";
+import {
+  type Deadline,
+  type ServerUnaryCall,
+  type ServerWritableStream,
+  type sendUnaryData,
+  status,
+} from "@grpc/grpc-js";
+import type { JobId, NodeId } from "../../../../base/ids.js";
+import type { WaitLimits } from "../../../../cluster/job/job-events.js";
+import {
+  type GetResultResponse,
+  type JobsServer,
+  type WatchStatusResponse,
+  JobStatus as WireStatus,
+} from "../../../../generated/logmr/v1/jobs.js";
+import type { AbsentMember } from "../../../../job/absent-member.js";
+import { type JobRequest, MAX_CODE_BYTES } from "../../../../job/request.js";
+import type { LazyResultTable } from "../../../../job/result.js";
+import { isTerminal, type JobStatus } from "../../../../job/status.js";
+import type { Cancel } from "../../../../ports/clock.js";
+import { fitInMessage } from "../../../../transport/grpc/fit-in-message.js";
+import { guarded } from "../../../../transport/grpc/guarded-server.js";
+import { type Refusal, refusal } from "../../../../wire/error-details.js";
+import { writeAll } from "../../../../wire/frames.js";
+import { resultMessagesOf } from "../../../../wire/result-pages.js";
+import { waitingMetadata } from "../../../../wire/waiting-metadata.js";
+import { requestFromWire, statusToWire } from "../../../../wire/wire-jobs.js";
+import { queryErrorToMetadata } from "../../../../wire/wire-query-error.js";
+import type { JobCallback, NodeService, SubmitRefusal, Submitted } from "../../../node-service.js";
+import type { Permit } from "../../../security/rights.js";
+import type { CallerCheck } from "./caller-check.js";
+
+const MAX_SQL_BYTES = 64 * 1024;
+const MAX_CLIENT_KEY_BYTES = 256;
+/** Maximum number of additional queries that share a job's scan. */
+const MAX_EXTRA_QUERIES = 100;
+const MAX_TITLE_BYTES = 256;
+
+/** Within this time, an unresponsive member either recovers or becomes a suspect. */
+const RETRY_MS = 1_000;
+const REFUSE_AHEAD_MS = 1_000;
+/** Maximum number of members listed in an error, which must fit in a header. */
+const MAX_LISTED = 8;
+
+/** The format produced by `jobIdOf`. Other ids are rejected without asking any peer. */
+const JOB_ID = /^[0-9a-f]{20}$/;
+
+type JobCall = ServerUnaryCall<{ readonly jobId: string }, unknown>;
+
+const CODES = {
+  "invalid-query": status.INVALID_ARGUMENT,
+  "invalid-argument": status.INVALID_ARGUMENT,
+  "source-unknown": status.NOT_FOUND,
+  "no-files": status.NOT_FOUND,
+  "holders-missing": status.FAILED_PRECONDITION,
+  "key-conflict": status.ALREADY_EXISTS,
+  "reached-elsewhere": status.UNAVAILABLE,
+  "not-joined": status.UNAVAILABLE,
+  leaving: status.UNAVAILABLE,
+  full: status.RESOURCE_EXHAUSTED,
+  "too-many-jobs": status.RESOURCE_EXHAUSTED,
+  "result-cap": status.OUT_OF_RANGE,
+  "too-few-copies": status.UNAVAILABLE,
+  forbidden: status.PERMISSION_DENIED,
+} as const satisfies Record<SubmitRefusal["code"], status>;
+
+export function jobsService(node: NodeService, callers: CallerCheck): JobsServer {
+  /** Calls `proceed` if the caller may access the job, and `refuse` otherwise. */
+  const withJob = (call: JobCall, refuse: (refused: Refusal) => void, proceed: (id: JobId) => void): void => {
+    const id = call.request.jobId as JobId;
+    const permit = callers.permit(call);
+    if (!JOB_ID.test(id)) refuse(unknownJob(id));
+    else if (permit.allowsAllJobs) proceed(id);
+    else {
+      whileOpen(call, node.status.bind(node, id), (found, silent) => {
+        if (found === undefined) refuse(notFound(id, silent));
+        else if (permit.allowsJob(found)) proceed(id);
+        else refuse(forbiddenJob(permit, found));
+      });
+    }
+  };
+  return {
+    submit: (call, callback) => {
+      const checked = checkSubmit(call.request.request, call.request.clientKey);
+      if ("details" in checked) {
+        callback(checked);
+        return;
+      }
+      const { submitter, maxJobs, allowsCode } = callers.permit(call);
+      if (checked.code !== undefined && !allowsCode) {
+        callback(forbiddenCode(submitter?.name));
+        return;
+      }
+      let hasSentMetadata = false;
+      const disconnected = new AbortController();
+      const terms = {
+        ...(maxJobs === undefined ? {} : { maxJobs }),
+        gone: disconnected.signal,
+        waitLimits: waitLimitsOf(call.request.waitMs, call.getDeadline()),
+        onWaiting: (members: readonly AbsentMember[]) => {
+          if (!hasSentMetadata) call.sendMetadata(waitingMetadata(members));
+          hasSentMetadata = true;
+        },
+      };
+      const answer = (outcome: Submitted | SubmitRefusal): void => {
+        if ("code" in outcome) callback(submitRefusal(outcome));
+        else callback(null, { jobId: outcome.jobId, copies: outcome.copies, zones: outcome.zones });
+      };
+      call.on("cancelled", () => disconnected.abort());
+      const request = submitter === undefined ? checked : { ...checked, submitter };
+      node.submit(call.request.clientKey || randomUUID(), request, guarded(call, answer), terms);
+    },
+    getStatus: (call, callback) =>
+      withJob(call, callback, (id) => {
+        whileOpen(call, node.status.bind(node, id), (found, silent) => answerStatus(id, found, silent, callback));
+      }),
+    watchStatus: (call) => {
+      const refuse = (refused: Refusal): unknown => call.emit("error", refused);
+      withJob(call, refuse, (id) => {
+        const watch = new StatusStream(call);
+        whileOpen(call, node.watch.bind(node, id), (found, silent) => {
+          if (found === undefined) refuse(notFound(id, silent));
+          else watch.show(found);
+        });
+      });
+    },
+    getResult: (call) => {
+      const refuse = (refused: Refusal): unknown => call.emit("error", refused);
+      withJob(call, refuse, (id) => {
+        const { preview, also } = call.request;
+        const fetchResult = preview ? node.preview.bind(node, id) : node.result.bind(node, id);
+        whileOpen(call, fetchResult, (job, silent) => {
+          if (job === undefined) refuse(notFound(id, silent));
+          else if (job.table === undefined) refuse(noResult(job.status));
+          else writeResult(call, job.status, job.table, also);
+        });
+      });
+    },
+    cancel: (call, callback) =>
+      withJob(call, callback, (id) => {
+        node.cancel(
+          id,
+          guarded(call, (found, silent) => answerStatus(id, found, silent, callback)),
+        );
+      }),
+    list: (call, callback) => {
+      const permit = callers.permit(call);
+      const seen = node.jobs().filter((job) => permit.allowsJob(job));
+      const jobs = fitInMessage(seen.map(statusToWire), (job) => WireStatus.encode(job).finish().length);
+      callback(null, { jobs });
+    },
+  };
+}
+
+/** Passes the node's answers to `onAnswer`, and withdraws the request when the call ends. */
+function whileOpen<Answer>(
+  call: JobCall,
+  request: (onAnswer: JobCallback<Answer>) => Cancel,
+  onAnswer: JobCallback<Answer>,
+): void {
+  if (!call.cancelled) call.on("cancelled", request(guarded(call, onAnswer)));
+}
+
+function writeResult(
+  call: ServerWritableStream<unknown, GetResultResponse>,
+  jobStatus: JobStatus,
+  table: LazyResultTable,
+  includesExtra: boolean,
+): void {
+  writeAll(
+    call,
+    resultMessagesOf(jobStatus, table, includesExtra),
+    (message: GetResultResponse) => message,
+    () => !call.cancelled,
+    () => call.end(),
+  );
+}
+
+/** Stops waiting shortly before the call's deadline, so that the caller receives the reason rather than a timeout. */
+function waitLimitsOf(waitMs: bigint | undefined, deadline: Deadline): WaitLimits {
+  const leftMs = Number(deadline) - Date.now() - REFUSE_AHEAD_MS;
+  return {
+    ...(waitMs === undefined ? {} : { waitMs: Number(waitMs) }),
+    ...(Number.isFinite(leftMs) ? { timeoutMs: Math.max(0, leftMs) } : {}),
+  };
+}
+
+/** Validates a request and applies the defaults. */
+function checkSubmit(wire: Parameters<typeof requestFromWire>[0] | undefined, clientKey: string): JobRequest | Refusal {
+  const sql = wire?.code?.rows ?? wire?.sql ?? "";
+  if (wire?.code !== undefined) {
+    if (wire.sql !== "" || wire.also.length > 0 || sql.trim() === "") {
+      return invalid("with request.code, the only query must be request.code.rows");
+    }
+    const codeBytes = Buffer.byteLength(wire.code.bundle);
+    if (codeBytes > MAX_CODE_BYTES) return invalid(`the code has ${codeBytes} bytes; the maximum is ${MAX_CODE_BYTES}`);
+  }
+  if (wire === undefined || sql.trim() === "") {
+    return invalid("request.sql is empty; expected one SELECT statement");
+  }
+  if (wire.also.some((sql) => sql.trim() === "")) return invalid("request.also has an empty query");
+  const [sqlBytes = 0] = [sql, ...wire.also].map((sql) => Buffer.byteLength(sql)).sort((one, other) => other - one);
+  if (sqlBytes > MAX_SQL_BYTES) {
+    const details = `the query has ${sqlBytes} bytes; the maximum is ${MAX_SQL_BYTES}`;
+    return refusal(status.RESOURCE_EXHAUSTED, details, { reason: "QUERY_TOO_LONG" });
+  }
+  if (wire.also.length > MAX_EXTRA_QUERIES) {
+    return invalid(`request.also has ${wire.also.length} queries; the maximum is ${MAX_EXTRA_QUERIES}`);
+  }
+  const { continues } = wire;
+  if (continues !== undefined && !JOB_ID.test(continues)) {
+    return invalid(`request.continues is ${JSON.stringify(continues.slice(0, 40))}, which is not a valid job id`);
+  }
+  const titleBytes = Buffer.byteLength(wire.title ?? "");
+  if (titleBytes > MAX_TITLE_BYTES) {
+    return invalid(`request.title has ${titleBytes} bytes; the maximum is ${MAX_TITLE_BYTES}`);
+  }
+  const keyBytes = Buffer.byteLength(clientKey);
+  if (keyBytes > MAX_CLIENT_KEY_BYTES) {
+    return invalid(`client_key has ${keyBytes} bytes; the maximum is ${MAX_CLIENT_KEY_BYTES}`);
+  }
+  try {
+    return requestFromWire(wire);
+  } catch (error) {
+    if (error instanceof RangeError) {
+      return refusal(status.OUT_OF_RANGE, error.message, { reason: "INVALID_ARGUMENT" });
+    }
+    throw error;
+  }
+}
+
+const invalid = (details: string): Refusal => refusal(status.INVALID_ARGUMENT, details, { reason: "INVALID_ARGUMENT" });
+
+function forbiddenJob({ submitter }: Permit, { id }: JobStatus): Refusal {
+  const details = `${submitter?.name ?? "this caller"} does not have permission to access job ${id}`;
+  return refusal(status.PERMISSION_DENIED, details, { reason: "FORBIDDEN", metadata: { job_id: id } });
+}
+
+function forbiddenCode(name = "this caller"): Refusal {
+  const details = `${name} may not run user code; that needs the role code, which admin does not include`;
+  return refusal(status.PERMISSION_DENIED, details, { reason: "FORBIDDEN" });
+}
+
+function submitRefusal(refused: SubmitRefusal): Refusal {
+  const reason = refused.code.toUpperCase().replaceAll("-", "_");
+  if (refused.code !== "too-few-copies") {
+    const metadata = {
+      ...("elsewhere" in refused && refused.elsewhere !== undefined && { elsewhere: refused.elsewhere }),
+      ...("queryError" in refused && queryErrorToMetadata(refused.queryError)),
+    };
+    return refusal(CODES[refused.code], refused.message, { reason, metadata });
+  }
+  const { jobId, copies } = refused;
+  const metadata = { job_id: jobId, copies: String(copies) };
+  return refusal(CODES[refused.code], `${refused.message} (job ${jobId})`, { reason, metadata });
+}
+
+function noResult({ id, state, error, isQueryInvalid, queryError, hasInputChanged }: JobStatus): Refusal {
+  const why = error === null ? "" : `: ${error}`;
+  const cause = hasInputChanged === true && { cause: "INPUT_CHANGED" };
+  const info = { reason: "NO_RESULT", metadata: { job_id: id, state, ...cause, ...queryErrorToMetadata(queryError) } };
+  if (isQueryInvalid === true && error !== null) return refusal(status.INVALID_ARGUMENT, error, info);
+  return refusal(status.FAILED_PRECONDITION, `job ${id} is ${state} and has no result${why}`, info);
+}
+
+function unknownJob(id: JobId): Refusal {
+  const shown = id.slice(0, 40);
+  const details = `job "${shown}" was not found on any reachable node; list the jobs with logmr jobs (Jobs.List)`;
+  return refusal(status.NOT_FOUND, details, { reason: "JOB_UNKNOWN", metadata: { job_id: shown } });
+}
+
+/** Reports a job as unknown only if every member that might have it has responded. */
+function notFound(id: JobId, silent: readonly NodeId[] = []): Refusal {
+  if (silent.length === 0) return unknownJob(id);
+  const details = `job "${id}" was not found, but ${silent.length} members that might have it are not responding; retry in ${RETRY_MS} ms`;
+  const metadata = { job_id: id, silent: silent.slice(0, MAX_LISTED).join(","), retry_ms: String(RETRY_MS) };
+  return refusal(status.UNAVAILABLE, details, { reason: "JOB_UNANSWERED", metadata });
+}
+
+function answerStatus(
+  id: JobId,
+  found: JobStatus | undefined,
+  silent: readonly NodeId[] | undefined,
+  callback: sendUnaryData<{ status: ReturnType<typeof statusToWire> | undefined }>,
+): void {
+  if (found === undefined) callback(notFound(id, silent));
+  else callback(null, { status: statusToWire(found) });
+}
+
+/** Streams statuses to a client. A slow client skips intermediate statuses and receives the latest one. */
+class StatusStream {
+  readonly #call: ServerWritableStream<unknown, WatchStatusResponse>;
+  #waiting: JobStatus | undefined;
+  #full = false;
+
+  constructor(call: ServerWritableStream<unknown, WatchStatusResponse>) {
+    this.#call = call;
+  }
+
+  show(latest: JobStatus): void {
+    if (this.#call.cancelled) return;
+    if (this.#full) {
+      this.#waiting = latest;
+      return;
+    }
+    this.#full = !this.#call.write({ status: statusToWire(latest) });
+    if (isTerminal(latest.state)) this.#call.end();
+    else if (this.#full) this.#call.once("drain", () => this.#drained());
+  }
+
+  #drained(): void {
+    this.#full = false;
+    const latest = this.#waiting;
+    this.#waiting = undefined;
+    if (latest !== undefined) this.show(latest);
+  }
+}

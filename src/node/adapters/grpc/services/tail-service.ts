@@ -1,0 +1,245 @@
+/** The `logmr.v1.Tail` service: checks requests and rights, and connects a tail to the nodes that read its feeds. */
+
+import { type EventEmitter, setMaxListeners } from "node:events";
+import { Metadata, type ServiceError, status } from "@grpc/grpc-js";
+import { messageOf } from "../../../../base/message-of.js";
+import type { Member } from "../../../../cluster/member.js";
+import { checkSearch, parseSearch } from "../../../../engine/front/search.js";
+import {
+  type FeedBatch,
+  type FollowFeedResponse,
+  type FollowRequest,
+  type FollowResponse,
+  TailClient,
+  type TailQuery,
+  type TailServer,
+} from "../../../../generated/logmr/v1/tail.js";
+import { includesPartOf } from "../../../../job/source-rights.js";
+import { forbiddenMessage, type Submitter } from "../../../../job/submitter.js";
+import { sourceNames } from "../../../../planner/source-files.js";
+import { sourceGlobsOf } from "../../../../planner/source-glob.js";
+import { ClusterTail, type ClusterTailRequest, NO_RESPONSE } from "../../../../tail/cluster-tail.js";
+import { Cursors } from "../../../../tail/cursors.js";
+import type { FeedRequest } from "../../../../tail/feed.js";
+import { FeedError, type NodeFeeds } from "../../../../tail/node-feeds.js";
+import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
+import { guarded } from "../../../../transport/grpc/guarded-server.js";
+import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
+import { type Refusal, refusal } from "../../../../wire/error-details.js";
+import { submitterFromWire, submitterToWire } from "../../../../wire/wire-submitter.js";
+import type { NodeService } from "../../../node-service.js";
+import type { Trust } from "../../../security/trust.js";
+import type { CallerCheck } from "./caller-check.js";
+
+export interface ServedTails {
+  readonly feeds: NodeFeeds;
+  readonly trust: Trust | undefined;
+  /** Aborted when the node shuts down. */
+  readonly stopping: AbortSignal;
+}
+
+/** Maximum number of clients that one listener serves at a time. */
+const MAX_TAILS = 64;
+/** Limits on the request of one client. */
+const MAX_SEARCH_BYTES = 64 * 1024;
+const MAX_POSITIONS = 500_000;
+/** How often a tail checks that the caller's certificate is still valid. */
+const RIGHTS_CHECK_MS = 1_000;
+/** A frozen machine accepts connections but never responds. */
+const CONNECT_TIMEOUT_MS = 4_000;
+
+/**
+ * Each feed has its own connection. A client that stops reading must not use up the flow control window of the calls that
+ * queries make, and a restarted node must not wait for a reconnect backoff.
+ */
+const FEED_CHANNEL = {
+  ...CHANNEL_OPTIONS,
+  "grpc.use_local_subchannel_pool": 1,
+  "grpc-node.flow_control_window": 1 << 20,
+};
+
+const LEAVING = (): Refusal => refusal(status.UNAVAILABLE, "the node is shutting down", { reason: "LEAVING" });
+
+type FollowCall = Parameters<TailServer["follow"]>[0];
+
+export function tailService(node: NodeService, served: ServedTails, callers: CallerCheck): TailServer {
+  let tails = 0;
+  // Every open call listens for the shutdown.
+  setMaxListeners(0, served.stopping);
+  return {
+    follow: (call) => {
+      tails += 1;
+      void serveStream<FollowResponse>(call, served.stopping, (stream) => {
+        const problem = `this node already serves ${MAX_TAILS} tails; use another node`;
+        const isFull = tails > MAX_TAILS;
+        if (isFull) return Promise.resolve(refusal(status.RESOURCE_EXHAUSTED, problem, { reason: "FULL" }));
+        return serveTail(call, stream, { node, served, callers });
+      }).finally(() => {
+        tails -= 1;
+      });
+    },
+    followFeed: (call) =>
+      void serveStream<FollowFeedResponse>(call, served.stopping, async ({ signal, send }) => {
+        const { query, source, submitter: wire, ...rest } = call.request;
+        const { submitter } = submitterFromWire(wire);
+        if (query === undefined) return invalid("the request has no query");
+        if (submitter !== undefined && !includesPartOf(submitter.sources, source)) return forbidden(submitter, source);
+        call.sendMetadata(new Metadata());
+        const batches = served.feeds.follow({ ...rest, query, source }, submitter?.sources ?? "all", signal);
+        for await (const batch of batches) await send({ batch });
+        return undefined;
+      }),
+  };
+}
+
+interface ResponseStream<Response> {
+  /** Aborted when the call has ended. */
+  readonly signal: AbortSignal;
+  /** Resolves when the message has been passed to the network, or the call has ended. */
+  send(response: Response): Promise<void>;
+  end(refused: Refusal): void;
+}
+
+/** Runs `serve` until it returns a refusal, the caller disconnects, or the node shuts down. Never rejects. */
+async function serveStream<Response>(
+  call: EventEmitter & { write(response: Response, onWritten: () => void): boolean },
+  stopping: AbortSignal,
+  serve: (stream: ResponseStream<Response>) => Promise<Refusal | undefined>,
+): Promise<void> {
+  const ended = new AbortController();
+  const sending = new Set<() => void>();
+  const end = (refused?: Refusal): void => {
+    if (refused !== undefined && !ended.signal.aborted) call.emit("error", refused);
+    ended.abort();
+    for (const resolve of sending) resolve();
+  };
+  const send = (response: Response): Promise<void> =>
+    new Promise<void>((resolve) => {
+      if (ended.signal.aborted) return resolve();
+      sending.add(resolve);
+      call.write(response, () => sending.delete(resolve) && resolve());
+    });
+  const leave = (): void => end(LEAVING());
+  call.on("cancelled", () => end());
+  stopping.addEventListener("abort", leave);
+  try {
+    end(stopping.aborted ? LEAVING() : await serve({ signal: ended.signal, send, end }));
+  } catch (error) {
+    const message = messageOf(error);
+    end(refusal(error instanceof FeedError ? status.ABORTED : status.INTERNAL, message, { reason: "FEED_FAILED" }));
+  } finally {
+    stopping.removeEventListener("abort", leave);
+  }
+}
+
+async function serveTail(
+  call: FollowCall,
+  { signal, send, end }: ResponseStream<FollowResponse>,
+  { node, served, callers }: { node: NodeService; served: ServedTails; callers: CallerCheck },
+): Promise<Refusal | undefined> {
+  const permit = callers.permit(call);
+  const { submitter } = permit;
+  const request = await readRequest(call, signal);
+  if ("details" in request) return request;
+  const refused = checkRequest(request, node, submitter);
+  if (refused !== undefined) return refused;
+  const tail = new ClusterTail(request, {
+    view: () => node.view(),
+    allowsSource: (source) => permit.allowsSource(source),
+    send,
+    follow: (holder, feed, stop) =>
+      holder.id === node.view().self
+        ? served.feeds.follow(feed, submitter?.sources ?? "all", stop)
+        : followAt(holder, feed, { submitter, trust: served.trust }, stop),
+  });
+  const checkRights = (): void => {
+    const lapsed = callers.refusalOf(call);
+    if (lapsed !== undefined) end(lapsed);
+  };
+  const rightsCheck = setInterval(guarded(call, checkRights), RIGHTS_CHECK_MS);
+  await tail.run(signal).finally(() => clearInterval(rightsCheck));
+  return undefined;
+}
+
+function readRequest(call: FollowCall, ended: AbortSignal): Promise<ClusterTailRequest | Refusal> {
+  const cursors = new Cursors();
+  let first: FollowRequest | undefined;
+  let positions = 0;
+  return new Promise((resolve) => {
+    call.on("data", (message: FollowRequest) => {
+      first ??= message;
+      positions += 1 + (message.cursor?.positions.length ?? 0);
+      if (positions > MAX_POSITIONS) resolve(invalid(`a tail can resume at most ${MAX_POSITIONS} files`));
+      else if (message.cursor !== undefined) cursors.apply(message.cursor);
+    });
+    const finish = (): void =>
+      resolve(first?.query ? { query: first.query, ageMs: first.ageMs, cursors } : invalid("the request has no query"));
+    call.on("end", finish);
+    ended.addEventListener("abort", finish);
+  });
+}
+
+function checkRequest(
+  { query, ageMs }: ClusterTailRequest,
+  node: NodeService,
+  submitter: Submitter | undefined,
+): Refusal | undefined {
+  if (!node.isReady()) {
+    return refusal(status.UNAVAILABLE, "the node has not joined its cluster yet", { reason: "NOT_JOINED" });
+  }
+  const problem = searchProblem(query);
+  if (problem !== undefined) return invalid(problem);
+  // The only node with a source may have left since a resumed tail started.
+  const known = ageMs === undefined ? sourceNames(node.view()) : query.inputs.map((input) => input.replace(/:.*/s, ""));
+  const globs = sourceGlobsOf({ sql: "SELECT * FROM logs", inputs: query.inputs, submitter }, known);
+  if ("code" in globs) {
+    const isUnknown = globs.code === "source-unknown";
+    return isUnknown ? refusal(status.NOT_FOUND, globs.message, { reason: "SOURCE_UNKNOWN" }) : invalid(globs.message);
+  }
+  const denied = submitter && globs.find(({ source }) => !includesPartOf(submitter.sources, source));
+  return submitter && denied && forbidden(submitter, denied.source);
+}
+
+function searchProblem({ search }: TailQuery): string | undefined {
+  if (Buffer.byteLength(search) > MAX_SEARCH_BYTES) return `the search is longer than ${MAX_SEARCH_BYTES} bytes`;
+  try {
+    checkSearch(parseSearch(search));
+    return undefined;
+  } catch (error) {
+    return messageOf(error);
+  }
+}
+
+const invalid = (problem: string): Refusal => refusal(status.INVALID_ARGUMENT, problem, { reason: "INVALID_ARGUMENT" });
+
+const forbidden = (submitter: Submitter, source: string): Refusal =>
+  refusal(status.PERMISSION_DENIED, forbiddenMessage(submitter, source), { reason: "FORBIDDEN" });
+
+/** Reads a feed from another node. Throws a {@link FeedError}. */
+async function* followAt(
+  holder: Member,
+  { source = "", cursor, ...request }: FeedRequest,
+  { submitter, trust }: { readonly submitter: Submitter | undefined; readonly trust: Trust | undefined },
+  signal: AbortSignal,
+): AsyncGenerator<FeedBatch, void> {
+  const { credentials, options } = channelSecurity(trust?.credential, holder.id);
+  const client = new TailClient(holder.grpc, credentials, { ...FEED_CHANNEL, ...options });
+  const call = client.followFeed({ ...request, source, cursor, submitter: submitterToWire(submitter) });
+  const cancel = (): void => call.cancel();
+  const timeout = setTimeout(cancel, CONNECT_TIMEOUT_MS);
+  call.on("metadata", () => clearTimeout(timeout)).on("error", () => undefined);
+  signal.addEventListener("abort", cancel);
+  try {
+    for await (const { batch } of call) yield batch;
+  } catch (error) {
+    const { code, details } = error as Partial<ServiceError>;
+    if (code === status.UNIMPLEMENTED) throw new FeedError("is starting, or runs a version without tail");
+    if (code === status.PERMISSION_DENIED) throw new FeedError("does not support rights on part of a source");
+    throw new FeedError(code === status.ABORTED ? details : NO_RESPONSE);
+  } finally {
+    clearTimeout(timeout);
+    signal.removeEventListener("abort", cancel);
+    cancel();
+    client.close();
+  }
+}

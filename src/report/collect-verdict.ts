@@ -1,0 +1,322 @@
+/** Computes the verdict on an access log, with its own queries for the compared periods. */
+
+import { type Answers, type Queries, runNamed } from "../analysis/run-named.js";
+import type { RunQuery } from "../analysis/run-query.js";
+import { sqlBucket } from "../base/sql-text.js";
+import type { ReportOptions } from "./access-report.js";
+import { type AnswerRow, rowsOf } from "./answer-rows.js";
+import { asScanned, MEMBERS, tablesFor } from "./cube/cube-queries.js";
+import { localTime } from "./local-time.js";
+import type { ReportSummary } from "./report-model.js";
+import { clock, type QueryParameters, select } from "./report-queries.js";
+import { type SlotGrid, slotSecondsOf } from "./time-slots.js";
+import { type FileEvidence, missingEvidence } from "./verdict/evidence.js";
+import {
+  areServerErrorsFrequent,
+  CHANGING,
+  type Change,
+  changesOf,
+  errorSlots,
+  type FailingRoute,
+  findingsOf,
+  type Totals,
+  type Traffic,
+} from "./verdict/findings.js";
+import {
+  type IncidentQueries,
+  type IncidentScope,
+  incidentQueries,
+  spanOf,
+  withIncidents,
+} from "./verdict/incident.js";
+import { MIN_COMPARED_RECORDS, type Periods, periodsOf, type SlotRange } from "./verdict/periods.js";
+import { type FileShare, fileRemarks } from "./verdict/single-files.js";
+import { wallTimeText } from "./verdict/times.js";
+import { conclude, type Verdict } from "./verdict/verdict.js";
+
+const MICROS_PER_SECOND = 1_000_000;
+/** The origin of SQL's `time_bucket`, a Monday. */
+const FIRST_BUCKET = Date.UTC(2000, 0, 3) / 1000;
+/** Number of members with the largest changes that are fetched per table and direction. */
+const MAX_MOVES = 1000;
+/** An endpoint with fewer errors is not a finding. */
+const MIN_ERRORS = 20;
+const MAX_ROUTES = 100;
+
+/** `summary` belongs to the same report. Rethrows errors of the runner. */
+export async function collectVerdict(
+  run: RunQuery,
+  parameters: ReportOptions,
+  summary: ReportSummary,
+): Promise<Verdict> {
+  const source = sourceOf(parameters, summary);
+  const periods = source?.periods;
+  const answers = source && (await runNamed(run, queriesOf(source)));
+  const { traffic, moves } = source && answers ? collect(answers, source) : NOTHING;
+  const compared = findingsOf({
+    ...traffic,
+    lines: summary.lines,
+    unparsed: summary.unparsed,
+    ...(source === undefined ? {} : { requests: summary.requests }),
+  });
+  const scope = source?.incidents;
+  const ofTotals =
+    scope && answers?.incidents ? await withIncidents(compared, run, parameters, scope, answers.incidents) : compared;
+  const ofFiles = answers?.files;
+  const files = ofFiles !== undefined && ofFiles.groups > 1 ? rowsOf(ofFiles.table) : [];
+  const byFile = files.map((row) => evidenceOf(row, parameters));
+  const status = Object.values(summary.statusClasses).reduce((sum, count) => sum + count, 0);
+  const present = { time: summary.timed, status };
+  const missing = [
+    ...(parameters.missingInput?.() ?? []),
+    ...missingEvidence({ ...summary, records: summary.requests, present, byFile }),
+  ];
+  const shares = files.flatMap((row) => highShare(row, parameters) ?? []);
+  const { findings, notes } = fileRemarks({ ...LABELS.errors, noun: "requests" }, shares, { ofTotals, missing });
+  const hits = { now: traffic.now.hits, before: traffic.before?.hits ?? 0 };
+  return {
+    ...conclude([...ofTotals, ...findings], missing, summary.requests === 0 ? "There are no requests." : undefined),
+    notes,
+    compared: periods?.text ?? null,
+    changes: changesOf(moves, hits),
+  };
+}
+
+/** Returns the queries that {@link collectVerdict} runs. */
+export function verdictQueries(parameters: QueryParameters, summary: ReportSummary): Queries {
+  const source = sourceOf(parameters, summary);
+  return source && queriesOf(source);
+}
+
+interface Collected {
+  readonly traffic: Omit<Traffic, "lines" | "unparsed">;
+  readonly moves: readonly Change[];
+}
+
+const NO_TOTALS: Totals = { hits: 0, clientErrors: 0, serverErrors: 0 };
+const NOTHING: Collected = {
+  traffic: {
+    grid: { start: 0, slotSeconds: 1, slotCount: 0, lastTime: 0 },
+    now: NO_TOTALS,
+    before: undefined,
+    routes: [],
+  },
+  moves: [],
+};
+
+/** Returns undefined for a log without timestamps. */
+export function gridOf(
+  { firstTime, lastTime }: Pick<ReportSummary, "firstTime" | "lastTime">,
+  { timeZone }: Pick<QueryParameters, "timeZone">,
+): SlotGrid | undefined {
+  if (firstTime === null || lastTime === null) return undefined;
+  const [first, last] = [firstTime, lastTime].map((time) => Number(localTime(time, timeZone)) / MICROS_PER_SECOND) as [
+    number,
+    number,
+  ];
+  const slotSeconds = slotSecondsOf(last - first);
+  const start = FIRST_BUCKET + Math.floor((first - FIRST_BUCKET) / slotSeconds) * slotSeconds;
+  return { start, slotSeconds, slotCount: 1 + Math.floor((last - start) / slotSeconds), lastTime: last };
+}
+
+/** Returns a SQL condition for a range of slots. */
+export function isWithin(parameters: Pick<QueryParameters, "timeZone">, grid: SlotGrid, [from, to]: SlotRange): string {
+  const [first, last] = [from, to].map((slot) => wallTimeText(grid.start + slot * grid.slotSeconds));
+  return `${clock(parameters)} >= '${first}' AND ${clock(parameters)} < '${last}'`;
+}
+
+interface Source {
+  readonly parameters: QueryParameters;
+  readonly summary: ReportSummary;
+  readonly grid: SlotGrid;
+  readonly periods: Periods | undefined;
+  readonly incidents: IncidentScope | undefined;
+}
+
+const LABELS = {
+  records: { subject: "Traffic", panel: "requests" },
+  errors: { subject: "Server errors", panel: "errors" },
+  latency: { subject: "The p95 response time", panel: "slowest" },
+} as const;
+
+/** Returns undefined for a log without timestamps. */
+function sourceOf(parameters: QueryParameters, summary: ReportSummary): Source | undefined {
+  const grid = gridOf(summary, parameters);
+  if (grid === undefined) return undefined;
+  const periods = summary.requests < MIN_COMPARED_RECORDS ? undefined : periodsOf(grid);
+  const { where, fields } = parameters;
+  const span = spanOf(summary, grid, periods);
+  const incidents = span && {
+    ...span,
+    where,
+    hasNodes: fields.has("_node"),
+    isError: "_level = 'error'",
+    duration: fields.has("request_time") ? "request_time * 1000" : undefined,
+    labels: LABELS,
+  };
+  return { parameters, summary, grid, periods, incidents };
+}
+
+type Changing = (typeof CHANGING)[number];
+
+type VerdictQueries = {
+  readonly totals: string;
+  readonly errors: string;
+  readonly failing: string;
+  readonly moves: ReadonlyMap<Changing, readonly string[]>;
+  readonly files: string | undefined;
+  readonly incidents: IncidentQueries | undefined;
+};
+
+function queriesOf(source: Source): VerdictQueries {
+  const { parameters, grid, periods } = source;
+  const now = isWithin(parameters, grid, periods?.now ?? [0, grid.slotCount]);
+  const before = periods === undefined ? "false" : isWithin(parameters, grid, periods.before);
+  const tables = tablesFor(parameters, false);
+  const compared = periods === undefined ? [] : CHANGING.filter(({ table }) => tables.includes(table));
+  return {
+    totals: totalsQuery(parameters, now, before),
+    errors: errorsQuery(parameters, grid, now),
+    failing: failingQuery(parameters, now),
+    moves: new Map(compared.map((changing) => [changing, movesQueries(source, changing.table, now, before)])),
+    files: mayHaveSeveralFiles(source) ? filesQuery(source) : undefined,
+    incidents: source.incidents && incidentQueries(source.incidents),
+  };
+}
+
+function collect(answers: Answers<VerdictQueries>, { grid, periods }: Source): Collected {
+  const { totals, errors, failing } = answers;
+  const totalsOf = (isNow: boolean): Totals | undefined => {
+    const row = rowsOf(totals.table).find((found) => found.isTrue("is_now") === isNow);
+    if (row === undefined) return undefined;
+    const times = row.has("p95") ? { p95Seconds: row.number("p95") } : {};
+    const [clientErrors, serverErrors] = [row.number("client_errors"), row.number("server_errors")];
+    return { hits: row.number("hits"), clientErrors, serverErrors, ...times };
+  };
+  const moves = [...answers.moves].flatMap(([one, own]) => {
+    const { nameOf = (cell: string) => cell } = MEMBERS[one.table];
+    const rows = own.flatMap(({ table }) => rowsOf(table));
+    return addedUp(rows, nameOf).map((move) => ({ panel: one.panel, what: one.what, ...move }));
+  });
+  const routes = failingRoutes(rowsOf(failing.table), rowsOf(errors.table), grid);
+  const compared = periods === undefined ? undefined : (totalsOf(false) ?? NO_TOTALS);
+  return { traffic: { grid, now: totalsOf(true) ?? NO_TOTALS, before: compared, routes }, moves };
+}
+
+function totalsQuery(parameters: QueryParameters, now: string, before: string): string {
+  const columns = [
+    `(${now}) AS is_now`,
+    "count(*) AS hits",
+    "count_if(status BETWEEN 400 AND 499) AS client_errors",
+    "count_if(status >= 500) AS server_errors",
+    ...(parameters.fields.has("request_time") ? ["p95(request_time) AS p95"] : []),
+  ];
+  return select(parameters, columns, { where: `(${now}) OR (${before})`, tail: "GROUP BY 1" });
+}
+
+/** On a cluster, the summary has the requested globs instead of the files. */
+const mayHaveSeveralFiles = ({ parameters, summary }: Source): boolean =>
+  summary.files.length > 1 || parameters.fields.has("_node");
+
+function filesQuery({ parameters, grid, periods }: Source): string {
+  const now = isWithin(parameters, grid, periods?.now ?? [0, grid.slotCount]);
+  const whole = ["count(*) AS hits", "count_if(status >= 500) AS errors"];
+  const recent = [`count_if(${now}) AS hits_now`, `count_if(status >= 500 AND ${now}) AS errors_now`];
+  const present = ["count(_time) AS with_time", "count(status) AS with_status"];
+  return select(parameters, ["_file AS label", ...whole, ...recent, ...present], { tail: "GROUP BY 1" });
+}
+
+/** Takes a row of {@link filesQuery}. */
+function evidenceOf(row: AnswerRow, { nameOfFile = (path) => path }: ReportOptions): FileEvidence {
+  const present = { time: row.number("with_time"), status: row.number("with_status") };
+  return { name: nameOfFile(row.text("label") ?? ""), records: row.number("hits"), present };
+}
+
+/** Takes a row of {@link filesQuery}. Returns undefined unless the file has frequent server errors. */
+function highShare(row: AnswerRow, { nameOfFile = (path) => path }: ReportOptions): FileShare | undefined {
+  const name = nameOfFile(row.text("label") ?? "");
+  return [
+    { name, count: row.number("errors_now"), all: row.number("hits_now"), isCurrent: true },
+    { name, count: row.number("errors"), all: row.number("hits"), isCurrent: false },
+  ].find(({ count, all }) => areServerErrorsFrequent(count, all));
+}
+
+const route = (parameters: QueryParameters): string => MEMBERS.route.sql(parameters);
+
+function errorsQuery(parameters: QueryParameters, { slotSeconds }: SlotGrid, now: string): string {
+  const slot = `${sqlBucket(slotSeconds, clock(parameters))} AS slot`;
+  return select(parameters, [`${route(parameters)} AS label`, slot, "count(*) AS hits"], {
+    where: `status >= 500 AND ${now}`,
+    tail: "GROUP BY 1, 2",
+  });
+}
+
+function failingQuery(parameters: QueryParameters, now: string): string {
+  const columns = [`${route(parameters)} AS label`, "count(*) AS hits", "count_if(status >= 500) AS errors"];
+  const tail = `GROUP BY 1 HAVING errors >= ${MIN_ERRORS} ORDER BY errors DESC, 1 LIMIT ${MAX_ROUTES}`;
+  return select(parameters, columns, { where: now, tail });
+}
+
+/**
+ * Returns queries for the members that grew and shrank most. Their rows are `label, hits, moved`: the requests in both
+ * periods, and the difference between the periods.
+ */
+function movesQueries(
+  { parameters, summary }: Source,
+  table: Changing["table"],
+  now: string,
+  before: string,
+): readonly string[] {
+  const { sql, cell, where } = MEMBERS[table];
+  const scanParameters = asScanned(parameters);
+  const moved = `sum(CASE WHEN ${now} THEN 1 ELSE -1 END) AS moved`;
+  const columns = [`${cell ?? sql(scanParameters)} AS label`, "count(*) AS hits", moved];
+  const conditions = [
+    `((${now}) OR (${before}))`,
+    ...(where === undefined ? [] : [where(scanParameters, summary.ownSites)]),
+  ];
+  // Cells must be summed by name first, so they cannot be limited here.
+  const tails = cell === undefined ? ["DESC", "ASC"].map((order) => `ORDER BY 3 ${order}, 1 LIMIT ${MAX_MOVES}`) : [""];
+  return tails.map((tail) =>
+    select(parameters, columns, { where: conditions.join(" AND "), tail: `GROUP BY 1 ${tail}` }),
+  );
+}
+
+/** Sums rows by name. A member may appear in both the growing and the shrinking list. */
+function addedUp(
+  rows: readonly AnswerRow[],
+  nameOf: (cell: string) => string,
+): readonly Pick<Change, "name" | "now" | "before">[] {
+  const moves = new Map<string, { now: number; before: number }>();
+  const seen = new Set<string | null>([null, ""]);
+  for (const row of rows) {
+    const label = row.text("label");
+    if (label === null || seen.has(label)) continue;
+    seen.add(label);
+    const move = moves.get(nameOf(label)) ?? { now: 0, before: 0 };
+    moves.set(nameOf(label), move);
+    const [hits, moved] = [row.number("hits"), row.number("moved")];
+    move.now += (hits + moved) / 2;
+    move.before += (hits - moved) / 2;
+  }
+  return [...moves].map(([name, move]) => ({ name, ...move }));
+}
+
+/** `rows` are requests and errors by endpoint. `errors` are server errors by endpoint and slot. */
+function failingRoutes(
+  rows: readonly AnswerRow[],
+  errors: readonly AnswerRow[],
+  { start, slotSeconds }: SlotGrid,
+): readonly FailingRoute[] {
+  const slotsOf = new Map(rows.map((row) => [row.text("label") ?? "", new Map<number, number>()]));
+  for (const row of errors) {
+    const seconds = Number(row.time("slot") ?? 0n) / MICROS_PER_SECOND;
+    slotsOf.get(row.text("label") ?? "")?.set(Math.round((seconds - start) / slotSeconds), row.number("hits"));
+  }
+  return [...slotsOf].map(([name, slots], index) => ({
+    name,
+    hits: rows[index]?.number("hits") ?? 0,
+    serverErrors: rows[index]?.number("errors") ?? 0,
+    ...errorSlots(slots),
+  }));
+}

@@ -1,0 +1,136 @@
+/** The routes that run SQL. */
+
+import { logList } from "../../base/log-names.js";
+import { exactIsoOf } from "../../base/unix-time.js";
+import { chartInput } from "../../charts/chart-input.js";
+import type { ChartInput } from "../../charts/chart-model.js";
+import { missingText } from "../../client/missing-text.js";
+import { noteLines } from "../../client/note-lines.js";
+import { openClient } from "../../client/open-client.js";
+import type { ClientOptions, QueryObserver, QueryResult } from "../../client/query-client.js";
+import { timesOf } from "../../client/time-range.js";
+import { AGGREGATE_NAMES, SCALAR_NAMES, sourcesOfQuery } from "../../engine/front/sql.js";
+import { type NoteLines, noteTexts } from "../../job/note.js";
+import { type BodyOf, flag, required, SELECTION, text } from "../parameters.js";
+import { type Emit, eventRoute, route } from "../route.js";
+import { optionsOf } from "../scope.js";
+import { OUTPUT, OUTPUTS, type ShownTable, sendTable, shownTable } from "./tables.js";
+
+const QUERY = {
+  sql: required(text("A SELECT statement. Without FROM, it reads the inputs.")),
+  ...SELECTION,
+  allowIncomplete: flag("Return a partial result if some input is unavailable."),
+};
+
+const PROGRESS_INTERVAL_MS = 200;
+
+export async function runQuery<Output>(
+  body: BodyOf<typeof QUERY>,
+  options: ClientOptions,
+  consume: (result: QueryResult) => Promise<Output>,
+): Promise<Output> {
+  const { sql, allowIncomplete } = body;
+  const hasFrom = sourcesOfQuery(sql).some((from) => from !== null);
+  const client = await openClient({ ...options, allowIncomplete, ...(hasFrom && { inputs: body.inputs ?? [] }) });
+  return await client.query({ sql, ...timesOf(body, undefined, "") }, consume);
+}
+
+export const queryRoute = route({
+  name: "query",
+  summary: "Run SQL and stream the rows. The headers Logmr-Missing, Logmr-Unparsed and Logmr-Notes hold any caveats.",
+  body: { ...QUERY, output: OUTPUT },
+  outputs: OUTPUTS,
+  async run(body, scope, reply) {
+    const options = await optionsOf(scope, body.inputs);
+    await runQuery(body, options, (result) => sendTable(reply, body.output ?? "json", result));
+  },
+});
+
+export interface QueryProgress {
+  readonly type: "progress";
+  readonly doneBytes: number;
+  readonly totalBytes: number;
+}
+
+export interface QueryOutcome extends ShownTable {
+  readonly type: "result";
+  readonly bytes: number;
+  readonly unparsed: number;
+  readonly missing: string | undefined;
+  readonly notes: readonly string[];
+  readonly noteLines: NoteLines;
+  /** The inputs to name in a command. Empty if the SQL names them. */
+  readonly inputs: readonly string[];
+  /** The time range that was read, in ISO 8601. */
+  readonly since: string | undefined;
+  readonly until: string | undefined;
+  /** Present if the request sets `chart`. */
+  readonly chart?: ChartInput | { readonly problem: string };
+}
+
+export type QueryEvent = QueryProgress | QueryOutcome | { readonly type: "job"; readonly id: string };
+
+/** Emits the progress a few times per second. */
+export function progressObserver(emit: Emit<QueryProgress>): QueryObserver {
+  let lastMs = performance.now();
+  return {
+    onProgress(doneBytes, totalBytes = 0) {
+      if (performance.now() - lastMs < PROGRESS_INTERVAL_MS) return;
+      lastMs = performance.now();
+      void emit({ type: "progress", doneBytes, totalBytes });
+    },
+  };
+}
+
+export const queryEventsRoute = eventRoute({
+  name: "query/events",
+  summary: "Run SQL and stream the events job and progress, then a result with the first 1,000 rows as text.",
+  body: { ...QUERY, chart: flag("Add all rows to the result, up to 50,000, with the role of each column in a chart.") },
+  async run(body, { options }, emit: Emit<QueryEvent>) {
+    const observer = { ...progressObserver(emit), onJob: (id: string) => void emit({ type: "job", id }) };
+    const nowMs = Date.now();
+    const times = timesOf({ ...body, nowMs }, undefined, "");
+    const { sinceMs, untilMs } = times;
+    const [since, until] = [sinceMs, untilMs].map((ms) => (ms === undefined ? undefined : exactIsoOf(ms)));
+    const inputs = sourcesOfQuery(body.sql).includes(null) ? options.inputs : [];
+    await runQuery({ ...body, since, until }, { ...options, observer }, ({ table, status, notes, leftOut }) => {
+      const caveats = {
+        unparsed: leftOut?.unparsed ?? 0,
+        missing: missingText(status, logList),
+        notes: noteTexts(notes),
+      };
+      return emit({
+        type: "result",
+        ...shownTable(table),
+        bytes: table.counters.bytes,
+        ...caveats,
+        noteLines: noteLines(notes),
+        inputs,
+        since,
+        until,
+        ...(body.chart === true && { chart: chartInput(body.sql, table, times, nowMs) }),
+      });
+    });
+  },
+});
+
+export interface FieldsEvent {
+  readonly type: "fields";
+  readonly fields: readonly string[];
+  /** The first row of the logs, which has the types and examples of most fields. */
+  readonly sample: ShownTable;
+  readonly functions: readonly string[];
+}
+
+export const fieldsRoute = eventRoute({
+  name: "fields",
+  summary: "List the fields of the logs and the SQL functions, as one fields event.",
+  body: { inputs: SELECTION.inputs },
+  async run(_body, { options }, emit: Emit<FieldsEvent>) {
+    const client = await openClient({ ...options, allowIncomplete: true });
+    await client.snapshot("fields", async ({ fields, query }) => {
+      const sample = shownTable((await query({ sql: "SELECT * FROM logs LIMIT 1" })).table);
+      await emit({ type: "fields", fields: [...fields], sample, functions: [...AGGREGATE_NAMES, ...SCALAR_NAMES] });
+    });
+  },
+});

@@ -1,0 +1,75 @@
+/**
+ * Temporary copies of objects, for a local query. Planning needs a sample of every object, so a small one is downloaded once and
+ * then scanned from disk. The files are removed when the process exits.
+ */
+
+import { futimesSync, statfsSync } from "node:fs";
+import { tmpdir } from "node:os";
+import type { Locator } from "../../ports/executor.js";
+import { openTemporaryFile, type TemporaryFile, writeAt } from "../../runtime/private-file.js";
+import { readerAt } from "../files/read-at.js";
+import { FetchError } from "../objects/fetch-error.js";
+import { fetchWhole } from "../objects/fetch-object.js";
+import { fileLocator } from "../reading/open-reader.js";
+import type { StoredBytes } from "./describe-file.js";
+
+/** For a larger object, the sample is a small part of the download, and the rest can overlap with the scan. */
+const MAX_OBJECT_BYTES = 1024 * 1024;
+const MAX_BYTES = 2 * 1024 ** 3;
+/** The temporary directory is also needed for spilling, and may be in memory. */
+const MAX_SHARE_OF_FREE_SPACE = 0.25;
+
+export class Spool {
+  #file: TemporaryFile | undefined;
+  #bytes = 0;
+  #unreservedBytes = Math.min(MAX_BYTES, freeBytes() * MAX_SHARE_OF_FREE_SPACE);
+
+  /** Returns false if an object of this size is not to be copied. */
+  reserve(size: number): boolean {
+    if (size > Math.min(MAX_OBJECT_BYTES, this.#unreservedBytes)) return false;
+    this.#unreservedBytes -= size;
+    return true;
+  }
+
+  /** Stores an object for which space is reserved. Returns undefined if the disk refuses it. */
+  add(bytes: Uint8Array): Locator | undefined {
+    const start = this.#bytes;
+    try {
+      this.#file ??= openTemporaryFile(tmpdir());
+      write(this.#file, bytes, start);
+    } catch {
+      this.#unreservedBytes = 0;
+      return undefined;
+    }
+    this.#bytes += bytes.length;
+    return fileLocator(this.#file.realPath, { start, end: this.#bytes });
+  }
+
+  /** Copies an object of any size that cannot be read in ranges. Throws a {@link FetchError}. */
+  async download(url: string): Promise<StoredBytes> {
+    try {
+      const file = openTemporaryFile(tmpdir());
+      const size = await fetchWhole(url, (part, offset) => write(file, part, offset));
+      return { size, read: readerAt(file.descriptor), locator: fileLocator(file.realPath, { start: 0, end: size }) };
+    } catch (error) {
+      if (error instanceof FetchError || !(error instanceof Error)) throw error;
+      const problem = `it cannot be read in ranges, and copying it to ${tmpdir()} failed (${error.message})`;
+      throw new FetchError("refused", `${problem}. Set TMPDIR to another directory`);
+    }
+  }
+}
+
+function write({ descriptor }: TemporaryFile, bytes: Uint8Array, offset: number): void {
+  writeAt(descriptor, bytes, offset);
+  // Decoders tolerate the incomplete last record of a file that was just modified.
+  futimesSync(descriptor, 0, 0);
+}
+
+function freeBytes(): number {
+  try {
+    const { bavail, bsize } = statfsSync(tmpdir());
+    return bavail * bsize;
+  } catch {
+    return 0;
+  }
+}

@@ -1,0 +1,16 @@
+/** Converts skipped ranges to and from the wire format. */
+
+import type { SkippedRange as WireSkipped } from "../generated/logmr/v1/exchange.js";
+import type { SkippedRange } from "../job/skipped.js";
+
+export const skippedToWire = ({ file, start, end }: SkippedRange): WireSkipped => ({
+  file,
+  start: BigInt(start),
+  end: BigInt(end),
+});
+
+export const skippedFromWire = ({ file, start, end }: WireSkipped): SkippedRange => ({
+  file,
+  start: Number(start),
+  end: Number(end),
+});
