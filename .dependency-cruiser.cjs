@@ -1,4 +1,4 @@
-/** Import rules for `src`. `scripts/check/check-layers.ts` first verifies each rule on a canary, and then runs them. */
+/** Import rules. `scripts/check/check-layers.ts` first verifies each rule on a canary, and then runs them. */
 
 /** A directory may import only from the layers before its own. Directories in one layer are independent. */
 const LAYERS = [
@@ -7,8 +7,8 @@ const LAYERS = [
   ["engine", "cluster"],
   ["ports", "analysis"],
   ["runtime"],
-  ["sources", "credentials"],
-  ["planner"],
+  ["sources"],
+  ["planner", "credentials"],
   ["executor", "wire"],
   ["tail", "transport"],
   ["keep"],
@@ -124,6 +124,13 @@ module.exports = {
       to: { path: "^(test|scripts)/" },
     },
     {
+      name: "tests-import-no-scripts",
+      comment: "Put what both need in test/support, and the tests of a script in scripts/test.",
+      severity: "error",
+      from: { path: "^test/" },
+      to: { path: "^scripts/" },
+    },
+    {
       name: "no-cycles",
       comment:
         "Includes type-only imports. To break a cycle, move the shared type to a file that imports neither side.",
@@ -134,7 +141,7 @@ module.exports = {
   ],
   options: {
     doNotFollow: { path: "node_modules" },
-    exclude: { path: "^src/engine/kernels/assembly/" },
+    exclude: { path: "^(src/engine/kernels/assembly|dist)/" },
     tsConfig: { fileName: "tsconfig.json" },
     tsPreCompilationDeps: true,
     enhancedResolveOptions: { exportsFields: ["exports"], conditionNames: ["import", "node", "default", "types"] },

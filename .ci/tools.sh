@@ -54,6 +54,7 @@ extract_journal_tools() {
 install_conda_tools() {
   local packages=()
   command -v weed >/dev/null || packages+=(seaweedfs)
+  command -v helm >/dev/null || packages+=(kubernetes-helm)
   command -v consul >/dev/null || packages+=(consul)
   command -v grpcurl >/dev/null || packages+=(grpcurl)
   [ ${#packages[@]} -gt 0 ] || return 0

@@ -1,6 +1,6 @@
 /**
  * `npm test`: builds, runs tests, and prints the totals on one line. Runs the quick suite unless the arguments name test files
- * or start with `--suite=slow` or `--suite=full`. All other arguments go to vitest. If `LOGMR_EXPECTED_SKIPS` names a
+ * or start with `--suite=slow`, `long`, `root` or `full`. All other arguments go to vitest. If `LOGMR_EXPECTED_SKIPS` names a
  * list, any other skipped test is a failure.
  */
 
@@ -16,7 +16,7 @@ const args = process.argv.slice(2);
 // Imported after setUp, which installs the packages.
 const { parseCLI } = await import("vitest/node");
 let suite;
-if (/^--suite=(?:slow|full)$/.test(args[0] ?? "")) suite = args.shift().split("=")[1];
+if (/^--suite=(?:slow|long|root|full)$/.test(args[0] ?? "")) suite = args.shift().split("=")[1];
 else if (parseCLI(["vitest", "run", ...args]).filter.length === 0) suite = "quick";
 
 const results = mkdtempSync(join(tmpdir(), "logmr-test-"));
@@ -47,7 +47,7 @@ process.stdout.write(
 const list = process.env.LOGMR_EXPECTED_SKIPS;
 const conditions = [
   process.getuid?.() === 0 ? "root" : "not root",
-  existsSync(process.env.LOGMR_REAL_LOGS ?? join(root, "../shared/data")) ? "real logs" : "no real logs",
+  existsSync(process.env.LOGMR_REAL_LOGS ?? join(root, ".cache/real-logs")) ? "real logs" : "no real logs",
 ];
 const unexpected =
   list === undefined ? [] : unexpectedSkips(report, root, JSON.parse(readFileSync(list, "utf8")), conditions);

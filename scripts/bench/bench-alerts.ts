@@ -3,16 +3,17 @@
  * node uses more than a tenth of a core, or if a rule's count is wrong. Needs Linux.
  */
 
-import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { formatByteSize } from "../../src/base/byte-size.js";
 import { listAlerts } from "../../src/client/remote/alerts.js";
 import type { ListedRule } from "../../src/cluster/alerts/listed-rule.js";
-import { type NodeProcess, runClient } from "../../test/e2e/node-process.js";
-import { TailCluster } from "../../test/e2e/tail-cluster.js";
+import { TailCluster } from "../../test/support/clusters/tail-cluster.js";
+import { DEFAULT_LOG_OPTIONS, generateLog } from "../../test/support/logs/generator/log-generator.js";
+import { type NodeProcess, runClient } from "../../test/support/node-process.js";
+import { cpuSecondsOf } from "../../test/support/process-usage.js";
 import { byteSize, onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
-import { DEFAULT_LOG_OPTIONS, generateLog } from "../generate/log/log-generator.js";
 
 const HELP = `Usage: npm run tool -- bench-alerts [options]
 
@@ -63,11 +64,7 @@ const rulesFile = (): string => {
   return `rules:\n${rules.join("")}`;
 };
 
-/** Includes all threads. The kernel reports hundredths of a second. */
-function cpuSeconds({ process: { pid } }: NodeProcess): number {
-  const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]?.split(" ") ?? [];
-  return (Number(fields[11]) + Number(fields[12])) / 100;
-}
+const cpuSeconds = (node: NodeProcess): number => cpuSecondsOf(node.process.pid).own;
 
 async function scannedBytes({ http }: NodeProcess): Promise<number> {
   const metrics = await (await fetch(`http://${http}/metrics`)).text();

@@ -8,10 +8,10 @@
 import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { packageRoot } from "../../src/base/package-root.js";
+import { DEFAULT_LOG_OPTIONS } from "../../test/support/logs/generator/log-generator.js";
+import { ensureLog } from "../../test/support/logs/generator/write-log.js";
 import { byteSize, choice, onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
 import { Workspace } from "../demo/lib/workspace.js";
-import { DEFAULT_LOG_OPTIONS } from "../generate/log/log-generator.js";
-import { ensureLog } from "../generate/log/write-log.js";
 import { cpuTime } from "./cluster/cpu-time.js";
 import { type Figure, type Inputs, joining, largeLog, restart, smallJob } from "./cluster/targets.js";
 import { textTable } from "./local/text-table.js";

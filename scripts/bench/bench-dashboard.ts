@@ -4,14 +4,15 @@
  * Exits with code 1 if the first load takes more than twice the time of that panel, or if a refresh is wrong. Needs Linux.
  */
 
-import { appendFileSync, cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { formatByteSize } from "../../src/base/byte-size.js";
 import { HOUR_MS, MINUTE_MS } from "../../src/base/time-units.js";
 import type { PanelsEvent, PanelsRequest } from "../../src/console/dashboards/model.js";
-import { type RunningConsole, startConsole, startSecuredCluster } from "../../test/e2e/console-process.js";
-import { Processes } from "../../test/e2e/node-process.js";
-import { SHOP_DASHBOARD, shopLines } from "../../test/e2e/shop-logs.js";
+import { type RunningConsole, startConsole, startSecuredCluster } from "../../test/support/console-process.js";
+import { SHOP_DASHBOARD, shopLines } from "../../test/support/logs/shop-logs.js";
+import { Processes } from "../../test/support/node-process.js";
+import { childrenOf, cpuSecondsOf, readBytesOf } from "../../test/support/process-usage.js";
 import { onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
 import { median } from "./local/measure.js";
 
@@ -34,8 +35,6 @@ const linesPerHour = wholeNumber("--lines", flags.lines, 60);
 const runs = wholeNumber("--runs", flags.runs, 1);
 const MAX_RATIO = 2;
 const APPENDED_LINES = 100;
-/** The length of a clock tick in /proc. */
-const TICK_MS = 10;
 
 interface Cost {
   readonly elapsedMs: number;
@@ -46,13 +45,11 @@ interface Cost {
 
 /** Returns what a process and its descendants have used. */
 function usageOf(pid: number | string): Omit<Cost, "elapsedMs"> {
-  const read = (name: string): string => readFileSync(`/proc/${pid}/${name}`, "utf8");
-  const ticks = (read("stat").split(") ")[1]?.split(" ") ?? []).slice(11, 15);
-  const own = {
-    cpuMs: ticks.reduce((sum, text) => sum + Number(text) * TICK_MS, 0),
-    readBytes: Number(/rchar: (\d+)/.exec(read("io"))?.[1]),
-  };
-  return sumOf([own, ...read(`task/${pid}/children`).split(" ").filter(Boolean).map(usageOf)]);
+  const { own, children } = cpuSecondsOf(pid);
+  return sumOf([
+    { cpuMs: Math.round((own + children) * 1000), readBytes: readBytesOf(pid) },
+    ...childrenOf(pid).map(usageOf),
+  ]);
 }
 
 const sumOf = (usages: readonly Omit<Cost, "elapsedMs">[]): Omit<Cost, "elapsedMs"> => ({

@@ -5,13 +5,14 @@
  */
 
 import { execFileSync } from "node:child_process";
-import { appendFileSync, mkdirSync, readFileSync } from "node:fs";
+import { appendFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { formatByteSize } from "../../src/base/byte-size.js";
-import { MarkerSearch } from "../../test/e2e/find-marker.js";
-import { type NodeProcess, Processes, runClient } from "../../test/e2e/node-process.js";
+import { MarkerSearch } from "../../test/support/find-marker.js";
+import { DEFAULT_LOG_OPTIONS, generateLog } from "../../test/support/logs/generator/log-generator.js";
+import { type NodeProcess, Processes, runClient } from "../../test/support/node-process.js";
+import { cpuSecondsOf } from "../../test/support/process-usage.js";
 import { byteSize, onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
-import { DEFAULT_LOG_OPTIONS, generateLog } from "../generate/log/log-generator.js";
 
 const HELP = `Usage: npm run tool -- bench-encryption [options]
 
@@ -39,11 +40,7 @@ const runs = wholeNumber("--runs", flags.runs, 1);
 const processes = new Processes();
 const at = (name: string): string => join(processes.directory, name);
 
-/** Includes all threads. The kernel reports hundredths of a second. */
-function cpuSeconds({ process: { pid } }: NodeProcess): number {
-  const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]?.split(" ") ?? [];
-  return (Number(fields[11]) + Number(fields[12])) / 100;
-}
+const cpuSeconds = (node: NodeProcess): number => cpuSecondsOf(node.process.pid).own;
 
 async function logmr(...words: readonly string[]): Promise<string> {
   const { code, stdout, stderr } = await runClient(words);

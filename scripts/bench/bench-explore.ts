@@ -10,11 +10,11 @@ import { setTimeout } from "node:timers/promises";
 import { chromium, type Page } from "playwright-core";
 import { formatByteSize } from "../../src/base/byte-size.js";
 import { packageRoot } from "../../src/base/package-root.js";
-import { startConsole, startSecuredCluster } from "../../test/e2e/console-process.js";
-import { Processes } from "../../test/e2e/node-process.js";
+import { startConsole, startSecuredCluster } from "../../test/support/console-process.js";
+import { DEFAULT_LOG_OPTIONS, generateLog } from "../../test/support/logs/generator/log-generator.js";
+import { LOG_START_MS } from "../../test/support/logs/generator/traffic-clock.js";
+import { Processes } from "../../test/support/node-process.js";
 import { byteSize, choice, onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
-import { DEFAULT_LOG_OPTIONS, generateLog } from "../generate/log/log-generator.js";
-import { LOG_START_MS } from "../generate/log/traffic-clock.js";
 import { median } from "./local/measure.js";
 
 const HELP = `Usage: npm run tool -- bench-explore [options]

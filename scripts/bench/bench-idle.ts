@@ -5,14 +5,15 @@
  *     npm run tool -- bench-idle --baseline ../logmr-0.1.0
  */
 
-import { type ChildProcess, execFileSync, spawn } from "node:child_process";
-import { once } from "node:events";
+import { type ChildProcess, execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface, type Interface } from "node:readline";
 import { setTimeout } from "node:timers/promises";
+import { assert } from "../../src/base/assert.js";
 import { builtFile, packageRoot } from "../../src/base/package-root.js";
+import { freeListeners, nodeFile, spawnNode } from "../../test/support/spawn-node.js";
 import { onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
 import { Workspace } from "../demo/lib/workspace.js";
 import { environment, median } from "./local/measure.js";
@@ -44,15 +45,15 @@ async function startCluster(workspace: Workspace, root: string, label: string, s
   const seed: string[] = [];
   for (let index = 0; index < size; index += 1) {
     const name = `node-${index}`;
-    const listeners = ["--listen", "--grpc", "--http"].flatMap((flag) => [flag, "127.0.0.1:0"]);
+    const listeners = freeListeners();
     const flags = [...listeners, ...seed, "--name", name, "--data-dir", name, "--trust", "cluster.json"];
-    const program = join(root, "dist/bin/logmr-node.js");
-    const child = spawn(process.execPath, [program, ...flags, "--logs", `web=${logs}`], options);
+    const command = [process.execPath, nodeFile(root)];
+    const { process: child, ready } = spawnNode([...flags, "--logs", `web=${logs}`], { ...options, command });
     workspace.adopt(child);
+    assert(child.stderr !== null, "the node's log is piped");
     const log = createInterface(child.stderr);
-    const [line] = await Promise.race([once(createInterface(child.stdout), "line"), once(child, "exit")]);
-    if (typeof line !== "string") throw new ScriptError(`${program} did not start`);
-    if (index === 0) seed.push("--join", (JSON.parse(line) as { listen: string }).listen);
+    const { listen } = await ready;
+    if (index === 0) seed.push("--join", listen);
     nodes.push({ name, child, log });
   }
   return nodes;

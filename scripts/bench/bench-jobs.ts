@@ -5,11 +5,11 @@
  */
 
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { digestOf } from "../../src/base/digest.js";
 import { builtFile, packageRoot } from "../../src/base/package-root.js";
+import { removeDirectory, temporaryDirectory } from "../../test/support/directories.js";
 import { byteSize, choice, readFlags, refuse, run, wholeNumber } from "../command-line.js";
 import { Inputs, readThrough } from "./local/inputs.js";
 import { BenchError, median, runOnce } from "./local/measure.js";
@@ -48,7 +48,7 @@ await run("bench-jobs", async () => {
   process.env.SPARK_LOCAL_IP = "127.0.0.1";
   const log = await new Inputs(join(packageRoot(), ".cache/bench"), byteSize("--size", flags.size)).prepare("combined");
   readThrough(log);
-  const directory = mkdtempSync(join(tmpdir(), "logmr-bench-jobs-"));
+  const directory = temporaryDirectory("bench-jobs");
   try {
     const rows = jobs.map(({ name, rows: sql, map }) => {
       const file = join(directory, `${name}.ts`);
@@ -71,6 +71,6 @@ await run("bench-jobs", async () => {
     const heading = ["job", "logmr", "PySpark", "without its startup", "PySpark / logmr", "without its startup"];
     process.stdout.write(`${textTable(heading, rows)}\n`);
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    removeDirectory(directory);
   }
 });

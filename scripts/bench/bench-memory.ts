@@ -3,12 +3,12 @@
  */
 
 import { spawn } from "node:child_process";
-import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { closeSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { formatByteSize } from "../../src/base/byte-size.js";
 import { builtFile } from "../../src/base/package-root.js";
+import { removeDirectory, temporaryDirectory } from "../../test/support/directories.js";
 import { readFlags, wholeNumber } from "../command-line.js";
 import { PEAK_HOOK, peakBytesOf } from "./local/peak-memory.js";
 
@@ -166,7 +166,7 @@ async function runCheck(log: string, { sql, row, end }: Check): Promise<string> 
   return `${(elapsedMs / 1000).toFixed(1)} s, peak ${peak}, spilled ${formatByteSize(spilledBytes)}: ${sql}`;
 }
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-bench-memory-"));
+const directory = temporaryDirectory("bench-memory");
 try {
   const log = join(directory, "access.log");
   process.stderr.write(`Writing a log of ${groups} URLs …\n`);
@@ -175,5 +175,5 @@ try {
     process.stdout.write(`${await runCheck(log, check())}\n`);
   }
 } finally {
-  rmSync(directory, { recursive: true });
+  removeDirectory(directory);
 }

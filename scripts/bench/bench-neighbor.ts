@@ -5,11 +5,11 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { packageRoot } from "../../src/base/package-root.js";
+import { DEFAULT_LOG_OPTIONS } from "../../test/support/logs/generator/log-generator.js";
+import { writeLogFile } from "../../test/support/logs/generator/write-log.js";
 import { onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
 import { type LocalNode, runLogmr, startNode } from "../demo/lib/commands.js";
 import { Workspace } from "../demo/lib/workspace.js";
-import { DEFAULT_LOG_OPTIONS } from "../generate/log/log-generator.js";
-import { writeLogFile } from "../generate/log/write-log.js";
 import { type CpuGroup, CpuGroups } from "./scale/cpu-groups.js";
 import { pinToCpus } from "./scale/cpus.js";
 

@@ -5,11 +5,11 @@
  *     npm run tool -- bench-report --size 256MiB
  */
 
-import { mkdtempSync, rmSync, statSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { statSync } from "node:fs";
 import { join } from "node:path";
 import { formatByteSize } from "../../src/base/byte-size.js";
 import { builtFile, packageRoot } from "../../src/base/package-root.js";
+import { removeDirectory, temporaryDirectory } from "../../test/support/directories.js";
 import { byteSize, readFlags, refuse, run, wholeNumber } from "../command-line.js";
 import { isPresent } from "./local/contenders.js";
 import { Inputs, readThrough } from "./local/inputs.js";
@@ -59,7 +59,7 @@ await run("bench-report", async () => {
   const [sizeBytes, rounds] = [byteSize("--size", flags.size), wholeNumber("--runs", flags.runs, 1)];
   if (!isPresent("goaccess")) refuse("goaccess is not installed: on Debian, apt-get install goaccess");
   const log = await new Inputs(join(packageRoot(), ".cache/bench"), sizeBytes).prepare("combined");
-  const directory = mkdtempSync(join(tmpdir(), "logmr-bench-report-"));
+  const directory = temporaryDirectory("bench-report");
   try {
     process.stdout.write(measure(log, directory, rounds));
     const delays = await liveDelays(log, directory);
@@ -68,6 +68,6 @@ await run("bench-report", async () => {
       `--live shows a new line after ${medianDelay} s (median of ${delays.length}), ${longest} s at most.\n`,
     );
   } finally {
-    rmSync(directory, { recursive: true });
+    removeDirectory(directory);
   }
 });

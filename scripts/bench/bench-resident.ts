@@ -3,12 +3,13 @@
  * some time to settle. Exits with code 1 above 300 MB. Needs Linux.
  */
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { packageRoot } from "../../src/base/package-root.js";
-import { type RunningConsole, startConsole } from "../../test/e2e/console-process.js";
-import { type NodeProcess, Processes, runClient } from "../../test/e2e/node-process.js";
+import { type RunningConsole, startConsole } from "../../test/support/console-process.js";
+import { type NodeProcess, Processes, runClient } from "../../test/support/node-process.js";
+import { memoryBytesOf } from "../../test/support/process-usage.js";
 import { onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
 import { prepareEverydayLogs } from "./local/everyday-logs.js";
 
@@ -60,8 +61,7 @@ async function use(ui: RunningConsole, untilMs: number): Promise<number> {
 
 /** Returns a field of proc_pid_status(5) in MB. */
 function megabytes({ process: { pid } }: NodeProcess, field: string): number {
-  const kibibytes = new RegExp(`^${field}:\\s*(\\d+)`, "m").exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1];
-  return Math.round((Number(kibibytes) * 1024) / 1e6);
+  return Math.round(memoryBytesOf(pid, field) / 1e6);
 }
 
 const memoryOf = (node: NodeProcess): string =>

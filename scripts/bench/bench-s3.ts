@@ -10,7 +10,9 @@ import { type AddressInfo, connect, createServer } from "node:net";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { packageRoot } from "../../src/base/package-root.js";
-import { CLIENT_FILE, eventually, Processes, runClient } from "../../test/e2e/node-process.js";
+import { DEFAULT_LOG_OPTIONS, generateLog } from "../../test/support/logs/generator/log-generator.js";
+import { CLIENT_FILE, Processes, runClient } from "../../test/support/node-process.js";
+import { eventually } from "../../test/support/polling.js";
 import {
   BUCKET,
   hasSeaweed,
@@ -19,9 +21,8 @@ import {
   seaweedEnvironment,
   startSeaweed,
   useEndpoint,
-} from "../../test/e2e/seaweed.js";
+} from "../../test/support/servers/seaweed.js";
 import { byteSize, onSignals, readFlags, run, wholeNumber } from "../command-line.js";
-import { DEFAULT_LOG_OPTIONS, generateLog } from "../generate/log/log-generator.js";
 import { Inputs } from "./local/inputs.js";
 import { BenchError, childCpuSeconds, median, runAtOnce } from "./local/measure.js";
 import { installEngines } from "./local/peers.js";

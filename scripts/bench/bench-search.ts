@@ -4,10 +4,10 @@
  *     npm run tool -- bench-search --size 256MiB
  */
 
-import { closeSync, mkdtempSync, openSync, readSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { closeSync, openSync, readSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { builtFile, packageRoot } from "../../src/base/package-root.js";
+import { removeDirectory, temporaryDirectory } from "../../test/support/directories.js";
 import { byteSize, readFlags, refuse, run, wholeNumber } from "../command-line.js";
 import { type Contender, isPresent } from "./local/contenders.js";
 import { Inputs, JSON_SHARE } from "./local/inputs.js";
@@ -92,7 +92,7 @@ await run("bench-search", async () => {
     { name: "JSON", path: json, sample: sampleOf(json), id: /\b[0-9a-f]{16}\b/g },
     { name: "gzip, a quarter of the size", path: await inputs.prepare("gzip"), sample: sampleOf(access), id: ADDRESS },
   ];
-  const directory = mkdtempSync(join(tmpdir(), "logmr-bench-search-"));
+  const directory = temporaryDirectory("bench-search");
   try {
     for (const { name, path, sample, id } of logs) {
       const shortLog = join(directory, "short.log");
@@ -102,6 +102,6 @@ await run("bench-search", async () => {
       process.stdout.write(`${textTable(heading, rows)}\n\n`);
     }
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    removeDirectory(directory);
   }
 });

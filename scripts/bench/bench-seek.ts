@@ -20,9 +20,9 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { builtFile, packageRoot } from "../../src/base/package-root.js";
 import { readerAt, readRange } from "../../src/sources/files/read-at.js";
+import { DEFAULT_LOG_OPTIONS, generateLog } from "../../test/support/logs/generator/log-generator.js";
+import { LOG_START_MS } from "../../test/support/logs/generator/traffic-clock.js";
 import { byteSize, readFlags, run, wholeNumber } from "../command-line.js";
-import { DEFAULT_LOG_OPTIONS, generateLog } from "../generate/log/log-generator.js";
-import { LOG_START_MS } from "../generate/log/traffic-clock.js";
 import { BenchError, median, type Run, runOnce } from "./local/measure.js";
 import { textTable } from "./local/text-table.js";
 

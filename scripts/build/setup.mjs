@@ -86,6 +86,7 @@ export function buildIfChanged() {
   const inputs = [
     "src",
     "scripts",
+    "test/support",
     "test/sim",
     "test/differential",
     "test/fuzz",

@@ -6,7 +6,7 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { Processes } from "../../test/e2e/node-process.js";
+import { Processes } from "../../test/support/node-process.js";
 import { choice, onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
 import { runCampaign } from "./abrupt-clients/campaign.js";
 import { MODES, type Mode, startTarget } from "./abrupt-clients/target.js";

@@ -6,8 +6,9 @@
 import { spawn, spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { eventually, freePort } from "../../test/e2e/node-process.js";
-import { RuleCluster, requestLine } from "../../test/e2e/rule-cluster.js";
+import { RuleCluster, requestLine } from "../../test/support/clusters/rule-cluster.js";
+import { freePort } from "../../test/support/node-process.js";
+import { eventually } from "../../test/support/polling.js";
 import { choice, onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
 
 const HELP = `Usage: npm run tool -- check-alerts [options]

@@ -7,12 +7,13 @@
  */
 
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { homedir, tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
+import { homedir } from "node:os";
 import { join } from "node:path";
 import { packageRoot } from "../../src/base/package-root.js";
 import { type Step, stepsOf } from "../../test/docs/page-steps.js";
 import { matches } from "../../test/docs/shown-output.js";
+import { removeDirectory, temporaryDirectory } from "../../test/support/directories.js";
 import { choice, readFlags, run, ScriptError } from "../command-line.js";
 
 const HELP = `Usage: npm run tool -- check-install [options]
@@ -62,7 +63,7 @@ const forThisMachine = (step: Step): Step =>
 function checkPackages(): void {
   follow("Build the packages", stepsUnder("Build the packages").map(forThisMachine));
   for (const method of ["Tarball", "npm"]) {
-    const home = mkdtempSync(join(tmpdir(), "logmr-install-"));
+    const home = temporaryDirectory("install");
     // An installation that was already on the PATH must not pass for this one.
     const isOwn = { line: 0, command: '[[ $(command -v logmr) = "$HOME"/* ]]', output: undefined, notRun: undefined };
     try {
@@ -72,7 +73,7 @@ function checkPackages(): void {
         npm_config_cache: process.env.npm_config_cache ?? join(homedir(), ".npm"),
       });
     } finally {
-      rmSync(home, { recursive: true, force: true });
+      removeDirectory(home);
     }
   }
 }

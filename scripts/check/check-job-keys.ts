@@ -7,12 +7,12 @@
 
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { formatByteSize } from "../../src/base/byte-size.js";
 import { builtFile } from "../../src/base/package-root.js";
+import { removeDirectory, temporaryDirectory } from "../../test/support/directories.js";
 import { byteSize, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
 
 const HELP = `Usage: npm run tool -- check-job-keys [options]
@@ -49,7 +49,7 @@ await run("check-job-keys", async () => {
     memory: { type: "string", default: "512MiB" },
   });
   const [keys, memoryBytes] = [wholeNumber("--keys", flags.keys, 1), byteSize("--memory", flags.memory)];
-  const directory = mkdtempSync(join(tmpdir(), "logmr-job-keys-"));
+  const directory = temporaryDirectory("job-keys");
   try {
     const [job, log] = [join(directory, "job.ts"), join(directory, "keys.log")];
     writeFileSync(job, JOB);
@@ -74,6 +74,6 @@ await run("check-job-keys", async () => {
     );
     if (peakBytes > memoryBytes) throw new ScriptError("the job exceeded --memory");
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    removeDirectory(directory);
   }
 });

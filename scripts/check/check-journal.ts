@@ -1,9 +1,9 @@
 /** Compares logmr with journalctl on a disposable host with a real journald. */
 
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageVersion } from "../../src/base/package-root.js";
+import { removeDirectory, temporaryDirectory } from "../../test/support/directories.js";
 import { readFlags, refuse, run, wholeNumber } from "../command-line.js";
 import { writeSystemTree } from "../release/package/file-trees.js";
 import { nativeFiles } from "../release/package/native-files.js";
@@ -33,7 +33,7 @@ const ROTATIONS = 4;
 const sh = (script: string): Promise<string> => host.run(["bash", "-e", "-o", "pipefail", "-s"], script);
 
 async function install(): Promise<string> {
-  const scratch = mkdtempSync(join(tmpdir(), "logmr-journal-"));
+  const scratch = temporaryDirectory("journal");
   try {
     const arch = process.arch === "arm64" ? "arm64" : "x64";
     await writeSystemTree(join(scratch, "root"), {
@@ -47,7 +47,7 @@ async function install(): Promise<string> {
       readFileSync(join(scratch, "tree.tar")),
     );
   } finally {
-    rmSync(scratch, { recursive: true });
+    removeDirectory(scratch);
   }
   await sh(`mkdir -p ${WORK} /etc/systemd/journald.conf.d
     printf '[Journal]\\nStorage=persistent\\nRateLimitBurst=0\\n' > /etc/systemd/journald.conf.d/check.conf

@@ -8,12 +8,12 @@
 
 import { spawnSync } from "node:child_process";
 import { DEFAULT_DELAY_MS } from "../../src/keep/keep-settings.js";
-import { KeepCluster } from "../../test/e2e/keep-cluster.js";
-import { Processes } from "../../test/e2e/node-process.js";
-import { BUCKET, hasSeaweed, startSeaweed, useEndpoint } from "../../test/e2e/seaweed.js";
+import { KeepCluster } from "../../test/support/clusters/keep-cluster.js";
+import { Processes } from "../../test/support/node-process.js";
+import { startOutageProxy } from "../../test/support/servers/outage-proxy.js";
+import { BUCKET, hasSeaweed, startSeaweed, useEndpoint } from "../../test/support/servers/seaweed.js";
 import { onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
 import { type Outcome, runCampaign } from "./keep/campaign.js";
-import { startOutageProxy } from "./keep/outage-proxy.js";
 
 const HELP = `Usage: npm run tool -- check-keep [options]
 

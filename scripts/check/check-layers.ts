@@ -4,10 +4,11 @@
  */
 
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { packageRoot } from "../../src/base/package-root.js";
+import { removeDirectory, temporaryDirectory } from "../../test/support/directories.js";
+import { directoryCycles } from "./layers/directory-cycles.js";
 
 interface CruiseSummary {
   readonly violations: readonly {
@@ -16,6 +17,14 @@ interface CruiseSummary {
     readonly to: string;
   }[];
   readonly totalCruised: number;
+}
+
+interface CruiseResult {
+  readonly summary: CruiseSummary;
+  readonly modules: readonly {
+    readonly source: string;
+    readonly dependencies: readonly { readonly resolved: string }[];
+  }[];
 }
 
 /** For each directory, one that it must not import. */
@@ -72,6 +81,7 @@ const CANARY: Readonly<Record<string, { readonly file: string; readonly source: 
   "driver-imports-only-ports": { file: "src/node/driver/canary.ts", source: 'import "../adapters/target.js";' },
   "only-adapters-do-io": { file: "src/report/canary.ts", source: 'import "lmdb";' },
   "src-imports-no-tests": { file: "src/cli/canary.ts", source: 'import "../../test/target.js";' },
+  "tests-import-no-scripts": { file: "test/canary.ts", source: 'import "../scripts/target.js";' },
   "no-cycles": { file: "src/job/back.ts", source: 'import type { canary as other } from "./cycle.js";' },
   "engine-front": { file: "src/cli/engine-canary.ts", source: 'import "../engine/target.js";' },
 };
@@ -87,11 +97,11 @@ const AMBIENT =
   /\bDate\b|\bMath\.random\b|\bset(?:Timeout|Interval|Immediate)\b|\bqueueMicrotask\b|\bprocess\.|\bPromise\b|\basync\b/;
 const PURE_FOLDERS = ["src/cluster", "src/job"];
 
-function cruise(directory: string): CruiseSummary {
+function cruise(directory: string): CruiseResult {
   const root = packageRoot();
   const args = [
     join(root, "node_modules/dependency-cruiser/bin/dependency-cruise.mjs"),
-    "src",
+    ...["src", "test", "scripts"],
     "--config",
     join(root, ".dependency-cruiser.cjs"),
     "--output-type",
@@ -99,7 +109,7 @@ function cruise(directory: string): CruiseSummary {
   ];
   const outcome = spawnSync(process.execPath, args, { cwd: directory, encoding: "utf8", maxBuffer: 256 * 1024 * 1024 });
   if (outcome.stdout === "") throw new Error(`dependency-cruiser printed nothing: ${outcome.stderr}`);
-  return (JSON.parse(outcome.stdout) as { summary: CruiseSummary }).summary;
+  return JSON.parse(outcome.stdout) as CruiseResult;
 }
 
 function plantCanary(directory: string): void {
@@ -110,6 +120,7 @@ function plantCanary(directory: string): void {
   for (const { file, source } of Object.values(CANARY)) write(file, source);
   for (const file of CANARY_TARGETS) write(file, "");
   write("test/target.ts", "");
+  write("scripts/target.ts", "");
   write("src/sources/discover.ts", "");
   write("src/job/cycle.ts", 'import "./back.js";');
   writeFileSync(join(directory, "package.json"), readFileSync(join(packageRoot(), "package.json")));
@@ -119,15 +130,17 @@ function plantCanary(directory: string): void {
 
 /** Returns the rules whose canary was not reported. */
 function undetectedRules(): readonly string[] {
-  const directory = mkdtempSync(join(tmpdir(), "logmr-layers-"));
+  const directory = temporaryDirectory("layers");
   try {
     plantCanary(directory);
-    const seen = new Set(cruise(directory).violations.map((violation) => `${violation.rule.name} ${violation.from}`));
+    const seen = new Set(
+      cruise(directory).summary.violations.map((violation) => `${violation.rule.name} ${violation.from}`),
+    );
     return Object.entries(CANARY)
       .filter(([rule, { file }]) => !seen.has(`${rule} ${file}`))
       .map(([rule]) => rule);
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    removeDirectory(directory);
   }
 }
 
@@ -149,11 +162,16 @@ function ambientUses(): readonly string[] {
 function main(): void {
   const undetected = undetectedRules();
   if (undetected.length > 0) fail(`The layer check is broken: it missed violations of ${undetected.join(", ")}.`);
-  const { violations, totalCruised } = cruise(packageRoot());
+  const { summary, modules } = cruise(packageRoot());
+  const { violations, totalCruised } = summary;
+  const cycles = directoryCycles(
+    modules.flatMap(({ source, dependencies }) => dependencies.map(({ resolved }) => ({ from: source, to: resolved }))),
+  );
+  for (const { from, to } of cycles) process.stderr.write(`cycle between directories: ${from} → ${to}\n`);
   for (const { rule, from, to } of violations) process.stderr.write(`${rule.name}: ${from} → ${to}\n`);
   const ambient = ambientUses();
   for (const use of ambient) process.stderr.write(`ambient state in a pure core: ${use}\n`);
-  if (violations.length + ambient.length > 0) fail("The layer check failed.");
+  if (violations.length + cycles.length + ambient.length > 0) fail("The layer check failed.");
   process.stdout.write(`Layer check passed: ${totalCruised} modules, ${Object.keys(CANARY).length} rules verified.\n`);
 }
 

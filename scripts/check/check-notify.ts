@@ -11,8 +11,9 @@ import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Notification } from "../../src/analysis/rules/notification.js";
-import { freePort, runClient } from "../../test/e2e/node-process.js";
-import { TailCluster, until } from "../../test/e2e/tail-cluster.js";
+import { TailCluster } from "../../test/support/clusters/tail-cluster.js";
+import { freePort, runClient } from "../../test/support/node-process.js";
+import { until } from "../../test/support/polling.js";
 import { onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
 
 const HELP = `Usage: npm run tool -- check-notify [options]

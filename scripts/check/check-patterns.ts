@@ -1,12 +1,12 @@
 /** Measures the grouping accuracy of `logmr patterns` on LogHub. The labeled samples are from Zhu et al., ISSRE 2023. */
 
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { groupBy } from "../../src/analysis/patterns/group-by.js";
 import { mergePatterns } from "../../src/analysis/patterns/merge-patterns.js";
 import { runLocalQuery } from "../../src/client/local/local-query.js";
 import { logPatterns } from "../../src/client/log-patterns.js";
+import { removeDirectory, temporaryDirectory } from "../../test/support/directories.js";
 import { textTable } from "../bench/local/text-table.js";
 import { readFlags, refuse, run, ScriptError } from "../command-line.js";
 
@@ -59,7 +59,7 @@ await run("check-patterns", async () => {
     ? readdirSync(loghub).filter((name) => existsSync(`${logOf(name)}_structured.csv`))
     : [];
   if (names.length === 0) refuse(`${loghub} has no labeled logs`);
-  const directory = mkdtempSync(join(tmpdir(), "logmr-check-patterns-"));
+  const directory = temporaryDirectory("check-patterns");
   const results: (readonly number[])[] = [];
   try {
     for (const name of names) {
@@ -70,7 +70,7 @@ await run("check-patterns", async () => {
       results.push([accuracyOf(labels, await groupsOf(messages)), accuracyOf(labels, await groupsOf(logOf(name)))]);
     }
   } finally {
-    rmSync(directory, { recursive: true });
+    removeDirectory(directory);
   }
   const means = [0, 1].map((column) => results.reduce((sum, row) => sum + (row[column] ?? 0), 0) / results.length);
   const table = [...results, means].map((row, index) => [

@@ -6,7 +6,7 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import { hasNats, QueueCluster } from "../../test/e2e/queue-cluster.js";
+import { hasNats, QueueCluster } from "../../test/support/clusters/queue-cluster.js";
 import { onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
 
 const HELP = `Usage: npm run tool -- check-queue [options]

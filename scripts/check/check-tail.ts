@@ -7,13 +7,14 @@
  */
 
 import { execFile, spawnSync } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { formatByteSize } from "../../src/base/byte-size.js";
-import { eventually } from "../../test/e2e/node-process.js";
-import { TailCluster, TailProcess } from "../../test/e2e/tail-cluster.js";
+import { TailCluster, TailProcess } from "../../test/support/clusters/tail-cluster.js";
+import { eventually } from "../../test/support/polling.js";
+import { memoryBytesOf } from "../../test/support/process-usage.js";
 import { choice, onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
 import { Arrivals, LogWriter } from "./tail/numbered-lines.js";
 
@@ -84,8 +85,7 @@ const stall: Check = async ({ cluster, tail, durationMs }) => {
   };
 };
 
-const privateBytes = (pid: number | undefined): number =>
-  Number(/^RssAnon:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]) * 1024;
+const privateBytes = (pid: number | undefined): number => memoryBytesOf(pid, "RssAnon");
 
 async function runCheck(name: string, check: Check, rate: number, durationMs: number): Promise<boolean> {
   const cluster = new TailCluster();

@@ -6,18 +6,18 @@
  */
 
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { WhyResult } from "../../src/analysis/series/why-model.js";
 import { MINUTE_MS } from "../../src/base/time-units.js";
 import { DEFAULT_INCIDENT, type Truth } from "../../src/demo/incident.js";
 import { NODES, type Scenario } from "../../src/demo/scenarios.js";
-import { runClient } from "../../test/e2e/node-process.js";
-import { TailCluster } from "../../test/e2e/tail-cluster.js";
+import { TailCluster } from "../../test/support/clusters/tail-cluster.js";
+import { removeDirectory, temporaryDirectory } from "../../test/support/directories.js";
+import { writeIncident } from "../../test/support/logs/write-incident.js";
+import { runClient } from "../../test/support/node-process.js";
 import { onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
 import { formatsFlag, scenariosFlag } from "../generate/incident/incident-flags.js";
-import { writeIncident } from "../generate/incident/write-incident.js";
 
 const HELP = `Usage: npm run tool -- check-why [options]
 
@@ -105,7 +105,7 @@ async function serve(
 
 await run("check-why", async () => {
   const cluster = flags.cluster ? new TailCluster() : undefined;
-  const directory = join(cluster?.directory ?? mkdtempSync(join(tmpdir(), "logmr-why-")), "incident");
+  const directory = join(cluster?.directory ?? temporaryDirectory("why"), "incident");
   const close = async (): Promise<void> =>
     cluster === undefined ? rmSync(join(directory, ".."), { recursive: true }) : cluster.close();
   onSignals((code) => void close().then(() => process.exit(code)));
@@ -114,7 +114,7 @@ await run("check-why", async () => {
     for (const scenario of scenariosFlag(flags.generator === undefined ? flags.scenario : "deploy")) {
       let right = 0;
       for (let seed = firstSeed; seed < firstSeed + seeds; seed++, cases++) {
-        rmSync(directory, { recursive: true, force: true });
+        removeDirectory(directory);
         const expected = generate(directory, scenario, seed);
         rmSync(join(directory, "truth.json"), { force: true });
         const inputs =

@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { builtFile } from "../../src/base/package-root.js";
 import { NODES } from "../../src/demo/scenarios.js";
+import { startIncident } from "../../test/support/logs/write-incident.js";
 import { onSignals, readFlags, run, wholeNumber } from "../command-line.js";
-import { startIncident } from "../generate/incident/write-incident.js";
 import { type LocalNode, runLogmr, startNode } from "./lib/commands.js";
 import { Workspace } from "./lib/workspace.js";
 

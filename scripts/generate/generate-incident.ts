@@ -7,9 +7,9 @@
 import { existsSync, readdirSync } from "node:fs";
 import { DEFAULT_INCIDENT } from "../../src/demo/incident.js";
 import { SCENARIOS } from "../../src/demo/scenarios.js";
+import { writeIncident } from "../../test/support/logs/write-incident.js";
 import { readFlags, refuse, wholeNumber } from "../command-line.js";
 import { formatsFlag, scenariosFlag } from "./incident/incident-flags.js";
-import { writeIncident } from "./incident/write-incident.js";
 
 const HELP = `Usage: npm run tool -- generate-incident --output DIR [options]
 

@@ -7,10 +7,14 @@
 
 import { existsSync } from "node:fs";
 import { formatByteSize } from "../../src/base/byte-size.js";
+import { LOG_FORMATS, type LogFormat } from "../../test/support/logs/generator/line-formats.js";
+import {
+  DEFAULT_LOG_OPTIONS,
+  type LogLength,
+  type LogOptions,
+} from "../../test/support/logs/generator/log-generator.js";
+import { writeBlocks, writeLogFile } from "../../test/support/logs/generator/write-log.js";
 import { byteSize, readFlags, refuse, run, ScriptError, wholeNumber } from "../command-line.js";
-import { LOG_FORMATS, type LogFormat } from "./log/line-formats.js";
-import { DEFAULT_LOG_OPTIONS, type LogLength, type LogOptions } from "./log/log-generator.js";
-import { writeBlocks, writeLogFile } from "./log/write-log.js";
 
 const HELP = `Usage: generate-log (--bytes SIZE | --lines N) --output FILE|- [options]
 

@@ -2,7 +2,7 @@
  * A node's persistent state: job records, cached vertices and small metadata. Every value has a checksum, and a value
  * that fails verification is treated as absent. Nodes use LMDB, and local queries use a map in memory.
  *
- * Contract suite: test/contract/store.ts.
+ * Contract suite: test/support/store.ts.
  */
 
 import type { JobId, VertexKey } from "../base/ids.js";

@@ -1,7 +1,7 @@
 /** Checks report pages with axe-core against WCAG 2.2 A and AA, and its best practices. */
 
 import { beforeAll, describe, expect, it } from "vitest";
-import { DEFAULT_LOG_OPTIONS, generateLog } from "../../scripts/generate/log/log-generator.js";
+import { DEFAULT_LOG_OPTIONS, generateLog } from "../support/logs/generator/log-generator.js";
 import { accessibilityFindings, describeInChromium, PHONE } from "./chromium.js";
 
 const MESSAGES = Array.from({ length: 60 }, (_, minute) => {

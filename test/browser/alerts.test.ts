@@ -6,8 +6,8 @@ import { createServer } from "node:http";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { afterAll, expect, it } from "vitest";
-import { startConsole, startSecuredCluster } from "../e2e/console-process.js";
-import { Processes, runClient } from "../e2e/node-process.js";
+import { startConsole, startSecuredCluster } from "../support/console-process.js";
+import { Processes, runClient } from "../support/node-process.js";
 import { describeInChromium, PHONE } from "./chromium.js";
 import { checkLooks } from "./console.js";
 

@@ -4,8 +4,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
-import { type RunningConsole, startConsole } from "../e2e/console-process.js";
-import { Processes } from "../e2e/node-process.js";
+import { type RunningConsole, startConsole } from "../support/console-process.js";
+import { Processes } from "../support/node-process.js";
 import { attributes, boxOf, describeInChromium, drag, type Tab } from "./chromium.js";
 import { checkLooks } from "./console.js";
 

@@ -1,13 +1,13 @@
 /** Opens pages in the local Chromium through playwright-core. The browser can reach only loopback. */
 
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Browser, BrowserContextOptions, Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect } from "vitest";
 import { builtFile } from "../../src/base/package-root.js";
+import { removeDirectory, temporaryDirectory } from "../support/directories.js";
 
 /** The path of the first working browser on PATH, or undefined. No browser is ever downloaded. */
 const CHROMIUM = ["chromium", "chromium-browser", "google-chrome"]
@@ -58,14 +58,14 @@ export function describeInChromium(title: string, suite: (reports: Reports) => v
     let directory: string;
 
     beforeAll(async () => {
-      directory = mkdtempSync(join(tmpdir(), "logmr-browser-"));
+      directory = temporaryDirectory("browser");
       const { chromium } = await import("playwright-core");
       browser = await chromium.launch({ executablePath: CHROMIUM ?? "", args: FLAGS });
     });
 
     afterAll(async () => {
       await browser?.close();
-      rmSync(directory, { recursive: true });
+      removeDirectory(directory);
     });
 
     suite({

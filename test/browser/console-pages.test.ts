@@ -7,8 +7,8 @@ import type { Locator, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import type { ListedRule } from "../../src/cluster/alerts/listed-rule.js";
 import type { JobStatus } from "../../src/job/status.js";
-import { type RunningConsole, startConsole } from "../e2e/console-process.js";
-import { Processes, runClient } from "../e2e/node-process.js";
+import { type RunningConsole, startConsole } from "../support/console-process.js";
+import { Processes, runClient } from "../support/node-process.js";
 import { describeInChromium, downloaded, type Tab, textOf } from "./chromium.js";
 import { checkLooks, copied, startIncidentCluster } from "./console.js";
 

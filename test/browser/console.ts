@@ -3,11 +3,11 @@
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
-import { writeIncident } from "../../scripts/generate/incident/write-incident.js";
 import type { Truth } from "../../src/demo/incident.js";
 import { NODES } from "../../src/demo/scenarios.js";
-import { type SecuredCluster, startSecuredCluster } from "../e2e/console-process.js";
-import type { Processes } from "../e2e/node-process.js";
+import { type SecuredCluster, startSecuredCluster } from "../support/console-process.js";
+import { writeIncident } from "../support/logs/write-incident.js";
+import type { Processes } from "../support/node-process.js";
 import { accessibilityFindings } from "./chromium.js";
 
 /**

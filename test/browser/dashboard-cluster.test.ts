@@ -5,9 +5,14 @@ import { join } from "node:path";
 import type { Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { HOUR_MS, MINUTE_MS } from "../../src/base/time-units.js";
-import { type RunningConsole, type SecuredCluster, startConsole, startSecuredCluster } from "../e2e/console-process.js";
-import { Processes } from "../e2e/node-process.js";
-import { shopLines } from "../e2e/shop-logs.js";
+import {
+  type RunningConsole,
+  type SecuredCluster,
+  startConsole,
+  startSecuredCluster,
+} from "../support/console-process.js";
+import { shopLines } from "../support/logs/shop-logs.js";
+import { Processes } from "../support/node-process.js";
 import { attributes, boxOf, describeInChromium } from "./chromium.js";
 
 const NODES = ["web-1", "web-2", "web-3"];

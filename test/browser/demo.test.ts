@@ -1,8 +1,8 @@
 /** The steps in the console that docs/getting-started.md describes. */
 
 import { afterAll, expect, test } from "vitest";
-import { startDemo } from "../e2e/console-process.js";
-import { Processes } from "../e2e/node-process.js";
+import { startDemo } from "../support/console-process.js";
+import { Processes } from "../support/node-process.js";
 import { describeInChromium, textOf } from "./chromium.js";
 
 const processes = new Processes();

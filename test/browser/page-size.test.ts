@@ -2,8 +2,8 @@
 
 import { statSync } from "node:fs";
 import { expect, it } from "vitest";
-import { DEFAULT_LOG_OPTIONS, generateLog } from "../../scripts/generate/log/log-generator.js";
 import { SeededRandom } from "../../src/base/seeded-random.js";
+import { DEFAULT_LOG_OPTIONS, generateLog } from "../support/logs/generator/log-generator.js";
 import { describeInChromium } from "./chromium.js";
 import { requestsOf, stampOf } from "./steady-log.js";
 

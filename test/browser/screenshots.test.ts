@@ -5,10 +5,10 @@
 
 import { join } from "node:path";
 import { afterAll, describe, it } from "vitest";
-import { generateLog } from "../../scripts/generate/log/log-generator.js";
 import { packageRoot } from "../../src/base/package-root.js";
-import { startDemo } from "../e2e/console-process.js";
-import { Processes } from "../e2e/node-process.js";
+import { startDemo } from "../support/console-process.js";
+import { generateLog } from "../support/logs/generator/log-generator.js";
+import { Processes } from "../support/node-process.js";
 import { describeInChromium } from "./chromium.js";
 
 /** Omits unparsed lines, which are not the subject of the screenshots. */

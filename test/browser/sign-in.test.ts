@@ -3,8 +3,8 @@
 import { readFileSync } from "node:fs";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { Processes } from "../e2e/node-process.js";
-import { startSsoCluster } from "../e2e/sso-cluster.js";
+import { startSsoCluster } from "../support/clusters/sso-cluster.js";
+import { Processes } from "../support/node-process.js";
 import { describeInChromium, textOf } from "./chromium.js";
 import { checkLooks } from "./console.js";
 

@@ -14,7 +14,7 @@ import {
   REQUEST,
   refuseAll,
   sameBytes,
-} from "./exchange-pair.js";
+} from "../support/exchange-pair.js";
 
 const FINISHED: readonly FinishedVertex[] = [
   {

@@ -1,14 +1,14 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { SpillError } from "../../src/engine/spill-space.js";
 import { removeStaleSpills, SpillFile } from "../../src/runtime/spill-file.js";
-import { memorySpace } from "../unit/engine/memory-space.js";
+import { removeDirectory, temporaryDirectory } from "../support/directories.js";
+import { memorySpace } from "../support/memory-space.js";
 import { spillSpaceContract } from "./spill-space.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-space-"));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory("space");
+afterAll(() => removeDirectory(directory));
 
 spillSpaceContract("memory", () => ({ space: memorySpace(), close: () => undefined }));
 

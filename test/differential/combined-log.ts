@@ -1,6 +1,6 @@
 /** Access logs in the combined format, with time zones, missing values, invalid requests and broken lines. */
 
-import type { RandomStream } from "../sim/random-stream.js";
+import type { RandomStream } from "../support/random-stream.js";
 import type { Cell, GeneratedLog, LogField } from "./generated-log.js";
 import { momentNear } from "./moments.js";
 

@@ -3,11 +3,11 @@
  * values from which it was written. A seed and a number determine one case, regardless of earlier cases.
  */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { runLocalQuery } from "../../src/client/local/local-query.js";
-import { RandomStream } from "../sim/random-stream.js";
+import { removeDirectory, temporaryDirectory } from "../support/directories.js";
+import { RandomStream } from "../support/random-stream.js";
 import { differenceOf } from "./compare-tables.js";
 import type { DuckDb } from "./duckdb.js";
 import { type Cell, type GeneratedLog, generateLog, LOG_FORMATS } from "./generated-log.js";
@@ -35,7 +35,7 @@ interface Answer {
 export class Differential {
   readonly #seed: number;
   readonly #judge: DuckDb;
-  readonly #folder = mkdtempSync(join(tmpdir(), "logmr-differential-"));
+  readonly #folder = temporaryDirectory("differential");
   /** Queries that one engine rejects for a known reason. */
   skipped = 0;
   /** Counts of matching rows and of empty results. */
@@ -49,7 +49,7 @@ export class Differential {
   }
 
   close(): void {
-    rmSync(this.#folder, { recursive: true, force: true });
+    removeDirectory(this.#folder);
   }
 
   get logPath(): string {

@@ -4,12 +4,12 @@
  */
 
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { packageRoot } from "../../src/base/package-root.js";
-import { npmEnvironment } from "../certificates.js";
+import { npmEnvironment } from "../support/certificates.js";
+import { removeDirectory, temporaryDirectory } from "../support/directories.js";
 import type { Cell, GeneratedLog } from "./generated-log.js";
 
 const PACKAGE = "@duckdb/node-api";
@@ -79,7 +79,7 @@ export class DuckDb {
       const value = type === "timestamp" ? `make_timestamp(c${index})` : `c${index}`;
       return `${value} AS "${name}"`;
     });
-    const folder = mkdtempSync(join(tmpdir(), "logmr-differential-"));
+    const folder = temporaryDirectory("differential");
     try {
       const path = join(folder, "rows.ndjson");
       writeFileSync(path, log.rows.map((row, index) => `${jsonRow(row, index)}\n`).join(""));
@@ -88,7 +88,7 @@ export class DuckDb {
           `format = 'newline_delimited', columns = {${columns.join(", ")}, rownum: 'BIGINT'})`,
       );
     } finally {
-      rmSync(folder, { recursive: true });
+      removeDirectory(folder);
     }
   }
 

@@ -4,7 +4,7 @@
  */
 
 import type { ValueType } from "../../src/engine/plan.js";
-import type { RandomStream } from "../sim/random-stream.js";
+import type { RandomStream } from "../support/random-stream.js";
 import { combinedLog } from "./combined-log.js";
 import { recordLog } from "./record-log.js";
 

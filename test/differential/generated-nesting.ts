@@ -1,6 +1,6 @@
 /** Random queries with subqueries, windows, UNION, INTERSECT, EXCEPT and JOIN, in both dialects. */
 
-import type { RandomStream } from "../sim/random-stream.js";
+import type { RandomStream } from "../support/random-stream.js";
 import type { GeneratedLog } from "./generated-log.js";
 import { atomsOf, type GeneratedQuery, groupQuery, rowQuery } from "./generated-query.js";
 import { Grammar } from "./grammar.js";

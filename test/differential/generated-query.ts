@@ -1,6 +1,6 @@
 /** Random queries in both dialects. DuckDB's version spells out the order that logmr guarantees. */
 
-import type { RandomStream } from "../sim/random-stream.js";
+import type { RandomStream } from "../support/random-stream.js";
 import type { GeneratedLog } from "./generated-log.js";
 import { Grammar } from "./grammar.js";
 import { randomAggregate } from "./grammar-aggregates.js";

@@ -3,7 +3,7 @@
  * finish phase. Each type's productions build deeper expressions from shallower ones.
  */
 
-import type { RandomStream } from "../sim/random-stream.js";
+import type { RandomStream } from "../support/random-stream.js";
 import { BOOLEAN_PRODUCTIONS } from "./grammar-booleans.js";
 import { NUMBER_PRODUCTIONS } from "./grammar-numbers.js";
 import { TEXT_PRODUCTIONS } from "./grammar-texts.js";

@@ -1,6 +1,6 @@
 /** Typical log timestamps, including calendar edge cases. */
 
-import type { RandomStream } from "../sim/random-stream.js";
+import type { RandomStream } from "../support/random-stream.js";
 
 const EDGES = ["2023-12-31T23:59:59Z", "2024-01-01T00:00:00Z", "2024-02-29T12:00:00Z", "2024-03-31T01:30:00Z"];
 

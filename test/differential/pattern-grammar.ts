@@ -1,6 +1,6 @@
 /** Random regular expressions that both engines accept. */
 
-import type { RandomStream } from "../sim/random-stream.js";
+import type { RandomStream } from "../support/random-stream.js";
 
 const ATOMS = [
   "a",

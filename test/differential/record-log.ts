@@ -1,6 +1,6 @@
 /** JSON lines, CSV and logfmt with mixed types, missing keys, escapes, numeric edge cases and invalid lines. */
 
-import type { RandomStream } from "../sim/random-stream.js";
+import type { RandomStream } from "../support/random-stream.js";
 import { ended } from "./combined-log.js";
 import type { Cell, GeneratedLog, LogField } from "./generated-log.js";
 import { momentNear } from "./moments.js";

@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { builtFile, packageRoot } from "../../src/base/package-root.js";
-import { environment } from "../e2e/node-process.js";
+import { environment } from "../support/spawn-node.js";
 
 const helps = new Map<string, string>();
 

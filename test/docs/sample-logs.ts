@@ -2,8 +2,8 @@
 
 import { mkdirSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { LogFormat } from "../../scripts/generate/log/line-formats.js";
-import { DEFAULT_LOG_OPTIONS, generateLog } from "../../scripts/generate/log/log-generator.js";
+import type { LogFormat } from "../support/logs/generator/line-formats.js";
+import { DEFAULT_LOG_OPTIONS, generateLog } from "../support/logs/generator/log-generator.js";
 
 type Content = () => string | Uint8Array;
 

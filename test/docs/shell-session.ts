@@ -1,11 +1,11 @@
 /** One Bash session per page. Its commands run in sequence and share a directory with the sample logs. */
 
 import { spawn } from "node:child_process";
-import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, realpathSync, rmSync, symlinkSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { closeSync, mkdirSync, openSync, readFileSync, realpathSync, rmSync, symlinkSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { builtFile, packageRoot } from "../../src/base/package-root.js";
-import { environment } from "../e2e/node-process.js";
+import { temporaryDirectory } from "../support/directories.js";
+import { environment } from "../support/spawn-node.js";
 import { quoted } from "./page-steps.js";
 import { writeSampleLogs } from "./sample-logs.js";
 
@@ -40,7 +40,7 @@ function ownNetwork(): string {
 
 /** Runs the commands, and stops any processes that they started. */
 export async function runCommands(commands: readonly string[]): Promise<readonly Outcome[]> {
-  const root = realpathSync(mkdtempSync(join(tmpdir(), "logmr-docs-")));
+  const root = realpathSync(temporaryDirectory("docs"));
   const network = ownNetwork();
   const home = join(root, "home");
   writeSampleLogs(home);

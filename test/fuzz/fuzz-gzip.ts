@@ -3,12 +3,12 @@
  * own thread.
  */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { runLocalQuery } from "../../src/client/local/local-query.js";
 import { stepOf } from "../../src/sources/reading/known-bytes.js";
+import { removeDirectory, temporaryDirectory } from "../support/directories.js";
 import { expectSame, FuzzError, unlessRefused } from "./check.js";
 import type { FuzzTarget } from "./fuzz.js";
 import { mutateBytes } from "./mutate.js";
@@ -37,7 +37,7 @@ export const GZIP: FuzzTarget = {
   async run(random) {
     const bytes = mutateBytes(random.pick(FILES), random);
     unlessRefused(["InputError"], bytes, () => stepOf("x", bytes));
-    const folder = mkdtempSync(join(tmpdir(), "logmr-fuzz-"));
+    const folder = temporaryDirectory("fuzz");
     try {
       const file = join(folder, "x.gz");
       writeFileSync(file, bytes);
@@ -51,7 +51,7 @@ export const GZIP: FuzzTarget = {
       const expected = linesOf(bytes);
       if (expected !== undefined) throw new FuzzError(`rejected valid input: ${error.message}`, bytes);
     } finally {
-      rmSync(folder, { recursive: true });
+      removeDirectory(folder);
     }
     return 1;
   },

@@ -1,7 +1,7 @@
 /** Fuzzes the inflate kernel. It must produce zlib's output or zlib's error message. */
 
 import { constants, gunzipSync, gzipSync } from "node:zlib";
-import type { RandomStream } from "../sim/random-stream.js";
+import type { RandomStream } from "../support/random-stream.js";
 import { gunzipInKernel } from "../unit/sources/gunzip-in-kernel.js";
 import { expectSame } from "./check.js";
 import type { FuzzTarget } from "./fuzz.js";

@@ -12,8 +12,8 @@ import { recordFormatString } from "../../src/engine/formats/model/record-spec.j
 import { Kernels } from "../../src/engine/kernels/kernels.js";
 import { VertexAccumulator } from "../../src/engine/vertex-accumulator.js";
 import { naiveMalformed, naiveTable } from "../property/engine/naive-map.js";
-import { REAL_LOGS } from "../real-logs.js";
-import type { RandomStream } from "../sim/random-stream.js";
+import type { RandomStream } from "../support/random-stream.js";
+import { REAL_LOGS } from "../support/real-logs.js";
 import { SAMPLES } from "../unit/engine/formats/sample-lines.js";
 import { field, memoryReader, plan, tableOf, wholeRange } from "../unit/engine/plans.js";
 import { expectSame, unlessRefused } from "./check.js";

@@ -7,7 +7,7 @@ import { Kernels } from "../../src/engine/kernels/kernels.js";
 import { compilePattern, extractGroup, matchesPattern } from "../../src/engine/regex/compiled-pattern.js";
 import type { PatternNode } from "../../src/engine/regex/pattern.js";
 import { VertexAccumulator } from "../../src/engine/vertex-accumulator.js";
-import type { RandomStream } from "../sim/random-stream.js";
+import type { RandomStream } from "../support/random-stream.js";
 import { bytesOf, call, field, literal, memoryReader, plan, tableOf, wholeRange } from "../unit/engine/plans.js";
 import { expectSame, FuzzError, unlessRefused } from "./check.js";
 import type { FuzzTarget } from "./fuzz.js";

@@ -9,7 +9,7 @@ import { packageRoot } from "../../src/base/package-root.js";
 import { QueryError } from "../../src/engine/errors/query-error.js";
 import { COMBINED } from "../../src/engine/formats/definitions/known/access-log.js";
 import { compileQuery } from "../../src/engine/sql/compile-query.js";
-import type { RandomStream } from "../sim/random-stream.js";
+import type { RandomStream } from "../support/random-stream.js";
 import { FuzzError } from "./check.js";
 import type { FuzzTarget } from "./fuzz.js";
 import { mutateText } from "./mutate.js";

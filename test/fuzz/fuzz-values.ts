@@ -8,7 +8,7 @@ import type { ValueType } from "../../src/engine/plan.js";
 import { isoTimestamp } from "../../src/engine/time/calendar.js";
 import { parseTime } from "../../src/engine/time/time-layouts.js";
 import type { Value } from "../../src/job/result.js";
-import type { RandomStream } from "../sim/random-stream.js";
+import type { RandomStream } from "../support/random-stream.js";
 import { SAMPLES } from "../unit/engine/formats/sample-lines.js";
 import { expectSame, FuzzError, unlessRefused } from "./check.js";
 import type { FuzzTarget } from "./fuzz.js";

@@ -4,7 +4,7 @@
  * typed error, takes more than linear time, or disagrees with its reference implementation.
  */
 
-import { RandomStream } from "../sim/random-stream.js";
+import { RandomStream } from "../support/random-stream.js";
 import { GLOBS } from "./fuzz-globs.js";
 import { GZIP } from "./fuzz-gzip.js";
 import { INFLATE } from "./fuzz-inflate.js";

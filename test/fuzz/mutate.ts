@@ -1,6 +1,6 @@
 /** Mutations of bytes and strings, like those caused by disks, networks and attackers. */
 
-import type { RandomStream } from "../sim/random-stream.js";
+import type { RandomStream } from "../support/random-stream.js";
 
 /** Bytes that parsers look for, or do not expect. */
 const SPECIAL_BYTES = [

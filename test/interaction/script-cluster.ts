@@ -20,7 +20,6 @@ import { LEAF_BYTES } from "../../src/job/tree.js";
 import type { DriverPorts } from "../../src/node/driver/driver-config.js";
 import { type ControlMessage, decodeControl } from "../../src/node/driver/wire.js";
 import { oracleTable } from "../sim/oracle.js";
-import { RandomStream } from "../sim/random-stream.js";
 import type { ExchangeServers } from "../sim/simulated-exchange.js";
 import { NO_NUISANCE, SimulatedNetwork } from "../sim/simulated-network.js";
 import { addressOf, SimulatedNode } from "../sim/simulated-node.js";
@@ -29,6 +28,7 @@ import { SimulatedTime } from "../sim/simulated-time.js";
 import { Tally } from "../sim/tally.js";
 import type { ToyFile } from "../sim/toy-sources.js";
 import { Trace } from "../sim/trace.js";
+import { RandomStream } from "../support/random-stream.js";
 
 const SEED = 1;
 

@@ -11,7 +11,7 @@ import type { AlertEvent, Observation } from "../../src/job/alert-status.js";
 import { AlertDriver, type RuleWorker } from "../../src/node/alerts/alert-driver.js";
 import { ClockSkew } from "../../src/node/clock-skew.js";
 import type { Clock } from "../../src/ports/clock.js";
-import { RandomStream } from "./random-stream.js";
+import { RandomStream } from "../support/random-stream.js";
 import type { ExchangeServers } from "./simulated-exchange.js";
 import { NO_NUISANCE, SimulatedNetwork } from "./simulated-network.js";
 import { addressOf, SimulatedNode } from "./simulated-node.js";

@@ -7,8 +7,8 @@ import { applyRules, deleteRule, type Editor } from "../../src/cluster/alerts/ru
 import type { Protocol } from "../../src/cluster/protocol.js";
 import type { AlertRule } from "../../src/job/alert-rule.js";
 import { type AlertEvent, advanceRule, type RuleStatus } from "../../src/job/alert-status.js";
+import { RandomStream } from "../support/random-stream.js";
 import { AlertCluster, START_MS } from "./alert-cluster.js";
-import { RandomStream } from "./random-stream.js";
 import { type Direction, NO_NUISANCE } from "./simulated-network.js";
 import type { SimulatedNode } from "./simulated-node.js";
 

@@ -3,7 +3,7 @@
  * right after a job ends. Either one process dies or all do.
  */
 
-import type { RandomStream } from "./random-stream.js";
+import type { RandomStream } from "../support/random-stream.js";
 import { FAILPOINTS, type Failpoint } from "./sim-options.js";
 import type { SimulatedCluster } from "./simulated-cluster.js";
 import type { SimulatedNode } from "./simulated-node.js";

@@ -2,7 +2,7 @@
 
 import { nodeId } from "../../src/base/ids.js";
 import { type Protocol, protocolWith } from "../../src/cluster/protocol.js";
-import { RandomStream } from "./random-stream.js";
+import { RandomStream } from "../support/random-stream.js";
 import type { ExchangeServers } from "./simulated-exchange.js";
 import { NO_NUISANCE, SimulatedNetwork } from "./simulated-network.js";
 import { addressOf, SimulatedNode } from "./simulated-node.js";

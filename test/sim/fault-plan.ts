@@ -3,11 +3,11 @@
  * others.
  */
 
+import type { RandomStream } from "../support/random-stream.js";
 import { bitFlips, brokenDisks, fullDisks } from "./disk-faults.js";
 import { appends, rewrites, rotations, truncations } from "./input-faults.js";
 import { grayLinks, oneWayCuts, partialCuts, partitions } from "./network-faults.js";
 import { crashes, diskLosses, gone, leaves, newIssuers, pauses, slowNodes, zoneOutages } from "./process-faults.js";
-import type { RandomStream } from "./random-stream.js";
 import { FAULT_KINDS, type FaultKind } from "./sim-options.js";
 import type { SimulatedCluster } from "./simulated-cluster.js";
 

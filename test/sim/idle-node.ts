@@ -3,7 +3,7 @@
 import type { NodeId } from "../../src/base/ids.js";
 import { INCARNATIONS_PER_GENERATION } from "../../src/cluster/member.js";
 import { protocolWith } from "../../src/cluster/protocol.js";
-import { RandomStream } from "./random-stream.js";
+import { RandomStream } from "../support/random-stream.js";
 import { type NodeSetup, SimulatedNode } from "./simulated-node.js";
 import { SimulatedDisk } from "./simulated-store.js";
 

@@ -1,8 +1,8 @@
 /** Changes to log files during a job: growth, rotation, truncation and in-place overwrites. */
 
 import { LEAF_BYTES } from "../../src/job/tree.js";
+import type { RandomStream } from "../support/random-stream.js";
 import type { Begin } from "./fault-plan.js";
-import type { RandomStream } from "./random-stream.js";
 import type { SimulatedCluster } from "./simulated-cluster.js";
 import { nameOf } from "./toy-sources.js";
 

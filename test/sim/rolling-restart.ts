@@ -7,7 +7,7 @@ import { type NodeId, nodeId } from "../../src/base/ids.js";
 import { INCARNATIONS_PER_GENERATION } from "../../src/cluster/member.js";
 import { protocolWith } from "../../src/cluster/protocol.js";
 import { DEFAULT_MAX_RESULT_BYTES } from "../../src/job/request.js";
-import { RandomStream } from "./random-stream.js";
+import { RandomStream } from "../support/random-stream.js";
 import type { ExchangeServers } from "./simulated-exchange.js";
 import { NO_NUISANCE, SimulatedNetwork } from "./simulated-network.js";
 import { addressOf, SimulatedNode } from "./simulated-node.js";

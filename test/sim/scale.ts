@@ -7,7 +7,7 @@ import { type NodeId, nodeId } from "../../src/base/ids.js";
 import { announceFactor } from "../../src/cluster/membership/announcing.js";
 import { PROTOCOL_SETTINGS, protocolWith } from "../../src/cluster/protocol.js";
 import { LEAF_BYTES } from "../../src/job/tree.js";
-import { RandomStream } from "./random-stream.js";
+import { RandomStream } from "../support/random-stream.js";
 import type { ExchangeServers } from "./simulated-exchange.js";
 import { NO_NUISANCE, SimulatedNetwork } from "./simulated-network.js";
 import { addressOf, SimulatedNode } from "./simulated-node.js";

@@ -3,7 +3,7 @@
  * ("swarm testing": Groce, Zhang, Eide, Chen, Regehr, 2012): bugs hide behind faults that end a run early.
  */
 
-import { RandomStream } from "./random-stream.js";
+import { RandomStream } from "../support/random-stream.js";
 
 /** The number of each kind of scheduled fault. Most of them last a while. */
 export const FAULT_KINDS = [

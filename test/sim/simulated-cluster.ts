@@ -6,8 +6,8 @@ import { PROTOCOL_SETTINGS, type Protocol, protocolWith } from "../../src/cluste
 import { SEMANTICS_VERSION } from "../../src/job/manifest.js";
 import { LEAF_BYTES } from "../../src/job/tree.js";
 import type { DriverPorts } from "../../src/node/driver/driver-config.js";
+import { RandomStream } from "../support/random-stream.js";
 import type { Mutation } from "./mutation.js";
-import { RandomStream } from "./random-stream.js";
 import type { SimOptions } from "./sim-options.js";
 import type { ExchangeServers } from "./simulated-exchange.js";
 import { SimulatedNetwork } from "./simulated-network.js";

@@ -6,7 +6,7 @@
 import type { NodeId } from "../../src/base/ids.js";
 import { MAX_MESSAGE_BYTES } from "../../src/cluster/membership/messages.js";
 import type { PeerNetwork, PeerNetworkHandlers } from "../../src/ports/peer-network.js";
-import { RandomStream } from "./random-stream.js";
+import { RandomStream } from "../support/random-stream.js";
 import type { SimulatedProcess } from "./simulated-process.js";
 import type { SimulatedTime } from "./simulated-time.js";
 import type { Tally } from "./tally.js";

@@ -8,7 +8,7 @@ import type { Protocol } from "../../src/cluster/protocol.js";
 import { SEMANTICS_VERSION } from "../../src/job/manifest.js";
 import type { DriverPorts } from "../../src/node/driver/driver-config.js";
 import { NodeDriver } from "../../src/node/driver/node-driver.js";
-import type { RandomStream } from "./random-stream.js";
+import type { RandomStream } from "../support/random-stream.js";
 import { type ExchangeServers, SimulatedExchange } from "./simulated-exchange.js";
 import type { SimulatedNetwork } from "./simulated-network.js";
 import { SimulatedProcess } from "./simulated-process.js";

@@ -4,7 +4,7 @@
  */
 
 import type { Cancel, Clock } from "../../src/ports/clock.js";
-import type { RandomStream } from "./random-stream.js";
+import type { RandomStream } from "../support/random-stream.js";
 import type { SimulatedTime } from "./simulated-time.js";
 
 /** The event loop of a process that is `n` times slower lags by up to `n` times this. */

@@ -7,7 +7,7 @@
 import type { JobId, VertexKey } from "../../src/base/ids.js";
 import { openValue, sealValue } from "../../src/base/sealed-value.js";
 import type { Store } from "../../src/ports/store.js";
-import type { RandomStream } from "./random-stream.js";
+import type { RandomStream } from "../support/random-stream.js";
 import type { SimulatedProcess } from "./simulated-process.js";
 import type { SimulatedTime } from "./simulated-time.js";
 

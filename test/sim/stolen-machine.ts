@@ -7,8 +7,8 @@
 import { type NodeId, nodeId } from "../../src/base/ids.js";
 import type { Member } from "../../src/cluster/member.js";
 import { encodeControl } from "../../src/node/driver/wire.js";
+import { RandomStream } from "../support/random-stream.js";
 import { idleNode } from "./idle-node.js";
-import { RandomStream } from "./random-stream.js";
 import type { ExchangeServers } from "./simulated-exchange.js";
 import { NO_NUISANCE, SimulatedNetwork } from "./simulated-network.js";
 import { addressOf, type SimulatedNode } from "./simulated-node.js";

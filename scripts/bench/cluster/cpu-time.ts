@@ -1,10 +1,11 @@
 /** Compares the CPU time of `logmr query` with that of one and two nodes, for queries with many groups. */
 
 import { spawnSync } from "node:child_process";
-import { linkSync, readFileSync } from "node:fs";
+import { linkSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { builtFile } from "../../../src/base/package-root.js";
+import { cpuSecondsOf } from "../../../test/support/process-usage.js";
 import { BenchError, environment, median } from "../local/measure.js";
 import type { Figure, Inputs } from "./targets.js";
 import { WarmCluster } from "./warm-cluster.js";
@@ -29,8 +30,6 @@ const QUERIES = [
 ] as const;
 
 const SIZES = [1, 2];
-/** Length of a clock tick in /proc. */
-const TICK_MS = 10;
 /** Time allowed for work that a node does after it has answered. */
 const COOLDOWN_MS = 300;
 
@@ -76,10 +75,7 @@ export async function cpuTime({ workspace, largeLog, runs, threads }: Inputs): P
 
 /** Returns the total user and system time of all nodes. */
 function usedMs({ nodes }: WarmCluster): number {
-  return nodes.reduce((sum, { pid }) => {
-    const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]?.split(" ") ?? [];
-    return sum + (Number(fields[11]) + Number(fields[12])) * TICK_MS;
-  }, 0);
+  return nodes.reduce((sum, { pid }) => sum + cpuSecondsOf(pid).own * 1000, 0);
 }
 
 /** Returns the CPU time of a whole local query, as reported by the shell's `times`. */

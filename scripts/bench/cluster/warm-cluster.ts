@@ -1,11 +1,12 @@
 /** A cluster on loopback that serves one log directory, with a connected client. */
 
 import { randomUUID } from "node:crypto";
-import { mkdirSync, readFileSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { NodeClient, type ResultOfJob } from "../../../src/client/remote/node-client.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest } from "../../../src/job/request.js";
+import { memoryBytesOf, readBytesOf } from "../../../test/support/process-usage.js";
 import { type LocalNode, startNode } from "../../demo/lib/commands.js";
 import type { Workspace } from "../../demo/lib/workspace.js";
 
@@ -20,14 +21,12 @@ const requestOf = (sql: string): JobRequest => ({
 
 /** Returns the bytes that a process has read through system calls. The store is memory-mapped and is not included. */
 export function bytesReadBy({ pid }: Pick<LocalNode, "pid">): number {
-  const found = /^rchar: (\d+)$/m.exec(readFileSync(`/proc/${pid}/io`, "utf8"));
-  return Number(found?.[1] ?? Number.NaN);
+  return readBytesOf(pid);
 }
 
 /** Returns the peak resident memory of a process, in bytes. */
 export function peakBytesOfNode({ pid }: Pick<LocalNode, "pid">): number {
-  const found = /^VmHWM:\s*(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"));
-  return Number(found?.[1] ?? Number.NaN) * 1024;
+  return memoryBytesOf(pid, "VmHWM");
 }
 
 /** Returns the input bytes that a node reports having scanned since it started. */

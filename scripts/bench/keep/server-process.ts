@@ -1,18 +1,17 @@
 /** A server that the keeping benchmark starts on loopback, with its CPU time and memory from /proc. */
 
-import { type ChildProcess, execFile, spawn } from "node:child_process";
+import { type ChildProcess, execFile } from "node:child_process";
 import { once } from "node:events";
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { setTimeout } from "node:timers/promises";
 import { promisify } from "node:util";
 import { builtFile } from "../../../src/base/package-root.js";
+import { cpuSecondsOf, memoryBytesOf } from "../../../test/support/process-usage.js";
+import { freeListeners, spawnNode } from "../../../test/support/spawn-node.js";
 import type { Workspace } from "../../demo/lib/workspace.js";
 import { BenchError, childCpuSeconds, environment } from "../local/measure.js";
 
-/** The length of a clock tick in /proc. */
-const TICK_SECONDS = 0.01;
 const POLL_MS = 500;
 
 /** One row of the report. `bar` is empty if the figure has no target. */
@@ -37,12 +36,11 @@ export class ServerProcess {
   }
 
   get cpuSeconds(): number {
-    const fields = readFileSync(`/proc/${this.#child.pid}/stat`, "utf8").split(") ")[1]?.split(" ") ?? [];
-    return (Number(fields[11]) + Number(fields[12])) * TICK_SECONDS;
+    return cpuSecondsOf(this.#child.pid).own;
   }
 
   get residentBytes(): number {
-    return Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${this.#child.pid}/status`, "utf8"))?.[1]) * 1024;
+    return memoryBytesOf(this.#child.pid, "VmRSS");
   }
 
   /** Returns the elapsed time of `work`, and the CPU time of the server and of the clients that it runs. */
@@ -68,7 +66,7 @@ export class BenchNode extends ServerProcess {
     logs: string,
     flags: readonly string[],
   ): Promise<BenchNode> {
-    const listeners = ["--listen", "--grpc", "--http"].flatMap((flag) => [flag, "127.0.0.1:0"]);
+    const listeners = freeListeners();
     const words = [
       ...listeners,
       "--name",
@@ -81,14 +79,10 @@ export class BenchNode extends ServerProcess {
       "error",
       ...flags,
     ];
-    const child = spawn(process.execPath, [builtFile("bin/logmr-node.js"), ...words], {
-      env: environment(),
-      stdio: ["ignore", "pipe", "inherit"],
-    });
-    const node = new BenchNode(workspace, child);
-    const [line] = await Promise.race([once(createInterface(child.stdout), "line"), once(child, "exit")]);
-    if (typeof line !== "string") throw new BenchError("the node did not start");
-    node.#grpc = (JSON.parse(line) as { grpc: string }).grpc;
+    const spawned = spawnNode(words, { env: environment() });
+    spawned.process.stderr?.pipe(process.stderr);
+    const node = new BenchNode(workspace, spawned.process);
+    node.#grpc = (await spawned.ready).grpc;
     return node;
   }
 

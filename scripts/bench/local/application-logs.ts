@@ -3,8 +3,8 @@
 import { closeSync, existsSync, mkdirSync, openSync, renameSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { SeededRandom } from "../../../src/base/seeded-random.js";
-import { API_RESOURCES, BROWSER_AGENTS, WORDS } from "../../generate/log/vocabulary.js";
-import { ZipfRanks } from "../../generate/log/zipf-ranks.js";
+import { API_RESOURCES, BROWSER_AGENTS, WORDS } from "../../../test/support/logs/generator/vocabulary.js";
+import { ZipfRanks } from "../../../test/support/logs/generator/zipf-ranks.js";
 
 /** Part of the cache key. Increment it when a log changes. */
 const VERSION = 1;

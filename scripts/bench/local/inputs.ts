@@ -14,9 +14,9 @@ import {
 import { pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
 import { formatByteSize } from "../../../src/base/byte-size.js";
-import type { LogFormat } from "../../generate/log/line-formats.js";
-import { DEFAULT_LOG_OPTIONS } from "../../generate/log/log-generator.js";
-import { ensureLog } from "../../generate/log/write-log.js";
+import type { LogFormat } from "../../../test/support/logs/generator/line-formats.js";
+import { DEFAULT_LOG_OPTIONS } from "../../../test/support/logs/generator/log-generator.js";
+import { ensureLog } from "../../../test/support/logs/generator/write-log.js";
 import { applicationLog, isApplicationLog, usersTable } from "./application-logs.js";
 import type { Input } from "./queries.js";
 import { rewritten } from "./rewritten-logs.js";

@@ -1,8 +1,8 @@
 /** Times whole processes, from start until exit. */
 
 import { execFile, spawnSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
 import { promisify } from "node:util";
+import { cpuSecondsOf } from "../../../test/support/process-usage.js";
 import { ScriptError } from "../../command-line.js";
 import type { Contender } from "./contenders.js";
 
@@ -19,17 +19,9 @@ export interface Run {
 
 const MAX_OUTPUT_BYTES = 500 * 1024 * 1024;
 
-const STAT = "/proc/self/stat";
-const TICKS_PER_SECOND = 100;
-
 /** Returns the CPU time of this process's finished children: `cutime` and `cstime` in proc(5). */
 export function childCpuSeconds(): number {
-  if (!existsSync(STAT)) return Number.NaN;
-  const [user, system] = readFileSync(STAT, "utf8")
-    .replace(/^.*\) /s, "")
-    .split(" ")
-    .slice(13, 15);
-  return (Number(user) + Number(system)) / TICKS_PER_SECOND;
+  return process.platform === "linux" ? cpuSecondsOf("self").children : Number.NaN;
 }
 
 /** Runs a command once. Throws a {@link BenchError} if it fails. */

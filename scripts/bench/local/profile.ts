@@ -1,9 +1,9 @@
 /** Profiles a query with V8's sampling profiler in every thread, and sums the time by phase. */
 
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { removeDirectory, temporaryDirectory } from "../../../test/support/directories.js";
 import type { Contender } from "./contenders.js";
 import { BenchError, environment } from "./measure.js";
 import { kernelNames, phaseOfKernel, phaseOfScript } from "./phases.js";
@@ -32,7 +32,7 @@ const WAITING = new Set(["(idle)", "(root)"]);
 
 /** Runs a Node command once under the profiler. Returns the largest entries first. */
 export function profileOf(contender: Contender): readonly ProfileEntry[] {
-  const directory = mkdtempSync(join(tmpdir(), "logmr-profile-"));
+  const directory = temporaryDirectory("profile");
   try {
     const flags = ["--cpu-prof", `--cpu-prof-dir=${directory}`, `--cpu-prof-interval=${SAMPLING_MICROSECONDS}`];
     const { status, stderr } = spawnSync(contender.command, [...flags, ...contender.args], {
@@ -47,7 +47,7 @@ export function profileOf(contender: Contender): readonly ProfileEntry[] {
     }
     return [...entries.values()].sort((left, right) => right.milliseconds - left.milliseconds);
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    removeDirectory(directory);
   }
 }
 

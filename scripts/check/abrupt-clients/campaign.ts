@@ -3,8 +3,8 @@
 import { readdirSync, readlinkSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { RIGHTS } from "../../../src/node/security/rights.js";
-import { eventually } from "../../../test/e2e/node-process.js";
-import { RandomStream } from "../../../test/sim/random-stream.js";
+import { eventually } from "../../../test/support/polling.js";
+import { RandomStream } from "../../../test/support/random-stream.js";
 import { type Client, openIdleSession, runGrpcClient, runHttpClient } from "./clients.js";
 import { CONSOLE_PATHS, consoleRequest, HTTP_PATHS, httpRequest, RPC_PATHS, rpcMessage } from "./requests.js";
 import type { Target } from "./target.js";

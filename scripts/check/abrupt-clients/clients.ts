@@ -5,7 +5,7 @@ import { type ClientHttp2Session, connect as connectHttp2, constants } from "nod
 import { connect as connectTcp, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ConnectionOptions, connect as connectTls } from "node:tls";
-import type { RandomStream } from "../../../test/sim/random-stream.js";
+import type { RandomStream } from "../../../test/support/random-stream.js";
 import { openRelay, type Relay } from "./relay.js";
 
 export interface Client {

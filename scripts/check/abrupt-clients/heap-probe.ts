@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { eventually } from "../../../test/e2e/node-process.js";
+import { eventually } from "../../../test/support/polling.js";
 
 /** On SIGUSR2, collects all garbage and writes the size of the heap to a file that is named after the process. */
 const PRELOAD = `process.on("SIGUSR2", () => {

@@ -5,7 +5,7 @@ import { loadSync, type MethodDefinition } from "@grpc/proto-loader";
 import { packageRoot } from "../../../src/base/package-root.js";
 import { ROUTES } from "../../../src/console/routes.js";
 import { RIGHTS } from "../../../src/node/security/rights.js";
-import type { RandomStream } from "../../../test/sim/random-stream.js";
+import type { RandomStream } from "../../../test/support/random-stream.js";
 import type { Target } from "./target.js";
 
 const isRpc = (path: string): boolean => path.lastIndexOf("/") > 0;

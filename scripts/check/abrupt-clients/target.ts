@@ -11,10 +11,10 @@ import { jobIdOf } from "../../../src/job/request.js";
 import { GrpcExchange } from "../../../src/node/adapters/grpc/peers/exchange.js";
 import { readClusterFile } from "../../../src/node/security/trust.js";
 import { adminSocket } from "../../../src/transport/local/admin-socket.js";
-import { memberAt } from "../../../test/contract/exchange-pair.js";
-import { type RunningConsole, startConsole } from "../../../test/e2e/console-process.js";
-import { type NodeProcess, type Processes, runClient } from "../../../test/e2e/node-process.js";
-import { credentialOf, removeTrusts, trustOf } from "../../../test/unit/node/rights/secured-node.js";
+import { type RunningConsole, startConsole } from "../../../test/support/console-process.js";
+import { memberAt } from "../../../test/support/exchange-pair.js";
+import { type NodeProcess, type Processes, runClient } from "../../../test/support/node-process.js";
+import { credentialOf, removeTrusts, trustOf } from "../../../test/support/secured-node.js";
 import { HeapProbe } from "./heap-probe.js";
 
 export const MODES = ["tls", "plaintext"] as const;

@@ -1,9 +1,8 @@
 /** Controls the process of one node across restarts. */
 
-import { type ChildProcess, spawn } from "node:child_process";
-import { appendFileSync, closeSync, openSync, readFileSync } from "node:fs";
-import { createInterface } from "node:readline";
-import { builtFile } from "../../../src/base/package-root.js";
+import type { ChildProcess } from "node:child_process";
+import { appendFileSync, readFileSync } from "node:fs";
+import { nodeFile, spawnNode } from "../../../test/support/spawn-node.js";
 import type { NodeAddresses } from "./host.js";
 
 /** A process exit that the harness did not request. */
@@ -17,7 +16,7 @@ interface NodeRun {
   readonly child: ChildProcess;
   /** Resolves to true if the node printed its ready line before exiting. */
   readonly ready: Promise<boolean>;
-  readonly ended: Promise<void>;
+  readonly ended: Promise<unknown>;
   isExitExpected: boolean;
 }
 
@@ -33,10 +32,6 @@ export interface ChaosNodeOptions {
 }
 
 const SHOWN_LOG_LINES = 15;
-
-/** The environment without the developer's LOGMR_ variables. */
-const environment = (): NodeJS.ProcessEnv =>
-  Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("LOGMR_")));
 
 export class ChaosNode {
   readonly index: number;
@@ -116,24 +111,16 @@ export class ChaosNode {
     const { addresses, command, flags, dataDir, name, logPath } = this.#options;
     const listeners = Object.entries(addresses).flatMap(([flag, address]) => [`--${flag}`, String(address)]);
     const own = [...listeners, "--name", name, "--data-dir", dataDir];
-    const all = [...command, process.execPath, builtFile("bin/logmr-node.js"), ...own, ...flags, ...onceFlags];
-    const [program = "", ...args] = all;
-    const log = openSync(logPath, "a");
-    const child = spawn(program, args, { stdio: ["ignore", "pipe", log], env: environment() });
-    closeSync(log);
-    const ended = new Promise<void>((resolve) => {
-      child.once("error", () => resolve());
-      child.once("exit", () => resolve());
-    });
-    const readyLine = new Promise<boolean>((resolve) => {
-      if (child.stdout === null) resolve(false);
-      else createInterface({ input: child.stdout }).once("line", () => resolve(true));
-    });
+    const options = { command: [...command, process.execPath, nodeFile()], logPath };
+    const { process: child, ready, ended } = spawnNode([...own, ...flags, ...onceFlags], options);
     const run: NodeRun = {
       child,
       ended,
       isExitExpected: false,
-      ready: Promise.race([readyLine, ended.then(() => false)]),
+      ready: ready.then(
+        () => true,
+        () => false,
+      ),
     };
     void ended.then(() => this.#ended(run));
     return run;

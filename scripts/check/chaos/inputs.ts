@@ -2,8 +2,8 @@
 
 import { copyFileSync, linkSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { DEFAULT_LOG_OPTIONS } from "../../generate/log/log-generator.js";
-import { ensureLog } from "../../generate/log/write-log.js";
+import { DEFAULT_LOG_OPTIONS } from "../../../test/support/logs/generator/log-generator.js";
+import { ensureLog } from "../../../test/support/logs/generator/write-log.js";
 
 export interface InputSizes {
   /** Size of the shared log, which is hard-linked under `copies` names. */

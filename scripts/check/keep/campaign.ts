@@ -12,8 +12,8 @@ import type { Gap } from "../../../src/job/gaps.js";
 import { SegmentArchive } from "../../../src/keep/segments/segment-archive.js";
 import { openDestination } from "../../../src/keep/stores/destination.js";
 import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
-import type { KeepCluster } from "../../../test/e2e/keep-cluster.js";
-import { eventually } from "../../../test/e2e/node-process.js";
+import type { KeepCluster } from "../../../test/support/clusters/keep-cluster.js";
+import { eventually } from "../../../test/support/polling.js";
 import { TimedWriter, type Write } from "./timed-writer.js";
 
 const NODES = ["web-1", "web-2", "web-3"] as const;

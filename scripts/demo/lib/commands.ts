@@ -1,11 +1,10 @@
 /** Runs `logmr` and `logmr-node` as child processes. */
 
-import { execFile, spawn } from "node:child_process";
-import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs";
+import { execFile } from "node:child_process";
+import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
-import { assert } from "../../../src/base/assert.js";
 import { builtFile } from "../../../src/base/package-root.js";
+import { freeListeners, spawnNode } from "../../../test/support/spawn-node.js";
 import { ScriptError } from "../../command-line.js";
 import type { Workspace } from "./workspace.js";
 
@@ -48,44 +47,36 @@ export async function startNode(
 ): Promise<LocalNode> {
   const directory = join(workspace.directory, options.name);
   mkdirSync(directory, { recursive: true });
-  const address = `${options.host ?? "127.0.0.1"}:0`;
-  const flags = ["--listen", address, "--grpc", address, "--http", address, ...(options.flags ?? [])];
+  const flags = [...freeListeners(options.host), ...(options.flags ?? [])];
   flags.push("--name", options.name, "--data-dir", directory);
   if (options.logs !== undefined)
     flags.push(options.isPrivate === true ? "--logs" : "--shared-logs", `web=${options.logs}`);
   flags.push("--threads", `${options.threads ?? 1}`);
   if (options.join !== undefined) flags.push("--join", options.join);
   const logPath = join(workspace.directory, `${options.name}.stderr`);
-  const log = openSync(logPath, "w");
-  const child = spawn(process.execPath, [builtFile("bin/logmr-node.js"), ...flags], {
-    stdio: ["ignore", "pipe", log],
-  });
-  closeSync(log);
+  const { process: child, ready, ended } = spawnNode(flags, { logPath, env: process.env });
   workspace.adopt(child);
-  const { stdout } = child;
-  assert(stdout !== null, "the node's output is piped");
-  const gone = new Promise<void>((resolve) => child.once("exit", () => resolve()));
-  const timeout = AbortSignal.timeout(READY_TIMEOUT_MS);
-  for await (const line of createInterface({ input: stdout, signal: timeout })) {
-    stdout.resume();
-    const { listen, grpc, http } = JSON.parse(line) as Pick<LocalNode, "listen" | "grpc" | "http">;
-    return {
-      name: options.name,
-      pid: child.pid ?? 0,
-      listen,
-      grpc,
-      http,
-      report: () => {
-        const end = child.exitCode ?? child.signalCode;
-        return `${options.name} ${end === null ? "is running" : `ended (${end})`}:\n${lastLines(logPath)}`;
-      },
-      kill: async (signal = "SIGKILL") => {
-        child.kill(signal);
-        await gone;
-      },
-    };
-  }
-  throw new DemoError(`${options.name} did not start:\n${lastLines(logPath)}`);
+  const timeout = setTimeout(() => child.kill("SIGKILL"), READY_TIMEOUT_MS);
+  const { listen, grpc, http } = await ready
+    .finally(() => clearTimeout(timeout))
+    .catch(() => {
+      throw new DemoError(`${options.name} did not start:\n${lastLines(logPath)}`);
+    });
+  return {
+    name: options.name,
+    pid: child.pid ?? 0,
+    listen,
+    grpc,
+    http,
+    report: () => {
+      const end = child.exitCode ?? child.signalCode;
+      return `${options.name} ${end === null ? "is running" : `ended (${end})`}:\n${lastLines(logPath)}`;
+    },
+    kill: async (signal = "SIGKILL") => {
+      child.kill(signal);
+      await ended;
+    },
+  };
 }
 
 function lastLines(path: string): string {

@@ -1,7 +1,7 @@
 /** The sample log for `npm start`. */
 
-import { DEFAULT_LOG_OPTIONS } from "./log-generator.js";
-import { ensureLog } from "./write-log.js";
+import { DEFAULT_LOG_OPTIONS } from "../../../test/support/logs/generator/log-generator.js";
+import { ensureLog } from "../../../test/support/logs/generator/write-log.js";
 
 const SAMPLE_BYTES = 20_000_000;
 

@@ -12,8 +12,8 @@ import { BEST_SIDE_ROW, SORT_ENTRY_BYTES } from "../../../src/engine/kernels/lay
 import { openPartial } from "../../../src/engine/partial/partial-format.js";
 import { partialSchemaOf } from "../../../src/engine/partial/partial-schema.js";
 import { mapPlanDigest } from "../../../src/engine/plan.js";
+import { hashKey } from "../../support/reference-hash.js";
 import { aggregate, bytesOf, field, plan, STATUS, scanned } from "../../unit/engine/plans.js";
-import { hashKey } from "./reference-hash.js";
 import { bestSideRow, type Candidate } from "./reference-side-rows.js";
 
 const PLACE_BYTES = 32;

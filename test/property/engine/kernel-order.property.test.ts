@@ -8,8 +8,8 @@ import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import type { SortKey } from "../../../src/engine/plan.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
+import { logText } from "../../support/log-text.js";
 import { memoryReader, wholeRange } from "../../unit/engine/plans.js";
-import { logText } from "./log-text.js";
 
 /** Keys and accumulators of every kind. The first have few distinct values, to produce many ties. */
 const SQL = `SELECT status = 200, status, url, remote_user, bytes / 3, time,

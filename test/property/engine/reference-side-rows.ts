@@ -1,7 +1,7 @@
 /** Reference implementations of the side-table kernels. */
 
 import { BEST_SIDE_ROW } from "../../../src/engine/kernels/layout.js";
-import { hashKey } from "./reference-hash.js";
+import { hashKey } from "../../support/reference-hash.js";
 
 const WORD_BITS = 64;
 const WORD_BYTES = 8;

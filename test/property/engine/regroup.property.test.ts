@@ -15,7 +15,7 @@ import {
 import { RowMerger } from "../../../src/engine/partial/row-merger.js";
 import { rowSchema } from "../../../src/engine/partial/row-schema.js";
 import type { ValueType } from "../../../src/engine/plan.js";
-import { hashKey } from "./reference-hash.js";
+import { hashKey } from "../../support/reference-hash.js";
 import { groupKeyOfSideRow } from "./reference-side-rows.js";
 
 interface SideRow {

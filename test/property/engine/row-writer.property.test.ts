@@ -10,8 +10,8 @@ import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import type { QueryPlan } from "../../../src/engine/plan.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
+import { logText } from "../../support/log-text.js";
 import { memoryReader, wholeRange } from "../../unit/engine/plans.js";
-import { logText } from "./log-text.js";
 
 const planOf = (sql: string): QueryPlan => compileQuery(sql, { nowMs: 0, fields: COMBINED.fields });
 

@@ -12,8 +12,8 @@ import type { QueryPlan } from "../../../src/engine/plan.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import type { Value } from "../../../src/job/result.js";
+import { logText } from "../../support/log-text.js";
 import { memoryReader, wholeRange } from "../../unit/engine/plans.js";
-import { logText } from "./log-text.js";
 import { naiveRow } from "./naive-map.js";
 
 const planOf = (sql: string): QueryPlan => compileQuery(sql, { nowMs: 0, fields: COMBINED.fields });

@@ -12,9 +12,9 @@ import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { ALL_BUCKETS, hashBuckets } from "../../../src/job/hash-bucket.js";
 import type { Value } from "../../../src/job/result.js";
+import { logText } from "../../support/log-text.js";
 import { aggregate, BYTES, field, memoryReader, plan, STATUS, TIME, wholeRange } from "../../unit/engine/plans.js";
 import { FIELDS } from "../../unit/sql/fields.js";
-import { logText } from "./log-text.js";
 
 const MAP = plan({
   keys: [field("url"), STATUS, field("remote_addr")],

@@ -8,8 +8,8 @@ import type { VertexRange } from "../../../src/engine/range-scanner.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { fieldsOfFormats } from "../../../src/sources/model/format-fields.js";
+import { logText } from "../../support/log-text.js";
 import { bytesOf, memoryReader, wholeRange } from "../../unit/engine/plans.js";
-import { logText } from "./log-text.js";
 
 const planOf = (sql: string): QueryPlan =>
   compileQuery(sql, { nowMs: 0, fields: fieldsOfFormats(["combined", "plain", "log4j"]) });

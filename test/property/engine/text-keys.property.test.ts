@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { ROW } from "../../../src/engine/kernels/layout.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
+import { hashKey } from "../../support/reference-hash.js";
 import { field, memoryReader, plan, wholeRange } from "../../unit/engine/plans.js";
-import { hashKey } from "./reference-hash.js";
 
 /** Keys whose lengths fall on every hashing and comparison boundary, and variants that differ in one byte. */
 const keys = fc

@@ -7,8 +7,8 @@ import { splitLines } from "../../../src/engine/formats/lines/lines.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
+import { logText } from "../../support/log-text.js";
 import { memoryReader, wholeRange } from "../../unit/engine/plans.js";
-import { logText } from "./log-text.js";
 
 test("every line is a row, empty, or unparsed", () => {
   const plan = compileQuery("SELECT _raw FROM unparsed()", { nowMs: 0, fields: COMBINED.fields });

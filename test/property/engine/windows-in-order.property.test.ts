@@ -11,8 +11,8 @@ import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import type { Value } from "../../../src/job/result.js";
+import { logText } from "../../support/log-text.js";
 import { memoryReader, wholeRange } from "../../unit/engine/plans.js";
-import { logText } from "./log-text.js";
 
 /** A value of every type is carried along: text, double, boolean, time. */
 const VALUES = "url, remote_user, bytes / 3 AS third, status = 200 AS good, time";

@@ -1,15 +1,15 @@
-import { mkdtempSync, rmSync, statSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { closeEnvironment, openEnvironment } from "../../../src/node/adapters/lmdb/environment.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 let directory = "";
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), "logmr-room-"));
+  directory = temporaryDirectory("room");
 });
-afterEach(() => rmSync(directory, { recursive: true }));
+afterEach(() => removeDirectory(directory));
 
 const write = fc.record({
   key: fc.nat({ max: 40 }).map((number) => `${number}`.repeat(1 + (number % 9))),

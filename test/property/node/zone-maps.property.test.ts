@@ -14,9 +14,9 @@ import { treeShapeOf } from "../../../src/job/manifest.js";
 import { rootOf } from "../../../src/job/tree.js";
 import { ZoneMaps } from "../../../src/node/driver/zone-maps.js";
 import type { ScanRange } from "../../../src/ports/executor.js";
+import { logText } from "../../support/log-text.js";
 import { manifestOf } from "../../unit/cluster/cluster-cores.js";
 import { aggregate, BYTES, call, field, literal, memoryReader, plan, STATUS, TIME } from "../../unit/engine/plans.js";
-import { logText } from "../engine/log-text.js";
 
 const kernels = Kernels.instantiate();
 

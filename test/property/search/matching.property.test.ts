@@ -1,15 +1,15 @@
 /** `search`, `tail` and a rule select the same records as an oracle that knows the decoded text of each record. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { phraseTerm } from "../../../src/engine/front/search.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 import { ruleMatches, searched, tailed } from "../../unit/search/matchers.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-matching-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory("matching");
+afterAll(() => removeDirectory(directory));
 
 const RECORDS = 40;
 const START_MS = Date.parse("2026-03-02T10:00:00Z");

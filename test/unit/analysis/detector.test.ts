@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { canJudge, findAnomalies, type Series } from "../../../src/analysis/anomaly/detector.js";
-import { RandomStream } from "../../sim/random-stream.js";
+import { RandomStream } from "../../support/random-stream.js";
 
 const MINUTE = 60_000;
 const DAY_MINUTES = 1440;

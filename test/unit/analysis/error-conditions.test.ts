@@ -1,12 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { whyLogs } from "../../../src/client/why-logs.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 import { logReportOf } from "../report/report-of.js";
 
-const root = mkdtempSync(join(tmpdir(), "logmr-error-words-"));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = temporaryDirectory("error-words");
+afterAll(() => removeDirectory(root));
 
 const timeOf = (second: number) => new Date(Date.UTC(2026, 2, 2, 10, 0, second)).toISOString();
 const anHourOf = (line: (second: number) => string) =>

@@ -1,5 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { MAX_GROUPS } from "../../../src/analysis/patterns/count-patterns.js";
@@ -8,9 +7,10 @@ import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { logPatterns } from "../../../src/client/log-patterns.js";
 import { parseSearch } from "../../../src/engine/front/search.js";
 import { searchPredicate } from "../../../src/engine/search/search-sql.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-patterns-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory("patterns");
+afterAll(() => removeDirectory(directory));
 
 function write(name: string, lines: readonly string[]): string {
   mkdirSync(dirname(join(directory, name)), { recursive: true });

@@ -1,6 +1,6 @@
 /** Spells one query in many ways. In a template, `[…]` marks an expression that may get parentheses, and `a|b` are synonyms. */
 
-import type { RandomStream } from "../../sim/random-stream.js";
+import type { RandomStream } from "../../support/random-stream.js";
 
 const GAPS = [" ", " ", " ", "\n", " /* from now(), limit 1 */ ", " -- it's not: group by $x\n"];
 

@@ -1,7 +1,6 @@
 /** Rules and logs for the tests of alert rules. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll } from "vitest";
 import { parseRules } from "../../../src/analysis/rules/parse-rules.js";
@@ -9,6 +8,7 @@ import type { RuleRequest, RunRuleQuery } from "../../../src/analysis/rules/rule
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import type { AlertRule } from "../../../src/job/alert-rule.js";
 import { inspectQuery, type QueryInputs } from "../../../src/planner/local/query-inputs.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 export const START_MS = Date.parse("2026-03-10T12:00:00Z");
 export const minute = (count: number): number => START_MS + count * 60_000;
@@ -22,8 +22,8 @@ export function ruleOf(keys: Readonly<Record<string, unknown>>): AlertRule {
 
 /** Writes a JSON log and returns a function that queries it, with the requests that it has answered. */
 export function logOf(records: readonly { readonly timeMs: number; readonly [key: string]: unknown }[]) {
-  const directory = mkdtempSync(join(tmpdir(), "logmr-rules-"));
-  afterAll(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = temporaryDirectory("rules");
+  afterAll(() => removeDirectory(directory));
   const path = join(directory, "app.log");
   const lines = records.map(({ timeMs, ...rest }) => `${JSON.stringify({ time: new Date(timeMs), ...rest })}\n`);
   writeFileSync(path, lines.join(""));

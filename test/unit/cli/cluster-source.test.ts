@@ -11,7 +11,7 @@ import { withoutContinued } from "../../../src/job/status.js";
 import { GrpcExchange } from "../../../src/node/adapters/grpc/peers/exchange.js";
 import { type GrpcServer, openGrpcServer } from "../../../src/node/adapters/grpc/services/server.js";
 import { answerWith } from "../node/answering-node.js";
-import { runningStatus } from "./running-status.js";
+import { runningStatus } from "../node/running-status.js";
 
 const QUERIES = {
   sql: "SELECT count(*) FROM logs",

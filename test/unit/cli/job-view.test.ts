@@ -4,7 +4,7 @@ import { jobView, ProgressRate } from "../../../src/cli/cluster/job-view.js";
 import { LiveStatus } from "../../../src/cli/cluster/live-status.js";
 import { RedrawnLines } from "../../../src/cli/output/redrawn-lines.js";
 import type { JobStatus } from "../../../src/job/status.js";
-import { runningStatus } from "./running-status.js";
+import { runningStatus } from "../node/running-status.js";
 
 class Screen extends Writable {
   readonly isTTY = true;

@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { needsDecoder, needsScanHelper } from "../../../src/cli/launch/prestart-threads.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const SQL = "SELECT count(*) FROM logs";
 let directory: string;
@@ -18,12 +18,12 @@ function fileOf(name: string, bytes: number): string {
 }
 
 beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), "logmr-ahead-"));
+  directory = temporaryDirectory("ahead");
   large = fileOf("large.log", 200_000_000);
   half = fileOf("half.log", 60_000_000);
   fileOf("large.log.gz", 200_000_000);
 });
-afterAll(() => rmSync(directory, { recursive: true }));
+afterAll(() => removeDirectory(directory));
 
 describe("a thread is prestarted", () => {
   test("for a large file", () => expect(needsScanHelper(["query", SQL, large])).toBe(true));

@@ -1,15 +1,15 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { openClient } from "../../../src/client/open-client.js";
 import { noteTexts } from "../../../src/job/note.js";
 import { buildReport } from "../../../src/report/build-report.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 import { APPLICATION_RECORDS, REQUEST_RECORDS, TIME_MS } from "../engine/formats/structured-lines.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-canonical-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory("canonical");
+afterAll(() => removeDirectory(directory));
 
 let fileCount = 0;
 

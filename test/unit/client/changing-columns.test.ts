@@ -1,15 +1,15 @@
 /** W3C logs whose columns change after the initial sample. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { DirectiveCache } from "../../../src/sources/catalog/directive-cache.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-columns-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory("columns");
+afterAll(() => removeDirectory(directory));
 
 const LINES = 20_000;
 const EARLY = `#Fields: c-ip sc-status\n${"192.0.2.7 200\n".repeat(LINES)}`;

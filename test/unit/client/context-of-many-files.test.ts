@@ -1,14 +1,14 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { searchLogs } from "../../../src/client/search/search-logs.js";
 import { parseSearch } from "../../../src/engine/front/search.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const [FILES, LINES] = [300, 30];
-const directory = mkdtempSync(join(tmpdir(), "logmr-context-"));
+const directory = temporaryDirectory("context");
 
-afterAll(() => rmSync(directory, { recursive: true }));
+afterAll(() => removeDirectory(directory));
 
 test("Each of many files gets the context of its own match, wherever that is", async () => {
   const expected = Array.from({ length: FILES }, (_, file) => {

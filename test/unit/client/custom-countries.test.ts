@@ -1,20 +1,20 @@
 /** A custom country database, used by all queries that share a scan. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { useCountriesOf } from "../../../src/client/local/own-countries.js";
-import { mmdbFile } from "../../mmdb-file.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
+import { mmdbFile } from "../../support/mmdb-file.js";
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), "logmr-countries-"));
+  directory = temporaryDirectory("countries");
 });
 afterEach(() => {
   useCountriesOf(undefined);
-  rmSync(directory, { recursive: true });
+  removeDirectory(directory);
 });
 
 test("every query of a scan uses the custom database", async () => {

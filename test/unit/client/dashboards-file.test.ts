@@ -1,20 +1,11 @@
-import {
-  lstatSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  utimesSync,
-  writeFileSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
+import { lstatSync, mkdirSync, readFileSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { FileStore } from "../../../src/client/dashboards/file-store.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-dashboards-"));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory("dashboards");
+afterAll(() => removeDirectory(directory));
 
 function storeWith(name: string, content: string | Buffer): FileStore {
   writeFileSync(join(directory, name), content);

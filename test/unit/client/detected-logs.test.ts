@@ -1,16 +1,16 @@
 /** Queries over logs whose format, encoding and time zone are detected. */
 
-import { mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { requestInZone } from "../../../src/engine/formats/detection/detect-custom.js";
 import { noteTexts } from "../../../src/job/note.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-detected-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory("detected");
+afterAll(() => removeDirectory(directory));
 
 interface Options {
   readonly format?: string | undefined;

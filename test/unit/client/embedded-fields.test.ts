@@ -1,11 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { indexNeedlesOf } from "../../../src/engine/front/sql.js";
 import { compileStage } from "../../../src/planner/compile-stage.js";
 import { RecordMatcher } from "../../../src/tail/record-matcher.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 import { ACCESS, query } from "./query-lines.js";
 
 const klog = (rest: string): string => `I0302 10:15:30.123456       7 main.go:17] ${rest}`;
@@ -16,8 +16,8 @@ const docker = (line: string): string =>
 const syslog = (line: string): string => `2026-03-02T10:15:30+00:00 box shop[7]: ${line}`;
 
 async function rowsOf(sql: string, ...logs: readonly (readonly string[])[]) {
-  const directory = mkdtempSync(join(tmpdir(), "logmr-embedded-"));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = temporaryDirectory("embedded");
+  onTestFinished(() => removeDirectory(directory));
   const files = logs.map((_, index) => join(directory, `${index}.log`));
   for (const [index, file] of files.entries()) writeFileSync(file, `${logs[index]?.join("\n")}\n`);
   return (await runLocalQuery({ sql, files, threads: 1 })).table.rows;

@@ -1,16 +1,16 @@
 /** Joins of two logs that are too large for a lookup, compared with a join in plain JavaScript. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { noteTexts } from "../../../src/job/note.js";
 import type { Value } from "../../../src/job/result.js";
-import { RandomStream } from "../../sim/random-stream.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
+import { RandomStream } from "../../support/random-stream.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-joins-"));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory("joins");
+afterAll(() => removeDirectory(directory));
 
 const write = (name: string, lines: readonly string[]): string => {
   const path = join(directory, name);

@@ -1,15 +1,15 @@
 /** JSON and logfmt with keys that do not occur in the initial sample. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
 import { explainLocalQuery } from "../../../src/client/local/explain.js";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-keys-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory("keys");
+afterAll(() => removeDirectory(directory));
 
 const LINES = 10_000;
 const LATE = LINES - 100;

@@ -1,13 +1,13 @@
 /** Logs that start with a hole, because a program kept writing at its old offset after logrotate truncated them. */
 
-import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync, writeSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { closeSync, openSync, writeFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-zeros-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory("zeros");
+afterAll(() => removeDirectory(directory));
 
 const lineOf = (n: number): string => `192.0.2.${n % 7} - - [02/Mar/2026:10:00:00 +0000] "GET /${n} HTTP/1.1" 200 5\n`;
 const LINES = 5000;

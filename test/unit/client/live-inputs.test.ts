@@ -1,7 +1,6 @@
 import {
   appendFileSync,
   copyFileSync,
-  mkdtempSync,
   readFileSync,
   renameSync,
   rmSync,
@@ -9,24 +8,24 @@ import {
   utimesSync,
   writeFileSync,
 } from "node:fs";
-import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { LiveInputs } from "../../../src/client/local/live-inputs.js";
 import { inspectInputs } from "../../../src/sources/local/inputs.js";
 import { withWholeLines } from "../../../src/sources/local/whole-lines.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 let directory: string;
 let log: string;
 
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), "logmr-followed-"));
+  directory = temporaryDirectory("followed");
   log = join(directory, "access.log");
   writeFileSync(log, "monday\n");
   writeFileSync(`${log}.9`, "last week\n");
 });
-afterEach(() => rmSync(directory, { recursive: true }));
+afterEach(() => removeDirectory(directory));
 
 const namesOf = async (logs: LiveInputs) => (await logs.files()).map((path) => basename(path));
 

@@ -1,17 +1,17 @@
 /** Queries a few lines as a log file, and has a line of each of several formats. */
 
-import { mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { noteTexts } from "../../../src/job/note.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 export const CANONICAL = "SELECT strftime(_time, '%Y-%m-%d %H:%M'), _level, _message";
 
 export async function query(lines: readonly string[], sql = CANONICAL, format?: string) {
-  const directory = mkdtempSync(join(tmpdir(), "logmr-mixed-"));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = temporaryDirectory("mixed");
+  onTestFinished(() => removeDirectory(directory));
   const path = join(directory, "test.log");
   writeFileSync(path, `${lines.join("\n")}\n`);
   utimesSync(path, new Date("2026-06-01"), new Date("2026-06-01"));

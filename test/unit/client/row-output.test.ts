@@ -1,15 +1,15 @@
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { closeSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { runLocalQuery, streamLocalQuery } from "../../../src/client/local/local-query.js";
 import { csvFormat } from "../../../src/client/text-formats.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const line = (row: number): string =>
   `10.0.0.1 - - [10/Oct/2024:13:00:00 +0000] "GET /${row} HTTP/1.1" 200 ${row} "-" "-"\n`;
 
 test("Rows of several files and chunks are written in order, and none remains in the table", async () => {
-  const directory = mkdtempSync(join(tmpdir(), "logmr-output-"));
+  const directory = temporaryDirectory("output");
   try {
     const files = [0, 1].map((file) => {
       const path = join(directory, `${file}.log`);
@@ -28,12 +28,12 @@ test("Rows of several files and chunks are written in order, and none remains in
     const { table } = await runLocalQuery(question);
     expect(readFileSync(written, "utf8")).toBe([...csvFormat(table)].join(""));
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    removeDirectory(directory);
   }
 });
 
 test("A closed output ends the query", async () => {
-  const directory = mkdtempSync(join(tmpdir(), "logmr-output-"));
+  const directory = temporaryDirectory("output");
   const path = join(directory, "a.log");
   writeFileSync(path, line(1));
   const descriptor = openSync(path, "r");
@@ -45,6 +45,6 @@ test("A closed output ends the query", async () => {
     });
   } finally {
     closeSync(descriptor);
-    rmSync(directory, { recursive: true, force: true });
+    removeDirectory(directory);
   }
 });

@@ -1,15 +1,15 @@
 /** A search for text detects only the files that can match. Its result must be that of a search that detects all. */
 
-import { mkdirSync, mkdtempSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, expect, test } from "vitest";
 import { searchLogs, withReachableLogs } from "../../../src/client/search/search-logs.js";
 import { type LogRecord, lineCondition, parseSearch } from "../../../src/engine/front/search.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
-const root = mkdtempSync(join(tmpdir(), "logmr-screen-"));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = temporaryDirectory("screen");
+afterAll(() => removeDirectory(root));
 const [directory, rotated] = [join(root, "mixed"), join(root, "rotated")];
 for (const path of [directory, rotated]) mkdirSync(path);
 

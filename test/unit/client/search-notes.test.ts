@@ -1,9 +1,9 @@
-import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { searchLogs } from "../../../src/client/search/search-logs.js";
 import { parseSearch } from "../../../src/engine/front/search.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const SYSLOG = {
   syslog: ["9.9s", "10.4s"].map((took) => `2026-03-02T10:15:30+00:00 box shop[7]: down host=db-1 took=${took}`),
@@ -44,8 +44,8 @@ test.each<[string, Readonly<Record<string, readonly string[]>>, number, readonly
   ["level:error", PODS, 1, ["unleveled-records"]],
   ["namespace:shop level:error", PODS, 1, []],
 ])("%s has the right matches and advice", async (text, logs, matches, codes) => {
-  const root = mkdtempSync(join(tmpdir(), "logmr-notes-"));
-  onTestFinished(() => rmSync(root, { recursive: true }));
+  const root = temporaryDirectory("notes");
+  onTestFinished(() => removeDirectory(root));
   for (const [name, lines] of Object.entries(logs)) {
     mkdirSync(dirname(join(root, name)), { recursive: true });
     writeFileSync(join(root, name), `${lines.join("\n")}\n`);
@@ -65,8 +65,8 @@ test.each([
   [{ timeZone: "UTC" }, 0],
   [{}, 0],
 ])("a search with %j of a log in local time has %i notes on its zone", async (times, count) => {
-  const root = mkdtempSync(join(tmpdir(), "logmr-notes-"));
-  onTestFinished(() => rmSync(root, { recursive: true }));
+  const root = temporaryDirectory("notes");
+  onTestFinished(() => removeDirectory(root));
   const [file, written] = [join(root, "app.log"), new Date("2026-03-02T19:12:48+05:30")];
   writeFileSync(file, "2026-03-02 19:12:48,051 - root - ERROR - no cart\n");
   utimesSync(file, written, written);
@@ -81,8 +81,8 @@ test.each([
   ["status >= 200", ["an operator was searched for as text; did you mean: status>=200"]],
   ["took:>1", []],
 ])("a count of %s has the advice of a search", async (text, advice) => {
-  const root = mkdtempSync(join(tmpdir(), "logmr-notes-"));
-  onTestFinished(() => rmSync(root, { recursive: true }));
+  const root = temporaryDirectory("notes");
+  onTestFinished(() => removeDirectory(root));
   writeFileSync(join(root, "app.log"), `${UNITS["app.log"].join("\n")}\n`);
   const request = { search: parseSearch(text), limit: 0, countsAll: true };
   const events = { onRecords: () => undefined, onCounts: () => undefined };

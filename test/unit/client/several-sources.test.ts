@@ -1,13 +1,13 @@
 /** Queries whose FROM clauses name different files. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-sources-"));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory("sources");
+afterAll(() => removeDirectory(directory));
 
 const fileOf = (name: string, text: string): string => {
   const path = join(directory, name);

@@ -1,13 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { explainLocalQuery } from "../../../src/client/local/explain.js";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import type { Value } from "../../../src/job/result.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-subqueries-"));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory("subqueries");
+afterAll(() => removeDirectory(directory));
 
 const write = (name: string, text: string): string => {
   const path = join(directory, name);

@@ -1,15 +1,15 @@
 /** Record columns that keep their text as written, and convert to numbers or timestamps where needed. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { noteTexts } from "../../../src/job/note.js";
 import type { Value } from "../../../src/job/result.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-text-values-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory("text-values");
+afterAll(() => removeDirectory(directory));
 
 function write(name: string, lines: readonly string[]): string {
   const path = join(directory, name);

@@ -1,14 +1,14 @@
 /** `--since` over logs with differently named timestamp columns, or none. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { noteTexts } from "../../../src/job/note.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-times-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory("times");
+afterAll(() => removeDirectory(directory));
 
 function write(name: string, lines: readonly string[]): string {
   const path = join(directory, name);

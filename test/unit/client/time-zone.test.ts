@@ -1,13 +1,13 @@
 /** Time zones in the kernels, in the finish phase, and according to the JavaScript runtime. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { scalarFunction } from "../../../src/engine/functions/catalog.js";
 import { timeZoneNamed } from "../../../src/engine/time/time-zone.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 /** Zones with 30 minutes of daylight saving time, with none, with abolished DST, and in the southern hemisphere. */
 const ZONES = ["Europe/Berlin", "Australia/Lord_Howe", "Asia/Kolkata", "America/Sao_Paulo", "America/St_Johns"];
@@ -21,11 +21,11 @@ const HOURS = [...Array(72).keys()].flatMap((hour) =>
 let folder = "";
 let path = "";
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "logmr-zones-"));
+  folder = temporaryDirectory("zones");
   path = join(folder, "hours.csv");
   writeFileSync(path, `time,n\n${HOURS.map((ms) => `${new Date(ms).toISOString()},1\n`).join("")}`);
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => removeDirectory(folder));
 
 const runQuery = async (sql: string, timeZone: string): Promise<readonly (readonly unknown[])[]> =>
   (await runLocalQuery({ sql, files: [path], threads: 1, timeZone })).table.rows;

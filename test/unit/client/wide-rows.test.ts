@@ -1,11 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-wide-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory("wide");
+afterAll(() => removeDirectory(directory));
 
 function write(name: string, lines: readonly string[]): string {
   const path = join(directory, name);

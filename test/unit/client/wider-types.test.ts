@@ -1,16 +1,16 @@
 /** Values that do not fit the type inferred from a file's sample give the result for the wider type. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { exceedsEncoded } from "../../../src/cluster/job/result-codec.js";
 import { noteTexts } from "../../../src/job/note.js";
 import type { Value } from "../../../src/job/result.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-wider-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory("wider");
+afterAll(() => removeDirectory(directory));
 
 /** Larger than the initial sample. */
 const FILLER = "x".repeat(150_000);

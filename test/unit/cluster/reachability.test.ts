@@ -4,7 +4,7 @@ import type { Member, View } from "../../../src/cluster/member.js";
 import { protocolWith } from "../../../src/cluster/protocol.js";
 import type { BlockedPort, PortProblem } from "../../../src/cluster/reachability/blocked-port.js";
 import { Reachability, type ReachInput } from "../../../src/cluster/reachability/reachability.js";
-import { RandomStream } from "../../sim/random-stream.js";
+import { RandomStream } from "../../support/random-stream.js";
 
 const TICK_MS = 250;
 

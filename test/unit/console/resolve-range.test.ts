@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { withRange } from "../../../src/console/explore/resolve-range.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const MINUTE_MS = 60_000;
 
@@ -11,8 +11,8 @@ test.each([
   ["have ended", [-400, -230, -200], [-230, -200]],
   ["have a line from the future", [-200, -30, 120], [-30, 120]],
 ])("The last hour of logs that %s has their latest lines", async (_, minutes, expected) => {
-  const directory = mkdtempSync(join(tmpdir(), "logmr-range-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory("range");
+  onTestFinished(() => removeDirectory(directory));
   const nowMs = Date.now();
   const timeOf = (minute: number) => nowMs + minute * MINUTE_MS;
   const lines = minutes.map((minute) => `${JSON.stringify({ time: new Date(timeOf(minute)), message: "up" })}\n`);

@@ -1,5 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
@@ -7,6 +6,7 @@ import { LocalQueryClient } from "../../../src/client/local/local-client.js";
 import { fieldTerm, phraseTerm, withTerm, withValue } from "../../../src/engine/search/edit-search.js";
 import { parseSearch } from "../../../src/engine/search/parse-search.js";
 import { searchPredicate } from "../../../src/engine/search/search-sql.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 test.each([
   ["", "node:a", false, "node:a"],
@@ -43,8 +43,8 @@ test("a name or value never becomes search syntax", () => {
 test("each field term matches its own record, in a scan of records() that all terms share", async () => {
   const values = ["", "OR", "a*", "ab", "AB", "/x/", "a b", "a\nb", "a\\", '"', "100%", "[1 TO 2]", "é", "1", "01"];
   const name = "it's a `key`";
-  const directory = mkdtempSync(join(tmpdir(), "logmr-terms-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory("terms");
+  onTestFinished(() => removeDirectory(directory));
   const file = join(directory, "app.log");
   writeFileSync(file, `${values.map((value) => JSON.stringify({ [name]: value })).join("\n")}\nnot JSON\n`);
   const count = (text: string): string => `SELECT count(*) FROM records() WHERE ${searchPredicate(parseSearch(text))}`;

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import type { Value } from "../../../src/job/result.js";
-import { REAL_LOGS } from "../../real-logs.js";
+import { REAL_LOGS } from "../../support/real-logs.js";
 import { aggregate, BYTES, call, field, literal, plan, run, STATUS, scanned, sortedTable, TIME } from "./plans.js";
 
 const file = join(REAL_LOGS, "apache_combined_10k.log");

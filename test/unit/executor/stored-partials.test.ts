@@ -1,9 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
-import { DEFAULT_LOG_OPTIONS, generateLog } from "../../../scripts/generate/log/log-generator.js";
 import type { VertexKey } from "../../../src/base/ids.js";
 import { COMBINED } from "../../../src/engine/formats/definitions/known/access-log.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
@@ -17,10 +15,12 @@ import { absorbAll, absorbBucket, writePartial } from "../../../src/executor/sto
 import { ALL_BUCKETS } from "../../../src/job/hash-bucket.js";
 import type { WrittenPartial } from "../../../src/ports/stored-partial.js";
 import { SealedFileWriter } from "../../../src/runtime/sealed-file.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
+import { DEFAULT_LOG_OPTIONS, generateLog } from "../../support/logs/generator/log-generator.js";
 import { aggregate, BYTES, field, memoryReader, plan, STATUS, wholeRange } from "../engine/plans.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-stored-"));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory("stored");
+afterAll(() => removeDirectory(directory));
 
 const options = { ...DEFAULT_LOG_OPTIONS, seed: 3, length: { bytes: 2_000_000 } };
 const LOG = Buffer.concat([...generateLog(options)].map((block) => Buffer.from(block)));

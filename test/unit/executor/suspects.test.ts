@@ -1,9 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { AttemptNotes, NoteWriter } from "../../../src/executor/isolation/attempt-notes.js";
 import { type RegistryFile, SuspectRegistry } from "../../../src/executor/isolation/suspect-registry.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const PIECE = { id: "0f", file: "web:a.log", start: 0, end: 10 };
 const OTHER = { ...PIECE, id: "1f", start: 10, end: 20 };
@@ -12,12 +12,12 @@ let directory = "";
 let warnings: unknown[] = [];
 let file: RegistryFile;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), "logmr-suspects-"));
+  directory = temporaryDirectory("suspects");
   warnings = [];
   const log = { warn: (fields: unknown) => warnings.push(fields) };
   file = { path: join(directory, "quarantine.json"), version: "1", log };
 });
-afterEach(() => rmSync(directory, { recursive: true }));
+afterEach(() => removeDirectory(directory));
 
 const dieAlone = (registry: SuspectRegistry, times: number): void => {
   for (let time = 0; time < times; time += 1) registry.crashedInIsolation(PIECE, "it died of SIGSEGV");

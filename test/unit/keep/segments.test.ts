@@ -1,5 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { keptDirectory } from "../../../src/keep/keep-settings.js";
@@ -12,6 +11,7 @@ import { encodeFrame, writeSegment } from "../../../src/keep/segments/write-segm
 import { SteadyTime } from "../../../src/keep/steady-time.js";
 import { DirectoryStore } from "../../../src/keep/stores/directory-store.js";
 import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const DAY_MS = 86_400_000;
 const LIMITS = { ageMs: DAY_MS, maxBytes: 2 ** 30 };
@@ -20,10 +20,10 @@ const at = (wallMs: number): SteadyTime => new SteadyTime({ nowMs: () => 0, wall
 
 let directory: string;
 beforeEach(async () => {
-  directory = mkdtempSync(join(tmpdir(), "logmr-segments-"));
+  directory = temporaryDirectory("segments");
   await loadZstd();
 });
-afterEach(() => rmSync(directory, { recursive: true }));
+afterEach(() => removeDirectory(directory));
 
 const storeAt = (name: string): DirectoryStore => new DirectoryStore(join(directory, name));
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { GrpcExchange } from "../../../src/node/adapters/grpc/peers/exchange.js";
 import { openGrpcServer } from "../../../src/node/adapters/grpc/services/server.js";
-import { reflectService } from "../../e2e/reflection-client.js";
+import { reflectService } from "../../support/reflection-client.js";
 import { answerWith } from "./answering-node.js";
 
 test("A node is healthy only while it serves clients, and still responds to health checks afterward", async () => {

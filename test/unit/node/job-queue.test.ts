@@ -5,7 +5,7 @@ import type { FinishedJob, SubmitRefusal } from "../../../src/node/node-service.
 import { JobQueue } from "../../../src/node/queue/job-queue.js";
 import { processClock } from "../../../src/runtime/clock.js";
 import type { QueueMessage } from "../../../src/transport/nats/broker.js";
-import { runningStatus } from "../cli/running-status.js";
+import { runningStatus } from "./running-status.js";
 
 const COMPLETED: FinishedJob = {
   status: { ...runningStatus, state: "COMPLETED" },

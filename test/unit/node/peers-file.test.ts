@@ -1,18 +1,18 @@
-import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { deleteDefaultName, resolveName } from "../../../src/node/data-dir/node-name.js";
 import { readPeersFile, watchPeersFile } from "../../../src/node/data-dir/peers-file.js";
 import { ConfigError } from "../../../src/node/settings/config.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 let directory = "";
 const path = (): string => join(directory, "peers");
 
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), "logmr-peers-"));
+  directory = temporaryDirectory("peers");
 });
-afterEach(() => rmSync(directory, { recursive: true }));
+afterEach(() => removeDirectory(directory));
 
 describe("a peers file", () => {
   test("has one address per line, and may have comments", () => {

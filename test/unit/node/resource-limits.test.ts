@@ -1,10 +1,11 @@
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { availableParallelism, tmpdir, totalmem } from "node:os";
+import { mkdtempSync, readdirSync } from "node:fs";
+import { availableParallelism, totalmem } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import type { JobId } from "../../../src/base/ids.js";
 import { OutOfMemoryGuard } from "../../../src/node/out-of-memory-guard.js";
 import { availableCpus, availableMemoryBytes, type ReadText } from "../../../src/runtime/cgroup-limits.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const reading =
   (files: Readonly<Record<string, string>>): ReadText =>
@@ -49,8 +50,8 @@ describe("cgroup limits", () => {
 });
 
 describe("after an unclean exit", () => {
-  const root = mkdtempSync(join(tmpdir(), "logmr-oom-"));
-  afterAll(() => rmSync(root, { recursive: true }));
+  const root = temporaryDirectory("oom");
+  afterAll(() => removeDirectory(root));
   const [JOB, OTHER] = ["job" as JobId, "other" as JobId];
   const guardIn = (directory: string, bootId: string, oomKills: number, limit = "1000000"): OutOfMemoryGuard => {
     const kernel = { "/proc/sys/kernel/random/boot_id": bootId, "/proc/vmstat": `pgfault 9\noom_kill ${oomKills}\n` };

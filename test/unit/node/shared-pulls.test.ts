@@ -4,7 +4,7 @@ import { ExchangeClient, type PullManyResponse } from "../../../src/generated/lo
 import { GrpcExchange } from "../../../src/node/adapters/grpc/peers/exchange.js";
 import { pullToWire } from "../../../src/node/adapters/grpc/peers/pull-client.js";
 import { openGrpcServer } from "../../../src/node/adapters/grpc/services/server.js";
-import { refuseAll, SLICE_REQUEST } from "../../contract/exchange-pair.js";
+import { refuseAll, SLICE_REQUEST } from "../../support/exchange-pair.js";
 
 /** The messages that a node sends for one small partial. */
 async function messagesFor(takesEnd: boolean): Promise<readonly PullManyResponse[]> {

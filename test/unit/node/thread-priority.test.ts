@@ -1,12 +1,12 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { getPriority, tmpdir } from "node:os";
-import { join } from "node:path";
+import { readdirSync, readFileSync } from "node:fs";
+import { getPriority } from "node:os";
 import { afterAll, expect, test } from "vitest";
 import { ThreadPool } from "../../../src/executor/thread-pool.js";
 import { warmThreads } from "../../../src/node/warm-threads.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-priority-"));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory("priority");
+afterAll(() => removeDirectory(directory));
 
 /** The niceness of each thread of this process, which is the 17th field after its parenthesized name. */
 const nicenesses = (): readonly number[] =>

@@ -1,5 +1,4 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { VertexKey } from "../../../src/base/ids.js";
@@ -7,15 +6,16 @@ import { sealValue } from "../../../src/base/sealed-value.js";
 import { type OpenedStore, openLmdbStore } from "../../../src/node/adapters/lmdb/store.js";
 import type { VertexCacheOptions } from "../../../src/node/adapters/lmdb/vertex-cache.js";
 import type { StoredPartial } from "../../../src/ports/stored-partial.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const PARTIAL = Buffer.alloc(100_000, "a large partial ");
 const key = (name: string): VertexKey => name as VertexKey;
 
 let dataDir = "";
 beforeEach(() => {
-  dataDir = mkdtempSync(join(tmpdir(), "logmr-files-"));
+  dataDir = temporaryDirectory("files");
 });
-afterEach(() => rmSync(dataDir, { recursive: true }));
+afterEach(() => removeDirectory(dataDir));
 
 type Opened = OpenedStore["store"];
 

@@ -1,14 +1,14 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { AttemptNotes } from "../../../src/executor/isolation/attempt-notes.js";
 import { ThreadPool } from "../../../src/executor/thread-pool.js";
 import { warmThreads, warmUpLines } from "../../../src/node/warm-threads.js";
 import type { Executor, PartialHandle, ScanTask } from "../../../src/ports/executor.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-warm-"));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory("warm");
+afterAll(() => removeDirectory(directory));
 
 /** A pool whose scans are given to `scan`. */
 function poolOf(threads: number, scan: (task: ScanTask) => Error | undefined): Executor {

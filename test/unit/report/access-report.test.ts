@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { DEFAULT_LOG_OPTIONS, generateLog } from "../../../scripts/generate/log/log-generator.js";
 import { displayWidth } from "../../../src/base/safe-text.js";
 import { renderJson } from "../../../src/report/json-report.js";
 import type { AccessReport } from "../../../src/report/report-model.js";
 import { tableOfRows } from "../../../src/report/report-tables.js";
 import { renderTerminal } from "../../../src/report/terminal/terminal-report.js";
+import { DEFAULT_LOG_OPTIONS, generateLog } from "../../support/logs/generator/log-generator.js";
 import { reportOf } from "./report-of.js";
 
 const LOG = `10.0.0.1 - - [02/Mar/2026:00:00:08 +0000] "GET / HTTP/1.1" 200 1500 "-" "Firefox/128.0 (Windows)"

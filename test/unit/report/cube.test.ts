@@ -1,9 +1,9 @@
 import { inflateRawSync } from "node:zlib";
 import { beforeAll, describe, expect, it } from "vitest";
-import { DEFAULT_LOG_OPTIONS, generateLog } from "../../../scripts/generate/log/log-generator.js";
 import type { Cube, CubeTable, TableName } from "../../../src/report/cube/cube.js";
 import { encodeCube } from "../../../src/report/cube/encode-cube.js";
 import type { AccessReport } from "../../../src/report/report-model.js";
+import { DEFAULT_LOG_OPTIONS, generateLog } from "../../support/logs/generator/log-generator.js";
 import { pageOf } from "./report-of.js";
 
 const decoded = (text: string): Cube => JSON.parse(inflateRawSync(Buffer.from(text, "base64")).toString());

@@ -1,7 +1,6 @@
 /** Builds the report of a combined-format text with the real engine. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { RunQuery } from "../../../src/analysis/run-query.js";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
@@ -16,6 +15,7 @@ import type { LogSample } from "../../../src/report/speculation.js";
 import { inspectInputs } from "../../../src/sources/local/inputs.js";
 import { samplePieces } from "../../../src/sources/local/sampled-inputs.js";
 import { fieldsOfFormats } from "../../../src/sources/model/format-fields.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const FORMAT = "combined";
 
@@ -84,7 +84,7 @@ async function withRunner<Collected>(
   collect: (run: RunQuery, options: ReportOptions, log: string) => Promise<Collected>,
   format = FORMAT,
 ): Promise<Collected> {
-  const directory = mkdtempSync(join(tmpdir(), "logmr-report-of-"));
+  const directory = temporaryDirectory("report-of");
   const log = join(directory, "access.log");
   const run: RunQuery = ({ sql, also }) => resultsOf({ sql, also, files: [log], format });
   try {
@@ -101,7 +101,7 @@ async function withRunner<Collected>(
       log,
     );
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    removeDirectory(directory);
   }
 }
 

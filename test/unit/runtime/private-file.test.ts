@@ -1,5 +1,4 @@
-import { closeSync, fstatSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { closeSync, fstatSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, afterEach, describe, expect, test } from "vitest";
@@ -19,9 +18,10 @@ import { SpillFile } from "../../../src/runtime/spill-file.js";
 import { readRange } from "../../../src/sources/files/read-at.js";
 import { spoolText } from "../../../src/sources/follow/file-text.js";
 import { SAMPLE_BYTES } from "../../../src/sources/reading/sample.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-private-"));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory("private");
+afterAll(() => removeDirectory(directory));
 afterEach(() => useDataKey(undefined));
 
 const KEY = randomKey();

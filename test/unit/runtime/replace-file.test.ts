@@ -1,14 +1,14 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { replaceFile } from "../../../src/runtime/replace-file.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), "logmr-replace-"));
+  directory = temporaryDirectory("replace");
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
+afterEach(() => removeDirectory(directory));
 
 test("A file is replaced atomically, with the requested mode", () => {
   const path = join(directory, "key");

@@ -1,15 +1,15 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { withPredicate } from "../../../src/analysis/search/with-predicate.js";
 import { openClient } from "../../../src/client/open-client.js";
 import { clusterScope, parseSearch, SearchCompiler } from "../../../src/engine/front/search.js";
 import { OWN_REVISIONS } from "../../../src/planner/revisions/own-revisions.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 import { ruleMatches, searched, tailed } from "./matchers.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-fields-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory("fields");
+afterAll(() => removeDirectory(directory));
 
 function write(name: string, text: string): string {
   const path = join(directory, name);

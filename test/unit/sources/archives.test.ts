@@ -1,5 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
@@ -9,10 +8,11 @@ import { noteTexts } from "../../../src/job/note.js";
 import type { FileDescription, OpenOutcome } from "../../../src/ports/source-catalog.js";
 import { DirectoryCatalog } from "../../../src/sources/catalog/directory-catalog.js";
 import { isTar, tarMembers } from "../../../src/sources/decoding/tar.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 import { tarOf } from "./tar-archive.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-archives-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory("archives");
+afterAll(() => removeDirectory(directory));
 
 const write = (name: string, bytes: Uint8Array): string => {
   writeFileSync(join(directory, name), bytes);

@@ -1,13 +1,13 @@
 /** Gives each test of the importing file a new directory of logs, and a catalog that offers it as "web". */
 
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach } from "vitest";
 import type { ManifestFile } from "../../../src/job/manifest.js";
 import { foldDigests, spanRangeLevel } from "../../../src/job/vertex-key.js";
 import type { DescribeRequest, FileDescription } from "../../../src/ports/source-catalog.js";
 import { DirectoryCatalog } from "../../../src/sources/catalog/directory-catalog.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 export let parent = "";
 export let logs = "";
@@ -22,7 +22,7 @@ export function setWallMs(timeMs: number): void {
 }
 
 beforeEach(() => {
-  parent = mkdtempSync(join(tmpdir(), "logmr-catalog-"));
+  parent = temporaryDirectory("catalog");
   logs = join(parent, "logs");
   mkdirSync(join(logs, "deep/deeper"), { recursive: true });
   wallMs = Date.now() + 3_600_000;
@@ -30,7 +30,7 @@ beforeEach(() => {
 });
 afterEach(async () => {
   await catalog.close();
-  rmSync(parent, { recursive: true });
+  removeDirectory(parent);
 });
 
 export const describeGlob = (

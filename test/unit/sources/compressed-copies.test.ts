@@ -1,20 +1,20 @@
-import { appendFileSync, closeSync, mkdtempSync, openSync, rmSync, utimesSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { appendFileSync, closeSync, openSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { constants, gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { noteTexts } from "../../../src/job/note.js";
 import { CompressedCopies, type CopyVerdict } from "../../../src/sources/duplicates/compressed-copies.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 import { COMPRESSED, ORIGINAL_TEXT } from "./compressed-text.js";
 
 let directory = "";
 let copies: CompressedCopies;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), "logmr-copies-"));
+  directory = temporaryDirectory("copies");
   copies = new CompressedCopies();
 });
-afterEach(() => rmSync(directory, { recursive: true }));
+afterEach(() => removeDirectory(directory));
 
 const at = (name: string): string => join(directory, name);
 

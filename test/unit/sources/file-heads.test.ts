@@ -1,12 +1,12 @@
-import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { crc32, gzipSync } from "node:zlib";
 import { afterAll, expect, test } from "vitest";
 import { type FileHead, helpReadHeads, readHeads } from "../../../src/sources/sampling/file-heads.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-heads-"));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory("heads");
+afterAll(() => removeDirectory(directory));
 
 const LINE = '10.0.0.1 - - [10/Oct/2024:13:55:36 +0000] "GET / HTTP/1.1" 200 7 "-" "agent"\n';
 

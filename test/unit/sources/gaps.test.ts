@@ -1,5 +1,4 @@
 import * as fs from "node:fs";
-import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -13,7 +12,7 @@ import { SourceCensus } from "../../../src/sources/gaps/source-census.js";
 const START_MS = Date.UTC(2026, 2, 2);
 let root: string;
 beforeEach(() => {
-  root = fs.mkdtempSync(join(tmpdir(), "logmr-gaps-"));
+  root = fs.temporaryDirectory("gaps");
 });
 afterEach(() => fs.rmSync(root, { recursive: true }));
 

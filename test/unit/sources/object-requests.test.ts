@@ -1,13 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { proxyFor } from "../../../src/sources/objects/proxy.js";
 import { RequestLimiter } from "../../../src/sources/objects/request-limiter.js";
 import { loadS3Settings } from "../../../src/sources/objects/s3-settings.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-profiles-"));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory("profiles");
+afterAll(() => removeDirectory(directory));
 const FILES = { AWS_CONFIG_FILE: join(directory, "config"), AWS_SHARED_CREDENTIALS_FILE: join(directory, "absent") };
 writeFileSync(
   FILES.AWS_CONFIG_FILE,

@@ -4,7 +4,6 @@ import {
   appendFileSync,
   closeSync,
   existsSync,
-  mkdtempSync,
   openSync,
   readFileSync,
   renameSync,
@@ -14,7 +13,6 @@ import {
   utimesSync,
   writeFileSync,
 } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { gunzipSync, gzipSync } from "node:zlib";
@@ -23,10 +21,11 @@ import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import type { ManifestFile } from "../../../src/job/manifest.js";
 import type { FileDescription, OpenOutcome } from "../../../src/ports/source-catalog.js";
 import { DirectoryCatalog } from "../../../src/sources/catalog/directory-catalog.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-rotated-"));
+const directory = temporaryDirectory("rotated");
 const at = (name: string): string => join(directory, name);
-const dataDir = mkdtempSync(join(tmpdir(), "logmr-data-"));
+const dataDir = temporaryDirectory("data");
 let catalog: DirectoryCatalog;
 beforeAll(() => {
   const clock = { nowMs: () => performance.now(), wallMs: () => Date.now() };
@@ -34,8 +33,8 @@ beforeAll(() => {
 });
 afterAll(async () => {
   await catalog.close();
-  rmSync(dataDir, { recursive: true });
-  rmSync(directory, { recursive: true });
+  removeDirectory(dataDir);
+  removeDirectory(directory);
 });
 
 const linesOf = (name: string): readonly string[] => Array.from({ length: 2_000 }, (_, index) => `${name} ${index}`);

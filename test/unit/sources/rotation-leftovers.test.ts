@@ -1,13 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, expect, test } from "vitest";
 import { ConfinedDirectory } from "../../../src/sources/files/confined-directory.js";
 import { inspectInputs } from "../../../src/sources/local/inputs.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-leftovers-"));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory("leftovers");
+afterAll(() => removeDirectory(directory));
 
 const ROTATED = "0.log.20260302-101010";
 const LEFTOVER = `${ROTATED}.tmp`;

@@ -1,10 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { inspectInputs } from "../../../src/sources/local/inputs.js";
 import { samplePieces } from "../../../src/sources/local/sampled-inputs.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const MIB = 1024 * 1024;
 const line = (second: number): string =>
@@ -14,7 +14,7 @@ describe("the sample of large logs", () => {
   let folder: string;
 
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), "logmr-sampled-"));
+    folder = temporaryDirectory("sampled");
     mkdirSync(join(folder, "several"));
     for (const [index, name] of ["a.log", "b.log", "c.log"].entries()) {
       const inner = line(10 + index).repeat((20 * MIB) / line(10).length);
@@ -22,7 +22,7 @@ describe("the sample of large logs", () => {
     }
   });
 
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  afterAll(() => removeDirectory(folder));
 
   it("has the first and the last line of each file, and a small part of the rest", async () => {
     const inputs = await inspectInputs([join(folder, "several")]);

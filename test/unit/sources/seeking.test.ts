@@ -1,13 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { type SeekableFile, seekOffsets } from "../../../src/planner/seek-offsets.js";
 import { fileLocator } from "../../../src/sources/reading/open-reader.js";
 import { seekTime } from "../../../src/sources/sampling/seek-time.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-seek-"));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryDirectory("seek");
+afterAll(() => removeDirectory(directory));
 
 const START_MS = Date.parse("2026-03-02T00:00:00Z");
 const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];

@@ -1,5 +1,4 @@
-import { appendFileSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { appendFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { expect, onTestFinished, test } from "vitest";
@@ -7,6 +6,7 @@ import { localPlace } from "../../../src/sources/follow/log-place.js";
 import { CONTINUATION_MS } from "../../../src/tail/complete-records.js";
 import { followFeed } from "../../../src/tail/feed.js";
 import { followStream } from "../../../src/tail/stdin-feed.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const QUERY = { search: "", inputs: [], format: undefined, before: 0, after: 0 };
 const LONG = "x".repeat(100_000);
@@ -21,14 +21,14 @@ test.each<[string, { before?: string; isIdle?: true; appended: string }, readonl
   ["a long half line", { before: `old\n${LONG}`, isIdle: true, appended: "y\n" }, [`${LONG}y`]],
   ["an old line without a newline", { before: "older\nold", isIdle: true, appended: "\none\n" }, ["one"]],
 ])("a feed delivers the new lines of a log with %s", async (_name, { before, isIdle, appended }, expected) => {
-  const directory = mkdtempSync(join(tmpdir(), "logmr-feed-"));
+  const directory = temporaryDirectory("feed");
   const log = join(directory, "app.log");
   if (before !== undefined) writeFileSync(log, before);
   if (isIdle) utimesSync(log, new Date(2020, 0), new Date(2020, 0));
   const ended = new AbortController();
   onTestFinished(() => {
     ended.abort();
-    rmSync(directory, { recursive: true });
+    removeDirectory(directory);
   });
   const feed = followFeed(localPlace([directory]), { query: QUERY, cursor: undefined }, directory, ended.signal);
   await feed.next();
@@ -49,7 +49,7 @@ test("lines on standard input may end with carriage returns", async () => {
 });
 
 test("a feed waits for the rest of a line that a container runtime split", async () => {
-  const directory = mkdtempSync(join(tmpdir(), "logmr-feed-"));
+  const directory = temporaryDirectory("feed");
   const log = join(directory, "0.log");
   const [part, rest] = ["2026-03-02T10:15:31Z stdout P split in", "2026-03-02T10:15:32Z stdout F  two"];
   writeFileSync(log, "2026-03-02T10:15:30Z stdout F old\n");
@@ -61,7 +61,7 @@ test("a feed waits for the rest of a line that a container runtime split", async
   onTestFinished(() => {
     clearTimeout(writer);
     ended.abort();
-    rmSync(directory, { recursive: true });
+    removeDirectory(directory);
   });
   const lines: string[] = [];
   for await (const { records } of feed) if (lines.push(...records.map(({ raw }) => raw)) > 0) break;

@@ -1,7 +1,7 @@
 import { describe, expect, it, test } from "vitest";
 import { CountryTable } from "../../../../src/engine/countries/country-table.js";
 import { readMmdb } from "../../../../src/engine/countries/read-mmdb.js";
-import { type MmdbOptions, mmdbFile, v4Bits } from "../../../mmdb-file.js";
+import { type MmdbOptions, mmdbFile, v4Bits } from "../../../support/mmdb-file.js";
 
 const TEN = "00001010";
 const iso = (code: string) => ({ continent: { code: "EU" }, country: { geoname_id: 7, iso_code: code } });

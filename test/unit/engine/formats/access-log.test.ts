@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { detectFormat } from "../../../../src/engine/formats/detection/detect-format.js";
 import { Kernels } from "../../../../src/engine/kernels/kernels.js";
 import { VertexAccumulator } from "../../../../src/engine/vertex-accumulator.js";
-import { RandomStream } from "../../../sim/random-stream.js";
+import { RandomStream } from "../../../support/random-stream.js";
 import { aggregate, bytesOf, field, memoryReader, plan, tableOf, wholeRange } from "../plans.js";
 
 type Head = readonly [text: string, host: string | null, client: string | null, user: string | null];

@@ -5,7 +5,7 @@ import { Kernels } from "../../../../src/engine/kernels/kernels.js";
 import { VertexAccumulator } from "../../../../src/engine/vertex-accumulator.js";
 import { formatOfSegments, formatWithin, segmentsOf } from "../../../../src/job/format-segments.js";
 import { findDirectives } from "../../../../src/sources/sampling/find-directives.js";
-import { RandomStream } from "../../../sim/random-stream.js";
+import { RandomStream } from "../../../support/random-stream.js";
 import { bytesOf, field, memoryReader, plan, TIME, tableOf, wholeRange } from "../plans.js";
 
 const COLUMNS = ["date time c-ip sc-status", "date time sc-status sc-bytes c-ip", "time c-ip sc-bytes date", "c-ip"];

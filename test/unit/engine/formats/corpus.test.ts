@@ -8,14 +8,14 @@
  * A new heuristic needs a new case. Format strings are part of cache keys, so review every change to one.
  */
 
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runLocalQuery } from "../../../../src/client/local/local-query.js";
 import { parseSpec, printSpec } from "../../../../src/engine/formats/model/spec-syntax.js";
 import { plainText } from "../../../../src/engine/front/display.js";
 import { doubtsOf, resolveFormat } from "../../../../src/engine/front/formats.js";
+import { removeDirectory, temporaryDirectory } from "../../../support/directories.js";
 
 interface CaseOptions {
   readonly modified?: string;
@@ -25,8 +25,8 @@ interface CaseOptions {
 const CORPUS = join(import.meta.dirname, "corpus");
 const DEFAULT_MODIFIED = "2026-06-01T00:00:00Z";
 
-const directory = mkdtempSync(join(tmpdir(), "logmr-corpus-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryDirectory("corpus");
+afterAll(() => removeDirectory(directory));
 
 /** Returns one line per row, without its NULLs, and the number of unparsed lines. */
 async function queryRows(path: string, format: string | undefined): Promise<readonly string[]> {

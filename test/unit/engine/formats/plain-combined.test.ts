@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { arePlainCombined, COMBINED, validLines } from "../../../../src/engine/formats/definitions/known/access-log.js";
 import { runFieldProgram } from "../../../../src/engine/formats/interpreter/field-program.js";
 import { splitLines } from "../../../../src/engine/formats/lines/lines.js";
-import { logText } from "../../../property/engine/log-text.js";
+import { logText } from "../../../support/log-text.js";
 
 const line = (time: string, agent = "curl"): Uint8Array =>
   new TextEncoder().encode(`1.2.3.4 - - [${time}] "GET / HTTP/1.1" 200 1 "-" "${agent}"`);

@@ -1,11 +1,11 @@
 /** `level` and `severity` are one field, whichever of them a file has. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { runLocalQuery } from "../../../../src/client/local/local-query.js";
 import type { Value } from "../../../../src/job/result.js";
+import { removeDirectory, temporaryDirectory } from "../../../support/directories.js";
 
 const FILES = {
   "shop.log": "2026-03-02 10:15:30,123 - shop - WARNING - late\n",
@@ -20,10 +20,10 @@ const FILES = {
 
 let directory = "";
 beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), "logmr-level-"));
+  directory = temporaryDirectory("level");
   for (const [name, text] of Object.entries(FILES)) writeFileSync(join(directory, name), text);
 });
-afterAll(() => rmSync(directory, { recursive: true }));
+afterAll(() => removeDirectory(directory));
 
 async function rowsOf(sql: string, ...names: readonly (keyof typeof FILES)[]): Promise<readonly (readonly Value[])[]> {
   const files = names.map((name) => join(directory, name));

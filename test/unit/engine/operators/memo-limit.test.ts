@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { MemoLimit } from "../../../../src/engine/operators/calls/memo-limit.js";
-import { RandomStream } from "../../../sim/random-stream.js";
+import { RandomStream } from "../../../support/random-stream.js";
 
 const MAX = 1 << 17;
 

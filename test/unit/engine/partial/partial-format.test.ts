@@ -9,7 +9,7 @@ import { Kernels } from "../../../../src/engine/kernels/kernels.js";
 import { partialHeaderBytes } from "../../../../src/engine/partial/partial-format.js";
 import { type MapPlan, mapPlanDigest } from "../../../../src/engine/plan.js";
 import { VertexAccumulator } from "../../../../src/engine/vertex-accumulator.js";
-import { hashKey } from "../../../property/engine/reference-hash.js";
+import { hashKey } from "../../../support/reference-hash.js";
 import { aggregate, BY_STATUS, BYTES, bytesOf, field, plan, run, STATUS, scanned, tableOf } from "../plans.js";
 
 const line = (url: string, status: string, bytes: string): string =>

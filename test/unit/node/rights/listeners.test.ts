@@ -21,10 +21,10 @@ import { openStatusServer, type StatusServer } from "../../../../src/node/adapte
 import { NodeMetrics } from "../../../../src/node/adapters/metrics/node-metrics.js";
 import type { Trust } from "../../../../src/node/security/trust.js";
 import { channelSecurity } from "../../../../src/transport/grpc/secure-channel.js";
-import { memberAt, refuseAll } from "../../../contract/exchange-pair.js";
+import { memberAt, refuseAll } from "../../../support/exchange-pair.js";
+import { credentialOf, removeTrusts, trustOf } from "../../../support/secured-node.js";
 import { answerWith } from "../answering-node.js";
 import { MATRIX } from "./matrix.js";
-import { credentialOf, removeTrusts, trustOf } from "./secured-node.js";
 
 const ID = "0123456789abcdef0123" as JobId;
 const jobOf = (submitter: string | null, sources: readonly string[]): JobStatus => ({

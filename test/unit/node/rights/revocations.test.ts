@@ -1,7 +1,3 @@
-/** Propagation of certificate revocations between nodes. */
-
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { type NodeId, nodeId } from "../../../../src/base/ids.js";
@@ -9,12 +5,13 @@ import { FirstSeen } from "../../../../src/node/security/first-seen.js";
 import { RevocationList } from "../../../../src/node/security/revocation-list.js";
 import { Revocations } from "../../../../src/node/security/revocations.js";
 import type { PeerNetwork, PeerNetworkHandlers } from "../../../../src/ports/peer-network.js";
+import { removeDirectory, temporaryDirectory } from "../../../support/directories.js";
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), "logmr-ended-"));
+  directory = temporaryDirectory("ended");
 });
-afterEach(() => rmSync(directory, { recursive: true }));
+afterEach(() => removeDirectory(directory));
 
 /** Nodes with manually controlled links and instant delivery. */
 class Cluster {

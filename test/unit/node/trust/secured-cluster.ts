@@ -1,8 +1,5 @@
 /** Nodes of a secured cluster, without processes, for tests. */
 
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import type { ClusterFile } from "../../../../src/credentials/cluster-file.js";
 import { type Libp2pPeerNetwork, openPeerNetwork } from "../../../../src/node/adapters/libp2p/peer-network.js";
 import type { Admission } from "../../../../src/node/security/admission.js";
@@ -11,6 +8,7 @@ import { TokenRelay } from "../../../../src/node/security/token-relay.js";
 import { openTrust, saveClusterFile, type Trust } from "../../../../src/node/security/trust.js";
 import { processClock } from "../../../../src/runtime/clock.js";
 import { type Identity, loadIdentity } from "../../../../src/transport/libp2p/identity.js";
+import { removeDirectory, temporaryDirectory } from "../../../support/directories.js";
 
 const closers: (() => unknown)[] = [];
 
@@ -34,8 +32,8 @@ export interface SecuredNode extends ListeningNode {
 }
 
 export async function dataDirectory(): Promise<Pick<SecuredNode, "dataDir" | "identity">> {
-  const dataDir = mkdtempSync(join(tmpdir(), "logmr-secured-"));
-  closers.push(() => rmSync(dataDir, { recursive: true }));
+  const dataDir = temporaryDirectory("secured");
+  closers.push(() => removeDirectory(dataDir));
   return { dataDir, identity: await loadIdentity(dataDir) };
 }
 

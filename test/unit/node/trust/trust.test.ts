@@ -1,16 +1,16 @@
-import { chmodSync, mkdtempSync, rmSync, statSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { chmodSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { nodeId } from "../../../../src/base/ids.js";
 import { makeCluster } from "../../../../src/credentials/cluster-file.js";
 import { openTrust, saveClusterFile, type Trust } from "../../../../src/node/security/trust.js";
+import { removeDirectory, temporaryDirectory } from "../../../support/directories.js";
 
 let dataDir: string;
 beforeEach(() => {
-  dataDir = mkdtempSync(join(tmpdir(), "logmr-trust-"));
+  dataDir = temporaryDirectory("trust");
 });
-afterEach(() => rmSync(dataDir, { recursive: true }));
+afterEach(() => removeDirectory(dataDir));
 
 const open = (): Promise<Trust | undefined> => openTrust(dataDir, nodeId("a"));
 

@@ -1,0 +1,37 @@
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { builtFile } from "../../src/base/package-root.js";
+import { nodeFile } from "../../test/support/spawn-node.js";
+
+/** The operative phrase of the MIT, Apache, BSD, ISC and Blue Oak licenses and of the Unlicense. */
+const GRANT =
+  /permission is hereby granted|grant of copyright license|licensed under the apache license|redistribution and use in source|permission to use, copy, modify|free and unencumbered software|each contributor licenses you/i;
+
+const sections = readFileSync(builtFile("LICENSES.txt"), "utf8").split(/^={80}\n/m);
+const packages = new Map(
+  sections.flatMap((section) => {
+    const name = /^(\S+) \d+\.\d+\.\d+\S* \(/.exec(section)?.[1];
+    return name === undefined ? [] : [[name, section.replace(/\s+/g, " ")] as const];
+  }),
+);
+
+test("Every package in the node's bundle is listed", () => {
+  // This bundle keeps its whitespace, so esbuild precedes each module with a comment that has its path.
+  const paths = readFileSync(nodeFile(), "utf8").matchAll(/^\/\/ (.*node_modules\/(?:@[^/]+\/)?[^/]+)\//gm);
+  const directories = new Set([...paths].map(([, directory]) => directory));
+  const names = [...directories].map(
+    (path) => JSON.parse(readFileSync(builtFile(`../${path}/package.json`), "utf8")).name,
+  );
+  expect(names).toContain("libp2p");
+  expect(names.filter((name) => !packages.has(name))).toEqual([]);
+});
+
+test("Every listed package has the text of its license", () => {
+  expect(packages.size).toBeGreaterThan(100);
+  expect([...packages].filter(([, text]) => !GRANT.test(text)).map(([name]) => name)).toEqual([]);
+});
+
+test("Copyright notices that exist only in source headers are included", () => {
+  expect(packages.get("@bufbuild/protobuf")).toContain("Copyright 2008 Google Inc.");
+  expect(packages.get("xz-decompress")).toContain("(c) 2020 Igalia");
+});

@@ -1,0 +1,212 @@
+/**
+ * Upgrades a secured cluster from the previous release, one node at a time, and back. Needs a built checkout of that release:
+ * `LOGMR_RELEASED=DIR npm test -- test/e2e/release/rolling-upgrade.test.ts`.
+ */
+
+import { execFile } from "node:child_process";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { TailProcess } from "../../support/clusters/tail-cluster.js";
+import { type Finished, type NodeProcess, Processes, runClient } from "../../support/node-process.js";
+import { eventually } from "../../support/polling.js";
+import { environment, nodeFile } from "../../support/spawn-node.js";
+
+const RELEASED = process.env.LOGMR_RELEASED;
+const NAMES = ["one", "two", "three"];
+const LINES_PER_FILE = 120;
+
+const processes = new Processes();
+const { directory } = processes;
+const home = { XDG_CONFIG_HOME: join(directory, "config") };
+afterAll(() => processes.close());
+
+const timeOf = (line: number) => new Date(Date.UTC(2026, 2, 2, 10, line)).toISOString();
+const clockOf = (line: number) => timeOf(line).slice(11, 19);
+const levelOf = (line: number) => (line % 10 === 0 ? "error" : "info");
+const wordOf = (line: number) => (line % 30 === 0 ? "needle" : "hay");
+const jsonOf = (line: number) =>
+  JSON.stringify({ time: timeOf(line), level: levelOf(line), msg: `found ${wordOf(line)}`, items: line });
+const LOGS = {
+  "access.log": (line) =>
+    `10.0.0.${line % 7} - - [02/Mar/2026:${clockOf(line)} +0000] "GET /${wordOf(line)} HTTP/1.1" ${line % 10 === 0 ? 500 : 200} ${line} "-" "curl/8"`,
+  "app.json": jsonOf,
+  "app.logfmt": (line) => `time=${timeOf(line)} level=${levelOf(line)} msg="found ${wordOf(line)}" items=${line}`,
+  "java.log": (line) =>
+    `2026-03-02 ${clockOf(line)},000 [main] ${levelOf(line).toUpperCase()} com.shop.Cart - found ${wordOf(line)}`,
+  "pod.log": (line) => `${timeOf(line)} stdout F ${jsonOf(line)}`,
+};
+
+const nodes = new Map<string, NodeProcess>();
+const dataDirOf = (name: string) => join(directory, name);
+
+/** A restart reuses the node's addresses. */
+async function start(name: string, version: "released" | "this", more: readonly string[] = []) {
+  const { listen = "127.0.0.1:0", grpc = "127.0.0.1:0", http = "127.0.0.1:0" } = nodes.get(name) ?? {};
+  const flags = [
+    ...["--listen", listen, "--grpc", grpc, "--http", http, "--name", name, "--threads", "1"],
+    ...["--data-dir", dataDirOf(name), "--logs", `web=${join(directory, `logs-${name}`)}`, ...more],
+  ];
+  const released = [nodeFile(RELEASED ?? ""), ...flags];
+  nodes.set(
+    name,
+    await (version === "this" ? processes.nodeWith(flags) : processes.command(process.execPath, released)),
+  );
+}
+
+async function restart(name: string, version: "released" | "this") {
+  const old = nodes.get(name);
+  old.process.kill("SIGTERM");
+  await old.ended;
+  await start(name, version);
+  expect(nodes.get(name).id).toBe(old.id);
+  await untilComplete();
+}
+
+const newClient = (flags: readonly string[]) => runClient(flags, home);
+const oldClient = (flags: readonly string[]) =>
+  new Promise<Finished>((resolve) => {
+    const program = [join(RELEASED ?? "", "dist/bin/logmr.js"), ...flags];
+    const child = execFile(process.execPath, program, { env: { ...environment(), ...home } }, (_, stdout, stderr) =>
+      resolve({ code: child.exitCode, stdout, stderr }),
+    );
+  });
+
+async function untilComplete() {
+  for (const { grpc } of nodes.values()) {
+    await eventually(async () => {
+      const seen = await oldClient(["query", "SELECT count(*) AS n FROM 'web:access.log'", "--node", grpc]);
+      return seen.stdout.includes(`:${NAMES.length * LINES_PER_FILE}}`) ? { found: true, seen } : { seen };
+    });
+  }
+}
+
+/** Checks each kind of command against the counts that the logs were written with. */
+async function expectAnswers(client: typeof newClient, through: string) {
+  const run = async (...flags: string[]) => {
+    const { code, stdout, stderr } = await client([...flags, "--node", nodes.get(through).grpc]);
+    expect(code, `${flags.join(" ")}: ${stderr}`).toBe(0);
+    return stdout;
+  };
+  const json = async (...flags: string[]) => JSON.parse(await run(...flags, "--output", "json"));
+  const found = async (...flags: string[]) =>
+    (await run("search", ...flags, "--output", "ndjson")).split("\n").length - 1;
+  const files = Object.keys(LOGS);
+
+  const levels = "SELECT _file, count(*) AS n, count_if(_level = 'error') AS errors FROM 'web:*' GROUP BY 1 ORDER BY 1";
+  expect(await json("query", levels)).toEqual(files.map((file) => ({ _file: `web:${file}`, n: 360, errors: 36 })));
+  expect(await json("query", "SELECT sum(items) AS items FROM 'web:app.*'")).toEqual([{ items: 6 * 7140 }]);
+  expect(await found("needle", "web:")).toBe(files.length * 12);
+  expect(await found("level:error", "web:", "--since", "2026-03-02T11:00:00Z")).toBe(files.length * 18);
+  expect(await found("items:>=110", "web:app.json", "-B", "1")).toBe(3 * 11);
+  expect((await json("patterns", "web:app.json")).reduce((sum, { lines }) => sum + lines, 0)).toBe(360);
+  expect((await json("why", "web:app.json")).onset).toBeNull();
+  expect((await json("report", "web:access.log")).summary.requests).toBe(360);
+}
+
+describe.skipIf(RELEASED === undefined)("During a rolling upgrade (skipped without LOGMR_RELEASED)", () => {
+  let job: string;
+
+  beforeAll(async () => {
+    const token = async (...flags: string[]) =>
+      (await oldClient(["cluster", "token", "--data-dir", dataDirOf("one"), ...flags])).stdout.trim();
+    for (const name of NAMES) {
+      mkdirSync(join(directory, `logs-${name}`));
+      for (const [file, lineOf] of Object.entries(LOGS)) {
+        const lines = Array.from({ length: LINES_PER_FILE }, (_, line) => `${lineOf(line)}\n`);
+        writeFileSync(join(directory, `logs-${name}`, file), lines.join(""));
+      }
+      const seed = nodes.get("one");
+      await start(name, "released", seed ? ["--join", seed.listen, "--token", await token()] : ["--new-cluster"]);
+    }
+    const { listen, grpc } = nodes.get("one");
+    const login = await oldClient(["login", listen, "--token", await token("--user", "operator")]);
+    expect(login.code, login.stderr).toBe(0);
+    await untilComplete();
+    job = (await oldClient(["submit", "SELECT count(*) AS n FROM 'web:app.json'", "--node", grpc])).stdout.trim();
+    expect((await oldClient(["result", job, "--node", grpc])).code).toBe(0);
+    await restart("three", "this");
+  });
+
+  test("a new client gets exact answers through a new node", () => expectAnswers(newClient, "three"));
+  test("a new client gets exact answers through an old node", () => expectAnswers(newClient, "one"));
+  test("an old client gets exact answers through a new node", () => expectAnswers(oldClient, "three"));
+
+  test("old nodes refuse a user who may read part of a source, and never widen the rights", async () => {
+    const variables = { XDG_CONFIG_HOME: join(directory, "limited") };
+    const limited = (through: string, ...flags: string[]) =>
+      runClient([...flags, "--node", nodes.get(through).grpc], variables);
+    const grant = ["--data-dir", dataDirOf("three"), "--user", "ada", "--sources", "web:app.json"];
+    const token = (await newClient(["cluster", "token", ...grant])).stdout.trim();
+    const login = (through: string) => runClient(["login", nodes.get(through).listen, "--token", token], variables);
+    expect((await login("one")).stderr).toContain("does not support rights on part of a source");
+    expect((await login("three")).code).toBe(0);
+
+    const files = ["query", "SELECT DISTINCT _node, _file FROM 'web:*'"];
+    expect(await limited("one", ...files)).toMatchObject({
+      stdout: "",
+      stderr: expect.stringContaining("does not identify a user"),
+    });
+    expect(await limited("three", ...files)).toMatchObject({
+      stdout: "",
+      stderr: expect.stringContaining("do not support rights on part of a source"),
+    });
+    expect(await limited("three", ...files, "--allow-incomplete")).toMatchObject({
+      code: 4,
+      stdout: '{"_node":"three","_file":"web:app.json"}\n',
+    });
+
+    const tail = new TailProcess(["web:", "--node", nodes.get("three").grpc], undefined, variables);
+    processes.adopt(tail.process);
+    await tail.until(() =>
+      JSON.stringify([tail.gaps, tail.stderr]).includes("does not support rights on part of a source"),
+    );
+    await tail.interrupt();
+    expect(tail.records.filter(({ node, file }) => node !== "three" || file !== "web:app.json")).toEqual([]);
+
+    // With this many rules, an old node evaluates some. Their intervals differ, so that each has its own place on the ring.
+    const rules = Array.from({ length: 16 }, (_, index) => ({
+      name: `rule-${index}`,
+      sources: ["web"],
+      every: `${5 + index}s`,
+      window: `${5 + index}s`,
+      search: "needle",
+      above: 0,
+    }));
+    writeFileSync(join(directory, "rules.yaml"), JSON.stringify({ rules }));
+    const applied = await limited("three", "alerts", "apply", join(directory, "rules.yaml"));
+    expect(applied.code, applied.stderr).toBe(0);
+    const refused = await eventually(async () => {
+      const seen = JSON.parse((await limited("three", "alerts", "list", "--output", "json")).stdout);
+      return { found: seen.find(({ evaluatedBy }) => ["one", "two"].includes(evaluatedBy)), seen };
+    });
+    expect(refused).toMatchObject({ state: "unknown", reason: expect.stringContaining("may not read web") });
+  });
+
+  test("afterwards, the nodes have their identities, credentials and jobs", async () => {
+    await restart("one", "this");
+    await restart("two", "this");
+    const { stdout, stderr } = await newClient(["result", job, "--node", nodes.get("two").grpc]);
+    expect(stdout, stderr).toBe('{"n":360}\n');
+    await expectAnswers(newClient, "two");
+  });
+
+  test("a rollback keeps the identities, credentials and jobs, also with a dashboard in the store", async () => {
+    const through = ["--node", nodes.get("one").grpc];
+    const sql = "SELECT count(*) AS n FROM 'web:app.logfmt'";
+    const file = join(directory, "dashboards.yaml");
+    const panels = [{ title: "Needles", search: "needle" }];
+    writeFileSync(file, JSON.stringify({ dashboards: [{ name: "web", sources: ["web"], panels }] }));
+    const applied = await newClient(["dashboards", "apply", file, ...through]);
+    expect(applied.code, applied.stderr).toBe(0);
+    const newJob = (await newClient(["submit", sql, ...through])).stdout.trim();
+    expect((await newClient(["result", newJob, ...through])).code).toBe(0);
+
+    for (const name of NAMES) await restart(name, "released");
+    for (const id of [job, newJob]) {
+      const { stdout, stderr } = await oldClient(["result", id, ...through]);
+      expect(stdout, stderr).toBe('{"n":360}\n');
+    }
+    await expectAnswers(oldClient, "one");
+  });
+});

@@ -1,0 +1,70 @@
+/** New SQL on a cluster that has a node of 0.3.0. `LOGMR_RELEASED_0_3` names a built checkout of that release. */
+
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { type NodeProcess, Processes, runClient } from "../../support/node-process.js";
+import { eventually } from "../../support/polling.js";
+import { nodeFile } from "../../support/spawn-node.js";
+
+const RELEASED = process.env.LOGMR_RELEASED_0_3;
+const processes = new Processes();
+afterAll(() => processes.close());
+
+/** Of 20,000 requests, every tenth never ends. The ends are too many for a lookup. */
+const LOG = Array.from({ length: 20_000 }, (_, id) =>
+  (id % 10 === 0 ? ["start"] : ["start", "end"]).map(
+    (msg) => `${JSON.stringify({ time: new Date(1.77e12 + id), level: "info", msg, id })}\n`,
+  ),
+)
+  .flat()
+  .join("");
+
+function flagsOf(name: string): readonly string[] {
+  const logs = join(processes.directory, `logs-${name}`);
+  mkdirSync(logs);
+  writeFileSync(join(logs, "app.json"), LOG);
+  return [
+    ...["--listen", "127.0.0.1:0", "--grpc", "127.0.0.1:0", "--http", "127.0.0.1:0", "--name", name, "--threads", "1"],
+    ...["--data-dir", join(processes.directory, name), "--logs", `${name}=${logs}`],
+  ];
+}
+
+const query = (sql: string, { grpc }: NodeProcess) => runClient(["query", sql, "--node", grpc]);
+const joined = (kind: string, source: string, condition = "true"): string =>
+  `SELECT count(*) AS n FROM '${source}:*' ${kind} JOIN (SELECT id FROM '${source}:*' WHERE msg = 'end' AND ${condition}) e USING (id)`;
+
+let current: NodeProcess;
+beforeAll(async () => {
+  current = await processes.nodeWith(flagsOf("new"));
+});
+
+test.each([
+  ["ANTI", "true", 2000],
+  ["SEMI", "true", 36_000],
+  ["ANTI", "id < 10", 37_982],
+])("a cluster runs %s JOIN with the ends where %s", async (kind, condition, count) => {
+  expect((await query(joined(kind, "new", condition), current)).stdout).toBe(`{"n":${count}}\n`);
+});
+
+describe.skipIf(RELEASED === undefined)("With a node of 0.3.0 (skipped without LOGMR_RELEASED_0_3)", () => {
+  let old: NodeProcess;
+  beforeAll(async () => {
+    const program = nodeFile(RELEASED ?? "");
+    old = await processes.command(process.execPath, [program, ...flagsOf("old"), "--join", current.listen]);
+    await eventually(async () => {
+      const seen = await query("SELECT count(*) FROM 'old:*'", current);
+      return seen.code === 0 ? { found: true, seen } : { seen };
+    });
+  });
+
+  test("ANTI JOIN is right or refused, and an inner join still runs", async () => {
+    expect((await query(joined("ANTI", "new", "id >= 0"), current)).stdout).toBe(`{"n":2000}\n`);
+    expect(await query(joined("ANTI", "old"), current)).toMatchObject({
+      stdout: "",
+      stderr: expect.stringContaining("sql-syntax"),
+    });
+    expect(await query(joined("ANTI", "new"), old)).toMatchObject({ code: 2, stdout: "" });
+    expect((await query(joined("INNER", "old"), current)).stdout).toBe(`{"n":36000}\n`);
+  });
+});

@@ -1,0 +1,24 @@
+import { readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
+import { runClient } from "../../support/node-process.js";
+
+const directory = temporaryDirectory("parquet");
+afterAll(() => removeDirectory(directory));
+
+test.each([
+  ["query", "SELECT *"],
+  ["search", "up"],
+])("%s writes no other format to a .parquet file", async (...command) => {
+  writeFileSync(join(directory, "app.log"), "PAR1 is up\n");
+  const { code, stderr } = await runClient([
+    ...command,
+    join(directory, "app.log"),
+    "-o",
+    join(directory, "out.parquet"),
+  ]);
+  expect(stderr).toContain("Parquet is not supported");
+  expect(code).not.toBe(0);
+  expect(readdirSync(directory)).toEqual(["app.log"]);
+});

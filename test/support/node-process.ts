@@ -1,0 +1,104 @@
+/** Runs nodes and clients as processes of the built package, and cleans up everything that a test started. */
+
+import { type ChildProcess, execFile, spawn } from "node:child_process";
+import { createServer } from "node:net";
+import { join } from "node:path";
+import { builtFile } from "../../src/base/package-root.js";
+import { removeDirectory, temporaryDirectory } from "./directories.js";
+import { LONGEST_WAIT_MS } from "./polling.js";
+import { environment, freeListeners, nodeFile, type Ready, spawnNode } from "./spawn-node.js";
+
+export const CLIENT_FILE = builtFile("bin/logmr.js");
+
+export interface NodeProcess extends Ready {
+  readonly process: ChildProcess;
+  /** Its stderr output so far. */
+  readonly log: () => string;
+  readonly ended: Promise<number | null>;
+}
+
+export interface Finished {
+  readonly code: number | null;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** Starts processes. `close` stops them all. */
+export class Processes {
+  readonly directory = temporaryDirectory("e2e");
+  readonly #children = new Set<ChildProcess>();
+  #count = 0;
+
+  /** Starts a node with free ports on `host` and its own data directory. Resolves with its ready line. */
+  async node(flags: readonly string[], host = "127.0.0.1", variables: NodeJS.ProcessEnv = {}): Promise<NodeProcess> {
+    return await this.nodeWith([...freeListeners(host), ...flags], variables);
+  }
+
+  /** Starts a node with exactly these flags and its own data directory. */
+  async nodeWith(flags: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<NodeProcess> {
+    this.#count += 1;
+    const dataDir = flags.includes("--data-dir") ? [] : ["--data-dir", join(this.directory, `node-${this.#count}`)];
+    return await this.command(process.execPath, [nodeFile(), ...flags, ...dataDir], variables);
+  }
+
+  /** Starts a command that executes a node. */
+  async command(command: string, flags: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<NodeProcess> {
+    const node = spawnNode(flags, { command: [command], env: { ...environment(), ...variables } });
+    this.#children.add(node.process);
+    return { ...node, ...(await node.ready) };
+  }
+
+  /** Makes `close` stop a process that was started elsewhere. */
+  adopt(child: ChildProcess): void {
+    this.#children.add(child);
+  }
+
+  async close(): Promise<void> {
+    const ends = [...this.#children].map((child) => {
+      if (child.exitCode !== null || child.signalCode !== null) return Promise.resolve();
+      const end = new Promise<void>((resolve) => child.once("close", () => resolve()));
+      child.kill("SIGKILL");
+      return end;
+    });
+    await Promise.all(ends);
+    removeDirectory(this.directory);
+  }
+}
+
+/** Runs `logmr-node` until it exits, for configurations that must fail to start. */
+export const runNode = (flags: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<Finished> =>
+  run(nodeFile(), flags, variables);
+
+/** Runs `logmr`. */
+export const runClient = (flags: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<Finished> =>
+  run(CLIENT_FILE, flags, variables);
+
+/** Starts `logmr` without waiting, so that it can be sent a signal. */
+export function startClient(flags: readonly string[]): {
+  readonly kill: (signal: NodeJS.Signals) => void;
+  readonly ended: Promise<number | null>;
+} {
+  const child = spawn(process.execPath, [CLIENT_FILE, ...flags], { stdio: "ignore", env: environment() });
+  return {
+    kill: (signal) => child.kill(signal),
+    ended: new Promise((resolve) => child.once("close", (code) => resolve(code))),
+  };
+}
+
+function run(file: string, flags: readonly string[], variables: NodeJS.ProcessEnv): Promise<Finished> {
+  return new Promise((resolve) => {
+    const options = { env: { ...environment(), ...variables }, timeout: LONGEST_WAIT_MS, maxBuffer: 64 * 1024 * 1024 };
+    const child = execFile(process.execPath, [file, ...flags], options, (_error, stdout, stderr) => {
+      resolve({ code: child.exitCode, stdout, stderr });
+    });
+  });
+}
+
+/** Returns a loopback port that is currently free. */
+export async function freePort(): Promise<number> {
+  const server = createServer();
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  const address = server.address();
+  await new Promise((resolve) => server.close(resolve));
+  return typeof address === "object" && address !== null ? address.port : 0;
+}

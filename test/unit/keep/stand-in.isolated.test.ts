@@ -1,0 +1,153 @@
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import type { Stream } from "../../../src/keep/segments/segment-format.js";
+import { encodeFrame, writeSegment } from "../../../src/keep/segments/write-segment.js";
+import { streamsOfAbsent } from "../../../src/keep/serving/select-streams.js";
+import { StandIn } from "../../../src/keep/serving/stand-in.js";
+import { DirectoryStore } from "../../../src/keep/stores/directory-store.js";
+import { gapNotes, goneNodeNotes } from "../../../src/planner/kept-notes.js";
+import type { DescribeRequest } from "../../../src/ports/source-catalog.js";
+import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
+
+const START_MS = Date.UTC(2026, 2, 2);
+const NAME = "app.log-20260302T000000Z";
+const REQUEST: DescribeRequest = { source: "web", glob: "**", detail: "names" };
+
+let directory: string;
+let standIn: StandIn;
+beforeEach(async () => {
+  directory = temporaryDirectory("stand-in");
+  await loadZstd();
+  vi.useFakeTimers({ toFake: ["setTimeout", "setInterval", "clearTimeout"] });
+  const stores = { remote: storeAt("remote"), footers: storeAt("footers") };
+  standIn = new StandIn({ ...stores, node: "a", ageMs: 1e9, steadyMs: Date.now, onRemoved: () => undefined });
+});
+afterEach(() => {
+  vi.useRealTimers();
+  vi.restoreAllMocks();
+  removeDirectory(directory);
+});
+
+const storeAt = (name: string): DirectoryStore => new DirectoryStore(join(directory, name));
+
+/** Stores a segment of node `b` with one line of a new stream, whose ID repeats the number. */
+async function upload(number: number, state: Partial<Stream> = {}, timeMs = START_MS): Promise<void> {
+  const [id, nowMs] = [String(number).repeat(16), Date.now()];
+  const format = { format: "plain", sampledBytes: 2, timedFrom: 0 };
+  const stream = { id, log: "app.log", path: `${number}.log`, isGone: false, mtimeMs: START_MS, format, ...state };
+  const header = {
+    source: "web",
+    node: "b",
+    zone: "",
+    first: number,
+    last: number,
+    revision: 0,
+    isMerged: false,
+    startMs: nowMs,
+    endMs: nowMs,
+    watermarkMs: nowMs,
+    gaps: [],
+    streams: [stream],
+    state: { sinceMs: 0, retention: { ageMs: 1e9 }, files: [] },
+  };
+  const frame = encodeFrame(Buffer.from("x\n"), { stream: id, offset: 0, times: [timeMs, timeMs] });
+  await writeSegment(storeAt("remote/b"), header, [frame]);
+}
+
+/** Returns the paths and notes that the stand-in describes. `keys` are the departures of `b`. */
+async function described(keys: readonly string[], request: Partial<DescribeRequest> = {}): Promise<string[]> {
+  const departures = keys.map((key) => ({ node: "b", key }));
+  const files = await standIn.describe({
+    request: { ...REQUEST, standIn: { present: ["a"], dead: [], departures }, ...request },
+    excludes: () => false,
+  });
+  return files.flatMap(({ path, note, watermarkMs }) => (watermarkMs === undefined ? (note ?? path) : []));
+}
+
+/** Returns a function that moves the monotonic clock forward. */
+function skippingClock(): (ms: number) => void {
+  const now = performance.now.bind(performance);
+  let skippedMs = 0;
+  vi.spyOn(performance, "now").mockImplementation(() => now() + skippedMs);
+  return (ms) => {
+    skippedMs += ms;
+  };
+}
+
+test("Every departure is followed by fresh listings, and a stable cluster by none", async () => {
+  const skip = skippingClock();
+  expect(await described([])).toEqual([]);
+  await upload(1);
+  expect(await described(["first"])).toEqual(["1.log"]);
+  await upload(2);
+  expect(await described(["first"])).toEqual(["1.log", "2.log"]);
+  await upload(3);
+  skip(20_000);
+  expect(await described(["first"])).toHaveLength(3);
+
+  const requests = (["directories", "list", "read"] as const).map((name) => vi.spyOn(DirectoryStore.prototype, name));
+  expect(await described(["first"])).toHaveLength(3);
+  for (const request of requests) expect(request).not.toHaveBeenCalled();
+
+  // The node returned and left again, while another node stood in.
+  await upload(4);
+  expect(await described(["first", "second"])).toHaveLength(4);
+});
+
+test("Former nodes are listed again for each removal of records", async () => {
+  for (const number of [1, 2]) {
+    await upload(number);
+    const former = await standIn.formerNodes(["a"]);
+    expect(former.map(({ node, archive }) => [node, archive.set.streams.size])).toEqual([["b", number]]);
+  }
+  expect(await standIn.formerNodes(["a", "b"])).toEqual([]);
+});
+
+test("A departure is reported if the destination cannot be listed", async () => {
+  await described([]);
+  vi.spyOn(DirectoryStore.prototype, "directories").mockRejectedValue(new Error("no access"));
+  expect(await described(["first"])).toEqual(["The logs of former nodes may be missing: no access"]);
+});
+
+test.each([
+  [{ glob: "**" }, ["11111111", "22222222"]],
+  [{ glob: NAME }, ["11111111", "22222222"]],
+  [{ glob: "1.log" }, ["11111111"]],
+  [{ glob: `${NAME}-22222222` }, ["22222222"]],
+  [{ extent: { sinceMs: START_MS + 1 } }, ["22222222"]],
+])("Logs with the same name have the same suffix for %j", async (request, suffixes) => {
+  await upload(1, { isGone: true });
+  await upload(2, { isGone: true, mtimeMs: START_MS + 500 }, START_MS + 500);
+  expect(await described(["first"], request)).toEqual(suffixes.map((suffix) => `${NAME}-${suffix}`));
+});
+
+test("Streams outside the time range are not matched, unless the query needs their columns", async () => {
+  for (const number of [1, 2, 3, 4, 5]) await upload(number, { mtimeMs: START_MS + number }, START_MS + number);
+  const { set } = await standIn.archiveOf("b");
+  const pathsOf = (glob: string): readonly string[] => {
+    const request = { ...REQUEST, glob, extent: { sinceMs: START_MS + 5 } };
+    return streamsOfAbsent(set, { request, excludes: () => false }).map(({ path }) => path);
+  };
+  expect(pathsOf("**")).toEqual(["5.log", "4.log"]);
+  expect(pathsOf("1.log")).toEqual(["1.log"]);
+});
+
+test("Hundreds of gone nodes share one note, and so do their gaps", () => {
+  const nodes = Array.from({ length: 300 }, (_, index) => [`n${index}`, START_MS + index * 1000] as const);
+  expect(goneNodeNotes("web", [...nodes, ["new", 0]])).toMatchObject([
+    {
+      code: "nodes-gone",
+      text: `n299, n298, n297, n296, n295 and 296 more are gone. Their "web" logs are kept up to each node's last upload (2026-03-02T00:04:59Z for n299); later lines are missing. The "web" logs of new were only partly kept.`,
+    },
+  ]);
+  const gaps = nodes.map(([node, toMs]) => {
+    return { node, count: 1, kinds: ["truncated"], fromMs: toMs, latest: [{ fromMs: toMs, toMs, path: "app.log" }] };
+  });
+  expect(gapNotes("web", gaps)).toMatchObject([
+    { code: "gaps", text: expect.stringContaining("and 295 more may be missing in 300 gaps") },
+  ]);
+  expect(gapNotes("web", gaps.slice(0, 1))[0]?.text).toBe(
+    'Lines of "web:app.log" on n0 from 2026-03-02T00:00:00Z to 2026-03-02T00:00:00Z may be missing: a file was truncated.',
+  );
+});
