@@ -6,6 +6,8 @@ const MAX_BYTES = 8 * 1024 * 1024;
 
 export interface StashedBytes {
   readonly length: number;
+  /** The memory that they take. */
+  readonly heldBytes: number;
   read(): Uint8Array;
 }
 
@@ -20,6 +22,7 @@ export function stash(bytes: Uint8Array): StashedBytes {
 /** A function of its own, so that the closure does not keep the original alive. */
 const held = (bytes: Uint8Array, length: number, isCompressed: boolean): StashedBytes => ({
   length,
+  heldBytes: bytes.length,
   read: () => (isCompressed ? inflate(bytes, length) : bytes),
 });
 

@@ -82,6 +82,8 @@ export interface ClientOptions {
   readonly extent?: Extent | undefined;
   /** Later snapshots will run the same queries, which should then read only the appended lines. */
   readonly repeats?: boolean | undefined;
+  /** With `allowIncomplete`, answers without a node that fails during a query, instead of waiting until the deadline. */
+  readonly dropsHolders?: boolean | undefined;
 
   // Local queries only.
   /** Set to false if no query of a snapshot shows notes on guesses about its canonical columns. */
@@ -107,6 +109,8 @@ export interface ClientOptions {
 }
 
 export interface QueryObserver {
+  /** A running job waits for nodes that have failed or are restarting. */
+  readonly onBlocked?: ((note: Note) => void) | undefined;
   /** `totalBytes` is undefined for standard input. */
   onProgress?: ((doneBytes: number, totalBytes: number | undefined) => void) | undefined;
   /** The inputs are a cluster's sources. Called for each client that is opened. */

@@ -125,6 +125,9 @@ export interface MissingFileSet {
   readonly bytes: number | null;
 }
 
+/** A private source on one node, or a shared source. */
+export type Holder = Pick<ManifestFile, "source" | "node">;
+
 export interface MissingInput {
   /** Number of holders required: one per node for a private source, and one for a shared source. */
   readonly holders: number;
@@ -193,6 +196,8 @@ export interface Manifest {
   readonly hasInferredTypes?: boolean;
   /** Requested input that was unavailable. Absent if nothing is missing. */
   readonly lacking?: MissingInput;
+  /** The holders that failed after planning. See `dropped-holders.ts`. A job that continues another inherits them. */
+  readonly dropped?: readonly Holder[];
   /** Set if the files of missing nodes were left out because the filter excludes them. No job may continue this one. */
   readonly omitsHolders?: boolean;
   /** What an earlier job lacked, if the filter of this one excludes it. A job that continues this one may need it again. */
@@ -278,6 +283,10 @@ export function compareFiles(
 /** Returns a key for the holder of a file: one per node for a private source, and one for a shared source. */
 export const holderOf = (file: Pick<ManifestFile, "source" | "node">): string => `${file.source}\0${file.node ?? ""}`;
 
+/** Tests whether a file's holder was dropped, so that no scan reads the file. */
+export const isDropped = ({ dropped }: Pick<Manifest, "dropped">, file: Holder): boolean =>
+  dropped?.some(({ source, node }) => node === file.node && source === file.source) === true;
+
 const shapes = new WeakMap<Manifest, TreeShape>();
 
 /** Cached per manifest. */
@@ -287,7 +296,10 @@ export function treeShapeOf(manifest: Manifest): TreeShape {
   return shape;
 }
 
-function buildShape({ spanLevel, files, zones }: Manifest): TreeShape {
+function buildShape(manifest: Manifest): TreeShape {
+  const { spanLevel, files, zones } = manifest;
+  if (manifest.dropped !== undefined && files.every((file) => isDropped(manifest, file)))
+    return { spanLevel, files: [] };
   const grid: TreeShape = {
     spanLevel,
     files: files.map((file) => ({
@@ -295,6 +307,7 @@ function buildShape({ spanLevel, files, zones }: Manifest): TreeShape {
       group: holderOf(file),
       ...(file.encoding === undefined ? {} : { isWhole: true }),
       ...(file.tailDigests === undefined ? {} : { growsFrom: file.sealedSize }),
+      ...(isDropped(manifest, file) && { bytes: 0, isOmitted: true }),
     })),
   };
   if (zones === undefined) return grid;

@@ -1,6 +1,7 @@
 /** Describes what a result is missing because holders were unavailable during planning. */
 
 import type { Manifest, ManifestFile, MissingInput } from "./manifest.js";
+import { isDropped } from "./manifest.js";
 
 /** Returns a file's display name: `NAME:path`, or just the path for a local file. */
 export const fileName = (file: Pick<ManifestFile, "source" | "path"> | undefined): string =>
@@ -24,7 +25,9 @@ export function plannedFraction(manifest: Manifest): number {
   const { lacking } = manifest;
   if (lacking === undefined) return 1;
   if (isMissingSizeUnknown(manifest)) return fractionOfUnits(manifest, lacking);
-  const present = (manifest.indexed ?? manifest).files.reduce((sum, file) => sum + file.scanSize, 0);
+  const present = (manifest.indexed ?? manifest).files
+    .filter((file) => !isDropped(manifest, file))
+    .reduce((sum, file) => sum + file.scanSize, 0);
   const missing = lacking.parts.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
   return present === 0 ? 0 : present / (present + missing);
 }

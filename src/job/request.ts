@@ -39,6 +39,11 @@ export interface JobRequest {
   /** The query will run again as the files grow, so the sealed parts of growing spans are cached too. Absent otherwise. */
   readonly repeats?: true;
   readonly allowIncomplete: boolean;
+  /**
+   * With `allowIncomplete`, continues without a holder that fails, instead of waiting until the deadline. Nodes of 0.3 ignore
+   * it, so it is not part of the request's digest, and a manifest has a revision in its place.
+   */
+  readonly dropsHolders?: true;
   /** How long the job may run without its coverage increasing. */
   readonly deadlineMs: number;
   /** Maximum size of the encoded result. */
@@ -107,7 +112,8 @@ export const MAX_EXPECTED_HOLDERS = 10_000;
 const digests = new WeakMap<JobRequest, Digest>();
 
 export function requestDigest(request: JobRequest): Digest {
-  const digest = digests.get(request) ?? digestOf(canonicalJson(request));
+  const { dropsHolders: _, ...identity } = request;
+  const digest = digests.get(request) ?? digestOf(canonicalJson(identity));
   digests.set(request, digest);
   return digest;
 }

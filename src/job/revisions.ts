@@ -32,6 +32,9 @@ export const LIMITED_RIGHTS = "feature:limited-rights";
 /** A job has this revision if its SQL has syntax that version 0.3.0 misreads or rejects, such as ANTI JOIN. */
 export const SQL_SYNTAX = "feature:sql-syntax";
 
+/** A job with this revision continues without the holders that fail. See `dropped-holders.ts`. */
+export const DROPPED_HOLDERS = "feature:dropped-holders";
+
 /** A job has this revision if an index has ruled out some of its files. See `Manifest.indexed`. */
 export const INDEX_REVISIONS: Revisions = { "feature:index": 1 };
 

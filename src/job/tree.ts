@@ -54,6 +54,8 @@ export interface TreeShape {
     readonly group: string;
     readonly isWhole?: boolean;
     readonly growsFrom?: number;
+    /** The tree has no vertex for this file. Applies to whole groups, and never to all files. */
+    readonly isOmitted?: boolean;
   }[];
   /** Returns the zone of a span, as in `Restriction`. Absent if the cluster has only one zone. */
   readonly zoneOf?: (span: Vertex) => number | undefined;
@@ -128,6 +130,7 @@ export const isTop = (shape: TreeShape, vertex: Vertex): boolean =>
   vertexName(unrestricted(vertex)) === vertexName(rootOf(shape));
 
 export function hasVertex(shape: TreeShape, vertex: Vertex): boolean {
+  if (isOmitted(shape, vertex)) return false;
   if (vertex.zone !== undefined) {
     return hasVertex(shape, unrestricted(vertex)) && !isSpan(shape, vertex) && spansOf(shape, vertex).length > 0;
   }
@@ -174,11 +177,20 @@ export function gridChildrenOf(shape: TreeShape, vertex: Vertex): readonly Verte
   const width = FAN_IN ** (vertex.level - 1);
   const first = vertex.index * FAN_IN;
   const count = Math.max(0, Math.min(FAN_IN, Math.ceil(shape.files.length / width) - first));
-  return Array.from({ length: count }, (_, child) =>
-    vertex.level === 1
-      ? topRange(shape, first + child)
-      : { kind: "files", level: vertex.level - 1, index: first + child },
+  const children = Array.from(
+    { length: count },
+    (_, child): Vertex =>
+      vertex.level === 1
+        ? topRange(shape, first + child)
+        : { kind: "files", level: vertex.level - 1, index: first + child },
   );
+  return children.filter((child) => !isOmitted(shape, child));
+}
+
+function isOmitted(shape: TreeShape, vertex: Vertex): boolean {
+  const { first, end } = filesOf(shape, vertex);
+  for (let file = first; file < end; file += 1) if (shape.files[file]?.isOmitted !== true) return false;
+  return first < end;
 }
 
 /** Returns the files under a vertex, regardless of zones, as a half-open range of manifest indexes. */

@@ -2,6 +2,7 @@
 
 import { compileGlob } from "../base/glob.js";
 import type { NodeId } from "../base/ids.js";
+import { covers, type Extent } from "../job/extent.js";
 import { limitsKeyOf } from "../job/source-rights.js";
 import type { Sources } from "../job/submitter.js";
 import type { FileDescription } from "../ports/source-catalog.js";
@@ -21,8 +22,8 @@ export interface ListedPart {
 interface Listing {
   /** Sizes by path. */
   readonly files: Map<string, number>;
-  /** The globs that found them. */
-  readonly globs: Set<string>;
+  /** The globs that found them, each with the extent in which it found no kept logs. */
+  readonly globs: Map<string, Extent | undefined>;
 }
 
 /** Per listing; enough to name the files that a result is missing. */
@@ -36,12 +37,16 @@ export class LastListings {
   readonly #holders = new Map<string, Map<string, Listing>>();
 
   /** Drops the files that no longer exist. If all are gone, keeps them, so that a note can report how many there were. */
-  record(part: ListedPart, glob: string, descriptions: readonly FileDescription[]): void {
-    const { files, globs }: Listing = this.#listingOf(part) ?? { files: new Map(), globs: new Set() };
+  record(part: ListedPart, glob: string, listed: readonly FileDescription[], extent?: Extent): void {
+    // Which kept logs are listed depends on the time range.
+    const descriptions = listed.filter(({ isKept }) => isKept !== true);
+    const { files, globs }: Listing = this.#listingOf(part) ?? { files: new Map(), globs: new Map() };
     const { matches } = compileGlob(glob);
     if (descriptions.length > 0) for (const path of files.keys()) if (matches(path)) files.delete(path);
     for (const { path, size } of descriptions) if (files.size < MAX_CACHED_FILES) files.set(path, size);
-    if (globs.size < MAX_CACHED_GLOBS) globs.add(glob);
+    const isKnown = globs.has(glob) && covers(globs.get(glob), extent);
+    if (descriptions.length < listed.length) globs.clear();
+    else if (!isKnown && globs.size < MAX_CACHED_GLOBS) globs.set(glob, extent);
     const key = holderKeyOf(part.source, part.node);
     const listings = this.#holders.get(key) ?? new Map<string, Listing>();
     this.#holders.set(key, listings.set(limitsKeyOf(part.permitted), { files, globs }));
@@ -53,10 +58,14 @@ export class LastListings {
   }
 
   /** Whether an earlier listing included every file that matches the glob. */
-  includes(part: ListedPart, glob: string): boolean {
+  includes(part: ListedPart, glob: string, extent?: Extent): boolean {
     const listing = this.#listingOf(part);
     const wider = /\/|\*\*/.test(glob) ? ["**"] : ["**", "*"];
-    return listing !== undefined && (listing.files.has(glob) || [glob, ...wider].some((one) => listing.globs.has(one)));
+    return (
+      listing !== undefined &&
+      (listing.files.has(glob) ||
+        [glob, ...wider].some((one) => listing.globs.has(one) && covers(listing.globs.get(one), extent)))
+    );
   }
 
   /** Returns undefined if the part was never listed. */

@@ -11,8 +11,10 @@ import { definedOnly } from "../base/defined-only.js";
 import type { NodeId } from "../base/ids.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
 import { encodeWithin } from "../cluster/job/result-codec.js";
+import type { View } from "../cluster/member.js";
 import { indexNeedlesOf, showsAllColumns } from "../engine/front/sql.js";
 import { fromClausesOf, type QueryPlan } from "../engine/plan.js";
+import { type FailedHolder, mayDropHolders, withoutHolders } from "../job/dropped-holders.js";
 import { covers, type Extent } from "../job/extent.js";
 import type { Finding } from "../job/findings.js";
 import { allFilesOf, type Manifest, SEMANTICS_VERSION } from "../job/manifest.js";
@@ -65,7 +67,8 @@ export class SourcePlanner implements Planner {
   }
 
   plan(job: PlanJob, done: (outcome: Manifest | PlanRefusal) => void): void {
-    const { jobId, clientKey, request, earlier } = job;
+    const { jobId, clientKey, earlier } = job;
+    const { dropsHolders: _, ...request } = job.request;
     const globs = refusing(() => permittedGlobs(job));
     const header = { jobId, clientKey, request, semanticsVersion: SEMANTICS_VERSION, planner: this.#self };
     if ("code" in globs) {
@@ -117,6 +120,15 @@ export class SourcePlanner implements Planner {
     return restart({ ...manifest, parts: [...(manifest.parts ?? []), part] });
   }
 
+  /** The results of subqueries are discarded, because they include the holders' records. */
+  dropHolders(
+    { parts: _, ...manifest }: Manifest,
+    failed: readonly FailedHolder[],
+    view: View,
+  ): Manifest | PlanRefusal {
+    return refusing(() => withoutUnneeded(planNextScan(withoutHolders(withUnneeded(manifest), failed)), view));
+  }
+
   #stageOf(manifest: Manifest): Stage {
     const stage = this.#stages.get(manifest) ?? compileStage(stateOf(manifest));
     this.#stages.set(manifest, stage);
@@ -155,9 +167,20 @@ export class SourcePlanner implements Planner {
         pending -= 1;
         if (pending === 0) done(inputs);
       };
-      this.#finder.find(job.view, question, collect, computes({ semanticsVersion: SEMANTICS_VERSION }));
+      this.#finder.find(viewForListing(job), question, collect, computes({ semanticsVersion: SEMANTICS_VERSION }));
     }
   }
+}
+
+/** A series of jobs that may drop holders waits only once for each, even if it lists the files again. */
+function viewForListing({ view, request, earlier }: PlanJob): View {
+  if (earlier === undefined || request.dropsHolders !== true || !request.allowIncomplete) return view;
+  const { dropped = [], lacking } = withUnneeded(earlier);
+  const members = view.members.map((member) => {
+    const failed = member.state === "alive" ? dropped : member.state === "suspect" ? lacking?.parts : [];
+    return failed?.some(({ node }) => node === member.id) ? { ...member, state: "dead" as const } : member;
+  });
+  return { ...view, members };
 }
 
 function questionOf({ view, request }: PlanJob, input: SourceGlob, extent: Extent | undefined): DescribeRequest {
@@ -230,6 +253,7 @@ function planContinuation(job: PlanJob, header: Header, earlier: Manifest, submi
   const revisions = requestRevisions(job.request, formats, job.view.members);
   // The formats of the earlier job may depend on this revision.
   if (revisions[EMBEDDED_FIELDS] !== earlier.revisions?.[EMBEDDED_FIELDS]) return undefined;
+  if (earlier.dropped !== undefined && !mayDropHolders({ revisions })) return undefined;
   const manifest = planNextScan(continueManifest(earlier, { ...header, revisions, submittedMs }));
   return isAgreed(manifest, job) ? withoutUnneeded(manifest, job.view) : undefined;
 }

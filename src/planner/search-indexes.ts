@@ -8,6 +8,7 @@ import { needlesFor } from "../engine/front/text-index.js";
 import {
   holderOf,
   type IndexedFiles,
+  isDropped,
   isKeptGeneration,
   type Manifest,
   type ManifestFile,
@@ -42,6 +43,7 @@ export function mayUseIndexes(manifest: Manifest, { members }: View): boolean {
 
 /** A search for the newest matches skips old files only for now, so it gains from knowing that they have none. */
 function isCandidate(manifest: Manifest, file: ManifestFile): boolean {
+  if (isDropped(manifest, file)) return false;
   // A compressed file has an index of its decoded text, and a segment has one of the text as it was written.
   const mayHaveIndex = isKeptGeneration(file.generation) === (file.encoding === undefined);
   return mayHaveIndex && (manifest.request.seek?.sinceMs === undefined || seekOffsetOf(manifest, file) < file.scanSize);

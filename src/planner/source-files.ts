@@ -166,7 +166,7 @@ export class SourceFinder {
             members: offering,
             node,
             remembered: this.#listings.filesOf(part, glob),
-            mayHaveMore: !this.#listings.includes(part, glob),
+            mayHaveMore: !this.#listings.includes(part, glob, request.extent),
             why,
             ...(why === "version" && offering.every(ignoresLimits) && { disagreements: [LIMITED_RIGHTS] }),
           });
@@ -175,12 +175,7 @@ export class SourceFinder {
           if (listed.length === 0) notes.push(...this.#noteEmpty(part, glob, holders));
           notes.push(...described.notes);
           if (node !== null) present.push(...holders);
-          // Which kept logs are listed depends on the time range.
-          this.#listings.record(
-            part,
-            glob,
-            listed.filter(({ isKept }) => isKept !== true),
-          );
+          this.#listings.record(part, glob, listed, request.extent);
           for (const description of described.files) {
             const reader = described.readers.get(description.path);
             if (reader === undefined) files.push({ source, node, holders, description });

@@ -36,6 +36,8 @@ export interface PullProgress {
   readonly isWaiting: boolean;
   /** A counter that changes while the vertex progresses, or while it is queued on a node that is making progress. */
   readonly activity: number;
+  /** Some nodes that have long made no progress on private files of the vertex. Absent if there are none. */
+  readonly stalled?: readonly NodeId[];
 }
 
 /**

@@ -4,6 +4,7 @@ import type { JobId, NodeId } from "../base/ids.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
 import type { Member, View } from "../cluster/member.js";
 import type { QueryPlan } from "../engine/plan.js";
+import type { FailedHolder } from "../job/dropped-holders.js";
 import type { Finding } from "../job/findings.js";
 import type { Manifest } from "../job/manifest.js";
 import type { JobRequest } from "../job/request.js";
@@ -40,4 +41,6 @@ export interface Planner {
    * result. Depends only on its arguments.
    */
   proceed(manifest: Manifest, answer: LazyResultTable): Manifest | PlanRefusal | undefined;
+  /** Returns the manifest without these holders. Only a planner whose jobs may drop holders has this method. */
+  dropHolders?(manifest: Manifest, failed: readonly FailedHolder[], view: View): Manifest | PlanRefusal;
 }

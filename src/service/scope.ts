@@ -53,7 +53,7 @@ export async function optionsOf(scope: Scope, selected: readonly string[] = []):
   // A tail refuses URLs.
   else for (const name of selected) if (!isUrl(name)) await listInputs([name]);
   const node = cluster?.addresses.join(",");
-  return { inputs, node, format, threads, memoryBytes, waitMs: 0, cancelsOnInterrupt: true };
+  return { inputs, node, format, threads, memoryBytes, waitMs: 0, dropsHolders: true, cancelsOnInterrupt: true };
 }
 
 const COMMAND_ADDRESSES = 3;

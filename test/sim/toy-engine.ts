@@ -8,10 +8,12 @@ import type { JobId, NodeId } from "../../src/base/ids.js";
 import type { PlanRefusal } from "../../src/cluster/job/job-events.js";
 import type { View } from "../../src/cluster/member.js";
 import { mapPlanDigest, type QueryPlan } from "../../src/engine/plan.js";
+import { type FailedHolder, withoutHolders } from "../../src/job/dropped-holders.js";
 import { ALL_BUCKETS } from "../../src/job/hash-bucket.js";
 import { type Manifest, type ManifestFile, type MissingInput, SEMANTICS_VERSION } from "../../src/job/manifest.js";
 import type { JobRequest } from "../../src/job/request.js";
 import type { ResultTable } from "../../src/job/result.js";
+import { DROPPED_HOLDERS } from "../../src/job/revisions.js";
 import { LEAF_BYTES, type SpanLevel } from "../../src/job/tree.js";
 import { foldDigests, spanRangeLevel } from "../../src/job/vertex-key.js";
 import { jobZonesOf } from "../../src/planner/job-zones.js";
@@ -170,7 +172,13 @@ export class ToyPlanner implements Planner {
         done({ code: "holders-missing", message: missing.map(nameOf).join(", "), absent });
         return;
       }
-      const named = { jobId, clientKey, request, planner };
+      const named = {
+        jobId,
+        clientKey,
+        request,
+        planner,
+        ...(request.dropsHolders && { revisions: { [DROPPED_HOLDERS]: 1 } }),
+      };
       const whole = withZones(toyManifest(present, named, spanLevel, Math.floor(clock.wallMs()), semantics), view);
       const read = isNarrow === true ? { ...whole, files: readAs(NARROW_FORMAT, whole) } : whole;
       const manifest = missing.length === 0 ? read : { ...read, lacking: missingInputOf(files, missing) };
@@ -186,6 +194,10 @@ export class ToyPlanner implements Planner {
 
   queryPlanOf(): QueryPlan {
     return PLAN;
+  }
+
+  dropHolders(manifest: Manifest, failed: readonly FailedHolder[]): Manifest {
+    return withoutHolders(manifest, failed);
   }
 
   proceed(): undefined {

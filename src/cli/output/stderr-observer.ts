@@ -12,6 +12,10 @@ export function stderrObserver(flags: NoteFlags, waitMs?: number): QueryObserver
   return {
     onProgress: stream.isTTY ? (doneBytes, totalBytes) => progress.update(doneBytes, totalBytes) : undefined,
     onWaiting: (members) => waiting.show(members),
+    onBlocked({ text }) {
+      progress.clear();
+      printNotes([text], flags);
+    },
     onNote: (note) => printNotes([note], flags),
     onNotes: (notes) => void noteInputs({ notes }, flags),
     onIdle() {

@@ -15,6 +15,7 @@ import { bindInputs } from "./bind-inputs.js";
 import { lookupsOf } from "./joined-files.js";
 import { NodeClientError, type ResultOfJob, type SubmittedJob } from "./node-client.js";
 import type { RoamingClient } from "./roaming-client.js";
+import { watchForBlock } from "./watch-for-block.js";
 
 export type JobQuery = QueryRequest & Pick<JobRequest, "title" | "continues">;
 
@@ -56,6 +57,7 @@ export async function jobRequestOf(
     ...(query.seek && { seek: query.seek }),
     ...(also.length === 0 ? {} : { also }),
     ...(options.usesIndexes === false ? { ignoresIndexes: true } : {}),
+    ...(options.dropsHolders === true ? { dropsHolders: true } : {}),
     ...(options.repeats === true ? { repeats: true } : {}),
     ...(options.accessLogsOnly === true ? { accessLogsOnly: true } : {}),
     ...(await lookupsOf([bound.sql, ...also], readTable)),
@@ -116,6 +118,7 @@ export async function awaitResult(
 ): Promise<ResultOfJob> {
   const onProgress = observer?.onProgress;
   observer?.onJob?.(jobId);
+  const stopWatching = observer?.onBlocked && watchForBlock(client, jobId, observer.onBlocked);
   try {
     if (onProgress !== undefined) {
       const watching = client.watch(jobId, ({ state, bytesDone, bytesTotal }) => {
@@ -126,6 +129,7 @@ export async function awaitResult(
     }
     return await client.result(jobId);
   } finally {
+    stopWatching?.();
     observer?.onIdle?.();
   }
 }

@@ -147,7 +147,12 @@ export async function explainSearch(options: ClientOptions, request: SearchReque
 
 /** Without inputs, a search reads every source that the user may read. */
 async function openSearchClient(options: ClientOptions): ReturnType<typeof openClient> {
-  return await openClient({ waitMs: 0, ...(await withDefaultInputs(options)), allowIncomplete: true });
+  return await openClient({
+    waitMs: 0,
+    ...(await withDefaultInputs(options)),
+    allowIncomplete: true,
+    dropsHolders: true,
+  });
 }
 
 /** Throws a {@link CommandError} if there is a time range, but no log has timestamps. */

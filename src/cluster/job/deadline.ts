@@ -1,6 +1,6 @@
 /** Ends a job at its deadline, either with an incomplete result or with an error that names the unreadable files. */
 
-import { type Manifest, treeShapeOf } from "../../job/manifest.js";
+import { isDropped, type Manifest, treeShapeOf } from "../../job/manifest.js";
 import { fileName, plannedFraction } from "../../job/missing-input.js";
 import { computes } from "../../job/revisions.js";
 import { NOTHING_SKIPPED, skippedBytes } from "../../job/skipped.js";
@@ -44,10 +44,12 @@ export const unreadableFiles = (manifest: Manifest, view: View): readonly number
   placementOf(manifest, view).unreadableFiles();
 
 /** Returns the names of the files whose only holder was retired. */
-export function retiredFiles({ files }: Manifest, { members }: View): readonly string[] {
+export function retiredFiles(manifest: Manifest, { members }: View): readonly string[] {
   const retired = new Set(members.filter(isRetired).map(({ id }) => id));
   if (retired.size === 0) return [];
-  return files.filter(({ node }) => node !== null && retired.has(node)).map(fileName);
+  return manifest.files
+    .filter((file) => file.node !== null && retired.has(file.node) && !isDropped(manifest, file))
+    .map(fileName);
 }
 
 function deadlineFailure(manifest: Manifest, missing: readonly number[], view: View): JobFailure {

@@ -4,6 +4,7 @@ import { assert } from "../../base/assert.js";
 import type { JobId } from "../../base/ids.js";
 import type { Protocol } from "../protocol.js";
 import type { JobEntry } from "./job-entry.js";
+import { retainedBytesOf } from "./record-codec.js";
 import type { RetentionState } from "./retention-state.js";
 
 /** Number of evicted job IDs to keep, so that late gossip does not resurrect those jobs. */
@@ -11,11 +12,11 @@ const MAX_ENDED = 10_000;
 /** Jobs checked for expiry per tick, in round-robin order. */
 const CHECKED_PER_TICK = 100;
 
-/** A finished job and the result size charged to it. */
+/** A finished job and the size charged to it. */
 interface Ended {
   readonly entry: JobEntry;
   readonly endedAtMs: number;
-  readonly resultBytes: number;
+  readonly sizeBytes: number;
 }
 
 export class EndedJobs {
@@ -67,10 +68,10 @@ export class EndedJobs {
   /** Starts retaining a finished job. Time retained before a restart counts toward its age. */
   add(entry: JobEntry, nowMs: number): void {
     const endedAtMs = nowMs - entry.agedMs;
-    const resultBytes = entry.record.result?.sizeBytes ?? 0;
+    const sizeBytes = retainedBytesOf(entry.record);
     entry.endedAtMs = endedAtMs;
-    this.#retained.splice(this.#indexAfter(endedAtMs), 0, { entry, endedAtMs, resultBytes });
-    this.#retainedBytes += resultBytes;
+    this.#retained.splice(this.#indexAfter(endedAtMs), 0, { entry, endedAtMs, sizeBytes });
+    this.#retainedBytes += sizeBytes;
   }
 
   /** Removes a job that was evicted or whose outcome changed. */
@@ -82,7 +83,7 @@ export class EndedJobs {
     while (at >= 0 && this.#retained[at]?.entry !== entry) at -= 1;
     const [removed] = this.#retained.splice(at, 1);
     assert(removed?.entry === entry, "a finished job is in the retention list");
-    this.#retainedBytes -= removed.resultBytes;
+    this.#retainedBytes -= removed.sizeBytes;
   }
 
   /** Returns the index after all jobs that ended at or before this time. */
@@ -112,11 +113,11 @@ export class EndedJobs {
     let jobs = this.#retained.length;
     let bytes = this.#retainedBytes;
     const surplus: JobEntry[] = [];
-    for (const { entry, resultBytes } of this.#retained) {
+    for (const { entry, sizeBytes } of this.#retained) {
       if (jobs <= 1 || (jobs <= endedJobs && bytes <= endedResultBytes)) break;
       surplus.push(entry);
       jobs -= 1;
-      bytes -= resultBytes;
+      bytes -= sizeBytes;
     }
     return surplus;
   }

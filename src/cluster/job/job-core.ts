@@ -13,6 +13,7 @@ import type { View } from "../member.js";
 import type { Protocol } from "../protocol.js";
 import { ClientHandler } from "./client-handler.js";
 import { coveredRecord, isComputable, retiredFiles, unreadableFiles } from "./deadline.js";
+import { FailedHolders } from "./failed-holders.js";
 import { announcementOf, isRunning, isUnderReplicated, type JobEntry } from "./job-entry.js";
 import type { JobEffect, JobInput } from "./job-events.js";
 import { JobGossip } from "./job-gossip.js";
@@ -46,6 +47,7 @@ export class JobCore {
   readonly #clients: ClientHandler;
   readonly #replicas: ReplicaHandler;
   readonly #gossip: JobGossip;
+  readonly #failed: FailedHolders;
 
   constructor(view: View, joined: boolean, protocol: Protocol, environment: JobEnvironment = ALONE) {
     this.#protocol = protocol;
@@ -55,6 +57,7 @@ export class JobCore {
     this.#clients = new ClientHandler(this.#table, this.#lookups);
     this.#replicas = new ReplicaHandler(this.#table);
     this.#gossip = new JobGossip(this.#table, protocol);
+    this.#failed = new FailedHolders(view, protocol);
   }
 
   /** Handles one input and returns effects to apply in order. `nowMs` is monotonic. */
@@ -169,7 +172,7 @@ export class JobCore {
         this.#gossip.receive(nowMs, input.from, input.message);
         break;
       case "progress":
-        this.#gossip.advance(nowMs, input.jobId, input, this.#table.view.self);
+        this.#onProgress(nowMs, input);
         break;
       case "root-done":
         this.#onRootEnd(nowMs, input, (record) => endedRecord(record, input));
@@ -201,7 +204,14 @@ export class JobCore {
   #onView(nowMs: number, input: Input<"view">): void {
     if (input.joined && !this.#table.joined) this.#table.joinedAtMs = nowMs;
     this.#table.joined = input.joined;
+    this.#failed.setView(nowMs, input.view);
     this.#table.setView(nowMs, input.view);
+  }
+
+  #onProgress(nowMs: number, input: Input<"progress">): void {
+    const entry = this.#table.get(input.jobId);
+    if (entry !== undefined) entry.stalled = input.stalled ?? [];
+    this.#gossip.advance(nowMs, input.jobId, input, this.#table.view.self);
   }
 
   #onLoaded(nowMs: number, { records, memory }: Input<"loaded">): void {
@@ -280,7 +290,9 @@ export class JobCore {
       this.#table.settle(nowMs, entry);
       this.#table.scheduleWork(nowMs, entry);
       this.#refresh(nowMs, entry);
-      this.#expire(nowMs, entry);
+      const failed = entry.rootHere ? this.#failed.of(nowMs, entry) : [];
+      if (failed.length > 0) this.#table.effects.push({ kind: "drop-holders", record: entry.record, failed });
+      else this.#expire(nowMs, entry);
       this.#table.age(nowMs, entry);
     }
     this.#table.checkReplicas(nowMs);

@@ -74,6 +74,8 @@ export interface JobEntry {
   /** When a beacon for the job last arrived, or -Infinity. */
   beaconAtMs: number;
   rootHere: boolean;
+  /** The holders that the local root reports as stalled. */
+  stalled: readonly NodeId[];
   /** The job was announced as new, so little work has been done on it. */
   isNew: boolean;
   working: boolean;
@@ -113,6 +115,7 @@ export function createEntry(record: JobRecord, nowMs: number): JobEntry {
     progressedAtMs: nowMs,
     beaconAtMs: Number.NEGATIVE_INFINITY,
     rootHere: false,
+    stalled: [],
     isNew: false,
     working: false,
     covering: false,

@@ -1,6 +1,7 @@
 /** Inputs and effects of the job core. */
 
 import type { JobId, NodeId } from "../../base/ids.js";
+import type { FailedHolder } from "../../job/dropped-holders.js";
 import type { Manifest } from "../../job/manifest.js";
 import type { QueryErrorDetails } from "../../job/query-error-details.js";
 import type { JobRequest } from "../../job/request.js";
@@ -56,7 +57,13 @@ export type JobInput =
     }
   | { readonly kind: "message"; readonly from: NodeId; readonly message: JobMessage }
   /** Progress of the local root. */
-  | { readonly kind: "progress"; readonly jobId: JobId; readonly doneBytes: number; readonly doneSpans: number }
+  | {
+      readonly kind: "progress";
+      readonly jobId: JobId;
+      readonly doneBytes: number;
+      readonly doneSpans: number;
+      readonly stalled?: readonly NodeId[];
+    }
   | {
       readonly kind: "root-done";
       readonly jobId: JobId;
@@ -223,4 +230,6 @@ export type JobEffect =
     }
   /** The local root's deadline has passed. Assemble the best result available now. */
   | { readonly kind: "cover"; readonly jobId: JobId; readonly record: JobRecord }
+  /** Plan the job without these holders, and reply with `root-void`. */
+  | { readonly kind: "drop-holders"; readonly record: JobRecord; readonly failed: readonly FailedHolder[] }
   | { readonly kind: "rest"; readonly jobId: JobId };

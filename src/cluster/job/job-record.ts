@@ -107,10 +107,11 @@ export const compareStates = (left: JobState, right: JobState): number =>
  *
  * 1. the later state
  * 2. the higher coverage, if both are INCOMPLETE
- * 3. less missing input
- * 4. more restarts
- * 5. the lower manifest digest
- * 6. the lower content digest
+ * 3. more dropped holders
+ * 4. less missing input
+ * 5. more restarts
+ * 6. the lower manifest digest
+ * 7. the lower content digest
  */
 export function mergeRecords(left: JobRecord, right: JobRecord): JobRecord {
   if (left === right) return left;
@@ -119,6 +120,8 @@ export function mergeRecords(left: JobRecord, right: JobRecord): JobRecord {
   if (left.state === "INCOMPLETE" && left.coverage !== right.coverage) {
     return left.coverage > right.coverage ? left : right;
   }
+  const byDropped = droppedHolders(left) - droppedHolders(right);
+  if (byDropped !== 0) return byDropped > 0 ? left : right;
   const byMissing = missingFileSets(left) - missingFileSets(right);
   if (byMissing !== 0) return byMissing < 0 ? left : right;
   const byWidenings = widenings(left) - widenings(right);
@@ -127,6 +130,7 @@ export function mergeRecords(left: JobRecord, right: JobRecord): JobRecord {
   return contentDigest(left) <= contentDigest(right) ? left : right;
 }
 
+const droppedHolders = (record: JobRecord): number => record.manifest.dropped?.length ?? 0;
 const missingFileSets = (record: JobRecord): number => record.manifest.lacking?.parts.length ?? 0;
 
 const widenings = (record: JobRecord): number => record.manifest.widenings ?? 0;

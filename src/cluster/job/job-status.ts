@@ -5,11 +5,13 @@ import { definedOnly } from "../../base/defined-only.js";
 import type { JobId, NodeId } from "../../base/ids.js";
 import { isoTime } from "../../base/iso-time.js";
 import { nameList } from "../../base/name-list.js";
+import { mayDropHolders } from "../../job/dropped-holders.js";
 import { malformedNotes, mismatchedColumns } from "../../job/findings.js";
 import { reachOfJob, sourcesOfJob } from "../../job/job-sources.js";
 import { parseLegacyQueryError } from "../../job/legacy-messages.js";
 import {
   holderOf,
+  isDropped,
   type Manifest,
   type ManifestFile,
   ruledOutBytesOf,
@@ -32,6 +34,7 @@ import { bytesOf, rootOf } from "../../job/tree.js";
 import type { View } from "../member.js";
 import { placementOf } from "../placement/placement.js";
 import { type JobEntry, replicaCount } from "./job-entry.js";
+import { holderNames } from "./job-holders.js";
 
 /** Returns the bytes scanned per node, as tracked by a local root. */
 export type DoneByNode = (id: JobId) => ReadonlyMap<NodeId, number>;
@@ -40,7 +43,10 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
   const { manifest, state, coverage, counters } = entry.shown;
   const shape = treeShapeOf(manifest);
   const bytesTotal = bytesOf(shape, rootOf(shape));
-  const bytesSkipped = manifest.files.reduce((sum, file) => sum + seekOffsetOf(manifest, file), 0);
+  const bytesSkipped = manifest.files.reduce(
+    (sum, file) => sum + (isDropped(manifest, file) ? 0 : seekOffsetOf(manifest, file)),
+    0,
+  );
   const ended = isTerminal(state);
   const endedMs = entry.shown.endedMs ?? entry.endedWallMs;
   const hasAll = state === "COMPLETED" || (state === "INCOMPLETE" && entry.shown.missing.length === 0);
@@ -77,6 +83,9 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
       ...skippedNames(manifest, skipped),
     ],
     ...holdersOf(manifest, unread, view),
+    ...((skipped.length > 0 || manifest.lacking?.parts.some(({ holder }) => holder === null)) && {
+      hasUnreadableInput: true,
+    }),
     unparsed: counters.unparsed,
     unfitting: mismatchedColumns(counters.findings, counters.malformedFields),
     ...storeNotes([
@@ -117,8 +126,10 @@ function progressByNode({ shown }: JobEntry, view: View, done: ReadonlyMap<NodeI
 }
 
 /** Says which unavailable nodes a running job is blocked on. */
-function waitingNote({ files }: Manifest, unread: readonly number[], view: View): readonly Note[] {
-  const blocked = unread.flatMap((index) => files[index] ?? []);
+function waitingNote(manifest: Manifest, unread: readonly number[], view: View): readonly Note[] {
+  const isAwaited = ({ node }: ManifestFile): boolean =>
+    !mayDropHolders(manifest) || (node !== null && view.awaited?.has(node) === true);
+  const blocked = unread.flatMap((index) => manifest.files[index] ?? []).filter(isAwaited);
   if (blocked.length === 0) return [];
   const oneFilePerHolder = new Map(blocked.map((file) => [holderOf(file), file])).values();
   const holders = nameList([...new Set([...oneFilePerHolder].map((file) => holderNames(file, view)))]);
@@ -134,12 +145,4 @@ function holdersOf({ files, lacking: missing }: Manifest, unread: readonly numbe
   const absentHolders = [...unresponsiveHolders(missing), ...[...gone.values()].map((file) => holderNames(file, view))];
   const holdersTotal = missing?.holders ?? new Set(files.map(holderOf)).size;
   return { holders: holdersTotal - absentHolders.length, holdersTotal, absentHolders };
-}
-
-/** Returns the names of a file's last known holders. */
-function holderNames({ source, node }: ManifestFile, { members }: View): string {
-  const holders = members.filter(({ id, sources }) =>
-    node === null ? sources.some(({ name, shared }) => shared && name === source) : id === node,
-  );
-  return holders.map(({ name }) => name).join(" or ") || "unknown";
 }

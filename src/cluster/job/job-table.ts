@@ -22,6 +22,7 @@ import {
   type JobEntry,
 } from "./job-entry.js";
 import type { Caller, JobEffect } from "./job-events.js";
+import { lacksHolder } from "./job-holders.js";
 import { JobIndex } from "./job-index.js";
 import type { JobAnnouncement, Retirement } from "./job-messages.js";
 import { type JobRecord, jobIdOfRecord, mergeRecords, recordVersion, runningRecord } from "./job-record.js";
@@ -170,6 +171,8 @@ export class JobTable {
     const { rankDelayMs } = this.#protocol;
     const isRootAlive = this.view.members.some((member) => member.id === root && member.state === "alive");
     const isRootActive = isRootAlive && root !== this.view.self && nowMs - beaconAtMs < rankDelayMs;
+    // Another root would wait for the same holder.
+    if (isRootActive && lacksHolder(record.manifest, this.view)) return false;
     const isElsewhere = isRootActive || (!isNew && nowMs - this.joinedAtMs < rankDelayMs);
     const semantics = record.manifest;
     return isRootDue({ id, isElsewhere, semantics }, this.view, this.joined, nowMs - grownAtMs, this.#protocol);
@@ -217,6 +220,7 @@ export class JobTable {
     entry.working = false;
     entry.rootHere = false;
     entry.covering = false;
+    entry.stalled = [];
     entry.doneBytes = 0;
     entry.doneSpans = 0;
   }
@@ -259,9 +263,9 @@ export class JobTable {
     if (isRunning(entry) || entry.shown !== entry.record) {
       this.#retentionOf(entry).remove(entry);
     } else if (entry.endedAtMs === undefined && this.#index.get(entry.id) === entry) {
-      this.#retentionOf(entry).add(entry, nowMs);
       entry.record = this.#compact(entry.record);
       entry.shown = entry.record;
+      this.#retentionOf(entry).add(entry, nowMs);
       for (const surplus of this.#retentionOf(entry).surplus()) this.#evict(surplus);
     }
   }

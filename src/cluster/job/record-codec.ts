@@ -115,6 +115,10 @@ class CompactRecord implements JobRecord {
     this.endedMs = record.endedMs;
   }
 
+  get headBytes(): number {
+    return this.#head.heldBytes;
+  }
+
   get manifest(): Manifest {
     return this.expandRecord().manifest;
   }
@@ -157,6 +161,10 @@ class CompactRecord implements JobRecord {
 
 /** Compacts a record. `bytes` must be its encoding. */
 export const compactRecord = (record: JobRecord, bytes: Uint8Array): JobRecord => new CompactRecord(record, bytes);
+
+/** Returns the size of the result, plus the memory that the rest of a compact record takes, which is mostly its manifest. */
+export const retainedBytesOf = (record: JobRecord): number =>
+  (record.result?.sizeBytes ?? 0) + (record instanceof CompactRecord ? record.headBytes : 0);
 
 export const isCompact = (record: JobRecord): boolean => record instanceof CompactRecord;
 

@@ -38,5 +38,7 @@ export function isRootDue(
   const ranks = rootRanks(id, view).filter((member) => compatible.has(member));
   const rank = ranks.indexOf(view.self) + Number(isElsewhere);
   const delayMs = rank < Number(isElsewhere) || !joined ? protocol.rankDelayMaxMs : rootDelayMs(rank, protocol);
-  return stalledForMs >= delayMs;
+  // While another root is running, each further rank waits twice as long, so a stalled job has few roots in a large cluster.
+  const extraRanks = isElsewhere ? Math.max(0, rank - Math.ceil(protocol.rankDelayMaxMs / protocol.rankDelayMs)) : 0;
+  return stalledForMs >= delayMs * 2 ** extraRanks;
 }

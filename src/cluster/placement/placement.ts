@@ -3,7 +3,7 @@
 import type { NodeId } from "../../base/ids.js";
 import { ringHash } from "../../base/ring-hash.js";
 import { type HashBucket, hashBuckets } from "../../job/hash-bucket.js";
-import { type Manifest, type ManifestFile, treeShapeOf } from "../../job/manifest.js";
+import { isDropped, type Manifest, type ManifestFile, treeShapeOf } from "../../job/manifest.js";
 import { computes } from "../../job/revisions.js";
 import { positionOf, shareOf } from "../../job/span-zones.js";
 import {
@@ -88,10 +88,12 @@ export class Placement {
    * in ring order. Members in the vertex's zone precede those in other zones.
    */
   candidatesOf(vertex: Vertex): readonly NodeId[] {
+    const holders = isSpan(this.#shape, vertex) ? this.#eligibleFor(vertex) : undefined;
+    if (holders !== undefined && holders.length <= 1) return holders.map(({ id }) => id);
     const zone = this.#nameOf(vertex.zone) ?? this.#zones.get(this.#view.self);
     const order = partitioned(this.#ringOrder(vertex), (id) => this.#zones.get(id) === zone);
-    if (isSpan(this.#shape, vertex)) {
-      const eligible = new Set(this.#eligibleFor(vertex).map((member) => member.id));
+    if (holders !== undefined) {
+      const eligible = new Set(holders.map((member) => member.id));
       const owner = this.ownerOf(vertex);
       return this.#unhealthyLast(
         preferring(
@@ -164,7 +166,9 @@ export class Placement {
 
   /** Returns the manifest indexes of files that no live member can read. */
   unreadableFiles(): readonly number[] {
-    this.#unreadable ??= this.#manifest.files.flatMap((file, at) => (this.#holders(file).length === 0 ? [at] : []));
+    this.#unreadable ??= this.#manifest.files.flatMap((file, at) =>
+      this.#holders(file).length === 0 && !isDropped(this.#manifest, file) ? [at] : [],
+    );
     return this.#unreadable;
   }
 
@@ -192,7 +196,7 @@ export class Placement {
   }
 
   #eligibleFor(span: Vertex): readonly Member[] {
-    const file = this.#manifest.files[filesOf(this.#shape, span).first];
+    const file = this.#shape.files.length === 0 ? undefined : this.#manifest.files[filesOf(this.#shape, span).first];
     return file === undefined ? this.#view.members.filter((member) => this.#isCompatible(member)) : this.#holders(file);
   }
 
@@ -234,12 +238,12 @@ export class Placement {
     const ring = ringOf(this.#view);
     const capacity = this.#capacities(this.spans);
     for (const span of this.spans) {
-      const { ids } = this.#ownersFor(span);
-      const position = this.#positionOf(span);
+      const { ids, members } = this.#ownersFor(span);
       const bytes = bytesOf(this.#shape, span);
-      const owner =
+      const onRing = (position: number): NodeId | undefined =>
         ring.firstFrom(position, (id) => ids.has(id) && (capacity.get(id) ?? 0) >= bytes) ??
         ring.firstFrom(position, (id) => ids.has(id));
+      const owner = members.length <= 1 ? members[0]?.id : onRing(this.#positionOf(span));
       if (owner === undefined) continue;
       capacity.set(owner, (capacity.get(owner) ?? 0) - bytes);
       this.#owners.set(vertexName(span), owner);

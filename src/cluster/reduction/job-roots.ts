@@ -14,6 +14,7 @@ import { bucketBitsFor, RootBuckets } from "./root-buckets.js";
 import { doneBytesOf, doneSpansOf } from "./root-progress.js";
 import type { RunningJob } from "./running-job.js";
 import { shortlistOf } from "./shortlist.js";
+import { stalledHolders } from "./stragglers/stalled-holders.js";
 import { type FetchOutcomes, VertexFetches } from "./vertex-fetches.js";
 import { keyOfWant, type VertexWant, WHOLE } from "./vertex-want.js";
 
@@ -176,9 +177,10 @@ export class JobRoots implements FetchOutcomes {
     const { tasks } = this.#state;
     const doneBytes = doneBytesOf(job.root, tasks);
     const doneSpans = doneSpansOf(job.root, tasks);
-    const progress = `${doneBytes}:${doneSpans}`;
+    const stalls = stalledHolders([job.root], this.#state);
+    const progress = `${doneBytes}:${doneSpans}:${stalls.stalled}`;
     if (progress === job.lastReported) return;
     job.lastReported = progress;
-    this.#state.emit({ kind: "root-progress", jobId: job.context.manifest.jobId, doneBytes, doneSpans });
+    this.#state.emit({ kind: "root-progress", jobId: job.context.manifest.jobId, doneBytes, doneSpans, ...stalls });
   }
 }

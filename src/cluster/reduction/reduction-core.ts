@@ -21,6 +21,7 @@ import { type ReductionOptions, ReductionState } from "./reduction-state.js";
 import { doneByNode, queuedBytesOf } from "./root-progress.js";
 import { type RunningJob, runningJob } from "./running-job.js";
 import { OwnSlowness } from "./stragglers/own-slowness.js";
+import { stalledHolders } from "./stragglers/stalled-holders.js";
 import type { VertexFetches } from "./vertex-fetches.js";
 import { keyOfWant, type VertexWant } from "./vertex-want.js";
 
@@ -247,7 +248,7 @@ export class ReductionCore {
     for (const task of [...tasks.values()]) {
       const due = task.waiters.filter(isDue);
       if (due.length === 0) continue;
-      const progress = task.progress(queuedBytes, scannedBytes);
+      const progress = { ...task.progress(queuedBytes, scannedBytes), ...stalledHolders(task.children, this.#state) };
       for (const waiter of due) {
         if (waiter.kind === "fetch") this.#fetches.reportProgress(waiter.fetch, waiter.attempt, progress);
         if (waiter.kind !== "puller") continue;

@@ -22,6 +22,8 @@ export interface VertexProgress {
   readonly isWaiting: boolean;
   /** A counter that changes while the vertex progresses, or while it is queued on a node that is making progress. */
   readonly activity: number;
+  /** Some nodes that have long made no progress on private files of the vertex. Absent if there are none. */
+  readonly stalled?: readonly NodeId[];
 }
 
 export type VertexFailure =
@@ -202,7 +204,13 @@ export type ReductionEffect =
     }
   | { readonly kind: "refuse"; readonly puller: Puller; readonly failure: VertexFailure; readonly detail: string }
   | { readonly kind: "progress"; readonly puller: Puller; readonly progress: VertexProgress }
-  | { readonly kind: "root-progress"; readonly jobId: JobId; readonly doneBytes: number; readonly doneSpans: number }
+  | {
+      readonly kind: "root-progress";
+      readonly jobId: JobId;
+      readonly doneBytes: number;
+      readonly doneSpans: number;
+      readonly stalled?: readonly NodeId[];
+    }
   | { readonly kind: "root-ready"; readonly manifest: Manifest; readonly key: VertexKey }
   /**
    * All buckets of the root have arrived. Merge them under `key`; they contain every group that can be in the result.

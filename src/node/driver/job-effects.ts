@@ -133,6 +133,9 @@ export class JobEffects {
       case "work":
         this.#work(effect);
         return;
+      case "drop-holders":
+        this.#dropHolders(effect);
+        return;
       case "cover":
         this.#inbox.reduction({ kind: "cover", jobId: effect.jobId });
         return;
@@ -154,6 +157,14 @@ export class JobEffects {
       const failure = { code: "SCAN_FAILED", message } as const;
       this.#inbox.job({ kind: "root-failed", jobId, manifestDigest, failure });
     }
+  }
+
+  #dropHolders({ record: { manifest, manifestDigest }, failed }: Extract<JobEffect, { kind: "drop-holders" }>): void {
+    const next = this.#ports.planner.dropHolders?.(manifest, failed, this.#view());
+    if (next === undefined) return;
+    const job = { jobId: manifest.jobId, manifestDigest };
+    if ("files" in next) this.#inbox.job({ kind: "root-void", ...job, wider: next });
+    else this.#inbox.job({ kind: "root-failed", ...job, failure: { code: "SCAN_FAILED", message: next.message } });
   }
 
   #withRecord(message: JobMessage, record: JobRecord | undefined): JobMessage {

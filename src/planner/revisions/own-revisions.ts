@@ -5,6 +5,7 @@ import { AGGREGATE_NAMES, FUNCTION_NAMES, SCALAR_NAMES, SYNONYMS, WINDOW_ONLY } 
 import { WRITTEN_TIMES } from "../../engine/plan.js";
 import { VERSIONED_STEPS } from "../../job/manifest.js";
 import {
+  DROPPED_HOLDERS,
   EMBEDDED_FIELDS,
   FORMAT_PREFIX,
   FUNCTION_PREFIX,
@@ -43,6 +44,7 @@ export const VERSIONED_NAMES: ReadonlySet<string> = new Set([
   ),
   ...[...FORMATS, ...SAMPLED_FORMATS].map(({ name }) => FORMAT_PREFIX + name),
   ...[...VERSIONED_STEPS, ...FORMAT_MARKERS].map((name) => FORMAT_PREFIX + name),
+  DROPPED_HOLDERS,
   MICROSECOND_RANGE,
   EMBEDDED_FIELDS,
   LIMITED_RIGHTS,

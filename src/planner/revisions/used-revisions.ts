@@ -8,6 +8,7 @@ import { type ManifestFile, stepsOf, VERSIONED_STEPS } from "../../job/manifest.
 import type { JobRequest } from "../../job/request.js";
 import {
   computes,
+  DROPPED_HOLDERS,
   disagreements,
   EMBEDDED_FIELDS,
   FORMAT_PREFIX,
@@ -44,6 +45,9 @@ export function requestRevisions(
     ...[...texts].flatMap(formatWords).map((name) => FORMAT_PREFIX + name),
     ...((request.sinceOffsetMicros ?? request.untilOffsetMicros) === undefined ? [] : [MICROSECOND_RANGE]),
     ...(allSupport(members, EMBEDDED_FIELDS) ? [EMBEDDED_FIELDS] : []),
+    ...(request.dropsHolders && request.allowIncomplete && allSupport(members, DROPPED_HOLDERS)
+      ? [DROPPED_HOLDERS]
+      : []),
     ...(isLimited(request.submitter?.sources) ? [LIMITED_RIGHTS] : []),
   ]);
   const foreign = new Set(members.flatMap(({ revisions = {} }) => Object.keys(revisions)));

@@ -46,6 +46,8 @@ export const CHANNEL_OPTIONS: ChannelOptions = {
   ...CHANNEL,
   "grpc.keepalive_time_ms": 1_000,
   "grpc.keepalive_timeout_ms": 6_000,
+  // Closes an unused connection, since a node that once planned a job has one to every member.
+  "grpc.client_idle_timeout_ms": 300_000,
 };
 
 /** Clients use longer timeouts, because they depend on one node and a busy machine responds slowly. */

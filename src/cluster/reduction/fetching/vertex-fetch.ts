@@ -43,6 +43,9 @@ export class VertexFetch {
   readonly work: string;
   readonly attempts: Attempt[] = [];
   isDone = false;
+  /** When the vertex was first requested, or a report last showed progress. A retry does not change it. */
+  advancedAtMs: number | undefined;
+  #lastActivity = 0;
   /** The span is merged from its children instead of being scanned, so its rate measures no single node. */
   isSplit = false;
   /** The final scan rate. Undefined for a cached value. */
@@ -317,6 +320,7 @@ export class VertexFetch {
     const at = this.attempts.findIndex((attempt) => attempt.node === node);
     const [replaced] = at < 0 ? [] : this.attempts.splice(at, 1);
     this.#tried.add(node);
+    this.advancedAtMs ??= nowMs;
     this.attempts.push(new Attempt(node, pull, isMove, nowMs));
     return replaced;
   }
@@ -328,6 +332,8 @@ export class VertexFetch {
   applyProgress(attempt: Attempt, progress: VertexProgress, nowMs: number): readonly Attempt[] {
     const wasWaiting = attempt.progress?.isWaiting === true;
     if (!attempt.update(progress, nowMs)) return NONE;
+    if (progress.activity !== this.#lastActivity) this.advancedAtMs = nowMs;
+    this.#lastActivity = progress.activity;
     if (progress.isWaiting) return attempt.isMove ? [attempt] : NONE;
     if (this.attempts.length === 1 && this.attempts[0] === attempt) return NONE;
     const others = this.attempts.filter((other) => other !== attempt);

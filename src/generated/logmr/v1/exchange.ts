@@ -215,6 +215,8 @@ export interface PullProgress {
   waiting: boolean;
   /** A counter that changes while the vertex, or other work ahead of it in the queue, makes progress. */
   activity: bigint;
+  /** The IDs of some nodes that have long made no progress on private files of the vertex. */
+  stalled: string[];
 }
 
 /** A piece of the sealed partial (docs/partial-format.md), at most 1 MiB. */
@@ -1538,7 +1540,7 @@ export const PullResponse: MessageFns<PullResponse> = {
 };
 
 function createBasePullProgress(): PullProgress {
-  return { doneBytes: 0n, queuedBytes: 0n, waiting: false, activity: 0n };
+  return { doneBytes: 0n, queuedBytes: 0n, waiting: false, activity: 0n, stalled: [] };
 }
 
 export const PullProgress: MessageFns<PullProgress> = {
@@ -1563,6 +1565,9 @@ export const PullProgress: MessageFns<PullProgress> = {
         throw new globalThis.Error("value provided for field message.activity of type int64 too large");
       }
       writer.uint32(32).int64(message.activity);
+    }
+    for (const v of message.stalled) {
+      writer.uint32(42).string(v!);
     }
     return writer;
   },
@@ -1610,6 +1615,14 @@ export const PullProgress: MessageFns<PullProgress> = {
             }
 
             message.activity = reader.int64() as bigint;
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.stalled.push(reader.string());
             continue;
           }
         }

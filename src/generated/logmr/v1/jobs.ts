@@ -181,6 +181,13 @@ export interface JobRequest {
     | boolean
     | undefined;
   /**
+   * With allow_incomplete, continue without a holder that fails during the job, instead of waiting until the deadline. An
+   * announced restart is still awaited. Has no effect while a node of version 0.3 or older is a member.
+   */
+  dropsHolders?:
+    | boolean
+    | undefined;
+  /**
    * What FROM logs, or a query without FROM, reads: up to 64 inputs of the form 'NAME:glob'. A file that several of them
    * match is read once. INVALID_ARGUMENT if the query names its own inputs as well.
    */
@@ -517,6 +524,7 @@ function createBaseJobRequest(): JobRequest {
     accessLogsOnly: false,
     ignoresIndexes: undefined,
     repeats: undefined,
+    dropsHolders: undefined,
     inputs: [],
     seekSinceMs: undefined,
     seekNewestBytes: undefined,
@@ -599,6 +607,9 @@ export const JobRequest: MessageFns<JobRequest> = {
     }
     if (message.repeats !== undefined) {
       writer.uint32(560).bool(message.repeats);
+    }
+    if (message.dropsHolders !== undefined) {
+      writer.uint32(568).bool(message.dropsHolders);
     }
     for (const v of message.inputs) {
       writer.uint32(138).string(v!);
@@ -804,6 +815,14 @@ export const JobRequest: MessageFns<JobRequest> = {
             }
 
             message.repeats = reader.bool();
+            continue;
+          }
+          case 71: {
+            if (tag !== 568) {
+              break;
+            }
+
+            message.dropsHolders = reader.bool();
             continue;
           }
           case 17: {

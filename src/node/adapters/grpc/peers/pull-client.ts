@@ -1,6 +1,7 @@
 /** The client side of a pull. Reports progress, followed by either the verified partial or one failure. */
 
 import { type ServiceError, status } from "@grpc/grpc-js";
+import type { NodeId } from "../../../../base/ids.js";
 import {
   type ExchangeClient,
   ExchangeService,
@@ -81,6 +82,7 @@ export class Pull {
           queuedBytes: Number(event.value.queuedBytes),
           isWaiting: event.value.waiting,
           activity: Number(event.value.activity),
+          ...(event.value.stalled.length > 0 && { stalled: event.value.stalled as NodeId[] }),
         });
         return true;
       case "chunk":

@@ -68,13 +68,14 @@ export class StreamResponder implements PullResponder {
     this.#sink = sink;
   }
 
-  progress({ doneBytes, queuedBytes, isWaiting, activity }: PullProgress): void {
+  progress({ doneBytes, queuedBytes, isWaiting, activity, stalled = [] }: PullProgress): void {
     if (this.#isDone || !this.#sink.isOpen()) return;
     const value = {
       doneBytes: BigInt(Math.round(doneBytes)),
       queuedBytes: BigInt(Math.round(queuedBytes)),
       waiting: isWaiting,
       activity: BigInt(Math.round(activity)),
+      stalled: [...stalled],
     };
     this.#write({ $case: "progress", value });
   }

@@ -1,0 +1,67 @@
+/**
+ * Decides which holders a job drops. A holder is dropped only while the whole job makes no progress, so one that is merely
+ * slow stays, and so does one that fails after delivering its partials. A member that has announced a restart is awaited.
+ */
+
+import type { NodeId } from "../../base/ids.js";
+import { type FailedHolder, mayDropHolders } from "../../job/dropped-holders.js";
+import type { Member, View } from "../member.js";
+import type { Protocol } from "../protocol.js";
+import type { JobEntry } from "./job-entry.js";
+import { holderNames, membersOfHolder, neededHolders } from "./job-holders.js";
+
+export class FailedHolders {
+  readonly #protocol: Protocol;
+  /** When each member that is not alive counts as failed. For a suspect, that may be in the future. */
+  readonly #failsAtMs = new Map<NodeId, number>();
+  /** When each member that was away returned. */
+  readonly #returnedAtMs = new Map<NodeId, number>();
+  #view: View;
+
+  constructor(view: View, protocol: Protocol) {
+    this.#view = view;
+    this.#protocol = protocol;
+  }
+
+  setView(nowMs: number, view: View): void {
+    const before = new Map(this.#failsAtMs);
+    this.#failsAtMs.clear();
+    for (const { id, state } of view.members) {
+      if (state === "alive" && this.#view.awaited?.has(id)) this.#returnedAtMs.set(id, nowMs);
+      if (state === "alive" || view.awaited?.has(id)) continue;
+      const atMs = state === "suspect" ? nowMs + this.#protocol.failedHolderMs : nowMs;
+      this.#failsAtMs.set(id, Math.min(atMs, before.get(id) ?? atMs));
+    }
+    for (const [id, atMs] of this.#returnedAtMs)
+      if (nowMs - atMs >= this.#protocol.stalledHolderMs) this.#returnedAtMs.delete(id);
+    this.#view = view;
+  }
+
+  /** Returns the holders that a job with a local root should drop now. */
+  of(nowMs: number, entry: JobEntry): readonly FailedHolder[] {
+    const { manifest } = entry.record;
+    if (this.#failsAtMs.size + entry.stalled.length === 0 || !mayDropHolders(manifest)) return [];
+    return neededHolders(manifest)
+      .filter((holder) => {
+        const members = membersOfHolder(holder, this.#view);
+        return members.length > 0 && members.every((member) => this.#hasFailed(nowMs, member, entry));
+      })
+      .map((holder) => ({ ...holder, name: holderNames(holder, this.#view) }));
+  }
+
+  #hasFailed(
+    nowMs: number,
+    { id, state }: Member,
+    { record, changedAtMs, progressedAtMs, stalled }: JobEntry,
+  ): boolean {
+    const { failedHolderMs, stalledHolderMs } = this.#protocol;
+    if (state === "alive") {
+      const sinceMs = Math.max(progressedAtMs, this.#returnedAtMs.get(id) ?? progressedAtMs);
+      return stalled.includes(id) && nowMs - sinceMs >= stalledHolderMs;
+    }
+    const failsAtMs = this.#failsAtMs.get(id) ?? Number.POSITIVE_INFINITY;
+    // A job that has already waited for other holders does not wait again.
+    const hasWaited = record.manifest.dropped !== undefined && failsAtMs - changedAtMs < failedHolderMs;
+    return failsAtMs <= nowMs && (failsAtMs <= changedAtMs || hasWaited || nowMs - progressedAtMs >= failedHolderMs);
+  }
+}

@@ -1,0 +1,39 @@
+/** The holders that a job reads from, and the members behind them. */
+
+import type { NodeId } from "../../base/ids.js";
+import { type Holder, holderOf, isDropped, type Manifest } from "../../job/manifest.js";
+import type { Member, View } from "../member.js";
+
+/** Both are cached, because every tick of a stalled job needs them. */
+const holdersIn = new WeakMap<Manifest, readonly Holder[]>();
+const membersIn = new WeakMap<View, ReadonlyMap<NodeId, Member>>();
+
+/** Returns the holders of the current scan's files, except those that were dropped. */
+export function neededHolders(manifest: Manifest): readonly Holder[] {
+  const known = holdersIn.get(manifest);
+  if (known !== undefined) return known;
+  const distinct = new Map(manifest.files.map((file) => [holderOf(file), { source: file.source, node: file.node }]));
+  const holders = [...distinct.values()].filter((holder) => !isDropped(manifest, holder));
+  holdersIn.set(manifest, holders);
+  return holders;
+}
+
+/** Returns the node of a private source, or all nodes that offer a shared one, whatever their state. */
+export function membersOfHolder({ source, node }: Holder, view: View): readonly Member[] {
+  if (node === null)
+    return view.members.filter(({ sources }) => sources.some(({ name, shared }) => shared && name === source));
+  const byId = membersIn.get(view) ?? new Map(view.members.map((member) => [member.id, member]));
+  membersIn.set(view, byId);
+  const member = byId.get(node);
+  return member === undefined ? [] : [member];
+}
+
+/** Returns a name such as `web-1`, or `a or b` for a shared source. */
+export const holderNames = (holder: Holder, view: View): string =>
+  membersOfHolder(holder, view)
+    .map(({ name }) => name)
+    .join(" or ") || "unknown";
+
+/** Tests whether the job needs files that no alive member has. */
+export const lacksHolder = (manifest: Manifest, view: View): boolean =>
+  neededHolders(manifest).some((holder) => membersOfHolder(holder, view).every(({ state }) => state !== "alive"));

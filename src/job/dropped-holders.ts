@@ -1,0 +1,35 @@
+/**
+ * Continues a job without holders that failed after it was planned. Their files stay in the manifest, and only the tree
+ * omits them. The plan, the file indexes and the keys of all other spans are unchanged, so finished partials are reused.
+ */
+
+import { allFilesOf, type Holder, holderOf, type Manifest, type MissingFileSet } from "./manifest.js";
+import { DROPPED_HOLDERS } from "./revisions.js";
+
+export interface FailedHolder extends Holder {
+  /** The member's name, or `a or b` for a shared source. */
+  readonly name: string;
+}
+
+/** Whether the client has allowed it, and every member supported it when the job was planned. */
+export const mayDropHolders = ({ revisions }: Pick<Manifest, "revisions">): boolean =>
+  revisions?.[DROPPED_HOLDERS] !== undefined;
+
+/** Records the holders as dropped, and their files as missing. None of them may be dropped already. */
+export function withoutHolders(manifest: Manifest, failed: readonly FailedHolder[]): Manifest {
+  const { lacking, dropped = [] } = manifest;
+  const files = allFilesOf(manifest);
+  const parts = failed.map(({ source, node, name }): MissingFileSet => {
+    const own = files.filter((file) => file.node === node && file.source === source);
+    const bytes = own.reduce((sum, { scanSize }) => sum + scanSize, 0);
+    return { source, node, holder: name, paths: own.map(({ path }) => path), bytes };
+  });
+  return {
+    ...manifest,
+    dropped: [...dropped, ...failed.map(({ source, node }) => ({ source, node }))],
+    lacking: {
+      holders: lacking?.holders ?? new Set(files.map(holderOf)).size,
+      parts: [...(lacking?.parts ?? []), ...parts],
+    },
+  };
+}
