@@ -18,6 +18,8 @@ export interface AlertRule {
   readonly forMs: number;
   /** How long an alert goes on firing after its condition last held. */
   readonly keepFiringMs?: number;
+  /** The rule fires and resolves without this many machines, or this percentage of its holders. */
+  readonly allowMissing?: { readonly machines: number } | { readonly percent: number };
   /** Names of receivers. */
   readonly notify: readonly string[];
   /** Added to each alert, such as `severity: page`. */

@@ -3,6 +3,7 @@
  * the same states and the same episode IDs from the same ticks.
  */
 
+import { definedOnly } from "../base/defined-only.js";
 import { digestOf } from "../base/digest.js";
 import type { AlertRule, Labels } from "./alert-rule.js";
 
@@ -17,6 +18,8 @@ export interface Observation {
   readonly breaches: readonly Breach[];
   /** Why the observation is incomplete, such as `no logs from web-3`. */
   readonly unknown?: string;
+  /** The same for logs that `allow-missing` covers. It does not affect the state. */
+  readonly omitted?: string;
   /** A warning that does not affect the state. */
   readonly note?: string;
   /** The start of the earliest gap in the window, if the lines that are missing there could meet the condition. */
@@ -49,7 +52,7 @@ export interface Alert extends Breach {
   readonly heldMs?: number;
 }
 
-export interface RuleStatus extends Pick<Observation, "tickMs" | "value" | "unknown" | "note"> {
+export interface RuleStatus extends Pick<Observation, "tickMs" | "value" | "unknown" | "omitted" | "note"> {
   readonly state: RuleState;
   /** The first tick with this state. */
   readonly sinceMs: number;
@@ -63,6 +66,8 @@ export interface AlertEvent {
   readonly alert: Alert;
   /** Why the rule's logs are incomplete at this tick. */
   readonly unknown?: string;
+  /** See {@link Observation.omitted}. */
+  readonly omitted?: string;
   /** Set if a backfill found the event: the tick at which the backfill ran, and the event's position in its results. */
   readonly backfill?: { readonly tickMs: number; readonly index: number };
   /** Set on a resolution that directly follows its `firing`, because one backfill found both. */
@@ -128,7 +133,12 @@ export function advanceRule(rule: Timing, previous: RuleStatus | undefined, obse
   const breached = new Map(breaches.map((breach) => [alertKeyOf(breach), breach]));
   const events: AlertEvent[] = [];
   const notify = (state: AlertEvent["state"], alert: Alert): Alert => {
-    events.push({ state, tickMs, alert, ...(isUnknown && { unknown: observation.unknown }) });
+    events.push({
+      state,
+      tickMs,
+      alert,
+      ...definedOnly({ unknown: observation.unknown, omitted: observation.omitted }),
+    });
     return alert;
   };
   const newEpisode = (key: string): Pick<Alert, "id" | "startMs"> => ({
@@ -175,9 +185,9 @@ export function advanceRule(rule: Timing, previous: RuleStatus | undefined, obse
 }
 
 /** Returns the events that are still in effect. Alertmanager expires an alert unless it is sent again. */
-export const openEvents = ({ alerts, tickMs, state, unknown }: RuleStatus): readonly AlertEvent[] =>
+export const openEvents = ({ alerts, tickMs, state, unknown, omitted }: RuleStatus): readonly AlertEvent[] =>
   alerts.flatMap((alert): AlertEvent[] => {
-    const event = { tickMs, alert, ...(unknown !== undefined && { unknown }) };
+    const event = { tickMs, alert, ...definedOnly({ unknown, omitted }) };
     const firing = alert.firingMs === undefined ? [] : [{ ...event, state: "firing" as const }];
     return !isReportedUnknown(alert) || state !== "unknown" ? firing : [...firing, { ...event, state }];
   });

@@ -4,6 +4,7 @@ import { messageOf } from "../../base/message-of.js";
 import type { AlertRule } from "../../job/alert-rule.js";
 import type { Observation } from "../../job/alert-status.js";
 import type { LogGap } from "../../job/gaps.js";
+import { allowingMissing, namingAbsent } from "./allow-missing.js";
 import { type CountRule, observeCounts, scanKeyOf } from "./observe-counts.js";
 import { observePatterns } from "./observe-patterns.js";
 import { MAX_QUERIES, observeSql } from "./observe-sql.js";
@@ -67,14 +68,20 @@ export async function observeRules(
   const groups = new Map<string, CountRule[]>();
   const failure = (error: unknown): Error => new Error(messageOf(error), { cause: error });
   const gapsByRule = new Map<AlertRule, readonly LogGap[]>();
+  const absentByRule = new Map<AlertRule, ReadonlySet<string>>();
   const runFor = (some: readonly AlertRule[]): RunRuleQuery => {
     const gaps: LogGap[] = [];
     for (const rule of some) gapsByRule.set(rule, gaps);
-    return collectingGaps(run, gaps);
+    const absent = new Set<string>();
+    for (const rule of some) absentByRule.set(rule, absent);
+    return collectingGaps(allowingMissing(run, some[0]?.allowMissing, absent), gaps);
   };
   for (const rule of rules) {
     const { condition } = rule;
-    if (isCountRule(rule)) groups.set(scanKeyOf(rule), [...(groups.get(scanKeyOf(rule)) ?? []), rule]);
+    if (isCountRule(rule)) {
+      const key = JSON.stringify([scanKeyOf(rule), rule.allowMissing]);
+      groups.set(key, [...(groups.get(key) ?? []), rule]);
+    }
     if (condition.kind === "sql")
       observers.set(rule, await observeSql(rule, condition, spanOf(rule), runFor([rule])).catch(failure));
     if (condition.kind === "new-pattern") {
@@ -94,7 +101,10 @@ export async function observeRules(
     const observer = observers.get(rule) ?? new Error("the rule needs a newer version of logmr");
     return observer instanceof Error
       ? observer
-      : notingShortWindow(rule, withGaps(rule, observer, gapsByRule.get(rule) ?? []));
+      : namingAbsent(
+          notingShortWindow(rule, withGaps(rule, observer, gapsByRule.get(rule) ?? [])),
+          absentByRule.get(rule),
+        );
   });
 }
 

@@ -69,7 +69,7 @@ export function notificationOf(
   evidence: Evidence,
   consoleUrl = rule.consoleUrl,
 ): Notification {
-  const { state, alert, tickMs, unknown } = event;
+  const { state, alert, tickMs, unknown, omitted } = event;
   const { samples = [], nodes = [], finding = null, lines = null } = evidence;
   const value = rule.condition.kind === "new-pattern" ? lines : alert.value;
   const command = commandOf(rule, event);
@@ -83,6 +83,7 @@ export function notificationOf(
     description,
     state === "firing" && `Rule: ${quoted(describeRule(rule))}.`,
     state === "firing" && unknown !== undefined && `The logs are incomplete: ${quoted(unknown)}.`,
+    unknown === undefined && omitted !== undefined && `The logs are incomplete: ${quoted(omitted)}.`,
     nodes.length > 0 && `Nodes: ${inertText(nameList(nodes))}.`,
     finding !== null &&
       `${percent(finding.share)} have ${quoted(`${finding.field}=${finding.value}`)}, compared with ${percent(finding.baselineShare)} of other lines.`,
@@ -103,7 +104,7 @@ export function notificationOf(
       nodes,
       finding,
       labels: combineLabels(Object.entries(alert.labels), rule.labels),
-      reason: unknown ?? null,
+      reason: unknown ?? omitted ?? null,
       command,
     },
     ...(consoleUrl !== undefined && { link: consoleLink(consoleUrl, rule, event) }),

@@ -8,6 +8,7 @@ import { checkSearch, parseSearch } from "../../engine/front/search.js";
 import { usesCurrentTime, withExplicitJoins } from "../../engine/front/sql.js";
 import type { AlertRule, Bounds, Labels, RuleCondition, RuleSet } from "../../job/alert-rule.js";
 import { Mapping, namedItems } from "../yaml-mapping.js";
+import { parseAllowance } from "./allow-missing.js";
 import { httpUrlOf, parseReceiver, RECEIVER_KEYS } from "./parse-receivers.js";
 import { awaitsEmptyGroup, checkRuleSql, ruleWarnings, sourcesOfRuleSql } from "./rule-sql.js";
 
@@ -33,7 +34,7 @@ const SOURCE = /^([A-Za-z0-9][\w.-]{0,63})(?::(.*))?$/;
 const LABEL_NAME = /^[A-Za-z_]\w*$/;
 const RULE_KEYS = [
   ...["name", "search", "sql", "sources", "every", "window", "above", "below", "anomaly", "new-pattern"],
-  ...["for", "keep_firing_for", "notify", "labels", "description"],
+  ...["for", "keep_firing_for", "allow-missing", "notify", "labels", "description"],
 ];
 
 /** Throws a YamlError with the line of the first mistake. */
@@ -100,6 +101,7 @@ function parseRule(rule: Mapping, receivers: readonly string[] | undefined, hasI
     windowMs,
     forMs,
     ...(keepFiringMs > 0 && { keepFiringMs }),
+    ...allowanceOf(rule),
     notify: [...new Set(notify)],
     labels: labelsOf(rule),
     ...(description !== undefined && { description: shortened(rule, "description", description) }),
@@ -155,6 +157,17 @@ function conditionOf(rule: Mapping): RuleCondition {
   if ((bounds.below ?? 1) <= 0)
     throw rule.mistake("below", 'a count is never below 0; to alert on absence, write "below: 1"');
   return { kind, search, ...bounds };
+}
+
+function allowanceOf(rule: Mapping): Pick<AlertRule, "allowMissing"> {
+  const text = rule.text("allow-missing");
+  if (text === undefined) return {};
+  const allowMissing = parseAllowance(text);
+  if (allowMissing !== undefined) return { allowMissing };
+  throw rule.mistake(
+    "allow-missing",
+    `"allow-missing" is "${text}"; expected a number of machines, or a share such as 2%`,
+  );
 }
 
 function boundsOf(rule: Mapping): Bounds {

@@ -18,10 +18,13 @@ export interface RuleRequest extends AnalysisRequest {
   readonly inputs: readonly string[];
   /** Set only for the evidence in a notification. An evaluation must see every record. */
   readonly seek?: Seek;
+  /** See `JobRequest.dropsHolders`. */
+  readonly dropsHolders?: true;
 }
 
 export interface RuleResult extends AnalysisResult {
-  readonly status: Pick<JobStatus, "state" | "missing"> & Partial<Pick<JobStatus, "absentHolders" | "typedNotes">>;
+  readonly status: Pick<JobStatus, "state" | "missing"> &
+    Partial<Pick<JobStatus, "absentHolders" | "holdersTotal" | "hasUnreadableInput" | "typedNotes">>;
 }
 
 export interface RunRuleQuery {

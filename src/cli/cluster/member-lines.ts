@@ -2,7 +2,9 @@
 
 import { formatByteSize } from "../../base/byte-size.js";
 import { shortDuration } from "../../base/duration.js";
+import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
+import { MAX_LISTED_MEMBERS, needsAttention } from "../../client/fleet-summary.js";
 import { describeSkew } from "../../node/clock-skew.js";
 import type { ListedMember } from "../../wire/wire-cluster.js";
 
@@ -38,6 +40,17 @@ export function memberLines(members: readonly ListedMember[]): readonly string[]
     const state = `${stateText(member)}${member.ephemeral === true ? "; ephemeral" : ""}${skewText(member)}`;
     return [...padded.map((cells) => cells[index]), state].join("  ");
   });
+}
+
+/** Like {@link memberLines}, but a large cluster has lines only for members with a problem, and then one per version. */
+export function summaryLines(members: readonly ListedMember[]): readonly string[] {
+  if (members.length <= MAX_LISTED_MEMBERS) return memberLines(members);
+  const healthy = members.filter((member) => !needsAttention(member));
+  const counts = versionsOf(healthy).map((version) => {
+    const names = healthy.filter((member) => versionOf(member) === version).map(({ name }) => safeText(name));
+    return `${names.length} of ${members.length} alive with version ${version}: ${nameList(names)}`;
+  });
+  return [...memberLines(members.filter(needsAttention)), ...counts, "To list every member, pass --output table."];
 }
 
 const skewText = ({ clockSkewMs }: ListedMember): string =>

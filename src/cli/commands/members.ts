@@ -7,7 +7,7 @@ import type { ListedCluster } from "../../client/remote/node-client.js";
 import { blockedText } from "../../cluster/reachability/blocked-port.js";
 import { describeSkew } from "../../node/clock-skew.js";
 import type { ListedMember } from "../../wire/wire-cluster.js";
-import { commonVersion, memberLines, versionOf } from "../cluster/member-lines.js";
+import { commonVersion, memberLines, summaryLines, versionOf } from "../cluster/member-lines.js";
 import { type ListingColumn, type ListingFormat, listingText, nodeOption } from "../options/listing.js";
 import { oneOf } from "../options/value-parsers.js";
 import { wrappedFor } from "../output/print-message.js";
@@ -73,8 +73,10 @@ export function membersCommand(): Command {
       const members = [...listed.members].sort(byName);
       const stream = standardOutput();
       const format = output ?? (stream.isTTY === true ? "text" : "json");
+      // A script may read the text, so only a terminal gets the summary.
+      const linesOf = stream.isTTY === true ? summaryLines : memberLines;
       if (format === "text")
-        stream.write(wrappedFor(stream, `${[...clusterLines(listed), ...memberLines(members)].join("\n")}\n`, 4));
+        stream.write(wrappedFor(stream, `${[...clusterLines(listed), ...linesOf(members)].join("\n")}\n`, 4));
       else stream.write(listingText(members, COLUMNS, format, stream));
       noteBlocked(members);
     });

@@ -1,5 +1,5 @@
 /**
- * Upgrades a secured cluster from the previous release, one node at a time, and back. Needs a built checkout of that release:
+ * Upgrades a secured cluster from an earlier release, one node at a time, and back. Needs a built checkout of that release:
  * `LOGMR_RELEASED=DIR npm test -- test/e2e/release/rolling-upgrade.test.ts`.
  */
 
@@ -12,14 +12,17 @@ import { type Finished, type NodeProcess, Processes, runClient } from "../../sup
 import { eventually } from "../../support/polling.js";
 import { environment, nodeFile } from "../../support/spawn-node.js";
 
-const RELEASED = process.env.LOGMR_RELEASED;
+const RELEASES = [
+  { version: "0.2", variable: "LOGMR_RELEASED" },
+  { version: "0.3", variable: "LOGMR_RELEASED_0_3" },
+];
 const NAMES = ["one", "two", "three"];
 const LINES_PER_FILE = 120;
 
-const processes = new Processes();
-const { directory } = processes;
-const home = { XDG_CONFIG_HOME: join(directory, "config") };
-afterAll(() => processes.close());
+let checkout: string;
+let processes: Processes;
+let directory: string;
+let home: NodeJS.ProcessEnv;
 
 const timeOf = (line: number) => new Date(Date.UTC(2026, 2, 2, 10, line)).toISOString();
 const clockOf = (line: number) => timeOf(line).slice(11, 19);
@@ -47,7 +50,7 @@ async function start(name: string, version: "released" | "this", more: readonly 
     ...["--listen", listen, "--grpc", grpc, "--http", http, "--name", name, "--threads", "1"],
     ...["--data-dir", dataDirOf(name), "--logs", `web=${join(directory, `logs-${name}`)}`, ...more],
   ];
-  const released = [nodeFile(RELEASED ?? ""), ...flags];
+  const released = [nodeFile(checkout), ...flags];
   nodes.set(
     name,
     await (version === "this" ? processes.nodeWith(flags) : processes.command(process.execPath, released)),
@@ -66,7 +69,7 @@ async function restart(name: string, version: "released" | "this") {
 const newClient = (flags: readonly string[]) => runClient(flags, home);
 const oldClient = (flags: readonly string[]) =>
   new Promise<Finished>((resolve) => {
-    const program = [join(RELEASED ?? "", "dist/bin/logmr.js"), ...flags];
+    const program = [join(checkout, "dist/bin/logmr.js"), ...flags];
     const child = execFile(process.execPath, program, { env: { ...environment(), ...home } }, (_, stdout, stderr) =>
       resolve({ code: child.exitCode, stdout, stderr }),
     );
@@ -104,10 +107,16 @@ async function expectAnswers(client: typeof newClient, through: string) {
   expect((await json("report", "web:access.log")).summary.requests).toBe(360);
 }
 
-describe.skipIf(RELEASED === undefined)("During a rolling upgrade (skipped without LOGMR_RELEASED)", () => {
+function upgradeFrom({ version, variable }: (typeof RELEASES)[number]) {
   let job: string;
 
+  afterAll(() => processes.close());
   beforeAll(async () => {
+    checkout = process.env[variable] ?? "";
+    processes = new Processes();
+    directory = processes.directory;
+    home = { XDG_CONFIG_HOME: join(directory, "config") };
+    nodes.clear();
     const token = async (...flags: string[]) =>
       (await oldClient(["cluster", "token", "--data-dir", dataDirOf("one"), ...flags])).stdout.trim();
     for (const name of NAMES) {
@@ -132,56 +141,57 @@ describe.skipIf(RELEASED === undefined)("During a rolling upgrade (skipped witho
   test("a new client gets exact answers through an old node", () => expectAnswers(newClient, "one"));
   test("an old client gets exact answers through a new node", () => expectAnswers(oldClient, "three"));
 
-  test("old nodes refuse a user who may read part of a source, and never widen the rights", async () => {
-    const variables = { XDG_CONFIG_HOME: join(directory, "limited") };
-    const limited = (through: string, ...flags: string[]) =>
-      runClient([...flags, "--node", nodes.get(through).grpc], variables);
-    const grant = ["--data-dir", dataDirOf("three"), "--user", "ada", "--sources", "web:app.json"];
-    const token = (await newClient(["cluster", "token", ...grant])).stdout.trim();
-    const login = (through: string) => runClient(["login", nodes.get(through).listen, "--token", token], variables);
-    expect((await login("one")).stderr).toContain("does not support rights on part of a source");
-    expect((await login("three")).code).toBe(0);
+  if (version === "0.2")
+    test("old nodes refuse a user who may read part of a source, and never widen the rights", async () => {
+      const variables = { XDG_CONFIG_HOME: join(directory, "limited") };
+      const limited = (through: string, ...flags: string[]) =>
+        runClient([...flags, "--node", nodes.get(through).grpc], variables);
+      const grant = ["--data-dir", dataDirOf("three"), "--user", "ada", "--sources", "web:app.json"];
+      const token = (await newClient(["cluster", "token", ...grant])).stdout.trim();
+      const login = (through: string) => runClient(["login", nodes.get(through).listen, "--token", token], variables);
+      expect((await login("one")).stderr).toContain("does not support rights on part of a source");
+      expect((await login("three")).code).toBe(0);
 
-    const files = ["query", "SELECT DISTINCT _node, _file FROM 'web:*'"];
-    expect(await limited("one", ...files)).toMatchObject({
-      stdout: "",
-      stderr: expect.stringContaining("does not identify a user"),
-    });
-    expect(await limited("three", ...files)).toMatchObject({
-      stdout: "",
-      stderr: expect.stringContaining("do not support rights on part of a source"),
-    });
-    expect(await limited("three", ...files, "--allow-incomplete")).toMatchObject({
-      code: 4,
-      stdout: '{"_node":"three","_file":"web:app.json"}\n',
-    });
+      const files = ["query", "SELECT DISTINCT _node, _file FROM 'web:*'"];
+      expect(await limited("one", ...files)).toMatchObject({
+        stdout: "",
+        stderr: expect.stringContaining("does not identify a user"),
+      });
+      expect(await limited("three", ...files)).toMatchObject({
+        stdout: "",
+        stderr: expect.stringContaining("do not support rights on part of a source"),
+      });
+      expect(await limited("three", ...files, "--allow-incomplete")).toMatchObject({
+        code: 4,
+        stdout: '{"_node":"three","_file":"web:app.json"}\n',
+      });
 
-    const tail = new TailProcess(["web:", "--node", nodes.get("three").grpc], undefined, variables);
-    processes.adopt(tail.process);
-    await tail.until(() =>
-      JSON.stringify([tail.gaps, tail.stderr]).includes("does not support rights on part of a source"),
-    );
-    await tail.interrupt();
-    expect(tail.records.filter(({ node, file }) => node !== "three" || file !== "web:app.json")).toEqual([]);
+      const tail = new TailProcess(["web:", "--node", nodes.get("three").grpc], undefined, variables);
+      processes.adopt(tail.process);
+      await tail.until(() =>
+        JSON.stringify([tail.gaps, tail.stderr]).includes("does not support rights on part of a source"),
+      );
+      await tail.interrupt();
+      expect(tail.records.filter(({ node, file }) => node !== "three" || file !== "web:app.json")).toEqual([]);
 
-    // With this many rules, an old node evaluates some. Their intervals differ, so that each has its own place on the ring.
-    const rules = Array.from({ length: 16 }, (_, index) => ({
-      name: `rule-${index}`,
-      sources: ["web"],
-      every: `${5 + index}s`,
-      window: `${5 + index}s`,
-      search: "needle",
-      above: 0,
-    }));
-    writeFileSync(join(directory, "rules.yaml"), JSON.stringify({ rules }));
-    const applied = await limited("three", "alerts", "apply", join(directory, "rules.yaml"));
-    expect(applied.code, applied.stderr).toBe(0);
-    const refused = await eventually(async () => {
-      const seen = JSON.parse((await limited("three", "alerts", "list", "--output", "json")).stdout);
-      return { found: seen.find(({ evaluatedBy }) => ["one", "two"].includes(evaluatedBy)), seen };
+      // With this many rules, an old node evaluates some. Their intervals differ, so that each has its own place on the ring.
+      const rules = Array.from({ length: 16 }, (_, index) => ({
+        name: `rule-${index}`,
+        sources: ["web"],
+        every: `${5 + index}s`,
+        window: `${5 + index}s`,
+        search: "needle",
+        above: 0,
+      }));
+      writeFileSync(join(directory, "rules.yaml"), JSON.stringify({ rules }));
+      const applied = await limited("three", "alerts", "apply", join(directory, "rules.yaml"));
+      expect(applied.code, applied.stderr).toBe(0);
+      const refused = await eventually(async () => {
+        const seen = JSON.parse((await limited("three", "alerts", "list", "--output", "json")).stdout);
+        return { found: seen.find(({ evaluatedBy }) => ["one", "two"].includes(evaluatedBy)), seen };
+      });
+      expect(refused).toMatchObject({ state: "unknown", reason: expect.stringContaining("may not read web") });
     });
-    expect(refused).toMatchObject({ state: "unknown", reason: expect.stringContaining("may not read web") });
-  });
 
   test("afterwards, the nodes have their identities, credentials and jobs", async () => {
     await restart("one", "this");
@@ -209,4 +219,9 @@ describe.skipIf(RELEASED === undefined)("During a rolling upgrade (skipped witho
     }
     await expectAnswers(oldClient, "one");
   });
-});
+}
+
+for (const release of RELEASES) {
+  const title = `During a rolling upgrade from ${release.version} (skipped without ${release.variable})`;
+  describe.skipIf(process.env[release.variable] === undefined)(title, () => upgradeFrom(release));
+}

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { memberLines } from "../../../src/cli/cluster/member-lines.js";
+import { memberLines, summaryLines } from "../../../src/cli/cluster/member-lines.js";
 import { findMember } from "../../../src/cli/commands/retire.js";
 import type { ListedMember } from "../../../src/wire/wire-cluster.js";
 import { member } from "../cluster/membership-node.js";
@@ -49,4 +49,24 @@ describe("The member to retire", () => {
     expect(() => findMember([fresh, listed("two", {}, "id-cccc")], "two")).toThrow("2 members are named two");
     expect(() => findMember([old], "tow")).toThrow('no member is named "tow"; the members are two');
   });
+});
+
+it("The summary of 500 members leads with those that have a problem", () => {
+  const changes = { 70: { clockSkewMs: 90_000 }, 300: { state: "dead" }, 499: { version: "2" } };
+  const members = Array.from({ length: 500 }, (_, at) => ({
+    name: `n${at}`,
+    state: "alive",
+    version: "1",
+    sources: [],
+    ...changes[at],
+  }));
+  expect(summaryLines(members)).toEqual(
+    [
+      /^n70 +alive; its clock/,
+      /^n300 +dead/,
+      /^497 of 500 alive with version 1: n0, /,
+      /^1 of 500 alive with version 2: n499$/,
+      /--output table/,
+    ].map((line) => expect.stringMatching(line)),
+  );
 });

@@ -26,7 +26,12 @@ export interface Draft {
   readonly notify: readonly string[];
   readonly description: string;
   /** What the form does not show of a rule that is edited. */
-  readonly rest?: { readonly every: string; readonly below?: number | undefined; readonly labels: Labels };
+  readonly rest?: {
+    readonly every: string;
+    readonly below?: number | undefined;
+    readonly labels: Labels;
+    readonly allowMissing?: AlertRule["allowMissing"];
+  };
 }
 
 export const slugOf = (text: string, fallback = "my-alert"): string =>
@@ -72,7 +77,12 @@ export function draftOf(rule: AlertRule): Draft {
     window: isSql && condition.ignoresWindow === true ? "" : durationText(rule.windowMs),
     for: durationText(rule.forMs),
     keepFiringFor: durationText(rule.keepFiringMs ?? 0),
-    rest: { every: durationText(rule.everyMs), below: above === undefined ? undefined : below, labels },
+    rest: {
+      every: durationText(rule.everyMs),
+      below: above === undefined ? undefined : below,
+      labels,
+      allowMissing: rule.allowMissing,
+    },
   };
 }
 
@@ -87,6 +97,7 @@ const yamlOf = (value: unknown): string =>
 export function rulesFileOf(draft: Draft, consoleUrl?: string): string {
   const { test, rest, sources, notify, description } = draft;
   const limit = Math.max(test === "below" && !draft.isSql ? 1 : Number.NEGATIVE_INFINITY, Number(draft.limit));
+  const allowed = rest?.allowMissing;
   const lines = [
     `name: ${yamlOf(draft.name.trim())}`,
     `${draft.isSql ? "sql" : "search"}: ${yamlOf(draft.text)}`,
@@ -97,6 +108,7 @@ export function rulesFileOf(draft: Draft, consoleUrl?: string): string {
     test === "above" && rest?.below !== undefined && `below: ${rest.below}`,
     `for: ${draft.for}`,
     draft.keepFiringFor !== "0" && `keep_firing_for: ${draft.keepFiringFor}`,
+    allowed !== undefined && `allow-missing: ${"percent" in allowed ? `${allowed.percent}%` : allowed.machines}`,
     notify.length > 0 && `notify: ${yamlOf(notify)}`,
     Object.keys(rest?.labels ?? {}).length > 0 && `labels: ${yamlOf(rest?.labels)}`,
     description.trim() !== "" && `description: ${yamlOf(description)}`,

@@ -1,7 +1,9 @@
 /** The state of the cluster: the verdict, what to do, the nodes, the running jobs, and which node has which logs. */
 
 import type { JSX } from "preact";
+import { useState } from "preact/hooks";
 import { shellWord } from "../../../base/shell-word.js";
+import { MAX_LISTED_MEMBERS, needsAttention } from "../../../client/fleet-summary.js";
 import type { ListedFile } from "../../../service/operations/sources.js";
 import type { ListedMember } from "../../../wire/wire-cluster.js";
 import { bytes, counted, duration, listed } from "../format.js";
@@ -29,7 +31,7 @@ export function OverviewPage(): JSX.Element {
         <Nodes />
         <div>
           <RunningJobs {...jobs} />
-          {!isNew && <Holdings files={files} />}
+          {!isNew && (members.length > MAX_LISTED_MEMBERS ? <SourceCounts /> : <Holdings files={files} />)}
         </div>
       </div>
     </div>
@@ -135,7 +137,11 @@ const heldBy = (files: readonly ListedFile[], node: string): readonly ListedFile
 function Nodes(): JSX.Element {
   const { members, absent } = health.value;
   const usage = useUsage();
-  const zones = [...new Set(members.map(({ zone }) => zone))].sort();
+  const [showsAll, setShowsAll] = useState(false);
+  const hasProblem = (member: ListedMember): boolean =>
+    needsAttention(member) || (usage.get(member.id)?.freeDisk ?? 1) < LOW_DISK;
+  const shown = showsAll || members.length <= MAX_LISTED_MEMBERS ? members : members.filter(hasProblem);
+  const zones = [...new Set(shown.map(({ zone }) => zone))].sort();
   return (
     <Card title="Nodes" note={`${members.length - absent.length} of ${members.length} up`}>
       <Grid label="Nodes">
@@ -149,13 +155,20 @@ function Nodes(): JSX.Element {
                 </th>
               </tr>
             )}
-            {members.map(
+            {shown.map(
               (member) =>
                 member.zone === zone && <NodeRow key={member.id} member={member} usage={usage.get(member.id)} />,
             )}
           </tbody>
         ))}
       </Grid>
+      {shown.length < members.length && (
+        <p>
+          <button type="button" class="btn" onClick={() => setShowsAll(true)}>
+            Show {counted(members.length - shown.length, "healthy node")}
+          </button>
+        </p>
+      )}
     </Card>
   );
 }
@@ -193,6 +206,35 @@ function NodeRow({ member, usage }: NodeProps): JSX.Element {
       <td class="right">{threads}</td>
       <td class="right muted">{version}</td>
     </tr>
+  );
+}
+
+/** A large cluster has too many nodes for a column each. */
+function SourceCounts(): JSX.Element {
+  const { members } = health.value;
+  return (
+    <Card title="Sources">
+      <Grid label="Sources">
+        <Head names={["Source", ">Nodes", "Missing"]} />
+        <tbody>
+          {sourceNames(members).map((source) => {
+            const holders = members.filter(({ sources }) => sources.some(({ name }) => name === source));
+            const absent = holders.filter(({ state }) => state !== "alive").map(({ name }) => name);
+            return (
+              <tr key={source}>
+                <th scope="row">
+                  <a href={href("sources")}>{source}</a>
+                </th>
+                <td class="right">
+                  {holders.length - absent.length} of {holders.length}
+                </td>
+                <td class="bad">{absent.length > 0 && listed(absent)}</td>
+              </tr>
+            );
+          })}
+        </tbody>
+      </Grid>
+    </Card>
   );
 }
 
