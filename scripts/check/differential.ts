@@ -14,6 +14,7 @@ const HELP = `Usage: npm run tool -- differential [options]
 
   --queries N   number of queries (default 300)
   --seed S      seed for the queries and logs (default 1)
+  --lists       query nested values, series and durations
   --only K      replay only query K, counting from 0
   --keep FILE   with --only, save the log to FILE
 `;
@@ -21,6 +22,7 @@ const HELP = `Usage: npm run tool -- differential [options]
 const values = readFlags(HELP, {
   queries: { type: "string", default: "300" },
   seed: { type: "string", default: "1" },
+  lists: { type: "boolean" },
   only: { type: "string" },
   keep: { type: "string" },
 });
@@ -33,7 +35,7 @@ const numbers =
     : [wholeNumber("--only", values.only, 0)];
 installDuckDb();
 const duckDb = await DuckDb.open();
-const differential = new Differential(seed, duckDb);
+const differential = new Differential(seed, duckDb, values.lists);
 let differences = 0;
 for (const number of numbers) {
   const difference = await differential.run(number);
@@ -42,7 +44,9 @@ for (const number of numbers) {
   differences += 1;
   console.log(`query ${number} over ${difference.format} differs: ${difference.problem}`);
   console.log(`  logmr:  ${difference.query.ours}\n  DuckDB: ${difference.query.theirs}`);
-  console.log(`  replay with: npm run tool -- differential --seed ${seed} --only ${number} --keep generated.log`);
+  console.log(
+    `  replay with: npm run tool -- differential${values.lists ? " --lists" : ""} --seed ${seed} --only ${number} --keep generated.log`,
+  );
 }
 differential.close();
 duckDb.close();

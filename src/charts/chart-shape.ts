@@ -34,7 +34,7 @@ function restrictionOf(query: SyntaxQuery, rows: number): Restriction {
     dropsRows: having !== null || qualify !== null || offset > 0 || (limit !== null && rows >= limit),
   };
   if (source.kind === "logs") return source.readsUnparsed ? { ...own, filter: UNKNOWN_FILTER } : own;
-  if (source.kind === "join") return { ...own, filter: UNKNOWN_FILTER, dropsRows: true };
+  if (source.kind !== "query") return { ...own, filter: UNKNOWN_FILTER, dropsRows: true };
   const inner = restrictionOf(source.query, Number.POSITIVE_INFINITY);
   return {
     filter: allOf(inner.filter, own.filter),

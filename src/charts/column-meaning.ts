@@ -67,6 +67,7 @@ export function meaningOfColumn(query: SyntaxQuery, index: number, name: string)
 }
 
 function meaningIn(source: SyntaxSource, name: string): Meaning | undefined {
+  if (source.kind === "function") return undefined;
   if (source.kind === "logs") return { field: name, unit: unitOfField(name) };
   if (source.kind === "join") {
     // A field of one side may not exist in the other, so it cannot be searched for.

@@ -48,7 +48,7 @@ function evaluate(expression: Expression, origin: KnownOrigin): Value | undefine
   if (expression.kind === "field") {
     return expression.name === "_file" || expression.name === "_node" ? origin[expression.name] : undefined;
   }
-  if (expression.kind !== "call") return undefined;
+  if (expression.kind !== "call" || expression.test !== undefined) return undefined;
   const values: Value[] = [];
   for (const argument of expression.arguments) {
     const value = evaluate(argument, origin);

@@ -19,7 +19,7 @@ let kernels: Kernels | undefined;
  * Returns the calls of a map phase that are evaluated once per distinct argument list. It compiles the expressions,
  * because a function may have a kernel only for some arguments, such as a regular expression with a small automaton.
  */
-export function memoizedCalls({ filter, keys, aggregates }: MapPlan): readonly CallExpression[] {
+export function memoizedCalls({ filter, keys, aggregates, unnests = [] }: MapPlan): readonly CallExpression[] {
   kernels ??= Kernels.instantiate();
   kernels.memory.releaseAll();
   const batch = new Batch(kernels);
@@ -27,6 +27,7 @@ export function memoizedCalls({ filter, keys, aggregates }: MapPlan): readonly C
   compiler.define({ kind: "position", type: "i64" }, batch.newColumn("i64"));
   try {
     for (const expression of [
+      ...unnests.map(({ list }) => list),
       filter,
       ...keys,
       ...aggregates.flatMap((call) => [call.argument, call.filter, call.order]),

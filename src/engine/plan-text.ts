@@ -89,6 +89,10 @@ function halvesSteps(
   const steps: (PlanStep | undefined)[] = [
     map.withUnparsed === true ? { step: "lines", detail: "all, including those that do not parse" } : undefined,
     map.ofUnparsed === true ? { step: "lines", detail: "those that do not parse" } : undefined,
+    ...(map.unnests ?? []).map(({ list, element }) => ({
+      step: "unnest",
+      detail: `${text(list)} AS ${text(element)}`,
+    })),
     map.filter === null ? undefined : { step: "filter", detail: text(map.filter) },
     map.rows === undefined ? { step: "group", detail: map.keys.map(text).join(", ") || "all rows" } : rowStep(map),
     map.aggregates.length === 0
@@ -199,6 +203,10 @@ function callText(call: CallExpression, map: MapPlan, inner: InnerTexts): string
     return `${call.function}(table, ${operands.slice(1).join(", ")})`;
   // Omit the remaining arguments, which list the zone's offsets.
   if (call.function === "local_time" || call.function === "moment_of") return `(${first} AT TIME ZONE ${second})`;
+  if (call.test !== undefined) {
+    const keys = call.arguments.with(0, { kind: "field", type: "string", name: "element" });
+    return `${call.function}(${first}, ${expressionText(call.test, { ...map, keys }, inner)})`;
+  }
   if (call.function === "zoned_text") return first;
   if (call.function === "not") return `NOT ${first}`;
   if (call.function === "is_null") return `${first} IS NULL`;

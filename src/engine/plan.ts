@@ -38,8 +38,11 @@ export const isWrittenTimes = (type: unknown): type is WrittenTimes => WRITTEN_T
  * What the sampled values of a string column contain: numbers, timestamps or booleans (`truths`). `commas` and `dates`
  * only resemble numbers and timestamps. `codes` are identifiers, some of which look like numbers. `nothing` means that
  * the sample had no value.
+ *
+ * Only the binder assigns the others. `elements` come from inside JSON, and behave like `codes`. So do `several`, which are the
+ * values of a name that passes through arrays. `lists` and `text-lists` are JSON arrays, and `clocks` are times of day.
  */
-export type TextContent = (typeof TEXT_CONTENTS)[number];
+export type TextContent = (typeof TEXT_CONTENTS)[number] | "elements" | "several" | "lists" | "text-lists" | "clocks";
 export const TEXT_CONTENTS = [
   "numbers",
   "codes",
@@ -75,8 +78,10 @@ export interface CallExpression {
   readonly type: ValueType;
   readonly function: string;
   readonly arguments: readonly Expression[];
-  /** Only for a string column of a lookup table. */
+  /** Only for strings, such as a column of a lookup table. */
   readonly holds?: TextContent;
+  /** The condition of `has_element`. Its key 0 is the text of an element of the first argument, and key N is argument N. */
+  readonly test?: Expression;
 }
 
 /** The group key at `index`. Valid only in the finish phase. */
@@ -157,7 +162,21 @@ export interface CodePlan extends UserCode {
   readonly columns: readonly OutputColumn[];
 }
 
+/** Repeats each row for the elements of a list, and adds two fields. */
+export interface Unnest {
+  /** A valid JSON array, or NULL. */
+  readonly list: Expression;
+  /** The element as JSON. */
+  readonly element: FieldExpression;
+  /** Its position in the list, from 1. */
+  readonly ordinal: FieldExpression;
+  /** Whether a row without elements is kept, with NULL in both fields. */
+  readonly keepsEmpty: boolean;
+}
+
 export interface MapPlan {
+  /** Applied in order, before everything else. */
+  readonly unnests?: readonly Unnest[];
   /** The WHERE condition, including `--since` and `--until`. Null keeps all rows. */
   readonly filter: Expression | null;
   readonly keys: readonly Expression[];

@@ -62,6 +62,9 @@ export const NOTE_IMPORTANCE = {
   "no-chart": "warning",
   "several-offsets": "warning",
   "suspect-condition": "warning",
+  "array-as-text": "warning",
+  "zone-reversed": "warning",
+  "upgrade-pending": "warning",
   /** A note from a node of another version, with a code or text that this version does not know. */
   other: "warning",
 

@@ -26,6 +26,12 @@ export const MICROSECOND_RANGE = "feature:microsecond-range";
  */
 export const EMBEDDED_FIELDS = "feature:embedded-fields";
 
+/**
+ * A job with this revision sees the elements of arrays, and may use the SQL that came with them. While any member lacks it, jobs
+ * are planned as in version 0.3.0.
+ */
+export const NESTED_VALUES = "feature:nested-values";
+
 /** The jobs of a user who is limited to part of a source have this revision, because other nodes cannot apply the limit. */
 export const LIMITED_RIGHTS = "feature:limited-rights";
 

@@ -56,7 +56,8 @@ export function mayReportDoubts({
   untilMs,
 }: Pick<QueryState["request"], "sql" | "sinceMs" | "untilMs">): boolean {
   if (sinceMs !== undefined || untilMs !== undefined) return true;
-  const { columns } = queryFactsOf(sql);
+  const { columns, measuredAsText, readsRecords } = queryFactsOf(sql);
+  if (measuredAsText.length > 0 && !readsRecords) return true;
   return ["_time", "_level", "_message"].some((name) => columns.has(name));
 }
 

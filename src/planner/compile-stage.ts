@@ -5,6 +5,7 @@ import {
   type CompileOptions,
   compileQuery,
   type FieldsOfFiles,
+  infersTypes,
   QueryError,
   TOO_MANY_ROWS,
   tooManyValues,
@@ -17,8 +18,9 @@ import { fieldsOfFiles } from "../sources/model/format-fields.js";
 import { embeddedFieldColumns, formatsWithEmbeddedField, planEmbeddedSearch } from "./embedded-search.js";
 import { formatsWithKey, planKeySearch } from "./key-search.js";
 import { withRecordKeys } from "./named-keys.js";
+import { nestedColumns, planArraySearch } from "./nested-columns.js";
 import { podsOfQuery } from "./query-pods.js";
-import { filesOf, type QueryState } from "./query-state.js";
+import { distinctFormats, filesOf, type QueryState } from "./query-state.js";
 import { compileUnlessShadowed } from "./shadowed-aliases.js";
 
 /** One scan of a query. */
@@ -39,8 +41,12 @@ export function compileStage(state: QueryState): Stage {
     return { plan: withInputs(state, plan) };
   } catch (error) {
     if (!(error instanceof QueryError) || error.column === undefined) throw error;
+    const inSampledArray = planArraySearch(state, error.column, true);
+    if (inSampledArray !== undefined) return { plan: inSampledArray };
     const plan = planKeySearch(state, error.column);
     if (plan !== undefined) return { plan, searchedKey: error.column };
+    const inArray = planArraySearch(state, error.column, false);
+    if (inArray !== undefined) return { plan: inArray };
     const inText = planEmbeddedSearch(state, error.column);
     if (inText === undefined) throw error;
     return { plan: inText, searchedKey: error.column, searchesText: true };
@@ -49,8 +55,10 @@ export function compileStage(state: QueryState): Stage {
 
 /** Sets the record keys of each map phase and, in a join, its files. */
 function withInputs(state: QueryState, plan: QueryPlan): QueryPlan {
-  const keyed = (map: MapPlan, from: string | null): MapPlan =>
-    withRecordKeys(map, state, distinctFormats(state, from));
+  const keyed = (map: MapPlan, from: string | null): MapPlan => {
+    const formats = distinctFormats(state, from);
+    return withRecordKeys(map, state, formats, nestedColumns(state, from, formats).keys);
+  };
   if (plan.map.input === undefined) return { ...plan, map: keyed(plan.map, plan.from) };
   const isSelfJoin = fromClausesOf(plan).length === 1;
   const sideOf = ({ also: _, ...map }: MapPlan): MapPlan => {
@@ -133,17 +141,10 @@ function copyValues(all: RowSequence, maxBytes: number): RowSequence | undefined
 function fieldsOf(state: QueryState, from: string | null): FieldsOfFiles {
   const formats = distinctFormats(state, from);
   const files = fieldsOfFiles(formats, podsOfQuery(state));
-  return { ...files, fields: [...embeddedFieldColumns(state, formats), ...files.fields] };
-}
-
-/** An empty file has no lines to detect a format from, so it contributes none. */
-function distinctFormats(state: QueryState, from: string | null): readonly string[] {
-  const formats = new Set<string>();
-  for (const file of filesOf(state, from)) {
-    const format = state.formats[file] ?? "plain";
-    if (!formats.has(format) && !state.traitsOf(file).isEmpty) formats.add(format);
-  }
-  return [...formats];
+  return {
+    ...files,
+    fields: [...embeddedFieldColumns(state, formats), ...nestedColumns(state, from, formats).columns, ...files.fields],
+  };
 }
 
 function compileQueries(state: QueryState): QueryPlan {
@@ -153,6 +154,7 @@ function compileQueries(state: QueryState): QueryPlan {
     nowMs,
     lookups,
     parts: results,
+    isForOldNodes: state.isForOldNodes === true,
     ...(state.maxListValues !== undefined && { maxListValues: state.maxListValues }),
     mayBeColumn: (name) => planKeySearch(state, name) !== undefined,
     ...fieldsOf(state, null),
@@ -164,6 +166,8 @@ function compileQueries(state: QueryState): QueryPlan {
   const compile = hasKeys ? compileUnlessShadowed : compileQuery;
   const queries = [request.sql, ...(request.also ?? [])].map((sql) => ({ sql, plan: compile(sql, options) }));
   const plans = queries.map(({ plan }) => plan);
+  const inference = plans.find(infersTypes);
+  if (inference !== undefined) return { ...inference, from: inference.from ?? plans[0]?.from ?? null };
   for (const { sql, plan } of queries) {
     const problem = plans.length === 1 ? undefined : sharedScanProblem(plan, plans[0] ?? plan);
     if (problem !== undefined) throw new QueryError("not-supported", sql, 0, problem);

@@ -1,6 +1,6 @@
 /** The output of `--explain`: a result table that lists what a query reads, followed by the steps of its plan. */
 
-import { planSteps } from "../engine/front/sql.js";
+import { infersTypes, planSteps } from "../engine/front/sql.js";
 import { NO_COUNTERS, type ResultTable } from "../job/result.js";
 import type { Stage } from "./compile-stage.js";
 
@@ -13,6 +13,9 @@ export const explanation = (reading: readonly ExplainedStep[], { plan, searchedK
   ],
   rows: [
     ...reading,
+    ...(infersTypes(plan)
+      ? [["search", "for the types of the elements of arrays; the query is planned after that"]]
+      : []),
     ...(searchedKey === undefined
       ? planSteps(plan).map(({ step, detail }) => [step, detail])
       : [["search", `for the key "${searchedKey}", which no sample contains; the query is planned after that`]]),

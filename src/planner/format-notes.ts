@@ -1,8 +1,8 @@
 /** Notes on how the files of a query were read. They are the same for local and cluster queries. */
 
 import { logList } from "../base/log-names.js";
-import { isDetected, shortName } from "../engine/front/formats.js";
-import { queryFactsOf, showsAllColumns, tablesOfQuery } from "../engine/front/sql.js";
+import { arrayDoubt, isDetected, shortName } from "../engine/front/formats.js";
+import { type QueryFacts, queryFactsOf, showsAllColumns, tablesOfQuery } from "../engine/front/sql.js";
 import { limitSimilarNotes, type Note, type NoteCode, noteOf } from "../job/note.js";
 import { hasTime } from "../sources/model/format-fields.js";
 import { canonicalNotes, isCanonicalEnough, type NotedState, wordedNote } from "./canonical-notes.js";
@@ -59,6 +59,7 @@ export function queryNotes(state: NotedState, nameOf: NotedFiles["nameOf"]): rea
     ...canonicalNotes(state, facts, (applies) =>
       namesWhere(state, nameOf, (format, file) => !tables.has(file) && applies(format, file)),
     ),
+    ...dialectNotes(state, facts, nameOf),
     ...podNotes(state),
     ...listed(
       "range-skips-table",
@@ -77,6 +78,23 @@ export function queryNotes(state: NotedState, nameOf: NotedFiles["nameOf"]): rea
       sampled,
       (names) =>
         `SELECT * may omit columns: it shows only the keys sampled from ${names}. Name other keys to read them.`,
+    ),
+  ];
+}
+
+/** Returns the notes on SQL that has another meaning in DuckDB. */
+function dialectNotes(state: NotedState, facts: QueryFacts, nameOf: NotedFiles["nameOf"]): readonly Note[] {
+  const reversed =
+    "timestamps are instants, so AT TIME ZONE 'UTC' reverses the next conversion; remove it to get local time.";
+  return [
+    ...(facts.convertsFromUtc ? [noteOf("zone-reversed", reversed)] : []),
+    ...[...new Set(facts.measuredAsText)].flatMap((column) =>
+      listed(
+        "array-as-text",
+        namesWhere(state, nameOf, (_, file) => state.traitsOf(file).doubts?.includes(arrayDoubt(column)) === true),
+        () =>
+          `len() and contains() read the arrays in ${column} as text. For their elements, use json_array_length() and list_contains().`,
+      ),
     ),
   ];
 }

@@ -15,7 +15,7 @@ import {
   splitLines,
   withColumns,
 } from "../engine/front/formats.js";
-import { compileQuery, readsUnparsed } from "../engine/front/sql.js";
+import { columnNamesOf, compileQuery, readsUnparsed } from "../engine/front/sql.js";
 import type { QueryPlan } from "../engine/plan.js";
 import { filesOf, hasDeclaredColumns, type QueryState, replaceFormats, unifyFormats } from "./query-state.js";
 
@@ -71,10 +71,10 @@ function exactSearch(key: string): QueryPlan {
  */
 export function formatsWithKey(state: QueryState, from: string | null, key: string, record: string): readonly string[] {
   const lines = splitLines(Buffer.from(record));
-  const sql = state.request.sql.toLowerCase();
+  const named = new Set(columnNamesOf(state.request.sql).map((name) => name.toLowerCase()));
   const object = key.slice(0, key.lastIndexOf(".") + 1).toLowerCase();
   const isWanted = (name: string): boolean =>
-    isSameKey(name, key) || (object !== "" && name.startsWith(object) && sql.includes(`"${name}"`));
+    isSameKey(name, key) || (object !== "" && name.startsWith(object) && named.has(name));
   const withKey = (format: string): string => {
     const columns = columnsInLines(format, lines, Number.POSITIVE_INFINITY);
     const wanted = columns.filter((column) => isWanted(columnName(column).toLowerCase()));

@@ -23,8 +23,13 @@ import type { QueryState } from "./query-state.js";
 const NEVER_EMBEDDED =
   /^(?:_.*|time|level|severity|message|namespace|pod|container|workload|container[_ ]\w+|stream)$/i;
 
-/** `formats` are the distinct formats of the files that the plan scans. */
-export function withRecordKeys(map: MapPlan, state: QueryState, formats: readonly string[]): MapPlan {
+/** `formats` are the distinct formats of the files that the plan scans. `nested` are keys that they may not list. */
+export function withRecordKeys(
+  map: MapPlan,
+  state: QueryState,
+  formats: readonly string[],
+  nested: readonly RecordKey[],
+): MapPlan {
   const { sql, also = [] } = state.request;
   const names = [...fieldsOfMap(map)].sort();
   const isKeyed = formats.some((format) => keyedSpecOf(format) !== undefined);
@@ -41,12 +46,14 @@ export function withRecordKeys(map: MapPlan, state: QueryState, formats: readonl
   const recordKeys = names.flatMap((name): readonly RecordKey[] => {
     const field = fields.get(name);
     if (field === undefined && isPrefixed(name)) return [{ name, type: "codes", embedded: "anywhere" }];
-    if (field?.name !== name || field.type === "interval") return [];
+    if (field === undefined) return nested.filter((key) => key.name === name).slice(0, 1);
+    if (field.name !== name || field.type === "interval") return [];
     const guessed = inferred.get(name);
     const type = guessed !== undefined && valueTypeOf(guessed) === field.type ? guessed : field.type;
     const aliases = written.filter((other) => other !== name && (fields.get(other) ?? fields.synonym(other)) === field);
     // `SELECT *` shows only what a format itself has.
-    const embedded = (written.includes(name) || aliases.length > 0) && isInText(name) ? "text" : undefined;
+    const isNamed = written.includes(name) || aliases.length > 0 || nested.some((key) => key.name === name);
+    const embedded = isNamed && isInText(name) ? "text" : undefined;
     if (!isKeyed && embedded === undefined) return [];
     return [{ name, type, ...(aliases.length > 0 && { aliases }), ...(embedded && { embedded }) }];
   });

@@ -56,6 +56,8 @@ export interface QueryState {
   readonly maxListValues?: number | undefined;
   /** Whether fields inside text are columns. On a cluster, every member must support them. */
   readonly readsEmbeddedFields?: boolean;
+  /** See `CompileOptions.isForOldNodes`. */
+  readonly isForOldNodes?: boolean;
   /** Results of the subqueries and key searches that have run, by ID. They are discarded when a format changes. */
   readonly results: ReadonlyMap<number, Pick<LazyResultTable, "rows">>;
 }
@@ -146,4 +148,14 @@ export function mergeSelections<File>(
   const indexesOf = (selected: readonly File[]): readonly number[] =>
     selected.flatMap((file) => indexes.get(keyOf(file)) ?? []).sort((left, right) => left - right);
   return { files, filesByFrom: new Map(selections.map(({ from, files: selected }) => [from, indexesOf(selected)])) };
+}
+
+/** An empty file has no lines to detect a format from, so it contributes none. */
+export function distinctFormats(state: QueryState, from: string | null): readonly string[] {
+  const formats = new Set<string>();
+  for (const file of filesOf(state, from)) {
+    const format = state.formats[file] ?? "plain";
+    if (!formats.has(format) && !state.traitsOf(file).isEmpty) formats.add(format);
+  }
+  return [...formats];
 }

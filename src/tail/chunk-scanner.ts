@@ -111,7 +111,12 @@ export class ChunkScanner {
 
   /** Searches the chunk for the keys that the format lacks. A name that is not a field is searched for as text. */
   #compile(chunk: Chunk): QueryPlan {
-    const compiler = new SearchCompiler([this.#search], { hasNodes: false, ...chunk.scope, decodesEscapes: true });
+    const compiler = new SearchCompiler([this.#search], {
+      hasNodes: false,
+      ...chunk.scope,
+      decodesEscapes: true,
+      readsArrays: true,
+    });
     this.compiler = compiler;
     const present = new Set(this.#columns);
     const values = (): string =>
@@ -120,7 +125,7 @@ export class ChunkScanner {
     for (let state = start(); ; ) {
       try {
         const stage = compileStage(state);
-        if (stage.searchedKey === undefined) {
+        if (stage.plan.part === undefined) {
           const mayGainNames = state.traitsOf(0).hasUnlistedKeys || mayHaveEmbeddedFields(state, null);
           const hasAllNames = compiler.unknownNames.length === 0 && this.#columns.every((name) => present.has(name));
           if (hasAllNames || !mayGainNames) this.#plan = stage.plan;

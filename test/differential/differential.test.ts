@@ -36,6 +36,17 @@ describe.skipIf(MISSING !== "")(`generated queries over generated logs${MISSING}
     expect(differential.compared.empty).toBeLessThan(QUERIES / 3);
   });
 
+  it(`have DuckDB's answers over lists, ${QUERIES} of them`, async () => {
+    const lists = new Differential(SEED, judge, true);
+    try {
+      for (let number = 0; number < QUERIES; number += 1) expect(await lists.run(number)).toBeUndefined();
+      expect(lists.skipped).toBe(0);
+      expect(lists.compared.empty).toBeLessThan(QUERIES / 10);
+    } finally {
+      lists.close();
+    }
+  });
+
   it("differ if the two engines get different rows", async () => {
     await differential.run(0);
     await judge.query("DELETE FROM logs WHERE rownum % 10 <> 0");

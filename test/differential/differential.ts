@@ -10,9 +10,11 @@ import { removeDirectory, temporaryDirectory } from "../support/directories.js";
 import { RandomStream } from "../support/random-stream.js";
 import { differenceOf } from "./compare-tables.js";
 import type { DuckDb } from "./duckdb.js";
+import { listQuery } from "./generated-lists.js";
 import { type Cell, type GeneratedLog, generateLog, LOG_FORMATS } from "./generated-log.js";
 import { nestedQuery } from "./generated-nesting.js";
 import { type GeneratedQuery, generateQuery } from "./generated-query.js";
+import { listLog } from "./list-log.js";
 
 /** Number of queries that share a log. */
 const QUERIES_PER_LOG = 25;
@@ -34,6 +36,7 @@ interface Answer {
 
 export class Differential {
   readonly #seed: number;
+  readonly #hasLists: boolean;
   readonly #judge: DuckDb;
   readonly #folder = temporaryDirectory("differential");
   /** Queries that one engine rejects for a known reason. */
@@ -43,7 +46,9 @@ export class Differential {
   #loaded = -1;
   #log: GeneratedLog | undefined;
 
-  constructor(seed: number, judge: DuckDb) {
+  /** With `hasLists`, the queries are those of generated-lists.ts. */
+  constructor(seed: number, judge: DuckDb, hasLists = false) {
+    this.#hasLists = hasLists;
     this.#seed = seed;
     this.#judge = judge;
   }
@@ -62,7 +67,7 @@ export class Differential {
     const random = new RandomStream(this.#seed, `query ${number}`);
     // Changing these would change the queries of known seeds.
     const isNested = new RandomStream(this.#seed, `nested ${number}`).chance(NESTED_SHARE);
-    const query = isNested ? nestedQuery(log, random) : generateQuery(log, random);
+    const query = this.#hasLists ? listQuery(random) : isNested ? nestedQuery(log, random) : generateQuery(log, random);
     const problem = await this.#problemOf(log, query);
     return problem === undefined ? undefined : { number, format: log.format, query, problem };
   }
@@ -70,7 +75,8 @@ export class Differential {
   async #logOf(index: number): Promise<GeneratedLog> {
     if (this.#log !== undefined && this.#loaded === index) return this.#log;
     const format = LOG_FORMATS[index % LOG_FORMATS.length] ?? "json";
-    const log = generateLog(format, new RandomStream(this.#seed, `log ${index}`));
+    const random = new RandomStream(this.#seed, `log ${index}`);
+    const log = this.#hasLists ? listLog(random) : generateLog(format, random);
     writeFileSync(this.logPath, log.text);
     await this.#judge.load(log);
     this.#log = log;
@@ -102,7 +108,11 @@ export class Differential {
     if (isWhole && ours.unparsed !== log.unparsed) return `${ours.unparsed} lines unparsed, not ${log.unparsed}`;
     this.compared.rows += theirs.length;
     if (theirs.length === 0) this.compared.empty += 1;
-    return differenceOf(ours.rows, theirs, query.tolerances);
+    const { tolerances, doubleTolerance } = query;
+    const ofDoubles = (ours.rows[0] ?? []).map((_, column) =>
+      ours.rows.some((row) => typeof row[column] === "number") ? (doubleTolerance ?? 0) : 0,
+    );
+    return differenceOf(ours.rows, theirs, doubleTolerance === undefined ? tolerances : ofDoubles);
   }
 
   async #runQuery(log: GeneratedLog, sql: string): Promise<Answer> {

@@ -82,6 +82,14 @@ export class DuckDb {
     const folder = temporaryDirectory("differential");
     try {
       const path = join(folder, "rows.ndjson");
+      if (log.jsonColumns !== undefined) {
+        writeFileSync(path, log.text);
+        const declared = Object.entries(log.jsonColumns).map(([name, type]) => `"${name}": '${type}'`);
+        await this.#connection.run(
+          `CREATE OR REPLACE TABLE logs AS FROM read_json('${path}', columns = {${declared.join()}})`,
+        );
+        return;
+      }
       writeFileSync(path, log.rows.map((row, index) => `${jsonRow(row, index)}\n`).join(""));
       await this.#connection.run(
         `CREATE OR REPLACE TABLE logs AS SELECT ${named.join(", ")}, rownum FROM read_json('${path}', ` +
@@ -111,6 +119,8 @@ function jsonCell(cell: Cell): string {
 
 function cellOf(value: unknown): Cell {
   if (value === null || typeof value !== "object") return value as Cell;
+  // logmr represents intervals and times of day as text.
+  if (/Interval|TimeValue/.test(value.constructor.name)) return String(value);
   if ("micros" in value) return value.micros as bigint;
   // A date, which logmr represents as text.
   if ("days" in value && Object.keys(value).length === 1) return String(value);

@@ -23,6 +23,8 @@ export interface LogField {
 export interface GeneratedLog {
   readonly format: "combined" | "json" | "csv" | "logfmt";
   readonly fields: readonly LogField[];
+  /** If set, DuckDB reads the text with these types, instead of `fields` and `rows`. */
+  readonly jsonColumns?: Readonly<Record<string, string>>;
   readonly text: string;
   readonly rows: readonly (readonly Cell[])[];
   /** Lines that do not parse. */

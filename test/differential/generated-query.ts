@@ -9,6 +9,8 @@ import { both, type Term, termOf } from "./term.js";
 export interface GeneratedQuery {
   readonly ours: string;
   readonly theirs: string;
+  /** If set, it replaces `tolerances`, and applies only to columns of doubles. */
+  readonly doubleTolerance?: number;
   /** The relative tolerance of each column. */
   readonly tolerances: readonly number[];
 }

@@ -49,11 +49,11 @@ unknown column "day"; write date_trunc('day', time), or day(time)
                     ^
 
 -- A DuckDB table function suggests a quoted file name.
-SELECT count(*) FROM read_csv('shop.log')
+SELECT count(*) FROM read_csv('shop.log', header = true)
 ----
 error not-supported
 FROM read_csv(…) is not supported; write the files in single quotes: FROM 'logs/*.log'
-  SELECT count(*) FROM read_csv('shop.log')
+  SELECT count(*) FROM read_csv('shop.log', header = true)
                        ^
 
 -- An unknown function gets a suggestion.
@@ -76,16 +76,16 @@ unknown function "groupuniqarray"; write list(column), or list(DISTINCT column)
 SELECT count(*) WHERE url LIKE ANY ('/a%', '/b%')
 ----
 error unknown-function
-unknown function "any"; write column IN (…), or conditions with OR
+unknown function "any"; write column IN (…), conditions with OR, or list_contains(list, value)
   SELECT count(*) WHERE url LIKE ANY ('/a%', '/b%')
                                  ^
 
--- PostgreSQL's quantile syntax.
-SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY bytes)
+-- A descending order in PostgreSQL's quantile syntax.
+SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY bytes DESC)
 ----
 error not-supported
-WITHIN GROUP is not supported; write quantile(column, 0.95)
-  SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY bytes)
+WITHIN GROUP takes one ascending key, after percentile_cont, percentile_disc or mode; for DESC, subtract the fraction from 1
+  SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY bytes DESC)
                               ^
 
 -- The position is shown on its own line of the query.
@@ -396,12 +396,12 @@ this string has no closing quote (')
   SELECT count(*) WHERE url = 'abc
                               ^
 
--- Month intervals are rejected.
-SELECT count(*) WHERE time > now() - INTERVAL '1 month'
+-- A month is not a duration.
+SELECT count(*) WHERE now() - time > INTERVAL '1 month'
 ----
 error not-supported
-intervals of months and years have no fixed length; use days
-  SELECT count(*) WHERE time > now() - INTERVAL '1 month'
+intervals of months and years have no fixed length; add one to a timestamp, or use days
+  SELECT count(*) WHERE now() - time > INTERVAL '1 month'
                                        ^
 
 -- An unknown table gets a suggestion.

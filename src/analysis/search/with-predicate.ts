@@ -11,8 +11,16 @@ export async function searchScopeOf(
   { fields, traits, paths }: Logs,
   searches: readonly Search[],
 ): Promise<SearchScope> {
-  const { hasNodes, hasContainerText, hasTemplates, decodesEscapes } = traits;
-  const scope = { hasNodes, hasContainerText, hasTemplates, decodesEscapes, columns: fields };
+  const { hasNodes, hasContainerText, hasTemplates, hasStructuredLog, decodesEscapes, readsArrays } = traits;
+  const scope = {
+    hasNodes,
+    hasContainerText,
+    hasTemplates,
+    hasStructuredLog,
+    decodesEscapes,
+    readsArrays,
+    columns: fields,
+  };
   // Looking for a key that the samples lack would read all logs of a cluster, only to select one of its nodes.
   if (hasNodes) return { ...scope, hasNodeField: fields.has(NODE) };
   if (!searches.some(testsNode)) return scope;

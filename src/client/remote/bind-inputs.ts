@@ -13,7 +13,8 @@ export async function bindInputs(sql: string, inputs: readonly string[]): Promis
   if (first === undefined) return { sql };
   const { bindSource, sourcesOfQuery } = await import("../../engine/front/sql.js");
   const [from = null] = sourcesOfQuery(sql);
-  if (from === null) return second === undefined ? { sql: bindSource(sql, sourceOfInput(first)) } : { sql, inputs };
+  const bound = second === undefined ? bindSource(sql, sourceOfInput(first)) : sql;
+  if (from === null) return bound === sql ? { sql, inputs } : { sql: bound };
   const problem = `the query reads FROM '${from}', but inputs are given too`;
   throw new CommandError(EXIT.usage, `${problem}; use FROM logs, or omit the inputs`);
 }

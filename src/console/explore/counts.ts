@@ -8,8 +8,10 @@ import { DAY_MS, msOf } from "../../base/time-units.js";
 import { placeTimeless, type TimelessRow } from "../../client/search/histogram.js";
 import type { MatchQuery } from "../../client/search/match-query.js";
 import { fieldFilterOf, fieldTerm, parseSearch, type Search } from "../../engine/front/search.js";
+import { elementTexts } from "../../engine/front/sql.js";
 import type { ResultTable } from "../../job/result.js";
 import { facetName } from "./embedded-facets.js";
+import type { FacetColumn } from "./facet-columns.js";
 import type { Counts, Facet, Histogram, Interval } from "./model.js";
 import { gridOf } from "./time-grid.js";
 
@@ -32,7 +34,7 @@ function withoutFilters({ terms }: Search, column: string): Search {
 export async function countLines(
   query: MatchQuery,
   span: Interval | null,
-  columns: readonly string[],
+  columns: readonly FacetColumn[],
 ): Promise<Counts> {
   const { request } = query;
   const grid = span === null ? undefined : gridOf(span);
@@ -43,9 +45,9 @@ export async function countLines(
     condition: orTimeless(range),
     clauses: "GROUP BY 1, 2",
     seek: definedOnly({ sinceMs: request.sinceMs }),
-    also: columns.map((column) => ({
+    also: columns.map(({ name: column, isList }) => ({
       search: withoutFilters(request.search, column),
-      columns: `${asText(column)}, ${measures}`,
+      columns: `${isList ? `unnest(list_distinct(${asText(column)}::VARCHAR[]))` : asText(column)}, ${measures}`,
       condition: allOf(range, `${sqlName(column)} IS NOT NULL`),
       clauses: `GROUP BY 1 ORDER BY 2 DESC, 1 LIMIT ${MAX_VALUES}`,
     })),
@@ -53,7 +55,7 @@ export async function countLines(
   const { rows, also } = await query.stream(selection, async ({ table, also }) => ({ rows: [...table.rows], also }));
   const isPlaced = ([time]: (typeof rows)[number]): boolean => time !== null || !hasRange(request);
   const timeless = rows.reduce((sum, row) => sum + (isPlaced(row) ? 0 : Number(row[2])), 0);
-  const placed = await placeTimeless(query, timeless, ["_level", ...columns.map(asText)]);
+  const placed = await placeTimeless(query, timeless, ["_level", ...columns.map(({ name }) => asText(name))]);
   const cells = [...rows.filter(isPlaced), ...placed.map(({ time, values: [level = null] }) => [time, level, 1n])];
   const levels: Record<string, number> = {};
   const series: Record<string, number[]> = {};
@@ -66,25 +68,28 @@ export async function countLines(
     series[key] = counts.with(bucket, (counts[bucket] ?? 0) + Number(count));
   }
   const histogram: Histogram | null = grid === undefined ? null : { ...grid, levels: series };
-  const facets = also.map((result, index) => facetOf(facetName(columns[index] ?? ""), result, placed, index + 1));
+  const facets = also.map((result, index) => facetOf(columns[index] ?? { name: "" }, result, placed, index + 1));
   return { lines: Object.values(levels).reduce((sum, count) => sum + count, 0), levels, histogram, facets };
 }
 
 /** `placed` are the matches without a timestamp. They have their level first, and the column's value at `index`. */
 function facetOf(
-  column: string,
+  { name, isList }: FacetColumn,
   { table, groups }: { readonly table: ResultTable; readonly groups: number },
   placed: readonly TimelessRow[],
   index: number,
 ): Facet {
+  const column = facetName(name);
   const counted = new Map(
     table.rows.map(([value, lines, errors, first]) => {
       const firstMs = typeof first === "bigint" ? msOf(first) : null;
       return [String(value), { lines: Number(lines), errors: Number(errors), firstMs }];
     }),
   );
-  for (const { values } of placed) {
-    const [level, value] = [values[0], values[index]];
+  const pairs = placed.flatMap(({ values: { 0: level, [index]: value } }) =>
+    (isList && typeof value === "string" ? [...new Set(elementTexts(value))] : [value]).map((each) => [level, each]),
+  );
+  for (const [level, value] of pairs) {
     if (typeof value !== "string" || (groups > MAX_VALUES && !counted.has(value))) continue;
     const { lines, errors, firstMs } = counted.get(value) ?? { lines: 0, errors: 0, firstMs: null };
     counted.set(value, { lines: lines + 1, errors: errors + Number(isErrorLevel(level)), firstMs });

@@ -33,28 +33,43 @@ export const isSearchable = (name: string): boolean => !/^level$|\p{Cc}/u.test(n
 const preferredOf = (columns: ResultTable["columns"]): readonly string[] =>
   columns.flatMap(({ name }) => (PREFERRED.some((known) => known.test(name)) ? name : []));
 
+export interface FacetColumn {
+  readonly name: string;
+  /** Whether it holds arrays, whose elements are counted. */
+  readonly isList?: boolean;
+}
+
 /** Returns the origin, the level, the fields with few values, and those that the search tests. */
 export async function facetColumns(
   snapshot: Snapshot,
   columns: ResultTable["columns"],
   search: Search,
-): Promise<readonly string[]> {
+): Promise<readonly FacetColumn[]> {
   const searched = fieldNamesOf(search).filter((name) => columns.some((column) => column.name === name));
   const names = [...new Set([...preferredOf(columns), ...dimensionsOf(columns)])]
     .filter(isSearchable)
     .slice(0, MAX_SAMPLED);
   const counts = ["count(*)", ...names.map((name) => `count(DISTINCT ${sqlName(name)})`)];
+  const { readsArrays, hasStructuredLog } = snapshot.traits;
+  const texts = columns.filter(
+    ({ name, type }) => readsArrays && hasStructuredLog && type === "string" && [...names, ...searched].includes(name),
+  );
+  for (const column of texts.map(({ name }) => sqlName(name))) {
+    counts.push(`count_if(json_array_length(${column}) > 0 AND NOT contains(${column}, '{'))`);
+  }
   const criFile = snapshot.traits.hasContainerText
     ? "max(_file) FILTER (WHERE _raw ~ '^[^ ]+ std(?:out|err) [FP]')"
     : "''";
   const sql = `SELECT ${criFile}, ${counts.join(", ")} FROM records()`;
   const [[file, sampled, ...distinct] = []] = (await snapshot.query({ sql, seek: { newestBytes: SAMPLE_BYTES } })).table
     .rows;
+  const lists = texts.filter((_, index) => Number(distinct[names.length + index]) > 0).map(({ name }) => name);
   const ranked = names
     .map((name, index) => {
       const [preferred, values] = [PREFERRED.findIndex((known) => known.test(name)), Number(distinct[index])];
       // Only archives leave the sample empty.
-      const isUseful = sampled === 0n || (values > 1 && values <= Math.min(MAX_DISTINCT, Number(sampled) / 2));
+      const isUseful =
+        sampled === 0n || lists.includes(name) || (values > 1 && values <= Math.min(MAX_DISTINCT, Number(sampled) / 2));
       // The sample has only the newest version.
       const isPreferred = preferred >= 0 && (values !== 1 || VERSION.test(name));
       // A field with one value in the sample may have more in the range. The page hides it if it does not.
@@ -82,5 +97,5 @@ export async function facetColumns(
       ...chosen,
       ...searched.slice(0, MAX_FIELDS),
     ]),
-  ];
+  ].map((name) => ({ name, isList: lists.includes(name) }));
 }

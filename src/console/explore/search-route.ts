@@ -21,7 +21,7 @@ import { flag, integer, SELECTION, text } from "../../service/parameters.js";
 import { type Emit, eventRoute } from "../../service/route.js";
 import { countLines } from "./counts.js";
 import { embeddedFacets } from "./embedded-facets.js";
-import { facetColumns } from "./facet-columns.js";
+import { type FacetColumn, facetColumns } from "./facet-columns.js";
 import { coverageOf, pageOfLines, tableFields } from "./lines.js";
 import type { Interval, Relaxation, SearchEvent, StartEvent } from "./model.js";
 import { withRange } from "./resolve-range.js";
@@ -68,7 +68,7 @@ export const searchRoute = eventRoute({
         const span = resolved.range ?? (hasTimes ? await spanOfMatches(query) : null);
         const facets = [
           ...(await facetColumns(snapshot, columns, search)),
-          ...(await embeddedFacets(snapshot, search)),
+          ...(await embeddedFacets(snapshot, search)).map((name) => ({ name })),
         ];
         const lines = await emitCounts(query, { span, bytes }, facets, emit);
         if (lines === 0)
@@ -107,7 +107,7 @@ async function describeRange(
 async function emitCounts(
   query: MatchQuery,
   { span, bytes }: { readonly span: Interval | null; readonly bytes: number },
-  columns: readonly string[],
+  columns: readonly FacetColumn[],
   emit: Emit<SearchEvent>,
 ): Promise<number> {
   const { snapshot, request } = query;

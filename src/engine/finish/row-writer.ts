@@ -26,7 +26,8 @@ export function areRowsWritable({ map, finish, steps, also, part }: QueryPlan): 
     finish.having === null && finish.limit === null && finish.offset === 0 && finish.windows === undefined;
   const areKeys = finish.columns.every(({ expression }) => expression.kind === "key");
   const isAlone = steps === undefined && also === undefined && part === undefined;
-  return isAlone && isInOrder && first.descending === false && isWhole && areKeys;
+  // One range of the input can have more elements than fit in memory.
+  return map.unnests === undefined && isAlone && isInOrder && first.descending === false && isWhole && areKeys;
 }
 
 export class RowWriter {

@@ -23,6 +23,7 @@ export { withJournalMessages } from "../formats/definitions/journal-entries.js";
 export { columnName, recordSpecOf } from "../formats/definitions/record-formats.js";
 export { detectionRequest, isDetected, requestInZone } from "../formats/detection/detect-custom.js";
 export { type FormatSample, resolveFormat, sampleLines } from "../formats/detection/detect-format.js";
+export { arrayDoubt, arrayDoubts } from "../formats/doubts/array-keys.js";
 export { type Doubt, doubtsOf } from "../formats/doubts/doubts.js";
 export { typeOfValues } from "../formats/inference/column-types.js";
 export { suggestedOffset } from "../formats/inference/file-times.js";

@@ -4,6 +4,7 @@ export { withUserCode } from "../code/code-plan.js";
 export { QueryError } from "../errors/query-error.js";
 export { AGGREGATE_NAMES } from "../functions/aggregate-catalog.js";
 export { SCALAR_NAMES } from "../functions/catalog.js";
+export { elementTexts } from "../functions/scalar/lists.js";
 export { programName } from "../functions/scalar/program-name.js";
 export { WINDOW_ONLY } from "../functions/windows/windows.js";
 export { fieldsOfMap } from "../operators/expressions.js";
@@ -29,10 +30,12 @@ export {
 } from "../sql/compile-query.js";
 export { hintsOnConditions, hintsOnNetworks } from "../sql/condition-hints.js";
 export { FUNCTION_NAMES, isAggregateName, SYNONYMS } from "../sql/expressions/bind-call.js";
+export { memberOf, parentName, splitsOf } from "../sql/json-values.js";
 export { checkCondition, parseStatement } from "../sql/parsing/parse-query.js";
 export type { SyntaxExpression, SyntaxItem, SyntaxQuery, SyntaxSource } from "../sql/parsing/syntax.js";
 export { tokenize } from "../sql/parsing/tokens.js";
 export { type FieldName, FieldNames } from "../sql/scope.js";
+export { infersTypes } from "../sql/selects/element-types.js";
 export { textLookup } from "../sql/text-lookup.js";
 export {
   type Edit,
@@ -50,7 +53,13 @@ export {
   measuresGroupSize,
   selectsEmptyGroups,
 } from "../sql/tree/empty-groups.js";
-export { positionOfSource, type QueryFacts, queryFactsOf, usesCurrentTime } from "../sql/tree/query-facts.js";
+export {
+  namesPassedTo,
+  positionOfSource,
+  type QueryFacts,
+  queryFactsOf,
+  usesCurrentTime,
+} from "../sql/tree/query-facts.js";
 export { measurementTest, recordsOfRow } from "../sql/tree/result-roles.js";
 export { slidingSql, spanCondition } from "../sql/tree/sliding-sql.js";
 export { sharableSelect, type WindowedSql, windowedSql, withoutTimeBuckets } from "../sql/tree/time-buckets.js";

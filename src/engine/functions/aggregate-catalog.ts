@@ -74,6 +74,18 @@ const AGGREGATES: readonly Documented[] = [
     { takesFraction: true, synonyms: ["quantile_disc"] },
   ),
   entry(
+    "quantile_cont",
+    NUMBERS,
+    double,
+    [
+      "quantile_cont(x, fraction)",
+      "The interpolated quantile. Also written `percentile_cont(fraction) WITHIN GROUP (ORDER BY x)`.",
+      "quantile_cont(bytes, 0.5)",
+      "200",
+    ],
+    { takesFraction: true },
+  ),
+  entry(
     "approx_quantile",
     NUMBERS,
     same,
@@ -169,6 +181,12 @@ const REWRITTEN: readonly FunctionManual[] = [
     "countif",
   ),
   manualOf([
+    "bool_or(condition), bool_and(condition)",
+    "Whether a condition is true in any row, or in all.",
+    "bool_or(status >= 400)",
+    "true",
+  ]),
+  manualOf([
     "p50(x), p90(x), p95(x), p99(x), p999(x)",
     "Shorthand for `approx_quantile` with 0.5, 0.9, 0.95, 0.99 and 0.999.",
     "round(p95(took), 1)",
@@ -224,6 +242,8 @@ export function resultTypeOf(call: AggregateCall): ValueType {
 /** The names that a query can call. `avg` is rewritten to sum / count, so it has no definition. */
 export const AGGREGATE_NAMES: readonly string[] = [
   "avg",
+  "bool_or",
+  "bool_and",
   ...NAMED_QUANTILES.keys(),
   ...ORDERED.keys(),
   ...BY_NAME.keys(),

@@ -10,11 +10,14 @@ import { ARITHMETIC } from "./scalar/arithmetic.js";
 import { CASTS, isKernelCast } from "./scalar/cast.js";
 import { COMPARISONS } from "./scalar/comparison.js";
 import { COUNTRIES, COUNTRY_IN } from "./scalar/countries.js";
+import { DURATIONS } from "./scalar/durations.js";
 import { ENCODINGS } from "./scalar/encodings.js";
+import { LISTS } from "./scalar/lists.js";
 import { LOGIC } from "./scalar/logic.js";
 import { LOOKUPS } from "./scalar/lookup.js";
 import { MATHEMATICS } from "./scalar/mathematics.js";
 import { MESSAGES } from "./scalar/message-template.js";
+import { NESTED_VALUES } from "./scalar/nested-values.js";
 import { PACKING } from "./scalar/packing.js";
 import { PATTERN_OF } from "./scalar/pattern-of.js";
 import { PATTERNS } from "./scalar/patterns.js";
@@ -31,14 +34,14 @@ import { USER_AGENTS } from "./scalar/user-agents.js";
 import { WRITTEN_TIME } from "./scalar/written-time.js";
 import { TIME_ZONES } from "./scalar/zone-functions.js";
 import type { FunctionManual, ScalarFunction } from "./scalar-function.js";
-import { CONDITIONALS, CURRENT_TIME_FUNCTIONS } from "./special-forms.js";
+import { CONDITIONALS, CURRENT_TIME_FUNCTIONS, LIST_FORMS } from "./special-forms.js";
 
 const TEXTS = [...TEXT, ...TEXT_PARTS, ...TEXT_SHAPES];
 const TIMES = [...TIME, ...TIME_PARTS, ...TIME_DIFFERENCES, ...TIME_ZONES];
 const LOGS = [...URLS, ...ADDRESSES, ...COUNTRIES, ...USER_AGENTS, ...MESSAGES, ...PODS];
 const ALL: readonly ScalarFunction[] = [
   ...[COMPARISONS, LOGIC, ARITHMETIC, MATHEMATICS, TEXTS, TIMES, CASTS, [QUANTITY, WRITTEN_TIME]].flat(),
-  ...[PATTERNS, PACKING, LOOKUPS, [COUNTRY_IN, PATTERN_OF], ENCODINGS, LOGS].flat(),
+  ...[PATTERNS, PACKING, LOOKUPS, [COUNTRY_IN, PATTERN_OF], ENCODINGS, LOGS, LISTS, NESTED_VALUES, DURATIONS].flat(),
 ];
 const BY_NAME: ReadonlyMap<string, ScalarFunction> = new Map(ALL.map((entry) => [entry.name, entry]));
 
@@ -65,6 +68,7 @@ export const SCALAR_MANUALS: ReadonlyMap<string, readonly FunctionManual[]> = ne
   ["Regular expressions", manualsOf(PATTERNS)],
   ["Dates and times", [...manualsOf(TIMES), ...CURRENT_TIME_FUNCTIONS]],
   ["Logs", manualsOf(LOGS)],
+  ["Lists and JSON", [...LIST_FORMS, ...manualsOf(LISTS)]],
   ["Numbers", manualsOf(MATHEMATICS)],
   ["Encodings and digests", manualsOf(ENCODINGS)],
 ]);

@@ -18,6 +18,8 @@ export type ArgumentRule =
 export interface CallTypes {
   readonly arguments: readonly ValueType[];
   readonly result: ValueType;
+  /** Evaluates `CallExpression.test` for the values of its keys. */
+  readonly test?: ((keys: readonly Value[]) => Value) | undefined;
 }
 
 /** A function's entry in docs/functions.md. A test evaluates the example. */

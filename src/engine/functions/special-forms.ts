@@ -50,3 +50,39 @@ export const CURRENT_TIME_FUNCTIONS: readonly FunctionManual[] = [
     value: "2024",
   },
 ];
+
+export const LIST_FORMS: readonly FunctionManual[] = [
+  {
+    form: "list_value(a, …)",
+    description: "A list of constants, also written `[a, …]`.",
+    example: "list_value(7)",
+    value: "[7]",
+  },
+  { form: "list_extract(list, n)", description: "The same as `list[n]`.", example: "[7, 8][-1]", value: "8" },
+  {
+    form: "struct_extract(object, key)",
+    description: "The same as `object.key`.",
+    example: `struct_extract('{"id":7}', 'id')`,
+    value: "7",
+  },
+  { form: "array_length(list)", description: "The number of elements.", example: "array_length([7, 8])", value: "2" },
+  {
+    form: "list_contains(list, x)",
+    description: "Whether an element equals x. Also written `x IN list`.",
+    example: "list_contains([7, 8], 8)",
+    value: "true",
+    synonyms: ["array_contains", "list_has"],
+  },
+  {
+    form: "any_element(column, condition)",
+    description: "Whether the condition holds with an element in place of the column, as in a search.",
+    example: "(SELECT any_element(x, x > 7) FROM unnest('[[7,8]]') x)",
+    value: "true",
+  },
+  {
+    form: "unnest(list)",
+    description: "A [row for each element](sql.md#nested-values).",
+    example: "unnest([7])",
+    value: "7",
+  },
+];

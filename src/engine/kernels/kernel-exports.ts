@@ -318,4 +318,16 @@ export interface KernelExports {
   localTimes(times: number, zone: number, count: number, out: number, rows: number): void;
   utcTimes(times: number, zone: number, count: number, out: number, rows: number): void;
   joinNulls(left: number, right: number, out: number, rows: number): void;
+  listElements(cursor: number, lists: number, live: number, rows: number, keepsEmpty: number, parents: number, elements: number, ordinals: number, capacity: number): number;
+  repeatForElements(column: number, parents: number, out: number, count: number): void;
+  markParents(matches: number, parents: number, out: number, count: number): void;
+  clearParents(lists: number, out: number, rows: number): void;
+  longestString(text: number, live: number, rows: number): number;
+  jsonLists(text: number, live: number, target: number, out: number, rows: number): void;
+  jsonLengths(text: number, live: number, target: number, out: number, rows: number): void;
+  jsonElements(lists: number, numbers: number, live: number, out: number, rows: number): void;
+  jsonMembers(text: number, path: number, pathLength: number, flattens: number, live: number, target: number, out: number, rows: number): void;
+  jsonTexts(json: number, live: number, target: number, out: number, rows: number): void;
+  jsonKinds(json: number, live: number, out: number, rows: number): void;
+  extractJsonStrings(text: number, steps: number, stepCount: number, live: number, target: number, out: number, rest: number, rows: number): number;
 }

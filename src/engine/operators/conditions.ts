@@ -49,3 +49,20 @@ export function isInfallible(expression: Expression): boolean {
 export function conjunctsOf(filter: Expression): readonly Expression[] {
   return filter.kind === "call" && filter.function === "and" ? filter.arguments.flatMap(conjunctsOf) : [filter];
 }
+
+/** The functions whose result consists of parts of their first argument, with at most its escapes decoded. */
+const SELECTING: ReadonlySet<string> = new Set(["json_leaves", "json_list", "json_member", "json_element"]);
+
+/**
+ * Returns the test of `has_element` with the list's source in place of the element. That is not equivalent, but the source must
+ * contain the text that this test requires. Returns undefined for any other call.
+ */
+export function testOfSource({ test, arguments: [list, ...others] }: CallExpression): Expression | undefined {
+  let source = list;
+  while (source?.kind === "call" && SELECTING.has(source.function)) [source] = source.arguments;
+  const substituted = (part: Expression): Expression => {
+    if (part.kind === "key") return [source, ...others][part.index] ?? part;
+    return part.kind === "call" ? { ...part, arguments: part.arguments.map(substituted) } : part;
+  };
+  return test && substituted(test);
+}

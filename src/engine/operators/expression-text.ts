@@ -11,7 +11,7 @@ export function expressionText(expression: Expression): string {
   if (cached !== undefined) return cached;
   const text =
     expression.kind === "call"
-      ? `${expression.type} ${expression.function}(${expression.arguments.map(expressionText).join()})`
+      ? `${expression.type} ${expression.function}(${expression.arguments.map(expressionText).join()})${expression.test ? expressionText(expression.test) : ""}`
       : canonicalJson(expression);
   texts.set(expression, text);
   return text;

@@ -41,6 +41,10 @@ export class ExpressionCompiler implements Compilation {
     this.#compiled.set(expressionText(expression), column);
   }
 
+  nested(): ExpressionCompiler {
+    return new ExpressionCompiler(this.batch, this.#fields);
+  }
+
   /** Returns and clears the steps added since the last call. */
   takeSteps(): readonly Step[] {
     const steps = this.#steps;
@@ -112,12 +116,17 @@ export function fieldsOfMap(map: MapPlan): ReadonlySet<string> {
   const names = new Set<string>();
   collectFields(map.filter, names);
   for (const { expression } of map.code?.columns ?? []) collectFields(expression, names);
-  if (map.code !== undefined) return names;
-  for (const key of map.keys) collectFields(key, names);
-  for (const { argument, filter, order = null } of map.aggregates) {
+  const { keys, aggregates } = map.code === undefined ? map : { keys: [], aggregates: [] };
+  for (const key of keys) collectFields(key, names);
+  for (const { argument, filter, order = null } of aggregates) {
     collectFields(argument, names);
     collectFields(order, names);
     collectFields(filter, names);
+  }
+  for (const { list, element, ordinal } of map.unnests?.toReversed() ?? []) {
+    names.delete(element.name);
+    names.delete(ordinal.name);
+    collectFields(list, names);
   }
   for (const other of map.also ?? []) for (const name of fieldsOfMap(other)) names.add(name);
   return names;

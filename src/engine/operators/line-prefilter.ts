@@ -3,12 +3,13 @@
  * be parsed. The filter still runs on the rest, so the prefilter may have false positives but no false negatives.
  */
 
+import { isVerbatim } from "../formats/canonical/verbatim-fields.js";
 import type { Format } from "../formats/model/format.js";
 import { CONTAINER_TEXT } from "../formats/model/pick.js";
 import type { Expression, MapPlan } from "../plan.js";
 import { compilePattern } from "../regex/compiled-pattern.js";
 import { allOf, anyOf, type Needles, needlesOfLike, needlesOfPattern, needlesOfText } from "../regex/needles.js";
-import { mayFail } from "./conditions.js";
+import { mayFail, testOfSource } from "./conditions.js";
 
 /**
  * Returns undefined if there are no usable needles, or if every line must be read to count unparsed lines or malformed
@@ -18,7 +19,7 @@ export function prefilterOf(plan: MapPlan, format: Format): Needles {
   if (plan.filter === null || plan.ofUnparsed === true) return undefined;
   // A cleaned line or a joined container record differs from the bytes in the file.
   if (format.joins !== undefined || format.cleanup !== undefined) return undefined;
-  return countsFailures(plan, format) ? undefined : needlesOf(plan.filter);
+  return countsFailures(plan, format) ? undefined : needlesOf(plan.filter, format);
 }
 
 /** Whether a scan counts unparsed lines or malformed fields in the records that its filter rejects. */
@@ -28,21 +29,37 @@ export function countsFailures({ filter, withUnparsed }: MapPlan, format: Format
 }
 
 /** Returns needles of which `_raw` must contain one for the condition to be true. */
-function needlesOf(condition: Expression): Needles {
+function needlesOf(condition: Expression, format: Format): Needles {
   if (condition.kind !== "call") return undefined;
-  if (condition.function === "and") return allOf(condition.arguments.map(needlesOf));
-  if (condition.function === "or") return anyOf(condition.arguments.map(needlesOf));
+  if (condition.function === "and") return allOf(condition.arguments.map((part) => needlesOf(part, format)));
+  if (condition.function === "or") return anyOf(condition.arguments.map((part) => needlesOf(part, format)));
+  const ofElements = testOfSource(condition);
+  if (ofElements !== undefined) return needlesOf(ofElements, format);
   const [subject, operand] = condition.arguments;
   if (subject?.kind === "call" && subject.function === "decode_escapes") {
-    const needles = needlesOf({ ...condition, arguments: [...subject.arguments, ...condition.arguments.slice(1)] });
+    const needles = needlesOf(
+      { ...condition, arguments: [...subject.arguments, ...condition.arguments.slice(1)] },
+      format,
+    );
     // Text that is decoded twice can have escapes of escapes.
     if (needles?.some(({ mayBeEscaped }) => mayBeEscaped === true)) return undefined;
     return needles?.map((needle) => ({ ...needle, mayBeEscaped: true }));
   }
   // The container text is NULL in a format that has a prefilter, so any needles will do.
   const isRawLine = subject?.kind === "field" && (subject.name === "_raw" || subject.name === CONTAINER_TEXT);
-  if (!isRawLine || operand?.kind !== "literal" || typeof operand.value !== "string") return undefined;
-  return needlesOfTest(condition.function, operand.value);
+  if (operand?.kind !== "literal" || typeof operand.value !== "string") return undefined;
+  if (isRawLine) return needlesOfTest(condition.function, operand.value);
+  if (subject === undefined || !isJsonText(subject, format)) return undefined;
+  const needles = needlesOfTest(condition.function, operand.value);
+  // A verbatim field keeps only runs of these characters as they are in the record.
+  if (!needles?.every(({ bytes }) => /^[\w.@-]+$/.test(String.fromCharCode(...bytes)))) return undefined;
+  return needles.map((needle) => ({ ...needle, mayBeEscaped: true }));
+}
+
+/** Whether a value is text from a JSON record. A scan must see every value of a column whose type may still change. */
+function isJsonText(value: Expression, format: Format): boolean {
+  if (value.kind !== "field" || value.type !== "string" || value.holds !== undefined) return false;
+  return format.required.length === 1 && format.required[0]?.kind === "json" && isVerbatim(format, value.name);
 }
 
 /** Returns needles of which a text must contain one for a function of it and a constant to be true. */

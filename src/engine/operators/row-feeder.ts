@@ -14,6 +14,7 @@ import type { MapPlan, RowColumn, ValueType } from "../plan.js";
 import type { FieldSource } from "./expressions.js";
 import { fieldsRead, PlanSteps } from "./plan-steps.js";
 import { noFailures } from "./step.js";
+import { type MapSteps, unnestSteps } from "./unnest-steps.js";
 
 /** Maximum UTF-8 size of one UTF-16 code unit. */
 const MAX_CHARACTER_BYTES = 3;
@@ -32,7 +33,7 @@ interface FedColumn {
 
 export class RowFeeder implements FieldSource {
   readonly #batch: Batch;
-  readonly #steps: PlanSteps;
+  readonly #steps: MapSteps;
   readonly #columns = new Map<string, Column>();
   readonly #fed: readonly FedColumn[];
   /** Buffer for the strings of a batch. */
@@ -46,6 +47,7 @@ export class RowFeeder implements FieldSource {
     schema: PartialSchema,
     plan: MapPlan,
     columns: readonly RowColumn[],
+    keepBounded: () => void = () => undefined,
   ) {
     this.#batch = batch;
     const names = fieldsRead(plan, schema);
@@ -57,7 +59,13 @@ export class RowFeeder implements FieldSource {
       fed.push(this.#locate(column, index, name));
     }
     this.#fed = fed;
-    this.#steps = new PlanSteps(batch, tables, schema, plan, this);
+    this.#steps = unnestSteps(
+      batch,
+      plan,
+      this,
+      (rest, source) => new PlanSteps(batch, tables, schema, rest, source),
+      keepBounded,
+    );
     this.#texts = batch.kernels.memory.allocate(BATCH_TEXT_BYTES);
   }
 

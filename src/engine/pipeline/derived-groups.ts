@@ -157,7 +157,7 @@ class DerivationProgram {
 /** Whether a plan's groups can be derived from a base plan that groups by one string field. */
 function isDerivable({ plan, schema }: PlanGroups, { plan: base }: PlanGroups, field: FieldExpression): boolean {
   const isPlain = [plan, base].every(
-    ({ rows, ofUnparsed, input }) => rows === undefined && ofUnparsed === undefined && input === undefined,
+    ({ rows, ofUnparsed, input, unnests }) => (rows ?? ofUnparsed ?? input ?? unnests) === undefined,
   );
   if (!isPlain || field.type !== "string" || base.keys.length !== 1 || schema.sides.length > 0) return false;
   const conditions = extraConditions(plan, base);

@@ -125,8 +125,8 @@ export class PlanGroups {
 
   /** See `VertexAccumulator.feed`. */
   feed(columns: readonly RowColumn[], rows: FedRows): number {
-    const feeder = new RowFeeder(this.#batch, this.tables, this.schema, this.plan, columns);
     const onBatch = (): void => this.keepBounded();
+    const feeder = new RowFeeder(this.#batch, this.tables, this.schema, this.plan, columns, onBatch);
     return "advance" in rows ? feeder.feedBatches(rows, onBatch) : feeder.feed(rows, onBatch);
   }
 

@@ -14,6 +14,7 @@ import { expressionText } from "../operators/expression-text.js";
 import { ExpressionCompiler, type FieldSource } from "../operators/expressions.js";
 import { PlanSteps } from "../operators/plan-steps.js";
 import type { ScanFailures, Step } from "../operators/step.js";
+import { type MapSteps, unnestSteps } from "../operators/unnest-steps.js";
 import type { Expression, MapPlan } from "../plan.js";
 import type { PlanGroups } from "./plan-groups.js";
 
@@ -27,7 +28,7 @@ export class SharedSteps {
   /** Drops the rows that fail a condition of all plans. */
   readonly #commonFilter: readonly Step[];
   readonly #common: readonly Step[];
-  readonly #plans: readonly Pick<PlanSteps, "position" | "setOrigin" | "run">[];
+  readonly #plans: readonly MapSteps[];
   readonly #sharedKeys: SharedKeys | undefined;
   /** Columns that the caller must fill with the rows' positions. */
   readonly positions: readonly Column[];
@@ -38,7 +39,7 @@ export class SharedSteps {
     this.#parsed = batch.newList();
     const compiler = new ExpressionCompiler(batch, fields);
     // The sides of a join return rows, which gain nothing from dictionaries or shared keys.
-    const plans = groupings.flatMap(({ plan }) => (plan.rows === undefined ? plan : []));
+    const plans = groupings.flatMap(({ plan }) => (plan.rows === undefined && plan.unnests === undefined ? plan : []));
     const conditions = plans.length < groupings.length ? [] : earlyConditions(plans);
     for (const condition of conditions) {
       const { vector } = compiler.compile(condition);
@@ -58,11 +59,16 @@ export class SharedSteps {
     this.#sharedKeys = plans.length < 2 ? undefined : new SharedKeys(compiler, plans, owners);
     this.#common = compiler.takeSteps();
     const context = { common: [...known, ...common], sharedKeys: this.#sharedKeys };
-    this.#plans = groupings.map(({ tables, schema, plan, rowLimit, code }) =>
-      code !== undefined
-        ? new CodeSteps(batch, plan, fields, code)
-        : new PlanSteps(batch, tables, schema, plan, fields, { ...context, rowLimit }),
-    );
+    this.#plans = groupings.map((grouping) => {
+      const { tables, schema, plan, rowLimit, code } = grouping;
+      // The shared columns have a value per row, not per element.
+      const own = { ...(plan.unnests === undefined && context), rowLimit };
+      const compile = (rest: MapPlan, source: FieldSource): MapSteps =>
+        code !== undefined
+          ? new CodeSteps(batch, rest, source, code)
+          : new PlanSteps(batch, tables, schema, rest, source, own);
+      return unnestSteps(batch, plan, fields, compile, () => grouping.keepBounded());
+    });
     this.positions = this.#plans.flatMap(({ position }) => position ?? []);
   }
 

@@ -95,3 +95,11 @@ export function extractGroup(text: string, pattern: string, group: number): stri
   const end = captures?.[2 * group + 1] ?? -1;
   return start < 0 || end < 0 ? "" : scratch.toString("utf8", start, end);
 }
+
+/** Returns a group of each match, or null where the group did not participate. */
+export function extractGroups(text: string, pattern: string, group: number): readonly (string | null)[] {
+  const length = write(text);
+  return Array.from(compilePattern(pattern).matcher.findAll(scratch, length), (captures) =>
+    (captures[2 * group] ?? -1) < 0 ? null : groupText(captures, group),
+  );
+}

@@ -19,6 +19,7 @@ export const MAX_NEEDLE_BYTES = 64;
 /** Shorter needles occur in too many lines. */
 const MIN_NEEDLE_BYTES = 3;
 const MAX_NEEDLES = 4096;
+const MAX_COMPARED = 8;
 
 /** Returns the needles for a substring. */
 export function needlesOfText(text: string, ignoresCase: boolean): Needles {
@@ -66,7 +67,10 @@ function characterOf(ranges: readonly CodeRange[]): { text: string; ignoresCase:
 
 /** Returns the needles for a disjunction. */
 export function anyOf(alternatives: readonly Needles[]): Needles {
-  const union = alternatives.flatMap((needles) => needles ?? []);
+  const all = alternatives.flatMap((needles) => needles ?? []);
+  // A test of a value and of its elements has each needle twice. Long lists are left alone, because this runs at every level.
+  const union =
+    all.length > MAX_COMPARED ? all : [...new Map(all.map((needle) => [JSON.stringify(needle), needle])).values()];
   return alternatives.includes(undefined) || union.length === 0 || union.length > MAX_NEEDLES ? undefined : union;
 }
 

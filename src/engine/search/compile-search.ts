@@ -13,8 +13,9 @@ import { queryErrorOf } from "../../job/query-error-details.js";
 import { QueryError } from "../errors/query-error.js";
 import { CONTAINER_TEXT, EMBEDDED_NAMES, FILLED_MESSAGE, isOptionalColumn } from "../formats/model/pick.js";
 import { quantityOf } from "../functions/scalar/quantity.js";
-import type { Search } from "./parse-search.js";
-import { isNodeTest, NODE, type SearchScope, ZONE } from "./search-scope.js";
+import { isOrderedByParts } from "./field-sql.js";
+import type { FieldTest, Search } from "./parse-search.js";
+import { isNodeTest, mayHaveElements, NODE, type SearchScope, ZONE } from "./search-scope.js";
 import { fieldNamesOf, fieldTestsOf, hasSeveralWords, searchPredicate } from "./search-sql.js";
 
 const LABEL_HINT = "; the labels of pods need nodes that run with --kubernetes-node";
@@ -107,6 +108,16 @@ export class SearchCompiler {
     if (this.#scope.hasNodes && this.#fields.has(NODE) && testsNode(search)) {
       const text = 'node: selects a node of the cluster; to select the field "node", write `node`:';
       notes.push(noteOf("ambiguous-node", text));
+    }
+    const mayDiffer = (test: FieldTest): boolean =>
+      this.#fields.has(test.name) && (isOrderedByParts(test) || mayHaveElements(test.name, this.#scope));
+    if (this.#scope.readsArrays === false && fieldTestsOf(search.root).some(mayDiffer)) {
+      notes.push(
+        noteOf(
+          "upgrade-pending",
+          "until every node is upgraded, a search compares arrays, addresses and versions as text",
+        ),
+      );
     }
     return notes;
   }

@@ -3,7 +3,7 @@
 import { sqlString } from "../../base/sql-text.js";
 import { QueryError } from "../errors/query-error.js";
 import { LEVELS } from "../formats/model/levels.js";
-import { isCidrRange } from "../functions/scalar/addresses.js";
+import { hasNumericParts, isCidrRange } from "../functions/scalar/addresses.js";
 import type { FieldTest, Pattern } from "./parse-search.js";
 import { ignoresCase, partsOf, regexOf, regexOfParts } from "./pattern-regex.js";
 
@@ -19,7 +19,7 @@ const TIME_SHAPE = /\d{4}[-/][\d*]|\d\d:[\d*]|(?:^|[\d*}d])T[\d*[(\\]|[\d*]Z\$?$
 const ISO_TIME = /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)?$/i;
 
 /** `column` is any SQL expression. Throws a QueryError that points into `search`, the text that has the test. */
-export function fieldTest(search: string, column: string, test: FieldTest): string {
+export function fieldTest(search: string, column: string, test: FieldTest, comparesParts = false): string {
   const { name, operator, value } = test;
   const isLiteral = value.kind !== "regex" && partsOf(value).length === 1;
   if (operator !== ":" && !isLiteral) {
@@ -27,6 +27,8 @@ export function fieldTest(search: string, column: string, test: FieldTest): stri
   }
   if (column === "_level" && isLiteral) return levelTest(search, test);
   const isNumber = NUMBER.test(value.text);
+  if (comparesParts && isOrderedByParts(test))
+    return `compare_parts(${column}, ${sqlString(value.text)}) ${operator} 0`;
   if (operator !== ":") return `${column} ${operator} ${isNumber ? value.text : sqlString(value.text)}`;
   if (value.kind === "word" && value.text === "*") return `${column} IS NOT NULL`;
   const text = `CAST(${column} AS VARCHAR)`;
@@ -49,6 +51,10 @@ export function fieldTest(search: string, column: string, test: FieldTest): stri
   const asCast = valueTest(text, value);
   return TIME_SHAPE.test(value.text) ? `(${asCast} OR ${timestampTest(column, test)})` : asCast;
 }
+
+/** Whether a test compares addresses or versions. `14.03.2026` is a date. */
+export const isOrderedByParts = ({ operator, value: { text } }: FieldTest): boolean =>
+  operator !== ":" && hasNumericParts(text) && !/^\d\d\.\d\d\.20\d\d$/.test(text);
 
 /** A regular expression matches anywhere in the text, and any other pattern must match all of it. */
 function valueTest(text: string, value: Pattern): string {

@@ -1,6 +1,6 @@
 /** What the meaning of a search depends on, apart from its text and the fields of the logs. */
 
-import { FUNCTION_PREFIX, type Semantics } from "../../job/revisions.js";
+import { FUNCTION_PREFIX, NESTED_VALUES, type Semantics } from "../../job/revisions.js";
 import type { FieldTest } from "./parse-search.js";
 
 export interface SearchScope {
@@ -10,6 +10,10 @@ export interface SearchScope {
   readonly machine?: string | undefined;
   /** Whether every node that may scan the logs has `decode_escapes`. */
   readonly decodesEscapes: boolean;
+  /** Whether every node sees the elements of arrays, and compares addresses. If false, a note says that they do not. */
+  readonly readsArrays?: boolean | undefined;
+  /** Whether any log is JSON, logfmt or CSV. The columns of other formats have no arrays. */
+  readonly hasStructuredLog?: boolean | undefined;
   /** Whether any log is wrapped by a container runtime. If undefined, the first query finds out. */
   readonly hasContainerText?: boolean | undefined;
   /** Whether any log has message templates. If undefined, the first query finds out. */
@@ -23,11 +27,14 @@ export interface SearchScope {
 /** Returns the scope of a cluster with these members. Those of release 0.2 would decline a job with `decode_escapes`. */
 export function clusterScope(
   members: readonly (Pick<Semantics, "revisions"> & { readonly state: string })[],
-): Pick<SearchScope, "hasNodes" | "decodesEscapes"> {
-  const decodesEscapes = members.every(
-    ({ state, revisions = {} }) => state === "left" || `${FUNCTION_PREFIX}decode_escapes` in revisions,
-  );
-  return { hasNodes: true, decodesEscapes };
+): Pick<SearchScope, "hasNodes" | "decodesEscapes" | "readsArrays"> {
+  const allHave = (name: string): boolean =>
+    members.every(({ state, revisions = {} }) => state === "left" || name in revisions);
+  return {
+    hasNodes: true,
+    decodesEscapes: allHave(`${FUNCTION_PREFIX}decode_escapes`),
+    readsArrays: allHave(NESTED_VALUES),
+  };
 }
 
 /** Many logs have a field of this name. In the others it means `_zone`, or text where that is NULL. */
@@ -36,3 +43,8 @@ export const ZONE = "zone";
 export const NODE = "node";
 
 export const isNodeTest = ({ name, isQuoted }: FieldTest): boolean => name === NODE && !isQuoted;
+
+/** Whether a field can be an array, or be inside one. */
+export const mayHaveElements = (name: string, { hasStructuredLog, columns }: SearchScope): boolean =>
+  !/^_(?:raw|file|node|zone|time|level|message|pattern|offset)$/i.test(name) &&
+  (hasStructuredLog !== false || columns?.has(name) !== true);

@@ -2,6 +2,7 @@
 
 import { sqlName, sqlString } from "../../base/sql-text.js";
 import { CONTAINER_TEXT, EMBEDDED_NAMES, FILLED_MESSAGE, isOptionalColumn } from "../formats/model/pick.js";
+import { columnConditions, columnTestsOf } from "./element-sql.js";
 import { fieldTest } from "./field-sql.js";
 import type { FieldTest, Pattern, Search, SearchNode } from "./parse-search.js";
 import { isNodeTest, NODE, type SearchScope, ZONE } from "./search-scope.js";
@@ -46,12 +47,17 @@ export function searchPredicate(
       const tests = scope.machine === undefined ? own : [on(scope.machine), ...own];
       return tests.length === 0 ? textTest(test.asText) : anyOf(tests);
     }
-    if (isField(test.name)) return anyOf([on(sqlName(test.name)), ...asTextToo(test)]);
     if (test.name !== ZONE) return textTest(test.asText);
     return `(${on('"_zone"')} OR _zone IS NULL AND ${textTest(test.asText)})`;
   };
   const nested = (node: SearchNode): string => ("operands" in node ? `(${compile(node)})` : compile(node));
   const compile = (node: SearchNode): string => {
+    const column = columnTestsOf(node);
+    if (column !== undefined && isField(column.name)) {
+      const asText = column.connective === "OR" ? column.tests.flatMap(asTextToo) : [];
+      const conditions = [...columnConditions(text, column, scope), ...asText];
+      return node.kind === "or" ? conditions.join(" OR ") : anyOf(conditions);
+    }
     if ("operands" in node) return node.operands.map(nested).join(` ${node.kind.toUpperCase()} `) || "true";
     // A record that lacks a field passes the negated test.
     if (node.kind === "not") return `(${compile(node.operand)}) IS NOT TRUE`;

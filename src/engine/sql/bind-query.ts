@@ -7,17 +7,20 @@ import type { RowSequence, Value } from "../../job/result.js";
 import { QueryError, type QueryErrorCode } from "../errors/query-error.js";
 import type { Expression, QueryPlan } from "../plan.js";
 import { innerName } from "../plan.js";
-import { type TimeZone, timeZoneNamed } from "../time/time-zone.js";
+import type { TimeZone } from "../time/time-zone.js";
+import { call, negated } from "./canonical.js";
 import { type CompileOptions, CUSTOM_COUNTRIES } from "./compile-options.js";
 import { ExpansionBudget } from "./expansion-budget.js";
-import { isUtc } from "./expressions/bind-zone.js";
+import { zoneOf } from "./expressions/bind-zone.js";
 import { bindJoin, type JoinedTable, namedColumns, startOf, startOfGroups } from "./joins/bind-join.js";
+import { existsName, withCorrelatedExists } from "./joins/correlated-exists.js";
 import { withOwnQualifiers, withPrecedence } from "./joins/join-columns.js";
 import { foundValueName, semiJoinRelation } from "./joins/semi-join.js";
-import { literalOf, TYPE_NAMES } from "./literals.js";
+import { functionColumns, unnestJoin, withSelectedUnnests } from "./joins/unnest-relation.js";
+import { literalOf } from "./literals.js";
 import type { SyntaxStatement } from "./parsing/parse-query.js";
-import { NO_TAIL } from "./parsing/parse-select.js";
 import type {
+  SyntaxFunction,
   SyntaxIntersectOrExcept,
   SyntaxJoin,
   SyntaxLogs,
@@ -29,26 +32,17 @@ import type {
   SyntaxUnion,
 } from "./parsing/syntax.js";
 import type { FieldName, JoinedList, OuterScope, Subqueries, SubqueryValues } from "./scope.js";
+import { definitionOf } from "./scope.js";
 import { RowKeys, rowPlans } from "./selects/bind-rows.js";
-import { bindSelect, type StatementContext } from "./selects/bind-select.js";
-import { commonColumn } from "./selects/common-column.js";
+import { bindSelect, rowBinder, type StatementContext } from "./selects/bind-select.js";
+import { bindSeries } from "./selects/bind-series.js";
+import { commonColumns } from "./selects/common-column.js";
 import { constantOf, withoutWideIntegers } from "./selects/constant-of.js";
-import { markedColumns, setOperationSelects } from "./selects/intersect-except.js";
-import { type BoundQuery, definitionOf, logsRelation, queryRelation, type Relation } from "./selects/relation.js";
+import { withoutDistinctOn } from "./selects/distinct-on.js";
+import { NeedsScan, ScannedTypes } from "./selects/element-types.js";
+import { allOf, markedColumns, setOperationSelects } from "./selects/intersect-except.js";
+import { type BoundQuery, logsRelation, queryRelation, type Relation } from "./selects/relation.js";
 import { shownFields } from "./selects/select-items.js";
-
-/** Throws a QueryError for an unknown zone. */
-function zoneOf(sql: string, { timeZone }: CompileOptions): TimeZone | undefined {
-  if (timeZone === undefined) return undefined;
-  const zone = timeZoneNamed(timeZone);
-  if (zone !== undefined) return isUtc(zone) ? undefined : zone;
-  throw new QueryError(
-    "bad-literal",
-    sql,
-    0,
-    `unknown time zone "${timeZone}"; pass one such as Europe/Berlin or +02:00`,
-  );
-}
 
 /** The right side of a JOIN is numbered by its position in the text, above the numbers of all subqueries. */
 const JOIN_PARTS = 2 ** 24;
@@ -87,7 +81,7 @@ export class QueryBinder implements Subqueries {
     this.#budget = new ExpansionBudget(sql);
     this.#statement = statement;
     this.#options = options;
-    this.zone = zoneOf(sql, options);
+    this.zone = zoneOf(sql, options.timeZone);
   }
 
   /** Throws a QueryError. */
@@ -106,7 +100,7 @@ export class QueryBinder implements Subqueries {
   }
 
   #bindQuery(query: SyntaxQuery): BoundQuery {
-    if (query.kind === "select") return this.#bindWithLists(query);
+    if (query.kind === "select") return this.#bindWithLists(withoutDistinctOn(this.#sql, query));
     return this.#bindSelect(allOf(query), query.kind === "union" ? this.#unionOf(query) : this.#comparisonOf(query));
   }
 
@@ -146,6 +140,9 @@ export class QueryBinder implements Subqueries {
   }
 
   exists(query: SyntaxQuery, outer: OuterScope): Expression {
+    const joined = outer.fields.get(existsName(query))?.definition;
+    if (joined?.kind === "literal") return literalOf("bool", joined.value !== null);
+    if (joined !== undefined) return negated(call("is_null", "bool", joined));
     const { rows } = this.#resultOf({ ...query, limit: Math.min(1, query.limit ?? 1) }, outer);
     if (rows === undefined) return { kind: "field", type: "bool", name: innerName(`part ${query.id}`) };
     return literalOf("bool", rows.length > 0);
@@ -153,7 +150,18 @@ export class QueryBinder implements Subqueries {
 
   /** Binds a SELECT again if an IN has too many values: with a join, or else with all values in memory. */
   #bindWithLists(select: SyntaxSelect): BoundQuery {
-    const relation = this.#collecting(undefined, () => this.#relationOf(select.source, select.stars.length > 0));
+    const relation = this.#collecting(undefined, () => {
+      const rows = withCorrelatedExists(
+        this.#context,
+        select,
+        this.#relationOf(select.source, select.stars.length > 0),
+        {
+          relation: (source) => (source.kind === "query" ? this.#subqueryOf(source) : this.#relationOf(source)),
+          table: (source) => this.#joinedOf(source, false),
+        },
+      );
+      return withSelectedUnnests(this.#context, select, rows);
+    });
     const longLists = new Set<SyntaxNode<"in-query">>();
     const bound = this.#bindSelect(select, relation, longLists);
     if (longLists.size === 0 || this.pending !== undefined) return bound;
@@ -174,7 +182,27 @@ export class QueryBinder implements Subqueries {
   }
 
   #bindSelect(select: SyntaxSelect, relation: Relation, longLists?: Set<SyntaxNode<"in-query">>): BoundQuery {
-    return this.#collecting(longLists, () => bindSelect(this.#context, select, relation));
+    const { id, source } = select;
+    const showsRecords = source.kind === "logs" && source.readsAll === true;
+    return this.#collecting(longLists, () =>
+      this.#withTypes(relation, `select ${id}`, showsRecords, (context) => bindSelect(context, select, relation)),
+    );
+  }
+
+  /** Runs `bind` with the types of the elements in `rows`. Without `parts`, the caller only checks the query, and scans nothing. */
+  #withTypes<Bound>(
+    rows: Relation,
+    name: string,
+    showsRecords: boolean,
+    bind: (context: StatementContext) => Bound,
+  ): Bound {
+    const { parts } = this.#options;
+    const scan = (plan: QueryPlan & { readonly part: number }): readonly Row[] => {
+      if (parts?.has(plan.part) === false) throw new NeedsScan(this.pending ?? plan);
+      return [...(parts?.get(plan.part)?.rows ?? [])];
+    };
+    const elementTypes = new ScannedTypes(rows, `${name} ${this.#sql}`, scan, showsRecords);
+    return elementTypes.binding(() => bind({ ...this.#context, elementTypes }));
   }
 
   #collecting<Result>(longLists: Set<SyntaxNode<"in-query">> | undefined, bind: () => Result): Result {
@@ -188,7 +216,7 @@ export class QueryBinder implements Subqueries {
   }
 
   get #context(): StatementContext {
-    const { nowMs, lookups, mayBeColumn, onAlias } = this.#options;
+    const { nowMs, lookups, mayBeColumn, onAlias, isForOldNodes = false } = this.#options;
     const [[countries] = []] = lookups?.get(CUSTOM_COUNTRIES)?.rows ?? [];
     return {
       sql: this.#sql,
@@ -199,20 +227,26 @@ export class QueryBinder implements Subqueries {
       countries: countries?.toString(),
       mayBeColumn,
       onAlias,
+      isForOldNodes,
     };
   }
 
   /** `hasStar` says whether the enclosing SELECT has a `*`. */
   #joinOf(written: SyntaxJoin, hasStar: boolean): Relation {
     const join = withOwnQualifiers(written);
+    if (join.right.kind === "function" && join.right.name === "unnest")
+      return unnestJoin(this.#context, join, join.right, this.#relationOf(join.left, hasStar));
     const { relation, ...rows } = this.#joinedOf(join.right, hasStar && join.filter === undefined);
     const left = join.left.kind === "query" ? this.#subqueryOf(join.left) : this.#relationOf(join.left, hasStar);
     const columns = withPrecedence(join, left, relation.columns);
-    return bindJoin(this.#context, join, left, { relation: { ...relation, columns }, ...rows });
+    return this.#withTypes(left, `join ${join.start}`, false, (context) =>
+      bindJoin(context, join, left, { relation: { ...relation, columns }, ...rows }),
+    );
   }
 
   /** Resolves the right side of a JOIN. Until its start has been read, it appears to be empty. */
-  #joinedOf(source: SyntaxLogs | SyntaxTable, hasStar: boolean): JoinedTable {
+  #joinedOf(source: SyntaxJoin["right"], hasStar: boolean): JoinedTable {
+    if (source.kind === "function") return this.#functionOf(source);
     const sent = source.kind === "logs" ? this.#lookupOf(source) : undefined;
     if (sent !== undefined) return { relation: this.#tableOf(sent, []), rows: sent.rows ?? [] };
     const whole = source.kind === "logs" ? this.#relationOf(source) : this.#subqueryOf(source);
@@ -242,6 +276,29 @@ export class QueryBinder implements Subqueries {
     return { relation: this.#tableOf(constants, []), rows: constants.rows };
   }
 
+  /** Resolves a function that reads no other table. */
+  #functionOf(source: SyntaxFunction): JoinedTable {
+    const oneRow = this.#tableOf({ columns: [], rows: [[]] }, []);
+    if (source.name === "unnest") {
+      const { qualifiers, start } = source;
+      const join = {
+        kind: "join",
+        left: { ...source, qualifiers: [] },
+        right: source,
+        keeps: "matches",
+        on: null,
+        using: [],
+        qualifiers,
+        start,
+      } as const;
+      return { relation: unnestJoin(this.#context, join, source, oneRow) };
+    }
+    const series = bindSeries(rowBinder(this.#context, source, oneRow), source);
+    const columns = functionColumns(this.#sql, source, [{ type: series.type }]);
+    const rows = series.values.map((value) => columns.map(() => value));
+    return { relation: this.#tableOf({ columns, rows }, []), rows };
+  }
+
   #isLog(from: string | null): boolean {
     return (this.#options.fieldsOf?.get(from) ?? this.#options).isLog !== false;
   }
@@ -263,6 +320,7 @@ export class QueryBinder implements Subqueries {
 
   #relationOf(source: SyntaxSource, hasStar = false): Relation {
     if (source.kind === "join") return this.#joinOf(source, hasStar);
+    if (source.kind === "function") return this.#functionOf(source).relation;
     if (source.kind === "logs") {
       const lookup = this.#lookupOf(source);
       if (lookup !== undefined) return this.#tableOf(lookup, []);
@@ -327,7 +385,7 @@ export class QueryBinder implements Subqueries {
     if (last === undefined) throw this.#failure("syntax", start, "UNION needs at least one SELECT");
     const bound = this.bind(last);
     if (parts.length === 0) return queryRelation(bound, []);
-    const columns = this.#commonColumns(arms, [...parts.map((part) => part.columns), bound.columns]);
+    const columns = commonColumns(this.#sql, arms, [...parts.map((part) => part.columns), bound.columns]);
     const before = parts.flatMap(({ rows = [] }) => rows);
     return queryRelation({ plan: bound.plan, columns }, [], before);
   }
@@ -336,7 +394,7 @@ export class QueryBinder implements Subqueries {
     const [left, right] = query.arms;
     const first = this.#resultOf(left);
     const second = this.bind(right);
-    const columns = this.#commonColumns(query.arms, [first.columns, second.columns]);
+    const columns = commonColumns(this.#sql, query.arms, [first.columns, second.columns]);
     const rows = (first.rows ?? []).map((row) => [...row, true]);
     const both = queryRelation({ plan: second.plan, columns: markedColumns(columns) }, [], rows);
     const names = columns.map(({ name }) => name);
@@ -346,51 +404,7 @@ export class QueryBinder implements Subqueries {
     );
   }
 
-  /** Returns columns with the names of the first SELECT and types that fit all arms. */
-  #commonColumns(arms: readonly SyntaxQuery[], tables: readonly (readonly FieldName[])[]): readonly FieldName[] {
-    const [first = []] = tables;
-    const odd = tables.findIndex((columns) => columns.length !== first.length);
-    if (odd >= 0) {
-      const problem = `${tables[odd]?.length} columns, but the first SELECT has ${first.length}`;
-      throw this.#failure("grouping", arms[odd]?.start ?? 0, `this SELECT has ${problem}`);
-    }
-    return first.map((column, index) =>
-      tables.reduce((common, columns, arm) => {
-        const next = columns[index] ?? common;
-        const joined = commonColumn(common, next);
-        if (joined !== undefined) return { ...joined, name: column.name };
-        const problem = `column ${index + 1} is ${TYPE_NAMES[next.type]} here and ${TYPE_NAMES[common.type]} before`;
-        throw this.#failure("type-mismatch", arms[arm]?.start ?? 0, `${problem}; convert one with CAST(… AS …)`);
-      }, column),
-    );
-  }
-
   #failure(code: QueryErrorCode, position: number, problem: string): QueryError {
     return new QueryError(code, this.#sql, position, problem);
   }
-}
-
-/** Wraps a set operation in `SELECT *`, which takes over its ORDER BY and LIMIT. */
-function allOf(query: SyntaxUnion | SyntaxIntersectOrExcept): SyntaxSelect {
-  const { id, start, orderBy, limit, offset } = query;
-  return {
-    ...{
-      kind: "select",
-      id,
-      start,
-      distinct: query.kind === "union" && !query.isAll,
-      items: [],
-      stars: [{ start, end: start, before: 0, qualifier: null, excluded: [] }],
-    },
-    source: { kind: "query", query, columnNames: null, qualifiers: [], start },
-    where: null,
-    groupBy: [],
-    having: null,
-    qualify: null,
-    windows: new Map(),
-    ...NO_TAIL,
-    orderBy,
-    limit,
-    offset,
-  };
 }

@@ -6,12 +6,13 @@
 import { QueryError, type QueryErrorFacts } from "../errors/query-error.js";
 import { literalValue } from "../functions/literal-value.js";
 import { castValue } from "../functions/scalar/cast.js";
+import { timeOfDay } from "../functions/scalar/durations.js";
 import type { Expression, ValueType } from "../plan.js";
 import { call } from "./canonical.js";
 import { isLiteral, literalOf, parseInterval, TYPE_NAMES } from "./literals.js";
 import { tokenize } from "./parsing/tokens.js";
 import { rangeOfClass } from "./pattern-hints.js";
-import { ambiguousTextHint, contentOf, hasNumbers, isFlexible, isLongInteger, textAs } from "./text-values.js";
+import { ambiguousTextHint, contentOf, hasNumbers, holdsOf, isFlexible, isLongInteger, textAs } from "./text-values.js";
 
 /** An expression and its position in the query. */
 export interface Operand {
@@ -67,7 +68,7 @@ function commonType(operands: readonly Operand[]): ValueType | readonly [Operand
  * column.
  */
 export function refuseAmbiguous(sql: string, operand: Operand): void {
-  const help = ambiguousTextHint(operand.expression);
+  const help = ambiguousTextHint(operand.expression, sql.slice(operand.start, operand.end));
   if (help === "") return;
   throw new QueryError(
     "type-mismatch",
@@ -81,6 +82,8 @@ export function refuseAmbiguous(sql: string, operand: Operand): void {
 /** Converts all operands to a common type. Throws a QueryError at the first incompatible one. */
 export function unify(sql: string, operands: readonly Operand[]): readonly Expression[] {
   const type = commonType(operands);
+  if (type === "string" && operands.some(({ expression }) => holdsOf(expression) === "clocks"))
+    return operands.map((operand) => asClock(sql, operand));
   if (typeof type !== "string") {
     const [left, right] = type;
     const isTime = [left, right].some(({ expression }) => expression.type === "timestamp");
@@ -135,4 +138,18 @@ export function convertedLiteral(sql: string, operand: Operand, type: ValueType)
     throw new QueryError("bad-literal", sql, operand.start, OUT_OF_RANGE);
   }
   return literalOf(type, result);
+}
+
+/** Normalizes a string constant that is a time of day, such as `9:30`. Throws a QueryError if it is not one. */
+export function asClock(sql: string, operand: Operand): Expression {
+  const { expression } = operand;
+  if (!isLiteral(expression) || expression.value === null) return expression;
+  const clock = timeOfDay(String(expression.value));
+  if (clock !== null) return literalOf("string", clock);
+  throw new QueryError(
+    "bad-literal",
+    sql,
+    operand.start,
+    `${quoteOperand(sql, operand)} is not a time of day; write '09:30:00'`,
+  );
 }

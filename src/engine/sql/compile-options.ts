@@ -45,6 +45,8 @@ export interface CompileOptions {
   readonly hasTime?: boolean;
   /** Whether the files are logs, as opposed to tables of reference data. It matters only on the right of a JOIN. */
   readonly isLog?: boolean;
+  /** Set if nodes of version 0.3.0 must compile the same plan. What they lack is then refused. */
+  readonly isForOldNodes?: boolean;
   /** Lookup tables sent with the query, by their FROM string. */
   readonly lookups?: ReadonlyMap<string, Pick<LazyResultTable, "columns" | "rows">>;
   /** If `IN (SELECT …)` has more distinct values, it becomes a hash join where possible. By default, it never does. */

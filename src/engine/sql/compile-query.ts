@@ -7,12 +7,13 @@
  * time.
  */
 
-import { QueryError } from "../errors/query-error.js";
+import { QueryError, refuseOnOldNodes } from "../errors/query-error.js";
 import type { QueryPlan } from "../plan.js";
 import { QueryBinder } from "./bind-query.js";
 import type { CompileOptions } from "./compile-options.js";
 import { withJoinedScans } from "./joins/bind-join.js";
 import { parseStatement } from "./parsing/parse-query.js";
+import { NeedsScan } from "./selects/element-types.js";
 import { withTimeDisplay } from "./time-forms.js";
 import { withSource } from "./tree/edit-query.js";
 
@@ -22,14 +23,16 @@ import { withSource } from "./tree/edit-query.js";
  */
 export function compileQuery(sql: string, options: CompileOptions): QueryPlan {
   const statement = parseStatement(sql);
-  const { query } = statement;
+  const { query, newSyntaxAt } = statement;
+  if (newSyntaxAt !== undefined) refuseOnOldNodes({ sql, isForOldNodes: options.isForOldNodes === true }, newSyntaxAt);
   const binder = new QueryBinder(sql, statement, options);
-  const { plan, columns } = binder.bind(query);
-  const interval = columns.findIndex(({ type }) => type === "interval");
-  if (interval < 0) return withJoinedScans(sql, binder.pending ?? withTimeDisplay(plan, columns, binder.zone));
-  const { start } = (query.kind === "select" ? query.items[interval]?.expression : undefined) ?? query;
-  const problem = "an interval cannot be output; to get seconds, write date_diff('second', START, END)";
-  throw new QueryError("not-supported", sql, start, problem);
+  try {
+    const { plan, columns } = binder.bind(query);
+    return withJoinedScans(sql, binder.pending ?? withTimeDisplay(plan, columns, binder.zone));
+  } catch (error) {
+    if (error instanceof NeedsScan) return withJoinedScans(sql, error.plan);
+    throw error;
+  }
 }
 
 /**
@@ -39,7 +42,7 @@ export function compileQuery(sql: string, options: CompileOptions): QueryPlan {
 export function sourcesOfQuery(sql: string): readonly (string | null)[] {
   const { logs, queried } = parseStatement(sql);
   const sources = new Set(logs.map(({ from }) => from));
-  if (!sources.has(null)) return [...new Set([...sources, ...queried])];
+  if (logs.length > 0 && !sources.has(null)) return [...new Set([...sources, ...queried])];
   const other = logs.find(({ from }) => from !== logs[0]?.from);
   if (other === undefined) return [null];
   const problem = "FROM logs refers to the files on the command line, but this query also names others";
@@ -56,7 +59,10 @@ export const lookupsOfQuery = (sql: string): readonly string[] => parseStatement
 export const tablesOfQuery = (sql: string): readonly string[] => parseStatement(sql).tables;
 
 /** Returns whether a query reads only unparsed lines. Throws a QueryError on a syntax error. */
-export const readsUnparsed = (sql: string): boolean => parseStatement(sql).logs.every((logs) => logs.readsUnparsed);
+export const readsUnparsed = (sql: string): boolean => {
+  const { logs } = parseStatement(sql);
+  return logs.length > 0 && logs.every((each) => each.readsUnparsed);
+};
 
 /** Returns whether a `*` selects all columns of the logs. Throws a QueryError on a syntax error. */
 export const showsAllColumns = (sql: string): boolean => parseStatement(sql).hasStars;

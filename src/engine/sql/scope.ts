@@ -20,6 +20,8 @@ export interface FieldName {
   readonly form?: TimeForm;
   /** For a column of an inlined subquery, the expression that defines it. */
   readonly definition?: Expression;
+  /** Set for a column of a subquery, inside which the planner cannot search for keys. */
+  readonly isSelected?: boolean;
   /** In a JOIN, the name of the column's table. */
   readonly table?: string;
   /**
@@ -28,6 +30,10 @@ export interface FieldName {
    */
   readonly isShared?: boolean;
 }
+
+/** Returns the expression that reads a column of a relation. */
+export const definitionOf = ({ name, type, holds, definition }: FieldName): Expression =>
+  definition ?? { kind: "field", type, name, ...(holds && { holds }) };
 
 /** Looks up fields by exact name, or else by the first case-insensitive match. */
 export class FieldNames {
@@ -114,6 +120,8 @@ export interface Scope {
   readonly aliases: "first" | "last";
   /** The select items whose aliases are being expanded. An alias is not visible inside its own definition. */
   readonly within: readonly SyntaxItem[];
+  /** The name that stands for one element of its column. */
+  readonly element?: SyntaxNode<"name">;
 }
 
 /** The result of a single-column subquery. `values` is undefined until it has run. */
@@ -127,6 +135,14 @@ export interface JoinedList {
   /** The value that equals the operand of IN in this row, or NULL if there is none. */
   readonly found: Expression;
   readonly hasNull: boolean;
+}
+
+/** See selects/element-types.ts. */
+export interface ElementTypes {
+  /** Converts a value from inside JSON to the type that fits it in all rows. Returns any other expression unchanged. */
+  typed(expression: Expression): Expression;
+  /** Whether the first values of a string column are known to include no array or, given a path into them, no object either. */
+  isFlat(column: Expression, path?: string): boolean;
 }
 
 /** The names of the query that encloses a subquery. */
@@ -164,7 +180,10 @@ export interface BindingContext {
   readonly budget: ExpansionBudget;
   /** A custom table for `country()`, or undefined for the built-in one. */
   readonly countries: string | undefined;
+  /** Absent where no rows can be scanned for the types of elements, which are then text. */
+  readonly elementTypes?: ElementTypes;
   /** See `CompileOptions`. */
+  readonly isForOldNodes: boolean;
   readonly mayBeColumn: ((name: string) => boolean) | undefined;
   readonly onAlias: ((alias: FieldName) => void) | undefined;
 }

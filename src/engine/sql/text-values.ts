@@ -6,7 +6,7 @@
 import { literalValue } from "../functions/literal-value.js";
 import { castValue } from "../functions/scalar/cast.js";
 import { bytesOf, hasClearUnit, quantityOf } from "../functions/scalar/quantity.js";
-import { type Expression, isWrittenTimes, retyped, type TextContent, type ValueType } from "../plan.js";
+import { type Expression, isWrittenTimes, retyped, TEXT_CONTENTS, type TextContent, type ValueType } from "../plan.js";
 import { parseTimestamp } from "../time/calendar.js";
 import { call } from "./canonical.js";
 import { isLiteral, literalOf } from "./literals.js";
@@ -14,9 +14,26 @@ import { isLiteral, literalOf } from "./literals.js";
 /** From this magnitude on, several integers convert to the same double. */
 const MIN_LONG = 2 ** 53;
 
-/** Returns what a text column was inferred to hold, or undefined for any other expression. */
-export const contentOf = (expression: Expression): TextContent | undefined =>
+/** Returns what a string is known to hold, including the contents that only the binder assigns. */
+export const holdsOf = (expression: Expression): TextContent | undefined =>
   expression.kind === "field" || expression.kind === "call" ? expression.holds : undefined;
+
+/** Returns what a text column was inferred to hold, or undefined for any other expression. */
+export function contentOf(expression: Expression): TextContent | undefined {
+  const holds = holdsOf(expression);
+  if (holds === "elements" || holds === "several") return "codes";
+  return holds === "lists" || holds === "text-lists" || holds === "clocks" ? undefined : holds;
+}
+
+/** Returns what a later stage knows about a string. The column of a lookup table is plain text there. */
+export const passedContentOf = (expression: Expression): TextContent | undefined =>
+  expression.kind === "call" && TEXT_CONTENTS.some((content) => content === expression.holds)
+    ? undefined
+    : holdsOf(expression);
+
+/** Marks the result of a call. A constant stays as it is. */
+export const holding = (expression: Expression, holds: TextContent): Expression =>
+  expression.kind === "call" ? { ...expression, holds } : expression;
 
 /** Returns whether a text column converts implicitly to other types. */
 export const isFlexible = (expression: Expression): boolean => {
@@ -158,9 +175,7 @@ export const sortedBy = (expression: Expression): readonly Expression[] =>
  * Returns the hint for a text column of ambiguous numbers or dates, or an empty string for any other expression. Such a
  * column must not be ordered as text either: `3,5` would sort after `12,75`.
  */
-export function ambiguousTextHint(expression: Expression): string {
-  const name = expression.kind === "field" ? expression.name : "";
-  const column = /^[a-z_]\w*$/i.test(name) ? name : `"${name}"`;
+export function ambiguousTextHint(expression: Expression, column: string): string {
   switch (contentOf(expression)) {
     case "commas":
       return (

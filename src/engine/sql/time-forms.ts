@@ -18,7 +18,7 @@ const FORMS: ReadonlyMap<string, TimeForm> = new Map([
 ]);
 /** Functions whose result has the form of their arguments. Shifting a date makes it a local time. */
 const CHOOSING: ReadonlySet<string> = new Set(["case", "coalesce", "greatest", "least"]);
-const SHIFTING: ReadonlySet<string> = new Set(["add", "sub", "date_trunc", "time_bucket"]);
+const SHIFTING: ReadonlySet<string> = new Set(["add", "add_months", "sub", "date_trunc", "time_bucket"]);
 
 /** The forms of folded constants and of subquery columns. */
 const recordedForms = new WeakMap<Expression, TimeForm>();
@@ -58,14 +58,18 @@ function shownAs(expression: Expression, form: TimeForm, zone: TimeZone | undefi
   return zone === undefined ? expression : call("zoned_text", "string", expression, ...zoneArguments(zone));
 }
 
-/** Makes a plan print dates and local times in their own formats, and instants with the offset of the zone, if any. */
+/** Makes a plan print intervals, dates and local times in their own formats, and instants with the offset of the zone, if any. */
 export function withTimeDisplay(plan: QueryPlan, columns: readonly FieldName[], zone: TimeZone | undefined): QueryPlan {
   const shown = ({ finish }: Pick<QueryPlan, "finish">): FinishPlan => ({
     ...finish,
     columns: finish.columns.map(({ name, expression }, index) => ({
       name,
       expression:
-        expression.type === "timestamp" ? shownAs(expression, columns[index]?.form ?? "moment", zone) : expression,
+        expression.type === "timestamp"
+          ? shownAs(expression, columns[index]?.form ?? "moment", zone)
+          : expression.type === "interval"
+            ? call("interval_text", "string", expression)
+            : expression,
     })),
   });
   const last = plan.steps?.at(-1);

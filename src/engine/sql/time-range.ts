@@ -1,5 +1,6 @@
 /** Builds the predicate for `--since` and `--until`. */
 
+import { readableSqlName } from "../../base/sql-text.js";
 import { microsOf } from "../../base/unix-time.js";
 import { QueryError } from "../errors/query-error.js";
 import { RECORD_TIME } from "../formats/canonical/canonical-fields.js";
@@ -43,6 +44,6 @@ function timeOfRows(sql: string, fields: FieldNames, { hasTime = true }: Compile
 
 function whyNoTime(field: FieldName | undefined): string {
   if (field === undefined) return '"time", which these files do not have: filter on their timestamp column in WHERE';
-  const hint = ambiguousTextHint({ kind: "field", ...field }) || ": compare it in WHERE";
+  const hint = ambiguousTextHint({ kind: "field", ...field }, readableSqlName(field.name)) || ": compare it in WHERE";
   return `"${field.name}" to be a timestamp, but it is ${TYPE_NAMES[field.type]}${hint}`;
 }

@@ -2,13 +2,14 @@
 
 import { segmentsOf } from "../../job/format-segments.js";
 import type { IndexNeedles } from "../../job/needles.js";
+import { isVerbatim } from "../formats/canonical/verbatim-fields.js";
 import { formatWithKeys } from "../formats/inference/record-keys.js";
 import type { Format } from "../formats/model/format.js";
+import { testOfSource } from "../operators/conditions.js";
 import { countsFailures, needlesOfTest } from "../operators/line-prefilter.js";
 import type { Expression, MapPlan } from "../plan.js";
 import { type Needles, needlesOfText } from "../regex/needles.js";
 import { gramBits } from "./grams.js";
-import { isVerbatim } from "./verbatim-fields.js";
 
 /** A conjunction of disjunctions, as in `IndexNeedles`. If it is empty, any record may match. */
 type Clauses = IndexNeedles["clauses"];
@@ -50,6 +51,8 @@ function clausesOf(condition: Expression, isCovered: (field: string) => boolean)
   const ofOperands = (): readonly Clauses[] => condition.arguments.map((operand) => clausesOf(operand, isCovered));
   if (condition.function === "and") return ofOperands().flat();
   if (condition.function === "or") return disjunction(ofOperands());
+  const ofElements = testOfSource(condition);
+  if (ofElements !== undefined) return clausesOf(ofElements, isCovered);
   const [subject, ...operands] = condition.arguments;
   if (subject === undefined || !isRecordText(subject, isCovered)) return [];
   const texts = operands.map((operand) =>

@@ -11,6 +11,7 @@ import {
   FUNCTION_PREFIX,
   LIMITED_RIGHTS,
   MICROSECOND_RANGE,
+  NESTED_VALUES,
   type Revisions,
   SQL_SYNTAX,
 } from "../../job/revisions.js";
@@ -50,6 +51,7 @@ export const VERSIONED_NAMES: ReadonlySet<string> = new Set([
   LIMITED_RIGHTS,
   SQL_SYNTAX,
   STORED_VIEW_FEATURE,
+  NESTED_VALUES,
 ]);
 
 /** A name that was added after the baseline has revision 1, so it differs from a node that lacks it. */

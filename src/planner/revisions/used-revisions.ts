@@ -15,6 +15,7 @@ import {
   FUNCTION_PREFIX,
   LIMITED_RIGHTS,
   MICROSECOND_RANGE,
+  NESTED_VALUES,
   type Revisions,
   type Semantics,
   SQL_SYNTAX,
@@ -44,7 +45,7 @@ export function requestRevisions(
     ...queries.flatMap(calledNames).map((name) => FUNCTION_PREFIX + name),
     ...[...texts].flatMap(formatWords).map((name) => FORMAT_PREFIX + name),
     ...((request.sinceOffsetMicros ?? request.untilOffsetMicros) === undefined ? [] : [MICROSECOND_RANGE]),
-    ...(allSupport(members, EMBEDDED_FIELDS) ? [EMBEDDED_FIELDS] : []),
+    ...[EMBEDDED_FIELDS, NESTED_VALUES].filter((name) => allSupport(members, name)),
     ...(request.dropsHolders && request.allowIncomplete && allSupport(members, DROPPED_HOLDERS)
       ? [DROPPED_HOLDERS]
       : []),
@@ -84,7 +85,7 @@ export function planRevisions(plan: QueryPlan): Revisions {
     if (typeof node !== "object" || node === null || visited.has(node)) return;
     visited.add(node);
     if ("function" in node && typeof node.function === "string") names.add(FUNCTION_PREFIX + node.function);
-    for (const child of Object.values(node)) visit(child);
+    for (const [key, child] of Object.entries(node)) if (key !== "before") visit(child);
   };
   visit(plan);
   return ownRevisionsOf(names);

@@ -2,6 +2,7 @@
 
 import { gzipSync } from "node:zlib";
 import { KEYS_IN_NO_SAMPLE, KEYS_IN_ONE_SAMPLE, VALUES_IN_NO_SAMPLE } from "./parity-keys.js";
+import { NESTED_VALUES } from "./parity-nested.js";
 import { JSON_HEAD, jsonLines, late, PADDING, request, type Scenario } from "./parity-scenario.js";
 
 const events = (...ids: readonly number[]): string =>
@@ -216,6 +217,7 @@ export const SCENARIOS: readonly Scenario[] = [
   ...KEYS_IN_NO_SAMPLE,
   ...VALUES_IN_NO_SAMPLE,
   ...NOTES,
+  ...NESTED_VALUES,
   ...LEADING_NULS,
   ...SAMPLED_BY_THE_HOLDER,
   ...SEVERAL_INPUTS,

@@ -14,7 +14,8 @@ afterAll(() => processes.close());
 /** Of 20,000 requests, every tenth never ends. The ends are too many for a lookup. */
 const LOG = Array.from({ length: 20_000 }, (_, id) =>
   (id % 10 === 0 ? ["start"] : ["start", "end"]).map(
-    (msg) => `${JSON.stringify({ time: new Date(1.77e12 + id), level: "info", msg, id })}\n`,
+    (msg) =>
+      `${JSON.stringify({ time: new Date(1.77e12 + id), level: "info", msg, id, tags: [msg], to: { ms: "9ms" } })}\n`,
   ),
 )
   .flat()
@@ -47,6 +48,13 @@ test.each([
   expect((await query(joined(kind, "new", condition), current)).stdout).toBe(`{"n":${count}}\n`);
 });
 
+const count = (search: string, source: string, { grpc }: NodeProcess) =>
+  runClient(["search", "-c", search, `${source}:`, "--node", grpc]);
+
+test("a search of a cluster sees the elements of arrays", async () => {
+  expect((await count("tags:end", "new", current)).stdout).toBe("18000\n");
+});
+
 describe.skipIf(RELEASED === undefined)("With a node of 0.3.0 (skipped without LOGMR_RELEASED_0_3)", () => {
   let old: NodeProcess;
   beforeAll(async () => {
@@ -56,6 +64,34 @@ describe.skipIf(RELEASED === undefined)("With a node of 0.3.0 (skipped without L
       const seen = await query("SELECT count(*) FROM 'old:*'", current);
       return seen.code === 0 ? { found: true, seen } : { seen };
     });
+  });
+
+  test("searches and queries have the old reading, and only new syntax is refused", async () => {
+    for (const [node, source] of [
+      [current, "old"],
+      [old, "new"],
+    ] as const) {
+      expect(await count("msg:end -tags:end", source, node)).toMatchObject({
+        stdout: "18000\n",
+        stderr: expect.stringContaining("until every node is upgraded"),
+      });
+      const sql = `SELECT "to.ms" * 1000 AS ms, json_extract_string(tags, '/0') AS tag FROM '${source}:*' LIMIT 1`;
+      expect((await query(sql, node)).stdout).toBe('{"ms":9,"tag":"start"}\n');
+    }
+    for (const value of [
+      "to.ms",
+      "unnest(tags)",
+      "tags[1]",
+      "tags ->> 0",
+      "time::time",
+      "time - time",
+      "bool_or(id > 1)",
+    ]) {
+      expect(await query(`SELECT ${value} FROM 'old:*' LIMIT 1`, current), value).toMatchObject({
+        stdout: "",
+        stderr: expect.stringMatching(/version 0.3.0.* does not support/),
+      });
+    }
   });
 
   test("ANTI JOIN is right or refused, and an inner join still runs", async () => {

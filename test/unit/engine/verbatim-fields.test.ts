@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
+import { isVerbatim } from "../../../src/engine/formats/canonical/verbatim-fields.js";
 import { formatByName } from "../../../src/engine/formats/definitions/formats.js";
 import { FILLED_MESSAGE } from "../../../src/engine/formats/model/pick.js";
-import { isVerbatim } from "../../../src/engine/text-index/verbatim-fields.js";
 
 test("a substring index covers a message template, but not its filled-in text", () => {
   const format = formatByName('json:[["@t","timestamp"],["@mt","string"]]');

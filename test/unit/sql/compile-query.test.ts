@@ -71,8 +71,10 @@ describe("the compiler", () => {
     expect(compile("SELECT l.status FROM logs l GROUP BY logs.status").map.keys).toHaveLength(1);
   });
 
-  it("says that a name with dots needs quotes", () => {
-    expect(errorOf("SELECT count(*) WHERE http.status = 1").message).toMatch(/needs quotes: "http.status"/);
+  it("accepts a name with dots without quotes", () => {
+    expect(compile("SELECT count(*) WHERE http.status = 1")).toEqual(
+      compile('SELECT count(*) WHERE "http.status" = 1'),
+    );
   });
 
   it.each([

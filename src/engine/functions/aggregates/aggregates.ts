@@ -10,7 +10,7 @@ import { COUNT_DISTINCT, MAX_TEXT, MIN_TEXT } from "./distinct.js";
 import { STDDEV, SUM_DOUBLES } from "./double-sums.js";
 import { MAX, MIN } from "./extremes.js";
 import { ANY_VALUE, FIRST, LAST } from "./first-last.js";
-import { HISTOGRAM, MEDIAN, MODE, QUANTILE } from "./frequencies.js";
+import { HISTOGRAM, MEDIAN, MODE, QUANTILE, QUANTILE_CONT } from "./frequencies.js";
 import type { ListedAggregate } from "./listed-aggregate.js";
 import { LIST, LIST_DISTINCT } from "./lists.js";
 import { SUM } from "./sum.js";
@@ -32,6 +32,7 @@ const LISTED: readonly ListedAggregate[] = [
   MIN_TEXT,
   MODE,
   QUANTILE,
+  QUANTILE_CONT,
   STDDEV,
   SUM_DOUBLES,
 ];

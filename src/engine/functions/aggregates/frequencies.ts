@@ -106,3 +106,17 @@ export const MEDIAN: ListedAggregate = {
     return lower === upper ? lower : lower + (upper - lower) * 0.5;
   },
 };
+
+/** The continuous quantile, which interpolates between the two nearest values. */
+export const QUANTILE_CONT: ListedAggregate = {
+  name: "quantile_cont",
+  argumentTypes: NUMBERS,
+  tableKind: COUNTS,
+  value(rows, _type, [q = 0.5]) {
+    if (rows.count === 0) return null;
+    const rank = (totalCount(rows) - 1) * q;
+    const lower = Number(rows.key(indexOfRank(rows, Math.floor(rank))));
+    const upper = Number(rows.key(indexOfRank(rows, Math.ceil(rank))));
+    return lower === upper ? lower : lower * (1 - (rank % 1)) + upper * (rank % 1);
+  },
+};

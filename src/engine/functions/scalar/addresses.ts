@@ -167,7 +167,41 @@ function isInNetwork(address: string, network: string): boolean {
   return prefixOf(address, lastNetwork.bits) === lastNetwork.prefix;
 }
 
+/** Returns the numbers of an address or a version. A port, or a suffix such as `-rc1`, is ignored. */
+function numbersOf(text: string): { readonly isV6: boolean; readonly parts: readonly number[] } | undefined {
+  const groups = text.includes(":") ? parseV6(text.replace(/^\[(.*)\](?::\d+)?$/, "$1")) : undefined;
+  const mapped = groups && mappedV4(groups);
+  if (mapped !== undefined) return { isV6: false, parts: [24, 16, 8, 0].map((bits) => (mapped >>> bits) & 0xff) };
+  const parts = groups ?? /^v?(\d+(?:(?:\.\d+)+|$))/i.exec(text)?.[1]?.split(".").map(Number);
+  return parts && { isV6: groups !== undefined, parts };
+}
+
+/** Whether a text is an IP address, or three or more dotted numbers. */
+export const hasNumericParts = (text: string): boolean =>
+  /^v?\d+(?:\.\d+){2,}$/i.test(text) || parseV6(text) !== undefined;
+
+function compareParts(leftText: string, rightText: string): bigint | null {
+  const [left, right] = [numbersOf(leftText), numbersOf(rightText)];
+  if (left === undefined || left.isV6 !== right?.isV6) return null;
+  for (let at = 0; at < Math.max(left.parts.length, right.parts.length); at += 1) {
+    const [one = 0, other = 0] = [left.parts[at], right.parts[at]];
+    if (one !== other) return one < other ? -1n : 1n;
+  }
+  return 0n;
+}
+
 export const ADDRESSES: readonly ScalarFunction[] = [
+  documented(
+    [
+      "compare_parts(a, b)",
+      "Compares two addresses or versions number by number: -1, 0 or 1.",
+      "compare_parts('1.10.0', '1.9.2')",
+      "1",
+    ],
+    strictFunction("compare_parts", ["string", "string"], "i64", (left, right) =>
+      compareParts(String(left), String(right)),
+    ),
+  ),
   documented(
     [
       "ip_in_network(address, network)",

@@ -121,6 +121,8 @@ const KERNEL_CASTS: ReadonlySet<string> = new Set([
   "string i64",
   "timestamp interval",
   "interval timestamp",
+  "interval i64",
+  "i64 interval",
 ]);
 
 /** Returns whether a kernel implements this cast. The others are computed in JavaScript. */

@@ -39,10 +39,10 @@ export function parseJsonPath(path: string): readonly PathStep[] {
 }
 
 /** An unclosed string is one token, so that matching takes linear time. */
-const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"?|[^\s"[\]{},:]+|\S/g;
+export const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"?|[^\s"[\]{},:]+|\S/g;
 const NOT_FINITE = /^-?(?:NaN|Inf(?:inity)?)$/i;
 
-function parses(json: string): boolean {
+export function parses(json: string): boolean {
   try {
     JSON.parse(json);
     return true;
@@ -53,13 +53,15 @@ function parses(json: string): boolean {
 
 /** DuckDB also accepts trailing commas, NaN and Infinity. */
 function isValid(json: string, tokens: readonly string[]): boolean {
+  const isTrailing = (at: number): boolean =>
+    /^[\]}]$/.test(tokens[at + 1] ?? "") && !/^[[{]$/.test(tokens[at - 1] ?? "");
   const strict = (token: string, at: number): string =>
-    NOT_FINITE.test(token) ? "0" : token === "," && /^[\]}]$/.test(tokens[at + 1] ?? "") ? "" : token;
+    NOT_FINITE.test(token) ? "0" : token === "," && isTrailing(at) ? "" : token;
   return parses(json) || parses(tokens.map(strict).join(" "));
 }
 
 /** Returns the index of the token after a value. */
-function endOfValue(tokens: readonly string[], start: number): number {
+export function endOfValue(tokens: readonly string[], start: number): number {
   let [at, depth] = [start, 0];
   do {
     const token = tokens[at++];
@@ -69,7 +71,7 @@ function endOfValue(tokens: readonly string[], start: number): number {
   return at;
 }
 
-const decoded = (token: string): string => (token.includes("\\") ? JSON.parse(token) : token.slice(1, -1));
+export const decoded = (token: string): string => (token.includes("\\") ? JSON.parse(token) : token.slice(1, -1));
 
 /** Returns the index of the selected value's first token. Of equal keys, the first wins. */
 function childOf(tokens: readonly string[], start: number, { key, index }: PathStep): number | undefined {
@@ -94,14 +96,14 @@ function normalized(token: string): string {
   return /[.e]/.test(text) ? text : `${Object.is(Number(token), -0) ? "-" : ""}${text}.0`;
 }
 
-function extractString(json: string, path: string): string | null {
+function extract(json: string, path: string, isText: boolean): string | null {
   const steps = parseJsonPath(path);
   const tokens = json.match(TOKEN) ?? [];
   if (!isValid(json, tokens)) return null;
   const start = steps.reduce<number | undefined>((at, step) => (at === undefined ? at : childOf(tokens, at, step)), 0);
   const first = start === undefined ? "null" : (tokens[start] ?? "null");
-  if (start === undefined || first === "null") return null;
-  if (first.startsWith('"')) return decoded(first);
+  if (start === undefined || (isText && first === "null")) return null;
+  if (isText && first.startsWith('"')) return decoded(first);
   const value = tokens.slice(start, endOfValue(tokens, start));
   return value
     .map((token, at) => (token === "," && /^[\]}]$/.test(value[at + 1] ?? "") ? "" : normalized(token)))
@@ -116,7 +118,19 @@ export const JSON_EXTRACT_STRING: ScalarFunction = documented(
     "8",
   ],
   strictFunction("json_extract_string", ["string", "string"], "string", (json, path) =>
-    extractString(String(json), String(path)),
+    extract(String(json), String(path), true),
   ),
   "json_extract_path_text",
+);
+
+export const JSON_EXTRACT: ScalarFunction = documented(
+  [
+    "json_extract(json, path)",
+    "Like `json_extract_string`, but returns JSON.",
+    `json_extract('{"ids":[7]}', 'ids')`,
+    "[7]",
+  ],
+  strictFunction("json_extract", ["string", "string"], "string", (json, path) =>
+    extract(String(json), String(path), false),
+  ),
 );

@@ -62,7 +62,7 @@ export function matchesLike(text: string, pattern: string): boolean {
   return token === tokens.length;
 }
 
-const lowerCase = (text: string): string => text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
+export const lowerCase = (text: string): string => text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
 const upperCase = (text: string): string => text.replace(/[a-z]+/g, (letters) => letters.toUpperCase());
 
 /** Returns whether a pattern has non-ASCII letters, which ILIKE does not fold. */

@@ -106,7 +106,7 @@ export * from "./delimited-fields";
 export { decodeCountryTable, findCountries } from "./countries";
 export { urlHosts, urlRoutes } from "./urls";
 export { decodeUrls, urlParameters, urlPaths } from "./url-parts";
-export * from "./values";
+export { convertBools, convertDoubles, convertIntegers, convertStrings, convertTimes, escapedBytes } from "./values";
 export { writeRows } from "./write-rows";
 export * from "./optional-quotes";
 export { takeBracketed, takeHost, takeLevel, takeProgram } from "./message-prefix";
@@ -117,3 +117,5 @@ export function heapBase(): usize {
   return __heap_base;
 }
 export { joinNulls } from "./vector";
+export { clearParents, listElements, longestString, markParents, repeatForElements } from "./list-elements";
+export * from "./nested-values";

@@ -119,7 +119,7 @@ export function endOfString(start: usize, end: usize): usize {
 }
 
 /** Returns the address after an array's closing bracket, or 0 if there is none. Skips over strings. */
-function endOfArray(start: usize, end: usize): usize {
+export function endOfArray(start: usize, end: usize): usize {
   let depth: u32 = 0;
   let at = start;
   while (at < end) {

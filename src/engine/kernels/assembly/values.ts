@@ -234,7 +234,7 @@ const UNESCAPED = memory.data<u8>([
  * Unescapes a JSON string, leaving invalid escapes unchanged. Returns the address after the output, and may overwrite
  * 64 more bytes.
  */
-function unescapeJson(start: usize, end: usize, target: usize): usize {
+export function unescapeJson(start: usize, end: usize, target: usize): usize {
   const backslash = v128.load_splat<u8>(BACKSLASH);
   let out = target;
   let at = start;

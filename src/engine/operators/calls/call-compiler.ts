@@ -13,6 +13,8 @@ export interface Compilation {
   /** Compiles another expression, and returns the column that holds its values. */
   compile(expression: Expression): Column;
   addStep(step: Step): void;
+  /** Starts a separate program on the same batch, whose inputs the caller defines. */
+  nested?(): Compilation & { define(expression: Expression, column: Column): void; takeSteps(): readonly Step[] };
 }
 
 /** Adds the steps that compute a call, and returns the result column. Throws a `PlanError` for unsupported types. */

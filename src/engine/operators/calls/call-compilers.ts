@@ -9,6 +9,7 @@ import { COUNTRIES } from "./countries.js";
 import { LOGIC } from "./logic.js";
 import { LOOKUPS } from "./lookups.js";
 import { MATHEMATICS } from "./mathematics.js";
+import { NESTED } from "./nested.js";
 import { PATTERNS } from "./patterns.js";
 import { SUBSTRINGS } from "./substrings.js";
 import { TEXT } from "./text.js";
@@ -30,6 +31,7 @@ const COMPILERS: ReadonlyMap<string, CallCompiler> = new Map(
     ADDRESSES,
     COUNTRIES,
     LOOKUPS,
+    NESTED,
   ].flatMap((group) => Object.entries(group)),
 );
 

@@ -177,7 +177,10 @@ class MemoizedResults {
 /** Whether a NULL result means that a conversion failed. A placeholder such as `n/a` is not a malformed quantity. */
 function isMalformed(conversion: string, value: Value | undefined): boolean {
   if (value === null || value === undefined) return false;
-  return conversion === "cast" || (["quantity", "written_time"].includes(conversion) && !isPlaceholder(String(value)));
+  return (
+    conversion === "cast" ||
+    (["quantity", "written_time", "time_of_day"].includes(conversion) && !isPlaceholder(String(value)))
+  );
 }
 
 const ARENA_BLOCK_BYTES = 256 * 1024;

@@ -1,18 +1,20 @@
 /** Binds an aggregate: its argument, DISTINCT, FILTER, and the fraction of a quantile. */
 
+import { refuseOnOldNodes } from "../../errors/query-error.js";
 import {
   type AggregateFunction,
   aggregateFunction,
   COUNT_DISTINCT,
   NAMED_QUANTILES,
 } from "../../functions/aggregate-catalog.js";
-import type { Expression } from "../../plan.js";
+import type { Expression, ValueType } from "../../plan.js";
 import { asFilter, call } from "../canonical.js";
 import { type Operand, quoteOperand, refuseAmbiguous } from "../coerce.js";
+import { leavesOf, listOf } from "../json-values.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxExpression, SyntaxNode } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
-import { ambiguousTextHint, orderedValuesOf, valuesOf } from "../text-values.js";
+import { ambiguousTextHint, holdsOf, orderedValuesOf, valuesOf } from "../text-values.js";
 import { aggregateReference } from "./aggregate-reference.js";
 import { bindOrdered, ORDERED_AGGREGATES } from "./bind-ordered.js";
 import type { Binder } from "./binder.js";
@@ -42,11 +44,49 @@ export function bindAggregate(binder: Binder, node: CallNode, name: string, scop
   const fraction = NAMED_QUANTILES.get(name);
   const definition = definitionOf(binder, node, fraction === undefined ? name : "approx_quantile");
   const operands = argumentsOf(binder, node, name, definition.takesFraction && fraction === undefined, inside);
-  const argument = operands === null ? null : typedArgument(binder, name, definition, operands[0]);
-  if (name === "avg" && argument !== null) return average(binder, argument, filter);
-  if (!definition.takesFraction) return aggregateReference(binder, { definition, argument, parameters: [] }, filter);
-  const parameters = [fraction ?? fractionOf(binder, name, operands?.[1])];
-  return aggregateReference(binder, { definition, argument, parameters }, filter);
+  const aggregated = (argument: Expression | null): Expression => {
+    if (name === "avg" && argument !== null) return average(binder, argument, filter);
+    const parameters = definition.takesFraction ? [fraction ?? fractionOf(binder, name, operands?.[1])] : [];
+    return aggregateReference(binder, { definition, argument, parameters }, filter);
+  };
+  if (operands === null) return aggregated(null);
+  const [operand] = operands;
+  if (holdsOf(operand.expression) === "several" && !["first", "last", "any_value"].includes(name))
+    return overSeveral(binder, node, name, operand, filter);
+  if (operand.expression.type !== "interval" || definition.takes.includes("interval") || name === "histogram")
+    return aggregated(typedArgument(binder, name, definition, operand));
+  refuseOnOldNodes(binder.context, operand.start);
+  const micros = aggregated(call("cast", "i64", operand.expression));
+  return call("cast", "interval", micros.type === "i64" ? micros : call("cast", "i64", micros));
+}
+
+/** Aggregates all values of a name that passes through arrays. */
+function overSeveral(
+  binder: Binder,
+  node: CallNode,
+  name: string,
+  operand: Operand,
+  filter: Expression | null,
+): Expression {
+  const definition = aggregateFunction("sum");
+  if (definition === undefined || node.call.distinct || !["sum", "count", "avg"].includes(name)) {
+    const quoted = quoteOperand(binder.context.sql, operand);
+    const rewrite = `${name}(${node.call.distinct ? "DISTINCT " : ""}x) FROM logs, unnest(${quoted}) AS t(x)`;
+    throw binder.failure(
+      "type-mismatch",
+      operand.start,
+      `${quoted} has several values in some records; write ${rewrite}`,
+    );
+  }
+  const total = (ofList: string, type: ValueType): Expression =>
+    aggregateReference(
+      binder,
+      { definition, argument: call(ofList, type, leavesOf(listOf(operand.expression))), parameters: [] },
+      filter,
+    );
+  if (name === "sum") return total("list_sum", "f64");
+  const count = call("coalesce", "i64", total("json_array_length", "i64"), literalOf("i64", 0n));
+  return name === "count" ? count : call("div", "f64", total("list_sum", "f64"), call("cast", "f64", count));
 }
 
 /** `avg` uses the definition of `sum`, which takes the same arguments. */
@@ -117,7 +157,7 @@ function typedArgument(binder: Binder, name: string, definition: AggregateFuncti
   const wanted =
     definition.takes.includes("string") || definition.takes.includes("timestamp") ? typeNames(definition) : "numbers";
   const problem = `${name}() takes ${wanted}, but ${quoted} is ${TYPE_NAMES[expression.type]}`;
-  throw binder.failure("type-mismatch", operand.start, `${problem}${ambiguousTextHint(expression)}`);
+  throw binder.failure("type-mismatch", operand.start, `${problem}${ambiguousTextHint(expression, quoted)}`);
 }
 
 const typeNames = ({ takes }: AggregateFunction): string => takes.map((type) => TYPE_NAMES[type]).join(", ");

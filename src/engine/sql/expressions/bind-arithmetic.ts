@@ -8,6 +8,7 @@ import type { BinaryOperator, SyntaxNode } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
 import { valuesOf } from "../text-values.js";
 import { formOf } from "../time-forms.js";
+import { bindMonthShift } from "./bind-months.js";
 import { bindComparison, COMPARISONS } from "./bind-predicates.js";
 import type { Binder } from "./binder.js";
 
@@ -33,6 +34,8 @@ export function bindNegation(binder: Binder, node: SyntaxNode<"negate" | "not">,
 export function bindBinary(binder: Binder, node: SyntaxNode<"binary">, scope: Scope): Expression {
   const comparison = COMPARISONS.get(node.operator);
   if (comparison !== undefined) return bindComparison(binder, comparison, node.left, node.right, scope);
+  const shifted = bindMonthShift(binder, node, scope);
+  if (shifted !== undefined) return shifted;
   const written = [binder.operand(node.left, scope), binder.operand(node.right, scope)] as const;
   const { sql } = binder.context;
   if (node.operator === "||") {

@@ -2,28 +2,39 @@
 
 import { assert } from "../../../base/assert.js";
 import { nearestName } from "../../errors/nearest-name.js";
-import { ScalarError } from "../../errors/scalar-error.js";
+import { refuseOnOldNodes } from "../../errors/query-error.js";
 import { AGGREGATE_NAMES, AGGREGATE_SYNONYMS } from "../../functions/aggregate-catalog.js";
 import { CALLABLE_FUNCTIONS, SCALAR_SYNONYMS, scalarFunction } from "../../functions/catalog.js";
 import { countryTable } from "../../functions/scalar/countries.js";
-import { parseJsonPath } from "../../functions/scalar/json.js";
+import { TEXT_LISTS } from "../../functions/scalar/lists.js";
 import { WINDOW_ONLY } from "../../functions/windows/windows.js";
 import type { Expression, ValueType } from "../../plan.js";
 import { compilePattern, highestGroup } from "../../regex/compiled-pattern.js";
 import { converted, type Operand, quoteOperand, unify } from "../coerce.js";
+import { listOf } from "../json-values.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import { replacementFor } from "../parsing/other-dialects.js";
 import type { SyntaxExpression } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
-import { valuesOf } from "../text-values.js";
+import { holding, holdsOf, valuesOf } from "../text-values.js";
 import { formOf } from "../time-forms.js";
 import { bindAggregate } from "./bind-aggregate.js";
 import { constantArgument } from "./bind-constants.js";
+import {
+  bindAnyElement,
+  bindListValue,
+  bindUnnested,
+  jsonOperand,
+  jsonPathOperands,
+  LIST_BINDERS,
+} from "./bind-lists.js";
+import { withoutMonthBucket } from "./bind-months.js";
 import { compared } from "./bind-predicates.js";
 import { plainPatternCall } from "./bind-regexp.js";
 import { bindWindow } from "./bind-window.js";
 import { bindTimeZone } from "./bind-zone.js";
 import type { Binder } from "./binder.js";
+import { flattenedColumn } from "./nested-names.js";
 
 type CallNode = Extract<SyntaxExpression, { readonly kind: "call" }>;
 
@@ -39,6 +50,17 @@ const PART_FUNCTIONS: ReadonlyMap<string, string> = new Map(
 
 /** Functions whose binding rules the catalog cannot express. */
 const SPECIAL_FORMS: ReadonlyMap<string, (binder: Binder, node: CallNode, scope: Scope) => Expression> = new Map([
+  ...[...LIST_BINDERS].map(
+    ([name, bind]) =>
+      [
+        name,
+        (binder: Binder, node: CallNode, scope: Scope) => bind(binder, twoOperands(binder, node, scope), node),
+      ] as const,
+  ),
+  ["any_element", bindAnyElement],
+  ["array_length", bindArrayLength],
+  ["list_value", bindListValue],
+  ["unnest", bindUnnested],
   ["if", bindIf],
   ["now", bindNow],
   ["nullif", bindNullIf],
@@ -59,6 +81,8 @@ export const SYNONYMS: ReadonlyMap<string, string> = new Map([
   ["get_current_timestamp", "now"],
   ["current_date", "today"],
   ["iff", "if"],
+  ["array_contains", "list_contains"],
+  ["list_has", "list_contains"],
   ["countif", "count_if"],
 ]);
 
@@ -79,9 +103,10 @@ function timeFirst(node: CallNode): CallNode {
 }
 
 export function bindCall(binder: Binder, original: CallNode, scope: Scope): Expression {
-  const node = timeFirst(plainPatternCall(binder, original));
+  const node = timeFirst(plainPatternCall(binder, withoutMonthBucket(binder, original)));
   const name = SYNONYMS.get(node.call.name) ?? node.call.name;
   if (name === "count_if") return bindCountIf(binder, node, scope);
+  if (name === "bool_or" || name === "bool_and") return bindBoolAggregate(binder, node, scope);
   const isAggregate = AGGREGATE_NAMES.includes(name);
   if (WINDOW_ONLY.has(name) || (isAggregate && node.call.over !== null)) return bindWindow(binder, node, name, scope);
   if (isAggregate) return bindAggregate(binder, node, name, scope);
@@ -99,6 +124,13 @@ export function bindCall(binder: Binder, original: CallNode, scope: Scope): Expr
   }
   if (node.call.orderBy !== undefined) {
     throw binder.failure("type-mismatch", node.start, `${name}() is not an aggregate and does not accept ORDER BY`);
+  }
+  if (name === "json_extract" || name === "json_extract_string") return bindJsonPath(binder, node, name, scope);
+  if (name === "json_array_length" && node.call.arguments.length === 2)
+    return binder.invoke(name, "i64", [bindJsonPath(binder, node, "json_extract", scope)], node);
+  if (TEXT_LISTS.some((known) => known.name === name)) {
+    const list = bindScalar(binder, node, name, scope);
+    return holding(isLiteral(list) ? listOf(list) : list, "text-lists");
   }
   return special === undefined ? bindScalar(binder, node, name, scope) : special(binder, node, scope);
 }
@@ -206,16 +238,31 @@ function bindScalar(binder: Binder, node: CallNode, name: string, scope: Scope):
   const operands = node.call.arguments.map((argument, index): Expression => {
     const operand = binder.operand(argument, scope);
     original ??= operand.expression;
-    const expression = converted(binder.context.sql, operand, rule.types[index] ?? operand.expression.type);
+    const expression = converted(
+      binder.context.sql,
+      withEpochOfInterval(binder, name, original, operand),
+      rule.types[index] ?? operand.expression.type,
+    );
     return constantArgument(binder, name, index, { ...operand, expression });
   });
   const [unit, second, group] = operands;
   if (original?.type === "i64" && ROUNDING.has(name)) {
     return second === undefined ? original : binder.invoke("round_integer", "i64", [original, second], node);
   }
-  if (name === "regexp_extract" && second !== undefined) checkGroup(binder, node, second, group);
+  if (name.startsWith("regexp_extract") && second !== undefined) checkGroup(binder, node, second, group);
   if (name === "regexp_replace" && second !== undefined) checkReplacement(binder, node, second, group);
-  if (name === "json_extract_string" && second !== undefined) checkJsonPath(binder, node, second);
+  if (name === "list_distinct" && unit !== undefined) {
+    refuseOnOldNodes(binder.context, node.start);
+    return holding(
+      binder.invoke(name, "string", operands, node),
+      holdsOf(unit) === "text-lists" ? "text-lists" : "lists",
+    );
+  }
+  // On a column of a log, these two keep treating an array as text.
+  if (unit !== undefined && holdsOf(unit)?.endsWith("lists") === true) {
+    if (name === "length") return binder.invoke("json_array_length", "i64", [unit], node);
+    if (name === "contains") return bindCall(binder, { ...node, call: { ...node.call, name: "list_contains" } }, scope);
+  }
   if (name === "date_part" && unit !== undefined && isLiteral(unit) && unit.value === "epoch") {
     return binder.invoke("epoch", "f64", operands.slice(1), node);
   }
@@ -228,13 +275,47 @@ function bindScalar(binder: Binder, node: CallNode, name: string, scope: Scope):
   return binder.invoke(name, definition.resultType(rule.types), operands, node);
 }
 
-function checkJsonPath(binder: Binder, node: CallNode, path: Expression): void {
-  try {
-    if (isLiteral(path) && typeof path.value === "string") parseJsonPath(path.value);
-  } catch (error) {
-    if (!(error instanceof ScalarError)) throw error;
-    throw binder.failure("bad-literal", node.call.arguments[1]?.start ?? node.start, error.message);
-  }
+function twoOperands(binder: Binder, node: CallNode, scope: Scope): readonly [Operand, Operand] {
+  expectCount(binder, node, node.call.name, 2, 2);
+  const [first, second] = node.call.arguments;
+  assert(first !== undefined && second !== undefined, "the call has two arguments");
+  return [binder.operand(first, scope), binder.operand(second, scope)];
+}
+
+function bindJsonPath(binder: Binder, node: CallNode, name: string, scope: Scope): Expression {
+  const column = name === "json_extract" ? undefined : flattenedColumn(binder, node);
+  if (column !== undefined) return binder.asText(binder.operand(column, scope));
+  const [json, path] = twoOperands(binder, node, scope);
+  const value = binder.invoke(name, "string", jsonPathOperands(binder, jsonOperand(binder, json), path), node);
+  return name === "json_extract" || node.call.isOperator === true ? holding(value, "elements") : value;
+}
+
+function bindArrayLength(binder: Binder, node: CallNode, scope: Scope): Expression {
+  expectCount(binder, node, "array_length", 1, 1);
+  const lists = node.call.arguments.map((list) => listOf(jsonOperand(binder, binder.operand(list, scope))));
+  return binder.invoke("json_array_length", "i64", lists, node);
+}
+
+/** `bool_or(a)` is `max(a)` of a condition. */
+function bindBoolAggregate(binder: Binder, node: CallNode, scope: Scope): Expression {
+  const { name, arguments: operands } = node.call;
+  expectCount(binder, node, name, 1, 1);
+  const condition: SyntaxExpression = { kind: "and", operands, start: node.start, end: node.end };
+  return bindCall(
+    binder,
+    { ...node, call: { ...node.call, name: name === "bool_or" ? "max" : "min", arguments: [condition] } },
+    scope,
+  );
+}
+
+/** The length of an interval is that of the time since 1970. `unit` is the first argument, if this is the second. */
+function withEpochOfInterval(binder: Binder, name: string, unit: Expression, operand: Operand): Operand {
+  const isEpoch =
+    name.startsWith("epoch") ||
+    (name === "date_part" && isLiteral(unit) && String(unit.value).toLowerCase() === "epoch");
+  if (!isEpoch || operand.expression.type !== "interval") return operand;
+  refuseOnOldNodes(binder.context, operand.start);
+  return { ...operand, expression: binder.compute("cast", "timestamp", [operand.expression], operand) };
 }
 
 /** Checks that the pattern has the requested group. */

@@ -70,6 +70,7 @@ const CHECKS: ReadonlyMap<string, ConstantCheck> = new Map([
   ["strptime 1", timeFormat(STRPTIME_SPECIFIERS)],
   ["regexp_matches 1", pattern],
   ["regexp_extract 1", pattern],
+  ["regexp_extract_all 1", pattern],
   ["regexp_replace 1", pattern],
 ]);
 

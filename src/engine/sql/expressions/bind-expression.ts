@@ -12,47 +12,22 @@ import { scalarFunction } from "../../functions/catalog.js";
 import { literalValue } from "../../functions/literal-value.js";
 import type { Expression, ValueType } from "../../plan.js";
 import { call, connected, negated, orderOperands } from "../canonical.js";
-import {
-  converted,
-  convertedLiteral,
-  EPOCH_HELP,
-  type Operand,
-  OUT_OF_RANGE,
-  refuseAmbiguous,
-  unify,
-} from "../coerce.js";
+import { converted, convertedLiteral, type Operand, OUT_OF_RANGE, unify } from "../coerce.js";
 import { type ColumnHint, columnHint, LISTED_HIDDEN_COLUMNS, suggestColumn } from "../column-hints.js";
-import { isLiteral, isNull, literalOf, numberLiteral, TYPE_NAMES } from "../literals.js";
+import { ELEMENT } from "../json-values.js";
+import { isLiteral, isNull, literalOf, numberLiteral } from "../literals.js";
 import type { SyntaxExpression, SyntaxNode, TextRange } from "../parsing/syntax.js";
 import type { BindingContext, Scope } from "../scope.js";
-import { textAs } from "../text-values.js";
 import { formOf, withForm } from "../time-forms.js";
 import { bindBinary, bindNegation } from "./bind-arithmetic.js";
 import { bindCall } from "./bind-call.js";
+import { bindCast } from "./bind-cast.js";
+import { bindTestOfSeveral } from "./bind-lists.js";
 import { bindMatch } from "./bind-pattern.js";
 import { bindComparison, bindIn, bindInQuery, bindIsBoolean, bindIsDistinct, bindLike } from "./bind-predicates.js";
 import { callInZone, typedTime } from "./bind-zone.js";
 import type { Binder } from "./binder.js";
-
-const TYPES: ReadonlyMap<string, ValueType> = new Map([
-  ["bigint", "i64"],
-  ["int", "i64"],
-  ["int8", "i64"],
-  ["integer", "i64"],
-  ["long", "i64"],
-  ["double", "f64"],
-  ["float", "f64"],
-  ["float8", "f64"],
-  ["real", "f64"],
-  ["bool", "bool"],
-  ["boolean", "bool"],
-  ["string", "string"],
-  ["text", "string"],
-  ["varchar", "string"],
-  ["timestamp", "timestamp"],
-  ["timestamptz", "timestamp"],
-  ["interval", "interval"],
-]);
+import { bindNestedName } from "./nested-names.js";
 
 /** Limit on a string that constant folding produces. It becomes part of the plan. */
 const MAX_CONSTANT_LENGTH = 4 * 2 ** 20;
@@ -89,8 +64,11 @@ export class ExpressionBinder implements Binder {
 
   bind(node: SyntaxExpression, scope: Scope): Expression {
     const { budget } = this.context;
-    const expression = budget.nested(node.start, () => this.#bindNode(node, scope));
-    return budget.spend(node.start, expression);
+    const expression = budget.nested(
+      node.start,
+      () => bindTestOfSeveral(this, node, scope) ?? this.#bindNode(node, scope),
+    );
+    return budget.spend(node.start, this.context.elementTypes?.typed(expression) ?? expression);
   }
 
   #bindNode(node: SyntaxExpression, scope: Scope): Expression {
@@ -151,7 +129,7 @@ export class ExpressionBinder implements Binder {
       case "is-boolean":
         return bindIsBoolean(this, node, scope);
       case "cast":
-        return node.isTryCast === true ? this.#tryCast(node, scope) : this.#cast(node, scope);
+        return bindCast(this, node, scope);
       case "case":
         return this.#case(node, scope);
     }
@@ -208,11 +186,7 @@ export class ExpressionBinder implements Binder {
   asText({ expression, ...range }: Operand): Expression {
     if (expression.type === "string") return expression;
     if (expression.type === "interval") {
-      throw this.failure(
-        "not-supported",
-        range.start,
-        "an interval cannot be converted to text; compare it, or use date_diff()",
-      );
+      return this.compute("interval_text", "string", [expression], range);
     }
     const isDate = formOf(expression, this.context.aggregates) === "date";
     return this.invoke(isDate ? "date_text" : "cast", "string", [expression], range);
@@ -232,7 +206,11 @@ export class ExpressionBinder implements Binder {
   #typedLiteral(node: SyntaxNode<"timestamp" | "interval">): Expression {
     const operand = { ...node, expression: literalOf("string", node.text) };
     if (node.kind === "interval" && /\b(?:mon|months?|quarters?|years?)\b/i.test(node.text)) {
-      throw this.failure("not-supported", node.start, "intervals of months and years have no fixed length; use days");
+      throw this.failure(
+        "not-supported",
+        node.start,
+        "intervals of months and years have no fixed length; add one to a timestamp, or use days",
+      );
     }
     const constant = convertedLiteral(this.context.sql, operand, node.kind);
     return node.kind === "timestamp" ? typedTime(this, node.text, constant) : constant;
@@ -240,6 +218,8 @@ export class ExpressionBinder implements Binder {
 
   #name(node: SyntaxNode<"name">, scope: Scope): Expression {
     const { qualifiers, aliases } = this.context;
+    if (scope.element?.name.toLowerCase() === node.name.toLowerCase() && scope.element.qualifier === node.qualifier)
+      return ELEMENT;
     const isQualified = node.qualifier !== null;
     const fields = node.qualifier === null ? this.context.fields : this.context.fields.ofTable(node.qualifier);
     this.#refuseAmbiguousName(node);
@@ -265,6 +245,8 @@ export class ExpressionBinder implements Binder {
       const column = { kind: "field", type, name, ...(holds === undefined ? {} : { holds }) } as const;
       return this.#withPosition(withForm(column, form), node);
     }
+    const member = bindNestedName(this, node, scope);
+    if (member !== undefined) return member;
     if (isKnownQualifier && fields.areOpen) return this.#withPosition(literalOf("string", null), node);
     throw this.#unknownColumn(node);
   }
@@ -302,56 +284,6 @@ export class ExpressionBinder implements Binder {
     const isPlain = shown.length === COMMON_FIELDS.length && !qualifiers.has("unparsed");
     const why = isPlain ? ": the lines have no known format; specify one with --format" : "";
     return { hint: `; the columns are ${known.join(", ")}${why}` };
-  }
-
-  /** Binds TRY_CAST: a constant that does not convert becomes NULL, as a column value always does. */
-  #tryCast(node: SyntaxNode<"cast">, scope: Scope): Expression {
-    try {
-      return this.#cast(node, scope);
-    } catch (error) {
-      if (error instanceof QueryError && error.code === "bad-literal")
-        return literalOf(TYPES.get(node.typeName) ?? "timestamp", null);
-      throw error;
-    }
-  }
-
-  #cast(node: SyntaxNode<"cast">, scope: Scope): Expression {
-    const operand = this.operand(node.operand, scope);
-    if (node.typeName === "date") {
-      const time = this.#castTo(node, operand, "timestamp");
-      return this.invoke("date", "timestamp", [time], node);
-    }
-    const type = TYPES.get(node.typeName);
-    if (type !== undefined) return this.#castTo(node, operand, type);
-    const near = nearestName(node.typeName, [...TYPES.keys()]);
-    const isClock = node.typeName === "time";
-    const help = isClock ? "; write strftime(time, '%T')" : near === undefined ? "" : `; did you mean "${near}"?`;
-    throw this.failure("not-supported", node.typeStart, `the type "${node.typeName}" is not supported${help}`);
-  }
-
-  #castTo(node: SyntaxNode<"cast">, operand: Operand, type: ValueType): Expression {
-    const from = operand.expression.type;
-    if (type === "string" && from === "timestamp") return this.asText(operand);
-    if (from === type) return operand.expression;
-    const values = type === "i64" ? undefined : textAs(operand.expression, type);
-    if (values !== undefined) return this.#withPosition(values, node);
-    refuseAmbiguous(this.context.sql, operand);
-    const isConstant = isLiteral(operand.expression);
-    if (isConstant && (from === "string" || (type === "string" && from !== "interval")))
-      return convertedLiteral(this.context.sql, operand, type);
-    const isTime = (entry: ValueType): boolean => entry === "timestamp" || entry === "interval";
-    if (
-      type === "interval" ||
-      from === "interval" ||
-      (isTime(from) && type !== "string") ||
-      (isTime(type) && from !== "string")
-    ) {
-      const help = type === "timestamp" && from !== "interval" ? `; ${EPOCH_HELP}` : "";
-      const problem = `${TYPE_NAMES[from]} cannot be converted to ${TYPE_NAMES[type]}${help}`;
-      throw this.failure("type-mismatch", node.start, problem);
-    }
-    if (isConstant) return convertedLiteral(this.context.sql, operand, type);
-    return this.#withPosition(call("cast", type, operand.expression), node);
   }
 
   #case(node: SyntaxNode<"case">, scope: Scope): Expression {

@@ -11,6 +11,7 @@ const OPTIONS_AT: ReadonlyMap<string, number> = new Map([
   ["regexp_matches", 2],
   ["regexp_full_match", 2],
   ["regexp_extract", 3],
+  ["regexp_extract_all", 3],
   ["regexp_replace", 3],
 ]);
 

@@ -4,6 +4,7 @@
  * converted.
  */
 
+import { QueryError } from "../../errors/query-error.js";
 import type { Expression, ValueType } from "../../plan.js";
 import { MICROS_PER_DAY } from "../../time/calendar.js";
 import { hasOffset, offsetsOf, parseInZone, type TimeZone, timeZoneNamed } from "../../time/time-zone.js";
@@ -16,7 +17,9 @@ import type { Binder } from "./binder.js";
 
 /** Functions that depend on the calendar or the time of day. */
 const CALENDAR_FUNCTIONS: ReadonlySet<string> = new Set(
-  "cast date date_diff date_part date_sub date_trunc dayname last_day monthname strftime time_bucket".split(" "),
+  "add_months cast date date_diff date_part date_sub date_trunc dayname last_day monthname strftime time_bucket".split(
+    " ",
+  ),
 );
 /** Functions that build a local time from numbers or strings. */
 const CONSTRUCTORS: ReadonlySet<string> = new Set(["make_timestamp", "strptime"]);
@@ -62,6 +65,7 @@ export function callInZone(
     isMoment(operand) ? binder.compute("local_time", "timestamp", [operand, ...zoneArguments(zone)], range) : operand,
   );
   const result = binder.compute(name, type, local, range);
+  if (name === "add_months") return momentOf(binder, result, zone, range);
   if (name !== "date_trunc" && name !== "time_bucket") return result;
   const [unit] = operands;
   const width = unit !== undefined && isLiteral(unit) ? unit.value : null;
@@ -102,4 +106,17 @@ export const typedTime = (binder: Binder, text: string, constant: Expression): E
   binder.context.zone === undefined || hasOffset(text) ? constant : withForm(constant, "local");
 
 /** Returns whether a zone always has the offset 0, so that nothing needs converting. */
-export const isUtc = ({ rules }: TimeZone): boolean => offsetsOf(rules).offsets.every((offset) => offset === 0n);
+const isUtc = ({ rules }: TimeZone): boolean => offsetsOf(rules).offsets.every((offset) => offset === 0n);
+
+/** Returns undefined for UTC. Throws a QueryError for an unknown zone. */
+export function zoneOf(sql: string, timeZone: string | undefined): TimeZone | undefined {
+  if (timeZone === undefined) return undefined;
+  const zone = timeZoneNamed(timeZone);
+  if (zone !== undefined) return isUtc(zone) ? undefined : zone;
+  throw new QueryError(
+    "bad-literal",
+    sql,
+    0,
+    `unknown time zone "${timeZone}"; pass one such as Europe/Berlin or +02:00`,
+  );
+}

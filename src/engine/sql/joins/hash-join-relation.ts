@@ -17,11 +17,14 @@ import {
   withFields,
 } from "../../plan.js";
 import { asFilter, call, connected, flattened, negated, TRUE } from "../canonical.js";
+import { jsonOf } from "../json-values.js";
 import type { SyntaxJoin } from "../parsing/syntax.js";
 import type { FieldName } from "../scope.js";
+import { definitionOf } from "../scope.js";
 import { POSITION } from "../selects/bind-rows.js";
 import { packKeys } from "../selects/pack-keys.js";
-import { definitionOf, filtered, type Halves, type Relation, withMapFields } from "../selects/relation.js";
+import { filtered, type Halves, type Relation, withMapFields } from "../selects/relation.js";
+import { passedContentOf } from "../text-values.js";
 import { columnsOf, tablesOf } from "./join-columns.js";
 import { type JoinCondition, type JoinSide, sideOf, withRightColumns } from "./join-condition.js";
 import { inJoinOrder } from "./join-order.js";
@@ -69,7 +72,7 @@ class HashJoinBinder {
       columns.map((column) => {
         const found = (side === "left" && known.get(column)) || {
           ...column,
-          definition: this.#carry(side, definitionOf(column), column),
+          definition: this.#carryColumn(side, column),
         };
         if (side === "left") known.set(column, found);
         return found;
@@ -116,10 +119,18 @@ class HashJoinBinder {
     return this.#join.keeps === side || this.#join.keeps === "both";
   }
 
+  /** An element travels as JSON, from which the enclosing query infers its type. */
+  #carryColumn(side: JoinSide, column: FieldName): Expression {
+    const definition = definitionOf(column);
+    const json = jsonOf(definition);
+    const carried = this.#carry(side, json ?? definition, column);
+    return json !== undefined && definition.kind === "call" ? { ...definition, arguments: [carried] } : carried;
+  }
+
   /** The placeholder is named after `column`, because it may appear in messages. */
   #carry(side: JoinSide, expression: Expression, column?: FieldName): FieldExpression {
     const text = `${side} ${expressionText(expression)}`;
-    const holds = expression.kind === "field" ? expression.holds : undefined;
+    const holds = passedContentOf(expression);
     const table = column?.table ?? this.#join[side].qualifiers.at(-1) ?? side;
     let name = `${table}.${column?.name ?? this.#placeholders.size}`;
     while (this.#carried.has(name)) name += "_";

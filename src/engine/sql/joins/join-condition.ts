@@ -5,10 +5,10 @@ import { flattened, isBool } from "../canonical.js";
 import { type Operand, unify } from "../coerce.js";
 import { ExpressionBinder } from "../expressions/bind-expression.js";
 import type { SyntaxExpression, SyntaxJoin } from "../parsing/syntax.js";
-import { type FieldName, FieldNames, type Scope } from "../scope.js";
+import { definitionOf, type FieldName, FieldNames, type Scope } from "../scope.js";
 import type { StatementContext } from "../selects/bind-select.js";
-import { definitionOf, type Relation } from "../selects/relation.js";
-import { asIntegerKey, contentOf, hasNumbers } from "../text-values.js";
+import type { Relation } from "../selects/relation.js";
+import { asIntegerKey, contentOf, hasNumbers, holdsOf } from "../text-values.js";
 import { tablesOf, unshadowed } from "./join-columns.js";
 
 export type JoinSide = "left" | "right";
@@ -75,7 +75,15 @@ export function bindCondition(
       windowNamed: (window) => window,
     });
   const areOpen = left.areColumnsOpen || right.areColumnsOpen;
-  const binder = binderOf(new FieldNames([...left.columns, ...unshadowed(left, placeholders)], areOpen, tables));
+  const inner = new FieldNames(placeholders);
+  const visible =
+    join.isCorrelated === true
+      ? [
+          ...left.columns.filter(({ name }) => inner.get(name) === undefined),
+          ...placeholders.map((column) => ({ ...column, isShared: true })),
+        ]
+      : [...left.columns, ...unshadowed(left, placeholders)];
+  const binder = binderOf(new FieldNames(visible, areOpen, tables));
   const sides = [new FieldNames(left.columns, left.areColumnsOpen), new FieldNames(placeholders, right.areColumnsOpen)];
   const { start } = join;
   const equal = join.using.map((name): readonly Operand[] =>
@@ -85,7 +93,9 @@ export function bindCondition(
   for (const node of conjuncts(join.on)) {
     const isEquality = node.kind === "binary" && node.operator === "=";
     const operands = isEquality ? [binder.operand(node.left, ON), binder.operand(node.right, ON)] : [];
-    const order = operands.map(({ expression }) => sideOf(expression)).join();
+    const order = operands
+      .map(({ expression }) => (holdsOf(expression) === "several" ? "any" : sideOf(expression)))
+      .join();
     if (order === "left,right") equal.push(operands);
     else if (order === "right,left") equal.push(operands.toReversed());
     else others.push(...flattened("and", binder.predicate(node, ON)));
@@ -105,5 +115,5 @@ function withIntegerKeys(operands: readonly Operand[]): readonly Operand[] {
   );
 }
 
-const conjuncts = (node: SyntaxExpression | null): readonly SyntaxExpression[] =>
+export const conjuncts = (node: SyntaxExpression | null): readonly SyntaxExpression[] =>
   node === null ? [] : node.kind === "and" ? node.operands.flatMap(conjuncts) : [node];

@@ -11,23 +11,25 @@ const TOP_GROUPS = "GROUP BY column ORDER BY count(*) DESC LIMIT 3";
 /** Sources: the function references of DuckDB, ClickHouse, PostgreSQL, MySQL, BigQuery and Splunk. */
 const REPLACEMENTS: ReadonlyMap<string, string> = new Map(
   Object.entries({
-    "quantile_cont quantile_disc percentile_cont percentile_disc percentile perc quantileexact": QUANTILE,
+    "percentile_disc percentile perc quantileexact": QUANTILE,
+    percentile_cont: "quantile_cont(column, 0.95)",
     "sumif avgif minif maxif sum_if": CONDITIONAL,
     "uniqexact distinct_count dc": "count(DISTINCT column)",
     "uniq uniqcombined uniqhll12 approx_distinct hll": "approx_count_distinct(column)",
     "grouparray groupuniqarray": "list(column), or list(DISTINCT column)",
     "top topk approx_top_k top_k": TOP_GROUPS,
-    "split str_split string_split string_to_array regexp_split_to_array str_split_regex": "split_part(text, ',', 1)",
+    "list_filter list_transform list_aggregate list_min list_max list_sort json_each":
+      "FROM logs, unnest(list) AS t(element)",
+    "list_has_any list_has_all": "list_contains(list, value) for each value",
+    "generate_series range": "FROM generate_series(start, stop, step) AS t(value)",
     substring_index: "split_part(text, '/', 1)",
     "match regexp_like regexp_match": "text ~ 'pattern'",
     "inet_aton inet cidrmatch cidr_match isipaddressinrange ip_in_range ipv4_is_in_range": IN_NETWORK,
     "date_add adddate subdate dateadd timestampadd": "time + INTERVAL '1 day'",
-    "string_split_regex regexp_extract_all": "regexp_extract(text, pattern, 1)",
+    "string_split_regex str_split_regex regexp_split_to_array": "regexp_extract_all(text, '[^,;]+')",
     "printf format": "a || b, or concat(a, b, …)",
     age: "date_diff('day', start, end)",
     "to_days to_hours to_minutes to_seconds to_weeks to_milliseconds": "x * INTERVAL '1 hour'",
-    "bool_and every": "min(condition)",
-    bool_or: "max(condition)",
     "variance var_samp": "power(stddev(column), 2)",
     "fsum favg kahan_sum sumkahan sum_no_overflow": "sum(column) or avg(column): both are exact",
     "add subtract multiply divide mod": "the operator: + - * / %",
@@ -38,7 +40,7 @@ const REPLACEMENTS: ReadonlyMap<string, string> = new Map(
     "damerau_levenshtein hamming mismatches jaccard": "levenshtein(a, b)",
     "geoip geoip_country city": "country(address)",
     multiif: "CASE WHEN a THEN x WHEN b THEN y ELSE z END",
-    "unnest arrayjoin explode": "split_part(text, '/', 2) for one part of a string: a row cannot become several rows",
+    "arrayjoin explode": "unnest(list)",
     columns: "the columns by name, or * EXCLUDE (name)",
     "mad entropy kurtosis skewness": "stddev(column), or quantile(column, 0.5)",
     isnull: "column IS NULL, or coalesce(column, 0)",
@@ -49,8 +51,8 @@ const REPLACEMENTS: ReadonlyMap<string, string> = new Map(
     "tostartofinterval date_bin": "time_bucket(INTERVAL '5 minutes', time)",
     "unix_timestamp tounixtimestamp": "epoch(time)",
     "domain netloc": "url_host(url)",
-    "any some": "column IN (…), or conditions with OR",
-    "json_extract json_value jsonextractstring": `the path as a column, "user.name", or json_extract_string(text, '$.user.name')`,
+    "any some": "column IN (…), conditions with OR, or list_contains(list, value)",
+    "json_value jsonextractstring": `the path as a column, "user.name", or json_extract_string(text, '$.user.name')`,
   }).flatMap(([names, form]) => names.split(" ").map((name): [string, string] => [name, form])),
 );
 
@@ -64,9 +66,6 @@ const SYMBOLS: ReadonlyMap<string, string> = new Map(
     "!~*": "write !~ '(?i)pattern'",
     "**": "write power(a, b)",
     "^": "write power(a, b)",
-    "->": 'write the path as a column: "user.name"',
-    "->>": 'write the path as a column: "user.name"',
-    "[": "write split_part(text, ',', 1) for one part of a string",
     "&&": "write AND",
     "&": "write AND for conditions; there are no bitwise operators",
     "|": "write OR for conditions, or GROUP BY and ORDER BY instead of pipeline stages",
@@ -116,7 +115,7 @@ export function refuseTop(cursor: TokenCursor): void {
 const STATEMENTS: ReadonlySet<string> = new Set(
   "insert update delete create drop alter copy pragma set attach merge truncate values use".split(" "),
 );
-const SHOWS_COLUMNS: ReadonlySet<string> = new Set(["describe", "desc", "show", "summarize"]);
+const SHOWS_COLUMNS: ReadonlySet<string> = new Set(["describe", "desc", "show"]);
 const EXAMPLE = "SELECT status, count(*) GROUP BY status";
 
 /** Throws a QueryError for statements other than SELECT, and for Splunk, Kibana, Loki and Prometheus queries. */
@@ -124,14 +123,16 @@ export function refuseOtherLanguage(cursor: TokenCursor): void {
   const first = cursor.peek();
   const word = first.text.toLowerCase();
   const written = first.text.toUpperCase();
+  if (word === "summarize") {
+    const help =
+      "write SELECT min(x), max(x), approx_count_distinct(x), count(x) for each column x, which logmr detect FILE lists";
+    throw cursor.failure("not-supported", `SUMMARIZE is not supported; ${help}`);
+  }
   if (first.kind === "word" && SHOWS_COLUMNS.has(word)) {
     const help = "write SELECT * … LIMIT 5, or run: logmr detect FILE";
     throw cursor.failure("not-supported", `${written} is not supported; to see the columns, ${help}`);
   }
-  if (word === "pivot" || word === "unpivot") {
-    const help = "write count(*) FILTER (WHERE status = 404) AS missing for each column";
-    throw cursor.failure("not-supported", `${written} is not supported; ${help}`);
-  }
+  refusePivot(cursor);
   if (word === "explain") throw cursor.failure("not-supported", "EXPLAIN is not supported; pass --explain");
   if (first.kind === "word" && STATEMENTS.has(word)) {
     throw cursor.failure("not-supported", `${written} is not supported: logmr only reads, with SELECT`);
@@ -147,6 +148,17 @@ export function refuseOtherLanguage(cursor: TokenCursor): void {
   const language = otherLanguage(cursor.sql);
   if (language === undefined) return;
   throw cursor.failure("not-supported", `this looks like ${language}, but logmr expects SQL, such as ${EXAMPLE}`);
+}
+
+/** Throws a QueryError if the next word is PIVOT or UNPIVOT. */
+export function refusePivot(cursor: TokenCursor): void {
+  if (cursor.isKeyword("unpivot"))
+    throw cursor.failure(
+      "not-supported",
+      "UNPIVOT is not supported; write one SELECT for each column, and combine them with UNION ALL",
+    );
+  const help = "write count(*) FILTER (WHERE status = 404) AS missing for each column";
+  if (cursor.isKeyword("pivot")) throw cursor.failure("not-supported", `PIVOT is not supported; ${help}`);
 }
 
 function otherLanguage(query: string): string | undefined {

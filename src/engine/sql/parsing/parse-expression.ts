@@ -1,12 +1,12 @@
 /**
  * Parses expressions by precedence climbing, in linear time. From lowest to highest: OR; AND; NOT; IS and comparisons;
- * LIKE, IN, BETWEEN and `~`; `||`; `+ -`; `* / // %`; unary minus; `::`.
+ * LIKE, IN, BETWEEN and `~`; `||`; `+ -`; `* / // %`; unary minus; `::`, `[]` and `->`.
  */
 
 import { refuseOperator, refuseSymbol } from "./other-dialects.js";
-import { isQueryAhead, parsePrimary, parseSubquery } from "./parse-primary.js";
+import { isQueryAhead, parseKey, parsePrimary, parseSubquery } from "./parse-primary.js";
 import { parseTypeName } from "./parse-type-name.js";
-import type { BinaryOperator, SyntaxExpression } from "./syntax.js";
+import { type BinaryOperator, callNode, type SyntaxExpression, type SyntaxNode } from "./syntax.js";
 import { MAX_NESTING, type TokenCursor } from "./token-cursor.js";
 
 const COMPARISONS: ReadonlyMap<string, BinaryOperator> = new Map([
@@ -107,6 +107,13 @@ function parsePredicateTail(
     return { kind: "in-query", operand, query, start, end: cursor.lastEnd };
   }
   if (cursor.takeKeywords("in")) {
+    if (cursor.isSymbol("[") || ["word", "name"].includes(cursor.peek().kind)) {
+      const list = parseSuffix(cursor);
+      if (list.kind !== "call" || list.call.name !== "list_value")
+        return callNode("list_contains", [list, operand], { start, end: cursor.lastEnd });
+      cursor.queries.noteNewSyntax(list.start);
+      return { kind: "in", operand, candidates: list.call.arguments, start, end: cursor.lastEnd };
+    }
     const candidates = parseList(cursor);
     return { kind: "in", operand, candidates, start, end: cursor.lastEnd };
   }
@@ -118,8 +125,7 @@ function parsePredicateTail(
   }
   if (cursor.takeKeywords("similar", "to")) {
     const pattern = parseConcatenation(cursor);
-    const call = { ...PLAIN_CALL, name: "regexp_full_match", arguments: [operand, pattern] };
-    return { kind: "call", call, start, end: cursor.lastEnd };
+    return callNode("regexp_full_match", [operand, pattern], { start, end: cursor.lastEnd });
   }
   const symbol = cursor.peek();
   if (symbol.kind === "symbol" && MATCHING.has(symbol.text)) {
@@ -167,7 +173,7 @@ function escapedLike(
   };
 }
 
-function parseList(cursor: TokenCursor): readonly SyntaxExpression[] {
+export function parseList(cursor: TokenCursor): readonly SyntaxExpression[] {
   cursor.expectSymbol("(");
   const candidates = [parseExpression(cursor)];
   while (cursor.takeSymbol(",")) candidates.push(parseExpression(cursor));
@@ -210,27 +216,50 @@ function parseUnary(cursor: TokenCursor): SyntaxExpression {
   return parseSuffix(cursor);
 }
 
-const PLAIN_CALL = { star: false, distinct: false, filter: null, over: null } as const;
-
 function parseSuffix(cursor: TokenCursor): SyntaxExpression {
   const { start } = cursor.peek();
   let operand = parsePrimary(cursor, parseExpression);
   for (let length = 1; ; length += 1) {
-    const isZoned = cursor.takeKeywords("at", "time", "zone");
-    if (!isZoned && !cursor.takeSymbol("::")) break;
-    if (length > MAX_NESTING) throw cursor.failure("too-deep", `more than ${MAX_NESTING} casts in a row; simplify it`);
-    if (isZoned) {
-      const zone = parsePrimary(cursor, parseExpression);
-      const call = { ...PLAIN_CALL, name: "timezone", arguments: [zone, operand] };
-      operand = { kind: "call", call, start, end: cursor.lastEnd };
-      continue;
-    }
-    const typeStart = cursor.peek().start;
-    const typeName = parseTypeName(cursor);
-    operand = { kind: "cast", operand, typeName, typeStart, start, end: cursor.lastEnd };
+    const longer = takeSuffix(cursor, operand, start);
+    if (longer === undefined) break;
+    if (length > MAX_NESTING)
+      throw cursor.failure("too-deep", `more than ${MAX_NESTING} casts or subscripts in a row; simplify it`);
+    operand = longer;
   }
   refuseSymbol(cursor);
   return operand;
+}
+
+/** Parses `::type`, `AT TIME ZONE`, `[n]`, `.key`, `->` or `->>` after an operand. */
+function takeSuffix(cursor: TokenCursor, operand: SyntaxExpression, start: number): SyntaxExpression | undefined {
+  const called = (name: string, ...operands: readonly SyntaxExpression[]): SyntaxNode<"call"> =>
+    callNode(name, operands, { start, end: cursor.lastEnd });
+  if (cursor.takeSymbol("::")) return { kind: "cast", operand, ...parseTypeName(cursor), start, end: cursor.lastEnd };
+  if (cursor.takeKeywords("at", "time", "zone"))
+    return called("timezone", parsePrimary(cursor, parseExpression), operand);
+  if (cursor.takeSymbol("."))
+    return called("struct_extract", operand, { kind: "string", value: parseKey(cursor), start, end: cursor.lastEnd });
+  if (cursor.takeSymbol("[")) {
+    const index = cursor.isSymbol(":") ? operand : parseExpression(cursor);
+    if (cursor.isSymbol(":"))
+      throw cursor.failure(
+        "not-supported",
+        "slices are not supported; write substring(text, 1, 3), or unnest(list) WITH ORDINALITY",
+      );
+    cursor.expectSymbol("]");
+    return called(index.kind === "string" ? "struct_extract" : "list_extract", operand, index);
+  }
+  if (!cursor.isSymbol("->") && !cursor.isSymbol("->>")) return undefined;
+  cursor.queries.noteNewSyntax(cursor.peek().start);
+  const name = cursor.next().text === "->" ? "json_extract" : "json_extract_string";
+  const isNegative = cursor.takeSymbol("-");
+  const path = parsePrimary(cursor, parseExpression);
+  const node = called(
+    name,
+    operand,
+    isNegative ? { kind: "negate", operand: path, start: path.start, end: path.end } : path,
+  );
+  return { ...node, call: { ...node.call, isOperator: true } };
 }
 
 const negateIf = (negated: boolean, operand: SyntaxExpression): SyntaxExpression =>

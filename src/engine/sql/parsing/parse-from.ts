@@ -2,10 +2,11 @@
 
 import { suggestion } from "../../errors/nearest-name.js";
 import type { PreservedSides } from "../../plan.js";
+import { refusePivot } from "./other-dialects.js";
 import { takeAlias } from "./parse-alias.js";
-import { parseExpression } from "./parse-expression.js";
+import { parseExpression, parseList } from "./parse-expression.js";
 import { parseSubquery, RESERVED_WORDS } from "./parse-primary.js";
-import type { SyntaxLogs, SyntaxSource, SyntaxTable } from "./syntax.js";
+import type { SyntaxFunction, SyntaxJoin, SyntaxLogs, SyntaxSource, SyntaxTable } from "./syntax.js";
 import type { TokenCursor } from "./token-cursor.js";
 import type { Token } from "./tokens.js";
 
@@ -15,7 +16,8 @@ export function parseFrom(cursor: TokenCursor): SyntaxSource {
     return registerLogs(cursor, { from: null, readsUnparsed: false, reference, qualifiers: ["logs"] });
   }
   let source: SyntaxSource = parseTable(cursor);
-  while (isJoinAhead(cursor)) source = parseJoin(cursor, source);
+  while (isJoinAhead(cursor) || (cursor.isSymbol(",") && functionAhead(cursor, 1) !== undefined))
+    source = parseJoin(cursor, source);
   refuseOtherJoin(cursor);
   if (cursor.isSymbol(",")) throw cursor.failure("not-supported", "several tables in FROM need JOIN … ON a = b");
   return source;
@@ -64,6 +66,7 @@ function refuseOtherJoin(cursor: TokenCursor, ahead = 0): void {
 
 function parseTableAlias(cursor: TokenCursor): string | null {
   refuseOtherJoin(cursor);
+  if (cursor.isSymbol("(", 1) && !cursor.isSymbol(",", 3) && !cursor.isSymbol(")", 3)) refusePivot(cursor);
   if (cursor.takeKeywords("as")) {
     if (
       ["symbol", "end"].includes(cursor.peek().kind) ||
@@ -90,12 +93,12 @@ function parseJoin(cursor: TokenCursor, left: SyntaxSource): SyntaxSource {
   const filter = FILTERS.find((word) => first === word || (first === "left" && cursor.takeKeywords(word)));
   const keeps = JOINS.get(filter ?? first) ?? "matches";
   if (keeps !== "matches" && filter === undefined) cursor.takeKeywords("outer");
-  cursor.expectKeyword("join");
+  if (first !== ",") cursor.expectKeyword("join");
   const right = cursor.queries.readJoined(() => parseTable(cursor));
   const qualifiers = filter === undefined ? [...left.qualifiers, ...right.qualifiers] : left.qualifiers;
   const filtering = filter && { filter, omitsLeft: first === filter };
   const join = { kind: "join", left, right, keeps, ...filtering, qualifiers, start } as const;
-  if (first === "cross") return { ...join, on: null, using: [] };
+  if (first === "cross" || first === ",") return { ...join, on: null, using: [] };
   if (cursor.takeKeywords("using")) {
     const using = parseColumnNames(cursor);
     if (using === null) throw cursor.unexpected("expected the columns of USING in parentheses");
@@ -119,7 +122,44 @@ export function parseColumnNames(cursor: TokenCursor): readonly string[] | null 
   return names;
 }
 
-function parseTable(cursor: TokenCursor): SyntaxLogs | SyntaxTable {
+const ROW_FUNCTIONS = ["unnest", "generate_series", "range"] as const;
+/** DuckDB's functions for reading files. The format is detected whichever is used. */
+const READERS = /^read_(?:(?:json|ndjson|csv)(?:_auto)?|parquet)$/i;
+
+function functionAhead(cursor: TokenCursor, ahead = 0): SyntaxFunction["name"] | undefined {
+  const at = ahead + Number(cursor.isKeyword("lateral", ahead));
+  return ROW_FUNCTIONS.find((name) => cursor.isKeyword(name, at) && cursor.isSymbol("(", at + 1));
+}
+
+function parseFunction(cursor: TokenCursor, name: SyntaxFunction["name"]): SyntaxFunction {
+  cursor.takeKeywords("lateral");
+  const { start } = cursor.next();
+  cursor.queries.noteNewSyntax(start);
+  // A series is a stage of its own.
+  cursor.queries.noteWindow();
+  const operands = parseList(cursor);
+  const hasOrdinality = name === "unnest" && cursor.takeKeywords("with", "ordinality");
+  const alias = parseTableAlias(cursor);
+  const columnNames = alias === null ? null : parseColumnNames(cursor);
+  return {
+    kind: "function",
+    name,
+    arguments: operands,
+    hasOrdinality,
+    columnNames,
+    qualifiers: [alias ?? name],
+    start,
+  };
+}
+
+function parseTable(cursor: TokenCursor): SyntaxJoin["right"] {
+  const name = functionAhead(cursor);
+  const table = name === undefined ? parseRelation(cursor) : parseFunction(cursor, name);
+  for (const qualifier of table.qualifiers) cursor.queries.tableNames.add(qualifier.toLowerCase());
+  return table;
+}
+
+function parseRelation(cursor: TokenCursor): SyntaxLogs | SyntaxTable {
   const token = cursor.peek();
   const logs = (from: string | null, table = "logs"): SyntaxLogs => {
     const reference = [token.start, cursor.lastEnd] as const;
@@ -136,6 +176,10 @@ function parseTable(cursor: TokenCursor): SyntaxLogs | SyntaxTable {
   if (cursor.isSymbol("(", 1)) {
     const table = ["unparsed", "records"].find((name) => cursor.isKeyword(name));
     if (table !== undefined) return logs(parseTableFunction(cursor), table);
+    if (READERS.test(token.text) && cursor.peek(2).kind === "string" && cursor.isSymbol(")", 3)) {
+      cursor.queries.noteNewSyntax(token.start);
+      return logs(parseTableFunction(cursor));
+    }
     const help = "write the files in single quotes: FROM 'logs/*.log'";
     throw cursor.failure("not-supported", `FROM ${token.text}(…) is not supported; ${help}`);
   }

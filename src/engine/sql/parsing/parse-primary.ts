@@ -1,9 +1,9 @@
 /** Parses primary expressions: literals, names, calls, parentheses, CASE and CAST. */
 
-import { readArguments } from "./call-arguments.js";
+import { type PlainCall, readArguments } from "./call-arguments.js";
 import { parseTypeName } from "./parse-type-name.js";
 import { parseOrderBy, parseWindow } from "./parse-window.js";
-import type { SyntaxCall, SyntaxExpression, SyntaxQuery } from "./syntax.js";
+import { callNode, type SyntaxCall, type SyntaxExpression, type SyntaxQuery } from "./syntax.js";
 import type { TokenCursor } from "./token-cursor.js";
 
 type ReadExpression = (cursor: TokenCursor) => SyntaxExpression;
@@ -32,6 +32,7 @@ export function parsePrimary(cursor: TokenCursor, readExpression: ReadExpression
     case "word":
       return parseWord(cursor, readExpression);
     case "symbol":
+      if (token.text === "[") return parseListValue(cursor, readExpression);
       if (token.text === "(") return parseParentheses(cursor, readExpression);
   }
   throw cursor.unexpected("expected an expression");
@@ -64,6 +65,7 @@ function parseWord(cursor: TokenCursor, readExpression: ReadExpression): SyntaxE
   const token = cursor.peek();
   const word = token.text.toLowerCase();
   const range = { start: token.start, end: token.end };
+  if (cursor.isSymbol(".", 1)) return parseName(cursor);
   if (cursor.takeKeywords("null")) return { kind: "null", ...range };
   if (cursor.takeKeywords("true")) return { kind: "boolean", value: true, ...range };
   if (cursor.takeKeywords("false")) return { kind: "boolean", value: false, ...range };
@@ -101,6 +103,10 @@ function parseTypedLiteral(cursor: TokenCursor): SyntaxExpression | undefined {
     cursor.next();
     return { kind: "timestamp", text: value.text, start, end: value.end };
   }
+  if (value.kind === "string" && cursor.takeKeywords("time")) {
+    const operand = { kind: "string", value: cursor.next().text, start: value.start, end: value.end } as const;
+    return { kind: "cast", operand, typeName: "time", typeStart: start, start, end: value.end };
+  }
   if (!cursor.isKeyword("interval") || (value.kind !== "string" && value.kind !== "number")) return undefined;
   cursor.next();
   cursor.next();
@@ -116,12 +122,56 @@ function parseName(cursor: TokenCursor): SyntaxExpression {
     cursor.queries.columnNames.add(first.text);
     return { kind: "name", qualifier: null, name: first.text, start: first.start, end: first.end };
   }
-  const second = cursor.peek();
-  if (second.kind !== "word" && second.kind !== "name")
-    throw cursor.unexpected(`expected a column after "${first.text}."`);
+  const keys = [parseKey(cursor)];
+  while (cursor.takeSymbol(".")) keys.push(parseKey(cursor));
+  if (keys.length > 1) cursor.queries.noteNewSyntax(first.start);
+  const node = {
+    kind: "name" as const,
+    qualifier: first.text,
+    name: keys.join("."),
+    start: first.start,
+    end: cursor.lastEnd,
+  };
+  cursor.queries.dottedNames.push(node);
+  return node;
+}
+
+/** Parses the name after a dot. */
+export function parseKey(cursor: TokenCursor): string {
+  const { kind } = cursor.peek();
+  if (kind !== "word" && kind !== "name") throw cursor.unexpected(`expected a column after "${cursor.peek(-2).text}."`);
+  return cursor.next().text;
+}
+
+/** Parses `[a, b]`. */
+function parseListValue(cursor: TokenCursor, readExpression: ReadExpression): SyntaxExpression {
+  const { start } = cursor.next();
+  const values = cursor.isSymbol("]") ? [] : [readExpression(cursor)];
+  while (cursor.takeSymbol(",")) values.push(readExpression(cursor));
+  return callNode("list_value", values, { start, end: cursor.expectSymbol("]").end });
+}
+
+/** `percentile_cont(0.9) WITHIN GROUP (ORDER BY x)` is `quantile_cont(x, 0.9)`. */
+function parseWithinGroup(cursor: TokenCursor, call: PlainCall, readExpression: ReadExpression): PlainCall {
+  const { start } = cursor.peek();
+  if (!cursor.isSymbol("(", 2) || !cursor.takeKeywords("within", "group")) return call;
+  cursor.queries.noteNewSyntax(start);
   cursor.next();
-  cursor.queries.columnNames.add(second.text);
-  return { kind: "name", qualifier: first.text, name: second.text, start: first.start, end: second.end };
+  for (const keyword of ["order", "by"]) cursor.expectKeyword(keyword);
+  const [key, other] = parseOrderBy(cursor, readExpression);
+  cursor.expectSymbol(")");
+  const name = call.name.replace(/^percentile_/, "quantile_");
+  if (
+    key === undefined ||
+    key.expression === "all" ||
+    key.descending ||
+    other !== undefined ||
+    !["quantile_cont", "quantile_disc", "mode"].includes(name)
+  ) {
+    const problem = "WITHIN GROUP takes one ascending key, after percentile_cont, percentile_disc or mode";
+    throw cursor.failure("not-supported", `${problem}; for DESC, subtract the fraction from 1`, start);
+  }
+  return { name, arguments: [key.expression, ...call.arguments] };
 }
 
 function parseCall(cursor: TokenCursor, readExpression: ReadExpression): SyntaxExpression {
@@ -140,6 +190,7 @@ function parseCall(cursor: TokenCursor, readExpression: ReadExpression): SyntaxE
     orderBy = parseOrderBy(cursor, readExpression);
   }
   cursor.expectSymbol(")");
+  const called = parseWithinGroup(cursor, plain, readExpression);
   let filter: SyntaxExpression | null = null;
   if (cursor.takeKeywords("filter")) {
     cursor.expectSymbol("(");
@@ -147,14 +198,11 @@ function parseCall(cursor: TokenCursor, readExpression: ReadExpression): SyntaxE
     filter = readExpression(cursor);
     cursor.expectSymbol(")");
   }
-  if (cursor.isKeyword("within") && cursor.isKeyword("group", 1) && cursor.isSymbol("(", 2)) {
-    throw cursor.failure("not-supported", "WITHIN GROUP is not supported; write quantile(column, 0.95)");
-  }
   if (cursor.isKeyword("export_state"))
     throw cursor.failure("not-supported", "EXPORT_STATE is not supported; for an alias, write AS export_state");
   const over = cursor.takeKeywords("over") ? parseWindow(cursor, readExpression) : null;
   if (over !== null) cursor.queries.noteWindow();
-  const call = { ...plain, star, distinct, filter, over, ...(orderBy === undefined ? {} : { orderBy }) };
+  const call = { ...called, star, distinct, filter, over, ...(orderBy === undefined ? {} : { orderBy }) };
   return { kind: "call", call, start: nameToken.start, end: cursor.lastEnd };
 }
 
@@ -164,10 +212,9 @@ function parseCast(cursor: TokenCursor, readExpression: ReadExpression): SyntaxE
   cursor.expectSymbol("(");
   const operand = readExpression(cursor);
   cursor.expectKeyword("as");
-  const typeStart = cursor.peek().start;
-  const typeName = parseTypeName(cursor);
+  const type = parseTypeName(cursor);
   cursor.expectSymbol(")");
-  return { kind: "cast", operand, typeName, typeStart, isTryCast, start, end: cursor.lastEnd };
+  return { kind: "cast", operand, ...type, isTryCast, start, end: cursor.lastEnd };
 }
 
 function parseCase(cursor: TokenCursor, readExpression: ReadExpression): SyntaxExpression {

@@ -28,6 +28,8 @@ export interface SyntaxStatement {
   readonly hasStars: boolean;
   /** Whether the query may run in several stages: it has a subquery, a CTE, a JOIN, a set operation or a window function. */
   readonly hasStages: boolean;
+  /** The offset of some syntax that version 0.3.0 cannot parse. */
+  readonly newSyntaxAt: number | undefined;
 }
 
 /** A command asks for several properties of its query before it compiles the query. */
@@ -48,8 +50,9 @@ function readStatement(sql: string): SyntaxStatement {
   cursor.takeSymbol(";");
   refuseRest(cursor);
   if (cursor.peek().kind === "end") {
-    const { uses, hasStars, hasStages } = reader;
-    const [main] = reader.logs;
+    reader.resolveDottedNames();
+    const { uses, hasStars, hasStages, newSyntaxAt } = reader;
+    const [main] = [...reader.logs, ...reader.joined];
     // A log that is joined with a summary of itself is not a lookup table.
     const lookups = new Set(reader.joined.flatMap(({ from }) => (from === null || from === main?.from ? [] : [from])));
     const logs = [...reader.logs, ...reader.joined.filter(({ from }) => from === null || !lookups.has(from))];
@@ -57,7 +60,19 @@ function readStatement(sql: string): SyntaxStatement {
     const columnNames = [...reader.columnNames];
     const scanned = [...logs.map(({ from }) => from), ...(logs.some(({ from }) => from === null) ? [] : queried)];
     const tables = [...lookups].filter((from) => !scanned.includes(from));
-    return { query, end, logs, lookups: [...lookups], tables, columnNames, queried, uses, hasStars, hasStages };
+    return {
+      query,
+      end,
+      logs,
+      lookups: [...lookups],
+      tables,
+      columnNames,
+      queried,
+      uses,
+      hasStars,
+      hasStages,
+      newSyntaxAt,
+    };
   }
   if (cursor.isKeyword("select")) throw cursor.failure("not-supported", "only one statement at a time is supported");
   if (CLAUSES.some((clause) => cursor.isKeyword(clause.toLowerCase()))) {
@@ -92,6 +107,9 @@ const MAX_REPEATED_ARMS = 256;
 
 class StatementReader implements QueryReader {
   readonly columnNames = new Set<string>();
+  readonly tableNames = new Set(["logs"]);
+  readonly dottedNames: QueryReader["dottedNames"] = [];
+  newSyntaxAt: number | undefined;
   readonly logs: SyntaxLogs[] = [];
   /** The references on the right of a JOIN. */
   readonly joined: SyntaxLogs[] = [];
@@ -138,6 +156,23 @@ class StatementReader implements QueryReader {
 
   noteWindow(): void {
     this.hasStages = true;
+  }
+
+  noteNewSyntax(position: number): void {
+    this.newSyntaxAt ??= position;
+  }
+
+  resolveDottedNames(): void {
+    for (const node of this.dottedNames) {
+      const table = node.qualifier?.toLowerCase() ?? "";
+      // A joined file without an alias is named after its number.
+      if (!this.tableNames.has(table) && !(this.joined.length > 0 && /^table\d+$/.test(table))) {
+        node.name = `${node.qualifier}.${node.name}`;
+        node.qualifier = null;
+        this.noteNewSyntax(node.start);
+      }
+      this.columnNames.add(node.name);
+    }
   }
 
   readJoined<Result>(read: () => Result): Result {
@@ -237,7 +272,7 @@ class StatementReader implements QueryReader {
   }
 
   #armsOf(node: SyntaxQuery | SyntaxSource): number {
-    if (node.kind === "logs") return 1;
+    if (node.kind === "logs" || node.kind === "function") return 1;
     if (node.kind === "join") return this.#armsOf(node.left);
     return this.#arms.get(node.kind === "query" ? node.query.id : node.id) ?? 1;
   }

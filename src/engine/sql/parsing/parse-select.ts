@@ -2,7 +2,7 @@
 
 import { refuseTop } from "./other-dialects.js";
 import { takeAlias } from "./parse-alias.js";
-import { parseExpression } from "./parse-expression.js";
+import { parseExpression, parseList } from "./parse-expression.js";
 import { parseColumnNames, parseFrom } from "./parse-from.js";
 import { isQueryAhead } from "./parse-primary.js";
 import { parseOrderBy, parseWindow } from "./parse-window.js";
@@ -40,15 +40,15 @@ export function parseSelect(cursor: TokenCursor): Omit<SyntaxSelect, "id"> {
   }
   cursor.expectKeyword("select");
   const distinct = cursor.takeKeywords("distinct");
-  if (distinct && cursor.isKeyword("on"))
-    throw cursor.failure(
-      "not-supported",
-      "DISTINCT ON is not supported; write QUALIFY row_number() OVER (PARTITION BY a ORDER BY b) = 1",
-    );
+  const distinctOn = distinct && cursor.takeKeywords("on") ? parseList(cursor) : undefined;
+  if (distinctOn !== undefined) {
+    cursor.queries.noteWindow();
+    cursor.queries.noteNewSyntax(start);
+  }
   if (!distinct) cursor.takeKeywords("all");
   refuseTop(cursor);
   const list = placed(cursor, 0, () => parseItems(cursor));
-  return parseClauses(cursor, start, named ?? readFrom(), distinct, list);
+  return { ...parseClauses(cursor, start, named ?? readFrom(), distinct, list), ...(distinctOn && { distinctOn }) };
 }
 
 type SelectList = Pick<SyntaxSelect, "items" | "stars">;
@@ -164,7 +164,7 @@ function parseGroupBy(cursor: TokenCursor): readonly SyntaxExpression[] | "all" 
     if (cursor.isKeyword(word))
       throw cursor.failure(
         "not-supported",
-        `GROUP BY ${word.toUpperCase()} is not supported; combine several grouped SELECTs with UNION ALL`,
+        `GROUP BY ${word.toUpperCase()} is not supported; combine several grouped SELECTs with UNION ALL, as in SELECT status, count(*) GROUP BY status UNION ALL SELECT NULL, count(*)`,
       );
   }
   const keys = [parseExpression(cursor)];

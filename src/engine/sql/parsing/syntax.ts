@@ -54,6 +54,8 @@ export type SyntaxExpression = TextRange &
         readonly kind: "cast";
         readonly operand: SyntaxExpression;
         readonly typeName: string;
+        /** The precision and scale of DECIMAL. */
+        readonly typeParameters?: readonly number[];
         readonly typeStart: number;
         /** Set for TRY_CAST, under which a constant that does not convert is NULL. A column value always is. */
         readonly isTryCast?: boolean;
@@ -72,6 +74,8 @@ export interface SyntaxCall {
   /** In lowercase. */
   readonly name: string;
   readonly arguments: readonly SyntaxExpression[];
+  /** Set for `->` and `->>`, whose result can be compared with a number. */
+  readonly isOperator?: boolean;
   /** `f(*)`. */
   readonly star: boolean;
   readonly distinct: boolean;
@@ -129,7 +133,15 @@ export interface SyntaxSortKey {
 }
 
 /** The contents of FROM. */
-export type SyntaxSource = SyntaxLogs | SyntaxTable | SyntaxJoin;
+export type SyntaxSource = SyntaxLogs | SyntaxTable | SyntaxFunction | SyntaxJoin;
+
+/** A function that returns rows. `unnest` may read the columns of the tables before it. */
+export interface SyntaxFunction extends Pick<SyntaxTable, "columnNames" | "qualifiers" | "start"> {
+  readonly kind: "function";
+  readonly name: "unnest" | "generate_series" | "range";
+  readonly arguments: readonly SyntaxExpression[];
+  readonly hasOrdinality: boolean;
+}
 
 export interface SyntaxLogs {
   readonly kind: "logs";
@@ -159,12 +171,14 @@ export interface SyntaxTable {
 export interface SyntaxJoin {
   readonly kind: "join";
   readonly left: SyntaxSource;
-  readonly right: SyntaxLogs | SyntaxTable;
+  readonly right: Exclude<SyntaxSource, SyntaxJoin>;
   readonly keeps: PreservedSides;
   /** An ANTI JOIN keeps the unmatched rows of the left side, and a SEMI JOIN keeps none. */
   readonly filter?: JoinFilter;
   /** Set for SEMI or ANTI without the optional LEFT. */
   readonly omitsLeft?: boolean;
+  /** Set if ON comes from a subquery, in which the names of the right side hide those of the left. */
+  readonly isCorrelated?: boolean;
   /** Null for CROSS JOIN and USING. */
   readonly on: SyntaxExpression | null;
   /** The columns of USING. */
@@ -213,6 +227,7 @@ export interface SyntaxSelect extends SyntaxTail {
   readonly kind: "select";
   readonly id: QueryNumber;
   readonly distinct: boolean;
+  readonly distinctOn?: readonly SyntaxExpression[];
   readonly items: readonly SyntaxItem[];
   readonly stars: readonly SyntaxStar[];
   readonly source: SyntaxSource;
@@ -230,3 +245,15 @@ export interface SyntaxSelect extends SyntaxTail {
   readonly windows: ReadonlyMap<string, SyntaxWindow>;
   readonly start: number;
 }
+
+/** Builds a call without modifiers, for an operator or a rewrite. */
+export const callNode = (
+  name: string,
+  operands: readonly SyntaxExpression[],
+  { start, end }: TextRange,
+): SyntaxNode<"call"> => ({
+  kind: "call",
+  call: { name, arguments: operands, star: false, distinct: false, filter: null, over: null },
+  start,
+  end,
+});

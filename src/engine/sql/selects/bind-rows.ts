@@ -7,6 +7,7 @@ import { canonicalJson } from "../../../base/canonical-json.js";
 import { isComputedInKernels } from "../../functions/catalog.js";
 import {
   ascending,
+  type CallExpression,
   type Expression,
   type FinishPlan,
   type MapPlan,
@@ -22,6 +23,13 @@ export class RowKeys {
   readonly keys: Expression[] = [POSITION];
   readonly #indexes = new Map([[canonicalJson(POSITION), 0]]);
 
+  readonly #convertsInScan: boolean;
+
+  /** With `convertsInScan`, strings are converted during the scan, which counts those that do not convert. */
+  constructor(convertsInScan = false) {
+    this.#convertsInScan = convertsInScan;
+  }
+
   get position(): Expression {
     return this.#reference(POSITION);
   }
@@ -30,6 +38,7 @@ export class RowKeys {
   take(expression: Expression): Expression {
     if (expression.kind === "literal") return expression;
     if (expression.kind !== "call" || isComputedInKernels(expression)) return this.#reference(expression);
+    if (this.#convertsInScan && convertsText(expression)) return this.#reference(expression);
     return { ...expression, arguments: expression.arguments.map((argument) => this.take(argument)) };
   }
 
@@ -60,7 +69,10 @@ export function rowPlans(
   const output = finish.columns.map(({ expression }) => expression);
   // Kernels cannot order packed or late-computed columns. Ties are broken by the other columns, then by position.
   const whole = output.filter((column) => column.kind === "key" && packed.isWhole(column.index));
-  const total = withoutRedundantKeys([...written, ...whole.map(ascending), ascending(rowKeys.position)]);
+  const total = withoutRedundantKeys(
+    [...written, ...whole.map(ascending), ascending(rowKeys.position)],
+    written.length,
+  );
   const sortKeys = total.map((key) => ({ ...key, expression: packed.rewrite(key.expression) }));
   const limit = finish.limit === null ? null : finish.limit + finish.offset;
   const columns = finish.columns.map((column) => ({ ...column, expression: packed.rewrite(column.expression) }));
@@ -70,16 +82,22 @@ export function rowPlans(
   };
 }
 
+const convertsText = ({ function: name, arguments: [value] }: CallExpression): boolean =>
+  value?.type === "string" && ["cast", "quantity", "written_time", "time_of_day"].includes(name);
+
 const indexOfKey = (expression: Expression): number => (expression.kind === "key" ? expression.index : -1);
 
-/** Drops the sort keys that cannot decide anything: constants, duplicates, and all keys after the position. */
-function withoutRedundantKeys(sortKeys: readonly SortKey[]): readonly SortKey[] {
+/**
+ * Drops the sort keys that cannot decide anything: constants, duplicates, and those after the position. The first
+ * `writtenCount` may follow it, because the elements of a list share the position of their row.
+ */
+function withoutRedundantKeys(sortKeys: readonly SortKey[], writtenCount: number): readonly SortKey[] {
   const distinct = new Map<string, SortKey>();
-  for (const key of sortKeys) {
+  for (const [index, key] of sortKeys.entries()) {
     const text = canonicalJson(key.expression);
     if (key.expression.kind === "literal" || distinct.has(text)) continue;
     distinct.set(text, key);
-    if (key.expression.kind === "key" && key.expression.index === 0) break;
+    if (key.expression.kind === "key" && key.expression.index === 0 && index >= writtenCount - 1) break;
   }
   return [...distinct.values()];
 }

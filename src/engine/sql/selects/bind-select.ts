@@ -17,9 +17,9 @@ import { refuseAmbiguous } from "../coerce.js";
 import { ExpressionBinder } from "../expressions/bind-expression.js";
 import { isWindowValue } from "../expressions/bind-window.js";
 import { isLiteral, isNull } from "../literals.js";
-import type { SyntaxExpression, SyntaxItem, SyntaxSelect, SyntaxWindow } from "../parsing/syntax.js";
+import type { SyntaxExpression, SyntaxItem, SyntaxSelect, SyntaxSource, SyntaxWindow } from "../parsing/syntax.js";
 import { type BindingContext, type FieldName, FieldNames, type Scope } from "../scope.js";
-import { sortedBy } from "../text-values.js";
+import { passedContentOf, sortedBy } from "../text-values.js";
 import { formOf } from "../time-forms.js";
 import { RowKeys, rowPlans } from "./bind-rows.js";
 import { FinishRewriter } from "./finish-rewriter.js";
@@ -51,7 +51,16 @@ interface BoundClauses {
 /** The context that all SELECTs of a statement share. */
 export type StatementContext = Pick<
   BindingContext,
-  "sql" | "nowMs" | "zone" | "subqueries" | "budget" | "countries" | "mayBeColumn" | "onAlias"
+  | "sql"
+  | "nowMs"
+  | "zone"
+  | "subqueries"
+  | "budget"
+  | "countries"
+  | "mayBeColumn"
+  | "onAlias"
+  | "isForOldNodes"
+  | "elementTypes"
 >;
 
 /** Throws a QueryError. */
@@ -95,7 +104,7 @@ function columnOf(
   bound: Expression | undefined,
 ): FieldName {
   if (bound?.type === "string" && isNull(bound)) return { name, type: "string", holds: "nothing" };
-  const holds = bound?.kind === "field" ? bound.holds : undefined;
+  const holds = bound && passedContentOf(bound);
   const form = bound === undefined ? "moment" : formOf(bound, binder.context.aggregates);
   return {
     name,
@@ -155,7 +164,7 @@ function rowSteps(binder: ExpressionBinder, select: SyntaxSelect, clauses: Bound
     return selectSteps({ kind: "rows", filter }, windows, output);
   }
   refuseQualify(binder, select);
-  const rowKeys = new RowKeys();
+  const rowKeys = new RowKeys(!binder.context.isForOldNodes);
   const columns = outputColumns(binder, items, (expression) => rowKeys.take(expression));
   const orderBy = sortKeys.map((key) => ({ ...key, expression: rowKeys.takeWhole(key.expression) }));
   return { first: rowPlans(filter, rowKeys, { columns, having: null, orderBy, limit, offset }), others: [] };
@@ -207,7 +216,22 @@ function refuseQualify(binder: ExpressionBinder, { qualify }: SyntaxSelect): voi
   throw binder.failure("grouping", qualify.start, "QUALIFY needs a window function; use WHERE or HAVING");
 }
 
-function contextOf(statement: StatementContext, select: SyntaxSelect, relation: Relation): BindingContext {
+/** The scope of an expression over one row, which messages call `clause`. */
+export const rowScope = (clause: string): Scope => scopeOf(clause, false);
+
+/** Returns a binder for expressions over the rows of a source, which may use the aliases of `items`. */
+export const rowBinder = (
+  statement: StatementContext,
+  source: SyntaxSource,
+  relation: Relation,
+  items: readonly SyntaxItem[] = [],
+): ExpressionBinder => new ExpressionBinder(contextOf(statement, { source, items, windows: new Map() }, relation));
+
+function contextOf(
+  statement: StatementContext,
+  select: Pick<SyntaxSelect, "source" | "items" | "windows">,
+  relation: Relation,
+): BindingContext {
   const aliases = new Map<string, SyntaxItem>();
   for (const item of select.items) {
     const name = item.alias?.toLowerCase();

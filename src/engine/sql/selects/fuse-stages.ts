@@ -16,6 +16,7 @@ export function fuseStages(first: RowStage, second: RowStage): RowStage | undefi
   const returnsAllRows =
     rows !== undefined && rows.limit === null && finish.offset === 0 && finish.windows === undefined;
   if (!returnsAllRows || second.map.rows !== undefined || second.map.aggregates.some(dependsOnOrder)) return undefined;
+  if ((first.map.unnests ?? second.map.unnests) !== undefined) return undefined;
   const definitions = new Map(
     second.columns.map(({ name }, index) => [name, definitionOf(finish.columns[index]?.expression, first.map)]),
   );

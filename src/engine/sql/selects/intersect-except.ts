@@ -10,6 +10,7 @@ import type {
   SyntaxIntersectOrExcept,
   SyntaxItem,
   SyntaxSelect,
+  SyntaxUnion,
 } from "../parsing/syntax.js";
 import type { FieldName } from "../scope.js";
 
@@ -79,4 +80,28 @@ export function setOperationSelects(query: SyntaxIntersectOrExcept, names: reado
     having: query.kind === "intersect" ? isInBoth : isOnlyInFirst,
   });
   return isAll ? [numbered, compared] : [compared];
+}
+
+/** Wraps a set operation in `SELECT *`, which takes over its ORDER BY and LIMIT. */
+export function allOf(query: SyntaxUnion | SyntaxIntersectOrExcept): SyntaxSelect {
+  const { id, start, orderBy, limit, offset } = query;
+  return {
+    ...{
+      kind: "select",
+      id,
+      start,
+      distinct: query.kind === "union" && !query.isAll,
+      items: [],
+      stars: [{ start, end: start, before: 0, qualifier: null, excluded: [] }],
+    },
+    source: { kind: "query", query, columnNames: null, qualifiers: [], start },
+    where: null,
+    groupBy: [],
+    having: null,
+    qualify: null,
+    windows: new Map(),
+    orderBy,
+    limit,
+    offset,
+  };
 }

@@ -49,15 +49,14 @@ export const filtered = (relation: Relation, conditions: readonly Expression[]):
   filter: asFilter(connected("and", [relation.filter ?? TRUE, ...conditions])),
 });
 
-/** Returns the expression that reads a column of a relation. */
-export const definitionOf = ({ name, type, holds, definition }: FieldName): Expression =>
-  definition ?? { kind: "field", type, name, ...(holds && { holds }) };
-
 /** Replaces each field that a map phase reads. */
 export function withMapFields(map: MapPlan, replace: (field: FieldExpression) => Expression): MapPlan {
   const rewrite = (expression: Expression | null): Expression | null => expression && withFields(expression, replace);
   return {
     ...map,
+    ...(map.unnests && {
+      unnests: map.unnests.map((unnest) => ({ ...unnest, list: withFields(unnest.list, replace) })),
+    }),
     filter: rewrite(map.filter),
     keys: map.keys.map((key) => withFields(key, replace)),
     aggregates: map.aggregates.map((aggregate) => ({
@@ -149,7 +148,7 @@ export function queryRelation(
   before: RowSequence = [],
 ): Relation {
   const renamed = (known: readonly FieldName[]): readonly FieldName[] =>
-    known.map((column, index) => ({ ...column, name: names[index] ?? column.name }));
+    known.map((column, index) => ({ ...column, name: names[index] ?? column.name, isSelected: true }));
   if (view !== undefined) return { ...view, columns: renamed(view.columns) };
   return {
     columns: renamed(columns),

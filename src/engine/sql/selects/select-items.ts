@@ -1,7 +1,7 @@
 /** Expands `*` in the select list, and names the output columns. */
 
 import { synonymsOf } from "../../formats/model/synonyms.js";
-import type { Expression, OutputColumn } from "../../plan.js";
+import { type Expression, isInnerName, type OutputColumn } from "../../plan.js";
 import type { ExpressionBinder } from "../expressions/bind-expression.js";
 import type { SyntaxExpression, SyntaxItem, SyntaxSelect } from "../parsing/syntax.js";
 import type { FieldName } from "../scope.js";
@@ -24,7 +24,9 @@ export function expandStars(
   let { source } = select;
   while (source.kind === "join" && source.filter !== undefined) source = source.left;
   const readsLogs = source.kind !== "query";
-  const shown = readsLogs ? shownFields(columns, source.kind === "logs" && source.readsUnparsed) : columns;
+  const shown = readsLogs
+    ? shownFields(columns, source.kind === "logs" && source.readsUnparsed)
+    : columns.filter(({ name }) => !isInnerName(name));
   const items: SyntaxItem[] = [];
   for (let before = 0; before <= select.items.length; before += 1) {
     for (const { start, end, qualifier, excluded } of select.stars.filter((star) => star.before === before)) {

@@ -37,9 +37,9 @@ export const itemName = (sql: string, item: SyntaxItem): string =>
 export const isSameExpression = (left: SyntaxExpression, right: SyntaxExpression): boolean =>
   normalized(left) === normalized(right);
 
-const normalized = (expression: SyntaxExpression): string =>
+export const normalized = (expression: SyntaxExpression): string =>
   JSON.stringify(expression, (key, value) => {
-    if (typeof value === "number") return undefined;
+    if (key === "start" || key === "end" || key === "typeStart") return typeof value === "number" ? undefined : value;
     if (key === "query") return String(value.id);
     if (key === "call") return { ...value, name: SYNONYMS.get(value.name) ?? value.name };
     return key === "name" || key === "qualifier" ? value?.toLowerCase() : value;

@@ -2,7 +2,7 @@
 
 import { parseStatement } from "../parsing/parse-query.js";
 import type { SyntaxExpression, SyntaxQuery, SyntaxSortKey } from "../parsing/syntax.js";
-import { isClock } from "./expression-facts.js";
+import { type Call, functionOf, isClock } from "./expression-facts.js";
 import { partsOf, type SyntaxPart } from "./walk.js";
 
 export interface QueryFacts {
@@ -12,6 +12,10 @@ export interface QueryFacts {
   readonly readsRecords: boolean;
   /** Whether it has a SEMI or ANTI JOIN, or adds PARTITION BY to a named window. */
   readonly isMisreadByOldNodes: boolean;
+  /** Whether it has `AT TIME ZONE 'UTC' AT TIME ZONE …`, the idiom for a timestamp without a zone. */
+  readonly convertsFromUtc: boolean;
+  /** The own columns that it passes to a string function which DuckDB also has for lists. */
+  readonly measuredAsText: readonly string[];
   /** Whether it compares a timestamp column with a bound, or reads the clock. */
   readonly filtersByTime: boolean;
   /** Whether it compares the `_time` of different rows, by sorting or with `min` or `max`. */
@@ -30,6 +34,8 @@ export function queryFactsOf(sql: string): QueryFacts {
     columns: new Set(columnNames.map((name) => name.toLowerCase())),
     readsRecords: logs.some(({ readsAll }) => readsAll === true),
     isMisreadByOldNodes: parts.some(isMisread),
+    convertsFromUtc: parts.some(isConversionFromUtc),
+    measuredAsText: namesPassedTo(sql, ["length", "contains"]).filter((name) => !name.startsWith("_")),
     filtersByTime: parts.some(isTimeFilter),
     ordersByTime: parts.some(isTimeOrder),
   };
@@ -68,4 +74,21 @@ function isMisread(part: SyntaxPart): boolean {
   if (part.kind === "join") return part.filter !== undefined;
   const windows = part.kind === "select" ? [...part.windows.values()] : part.kind === "call" ? [part.call.over] : [];
   return windows.some((window) => window !== null && window.base !== null && window.partitionBy.length > 0);
+}
+
+/** Returns the names that are the first argument of one of these functions. Throws a QueryError on a syntax error. */
+export const namesPassedTo = (sql: string, functions: readonly string[]): readonly string[] =>
+  partsOf([parseStatement(sql).query]).flatMap((part) => {
+    const [first] = part.kind === "call" && functions.includes(functionOf(part)) ? part.call.arguments : [];
+    const operand = first?.kind === "cast" && first.typeName === "json" ? first.operand : first;
+    return operand?.kind === "name" ? operand.name : [];
+  });
+
+const isZoneConversion = (part: SyntaxPart | undefined): part is Call =>
+  part !== undefined && functionOf(part) === "timezone";
+
+function isConversionFromUtc(part: SyntaxPart): boolean {
+  const inner = isZoneConversion(part) ? part.call.arguments[1] : undefined;
+  const [zone] = isZoneConversion(inner) ? inner.call.arguments : [];
+  return zone?.kind === "string" && /^(?:(?:Etc\/)?(?:UTC|GMT)|\+00:?00)$/i.test(zone.value);
 }

@@ -48,6 +48,9 @@ export function recordsOfRow(sql: string, labels: Readonly<Record<string, string
     const label = Object.entries(labels).find(([name]) => name.toLowerCase() === itemName(sql, item).toLowerCase());
     // A label shows a timestamp in ISO 8601, and NULL as empty text.
     if (label === undefined || /^\d{4}-\d\d-\d\dT/.test(label[1])) return [];
+    const [list] =
+      item.expression.kind === "call" && item.expression.call.name === "unnest" ? item.expression.call.arguments : [];
+    if (list !== undefined) return `list_contains(${textOf(sql, list)}, ${sqlString(label[1])})`;
     return `coalesce(CAST(${textOf(sql, item)} AS VARCHAR), '') = ${sqlString(label[1])}`;
   });
   return [`(${textOf(sql, query.places.where) || "true"})`, ...keys].join(" AND ");

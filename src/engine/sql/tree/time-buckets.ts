@@ -50,7 +50,7 @@ export function windowedSql(sql: string): WindowedSql | undefined {
 /** Turns the query of a chart into one with a row per series, by removing its time buckets, ORDER BY and LIMIT. */
 export function withoutTimeBuckets(sql: string): string {
   const { query } = parseStatement(sql);
-  if (!isWrittenSelect(query) || query.stars.length > 0) return sql;
+  if (!isWrittenSelect(query) || query.stars.length > 0 || query.distinctOn !== undefined) return sql;
   const { items, distinct, places, tailPlaces } = query;
   const kept = items.filter(({ expression }) => !["time_bucket", "date_trunc"].includes(functionOf(expression)));
   if (kept.length === items.length || kept.length === 0) return sql;

@@ -58,6 +58,8 @@ function childrenOf(part: SyntaxPart): readonly (SyntaxPart | null)[] {
   switch (part.kind) {
     case "logs":
       return [];
+    case "function":
+      return part.arguments;
     case "query":
       return [part.query];
     case "join":
@@ -68,6 +70,7 @@ function childrenOf(part: SyntaxPart): readonly (SyntaxPart | null)[] {
       return [...part.arms, ...sortedExpressions(part.orderBy)];
     case "select":
       return [
+        ...(part.distinctOn ?? []),
         ...part.items.map(({ expression }) => expression),
         ...[part.source, part.where, ...groupKeysOf(part), part.having, part.qualify],
         ...[...part.windows.values()].flatMap(windowParts),

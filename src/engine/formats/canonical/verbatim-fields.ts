@@ -1,8 +1,8 @@
 /** Decides which string fields consist of text from their record, so that a substring index covers their values. */
 
-import { RECORD_OFFSET, RECORD_ZONE, withCanonicalFields } from "../formats/canonical/canonical-fields.js";
-import { type Derivation, type Format, inputsOf, outputsOf, recordFieldsOf } from "../formats/model/format.js";
-import { resolveField } from "../formats/model/synonyms.js";
+import { type Derivation, type Format, inputsOf, outputsOf, recordFieldsOf } from "../model/format.js";
+import { resolveField } from "../model/synonyms.js";
+import { RECORD_OFFSET, RECORD_ZONE, withCanonicalFields } from "./canonical-fields.js";
 
 /** The values that do not come from the record. */
 const SUPPLIED: ReadonlySet<string> = new Set(["_file", "_node", RECORD_ZONE, RECORD_OFFSET]);

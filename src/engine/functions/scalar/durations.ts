@@ -1,0 +1,51 @@
+/** The internal functions for intervals as text, calendar months and times of day. */
+
+import { ScalarError } from "../../errors/scalar-error.js";
+import {
+  dateOfDays,
+  dayOfMicros,
+  daysOfDate,
+  MICROS_PER_DAY,
+  parseTimestamp,
+  timestampParts,
+} from "../../time/calendar.js";
+import type { ScalarFunction } from "../scalar-function.js";
+import { strictFunction, stringFunction } from "./define-function.js";
+
+function clockText(micros: bigint): string {
+  const { time, fraction } = timestampParts(micros);
+  return fraction === "" ? time : `${time}.${fraction}`;
+}
+
+/** Formats microseconds as DuckDB formats the difference of two timestamps, such as `2 days 03:00:00.5`. */
+function intervalText(micros: bigint): string {
+  const [days, rest] = [micros / MICROS_PER_DAY, micros % MICROS_PER_DAY];
+  const clock = rest < 0n ? `-${clockText(-rest)}` : clockText(rest);
+  return days === 0n ? clock : `${days} ${days * days === 1n ? "day" : "days"}${rest === 0n ? "" : ` ${clock}`}`;
+}
+
+/** Returns the time of day in `9:30` or in a timestamp as `09:30:00`, which sorts correctly as text. NULL if there is none. */
+export function timeOfDay(text: string): string | null {
+  const micros = parseTimestamp(`1970-01-01 ${text.trim().replace(/^\d:/, "0$&")}`) ?? parseTimestamp(text);
+  return micros === undefined || text.trim() === "" ? null : clockText(micros);
+}
+
+/** A day that the new month lacks becomes its last day. Throws a ScalarError on overflow. */
+export function addMonths(micros: bigint, months: number): bigint {
+  const days = dayOfMicros(micros);
+  const { year, month, day } = dateOfDays(days);
+  const startOf = (index: number): number =>
+    daysOfDate({ year: Math.floor(index / 12), month: index - 12 * Math.floor(index / 12) + 1, day: 1 });
+  const index = year * 12 + month - 1 + months;
+  const shifted = micros + BigInt(Math.min(startOf(index) + day, startOf(index + 1)) - 1 - days) * MICROS_PER_DAY;
+  if (BigInt.asIntN(64, shifted) === shifted) return shifted;
+  throw new ScalarError("overflow", `adding ${months} months is out of range`);
+}
+
+export const DURATIONS: readonly ScalarFunction[] = [
+  strictFunction("interval_text", ["interval"], "string", (micros) => intervalText(BigInt(micros))),
+  strictFunction("add_months", ["timestamp", "i64"], "timestamp", (time, months) =>
+    addMonths(BigInt(time), Number(months)),
+  ),
+  stringFunction("time_of_day", "string", timeOfDay),
+];

@@ -1,0 +1,269 @@
+/**
+ * Functions of JSON in strings. functions/scalar/nested-values.ts defines them, and is the reference implementation. They skip
+ * the rows that are not live. `target` must hold the strings and 4 bytes per row; for `jsonLists`, six times the strings.
+ */
+
+import { copyRun } from "./bytes";
+import { byteAt, CLOSE_ARRAY, COMMA, endOfValue, isValidJson, nextItem, OPEN_ARRAY, OPEN_OBJECT, QUOTE, skipDigits, skipSpace, takeNumber, valueAfter } from "./json-syntax";
+import { unescapeJson } from "./values";
+import { i64At, isNull, setI64, setNoToken, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
+
+@inline
+function isPresent(text: Vector, live: usize, row: u32): bool {
+  return load<u8>(live + row) != 0 && isNull(text, row) == 0;
+}
+
+@inline
+function startAt(text: Vector, row: u32): usize {
+  return spanAddress(u64(i64At(text, row)));
+}
+
+@inline
+function endAt(text: Vector, row: u32): usize {
+  return startAt(text, row) + spanLength(u64(i64At(text, row)));
+}
+
+@inline
+function setText(out: Vector, row: u32, start: usize, end: usize): void {
+  setI64(out, row, spanOf(start, u32(end - start)));
+  setNull(out, row, 0);
+}
+
+/** Whether a valid value is `null`, `NaN` or `Infinity`. */
+@inline
+function isNullValue(at: usize): bool {
+  return (load<u8>(at) | 0x20) == 0x6e || load<u8>(at) == 0x49 || load<u16>(at) == 0x492d;
+}
+
+/** Computes `json_list`. */
+export function jsonLists(text: Vector, live: usize, target: usize, out: Vector, rows: u32): void {
+  let top = target;
+  for (let row: u32 = 0; row < rows; row++) {
+    setNoToken(out, row);
+    if (!isPresent(text, live, row)) continue;
+    const start = startAt(text, row);
+    const end = endAt(text, row);
+    const isNested = (byteAt(start, end) | 0x20) == OPEN_OBJECT && isValidJson(start, end, top);
+    if (isNested && byteAt(start, end) == OPEN_ARRAY) {
+      setText(out, row, start, end);
+      continue;
+    }
+    const list = top;
+    store<u8>(top++, OPEN_ARRAY);
+    const isJson = isNested || (end > start && takeNumber(start, end) == end);
+    top = isJson ? append(top, start, end) : appendQuoted(top, start, end);
+    store<u8>(top++, CLOSE_ARRAY);
+    setText(out, row, list, top);
+  }
+}
+
+function append(top: usize, start: usize, end: usize): usize {
+  copyRun(top, start, u32(end - start));
+  return top + (end - start);
+}
+
+/** Unlike the writer of results, it passes invalid UTF-8 through. */
+function appendQuoted(target: usize, start: usize, end: usize): usize {
+  let top = target;
+  store<u8>(top++, QUOTE);
+  for (let at = start; at < end; at++) {
+    let byte = u32(load<u8>(at));
+    if (byte < 0x20 || byte == QUOTE || byte == 0x5c) store<u8>(top++, 0x5c);
+    if (byte - 8 < 6 && byte != 11) byte = u32(u64(0x7266006e7462) >> (8 * u64(byte - 8)));
+    else if (byte < 0x20) {
+      store<u32>(top, 0x30303075 + ((byte >> 4) << 24));
+      top += 4;
+      byte = (byte & 15) + ((byte & 15) < 10 ? 0x30 : 0x57);
+    }
+    store<u8>(top++, byte);
+  }
+  store<u8>(top, QUOTE);
+  return top + 1;
+}
+
+function lengthOf(start: usize, end: usize): i64 {
+  let count: i64 = 0;
+  for (let at = nextItem(start, end); at != 0; at = nextItem(endOfValue(at, end), end)) count++;
+  return count;
+}
+
+/** Computes `json_array_length`. */
+export function jsonLengths(text: Vector, live: usize, target: usize, out: Vector, rows: u32): void {
+  for (let row: u32 = 0; row < rows; row++) {
+    setNoToken(out, row);
+    if (!isPresent(text, live, row)) continue;
+    const start = startAt(text, row);
+    const end = endAt(text, row);
+    setNull(out, row, 0);
+    if (byteAt(start, end) == OPEN_ARRAY && isValidJson(start, end, target)) setI64(out, row, lengthOf(start, end));
+  }
+}
+
+/** Returns the address of an element, or 0. The first is number 1, and the last is number -1. */
+function elementOf(start: usize, end: usize, number: i64): usize {
+  let left = number < 0 ? number + lengthOf(start, end) : number - 1;
+  let at = left < 0 ? 0 : nextItem(start, end);
+  for (; at != 0 && left > 0; left--) at = nextItem(endOfValue(at, end), end);
+  return at;
+}
+
+/** Computes `json_element`. */
+export function jsonElements(lists: Vector, numbers: Vector, live: usize, out: Vector, rows: u32): void {
+  for (let row: u32 = 0; row < rows; row++) {
+    setNoToken(out, row);
+    if (!isPresent(lists, live, row) || isNull(numbers, row) != 0) continue;
+    const at = elementOf(startAt(lists, row), endAt(lists, row), i64At(numbers, row));
+    if (at != 0) setText(out, row, at, endOfValue(at, endAt(lists, row)));
+  }
+}
+
+/** Returns the address after the key in [start, end) if `path` starts with it, and otherwise 0. */
+function matchKey(start: usize, end: usize, path: usize, pathEnd: usize, foldsCase: bool, scratch: usize): usize {
+  let next = path;
+  for (let at = start; at < end; at++, next++) {
+    const byte = u32(load<u8>(at));
+    if (byte == 0x5c && scratch != 0) return matchKey(scratch, unescapeJson(start, end, scratch), path, pathEnd, foldsCase, 0);
+    if (next == pathEnd || (foldsCase && byte - 0x41 < 26 ? byte | 0x20 : byte) != u32(load<u8>(next))) return 0;
+  }
+  return next;
+}
+
+/** Appends a comma and each value at `path` below the value in [start, end). Only the steps of the path recurse. */
+function collect(start: usize, end: usize, path: usize, pathEnd: usize, flattens: bool, target: usize): usize {
+  let top = target;
+  for (let at = start; at < end; ) {
+    const byte = u32(load<u8>(at));
+    const isLeaf = path >= pathEnd;
+    if (byte <= 0x20 || byte == COMMA || byte == CLOSE_ARRAY || (byte == OPEN_ARRAY && (flattens || !isLeaf))) {
+      at++;
+    } else if (byte == OPEN_OBJECT && !isLeaf) {
+      let key = nextItem(at++, end);
+      for (; key != 0; key = nextItem(at, end)) {
+        const keyEnd = endOfValue(key, end);
+        const value = valueAfter(keyEnd, end);
+        const rest = matchKey(key + 1, keyEnd - 1, path, pathEnd, true, top);
+        at = endOfValue(value, end);
+        if (rest == pathEnd || (rest != 0 && load<u8>(rest) == 0x2e)) top = collect(value, at, rest + 1, pathEnd, flattens, top);
+      }
+      at = skipSpace(at, end) + 1;
+    } else {
+      const after = endOfValue(at, end);
+      if (isLeaf && !isNullValue(at)) {
+        store<u8>(top, COMMA);
+        top = append(top + 1, at, after);
+        collected++;
+      }
+      at = after;
+    }
+  }
+  return top;
+}
+
+/** The number of values that {@link collect} has appended. */
+let collected: u32 = 0;
+
+/** Computes `json_leaves` if `flattens` is set, and otherwise `json_member`. `path` is in lowercase. */
+export function jsonMembers(text: Vector, path: usize, pathLength: u32, flattens: u32, live: usize, target: usize, out: Vector, rows: u32): void {
+  let top = target;
+  for (let row: u32 = 0; row < rows; row++) {
+    setNoToken(out, row);
+    if (!isPresent(text, live, row)) continue;
+    const start = startAt(text, row);
+    const end = endAt(text, row);
+    const first = byteAt(start, end);
+    if (!(first == OPEN_ARRAY || (first == OPEN_OBJECT && pathLength > 0)) || !isValidJson(start, end, top)) continue;
+    const list = top;
+    collected = 0;
+    top = collect(start, end, path, path + pathLength, flattens != 0, list);
+    if (flattens == 0 && collected < 2) {
+      if (collected == 1) setText(out, row, list + 1, top);
+      continue;
+    }
+    store<u8>(list, OPEN_ARRAY);
+    top = max(top, list + 1);
+    store<u8>(top++, CLOSE_ARRAY);
+    setText(out, row, list, top);
+  }
+}
+
+/** Stores the text of a valid value, and returns the new end of `top`. */
+@inline
+function setValue(out: Vector, row: u32, start: usize, end: usize, top: usize): usize {
+  if (u32(load<u8>(start)) != QUOTE) {
+    if (!isNullValue(start)) setText(out, row, start, end);
+    return top;
+  }
+  const after = unescapeJson(start + 1, end - 1, top);
+  setText(out, row, top, after);
+  return after;
+}
+
+/** Computes `json_text`. */
+export function jsonTexts(json: Vector, live: usize, target: usize, out: Vector, rows: u32): void {
+  let top = target;
+  for (let row: u32 = 0; row < rows; row++) {
+    setNoToken(out, row);
+    if (isPresent(json, live, row)) top = setValue(out, row, startAt(json, row), endAt(json, row), top);
+  }
+}
+
+/** Computes `json_kind`. Must match `JSON_KIND` in functions/scalar/nested-values.ts. */
+export function jsonKinds(json: Vector, live: usize, out: Vector, rows: u32): void {
+  for (let row: u32 = 0; row < rows; row++) {
+    setNoToken(out, row);
+    if (!isPresent(json, live, row) || isNullValue(startAt(json, row))) continue;
+    const end = endAt(json, row);
+    const start = startAt(json, row) + usize(load<u8>(startAt(json, row)) == 0x2d);
+    const byte = u32(load<u8>(start));
+    let kind = byte == 0x74 || byte == 0x66 ? 1 : byte == OPEN_ARRAY ? 6 : 2;
+    if (byte - 0x30 < 10) {
+      const digits = end - start + usize(byte == 0x39);
+      kind = skipDigits(start, end) < end ? 5 : digits <= 16 ? 4 : digits <= 19 ? 3 : 2;
+    }
+    setI64(out, row, kind);
+    setNull(out, row, 0);
+  }
+}
+
+/** Returns the address of the first member with exactly this key, or 0. */
+function memberOf(start: usize, end: usize, name: usize, nameEnd: usize, scratch: usize): usize {
+  for (let key = nextItem(start, end); key != 0; ) {
+    const keyEnd = endOfValue(key, end);
+    const value = valueAfter(keyEnd, end);
+    if (matchKey(key + 1, keyEnd - 1, name, nameEnd, false, scratch) == nameEnd) return value;
+    key = nextItem(endOfValue(value, end), end);
+  }
+  return 0;
+}
+
+/**
+ * Computes `json_extract_string`. Each step is {u32 key or 0, u32 key length, i32 element number or 0}. The texts that need
+ * more lenient parsing, or whose value needs normalizing, go to `rest`. Returns their count.
+ */
+export function extractJsonStrings(text: Vector, steps: usize, stepCount: u32, live: usize, target: usize, out: Vector, rest: Vector, rows: u32): u32 {
+  let top = target;
+  let count: u32 = 0;
+  for (let row: u32 = 0; row < rows; row++) {
+    setNoToken(out, row);
+    setNoToken(rest, row);
+    if (!isPresent(text, live, row)) continue;
+    const end = endAt(text, row);
+    let at = skipSpace(startAt(text, row), end);
+    if (isValidJson(at, end, top)) {
+      for (let step = steps; at != 0 && step < steps + 12 * stepCount; step += 12) {
+        const key = usize(load<u32>(step));
+        if (byteAt(at, end) == OPEN_ARRAY) at = elementOf(at, end, load<i32>(step, 8));
+        else at = byteAt(at, end) == OPEN_OBJECT && key != 0 ? memberOf(at, end, key, key + load<u32>(step, 4), top) : 0;
+      }
+      if (at == 0) continue;
+      const after = endOfValue(at, end);
+      if (byteAt(at, end) == QUOTE || byteAt(at, end) - 0x61 < 26 || skipDigits(at, end) == after) {
+        top = setValue(out, row, at, after, top);
+        continue;
+      }
+    }
+    setText(rest, row, startAt(text, row), end);
+    count++;
+  }
+  return count;
+}

@@ -1,0 +1,214 @@
+import { QueryError, refuseOnOldNodes } from "../../errors/query-error.js";
+import { ScalarError } from "../../errors/scalar-error.js";
+import { parseJsonPath } from "../../functions/scalar/json.js";
+import { countsMalformed } from "../../operators/conditions.js";
+import { expressionText } from "../../operators/expression-text.js";
+import { type Expression, type FieldExpression, innerName, withFields } from "../../plan.js";
+import { call, connected } from "../canonical.js";
+import { converted, type Operand, quoteOperand } from "../coerce.js";
+import type { Binder } from "../expressions/binder.js";
+import {
+  ELEMENT,
+  elementOf,
+  hasElement,
+  jsonOf,
+  leavesOf,
+  listOf,
+  MAX_PATH_KEYS,
+  memberOf,
+  parentName,
+  splitsOf,
+} from "../json-values.js";
+import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
+import type { SyntaxExpression, SyntaxNode, TextRange } from "../parsing/syntax.js";
+import type { Scope } from "../scope.js";
+import { definitionOf } from "../scope.js";
+import { holding, holdsOf } from "../text-values.js";
+
+type Bind = (binder: Binder, operands: readonly [Operand, Operand], range: TextRange) => Expression;
+
+/** Returns an operand that holds JSON. Throws a QueryError for any other type. */
+export function jsonOperand(binder: Binder, operand: Operand): Expression {
+  const { expression } = operand;
+  if (expression.type === "string") return expression;
+  // An element that has turned out to be a number in all rows is still a list of one value.
+  const [text] = expression.kind === "call" && expression.function === "cast" ? expression.arguments : [];
+  if (text?.kind === "call" && text.function === "json_text") return text;
+  const problem = `${quoteOperand(binder.context.sql, operand)} is ${TYPE_NAMES[expression.type]}, not a list or an object`;
+  throw binder.failure("type-mismatch", operand.start, problem);
+}
+
+const bindExtract: Bind = (binder, [operand, index]) => {
+  const { sql, aggregates } = binder.context;
+  const list = jsonOperand(binder, operand);
+  const element = elementOf(list, call("json_element", "string", listOf(list), converted(sql, index, "i64")));
+  const aggregate = list.kind === "aggregate" ? aggregates[list.index] : undefined;
+  const type = aggregate?.function.startsWith("list") === true ? aggregate.argument?.type : undefined;
+  return type === undefined || type === "string" ? element : call("cast", type, element);
+};
+
+const bindMember: Bind = (binder, [object, { expression: key, start }]) => {
+  const path = isLiteral(key) && key.type === "string" ? String(key.value ?? "") : "";
+  if (path !== "" && path.split(".").length <= MAX_PATH_KEYS) return memberOf(jsonOperand(binder, object), path);
+  throw binder.failure(
+    "not-supported",
+    start,
+    `a key must be a string constant of 1 to ${MAX_PATH_KEYS} names; write object ->> key`,
+  );
+};
+
+/** From this magnitude on, several integers convert to the same double. */
+const MIN_LONG = literalOf("f64", 2 ** 53);
+
+const bindContains: Bind = (binder, [list, operand], range) => {
+  const value = operand.expression;
+  const equals = (other: Expression): Expression =>
+    call("eq", "bool", other.type === "string" ? ELEMENT : call("cast", other.type, ELEMENT), other);
+  let test = equals(value);
+  if (value.type === "i64") {
+    const number = binder.compute("cast", "f64", [value], range);
+    const isShort = binder.compute("lt", "bool", [binder.compute("abs", "f64", [number], range), MIN_LONG], range);
+    test = connected("or", [equals(binder.asText(operand)), connected("and", [isShort, equals(number)])]);
+  } else if (value.type === "bool") test = equals(binder.asText(operand));
+  const found = hasElement(listOf(jsonOperand(binder, list)), test);
+  if (isLiteral(value) && !isNull(value)) return found;
+  return call("case", "bool", call("is_null", "bool", value), literalOf("bool", null), found);
+};
+
+/** The functions of two arguments. */
+export const LIST_BINDERS: ReadonlyMap<string, Bind> = new Map([
+  ["list_extract", bindExtract],
+  ["struct_extract", bindMember],
+  ["list_contains", bindContains],
+]);
+
+export function bindListValue(binder: Binder, node: SyntaxNode<"call">, scope: Scope): Expression {
+  refuseOnOldNodes(binder.context, node.start);
+  const items = node.call.arguments.map((argument) => {
+    const operand = binder.operand(argument, scope);
+    const isTime = operand.expression.type === "timestamp" || operand.expression.type === "interval";
+    const item = isTime ? binder.asText(operand) : operand.expression;
+    if (isLiteral(item)) return item.type === "i64" ? String(item.value) : JSON.stringify(item.value);
+    throw binder.failure(
+      "not-supported",
+      argument.start,
+      "a list in brackets takes only plain constants; for columns, write x IN (a, b) or UNION ALL",
+    );
+  });
+  return holding(listOf(literalOf("string", `[${items.join()}]`)), "lists");
+}
+
+/**
+ * Binds `any_element(column, condition)`, to which a search compiles its field tests. For an array, it tests each element at
+ * any depth in place of the column. For any other value, it is the condition itself.
+ */
+export function bindAnyElement(binder: Binder, node: SyntaxNode<"call">, scope: Scope): Expression {
+  const [element, condition, extra] = node.call.arguments;
+  if (element?.kind !== "name" || condition === undefined || extra !== undefined || scope.element !== undefined) {
+    throw binder.failure(
+      "type-mismatch",
+      node.start,
+      "any_element() takes a column and a condition on it, and cannot be nested",
+    );
+  }
+  const column = binder.bind(element, scope);
+  const test = (list: Expression): Expression => hasElement(list, binder.predicate(condition, { ...scope, element }));
+  const json = jsonOf(column);
+  if (json?.kind === "call" && json.function === "json_member") return test({ ...json, function: "json_leaves" });
+  // A key that holds an object in some records can hold an array of them in others.
+  const inArrays = splitsOf(element.name).flatMap(([name, path]) => {
+    const { fields } = binder.context;
+    const parent = element.qualifier === null ? fields.get(parentName(name)) : undefined;
+    if (parent === undefined || (fields.get(name) ?? parent).type !== "string") return [];
+    // The inner call rejects an object at its first byte.
+    return test(leavesOf(leavesOf(definitionOf(parent)), path));
+  });
+  const field = binder.context.fields.get(element.name);
+  const isSupplied = field?.isHidden === true && field.definition !== undefined && json === undefined;
+  if (column.type !== "string" || isSupplied) return connected("or", [binder.predicate(condition, scope), ...inArrays]);
+  const leaves = leavesOf(column);
+  const tests = [test(leaves), ...inArrays];
+  try {
+    const [own, isScalar] = [binder.predicate(condition, scope), call("is_null", "bool", leaves)];
+    // An array among numbers is not a malformed number.
+    const unlessArray = (value: FieldExpression): Expression =>
+      expressionText(value) === expressionText(column)
+        ? call("case", "string", isScalar, value, literalOf("string", null))
+        : value;
+    tests.push(connected("and", [countsMalformed(own) ? withFields(own, unlessArray) : own, isScalar]));
+  } catch (error) {
+    // A column of arrays is text, which cannot be compared with a number as its elements can.
+    const isMismatch = error instanceof QueryError && error.code === "type-mismatch";
+    if (!isMismatch || binder.context.elementTypes?.isFlat(column) === true) throw error;
+    return test(leavesOf(listOf(column)));
+  }
+  return connected("or", tests);
+}
+
+/** Returns the names that a comparison tests. */
+function testedNames(node: SyntaxExpression): readonly SyntaxNode<"name">[] {
+  const isTest = "pattern" in node || node.kind === "in" || node.kind === "between" || node.kind === "in-query";
+  const operands = isTest
+    ? [node.operand]
+    : node.kind === "binary" && /[<=>]/.test(node.operator)
+      ? [node.left, node.right]
+      : [];
+  return operands.filter((operand) => operand.kind === "name");
+}
+
+/** A comparison of a name that has several values in a row is true if it holds for any. Returns undefined for anything else. */
+export function bindTestOfSeveral(binder: Binder, node: SyntaxExpression, scope: Scope): Expression | undefined {
+  for (const element of scope.element === undefined ? testedNames(node) : []) {
+    const field = binder.context.fields.get(element.name);
+    if (field === undefined ? !element.name.includes(".") : field.holds !== "several") continue;
+    const column = binder.bind(element, scope);
+    if (holdsOf(column) === "several")
+      return hasElement(leavesOf(listOf(column)), binder.predicate(node, { ...scope, element }));
+  }
+  return undefined;
+}
+
+/**
+ * Returns the arguments of `json_extract` or `json_extract_string` with a number as a path. Constant paths in a chain such as
+ * `a -> 'b' ->> 0` are joined, so that the text is parsed once.
+ */
+export function jsonPathOperands(binder: Binder, json: Expression, operand: Operand): readonly Expression[] {
+  let path = operand.expression;
+  if (path.type === "i64") {
+    refuseOnOldNodes(binder.context, operand.start);
+    const parts = [literalOf("string", "$["), binder.asText(operand), literalOf("string", "]")];
+    path = parts.reduce((left, right) => binder.compute("join", "string", [left, right], operand));
+  } else path = converted(binder.context.sql, operand, "string");
+  try {
+    if (isLiteral(path) && typeof path.value === "string") parseJsonPath(path.value);
+  } catch (error) {
+    if (!(error instanceof ScalarError)) throw error;
+    throw binder.failure("bad-literal", operand.start, error.message);
+  }
+  const [inner, innerPath] = json.kind === "call" && json.function === "json_extract" ? json.arguments : [];
+  const [first, second] = [innerPath && stepsText(innerPath), stepsText(path)];
+  return inner && first && second ? [inner, literalOf("string", `$${first}${second}`)] : [json, path];
+}
+
+/** Returns a constant path as a JSONPath without its `$`, if it can be written as one. */
+function stepsText(path: Expression): string | undefined {
+  if (!isLiteral(path) || typeof path.value !== "string") return undefined;
+  return path.value.startsWith("$")
+    ? path.value.slice(1)
+    : /^[^"/][^"]*$/.test(path.value)
+      ? `."${path.value}"`
+      : undefined;
+}
+
+/** The name of the hidden column that has the elements of an `unnest` in a select list. */
+export const unnestedName = ({ start }: TextRange): string => innerName(`unnest ${start}`);
+
+export function bindUnnested(binder: Binder, node: SyntaxNode<"call">, scope: Scope): Expression {
+  const column = binder.context.fields.get(unnestedName(node));
+  if (column !== undefined) return definitionOf(column);
+  throw binder.failure(
+    "not-supported",
+    node.start,
+    `unnest() is not allowed in ${scope.clause}; write list_contains(list, value), or FROM logs, unnest(list) AS t(element)`,
+  );
+}

@@ -1,0 +1,117 @@
+/** Turns an EXISTS that refers to the enclosing query into a join. */
+
+import { QueryError, refuseOnOldNodes } from "../../errors/query-error.js";
+import { innerName } from "../../plan.js";
+import { isLiteral, literalOf } from "../literals.js";
+import type { SyntaxJoin, SyntaxNode, SyntaxQuery, SyntaxSelect, SyntaxSource } from "../parsing/syntax.js";
+import { FieldNames } from "../scope.js";
+import type { StatementContext } from "../selects/bind-select.js";
+import type { Relation } from "../selects/relation.js";
+import { isAggregated } from "../tree/expression-facts.js";
+import { groupKeysOf, partsOf, sortedExpressions } from "../tree/walk.js";
+import { bindJoin, type JoinedTable } from "./bind-join.js";
+import { bindCondition, conjuncts, sideOf } from "./join-condition.js";
+import { joinedWithKeys } from "./semi-join.js";
+
+/** The name of a hidden column that is NULL unless the subquery has a row. */
+export const existsName = ({ id }: SyntaxQuery): string => innerName(`exists ${id}`);
+
+/** Resolves the source of a subquery. */
+export interface InnerSources {
+  relation(source: SyntaxSource): Relation;
+  table(source: SyntaxJoin["right"]): JoinedTable;
+}
+
+/** Returns the join of `left` with the source of a subquery, if that only filters one table, and uses names of `left` for it. */
+function joinOf(
+  left: SyntaxSource,
+  outer: Relation,
+  query: SyntaxQuery,
+  sources: InnerSources,
+): SyntaxJoin | undefined {
+  if (query.kind !== "select" || query.source.kind === "join" || query.items.some(isAggregated)) return undefined;
+  const { source, where, having, qualify, limit, offset, items, start } = query;
+  if (having !== null || qualify !== null || limit === 0 || offset > 0) return undefined;
+  const has = (qualifiers: readonly string[], name: string): boolean =>
+    qualifiers.some((own) => own.toLowerCase() === name.toLowerCase());
+  // An alias hides the name `logs`.
+  const qualifiers = source.qualifiers.slice(-1);
+  const isOuter = ({ qualifier, name }: SyntaxNode<"name">): boolean => {
+    if (qualifier !== null) return !has(qualifiers, qualifier) && has(left.qualifiers, qualifier);
+    if (
+      new FieldNames(outer.columns).get(name) === undefined ||
+      has(
+        items.flatMap(({ alias }) => alias ?? []),
+        name,
+      )
+    )
+      return false;
+    const inner = new FieldNames(sources.relation(source).columns);
+    // Logs may have a key that no sample shows.
+    return source.kind !== "logs" && (inner.get(name) ?? inner.synonym(name)) === undefined;
+  };
+  if (!partsOf([where], (part) => "id" in part).some((part) => part.kind === "name" && isOuter(part))) return undefined;
+  return {
+    kind: "join",
+    left,
+    right: { ...source, qualifiers },
+    keeps: "left",
+    on: where,
+    using: [],
+    qualifiers: [],
+    isCorrelated: true,
+    start,
+  };
+}
+
+/** Adds the column {@link existsName} for each correlated EXISTS of a SELECT. Throws a QueryError. */
+export function withCorrelatedExists(
+  statement: StatementContext,
+  select: SyntaxSelect,
+  source: Relation,
+  sources: InnerSources,
+): Relation {
+  const roots = [
+    select.where,
+    ...select.items.map(({ expression }) => expression),
+    ...groupKeysOf(select),
+    ...sortedExpressions(select.orderBy),
+  ];
+  let left = source;
+  for (const node of partsOf(roots, (part) => "id" in part)) {
+    const join = node.kind === "exists" ? joinOf(select.source, left, node.query, sources) : undefined;
+    if (join === undefined || node.kind !== "exists") continue;
+    refuseOnOldNodes(statement, node.start);
+    const name = existsName(node.query);
+    const required = conjuncts(select.where).find((part) => (part.kind === "not" ? part.operand : part) === node);
+    if (required !== undefined) {
+      const kind = required === node ? ({ filter: "semi", keeps: "matches" } as const) : ({ filter: "anti" } as const);
+      const kept = bindJoin(statement, { ...join, ...kind }, left, sources.table(join.right));
+      const definition = literalOf("bool", required === node || null);
+      left = { ...kept, columns: [...kept.columns, { name, type: "bool", definition, isHidden: true }] };
+      continue;
+    }
+    const right = sources.relation(join.right);
+    const condition = bindCondition(statement, join, left, right);
+    if (right.areColumnsOpen || left.areColumnsOpen) {
+      left = {
+        ...left,
+        columns: [...left.columns, { name, type: "bool", definition: literalOf("bool", null), isHidden: true }],
+      };
+    } else if (
+      condition.keys.length > 0 &&
+      condition.others.every((other) => isLiteral(other) || sideOf(other) !== undefined)
+    ) {
+      left = joinedWithKeys({ ...join, right: { ...join.right, qualifiers: [] } }, left, right, condition, [name]);
+    } else {
+      const problem = "here, EXISTS can compare the enclosing query's columns only with =";
+      throw new QueryError(
+        "not-supported",
+        statement.sql,
+        node.start,
+        `${problem}; make it a condition of WHERE, joined by AND`,
+      );
+    }
+  }
+  return left;
+}
