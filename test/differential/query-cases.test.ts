@@ -74,6 +74,7 @@ const KNOWN: ReadonlyMap<string, string> = new Map([
     "count_if counts the rows that match a condition, and if() chooses by one.",
     "count_if of nothing but NULLs is NULL there",
   ],
+  ["A key that is the same for a whole file leaves the filtered rows as they are.", "_file is ours"],
   ["Unparsed lines.", "unparsed() is ours"],
   ["Unparsed lines are filtered, grouped and counted like others.", "unparsed() is ours"],
 ]);

@@ -248,3 +248,9 @@ status | hits | sent | mean
 500 | 1 | 9007199254740993 | 9007199254740992
 200 | 3 | 5000 | 1666.6666666666667
 404 | 2 | 642 | 321
+
+-- A key that is the same for a whole file leaves the filtered rows as they are.
+SELECT sha256(_file) = '' AS is_empty, sum(bytes) AS sent WHERE status = 404 GROUP BY 1
+----
+is_empty | sent
+false | 642
