@@ -17,6 +17,12 @@ export interface Finding {
   readonly position: number;
 }
 
+/** The finding for a value inside an array, which no format lists. */
+export const ELEMENT_MISFIT: Finding = { field: "an array", tokenClass: 0, position: 0 };
+
+export const hasElementMisfit = (findings: readonly Finding[]): boolean =>
+  findings.some(({ tokenClass }) => tokenClass === ELEMENT_MISFIT.tokenClass);
+
 /** In a scan of several FROM clauses, `field` starts with the clause and this separator. */
 const AFTER_CLAUSE = "\u0000\u0000";
 

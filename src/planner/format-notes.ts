@@ -87,6 +87,9 @@ function dialectNotes(state: NotedState, facts: QueryFacts, nameOf: NotedFiles["
   const reversed =
     "timestamps are instants, so AT TIME ZONE 'UTC' reverses the next conversion; remove it to get local time.";
   return [
+    ...(facts.measuresListAggregate
+      ? [noteOf("array-as-text", "len(list(…)) counts characters. To count the elements, use array_length().")]
+      : []),
     ...(facts.convertsFromUtc ? [noteOf("zone-reversed", reversed)] : []),
     ...[...new Set(facts.measuredAsText)].flatMap((column) =>
       listed(

@@ -10,17 +10,19 @@ import { canonicalJson } from "../base/canonical-json.js";
 import { definedOnly } from "../base/defined-only.js";
 import type { NodeId } from "../base/ids.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
-import { encodeWithin } from "../cluster/job/result-codec.js";
+import { encodeResult, encodeWithin } from "../cluster/job/result-codec.js";
 import type { View } from "../cluster/member.js";
-import { indexNeedlesOf, showsAllColumns } from "../engine/front/sql.js";
+import { indexNeedlesOf, MISFIT_PART, showsAllColumns } from "../engine/front/sql.js";
 import { fromClausesOf, type QueryPlan } from "../engine/plan.js";
 import { type FailedHolder, mayDropHolders, withoutHolders } from "../job/dropped-holders.js";
 import { covers, type Extent } from "../job/extent.js";
 import type { Finding } from "../job/findings.js";
+import { hasElementMisfit } from "../job/findings.js";
 import { allFilesOf, type Manifest, SEMANTICS_VERSION } from "../job/manifest.js";
 import { queryErrorOf } from "../job/query-error-details.js";
 import { listedExtentOf } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
+import { NO_COUNTERS } from "../job/result.js";
 import {
   computes,
   disagreements,
@@ -95,6 +97,13 @@ export class SourcePlanner implements Planner {
   }
 
   widen(manifest: Manifest, findings: readonly Finding[]): Manifest | PlanRefusal | undefined {
+    if (hasElementMisfit(findings)) {
+      const answer = Buffer.from(encodeResult({ columns: [], rows: [], counters: NO_COUNTERS })).toString();
+      return restart({
+        ...manifest,
+        parts: [...(manifest.parts ?? []), { id: MISFIT_PART, answer, counters: NO_COUNTERS }],
+      });
+    }
     const formats = widenFormats(stateOf(manifest), fromClausesOf(this.queryPlanOf(manifest)), findings);
     return formats && restart(withFormats(manifest, formats));
   }

@@ -35,7 +35,7 @@ export { checkCondition, parseStatement } from "../sql/parsing/parse-query.js";
 export type { SyntaxExpression, SyntaxItem, SyntaxQuery, SyntaxSource } from "../sql/parsing/syntax.js";
 export { tokenize } from "../sql/parsing/tokens.js";
 export { type FieldName, FieldNames } from "../sql/scope.js";
-export { infersTypes } from "../sql/selects/element-types.js";
+export { assumesTypes, infersTypes, MISFIT_PART } from "../sql/selects/element-types.js";
 export { textLookup } from "../sql/text-lookup.js";
 export {
   type Edit,

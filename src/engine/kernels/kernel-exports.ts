@@ -326,8 +326,9 @@ export interface KernelExports {
   jsonLists(text: number, live: number, target: number, out: number, rows: number): void;
   jsonLengths(text: number, live: number, target: number, out: number, rows: number): void;
   jsonElements(lists: number, numbers: number, live: number, out: number, rows: number): void;
-  jsonMembers(text: number, path: number, pathLength: number, flattens: number, live: number, target: number, out: number, rows: number): void;
+  jsonMembers(text: number, valid: number, path: number, pathLength: number, flattens: number, live: number, target: number, out: number, rows: number): void;
   jsonTexts(json: number, live: number, target: number, out: number, rows: number): void;
   jsonKinds(json: number, live: number, out: number, rows: number): void;
+  checkJsonKinds(json: number, kinds: number, lowest: number, highest: number, live: number, out: number, rows: number): number;
   extractJsonStrings(text: number, steps: number, stepCount: number, live: number, target: number, out: number, rest: number, rows: number): number;
 }

@@ -16,7 +16,7 @@ import { bindJoin, type JoinedTable, namedColumns, startOf, startOfGroups } from
 import { existsName, withCorrelatedExists } from "./joins/correlated-exists.js";
 import { withOwnQualifiers, withPrecedence } from "./joins/join-columns.js";
 import { foundValueName, semiJoinRelation } from "./joins/semi-join.js";
-import { functionColumns, unnestJoin, withSelectedUnnests } from "./joins/unnest-relation.js";
+import { functionTable, unnestJoin, withSelectedUnnests } from "./joins/unnest-relation.js";
 import { literalOf } from "./literals.js";
 import type { SyntaxStatement } from "./parsing/parse-query.js";
 import type {
@@ -34,12 +34,11 @@ import type {
 import type { FieldName, JoinedList, OuterScope, Subqueries, SubqueryValues } from "./scope.js";
 import { definitionOf } from "./scope.js";
 import { RowKeys, rowPlans } from "./selects/bind-rows.js";
-import { bindSelect, rowBinder, type StatementContext } from "./selects/bind-select.js";
-import { bindSeries } from "./selects/bind-series.js";
+import { bindSelect, type StatementContext } from "./selects/bind-select.js";
 import { commonColumns } from "./selects/common-column.js";
 import { constantOf, withoutWideIntegers } from "./selects/constant-of.js";
 import { withoutDistinctOn } from "./selects/distinct-on.js";
-import { NeedsScan, ScannedTypes } from "./selects/element-types.js";
+import { MISFIT_PART, NeedsScan, type Scan, ScannedTypes } from "./selects/element-types.js";
 import { allOf, markedColumns, setOperationSelects } from "./selects/intersect-except.js";
 import { type BoundQuery, logsRelation, queryRelation, type Relation } from "./selects/relation.js";
 import { shownFields } from "./selects/select-items.js";
@@ -75,6 +74,8 @@ export class QueryBinder implements Subqueries {
   #longLists: Set<SyntaxNode<"in-query">> | undefined;
   /** The plan of the first subquery that has not run yet. */
   pending: QueryPlan | undefined;
+  /** Whether the type of some elements comes from a sample alone. */
+  hasAssumed = false;
 
   constructor(sql: string, statement: SyntaxStatement, options: CompileOptions) {
     this.#sql = sql;
@@ -197,8 +198,10 @@ export class QueryBinder implements Subqueries {
     bind: (context: StatementContext) => Bound,
   ): Bound {
     const { parts } = this.#options;
-    const scan = (plan: QueryPlan & { readonly part: number }): readonly Row[] => {
-      if (parts?.has(plan.part) === false) throw new NeedsScan(this.pending ?? plan);
+    const scan: Scan = (plan, isOptional) => {
+      const isMissing = parts?.has(plan.part) === false;
+      if (isMissing && (!isOptional || parts.has(MISFIT_PART))) throw new NeedsScan(this.pending ?? plan);
+      this.hasAssumed ||= isMissing;
       return [...(parts?.get(plan.part)?.rows ?? [])];
     };
     const elementTypes = new ScannedTypes(rows, `${name} ${this.#sql}`, scan, showsRecords);
@@ -276,27 +279,8 @@ export class QueryBinder implements Subqueries {
     return { relation: this.#tableOf(constants, []), rows: constants.rows };
   }
 
-  /** Resolves a function that reads no other table. */
   #functionOf(source: SyntaxFunction): JoinedTable {
-    const oneRow = this.#tableOf({ columns: [], rows: [[]] }, []);
-    if (source.name === "unnest") {
-      const { qualifiers, start } = source;
-      const join = {
-        kind: "join",
-        left: { ...source, qualifiers: [] },
-        right: source,
-        keeps: "matches",
-        on: null,
-        using: [],
-        qualifiers,
-        start,
-      } as const;
-      return { relation: unnestJoin(this.#context, join, source, oneRow) };
-    }
-    const series = bindSeries(rowBinder(this.#context, source, oneRow), source);
-    const columns = functionColumns(this.#sql, source, [{ type: series.type }]);
-    const rows = series.values.map((value) => columns.map(() => value));
-    return { relation: this.#tableOf({ columns, rows }, []), rows };
+    return functionTable(this.#context, source, (columns, rows) => this.#tableOf({ columns, rows }, []));
   }
 
   #isLog(from: string | null): boolean {

@@ -13,7 +13,8 @@ import { QueryBinder } from "./bind-query.js";
 import type { CompileOptions } from "./compile-options.js";
 import { withJoinedScans } from "./joins/bind-join.js";
 import { parseStatement } from "./parsing/parse-query.js";
-import { NeedsScan } from "./selects/element-types.js";
+import type { SyntaxQuery } from "./parsing/syntax.js";
+import { checksAssumptions, MISFIT_PART, NeedsScan } from "./selects/element-types.js";
 import { withTimeDisplay } from "./time-forms.js";
 import { withSource } from "./tree/edit-query.js";
 
@@ -26,11 +27,17 @@ export function compileQuery(sql: string, options: CompileOptions): QueryPlan {
   const { query, newSyntaxAt } = statement;
   if (newSyntaxAt !== undefined) refuseOnOldNodes({ sql, isForOldNodes: options.isForOldNodes === true }, newSyntaxAt);
   const binder = new QueryBinder(sql, statement, options);
+  const plan = withJoinedScans(sql, nextPlan(binder, query));
+  if (!binder.hasAssumed || checksAssumptions(plan)) return plan;
+  return compileQuery(sql, { ...options, parts: new Map(options.parts).set(MISFIT_PART, { rows: [] }) });
+}
+
+function nextPlan(binder: QueryBinder, query: SyntaxQuery): QueryPlan {
   try {
     const { plan, columns } = binder.bind(query);
-    return withJoinedScans(sql, binder.pending ?? withTimeDisplay(plan, columns, binder.zone));
+    return binder.pending ?? withTimeDisplay(plan, columns, binder.zone);
   } catch (error) {
-    if (error instanceof NeedsScan) return withJoinedScans(sql, error.plan);
+    if (error instanceof NeedsScan) return error.plan;
     throw error;
   }
 }

@@ -8,9 +8,16 @@ import type { NodeId } from "../../base/ids.js";
 import type { PlanRefusal } from "../../cluster/job/job-events.js";
 import type { UnparsedLine } from "../../engine/front/execution.js";
 import { directiveOf, hasUnlistedKeys, isInferred, mayWiden } from "../../engine/front/formats.js";
-import { fieldsOfMap, indexNeedlesOf, QueryError, showsAllColumns } from "../../engine/front/sql.js";
+import {
+  assumesTypes,
+  fieldsOfMap,
+  indexNeedlesOf,
+  MISFIT_PART,
+  QueryError,
+  showsAllColumns,
+} from "../../engine/front/sql.js";
 import { fromClausesOf, type QueryPlan, type UserCode } from "../../engine/plan.js";
-import { type Finding, malformedNotes } from "../../job/findings.js";
+import { type Finding, hasElementMisfit, malformedNotes } from "../../job/findings.js";
 import { combineScans, type Manifest, manifestDigest, SEMANTICS_VERSION } from "../../job/manifest.js";
 import type { IndexNeedles } from "../../job/needles.js";
 import { distinctNotes, limitSimilarNotes, type Note, noteOf } from "../../job/note.js";
@@ -160,6 +167,7 @@ export class LocalPlanner implements Planner {
 
   /** Whether the scan may find values that change the type of a column it reads. */
   mayWiden(request: LocalRequest): boolean {
+    if (this.#state.results.size > 0 && assumesTypes(this.compile(request))) return true;
     if (hasDeclaredColumns(this.#state.request)) return false;
     const names = fieldsOfMap(this.compile(request).map);
     return [...new Set(this.formats)].some((format) => mayWiden(format, names));
@@ -167,6 +175,11 @@ export class LocalPlanner implements Planner {
 
   /** Widens the types that the last scan found too narrow. Returns false if none changes. */
   takeOver(findings: readonly Finding[]): boolean {
+    if (hasElementMisfit(findings)) {
+      this.#state = { ...this.#state, results: new Map(this.#state.results).set(MISFIT_PART, { rows: [] }) };
+      this.#stage = undefined;
+      return true;
+    }
     const clauses = this.#stage === undefined ? [null] : fromClausesOf(this.#stage.plan);
     return this.#setFormats(widenFormats(this.#state, clauses, findings) ?? this.formats);
   }

@@ -37,6 +37,41 @@ export const NESTED_VALUES: readonly Scenario[] = [
     onStdin: true,
   },
   {
+    name: "a late second value makes a name a list",
+    files: {
+      "a.json": jsonLines({ id: 1, to: [{ k: "a" }] }).repeat(99) + jsonLines({ id: 2, to: [{ k: "a" }, { k: "b" }] }),
+    },
+    sql: "SELECT count(*) AS n FROM '@/*' WHERE to.k = 'b'",
+    rows: [{ n: 1 }],
+  },
+  {
+    name: "a late word makes the elements of all rows text",
+    files: { "a.json": jsonLines({ list: [1] }).repeat(99) + jsonLines({ list: ["x"] }) },
+    sql: "SELECT list[1] AS n FROM '@/*' LIMIT 1",
+    rows: [{ n: "1" }],
+  },
+  {
+    name: "len of the list aggregate has a note",
+    files,
+    sql: "SELECT len(list(id)) AS n FROM '@/*'",
+    rows: [{ n: 5 }],
+    stderr: /use array_length/,
+  },
+  {
+    name: "the hint for a joined column names it",
+    files: { ...files, "b.csv": "id;budget\n1;1250,5\n2;20,25\n" },
+    sql: "SELECT sum(budget) FROM '@/a.json' JOIN '@/b.csv' USING (id)",
+    code: 2,
+    stderr: /replace\(budget,/,
+  },
+  {
+    name: "too many combinations of elements are refused",
+    files: LONG,
+    sql: "SELECT count(*) FROM '@/*', unnest(list) a, unnest(list) b, unnest(list) c, unnest(list) d, unnest(list) e, unnest(list) f, unnest(list) g, unnest(list) h, unnest(list) i",
+    code: 2,
+    stderr: /at most 8 lists/,
+  },
+  {
     name: "long IDs in arrays stay exact",
     files: { "a.json": '{"ids":[9007199254740993,9007199254740992]}\n' },
     sql: "SELECT ids[1] - ids[2] AS n, list_contains(ids, 9007199254740994) AS has FROM '@/*'",

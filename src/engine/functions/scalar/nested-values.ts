@@ -85,6 +85,12 @@ const HAS_ELEMENT: ScalarFunction = {
     list === null ? null : itemsOf(String(list)).some((item) => test?.([textOfJson(item), ...others]) === true),
 };
 
+/** NULL unless the value's kind is in a range. A scan reports those, so the call must not count as one that cannot fail. */
+const CHECKED = strictFunction("json_checked", ["string", "i64", "i64"], "string", (json, lowest, highest) => {
+  const kind = kindOf(String(json)) ?? 0n;
+  return kind >= BigInt(lowest) && kind <= BigInt(highest) ? json : null;
+});
+
 export const NESTED_VALUES: readonly ScalarFunction[] = [
   stringFunction("json_list", "string", asList),
   stringFunction("json_text", "string", textOfJson),
@@ -95,4 +101,6 @@ export const NESTED_VALUES: readonly ScalarFunction[] = [
   pathFunction("json_leaves"),
   pathFunction("json_member"),
   HAS_ELEMENT,
-].map(inKernels);
+]
+  .map(inKernels)
+  .concat(CHECKED);

@@ -1,5 +1,6 @@
 /** Validates JSON (RFC 8259, with Python's NaN and Infinity), and moves through text that is known to be valid. */
 
+import { bitsOfEither } from "./bytes";
 import { endOfArray, endOfString } from "./record-values";
 
 export const QUOTE: u32 = 0x22;
@@ -11,17 +12,19 @@ export const OPEN_OBJECT: u32 = 0x7b;
 /** Returns 0 at the end. */
 @inline
 export function byteAt(at: usize, end: usize): u32 {
-  return select<u32>(load<u8>(at), 0, at < end);
+  return at < end ? load<u8>(at) : 0;
 }
 
 @inline
 export function skipSpace(start: usize, end: usize): usize {
+  if (load<u8>(start) > 0x20) return start;
   let at = start;
   // The mask has the bits of tab, line feed, carriage return and space.
   while (load<u8>(at) <= 0x20 && at < end && ((u64(0x100002600) >> u64(load<u8>(at))) & 1) != 0) at++;
   return at;
 }
 
+@inline
 export function skipDigits(start: usize, end: usize): usize {
   let at = start;
   while (byteAt(at, end) - 0x30 < 10) at++;
@@ -46,11 +49,22 @@ const STOPS = memory.data<u8>([0x22, 0x5c, 0x20]);
 /** `start` follows an opening quote. Returns the address after a valid string, or 0. */
 @inline
 function takeString(start: usize, end: usize): usize {
+  const stop = start + usize(ctz(stopsAt(start) | 0x10000));
+  return stop < end && u32(load<u8>(stop)) == QUOTE ? stop + 1 : takeLongString(stop, end);
+}
+
+/** Returns a bit for each quote, backslash or control character among 16 bytes. */
+@inline
+function stopsAt(at: usize): u32 {
+  const bytes = v128.load(at);
+  const marks = v128.or(i8x16.eq(bytes, v128.load_splat<u8>(STOPS)), i8x16.eq(bytes, v128.load_splat<u8>(STOPS, 1)));
+  return i8x16.bitmask(v128.or(marks, i8x16.lt_u(bytes, v128.load_splat<u8>(STOPS, 2))));
+}
+
+function takeLongString(start: usize, end: usize): usize {
   let at = start;
   while (at < end) {
-    const bytes = v128.load(at);
-    const marks = v128.or(i8x16.eq(bytes, v128.load_splat<u8>(STOPS)), i8x16.eq(bytes, v128.load_splat<u8>(STOPS, 1)));
-    const hits = i8x16.bitmask(v128.or(marks, i8x16.lt_u(bytes, v128.load_splat<u8>(STOPS, 2))));
+    const hits = stopsAt(at);
     at += usize(ctz(hits | 0x10000));
     if (hits == 0) continue;
     if (byteAt(at, end) == QUOTE) return at + 1;
@@ -72,7 +86,14 @@ function takeEscape(at: usize, end: usize): usize {
 }
 
 /** Returns the address after a number, `true`, `null`, `false`, `NaN` or `Infinity`, or 0. */
+@inline
 function takeBare(start: usize, end: usize): usize {
+  const after = skipDigits(start, end);
+  const next = byteAt(after, end);
+  return byteAt(start, end) - 0x31 < 9 && next != 0x2e && (next | 0x20) != 0x65 ? after : takeOtherBare(start, end);
+}
+
+function takeOtherBare(start: usize, end: usize): usize {
   const word = load<u32>(start);
   const unsigned = start + usize(load<u8>(start) == 0x2d);
   let after: usize;
@@ -115,9 +136,13 @@ export function isValidJson(start: usize, end: usize, stack: usize): bool {
 }
 
 /** Returns the address after the value that starts at `start`. */
+@inline
 export function endOfValue(start: usize, end: usize): usize {
   const byte = u32(load<u8>(start));
-  if (byte == QUOTE) return min(endOfString(start + 1, end) + 1, end);
+  if (byte == QUOTE) {
+    const mark = start + 1 + usize(ctz(bitsOfEither(start + 1, v128.load_splat<u8>(STOPS), v128.load_splat<u8>(STOPS, 1))));
+    return min((u32(load<u8>(mark)) == QUOTE ? mark : endOfString(start + 1, end)) + 1, end);
+  }
   const after = (byte | 0x20) == OPEN_OBJECT ? endOfArray(start, end) : takeBare(start, end);
   return after == 0 ? end : after;
 }

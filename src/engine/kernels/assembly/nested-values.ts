@@ -3,10 +3,11 @@
  * the rows that are not live. `target` must hold the strings and 4 bytes per row; for `jsonLists`, six times the strings.
  */
 
-import { copyRun } from "./bytes";
+import { bitsOf, copyRun } from "./bytes";
 import { byteAt, CLOSE_ARRAY, COMMA, endOfValue, isValidJson, nextItem, OPEN_ARRAY, OPEN_OBJECT, QUOTE, skipDigits, skipSpace, takeNumber, valueAfter } from "./json-syntax";
+import { BRACKETS, prefixXor, STRING_ENDS } from "./record-values";
 import { unescapeJson } from "./values";
-import { i64At, isNull, setI64, setNoToken, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
+import { i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 @inline
 function isPresent(text: Vector, live: usize, row: u32): bool {
@@ -25,8 +26,13 @@ function endAt(text: Vector, row: u32): usize {
 
 @inline
 function setText(out: Vector, row: u32, start: usize, end: usize): void {
-  setI64(out, row, spanOf(start, u32(end - start)));
-  setNull(out, row, 0);
+  store<u64>(out.values + (row << 3), spanOf(start, u32(end - start)));
+  store<u8>(out.nulls + row, 0);
+}
+
+function setAllNull(out: Vector, rows: u32): void {
+  for (let row: u32 = 0, values = out.values; row < rows; row += 2) v128.store(values + (row << 3), i8x16.splat(0));
+  for (let row: u32 = 0, nulls = out.nulls; row < rows; row += 16) v128.store(nulls + row, i8x16.splat(1));
 }
 
 /** Whether a valid value is `null`, `NaN` or `Infinity`. */
@@ -38,8 +44,8 @@ function isNullValue(at: usize): bool {
 /** Computes `json_list`. */
 export function jsonLists(text: Vector, live: usize, target: usize, out: Vector, rows: u32): void {
   let top = target;
+  setAllNull(out, rows);
   for (let row: u32 = 0; row < rows; row++) {
-    setNoToken(out, row);
     if (!isPresent(text, live, row)) continue;
     const start = startAt(text, row);
     const end = endAt(text, row);
@@ -57,6 +63,7 @@ export function jsonLists(text: Vector, live: usize, target: usize, out: Vector,
   }
 }
 
+@inline
 function append(top: usize, start: usize, end: usize): usize {
   copyRun(top, start, u32(end - start));
   return top + (end - start);
@@ -89,8 +96,8 @@ function lengthOf(start: usize, end: usize): i64 {
 
 /** Computes `json_array_length`. */
 export function jsonLengths(text: Vector, live: usize, target: usize, out: Vector, rows: u32): void {
+  setAllNull(out, rows);
   for (let row: u32 = 0; row < rows; row++) {
-    setNoToken(out, row);
     if (!isPresent(text, live, row)) continue;
     const start = startAt(text, row);
     const end = endAt(text, row);
@@ -109,8 +116,8 @@ function elementOf(start: usize, end: usize, number: i64): usize {
 
 /** Computes `json_element`. */
 export function jsonElements(lists: Vector, numbers: Vector, live: usize, out: Vector, rows: u32): void {
+  setAllNull(out, rows);
   for (let row: u32 = 0; row < rows; row++) {
-    setNoToken(out, row);
     if (!isPresent(lists, live, row) || isNull(numbers, row) != 0) continue;
     const at = elementOf(startAt(lists, row), endAt(lists, row), i64At(numbers, row));
     if (at != 0) setText(out, row, at, endOfValue(at, endAt(lists, row)));
@@ -141,40 +148,97 @@ function collect(start: usize, end: usize, path: usize, pathEnd: usize, flattens
       for (; key != 0; key = nextItem(at, end)) {
         const keyEnd = endOfValue(key, end);
         const value = valueAfter(keyEnd, end);
-        const rest = matchKey(key + 1, keyEnd - 1, path, pathEnd, true, top);
+        const mayMatch = ((load<u8>(key, 1) ^ load<u8>(path)) & ~0x20) == 0 || load<u8>(key, 1) == 0x5c || keyEnd == key + 2;
+        const rest = mayMatch ? matchKey(key + 1, keyEnd - 1, path, pathEnd, true, top) : 0;
         at = endOfValue(value, end);
-        if (rest == pathEnd || (rest != 0 && load<u8>(rest) == 0x2e)) top = collect(value, at, rest + 1, pathEnd, flattens, top);
+        if (rest == pathEnd && u32(load<u8>(value)) != OPEN_ARRAY) top = appendValue(top, value, at);
+        else if (rest == pathEnd || (rest != 0 && load<u8>(rest) == 0x2e)) top = collect(value, at, rest + 1, pathEnd, flattens, top);
       }
       at = skipSpace(at, end) + 1;
     } else {
       const after = endOfValue(at, end);
-      if (isLeaf && !isNullValue(at)) {
-        store<u8>(top, COMMA);
-        top = append(top + 1, at, after);
-        collected++;
-      }
+      if (isLeaf) top = appendValue(top, at, after);
       at = after;
     }
   }
   return top;
 }
 
+/** Keeps the loads of {@link collectKey} within the slack after a text. */
+const MAX_FAST_KEY_BYTES: u32 = 64;
+
+/**
+ * The usual case of {@link collect}: a path of one key. It visits only the strings of that length that are inside exactly one
+ * object. Returns 0 if the text has an escape, or a value is an array.
+ */
+@inline
+function collectKey(start: usize, end: usize, key: usize, length: u32, target: usize): usize {
+  const quote = v128.load_splat<u8>(STRING_ENDS);
+  let top = target;
+  let depth: u32 = 0;
+  let inString: u32 = 0;
+  for (let at = start; at < end; at += 32) {
+    const within = u32((u64(1) << u64(min<usize>(end - at, 32))) - 1);
+    if ((bitsOf(at, v128.load_splat<u8>(STRING_ENDS, 1)) & within) != 0) return 0;
+    const quotes = bitsOf(at, quote);
+    const quoted = prefixXor(quotes) ^ inString;
+    inString = u32(i32(quoted) >> 31);
+    const opens = bitsOf(at, v128.load_splat<u8>(BRACKETS, 1)) & ~quoted;
+    const closes = bitsOf(at, v128.load_splat<u8>(BRACKETS, 3)) & ~quoted;
+    for (let hits = quotes & quoted & within & bitsOf(at + 1 + length, quote); hits != 0; hits &= hits - 1) {
+      const before = hits ^ (hits - 1);
+      const name = at + usize(ctz(hits)) + 1;
+      let differs = depth + popcnt(opens & before) - popcnt(closes & before) - 1;
+      for (let index: u32 = 0; index < length && differs == 0; index++) {
+        const byte = u32(load<u8>(name + index));
+        differs = (byte | (u32(byte - 0x41 < 26) << 5)) ^ load<u8>(key + index);
+      }
+      if (differs != 0) continue;
+      const colon = skipSpace(name + length + 1, end);
+      if (load<u8>(colon) != 0x3a) continue;
+      const value = skipSpace(colon + 1, end);
+      if (u32(load<u8>(value)) == OPEN_ARRAY) return 0;
+      top = appendValue(top, value, endOfValue(value, end));
+    }
+    depth += popcnt(opens) - popcnt(closes);
+  }
+  return top;
+}
+
+@inline
+function appendValue(top: usize, start: usize, end: usize): usize {
+  if (isNullValue(start)) return top;
+  store<u8>(top, COMMA);
+  collected++;
+  return append(top + 1, start, end);
+}
+
 /** The number of values that {@link collect} has appended. */
 let collected: u32 = 0;
 
-/** Computes `json_leaves` if `flattens` is set, and otherwise `json_member`. `path` is in lowercase. */
-export function jsonMembers(text: Vector, path: usize, pathLength: u32, flattens: u32, live: usize, target: usize, out: Vector, rows: u32): void {
+/**
+ * Computes `json_leaves` if `flattens` is set, and otherwise `json_member`. `path` is in lowercase. A text
+ * that is the same span in `valid` needs no validation.
+ */
+export function jsonMembers(text: Vector, valid: Vector, path: usize, pathLength: u32, flattens: u32, live: usize, target: usize, out: Vector, rows: u32): void {
+  let isOneKey = pathLength - 1 < MAX_FAST_KEY_BYTES;
+  for (let at = path; at < path + pathLength; at++) if (load<u8>(at) == 0x2e || u32(load<u8>(at)) == QUOTE) isOneKey = false;
   let top = target;
+  setAllNull(out, rows);
   for (let row: u32 = 0; row < rows; row++) {
-    setNoToken(out, row);
     if (!isPresent(text, live, row)) continue;
     const start = startAt(text, row);
     const end = endAt(text, row);
     const first = byteAt(start, end);
-    if (!(first == OPEN_ARRAY || (first == OPEN_OBJECT && pathLength > 0)) || !isValidJson(start, end, top)) continue;
+    if (!(first == OPEN_ARRAY || (first == OPEN_OBJECT && pathLength > 0))) continue;
+    if (i64At(valid, row) != i64At(text, row) && !isValidJson(start, end, top)) continue;
     const list = top;
     collected = 0;
-    top = collect(start, end, path, path + pathLength, flattens != 0, list);
+    top = isOneKey ? collectKey(start, end, path, pathLength, list) : 0;
+    if (top == 0) {
+      collected = 0;
+      top = collect(start, end, path, path + pathLength, flattens != 0, list);
+    }
     if (flattens == 0 && collected < 2) {
       if (collected == 1) setText(out, row, list + 1, top);
       continue;
@@ -193,6 +257,10 @@ function setValue(out: Vector, row: u32, start: usize, end: usize, top: usize): 
     if (!isNullValue(start)) setText(out, row, start, end);
     return top;
   }
+  if (usize(ctz(bitsOf(start, v128.load_splat<u8>(STRING_ENDS, 1)))) >= end - start) {
+    setText(out, row, start + 1, end - 1);
+    return top;
+  }
   const after = unescapeJson(start + 1, end - 1, top);
   setText(out, row, top, after);
   return after;
@@ -201,16 +269,16 @@ function setValue(out: Vector, row: u32, start: usize, end: usize, top: usize): 
 /** Computes `json_text`. */
 export function jsonTexts(json: Vector, live: usize, target: usize, out: Vector, rows: u32): void {
   let top = target;
+  setAllNull(out, rows);
   for (let row: u32 = 0; row < rows; row++) {
-    setNoToken(out, row);
     if (isPresent(json, live, row)) top = setValue(out, row, startAt(json, row), endAt(json, row), top);
   }
 }
 
 /** Computes `json_kind`. Must match `JSON_KIND` in functions/scalar/nested-values.ts. */
 export function jsonKinds(json: Vector, live: usize, out: Vector, rows: u32): void {
+  setAllNull(out, rows);
   for (let row: u32 = 0; row < rows; row++) {
-    setNoToken(out, row);
     if (!isPresent(json, live, row) || isNullValue(startAt(json, row))) continue;
     const end = endAt(json, row);
     const start = startAt(json, row) + usize(load<u8>(startAt(json, row)) == 0x2d);
@@ -223,6 +291,18 @@ export function jsonKinds(json: Vector, live: usize, out: Vector, rows: u32): vo
     setI64(out, row, kind);
     setNull(out, row, 0);
   }
+}
+
+/** Computes `json_checked`, given the kinds of the values. Returns the number that do not fit. */
+export function checkJsonKinds(json: Vector, kinds: Vector, lowest: u32, highest: u32, live: usize, out: Vector, rows: u32): u32 {
+  let misfits: u32 = 0;
+  for (let row: u32 = 0; row < rows; row++) {
+    const isMisfit = u32(isPresent(kinds, live, row)) & u32(u32(i64At(kinds, row)) - lowest > highest - lowest);
+    setI64(out, row, i64At(json, row));
+    setNull(out, row, isNull(kinds, row) | isMisfit);
+    misfits += isMisfit;
+  }
+  return misfits;
 }
 
 /** Returns the address of the first member with exactly this key, or 0. */
@@ -243,9 +323,9 @@ function memberOf(start: usize, end: usize, name: usize, nameEnd: usize, scratch
 export function extractJsonStrings(text: Vector, steps: usize, stepCount: u32, live: usize, target: usize, out: Vector, rest: Vector, rows: u32): u32 {
   let top = target;
   let count: u32 = 0;
+  setAllNull(out, rows);
+  setAllNull(rest, rows);
   for (let row: u32 = 0; row < rows; row++) {
-    setNoToken(out, row);
-    setNoToken(rest, row);
     if (!isPresent(text, live, row)) continue;
     const end = endAt(text, row);
     let at = skipSpace(startAt(text, row), end);

@@ -120,6 +120,42 @@ export function endOfString(start: usize, end: usize): usize {
 
 /** Returns the address after an array's closing bracket, or 0 if there is none. Skips over strings. */
 export function endOfArray(start: usize, end: usize): usize {
+  const quote = v128.load_splat<u8>(STRING_ENDS);
+  const backslash = v128.load_splat<u8>(STRING_ENDS, 1);
+  let depth: u32 = 0;
+  let inString: u32 = 0;
+  for (let at = start; at < end; at += 32) {
+    const quoted = prefixXor(bitsOf(at, quote)) ^ inString;
+    inString = u32(i32(quoted) >> 31);
+    const escapes = bitsOf(at, backslash);
+    const visible = ~quoted & (escapes - 1) & ~escapes;
+    const opens = bitsOfEither(at, v128.load_splat<u8>(BRACKETS), v128.load_splat<u8>(BRACKETS, 1)) & visible;
+    const closes = bitsOfEither(at, v128.load_splat<u8>(BRACKETS, 2), v128.load_splat<u8>(BRACKETS, 3)) & visible;
+    for (let rest = closes; rest != 0; rest &= rest - 1) {
+      if (--depth + popcnt(opens & (rest ^ (rest - 1))) != 0) continue;
+      const after = at + usize(ctz(rest)) + 1;
+      return after <= end ? after : 0;
+    }
+    if (escapes != 0) return endOfEscapedArray(start, end);
+    depth += popcnt(opens);
+  }
+  return 0;
+}
+
+/** Given the bits of the quotes, returns those from each opening quote up to its closing one. */
+@inline
+export function prefixXor(quotes: u32): u32 {
+  let bits = quotes ^ (quotes << 1);
+  bits ^= bits << 2;
+  bits ^= bits << 4;
+  bits ^= bits << 8;
+  return bits ^ (bits << 16);
+}
+
+/** `[`, `{`, `]` and `}`. */
+export const BRACKETS = memory.data<u8>([0x5b, 0x7b, 0x5d, 0x7d]);
+
+function endOfEscapedArray(start: usize, end: usize): usize {
   let depth: u32 = 0;
   let at = start;
   while (at < end) {

@@ -1,8 +1,10 @@
 /** Compiles the functions of lists and of JSON in strings. */
 
 import { assert } from "../../../base/assert.js";
+import { ELEMENT_MISFIT, mergeFindings } from "../../../job/findings.js";
 import type { Column } from "../../batches/batch.js";
 import { parseJsonPath } from "../../functions/scalar/json.js";
+import { JSON_KIND } from "../../functions/scalar/nested-values.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import type { CallExpression } from "../../plan.js";
 import { ElementRows } from "../element-rows.js";
@@ -33,10 +35,45 @@ const ofText =
     return out;
   };
 
+/** A value that is known to be a number is its own text. */
+function compileText(compiler: Compilation, call: CallExpression): Column {
+  const json = argumentOf(call, 0);
+  const lowest = json.kind === "call" && json.function === "json_checked" ? argumentOf(json, 1) : undefined;
+  return lowest?.kind === "literal" && Number(lowest.value) > JSON_KIND.text
+    ? compiler.compile(json)
+    : ofText("jsonTexts")(compiler, call);
+}
+
 function compileKind(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const [json, out] = [compiler.compile(argumentOf(call, 0)), batch.newColumn("i64")];
   compiler.addStep((rows) => batch.kernels.call.jsonKinds(json.vector, batch.live, out.vector, rows));
+  return out;
+}
+
+function compileChecked(compiler: Compilation, call: CallExpression): Column {
+  const { batch } = compiler;
+  const [json, kinds] = [
+    compiler.compile(argumentOf(call, 0)),
+    compiler.compile(callOf("json_kind", "i64", argumentOf(call, 0))),
+  ];
+  const [, lowest = 0, highest = 0] = call.arguments.map((bound) =>
+    bound.kind === "literal" ? Number(bound.value) : 0,
+  );
+  const out = batch.newColumn("string");
+  compiler.addStep((rows, failures) => {
+    const misfits = batch.kernels.call.checkJsonKinds(
+      json.vector,
+      kinds.vector,
+      lowest,
+      highest,
+      batch.live,
+      out.vector,
+      rows,
+    );
+    failures.malformedFields += misfits;
+    if (misfits > 0) failures.findings = mergeFindings(failures.findings, [ELEMENT_MISFIT]);
+  });
   return out;
 }
 
@@ -54,12 +91,16 @@ function compilePath(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const [text, path] = [compiler.compile(argumentOf(call, 0)), argumentOf(call, 1)];
   assert(path.kind === "literal", "the path of a nested name is a constant");
+  const source = argumentOf(call, 0);
+  const isElement = source.kind === "call" && source.function === "json_text";
+  const valid = isElement ? compiler.compile(argumentOf(source, 0)) : batch.constant("string", null);
   const bytes = Buffer.from(String(path.value));
   const [stored, flattens] = [batch.storeBytes(bytes), Number(call.function === "json_leaves")];
   const [out, target] = [batch.newColumn("string"), targetOf(compiler, text)];
   compiler.addStep((rows) =>
     batch.kernels.call.jsonMembers(
       text.vector,
+      valid.vector,
       stored,
       bytes.length,
       flattens,
@@ -128,7 +169,8 @@ function compileHasElement(compiler: Compilation, { arguments: operands, test }:
 export const NESTED: Readonly<Record<string, CallCompiler>> = {
   json_list: ofText("jsonLists", MAX_ESCAPE_BYTES),
   json_array_length: ofText("jsonLengths"),
-  json_text: ofText("jsonTexts"),
+  json_text: compileText,
+  json_checked: compileChecked,
   json_kind: compileKind,
   json_element: compileElement,
   json_leaves: compilePath,

@@ -1,3 +1,4 @@
+import type { RowSequence } from "../../../job/result.js";
 import { QueryError, refuseOnOldNodes } from "../../errors/query-error.js";
 import type { Unnest } from "../../plan.js";
 import { quoteOperand } from "../coerce.js";
@@ -11,10 +12,12 @@ import type { SyntaxExpression, SyntaxFunction, SyntaxJoin, SyntaxNode, SyntaxSe
 import type { FieldName } from "../scope.js";
 import { POSITION } from "../selects/bind-rows.js";
 import { rowBinder, rowScope, type StatementContext } from "../selects/bind-select.js";
+import { bindSeries } from "../selects/bind-series.js";
 import type { Relation } from "../selects/relation.js";
 import { holdsOf } from "../text-values.js";
 import { functionOf, isWindowCall, normalized } from "../tree/expression-facts.js";
 import { groupKeysOf, partsOf, sortedExpressions } from "../tree/walk.js";
+import type { JoinedTable } from "./bind-join.js";
 
 /** Each one needs a sort key, and multiplies the rows. */
 const MAX_UNNESTS = 8;
@@ -65,7 +68,7 @@ function unnested(
 }
 
 /** Names the columns of a function. Without a column list, its alias also names the first, as in PostgreSQL. */
-export function functionColumns(
+function functionColumns(
   sql: string,
   { name, columnNames, qualifiers: [alias = name], start }: SyntaxFunction,
   values: readonly Omit<FieldName, "name">[],
@@ -163,4 +166,31 @@ export function withSelectedUnnests(statement: StatementContext, select: SyntaxS
     };
   }
   return relation;
+}
+
+/** Resolves a function that reads no other table. `tableOf` wraps constant rows. Throws a QueryError. */
+export function functionTable(
+  statement: StatementContext,
+  source: SyntaxFunction,
+  tableOf: (columns: readonly FieldName[], rows: RowSequence) => Relation,
+): JoinedTable {
+  const oneRow = tableOf([], [[]]);
+  if (source.name === "unnest") {
+    const { qualifiers, start } = source;
+    const join = {
+      kind: "join",
+      left: { ...source, qualifiers: [] },
+      right: source,
+      keeps: "matches",
+      on: null,
+      using: [],
+      qualifiers,
+      start,
+    } as const;
+    return { relation: unnestJoin(statement, join, source, oneRow) };
+  }
+  const series = bindSeries(rowBinder(statement, source, oneRow), source);
+  const columns = functionColumns(statement.sql, source, [{ type: series.type }]);
+  const rows = series.values.map((value) => columns.map(() => value));
+  return { relation: tableOf(columns, rows), rows };
 }

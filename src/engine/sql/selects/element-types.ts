@@ -1,6 +1,7 @@
 /**
  * Infers the types of the values inside arrays, which no format lists. A SELECT is bound once to find those that it reads.
- * A short scan samples them, which settles the type of text. Any other type must fit every row, so a full scan confirms it.
+ * A short scan samples them, which settles the type of text. Any other type must fit every row. A scan that groups
+ * assumes it, and reports a misfit. After that, and for every other plan, a full scan finds the type first.
  */
 
 import { digestOf } from "../../../base/digest.js";
@@ -26,14 +27,38 @@ const ID_DIGITS = 12;
 /** Whether a plan only infers types. The queries that share a scan can each run those first. */
 export const infersTypes = ({ part = 0 }: QueryPlan): boolean => part <= FIRST_ID;
 
+/** The parts of a query have an empty one with this ID once an assumed type has proved wrong. */
+export const MISFIT_PART = FIRST_ID + 1;
+
+/** Whether a part of a plan assumes a type: anywhere or, with `isInScan`, where the scan would not report a misfit. */
+function assumes(node: unknown, isInScan = false): boolean {
+  if (typeof node !== "object" || node === null) return false;
+  if (!isInScan && "function" in node && node.function === "json_checked") return true;
+  return Object.entries(node).some(([key, child]) => key !== "before" && assumes(child, isInScan && key !== "test"));
+}
+
+export const assumesTypes = ({ map }: QueryPlan): boolean => assumes(map);
+
+/** Whether a misfit of each assumed type would be reported before anything depends on it. */
+export const checksAssumptions = ({ map, ...later }: QueryPlan): boolean =>
+  !assumes(later) && !assumes(map, map.rows === undefined && later.part === undefined);
+
+/** The kinds that have each type. Text is assumed only for a name that has a single value in each sampled row. */
+const FITTING_KINDS: Readonly<Partial<Record<ValueType, readonly bigint[]>>> = {
+  bool: [JSON_KIND.boolean, JSON_KIND.boolean],
+  i64: [JSON_KIND.long, JSON_KIND.integer],
+  f64: [JSON_KIND.integer, JSON_KIND.fraction],
+  string: [JSON_KIND.boolean, JSON_KIND.fraction],
+};
+
 /** The lowest and the highest `JSON_KIND` of some values, or NULLs if there are none. */
 type Kinds = readonly Value[];
 
 /** Whether the kinds of a sample are enough. */
 type IsSettled = (kinds: Kinds) => boolean;
 
-/** Returns the rows of a plan that has run, and otherwise throws to have it run. */
-type Scan = (plan: QueryPlan & { readonly part: number }) => readonly (readonly Value[])[];
+/** Returns the rows of a plan that has run. Otherwise it throws to have it run, or returns none if it can be skipped. */
+export type Scan = (plan: QueryPlan & { readonly part: number }, isOptional?: boolean) => readonly (readonly Value[])[];
 
 const NO_CLAUSES = { having: null, orderBy: [], limit: null, offset: 0 } as const;
 
@@ -57,6 +82,8 @@ export class ScannedTypes implements ElementTypes {
   readonly #showsRecords: boolean;
   /** By the text of the JSON expression. */
   readonly #known = new Map<string, Kinds>();
+  /** Those of the known kinds that come from a sample, and may not fit all rows. */
+  readonly #assumed = new Set<Kinds | undefined>();
   readonly #wanted = new Map<string, { readonly kind: Expression; readonly isSettled: IsSettled }>();
 
   /** `name` identifies the SELECT among all of a job. With `showsRecords`, as in a search, a name through arrays stays text. */
@@ -89,8 +116,14 @@ export class ScannedTypes implements ElementTypes {
     );
     if (kinds === undefined) return expression;
     const type = typeOf(kinds);
-    if (type !== "string") return call("cast", type, call("json_text", "string", json));
-    return kinds[1] === JSON_KIND.array ? expression : holding(expression, "elements");
+    const bounds = (FITTING_KINDS[type] ?? []).map((kind) => literalOf("i64", kind));
+    const text = call(
+      "json_text",
+      "string",
+      this.#assumed.has(kinds) ? call("json_checked", "string", json, ...bounds) : json,
+    );
+    if (type !== "string") return call("cast", type, text);
+    return kinds[1] === JSON_KIND.array ? expression : holding(text, "elements");
   }
 
   isFlat(column: Expression, path?: string): boolean {
@@ -143,11 +176,17 @@ export class ScannedTypes implements ElementTypes {
       name: `kind${index}`,
       expression: { kind: "aggregate", type: "i64", index } as const,
     }));
-    const [all = []] = this.#scan({
-      ...this.#relation.plan({ map: { filter, keys: [], aggregates }, finish: { ...NO_CLAUSES, columns } }),
-      part: part - 1,
-    });
-    for (const [index, { text }] of open.entries()) this.#known.set(text, all.slice(2 * index, 2 * index + 2));
+    const [all] = this.#scan(
+      {
+        ...this.#relation.plan({ map: { filter, keys: [], aggregates }, finish: { ...NO_CLAUSES, columns } }),
+        part: part - 1,
+      },
+      open.every(({ text }) => this.#known.get(text)?.[0] !== null),
+    );
+    for (const [index, { text }] of open.entries()) {
+      if (all === undefined) this.#assumed.add(this.#known.get(text));
+      else this.#known.set(text, all.slice(2 * index, 2 * index + 2));
+    }
   }
 }
 
