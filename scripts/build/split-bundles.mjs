@@ -18,6 +18,8 @@ export const RARELY_USED = {
   zstd: "zstddec/stream",
   "zstd-codec": "@bokuweb/zstd-wasm",
   xz: "xz-decompress",
+  parquet: "hyparquet",
+  "parquet-writer": "hyparquet-writer",
   age: "age-encryption",
   jose: "jose",
   oidc: "openid-client",

@@ -23,7 +23,7 @@ import { type SpanLevel, type TreeShape, vertexName } from "./tree.js";
 export const SEMANTICS_VERSION = 11;
 
 /** The steps that were added since {@link SEMANTICS_VERSION} was raised. Each has a revision, like a format. */
-export const VERSIONED_STEPS = ["json-concatenated", "json-cloudwatch", "json-otlp-logs"] as const;
+export const VERSIONED_STEPS = ["json-concatenated", "json-cloudwatch", "json-otlp-logs", "parquet"] as const;
 
 /**
  * Steps that decode bytes into text. `cr` converts lone carriage returns to newlines. The `json` steps convert JSON documents

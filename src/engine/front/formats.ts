@@ -26,6 +26,7 @@ export { type FormatSample, resolveFormat, sampleLines } from "../formats/detect
 export { arrayDoubt, arrayDoubts } from "../formats/doubts/array-keys.js";
 export { type Doubt, doubtsOf } from "../formats/doubts/doubts.js";
 export { typeOfValues } from "../formats/inference/column-types.js";
+export { type DeclaredColumn, withDeclaredColumns } from "../formats/inference/declared-columns.js";
 export { suggestedOffset } from "../formats/inference/file-times.js";
 export { MAX_COLUMNS } from "../formats/inference/infer-records.js";
 export { columnsInLines, hasUnlistedKeys, keyedSpecOf, withColumns } from "../formats/inference/record-keys.js";

@@ -7,7 +7,7 @@ import { identityOf } from "../../sources/files/file-identity.js";
 import { FileText } from "../../sources/follow/file-text.js";
 import { CHECKED_BYTES, type FollowedFile } from "../../sources/follow/followed-file.js";
 import type { LogPlace } from "../../sources/follow/log-place.js";
-import { compressionOf, isBinary } from "../../sources/reading/known-bytes.js";
+import { compressionOf, isBinary, isParquet } from "../../sources/reading/known-bytes.js";
 import { type Fingerprint, FRAME_BYTES } from "../segments/segment-format.js";
 import type { StreamCopy } from "./stream-copy.js";
 import { textInMemory } from "./stream-format.js";
@@ -39,6 +39,7 @@ export async function* importArchive(
     if (isFirst) {
       const start = rest.subarray(0, CHECKED_BYTES);
       if (rest.length === 0 || isTar(rest) || (known === undefined && isBinary(start))) return "skipped";
+      if (isParquet(start)) return "skipped";
       head = { headBytes: start.length, headCrc32: crc32(start) };
       const { path, mtimeMs } = copy;
       if (copy.format === undefined) await copy.detect({ path, mtimeMs, ...textInMemory(rest) }, requested);

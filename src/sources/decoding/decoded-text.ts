@@ -6,7 +6,7 @@ import { DecodingError } from "./decoding-error.js";
 import { ExpansionGuard } from "./expansion-guard.js";
 import { gunzip } from "./gunzip.js";
 import { jsonLines } from "./json-converter.js";
-import { FastDecoderError, type Parts } from "./parts.js";
+import { FastDecoderError, type Parts, type SeekableBytes, UnsupportedDataError } from "./parts.js";
 import { utf8Of } from "./utf16.js";
 import { withinMemory, xzWindowBytes, zstdWindowBytes } from "./window-limit.js";
 
@@ -19,6 +19,8 @@ export interface DecodingOptions {
   readonly reread?: (() => Parts) | undefined;
   /** Whether the consumer is done with each part before it asks for the next, which saves a copy. */
   readonly reusesParts?: boolean;
+  /** The same bytes, for Parquet, which is read from its footer. */
+  readonly stored?: SeekableBytes | undefined;
 }
 
 const STEPS: Readonly<Record<EncodingStep, (parts: Parts, options: DecodingOptions) => Parts>> = {
@@ -37,6 +39,7 @@ const STEPS: Readonly<Record<EncodingStep, (parts: Parts, options: DecodingOptio
   "json-concatenated": (parts) => jsonLines(parts, "concatenated"),
   "json-cloudwatch": (parts, { isBeingWritten }) => jsonLines(parts, "cloudwatch", isBeingWritten),
   "json-otlp-logs": (parts, { isBeingWritten }) => jsonLines(parts, "otlp", isBeingWritten),
+  parquet: (_parts, options) => parquetLines(options),
 };
 
 /**
@@ -77,11 +80,25 @@ function decodeSteps(encoding: Encoding, bytes: Parts, options: DecodingOptions)
       throw error;
     }
   }
+  const seekable = ({ read, size }: SeekableBytes): SeekableBytes => ({
+    size,
+    read: (target, position) => {
+      try {
+        const count = read(target, position);
+        inputBytes += count;
+        return count;
+      } catch (error) {
+        readFailure = error;
+        throw error;
+      }
+    },
+  });
   async function* decode(parts: Parts, step: EncodingStep, index: number): Parts {
     const guard = new ExpansionGuard();
     const own = index === steps.length - 1 ? options : { ...options, reusesParts: false };
+    const stored = index === 0 && options.stored !== undefined ? seekable(options.stored) : undefined;
     try {
-      for await (const part of STEPS[step](parts, own)) {
+      for await (const part of STEPS[step](parts, { ...own, stored })) {
         guard.check(part, inputBytes);
         yield part;
       }
@@ -110,6 +127,11 @@ async function* unxz(parts: Parts): Parts {
 
 async function* bunzip2(parts: Parts): Parts {
   yield* (await import("./bunzip2.js")).bunzip2(parts);
+}
+
+async function* parquetLines({ stored, memoryBytes }: DecodingOptions): Parts {
+  if (stored === undefined) throw new UnsupportedDataError("an outer layer of compression or encryption");
+  yield* (await import("./parquet.js")).parquetLines(stored, memoryBytes);
 }
 
 async function* decryptAge(parts: Parts): Parts {

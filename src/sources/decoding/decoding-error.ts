@@ -54,6 +54,10 @@ function problemOf(step: EncodingStep, fault: Fault, detail: string): string {
   const pipe = (command: string): string => `${command} FILE | logmr query "…" -`;
   if (fault === "too-large") return `${detail}. Raise --memory or lower --threads.`;
   if (fault === "no-key") return `is encrypted with age, but ${detail}.`;
+  if (step === "parquet" && (fault === "unsupported" || fault === "too-compressed")) {
+    const problem = fault === "unsupported" ? `is Parquet with ${detail}, which logmr cannot read` : detail;
+    return `${problem}. Rewrite it without that, or pipe its rows as JSON lines.`;
+  }
   if (fault === "too-compressed") {
     return `${detail} and looks like a decompression bomb. If it is a log, decompress it first, or pipe it: ${pipe("zcat")}`;
   }

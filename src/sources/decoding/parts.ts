@@ -6,6 +6,12 @@ import type { ReadAt } from "../files/read-at.js";
 
 export type Parts = AsyncIterable<Uint8Array>;
 
+/** A file of `size` bytes that can be read in any order. */
+export interface SeekableBytes {
+  readonly read: ReadAt;
+  readonly size: number;
+}
+
 /** zlib's message for truncated data. The other decoders use it too. */
 export const UNEXPECTED_END = "unexpected end of file";
 

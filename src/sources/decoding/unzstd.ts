@@ -107,3 +107,25 @@ export async function* unzstd(parts: Parts, reusesParts = false): AsyncGenerator
     decompressor.close();
   }
 }
+
+/** Returns a synchronous decompressor for data of a known size in bytes. It throws if the data is corrupt or has another size. */
+export async function loadBlockDecompressor(): Promise<(block: Uint8Array, bytes: number) => Uint8Array> {
+  const zstd = await load();
+  return (block, bytes) => {
+    const output = new Uint8Array(bytes);
+    const decompressor = new Decompressor(zstd);
+    let filled = 0;
+    try {
+      for (let at = 0; at < block.length; at += INPUT_BYTES) {
+        for (const part of decompressor.run(block.subarray(at, at + INPUT_BYTES))) {
+          output.set(part, filled);
+          filled += part.length;
+        }
+      }
+      if (filled < bytes || !decompressor.isComplete) throw new Error("incomplete zstd frame");
+      return output;
+    } finally {
+      decompressor.close();
+    }
+  };
+}

@@ -1,14 +1,14 @@
 /** Decides whether the content of a file can be followed. */
 
 import { isUtf8 } from "node:buffer";
-import { isAge, isBinary, stepOf } from "../reading/known-bytes.js";
+import { isAge, isBinary, isParquet, stepOf } from "../reading/known-bytes.js";
 import type { FileText } from "./file-text.js";
 
 /**
  * `recovered` is text whose first line has NUL bytes, as a crash leaves them. `transcoded` is UTF-16 or compressed, and
  * `unsupported` is a known type such as ZIP.
  */
-export type FileKind = "text" | "recovered" | "binary" | "transcoded" | "encrypted" | "unsupported";
+export type FileKind = "text" | "recovered" | "binary" | "transcoded" | "encrypted" | "parquet" | "unsupported";
 
 /** How much of the start and of the end of a file is examined. */
 const EXAMINED_BYTES = 4096;
@@ -20,6 +20,7 @@ const CONTROL = /[^\P{Cc}\s\x1b\0]/u;
 export function kindOf(text: FileText): FileKind {
   const head = text.read(0, EXAMINED_BYTES);
   if (isAge(head)) return "encrypted";
+  if (isParquet(head)) return "parquet";
   try {
     if (stepOf("", head) !== undefined) return "transcoded";
   } catch {

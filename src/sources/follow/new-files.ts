@@ -117,6 +117,8 @@ export class NewFiles {
         this.#gap("unreadable", path, "cannot be followed because it is not UTF-8 text.");
       if (kind === "encrypted" && relation === "matched" && !this.#isOld(entry, isFirstPoll))
         this.#gap("unreadable", path, "cannot be followed because it is encrypted. Use logmr search to read it.");
+      if (kind === "parquet" && relation === "matched")
+        this.#gap("unreadable", path, "cannot be followed or kept because it is Parquet. Use logmr search to read it.");
       // If lines are appended to a binary file, it is followed from here.
       const offset = kind === "binary" && this.#isOld(entry, isFirstPoll) ? text.stat().size : 0;
       this.#add(entry, text, { offset, isIgnored: true });

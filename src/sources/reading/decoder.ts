@@ -12,7 +12,7 @@ import { contentReader } from "../../runtime/private-file.js";
 import { decodedText } from "../decoding/decoded-text.js";
 import { DecodingError, serializeError } from "../decoding/decoding-error.js";
 import { ExpansionGuard } from "../decoding/expansion-guard.js";
-import { type Parts, partsFrom } from "../decoding/parts.js";
+import { type Parts, partsFrom, type SeekableBytes } from "../decoding/parts.js";
 import type { ReadAt } from "../files/read-at.js";
 import { FrameReader } from "../kept/frame-reader.js";
 import { loadZstd } from "../kept/zstd-codec.js";
@@ -108,12 +108,21 @@ function inflate(readAt: ReadAt, { ring, within = WHOLE }: DecoderStart, writer:
   }
 }
 
+/** Returns undefined for a kept log, whose size is not known here. */
+function seekable(read: ReadAt, descriptor: number | undefined, task: DecoderStart): SeekableBytes | undefined {
+  const fileSize = descriptor === undefined ? task.remote?.object.size : fstatSync(descriptor).size;
+  if (fileSize === undefined) return undefined;
+  const { start, end } = task.within ?? { start: 0, end: fileSize };
+  return { read: (target, position) => read(target, start + position), size: end - start };
+}
+
 async function decodeAny({ read, descriptor }: Input, task: DecoderStart, writer: RingWriter): Promise<void> {
   const { encoding, within, ring, memoryBytes } = task;
   // The blocks overwrite the kernels' data.
   kernels = undefined;
   const mtimeMs = descriptor === undefined ? 0 : fstatSync(descriptor).mtimeMs;
-  const options = { isBeingWritten: isBeingWritten(mtimeMs, Date.now()), memoryBytes };
+  const stored = seekable(read, descriptor, task);
+  const options = { isBeingWritten: isBeingWritten(mtimeMs, Date.now()), memoryBytes, stored };
   let blocks = 0;
   let position = 0;
   const reread = (): Parts => partsFrom(read, within);

@@ -1,7 +1,7 @@
 /** Detects the encoding of a file from its content, and decodes the start of its text. */
 
 import { constants, gunzipSync } from "node:zlib";
-import { isDetected, parseSpec } from "../../engine/front/formats.js";
+import { type DeclaredColumn, isDetected, parseSpec } from "../../engine/front/formats.js";
 import { type Encoding, type EncodingStep, isEncoding } from "../../job/manifest.js";
 import { hasCarriageReturns, replaceCarriageReturns } from "../decoding/carriage-returns.js";
 import { decodedText } from "../decoding/decoded-text.js";
@@ -34,6 +34,8 @@ interface TextSample {
   readonly isWhole: boolean;
   /** Whether the file is a tar archive. `encoding` then only covers its compression. */
   readonly isArchive: boolean;
+  /** The schema of a Parquet file. */
+  readonly columns?: readonly DeclaredColumn[];
 }
 
 /** How much of a gzip file is inflated. Deflate expands by at most a factor of 1032, so the result fits in memory. */
@@ -76,9 +78,13 @@ export async function sampleText(file: OpenFile, head: Uint8Array, format?: stri
         bytes = inflated.subarray(0, SAMPLE_BYTES);
         isWhole = size <= GZIP_HEAD_BYTES && bytes.length < SAMPLE_BYTES;
       } else {
-        const text = decodedText(joined(steps), partsFrom(read, { end: size }), SAMPLING);
+        const text = decodedText(joined(steps), partsFrom(read, { end: size }), { ...SAMPLING, stored: file });
         ({ bytes, isWhole } = await readPrefix(skipLeadingNuls(text), SAMPLE_BYTES));
       }
+    }
+    if (steps[0] === "parquet") {
+      const columns = await (await import("../decoding/parquet.js")).parquetColumns(file);
+      return { encoding: "parquet", bytes, isWhole, isArchive: false, columns };
     }
     if (isTar(bytes)) return { encoding: encodingOf(steps), bytes, isWhole, isArchive: true };
     if (hasCarriageReturns(bytes)) {

@@ -23,6 +23,8 @@ const DECODED: readonly DecodedType[] = [
   { step: "bzip2", magic: "BZh", title: "bzip2-compressed", tool: "bzcat" },
   { step: "age", magic: "age-encryption.org/v1\n", title: "encrypted with age", tool: "age -d -i IDENTITY" },
   { step: "age", magic: "-----BEGIN AGE ENCRYPTED FILE-----", title: "encrypted with age", tool: "age -d -i IDENTITY" },
+  // The first page header follows the magic number, which could otherwise start a line of text.
+  { step: "parquet", magic: "PAR1\x15", title: "a Parquet file", tool: "parquet cat" },
   // Windows PowerShell writes UTF-16 with `>`. The byte order mark gives the endianness.
   { step: "utf-16le", magic: [0xff, 0xfe], title: "UTF-16", tool: "iconv -f UTF-16LE -t UTF-8" },
   { step: "utf-16be", magic: [0xfe, 0xff], title: "UTF-16", tool: "iconv -f UTF-16BE -t UTF-8" },
@@ -42,8 +44,6 @@ const UNSUPPORTED: readonly FileType[] = [
   { magic: "LZIP", title: "lzip-compressed", tool: "lzip -dc" },
   { magic: [0x1f, 0x9d], title: "compressed by compress (.Z)", tool: "zcat" },
   { magic: [0x5d, 0x00, 0x00], title: "lzma-compressed", tool: "xzcat --format=lzma" },
-  // The first page header follows the magic number, which could otherwise start a line of text.
-  { magic: "PAR1\x15", title: "a Parquet file", tool: "parquet cat" },
   { magic: "ElfFile\0", title: "a Windows event log", tool: "evtx_dump -o jsonl" },
 ];
 
@@ -98,6 +98,10 @@ export function stepOf(path: string, head: Uint8Array): EncodingStep | undefined
     const name = `journal:${path.includes("/") ? path : `./${path}`}`;
     throw new InputError("unsupported", path, `"${path}" is a systemd journal. Name it as ${name}`);
   }
+  // What follows is a plain page header, or the 32-bit length of an encrypted one.
+  if (startsWith(head, "PARE") && (head[4] === 0x15 || head[7] === 0)) {
+    throw new InputError("unsupported", path, `"${path}" is an encrypted Parquet file. Decrypt it first.`);
+  }
   const unsupported = UNSUPPORTED.find(({ magic }) => startsWith(head, magic));
   if (unsupported !== undefined) {
     const { title, tool } = unsupported;
@@ -114,8 +118,14 @@ export const compressionOf = (head: Uint8Array): EncodingStep | undefined =>
 /** Needs the first 34 bytes. */
 export const isAge = (head: Uint8Array): boolean => decodedTypeOf(head)?.step === "age";
 
+export const isParquet = (head: Uint8Array): boolean => decodedTypeOf(head)?.step === "parquet";
+
 /** Standard input is not decompressed. Throws an {@link InputError} if it has a known magic number. */
 export function refuseEncodedStdin(head: Uint8Array): void {
+  if (isParquet(head)) {
+    const advice = "Save it to a file, and pass the file's name.";
+    throw new InputError("unsupported", "-", `Standard input is Parquet, which cannot be read as a stream. ${advice}`);
+  }
   const known = knownTypeOf(head);
   if (known === undefined) return;
   const message = `Standard input is ${known.title}. Convert it to text first: ${known.tool} | logmr … -`;

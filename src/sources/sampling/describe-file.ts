@@ -2,7 +2,7 @@
 
 import { fstatSync } from "node:fs";
 import { nameList } from "../../base/name-list.js";
-import { type FormatSample, hasVerbatimLines } from "../../engine/front/formats.js";
+import { type FormatSample, hasVerbatimLines, isDetected, withDeclaredColumns } from "../../engine/front/formats.js";
 import type { Locator } from "../../ports/executor.js";
 import { memberLocator, type OpenArchive } from "../archives/open-archive.js";
 import { versionOf } from "../files/file-version.js";
@@ -74,15 +74,21 @@ export async function describeStored(
 async function describeLog(file: LogFile, head: Uint8Array, options: DescribeOptions): Promise<InputFile | "archive"> {
   const { read: readStored, size, diskBytes, createdMs, ...origin } = file;
   const { format, findsDoubts, excludesPartialLine = false } = options;
-  const { encoding, bytes, isWhole, isArchive } = await sampleText(file, head, format);
+  const { encoding, bytes, isWhole, isArchive, columns } = await sampleText(file, head, format);
   if (isArchive) return "archive";
   if (encoding !== undefined) {
     const sample = { bytes, isWhole, referenceMs: file.mtimeMs };
     const detect: Detect = () => {
       const sampled = formatOf(sample, format, findsDoubts);
+      // A table has columns even without rows, and its first row need not be its oldest.
+      if (columns !== undefined) {
+        if (!isDetected(format) && format !== "json") return sampled;
+        return { ...sampled, format: withDeclaredColumns(sampled.format, columns, sampled.isEmpty), isEmpty: false };
+      }
       return { ...sampled, ...startOf(sampled.format, bytes), ...firstTimeOf(sampled.format, bytes) };
     };
-    return { ...origin, size, encoding, ...detectOrDefer(sample, options, detect) };
+    const detected = columns === undefined ? detectOrDefer(sample, options, detect) : detect();
+    return { ...origin, size, encoding, ...detected };
   }
   const holeSize = head[0] === 0 && file.versionPath === undefined ? endOfHole(readStored, size, diskBytes) : 0;
   const start = file.locator.within?.start ?? 0;

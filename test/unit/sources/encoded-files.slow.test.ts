@@ -104,7 +104,7 @@ describe.skipIf(!existsSync(builtFile("bin/decoder.js")))("encoded files (skippe
     ["too-compressed", "a decompression bomb", gzipSync(Buffer.alloc(2 ** 27, "\n"))],
     ["cut-off", "of xz, cut in its header", Buffer.from([0xfd, 0x37, 0x7a, 0x58, 0x5a, 0])],
     ["cut-off", "of bzip2, cut in its header", Buffer.from("BZh91AY&SY")],
-    ["unsupported", "a Parquet file", Buffer.from("PAR1\x15\x00\x15")],
+    ["cut-off", "of Parquet, without a footer", Buffer.from("PAR1\x15\x00\x15")],
     ["unsupported", "a ZIP archive", Buffer.from("PK\x03\x04")],
   ])("are rejected as %s: %s", async (code, name, bytes) => {
     const path = write(`${name}.gz`, bytes);

@@ -1,0 +1,170 @@
+/** Decodes a Parquet file into JSON lines, one row group at a time. */
+
+import { brotliDecompressSync, gunzipSync } from "node:zlib";
+import {
+  type AsyncBuffer,
+  type ColumnData,
+  type ColumnMetaData,
+  type Compressors,
+  type FileMetaData,
+  parquetMetadataAsync,
+  parquetRead,
+  parquetSchema,
+  type RowGroup,
+} from "hyparquet";
+import type { DeclaredColumn } from "../../engine/front/formats.js";
+import { readRange } from "../files/read-at.js";
+import { columnsOf, encoderOf, rawSchema } from "./parquet-schema.js";
+import { TIME_PARSERS } from "./parquet-values.js";
+import { MemoryLimitError, type Parts, type SeekableBytes, UNEXPECTED_END, UnsupportedDataError } from "./parts.js";
+
+const MIB = 2 ** 20;
+const MAGIC = "PAR1";
+const PART_CHARACTERS = 64 * 1024;
+/** A row group is decoded in batches of about this much memory. */
+const BATCH_BYTES = 128 * MIB;
+/** A file's first batch is small, because a sample needs no more. */
+const FIRST_BATCH_ROWS = 4096;
+/** Approximate size of a decoded value, without its content. */
+const VALUE_BYTES = 32;
+/** Limit on the part of a row group that cannot be split into batches, whatever the memory limit is. */
+const MAX_GROUP_BYTES = 1024 * MIB;
+
+interface RowGroupReader {
+  readonly file: AsyncBuffer;
+  readonly metadata: FileMetaData;
+  readonly compressors: Compressors;
+}
+
+/** Keeps the ranges that it has read, because each batch asks for the same column chunks. */
+function cachedFile({ read, size }: SeekableBytes): AsyncBuffer {
+  const ranges = new Map<string, ArrayBuffer>();
+  const slice = (start: number, end: number = size): ArrayBuffer => {
+    if (!(start >= 0 && start <= end && end <= size)) throw new Error("offset outside the file");
+    const known = ranges.get(`${start}-${end}`);
+    if (known !== undefined) return known;
+    const bytes = readRange(read, start, end - start);
+    if (bytes.length < end - start) throw new Error(UNEXPECTED_END);
+    const buffer = bytes.buffer as ArrayBuffer;
+    ranges.set(`${start}-${end}`, buffer);
+    return buffer;
+  };
+  return { byteLength: size, slice };
+}
+
+async function readFooter(stored: SeekableBytes): Promise<FileMetaData> {
+  const end = readRange(stored.read, Math.max(0, stored.size - MAGIC.length), MAGIC.length);
+  if (end.toString("latin1") !== MAGIC) throw new Error(UNEXPECTED_END);
+  const metadata = await parquetMetadataAsync(cachedFile(stored), { geoparquet: false, initialFetchSize: 64 * 1024 });
+  const rows = metadata.row_groups.reduce((sum, group) => sum + Number(group.num_rows), 0);
+  if (rows !== Number(metadata.num_rows)) throw new Error("inconsistent row counts");
+  return metadata;
+}
+
+const chunksOf = ({ columns }: RowGroup): ColumnMetaData[] =>
+  columns.map((chunk) => {
+    if (chunk.crypto_metadata !== undefined) throw new UnsupportedDataError("encrypted columns");
+    if (chunk.meta_data === undefined) throw new Error("missing column metadata");
+    return chunk.meta_data;
+  });
+
+async function decompressorsOf({ row_groups: groups }: FileMetaData): Promise<Compressors> {
+  const codecs = new Set(groups.flatMap(chunksOf).map(({ codec }) => codec));
+  const known: Compressors = {
+    GZIP: (page, bytes) => new Uint8Array(gunzipSync(page, { maxOutputLength: bytes + 1 })),
+    BROTLI: (page, bytes) => new Uint8Array(brotliDecompressSync(page, { maxOutputLength: bytes + 1 })),
+  };
+  if (codecs.has("ZSTD")) known.ZSTD = await (await import("./unzstd.js")).loadBlockDecompressor();
+  for (const codec of codecs) {
+    if (codec === "UNCOMPRESSED" || codec === "SNAPPY" || codec in known) continue;
+    throw new UnsupportedDataError(`${codec ?? "unknown"} compression`);
+  }
+  return known;
+}
+
+/** Returns the number of rows to decode at a time. Throws if the group is too large. */
+function batchRowsOf(group: RowGroup, memoryBytes: number): number {
+  let flatBytes = 0;
+  let fixedBytes = 0;
+  for (const chunk of chunksOf(group)) {
+    const decodedBytes = Number(chunk.total_uncompressed_size) + VALUE_BYTES * Number(chunk.num_values);
+    fixedBytes += Number(chunk.total_compressed_size);
+    // The library decodes all pages of a nested column for each batch.
+    if (chunk.path_in_schema.length > 1) fixedBytes += decodedBytes;
+    else flatBytes += decodedBytes;
+  }
+  const need = `a row group that needs ${Math.ceil(fixedBytes / MIB)} MiB of memory`;
+  if (fixedBytes > MAX_GROUP_BYTES) throw new UnsupportedDataError(need);
+  if (fixedBytes > Math.max(BATCH_BYTES, memoryBytes)) throw new MemoryLimitError(`has ${need}`);
+  const batches = Math.ceil((flatBytes + fixedBytes) / BATCH_BYTES);
+  const rows = Number(group.num_rows);
+  if (!(rows >= 0 && batches >= 0)) throw new Error("invalid row group size");
+  return Math.ceil(rows / Math.max(1, batches));
+}
+
+async function readColumn(reader: RowGroupReader, name: string, rowStart: number, rowEnd: number): Promise<unknown[]> {
+  const pages: ColumnData[] = [];
+  const onChunk = (page: ColumnData): void => void pages.push(page);
+  await parquetRead({ ...reader, columns: [name], rowStart, rowEnd, utf8: false, parsers: TIME_PARSERS, onChunk });
+  const values: unknown[] = [];
+  for (const page of pages) {
+    const end = Math.min(rowEnd, page.rowEnd) - page.rowStart;
+    for (let at = Math.max(0, rowStart - page.rowStart); at < end; at += 1) values.push(page.columnData[at]);
+  }
+  if (values.length !== rowEnd - rowStart) throw new Error(`missing rows in column ${name}`);
+  return values;
+}
+
+/** Returns the columns in a file's schema. Throws if its footer is damaged. */
+export async function parquetColumns(stored: SeekableBytes): Promise<readonly DeclaredColumn[]> {
+  return parquetSchema(await readFooter(stored)).children.flatMap(columnsOf);
+}
+
+/**
+ * Yields one JSON object per row. Throws an {@link UnsupportedDataError}, a {@link MemoryLimitError} if a row group needs more
+ * than `memoryBytes`, or another error if the file is damaged.
+ */
+export async function* parquetLines(stored: SeekableBytes, memoryBytes: number = MAX_GROUP_BYTES): Parts {
+  const footer = await readFooter(stored);
+  const compressors = await decompressorsOf(footer);
+  const tree = parquetSchema(footer);
+  const schema = rawSchema(tree);
+  const names = tree.children.map(({ element }) => element.name);
+  if (new Set(names).size < names.length) throw new UnsupportedDataError("duplicate column names");
+  const groups = footer.row_groups.map((group) => ({ group, batchRows: batchRowsOf(group, memoryBytes) }));
+  let maxRows = FIRST_BATCH_ROWS;
+  for (const { group, batchRows } of groups) {
+    const metadata = { ...footer, schema, row_groups: [group], num_rows: group.num_rows };
+    const reader = { file: cachedFile(stored), metadata, compressors };
+    for (let start = 0; start < group.num_rows; maxRows = Number.POSITIVE_INFINITY) {
+      const rows = Math.min(maxRows, batchRows, Number(group.num_rows) - start);
+      const columns: BatchColumn[] = [];
+      for (const field of tree.children) {
+        const prefix = `${columns.length === 0 ? "" : ","}${JSON.stringify(field.element.name)}:`;
+        const values = await readColumn(reader, field.element.name, start, start + rows);
+        columns.push({ prefix, values, encode: encoderOf(field) });
+      }
+      yield* linesOf(columns, rows);
+      start += rows;
+    }
+  }
+}
+
+interface BatchColumn {
+  /** The text before each value: a separator and the key. */
+  readonly prefix: string;
+  readonly values: readonly unknown[];
+  readonly encode: (value: unknown) => string;
+}
+
+function* linesOf(columns: readonly BatchColumn[], rows: number): Generator<Uint8Array> {
+  let text = "";
+  for (let row = 0; row < rows; row += 1) {
+    text += "{";
+    for (const { prefix, values, encode } of columns) text += prefix + encode(values[row]);
+    text += "}\n";
+    if (text.length < PART_CHARACTERS && row < rows - 1) continue;
+    yield Buffer.from(text);
+    text = "";
+  }
+}
