@@ -27,7 +27,7 @@ import {
   type QueryFlags,
 } from "../options/query-options.js";
 import { separateQuery } from "../options/sql-argument.js";
-import { checkNotRead, writeOutputFile } from "../output/output-file.js";
+import { checkNotRead, isParquetName, writeOutputFile } from "../output/output-file.js";
 import { defaultFormat, OUTPUT_FORMATS, type OutputFormat, printTable, tableBlocks } from "../output/print-table.js";
 import {
   emptyResultNotes,
@@ -37,13 +37,15 @@ import {
   printNotes,
   seekNotes,
 } from "../output/result-notes.js";
-import { endWithOutput, standardError, standardOutput } from "../output/standard-streams.js";
+import { binaryOutput, endWithOutput, standardError, standardOutput } from "../output/standard-streams.js";
 
 export interface Flags extends QueryFlags {
   readonly wait?: number;
   readonly stats?: boolean;
   /** Set by `--output chart`. A result without a chart is printed as `output`. */
   readonly drawsChart?: boolean;
+  /** Set instead of `output`, which selects among the text formats. */
+  readonly writesParquet?: boolean;
 }
 
 /** Flags that a local query would ignore. */
@@ -62,7 +64,7 @@ export function queryCommand(): Command {
     .argument("<sql>", "a SELECT statement; without FROM, it reads the inputs")
     .argument("[inputs...]", OPTIONAL_INPUTS_HELP)
     .action(runQuery);
-  return addRequestOptions(addSqlOptions(command, [...OUTPUT_FORMATS, "chart"]));
+  return addRequestOptions(addSqlOptions(command, [...OUTPUT_FORMATS, "parquet", "chart"]));
 }
 
 /** Adds the options that {@link runRequest} reads, other than those for the input. */
@@ -78,14 +80,20 @@ export function addRequestOptions(command: Command): Command {
   );
 }
 
-async function runQuery(
-  first: string,
-  others: readonly string[],
-  parsed: Omit<Flags, "output"> & { readonly output?: OutputFormat | "chart" },
-): Promise<void> {
-  const { output, ...rest } = parsed;
-  const flags: Flags =
-    output === "chart" ? { ...rest, output: "table", drawsChart: true } : { ...rest, ...(output && { output }) };
+type ParsedFlags = Omit<Flags, "output"> & { readonly output?: OutputFormat | "parquet" | "chart" };
+
+function resolveOutput({ output, ...rest }: ParsedFlags): Flags {
+  if (output === undefined) return { ...rest, writesParquet: isParquetName(rest.o) };
+  if (output === "chart") return { ...rest, output: "table", drawsChart: true };
+  if (output !== "parquet") return { ...rest, output };
+  if (rest.o === undefined && standardOutput().isTTY) {
+    throw new CommandError(EXIT.usage, "Parquet cannot be shown on a terminal; add -o FILE.parquet");
+  }
+  return { ...rest, writesParquet: true };
+}
+
+async function runQuery(first: string, others: readonly string[], parsed: ParsedFlags): Promise<void> {
+  const flags = resolveOutput(parsed);
   const [sql, inputs] = separateQuery(first, others);
   const startedMs = monotonicMs();
   if (inputs.length === 0 && existsSync(sql)) {
@@ -173,7 +181,8 @@ function rejectClusterFlags(flags: Flags): void {
 }
 
 /** CSV and NDJSON in a pipe can be written during the scan. A terminal needs escaping, and a file is replaced atomically. */
-function directOutput({ output, o }: Flags): Pick<QueryRequest, "writing"> {
+function directOutput({ output, o, writesParquet }: Flags): Pick<QueryRequest, "writing"> {
+  if (writesParquet) return {};
   const format = output ?? defaultFormat(standardOutput());
   if (o !== undefined || standardOutput().isTTY || (format !== "csv" && format !== "ndjson")) return {};
   return { writing: { format, descriptor: 1 } };
@@ -183,7 +192,15 @@ const formatOf = ({ output, o }: Flags): OutputFormat =>
   output ??
   (o === undefined ? defaultFormat(standardOutput()) : (FORMAT_BY_EXTENSION[extname(o).toLowerCase()] ?? "ndjson"));
 
+async function writeParquet(table: LazyResultTable, path: string | undefined): Promise<void> {
+  const { parquetFormat } = await import("../output/parquet-format.js");
+  if (path !== undefined) return await writeOutputFile(path, () => parquetFormat(table));
+  const output = binaryOutput();
+  for await (const block of parquetFormat(table)) output.write(block);
+}
+
 async function print(table: LazyResultTable, flags: Flags): Promise<void> {
+  if (flags.writesParquet) return await writeParquet(table, flags.o);
   if (flags.o === undefined) return await printTable(table, formatOf(flags), standardOutput());
   await writeOutputFile(flags.o, (isTTY) => tableBlocks(table, formatOf(flags), { isTTY }));
 }

@@ -9,7 +9,7 @@ import type { TimeFlags } from "../../client/time-range.js";
 import { noteOnRecentTimes } from "../../client/time-range.js";
 import { JOB_PRIORITIES, type JobPriority, MAX_EXPECTED_HOLDERS } from "../../job/request.js";
 import { parseMemorySize } from "../../runtime/memory-size.js";
-import { checkOutputFile } from "../output/output-file.js";
+import { checkOutputFile, isParquetName } from "../output/output-file.js";
 import { OUTPUT_FORMATS, type OutputFormat } from "../output/print-table.js";
 import { printNotes } from "../output/result-notes.js";
 import { stderrObserver } from "../output/stderr-observer.js";
@@ -122,6 +122,8 @@ export const addOutputFileOption = (command: Command): Command =>
       else if (o === "md" || OUTPUT_FORMATS.some((format) => format === o)) {
         const advice = `use --output ${o} to select the format, or -o ./${o} for a file of that name`;
         throw new CommandError(EXIT.usage, `-o takes a file name; ${advice}`);
+      } else if (isParquetName(o) && action.name() !== "query" && action.getOptionValueSource("output") !== "cli") {
+        throw new CommandError(EXIT.usage, "only logmr query writes Parquet; use it, or choose another -o");
       } else if (o !== undefined) checkOutputFile(o);
     });
 

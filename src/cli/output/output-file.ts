@@ -8,10 +8,11 @@ import { removingAfterward } from "../../runtime/remove-on-exit.js";
 
 const FILE_MODE = 0o644;
 
+export const isParquetName = (path: string | undefined): boolean => /\.parquet$/i.test(path ?? "");
+
 /** Throws a {@link CommandError} if `path` cannot be written, so that the command fails before it does any work. */
 export function checkOutputFile(path: string): void {
   try {
-    if (/\.parquet$/i.test(path)) throw new Error("Parquet is not supported; write a .csv or .ndjson file");
     const existing = statOf(path);
     if (existing?.isDirectory()) throw new Error("it is a directory");
     accessSync(existing === undefined || existing.isFile() ? dirname(realPathOf(path)) : path, constants.W_OK);
@@ -36,7 +37,7 @@ export function checkNotRead(path: string, inputs: readonly string[]): void {
  */
 export async function writeOutputFile(
   path: string,
-  render: (isDevice: boolean) => Iterable<string> | AsyncIterable<string>,
+  render: (isDevice: boolean) => Iterable<string> | AsyncIterable<string | Uint8Array>,
 ): Promise<void> {
   const { writeFile } = await import("node:fs/promises");
   try {

@@ -36,8 +36,8 @@ export class DescriptorOutput implements OutputStream {
     this.#onError = onError;
   }
 
-  write(text: string, onWritten?: () => void): void {
-    const bytes = Buffer.from(text);
+  write(text: string | Uint8Array, onWritten?: () => void): void {
+    const bytes = typeof text === "string" ? Buffer.from(text) : text;
     for (let at = 0; at < bytes.length; ) {
       try {
         at += writeSync(this.#descriptor, bytes, at);
@@ -92,6 +92,9 @@ export function standardOutput(): OutputStream {
   output ??= open(1, endWithError);
   return output;
 }
+
+/** Standard output for binary data. */
+export const binaryOutput = (): DescriptorOutput => new DescriptorOutput(1, endWithError);
 
 export function standardError(): OutputStream {
   errorOutput ??= open(2, ignoreError);

@@ -8,7 +8,7 @@ const directory = temporaryDirectory("parquet");
 afterAll(() => removeDirectory(directory));
 
 test.each([
-  ["query", "SELECT *"],
+  ["report", "--quiet"],
   ["search", "up"],
 ])("%s writes no other format to a .parquet file", async (...command) => {
   writeFileSync(join(directory, "app.log"), "PAR1 is up\n");
@@ -18,7 +18,7 @@ test.each([
     "-o",
     join(directory, "out.parquet"),
   ]);
-  expect(stderr).toContain("Parquet is not supported");
+  expect(stderr).toContain("only logmr query writes Parquet");
   expect(code).not.toBe(0);
   expect(readdirSync(directory)).toEqual(["app.log"]);
 });
