@@ -62,16 +62,16 @@ install_conda_tools() {
   timeout 600 micromamba create --quiet --yes --prefix "$tools/conda" --channel conda-forge "${packages[@]}" >/dev/null
 }
 
-install_python_grpc() {
+install_python_packages() {
   python3 -m venv "$tools/python"
-  timeout 600 "$tools/python/bin/pip" install --quiet --disable-pip-version-check --only-binary :all: grpcio
+  timeout 600 "$tools/python/bin/pip" install --quiet --disable-pip-version-check --only-binary :all: grpcio pyarrow
 }
 export LOGMR_TEST_PYTHON=$tools/python/bin/python
 
 install_tools() {
   install_conda_tools
   install_debian_tools
-  install_python_grpc
+  install_python_packages
   has_browser || fail Chromium
   for tool in goaccess logrotate age zstd journalctl systemd-journal-remote consul grpcurl "${servers[@]}"; do works "$tool" || fail "$tool"; done
 }
