@@ -5,8 +5,8 @@ import { useEffect, useState } from "preact/hooks";
 import type { ListedRule } from "../../../cluster/alerts/listed-rule.js";
 import { request } from "../api.js";
 import { params, setParams } from "../location.js";
+import { ModalForm } from "../modal-form.js";
 import { status } from "../status.js";
-import { ChangeDialog } from "./change-dialog.js";
 import { draftOf, newDraft } from "./draft.js";
 import { RuleDialog } from "./rule-dialog.js";
 import { changeRule } from "./rules.js";
@@ -27,7 +27,7 @@ export function AlertDialogs({ rules }: { readonly rules: readonly ListedRule[] 
   if (deleted === undefined) return null;
   const { name } = deleted;
   return (
-    <ChangeDialog
+    <ModalForm
       title={`Delete ${name}`}
       isNarrow
       action="Delete"
@@ -35,7 +35,7 @@ export function AlertDialogs({ rules }: { readonly rules: readonly ListedRule[] 
       onClose={onClose}
     >
       <p>Its history is deleted too, and its open alerts are resolved.</p>
-    </ChangeDialog>
+    </ModalForm>
   );
 }
 

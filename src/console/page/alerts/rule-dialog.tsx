@@ -6,12 +6,12 @@ import type { Backtest } from "../../../analysis/rules/backtest.js";
 import { DAY_MS } from "../../../base/time-units.js";
 import type { BacktestEvent } from "../../explore/analysis-routes.js";
 import { counted, numberOf, visible } from "../format.js";
+import { ModalForm } from "../modal-form.js";
 import { Button } from "../parts.js";
 import { commandLine, status } from "../status.js";
 import { clockOf, dayOf, isoOf } from "../times.js";
 import { copy } from "../toast.js";
 import { useAnswer } from "../use-stream.js";
-import { ChangeDialog } from "./change-dialog.js";
 import { type Draft, rulesFileOf, slugOf } from "./draft.js";
 import { BacktestBars } from "./rule-details.js";
 import { ConditionFields, NotifyFields } from "./rule-fields.js";
@@ -94,7 +94,7 @@ export function RuleDialog({ initial, appliedAt: given, files = [], onClose, ...
   const shown = isCurrent ? backtest : undefined;
   const fields = { draft, onChange: (changes: Partial<Draft>) => setDraft({ ...draft, ...changes }) };
   return (
-    <ChangeDialog
+    <ModalForm
       title={appliedAt === undefined ? "New alert" : `Edit ${draft.name}`}
       action={isLocal ? undefined : appliedAt === undefined ? "Create alert" : "Save"}
       buttons={
@@ -134,6 +134,6 @@ export function RuleDialog({ initial, appliedAt: given, files = [], onClose, ...
       ) : (
         <NotifyFields {...fields} />
       )}
-    </ChangeDialog>
+    </ModalForm>
   );
 }

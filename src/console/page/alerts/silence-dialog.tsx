@@ -1,8 +1,8 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { MAX_COMMENT_CHARACTERS } from "../../../job/alert-rule.js";
+import { ModalForm } from "../modal-form.js";
 import { clock } from "../times.js";
-import { ChangeDialog } from "./change-dialog.js";
 import { changeRule } from "./rules.js";
 
 const DURATIONS = { 30: "30 min", 60: "1 hour", 120: "2 hours", 480: "8 hours", 1440: "1 day", 10080: "1 week" };
@@ -12,7 +12,7 @@ export function SilenceDialog({ name, onClose }: { readonly name: string; onClos
   const [comment, setComment] = useState("");
   const silence = (): Promise<void> => changeRule("silence", { name, minutes, comment }, `${name} is silenced.`);
   return (
-    <ChangeDialog title={`Silence ${name}`} isNarrow action="Silence" onSubmit={silence} onClose={onClose}>
+    <ModalForm title={`Silence ${name}`} isNarrow action="Silence" onSubmit={silence} onClose={onClose}>
       <p class="muted">The rule is still evaluated, but notifies nobody.</p>
       <label>
         For
@@ -36,6 +36,6 @@ export function SilenceDialog({ name, onClose }: { readonly name: string; onClos
         Ends at <b>{clock(new Date(Date.now() + minutes * 60_000).toISOString())}</b>. An alert that began in the
         meantime and still fires is then notified.
       </p>
-    </ChangeDialog>
+    </ModalForm>
   );
 }

@@ -1,8 +1,8 @@
 /** A modal form that saves a dashboard. It stays open, with what was typed, until a save succeeds. */
 
-import type { ComponentChildren, JSX, TargetedSubmitEvent } from "preact";
-import { useEffect, useId, useRef, useState } from "preact/hooks";
-import { Problem } from "../parts.js";
+import type { ComponentChildren, JSX } from "preact";
+import { useRef, useState } from "preact/hooks";
+import { ModalForm } from "../modal-form.js";
 import type { Outcome, Stored } from "./saving.js";
 
 /** Returns the trimmed text of a field, or undefined if it is empty. */
@@ -26,48 +26,24 @@ interface FormDialogProps {
 }
 
 export function FormDialog({ title, intro, action, base, children, onSubmit, onClose }: FormDialogProps): JSX.Element {
-  const dialog = useRef<HTMLDialogElement>(null);
   const name = base?.definition.name;
   // The list may be refreshed while the form is open, which must not hide a conflict.
   const known = useRef(base);
   if (known.current?.definition.name !== name) known.current = base;
-  const [problem, setProblem] = useState<string>();
-  const [isBusy, setBusy] = useState(false);
-  const titleId = useId();
-  useEffect(() => dialog.current?.showModal(), []);
-  const submit = async (event: TargetedSubmitEvent<HTMLFormElement>): Promise<void> => {
-    event.preventDefault();
-    if (isBusy) return;
-    const data = new FormData(event.currentTarget);
-    setBusy(true);
+  const submit = async (data: FormData): Promise<void> => {
     const outcome = await onSubmit((field) => String(data.get(field) ?? "").trim() || undefined, known.current);
-    setBusy(false);
-    if (outcome.kind === "done") return dialog.current?.close();
+    if (outcome.kind === "done") return;
     const newer = outcome.kind === "conflict" ? outcome.newer : undefined;
     known.current = newer ?? known.current;
-    setProblem(
+    throw new Error(
       newer ? `${outcome.message} Press “${action}” again to apply your change to that version.` : outcome.message,
     );
   };
   return (
-    <dialog class="alert-dialog form-dialog" ref={dialog} onClose={onClose} aria-labelledby={titleId}>
-      <form onSubmit={submit} aria-busy={isBusy}>
-        <div>
-          <h2 id={titleId}>{title}</h2>
-          {intro && <p class="muted">{intro}</p>}
-        </div>
-        <div class="draft">{children}</div>
-        <Problem text={problem} />
-        <div class="actions">
-          <button type="button" class="btn quiet" onClick={() => dialog.current?.close()}>
-            Cancel
-          </button>
-          <button type="submit" class="btn primary">
-            {action}
-          </button>
-        </div>
-      </form>
-    </dialog>
+    <ModalForm {...{ title, action, onClose }} isNarrow onSubmit={submit}>
+      {intro && <p class="muted">{intro}</p>}
+      <div class="form-fields">{children}</div>
+    </ModalForm>
   );
 }
 

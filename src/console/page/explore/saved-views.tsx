@@ -1,13 +1,14 @@
 /** The Views menu, and the dialog that saves the current view. */
 
-import type { JSX, TargetedSubmitEvent } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
 import type { View } from "../../../job/dashboard.js";
 import type { SavedItem } from "../../dashboards/model.js";
 import { slugOf } from "../alerts/draft.js";
 import { messageOf } from "../api.js";
 import { visible } from "../format.js";
 import { params } from "../location.js";
+import { ModalForm } from "../modal-form.js";
 import { closePopover, Popover } from "../popover.js";
 import { changeSaved, saved, viewLink } from "../saved.js";
 import { status } from "../status.js";
@@ -54,74 +55,51 @@ function SaveDialog({
   readonly table: Table;
   onClose(): void;
 }): JSX.Element {
-  const dialog = useRef<HTMLDialogElement>(null);
-  useEffect(() => dialog.current?.showModal(), []);
   // The list stays as the user saw it, so that a view that changes meanwhile is a conflict instead of being overwritten.
   const [views, setViews] = useState(saved.value?.views ?? []);
   const [title, setTitle] = useState("");
   const [range, setRange] = useState<"moving" | "fixed">(view.value.until === undefined ? "moving" : "fixed");
-  const [error, setError] = useState<string>();
   const existing = views.find((item) => titleOf(item) === title.trim());
-  const submit = async (event: TargetedSubmitEvent<HTMLFormElement>): Promise<void> => {
-    event.preventDefault();
+  const submit = async (): Promise<void> => {
     const name = existing?.definition.name ?? unusedName(title, views);
     const definition = { name, title: title.trim(), ...definitionOf(search, table, range === "fixed") };
     try {
       await changeSaved("views/save", { definition, version: existing?.version });
-      dialog.current?.close();
       toast("View saved.");
     } catch (cause) {
-      setError(messageOf(cause));
       setViews(saved.value?.views ?? views);
+      throw cause;
     }
   };
   return (
-    <dialog class="alert-dialog view-dialog" ref={dialog} onClose={onClose} aria-labelledby="view-title">
-      <form onSubmit={submit}>
-        <h2 id="view-title">Save view</h2>
-        <p class="muted">
-          It keeps the sources, search, columns and order.{" "}
-          {status.value.isLocal
-            ? `It is stored in ${saved.value?.file}.`
-            : "Everyone who may read these sources can open it."}
-        </p>
-        <div class="draft">
-          <label>
-            Name{" "}
-            <input
-              class="field"
-              required
-              pattern=".*\S.*"
-              maxLength={80}
-              value={title}
-              onInput={({ currentTarget }) => setTitle(currentTarget.value)}
-            />
-          </label>
-        </div>
-        {view.value.until === undefined && search.until !== undefined && (
-          <Choice<typeof range>
-            label="Time range"
-            options={{ moving: rangeLabel(view.value.since), fixed: "These exact times" }}
-            value={range}
-            onChange={setRange}
-          />
-        )}
-        {error !== undefined && (
-          <p class="bad" role="alert">
-            {visible(error)}
-          </p>
-        )}
-        <div class="actions">
-          <span class="muted grow">{existing !== undefined && "A view with this name exists."}</span>
-          <button type="button" class="btn quiet" onClick={() => dialog.current?.close()}>
-            Cancel
-          </button>
-          <button type="submit" class="btn primary">
-            {existing === undefined ? "Save" : "Replace"}
-          </button>
-        </div>
-      </form>
-    </dialog>
+    <ModalForm title="Save view" isNarrow action={existing ? "Replace" : "Save"} onSubmit={submit} onClose={onClose}>
+      <p class="muted">
+        It keeps the sources, search, columns and order.{" "}
+        {status.value.isLocal
+          ? `It is stored in ${saved.value?.file}.`
+          : "Everyone who may read these sources can open it."}
+      </p>
+      <label>
+        Name
+        <input
+          class="field"
+          required
+          pattern=".*\S.*"
+          maxLength={80}
+          value={title}
+          onInput={({ currentTarget }) => setTitle(currentTarget.value)}
+        />
+      </label>
+      {view.value.until === undefined && search.until !== undefined && (
+        <Choice<typeof range>
+          label="Time range"
+          options={{ moving: rangeLabel(view.value.since), fixed: "These exact times" }}
+          value={range}
+          onChange={setRange}
+        />
+      )}
+      {existing !== undefined && <p class="muted">A view with this name exists.</p>}
+    </ModalForm>
   );
 }
 

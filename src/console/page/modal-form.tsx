@@ -1,11 +1,12 @@
-/** A modal form that changes a rule. It stays open, with what was typed, until the change succeeds. */
+/** A form in a modal dialog. It stays open, with what was typed, until the change succeeds. */
 
 import type { ComponentChildren, JSX, TargetedSubmitEvent } from "preact";
 import { useEffect, useId, useRef, useState } from "preact/hooks";
-import { messageOf } from "../api.js";
-import { Problem } from "../parts.js";
+import { messageOf } from "./api.js";
+import { visible } from "./format.js";
+import { Problem } from "./parts.js";
 
-interface ChangeDialogProps {
+interface ModalFormProps {
   readonly title: string;
   readonly isNarrow?: boolean;
   /** The label of the button that submits. Without it, the form changes nothing. */
@@ -13,11 +14,12 @@ interface ChangeDialogProps {
   /** Further buttons. */
   readonly buttons?: ComponentChildren;
   readonly children?: ComponentChildren;
-  onSubmit(): Promise<void>;
+  /** The message of a rejection is shown in the form. */
+  onSubmit(data: FormData): Promise<void>;
   onClose(): void;
 }
 
-export function ChangeDialog({
+export function ModalForm({
   title,
   isNarrow,
   action,
@@ -25,7 +27,7 @@ export function ChangeDialog({
   children,
   onSubmit,
   onClose,
-}: ChangeDialogProps): JSX.Element {
+}: ModalFormProps): JSX.Element {
   const dialog = useRef<HTMLDialogElement>(null);
   const [problem, setProblem] = useState<string>();
   const [isBusy, setBusy] = useState(false);
@@ -35,15 +37,15 @@ export function ChangeDialog({
     event.preventDefault();
     if (isBusy || action === undefined) return;
     setBusy(true);
-    await onSubmit().then(
+    await onSubmit(new FormData(event.currentTarget)).then(
       () => dialog.current?.close(),
-      (error: unknown) => setProblem(messageOf(error)),
+      (error: unknown) => setProblem(visible(messageOf(error))),
     );
     setBusy(false);
   };
   return (
     <dialog
-      class={isNarrow ? "rule-dialog is-narrow" : "rule-dialog"}
+      class={isNarrow ? "modal-form is-narrow" : "modal-form"}
       ref={dialog}
       onClose={onClose}
       aria-labelledby={titleId}
