@@ -5,6 +5,7 @@ import { describeRule } from "../../../analysis/rules/describe-rule.js";
 import { failureText } from "../../../cluster/alerts/failure-text.js";
 import type { ListedRule } from "../../../cluster/alerts/listed-rule.js";
 import { messageOf } from "../api.js";
+import { Sparkline } from "../charts/sparkline.js";
 import { count, counted, listed, visible } from "../format.js";
 import { href, params, setParams } from "../location.js";
 import { Button, Grid, Head, Problem, Verdict } from "../parts.js";
@@ -139,7 +140,11 @@ function RuleRow({ listed: row }: { readonly listed: ListedRule }): JSX.Element 
           </button>
         </td>
         <td>
-          <Sparkline listed={row} />
+          <Sparkline
+            values={row.recent.map((tick) => tick.value)}
+            color={state === "firing" ? "var(--bad-fill)" : "var(--accent-fill)"}
+            threshold={thresholdOf(row.rule)}
+          />
         </td>
         <td class="right">
           <b class={state === "ok" ? "" : STATES[state].tone}>{value === null ? "–" : count(value)}</b>
@@ -168,30 +173,5 @@ function RuleRow({ listed: row }: { readonly listed: ListedRule }): JSX.Element 
         </tr>
       )}
     </>
-  );
-}
-
-const [WIDTH, HEIGHT] = [120, 26];
-
-/** The line is broken where a value is unknown. */
-function Sparkline({ listed: { recent, rule, state } }: { readonly listed: ListedRule }): JSX.Element {
-  const threshold = thresholdOf(rule);
-  const max = Math.max(1, threshold ?? 0, ...recent.map(({ value }) => value ?? 0));
-  const y = (value: number): number => HEIGHT * (1 - value / max);
-  const steps = recent.map(({ value }, index) => {
-    const command = (recent[index - 1]?.value ?? null) === null ? "M" : "L";
-    return value === null ? "" : `${command}${(WIDTH * index) / Math.max(1, recent.length - 1)} ${y(value)}h0`;
-  });
-  return (
-    <svg
-      class={`alert-spark ${state}`}
-      width={WIDTH}
-      height={HEIGHT}
-      role="img"
-      aria-label={`The last ${recent.length} values`}
-    >
-      {threshold !== undefined && <path class="threshold" d={`M0 ${y(threshold)}H${WIDTH}`} />}
-      <path d={steps.join("")} />
-    </svg>
   );
 }

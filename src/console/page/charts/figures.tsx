@@ -2,13 +2,13 @@
 
 import type { JSX } from "preact";
 import type { Figure, FigureChart } from "../../../charts/chart-model.js";
-import { extremesOf } from "../../../charts/time-chart.js";
 import { changeOf, valueText } from "../../../charts/units.js";
 import { visible } from "../format.js";
 import { spanOf } from "../times.js";
 import { type ChartContext, linesLink } from "./chart-context.js";
 import { cssColor } from "./colors.js";
 import { Value } from "./readings.js";
+import { Sparkline } from "./sparkline.js";
 import { shiftText } from "./time-controls.js";
 
 export function Change({ value, earlier }: Pick<Figure, "value" | "earlier">): JSX.Element | null {
@@ -41,32 +41,6 @@ export function Bars({ chart: { figures, unit }, context }: FiguresProps): JSX.E
   );
 }
 
-/** A small chart without axes. It starts at 0, and breaks at gaps. */
-function Spark({ history, color }: Pick<Figure, "history" | "color">): JSX.Element | null {
-  const { min, max } = extremesOf([0, ...history]);
-  if (history.length < 2 || min === null || max === null) return null;
-  const runs: (readonly [x: number, y: number])[][] = [];
-  for (const [index, value] of history.entries()) {
-    if (value === null) continue;
-    if ((history[index - 1] ?? null) === null) runs.push([]);
-    runs.at(-1)?.push([(100 * index) / (history.length - 1), 100 - (100 * (value - min)) / (max - min || 1)]);
-  }
-  const line = runs.map((run) => `M${run.join("L")}h0`).join("");
-  const area = runs.map((run) => `M${run[0]?.[0]},100L${run.join("L")}V100Z`).join("");
-  return (
-    <svg
-      class="spark"
-      viewBox="0 0 100 100"
-      preserveAspectRatio="none"
-      aria-hidden="true"
-      style={{ color: cssColor(color) }}
-    >
-      <path d={area} />
-      <path d={line} />
-    </svg>
-  );
-}
-
 interface StatProps extends FiguresProps {
   readonly figure: Figure;
   /** Whether some logs are missing, so that the true value of a count is at least the one shown. */
@@ -89,7 +63,7 @@ export function Stat({ chart: { unit, span }, context, figure, isLowerBound = fa
         </p>
         <small>{earlier === null ? period : `${sign}${valueText(earlier, unit)} ${shiftText(context.shiftMs)}`}</small>
       </div>
-      <Spark {...figure} />
+      {figure.history.length > 1 && <Sparkline values={figure.history} color={cssColor(figure.color)} />}
     </div>
   );
 }

@@ -3,6 +3,7 @@
 import type { JSX } from "preact";
 import type { Incident } from "../../../analysis/series/why-model.js";
 import type { Interval } from "../../explore/model.js";
+import { Sparkline } from "../charts/sparkline.js";
 import { visible } from "../format.js";
 import { incidentText } from "./incident-text.js";
 import { Mark } from "./parts.js";
@@ -10,18 +11,6 @@ import { incidentKey } from "./use-incidents.js";
 import { selectIncident } from "./view.js";
 
 const MAX_CARDS = 4;
-const [SPARK_WIDTH, SPARK_HEIGHT] = [72, 18];
-
-function Spark({ counts }: { readonly counts: readonly number[] }): JSX.Element {
-  const [dx, dy] = [SPARK_WIDTH / Math.max(1, counts.length - 1), SPARK_HEIGHT / Math.max(1, ...counts)];
-  const points = counts.map((count, index) => `${(index * dx).toFixed(1)},${(SPARK_HEIGHT - count * dy).toFixed(1)}`);
-  return (
-    <svg class="trend" width={SPARK_WIDTH} height={SPARK_HEIGHT} aria-hidden="true">
-      <polygon points={`0,${SPARK_HEIGHT} ${points.join(" ")} ${SPARK_WIDTH},${SPARK_HEIGHT}`} />
-      <polyline points={points.join(" ")} />
-    </svg>
-  );
-}
 
 interface CardsProps {
   readonly incidents: readonly Incident[];
@@ -47,7 +36,7 @@ export const IncidentCards = ({ incidents, selected, range }: CardsProps): JSX.E
           >
             <Mark tone={tone} />
             <b class="clip">{visible(title)}</b>
-            <Spark counts={incident.timeline.matches} />
+            <Sparkline values={incident.timeline.matches} color="var(--trend)" />
             <small class="clip">
               {figures} <em>{visible(cause)}</em>
             </small>

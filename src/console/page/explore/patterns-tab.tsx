@@ -5,6 +5,7 @@ import { useState } from "preact/hooks";
 import { percentText } from "../../../analysis/causes/summary.js";
 import type { Pattern } from "../../../analysis/patterns/find-patterns.js";
 import type { PatternsEvent } from "../../explore/analysis-routes.js";
+import { Sparkline } from "../charts/sparkline.js";
 import { counted, numberOf, visible } from "../format.js";
 import { clockOf } from "../times.js";
 import { useAnswer } from "../use-stream.js";
@@ -13,17 +14,6 @@ import type { FixedSearch } from "./use-search.js";
 import { go, narrowed, openAround } from "./view.js";
 
 const PAGE_PATTERNS = 200;
-
-/** Bars from left to right, scaled to the highest. */
-function Sparkline({ values }: { readonly values: readonly number[] }): JSX.Element {
-  const highest = Math.max(1, ...values);
-  const bars = values.map((value, x) => (value > 0 ? `M${x} 1v${-Math.max(0.06, value / highest)}h.8V1z` : ""));
-  return (
-    <svg class="sparkline" viewBox={`0 0 ${values.length} 1`} preserveAspectRatio="none" aria-hidden="true">
-      <path d={bars.join("")} />
-    </svg>
-  );
-}
 
 function PatternRow({
   pattern,
@@ -49,7 +39,7 @@ function PatternRow({
       >
         <b class="figure">{numberOf(lines)}</b>
         <span class="figure muted">{percentText(lines / total)}</span>
-        <Sparkline values={counts} />
+        <Sparkline values={counts} color="var(--level-color)" />
         <Level level={level} />
         <span class="text">
           <Template pattern={pattern.pattern} />
