@@ -109,6 +109,10 @@ export interface TimeChart {
   /** Ascending. The first and the last are cut to the range that was read. */
   readonly intervals: readonly (Span & { readonly isComplete: boolean })[];
   readonly series: readonly Series[];
+  /** Values that are marked with a horizontal line. */
+  readonly thresholds?: readonly number[] | undefined;
+  /** Applies only to lines, because a bar starts at 0. */
+  readonly isLogarithmic?: boolean;
   /** The series after the top ones. The last series is their sum if `isSummed`, and otherwise they are not drawn. */
   readonly rest: { readonly names: readonly string[]; readonly peak: number; readonly isSummed: boolean };
 }

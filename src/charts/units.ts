@@ -60,6 +60,7 @@ export function valueText(value: number | null, unit: Unit): string {
 }
 
 export interface ValueAxis {
+  readonly isLogarithmic?: boolean;
   readonly min: number;
   readonly max: number;
   readonly ticks: readonly { readonly value: number; readonly text: string }[];
@@ -83,6 +84,25 @@ export function valueAxis(lowest: number, highest: number, unit: Unit, steps: nu
     return { value: scaled * size, text };
   });
   return { min, max, ticks };
+}
+
+/** Returns an axis between powers of ten that includes both bounds, which must be positive, in at most `steps` steps. */
+export function logarithmicAxis(lowest: number, highest: number, unit: Unit, steps: number): ValueAxis {
+  const first = Math.floor(Math.log10(lowest));
+  const decades = Math.max(1, Math.ceil(Math.log10(highest)) - first);
+  const stride = Math.ceil(decades / steps);
+  const ticks = Array.from({ length: Math.floor(decades / stride) + 1 }, (_, index) => {
+    const value = 10 ** (first + index * stride);
+    return { value, text: valueText(value, unit) };
+  });
+  return { isLogarithmic: true, min: 10 ** first, max: 10 ** (first + decades), ticks };
+}
+
+/** Returns the height of a value, from 0 to 1. It is null for a gap, and for 0 or less on a logarithmic axis. */
+export function heightOn({ min, max, isLogarithmic }: ValueAxis, value: number | null): number | null {
+  if (value === null) return null;
+  if (!isLogarithmic) return (value - min) / (max - min);
+  return value > 0 ? Math.log(value / min) / Math.log(max / min) : null;
 }
 
 /** Returns `×10` from a doubling, and otherwise a percentage such as `−5%`. Undefined if there is no ratio. */

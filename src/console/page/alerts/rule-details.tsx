@@ -1,7 +1,6 @@
 /** An opened rule: its backtest, its current alerts, its history and its YAML. */
 
 import type { JSX } from "preact";
-import type { Backtest } from "../../../analysis/rules/backtest.js";
 import { HOUR_MS } from "../../../base/time-units.js";
 import type { ListedRule } from "../../../cluster/alerts/listed-rule.js";
 import type { AlertRule, Labels } from "../../../job/alert-rule.js";
@@ -12,8 +11,8 @@ import { Button, Dot } from "../parts.js";
 import { useEvents } from "../requests.js";
 import { timeOptions } from "../time-range.js";
 import { clock } from "../times.js";
+import { BacktestBars } from "./backtest-bars.js";
 import { STATES } from "./rules.js";
-import { TimeBars } from "./time-bars.js";
 
 const MAX_SHOWN = 10;
 /** The default time range of a replay. */
@@ -136,23 +135,4 @@ function Replay({ listed: { name, rule, appliedAt } }: { readonly listed: Listed
       <BacktestBars backtest={backtest} threshold={thresholdOf(rule)} />
     </>
   );
-}
-
-/** The bars during which an alert would have fired are red. */
-export function BacktestBars({
-  backtest,
-  threshold,
-}: {
-  readonly backtest: Backtest;
-  readonly threshold: number | undefined;
-}): JSX.Element {
-  const { episodes } = backtest;
-  const points = backtest.points.map(({ time, value }, index, all) => {
-    const end = all[index + 1]?.time;
-    const isBad = episodes.some(
-      ({ firedAt, resolvedAt }) => (end === undefined || firedAt < end) && (resolvedAt === null || resolvedAt > time),
-    );
-    return { timeMs: Date.parse(time), value: value ?? Number.NaN, isBad };
-  });
-  return <TimeBars points={points} label="Highest value over time" threshold={threshold} />;
 }

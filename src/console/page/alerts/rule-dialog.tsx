@@ -12,8 +12,8 @@ import { commandLine, status } from "../status.js";
 import { clockOf, dayOf, isoOf } from "../times.js";
 import { copy } from "../toast.js";
 import { useAnswer } from "../use-stream.js";
+import { BacktestBars } from "./backtest-bars.js";
 import { type Draft, rulesFileOf, slugOf } from "./draft.js";
-import { BacktestBars } from "./rule-details.js";
 import { ConditionFields, NotifyFields } from "./rule-fields.js";
 import { changeRule } from "./rules.js";
 

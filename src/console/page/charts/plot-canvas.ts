@@ -4,7 +4,7 @@ import uPlot from "uplot";
 import type { Series, Span, TimeChart } from "../../../charts/chart-model.js";
 import { stacked } from "../../../charts/time-chart.js";
 import { timeTicks } from "../../../charts/time-intervals.js";
-import type { ValueAxis } from "../../../charts/units.js";
+import { heightOn, type ValueAxis } from "../../../charts/units.js";
 import { zoneOffsetMs } from "../times.js";
 import { seriesColor } from "./colors.js";
 
@@ -38,9 +38,13 @@ function line(values: Series["values"], stroke: string, style: uPlot.Series): La
   return [{ stroke, cap: "round", pxAlign: 0, points, ...style }, values];
 }
 
-function layersOf({ chart, shown, earlier }: Drawing, width: number, resolve: (css: string) => string): Layer[] {
+/** uPlot's own scale is always linear, so a logarithmic axis passes it heights from 0 to 1. */
+const plotted = (axis: ValueAxis, values: Series["values"]): Series["values"] =>
+  axis.isLogarithmic ? values.map((value) => heightOn(axis, value)) : values;
+
+function layersOf({ chart, shown, earlier, axis }: Drawing, width: number, resolve: (css: string) => string): Layer[] {
   const dashed = earlier.map(({ color, values }) =>
-    line(values, resolve(color), {
+    line(plotted(axis, values), resolve(color), {
       width: 1.2,
       dash: [4, 4].map((px) => px * devicePixelRatio),
       cap: "butt",
@@ -51,7 +55,7 @@ function layersOf({ chart, shown, earlier }: Drawing, width: number, resolve: (c
   if (chart.kind === "line") {
     return [
       ...dashed,
-      ...shown.map(({ values }, index) => line(values, colors[index] ?? "", { width: 1.8 })).reverse(),
+      ...shown.map(({ values }, index) => line(plotted(axis, values), colors[index] ?? "", { width: 1.8 })).reverse(),
     ];
   }
   const gap = width / chart.intervals.length > MIN_GAPPED_BAR_PIXELS ? 1 : 0;
@@ -84,7 +88,10 @@ function create(parent: HTMLElement, drawing: Drawing): uPlot {
     padding: [margin.top, 0, 0, 0],
     legend: { show: false },
     cursor: { show: false },
-    scales: { x: { time: false, range: [span.sinceMs, span.untilMs] }, y: { range: [axis.min, axis.max] } },
+    scales: {
+      x: { time: false, range: [span.sinceMs, span.untilMs] },
+      y: { range: axis.isLogarithmic ? [0, 1] : [axis.min, axis.max] },
+    },
     axes: [
       {
         ...{ ...text, size: margin.bottom, gap: 2, grid: { show: false }, ticks: { ...edge, size: 4 }, border: edge },
@@ -97,7 +104,7 @@ function create(parent: HTMLElement, drawing: Drawing): uPlot {
       {
         ...{ ...text, size: margin.left, gap: 7, ticks: { show: false }, space: 1 },
         grid: { stroke: resolve("var(--line)"), width: 1 },
-        splits: () => axis.ticks.map(({ value }) => value),
+        splits: () => axis.ticks.map(({ value }) => plotted(axis, [value])[0] ?? 0),
         values: () => axis.ticks.map(({ text }) => text),
       },
     ],

@@ -31,7 +31,7 @@ export function intervalText({ chart, span }: Drawing, place: number): string {
 
 interface ReadingsProps {
   readonly drawing: Drawing;
-  readonly context: ChartContext;
+  readonly context: ChartContext | undefined;
   readonly place: number;
   /** The name of the highlighted series. */
   readonly series: string | undefined;
@@ -53,7 +53,7 @@ export function Readings({ drawing, context, place, series: name, share, isPinne
   const rows = readingOrder(drawing, place);
   const chosen = rows.find((series) => series.name === name) ?? rows[0];
   const interval = chart.intervals[place] ?? span;
-  const earlierMs = rows[0]?.earlier && context.shiftMs ? interval.sinceMs - context.shiftMs : undefined;
+  const earlierMs = rows[0]?.earlier && context?.shiftMs ? interval.sinceMs - context.shiftMs : undefined;
   const isSameDay = earlierMs !== undefined && !isLong(span) && dayOf(earlierMs) === dayOf(interval.sinceMs);
   const why = { tab: "why", select: `${isoOf(interval.sinceMs)}/${isoOf(interval.untilMs)}` };
   return (
@@ -74,7 +74,7 @@ export function Readings({ drawing, context, place, series: name, share, isPinne
           )}
         </p>
       ))}
-      {isPinned && chosen !== undefined ? (
+      {context && isPinned && chosen !== undefined ? (
         <div class="actions">
           <a class="btn primary" href={linesLink(context, chosen.filter, interval)}>
             Show these lines
@@ -84,7 +84,7 @@ export function Readings({ drawing, context, place, series: name, share, isPinne
           </a>
         </div>
       ) : (
-        <p class="hint">Click for the lines. Drag to zoom.</p>
+        context && <p class="hint">Click for the lines. Drag to zoom.</p>
       )}
       {isPinned && chosen?.filter.isExact === false && (
         <p class="hint">A search cannot express all of this SQL, so Explore may show more lines.</p>

@@ -2,9 +2,9 @@
 
 import type { JSX } from "preact";
 import { useEffect, useId, useMemo, useRef } from "preact/hooks";
-import type { TimeChart } from "../../../charts/chart-model.js";
+import type { Series, TimeChart } from "../../../charts/chart-model.js";
 import { extremesOf, stacked } from "../../../charts/time-chart.js";
-import { valueAxis, valueText } from "../../../charts/units.js";
+import { heightOn, logarithmicAxis, type ValueAxis, valueAxis, valueText } from "../../../charts/units.js";
 import { visible } from "../format.js";
 import { timeIn, zoneName } from "../times.js";
 import type { ChartContext } from "./chart-context.js";
@@ -16,6 +16,12 @@ import { readingOrder, useCursor } from "./use-cursor.js";
 const PIXELS_PER_CHARACTER = 6.6;
 /** A marker has no label if the next one is closer than this share of the width. */
 const MIN_LABELED_SHARE = 0.12;
+
+function axisOf({ kind, unit, isLogarithmic }: TimeChart, values: Series["values"], steps: number): ValueAxis {
+  const positive = isLogarithmic && kind === "line" ? values.filter((value) => value !== null && value > 0) : [];
+  const { min, max } = extremesOf(positive.length > 0 ? positive : values);
+  return (positive.length > 0 ? logarithmicAxis : valueAxis)(min ?? 0, max ?? 0, unit, steps);
+}
 
 function drawingOf(chart: TimeChart, hidden: ReadonlySet<string>, steps: number): Drawing {
   const { kind, intervals, width } = chart;
@@ -31,8 +37,7 @@ function drawingOf(chart: TimeChart, hidden: ReadonlySet<string>, steps: number)
     ...(kind === "line" ? values : stacked(values).map(({ to }) => to)),
     ...earlier.map((one) => one.values),
   ];
-  const { min, max } = extremesOf(drawn.flat());
-  const axis = valueAxis(min ?? 0, max ?? 0, chart.unit, steps);
+  const axis = axisOf(chart, [...drawn.flat(), ...(chart.thresholds ?? [])], steps);
   // A point sits at the end of its interval, so that a rise never precedes its cause. An incomplete bar keeps its width.
   const positions = intervals.map(({ sinceMs, untilMs, isComplete }, place) => {
     if (kind === "line") return untilMs;
@@ -53,7 +58,8 @@ function drawingOf(chart: TimeChart, hidden: ReadonlySet<string>, steps: number)
 
 interface TimePlotProps {
   readonly chart: TimeChart;
-  readonly context: ChartContext;
+  /** Without it, the chart neither zooms nor links to lines. */
+  readonly context?: ChartContext;
   /** The names of the series that the legend hides. */
   readonly hidden: ReadonlySet<string>;
   /** The accessible name. */
@@ -79,7 +85,7 @@ export function TimePlot({ chart, context, hidden, title, isTall }: TimePlotProp
       remove();
     };
   }, [drawing, zoneName()]);
-  const { own, place, selection, isKeyboard, clear, handlers } = useCursor(drawing, root);
+  const { own, place, selection, isKeyboard, clear, handlers } = useCursor(drawing, root, context !== undefined);
   useEffect(() => {
     if (own?.isPinned && isKeyboard) root.current?.querySelector("a")?.focus();
   }, [own?.isPinned]);
@@ -90,7 +96,6 @@ export function TimePlot({ chart, context, hidden, title, isTall }: TimePlotProp
   };
   const shareOf = (ms: number): number => Math.max(0, Math.min(1, (ms - span.sinceMs) / (span.untilMs - span.sinceMs)));
   const x = (ms: number): string => `${100 * shareOf(ms)}%`;
-  const y = (value: number): string => `${(100 * (axis.max - value)) / (axis.max - axis.min)}%`;
   const helpId = useId();
   const spoken = own === undefined || place < 0 ? chart.intervals.length - 1 : place;
   return (
@@ -98,7 +103,8 @@ export function TimePlot({ chart, context, hidden, title, isTall }: TimePlotProp
     <div class="plot" ref={root} onKeyDown={onKeyDown}>
       <div class="plot-canvas" ref={canvas} aria-hidden="true" />
       <div class="plot-area" style={{ inset: `${margin.top}px 0 ${margin.bottom}px ${margin.left}px` }}>
-        <Markers drawing={drawing} context={context} shareOf={shareOf} />
+        {context && <Markers drawing={drawing} context={context} shareOf={shareOf} />}
+        <Thresholds drawing={drawing} />
         {selection && (
           <div
             class="plot-brush"
@@ -108,8 +114,8 @@ export function TimePlot({ chart, context, hidden, title, isTall }: TimePlotProp
         {place >= 0 && !selection && (
           <div class="plot-hair" style={{ left: x(positions[place] ?? 0) }}>
             {(chart.kind === "line" ? shown : []).map((series) => {
-              const value = series.values[place] ?? null;
-              return value !== null && <i style={{ top: y(value), background: seriesColor(chart, series) }} />;
+              const top = topOf(axis, series.values[place] ?? null);
+              return top !== undefined && <i style={{ top, background: seriesColor(chart, series) }} />;
             })}
           </div>
         )}
@@ -127,14 +133,29 @@ export function TimePlot({ chart, context, hidden, title, isTall }: TimePlotProp
         />
       </div>
       <p id={helpId} hidden>
-        Left and Right move in time, and Up and Down choose a series. Enter leads to its lines. To zoom, select with
-        Shift, and press Enter.
+        Left and Right move in time, and Up and Down choose a series.
+        {context && " Enter leads to its lines. To zoom, select with Shift, and press Enter."}
       </p>
       {own !== undefined && place >= 0 && !selection && (
         <Readings {...{ drawing, context, place, ...own }} share={shareOf(positions[place] ?? 0)} />
       )}
     </div>
   );
+}
+
+/** Returns the CSS position of a value, if the axis has a place for it. */
+function topOf(axis: ValueAxis, value: number | null): string | undefined {
+  const height = heightOn(axis, value);
+  return height === null ? undefined : `${100 * (1 - height)}%`;
+}
+
+function Thresholds({ drawing: { chart, axis } }: { readonly drawing: Drawing }): JSX.Element {
+  const lines = (chart.thresholds ?? []).map((value) => (
+    <p key={value} class="plot-threshold" style={{ top: topOf(axis, value) }}>
+      <span>{valueText(value, chart.unit)}</span>
+    </p>
+  ));
+  return <>{lines}</>;
 }
 
 /** Names the interval and its values, the chosen series first. */

@@ -6,11 +6,12 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import type { TimeChart } from "../../../charts/chart-model.js";
 import { stacked } from "../../../charts/time-chart.js";
 import { lastComplete } from "../../../charts/time-intervals.js";
+import { heightOn } from "../../../charts/units.js";
 import type { Drawing } from "./plot-canvas.js";
+import { spanBetween, targetOf } from "./selection.js";
 import { zoom } from "./time-controls.js";
 
 const MIN_DRAG_PIXELS = 5;
-const PAGE_INTERVALS = 10;
 
 interface Cursor {
   /** Identifies the chart that shows the tooltip. */
@@ -35,31 +36,26 @@ export const cursorPlace = (chart: TimeChart): number => placeAt(chart, cursor.v
 const nearest = (distances: readonly number[]): number =>
   distances.reduce((best, distance, index) => (distance < (distances[best] ?? 0) ? index : best), 0);
 
-/** Returns the series that is closest to a value in an interval. */
-function seriesNear({ chart, shown }: Drawing, place: number, value: number): string | undefined {
+/** Returns the series that is closest to a height, from 0 to 1, in an interval. */
+function seriesNear({ chart, shown, axis }: Drawing, place: number, height: number): string | undefined {
+  const value = axis.min + height * (axis.max - axis.min);
   const values = shown.map((series) => series.values[place] ?? null);
   const edges = stacked(values.map((one) => [one]));
   // Above a stack, the largest part is the likeliest target.
   const distances = values.map((one, index) => {
-    if (chart.kind === "line") return one === null ? Number.POSITIVE_INFINITY : Math.abs(one - value);
+    if (chart.kind === "line") return Math.abs((heightOn(axis, one) ?? Number.POSITIVE_INFINITY) - height);
     const { from: [from = 0] = [], to: [to = 0] = [] } = edges[index] ?? {};
     return (value - from) * (value - to) < 0 ? Number.NEGATIVE_INFINITY : -Math.abs(one ?? 0);
   });
   return shown[nearest(distances)]?.name;
 }
 
-/** Returns the span of the intervals from one index to another, in either order. */
-function spanBetween({ intervals }: TimeChart, one: number, other: number) {
-  const [first, last] = [intervals[Math.min(one, other)], intervals[Math.max(one, other)]];
-  return first && last && { sinceMs: first.sinceMs, untilMs: last.untilMs };
-}
-
 /** Returns the cursor of the chart in `root`, and the event handlers of its plotted area. */
-export function useCursor(drawing: Drawing, root: RefObject<HTMLElement | null>) {
-  const { chart, shown, span, axis, positions } = drawing;
+export function useCursor(drawing: Drawing, root: RefObject<HTMLElement | null>, canZoom: boolean) {
+  const { chart, shown, span, positions } = drawing;
   const own = cursor.value?.owner === root ? cursor.value : undefined;
   const place = cursorPlace(chart);
-  const selection = own && spanBetween(chart, placeAt(chart, own.anchorMs), place);
+  const selection = own && canZoom ? spanBetween(chart.intervals, placeAt(chart, own.anchorMs), place) : undefined;
   const press = useRef<{ readonly x: number; readonly timeMs: number }>(undefined);
   const [isKeyboard, setKeyboard] = useState(false);
   const clear = (): void => {
@@ -83,7 +79,7 @@ export function useCursor(drawing: Drawing, root: RefObject<HTMLElement | null>)
     const { left, width, bottom, height } = currentTarget.getBoundingClientRect();
     const ms = span.sinceMs + ((clientX - left) / width) * (span.untilMs - span.sinceMs);
     const index = nearest(positions.map((position) => Math.abs(position - ms)));
-    return at(index, seriesNear(drawing, index, axis.min + ((bottom - clientY) / height) * (axis.max - axis.min)));
+    return at(index, seriesNear(drawing, index, (bottom - clientY) / height));
   };
   const finish = (next: Cursor): void => {
     cursor.value = selection ? undefined : { ...next, isPinned: own?.isPinned !== true || next.timeMs !== own.timeMs };
@@ -91,7 +87,7 @@ export function useCursor(drawing: Drawing, root: RefObject<HTMLElement | null>)
   };
   const onKeyDown = (event: TargetedKeyboardEvent<HTMLElement>): void => {
     const from = own === undefined || place < 0 ? lastComplete(chart.intervals) : place;
-    const series = own?.series ?? seriesNear(drawing, from, axis.max);
+    const series = own?.series ?? seriesNear(drawing, from, 1);
     const to = targetOf(event.key, from, chart.intervals.length);
     const step = Number(event.key === "ArrowDown") - Number(event.key === "ArrowUp");
     const anchorMs = event.shiftKey ? (own?.anchorMs ?? at(from, series).timeMs) : undefined;
@@ -128,18 +124,6 @@ export function useCursor(drawing: Drawing, root: RefObject<HTMLElement | null>)
     onBlur: () => cursor.peek()?.isPinned || clear(),
   };
   return { own, place, selection, isKeyboard, clear, handlers };
-}
-
-function targetOf(key: string, place: number, count: number): number | undefined {
-  const steps = {
-    ArrowLeft: -1,
-    ArrowRight: 1,
-    PageUp: -PAGE_INTERVALS,
-    PageDown: PAGE_INTERVALS,
-    Home: -count,
-    End: count,
-  };
-  return Object.hasOwn(steps, key) ? place + steps[key as keyof typeof steps] : undefined;
 }
 
 /** Sorts the shown series by their values in an interval, with the sum of the rest last. */

@@ -2,11 +2,11 @@
 
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { DAY_MS, HOUR_MS } from "../../../base/time-units.js";
+import { timeTicks } from "../../../charts/time-intervals.js";
 import type { Counts, Histogram, Interval } from "../../explore/model.js";
-import { stepOf } from "../../explore/time-grid.js";
+import { spanBetween, targetOf } from "../charts/selection.js";
 import { duration, numberOf, visible } from "../format.js";
-import { clockOf, dayOf, spanOf, zoneOffsetMs } from "../times.js";
+import { spanOf, zoneOffsetMs } from "../times.js";
 import { DurationLane, durationText } from "./duration-lane.js";
 import type { Durations } from "./use-durations.js";
 import { extentOf, seriesOf } from "./verdict.js";
@@ -89,18 +89,14 @@ function Axis({
   readonly axisY: number;
 }): JSX.Element {
   const durationMs = range.untilMs - range.sinceMs;
-  const stepMs = stepOf(durationMs, Math.max(1, width / TICK_PIXELS));
-  const firstOffsetMs = zoneOffsetMs(range.sinceMs);
   const ticks: JSX.Element[] = [];
-  for (let wallMs = Math.ceil((range.sinceMs + firstOffsetMs) / stepMs) * stepMs; ; wallMs += stepMs) {
-    // Longer steps stay on round local times across a daylight saving change.
-    const ms = wallMs - (stepMs > HOUR_MS ? zoneOffsetMs(wallMs - firstOffsetMs) : firstOffsetMs);
+  for (const { ms, text } of timeTicks(range, width / TICK_PIXELS, zoneOffsetMs)) {
     const x = ((ms - range.sinceMs) / durationMs) * width;
     if (x > width - 44) break;
     ticks.push(
       <path class="axis" d={`M${x} ${axisY}v5`} />,
       <text x={x + 4} y={axisY + AXIS_HEIGHT - 5}>
-        {(ms + zoneOffsetMs(ms)) % DAY_MS === 0 ? dayOf(ms) : clockOf(ms)}
+        {text}
       </text>,
     );
   }
@@ -203,7 +199,11 @@ export function HistogramView({ onSelect, ...chart }: HistogramProps): JSX.Eleme
     clamp(Math.floor(((clientX - (element.current?.getBoundingClientRect().left ?? 0)) / width) * buckets));
   const { at = buckets - 1, from = at } = cursor ?? {};
   const [first, end] = [Math.min(at, from), Math.max(at, from) + 1];
-  const interval = { sinceMs: startMs + first * stepMs, untilMs: startMs + end * stepMs };
+  const intervals = Array.from({ length: buckets }, (_, index) => ({
+    sinceMs: startMs + index * stepMs,
+    untilMs: startMs + (index + 1) * stepMs,
+  }));
+  const interval = spanBetween(intervals, from, at) ?? extentOf(chart.histogram);
   const sums = LEVELS.map(
     (level) => [level, levels[level]?.slice(first, end).reduce((a, b) => a + b, 0) ?? 0] as const,
   );
@@ -217,9 +217,11 @@ export function HistogramView({ onSelect, ...chart }: HistogramProps): JSX.Eleme
     if (isChosen) onSelect(interval);
   };
   const onKeyDown = (event: KeyboardEvent): void => {
-    const step = Number(event.key === "ArrowRight") - Number(event.key === "ArrowLeft");
-    if (step !== 0) setCursor({ at: clamp(at + step), from: event.shiftKey ? from : undefined });
+    const to = targetOf(event.key, at, buckets);
+    if (to !== undefined) setCursor({ at: clamp(to), from: event.shiftKey ? from : undefined });
     else if (event.key === "Enter") finish(true);
+    else return;
+    event.preventDefault();
   };
   const onPointerDown = (event: PointerEvent): void => {
     if (event.button !== 0) return;
