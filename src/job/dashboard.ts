@@ -2,10 +2,13 @@
 
 export const PANEL_CHARTS = ["line", "bars", "bar", "stat", "table"] as const;
 export const PANEL_UNITS = ["count", "ms", "s", "bytes", "percent"] as const;
+export const PANEL_SCALES = ["linear", "log"] as const;
 
-/** A panel has either `sql`, or `search` with an optional `by`. */
+/** A panel has `text`, `sql`, or `search` with an optional `by`. */
 export interface Panel {
   readonly title: string;
+  /** Plain text, in which web addresses are links. */
+  readonly text?: string;
   /** `$time` is a time bucket that fits the range. */
   readonly sql?: string;
   /** Counts the matches. An empty search matches every line. */
@@ -19,6 +22,10 @@ export interface Panel {
   /** The number of series, bars or rows to show. */
   readonly top?: number;
   readonly unit?: (typeof PANEL_UNITS)[number];
+  /** Values that a chart over time marks with a line, in the unit of its data. */
+  readonly thresholds?: readonly number[];
+  /** The scale of the value axis. `log` implies a line chart. */
+  readonly scale?: (typeof PANEL_SCALES)[number];
   /** In twelfths of the page. The default is 6, or 3 for a stat. */
   readonly width?: number;
 }

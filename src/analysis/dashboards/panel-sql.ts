@@ -65,7 +65,9 @@ export function sourcesOfPanel({ sources = [] }: Dashboard, panel: Panel): reado
 /** Returns the inputs that a valid dashboard or view reads, or `all` if a part of it names none. */
 export function sourcesOfItem({ definition }: Item): readonly string[] | "all" {
   const { sources = [] } = definition;
-  const parts =
-    "panels" in definition ? definition.panels.map((panel) => sourcesOfPanel(definition, panel)) : [sources];
+  if (!("panels" in definition)) return sources.length === 0 ? "all" : [...new Set(sources)];
+  const queries = definition.panels.filter(({ text }) => text === undefined);
+  // Text without any query may concern every source of its dashboard.
+  const parts = (queries.length > 0 ? queries : definition.panels).map((panel) => sourcesOfPanel(definition, panel));
   return parts.some(({ length }) => length === 0) ? "all" : [...new Set([...sources, ...parts.flat()])];
 }

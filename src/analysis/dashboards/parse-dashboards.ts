@@ -11,6 +11,7 @@ import {
   type Item,
   MAX_SERIES,
   PANEL_CHARTS,
+  PANEL_SCALES,
   PANEL_UNITS,
   type Panel,
   type View,
@@ -36,10 +37,12 @@ const MAX_VARIABLES = 10;
 const MAX_SOURCES = 64;
 const MAX_COLUMNS = 100;
 const MAX_TOP = 1000;
+const MAX_THRESHOLDS = 5;
 const GRID_COLUMNS = 12;
 
 const DASHBOARD_KEYS = ["name", "panels", "title", "sources", "since", "variables", "markers"];
-const PANEL_KEYS = ["title", "search", "by", "sql", "sources", "chart", "top", "unit", "width"];
+const QUERY_KEYS = ["search", "by", "sql", "sources", "chart", "top", "unit", "thresholds", "scale"];
+const PANEL_KEYS = ["title", ...QUERY_KEYS, "text", "width"];
 const VIEW_KEYS = ["name", "search", "title", "sources", "since", "until", "columns", "sort"];
 const SOURCE = /^[A-Za-z0-9][\w.-]{0,63}(?::.*)?$/;
 /** The forms of `--since` other than an age or a date. */
@@ -105,9 +108,16 @@ function parseDashboard(dashboard: Mapping, options: ParseOptions): Dashboard {
 
 function parsePanel(panel: Mapping, options: ParseOptions): Panel {
   const title = panel.required("title");
+  const size = definedOnly({ width: integerOf(panel, "width", GRID_COLUMNS) });
+  if (panel.get("text") !== undefined) {
+    const surplus = QUERY_KEYS.find((key) => panel.get(key) !== undefined);
+    if (surplus !== undefined) throw panel.mistake(surplus, `a panel with "text" has no query; remove "${surplus}"`);
+    return { title, text: panel.required("text"), ...size };
+  }
   const [sql, by] = [panel.get("sql") && panel.required("sql"), optionalText(panel, "by")];
   const search = searchOf(panel, options) ?? (by === undefined ? undefined : "");
-  if (sql === undefined && search === undefined) throw panel.mistake("title", 'a panel needs "search" or "sql"');
+  if (sql === undefined && search === undefined)
+    throw panel.mistake("title", 'a panel needs "search", "sql" or "text"');
   if (sql !== undefined && search !== undefined) {
     throw panel.get("search") === undefined
       ? panel.mistake("by", '"by" needs "search"; in SQL, select the field and write GROUP BY ALL')
@@ -132,8 +142,27 @@ function parsePanel(panel: Mapping, options: ParseOptions): Panel {
     title,
     ...definedOnly({ sources, search, by, sql, chart }),
     ...definedOnly({ top: integerOf(panel, "top", MAX_TOP), unit: choiceOf(panel, "unit", PANEL_UNITS) }),
-    ...definedOnly({ width: integerOf(panel, "width", GRID_COLUMNS) }),
+    ...axisOf(panel, chart),
+    ...size,
   };
+}
+
+function axisOf(panel: Mapping, chart: Panel["chart"]): Pick<Panel, "thresholds" | "scale"> {
+  const scale = choiceOf(panel, "scale", PANEL_SCALES);
+  if (scale === "log" && chart !== undefined && chart !== "line")
+    throw panel.mistake("scale", 'a logarithmic scale needs "chart: line"');
+  const mistake = (problem: string): Error => panel.mistake("thresholds", problem);
+  const thresholds = panel.list("thresholds").map((node) => {
+    const text = panel.yaml.text(node).trim();
+    const value = text === "" ? Number.NaN : Number(text);
+    if (!Number.isFinite(value)) throw mistake(`"${text}" is not a number; write thresholds such as [250, 1000]`);
+    if (scale === "log" && value <= 0) throw mistake("a threshold on a logarithmic scale must be above 0");
+    return value;
+  });
+  if (thresholds.length > MAX_THRESHOLDS) throw mistake(`a panel can have at most ${MAX_THRESHOLDS} thresholds`);
+  if (thresholds.length > 0 && chart !== undefined && chart !== "line" && chart !== "bars")
+    throw mistake('thresholds need "chart: line" or "chart: bars"');
+  return definedOnly({ thresholds: thresholds.length > 0 ? [...new Set(thresholds)] : undefined, scale });
 }
 
 const parseView = (view: Mapping, options: ParseOptions): View => ({

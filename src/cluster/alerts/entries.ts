@@ -7,7 +7,7 @@ import { canonicalJson } from "../../base/canonical-json.js";
 import { digestOf } from "../../base/digest.js";
 import type { AlertRule, Receiver } from "../../job/alert-rule.js";
 import type { RuleState, RuleStatus } from "../../job/alert-status.js";
-import type { Dashboard, View } from "../../job/dashboard.js";
+import type { Dashboard, Panel, View } from "../../job/dashboard.js";
 import type { Sources, Submitter } from "../../job/submitter.js";
 import { mergeNotifications, type Notification } from "./notifications.js";
 
@@ -54,7 +54,10 @@ export interface Gap {
 
 /** A dashboard or a saved view. */
 export interface StoredItem {
+  /** Has only the keys that version 0.3 accepts. */
   readonly definition: Dashboard | View;
+  /** The complete panels, if `definition` omits anything. */
+  readonly panels?: readonly Panel[];
   /** The sources that it reads, as `NAME` or `NAME:glob`. */
   readonly sources: Sources;
   /** The user who created it. Like `changedBy`, it is absent for local access, and on nodes without credentials. */

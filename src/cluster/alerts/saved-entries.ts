@@ -17,8 +17,21 @@ const MAX_STEM_CHARACTERS = 80;
 export const isLiveItem = (entry: Entry | undefined): entry is LiveItem =>
   entry !== undefined && isSavedKind(entry.kind) && entry.value !== null;
 
+/** Version 0.3 rejects a whole dashboard for one unknown key, so it gets the panels without those. */
+export function storedForm(definition: StoredItem["definition"]): Pick<StoredItem, "definition" | "panels"> {
+  if (!("panels" in definition)) return { definition };
+  const { panels } = definition;
+  if (panels.every(({ text, thresholds, scale }) => (text ?? thresholds ?? scale) === undefined)) return { definition };
+  const plain = panels.flatMap(({ text, thresholds: _, scale: __, ...panel }) => (text === undefined ? [panel] : []));
+  return { definition: { ...definition, panels: plain }, panels };
+}
+
+const definitionOf = ({ definition, panels }: StoredItem): StoredItem["definition"] =>
+  panels === undefined ? definition : { ...definition, panels };
+
 export function savedOf(entry: LiveItem): Saved {
-  const { definition, changedBy, changedMs } = entry.value;
+  const { changedBy, changedMs } = entry.value;
+  const definition = definitionOf(entry.value);
   const version = summaryOf(entry).digest;
   return { kind: entry.kind, definition, version, ...(changedBy !== undefined && { changedBy }), changedMs };
 }
@@ -27,7 +40,7 @@ export function savedOf(entry: LiveItem): Saved {
 export function includesEdit(current: Entry | undefined, { epoch, value }: LiveItem): boolean {
   if (!isLiveItem(current) || current.epoch !== epoch) return false;
   const isLater = Object.entries(value.edits).every(([node, version]) => (current.value.edits[node] ?? 0) >= version);
-  return isLater || canonicalJson(current.value.definition) === canonicalJson(value.definition);
+  return isLater || canonicalJson(definitionOf(current.value)) === canonicalJson(definitionOf(value));
 }
 
 /** Every node derives the same copy from an edit, whatever overrode it. */

@@ -106,6 +106,7 @@ class PanelsRun {
     const mistakes: PanelsEvent[] = [];
     if (sources !== undefined) groupOf(sources);
     for (const [index, panel] of panels.entries()) {
+      if (panel.text !== undefined) continue;
       try {
         const search = parseSearch(panel.search ?? "");
         checkSearch(search);

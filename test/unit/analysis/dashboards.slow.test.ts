@@ -24,7 +24,7 @@ describe("The format", () => {
     ["dashboards:\n  - name: a\n    since: soon", ':3: "since" is "soon"'],
     ["views:\n  - name: a\n    sources: [/var/log]", ':3: "/var/log" is not a source'],
     ["views:\n  - name: a\n    search: '(a'", ":3: invalid search"],
-    [withPanel("width: 3"), ':4: a panel needs "search" or "sql"'],
+    [withPanel("width: 3"), ':4: a panel needs "search", "sql" or "text"'],
     [withPanel("search: a\n        chart: pie"), ':6: "chart" is "pie"'],
     [withPanel("search: a\n        width: 13"), ':6: "width" is "13"; expected a whole number from 1 to 12'],
     [withPanel("sql: SELECT count(*)\n        by: route"), ':6: "by" needs "search"'],

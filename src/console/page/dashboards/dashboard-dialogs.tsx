@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { definedOnly } from "../../../base/defined-only.js";
-import { type Dashboard, PANEL_CHARTS, PANEL_UNITS, type Panel } from "../../../job/dashboard.js";
+import { type Dashboard, PANEL_CHARTS, PANEL_SCALES, PANEL_UNITS, type Panel } from "../../../job/dashboard.js";
 import { KIND_NAMES } from "../charts/chart-context.js";
 import { Choice } from "../explore/parts.js";
 import { Field, FormDialog, type FormValues, listOf } from "./form-dialog.js";
@@ -58,19 +58,31 @@ export function SettingsDialog({ heading, initial, base, onOutcome, onClose }: S
   );
 }
 
-const QUERY_KINDS = { search: "Count a search", sql: "SQL" } as const;
+const QUERY_KINDS = { search: "Count a search", sql: "SQL", text: "Text" } as const;
+const SCALE_NAMES = { linear: "Linear", log: "Logarithmic" } as const;
 const EXAMPLE_SQL = "SELECT $time, route, p95(duration_ms) GROUP BY ALL";
+
+/** Throws for anything but numbers. `1,000` could be one or two, so a comma needs a space after it. */
+const thresholdsOf = (text: string | undefined): readonly number[] | undefined =>
+  text?.split(/\s*[,;]?\s+/).map((part) => {
+    if (part !== "" && Number.isFinite(Number(part))) return Number(part);
+    throw new Error(`“${part}” is not a number. Write thresholds such as 250, 1000.`);
+  });
 
 function panelOf(value: FormValues, kind: keyof typeof QUERY_KINDS): Panel {
   const numberOf = (name: string): number | undefined => Number(value(name)) || undefined;
+  const title = value("title") ?? "";
+  if (kind === "text") return { title, text: value("text") ?? "", ...definedOnly({ width: numberOf("width") }) };
   return {
-    title: value("title") ?? "",
+    title,
     ...definedOnly({
       ...(kind === "sql" ? { sql: value("sql") } : { search: value("search") ?? "", by: value("by") }),
       sources: listOf(value("sources")),
       chart: PANEL_CHARTS.find((chart) => chart === value("chart")),
       top: numberOf("top"),
       unit: PANEL_UNITS.find((unit) => unit === value("unit")),
+      thresholds: thresholdsOf(value("thresholds")),
+      scale: PANEL_SCALES.find((scale) => scale === value("scale")),
       width: numberOf("width"),
     }),
   };
@@ -115,7 +127,7 @@ interface PanelDialogProps extends DialogProps {
 }
 
 export function PanelDialog({ base, panel, onOutcome, onClose }: PanelDialogProps): JSX.Element {
-  const [kind, setKind] = useState<keyof typeof QUERY_KINDS>(panel?.sql === undefined ? "search" : "sql");
+  const [kind, setKind] = useState<keyof typeof QUERY_KINDS>(panel?.text ? "text" : panel?.sql ? "sql" : "search");
   const submit = (value: FormValues, known: Stored = base): Promise<Outcome> => {
     const panels = withPanel(known.definition, panel, panelOf(value, kind));
     return reported(saveDashboard({ definition: { ...known.definition, panels } }, known), onOutcome);
@@ -132,7 +144,7 @@ export function PanelDialog({ base, panel, onOutcome, onClose }: PanelDialogProp
       <div class="is-wide">
         <Choice<keyof typeof QUERY_KINDS> label="Kind of query" options={QUERY_KINDS} value={kind} onChange={setKind} />
       </div>
-      <div class="is-group" hidden={kind === "sql"}>
+      <div class="is-group" hidden={kind !== "search"}>
         <Field label="Search" name="search" value={panel?.search} placeholder="level:error, or empty for all lines" />
         <Field label="Group by" name="by" value={panel?.by} placeholder="a field, node, level or pattern" />
       </div>
@@ -147,10 +159,18 @@ export function PanelDialog({ base, panel, onOutcome, onClose }: PanelDialogProp
           spellcheck={false}
         />
       </label>
-      <Field label="Sources" name="sources" value={panel?.sources?.join(", ")} placeholder="those of the dashboard" />
-      <Select label="Chart" name="chart" value={panel?.chart} options={Object.entries(KIND_NAMES)} />
-      <Select label="Unit" name="unit" value={panel?.unit} options={PANEL_UNITS.map((unit) => [unit, unit])} />
-      <Field label="Top" name="top" value={panel?.top} placeholder="5" max={1000} isNarrow />
+      <label class="is-wide" hidden={kind !== "text"}>
+        Text, in which web addresses become links
+        <textarea class="field" name="text" defaultValue={panel?.text ?? ""} required={kind === "text"} />
+      </label>
+      <div class="is-group" hidden={kind === "text"}>
+        <Field label="Sources" name="sources" value={panel?.sources?.join(", ")} placeholder="those of the dashboard" />
+        <Select label="Chart" name="chart" value={panel?.chart} options={Object.entries(KIND_NAMES)} />
+        <Select label="Unit" name="unit" value={panel?.unit} options={PANEL_UNITS.map((unit) => [unit, unit])} />
+        <Field label="Top" name="top" value={panel?.top} placeholder="automatic" max={1000} isNarrow />
+        <Select label="Scale" name="scale" value={panel?.scale} options={Object.entries(SCALE_NAMES)} />
+        <Field label="Thresholds" name="thresholds" value={panel?.thresholds?.join(", ")} isNarrow />
+      </div>
       <Field label="Width, of 12" name="width" value={panel?.width} max={12} isNarrow />
     </FormDialog>
   );

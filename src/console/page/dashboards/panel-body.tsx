@@ -80,6 +80,19 @@ function OverTime({ chart, context, event, title }: ChartProps<TimeChart>): JSX.
   );
 }
 
+/** Punctuation at the end belongs to the sentence. */
+const WEB_ADDRESS = /(https?:\/\/[^\s<>"]*[^\s<>".,;:!?)])/;
+
+export function PanelText({ text }: { readonly text: string }): JSX.Element {
+  const link = (address: string): JSX.Element => (
+    <a href={address} target="_blank" rel="noreferrer">
+      {address}
+    </a>
+  );
+  const parts = visible(text).split(WEB_ADDRESS);
+  return <p class="panel-text">{parts.map((part, index) => (index % 2 ? link(part) : part))}</p>;
+}
+
 /** The counts of a search by one field. Each row leads to its lines. */
 export function CountTable({
   chart,

@@ -19,7 +19,7 @@ import { save } from "../save.js";
 import { rangeParams } from "../time-range.js";
 import { zoneOption } from "../times.js";
 import { toast } from "../toast.js";
-import { CountTable, isPartial, PanelChart, RowsTable } from "./panel-body.js";
+import { CountTable, isPartial, PanelChart, PanelText, RowsTable } from "./panel-body.js";
 import { nameFor } from "./saving.js";
 import type { PanelResult } from "./use-panels.js";
 
@@ -48,11 +48,15 @@ const isCountTable = ({ chart, by }: Panel): boolean => chart === "table" && by 
 
 function chartsOf(panel: Panel, { event, frame }: PanelResult): Charts | undefined {
   if (event === undefined) return undefined;
-  const { top, unit } = panel;
+  const { top, unit, thresholds } = panel;
+  const isLogarithmic = panel.scale === "log";
+  const kind: Panel["chart"] = isLogarithmic ? "line" : panel.chart;
   const options = isCountTable(panel)
     ? ({ kind: "bar", topBars: top ?? DEFAULT_ROWS, unit } as const)
-    : { kind: panel.chart, top: top && Math.min(top, MAX_SERIES), topBars: top, unit };
-  return buildCharts({ ...event, range: frame?.range }, options);
+    : { kind, top: top && Math.min(top, MAX_SERIES), topBars: top, unit };
+  const built = buildCharts({ ...event, range: frame?.range }, options);
+  const charts = built.charts.map((chart) => (isTimeChart(chart) ? { ...chart, thresholds, isLogarithmic } : chart));
+  return { ...built, charts };
 }
 
 /** For example, `per 5 minutes, in pg; not filtered by tenant`. */
@@ -68,6 +72,7 @@ function noteOf(panel: Panel, chart: Chart | undefined, { event, frame }: PanelR
       !isTimeChart(chart) &&
       chart.figures.length < chart.totalFigures &&
       `top ${chart.figures.length} of ${count(chart.totalFigures)}`,
+    chart && isTimeChart(chart) && chart.isLogarithmic && "log scale",
     panel.sources && `in ${listed(panel.sources)}`,
   ];
   return parts.filter(Boolean).join(", ");
@@ -91,7 +96,7 @@ interface PanelCardProps {
 
 export function PanelCard({ panel, result, markers, edits, onDragStart, onRetry }: PanelCardProps): JSX.Element {
   const [showsRows, setShowsRows] = useState(false);
-  const built = useMemo(() => result && chartsOf(panel, result), [result, panel.top, panel.unit]);
+  const built = useMemo(() => result && chartsOf(panel, result), [result, JSON.stringify(panel)]);
   const { event, frame, error } = result ?? {};
   const title = visible(panel.title);
   const context: ChartContext = {
@@ -158,11 +163,14 @@ export function PanelCard({ panel, result, markers, edits, onDragStart, onRetry 
           </button>
         </div>
       )}
-      {result === undefined && <p class="panel-empty">Loading…</p>}
+      {result === undefined && <WithoutResult panel={panel} />}
       {event && built && <Content {...{ panel, event, built, context, showsRows, title }} />}
     </>
   );
 }
+
+const WithoutResult = ({ panel: { text } }: { readonly panel: Panel }): JSX.Element =>
+  text === undefined ? <p class="panel-empty">Loading…</p> : <PanelText text={text} />;
 
 /** The notes that a command would print, and the mark of a panel that lacks some logs. */
 function Caveats({ event }: { readonly event: PanelEvent }): JSX.Element | null {

@@ -118,7 +118,7 @@ export function PanelGrid({ panels, loaded, editing, onVisible }: GridProps): JS
   const cards = panels.map((panel, index) => {
     const key = keys[index] ?? "";
     const result = loaded.results.get(key);
-    const isCurrent = result?.selection === loaded.selection;
+    const isCurrent = panel.text !== undefined || result?.selection === loaded.selection;
     const width = resized?.panel === panel ? resized.width : widthOf(panel);
     const endResize = (keeps: boolean): void => {
       if (keeps && width !== widthOf(panel)) editing?.change(panels.with(index, { ...panel, width }));

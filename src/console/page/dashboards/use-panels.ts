@@ -97,6 +97,7 @@ export function usePanels(dashboard: Dashboard, visible: ReadonlySet<string>): P
   useEffect(() => {
     const keys = dashboard.panels.map(queryKey);
     const due = [...keys.entries()].flatMap(([index, key]) => {
+      if (dashboard.panels[index]?.text !== undefined) return [];
       const result = loaded.results.get(key);
       const isCurrent = result?.selection === selection && result.round === round;
       return visible.has(key) && !isCurrent && keys.indexOf(key) === index ? [index] : [];
