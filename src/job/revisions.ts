@@ -44,6 +44,9 @@ export const DROPPED_HOLDERS = "feature:dropped-holders";
 /** A job has this revision if an index has ruled out some of its files. See `Manifest.indexed`. */
 export const INDEX_REVISIONS: Revisions = { "feature:index": 1 };
 
+/** Listed by a node that honors silences with labels or a start. */
+export const SCOPED_SILENCES = "feature:scoped-silences";
+
 /** What a node computes, or what a job requires. */
 export interface Semantics {
   readonly semanticsVersion: number;

@@ -19,7 +19,7 @@ import { epochOf } from "../credentials/cluster-file.js";
 import { openThreadPool } from "../executor/open-thread-pool.js";
 import { SEMANTICS_VERSION } from "../job/manifest.js";
 import { type Note, noteOf } from "../job/note.js";
-import { INDEX_REVISIONS, USER_CODE_REVISIONS } from "../job/revisions.js";
+import { INDEX_REVISIONS, SCOPED_SILENCES, USER_CODE_REVISIONS } from "../job/revisions.js";
 import { KeptCatalog } from "../keep/kept-catalog.js";
 import { adoptSegments } from "../keep/renamed-node.js";
 import { SourcePlanner } from "../planner/planner.js";
@@ -351,7 +351,7 @@ const describeSelf = async (
   sources: offersOf(config),
   protocolVersion: PROTOCOL_VERSION,
   semanticsVersion: SEMANTICS_VERSION,
-  revisions: { ...OWN_REVISIONS, ...INDEX_REVISIONS, ...(config.allowCode && USER_CODE_REVISIONS) },
+  revisions: { ...OWN_REVISIONS, ...INDEX_REVISIONS, [SCOPED_SILENCES]: 1, ...(config.allowCode && USER_CODE_REVISIONS) },
   version: packageVersion(),
   createdMs: identityCreatedMs(config.dataDir),
   ...(config.ephemeral && { ephemeral: true }),

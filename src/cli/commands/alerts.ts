@@ -1,6 +1,6 @@
 /** `logmr alerts`: manages the alert rules of a cluster. */
 
-import { Command, Option } from "commander";
+import { Command, InvalidArgumentError, Option } from "commander";
 import { describeRule } from "../../analysis/rules/describe-rule.js";
 import { safeText } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
@@ -8,7 +8,8 @@ import type { AlertCalls } from "../../client/remote/alerts-client.js";
 import { replicationNotes } from "../../client/remote/replication-notes.js";
 import { failureText } from "../../cluster/alerts/failure-text.js";
 import type { ListedRule } from "../../cluster/alerts/listed-rule.js";
-import { MAX_COMMENT_CHARACTERS } from "../../job/alert-rule.js";
+import { scopeText, withLabel } from "../../cluster/alerts/silences.js";
+import type { Labels } from "../../job/alert-rule.js";
 import { parseDuration } from "../options/durations.js";
 import {
   type ListingColumn,
@@ -62,7 +63,10 @@ export function alertsCommand(): Command {
           .argParser(parseDuration)
           .default(DEFAULT_SILENCE_MS, "1h"),
       )
+      .option("--label <name=value>", "silence only the alerts with this label; can be repeated", parseLabel)
+      .option("--from <time>", "start later, such as 2030-01-31T22:00:00Z or now+2h")
       .addOption(new Option("--end", "end the silence").conflicts("for"))
+      .option("--id <id>", "select the silence that --end ends")
       .option("--comment <text>", "say why the rule is silenced")
       .action(silence),
     new Command("send-test")
@@ -96,6 +100,8 @@ async function list({ output, node }: Flags & { readonly output?: ListingFormat 
   if ((output ?? (standardOutput().isTTY ? "table" : "json")) === "json") return;
   if (rules.length === 0) printNotes(["there are no rules; add some with logmr alerts apply FILE"]);
   printNotes(rules.flatMap((rule) => problemsOf(rule).map((problem) => `${rule.name}: ${problem}`)));
+  for (const { name, silences = [] } of rules)
+    printNotes(silences.map((one) => `${name}: ${silenceText(one, one.labels)}`));
 }
 
 function problemsOf({ reason, note, failing, history: [latest] }: ListedRule): readonly string[] {
@@ -112,18 +118,30 @@ async function remove(name: string, flags: Flags & { readonly receiver?: boolean
   printNotes(replicationNotes(replication));
 }
 
-async function silence(
-  name: string,
-  flags: Flags & { readonly for: number; readonly end?: boolean; readonly comment?: string },
-): Promise<void> {
-  const { until, replication } = await call(flags, (alerts) =>
-    alerts.silence(name, flags.end ? 0 : flags.for, flags.comment),
-  );
-  const outcome = until === undefined ? "is not silenced" : `is silenced until ${timeText(until)}`;
-  standardOutput().write(`rule ${safeText(name)} ${outcome}\n`);
-  if ((flags.comment?.length ?? 0) > MAX_COMMENT_CHARACTERS)
-    printNotes([`--comment is cut to ${MAX_COMMENT_CHARACTERS} characters`]);
-  printNotes(replicationNotes(replication));
+function parseLabel(text: string, previous: Labels | undefined): Labels {
+  const labels = withLabel(previous ?? {}, text);
+  if (typeof labels === "string") throw new InvalidArgumentError(labels);
+  return labels;
+}
+
+interface SilenceFlags extends Flags, Readonly<Partial<Record<"comment" | "from" | "id", string>>> {
+  readonly for: number;
+  readonly end?: boolean;
+  readonly label?: Labels;
+}
+
+const silenceText = ({ id, from, until }: Readonly<Record<"id" | "from" | "until", string>>, labels: Labels): string =>
+  `silence ${id} holds back ${scopeText(labels)} from ${timeText(from)} until ${timeText(until)}`;
+
+async function silence(name: string, { node, label: labels = {}, ...flags }: SilenceFlags): Promise<void> {
+  const { changeSilence } = await import("../../client/remote/change-silence.js");
+  const durationMs = flags.end ? 0 : flags.for;
+  const { id, from, until, notes } = await changeSilence(node, { ...flags, name, labels, durationMs });
+  const print = (text: string): void => void standardOutput().write(`${safeText(text)}\n`);
+  if (until === undefined) print(flags.id === undefined ? `rule ${name} is not silenced` : `silence ${flags.id} ended`);
+  else if (id !== undefined && from !== undefined) print(silenceText({ id, from, until }, labels));
+  else print(`rule ${name} is silenced until ${timeText(until)}`);
+  printNotes(notes);
 }
 
 async function sendTest(name: string, flags: Flags): Promise<void> {

@@ -3,9 +3,12 @@
 import { Metadata } from "@grpc/grpc-js";
 import type { ListedRule } from "../../cluster/alerts/listed-rule.js";
 import type {
+  AddSilenceRequest,
+  AddSilenceResponse,
   AlertsClient,
   ApplyRulesResponse,
   DeleteRuleResponse,
+  EndSilenceResponse,
   ListedReceiver,
   ListReceiversResponse,
   SilenceRuleResponse,
@@ -47,6 +50,15 @@ export class AlertCalls {
   silence(name: string, durationMs: number, comment?: string): Promise<SilenceRuleResponse> {
     const request = { name, durationMs, comment };
     return this.#call((options, done) => this.#client.silenceRule(request, new Metadata(), options, done));
+  }
+
+  /** This is a method of its own because an older node would ignore new fields, and silence the whole rule. */
+  addSilence(request: AddSilenceRequest): Promise<AddSilenceResponse> {
+    return this.#call((options, done) => this.#client.addSilence(request, new Metadata(), options, done));
+  }
+
+  endSilence(name: string, id: string): Promise<EndSilenceResponse> {
+    return this.#call((options, done) => this.#client.endSilence({ name, id }, new Metadata(), options, done));
   }
 
   async receivers(): Promise<readonly ListedReceiver[]> {

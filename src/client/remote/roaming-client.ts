@@ -124,8 +124,8 @@ export class RoamingClient {
     return this.#call((node) => node.forget(query));
   }
 
-  alerts<Result>(use: (alerts: AlertCalls) => Promise<Result>): Promise<Result> {
-    return this.service("alerts", AlertsClient, (client, run) => use(new AlertCalls(client, run)));
+  alerts<Result>(use: (alerts: AlertCalls) => Promise<Result>, feature = "alerts"): Promise<Result> {
+    return this.service(feature, AlertsClient, (client, run) => use(new AlertCalls(client, run)));
   }
 
   service<Service extends Client, Result>(

@@ -222,7 +222,7 @@ export class AlertCore {
     const value = { ...run, ...outcome, sources, ruleVersion };
     const evaluation: Entry = { kind: "evaluation", name, epoch, version: versionAfter(last, status.tickMs), value };
     const notifications = added.length === 0 ? known : mergeEntries(known, notificationsEntry(name, epoch, added));
-    if (this.table.silencedUntilMs(name, wallMs) === undefined) this.#outbox.refresh(rule, status);
+    this.#outbox.refresh(rule, status, wallMs);
     return notifications === known ? [evaluation] : [evaluation, notifications];
   }
 }

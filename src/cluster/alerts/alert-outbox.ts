@@ -1,7 +1,7 @@
 /** Delivers the pending notifications of the rules that a node owns, and records the outcomes in the table. */
 
 import { canonicalJson } from "../../base/canonical-json.js";
-import type { Receiver } from "../../job/alert-rule.js";
+import type { Labels, Receiver } from "../../job/alert-rule.js";
 import { type AlertEvent, openEvents, type RuleStatus } from "../../job/alert-status.js";
 import { type AlertContext, type AlertEffect, type AlertInput, nodeNameOf } from "./alert-events.js";
 import type { AlertTable, LiveRule } from "./alert-table.js";
@@ -40,7 +40,7 @@ export class AlertOutbox {
     const wanted = new Map<string, Sending>();
     for (const rule of own) {
       const all = this.#table.get("notifications", rule.name)?.value ?? [];
-      const isSilenced = this.#table.silencedUntilMs(rule.name, wallMs) !== undefined;
+      const isSilenced = (labels: Labels): boolean => this.#table.silenceOf(rule.name, wallMs, labels) !== undefined;
       for (const { action, event, receiver: name } of dueSteps(all, isSilenced)) {
         // A receiver that is not known yet arrives with the next sync.
         const receiver = this.#table.get("receiver", name)?.value;
@@ -77,9 +77,11 @@ export class AlertOutbox {
   }
 
   /** Repeats a rule's open events. Those that are not in the table yet are left out, because they are not replicated. */
-  refresh({ name, value: applied }: LiveRule, status: RuleStatus): void {
+  refresh({ name, value: applied }: LiveRule, status: RuleStatus, wallMs: number): void {
     const keys = new Set(this.#table.get("notifications", name)?.value.map(({ event }) => eventKeyOf(event)));
-    const events = openEvents(status).filter((event) => keys.has(eventKeyOf(event)));
+    const events = openEvents(status).filter(
+      (event) => keys.has(eventKeyOf(event)) && this.#table.silenceOf(name, wallMs, event.alert.labels) === undefined,
+    );
     for (const receiverName of events.length === 0 ? [] : applied.rule.notify) {
       const receiver = this.#table.get("receiver", receiverName)?.value;
       if (receiver) this.#emit({ kind: "refresh", applied, events, receiver });

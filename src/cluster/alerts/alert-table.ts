@@ -1,15 +1,18 @@
 /** One node's copy of the alerting entries. */
 
+import type { Labels } from "../../job/alert-rule.js";
 import {
   type AppliedRule,
   type Entry,
   type EntryKind,
   type EntryOf,
+  type EntryValues,
   keyOf,
   mergeEntries,
   RULE_PARTS,
 } from "./entries.js";
 import { conflictCopyOf, includesEdit, isLiveItem } from "./saved-entries.js";
+import { applies } from "./silences.js";
 
 /** The entry of a rule that is not deleted. */
 export type LiveRule = EntryOf<"rule"> & { readonly value: AppliedRule };
@@ -46,10 +49,11 @@ export class AlertTable {
     return this.all().flatMap(({ kind, name, value }) => (kind === "receiver" && value !== null ? [name] : []));
   }
 
-  /** Returns the end of a rule's silence in Unix milliseconds, or undefined if the rule is not silenced. */
-  silencedUntilMs(name: string, wallMs: number): number | undefined {
-    const untilMs = this.get("silence", name)?.value.untilMs ?? 0;
-    return untilMs > wallMs ? untilMs : undefined;
+  /** Returns the longest silence that holds back an alert with these labels, or by default the whole rule. */
+  silenceOf(name: string, wallMs: number, labels: Labels = {}): EntryValues["silence"] | undefined {
+    const scoped = this.get("silences", name)?.value.findLast((silence) => applies(silence, labels, wallMs));
+    const whole = this.get("silence", name)?.value;
+    return whole !== undefined && whole.untilMs > (scoped?.untilMs ?? wallMs) ? whole : scoped;
   }
 
   /**

@@ -10,6 +10,7 @@ import type { RuleState, RuleStatus } from "../../job/alert-status.js";
 import type { Dashboard, Panel, View } from "../../job/dashboard.js";
 import type { Sources, Submitter } from "../../job/submitter.js";
 import { mergeNotifications, type Notification } from "./notifications.js";
+import { mergeSilences, type Silence } from "./silences.js";
 
 /** The user whose permissions a rule runs with, and what is needed to detect that the user was revoked. */
 export interface Applier extends Submitter {
@@ -69,13 +70,14 @@ export interface StoredItem {
   readonly edits: Readonly<Record<string, number>>;
 }
 
-/** The value of each kind of entry. Null is a tombstone. The last three kinds have the name and epoch of a rule. */
+/** The value of each kind of entry. Null is a tombstone. The last four kinds have the name and epoch of a rule. */
 export interface EntryValues {
   readonly dashboard: StoredItem | null;
   readonly view: StoredItem | null;
   readonly receiver: Receiver | null;
   readonly rule: AppliedRule | null;
   readonly silence: { readonly untilMs: number; readonly by?: string; readonly comment?: string };
+  readonly silences: readonly Silence[];
   readonly evaluation: Evaluation;
   readonly notifications: readonly Notification[];
 }
@@ -97,7 +99,7 @@ export interface EntryOf<Kind extends EntryKind> {
 
 export type Entry = { [Kind in EntryKind]: EntryOf<Kind> }[EntryKind];
 
-export const RULE_PARTS = ["silence", "evaluation", "notifications"] as const;
+export const RULE_PARTS = ["silence", "silences", "evaluation", "notifications"] as const;
 const KINDS: readonly unknown[] = [
   "dashboard",
   "view",
@@ -113,6 +115,11 @@ export const notificationsEntry = (
   epoch: number,
   value: EntryValues["notifications"],
 ): EntryOf<"notifications"> => ({ kind: "notifications", name, epoch, version: 0, value });
+
+export const silencesEntry = (
+  { name, epoch }: Pick<Entry, "name" | "epoch">,
+  value: EntryValues["silences"],
+): EntryOf<"silences"> => ({ kind: "silences", name, epoch, version: 0, value });
 
 /** Rejects the kinds of later releases. Members are trusted to send well-formed values. */
 export function isEntry(value: unknown): value is Entry {
@@ -150,6 +157,10 @@ const rankOf = (entry: Entry): number =>
 export function mergeEntries(own: Entry, other: Entry): Entry {
   if (own.kind === "notifications" && other.kind === "notifications" && own.epoch === other.epoch) {
     const merged = { ...own, value: mergeNotifications(own.value, other.value) };
+    return summaryOf(merged).digest === summaryOf(own).digest ? own : merged;
+  }
+  if (own.kind === "silences" && other.kind === "silences" && own.epoch === other.epoch) {
+    const merged = { ...own, value: mergeSilences(own.value, other.value) };
     return summaryOf(merged).digest === summaryOf(own).digest ? own : merged;
   }
   const order = other.epoch - own.epoch || other.version - own.version || rankOf(other) - rankOf(own);

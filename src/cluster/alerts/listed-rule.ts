@@ -19,6 +19,8 @@ export interface ListedRule {
   /** Who set the current silence, and why, if that is known. */
   readonly silencedBy?: string;
   readonly silenceComment?: string;
+  /** The current and future silences that have labels or a start. Absent if there are none. */
+  readonly silences?: readonly ListedSilence[];
   readonly rule: AlertRule;
   readonly file: string;
   /** Null for local access, and on nodes without credentials. */
@@ -38,6 +40,15 @@ export interface ListedRule {
   readonly recent: readonly { readonly time: string; readonly value: number | null }[];
 }
 
+interface ListedSilence {
+  readonly id: string;
+  readonly labels: Labels;
+  readonly from: string;
+  readonly until: string;
+  readonly by?: string;
+  readonly comment?: string;
+}
+
 interface Episode {
   readonly id: string;
   readonly labels: Labels;
@@ -46,6 +57,8 @@ interface Episode {
 
 export interface ListedAlert extends Episode {
   readonly state: "pending" | "firing";
+  /** Present while a silence holds it back. */
+  readonly silencedUntil?: string;
   readonly since: string;
 }
 

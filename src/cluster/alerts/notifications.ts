@@ -2,7 +2,7 @@
 
 import { canonicalJson } from "../../base/canonical-json.js";
 import { compare } from "../../base/compare.js";
-import type { AlertRule } from "../../job/alert-rule.js";
+import type { AlertRule, Labels } from "../../job/alert-rule.js";
 import {
   type AlertEvent,
   alertKeyOf,
@@ -166,7 +166,10 @@ export interface DeliveryStep {
 }
 
 /** Returns the steps that are due. Each receiver gets the notifications of an alert one at a time, in order. */
-export function dueSteps(notifications: readonly Notification[], isSilenced: boolean): readonly DeliveryStep[] {
+export function dueSteps(
+  notifications: readonly Notification[],
+  isSilenced: (labels: Labels) => boolean,
+): readonly DeliveryStep[] {
   if (!notifications.some(isPending)) return [];
   const all = inDeliveryOrder(notifications);
   const busy = new Set<string>();
@@ -175,7 +178,7 @@ export function dueSteps(notifications: readonly Notification[], isSilenced: boo
       const { event } = notification;
       const sequence = `${receiver} ${alertKeyOf(event.alert)}`;
       if (outcome !== "pending" || busy.has(sequence)) return [];
-      const action = actionOf(all, notification, receiver, isSilenced);
+      const action = actionOf(all, notification, receiver, isSilenced(event.alert.labels));
       if (action === "send") busy.add(sequence);
       return action === "wait" ? [] : [{ action, event, receiver }];
     }),

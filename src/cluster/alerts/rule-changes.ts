@@ -7,7 +7,8 @@ import { MAX_COMMENT_CHARACTERS } from "../../job/alert-rule.js";
 import { includesPartOf, isLimited, isWithinRights, reachOf, sourceOfEntry } from "../../job/source-rights.js";
 import { forbiddenMessage, type Sources } from "../../job/submitter.js";
 import type { AlertTable, LiveRule } from "./alert-table.js";
-import { type Applier, type Entry, type EntryOf, versionAfter } from "./entries.js";
+import { type Applier, type Entry, type EntryOf, silencesEntry, versionAfter } from "./entries.js";
+import { applies, type Silence } from "./silences.js";
 
 /** These bound the table, which every node holds and writes as a whole, and the number of metric series. */
 const MAX_RULES = 1000;
@@ -139,7 +140,7 @@ export function applyRules(
 }
 
 /** A rule that the client may not see is reported as missing. */
-function findRule(table: AlertTable, name: string, { applier }: Editor): LiveRule | ChangeRefusal {
+export function findRule(table: AlertTable, name: string, { applier }: Editor): LiveRule | ChangeRefusal {
   const entry = table.rule(name);
   const isKnown = entry && (isOwnRule(table, entry, applier) || isVisible(table, entry, applier?.sources ?? "all"));
   return isKnown ? entry : notFound("rule", name);
@@ -177,7 +178,7 @@ export interface SilenceRequest {
   readonly comment?: string | undefined;
 }
 
-/** Replaces the rule's silence. A duration of 0 ends it. */
+/** Replaces the silences that now cover the whole rule. A duration of 0 ends them. */
 export function silenceRule(
   table: AlertTable,
   { name, durationMs, comment }: SilenceRequest,
@@ -193,5 +194,9 @@ export function silenceRule(
     ...(editor.applier && { by: editor.applier.name }),
     ...(comment && { comment: comment.slice(0, MAX_COMMENT_CHARACTERS) }),
   };
-  return { entries: [{ kind: "silence", name, epoch: rule.epoch, version, value }], untilMs };
+  const ended = (table.get("silences", name)?.value ?? [])
+    .filter((silence) => applies(silence, {}, wallMs))
+    .map((silence): Silence => ({ ...silence, isEnded: true }));
+  const entry: Entry = { kind: "silence", name, epoch: rule.epoch, version, value };
+  return { entries: ended.length === 0 ? [entry] : [entry, silencesEntry(rule, ended)], untilMs };
 }

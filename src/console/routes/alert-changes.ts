@@ -1,10 +1,11 @@
 /** The routes that change a cluster's alert rules. The node checks the user's rights, and the console its own inputs. */
 
 import type { AlertCalls } from "../../client/remote/alerts-client.js";
+import { changeSilence } from "../../client/remote/change-silence.js";
 import { withNode } from "../../client/remote/connect.js";
 import { replicationNotes } from "../../client/remote/replication-notes.js";
 import { failureOf, HttpError } from "../../service/failure.js";
-import { integer, required, text } from "../../service/parameters.js";
+import { integer, required, text, textsByName } from "../../service/parameters.js";
 import { jsonRoute, type Route } from "../../service/route.js";
 import { nodeOf, type Scope } from "../../service/scope.js";
 import { checkSources } from "../../sources/model/confinement.js";
@@ -57,12 +58,15 @@ const silenceRoute = jsonRoute({
     name: NAME,
     minutes: required(integer("How long the silence lasts. 0 ends it.", 0, MAX_SILENCE_MINUTES)),
     comment: text("Why the rule is silenced."),
+    labels: textsByName("Silence only the alerts that have all of these labels."),
+    from: text("A later start, in ISO 8601."),
+    id: text("With 0 minutes, the silence to end. A silence with labels or a start has one."),
   },
   isQuick: true,
-  async run({ name, minutes, comment }, scope) {
+  async run({ name, minutes, ...rest }, scope) {
     findRule(await visibleRules(scope), name);
-    const { replication } = await call(scope, (alerts) => alerts.silence(name, minutes * 60_000, comment));
-    return { notes: replicationNotes(replication) };
+    const { id, notes } = await changeSilence(nodeOf(scope), { ...rest, name, durationMs: minutes * 60_000 }, "");
+    return { id, notes };
   },
 });
 

@@ -18,6 +18,14 @@ import {
   silenceRule,
   sourcesOfRule,
 } from "../../cluster/alerts/rule-changes.js";
+import {
+  type AddedSilence,
+  addSilence,
+  endSilence,
+  MAX_SILENCE_MS,
+  type NewSilence,
+  outdatedRefusal,
+} from "../../cluster/alerts/silence-changes.js";
 import type { Protocol } from "../../cluster/protocol.js";
 import { issuerHash } from "../../credentials/cluster-file.js";
 import { clusterScope } from "../../engine/front/search.js";
@@ -40,7 +48,6 @@ import { ruleWorker } from "./rule-worker.js";
 import { testAlert } from "./test-notification.js";
 
 const MAX_FILE_NAME_CHARACTERS = 256;
-const MAX_SILENCE_MS = 365 * 86_400_000;
 
 type Outcome<Details = unknown> = Promise<(Replicated & Details) | AlertRefusal>;
 
@@ -178,6 +185,17 @@ export class NodeAlerts {
       return { code: "invalid-argument", message: "a silence can last up to one year" };
     }
     return await this.#change(permit, (editor, wallMs) => silenceRule(this.#driver.table, request, editor, wallMs));
+  }
+
+  addSilence(request: NewSilence, permit: Permit): Outcome<AddedSilence> {
+    return this.#change<AddedSilence>(permit, (editor, wallMs) => {
+      const { members } = this.#options.node().view();
+      return outdatedRefusal(members) ?? addSilence(this.#driver.table, request, editor, wallMs);
+    });
+  }
+
+  endSilence(request: Readonly<Record<"name" | "id", string>>, permit: Permit): Outcome {
+    return this.#change(permit, (editor) => endSilence(this.#driver.table, request, editor));
   }
 
   #describe<Description>(permitted: Sources, describe: Describe<Description>): readonly Description[] {

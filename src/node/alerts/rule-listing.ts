@@ -22,7 +22,7 @@ export interface ShownState extends Pick<ListedRule, "name" | "state" | "value">
 export function shownState(table: AlertTable, entry: LiveRule, wallMs: number, stopped?: string): ShownState {
   const { name } = entry;
   const undelivered = table.get("notifications", name)?.value.filter(isPending).length ?? 0;
-  const isSilenced = table.silencedUntilMs(name, wallMs) !== undefined;
+  const isSilenced = table.silenceOf(name, wallMs) !== undefined;
   const failing = failingReceivers(table, entry).reduce((sum, { notifications }) => sum + notifications, 0);
   return { name, ...stateOf(table, entry, wallMs, stopped), isSilenced, undelivered, failing };
 }
@@ -64,8 +64,10 @@ export function listedRule(table: AlertTable, entry: LiveRule, wallMs: number, s
   const last = table.get("evaluation", name)?.value;
   const tickMs = last?.status.tickMs ?? 0;
   const recent = last?.ruleVersion === entry.version ? last.recent : [];
-  const untilMs = table.silencedUntilMs(name, wallMs);
-  const silence = untilMs === undefined ? undefined : table.get("silence", name)?.value;
+  const silence = table.silenceOf(name, wallMs);
+  const silences = (table.get("silences", name)?.value ?? [])
+    .filter(({ isEnded, untilMs }) => !isEnded && untilMs > wallMs)
+    .map(({ fromMs, untilMs, ...rest }) => ({ ...rest, from: iso(fromMs), until: iso(untilMs) }));
   return {
     name,
     state,
@@ -73,8 +75,9 @@ export function listedRule(table: AlertTable, entry: LiveRule, wallMs: number, s
     since: iso(sinceMs),
     reason,
     note: last?.status.note ?? null,
-    silencedUntil: untilMs === undefined ? null : iso(untilMs),
+    silencedUntil: silence === undefined ? null : iso(silence.untilMs),
     ...definedOnly({ silencedBy: silence?.by, silenceComment: silence?.comment }),
+    ...(silences.length > 0 && { silences }),
     rule,
     file,
     appliedBy: applier?.name ?? null,
@@ -84,9 +87,9 @@ export function listedRule(table: AlertTable, entry: LiveRule, wallMs: number, s
     elapsedMs: last?.elapsedMs ?? null,
     alerts: (last?.status.alerts ?? []).flatMap(({ id, labels, value, activeMs, firingMs }): ListedAlert[] => {
       if (activeMs === undefined) return [];
-      return [
-        { id, labels, value, state: firingMs === undefined ? "pending" : "firing", since: iso(firingMs ?? activeMs) },
-      ];
+      const held = table.silenceOf(name, wallMs, labels);
+      const times = { since: iso(firingMs ?? activeMs), ...(held && { silencedUntil: iso(held.untilMs) }) };
+      return [{ id, labels, value, state: firingMs === undefined ? "pending" : "firing", ...times }];
     }),
     failing: failingReceivers(table, entry),
     history: inDeliveryOrder(table.get("notifications", name)?.value ?? [])

@@ -221,6 +221,8 @@ export const RPC_GUARDS: Readonly<Record<string, string | readonly Guard<object>
   "/logmr.v1.Alerts/TestReceiver": [[{ name: "ledger" }, /no receiver named/]],
   "/logmr.v1.Alerts/DeleteRule": [[{ name: "ledger" }, NO_RULE]],
   "/logmr.v1.Alerts/SilenceRule": [[{ name: "ledger", duration_ms: 1000 }, NO_RULE]],
+  "/logmr.v1.Alerts/AddSilence": [[{ name: "ledger", duration_ms: 1000 }, NO_RULE]],
+  "/logmr.v1.Alerts/EndSilence": [[{ name: "ledger", id: "0" }, NO_RULE]],
   "/logmr.v1.Dashboards/ApplyDashboards": [
     [{ file: "saved.yaml", yaml: savedOf("ledger", "pods") }, /belongs to another user/],
   ],

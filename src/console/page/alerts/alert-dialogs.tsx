@@ -23,7 +23,7 @@ export function AlertDialogs({ rules }: { readonly rules: readonly ListedRule[] 
   if (params.value.has("new")) return <NewRule />;
   if (edited !== undefined)
     return <RuleDialog initial={draftOf(edited.rule)} appliedAt={edited.appliedAt} onClose={onClose} />;
-  if (silenced !== undefined) return <SilenceDialog name={silenced.name} onClose={onClose} />;
+  if (silenced !== undefined) return <SilenceDialog rule={silenced} onClose={onClose} />;
   if (deleted === undefined) return null;
   const { name } = deleted;
   return (

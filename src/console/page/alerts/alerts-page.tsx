@@ -4,20 +4,18 @@ import type { JSX } from "preact";
 import { describeRule } from "../../../analysis/rules/describe-rule.js";
 import { failureText } from "../../../cluster/alerts/failure-text.js";
 import type { ListedRule } from "../../../cluster/alerts/listed-rule.js";
-import { messageOf } from "../api.js";
 import { Sparkline } from "../charts/sparkline.js";
 import { count, counted, listed, visible } from "../format.js";
 import { href, params, setParams } from "../location.js";
 import { Button, Grid, Head, Problem, Verdict } from "../parts.js";
 import { TimeRange } from "../time-range.js";
 import { clock } from "../times.js";
-import { toast } from "../toast.js";
 import { AlertDialogs } from "./alert-dialogs.js";
 import { exploreLink, REPLAYED, RuleDetails, State, thresholdOf } from "./rule-details.js";
-import { changeRule, rules, STATES } from "./rules.js";
+import { endSilence, isSilenced, rules, STATES } from "./rules.js";
+import { SilenceList } from "./silence-list.js";
 
-const urgencyOf = ({ state, silencedUntil }: ListedRule): number =>
-  Object.keys(STATES).indexOf(silencedUntil === null ? state : "resolved");
+const urgencyOf = (rule: ListedRule): number => Object.keys(STATES).indexOf(isSilenced(rule) ? "resolved" : rule.state);
 
 export function AlertsPage(): JSX.Element {
   const { value, error } = rules.value;
@@ -52,6 +50,7 @@ export function AlertsPage(): JSX.Element {
           </Grid>
         </div>
       )}
+      <SilenceList rules={sorted} />
       {value !== undefined && (
         <div class="alert-help">
           <p class="muted">
@@ -72,7 +71,7 @@ export function AlertsPage(): JSX.Element {
 
 /** Silenced rules are only counted. */
 function Summary({ sorted: all }: { readonly sorted: readonly ListedRule[] }): JSX.Element {
-  const sorted = all.filter(({ silencedUntil }) => silencedUntil === null);
+  const sorted = all.filter((rule) => !isSilenced(rule));
   const silenced = all.length > sorted.length && `${count(all.length - sorted.length)} silenced.`;
   const [worst] = sorted;
   if (worst === undefined)
@@ -115,10 +114,6 @@ function RuleRow({ listed: row }: { readonly listed: ListedRule }): JSX.Element 
   const silence = [row.silencedBy && `by ${row.silencedBy}`, row.silenceComment && `“${row.silenceComment}”`]
     .filter(Boolean)
     .join(": ");
-  const endSilence = (): Promise<void> =>
-    changeRule("silence", { name, minutes: 0 }, `${name} is not silenced.`).catch((error: unknown) =>
-      toast(messageOf(error)),
-    );
   const isOpen = params.value.get("rule") === name;
   return (
     <>
@@ -159,7 +154,7 @@ function RuleRow({ listed: row }: { readonly listed: ListedRule }): JSX.Element 
               Silence
             </Button>
           ) : (
-            <Button kind="" onClick={endSilence}>
+            <Button kind="" onClick={() => endSilence(name)}>
               End
             </Button>
           )}

@@ -64,9 +64,13 @@ export function RuleDetails({ listed }: { readonly listed: ListedRule }): JSX.El
         )}
         <Replay listed={listed} />
         {labeled.length > 0 && <h2>{counted(labeled.length, "current alert")}</h2>}
-        {labeled.map(({ id, since, state, labels, value }) => (
+        {labeled.map(({ id, since, state, labels, value, silencedUntil }) => (
           <p key={id} class="alert-event">
-            {clock(since)} <State state={state} /> <span class="muted">{describe(labels, value)}</span>
+            {clock(since)} <State state={state} />
+            <span class="muted">
+              {describe(labels, value)}
+              {silencedUntil && `; silenced until ${clock(silencedUntil)}`}
+            </span>
           </p>
         ))}
         <h2>History</h2>

@@ -2,7 +2,7 @@
 
 import { signal } from "@preact/signals";
 import type { ListedRule } from "../../../cluster/alerts/listed-rule.js";
-import { request } from "../api.js";
+import { messageOf, request } from "../api.js";
 import type { Tone } from "../parts.js";
 import { type Polled, poll } from "../requests.js";
 import { toast } from "../toast.js";
@@ -29,8 +29,20 @@ export async function changeRule(action: "save" | "silence" | "delete", body: ob
   if (value !== undefined) rules.value = { value };
 }
 
+/** Without `id`, it ends the silence of the whole rule. A failure is shown as a toast. */
+export async function endSilence(name: string, id?: string): Promise<void> {
+  const done = id === undefined ? `${name} is not silenced.` : "Silence ended.";
+  await changeRule("silence", { name, minutes: 0, id }, done).catch((error: unknown) => toast(messageOf(error)));
+}
+
+/** Whether the whole rule is silenced, or every alert that it fires. */
+export function isSilenced({ state, silencedUntil, alerts }: ListedRule): boolean {
+  const firing = state === "firing" ? alerts.filter((alert) => alert.state === "firing") : [];
+  return silencedUntil !== null || (firing.length > 0 && firing.every((alert) => alert.silencedUntil !== undefined));
+}
+
 /** Whether a rule is firing, and notifies someone of it. */
-export const isPaging = ({ state, silencedUntil }: ListedRule): boolean => state === "firing" && silencedUntil === null;
+export const isPaging = (rule: ListedRule): boolean => rule.state === "firing" && !isSilenced(rule);
 
 /** From the most to the least urgent. */
 export const STATES: Readonly<

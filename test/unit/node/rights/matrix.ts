@@ -37,6 +37,8 @@ export const MATRIX: Readonly<Record<string, readonly Who[]>> = {
   "/logmr.v1.Alerts/TestReceiver": ["local", "submit", "admin"],
   "/logmr.v1.Alerts/DeleteReceiver": ["local", "admin"],
   "/logmr.v1.Alerts/SilenceRule": ["local", "submit", "admin"],
+  "/logmr.v1.Alerts/AddSilence": ["local", "submit", "admin"],
+  "/logmr.v1.Alerts/EndSilence": ["local", "submit", "admin"],
   "/logmr.v1.Exchange/Who": ["local", "node"],
   "/logmr.v1.Exchange/Pull": ["local", "node"],
   "/logmr.v1.Exchange/PullMany": ["local", "node"],

@@ -16,6 +16,7 @@ const CODES = {
   conflict: status.ALREADY_EXISTS,
   "in-use": status.FAILED_PRECONDITION,
   "not-stored": status.FAILED_PRECONDITION,
+  outdated: status.FAILED_PRECONDITION,
   "too-many": status.RESOURCE_EXHAUSTED,
   "not-joined": status.UNAVAILABLE,
 } as const satisfies Record<AlertRefusal["code"], status>;
@@ -25,7 +26,16 @@ const MAX_MESSAGE_CHARACTERS = 1000;
 
 export type ServedAlerts = Pick<
   NodeAlerts,
-  "apply" | "list" | "deleteRule" | "deleteReceiver" | "silence" | "receivers" | "testReceiver" | "dashboards"
+  | "apply"
+  | "list"
+  | "deleteRule"
+  | "deleteReceiver"
+  | "silence"
+  | "addSilence"
+  | "endSilence"
+  | "receivers"
+  | "testReceiver"
+  | "dashboards"
 >;
 
 export function alertsService(alerts: ServedAlerts, callers: CallerCheck): AlertsServer {
@@ -57,6 +67,16 @@ export function alertsService(alerts: ServedAlerts, callers: CallerCheck): Alert
       if ("code" in outcome) callback(refusalOf(outcome));
       else callback(null, outcome);
     },
+    addSilence: (call, callback) =>
+      answer(alerts.addSilence(call.request, callers.permit(call)), callback, ({ silence, notes }, replication) => ({
+        replication,
+        id: silence.id,
+        from: new Date(silence.fromMs).toISOString(),
+        until: new Date(silence.untilMs).toISOString(),
+        notes: [...notes],
+      })),
+    endSilence: (call, callback) =>
+      answer(alerts.endSilence(call.request, callers.permit(call)), callback, onlyReplication),
     silenceRule: (call, callback) =>
       answer(alerts.silence(call.request, callers.permit(call)), callback, ({ untilMs }, replication) => ({
         replication,
