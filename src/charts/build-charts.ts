@@ -18,6 +18,8 @@ import { extremesOf, type TimedResult, timeChart } from "./time-chart.js";
 import { lastComplete, timeGrid } from "./time-intervals.js";
 
 export const TOP_SERIES = 5;
+/** Lines have no sum of the rest, so a page draws more of them. */
+export const TOP_LINES = 10;
 
 export interface ChartOptions {
   /** A kind that the result cannot have is ignored. */
@@ -26,6 +28,8 @@ export interface ChartOptions {
   readonly top?: number | undefined;
   /** The number of bars. The default is `top`. */
   readonly topBars?: number | undefined;
+  /** The number of lines, unless `top` is set. If there are more series, those that changed most are drawn. */
+  readonly topLines?: number | undefined;
   readonly unit?: Unit | undefined;
 }
 
@@ -104,7 +108,9 @@ export function buildCharts(input: ChartInput, options: ChartOptions = {}): Char
       const [top, ranksByTotal] = [topOf(kind), set.every(({ isAdditive }) => isAdditive)];
       if (kind === "line" || kind === "bars") {
         const own = options.kind === undefined ? usualOf(set) : kind;
-        return { ...described(set), labelNames, ...timeChart(result, set, { kind: own, top, ranksByTotal }) };
+        const lines = own === "line" && options.top === undefined ? options.topLines : undefined;
+        const choice = { top: lines ?? top, ranksByTotal, prefersChanges: lines !== undefined };
+        return { ...described(set), labelNames, ...timeChart(result, set, { kind: own, ...choice }) };
       }
       const prefix = kind === "bar" && !ranksByTotal ? "highest " : "";
       return { ...described(set, prefix), ...figuresOverTime(result, set, kind === "bar" ? kind : "stat", top) };

@@ -80,6 +80,19 @@ function candidatesOf({ shape, groups, labeler }: TimedResult, measurements: rea
 const byName = (left: Candidate, right: Candidate): number =>
   left.name.localeCompare(right.name, "en-US", { numeric: true });
 
+/** Sorts by how far a series gets from its own median, farthest first. */
+function byChange(candidates: readonly Candidate[], intervals: number): readonly Candidate[] {
+  const changes = candidates.map((candidate) => {
+    const { group, measurement } = candidate;
+    const values = group.rows.flatMap((row) => numberIn(row, measurement.index) ?? []);
+    if (measurement.isZeroIfMissing && values.length < intervals) values.push(0);
+    values.sort((left, right) => left - right);
+    const [low = 0, median = 0, high = 0] = [values[0], values[values.length >> 1], values.at(-1)];
+    return { candidate, change: Math.max(high - median, median - low) };
+  });
+  return changes.sort((left, right) => right.change - left.change).map(({ candidate }) => candidate);
+}
+
 /** Selects the lines of all groups but `shown`. */
 function restFilter(shown: readonly LineFilter[]): LineFilter {
   if (!shown.every(({ isExact }) => isExact)) return UNKNOWN_FILTER;
@@ -93,13 +106,15 @@ export interface TimeChartOptions {
   readonly kind: TimeChart["kind"];
   readonly top: number;
   readonly ranksByTotal: boolean;
+  /** Whether to draw the series that changed most, instead of the highest. */
+  readonly prefersChanges?: boolean;
 }
 
 /** Builds one chart. If the result has labels, `measurements` has one element. */
 export function timeChart(
   result: TimedResult,
   measurements: readonly [Measurement, ...Measurement[]],
-  { kind, top, ranksByTotal }: TimeChartOptions,
+  { kind, top, ranksByTotal, prefersChanges }: TimeChartOptions,
 ): Pick<TimeChart, "kind" | "width" | "intervals" | "series" | "rest"> {
   const { shape, grid, labeler } = result;
   const [first] = measurements;
@@ -109,7 +124,8 @@ export function timeChart(
   const isSummed = kind === "bars" && first.isAdditive;
   // The sum of one series would only hide its name.
   const count = shape.labels.length === 0 || (isSummed && candidates.length === top + 1) ? candidates.length : top;
-  const [shown, rest] = [candidates.slice(0, count), candidates.slice(count)];
+  const chosen = new Set((prefersChanges ? byChange(candidates, grid.starts.length) : candidates).slice(0, count));
+  const [shown, rest] = [candidates.filter((one) => chosen.has(one)), candidates.filter((one) => !chosen.has(one))];
   const toneOf = (one: Candidate): "error" | "warn" | undefined =>
     labeler.toneOf(one.group.labels) ??
     (one.measurement.selectsErrors && (one === candidates[0] || shape.labels.length === 0) ? "error" : undefined);

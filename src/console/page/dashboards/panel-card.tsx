@@ -2,7 +2,7 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
-import { buildCharts } from "../../../charts/build-charts.js";
+import { buildCharts, TOP_LINES } from "../../../charts/build-charts.js";
 import { type Chart, type Charts, isTimeChart } from "../../../charts/chart-model.js";
 import { widthText } from "../../../charts/units.js";
 import type { Panel } from "../../../job/dashboard.js";
@@ -53,7 +53,7 @@ function chartsOf(panel: Panel, { event, frame }: PanelResult): Charts | undefin
   const kind: Panel["chart"] = isLogarithmic ? "line" : panel.chart;
   const options = isCountTable(panel)
     ? ({ kind: "bar", topBars: top ?? DEFAULT_ROWS, unit } as const)
-    : { kind, top: top && Math.min(top, MAX_SERIES), topBars: top, unit };
+    : { kind, top: top && Math.min(top, MAX_SERIES), topBars: top, topLines: TOP_LINES, unit };
   const built = buildCharts({ ...event, range: frame?.range }, options);
   const charts = built.charts.map((chart) => (isTimeChart(chart) ? { ...chart, thresholds, isLogarithmic } : chart));
   return { ...built, charts };

@@ -3,13 +3,14 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { durationMs } from "../../../base/duration.js";
-import { buildCharts } from "../../../charts/build-charts.js";
+import { buildCharts, TOP_LINES } from "../../../charts/build-charts.js";
 import { type ChartInput, type ChartKind, type Charts, isTimeChart } from "../../../charts/chart-model.js";
 import type { QueryEvent, QueryOutcome } from "../../../service/operations/query.js";
 import type { PanelsEvent } from "../../dashboards/model.js";
 import { AlertLink } from "../alerts/alert-link.js";
 import { messageOf, request } from "../api.js";
 import { type ChartContext, KIND_NAMES } from "../charts/chart-context.js";
+import { MAX_SERIES, ResultChart } from "../charts/result-chart.js";
 import { CompareMenu, comparedShift } from "../charts/time-controls.js";
 import { AddButton } from "../dashboards/add-dialog.js";
 import { Choice, Mark } from "../explore/parts.js";
@@ -22,7 +23,6 @@ import { save } from "../save.js";
 import { commandLine } from "../status.js";
 import { isoOf } from "../times.js";
 import { copy, toast } from "../toast.js";
-import { MAX_SERIES, ResultChart } from "./result-chart.js";
 
 const MAX_BARS = 30;
 const MAX_MARKER_BYTES = 2 ** 30;
@@ -106,7 +106,7 @@ export function QueryResult({ sql, outcome, elapsedMs, hasVersions }: QueryResul
   const { kind, kinds, charts, problem } = useMemo((): Charts => {
     if (input === undefined || totalRows === 0) return { kind: "table", kinds: [], charts: [] };
     const earlier = table && shiftMs ? { table, shiftMs } : undefined;
-    return buildCharts({ ...input, earlier }, { kind: asked, top, topBars: MAX_BARS });
+    return buildCharts({ ...input, earlier }, { kind: asked, top, topBars: MAX_BARS, topLines: TOP_LINES });
   }, [input, table, shiftMs, asked, top]);
   const { sinceMs, untilMs } = input?.range ?? {};
   const range =

@@ -1,17 +1,17 @@
-/** The charts of the Query page, each with its caption and legend. */
+/** The charts of a result, each with its caption and legend. */
 
 import type { JSX } from "preact";
-import { TOP_SERIES } from "../../../charts/build-charts.js";
+import { TOP_LINES, TOP_SERIES } from "../../../charts/build-charts.js";
 import { type Chart, type FigureChart, isTimeChart, type TimeChart } from "../../../charts/chart-model.js";
 import { valueText, widthText } from "../../../charts/units.js";
-import type { ChartContext } from "../charts/chart-context.js";
-import { Bars, Stat } from "../charts/figures.js";
-import { SeriesTable, useHiding } from "../charts/legends.js";
-import { shiftText, ZoomOut } from "../charts/time-controls.js";
-import { TimePlot } from "../charts/time-plot.js";
 import { count, listed, visible } from "../format.js";
 import { params, setParams } from "../location.js";
 import { zoneName } from "../times.js";
+import type { ChartContext } from "./chart-context.js";
+import { Bars, Stat } from "./figures.js";
+import { SeriesTable, useHiding } from "./legends.js";
+import { shiftText, ZoomOut } from "./time-controls.js";
+import { TimePlot } from "./time-plot.js";
 
 /** More colors could not be told apart. */
 export const MAX_SERIES = 18;
@@ -28,6 +28,7 @@ function OverTime({ chart, context }: Props<TimeChart>): JSX.Element {
   const hiding = useHiding();
   const { title, series, rest, unit } = chart;
   const total = series.filter(({ color }) => color !== "rest").length + rest.names.length;
+  const usual = chart.kind === "line" ? TOP_LINES : TOP_SERIES;
   const intro = rest.isSummed ? "The others are" : `Not drawn, at most ${valueText(rest.peak, unit)}:`;
   const isCompared = series.some(({ earlier }) => earlier !== null);
   return (
@@ -46,22 +47,22 @@ function OverTime({ chart, context }: Props<TimeChart>): JSX.Element {
       </figcaption>
       <TimePlot chart={chart} context={context} hidden={hiding.hidden} title={title} isTall />
       <SeriesTable chart={chart} hiding={hiding} shiftMs={context.shiftMs} />
-      {(rest.names.length > 0 || (params.value.has("all") && total > TOP_SERIES)) && (
+      {(rest.names.length > 0 || (params.value.has("all") && total > usual)) && (
         <p class="query-more">
           {rest.names.length > 0 && <span>{`${intro} ${visible(listed(rest.names))}`}</span>}
-          <MoreSeries total={total} />
+          <MoreSeries total={total} usual={usual} />
         </p>
       )}
     </figure>
   );
 }
 
-function MoreSeries({ total }: { readonly total: number }): JSX.Element {
+function MoreSeries({ total, usual }: Readonly<Record<"total" | "usual", number>>): JSX.Element {
   const showsAll = params.value.has("all");
   const more = total > MAX_SERIES ? `the top ${MAX_SERIES}` : `all ${total}`;
   return (
     <button type="button" class="link" onClick={() => setParams({ all: showsAll ? "" : "1" }, { replace: true })}>
-      Draw {showsAll ? `the top ${TOP_SERIES}` : more}
+      Draw {showsAll ? `only ${usual}` : more}
     </button>
   );
 }
