@@ -30,15 +30,21 @@ function parsePanelSql(sql: string): ReturnType<typeof parseStatement> {
   }
 }
 
-/** Replaces `$time` with a time bucket, which is named `time` if it is selected. The query then reads `FROM logs`. */
-export function expandPanelSql(sql: string, stepMs: number): string {
+export const usesTimeBucket = (sql: string): boolean =>
+  [...sql.matchAll(PLACEHOLDER)].some(([text]) => text.toLowerCase() === TIME);
+
+/** Like {@link withTimeBucket}, but the query then reads `FROM logs`. */
+export const expandPanelSql = (sql: string, stepMs: number): string => withoutSource(withTimeBucket(sql, stepMs));
+
+/** Replaces `$time` with a time bucket, which is named `time` if it is selected. */
+export function withTimeBucket(sql: string, stepMs: number): string {
   const items = selectsOf(parsePanelSql(sql).query).flatMap((select) => select.items);
   const edits = timeOffsets(sql).flatMap((start): readonly Edit[] => {
     const bucket: Edit = [start, start + TIME.length, sqlBucket(stepMs / 1000)];
     const item = items.find(({ expression }) => expression.kind === "name" && expression.start === start);
     return item?.alias === null ? [bucket, [item.end, item.end, " AS time"]] : [bucket];
   });
-  return withoutSource(edited(sql, edits));
+  return edited(sql, edits);
 }
 
 /** Finds the mistakes that do not depend on the columns of the logs. */

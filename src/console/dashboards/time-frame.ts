@@ -1,12 +1,12 @@
 /** Turns the time range of a dashboard into fixed times and buckets, which all of its panels share. */
 
-import { DAY_MS, HOUR_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
+import { HOUR_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
+import { bucketMsOf } from "../../charts/time-step.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { Snapshot } from "../../client/query-client.js";
 import { type TimeFlags, timesOf } from "../../client/time-range.js";
 import type { Interval } from "../explore/model.js";
 import { endOfLogs } from "../explore/resolve-range.js";
-import { stepOf } from "../explore/time-grid.js";
 import type { RangeEvent } from "./model.js";
 
 export interface TimeFrame extends Omit<RangeEvent, "type"> {
@@ -20,16 +20,12 @@ export interface TimeFrame extends Omit<RangeEvent, "type"> {
 /** `since` is `all`, an age or a time. */
 export type FrameRequest = TimeFlags & { readonly since: string; readonly nowMs: number };
 
-/** A panel is about 500 pixels wide. */
-const MAX_BUCKETS = 96;
 /** `held` moves by a multiple of this many buckets. */
 const HOLD_BUCKETS = 24;
 /** The offset of every time zone is a multiple of this, so buckets up to this width are the same in all zones. */
 const ZONE_GRAIN_MS = 15 * MINUTE_MS;
 
 const floorTo = (ms: number, stepMs: number): number => Math.floor(ms / stepMs) * stepMs;
-
-const bucketMsOf = (durationMs: number): number => Math.min(DAY_MS, stepOf(durationMs, MAX_BUCKETS));
 
 /** Returns the frame of a range that ends at `endMs` and moves with it. It starts with a whole bucket, unless `isFixed`. */
 function slidingFrame(sinceMs: number, endMs: number, timeZone: string | undefined, isFixed = false): TimeFrame {

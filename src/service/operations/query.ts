@@ -1,9 +1,13 @@
 /** The routes that run SQL. */
 
+import { sourceOfPanelSql, usesTimeBucket, withTimeBucket } from "../../analysis/dashboards/panel-sql.js";
 import { logList } from "../../base/log-names.js";
+import { sqlString } from "../../base/sql-text.js";
+import { msOf } from "../../base/time-units.js";
 import { exactIsoOf } from "../../base/unix-time.js";
 import { chartInput } from "../../charts/chart-input.js";
 import type { ChartInput } from "../../charts/chart-model.js";
+import { bucketMsOf } from "../../charts/time-step.js";
 import { missingText } from "../../client/missing-text.js";
 import { noteLines } from "../../client/note-lines.js";
 import { openClient } from "../../client/open-client.js";
@@ -17,7 +21,7 @@ import { optionsOf } from "../scope.js";
 import { OUTPUT, OUTPUTS, type ShownTable, sendTable, shownTable } from "./tables.js";
 
 const QUERY = {
-  sql: required(text("A SELECT statement. Without FROM, it reads the inputs.")),
+  sql: required(text("A SELECT statement. Without FROM, it reads the inputs. $time is a bucket that fits the range.")),
   ...SELECTION,
   allowIncomplete: flag("Return a partial result if some input is unavailable."),
 };
@@ -35,6 +39,18 @@ export async function runQuery<Output>(
   return await client.query({ sql, ...timesOf(body, undefined, "") }, consume);
 }
 
+/** Replaces `$time`. A range without a start takes another scan, which finds the span of the logs. */
+async function expandedSql(body: BodyOf<typeof QUERY>, options: ClientOptions): Promise<string> {
+  if (!usesTimeBucket(body.sql)) return body.sql;
+  const { sinceMs, untilMs = Date.now() } = timesOf(body, undefined, "");
+  if (sinceMs !== undefined) return withTimeBucket(body.sql, bucketMsOf(untilMs - sinceMs));
+  const source = sourceOfPanelSql(body.sql);
+  const sql = `SELECT min(_time), max(_time) FROM ${source === undefined ? "logs" : sqlString(source)}`;
+  const [[first, last] = []] = await runQuery({ ...body, sql }, options, async ({ table }) => [...table.rows]);
+  const spanMs = typeof first === "bigint" && typeof last === "bigint" ? msOf(last - first) : 0;
+  return withTimeBucket(body.sql, bucketMsOf(spanMs));
+}
+
 export const queryRoute = route({
   name: "query",
   summary: "Run SQL and stream the rows. The headers Logmr-Missing, Logmr-Unparsed and Logmr-Notes hold any caveats.",
@@ -42,7 +58,8 @@ export const queryRoute = route({
   outputs: OUTPUTS,
   async run(body, scope, reply) {
     const options = await optionsOf(scope, body.inputs);
-    await runQuery(body, options, (result) => sendTable(reply, body.output ?? "json", result));
+    const sql = await expandedSql(body, options);
+    await runQuery({ ...body, sql }, options, (result) => sendTable(reply, body.output ?? "json", result));
   },
 });
 
@@ -54,6 +71,8 @@ export interface QueryProgress {
 
 export interface QueryOutcome extends ShownTable {
   readonly type: "result";
+  /** The query that ran, if the request has `$time`. */
+  readonly sql?: string;
   readonly bytes: number;
   readonly unparsed: number;
   readonly missing: string | undefined;
@@ -92,8 +111,9 @@ export const queryEventsRoute = eventRoute({
     const times = timesOf({ ...body, nowMs }, undefined, "");
     const { sinceMs, untilMs } = times;
     const [since, until] = [sinceMs, untilMs].map((ms) => (ms === undefined ? undefined : exactIsoOf(ms)));
-    const inputs = sourcesOfQuery(body.sql).includes(null) ? options.inputs : [];
-    await runQuery({ ...body, since, until }, { ...options, observer }, ({ table, status, notes, leftOut }) => {
+    const sql = await expandedSql(body, options);
+    const inputs = sourcesOfQuery(sql).includes(null) ? options.inputs : [];
+    await runQuery({ ...body, sql, since, until }, { ...options, observer }, ({ table, status, notes, leftOut }) => {
       const caveats = {
         unparsed: leftOut?.unparsed ?? 0,
         missing: missingText(status, logList),
@@ -101,6 +121,7 @@ export const queryEventsRoute = eventRoute({
       };
       return emit({
         type: "result",
+        ...(sql !== body.sql && { sql }),
         ...shownTable(table),
         bytes: table.counters.bytes,
         ...caveats,
@@ -108,7 +129,7 @@ export const queryEventsRoute = eventRoute({
         inputs,
         since,
         until,
-        ...(body.chart === true && { chart: chartInput(body.sql, table, times, nowMs) }),
+        ...(body.chart === true && { chart: chartInput(sql, table, times, nowMs) }),
       });
     });
   },

@@ -40,7 +40,7 @@ export function QueryPage(): JSX.Element {
       <div class="headline">
         <h1>Query</h1>
       </div>
-      {sql !== null && outcome !== undefined && <ShareQuery sql={sql} outcome={outcome} />}
+      {sql !== null && outcome !== undefined && <ShareQuery sql={outcome.sql ?? sql} outcome={outcome} />}
       <div class="card query-input">
         <div class="query-editor" ref={parent} />
         <div class="page-tools">
@@ -58,7 +58,7 @@ export function QueryPage(): JSX.Element {
         {isCanceled && <p class="page-empty">The query was canceled.</p>}
         {sql !== null && outcome !== undefined ? (
           <QueryResult
-            sql={sql}
+            sql={outcome.sql ?? sql}
             outcome={outcome}
             hasVersions={fields?.fields.includes("version") === true}
             elapsedMs={query.elapsedMs}
