@@ -35,3 +35,14 @@ export const originalOfLeftover = (path: string): string | undefined =>
 
 /** Returns the part of a name that every kind of rotation preserves: the text before the first digit or dot. */
 export const firstWordOf = (name: string): string => /^.[^\d._-]*/.exec(name)?.[0] ?? name;
+
+/** logrotate appends a number or a date to the name, and then the extension of the compressor. */
+const ROTATED_NAME =
+  /^(.*\.[a-z]+|.*[/\0][a-z_-]+|[a-z_-]+)(?:\.(\d{1,4})|-(\d{8}(?:-?\d+)?|\d{4}-\d\d-\d\d))(?:\.(?:gz|zst|xz|bz2))?$/i;
+
+/** `log` is the name before rotation. `age` is lowest for the current file. */
+export function rotationOf(path: string): { readonly log: string; readonly age: number } {
+  const [, log, number, date = ""] = ROTATED_NAME.exec(path) ?? [];
+  if (log === undefined) return { log: path, age: Number.NEGATIVE_INFINITY };
+  return { log, age: number === undefined ? -Number(date.replaceAll("-", "")) : Number(number) };
+}

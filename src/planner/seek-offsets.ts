@@ -1,6 +1,7 @@
 /** Decides how much of each file a seeking query skips. A compressed file is either read or skipped as a whole. */
 
 import { definedOnly } from "../base/defined-only.js";
+import { rotationOf } from "../base/rotated-names.js";
 import { DAY_MS } from "../base/time-units.js";
 import type { Seek } from "../job/request.js";
 import type { InputFile } from "../sources/model/source.js";
@@ -24,9 +25,6 @@ const ROTATION_OVERLAP_MS = 10 * 60_000;
 const COMPRESSION_RATIO = 10;
 /** A search for the newest records begins with this many kept logs, because reading the end of each costs a whole frame. */
 const NEWEST_KEPT_FILES = 16;
-/** logrotate appends a number or a date to the name, and then the extension of the compressor. */
-const ROTATED_NAME =
-  /^(.*\.[a-z]+|.*[/\0][a-z_-]+|[a-z_-]+)(?:\.(\d{1,4})|-(\d{8}(?:-?\d+)?|\d{4}-\d\d-\d\d))(?:\.(?:gz|zst|xz|bz2))?$/i;
 
 /** Returns the number of bytes to skip at the start of each file. */
 export function seekOffsets(files: readonly SeekableFile[], { sinceMs, newestBytes }: Seek): readonly number[] {
@@ -60,13 +58,6 @@ function oldArchives(files: readonly SeekableFile[], sinceMs: number): readonly 
     if (successor !== undefined && successor.age < age && successor.startMs > startMs) return true;
     return mtimeMs < sinceMs - DAY_MS && startMs < mtimeMs + DAY_MS;
   });
-}
-
-/** `log` is the name before rotation. `age` is lowest for the current file. */
-export function rotationOf(path: string): { readonly log: string; readonly age: number } {
-  const [, log, number, date = ""] = ROTATED_NAME.exec(path) ?? [];
-  if (log === undefined) return { log: path, age: Number.NEGATIVE_INFINITY };
-  return { log, age: number === undefined ? -Number(date.replaceAll("-", "")) : Number(number) };
 }
 
 /** Returns the archives that start latest, up to `bytes` of text in total. Without any plain text, that is at least one. */

@@ -4,9 +4,10 @@
  */
 
 import { definedOnly } from "../../base/defined-only.js";
+import { rotationOf } from "../../base/rotated-names.js";
 import { TEMPLATE_KEYS } from "../../engine/front/formats.js";
 import { TYPICAL_COMPRESSION_RATIO } from "../../executor/scanning.js";
-import { rotationOf, type SeekableFile, seekOffsets } from "../../planner/seek-offsets.js";
+import { type SeekableFile, seekOffsets } from "../../planner/seek-offsets.js";
 import { type InputFile, withFormat } from "../../sources/model/source.js";
 import { startOf } from "../../sources/sampling/seek-time.js";
 import { EXIT, exitCodeOf } from "../exit-codes.js";
