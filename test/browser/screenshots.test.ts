@@ -37,7 +37,6 @@ describe.skipIf(process.env.LOGMR_SCREENSHOTS !== "1")("the manual (skipped with
       // The second load is warm, and the page shows how long it took.
       await page.locator(".durations").waitFor();
       await page.reload();
-      await page.locator("[data-column=tenant] summary").click();
       await page.getByRole("button", { name: "See what’s different" }).click();
       await page.locator(".difference").first().waitFor();
       await page.locator(".explore[data-phase=done] .timeline:not(.is-stale)").waitFor();

@@ -12,6 +12,7 @@ import { elementTexts } from "../../engine/front/sql.js";
 import type { ResultTable } from "../../job/result.js";
 import { facetName } from "./embedded-facets.js";
 import type { FacetColumn } from "./facet-columns.js";
+import { orderedFacets } from "./facet-order.js";
 import type { Counts, Facet, Histogram, Interval } from "./model.js";
 import { gridOf } from "./time-grid.js";
 
@@ -69,7 +70,8 @@ export async function countLines(
   }
   const histogram: Histogram | null = grid === undefined ? null : { ...grid, levels: series };
   const facets = also.map((result, index) => facetOf(columns[index] ?? { name: "" }, result, placed, index + 1));
-  return { lines: Object.values(levels).reduce((sum, count) => sum + count, 0), levels, histogram, facets };
+  const lines = Object.values(levels).reduce((sum, count) => sum + count, 0);
+  return { lines, levels, histogram, facets: orderedFacets(facets, lines) };
 }
 
 /** `placed` are the matches without a timestamp. They have their level first, and the column's value at `index`. */
