@@ -15,9 +15,17 @@ import { gridOf } from "./time-grid.js";
 
 /** A log in local time that is read as UTC is at most this far ahead. Later timestamps are mistakes. */
 const MAX_AHEAD_MS = 15 * HOUR_MS;
+/** Finding the first record takes a scan. */
+const MAX_FITTED_BYTES = 128 * 1024 * 1024;
 const END_BYTES = 64 * 1024;
 
 type Resolved = Pick<StartEvent, "range" | "logsEndMs">;
+
+interface RangeRequest extends TimeFlags {
+  readonly text?: string;
+  /** Whether to shorten a range of which local files fill less than half. */
+  readonly fit?: boolean | undefined;
+}
 
 /**
  * Calls `use` with the resolved range, and with a snapshot that has all records in it. `text` is the search that names a
@@ -25,7 +33,7 @@ type Resolved = Pick<StartEvent, "range" | "logsEndMs">;
  */
 export async function withRange<Output>(
   options: ClientOptions,
-  { since = "1h", text = "", ...flags }: TimeFlags & { readonly text?: string },
+  { since = "1h", text = "", fit, ...flags }: RangeRequest,
   use: (snapshot: Snapshot, resolved: Resolved) => Promise<Output>,
 ): Promise<Output> {
   // The margins cover the start of the histogram's first bucket, and an age in `until`, which is evaluated again.
@@ -36,13 +44,24 @@ export async function withRange<Output>(
       if (extent !== undefined && snapshot.bytes === 0 && flags.until === undefined) return { wider: undefined };
       const resolved = await resolveRange(snapshot, { since, ...flags });
       if (!covers(extent, resolved.range ?? {})) return { wider: extentFrom(resolved.range ?? {}) };
-      return { output: await use(snapshot, resolved) };
+      return { output: await use(snapshot, fit && isComplete ? await fitted(snapshot, resolved) : resolved) };
     });
     return "output" in outcome ? outcome.output : await attempt(outcome.wider);
   };
   // Local files are complete in any case, and would be inspected twice if they ended before the range.
   const isComplete = options.node === undefined && !options.inputs.some((name) => isJournalName(name) || isUrl(name));
   return await attempt(isComplete || since === "all" ? undefined : extentFrom(timesOf({ ...flags, since })));
+}
+
+/** Starts the range at the first record. A pause after earlier records stays visible. */
+async function fitted(snapshot: Snapshot, resolved: Resolved): Promise<Resolved> {
+  const { range } = resolved;
+  if (range === null || snapshot.bytes === 0 || snapshot.bytes > MAX_FITTED_BYTES) return resolved;
+  const [[first] = []] = (await snapshot.query({ sql: "SELECT min(_time) FROM records()" })).table.rows;
+  const { sinceMs, untilMs } = range;
+  const firstMs = typeof first === "bigint" ? Math.min(msOf(first), untilMs - MINUTE_MS) : sinceMs;
+  if (firstMs < (sinceMs + untilMs) / 2) return resolved;
+  return { ...resolved, range: { sinceMs: gridOf({ sinceMs: firstMs, untilMs }).startMs, untilMs } };
 }
 
 /**

@@ -44,14 +44,16 @@ export const searchRoute = eventRoute({
   body: {
     ...SEARCH,
     since: text("A time, an age such as 1h (the default), or all."),
+    fit: flag("Start at the first line of local files that fill less than half of the range."),
     limit: LIMIT,
     withFields: WITH_FIELDS,
   },
-  async run({ text = "", limit = DEFAULT_LIMIT, since, until, tz, withFields }, { options }, emit: Emit<SearchEvent>) {
+  async run({ text = "", limit = DEFAULT_LIMIT, withFields, ...body }, { options }, emit: Emit<SearchEvent>) {
+    const { since, until, tz, fit } = body;
     try {
       const search = parseSearch(text);
       checkSearch(search);
-      await withRange(withProgress(options, emit), { since, until, tz, text }, async (snapshot, resolved) => {
+      await withRange(withProgress(options, emit), { since, until, tz, text, fit }, async (snapshot, resolved) => {
         const query = new MatchQuery(snapshot, {
           search,
           ...resolved.range,

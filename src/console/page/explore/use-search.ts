@@ -2,6 +2,7 @@
 
 import { useEffect, useState } from "preact/hooks";
 import type { CountsEvent, LinesEvent, MistakeEvent, SearchEvent, StartEvent } from "../../explore/model.js";
+import { params } from "../location.js";
 import { rangeParams } from "../time-range.js";
 import { zoneName } from "../times.js";
 import { type Request, useRepeatOnNodeChange, useStream } from "../use-stream.js";
@@ -46,7 +47,8 @@ export interface SearchResult extends Received, Request {
 
 export function useSearch(): SearchResult {
   const { text, inputs, since, until, isLive } = view.value;
-  const body = { text, inputs, since, until, tz: zoneName(), limit: isLive ? 0 : FIRST_PAGE_LINES, withFields: true };
+  const times = { since, until, tz: zoneName(), fit: !isLive && !params.value.has("since") };
+  const body = { text, inputs, ...times, limit: isLive ? 0 : FIRST_PAGE_LINES, withFields: true };
   const key = JSON.stringify(body);
   const [received, setReceived] = useState<Received>({});
   const startedMs = performance.now();
