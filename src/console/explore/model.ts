@@ -142,12 +142,20 @@ export interface MistakeEvent {
   readonly message: string;
 }
 
+export interface ColumnsEvent {
+  readonly type: "columns";
+  readonly names: readonly string[];
+  readonly durations: readonly string[];
+  /** The columns with a numeric type. */
+  readonly numbers: readonly string[];
+}
+
 export type SearchEvent =
   | StartEvent
   | LinesEvent
   | MistakeEvent
   | { readonly type: "progress"; readonly doneBytes: number; readonly totalBytes: number }
-  | { readonly type: "columns"; readonly names: readonly string[]; readonly durations: readonly string[] }
+  | ColumnsEvent
   | CountsEvent
   | { readonly type: "silence"; readonly origins: readonly SilentOrigin[] }
   | { readonly type: "relaxations"; readonly relaxations: readonly Relaxation[] };

@@ -66,7 +66,8 @@ export const searchRoute = eventRoute({
         if (page !== undefined) await emit(page);
         const { columns, bytes } = await describeRange(snapshot, resolved.range);
         const durations = durationsOf(columns).map(({ name }) => name);
-        await emit({ type: "columns", names: columns.map(({ name }) => name), durations });
+        const numbers = columns.flatMap(({ name, type }) => (type === "i64" || type === "f64" ? name : []));
+        await emit({ type: "columns", names: columns.map(({ name }) => name), durations, numbers });
         const span = resolved.range ?? (hasTimes ? await spanOfMatches(query) : null);
         const facets = [
           ...(await facetColumns(snapshot, columns, search)),

@@ -7,6 +7,7 @@ import { visible } from "../format.js";
 import { setParams } from "../location.js";
 import { isLong } from "../times.js";
 import { Around } from "./around.js";
+import { ChartTab } from "./chart-tab.js";
 import { Facets, fileNamer } from "./facets.js";
 import { IncidentCards } from "./incident-cards.js";
 import { onShortcut } from "./keys.js";
@@ -109,6 +110,7 @@ function Panes({ result, spikes, question, table, nameOfFile }: PanesProps): JSX
     if (hasNoResult) return <Pending request={result} doing="" />;
     if (tab === "lines" || result.mistake !== undefined) return <LinesTab {...{ result, table, style }} />;
     if (tab === "patterns" && table.search !== undefined) return <PatternsTab search={table.search} />;
+    if (tab === "chart") return <ChartTab result={result} />;
     return question ? (
       <WhyTab {...{ question, spikes, range, style }} />
     ) : (
@@ -158,6 +160,7 @@ export function ExplorePage(): JSX.Element {
   const narrowing = selected && search && range && narrowingOf(selected, search, result.start?.range ?? range);
   const nameOfFile = useMemo(() => fileNamer(filesOf(result)), [result.start, result.lines, counts]);
   const table = useTable(result, narrowing, nameOfFile);
+  const isList = tab === "lines" || tab === "patterns";
   const marked = question === undefined ? selected && range && intervalIn(range, selected) : question.interval;
   return (
     <div class={`explore${showsFacets ? " shows-facets" : ""}`} data-phase={result.phase}>
@@ -188,8 +191,8 @@ export function ExplorePage(): JSX.Element {
       <Facets result={result} />
       <section class="card results" aria-label="Results">
         <Tabs table={table} showsFacets={showsFacets} onFacets={() => setShowsFacets(!showsFacets)} />
-        {tab !== "why" && narrowing !== undefined && <NarrowingBar narrowing={narrowing} total={table.first?.total} />}
-        {tab !== "why" && selected?.search === null && (
+        {isList && narrowing !== undefined && <NarrowingBar narrowing={narrowing} total={table.first?.total} />}
+        {isList && selected?.search === null && (
           <p class="notice">No search selects the lines of this incident, so all lines are shown.</p>
         )}
         <Panes {...{ result, spikes, question, table, nameOfFile }} />

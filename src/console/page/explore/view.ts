@@ -9,7 +9,7 @@ import { status } from "../status.js";
 import { rangeParams, timeRange } from "../time-range.js";
 import { isoOf } from "../times.js";
 
-export const TABS = { lines: "Lines", patterns: "Patterns", why: "What’s different" } as const;
+export const TABS = { lines: "Lines", patterns: "Patterns", chart: "Chart", why: "What’s different" } as const;
 export const FOCUSES = { error: "Errors", warn: "Warnings", all: "All lines" } as const;
 export const BASELINES = { before: "Time before", "same-time": "Same time" } as const;
 const SCOPES = { node: true, file: true, all: true } as const;

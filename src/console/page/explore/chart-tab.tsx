@@ -1,0 +1,118 @@
+/** A chart of the matches from an aggregate, a field and a grouping. The URL holds all three. */
+
+import type { JSX } from "preact";
+import { useMemo } from "preact/hooks";
+import { buildCharts, TOP_LINES } from "../../../charts/build-charts.js";
+import type { Charts } from "../../../charts/chart-model.js";
+import type { QueryEvent, QueryOutcome } from "../../../service/operations/query.js";
+import { AGGREGATES, type Aggregate, chartSql, fieldsFor } from "../../explore/chart-query.js";
+import type { Interval } from "../../explore/model.js";
+import type { ChartContext } from "../charts/chart-context.js";
+import { MAX_SERIES, ResultChart } from "../charts/result-chart.js";
+import { visible } from "../format.js";
+import { href, params, setParams } from "../location.js";
+import { Caveats, Problem } from "../parts.js";
+import { useEvents } from "../requests.js";
+import { zoneOption } from "../times.js";
+import { Pending } from "./parts.js";
+import type { FixedSearch, SearchResult } from "./use-search.js";
+
+interface MenuProps {
+  readonly label: string;
+  readonly value: string;
+  readonly options: readonly (readonly [value: string, text: string])[];
+  onChange(value: string): void;
+}
+
+const Menu = ({ label, value, options, onChange }: MenuProps): JSX.Element => (
+  <label>
+    {label}
+    <select class="field" value={value} onChange={({ currentTarget }) => onChange(currentTarget.value)}>
+      {options.map(([key, text]) => (
+        <option key={key} value={key}>
+          {visible(text)}
+        </option>
+      ))}
+    </select>
+  </label>
+);
+
+const optionsOf = (names: readonly string[]): MenuProps["options"] =>
+  [...new Set(names)].map((name) => [name, name || "nothing"] as const);
+
+/** Returns the choices in the URL with their SQL, once the search has been counted. */
+export function chartQueryOf({ columns, counts, start, isCounted }: SearchResult) {
+  if (!isCounted || columns === undefined || counts === undefined) return undefined;
+  const url = params.value;
+  const aggregate = (Object.keys(AGGREGATES) as Aggregate[]).find((key) => key === url.get("show")) ?? "count";
+  const fields = fieldsFor(aggregate, columns);
+  const field = fields.find((name) => name === url.get("of")) ?? fields[0] ?? "";
+  const origins = counts.counts.facets.flatMap(({ column }) => (/^_\w+$/.test(column) ? column : []));
+  const by = url.get("by") ?? "";
+  const isReady = aggregate === "count" || field !== "";
+  const hasTimes = start?.hasTimes === true;
+  const sql = isReady ? chartSql({ aggregate, field, by }, columns, counts.condition, hasTimes) : undefined;
+  return { aggregate, field, by, fields, groupings: ["", ...origins, ...columns.names, by], sql };
+}
+
+export function ChartTab({ result }: { readonly result: SearchResult }): JSX.Element {
+  const [query, search] = [chartQueryOf(result), result.search];
+  if (query === undefined || search === undefined) return <Pending request={result} doing="Counting" />;
+  const { aggregate, field, by, fields, groupings, sql } = query;
+  const { inputs, since = "all", until } = search;
+  const choose = (name: string) => (value: string) => setParams({ [name]: value });
+  return (
+    <>
+      <div class="subhead chart-menus">
+        <Menu label="Show" value={aggregate} options={Object.entries(AGGREGATES)} onChange={choose("show")} />
+        {aggregate !== "count" && <Menu label="Of" value={field} options={optionsOf(fields)} onChange={choose("of")} />}
+        <Menu label="By" value={by} options={optionsOf(groupings)} onChange={choose("by")} />
+        <span class="grow" />
+        {sql !== undefined && (
+          <a class="btn" href={href("query", { sql, in: inputs, since, until })}>
+            Open in Query
+          </a>
+        )}
+      </div>
+      {sql === undefined ? (
+        <p class="aside">These logs have no field for this aggregate.</p>
+      ) : (
+        <Drawn sql={sql} search={search} range={result.start?.range ?? undefined} />
+      )}
+    </>
+  );
+}
+
+function chartsOf({ chart, totalRows }: QueryOutcome, top: number | undefined): Pick<Charts, "charts" | "problem"> {
+  if (chart === undefined || totalRows === 0) return { charts: [], problem: "no lines match" };
+  if ("problem" in chart) return { charts: [], problem: chart.problem };
+  // The links keep the search itself, so its SQL need not be translated back.
+  const shape = { ...chart.shape, filter: { terms: [], isExact: true } };
+  return buildCharts({ ...chart, shape }, { top, topLines: TOP_LINES, topBars: MAX_SERIES });
+}
+
+interface DrawnProps {
+  readonly sql: string;
+  readonly search: FixedSearch;
+  readonly range: Interval | undefined;
+}
+
+function Drawn({ sql, search: { text, ...selection }, range }: DrawnProps): JSX.Element {
+  const body = { sql, ...selection, tz: zoneOption(), allowIncomplete: true, chart: true };
+  const { events, error } = useEvents<QueryEvent>("query/events", body);
+  const outcome = events.result;
+  const top = params.value.has("all") ? MAX_SERIES : undefined;
+  const built = useMemo(() => outcome && chartsOf(outcome, top), [outcome, top]);
+  if (error !== undefined) return <Problem text={error} />;
+  if (outcome === undefined || built === undefined) return <p class="aside">Reading…</p>;
+  const context: ChartContext = { inputs: selection.inputs, search: text, range, shiftMs: undefined, markers: [] };
+  return (
+    <div class="query-charts">
+      <Caveats missing={outcome.missing} noteLines={outcome.noteLines} />
+      {built.problem !== undefined && <p class="aside">No chart: {built.problem}.</p>}
+      {built.charts.map((chart) => (
+        <ResultChart key={chart.title} chart={chart} context={context} />
+      ))}
+    </div>
+  );
+}
