@@ -1,10 +1,11 @@
 /** The lines around a record, or those of its trace. Both ignore the search and the selected inputs. */
 
 import type { JSX } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { nameList } from "../../../base/name-list.js";
 import { phraseTerm } from "../../../engine/front/search.js";
 import type { Line, LinesEvent } from "../../explore/model.js";
+import { type SpanRow, waterfallOf } from "../../explore/waterfall.js";
 import { counted, numberOf, visible } from "../format.js";
 import { setParams } from "../location.js";
 import { status } from "../status.js";
@@ -16,14 +17,16 @@ import { keyOf, keysOf, type RowStyle } from "./line-row.js";
 import { Choice, Pending } from "./parts.js";
 import { gapOf } from "./verdict.js";
 import { type Anchor, type ContextScope, go, view } from "./view.js";
+import { lengthOf, Waterfall } from "./waterfall.js";
 
 const FIRST_COUNT = 100;
 const MAX_COUNT = 1600;
-const MAX_TRACE_LINES = 2000;
+const TRACE_PAGE = { limit: 2000, withFields: true };
+const FORMS = { spans: "Waterfall", lines: "Lines" } as const;
 
-function traceSummary(lines: readonly Line[], isCut: boolean): string {
+function traceSummary(lines: readonly Line[], spans: readonly SpanRow[], isCut: boolean): string {
   const nodes = [...new Set(lines.flatMap(({ node }) => node ?? []))];
-  const elapsedMs = (lines.at(-1)?.timeMs ?? 0) - (lines[0]?.timeMs ?? 0);
+  const elapsedMs = Math.max(lengthOf(spans), (lines.at(-1)?.timeMs ?? 0) - (lines[0]?.timeMs ?? 0));
   const where = nodes.length === 0 ? "" : ` on ${nameList(nodes)}`;
   return `${isCut ? "The newest " : ""}${counted(lines.length, "line")}${where} in ${numberOf(elapsedMs)} ms.`;
 }
@@ -35,19 +38,21 @@ export function Around({ anchor, style }: { readonly anchor: Anchor; readonly st
   const traceSearch = { inputs, text: phraseTerm(trace ?? ""), ...(traceRange && rangeParams(traceRange)) };
   const request = useAnswer<LinesEvent>(
     trace === undefined ? "explore/context" : "explore/lines",
-    trace === undefined ? { inputs, ...anchor, scope, count } : { ...traceSearch, limit: MAX_TRACE_LINES },
+    trace === undefined ? { inputs, ...anchor, scope, count } : { ...traceSearch, ...TRACE_PAGE },
   );
   const back = useRef<HTMLButtonElement>(null);
   useEffect(() => back.current?.focus(), []);
   const { answer } = request;
   const lines = (trace === undefined ? answer?.lines : answer?.lines.toReversed()) ?? [];
+  const spans = useMemo(() => (trace === undefined ? [] : waterfallOf(lines)), [answer]);
+  const [form, setForm] = useState<keyof typeof FORMS>("spans");
   const anchorIndex = lines.findIndex((line) => keysOf(anchor).includes(keyOf(line)));
   const anchorMs = lines[anchorIndex]?.timeMs ?? undefined;
   const title =
     trace === undefined
       ? `Around ${anchorMs === undefined ? "this line" : stampOf(anchorMs).slice(11, 19)}`
       : `Trace ${trace}`;
-  const summary = trace === undefined || !answer ? "Oldest first." : traceSummary(lines, answer.cursor !== null);
+  const summary = trace === undefined || !answer ? "Oldest first." : traceSummary(lines, spans, answer.cursor !== null);
   const scopes = {
     file: style.nameOfFile(anchor.file),
     ...(anchor.node === null ? { node: "All files" } : { node: `All of ${anchor.node}`, all: "All nodes" }),
@@ -63,6 +68,7 @@ export function Around({ anchor, style }: { readonly anchor: Anchor; readonly st
           <b>{visible(title)}</b>{" "}
           <span class="muted">{`${summary} The search does not apply here. ${answer ? gapOf(answer.coverage) : ""}`}</span>
         </p>
+        {spans.length > 0 && <Choice<typeof form> label="Show as" options={FORMS} value={form} onChange={setForm} />}
         {trace === undefined && count < MAX_COUNT && (
           <button type="button" class="link" onClick={() => setCount(count * 4)}>
             More lines
@@ -79,6 +85,8 @@ export function Around({ anchor, style }: { readonly anchor: Anchor; readonly st
       </div>
       {answer === undefined ? (
         <Pending request={request} doing="Reading" />
+      ) : spans.length > 0 && form === "spans" ? (
+        <Waterfall spans={spans} nameOfFile={style.nameOfFile} />
       ) : (
         <LineList
           count={lines.length}
