@@ -22,3 +22,12 @@ test.each([
     range !== null && range.sinceMs <= timeOf(minute) && timeOf(minute) < range.untilMs;
   expect(minutes.filter(isInRange)).toEqual(expected);
 });
+
+test("A fitted range starts at the first line of a short log", async () => {
+  const directory = temporaryDirectory("range");
+  onTestFinished(() => removeDirectory(directory));
+  const times = ["2020-03-02T10:16:00Z", "2020-03-02T10:22:00Z"] as const;
+  writeFileSync(join(directory, "app.log"), times.map((time) => `{"time":"${time}","message":"up"}\n`).join(""));
+  const { range } = await withRange({ inputs: [directory] }, { fit: true }, async (_snapshot, resolved) => resolved);
+  expect(range).toEqual({ sinceMs: Date.parse(times[0]), untilMs: Date.parse(times[1]) + 1000 });
+});
