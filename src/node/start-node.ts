@@ -351,7 +351,12 @@ const describeSelf = async (
   sources: offersOf(config),
   protocolVersion: PROTOCOL_VERSION,
   semanticsVersion: SEMANTICS_VERSION,
-  revisions: { ...OWN_REVISIONS, ...INDEX_REVISIONS, [SCOPED_SILENCES]: 1, ...(config.allowCode && USER_CODE_REVISIONS) },
+  revisions: {
+    ...OWN_REVISIONS,
+    ...INDEX_REVISIONS,
+    [SCOPED_SILENCES]: 1,
+    ...(config.allowCode && USER_CODE_REVISIONS),
+  },
   version: packageVersion(),
   createdMs: identityCreatedMs(config.dataDir),
   ...(config.ephemeral && { ephemeral: true }),

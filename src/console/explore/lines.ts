@@ -108,7 +108,8 @@ export function coverageOf({ status, bytes, skippedBytes, notes }: Omit<SearchCo
 export function compareWritten(left: RecordPosition, right: RecordPosition): number {
   const isTie = left.time === right.time && left.node === right.node && left.file !== right.file;
   if (!isTie) return compareRecords(left, right);
-  const [one, other] = [rotationOf(left.file), rotationOf(right.file)];
+  // On a cluster, a colon separates the source from the path.
+  const [one, other] = [rotationOf(left.file.replace(":", "/")), rotationOf(right.file.replace(":", "/"))];
   return compare(one.log, other.log) || other.age - one.age || compareRecords(left, right);
 }
 

@@ -40,8 +40,8 @@ test("A deep trace does not exhaust the stack", () => {
   expect(waterfallOf(lines).at(-1)?.depth).toBe(19_999);
 });
 
-test("Lines with equal times follow the order of rotation", () => {
-  const files = ["syslog.10.gz", "syslog.9", "syslog"];
+test.each(["", "web:"])("Lines with equal times in %ssyslog follow the order of rotation", (source) => {
+  const files = ["syslog.10.gz", "syslog.9", "syslog"].map((name) => source + name);
   const written = files.flatMap((file) => [0, 9].map((offset) => ({ time: 1n, node: null, file, offset })));
   expect(written.toReversed().sort(compareWritten)).toEqual(written);
 });

@@ -41,7 +41,7 @@ const optionsOf = (names: readonly string[]): MenuProps["options"] =>
   [...new Set(names)].map((name) => [name, name || "nothing"] as const);
 
 /** Returns the choices in the URL with their SQL, once the search has been counted. */
-export function chartQueryOf({ columns, counts, start, isCounted }: SearchResult) {
+function chartQueryOf({ columns, counts, start, isCounted }: SearchResult) {
   if (!isCounted || columns === undefined || counts === undefined) return undefined;
   const url = params.value;
   const aggregate = (Object.keys(AGGREGATES) as Aggregate[]).find((key) => key === url.get("show")) ?? "count";

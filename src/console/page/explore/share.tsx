@@ -72,7 +72,9 @@ export function Share({ result, question, table }: ShareProps): JSX.Element {
       {label}
     </button>
   );
-  const isCommandReady = view.value.tab !== "why" || question !== undefined;
+  // The chart has its own link to Query, which offers its command.
+  const isChart = view.value.tab === "chart";
+  const isCommandReady = !isChart && (view.value.tab !== "why" || question !== undefined);
   return (
     <div class="share-buttons">
       <SavedViews table={table} />
@@ -81,7 +83,7 @@ export function Share({ result, question, table }: ShareProps): JSX.Element {
       {button(
         "Open as SQL",
         (fixed) => location.assign(href("query", { sql: sqlOf(condition ?? "", fixed), in: fixed.inputs, gaps })),
-        condition !== undefined,
+        condition !== undefined && !isChart,
       )}
       {button("Alert on this", () => setDrafting(true))}
       {isDrafting && search && (
