@@ -6,6 +6,7 @@ import { formatWithin, segmentsOf } from "../job/format-segments.js";
 import type { ScanCounters } from "../job/result.js";
 import type { Batch } from "./batches/batch.js";
 import type { ByteReader } from "./byte-reader.js";
+import { legacyFormat } from "./formats/canonical/legacy-format.js";
 import { directiveOf } from "./formats/definitions/changing-format.js";
 import { formatWithKeys } from "./formats/inference/record-keys.js";
 import type { Address } from "./kernels/kernel-exports.js";
@@ -26,6 +27,8 @@ import type { ScanEvents } from "./scan-events.js";
 /** A file range to scan. */
 export interface VertexRange extends LineRange {
   readonly format: string;
+  /** Whether to read the format as version 0.3.0 does. */
+  readonly isLegacy?: boolean;
   /** Values of `_file` and `_node`. */
   readonly fileName: string;
   readonly nodeName: string | null;
@@ -212,12 +215,13 @@ export class RangeScanner {
 
   #programOf(formatName: string, range: VertexRange): BatchProgram {
     const readers = this.#readersOf(range);
-    const name = `${readers.map((grouping) => this.#groupings.indexOf(grouping)).join()} ${formatName}`;
+    const name = `${readers.map((grouping) => this.#groupings.indexOf(grouping)).join()} ${range.isLegacy} ${formatName}`;
     const known = this.#programs.get(name);
     if (known !== undefined) return known;
     const keys = new Map(readers.flatMap(({ plan }) => plan.recordKeys ?? []).map((key) => [key.name, key]));
     const scanned = readers.filter((grouping) => !this.#derived.has(grouping));
-    const format = formatWithKeys(formatName, [...keys.values()]);
+    const current = formatWithKeys(formatName, [...keys.values()]);
+    const format = range.isLegacy === true ? legacyFormat(current) : current;
     const program = this.#batch.compileProgram(() => new BatchProgram(this.#batch, scanned, format));
     this.#programs.set(name, program);
     return program;

@@ -44,6 +44,7 @@ export const NOTE_IMPORTANCE = {
   "partial-time": "missing",
 
   "clock-skew": "warning",
+  "older-reading": "warning",
   "no-records-in-range": "warning",
   "not-a-field": "warning",
   "unknown-unit": "warning",

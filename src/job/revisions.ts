@@ -41,6 +41,16 @@ export const SQL_SYNTAX = "feature:sql-syntax";
 /** A job with this revision continues without the holders that fail. See `dropped-holders.ts`. */
 export const DROPPED_HOLDERS = "feature:dropped-holders";
 
+/**
+ * A job without this revision reads every format as version 0.3.0 does. Jobs get it once all members have it. It counts as a
+ * format, so that zone maps depend on it.
+ */
+export const REVISED_READERS = "format:revised-readers";
+
+/** A local query has no revisions, and always uses the current readers. */
+export const usesLegacyReaders = ({ revisions }: Pick<Semantics, "revisions">): boolean =>
+  revisions !== undefined && revisions[REVISED_READERS] === undefined;
+
 /** A job has this revision if an index has ruled out some of its files. See `Manifest.indexed`. */
 export const INDEX_REVISIONS: Revisions = { "feature:index": 1 };
 

@@ -3,12 +3,12 @@
 import { compare } from "../base/compare.js";
 import { definedOnly } from "../base/defined-only.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
-import { hasUnlistedKeys, isInferred, reachOf } from "../engine/front/formats.js";
+import { formatByName, hasRevisedSteps, hasUnlistedKeys, isInferred, reachOf, shortName } from "../engine/front/formats.js";
 import { allFilesOf, compareFiles, type ManifestFile } from "../job/manifest.js";
 import { fileName } from "../job/missing-input.js";
-import { distinctNotes, type Note, noMatchNote, noteTexts } from "../job/note.js";
+import { distinctNotes, type Note, noMatchNote, noteOf, noteTexts } from "../job/note.js";
 import { listedExtentOf } from "../job/request.js";
-import { EMBEDDED_FIELDS } from "../job/revisions.js";
+import { EMBEDDED_FIELDS, usesLegacyReaders } from "../job/revisions.js";
 import { loadNotes, storeNotes } from "../job/stored-notes.js";
 import { isEvaluation } from "../job/submitter.js";
 import { chooseSpanLevel, type SpanLevel } from "../job/tree.js";
@@ -95,6 +95,7 @@ export function draftManifest(
     ...inputs.filter((input) => isUnmatchedGlob(input, job)).map(({ from }) => noMatchNote(from)),
     ...inputs.flatMap((input) => holderNotes(input.found)),
     ...versionNotes(inputs),
+    ...(usesLegacyReaders(header) ? legacyNotes(formats) : []),
     ...noteOnSkipped(skipped),
     ...formatNotes(stateOf(draft), {
       nameOf: (file) => fileName(files[file]),
@@ -149,6 +150,13 @@ const isUnmatchedGlob = (input: FoundInput, { request }: PlanJob): boolean =>
   input.omitsHolders !== true &&
   !input.found.files.some(isReadable) &&
   missingInputOf([input], request) === undefined;
+
+function legacyNotes(formats: readonly string[]): readonly Note[] {
+  const affected = [...new Set(formats)].filter((format) => hasRevisedSteps(formatByName(format)));
+  const names = [...new Set(affected.map(shortName))].join(", ");
+  const text = `Until all nodes are upgraded, ${names} logs are read as in version 0.3.0, which misses some values.`;
+  return affected.length === 0 ? [] : [noteOf("older-reading", text)];
+}
 
 const holderNotes = ({ files, notes }: FoundFiles): readonly Note[] => [...notes, ...fileNotes(files)];
 

@@ -42,6 +42,8 @@ export interface ScanRange {
   /** If set, the range is the whole file. */
   readonly encoding?: Encoding;
   readonly format: string;
+  /** Whether to read the format as version 0.3.0 does. */
+  readonly isLegacy?: boolean;
   readonly start: number;
   readonly end: number;
   /** Readable size of the file. A record that starts before `end` may extend to this offset. */

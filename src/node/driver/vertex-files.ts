@@ -4,6 +4,7 @@ import { assert } from "../../base/assert.js";
 import type { VertexFailure } from "../../cluster/reduction/reduction-events.js";
 import { type Manifest, type ManifestFile, treeShapeOf } from "../../job/manifest.js";
 import { fileName } from "../../job/missing-input.js";
+import { usesLegacyReaders } from "../../job/revisions.js";
 import { eachScanRange, type Vertex } from "../../job/tree.js";
 import type { ScanRange } from "../../ports/executor.js";
 import type { OpenedFile, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
@@ -42,12 +43,13 @@ export class VertexFiles {
   ): void {
     const ranges: ScanRange[] = [];
     const parts = new Map<number, NonNullable<OpenedFile["parts"]>>();
+    const reading = usesLegacyReaders(manifest) ? { isLegacy: true } : {};
     const take: Take = (opened, file, { fileIndex, start, end }, index) => {
       const { format, scanSize, node } = file;
       const { locator, encoding, origin } = opened;
       const { node: nodeName, zone } = origin ?? { node: node === null ? null : this.#localName, zone: file.zone };
       if (opened.parts !== undefined) parts.set(fileIndex, opened.parts);
-      const range = { locator, format, scanSize, fileName: fileName(file), nodeName, start, end, fileIndex };
+      const range = { locator, format, scanSize, fileName: fileName(file), nodeName, start, end, fileIndex, ...reading };
       ranges[index] = { ...range, ...(encoding && { encoding }), ...(zone !== undefined && { nodeZone: zone }) };
     };
     this.check(manifest, vertex, (problem) => done(problem ?? ranges, parts), take);

@@ -12,6 +12,7 @@ import {
   LIMITED_RIGHTS,
   MICROSECOND_RANGE,
   NESTED_VALUES,
+  REVISED_READERS,
   type Revisions,
   SQL_SYNTAX,
 } from "../../job/revisions.js";
@@ -52,6 +53,7 @@ export const VERSIONED_NAMES: ReadonlySet<string> = new Set([
   SQL_SYNTAX,
   STORED_VIEW_FEATURE,
   NESTED_VALUES,
+  REVISED_READERS,
 ]);
 
 /** A name that was added after the baseline has revision 1, so it differs from a node that lacks it. */

@@ -16,6 +16,7 @@ import {
   LIMITED_RIGHTS,
   MICROSECOND_RANGE,
   NESTED_VALUES,
+  REVISED_READERS,
   type Revisions,
   type Semantics,
   SQL_SYNTAX,
@@ -50,6 +51,7 @@ export function requestRevisions(
       ? [DROPPED_HOLDERS]
       : []),
     ...(isLimited(request.submitter?.sources) ? [LIMITED_RIGHTS] : []),
+    ...(allSupport(members, REVISED_READERS) ? [REVISED_READERS] : []),
   ]);
   const foreign = new Set(members.flatMap(({ revisions = {} }) => Object.keys(revisions)));
   const named = ownRevisionsOf([...candidates].filter((name) => VERSIONED_NAMES.has(name) || foreign.has(name)));

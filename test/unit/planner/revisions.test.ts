@@ -4,7 +4,7 @@ import { updatesOf } from "../../../src/cluster/membership/list-exchange.js";
 import { decodeMembershipMessage, encodeMembershipMessage } from "../../../src/cluster/membership/messages.js";
 import { placementOf } from "../../../src/cluster/placement/placement.js";
 import { type Manifest, SEMANTICS_VERSION, treeShapeOf } from "../../../src/job/manifest.js";
-import { EMBEDDED_FIELDS, MAX_REVISIONS, type Revisions } from "../../../src/job/revisions.js";
+import { EMBEDDED_FIELDS, MAX_REVISIONS, REVISED_READERS, type Revisions } from "../../../src/job/revisions.js";
 import { rootOf } from "../../../src/job/tree.js";
 import { VertexKeys } from "../../../src/job/vertex-key.js";
 import { BASELINE } from "../../../src/planner/revisions/baseline.js";
@@ -64,6 +64,14 @@ describe("fields inside text and the messages of the journal", () => {
       expectManifest(await besideNode(revisions, entries).plan(COUNT)).files[1]?.format;
     expect([await formatWith({}), await formatWith(older)]).toEqual([`journald:${entries}`, entries]);
   });
+});
+
+test.each([
+  [1, 1],
+  [0, undefined],
+])("a holder with revision %i of the readers takes part", async (revision, expected) => {
+  const { files, revisions } = expectManifest(await besideNode({ [REVISED_READERS]: revision }).plan(COUNT));
+  expect([files.length, revisions?.[REVISED_READERS]]).toEqual([2, expected]);
 });
 
 describe("a holder with another revision", () => {

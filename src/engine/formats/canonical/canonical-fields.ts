@@ -58,6 +58,7 @@ const extended = new WeakMap<Format, Format>();
 
 /** Returns the format with its canonical columns. Applying it twice has no further effect. */
 export function withCanonicalFields(format: Format): Format {
+  if (format.isLegacy === true) return format;
   const known = extended.get(format);
   if (known !== undefined) return known;
   const result = extendLike(format, format);

@@ -1,0 +1,35 @@
+/**
+ * Reads a format as version 0.3.0 does, for a job that lacks `REVISED_READERS` (job/revisions.ts). Format strings and plans are
+ * the same in both readings, so either version can plan a job for the files of the other.
+ */
+
+import type { Derivation, FieldOperation, Format } from "../model/format.js";
+import type { Source } from "../model/pick.js";
+import { isRevised, legacySteps } from "../model/revised-steps.js";
+import { withCanonicalFields } from "./canonical-fields.js";
+
+/** The result includes the canonical columns. */
+export function legacyFormat(base: Format): Format {
+  const format = withCanonicalFields(base);
+  const { joins, others } = format;
+  return {
+    ...format,
+    isLegacy: true,
+    required: legacySteps<FieldOperation>(format.required),
+    optional: legacySteps<FieldOperation>(format.optional),
+    derivations: legacySteps<Derivation>(format.derivations).map(legacyDerivation),
+    ...(joins && { joins: { ...joins, wrapper: legacySteps<FieldOperation>(joins.wrapper) } }),
+    ...(others && { others: { ...others, formats: others.formats.map(legacyFormat) } }),
+  };
+}
+
+function legacyDerivation(step: Derivation): Derivation {
+  return step.kind === "pick" ? { ...step, sources: legacySteps<Source>(step.sources) } : step;
+}
+
+/** Whether the two readings differ in the format's own steps, and not only in rules that all formats share. */
+export function hasRevisedSteps(format: Format): boolean {
+  const { required, optional, derivations } = withCanonicalFields(format);
+  const sources = derivations.flatMap((step) => (step.kind === "pick" ? step.sources : []));
+  return [...required, ...optional, ...derivations, ...sources].some(isRevised);
+}
