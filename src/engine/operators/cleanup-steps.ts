@@ -27,7 +27,7 @@ export function cleanLinesStep(batch: Batch, cleanup: readonly Cleanup[], record
 export function cleanColumn(batch: Batch, cleanup: readonly Cleanup[], spans: Address): readonly [Column, Step] {
   const { call } = batch.kernels;
   const buffer = new ScratchBuffer(batch);
-  const mode = modeOf(cleanup);
+  const mode = modeOf(cleanup.filter((name) => name !== "audit-pairs"));
   const { vector } = batch.newColumnOver("string", spans);
   const out = batch.allocateSpans();
   const step: Step = (rows) => {

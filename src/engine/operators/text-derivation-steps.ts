@@ -91,7 +91,7 @@ export function textDerivationStep(context: FieldContext, derivation: TextDeriva
 
 function embeddedStep(
   context: FieldContext,
-  { from, key, field }: Extract<TextDerivation, { kind: "embedded" }>,
+  { from, key, field, isLegacy = false }: Extract<TextDerivation, { kind: "embedded" }>,
 ): Step {
   const { batch } = context;
   const text = context.columnOf(from).vector;
@@ -100,7 +100,7 @@ function embeddedStep(
   const out = context.newColumn(field, "string");
   const decode = conversionStep(context, { tokens: out, kinds, isCsv: false }, { type: "string" }, out);
   return (rows) => {
-    batch.kernels.call.findEmbeddedFields(text, name, batch.live, out.vector, kinds, rows);
+    batch.kernels.call.findEmbeddedFields(text, name, batch.live, out.vector, kinds, rows, Number(isLegacy));
     decode(rows, 0);
   };
 }

@@ -37,6 +37,7 @@ const CHANGED: Revisions = {
 const FORMAT_MARKERS: readonly string[] = [
   ...["cisco", "rails-request", "_datekey", "_epochkey", "_levelwithin", ...WRITTEN_TIMES],
   ...["mt", "messagetemplate", "leveldisplayname", "providername", "entrytype", "eventlevelname", "eventrecordid"],
+  "audit-pairs",
 ];
 
 /** Every name that can have a revision. */

@@ -51,6 +51,7 @@ test("the kernel finds the same fields inside text as the reference implementati
       "<\n\t",
       "\n >",
     ],
+    ...[" ; a=", " ; b=", "\ta=", ", a=", "|a=", " CEF:0|", "x y"],
     ...[...'ab1é \t,;|:=<>()[]{}\'""\\.', "\n ", String.raw`\"`, String.raw`\u0041`],
   );
   const line = fc

@@ -24,6 +24,7 @@ export function legacyFormat(base: Format): Format {
 }
 
 function legacyDerivation(step: Derivation): Derivation {
+  if (step.kind === "embedded") return { ...step, isLegacy: true };
   return step.kind === "pick" ? { ...step, sources: legacySteps<Source>(step.sources) } : step;
 }
 

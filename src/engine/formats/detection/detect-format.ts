@@ -75,7 +75,8 @@ function withValueRules(format: string, lines: SampleLines): string {
 }
 
 /** Control sequences in a request come from the client and are data. They stay unless they keep lines from parsing. */
-function neededCleanup(format: string, sample: FormatSample, cleanup: readonly Cleanup[]): readonly Cleanup[] {
+function neededCleanup(format: string, sample: FormatSample, found: readonly Cleanup[]): readonly Cleanup[] {
+  const cleanup = found.filter((name) => name !== "audit-pairs" || recordSpecOf(format)?.kind === "logfmt");
   if (!cleanup.includes("ansi")) return cleanup;
   const others = cleanup.filter((name) => name !== "ansi");
   const cleaned = fitOf(format, linesOf(sample, cleanup).sampled, 0);

@@ -8,6 +8,8 @@
  * | `"key"="value"` | klogr |
  * | `key=<value>` | Postfix, and klog for a value of several lines |
  * | `user=ada,app=pgAdmin 4,client=…` | PostgreSQL's prefix |
+ * | `a=1 ; b=two words`, and likewise between tabs, `;`, `, ` or bars | sudo, LEEF |
+ * | `a=two words b=1` after `CEF:0` | the Common Event Format |
  * | `, key: value` | nginx's error log |
  * | `{"key":"value","user":{"id":7}}`, which may be truncated | zap, Monolog |
  *
@@ -32,6 +34,12 @@ const NEXT_PAIR = /[\0- ]|$|[A-Za-z_@][\w@.-]*=/y;
 const IN_APOSTROPHES = /(?:[^'\n]|'(?=[A-Za-z\d]))*/y;
 const LABELED_VALUE = /(?:[^,\n]|,(?! ))*/y;
 const LIST_ITEM = /[^=\n]*(?=,[\w@.-]*=)/y;
+const SEPARATOR = /(?: ; |\t)$|[,;|](?= ?$)/;
+const CEF_VERSION = /^: ?\d\|/;
+const END_IN_CEF = / [\w@.-]+=|\n|$/g;
+const END_IN_SUDO = / ; [\w@.-]+=|\n|$/g;
+const UNTIL_EQUALS = /[^=\n]*/y;
+const UNTIL_TAB = /[^=\n\t]*/y;
 const QUOTED_KEY = /^"[A-Za-z_@][\w@.-]*"=$/;
 /** A final period is not part of `500.`, `1.5s.` or `ada.`, but it is part of `example.org.` and `..`. */
 const ENDS_SENTENCE = /^(?:\d.*|[^.]*)(?<=[A-Za-z\d])\.$/s;
@@ -43,8 +51,12 @@ const isCloser = (character = ""): boolean => /[)\]}]/.test(character);
 class FieldScanner {
   readonly fields: EmbeddedField[] = [];
   readonly #text: string;
+  readonly #isLegacy: boolean;
+  #isCef = false;
+  #pairs = 0;
 
-  constructor(text: string) {
+  constructor(text: string, isLegacy = false) {
+    this.#isLegacy = isLegacy;
     this.#text = text;
     let hasQuotes = true;
     for (let at = 0; at < text.length && text[at] !== "\n"; ) {
@@ -53,8 +65,7 @@ class FieldScanner {
       else if (text[at] === '"' && hasQuotes && !/[A-Za-z\d]/.test(text[at - 1] ?? "")) {
         const close = this.#closingQuote(at);
         hasQuotes = close < text.length;
-        if (QUOTED_KEY.test(text.slice(at, close + 2)))
-          at = this.#scanPair(text.slice(at + 1, close), close + 2, false);
+        if (QUOTED_KEY.test(text.slice(at, close + 2))) at = this.#scanPair(at + 1, close, close + 2);
         else at = (hasQuotes ? close : at) + 1;
       } else at += 1;
     }
@@ -83,8 +94,9 @@ class FieldScanner {
     const text = this.#text;
     const end = this.#after(KEY_BYTES, start);
     const key = text.slice(start, end);
+    if (key === "CEF" && CEF_VERSION.test(text.slice(end, end + 4))) this.#isCef = !this.#isLegacy;
     if (!/^[A-Za-z_@]/.test(key) || !BEFORE_KEY.test(text[start - 1] ?? "")) return end;
-    if (text[end] === "=" && text[end + 1] !== "=") return this.#scanPair(key, end + 1, text[start - 1] === ",");
+    if (text[end] === "=" && text[end + 1] !== "=") return this.#scanPair(start, end, end + 1);
     if (text.startsWith(": ", end) && text.endsWith(", ", start)) {
       const value = end + 2;
       if (text[value] === '"') this.#keep(key, value + 1, this.#closingQuote(value), "escaped");
@@ -93,8 +105,10 @@ class FieldScanner {
     return end;
   }
 
-  #scanPair(key: string, value: number, isInList: boolean): number {
+  #scanPair(start: number, keyEnd: number, value: number): number {
     const text = this.#text;
+    const key = text.slice(start, keyEnd);
+    this.#pairs += 1;
     if (text[value] === '"') {
       const close = this.#closingQuote(value);
       this.#keep(key, value + 1, close, "escaped");
@@ -110,12 +124,55 @@ class FieldScanner {
       this.#keep(key, this.#after(WHITESPACE, value + 1), close < 0 ? text.length : close);
       return close < 0 ? text.length : close + 3;
     }
+    if (this.#isCef) {
+      const stop = this.#trimEnd(value, this.#find(END_IN_CEF, value));
+      this.#keep(key, value, stop);
+      return stop;
+    }
     const wordEnd = this.#endOfWord(isOpener(text[value]) ? this.#endOfBrackets(value) : value);
-    const end = isInList && text[wordEnd] === " " ? this.#after(LIST_ITEM, wordEnd) : wordEnd;
+    const end = text[start - 1] === "," && text[wordEnd] === " " ? this.#after(LIST_ITEM, wordEnd) : wordEnd;
+    const mayContinue = !this.#isLegacy && end > value && text[end] === " ";
+    const phraseEnd = mayContinue ? this.#trimEnd(end, this.#endOfPhrase(start, end)) : end;
+    if (phraseEnd > end) {
+      this.#keep(key, value, phraseEnd);
+      return phraseEnd;
+    }
     const last = end > value && (text[end - 1] === ":" || ENDS_SENTENCE.test(text.slice(value, end))) ? end - 1 : end;
     const angles = Number(/^<.*>$/s.test(text.slice(value, last)));
     this.#keep(key, value + angles, last - angles);
     return end;
+  }
+
+  #find(pattern: RegExp, from: number): number {
+    pattern.lastIndex = from;
+    return pattern.exec(this.#text)?.index ?? from;
+  }
+
+  #trimEnd(start: number, end: number): number {
+    let at = end;
+    while (at > start && this.#text.charAt(at - 1) <= " ") at -= 1;
+    return at;
+  }
+
+  #separatorBefore(key: number): string | undefined {
+    return SEPARATOR.exec(this.#text.slice(Math.max(0, key - 3), key))?.[0];
+  }
+
+  /**
+   * Returns the end of a value whose first word ends at `space`. Sentences have punctuation too, so a separator must be on both
+   * sides of the pair, unless it is a tab or ` ; `.
+   */
+  #endOfPhrase(key: number, space: number): number {
+    const text = this.#text;
+    const own = this.#pairs > 1 ? this.#separatorBefore(key) : undefined;
+    if (own === " ; ") return this.#find(END_IN_SUDO, space);
+    let at = this.#after(own === "\t" ? UNTIL_TAB : UNTIL_EQUALS, space);
+    if (text[at] !== "=") return own === "\t" ? at : space;
+    while (/[\w@.-]/.test(text.charAt(at - 1))) at -= 1;
+    const next = this.#separatorBefore(at);
+    const isSeparated = this.#pairs > 1 ? next !== undefined && next === own : next === "\t" || next === " ; ";
+    if (!isSeparated) return space;
+    return text[at - 1] === " " ? at - 2 : at - 1;
   }
 
   /** A word ends at whitespace, at a bracket that it did not open, or at a separator before whitespace or a pair. */
@@ -171,7 +228,7 @@ export const embeddedFieldsOf = (text: string): readonly EmbeddedField[] => new 
 export const asciiLowerCase = (text: string): string => text.replace(/[A-Z]+/g, (upper) => upper.toLowerCase());
 
 /** Returns the last value of a field, ignoring the case of ASCII letters. */
-export function findEmbeddedField(text: string, name: string): RecordToken | undefined {
+export function findEmbeddedField(text: string, name: string, isLegacy = false): RecordToken | undefined {
   const wanted = asciiLowerCase(name);
-  return embeddedFieldsOf(text).findLast((field) => asciiLowerCase(field.name) === wanted)?.token;
+  return new FieldScanner(text, isLegacy).fields.findLast((field) => asciiLowerCase(field.name) === wanted)?.token;
 }

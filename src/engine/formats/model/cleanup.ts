@@ -1,6 +1,7 @@
 /**
  * Changes to a line before it is parsed. `ansi` removes color codes and other control sequences, also as JSON escapes
  * them. `windows-1252` converts the bytes that are not valid UTF-8. This is the reference for assembly/clean-text.ts.
+ * `audit-pairs` turns a Linux audit record into logfmt, except in `_raw`: it unwraps `msg='…'`, and separates the enriched fields.
  *
  * Cleanup runs on each batch, because a decoding step would make a file sequential and shift its offsets. It rules out the
  * prefilter, so it applies only if the sample shows a need.
@@ -9,7 +10,7 @@
 import { isUtf8 } from "node:buffer";
 import { latin1Of } from "./latin1.js";
 
-export const CLEANUPS = ["ansi", "windows-1252"] as const;
+export const CLEANUPS = ["ansi", "windows-1252", "audit-pairs"] as const;
 export type Cleanup = (typeof CLEANUPS)[number];
 
 /** Also matches an escaped backslash, whose second half does not start an escape. */
@@ -29,6 +30,11 @@ const NON_ASCII = new RegExp(
 /** The characters of bytes 0x80 to 0x9f. Some versions of Node decode them as Latin-1. */
 const HIGH_CHARACTERS = "€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”•–—˜™š›œ\x9džŸ";
 
+const AUDIT_RECORD = /^(?:node=\S+ )?type=\S+ msg=audit\(/;
+const AUDIT_QUOTES = /(?<= )msg='|'(?![ -\xff])/g;
+/** Precedes the fields that auditd adds with `log_format = ENRICHED`. */
+const GROUP_SEPARATOR = "\x1d";
+
 const toUtf8 = (found: string): string =>
   found.length > 1 ? found : latin1Of(Buffer.from(HIGH_CHARACTERS[found.charCodeAt(0) - 0x80] ?? found));
 
@@ -37,6 +43,7 @@ export function cleanText(bytes: Uint8Array, cleanup: readonly Cleanup[] | undef
   let text = latin1Of(bytes);
   if (cleanup.includes("windows-1252")) text = text.replace(NON_ASCII, toUtf8);
   if (cleanup.includes("ansi")) text = text.replace(CODE, (found) => (found === "\\\\" ? found : ""));
+  if (cleanup.includes("audit-pairs")) text = text.replace(AUDIT_QUOTES, "").replaceAll(GROUP_SEPARATOR, " ");
   return new Uint8Array(Buffer.from(text, "latin1"));
 }
 
@@ -48,7 +55,11 @@ export function cleanupOf(samples: readonly Uint8Array[]): readonly Cleanup[] {
     (text) => text.includes("\x1b[") || (text.toString("latin1", 0, 8) === '{"log":"' && text.includes("\\u001b[")),
   );
   const isWindows = !texts.every((text) => isUtf8(text)) && isWindows1252(texts.map(latin1Of).join("\n"));
-  return CLEANUPS.filter((name) => (name === "ansi" ? hasColors : isWindows));
+  const isAudit =
+    AUDIT_RECORD.test(texts[0]?.toString("latin1", 0, 256) ?? "") &&
+    texts.some((text) => text.includes(" msg='") || text.includes(GROUP_SEPARATOR));
+  const isNeeded = { ansi: hasColors, "windows-1252": isWindows, "audit-pairs": isAudit };
+  return CLEANUPS.filter((name) => isNeeded[name]);
 }
 
 /**

@@ -28,6 +28,8 @@ export type TextDerivation =
       readonly from: string;
       readonly key: string;
       readonly isDecoded: boolean;
+      /** As in version 0.3.0, only a comma separates values that have spaces. */
+      readonly isLegacy?: boolean;
       readonly field: string;
     }
   /** Extends a text that ends with the first line of a record to its other lines. Done in place. */

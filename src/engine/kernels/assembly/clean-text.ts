@@ -13,6 +13,7 @@ const JSON_ESCAPE: u64 = 0x5b62313030755c;
 /** Bits of `mode`. Keep in sync with operators/cleanup-steps.ts. */
 export const COLORS: u32 = 1;
 const WINDOWS_1252: u32 = 2;
+const AUDIT_PAIRS: u32 = 4;
 
 /** The code points of bytes 0x80 to 0x9f. Every higher byte equals its code point. */
 const HIGH_POINTS = memory.data<u16>([
@@ -78,6 +79,22 @@ export function cleanText(from: usize, end: usize, mode: u32, target: usize): us
     top += next - at;
     at = next;
   }
+  return (mode & AUDIT_PAIRS) != 0 ? unwrapAuditPairs(target, top) : top;
+}
+
+/** Works in place, and returns the new end. */
+function unwrapAuditPairs(start: usize, end: usize): usize {
+  let top = start;
+  let previous: u32 = 0;
+  for (let at = start; at < end; at++) {
+    const byte = u32(load<u8>(at));
+    if (previous == 0x20 && at + 5 <= end && load<u32>(at) == 0x3d67736d && load<u8>(at, 4) == 0x27) { // msg='
+      at += 4;
+    } else if (byte != 0x27 || (at + 1 < end && load<u8>(at, 1) >= 0x20)) {
+      store<u8>(top++, byte == 0x1d ? u32(0x20) : byte);
+    }
+    previous = byte;
+  }
   return top;
 }
 
@@ -104,7 +121,7 @@ export function cleanLines(lines: usize, records: usize, rows: u32, mode: u32, t
     const start = usize(load<u32>(lines + offset));
     const end = usize(load<u32>(lines + offset, 4));
     const recordEnd = endOfRecord(lines, records, offset);
-    if (u32(start) == FAILED || nextSpecial(start, recordEnd) == recordEnd) continue;
+    if (u32(start) == FAILED || ((mode & AUDIT_PAIRS) == 0 && nextSpecial(start, recordEnd) == recordEnd)) continue;
     const lineEnd = cleanText(start, end, mode, top);
     store<u64>(lines + offset, u64(top) | (u64(lineEnd) << 32));
     top = cleanText(end, recordEnd, mode, lineEnd);

@@ -8,6 +8,9 @@ import { ABSENT, BARE, ESCAPED, TEXT } from "./records";
 import { i64At, isNull, isWordByte, setI64, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const MAX_DEPTH: u32 = 8;
+/** Stands for the separator ` ; `. Any other is its byte. */
+const SPACED_SEMICOLON: u32 = 0x100;
+const TAB: u32 = 0x09;
 const NEWLINE: u32 = 0x0a;
 const SPACE: u32 = 0x20;
 const QUOTE: u32 = 0x22;
@@ -27,9 +30,14 @@ let nameEnd: usize = 0;
 /** The last value found in the text. */
 let foundKind: u32 = ABSENT;
 let foundSpan: u64 = 0;
+let isLegacy: bool = false;
+/** What the scan has seen of the text so far. */
+let isCef: bool = false;
+let pairs: u32 = 0;
 
 /** Writes the token of a field, and its kind, for each live row. `name` is the address of a span with the name in lowercase. */
-export function findEmbeddedFields(text: Vector, name: usize, live: usize, tokens: Vector, kinds: usize, rows: u32): void {
+export function findEmbeddedFields(text: Vector, name: usize, live: usize, tokens: Vector, kinds: usize, rows: u32, legacy: u32): void {
+  isLegacy = legacy != 0;
   nameStart = load<u32>(name);
   nameEnd = nameStart + load<u32>(name, 4);
   let lastKey = nameEnd - 1;
@@ -143,6 +151,8 @@ function keep(kind: u32, start: usize, end: usize): void {
 }
 
 function scanText(): void {
+  isCef = false;
+  pairs = 0;
   let hasQuotes = true;
   let at = textStart;
   while (at < textEnd) {
@@ -173,6 +183,10 @@ function scanWord(key: usize): usize {
   const before = byteAt(key - 1);
   const next = byteAt(keyEnd);
   if (next != EQUALS && next != COLON) return keyEnd;
+  if (keyEnd - key == 3 && load<u32>(key) == 0x3a464543) { // CEF:
+    const version = keyEnd + 1 + usize(byteAt(keyEnd + 1) == SPACE);
+    if (byteAt(version) - 0x30 < 10 && byteAt(version + 1) == 0x7c) isCef = !isLegacy;
+  }
   if (!isKeyStart(byteAt(key)) || !(before <= SPACE || before == COLON || isOpener(before) || isSeparator(before))) return keyEnd;
   if (next == EQUALS) return byteAt(keyEnd + 1) == EQUALS ? keyEnd : scanPair(key, keyEnd, keyEnd + 1);
   if (before == SPACE && byteAt(key - 2) == COMMA && byteAt(keyEnd + 1) == SPACE && isName(nameStart, key, keyEnd)) {
@@ -189,6 +203,7 @@ function scanPair(key: usize, keyEnd: usize, value: usize): usize {
   const isWanted = isName(nameStart, key, keyEnd);
   const first = byteAt(value);
   let end = value + 1;
+  pairs++;
   if (first == QUOTE) {
     end = closingQuote(value);
     if (isWanted) keep(ESCAPED, value + 1, end);
@@ -204,14 +219,71 @@ function scanPair(key: usize, keyEnd: usize, value: usize): usize {
     if (isWanted) keep(TEXT, skipWhitespace(value + 1), end);
     return end + 3;
   }
+  if (isCef) {
+    end = value;
+    while (isInLine(end) && !(byteAt(end) == SPACE && startsPair(end + 1))) end++;
+    end = trimEnd(value, end);
+    if (isWanted) keep(TEXT, value, end);
+    return end;
+  }
   end = endOfWord(isOpener(first) ? endOfBrackets(value) : value);
   if (byteAt(key - 1) == COMMA && byteAt(end) == SPACE) end = endOfListItem(end);
+  if (!isLegacy && end > value && byteAt(end) == SPACE) {
+    const phraseEnd = trimEnd(end, endOfPhrase(key, end));
+    if (phraseEnd > end) {
+      if (isWanted) keep(TEXT, value, phraseEnd);
+      return phraseEnd;
+    }
+  }
   if (isWanted) {
     const last = end > value && (byteAt(end - 1) == COLON || endsSentence(value, end)) ? end - 1 : end;
     const isAngled = usize(first == 0x3c && last > value + 1 && byteAt(last - 1) == 0x3e);
     keep(TEXT, value + isAngled, last - isAngled);
   }
   return end;
+}
+
+@inline
+function isInLine(at: usize): bool {
+  return at < textEnd && byteAt(at) != NEWLINE;
+}
+
+function startsPair(key: usize): bool {
+  const end = endOfKey(key);
+  return end > key && byteAt(end) == EQUALS;
+}
+
+function trimEnd(start: usize, end: usize): usize {
+  let at = end;
+  while (at > start && byteAt(at - 1) <= SPACE) at--;
+  return at;
+}
+
+/** Returns 0 if there is none. */
+function separatorBefore(key: usize): u32 {
+  const last = byteAt(key - 1);
+  if (last == TAB || isSeparator(last)) return last;
+  const mark = byteAt(key - 2);
+  if (last != SPACE || !isSeparator(mark)) return 0;
+  return mark == 0x3b && byteAt(key - 3) == SPACE ? SPACED_SEMICOLON : mark;
+}
+
+/** Returns the end of a value whose first word ends at `space`. */
+function endOfPhrase(key: usize, space: usize): usize {
+  const own: u32 = pairs > 1 ? separatorBefore(key) : 0;
+  if (pairs > 1 && own == 0) return space;
+  let at = space;
+  if (own == SPACED_SEMICOLON) {
+    while (isInLine(at) && !(separatorBefore(at + 3) == SPACED_SEMICOLON && startsPair(at + 3))) at++;
+    return at;
+  }
+  while (isInLine(at) && byteAt(at) != EQUALS && !(own == TAB && byteAt(at) == TAB)) at++;
+  if (byteAt(at) != EQUALS) return own == TAB ? at : space;
+  while (isKeyByte(byteAt(at - 1))) at--;
+  const next = separatorBefore(at);
+  const isSeparated = pairs > 1 ? next == own : next == TAB || next == SPACED_SEMICOLON;
+  if (!isSeparated) return space;
+  return byteAt(at - 1) == SPACE ? at - 2 : at - 1;
 }
 
 /** Whether a value ends in a period that is not part of it. */
