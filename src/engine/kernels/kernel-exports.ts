@@ -209,6 +209,7 @@ export interface KernelExports {
   rowsWithinBound(rows: number, values: number, from: number, end: number, sign: number, missing: number, worst: number, out: number): number;
   matchDfa(text: number, dfa: number, out: number, rows: number): void;
   markCandidates(text: number, literal: number, length: number, out: number, rows: number): void;
+  skipNuls(lines: number, rows: number): void;
   ignoreEmptyLines(lines: number, rows: number, out: number): void;
   ignoreCommentLines(lines: number, rows: number, text: bigint, length: number, out: number): void;
   ignoreMatchingLines(lines: number, rows: number, text: number, out: number): void;

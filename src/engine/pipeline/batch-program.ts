@@ -7,6 +7,7 @@ import { assert } from "../../base/assert.js";
 import type { Batch } from "../batches/batch.js";
 import { RECORD_TIME, withCanonicalFields } from "../formats/canonical/canonical-fields.js";
 import { fieldOf } from "../formats/definitions/formats.js";
+import { skipsNuls } from "../formats/lines/nul-runs.js";
 import { RECORD_REACH_BYTES } from "../formats/lines/record-shapes.js";
 import type { Format } from "../formats/model/format.js";
 import type { Address } from "../kernels/kernel-exports.js";
@@ -46,6 +47,7 @@ export class BatchProgram {
   readonly #parse: Step;
   readonly #firstUnparsed: FirstUnparsed;
   readonly #format: string;
+  readonly #skipsNuls: boolean;
   readonly #steps: SharedSteps;
   /**
    * The first unparsed line, numbered within its batch. Stays undefined if the plan queries the unparsed lines
@@ -86,6 +88,7 @@ export class BatchProgram {
     this.csv =
       start?.kind === "csv" ? { delimiter: start.delimiter.charCodeAt(0), columns: start.columns.length } : undefined;
     this.#format = format.name;
+    this.#skipsNuls = skipsNuls(format);
     this.#selectsUnparsed = plan.ofUnparsed === true;
     this.#ignored = batch.kernels.memory.allocate(BATCH_ROWS).address;
     this.#fields = new FieldColumns(batch, format, names, this.#ignored);
@@ -140,6 +143,7 @@ export class BatchProgram {
     }
     const malformedBefore = failures.malformedFields;
     this.inheritedTimes?.saveLines(rows);
+    if (this.#skipsNuls) call.skipNuls(lines, rows);
     this.#tokenize(rows, failures, origin);
     this.inheritedTimes?.fill(rows, origin);
     if (failures.mismatches.length > 0)

@@ -32,3 +32,41 @@ test.each<Case>([
     ["run|failed|eve|true"],
   ],
 ])("a value ends at its separator: %s", expectRows);
+
+test.each<Case>([
+  [
+    "general query log",
+    ["260502  8:00:00\t     7 Query\tSELECT a", "FROM t", "\t\t     8 Query\tCOMMIT"],
+    "strftime(_time, '%m-%d %H:%M'), thread, message",
+    ["05-02 08:00|7|SELECT a\nFROM t", "05-02 08:00|8|COMMIT"],
+  ],
+  [
+    "blocks",
+    [
+      "[20-May-2026 08:00:00]  job 1",
+      "step one",
+      "step two",
+      "",
+      "[20-May-2026 08:05:00]  job 2",
+      "step one",
+      "step two",
+    ],
+    "strftime(_time, '%m-%d %H:%M')",
+    ["05-20 08:00", "05-20 08:05"],
+  ],
+  [
+    "NUL bytes",
+    [
+      '192.0.2.1 - - [02/May/2026:08:00:00 +0000] "GET / HTTP/1.1" 200 1 "-" "a"',
+      '\u0000\u0000192.0.2.2 - - [02/May/2026:08:00:00 +0000] "GET / HTTP/1.1" 200 1 "-" "a"',
+    ],
+    "remote_addr",
+    ["192.0.2.1", "192.0.2.2"],
+  ],
+  [
+    "panic",
+    ["worker crashed", "goroutine 1 [running]:", "panic({0x1, 0x2})", "\t/go/panic.go:7 +0x1"],
+    "count(*)",
+    ["1"],
+  ],
+])("records have their boundaries: %s", expectRows);

@@ -75,6 +75,7 @@ export function isTimeCanonical(format: Format): boolean {
   const isTime = source !== undefined && other === undefined && "field" in source && source.field === "time";
   return (
     isTime &&
+    format.timedLines === undefined &&
     others?.columns.test("_time") !== true &&
     fields.some(({ name, type }) => name === "time" && type === "timestamp")
   );

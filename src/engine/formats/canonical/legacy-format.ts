@@ -3,6 +3,7 @@
  * the same in both readings, so either version can plan a job for the files of the other.
  */
 
+import { PANIC_FRAME, RULES } from "../lines/record-shapes.js";
 import type { Derivation, FieldOperation, Format } from "../model/format.js";
 import type { Source } from "../model/pick.js";
 import { isRevised, legacySteps } from "../model/revised-steps.js";
@@ -14,14 +15,18 @@ export function legacyFormat(base: Format): Format {
   const { joins, others } = format;
   return {
     ...format,
+    ...legacyShapes(format),
     isLegacy: true,
     required: legacySteps<FieldOperation>(format.required),
     optional: legacySteps<FieldOperation>(format.optional),
     derivations: legacySteps<Derivation>(format.derivations).map(legacyDerivation),
-    ...(joins && { joins: { ...joins, wrapper: legacySteps<FieldOperation>(joins.wrapper) } }),
+    ...(joins && { joins: { ...joins, ...legacyShapes(joins), wrapper: legacySteps<FieldOperation>(joins.wrapper) } }),
     ...(others && { others: { ...others, formats: others.formats.map(legacyFormat) } }),
   };
 }
+
+const legacyShapes = ({ startShapes = [] }: Pick<Format, "startShapes">): Pick<Format, "startShapes"> =>
+  startShapes.includes(RULES.text) ? { startShapes: [...startShapes, PANIC_FRAME] } : {};
 
 function legacyDerivation(step: Derivation): Derivation {
   if (step.kind === "embedded") return { ...step, isLegacy: true };

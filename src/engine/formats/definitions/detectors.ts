@@ -9,7 +9,7 @@ import { CONTAINER_WRAPPERS } from "./known/container-logs.js";
 import { NGINX_VARIANTS } from "./known/nginx-logs.js";
 import { GUESSED_PREFIX } from "./known/prefixes.js";
 import { CADDY_OBJECTS } from "./known/proxy-logs.js";
-import { SLOW_QUERY_LOGS } from "./known/statement-logs.js";
+import { GENERAL_QUERY_LOG, SLOW_QUERY_LOGS } from "./known/statement-logs.js";
 import { JOURNAL_FULL, SYSLOG_5424, SYSLOG_ISO } from "./known/syslog.js";
 import { RAILS_REQUEST } from "./known/system-logs.js";
 import { syslogFormatString, YEARLESS_DETECTORS } from "./known/yearless-logs.js";
@@ -26,6 +26,7 @@ const SYSLOG_CARRIERS: Detector = {
 export const DEFINED_DETECTORS: readonly Detector[] = [
   PLAIN_COMBINED,
   SLOW_QUERY_LOGS,
+  GENERAL_QUERY_LOG,
   W3C_HEADER,
   ZEEK_HEADER,
   FLOW_LOG_HEADER,

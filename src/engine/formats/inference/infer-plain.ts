@@ -15,6 +15,7 @@ import { levelPattern } from "../model/levels.js";
 import type { SampleLines } from "../model/traits.js";
 import { type Candidate, chooseLayout } from "./choose-layout.js";
 import { shapesWith, textShapes, tracesAsRecords } from "./choose-shapes.js";
+import { datedBlocks } from "./dated-blocks.js";
 
 /** A time must start within this many bytes. */
 const MAX_REACH = 120;
@@ -38,6 +39,8 @@ const PROBED_LINES = 5;
 export function inferPlain(sample: SampleLines): string {
   const lines = startsOf(sample.sampled);
   const time = timeOf(lines, sample.referenceMs, lines.length / 2);
+  const blocks = time === undefined ? inferBlocks(sample) : undefined;
+  if (blocks !== undefined) return plainFormatString(blocks);
   const spec = { ...time, ...levelOf(lines, time !== undefined) };
   const startShapes = inferStartShapes(sample, spec);
   const hasClocks = lines.filter((line) => LEADING_CLOCK.test(line)).length * 2 >= lines.length;
@@ -47,6 +50,14 @@ export function inferPlain(sample: SampleLines): string {
     ...(keepsHeader && { keepsHeader }),
     ...(startShapes && { begins: startShapes }),
   });
+}
+
+function inferBlocks({ head, referenceMs }: SampleLines): PlainSpec | undefined {
+  const blocks = datedBlocks(head);
+  if (blocks === undefined) return undefined;
+  const headers = blocks.headers.map(headerOf);
+  const time = timeOf(headers, referenceMs, headers.length);
+  return time && { ...time, ...levelOf(headers, true), begins: blocks.shapes };
 }
 
 export const inferLevel = (lines: readonly Uint8Array[]): PlainSpec => levelOf(startsOf(lines), false);

@@ -49,3 +49,15 @@ export function ignoreMatchingLines(lines: usize, rows: u32, text: usize, out: u
     if (equalBytes(start, spanAddress(span), length)) ignore(line, row, out);
   }
 }
+
+/** Moves the start of each line past its leading NUL bytes, unless it has nothing else. */
+export function skipNuls(lines: usize, rows: u32): void {
+  for (let row: u32 = 0; row < rows; row++) {
+    const line = lines + (usize(row) << 3);
+    const end = load<u32>(line, 4);
+    let at = load<u32>(line);
+    if (at >= end || load<u8>(at) != 0) continue;
+    while (at < end && load<u8>(at) == 0) at++;
+    if (at < end) store<u32>(line, at);
+  }
+}

@@ -52,6 +52,15 @@ export const keepLabel = (from: string, pattern: string, separator: string): rea
 ];
 export const LABEL_PARTS = ["label", "labeled", WHOLE_MESSAGE];
 
+/** Gives a log without levels the column that it has as `plain`. */
+export const NULL_LEVEL: Derivation = { kind: "pick", as: "text", sources: [], field: "level" };
+
+/** Derives `time` from the values `date part` and `clock part`. `pattern` has a space between them. */
+export const timeOfParts = (pattern: string): readonly Derivation[] => [
+  { kind: "join-url", from: "date part", query: "clock part", separator: " ", url: "both parts" },
+  { kind: "time-within", from: "both parts", layout: { strptime: pattern }, reach: 2, field: "time" },
+];
+
 /** The definition of a message log format. */
 export interface MessageLog extends Traits {
   readonly name: string;

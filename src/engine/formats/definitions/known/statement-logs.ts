@@ -1,4 +1,4 @@
-/** Database logs of statements: MySQL's slow query log and PostgreSQL's csvlog. */
+/** Database logs of statements: MySQL's query logs and PostgreSQL's csvlog. */
 
 import { literal } from "../../lines/record-shapes.js";
 import type { Detector } from "../../model/detector.js";
@@ -12,7 +12,7 @@ import {
   type RecordField,
 } from "../../model/format.js";
 import { latin1Of } from "../../model/latin1.js";
-import { MESSAGE, TIME, text } from "./message-log.js";
+import { MESSAGE, NULL_LEVEL, SPACES, skip, TIME, text, timeOfParts, until } from "./message-log.js";
 
 const FIGURES = { Query_time: "f64", Lock_time: "f64", Rows_sent: "i64", Rows_examined: "i64" } as const;
 
@@ -81,6 +81,42 @@ function slowLogFormatString(lines: readonly Uint8Array[]): string | undefined {
   return (comments.some((line) => /^# Time: \d{4}-/.test(line)) ? MYSQL_SLOW : MARIADB_SLOW).name;
 }
 
+/** The ID of a connection is padded to five or six characters, and has up to ten. */
+const UNTIMED_COMMANDS = [4, 5, 6, 7, 8, 9].map((width) => `\t\t${"?".repeat(width)}d ^%`);
+const COMMAND = /^(?:\d{6} [ \d]\d:\d\d:\d\d|\t)\t *\d+ (?:Connect|Query|Prepare|Execute|Quit)\t/;
+
+/** Only the first command of each second has a time. */
+const MARIADB_GENERAL: Format = {
+  name: "mariadb-general",
+  description: "the general query log of MariaDB, and of MySQL up to 5.6",
+  priority: "none",
+  mixing: "none",
+  startShapes: ["dddddd ?d:dd:dd\t", ...UNTIMED_COMMANDS, ...BANNER_SHAPES],
+  timedLines: /^\d{6} /,
+  required: [
+    ...IGNORE_BANNER,
+    ...[until("\t", "stamp"), skip("\t"), SPACES, until(" ", "thread")],
+    { kind: "until", delimiter: "\t", mayEnd: true, field: "command" },
+  ],
+  optional: [MESSAGE],
+  derivations: [
+    { kind: "match", from: "stamp", pattern: String.raw`(\d+) `, field: "date part" },
+    { kind: "match", from: "stamp", pattern: String.raw`\d+ +(\d.*)`, field: "clock part" },
+    ...timeOfParts("%y%m%d %T"),
+    NULL_LEVEL,
+  ],
+  fields: [...fieldsNamed("time", "thread", "command", "message"), { ...fieldNamed("level"), isHidden: true }],
+};
+
+/** A statement can have many lines, so a tenth of them is enough. */
+export const GENERAL_QUERY_LOG: Detector = {
+  priority: "certain",
+  formats: ({ sampled }) => {
+    const commands = sampled.filter((line) => line.includes(0x09) && COMMAND.test(latin1Of(line)));
+    return commands.length * 10 > sampled.length ? [MARIADB_GENERAL.name] : [];
+  },
+};
+
 /** In the order of PostgreSQL's manual, "Using CSV-Format Log Output". Versions 13 and 14 added the last three. */
 const CSVLOG_COLUMNS = [
   ...[
@@ -122,6 +158,7 @@ function csvlog(name: string, versions: string, count: number, sampleEnd: string
 export const STATEMENT_LOGS: readonly Format[] = [
   MYSQL_SLOW,
   MARIADB_SLOW,
+  MARIADB_GENERAL,
   csvlog("postgresql-csv", "14 and later", 26, ',"client backend",,0'),
   csvlog("postgresql-csv13", "13", 24, ',"client backend"'),
   csvlog("postgresql-csv12", "up to 12", 23, ""),
