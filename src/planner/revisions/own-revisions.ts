@@ -38,6 +38,7 @@ const FORMAT_MARKERS: readonly string[] = [
   ...["cisco", "rails-request", "_datekey", "_epochkey", "_levelwithin", ...WRITTEN_TIMES],
   ...["mt", "messagetemplate", "leveldisplayname", "providername", "entrytype", "eventlevelname", "eventrecordid"],
   "audit-pairs",
+  "cs-ip",
 ];
 
 /** Every name that can have a revision. */

@@ -70,3 +70,36 @@ test.each<Case>([
     ["1"],
   ],
 ])("records have their boundaries: %s", expectRows);
+
+test.each<Case>([
+  [
+    "Spring",
+    ["2026-05-02 08:00:00.000  INFO [pay,ab12,cd34] 1 --- [main] a.B : ok"],
+    "application, trace",
+    ["pay|ab12"],
+  ],
+  [
+    "Traefik",
+    ['192.0.2.1 - - [02/May/2026:08:00:00 +0000] "GET / HTTP/1.1" 200 1 "-" "a "b" c" 1 "r" "http://s" 20ms'],
+    "user_agent, request_time",
+    ['a "b" c|0.02'],
+  ],
+  [
+    "W3C",
+    ["#Fields: date time cs-ip sc-status", "2026-05-02  08:00:00   192.0.2.1  404"],
+    "strftime(_time, '%m-%d %H:%M'), remote_addr, cs_ip, status",
+    ["05-02 08:00|192.0.2.1|192.0.2.1|404"],
+  ],
+  [
+    "Flask",
+    ['::1 - - [02/May/2026 08:00:00] "\u001b[33mGET /x HTTP/1.1\u001b[0m" 404 -'],
+    "method, _level",
+    ["GET|warn"],
+  ],
+  [
+    "CMTrace",
+    ["<![LOG[one", 'two]LOG]!><time="08:00:00.1234567" date="5-2-2026" component="A" type="3">'],
+    "strftime(_time, '%m-%d %H:%M'), _level, _message",
+    ["05-02 08:00|error|one\ntwo"],
+  ],
+])("another layout is read: %s", expectRows);

@@ -25,6 +25,7 @@ import { ACCESS_LOGS, TRAEFIK } from "./known/access-log.js";
 import { GIN, UWSGI } from "./known/app-server-logs.js";
 import { APPLICATION_LOGS } from "./known/application-logs.js";
 import { AWS_ALB, AWS_ELB, AWS_NLB, AWS_S3, CLOUD_STORAGE, CLOUDFRONT } from "./known/cloud-logs.js";
+import { CMTRACE } from "./known/cmtrace-log.js";
 import { CONTAINER_WRAPPERS } from "./known/container-logs.js";
 import { ENVOY, ISTIO } from "./known/envoy-logs.js";
 import { APACHE_ERROR, NGINX_ERROR } from "./known/error-logs.js";
@@ -32,6 +33,7 @@ import { XFERLOG } from "./known/ftp-logs.js";
 import { NGINX_LOGS, OTHER_NGINX_LOGS } from "./known/nginx-logs.js";
 import { prefixWrapper } from "./known/prefixes.js";
 import { CADDY, HAPROXY, HAPROXY_RAW, HAPROXY_TCP, HAPROXY_TCP_RAW, SQUID, TRAEFIK_JSON } from "./known/proxy-logs.js";
+import { PYTHON_HTTP } from "./known/python-http-log.js";
 import { STATEMENT_LOGS } from "./known/statement-logs.js";
 import { JOURNAL_FULL, JOURNAL_ISO, JOURNAL_UNIX, SYSLOG_5424, SYSLOG_ISO } from "./known/syslog.js";
 import { ANY_TIMED, RAILS_REQUEST, SYSTEM_LOGS, TIMED_REQUESTS, TIMED_WITH_ZONE } from "./known/system-logs.js";
@@ -53,7 +55,7 @@ export const FORMATS: readonly Format[] = [
   ...[TRAEFIK, ...NGINX_LOGS, ...ACCESS_LOGS, ...OTHER_NGINX_LOGS],
   ...[AWS_ALB, AWS_ELB, AWS_NLB, AWS_S3, CLOUDFRONT, CLOUD_STORAGE, SQUID, CADDY, TRAEFIK_JSON],
   ...[HAPROXY, HAPROXY_TCP, HAPROXY_RAW, HAPROXY_TCP_RAW, ENVOY, ISTIO, UWSGI, GIN, XFERLOG],
-  ...[NGINX_ERROR, APACHE_ERROR, ...STATEMENT_LOGS, ...SYSTEM_LOGS, ...APPLICATION_LOGS],
+  ...[NGINX_ERROR, APACHE_ERROR, ...STATEMENT_LOGS, ...SYSTEM_LOGS, ...APPLICATION_LOGS, PYTHON_HTTP, CMTRACE],
   ...[SYSLOG_5424, SYSLOG_ISO, JOURNAL_ISO, JOURNAL_FULL, JOURNAL_UNIX, ANY_TIMED, PLAIN],
 ];
 

@@ -16,6 +16,7 @@ import {
   fieldsNamed,
 } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";
+import { revised } from "../model/revised-steps.js";
 import { isStandardCloudfront } from "./known/cloud-logs.js";
 import { isW3cCount, w3cFieldName } from "./w3c-names.js";
 
@@ -26,6 +27,8 @@ const SEPARATORS = /[\s,]+/;
 interface Layout {
   readonly delimiter: string;
   readonly isQuoted: boolean;
+  /** Several spaces count as one. The format string then has two between its names. */
+  readonly isPadded?: boolean;
 }
 
 /**
@@ -72,13 +75,14 @@ const columnsIn = (line: string): readonly string[] =>
         .filter((column) => /[^"]/.test(column))
     : [];
 
-const textOf = (columns: readonly string[], { delimiter, isQuoted }: Layout): string =>
-  `w3c:${columns.map((column) => (isQuoted ? `"${column}"` : column)).join(delimiter)}`;
+const textOf = (columns: readonly string[], { delimiter, isQuoted, isPadded }: Layout): string =>
+  `w3c:${columns.map((column) => (isQuoted ? `"${column}"` : column)).join(isPadded ? "  " : delimiter)}`;
 
 /** Reads the layout from a format string. */
 const layoutIn = (text: string): Layout => ({
   delimiter: /[\t,]/.exec(text)?.[0] ?? " ",
   isQuoted: text.includes('"'),
+  isPadded: text.includes("  ") && !/[\t,]/.test(text),
 });
 
 /** Infers the layout from the rows, because CloudFront separates names with spaces but values with tabs. */
@@ -86,7 +90,14 @@ function layoutOf(list: string, texts: readonly string[]): Layout {
   const rows = texts.filter((text) => text !== "" && !text.startsWith("#"));
   if (/\S,\S/.test(list)) return { delimiter: ",", isQuoted: false };
   const delimiter = (rows[0] ?? list).includes("\t") ? "\t" : " ";
-  return { delimiter, isQuoted: rows.some((text) => text.startsWith('"') || text.includes(`${delimiter}"`)) };
+  const isQuoted = rows.some((text) => text.startsWith('"') || text.includes(`${delimiter}"`));
+  const width = list.trim().split(SEPARATORS).length;
+  // In a row with too few values, two spaces enclose an empty one.
+  const hasPadding = (row: string): boolean => {
+    const bare = row.includes("  ") ? row.replace(/"[^"]*"/g, "-").trim() : "";
+    return bare.includes("  ") && bare.split(/ +/).length === width;
+  };
+  return { delimiter, isQuoted, isPadded: delimiter === " " && rows.some(hasPadding) };
 }
 
 /** Throws a {@link FormatError} if the list is empty. */
@@ -112,6 +123,15 @@ export function w3cFormat(list: string): Format {
   };
 }
 
+const TIME: FieldOperation = { kind: "time", layout: "iso", field: "time" };
+const PADDING = revised<FieldOperation>({ kind: "spaces" });
+const PADDED_TIME: readonly FieldOperation[] = [
+  revised<FieldOperation>({ kind: "until", delimiter: " ", field: "date part" }, [TIME]),
+  PADDING,
+  revised<FieldOperation>({ kind: "until-any", delimiters: " ", field: "clock part" }),
+];
+const TIME_OF_PARTS = revised<Derivation>({ kind: "date-time", from: "date part", clock: "clock part", field: "time" });
+
 /** Builds the operations and fields for a list of columns. */
 class ColumnProgram {
   readonly derivations: Derivation[] = [];
@@ -126,6 +146,7 @@ class ColumnProgram {
     this.operations = layout.delimiter === "," ? [this.#record()] : this.#tokens();
     this.#addTimeOfParts();
     this.#addUrls();
+    this.#addClient();
   }
 
   /** Comma-separated values are parsed as CSV. */
@@ -143,12 +164,14 @@ class ColumnProgram {
   }
 
   #tokens(): readonly FieldOperation[] {
-    const { delimiter, isQuoted } = this.#layout;
+    const { delimiter, isQuoted, isPadded } = this.#layout;
     const operations: FieldOperation[] = [];
     for (let index = 0; index < this.#columns.length; index += 1) {
       const column = this.#columns[index] ?? "";
+      if (isPadded) operations.push(PADDING);
       if (column === "date" && this.#columns[index + 1] === "time" && !this.#has("time")) {
-        operations.push({ kind: "time", layout: "iso", field: "time" });
+        operations.push(...(isPadded ? PADDED_TIME : [TIME]));
+        if (isPadded) this.derivations.push(TIME_OF_PARTS);
         if (index + 2 < this.#columns.length) operations.push({ kind: "literal", text: delimiter });
         this.fields.push(fieldNamed("time"));
         index += 1;
@@ -199,6 +222,13 @@ class ColumnProgram {
     if (this.#has("time") || !this.#has("date") || !this.#has("clock")) return;
     this.derivations.push({ kind: "date-time", from: "date", clock: "clock", field: "time" });
     this.fields.unshift(fieldNamed("time"));
+  }
+
+  /** Akamai names the client `cs-ip`. */
+  #addClient(): void {
+    if (this.#has("remote_addr") || !this.#columns.includes("cs-ip")) return;
+    this.derivations.push({ kind: "address", from: "cs_ip", field: "remote_addr" });
+    this.fields.push({ ...fieldNamed("remote_addr"), isHidden: true });
   }
 
   /** Derives the missing URL fields from those that are present. */

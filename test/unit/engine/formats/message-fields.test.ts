@@ -38,7 +38,7 @@ describe("the fields of", () => {
       "spring",
       "2026-03-05T10:57:51.112Z  INFO 1 --- [shop] [io-8080-exec-1] [803b448a0489f840-3425f23bb2432450] o.e.Foo  : x",
       ["application", "thread", "trace", "logger"],
-      ["shop", "io-8080-exec-1", "803b448a0489f840-3425f23bb2432450", "o.e.Foo"],
+      ["shop", "io-8080-exec-1", "803b448a0489f840", "o.e.Foo"],
     ],
     [
       "Spring Boot with Sleuth",

@@ -15,6 +15,7 @@ import {
   fieldNamed,
   fieldsNamed,
 } from "../../model/format.js";
+import { revised } from "../../model/revised-steps.js";
 
 const THROUGH_BYTES: readonly FieldOperation[] = [
   { kind: "access-head", host: "host", client: "remote_addr", user: "remote_user" },
@@ -176,13 +177,21 @@ const QUOTE = 0x22;
 
 const isList = (client: FieldValue | undefined): boolean => client instanceof Uint8Array && client.includes(COMMA);
 
+/** Traefik does not escape quotes, so the user agent ends at the quote before another field. */
+const UNESCAPED_AGENT: readonly FieldOperation[] = [
+  revised<FieldOperation>({ kind: "literal", text: '"' }, REFERER_AND_AGENT.slice(-1)),
+  revised<FieldOperation>({ kind: "match", pattern: '(.*?)"(?: [0-9]+ ["-]| "|[^"]*$)', field: "user_agent" }),
+  revised<FieldOperation>({ kind: "literal", text: '"' }),
+];
+
 export const TRAEFIK: Format = {
   ...COMBINED,
   name: "traefikclf",
   takesPairs: false,
   description: "Traefik's common format: combined with the router, the server and the duration in milliseconds",
   optional: [
-    ...REFERER_AND_AGENT,
+    ...REFERER_AND_AGENT.slice(0, -1),
+    ...UNESCAPED_AGENT,
     { kind: "literal", text: " " },
     { kind: "until", delimiter: " ", field: null },
     { kind: "quoted", field: "router" },

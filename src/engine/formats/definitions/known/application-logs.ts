@@ -23,6 +23,7 @@ import {
   until,
   word,
 } from "./message-log.js";
+import { SPRING } from "./spring-log.js";
 
 /** A time of day without a date cannot be `_time`, so it stays in `_message`. */
 const WITHOUT_DATE: Partial<MessageLog> = {
@@ -63,23 +64,7 @@ const JAVA: readonly Format[] = [
     sample: "2026-03-02 10:15:30,123 [http-nio-8080-exec-1] INFO  com.example.Shop - cart 17 saved",
     required: [TIME, text(" ["), until("] ", "thread"), SEVERITY, SPACES, until(" - ", "logger")],
   }),
-  messageLog({
-    name: "spring",
-    description: "Spring Boot's console log",
-    sample:
-      "2026-03-02T10:15:30.123Z  INFO 4711 --- [shop] [nio-8080-exec-1] c.example.shop.CartController            : cart 17 saved",
-    required: [TIME, SPACES, SEVERITY, SPACES, optionalBracketed(null), word(" ", "pid"), SPACES, text("--- ")],
-    optional: [
-      optionalBracketed("application", "["),
-      bracketed("thread"),
-      optionalBracketed("trace"),
-      word(" ", "logger"),
-      SPACES,
-      text(":"),
-      skip(" "),
-      MESSAGE,
-    ],
-  }),
+  SPRING,
   messageLog({
     name: "jboss",
     description: "WildFly, JBoss, Keycloak and Quarkus",
