@@ -39,6 +39,8 @@ const FORMAT_MARKERS: readonly string[] = [
   ...["mt", "messagetemplate", "leveldisplayname", "providername", "entrytype", "eventlevelname", "eventrecordid"],
   "audit-pairs",
   "cs-ip",
+  "_otherlayout",
+  "epochcolumn",
 ];
 
 /** Every name that can have a revision. */

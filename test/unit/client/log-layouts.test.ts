@@ -103,3 +103,36 @@ test.each<Case>([
     ["05-02 08:00|error|one\ntwo"],
   ],
 ])("another layout is read: %s", expectRows);
+
+test.each<Case>([
+  [
+    "event",
+    ['{"involvedObject":{"kind":"Pod"},"reason":"Pulled","type":"Normal","lastTimestamp":"2026-05-02T08:00:00Z"}'],
+    "strftime(_time, '%m-%d %H:%M'), _level",
+    ["05-02 08:00|info"],
+  ],
+  [
+    "JSON message",
+    ['{"timestamp": 1777708800000, "message": "{\\"level\\":40,\\"msg\\":\\"ERROR page\\"}"}'],
+    "_level",
+    ["warn"],
+  ],
+  [
+    "fraction",
+    ['{"response_flags":"-","response_code":502.0,"bytes_sent":10.0}'],
+    "status, bytes, _level",
+    ["502|10|error"],
+  ],
+  [
+    "Unix time",
+    ["a|7|1777708800000|x", "b|8|1777708860000|y"],
+    "strftime(_time, '%m-%d %H:%M')",
+    ["05-02 08:00", "05-02 08:01"],
+  ],
+  [
+    "several layouts",
+    ['{"time":"2026-05-02T08:00:00Z"}', '{"time":"5/2/2026 1:00:00 PM"}', '{"time":"05/02/2026 14:00:00"}'],
+    "strftime(_time, '%m-%d %H:%M')",
+    ["05-02 08:00", "05-02 13:00", "05-02 14:00"],
+  ],
+])("canonical columns are found: %s", expectRows);

@@ -16,9 +16,11 @@ import {
   INSTANT_KEYS,
   LEVEL_IN_MESSAGE,
   MAP_BODY,
+  NESTED_LEVEL_KEYS,
   type PickDerivation,
   RECORD_TEXT,
 } from "../model/pick.js";
+import { isRevised, revised } from "../model/revised-steps.js";
 import { resolveField } from "../model/synonyms.js";
 import { withClientAddress } from "./client-address.js";
 import { withEmbeddedColumns } from "./embedded-columns.js";
@@ -90,7 +92,9 @@ export function extendLike(format: Format, sampled: Format): Format {
   const templateKey = templateKeyOf(sampled);
   // A template makes a better pattern than its message.
   const message = templateKey === undefined ? canonicalValue("_message") : "message or template";
+  const request = keys && requestFieldsOf(keys);
   const derivations: Derivation[] = [
+    ...(request?.derivations ?? []),
     ...dateAndTimeOf(keys),
     ...writtenTimeOf(keys?.roles),
     ...(sampled.hasMessageCodes === true ? FIND_SEVERITY : []),
@@ -109,8 +113,7 @@ export function extendLike(format: Format, sampled: Format): Format {
     },
     ...(templateKey === undefined ? [] : filledMessageOf(templateKey, message)),
   ];
-  const request = keys && requestFieldsOf(keys);
-  derivations.push(...(request?.derivations ?? []), patternOf(sampled, sources, request, message));
+  derivations.push(patternOf(sampled, sources, request, message));
   const fields: FieldSpec[] = [];
   const taken = new Set(sampled.fields.map(({ name }) => name.toLowerCase()));
   const add = (field: FieldSpec, from: string | Pick<PickDerivation, "as" | "sources">): void => {
@@ -177,9 +180,17 @@ function levelInMessage({ level }: Sources, key: string | undefined): readonly D
   if (!level.some((source) => "field" in source && source.field === LEVEL_IN_MESSAGE)) return [];
   const search = { kind: "level-within", search: "strict", field: LEVEL_IN_MESSAGE } as const;
   if (key === undefined) return [{ ...search, from: "message" }];
+  const [from, record, word] = ["text with a level", "record in the message", "level in the text"];
+  const members = NESTED_LEVEL_KEYS.map(
+    (name) => ({ kind: "embedded", from: record, key: name, isDecoded: true, field: `inner ${name}` }) as const,
+  );
+  const sources = [...members.map(({ field }) => ({ field })), { field: word }];
   return [
-    { kind: "pick", as: "message", sources: [{ key }], field: "text with a level" },
-    { ...search, from: "text with a level" },
+    { kind: "pick", as: "message", sources: [{ key }], field: from },
+    { kind: "match", from, pattern: String.raw`(\{.*)`, field: record },
+    ...members,
+    { ...search, from, field: word },
+    revised<Derivation>({ kind: "pick", as: "text", sources, field: LEVEL_IN_MESSAGE }, [{ ...search, from }]),
   ];
 }
 
@@ -217,7 +228,7 @@ function dateAndTimeOf(keys: SampledKeys | undefined): readonly Derivation[] {
 function levelAlias({ level }: Sources, keys: SampledKeys): Pick<PickDerivation, "as" | "sources"> | undefined {
   const named = level.filter((source) => {
     if (!("key" in source) || source.scale === "status" || source.implies !== undefined) return false;
-    return keys.types.get(source.key) === "string" && keys.hasAll(source.when ?? []);
+    return !isRevised(source) && keys.types.get(source.key) === "string" && keys.hasAll(source.when ?? []);
   });
   return named.length === 0 ? undefined : { as: "text", sources: [{ key: "level" }, { key: "severity" }, ...named] };
 }

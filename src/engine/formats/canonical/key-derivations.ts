@@ -21,7 +21,8 @@ const textOf = (key: string, field: string): PickDerivation => ({
 });
 
 /** Computes {@link WRITTEN_TIME}, if the roles have a `dateKey`. */
-export function writtenTimeOf({ dateKey, clockKey, zoneKey, layout: name, month }: Roles = {}): readonly Derivation[] {
+export function writtenTimeOf(roles: Roles = {}): readonly Derivation[] {
+  const { dateKey, clockKey, zoneKey, layout: name, otherLayout, month } = roles;
   if (dateKey === undefined) return [];
   const [from, field, layout] = ["written timestamp", WRITTEN_TIME, layoutOf(name ?? "any", month)];
   const parts: readonly Derivation[] =
@@ -32,6 +33,14 @@ export function writtenTimeOf({ dateKey, clockKey, zoneKey, layout: name, month 
           textOf(clockKey, "written clock"),
           { kind: "join-url", from: "written date", query: "written clock", separator: " ", url: from },
         ];
+  if (otherLayout !== undefined) {
+    return [
+      ...parts,
+      { kind: "time-within", from, layout, reach: VALUE_REACH, field: "first layout" },
+      { kind: "time-within", from, layout: layoutOf(otherLayout, month), reach: VALUE_REACH, field: "other layout" },
+      { kind: "pick", as: "time", sources: [{ field: "first layout" }, { field: "other layout" }], field },
+    ];
+  }
   if (zoneKey === undefined) return [...parts, { kind: "time-within", from, layout, reach: VALUE_REACH, field }];
   return [
     ...parts,

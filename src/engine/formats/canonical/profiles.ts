@@ -284,6 +284,17 @@ export const WINDOWS_EVENTS: readonly Profile[] = [
   { name: "EVTX as JSON", signature: "Event.System.EventRecordID", level: "Event.System.Level", scale: "windows" },
 ];
 
+/** The events of the core API and of events.k8s.io, for a file whose sample matches. A repeated event counts when it was last seen. */
+export const KUBERNETES_EVENTS: readonly Profile[] = ["involvedObject.kind", "regarding.kind"].map((signature) => ({
+  name: "Kubernetes events",
+  signature,
+  time: "series.lastObservedTime lastTimestamp deprecatedLastTimestamp eventTime metadata.creationTimestamp",
+  level: "type",
+  scale: "names",
+  defaultLevel: "info",
+  message: "message note",
+}));
+
 export const PROFILES: readonly Profile[] = [...ACCESS_LOGS, ...APPLICATION_LOGS];
 
 /**

@@ -1,6 +1,7 @@
 /** Derives the standard access log fields from the keys of a JSON, logfmt or CSV access log. */
 
 import type { Derivation } from "../model/format.js";
+import { revised } from "../model/revised-steps.js";
 import { COMMON_KEYS, COMMON_REQUEST_KEYS, listOf, PROFILES, type RequestKeys } from "./profiles.js";
 import type { SampledKeys } from "./sampled-keys.js";
 
@@ -29,6 +30,22 @@ function requestKeysOf(sampled: SampledKeys): readonly RequestKeys[] {
   const isApplication = has(COMMON_KEYS.level) && has(COMMON_KEYS.message);
   const isCommon = !isApplication && has(status) && has(method, line) && has(url, path, line);
   return isCommon ? [...matching, COMMON_REQUEST_KEYS] : matching;
+}
+
+/** Whether an access log writes an integer as `503.0`, as those do that pass through a Protocol Buffers `Struct`. */
+export const hasFractions = (sampled: SampledKeys, part: Part): boolean =>
+  requestKeysOf(sampled)
+    .flatMap((keys) => sampled.withSpellings(keys[part]))
+    .some((key) => ["f64", "decimals"].includes(sampled.types.get(key) ?? ""));
+
+function integerOf(sampled: SampledKeys, part: Part): readonly Derivation[] {
+  const [from, whole] = [tokenOf(part), tokenOf(`whole ${part}`)];
+  const convert = { kind: "convert", from, field: requestValue(part), conversion: { type: "i64" } } as const;
+  if (!hasFractions(sampled, part)) return [convert];
+  return [
+    { kind: "match", from, pattern: String.raw`(.*?)(?:\.0+)?$`, field: whole },
+    revised<Derivation>({ ...convert, from: whole }, [convert]),
+  ];
 }
 
 const TEXT_PARTS = [
@@ -63,14 +80,8 @@ export function requestFieldsOf(sampled: SampledKeys): RequestFields | undefined
     ...(["status", "bytes", "remote_addr", "method", "protocol", "url", "path", "query", "line"] as const).map((part) =>
       pick(part),
     ),
-    ...(["status", "bytes"] as const).map(
-      (part): Derivation => ({
-        kind: "convert",
-        from: tokenOf(part),
-        field: requestValue(part),
-        conversion: { type: "i64" },
-      }),
-    ),
+    ...integerOf(sampled, "status"),
+    ...integerOf(sampled, "bytes"),
     { kind: "address", from: tokenOf("remote_addr"), field: requestValue("remote_addr") },
     { kind: "request", from: tokenOf("line"), method, url, protocol },
     either(requestValue("method"), tokenOf("method"), method),

@@ -31,15 +31,18 @@ import {
   WHOLE_MESSAGE,
   WRITTEN_TIME,
 } from "../model/pick.js";
+import { revised } from "../model/revised-steps.js";
 import {
   COMMON_KEYS,
   COMMON_REQUEST_KEYS,
+  KUBERNETES_EVENTS,
   listOf,
   PROFILES,
   type Profile,
   SCALED_LEVELS,
   WINDOWS_EVENTS,
 } from "./profiles.js";
+import { hasFractions, requestValue } from "./request-fields.js";
 import { normalizedName, recordOperationOf, SampledKeys } from "./sampled-keys.js";
 
 export type Sources = Readonly<Record<Role, readonly Source[]>>;
@@ -116,6 +119,13 @@ const KUBERNETES_LEVELS: readonly KeySource[] = [
   { key: "v", implies: "info" },
   { key: "err", implies: "error" },
 ];
+
+const eventSources = (role: Role, sampled: SampledKeys): readonly KeySource[] =>
+  KUBERNETES_EVENTS.filter(({ signature }) => sampled.hasAll([signature, "reason", "type"]))
+    .flatMap((profile) => sourcesOfProfile(profile, role))
+    .map((source) => revised(source));
+
+const WHOLE_STATUS = revised<Source>({ field: requestValue("status"), scale: "status" });
 
 function keySources(role: Role, sampled: SampledKeys, mayGuess: boolean): readonly KeySource[] {
   const known = [
@@ -202,7 +212,9 @@ export function sourcesOf(format: Format): Sources {
       ...(role === "time" && sampled?.isAudit === true ? [{ field: AUDIT_TIME }] : []),
       ...(role === "time" && sampled?.hasAll(INSTANT_KEYS) === true ? [{ field: INSTANT }] : []),
       ...(role === "time" && sampled?.dateAndTime !== undefined ? [{ field: DATE_AND_TIME }] : []),
+      ...(sampled === undefined ? [] : eventSources(role, sampled)),
       ...(sampled === undefined ? [] : keySources(role, sampled, own.length + outer.length === 0)),
+      ...(role === "level" && sampled !== undefined && hasFractions(sampled, "status") ? [WHOLE_STATUS] : []),
       ...(role === "message" && sampled?.hasMapBodies === true ? MAP_BODY_SOURCES : []),
       ...outer.map((field) => ({ field })),
       ...(role === "level" && ((own[0]?.field === "severity" && isSyslog) || sampled?.roles.levelWithin)
@@ -226,7 +238,7 @@ export function isTimeKeyGuessed(format: Format): boolean {
   if (operation === undefined || !hasSeveralTimeKeys(format)) return false;
   const sampled = new SampledKeys(operation);
   const [key = ""] = canonicalOrigins(format)._time;
-  const isKnown = keySources("time", sampled, false).some(
+  const isKnown = [...eventSources("time", sampled), ...keySources("time", sampled, false)].some(
     (source) =>
       source.key === key && (source.when === undefined ? !VAGUE_TIME_KEY.test(key) : sampled.hasAll(source.when)),
   );

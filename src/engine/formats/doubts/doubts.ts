@@ -242,6 +242,7 @@ const changesZone = (rows: readonly Row[]): boolean =>
 const NUMERIC_DATE = /^%([dmy])([-/])%([dm])\2%([dyY])/;
 
 const isOrderProven = ({ columns, roles }: RecordSpec): boolean =>
+  roles?.otherLayout !== undefined ||
   columns.some(
     ({ path, type }) => path.join(".") === roles?.dateKey && (type === "month-first" || type === "day-first"),
   );

@@ -16,6 +16,7 @@ import type { SampleLines } from "../model/traits.js";
 import { type Candidate, chooseLayout } from "./choose-layout.js";
 import { shapesWith, textShapes, tracesAsRecords } from "./choose-shapes.js";
 import { datedBlocks } from "./dated-blocks.js";
+import { epochColumnOf } from "./epoch-column.js";
 
 /** A time must start within this many bytes. */
 const MAX_REACH = 120;
@@ -41,7 +42,7 @@ export function inferPlain(sample: SampleLines): string {
   const time = timeOf(lines, sample.referenceMs, lines.length / 2);
   const blocks = time === undefined ? inferBlocks(sample) : undefined;
   if (blocks !== undefined) return plainFormatString(blocks);
-  const spec = { ...time, ...levelOf(lines, time !== undefined) };
+  const spec = { ...(time ?? epochColumnOf(lines, sample.referenceMs)), ...levelOf(lines, time !== undefined) };
   const startShapes = inferStartShapes(sample, spec);
   const hasClocks = lines.filter((line) => LEADING_CLOCK.test(line)).length * 2 >= lines.length;
   const keepsHeader = time === undefined && spec.level !== undefined && hasClocks;

@@ -5,10 +5,12 @@ import { COMMON_KEYS, listOf, PROFILES, SCALED_LEVELS } from "../canonical/profi
 import { normalizedName } from "../canonical/sampled-keys.js";
 import { timeOfText } from "../canonical/times.js";
 import { columnName } from "../definitions/record-formats.js";
+import { findEmbeddedField } from "../interpreter/embedded-fields.js";
 import { deriveMessagePart } from "../interpreter/message-derivations.js";
 import { pathKey, type RecordTokens } from "../interpreter/records.js";
+import { textOfToken } from "../interpreter/values.js";
 import { levelOfText, withoutColors } from "../model/levels.js";
-import type { Role, Roles } from "../model/pick.js";
+import { NESTED_LEVEL_KEYS, type Role, type Roles } from "../model/pick.js";
 import type { RecordColumn } from "../model/record-spec.js";
 
 /** Number of leading records whose values are examined. */
@@ -48,6 +50,12 @@ const hasLevelWithin = (value: string): boolean =>
     withoutColors(value.replace(/\\u001b/gi, "\x1b")),
   ) !== null;
 
+function isRecordWithLevel(value: string): boolean {
+  if (!value.startsWith('{\\"')) return false;
+  const record = textOfToken({ kind: "escaped", text: value }, false);
+  return NESTED_LEVEL_KEYS.some((key) => levelOfText(findEmbeddedField(record, key)?.text ?? "", "common") !== null);
+}
+
 /** `tokenize` parses one of the Latin-1 `lines`. Returns undefined if no role was found. */
 export function inferRoles(
   columns: readonly RecordColumn[],
@@ -82,7 +90,9 @@ export function inferRoles(
   // A collector such as Fluent Bit puts a whole line of text under one key.
   const text = candidates.find(({ name }) => namesByRole().message.has(normalizedName(name)));
   const isLevelInText =
-    lacks("level") && text !== undefined && text.values.filter(hasLevelWithin).length * 2 >= text.values.length;
+    lacks("level") &&
+    text !== undefined &&
+    (text.values.some(isRecordWithLevel) || text.values.filter(hasLevelWithin).length * 2 >= text.values.length);
   const roles = {
     ...(isLevelInText && { levelWithin: text.name }),
     ...(time && { time: time.name }),

@@ -21,6 +21,7 @@ import type { Roles } from "../model/pick.js";
 import type { RecordSpec } from "../model/record-spec.js";
 import type { SampleLines } from "../model/traits.js";
 import { type Candidate, chooseLayout } from "./choose-layout.js";
+import { minorLayouts } from "./minor-layouts.js";
 import { isPlaceholder } from "./token-classes.js";
 
 const TIME_NAME =
@@ -73,6 +74,8 @@ export function withTimeRoles(text: string, linesOf: () => SampleLines): string 
       .map((key) => row.get(key))
       .join(" "),
   );
+  const minor = others.length === 0 ? minorLayouts(values) : undefined;
+  if (minor !== undefined) return withRecordSpec(text, { ...spec, roles: { ...spec.roles, ...keys, ...minor } });
   const isStandard = isMost(values, (value) => timeOfText(value) !== null);
   const layout = isStandard ? {} : layoutOfValues(values, types.get(keys.dateKey), lines.referenceMs);
   if (layout === undefined) return text;

@@ -79,6 +79,8 @@ export interface PlainSpec {
   readonly time?: string;
   /** The time starts within this many bytes. */
   readonly reach?: number;
+  /** Replaces `time`: the delimiters that precede a Unix time, such as `||` for the third value of a line. */
+  readonly epochColumn?: string;
   /** For a pattern without a year: the latest possible month, such as `2024-11`. */
   readonly month?: string;
   /** See `LevelSearch` in message-derivations.ts. */

@@ -18,6 +18,8 @@ export interface Roles extends Readonly<Partial<Record<Role, string>>> {
   /** See `layoutOf` in time/date-layouts.ts for these two. */
   readonly layout?: string;
   readonly month?: string;
+  /** For the values that `layout` does not fit. */
+  readonly otherLayout?: string;
 }
 
 /** A key of a JSON, logfmt or CSV record. It is looked up in every record, whether or not the file's sample had it. */
@@ -87,6 +89,9 @@ export const AUDIT_TIME = "audit time";
 
 /** An intermediate value of syslog formats, whose files rarely have severities, and of records with `levelWithin`. */
 export const LEVEL_IN_MESSAGE = "a level in the message";
+
+/** The keys that supply {@link LEVEL_IN_MESSAGE} if the message is itself a JSON record. */
+export const NESTED_LEVEL_KEYS = ["levelname", "level", "severity", "lvl", "log.level", "loglevel", "log_level", "@l"];
 
 /** An intermediate value of a plain file that has requests. */
 export const STATUS_IN_MESSAGE = "a status in the message";

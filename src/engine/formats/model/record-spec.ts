@@ -50,14 +50,15 @@ export function parseRecordSpec(kind: RecordKind, json: string): RecordSpec {
 
 const isText = (value: unknown): value is string => typeof value === "string";
 
-const ROLE = /^_(time|level|message|levelWithin|(?:epoch|date|clock|zone)Key|layout|month)$/;
+const ROLE = /^_(time|level|message|levelWithin|(?:epoch|date|clock|zone)Key|layout|otherLayout|month)$/;
 
 function keyedColumnsOf(value: unknown): Pick<RecordSpec, "columns" | "roles"> {
   const isRole = (entry: unknown): entry is readonly [string, string] =>
     Array.isArray(entry) && entry.length === 2 && entry.every(isText) && ROLE.test(entry[1] ?? "");
   if (!Array.isArray(value) || !value.some(isRole)) return { columns: columnsOf(value) };
   const roles: Roles = Object.fromEntries(value.filter(isRole).map(([key, role]) => [role.slice(1), key]));
-  if (!/^[ -~]+$/.test(roles.layout ?? "iso")) throw new SyntaxError("its date layout");
+  const { layout = "iso", otherLayout = "iso" } = roles;
+  if (![layout, otherLayout].every((name) => /^[ -~]+$/.test(name))) throw new SyntaxError("its date layout");
   return { columns: columnsOf(value.filter((entry) => !isRole(entry))), roles };
 }
 

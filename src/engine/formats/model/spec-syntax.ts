@@ -129,10 +129,11 @@ function parsePlain(json: string): PlainSpec {
   const isShape = (shape: unknown): boolean => typeof shape === "string" && /^[ -~]{1,16}$/.test(shape);
   try {
     const options = JSON.parse(json);
-    const { time = "iso", reach = 0, month = "", begins = [] } = options;
+    const { time = "iso", reach = 0, month = "", begins = [], epochColumn = "|" } = options;
     const isValid =
       /^[ -~]+$/.test(time) && typeof time === "string" && /^\d{1,3}$/.test(reach) && typeof month === "string";
-    if (isValid && begins.every(isShape)) return options;
+    const isColumn = typeof epochColumn === "string" && /^[|,;\t]{1,16}$/.test(epochColumn);
+    if (isValid && isColumn && begins.every(isShape)) return options;
   } catch {
     // Reported below.
   }
