@@ -2,6 +2,7 @@ import { utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
+import { doubtsOf, resolveFormat } from "../../../src/engine/front/formats.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 type Case = readonly [name: string, lines: readonly string[], columns: string, rows: readonly string[]];
@@ -136,3 +137,26 @@ test.each<Case>([
     ["05-02 08:00", "05-02 13:00", "05-02 14:00"],
   ],
 ])("canonical columns are found: %s", expectRows);
+
+test.each<Case>([
+  [
+    "stern",
+    [
+      "+ db-0 › db",
+      'db-0 db {"level":"info","msg":"up"}',
+      'db-0 db {"level":"info","msg":"up"}',
+      'db-0 db {"level":"info","msg":"up"}',
+      "- db-0 › db",
+    ],
+    "count(*)",
+    ["3"],
+  ],
+])("notices are not records: %s", expectRows);
+
+test.each([
+  ["/srv/a.rb:1:in `run'\n/srv/b.rb:2:in `call'", false],
+  ["/srv/a.rb:1:in `run'", true],
+])("whether the message %j suggests a header on every line: %s", (msg, expected) => {
+  const sample = { bytes: Buffer.from(`${JSON.stringify({ level: "warn", msg })}\n`), isWhole: true, referenceMs: 0 };
+  expect(doubtsOf(resolveFormat(undefined, sample).format, sample).includes("repeated-header")).toBe(expected);
+});

@@ -89,7 +89,7 @@ const AMBIGUOUS_DATE = /^.{0,40}(?<![\d/-])(?:0?\d|1[0-2])([-/])(?:0?\d|1[0-2])\
 const VISIBLE_CLOCK = /^(?:\S+\s+){0,3}(?:\S*[^\s\d:])?\d\d?:\d\d:\d\d(?!:)/;
 /** A date in digits or with the name of a month, or a Unix time. */
 const VISIBLE_DATE =
-  /^.{0,60}(?:\d[-/]\d|(?<![\d.:])\d+\.\d\d?\.\d+[ ,T]\W*\d+:|(?<![.,\d])\d{6}|\d[\d.]\d\d \d\d?:|[A-Za-z]{3}\W+\d{1,4}\W+\d+:\d\d:)/;
+  /\d{4}-\d\d-\d\d[T ]\d|^.{0,60}(?:\d[-/]\d|(?<![\d.:])\d+\.\d\d?\.\d+[ ,T]\W*\d+:|(?<![.,\d])\d{6}|\d[\d.]\d\d \d\d?:|[A-Za-z]{3}\W+\d{1,4}\W+\d+:\d\d:)/;
 const LEVEL = `(${levelPattern("debug", "fatal", "notice", "warning", "severe", "critical")})`;
 const UPPERCASE_LEVELS = new RegExp(String.raw`\b${LEVEL}\b`, "g");
 /** A level at the start of a message, after a second timestamp or under a key of logfmt. */
@@ -190,7 +190,7 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
     details: probed.some(isDetail),
     "repeated-header":
       boundaries.repeatsHeader ||
-      runs.flat().some((record) => hasFrame(record) && rowsOf([record]).some(isFrameWithHeader)),
+      runs.flat().some((record) => hasFrame(record) && rowsOf([record]).some(isLoneFrame)),
     title: first?.kind === "csv" && (first.others ?? []).some((line) => /\w/.test(line) && !/^"?sep=/i.test(line)),
   };
   return (Object.keys(found) as Doubt[]).filter((doubt) => found[doubt]);
@@ -207,6 +207,10 @@ function isOutOfOrder(rows: readonly Row[]): boolean {
   const steps = timesMs.slice(1).map((timeMs, index) => timeMs - (timesMs[index] ?? 0));
   return [1, -1].every((sign) => steps.filter((step) => sign * step > DAY_MS).length * 5 > steps.length);
 }
+
+/** A line whose message has escaped line breaks holds the whole stack trace. */
+const isLoneFrame = (row: Row): boolean =>
+  isFrameWithHeader(row) && !(row.record.lines === 1 && /\n\s*\S/.test(row.message));
 
 const isDetail = ({ level, header }: Row): boolean => level === "" && DETAIL_LABEL.test(header);
 

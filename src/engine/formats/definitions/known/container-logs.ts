@@ -2,6 +2,7 @@
 
 import { type FieldOperation, fieldNamed } from "../../model/format.js";
 import { levelPattern } from "../../model/levels.js";
+import { revised } from "../../model/revised-steps.js";
 import type { Wrapper } from "../../model/wrapper.js";
 import { enterRest } from "../wrappers.js";
 
@@ -16,6 +17,9 @@ const COLOR: FieldOperation = { kind: "between", open: "\x1b[", close: "m", fiel
 
 /** Compose erases its progress line before it prints a log line. */
 const EMPTIES_LINE: FieldOperation = { kind: "skip", text: "\x1b[2K" };
+
+/** Stern announces each container that it starts or stops following. */
+const POD_NOTICES = ["+ ", "- "].map((text) => revised<FieldOperation>({ kind: "not", text }));
 
 const LEVEL = levelPattern("trace", "fatal", "notice", "warning", "critical");
 
@@ -111,7 +115,7 @@ export const CONTAINER_WRAPPERS: readonly Wrapper[] = [
   {
     name: "stern",
     description: "stern",
-    operations: [until(" ", "pod"), until(" ", "container"), ...INSIDE],
+    operations: [...POD_NOTICES, until(" ", "pod"), until(" ", "container"), ...INSIDE],
     derivations: [],
     streams: ["pod", "container"],
     fields: [fieldNamed("pod"), fieldNamed("container")],
