@@ -31,6 +31,8 @@ export const VERSIONED_STEPS = ["json-concatenated", "json-cloudwatch", "json-ot
  */
 const ENCODING_STEPS = [
   "gzip",
+  // The complete lines of a truncated file. Only local queries use it.
+  "gzip-prefix",
   "bzip2",
   "xz",
   "zstd",

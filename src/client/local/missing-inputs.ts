@@ -36,10 +36,18 @@ export class MissingInputs {
 
   /**
    * Returns the inputs without the file that caused a scan error. Rethrows the error if it names no input, or the last
-   * one.
+   * one. A truncated gzip file stays, and is read up to its last complete line.
    */
   without(error: unknown, inputs: readonly InputFile[]): readonly InputFile[] {
     const path = error instanceof Error && error.name === "InputError" && "path" in error ? error.path : undefined;
+    const isCut = this.#isAllowed && error instanceof Error && "code" in error && error.code === "cut-off";
+    const cut = isCut ? inputs.find((input) => input.path === path && input.encoding === "gzip") : undefined;
+    if (cut !== undefined) {
+      const message = `"${cut.path}" ends in the middle of its gzip data. Only the lines before that were read.`;
+      this.#errors.set(cut.path, new Error(message));
+      this.#isSizeUnknown = true;
+      return inputs.map((input): InputFile => (input === cut ? { ...input, encoding: "gzip-prefix" } : input));
+    }
     const rest = inputs.filter((input) => input.path !== path && input.versionPath !== path);
     if (typeof path !== "string" || rest.length === inputs.length || rest.length === 0) throw error;
     this.add(error, path);

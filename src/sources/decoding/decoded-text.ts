@@ -4,7 +4,7 @@ import { type Encoding, type EncodingStep, stepsOf } from "../../job/manifest.js
 import { linesOfCarriageReturns } from "./carriage-returns.js";
 import { DecodingError } from "./decoding-error.js";
 import { ExpansionGuard } from "./expansion-guard.js";
-import { gunzip } from "./gunzip.js";
+import { gunzip, gunzipPrefix } from "./gunzip.js";
 import { jsonLines } from "./json-converter.js";
 import { FastDecoderError, type Parts, type SeekableBytes, UnsupportedDataError } from "./parts.js";
 import { utf8Of } from "./utf16.js";
@@ -25,6 +25,7 @@ export interface DecodingOptions {
 
 const STEPS: Readonly<Record<EncodingStep, (parts: Parts, options: DecodingOptions) => Parts>> = {
   gzip: gunzip,
+  "gzip-prefix": gunzipPrefix,
   bzip2: (parts, options) => preferProgram("bzip2", parts, bunzip2, options),
   xz: (parts, options) =>
     withinMemory(parts, (input) => preferProgram("xz", input, unxz, options), xzWindowBytes, options.memoryBytes),

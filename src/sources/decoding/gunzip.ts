@@ -1,10 +1,14 @@
 /** Decompresses gzip with zlib, which stops at zero padding even if more members follow. */
 
 import { createGunzip, type Gunzip } from "node:zlib";
-import type { Parts } from "./parts.js";
+import { messageOf } from "../../base/message-of.js";
+import { type Parts, UNEXPECTED_END } from "./parts.js";
 
 const BLOCK_BYTES = 256 * 1024;
 const FIRST_MAGIC_BYTE = 0x1f;
+const NEWLINE = 0x0a;
+/** Limits the memory for text without line breaks. */
+const MAX_HELD_PARTS = 256;
 
 /** One run of members. A write completes only when its output has been read, so memory stays bounded. */
 class Members {
@@ -67,5 +71,21 @@ export async function* gunzip(parts: Parts): Parts {
     if (members !== undefined) yield* members.outputOf((done) => last?.once("end", done).end());
   } finally {
     members?.stream.destroy();
+  }
+}
+
+/** Like {@link gunzip}, but truncated data ends the text after its last complete line. */
+export async function* gunzipPrefix(parts: Parts): Parts {
+  const unfinished: Uint8Array[] = [];
+  try {
+    for await (const part of gunzip(parts)) {
+      const end = part.lastIndexOf(NEWLINE) + 1;
+      if (end > 0 || unfinished.length >= MAX_HELD_PARTS) yield* unfinished.splice(0);
+      if (end > 0) yield part.subarray(0, end);
+      if (end < part.length) unfinished.push(part.subarray(end));
+    }
+    yield* unfinished;
+  } catch (error) {
+    if (messageOf(error) !== UNEXPECTED_END) throw error;
   }
 }

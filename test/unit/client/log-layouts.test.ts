@@ -1,5 +1,6 @@
 import { utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { constants, gzipSync } from "node:zlib";
 import { afterAll, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { doubtsOf, resolveFormat } from "../../../src/engine/front/formats.js";
@@ -159,4 +160,18 @@ test.each([
 ])("whether the message %j suggests a header on every line: %s", (msg, expected) => {
   const sample = { bytes: Buffer.from(`${JSON.stringify({ level: "warn", msg })}\n`), isWhole: true, referenceMs: 0 };
   expect(doubtsOf(resolveFormat(undefined, sample).format, sample).includes("repeated-header")).toBe(expected);
+});
+
+test.each([12, 40, 100])("a CSV header is found below %i lines", async (length) => {
+  const legend = Array.from({ length }, (_, code) => `Code ${code} is reserved`);
+  await expectRows(`legend ${length}`, [...legend, "id,a,b,c", "1,x,y,z", "2,x,y,z"], "sum(id)", ["3"]);
+});
+
+test.each(["", "thi"])("a gzip file that is cut after two lines and %j gives those lines", async (rest) => {
+  const path = join(directory, `cut-${rest}.gz`);
+  writeFileSync(path, gzipSync(`first\nsecond\n${rest}`, { finishFlush: constants.Z_SYNC_FLUSH }));
+  const options = { sql: "SELECT _raw", files: [path], threads: 1 };
+  await expect(runLocalQuery(options)).rejects.toThrow("ends in the middle");
+  const { table, status } = await runLocalQuery({ ...options, allowIncomplete: true });
+  expect([status.state, table.rows]).toEqual(["INCOMPLETE", [["first"], ["second"]]]);
 });

@@ -8,6 +8,9 @@ import { latin1Of, unicodeOf } from "../model/latin1.js";
 
 /** Number of leading lines to inspect. */
 const FIRST_LINES = 20;
+/** A legend before the header can have about this many lines, if the table has at least {@link MIN_WIDTH} columns. */
+const LEGEND_LINES = 100;
+const MIN_WIDTH = 4;
 const DELIMITERS = [",", ";", "\t"];
 
 export interface CsvHead {
@@ -40,7 +43,7 @@ export function csvDelimiter(lines: readonly Uint8Array[]): string {
   let [best, bestCount] = [",", -1];
   for (const delimiter of DELIMITERS) {
     const { names = [], above = [] } = csvHead(lines, delimiter) ?? {};
-    const rows = first.slice(above.length + 1);
+    const rows = lines.slice(above.length + 1, above.length + FIRST_LINES).map(latin1Of);
     const fitting = rows.filter((row) => csvTokens(row, delimiter)?.length === names.length).length;
     if (names.length > 1 && fitting > bestCount) [best, bestCount] = [delimiter, fitting];
   }
@@ -59,8 +62,9 @@ function typicalWidth(lines: readonly string[], delimiter: string): number | und
 
 /** Returns undefined if there is no header line, or if it cannot be tokenized. */
 export function csvHead(lines: readonly Uint8Array[], delimiter: string): CsvHead | undefined {
-  const first = lines.slice(0, FIRST_LINES).map(latin1Of);
-  const start = declaredDelimiter(first[0]) === undefined ? 0 : 1;
+  const legend = legendLength(lines, delimiter);
+  const first = lines.slice(0, legend + FIRST_LINES).map(latin1Of);
+  const start = Math.max(legend, declaredDelimiter(first[0]) === undefined ? 0 : 1);
   const width = typicalWidth(first.slice(start + 1), delimiter);
   let at = start;
   while (width !== undefined && at < first.length - 1 && isTitle(first[at] ?? "", delimiter, width)) at += 1;
@@ -71,6 +75,19 @@ export function csvHead(lines: readonly Uint8Array[], delimiter: string): CsvHea
     unicodeOf(kind === "escaped" ? text.replaceAll('""', '"') : text).trim(),
   );
   return { header, above: first.slice(0, at), names: withTrailingColumn(names, first.slice(at + 1), delimiter) };
+}
+
+/** Returns the length of a preamble that fills most of the first lines, or 0. One with many timestamps is a log. */
+function legendLength(lines: readonly Uint8Array[], delimiter: string): number {
+  const first = lines.slice(0, LEGEND_LINES + FIRST_LINES).filter((line) => line.length > 0);
+  const width = typicalWidth(first.slice(-3).map(latin1Of), delimiter) ?? 0;
+  if (width < MIN_WIDTH) return 0;
+  const length = lines.slice(0, LEGEND_LINES + 1).findIndex((line) => !isTitle(latin1Of(line), delimiter, width));
+  if (length < FIRST_LINES / 2) return 0;
+  const timed = lines.slice(0, length).filter((line) => /\d:\d\d:\d\d/.test(latin1Of(line)));
+  const table = lines.slice(length, length + FIRST_LINES).map(latin1Of);
+  const rows = table.filter((line) => csvTokens(line, delimiter)?.length === width);
+  return timed.length * 4 < length && rows.length > Math.max(2, table.length / 2) ? length : 0;
 }
 
 /** Whether a line has far fewer values than the records. Spreadsheets pad such a line with delimiters. */
