@@ -3,7 +3,14 @@
 import { compare } from "../base/compare.js";
 import { definedOnly } from "../base/defined-only.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
-import { formatByName, hasRevisedSteps, hasUnlistedKeys, isInferred, reachOf, shortName } from "../engine/front/formats.js";
+import {
+  formatByName,
+  hasRevisedSteps,
+  hasUnlistedKeys,
+  isInferred,
+  reachOf,
+  shortName,
+} from "../engine/front/formats.js";
 import { allFilesOf, compareFiles, type ManifestFile } from "../job/manifest.js";
 import { fileName } from "../job/missing-input.js";
 import { distinctNotes, type Note, noMatchNote, noteOf, noteTexts } from "../job/note.js";

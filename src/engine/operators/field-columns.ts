@@ -69,7 +69,7 @@ export class FieldColumns {
     const picked = {
       operation: recordOperationOf(format),
       keys,
-      isMixed: format.others?.columns.test("_time") === true,
+      isMixed: format.others?.columns.test("_time") === true || format.timedLines !== undefined,
     };
     this.#context = new FieldContext(batch, needed, ignored, picked);
     this.offset = needed.has(RECORD_OFFSET) ? this.#context.newColumn(RECORD_OFFSET, "i64") : undefined;

@@ -24,7 +24,7 @@ export interface KeySlot {
 export interface PickedKeys {
   readonly operation: RecordOperation | undefined;
   readonly keys: ReadonlySet<string>;
-  /** Whether other formats write to the results of picks, which then need columns of their own. */
+  /** Whether other formats or inherited times write to the results of picks, which then need columns of their own. */
   readonly isMixed: boolean;
 }
 

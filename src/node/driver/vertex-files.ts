@@ -43,14 +43,18 @@ export class VertexFiles {
   ): void {
     const ranges: ScanRange[] = [];
     const parts = new Map<number, NonNullable<OpenedFile["parts"]>>();
-    const reading = usesLegacyReaders(manifest) ? { isLegacy: true } : {};
     const take: Take = (opened, file, { fileIndex, start, end }, index) => {
       const { format, scanSize, node } = file;
       const { locator, encoding, origin } = opened;
       const { node: nodeName, zone } = origin ?? { node: node === null ? null : this.#localName, zone: file.zone };
       if (opened.parts !== undefined) parts.set(fileIndex, opened.parts);
-      const range = { locator, format, scanSize, fileName: fileName(file), nodeName, start, end, fileIndex, ...reading };
-      ranges[index] = { ...range, ...(encoding && { encoding }), ...(zone !== undefined && { nodeZone: zone }) };
+      const range = { locator, format, scanSize, fileName: fileName(file), nodeName, start, end, fileIndex };
+      ranges[index] = {
+        ...range,
+        ...(encoding && { encoding }),
+        ...(zone !== undefined && { nodeZone: zone }),
+        ...(usesLegacyReaders(manifest) && { isLegacy: true }),
+      };
     };
     this.check(manifest, vertex, (problem) => done(problem ?? ranges, parts), take);
   }

@@ -178,9 +178,10 @@ const QUOTE = 0x22;
 const isList = (client: FieldValue | undefined): boolean => client instanceof Uint8Array && client.includes(COMMA);
 
 /** Traefik does not escape quotes, so the user agent ends at the quote before another field. */
+const AGENT_PATTERN = String.raw`((?:[^\\]|\\.)*?)"(?: \d+ ["-]| "| \w+=|[^"]*$)`;
 const UNESCAPED_AGENT: readonly FieldOperation[] = [
   revised<FieldOperation>({ kind: "literal", text: '"' }, REFERER_AND_AGENT.slice(-1)),
-  revised<FieldOperation>({ kind: "match", pattern: '(.*?)"(?: [0-9]+ ["-]| "|[^"]*$)', field: "user_agent" }),
+  revised<FieldOperation>({ kind: "match", pattern: AGENT_PATTERN, field: "user_agent" }),
   revised<FieldOperation>({ kind: "literal", text: '"' }),
 ];
 
