@@ -1,6 +1,6 @@
 /** Scans one span on a node. Known suspects run alone, and all other chunks run in one thread. See {@link CrashRecovery}. */
 
-import { NOTHING_SKIPPED } from "../job/skipped.js";
+import { cutEndOf, NOTHING_SKIPPED } from "../job/skipped.js";
 import type { Cancel } from "../ports/clock.js";
 import type { PartialHandle, ScanRange, ScanTask, TaskEvents, ZoneStats } from "../ports/executor.js";
 import { newLedger } from "./chunk-ledger.js";
@@ -9,7 +9,7 @@ import { CrashRecovery } from "./isolation/crash-recovery.js";
 import { pieceOf } from "./isolation/piece.js";
 import type { SoloRuns } from "./isolation/solo-runs.js";
 import type { SuspectRegistry } from "./isolation/suspect-registry.js";
-import { receiveError, type ThreadReply } from "./protocol.js";
+import { receiveError, type ThreadReply, type TransferredError } from "./protocol.js";
 import { handleOf } from "./stored-partials.js";
 import type { ThreadSet } from "./thread-set.js";
 
@@ -97,10 +97,20 @@ export class SpanScan {
       this.#cancels.push(() => ledger.cancel(), forget);
     });
     if (outcome instanceof Error) await this.#recovery.recover(chunks, ledger, [{ thread: 0, error: outcome }]);
-    else if (outcome.kind === "failed") throw receiveError(outcome.error);
+    else if (outcome.kind === "failed") await this.#scanUpToCut(chunks, outcome.error);
     else if (outcome.kind === "partial") {
       this.#partials.push(handleOf(outcome.partial));
-      this.#seen.push(...(outcome.seen ?? []));
+      // With a zone map, a later query could pass over a truncated file and count as complete.
+      if (!chunks.some(({ encoding }) => encoding === "gzip-prefix")) this.#seen.push(...(outcome.seen ?? []));
     }
+  }
+
+  /** Repeats a scan that failed at a file that may be truncated. Throws any other error. */
+  async #scanUpToCut(chunks: readonly ScanRange[], error: TransferredError): Promise<void> {
+    const cut = chunks.find(({ mayBeCut, fileName }) => mayBeCut === true && fileName === error.path);
+    if (error.code !== "cut-off" || cut === undefined) throw receiveError(error);
+    this.#recovery.skipped.push(cutEndOf(cut.fileIndex, cut.scanSize));
+    const prefix: ScanRange = { ...cut, encoding: "gzip-prefix", mayBeCut: false };
+    await this.#scan(chunks.with(chunks.indexOf(cut), prefix), undefined);
   }
 }

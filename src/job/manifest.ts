@@ -31,7 +31,7 @@ export const VERSIONED_STEPS = ["json-concatenated", "json-cloudwatch", "json-ot
  */
 const ENCODING_STEPS = [
   "gzip",
-  // The complete lines of a truncated file. Only local queries use it.
+  // The complete lines of a truncated file. A scan falls back to it, so it is never sent to another node.
   "gzip-prefix",
   "bzip2",
   "xz",

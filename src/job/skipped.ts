@@ -1,4 +1,4 @@
-/** Byte ranges omitted from a result because reading them crashes the reader. */
+/** Byte ranges omitted from a result because reading them crashes the reader, or because their file is truncated. */
 
 import { assert } from "../base/assert.js";
 import { compareFiles, type Manifest } from "./manifest.js";
@@ -10,6 +10,10 @@ export interface SkippedRange {
   readonly start: number;
   readonly end: number;
 }
+
+/** The last byte of a truncated gzip file stands for its missing rest. Nodes of any version can pass on such a range. */
+export const cutEndOf = (file: number, size: number): SkippedRange => ({ file, start: size - 1, end: size });
+export const isCutEnd = ({ start, end }: SkippedRange): boolean => start > 0 && end === start + 1;
 
 export const NOTHING_SKIPPED: readonly SkippedRange[] = [];
 
@@ -44,4 +48,7 @@ export const skippedBytes = (ranges: readonly SkippedRange[]): number =>
 
 /** Returns display names such as `web:access.log, bytes 0 to 4194304`. */
 export const skippedNames = (manifest: Pick<Manifest, "files">, ranges: readonly SkippedRange[]): readonly string[] =>
-  ranges.map(({ file, start, end }) => `${fileName(manifest.files[file])}, bytes ${start} to ${end}`);
+  ranges.map((range) => {
+    const part = isCutEnd(range) ? "which ends in the middle of its gzip data" : `bytes ${range.start} to ${range.end}`;
+    return `${fileName(manifest.files[range.file])}, ${part}`;
+  });

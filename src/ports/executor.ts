@@ -44,6 +44,8 @@ export interface ScanRange {
   readonly format: string;
   /** Whether to read the format as version 0.3.0 does. */
   readonly isLegacy?: boolean;
+  /** If this gzip file is truncated, a node scans its complete lines and reports its end as skipped. */
+  readonly mayBeCut?: boolean;
   readonly start: number;
   readonly end: number;
   /** Readable size of the file. A record that starts before `end` may extend to this offset. */

@@ -2,7 +2,7 @@
 
 import { treeShapeOf } from "../../job/manifest.js";
 import { plannedFraction } from "../../job/missing-input.js";
-import { NOTHING_SKIPPED, skippedBytes, skippedNames } from "../../job/skipped.js";
+import { isCutEnd, NOTHING_SKIPPED, skippedBytes, skippedNames } from "../../job/skipped.js";
 import { bytesOf, rootOf } from "../../job/tree.js";
 import type { JobInput } from "./job-events.js";
 import { completedRecord, failedRecord, incompleteRecord, type JobRecord } from "./job-record.js";
@@ -25,7 +25,8 @@ export function endedRecord(
     const names = skippedNames(manifest, skipped);
     const more = names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : "";
     const ranges = names.slice(0, MAX_NAMED).join("; ");
-    const message = `reading these ranges crashed three times in a row: ${ranges}${more}; pass --allow-incomplete to skip them`;
+    const cause = skipped.every(isCutEnd) ? "some lines are lost" : "reading these ranges crashed three times in a row";
+    const message = `${cause}: ${ranges}${more}; pass --allow-incomplete to skip them`;
     return failedRecord(record, { code: "INPUT_SKIPPED", message });
   }
   const shape = treeShapeOf(manifest);

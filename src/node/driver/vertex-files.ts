@@ -53,6 +53,7 @@ export class VertexFiles {
         ...range,
         ...(encoding && { encoding }),
         ...(zone !== undefined && { nodeZone: zone }),
+        ...(encoding === "gzip" && manifest.request.allowIncomplete && { mayBeCut: true }),
         ...(usesLegacyReaders(manifest) && { isLegacy: true }),
       };
     };

@@ -45,6 +45,13 @@ describe("A node that offers compressed files", () => {
     expect(outcome.stderr).toMatch(message);
   });
 
+  test("reads the lines of a truncated file only for an incomplete result", async () => {
+    const sql = "SELECT count(*) AS n FROM 'app:cut.gz'";
+    const outcome = await runClient(["query", sql, "--node", node.grpc, "--output", "json", "--allow-incomplete"]);
+    expect(outcome).toMatchObject({ code: 4, stdout: expect.stringMatching(/"n":[1-9]/) });
+    expect(await runQuery("cut.gz")).toMatchObject({ code: 5, stderr: expect.stringContaining("ends in the middle") });
+  });
+
   test("reports the number of threads that it used", async () => {
     const sql = "SELECT count(*) FROM 'app:good.gz'";
     const { stderr } = await runClient(["query", sql, "--node", node.grpc, "--stats"]);

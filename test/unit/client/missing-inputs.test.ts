@@ -12,11 +12,11 @@ const at = (name: string): string => join(directory, name);
 const text = Array.from({ length: 50_000 }, (_, index) => `${index * 7919}\n`).join("");
 const zipped = gzipSync(text);
 writeFileSync(at("whole.log"), "1\n2\n3\n");
-writeFileSync(at("cut-late.gz"), zipped.subarray(0, zipped.length - 100));
+writeFileSync(at("bad-checksum.gz"), Buffer.concat([zipped.subarray(0, -8), Buffer.alloc(8, 1)]));
 writeFileSync(at("archive.log"), "PK\x03\x04");
 symlinkSync("loop.log", at("loop.log"));
 
-const BROKEN = ["archive.log", "cut-late.gz", "loop.log"].map(at);
+const BROKEN = ["archive.log", "bad-checksum.gz", "loop.log"].map(at);
 const runQuery = (files: readonly string[], allowIncomplete: boolean): ReturnType<typeof runLocalQuery> =>
   runLocalQuery({ sql: "SELECT count(*)", files, allowIncomplete, format: "plain", threads: 1 });
 

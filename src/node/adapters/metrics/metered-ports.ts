@@ -1,6 +1,7 @@
 /** Wrappers that record metrics for the executor and the exchange without changing their behavior. */
 
 import { scannedLinesOf } from "../../../engine/front/partials.js";
+import { isCutEnd } from "../../../job/skipped.js";
 import type { Exchange, ExchangeHandlers, PullEvents, PullResponder } from "../../../ports/exchange.js";
 import type { Executor, TaskEvents } from "../../../ports/executor.js";
 import { lengthOf } from "../../../ports/stored-partial.js";
@@ -33,7 +34,7 @@ export function meteredExecutor(pool: Executor, metrics: NodeMetrics): Executor 
             const { lines, unparsed } = handle.written?.scanned ?? scannedLinesOf(handle.encoded());
             metrics.lines.inc(lines);
             metrics.unparsedLines.inc(unparsed);
-            metrics.quarantinedRanges.inc(handle.skipped?.length ?? 0);
+            metrics.quarantinedRanges.inc(handle.skipped?.filter((range) => !isCutEnd(range)).length ?? 0);
             events.onDone(handle);
           },
         }),
