@@ -209,10 +209,10 @@ export interface KernelExports {
   rowsWithinBound(rows: number, values: number, from: number, end: number, sign: number, missing: number, worst: number, out: number): number;
   matchDfa(text: number, dfa: number, out: number, rows: number): void;
   markCandidates(text: number, literal: number, length: number, out: number, rows: number): void;
-  skipNuls(lines: number, rows: number): void;
   ignoreEmptyLines(lines: number, rows: number, out: number): void;
   ignoreCommentLines(lines: number, rows: number, text: bigint, length: number, out: number): void;
   ignoreMatchingLines(lines: number, rows: number, text: number, out: number): void;
+  skipNuls(lines: number, rows: number): void;
   listUncomputed(groups: number, count: number, list: number): number;
   loadMemoizedResults(groups: number, offset: number, selection: number, count: number, isBool: number, out: number, rows: number): number;
   replaceMatches(text: number, search: number, checkpoints: number, replacement: number, target: number, limit: number, out: number, rows: number): number;
@@ -235,15 +235,7 @@ export interface KernelExports {
   readKeys(order: number, table: number, rows: number, count: number, type: number, keyIndex: number, bit: number, values: number, nulls: number, texts: number, base: number): number;
   readAccumulators(rows: number, count: number, kind: number, offset: number, values: number, nulls: number): number;
   aggregateFrames(frame: number, partition: number, order: number, table: number, rows: number, from: number, count: number, total: number, numbers: number, values: number, nulls: number): number;
-  findEmbeddedFields(
-    text: number,
-    name: number,
-    live: number,
-    tokens: number,
-    kinds: number,
-    rows: number,
-    legacy: number,
-  ): void;
+  findEmbeddedFields(text: number, name: number, live: number, tokens: number, kinds: number, rows: number, legacy: number): void;
   markBare(text: number, kinds: number, rows: number): void;
   decodeEscapes(text: number, target: number, out: number, rows: number): void;
   keepCandidates(text: number, needles: number, out: number, rows: number): void;

@@ -189,8 +189,7 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
     split: boundaries.split,
     details: probed.some(isDetail),
     "repeated-header":
-      boundaries.repeatsHeader ||
-      runs.flat().some((record) => hasFrame(record) && rowsOf([record]).some(isLoneFrame)),
+      boundaries.repeatsHeader || runs.flat().some((record) => hasFrame(record) && rowsOf([record]).some(isLoneFrame)),
     title: first?.kind === "csv" && (first.others ?? []).some((line) => /\w/.test(line) && !/^"?sep=/i.test(line)),
   };
   return (Object.keys(found) as Doubt[]).filter((doubt) => found[doubt]);

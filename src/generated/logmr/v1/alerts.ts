@@ -90,7 +90,7 @@ export interface DeleteReceiverResponse {
 
 export interface SilenceRuleRequest {
   name: string;
-  /** Replaces any earlier silence. 0 ends the silence. The maximum is one year. */
+  /** Replaces any current silence of the whole rule. 0 ends the silence. The maximum is one year. */
   durationMs: number;
   /** Why the rule is silenced. It is cut to 500 characters. */
   comment?: string | undefined;
@@ -102,6 +102,46 @@ export interface SilenceRuleResponse {
     | undefined;
   /** The end of the silence, in ISO 8601. Absent if the request ended it. */
   until?: string | undefined;
+}
+
+export interface AddSilenceRequest {
+  /** The name of the rule. */
+  name: string;
+  /** Counts from the start. The maximum is one year. */
+  durationMs: number;
+  /** Why the alerts are silenced. It is cut to 500 characters. */
+  comment?:
+    | string
+    | undefined;
+  /** An alert must have all of them. Without any, all alerts of the rule are silenced. */
+  labels: { [key: string]: string };
+  /** The start in Unix milliseconds, at most one year ahead. The default is now. */
+  fromMs?: number | undefined;
+}
+
+export interface AddSilenceRequest_LabelsEntry {
+  key: string;
+  value: string;
+}
+
+export interface AddSilenceResponse {
+  replication: RuleReplication | undefined;
+  id: string;
+  /** The start and the end, in ISO 8601. */
+  from: string;
+  until: string;
+  /** Warnings, such as labels that no current alert has. */
+  notes: string[];
+}
+
+export interface EndSilenceRequest {
+  /** The name of the rule. */
+  name: string;
+  id: string;
+}
+
+export interface EndSilenceResponse {
+  replication: RuleReplication | undefined;
 }
 
 export interface ListReceiversRequest {
@@ -810,6 +850,349 @@ export const SilenceRuleResponse: MessageFns<SilenceRuleResponse> = {
   },
 };
 
+function createBaseAddSilenceRequest(): AddSilenceRequest {
+  return { name: "", durationMs: 0, comment: undefined, labels: {}, fromMs: undefined };
+}
+
+export const AddSilenceRequest: MessageFns<AddSilenceRequest> = {
+  encode(message: AddSilenceRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.durationMs !== 0) {
+      writer.uint32(17).double(message.durationMs);
+    }
+    if (message.comment !== undefined) {
+      writer.uint32(26).string(message.comment);
+    }
+    globalThis.Object.entries(message.labels).forEach(([key, value]: [string, string]) => {
+      AddSilenceRequest_LabelsEntry.encode({ key: key as any, value }, writer.uint32(34).fork()).join();
+    });
+    if (message.fromMs !== undefined) {
+      writer.uint32(41).double(message.fromMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AddSilenceRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAddSilenceRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 17) {
+              break;
+            }
+
+            message.durationMs = reader.double();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.comment = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            const entry4 = AddSilenceRequest_LabelsEntry.decode(reader, reader.uint32());
+            if (entry4.value !== undefined) {
+              message.labels[entry4.key] = entry4.value;
+            }
+            continue;
+          }
+          case 5: {
+            if (tag !== 41) {
+              break;
+            }
+
+            message.fromMs = reader.double();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseAddSilenceRequest_LabelsEntry(): AddSilenceRequest_LabelsEntry {
+  return { key: "", value: "" };
+}
+
+export const AddSilenceRequest_LabelsEntry: MessageFns<AddSilenceRequest_LabelsEntry> = {
+  encode(message: AddSilenceRequest_LabelsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== "") {
+      writer.uint32(18).string(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AddSilenceRequest_LabelsEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAddSilenceRequest_LabelsEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseAddSilenceResponse(): AddSilenceResponse {
+  return { replication: undefined, id: "", from: "", until: "", notes: [] };
+}
+
+export const AddSilenceResponse: MessageFns<AddSilenceResponse> = {
+  encode(message: AddSilenceResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.replication !== undefined) {
+      RuleReplication.encode(message.replication, writer.uint32(10).fork()).join();
+    }
+    if (message.id !== "") {
+      writer.uint32(18).string(message.id);
+    }
+    if (message.from !== "") {
+      writer.uint32(26).string(message.from);
+    }
+    if (message.until !== "") {
+      writer.uint32(34).string(message.until);
+    }
+    for (const v of message.notes) {
+      writer.uint32(42).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AddSilenceResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAddSilenceResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.replication = RuleReplication.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.from = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.until = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.notes.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseEndSilenceRequest(): EndSilenceRequest {
+  return { name: "", id: "" };
+}
+
+export const EndSilenceRequest: MessageFns<EndSilenceRequest> = {
+  encode(message: EndSilenceRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.id !== "") {
+      writer.uint32(18).string(message.id);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): EndSilenceRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseEndSilenceRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseEndSilenceResponse(): EndSilenceResponse {
+  return { replication: undefined };
+}
+
+export const EndSilenceResponse: MessageFns<EndSilenceResponse> = {
+  encode(message: EndSilenceResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.replication !== undefined) {
+      RuleReplication.encode(message.replication, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): EndSilenceResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseEndSilenceResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.replication = RuleReplication.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
 function createBaseListReceiversRequest(): ListReceiversRequest {
   return {};
 }
@@ -1103,6 +1486,29 @@ export const AlertsService = {
     responseSerialize: (value: SilenceRuleResponse): Buffer => Buffer.from(SilenceRuleResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): SilenceRuleResponse => SilenceRuleResponse.decode(value),
   },
+  /**
+   * Adds a silence for the alerts with some labels, or for a later time. FAILED_PRECONDITION: a member runs version 0.3
+   * or earlier. RESOURCE_EXHAUSTED: the rule has too many silences.
+   */
+  addSilence: {
+    path: "/logmr.v1.Alerts/AddSilence" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: AddSilenceRequest): Buffer => Buffer.from(AddSilenceRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): AddSilenceRequest => AddSilenceRequest.decode(value),
+    responseSerialize: (value: AddSilenceResponse): Buffer => Buffer.from(AddSilenceResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): AddSilenceResponse => AddSilenceResponse.decode(value),
+  },
+  /** Ends or cancels a silence that AddSilence created. */
+  endSilence: {
+    path: "/logmr.v1.Alerts/EndSilence" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: EndSilenceRequest): Buffer => Buffer.from(EndSilenceRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): EndSilenceRequest => EndSilenceRequest.decode(value),
+    responseSerialize: (value: EndSilenceResponse): Buffer => Buffer.from(EndSilenceResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): EndSilenceResponse => EndSilenceResponse.decode(value),
+  },
   /** Lists the receivers without their URLs, ordered by name. */
   listReceivers: {
     path: "/logmr.v1.Alerts/ListReceivers" as const,
@@ -1141,6 +1547,13 @@ export interface AlertsServer extends UntypedServiceImplementation {
   deleteReceiver: handleUnaryCall<DeleteReceiverRequest, DeleteReceiverResponse>;
   /** Holds back a rule's notifications. The rule is still evaluated. */
   silenceRule: handleUnaryCall<SilenceRuleRequest, SilenceRuleResponse>;
+  /**
+   * Adds a silence for the alerts with some labels, or for a later time. FAILED_PRECONDITION: a member runs version 0.3
+   * or earlier. RESOURCE_EXHAUSTED: the rule has too many silences.
+   */
+  addSilence: handleUnaryCall<AddSilenceRequest, AddSilenceResponse>;
+  /** Ends or cancels a silence that AddSilence created. */
+  endSilence: handleUnaryCall<EndSilenceRequest, EndSilenceResponse>;
   /** Lists the receivers without their URLs, ordered by name. */
   listReceivers: handleUnaryCall<ListReceiversRequest, ListReceiversResponse>;
   /** Sends a made-up alert to a receiver from this node, in one attempt. */
@@ -1221,6 +1634,41 @@ export interface AlertsClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SilenceRuleResponse) => void,
+  ): ClientUnaryCall;
+  /**
+   * Adds a silence for the alerts with some labels, or for a later time. FAILED_PRECONDITION: a member runs version 0.3
+   * or earlier. RESOURCE_EXHAUSTED: the rule has too many silences.
+   */
+  addSilence(
+    request: AddSilenceRequest,
+    callback: (error: ServiceError | null, response: AddSilenceResponse) => void,
+  ): ClientUnaryCall;
+  addSilence(
+    request: AddSilenceRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: AddSilenceResponse) => void,
+  ): ClientUnaryCall;
+  addSilence(
+    request: AddSilenceRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: AddSilenceResponse) => void,
+  ): ClientUnaryCall;
+  /** Ends or cancels a silence that AddSilence created. */
+  endSilence(
+    request: EndSilenceRequest,
+    callback: (error: ServiceError | null, response: EndSilenceResponse) => void,
+  ): ClientUnaryCall;
+  endSilence(
+    request: EndSilenceRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: EndSilenceResponse) => void,
+  ): ClientUnaryCall;
+  endSilence(
+    request: EndSilenceRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: EndSilenceResponse) => void,
   ): ClientUnaryCall;
   /** Lists the receivers without their URLs, ordered by name. */
   listReceivers(
