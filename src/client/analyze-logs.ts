@@ -5,6 +5,7 @@ import { withPredicate } from "../analysis/search/with-predicate.js";
 import { definedOnly } from "../base/defined-only.js";
 import { checkSearch, type Search } from "../engine/front/search.js";
 import { distinctNotes, type Note } from "../job/note.js";
+import { COMPLETE, combinedStatus } from "./combined-status.js";
 import type { ClientOptions, QueryResult, Snapshot } from "./query-client.js";
 import { withReachableLogs } from "./search/search-logs.js";
 
@@ -20,7 +21,7 @@ type Analyze<Value> = (
   context: { readonly condition: string | undefined; readonly snapshot: Snapshot },
 ) => Promise<Value>;
 
-/** `status` is that of the least complete query, and the byte counts are those of the query that read the most. */
+/** `status` names what any query lacked, and the byte counts are those of the query that read the most. */
 export interface Analyzed<Value> extends Pick<QueryResult, "status" | "notes" | "leftOut" | "patterns"> {
   readonly value: Value;
   readonly bytes: number;
@@ -46,7 +47,7 @@ export async function analyzeSnapshot<Value>(
   analyze: Analyze<Value>,
 ): Promise<Analyzed<Value>> {
   const notes: Note[] = [];
-  let status: QueryResult["status"] = { state: "COMPLETED", coverage: 1, missing: [] };
+  let status = COMPLETE;
   let read: Omit<Analyzed<Value>, "value" | "status" | "notes"> = {
     leftOut: undefined,
     patterns: [],
@@ -61,7 +62,7 @@ export async function analyzeSnapshot<Value>(
     });
     const { leftOut, patterns, table, stats } = result;
     notes.push(...result.notes);
-    if (result.status.state !== "COMPLETED" && result.status.coverage <= status.coverage) status = result.status;
+    if (result.status.state !== "COMPLETED") status = combinedStatus(status, result.status);
     const { bytes } = table.counters;
     if (bytes > read.bytes || read.bytes === 0) read = { leftOut, patterns, bytes, skippedBytes: stats.skippedBytes };
     return result;

@@ -2,8 +2,8 @@
 
 import type { RunQuery } from "../analysis/run-query.js";
 import { durationsOf } from "../analysis/series/fields.js";
+import { nameList } from "../base/name-list.js";
 import { offsetOfLog } from "../client/log-zone.js";
-import { missingText } from "../client/missing-text.js";
 import type { BufferedQuery, ClientOptions, QueryResult, Snapshot, TimeRange } from "../client/query-client.js";
 import type { ReportOptions } from "./access-report.js";
 import { collectPage } from "./collect-page.js";
@@ -15,8 +15,8 @@ import { collectLogReport } from "./logs/collect-log-report.js";
 import type { LogCells } from "./logs/log-cells.js";
 import { hasEnoughRequests, IS_REQUEST, notingOtherRecords } from "./other-records.js";
 import { reportAnalysis } from "./report-analysis.js";
+import { ReportCoverage } from "./report-coverage.js";
 import type { Report } from "./report-texts.js";
-import { type MissingEvidence, missingInput } from "./verdict/evidence.js";
 import { omissionNotes, rangeNotes } from "./verdict/scope-notes.js";
 
 /** Above this size, visitors are estimated, because counting them exactly takes too much memory. */
@@ -36,6 +36,8 @@ export interface ReportRequest extends Pick<ReportOptions, "top" | "where" | "is
   readonly allLogs?: ClientOptions | undefined;
   /** Receives the result of the first scan, whose notes apply to the whole report. */
   onFirstResult(result: QueryResult): void;
+  /** Receives that result again, with a new status, whenever a later scan lacks another node. */
+  readonly onNodeLost?: (result: QueryResult) => void;
 }
 
 /** A user-defined panel. */
@@ -53,7 +55,9 @@ export interface BuiltReport {
   readonly cells?: LogCells | undefined;
 }
 
-export async function buildReport(snapshot: Snapshot, request: ReportRequest): Promise<BuiltReport> {
+export async function buildReport(logs: Snapshot, request: ReportRequest): Promise<BuiltReport> {
+  const coverage = new ReportCoverage(logs, request.onNodeLost);
+  const { snapshot, lostNodes } = coverage;
   const { fields, bytes } = snapshot;
   const { kind, top, isAnonymous = false } = request;
   const { hasAccessLog, hasStructuredLog } = snapshot.traits;
@@ -65,9 +69,9 @@ export async function buildReport(snapshot: Snapshot, request: ReportRequest): P
   const { timeZone, ...range } = request.times;
   const usesLogZone = timeZone === undefined && kind !== "data" && fields.has("_time");
   const isCostly = request.isLive && bytes >= MAX_LIVE_BYTES_FOR_CONTEXT;
-  let missing: readonly MissingEvidence[] = [];
   let omissions: readonly string[] = [];
   const query = isMixed ? notingOtherRecords(snapshot.query, request.where) : snapshot.query;
+  const allLogs = isAccess ? request.allLogs : undefined;
   const options: ReportOptions = {
     fields,
     top,
@@ -79,14 +83,13 @@ export async function buildReport(snapshot: Snapshot, request: ReportRequest): P
     areExamplesBare: isCostly,
     runAllTime: runnerOf(query, {}),
     // A cause may be a personal name or an address.
-    analysis:
-      isAnonymous || isCostly ? undefined : reportAnalysis(snapshot, range, isAccess ? request.allLogs : undefined),
+    analysis: isAnonymous || isCostly ? undefined : reportAnalysis(snapshot, range, allLogs, coverage.add),
     duration: isAccess ? undefined : await durationOf(request.isLive ? snapshot.peek : snapshot.query),
     areVisitorsEstimated: bytes > MAX_BYTES_FOR_EXACT_VISITORS,
-    missingInput: () => missing,
+    missingInput: () => coverage.missing,
   };
   const run = runnerOf(query, range, (result) => {
-    missing = missingInput(missingText(result.status), result.notes);
+    coverage.start(result);
     omissions = omissionNotes(result.notes);
     request.onFirstResult(result);
   });
@@ -105,9 +108,10 @@ export async function buildReport(snapshot: Snapshot, request: ReportRequest): P
   }
   const { summary } = built.report;
   const isEmpty = ("requests" in summary ? summary.requests : summary.records) === 0;
-  built = withNotes(built, [...(isEmpty ? rangeNotes(request.times) : []), ...omissions]);
-  if (request.panels === undefined) return built;
-  return { ...built, report: { ...built.report, ownPanels: await runPanels(run, request.panels) } };
+  const ownPanels = request.panels && (await runPanels(run, request.panels));
+  const losses = lostNodes.size === 0 ? [] : [`Parts of this report lack the logs on ${nameList([...lostNodes])}.`];
+  built = withNotes(built, [...losses, ...(isEmpty ? rangeNotes(request.times) : []), ...omissions]);
+  return ownPanels === undefined ? built : { ...built, report: { ...built.report, ownPanels } };
 }
 
 function withNotes(built: BuiltReport, notes: readonly string[]): BuiltReport {

@@ -6,7 +6,7 @@ import type { RunQuery } from "../analysis/run-query.js";
 import type { WhyRequest, WhyResult } from "../analysis/series/why-model.js";
 import { columnsOf, explainWhy, filesOf, within } from "../analysis/why/explain-why.js";
 import { analyzeLogs, analyzeSnapshot } from "../client/analyze-logs.js";
-import type { ClientOptions, Snapshot, TimeRange } from "../client/query-client.js";
+import type { ClientOptions, QueryResult, Snapshot, TimeRange } from "../client/query-client.js";
 import { extentOf } from "../job/extent.js";
 
 export interface ReportAnalysis extends Pick<IncidentOptions, "compare"> {
@@ -20,14 +20,17 @@ export function reportAnalysis(
   snapshot: Snapshot,
   range: TimeRange,
   allLogs: ClientOptions | undefined,
+  onStatus: (status: QueryResult["status"]) => void,
 ): ReportAnalysis {
   const analyze = async <Value>(
     logs: ClientOptions | undefined,
     analysis: (run: RunQuery) => Promise<Value>,
   ): Promise<Value> => {
     const inRange = (run: RunQuery): Promise<Value> => analysis(within(run, range));
-    return (await (logs ? analyzeLogs(logs, { title: "report" }, inRange) : analyzeSnapshot(snapshot, {}, inRange)))
-      .value;
+    const running = logs ? analyzeLogs(logs, { title: "report" }, inRange) : analyzeSnapshot(snapshot, {}, inRange);
+    const { value, status } = await running;
+    onStatus(status);
+    return value;
   };
   const allIn = (extent: Parameters<typeof extentOf>[0]): ClientOptions | undefined =>
     allLogs && { ...allLogs, extent: extentOf(extent) };

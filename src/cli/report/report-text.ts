@@ -57,6 +57,7 @@ export async function reportText(client: QueryClient, settings: ReportSettings):
         const notes = [...result.notes, ...seekNotes(result.stats.skippedBytes)];
         noteWarnings({ ...result, notes }, { ...settings, node });
       },
+      onNodeLost: (result) => void noteWarnings({ ...result, notes: [], leftOut: undefined }, { ...settings, node }),
     });
   };
   const { report, ...pageData } = await client.snapshot("report", build, extent);

@@ -16,6 +16,7 @@ import {
 } from "../../engine/front/search.js";
 import { type Note, noteOf } from "../../job/note.js";
 import type { Seek } from "../../job/request.js";
+import { COMPLETE, combinedStatus } from "../combined-status.js";
 import type { QueryResult, Snapshot } from "../query-client.js";
 import type { SearchRequest } from "./search-request.js";
 
@@ -30,7 +31,7 @@ export interface MatchSelection {
   readonly also?: readonly (Omit<MatchSelection, "seek" | "also"> & { readonly search: Search })[];
 }
 
-/** What the most recent query reported. */
+/** What the most recent query reported. `status` also names what earlier queries lacked. */
 export interface SearchCoverage extends Pick<QueryResult, "status" | "notes"> {
   readonly lines: number;
   /** The decompressed size of those lines. */
@@ -54,6 +55,7 @@ export const matchSql = (
 };
 
 export class MatchQuery {
+  /** What its `stream` lacks counts toward the coverage. */
   readonly snapshot: Snapshot;
   readonly request: SearchRequest;
   /** The SQL condition of the search in the most recent query. */
@@ -63,13 +65,20 @@ export class MatchQuery {
     bytes: 0,
     skippedBytes: 0,
     notes: [],
-    status: { state: "COMPLETED", coverage: 1, missing: [] },
+    status: COMPLETE,
   };
   /** The files with matches that a time range excluded because they have no timestamp. */
   readonly #undatedFiles = new Set<string>();
 
   constructor(snapshot: Snapshot, request: SearchRequest) {
-    this.snapshot = snapshot;
+    this.snapshot = {
+      ...snapshot,
+      stream: (query, consume) =>
+        snapshot.stream(query, (result) => {
+          this.#coverage = { ...this.#coverage, status: combinedStatus(this.#coverage.status, result.status) };
+          return consume(result);
+        }),
+    };
     this.request = request;
   }
 
@@ -99,7 +108,8 @@ export class MatchQuery {
       const sql = matchSql(this.request, predicate, selection);
       const also = selection.also?.map((other) => matchSql(this.request, predicateOf(other.search), other));
       return this.snapshot.stream({ sql, ...definedOnly({ seek, also }) }, (result) => {
-        const { table, status, stats } = result;
+        const { table, stats } = result;
+        const { status } = this.#coverage;
         // A search for text does not depend on the format.
         const notes = result.notes.filter(
           ({ code }) => code !== "read-as-plain" || fieldTestsOf(search.root).length > 0,
@@ -111,6 +121,11 @@ export class MatchQuery {
       });
     };
     return await withPredicate(search, this.snapshot, run, (note) => this.addNote(note));
+  }
+
+  /** Call this if no rows of the earlier queries are part of the answer. */
+  resetStatus(): void {
+    this.#coverage = { ...this.#coverage, status: COMPLETE };
   }
 
   /** The note lasts until the next query. */

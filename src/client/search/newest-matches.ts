@@ -49,9 +49,12 @@ export async function newestMatches(query: MatchQuery, count: number): Promise<r
   const sinceMs = oldest === null ? request.sinceMs : Math.floor(Number(oldest) / 1000);
   // The last matches of a single file are its newest, even if they have no timestamps.
   const isEndOfFile = candidates[0]?.time === null && snapshot.paths.length === 1 && request.cursor === undefined;
-  const records = isEndOfFile
-    ? candidates
-    : await searchSince(query, { ...request, ...definedOnly({ sinceMs }) }, count);
+  if (isEndOfFile) return newestOf(await placed(query, candidates), count);
+  const recent = await searchSince(query, { ...request, ...definedOnly({ sinceMs }) }, count);
+  // If the candidates were on a node that has since failed, the other nodes' newest matches may be older.
+  const mayLackCandidates = oldest !== null && query.coverage.status.state === "INCOMPLETE";
+  const isShort = mayLackCandidates && recent.filter(({ time }) => time !== null).length < count;
+  const records = isShort ? await searchSince(query, request, count) : recent;
   return newestOf(await placed(query, records), count);
 }
 
@@ -82,6 +85,7 @@ async function searchEnds(query: MatchQuery, count: number): Promise<readonly Lo
 /** Returns a superset of the newest `count` matches in the range. */
 async function searchSince(query: MatchQuery, request: SearchRequest, count: number): Promise<readonly LogRecord[]> {
   const selection = newestSelection(request, count);
+  query.resetStatus();
   const records = await query.stream(selection, async ({ table }) => {
     const reader = new RecordReader(table.rows);
     const [found = []] = reader.timelessBatches();

@@ -4,6 +4,7 @@ import { expandPanelSql } from "../../analysis/dashboards/panel-sql.js";
 import { readableSqlName, sqlBucket, sqlName } from "../../base/sql-text.js";
 import { DAY_MS, msOf } from "../../base/time-units.js";
 import { chartTable } from "../../charts/chart-shape.js";
+import { COMPLETE, combinedStatus } from "../../client/combined-status.js";
 import type { Snapshot } from "../../client/query-client.js";
 import { parseSearch, type Search, withTerm } from "../../engine/front/search.js";
 import { withCondition } from "../../engine/front/sql.js";
@@ -159,7 +160,8 @@ class SourcePanels {
     const { snapshot, filter, frame, compareMs } = this.#context;
     if ([answer, earlier].some((each) => (each?.table.rows.length ?? 0) > MAX_ROWS)) return tooManyRows(index);
     const { terms, ignoredFields } = filter.applied();
-    const { status, notes, stats, table } = answer.result;
+    const { notes, stats, table } = answer.result;
+    const status = combinedStatus(earlier?.result.status ?? COMPLETE, answer.result.status);
     const { skippedBytes } = stats;
     const allNotes = [...notes, ...filter.compiler.notes(search)];
     return {

@@ -17,7 +17,7 @@ import { sendTable } from "../../service/operations/tables.js";
 import { choice, flag, required, text, texts } from "../../service/parameters.js";
 import { type Emit, eventRoute, route } from "../../service/route.js";
 import { optionsOf } from "../../service/scope.js";
-import { pageOfLines, tableFields } from "./lines.js";
+import { coverageOf, pageOfLines, tableFields } from "./lines.js";
 import type { DurationsEvent, LinesEvent, Percentiles } from "./model.js";
 import { DEFAULT_LIMIT, LIMIT, SEARCH, WITH_FIELDS } from "./search-route.js";
 import { allMatches, columnsOfLogs, NEWEST_FIRST, orderBy, sortedPage } from "./sorted-lines.js";
@@ -64,10 +64,13 @@ export const linesRoute = eventRoute({
       if (sort !== NEWEST_FIRST) return await emit(await sortedPage(query, sort, limit, cursor));
       const request = { columns, cursor: cursor === undefined ? undefined : parseCursor(cursor) };
       const pageSince = (since: string | undefined): Promise<LinesEvent> =>
-        pageOfLines(queryOf(snapshot, text, { ...body, since }, request), limit);
+        pageOfLines(queryOf(query.snapshot, text, { ...body, since }, request), limit);
       const nearest = near === undefined ? undefined : await pageSince(near);
       const page = nearest?.cursor ? nearest : await pageSince(body.since);
-      await emit(body.withTotal ? { ...page, total: (await allMatches(query)).total } : page);
+      if (!body.withTotal) return await emit(page);
+      const { total } = await allMatches(query);
+      const { missing, absentNodes } = coverageOf(query.coverage);
+      await emit({ ...page, total, coverage: { ...page.coverage, missing, absentNodes } });
     }),
 });
 
@@ -98,7 +101,9 @@ export const downloadRoute = route({
         seek,
         clauses: await orderBy(snapshot, sort),
       };
-      await query.stream(selection, (result) => sendTable(reply, output, { ...result, notes: undated }));
+      await query.stream(selection, (result) =>
+        sendTable(reply, output, { ...result, status: query.coverage.status, notes: undated }),
+      );
     });
   },
 });

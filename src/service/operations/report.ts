@@ -3,6 +3,7 @@ import { exactIsoOf } from "../../base/unix-time.js";
 import { missingText } from "../../client/missing-text.js";
 import { noteLines } from "../../client/note-lines.js";
 import { openClient } from "../../client/open-client.js";
+import type { QueryResult } from "../../client/query-client.js";
 import { timesOf } from "../../client/time-range.js";
 import { extentOf } from "../../job/extent.js";
 import { type NoteLines, noteTexts } from "../../job/note.js";
@@ -37,6 +38,13 @@ export const reportRoute = eventRoute({
     const extent = extentOf(times);
     const client = await openClient({ ...options, allowIncomplete, accessLogsOnly: true, observer, extent });
     const flags = { node: scope.cluster && nodeFlagOf(scope.cluster), countries: scope.countries, allowIncomplete };
+    const emitCaveats = ({ status, notes }: QueryResult): void =>
+      void emit({
+        type: "caveats",
+        missing: missingText(status, logList),
+        notes: noteTexts(notes),
+        noteLines: noteLines(notes),
+      });
     const { report, ...data } = await client.snapshot("report", (snapshot) =>
       buildReport(snapshot, {
         kind: "page",
@@ -45,13 +53,8 @@ export const reportRoute = eventRoute({
         isLive: false,
         panels: undefined,
         command: queryArguments({ ...snapshot.equivalent, ...flags }, times),
-        onFirstResult: ({ status, notes }) =>
-          void emit({
-            type: "caveats",
-            missing: missingText(status, logList),
-            notes: noteTexts(notes),
-            noteLines: noteLines(notes),
-          }),
+        onFirstResult: emitCaveats,
+        onNodeLost: emitCaveats,
       }),
     );
     const since = times.sinceMs === undefined ? undefined : exactIsoOf(times.sinceMs);

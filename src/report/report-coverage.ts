@@ -1,0 +1,45 @@
+/** Tracks what the scans of a report lack, since a node may fail after the first one. */
+
+import { combinedStatus } from "../client/combined-status.js";
+import { missingText } from "../client/missing-text.js";
+import type { QueryResult, Snapshot } from "../client/query-client.js";
+import { type MissingEvidence, missingInput } from "./verdict/evidence.js";
+
+export class ReportCoverage {
+  /** Its queries are tracked after {@link start}. */
+  readonly snapshot: Snapshot;
+  /** The nodes that only later scans lack. */
+  readonly lostNodes = new Set<string>();
+  readonly #onLoss: ((result: QueryResult) => void) | undefined;
+  #result: QueryResult | undefined;
+
+  /** `onLoss` receives the first result, with a status that also names the lost nodes. */
+  constructor(snapshot: Snapshot, onLoss: ((result: QueryResult) => void) | undefined) {
+    this.#onLoss = onLoss;
+    this.snapshot = {
+      ...snapshot,
+      query: async (request) => {
+        const result = await snapshot.query(request);
+        this.add(result.status);
+        return result;
+      },
+    };
+  }
+
+  start(first: QueryResult): void {
+    this.#result = first;
+  }
+
+  readonly add = (status: QueryResult["status"]): void => {
+    const known = this.#result;
+    const lost = (status.absentHolders ?? []).filter((name) => !known?.status.absentHolders?.includes(name));
+    if (known === undefined || lost.length === 0) return;
+    for (const name of lost) this.lostNodes.add(name);
+    this.#result = { ...known, status: combinedStatus(known.status, status) };
+    this.#onLoss?.(this.#result);
+  };
+
+  get missing(): readonly MissingEvidence[] {
+    return this.#result === undefined ? [] : missingInput(missingText(this.#result.status), this.#result.notes);
+  }
+}
