@@ -54,6 +54,7 @@ export async function analyzeSnapshot<Value>(
     bytes: 0,
     skippedBytes: 0,
   };
+  const absences = new Set<string>();
   const run: RunQuery = async (request) => {
     const { sinceMs } = request;
     const result = await snapshot.query({
@@ -62,12 +63,17 @@ export async function analyzeSnapshot<Value>(
     });
     const { leftOut, patterns, table, stats } = result;
     notes.push(...result.notes);
+    absences.add(JSON.stringify([...new Set(result.status.absentHolders)].sort()));
     if (result.status.state !== "COMPLETED") status = combinedStatus(status, result.status);
     const { bytes } = table.counters;
     if (bytes > read.bytes || read.bytes === 0) read = { leftOut, patterns, bytes, skippedBytes: stats.skippedBytes };
     return result;
   };
-  const analyzeWith = (condition?: string): Promise<Value> => analyze(run, { condition, snapshot });
+  const analyzeWith = async (condition?: string): Promise<Value> => {
+    const first = await analyze(run, { condition, snapshot });
+    // Counts from before and after a node failed are not comparable. All later queries lack that node.
+    return absences.size > 1 ? await analyze(run, { condition, snapshot }) : first;
+  };
   const value = await (search === undefined
     ? analyzeWith()
     : withPredicate(search, snapshot, analyzeWith, (note) => notes.push(note)));

@@ -85,6 +85,18 @@ test("An analysis names the nodes that any of its queries lacked", async () => {
   expect(status).toMatchObject({ state: "INCOMPLETE", absentHolders: ["a", "b"], missing: ["a", "b"] });
 });
 
+test("An analysis starts over if a node fails between its queries", async () => {
+  const { value } = await analyzeSnapshot(
+    await failingLogs((index) => (index > 0 ? "c" : undefined)),
+    {},
+    async (run) => {
+      const count = async () => (await run({ sql: "SELECT count(*) FROM logs" })).table.rows[0]?.[0];
+      return [await count(), await count()];
+    },
+  );
+  expect(value).toEqual([40n, 40n]);
+});
+
 test("A report names a node that fails after its first scan", async () => {
   let absent: string | undefined;
   const lost: unknown[] = [];
