@@ -1,7 +1,7 @@
 /** Compiles a format's cleanup to kernel calls. See formats/model/cleanup.ts. */
 
 import type { Batch, Column } from "../batches/batch.js";
-import { CLEANUPS, type Cleanup } from "../formats/model/cleanup.js";
+import { CLEANUPS, type Cleanup, isPairCleanup } from "../formats/model/cleanup.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { ScratchBuffer } from "./scratch-buffer.js";
 import type { Step } from "./step.js";
@@ -14,6 +14,13 @@ const modeOf = (cleanup: readonly Cleanup[]): number =>
 
 /** Replaces the lines of a batch with cleaned copies. `records` is 0 unless their continuation lines follow them. */
 export function cleanLinesStep(batch: Batch, cleanup: readonly Cleanup[], records: Address): Step {
+  const others = cleanup.filter((name) => name !== "single-quotes");
+  if (others.length > 0 && others.length < cleanup.length) {
+    const steps = [cleanLinesStep(batch, others, records), cleanLinesStep(batch, ["single-quotes"], records)];
+    return (rows, failures) => {
+      for (const step of steps) step(rows, failures);
+    };
+  }
   const { call } = batch.kernels;
   const buffer = new ScratchBuffer(batch);
   const mode = modeOf(cleanup);
@@ -27,7 +34,7 @@ export function cleanLinesStep(batch: Batch, cleanup: readonly Cleanup[], record
 export function cleanColumn(batch: Batch, cleanup: readonly Cleanup[], spans: Address): readonly [Column, Step] {
   const { call } = batch.kernels;
   const buffer = new ScratchBuffer(batch);
-  const mode = modeOf(cleanup.filter((name) => name !== "audit-pairs"));
+  const mode = modeOf(cleanup.filter((name) => !isPairCleanup(name)));
   const { vector } = batch.newColumnOver("string", spans);
   const out = batch.allocateSpans();
   const step: Step = (rows) => {

@@ -46,6 +46,23 @@ test("the kernel cleans text like the reference implementation", () => {
   );
 });
 
+test("the kernel rewrites single quotes like the reference implementation", () => {
+  const pieces = fc.array(fc.constantFrom("a=", "a='", "' ", "'", '"', "\\", " ", "x", "\n"), { maxLength: 30 });
+  fc.assert(
+    fc.property(pieces, (parts) => {
+      const text = Buffer.from(`k=${parts.join("")}`);
+      const { bytes, view } = kernels.memory;
+      bytes.set(text, source);
+      view.setUint32(spans, source, true);
+      view.setUint32(spans + 4, text.length, true);
+      kernels.call.cleanSpans(spans, 1, 8, target, spans);
+      const cleaned = bytes.subarray(target, target + view.getUint32(spans + 4, true));
+      expect([...cleaned]).toEqual([...cleanText(text, ["single-quotes"])]);
+    }),
+    { numRuns: 2000, seed: 1 },
+  );
+});
+
 test("Windows-1252 letters and signs become the same characters", () => {
   const text = cleanText(Buffer.from("M\xfcller: 5 \x80 \x84x\x93", "latin1"), ["windows-1252"]);
   expect(Buffer.from(text).toString()).toBe("Müller: 5 € „x“");

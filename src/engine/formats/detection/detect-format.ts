@@ -23,7 +23,7 @@ import {
   startOf,
   withoutComments,
 } from "../lines/sample-lines.js";
-import { type Cleanup, cleanupOf } from "../model/cleanup.js";
+import { type Cleanup, cleanupOf, isPairCleanup } from "../model/cleanup.js";
 import { FormatError } from "../model/format-error.js";
 import type { Prefix } from "../model/format-spec.js";
 import { parseSpec, splitPrefix, withPrefix } from "../model/spec-syntax.js";
@@ -76,7 +76,7 @@ function withValueRules(format: string, lines: SampleLines): string {
 
 /** Control sequences in a request come from the client and are data. They stay unless they keep lines from parsing. */
 function neededCleanup(format: string, sample: FormatSample, found: readonly Cleanup[]): readonly Cleanup[] {
-  const cleanup = found.filter((name) => name !== "audit-pairs" || recordSpecOf(format)?.kind === "logfmt");
+  const cleanup = found.filter((name) => !isPairCleanup(name) || recordSpecOf(format)?.kind === "logfmt");
   if (!cleanup.includes("ansi")) return cleanup;
   const others = cleanup.filter((name) => name !== "ansi");
   const cleaned = fitOf(format, linesOf(sample, cleanup).sampled, 0);

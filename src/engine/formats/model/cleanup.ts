@@ -2,6 +2,7 @@
  * Changes to a line before it is parsed. `ansi` removes color codes and other control sequences, also as JSON escapes
  * them. `windows-1252` converts the bytes that are not valid UTF-8. This is the reference for assembly/clean-text.ts.
  * `audit-pairs` turns a Linux audit record into logfmt, except in `_raw`: it unwraps `msg='…'`, and separates the enriched fields.
+ * `single-quotes` does the same for `key='two words'`, in which a backslash is literal.
  *
  * Cleanup runs on each batch, because a decoding step would make a file sequential and shift its offsets. It rules out the
  * prefilter, so it applies only if the sample shows a need.
@@ -10,8 +11,11 @@
 import { isUtf8 } from "node:buffer";
 import { latin1Of } from "./latin1.js";
 
-export const CLEANUPS = ["ansi", "windows-1252", "audit-pairs"] as const;
+export const CLEANUPS = ["ansi", "windows-1252", "audit-pairs", "single-quotes"] as const;
 export type Cleanup = (typeof CLEANUPS)[number];
+
+/** Whether a cleanup only prepares a line for the logfmt parser, and leaves `_raw` as it is. */
+export const isPairCleanup = (name: Cleanup): boolean => name === "audit-pairs" || name === "single-quotes";
 
 /** Also matches an escaped backslash, whose second half does not start an escape. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: a control sequence starts with ESC
@@ -35,6 +39,18 @@ const AUDIT_QUOTES = /(?<= )msg='|'(?![ -\xff])/g;
 /** Precedes the fields that auditd adds with `log_format = ENRICHED`. */
 const GROUP_SEPARATOR = "\x1d";
 
+const STARTS_WITH_PAIR = /^[\w.@-]+=/;
+/** Matches every value, so that quotes inside another one are skipped. */
+const VALUE = /="(?:[^"\\]|\\.)*|='((?:[^']|(?<!=)'(?=[!-\xff]))*)'(?![!-\xff])|=[!-\xff]*/gs;
+
+const requoteValue = (found: string, value: string | undefined): string =>
+  value === undefined ? found : `="${value.replace(/["\\]/g, "\\$&")}"`;
+
+const requote = (text: string): string =>
+  text.replace(/[^\n]+/g, (line) => (STARTS_WITH_PAIR.test(line) ? line.replace(VALUE, requoteValue) : line));
+
+const hasSingleQuotes = (text: Buffer): boolean => text.includes("='") && requote(latin1Of(text)) !== latin1Of(text);
+
 const toUtf8 = (found: string): string =>
   found.length > 1 ? found : latin1Of(Buffer.from(HIGH_CHARACTERS[found.charCodeAt(0) - 0x80] ?? found));
 
@@ -44,6 +60,7 @@ export function cleanText(bytes: Uint8Array, cleanup: readonly Cleanup[] | undef
   if (cleanup.includes("windows-1252")) text = text.replace(NON_ASCII, toUtf8);
   if (cleanup.includes("ansi")) text = text.replace(CODE, (found) => (found === "\\\\" ? found : ""));
   if (cleanup.includes("audit-pairs")) text = text.replace(AUDIT_QUOTES, "").replaceAll(GROUP_SEPARATOR, " ");
+  if (cleanup.includes("single-quotes")) text = requote(text);
   return new Uint8Array(Buffer.from(text, "latin1"));
 }
 
@@ -55,10 +72,11 @@ export function cleanupOf(samples: readonly Uint8Array[]): readonly Cleanup[] {
     (text) => text.includes("\x1b[") || (text.toString("latin1", 0, 8) === '{"log":"' && text.includes("\\u001b[")),
   );
   const isWindows = !texts.every((text) => isUtf8(text)) && isWindows1252(texts.map(latin1Of).join("\n"));
+  const start = texts[0]?.toString("latin1", 0, 256) ?? "";
   const isAudit =
-    AUDIT_RECORD.test(texts[0]?.toString("latin1", 0, 256) ?? "") &&
-    texts.some((text) => text.includes(" msg='") || text.includes(GROUP_SEPARATOR));
-  const isNeeded = { ansi: hasColors, "windows-1252": isWindows, "audit-pairs": isAudit };
+    AUDIT_RECORD.test(start) && texts.some((text) => text.includes(" msg='") || text.includes(GROUP_SEPARATOR));
+  const isQuoted = !isAudit && STARTS_WITH_PAIR.test(start) && texts.some(hasSingleQuotes);
+  const isNeeded = { ansi: hasColors, "windows-1252": isWindows, "audit-pairs": isAudit, "single-quotes": isQuoted };
   return CLEANUPS.filter((name) => isNeeded[name]);
 }
 

@@ -18,7 +18,7 @@ export interface FormatSpec {
 export type Prefix =
   /** Text around each line: `docker`, `prefix(time,2)`, or `syslog:2024-11`, which has a month. */
   | { readonly kind: "wrapper"; readonly name: string; readonly month?: string }
-  /** `ansi`, `windows-1252` or `audit-pairs`. */
+  /** `ansi`, `windows-1252`, `audit-pairs` or `single-quotes`. */
   | { readonly kind: "cleanup"; readonly cleanup: Cleanup }
   /** `tz(Europe/Berlin)`: the zone of timestamps that have none. */
   | { readonly kind: "zone"; readonly zone: string }

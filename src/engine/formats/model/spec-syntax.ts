@@ -22,7 +22,7 @@ const MAX_PREFIXES = MAX_WRAPPERS + 9;
 
 /** A prefix and its colon. `syslog:2024-11` without one is the syslog format, and `syslog:` still needs its month. */
 const PREFIX =
-  /^(own:[a-z][a-z0-9_-]*(?:\?[^:]*)?|ansi|windows-1252|audit-pairs|cisco|(?:tz|embedded|pairs|prefix|or)\([^)]*\)|journald|journal-full|docker|cri|compose|kubectl|stern|timestamps|syslog-iso|syslog5424|syslog:\d{4}-\d\d|syslog(?!:\d)):/i;
+  /^(own:[a-z][a-z0-9_-]*(?:\?[^:]*)?|ansi|windows-1252|audit-pairs|single-quotes|cisco|(?:tz|embedded|pairs|prefix|or)\([^)]*\)|journald|journal-full|docker|cri|compose|kubectl|stern|timestamps|syslog-iso|syslog5424|syslog:\d{4}-\d\d|syslog(?!:\d)):/i;
 
 /** Even thousands of files have few distinct format strings. */
 const parsed = new Map<string, FormatSpec>();

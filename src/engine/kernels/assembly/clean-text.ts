@@ -1,6 +1,7 @@
 /** Removes color codes from text and converts Windows-1252 to UTF-8. See formats/model/cleanup.ts. */
 
 import { copyBytes } from "./bytes";
+import { requote } from "./single-quotes";
 import { isIllFormed, pointLength, takePoint } from "./utf8";
 import { spanAddress, spanLength, spanOf } from "./vector";
 
@@ -14,6 +15,8 @@ const JSON_ESCAPE: u64 = 0x5b62313030755c;
 export const COLORS: u32 = 1;
 const WINDOWS_1252: u32 = 2;
 const AUDIT_PAIRS: u32 = 4;
+/** Cannot be combined with the others. */
+const SINGLE_QUOTES: u32 = 8;
 
 /** The code points of bytes 0x80 to 0x9f. Every higher byte equals its code point. */
 const HIGH_POINTS = memory.data<u16>([
@@ -54,6 +57,7 @@ function writeWindows1252(byte: u32, target: usize): usize {
 
 /** Writes the cleaned text of [from, end) to `target`, and returns the address after it. Valid UTF-8 is kept. */
 export function cleanText(from: usize, end: usize, mode: u32, target: usize): usize {
+  if (mode == SINGLE_QUOTES) return requote(from, end, target);
   let top = target;
   let at = from;
   while (at < end) {
@@ -121,7 +125,7 @@ export function cleanLines(lines: usize, records: usize, rows: u32, mode: u32, t
     const start = usize(load<u32>(lines + offset));
     const end = usize(load<u32>(lines + offset, 4));
     const recordEnd = endOfRecord(lines, records, offset);
-    if (u32(start) == FAILED || ((mode & AUDIT_PAIRS) == 0 && nextSpecial(start, recordEnd) == recordEnd)) continue;
+    if (u32(start) == FAILED || ((mode & (AUDIT_PAIRS | SINGLE_QUOTES)) == 0 && nextSpecial(start, recordEnd) == recordEnd)) continue;
     const lineEnd = cleanText(start, end, mode, top);
     store<u64>(lines + offset, u64(top) | (u64(lineEnd) << 32));
     top = cleanText(end, recordEnd, mode, lineEnd);
