@@ -29,6 +29,7 @@ import { joinedTables } from "./joined-tables.js";
 import { type ManifestDraft, stateOf } from "./manifest-state.js";
 import { type FoundInput, isReadable, missingFilesRefusal, missingInputOf, versionNotes } from "./missing-files.js";
 import { formatsToScan, mergeSelections, unifyFormats } from "./query-state.js";
+import { olderReadingText } from "./revisions/legacy-listing.js";
 import { type SeekableFile, seekOffsets } from "./seek-offsets.js";
 import type { FoundFiles, SourceFile } from "./source-files.js";
 import { noFilesIn } from "./source-glob.js";
@@ -55,7 +56,9 @@ export function draftManifest(
       return { ...file, from, path: `${file.source}:${path}`, format, isEmpty: scanSize === 0 || hasEmptyText };
     }),
   );
-  const { logs, skipped } = request.accessLogsOnly ? selectAccessLogs(matched) : { logs: matched, skipped: [] };
+  const { logs, skipped } = request.accessLogsOnly
+    ? selectAccessLogs(matched, usesLegacyReaders(header))
+    : { logs: matched, skipped: [] };
   const { files: found, filesByFrom } = mergeSelections(
     request.inputs === undefined
       ? inputs.map(({ from }) => ({ from, files: logs.filter((file) => file.from === from) }))
@@ -161,8 +164,7 @@ const isUnmatchedGlob = (input: FoundInput, { request }: PlanJob): boolean =>
 function legacyNotes(formats: readonly string[]): readonly Note[] {
   const affected = [...new Set(formats)].filter((format) => hasRevisedSteps(formatByName(format)));
   const names = [...new Set(affected.map(shortName))].join(", ");
-  const text = `Until all nodes are upgraded, ${names} logs are read as in version 0.3.0, which misses some values.`;
-  return affected.length === 0 ? [] : [noteOf("older-reading", text)];
+  return affected.length === 0 ? [] : [noteOf("older-reading", olderReadingText(names))];
 }
 
 const holderNotes = ({ files, notes }: FoundFiles): readonly Note[] => [...notes, ...fileNotes(files)];

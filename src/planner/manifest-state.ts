@@ -9,7 +9,7 @@ import { fromClausesOf, type MapPlan, mapPlanDigest } from "../engine/plan.js";
 import { allFilesOf, type Manifest, type ManifestFile, seekOffsetOf } from "../job/manifest.js";
 import { fileName } from "../job/missing-input.js";
 import type { IndexNeedles } from "../job/needles.js";
-import { EMBEDDED_FIELDS, INDEX_REVISIONS, NESTED_VALUES } from "../job/revisions.js";
+import { EMBEDDED_FIELDS, INDEX_REVISIONS, NESTED_VALUES, usesLegacyReaders } from "../job/revisions.js";
 import { compileStage } from "./compile-stage.js";
 import { convertsJoinedText } from "./converted-tables.js";
 import { type QueryParameters, type QueryState, scannedFiles } from "./query-state.js";
@@ -40,6 +40,7 @@ export function stateOf(manifest: ManifestDraft): QueryState {
     lookups: decodeLookups(request),
     readsEmbeddedFields: manifest.revisions?.[EMBEDDED_FIELDS] !== undefined,
     isForOldNodes: manifest.revisions?.[NESTED_VALUES] === undefined,
+    isLegacy: usesLegacyReaders(manifest),
     results: new Map(parts.map(({ id, answer }) => [id, decodeResult(Buffer.from(answer))])),
   };
 }

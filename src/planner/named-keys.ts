@@ -39,7 +39,9 @@ export function withRecordKeys(
     formats.some((format) => mayEmbed(formatByName(format), name));
   if (!isKeyed && !names.some((name) => isPrefixed(name) || isInText(name))) return map;
   const fields = new FieldNames(
-    fieldsOfFormats(formats).filter((field) => !COMMON_FIELDS.includes(field) && !CANONICAL_FIELDS.includes(field)),
+    fieldsOfFormats(formats, state.isLegacy).filter(
+      (field) => !COMMON_FIELDS.includes(field) && !CANONICAL_FIELDS.includes(field),
+    ),
   );
   const inferred = inferredTypes(formats);
   const written = [...new Set([sql, ...also].flatMap(columnNamesOf))].sort();

@@ -28,6 +28,7 @@ import {
   disagreements,
   EMBEDDED_FIELDS,
   INDEX_REVISIONS,
+  REVISED_READERS,
   type Revisions,
   USER_CODE,
 } from "../job/revisions.js";
@@ -260,7 +261,8 @@ function planContinuation(job: PlanJob, header: Header, earlier: Manifest, submi
   if (!canContinue(job, earlier)) return undefined;
   const formats = allFilesOf(earlier).flatMap(formatsOf);
   const revisions = requestRevisions(job.request, formats, job.view.members);
-  // The formats of the earlier job may depend on this revision.
+  // The formats of the earlier job may depend on these revisions.
+  if (revisions[REVISED_READERS] !== earlier.revisions?.[REVISED_READERS]) return undefined;
   if (revisions[EMBEDDED_FIELDS] !== earlier.revisions?.[EMBEDDED_FIELDS]) return undefined;
   if (earlier.dropped !== undefined && !mayDropHolders({ revisions })) return undefined;
   const manifest = planNextScan(continueManifest(earlier, { ...header, revisions, submittedMs }));

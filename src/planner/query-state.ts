@@ -58,6 +58,8 @@ export interface QueryState {
   readonly readsEmbeddedFields?: boolean;
   /** See `CompileOptions.isForOldNodes`. */
   readonly isForOldNodes?: boolean;
+  /** Whether formats are read as in version 0.3.0. */
+  readonly isLegacy?: boolean;
   /** Results of the subqueries and key searches that have run, by ID. They are discarded when a format changes. */
   readonly results: ReadonlyMap<number, Pick<LazyResultTable, "rows">>;
 }

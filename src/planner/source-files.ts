@@ -21,6 +21,7 @@ import type { Describe } from "./ask-remote-holders.js";
 import { downNodeNote, gapNotes, goneNodeNotes, type NodeGaps } from "./kept-notes.js";
 import { type CachedFile, LastListings, type ListedPart } from "./last-listings.js";
 import type { MergedFiles } from "./merge-holders.js";
+import { listingFor } from "./revisions/legacy-listing.js";
 import { askStandIns, endsBefore, watermarksOf } from "./stand-ins.js";
 
 export interface SourceFile {
@@ -291,8 +292,10 @@ export class SourceFinder {
     return [noteOf("source-empty", text)];
   }
 
-  #describerFor({ self }: View): Describe {
-    return (holder, question, answer) => {
+  #describerFor({ self, members }: View): Describe {
+    return (holder, question, done) => {
+      const answer: typeof done = (files) =>
+        done(typeof files === "string" ? files : listingFor(members, question, files));
       if (holder.id === self) this.#catalog.describe(question, answer);
       else this.#exchange.describe(holder, question, answer);
     };

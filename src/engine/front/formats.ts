@@ -7,8 +7,8 @@ export {
   shadowsCanonical,
   withCanonicalFields,
 } from "../formats/canonical/canonical-fields.js";
-export { hasRevisedSteps } from "../formats/canonical/legacy-format.js";
-export { type CanonicalOrigins, canonicalOrigins } from "../formats/canonical/sources.js";
+export { hasRevisedSteps, withLegacyFields } from "../formats/canonical/legacy-format.js";
+export { type CanonicalOrigins, canonicalOrigins, legacyOrigins } from "../formats/canonical/sources.js";
 export { type DirectiveLine, directiveOf, formatFrom } from "../formats/definitions/changing-format.js";
 export { CUSTOM_NAME, customFormatString } from "../formats/definitions/custom-formats.js";
 export { embeddedKeysOf, hasFreeText, mayEmbed, withEmbeddedKeys } from "../formats/definitions/embedded-keys.js";
@@ -45,6 +45,7 @@ export { COMMON_FIELDS, fieldNamed } from "../formats/model/format.js";
 export { FormatError } from "../formats/model/format-error.js";
 export { type FieldSource, isTimeUnit, TIME_UNITS } from "../formats/model/format-spec.js";
 export { valueTypeOf } from "../formats/model/guessed-types.js";
+export { legacyFormatString } from "../formats/model/legacy-spec.js";
 export {
   CONTAINER_TEXT,
   EMBEDDED_NAMES,

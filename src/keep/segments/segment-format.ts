@@ -11,6 +11,7 @@ import type { FilePosition } from "../../sources/follow/followed-file.js";
 import type { FramePlace } from "../../sources/kept/frame-reader.js";
 import { compressFrame, decompressFrame } from "../../sources/kept/zstd-codec.js";
 import type { SampledFormat } from "../../sources/model/source.js";
+import { loadFormat, storeFormat } from "./stored-formats.js";
 
 /** Raise it for a change that older readers must not ignore. New keys in the footer need no new version. */
 const FORMAT_VERSION = 1;
@@ -168,7 +169,7 @@ export function skippableFrame(magic: number, ...content: readonly Uint8Array[])
 
 /** Returns the last frame of a segment. */
 export function encodeFooter(footer: Footer): Buffer {
-  const json = Buffer.from(JSON.stringify(footer));
+  const json = Buffer.from(JSON.stringify({ ...footer, streams: footer.streams.map(storeFormat) }));
   const stored = compressFrame(json);
   const trailer = Buffer.alloc(TRAILER_BYTES);
   for (const [index, number] of [stored.length, json.length, crc32(stored), FORMAT_VERSION].entries())
@@ -200,7 +201,8 @@ export async function readFooter(
   const stored = end.subarray(-bytes, -TRAILER_BYTES);
   if (crc32(stored) !== sum) return "damaged";
   try {
-    return JSON.parse(decompressFrame(stored, jsonBytes).toString()) as Footer;
+    const footer = JSON.parse(decompressFrame(stored, jsonBytes).toString()) as Footer;
+    return { ...footer, streams: footer.streams.map(loadFormat) };
   } catch {
     return "damaged";
   }

@@ -2,6 +2,7 @@
 
 import type { NodeId } from "../../base/ids.js";
 import type { JobCore } from "../../cluster/job/job-core.js";
+import type { Member } from "../../cluster/member.js";
 import type { AbsentMember } from "../../job/absent-member.js";
 import type { DriverConfig } from "./driver-config.js";
 import type { Inbox } from "./inbox.js";
@@ -16,6 +17,7 @@ export interface DriverParts {
   readonly reductionEffects: ReductionEffects;
   /** Returns a unique call ID. */
   readonly nextNumber: () => number;
+  readonly members: () => readonly Member[];
   /** Describes a member that a submission is waiting for. */
   readonly absentMember: (id: NodeId) => AbsentMember;
   /** Returns false once the node is shutting down. */

@@ -106,6 +106,7 @@ export class NodeDriver implements NodeService {
       jobEffects: this.#jobEffects,
       reductionEffects: this.#reductionEffects,
       nextNumber: () => this.#nextNumber(),
+      members: () => view().members,
       absentMember: (id) => this.#membership.absentMember(id),
       isRunning: () => this.#state === "running",
     };

@@ -2,6 +2,7 @@
 
 import { decodeRecord } from "../../cluster/job/record-codec.js";
 import { includesPartOf } from "../../job/source-rights.js";
+import { listingFor } from "../../planner/revisions/legacy-listing.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { ExchangeHandlers, PullRequest, PullResponder } from "../../ports/exchange.js";
 import type { SourceCatalog } from "../../ports/source-catalog.js";
@@ -36,8 +37,9 @@ export class PeerCalls {
       },
       onDescribe: (describeRequest, done) => {
         const isAllowed = includesPartOf(describeRequest.submitter?.sources ?? "all", describeRequest.source);
-        if (isAllowed) this.#catalog.describe(describeRequest, done);
-        else done("forbidden");
+        if (!isAllowed) return done("forbidden");
+        const members = this.#parts.members();
+        this.#catalog.describe(describeRequest, (files) => done(listingFor(members, describeRequest, files)));
       },
     };
   }

@@ -1,5 +1,6 @@
 /** The revision of each function and format in this build. See `job/revisions.ts`. */
 
+import type { Member } from "../../cluster/member.js";
 import { FORMATS, SAMPLED_FORMATS } from "../../engine/front/formats.js";
 import { AGGREGATE_NAMES, FUNCTION_NAMES, SCALAR_NAMES, SYNONYMS, WINDOW_ONLY } from "../../engine/front/sql.js";
 import { WRITTEN_TIMES } from "../../engine/plan.js";
@@ -38,7 +39,7 @@ const FORMAT_MARKERS: readonly string[] = [
   ...["cisco", "rails-request", "_datekey", "_epochkey", "_levelwithin", ...WRITTEN_TIMES],
   ...["mt", "messagetemplate", "leveldisplayname", "providername", "entrytype", "eventlevelname", "eventrecordid"],
   "audit-pairs",
-  "cs-ip",
+  "single-quotes",
   "_otherlayout",
   "epochcolumn",
 ];
@@ -65,3 +66,7 @@ export const OWN_REVISIONS: Revisions = {
   ...Object.fromEntries([...VERSIONED_NAMES].filter((name) => !BASELINE.has(name)).map((name) => [name, 1])),
   ...CHANGED,
 };
+
+/** Whether every member that may return has this node's revision of a name. */
+export const allSupport = (members: readonly Member[], name: string): boolean =>
+  members.every(({ state, revisions }) => state === "left" || revisions?.[name] === OWN_REVISIONS[name]);

@@ -24,7 +24,7 @@ import {
 } from "../../job/revisions.js";
 import { isLimited } from "../../job/source-rights.js";
 import type { FoundFiles, SourceFile, UnreachableHolder } from "../source-files.js";
-import { OWN_REVISIONS, VERSIONED_NAMES } from "./own-revisions.js";
+import { allSupport, OWN_REVISIONS, VERSIONED_NAMES } from "./own-revisions.js";
 
 const ownRevisionsOf = (names: Iterable<string>): Revisions =>
   Object.fromEntries([...names].map((name) => [name, OWN_REVISIONS[name] ?? 0]));
@@ -57,10 +57,6 @@ export function requestRevisions(
   const named = ownRevisionsOf([...candidates].filter((name) => VERSIONED_NAMES.has(name) || foreign.has(name)));
   return request.code === undefined ? named : { ...named, ...USER_CODE_REVISIONS };
 }
-
-/** Whether every member that may return has this node's revision of a name. */
-const allSupport = (members: readonly Member[], name: string): boolean =>
-  members.every(({ state, revisions }) => state === "left" || revisions?.[name] === OWN_REVISIONS[name]);
 
 /** Returns the format of a file, and those of its decoding steps that have a revision. */
 export const formatsOf = ({ format, encoding }: Pick<ManifestFile, "format" | "encoding">): readonly string[] => [

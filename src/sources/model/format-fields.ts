@@ -9,9 +9,12 @@ import {
   FORMATS,
   formatByName,
   isInferred,
+  legacyFormatString,
+  legacyOrigins,
   recordSpecOf,
   shadowsCanonical,
   withCanonicalFields,
+  withLegacyFields,
 } from "../../engine/front/formats.js";
 import type { FieldsOfFiles } from "../../engine/front/sql.js";
 import { literalOf } from "../../engine/front/time.js";
@@ -28,30 +31,41 @@ export interface TextOfFormat {
 /**
  * `formats` are the distinct formats of the files that are not empty. If there are none, as after a rotation, every column
  * name is valid and the result has no rows. Throws a FormatError for an unknown format.
+ *
+ * With `isLegacy`, the result is that of version 0.3.0, so that both versions compile the same plan.
  */
-export function fieldsOfFiles(formats: readonly string[], pods?: QueryPods): FieldsOfFiles {
-  const names = suppliedFields(formats);
+export function fieldsOfFiles(formats: readonly string[], pods?: QueryPods, isLegacy = false): FieldsOfFiles {
+  const names = suppliedFields(formats, isLegacy);
   const definition = literalOf("string", JSON.stringify(names));
   const listing = { name: SUPPLIED_FIELDS, type: "string", isHidden: true, definition } as const;
-  const fields = [...withPodColumns(fieldsOfFormats(orAllFormats(formats)), formats, pods), listing];
-  return { fields, areFieldsOpen: formats.length === 0, hasTime: names.includes("_time"), isLog: isLog(formats) };
+  return {
+    fields: [...withPodColumns(fieldsOfFormats(orAllFormats(formats, isLegacy), isLegacy), formats, pods), listing],
+    areFieldsOpen: formats.length === 0,
+    hasTime: names.includes("_time"),
+    isLog: isLog(formats, isLegacy),
+  };
 }
+
+const originsOf = (format: string, isLegacy: boolean): CanonicalOrigins =>
+  (isLegacy ? legacyOrigins : canonicalOrigins)(formatByName(format));
 
 /**
  * Tells logs from tables of reference data. A table can have a timestamp too, such as a list of deployments, so a log also
  * needs a level or a message, and is not CSV.
  */
-export const isLog = (formats: readonly string[]): boolean =>
+export const isLog = (formats: readonly string[], isLegacy = false): boolean =>
   formats.length === 0 ||
   formats.some((format) => {
-    const { _level, _message } = canonicalOrigins(formatByName(format));
-    return recordSpecOf(format)?.kind !== "csv" && hasTime(format) && _level.length + _message.length > 0;
+    const { _time, _level, _message } = originsOf(format, isLegacy);
+    return recordSpecOf(format)?.kind !== "csv" && _time.length > 0 && _level.length + _message.length > 0;
   });
 
 export const hasTime = (format: string): boolean => canonicalOrigins(formatByName(format))._time.length > 0;
 
-const orAllFormats = (formats: readonly string[]): readonly string[] =>
-  formats.length > 0 ? formats : FORMATS.map(({ name }) => name);
+function orAllFormats(formats: readonly string[], isLegacy: boolean): readonly string[] {
+  if (formats.length > 0) return formats;
+  return FORMATS.map(({ name }) => name).filter((name) => !isLegacy || legacyFormatString(name) === name);
+}
 
 /** A constant column with the JSON array of {@link suppliedFields}. It lets a client ask a cluster for that list. */
 export const SUPPLIED_FIELDS = "supplied fields";
@@ -68,23 +82,25 @@ const ACCESS_LOG_FIELDS = ["time", "remote_addr", "url", "status"];
 const haveAccessFields = (fields: readonly FieldSpec[]): boolean =>
   ACCESS_LOG_FIELDS.every((name) => fields.some((field) => field.name === name));
 
-export const isAccessFormat = (format: string): boolean => haveAccessFields(fieldsOfFormats([format]));
+export const isAccessFormat = (format: string, isLegacy = false): boolean =>
+  haveAccessFields(fieldsOfFormats([format], isLegacy));
 
 /**
  * Returns the names of the formats' fields, including hidden ones, but without canonical columns that have no source. The
  * markers above follow if they apply.
  */
-export function suppliedFields(given: readonly string[]): readonly string[] {
-  const formats = orAllFormats(given);
+export function suppliedFields(given: readonly string[], isLegacy = false): readonly string[] {
+  const formats = orAllFormats(given, isLegacy);
   const hasSource = (name: keyof CanonicalOrigins): boolean =>
-    formats.some((format) => canonicalOrigins(formatByName(format))[name].length > 0);
+    formats.some((format) => originsOf(format, isLegacy)[name].length > 0);
   const missing: readonly string[] = (["_time", "_level", "_message"] as const).filter((name) => !hasSource(name));
-  const fields = fieldsOfFormats(formats);
+  const fields = fieldsOfFormats(formats, isLegacy);
+  const isAccessLog = (format: string): boolean => isAccessFormat(format, isLegacy);
   return [
     ...fields.flatMap(({ name }) => (missing.includes(name) ? [] : name)),
     ...(fields.some(shadowsCanonical) ? [HAS_SHADOWING_KEY] : []),
     ...(formats.some(isInferred) ? [HAS_STRUCTURED_LOG] : []),
-    ...(haveAccessFields(fields) && !formats.some(isAccessFormat) ? [HAS_NO_ACCESS_LOG] : []),
+    ...(haveAccessFields(fields) && !formats.some(isAccessLog) ? [HAS_NO_ACCESS_LOG] : []),
   ];
 }
 
@@ -122,10 +138,11 @@ export function parseSuppliedFields(supplied: readonly string[]): {
 }
 
 /** Returns the union of the formats' fields. Throws a FormatError for an unknown format. */
-export function fieldsOfFormats(names: readonly string[]): readonly FieldSpec[] {
+export function fieldsOfFormats(names: readonly string[], isLegacy = false): readonly FieldSpec[] {
   const fields = new Map<string, FieldSpec>();
   for (const name of new Set(names)) {
-    for (const field of withCanonicalFields(formatByName(name)).fields) {
+    const format = formatByName(name);
+    for (const field of withCanonicalFields(isLegacy ? withLegacyFields(format) : format).fields) {
       const known = fields.get(field.name);
       // A field is hidden only if every format hides it.
       if (known === undefined || (known.isHidden === true && field.isHidden !== true)) fields.set(field.name, field);

@@ -1,6 +1,6 @@
 /**
- * Reads a format as version 0.3.0 does, for a job that lacks `REVISED_READERS` (job/revisions.ts). Format strings and plans are
- * the same in both readings, so either version can plan a job for the files of the other.
+ * Reads a format as version 0.3.0 does, for a job that lacks `REVISED_READERS` (job/revisions.ts). Both versions then compile
+ * the same plan. See model/legacy-spec.ts for the format strings.
  */
 
 import { PANIC_FRAME, RULES } from "../lines/record-shapes.js";
@@ -9,9 +9,13 @@ import type { Source } from "../model/pick.js";
 import { isRevised, legacySteps } from "../model/revised-steps.js";
 import { withCanonicalFields } from "./canonical-fields.js";
 
+/** Removes the fields that version 0.3.0 lacks, before canonical columns are derived from them. */
+export const withLegacyFields = (format: Format): Format =>
+  format.fields.some(isRevised) ? { ...format, fields: format.fields.filter((field) => !isRevised(field)) } : format;
+
 /** The result includes the canonical columns. */
 export function legacyFormat(base: Format): Format {
-  const format = withCanonicalFields(base);
+  const format = withCanonicalFields(withLegacyFields(base));
   const { joins, others } = format;
   return {
     ...format,

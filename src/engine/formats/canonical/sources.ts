@@ -31,7 +31,7 @@ import {
   WHOLE_MESSAGE,
   WRITTEN_TIME,
 } from "../model/pick.js";
-import { revised } from "../model/revised-steps.js";
+import { isRevised, revised } from "../model/revised-steps.js";
 import {
   COMMON_KEYS,
   COMMON_REQUEST_KEYS,
@@ -255,9 +255,12 @@ export function canonicalOrigins(format: Format): CanonicalOrigins {
   return origins;
 }
 
+/** Like {@link canonicalOrigins}, with only the sources that version 0.3.0 has. */
+export const legacyOrigins = (format: Format): CanonicalOrigins => originsOf(format, true);
+
 const knownOrigins = new WeakMap<Format, CanonicalOrigins>();
 
-function originsOf(format: Format): CanonicalOrigins {
+function originsOf(format: Format, isLegacy = false): CanonicalOrigins {
   const operation = recordOperationOf(format);
   const sampled = operation && new SampledKeys(operation);
   const sources = sourcesOf(format);
@@ -267,11 +270,12 @@ function originsOf(format: Format): CanonicalOrigins {
     if (!("key" in source)) return source.field.replace(/^(.*) in front$/, "$1 of the wrapper");
     return source.implies === undefined ? source.key : `${source.implies} by default`;
   };
+  const isRead = (source: Source): boolean => !isLegacy || !isRevised(source);
   const others = format.others?.supply === "records" ? [] : (format.others?.formats ?? []);
   const { time, level, message } = byRole((role) => [
-    ...new Set(sources[role].filter((source) => isSampled(source, role, sampled)).map(nameOf)),
+    ...new Set(sources[role].filter((source) => isRead(source) && isSampled(source, role, sampled)).map(nameOf)),
     ...(format.others?.columns.test(`_${role}`) &&
-    others.some((other) => canonicalOrigins(other)[`_${role}`].length > 0)
+    others.some((other) => (isLegacy ? legacyOrigins : canonicalOrigins)(other)[`_${role}`].length > 0)
       ? ["the record's own format"]
       : []),
   ]);

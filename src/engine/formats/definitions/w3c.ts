@@ -227,8 +227,8 @@ class ColumnProgram {
   /** Akamai names the client `cs-ip`. */
   #addClient(): void {
     if (this.#has("remote_addr") || !this.#columns.includes("cs-ip")) return;
-    this.derivations.push({ kind: "address", from: "cs_ip", field: "remote_addr" });
-    this.fields.push({ ...fieldNamed("remote_addr"), isHidden: true });
+    this.derivations.push(revised<Derivation>({ kind: "address", from: "cs_ip", field: "remote_addr" }));
+    this.fields.push(revised({ ...fieldNamed("remote_addr"), isHidden: true }));
   }
 
   /** Derives the missing URL fields from those that are present. */
