@@ -99,8 +99,11 @@ function embeddedStep(
   const kinds = context.allocateKinds();
   const out = context.newColumn(field, "string");
   const decode = conversionStep(context, { tokens: out, kinds, isCsv: false }, { type: "string" }, out);
+  const { call } = batch.kernels;
+  const buffer = context.newBuffer();
   return (rows) => {
-    batch.kernels.call.findEmbeddedFields(text, name, batch.live, out.vector, kinds, rows, Number(isLegacy));
+    const cefBytes = call.findEmbeddedFields(text, name, batch.live, out.vector, kinds, rows, Number(isLegacy));
+    if (cefBytes > 0) call.decodeCefValues(out.vector, kinds, buffer.take(cefBytes), rows);
     decode(rows, 0);
   };
 }

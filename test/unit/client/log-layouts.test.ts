@@ -27,6 +27,8 @@ test.each<Case>([
   ["commas", ["[2026-05-02 08:00:00] app.INFO: got n=1, a=x y, b=z at last"], "a, b", ["x y|z"]],
   ["CEF", ["[2026-05-02 08:00:00] app.INFO: CEF:0|A|B c|1|2|d|3|a=x (y) e= b=z w"], "a, b", ["x (y)|z w"]],
   ["single quotes", [`level=info a='it's "x" y' b="k='v w' z" c=1`], "a, b, c", [`it's "x" y|k='v w' z|1`]],
+  ["escapes", ["[2026-05-02 08:00:00] app.INFO: CEF:0|A|B|1|2|d|3|a=x k\\=v b=c\\\\d"], "a, b", ["x k=v|c\\d"]],
+  ["units", ["[2026-05-02 08:00:00] app.INFO: got n=1, a=12 ms, b=1 Elm St, c=2"], "a + 1, b", ["13|1 Elm St"]],
   ["prose", ["[2026-05-02 08:00:00] app.INFO: user a=x signed in, b=z again"], "a, b", ["x|z"]],
   [
     "auditd",

@@ -36,6 +36,9 @@ const LABELED_VALUE = /(?:[^,\n]|,(?! ))*/y;
 const LIST_ITEM = /[^=\n]*(?=,[\w@.-]*=)/y;
 const SEPARATOR = /(?: ; |\t)$|[,;|](?= ?$)/;
 const CEF_VERSION = /^: ?\d\|/;
+const CEF_ESCAPE = /\\([=\\])/g;
+/** The value of `took=12 ms` or `status=200 OK` is the number. */
+const LABELED_NUMBER = /^[\d.]+ [A-Za-z]+$/;
 const END_IN_CEF = / [\w@.-]+=|\n|$/g;
 const END_IN_SUDO = / ; [\w@.-]+=|\n|$/g;
 const UNTIL_EQUALS = /[^=\n]*/y;
@@ -126,14 +129,15 @@ class FieldScanner {
     }
     if (this.#isCef) {
       const stop = this.#trimEnd(value, this.#find(END_IN_CEF, value));
-      this.#keep(key, value, stop);
+      const decoded = text.slice(value, stop).replace(CEF_ESCAPE, "$1");
+      if (decoded !== "") this.fields.push({ name: key, token: { kind: "text", text: decoded } });
       return stop;
     }
     const wordEnd = this.#endOfWord(isOpener(text[value]) ? this.#endOfBrackets(value) : value);
     const end = text[start - 1] === "," && text[wordEnd] === " " ? this.#after(LIST_ITEM, wordEnd) : wordEnd;
     const mayContinue = !this.#isLegacy && end > value && text[end] === " ";
     const phraseEnd = mayContinue ? this.#trimEnd(end, this.#endOfPhrase(start, end)) : end;
-    if (phraseEnd > end) {
+    if (phraseEnd > end && !LABELED_NUMBER.test(text.slice(value, phraseEnd))) {
       this.#keep(key, value, phraseEnd);
       return phraseEnd;
     }

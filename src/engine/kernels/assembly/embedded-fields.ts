@@ -10,6 +10,9 @@ import { i64At, isNull, isWordByte, setI64, spanAddress, spanLength, spanOf, Vec
 const MAX_DEPTH: u32 = 8;
 /** Stands for the separator ` ; `. Any other is its byte. */
 const SPACED_SEMICOLON: u32 = 0x100;
+/** The kind of a CEF value until `decodeCefValues` has run. */
+const IN_CEF: u32 = 0xff;
+const BACKSLASH: u32 = 0x5c;
 const TAB: u32 = 0x09;
 const NEWLINE: u32 = 0x0a;
 const SPACE: u32 = 0x20;
@@ -35,8 +38,12 @@ let isLegacy: bool = false;
 let isCef: bool = false;
 let pairs: u32 = 0;
 
-/** Writes the token of a field, and its kind, for each live row. `name` is the address of a span with the name in lowercase. */
-export function findEmbeddedFields(text: Vector, name: usize, live: usize, tokens: Vector, kinds: usize, rows: u32, legacy: u32): void {
+/**
+ * Writes the token of a field, and its kind, for each live row. `name` is the address of a span with the name in lowercase.
+ * Returns the size of the values that need `decodeCefValues`.
+ */
+export function findEmbeddedFields(text: Vector, name: usize, live: usize, tokens: Vector, kinds: usize, rows: u32, legacy: u32): u32 {
+  let cefBytes: u32 = 0;
   isLegacy = legacy != 0;
   nameStart = load<u32>(name);
   nameEnd = nameStart + load<u32>(name, 4);
@@ -52,6 +59,25 @@ export function findEmbeddedFields(text: Vector, name: usize, live: usize, token
     }
     store<u8>(kinds + row, u8(foundKind));
     setI64(tokens, row, i64(foundSpan));
+    if (foundKind == IN_CEF) cefBytes += u32(spanLength(foundSpan));
+  }
+  return cefBytes;
+}
+
+/** Copies the CEF values to `target`, without the backslash that escapes an equals sign or another backslash. */
+export function decodeCefValues(tokens: Vector, kinds: usize, target: usize, rows: u32): void {
+  let top = target;
+  for (let row: u32 = 0; row < rows; row++) {
+    if (u32(load<u8>(kinds + row)) != IN_CEF) continue;
+    const start = top;
+    textStart = spanAddress(u64(i64At(tokens, row)));
+    textEnd = textStart + spanLength(u64(i64At(tokens, row)));
+    for (let at = textStart; at < textEnd; at++) {
+      if (byteAt(at) == BACKSLASH && (byteAt(at + 1) == EQUALS || byteAt(at + 1) == BACKSLASH)) at++;
+      store<u8>(top++, byteAt(at));
+    }
+    store<u8>(kinds + row, u8(TEXT));
+    setI64(tokens, row, i64(spanOf(start, u32(top - start))));
   }
 }
 
@@ -223,14 +249,14 @@ function scanPair(key: usize, keyEnd: usize, value: usize): usize {
     end = value;
     while (isInLine(end) && !(byteAt(end) == SPACE && startsPair(end + 1))) end++;
     end = trimEnd(value, end);
-    if (isWanted) keep(TEXT, value, end);
+    if (isWanted) keep(IN_CEF, value, end);
     return end;
   }
   end = endOfWord(isOpener(first) ? endOfBrackets(value) : value);
   if (byteAt(key - 1) == COMMA && byteAt(end) == SPACE) end = endOfListItem(end);
   if (!isLegacy && end > value && byteAt(end) == SPACE) {
     const phraseEnd = trimEnd(end, endOfPhrase(key, end));
-    if (phraseEnd > end) {
+    if (phraseEnd > end && !isLabeledNumber(value, phraseEnd)) {
       if (isWanted) keep(TEXT, value, phraseEnd);
       return phraseEnd;
     }
@@ -246,6 +272,15 @@ function scanPair(key: usize, keyEnd: usize, value: usize): usize {
 @inline
 function isInLine(at: usize): bool {
   return at < textEnd && byteAt(at) != NEWLINE;
+}
+
+function isLabeledNumber(value: usize, end: usize): bool {
+  let at = value;
+  while (byteAt(at) - 0x30 < 10 || byteAt(at) == DOT) at++;
+  if (at == value || byteAt(at) != SPACE) return false;
+  at++;
+  while (at < end && (byteAt(at) | 0x20) - 0x61 < 26) at++;
+  return at == end;
 }
 
 function startsPair(key: usize): bool {
