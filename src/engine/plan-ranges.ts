@@ -2,6 +2,7 @@
 
 import type { ByteRange } from "../job/tree.js";
 import { RECORD_OFFSET } from "./formats/canonical/canonical-fields.js";
+import { MAX_PARTIAL_BYTES } from "./formats/lines/nul-runs.js";
 import type { CallExpression, Expression } from "./plan.js";
 
 export { filtersByPath, mayHaveRows } from "./file-filter.js";
@@ -36,7 +37,9 @@ function rangesOfComparison(call: CallExpression, { fileName, nodeName }: FileOr
   }
   if (column.name !== RECORD_OFFSET || constant.type !== "i64") return EVERYTHING;
   const offset = Number(constant.value);
-  const start = ["eq", "ge", "gt"].includes(call.function) ? Math.floor(offset / PAGE_BYTES) * PAGE_BYTES : 0;
+  // A record after a partial line is read with that line.
+  const lineStart = Math.max(0, offset - MAX_PARTIAL_BYTES);
+  const start = ["eq", "ge", "gt"].includes(call.function) ? Math.floor(lineStart / PAGE_BYTES) * PAGE_BYTES : 0;
   return [{ start, end: ["eq", "le", "lt"].includes(call.function) ? offset + 1 : END }];
 }
 

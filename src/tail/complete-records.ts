@@ -31,7 +31,7 @@ function startOfOpenRecord(lines: Buffer, name: string): number {
   const isMultiline =
     format.startShapes !== undefined || format.joins !== undefined || format.required[0]?.kind === "csv";
   const last = isMultiline ? recordsOf(format, lines).at(-1) : undefined;
-  return last === undefined ? lines.length : last.first.byteOffset - lines.byteOffset;
+  return last === undefined ? lines.length : last.first.byteOffset - (last.nuls ?? 0) - lines.byteOffset;
 }
 
 /** Whether the last complete line is one that a container runtime marked as partial. */

@@ -213,6 +213,7 @@ export interface KernelExports {
   ignoreCommentLines(lines: number, rows: number, text: bigint, length: number, out: number): void;
   ignoreMatchingLines(lines: number, rows: number, text: number, out: number): void;
   skipNuls(lines: number, rows: number): void;
+  findNulRun(lines: number, rows: number): number;
   listUncomputed(groups: number, count: number, list: number): number;
   loadMemoizedResults(groups: number, offset: number, selection: number, count: number, isBool: number, out: number, rows: number): number;
   replaceMatches(text: number, search: number, checkpoints: number, replacement: number, target: number, limit: number, out: number, rows: number): number;

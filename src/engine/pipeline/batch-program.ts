@@ -7,7 +7,7 @@ import { assert } from "../../base/assert.js";
 import type { Batch } from "../batches/batch.js";
 import { RECORD_TIME, withCanonicalFields } from "../formats/canonical/canonical-fields.js";
 import { fieldOf } from "../formats/definitions/formats.js";
-import { skipsNuls } from "../formats/lines/nul-runs.js";
+import { skipsNuls, splitsAtNuls } from "../formats/lines/nul-runs.js";
 import { RECORD_REACH_BYTES } from "../formats/lines/record-shapes.js";
 import type { Format } from "../formats/model/format.js";
 import type { Address } from "../kernels/kernel-exports.js";
@@ -19,6 +19,7 @@ import { keepUnparsedStep } from "../operators/keep-unparsed.js";
 import { prefilterOf } from "../operators/line-prefilter.js";
 import type { RecordRule, RowKind } from "../operators/line-splitter.js";
 import { mixedFormatStep } from "../operators/mixed-format-step.js";
+import { runBetweenNuls } from "../operators/nul-parts.js";
 import { fieldsRead } from "../operators/plan-steps.js";
 import { recordRule } from "../operators/record-rule.js";
 import type { ScanFailures, Step } from "../operators/step.js";
@@ -48,6 +49,7 @@ export class BatchProgram {
   readonly #firstUnparsed: FirstUnparsed;
   readonly #format: string;
   readonly #skipsNuls: boolean;
+  readonly #splitsAtNuls: boolean;
   readonly #steps: SharedSteps;
   /**
    * The first unparsed line, numbered within its batch. Stays undefined if the plan queries the unparsed lines
@@ -89,6 +91,7 @@ export class BatchProgram {
       start?.kind === "csv" ? { delimiter: start.delimiter.charCodeAt(0), columns: start.columns.length } : undefined;
     this.#format = format.name;
     this.#skipsNuls = skipsNuls(format);
+    this.#splitsAtNuls = splitsAtNuls(format);
     this.#selectsUnparsed = plan.ofUnparsed === true;
     this.#ignored = batch.kernels.memory.allocate(BATCH_ROWS).address;
     this.#fields = new FieldColumns(batch, format, names, this.#ignored);
@@ -132,6 +135,11 @@ export class BatchProgram {
    * position that corresponds to address 0.
    */
   run(rows: number, failures: ScanFailures, origin: bigint): number {
+    if (!this.#splitsAtNuls) return this.#runPart(rows, failures, origin, 0);
+    return runBetweenNuls(this.#batch, rows, (count, before) => this.#runPart(count, failures, origin, before));
+  }
+
+  #runPart(rows: number, failures: ScanFailures, origin: bigint, linesBefore: number): number {
     const { kernels, lines, live } = this.#batch;
     const { call } = kernels;
     const { positions } = this.#steps;
@@ -144,7 +152,7 @@ export class BatchProgram {
     const malformedBefore = failures.malformedFields;
     this.inheritedTimes?.saveLines(rows);
     if (this.#skipsNuls) call.skipNuls(lines, rows);
-    this.#tokenize(rows, failures, origin);
+    this.#tokenize(rows, failures, origin, linesBefore);
     this.inheritedTimes?.fill(rows, origin);
     if (failures.mismatches.length > 0)
       collectFindings(kernels, failures, this.#isLimitedByPosition ? positions[0] : undefined);
@@ -157,7 +165,7 @@ export class BatchProgram {
   }
 
   /** Fills the field columns, and captures the first unparsed line unless one is already known. */
-  #tokenize(rows: number, failures: ScanFailures, origin: bigint): void {
+  #tokenize(rows: number, failures: ScanFailures, origin: bigint, linesBefore: number): void {
     if (this.unparsed !== undefined || this.#keepUnparsed !== undefined) {
       this.#parse(rows, failures);
       this.#keepUnparsed?.(rows, failures);
@@ -171,6 +179,6 @@ export class BatchProgram {
     const found = this.#firstUnparsed.find(rows);
     if (found === undefined) return;
     const { start, line, text } = found;
-    this.unparsed = { position: origin + BigInt(start), line, format: this.#format, text };
+    this.unparsed = { position: origin + BigInt(start), line: linesBefore + line, format: this.#format, text };
   }
 }

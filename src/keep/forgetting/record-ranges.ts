@@ -29,16 +29,18 @@ export async function* recordRanges(
   for (let next = 0, base = offsets[0]; base !== undefined; base = offsets[next]) {
     const bytes = await linesFrom(kept, base, encoding === "cr" ? CARRIAGE_RETURN : NEWLINE);
     const records = new Map(
-      recordsOf(format, bytes).map((record) => [record.first.byteOffset - bytes.byteOffset, record]),
+      recordsOf(format, bytes).map((one) => [one.first.byteOffset - (one.nuls ?? 0) - bytes.byteOffset, one]),
     );
     if (bytes.length === 0) next += 1;
     for (const origin = base; (offsets[next] ?? Infinity) < origin + Math.min(REACH_BYTES, bytes.length); next += 1) {
       const start = (offsets[next] ?? 0) - origin;
-      const { text, lines = 1 } = records.get(start) ?? {};
+      const { text, lines = 1, nuls = 0 } = records.get(start) ?? {};
+      const end = start + nuls + (text?.length ?? 0);
+      const isPartialLine = end > start && bytes[end] === 0;
       const parts =
         text !== undefined && format.joins !== undefined && lines > 1
           ? joinedLines(bytes, start, splitLines(text))
-          : [{ start, end: bytes.indexOf(NEWLINE, start + (text?.length ?? 0)) + 1 || bytes.length }];
+          : [{ start, end: isPartialLine ? end : bytes.indexOf(NEWLINE, end) + 1 || bytes.length }];
       yield {
         text: bytes.subarray(start, parts[0]?.end),
         ranges: parts.map((part) => ({ start: origin + part.start, end: origin + part.end })),

@@ -69,6 +69,18 @@ test.each<Case>([
     ["192.0.2.1", "192.0.2.2"],
   ],
   [
+    "NUL bytes after a partial line",
+    [`[2026-05-02 08:00:00] app.INFO: sav${"\0".repeat(40)}[2026-05-02 08:05:00] app.ERROR: up`, "  more"],
+    "_offset, _level, _message",
+    ["0|info|sav", "35|error|up\n  more"],
+  ],
+  [
+    "NUL bytes in plain text",
+    ["* 20-May-2026 08:00:00 a", "* 20-May-2026 08:01:00 b", `${"\0".repeat(300)}* 20-May-2026 08:02:00 c`],
+    "strftime(_time, '%H:%M')",
+    ["08:00", "08:01", "08:02"],
+  ],
+  [
     "panic",
     ["worker crashed", "goroutine 1 [running]:", "panic({0x1, 0x2})", "\t/go/panic.go:7 +0x1"],
     "count(*)",

@@ -3,7 +3,7 @@
 import { inLogZone } from "../../time/log-zone.js";
 import { withCanonicalFields } from "../canonical/canonical-fields.js";
 import { type LogRecord, splitLines } from "../lines/lines.js";
-import { skipsNuls, withoutNuls } from "../lines/nul-runs.js";
+import { skipsNuls, splitAtNuls, splitsAtNuls, withoutNuls } from "../lines/nul-runs.js";
 import { RECORD_REACH_BYTES, startsRecord } from "../lines/record-shapes.js";
 import { cleanText } from "../model/cleanup.js";
 import { type Format, inputsOf, outputsOf } from "../model/format.js";
@@ -44,7 +44,8 @@ export const recordsOf = (format: Format, text: Uint8Array): readonly LogRecord[
 
 /** Like {@link recordsOf}, for lines that are views into one buffer. */
 export function recordsOfLines(format: Format, lines: readonly Uint8Array[]): readonly LogRecord[] {
-  const records = joinLines(format, lines);
+  const joined = joinLines(format, lines);
+  const records = splitsAtNuls(format) ? joined.flatMap(splitAtNuls) : joined;
   return skipsNuls(format) ? records.map(withoutNuls) : records;
 }
 

@@ -8,6 +8,8 @@ export interface LogRecord {
   readonly first: Uint8Array;
   readonly text: Uint8Array;
   readonly lines: number;
+  /** The number of NUL bytes before `first`. `_offset` is where they start. */
+  readonly nuls?: number;
   /** For wrapped lines: the joined inner text, and the length of the first line's part. */
   readonly inner?: { readonly text: Uint8Array; readonly firstLength: number };
 }

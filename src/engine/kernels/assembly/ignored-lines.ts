@@ -61,3 +61,34 @@ export function skipNuls(lines: usize, rows: u32): void {
     if (at < end) store<u32>(line, at);
   }
 }
+
+/** Keep in sync with formats/lines/nul-runs.ts. */
+const MIN_RUN_BYTES: u32 = 32;
+const MAX_PARTIAL_BYTES: u32 = 4096;
+
+@inline
+function mayHaveRun(start: u32, end: u32): bool {
+  let at = start;
+  while (at < end && load<u8>(at) != 0) at += MIN_RUN_BYTES;
+  return at < end;
+}
+
+/** Returns the address of the first run of NUL bytes between a partial line and a record, or 0. */
+export function findNulRun(lines: usize, rows: u32): u32 {
+  if (rows == 0) return 0;
+  const first = load<u32>(lines);
+  const last = load<u32>(lines + (usize(rows - 1) << 3), 4);
+  // One loop over all lines has predictable branches, but would also read those that a prefilter has skipped.
+  if (last - first < rows * 1024 && !mayHaveRun(first, last)) return 0;
+  for (let row: u32 = 0; row < rows; row++) {
+    const start = load<u32>(lines + (usize(row) << 3));
+    const end = load<u32>(lines + (usize(row) << 3), 4);
+    if (!mayHaveRun(start, end)) continue;
+    let cut = start;
+    while (load<u8>(cut) != 0) cut++;
+    let after = cut;
+    while (after < end && load<u8>(after) == 0) after++;
+    if (cut > start && cut - start <= MAX_PARTIAL_BYTES && after - cut >= MIN_RUN_BYTES && after < end) return cut;
+  }
+  return 0;
+}
