@@ -18,6 +18,8 @@ test("every line is a row, empty, or unparsed", () => {
       accumulator.reset();
       accumulator.scan(memoryReader(text), wholeRange(text));
       const expected = splitLines(text)
+        // NUL bytes before a line are not part of it.
+        .map((line) => line.subarray([...line, 1].findIndex((byte) => byte !== 0)))
         .filter((line) => readLine(COMBINED, line) === "unparsed")
         .map((line) => [new TextDecoder("utf-8", { ignoreBOM: true }).decode(line)]);
       const { rows, counters } = finishQuery(plan, accumulator.rows(), accumulator.counters);

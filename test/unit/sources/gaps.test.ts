@@ -8,11 +8,12 @@ import { convertGapRecords, loadRecords, saveRecords } from "../../../src/source
 import { judgeLosses, type RecordedGap } from "../../../src/sources/gaps/judge-losses.js";
 import type { SeenFile } from "../../../src/sources/gaps/seen-file.js";
 import { SourceCensus } from "../../../src/sources/gaps/source-census.js";
+import { temporaryDirectory } from "../../support/directories.js";
 
 const START_MS = Date.UTC(2026, 2, 2);
 let root: string;
 beforeEach(() => {
-  root = fs.temporaryDirectory("gaps");
+  root = temporaryDirectory("gaps");
 });
 afterEach(() => fs.rmSync(root, { recursive: true }));
 
