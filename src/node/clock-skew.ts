@@ -124,7 +124,8 @@ export class ClockSkew {
     });
     if (skewed.length === 0) return [];
     const text = `Clock skew: ${nameList(skewed)}. now() and log timestamps may be wrong; synchronize the clocks.`;
-    return [noteOf("clock-skew", text)];
+    const spreadMs = Math.max(0, ...skewMs.values()) - Math.min(0, ...skewMs.values());
+    return [noteOf("clock-skew", text, [], { spreadMs: String(Math.ceil(spreadMs)) })];
   }
 
   #currentOffsets(): (readonly [NodeId, number])[] {
