@@ -139,14 +139,25 @@ async function runTail({ text, options }: TailMessage): Promise<never> {
 }
 
 async function runWhy({ options }: WhyMessage): Promise<WhyAnswer> {
-  const names = [...COMMON_OPTIONS, "search", "slow", "from", "to", "baseline", "seek"];
+  const names = [...COMMON_OPTIONS, "search", "slow", "from", "to", "baseline", "baselineInput", "seek"];
   const { settings, times } = settingsOf(options, names);
   const { slow, baseline, seek: seeks, from, to, tz } = options;
   if (![undefined, "same-time", "before"].includes(baseline)) throw usage('baseline must be "same-time" or "before"');
   const { whyJson, whyLogs, windowOf } = await import("./why-logs.js");
   const window = windowOf({ from: asText(from), to: asText(to), tz }, "");
   const search = options.search === undefined ? undefined : parseSearch(options.search);
-  const analyzed = await whyLogs(settings, { ...times, search, slow, window, baseline, seeks, searchesEarlier: true });
+  const inputs = [options.baselineInput ?? []].flat();
+  const baselineLogs = inputs.length === 0 ? undefined : { ...settings, inputs };
+  const analyzed = await whyLogs(settings, {
+    ...times,
+    baselineLogs,
+    search,
+    slow,
+    window,
+    baseline,
+    seeks,
+    searchesEarlier: true,
+  });
   return { ...whyJson(analyzed), notes: noteTexts(analyzed.notes) };
 }
 

@@ -1,19 +1,28 @@
 /** Runs `logmr why` for the command, the library and the console. */
 
 import { LOOK_BACK_MS } from "../analysis/causes/compare-window.js";
+import { type HealthyLogs, MAX_HEALTHY_PATTERNS, readHealthyLogs } from "../analysis/failures/healthy-logs.js";
 import type { WhyRequest, WhyResult } from "../analysis/series/why-model.js";
 import { explainWhy, WhyError } from "../analysis/why/explain-why.js";
+import { nameList } from "../base/name-list.js";
 import { HOUR_MS } from "../base/time-units.js";
 import { fieldTestsOf, type Search } from "../engine/front/search.js";
 import { timeZoneNamed } from "../engine/front/time.js";
 import { extentOf } from "../job/extent.js";
-import { excludesByTime, type Note } from "../job/note.js";
+import { excludesByTime, type Note, type NoteCode } from "../job/note.js";
 import { type AnalysisOptions, type Analyzed, analyzeLogs } from "./analyze-logs.js";
 import { CommandError, EXIT } from "./exit-codes.js";
 import type { ClientOptions, Snapshot } from "./query-client.js";
 import { parseTime, zoneNameOf } from "./time-range.js";
 
-export type WhyLogsRequest = Omit<WhyRequest, "condition" | "searchText" | "skipFields"> & AnalysisOptions;
+export type WhyLogsRequest = Omit<WhyRequest, "condition" | "searchText" | "skipFields"> &
+  AnalysisOptions & {
+    /** Healthy logs, which are read whole. Matches that they have about as often are normal, and all others are an incident. */
+    readonly baselineLogs?: ClientOptions | undefined;
+  };
+
+/** The analysis finds the keys that `SELECT *` omits, folds the rows of one failure, and compares records of any format. */
+const HANDLED_NOTES: readonly NoteCode[] = ["sampled-columns", "repeated-header", "lines-split", "mixed-formats"];
 
 /** Larger inputs are read only from a start time, which is found in the last `END_BYTES` of each file. */
 const MAX_UNBOUNDED_BYTES = 1024 ** 3;
@@ -24,14 +33,36 @@ const LARGE_SPAN_MS = 48 * HOUR_MS;
 export async function whyLogs(options: ClientOptions, request: WhyLogsRequest): Promise<Analyzed<WhyResult>> {
   const { window, untilMs, sinceMs = window && window.fromMs - LOOK_BACK_MS } = request;
   const extent = extentOf({ sinceMs, untilMs });
-  const analyzed = await analyzeLogs({ ...options, extent }, { ...request, title: "why" }, whyAnalysis(request));
-  // The analysis also finds the keys that `SELECT *` omits.
-  const notes = analyzed.notes.filter(({ code }) => code !== "sampled-columns");
+  const healthy = request.baselineLogs && (await healthyLogsOf(request.baselineLogs, request));
+  const analyzed = await analyzeLogs(
+    { ...options, extent },
+    { ...request, title: "why" },
+    whyAnalysis(request, healthy),
+  );
+  const notes = analyzed.notes.filter(({ code }) => !HANDLED_NOTES.includes(code));
   // Its later queries have time ranges of their own, which repeat a note as if the user had passed --since.
   const unranged = new Set(notes.flatMap((note) => (excludesByTime(note) ? [] : note.code)));
   const isRepeated = (note: Note): boolean =>
     (request.sinceMs ?? untilMs) === undefined && excludesByTime(note) && unranged.has(note.code);
   return { ...analyzed, notes: notes.filter((note) => !isRepeated(note)) };
+}
+
+async function healthyLogsOf(options: ClientOptions, { search, slow, window }: WhyLogsRequest): Promise<HealthyLogs> {
+  if (slow || window !== undefined) {
+    throw usage(
+      "a baseline input shows which errors are normal, so it cannot be combined with --slow, --duration or --from",
+    );
+  }
+  const { value, status } = await analyzeLogs(options, { search, title: "why" }, (run, { condition }) =>
+    readHealthyLogs(run, condition),
+  );
+  // With a part of the baseline, normal errors would look new.
+  if (status.missing.length > 0) {
+    throw usage(`the baseline input lacks ${nameList(status.missing)}; name only healthy logs that can be read`);
+  }
+  if (value === undefined) throw usage(`the baseline input has over ${MAX_HEALTHY_PATTERNS} patterns; name fewer logs`);
+  if (value.records === 0) throw usage("the baseline input has no records; name the logs of a healthy run");
+  return value;
 }
 
 /** The result as `--output json` and the library show it. */
@@ -45,7 +76,10 @@ export const whyJson = ({
 });
 
 /** @public For `analyzeSnapshot`. Throws a {@link CommandError} if the logs lack what the request needs. */
-export function whyAnalysis(request: WhyLogsRequest): Parameters<typeof analyzeLogs<WhyResult>>[2] {
+export function whyAnalysis(
+  request: WhyLogsRequest,
+  healthy?: HealthyLogs,
+): Parameters<typeof analyzeLogs<WhyResult>>[2] {
   const { search } = request;
   return async (run, { condition, snapshot }) => {
     if (snapshot.bytes > 0 && !snapshot.fields.has("_time")) {
@@ -54,7 +88,7 @@ export function whyAnalysis(request: WhyLogsRequest): Parameters<typeof analyzeL
     const sinceMs = request.sinceMs ?? (await defaultStartMs(snapshot, request));
     try {
       const matches = { condition, searchText: search?.text, skipFields: skippedFields(search) };
-      return await explainWhy(run, { ...request, ...matches, sinceMs });
+      return await explainWhy(run, { ...request, ...matches, sinceMs, healthy });
     } catch (error) {
       throw error instanceof WhyError ? usage(error.message) : error;
     }

@@ -5,7 +5,7 @@ import { logPatterns } from "../client/log-patterns.js";
 import { timesOf } from "../client/time-range.js";
 import { whyLogs, windowOf } from "../client/why-logs.js";
 import { parseSearch } from "../engine/front/search.js";
-import { flag, integer, text } from "../service/parameters.js";
+import { flag, integer, text, texts } from "../service/parameters.js";
 import { optionsOf } from "../service/scope.js";
 import { SEARCH_TEXT, SELECTION } from "./selection.js";
 import { type Shorten, tool } from "./tool.js";
@@ -46,22 +46,26 @@ export const whyTool = tool({
   name: "why",
   summary:
     "Start an investigation here. Lists incidents: rises of errors or of a search's matches, slowness, and silent " +
-    "machines. Each has its onset, the values that its records share, and the messages that first appeared just before.",
+    "machines. Each has its onset, its chain of services from the likely origin, the values that its records share, and the messages that first appeared just before.",
   body: {
     text: SEARCH_TEXT,
     ...SELECTION,
     slow: flag("Look only for slow requests."),
     from: text("Compare the matches from this time on, instead of finding the onset."),
     to: text("Compare only the matches before this time."),
+    baselineInputs: texts("Healthy logs. Their errors are normal, and all others are an incident."),
   },
-  async run({ text, inputs, slow, ...times }, scope) {
+  async run({ text, inputs, slow, baselineInputs, ...times }, scope) {
     const search = text ? parseSearch(text) : undefined;
-    const request = { ...timesOf(times, undefined, ""), search, slow, window: windowOf(times, "") };
+    const baselineLogs = baselineInputs?.length ? await optionsOf(scope, baselineInputs) : undefined;
+    const request = { ...timesOf(times, undefined, ""), search, slow, baselineLogs, window: windowOf(times, "") };
     const { value, ...coverage } = await whyLogs(await optionsOf(scope, inputs), { ...request, searchesEarlier: true });
     const { incidents, timeline } = value;
     const explanations = incidents.length > 0 ? incidents : [value];
     const lengths = explanations.flatMap((one) =>
-      [one.summary, one.findings, one.patterns, one.justBefore].map(({ length }) => length),
+      [one.summary, one.findings, one.patterns, one.justBefore, "chain" in one ? one.chain : []].map(
+        ({ length }) => length,
+      ),
     );
     return {
       ...coverage,
@@ -70,6 +74,7 @@ export const whyTool = tool({
         facts: {
           matches: timeline?.matches.reduce((sum, count) => sum + count, 0) ?? 0,
           incidents: incidents.length,
+          ...(value.unchecked.length > 0 && { unchecked: value.unchecked.join(" ") }),
           omitted: [explanations.length, ...lengths].reduce((sum, length) => sum + Math.max(0, length - shown), 0),
         },
         logData: explanations.slice(0, shown).map((one) => describeExplanation(one, shown, shorten)),
@@ -86,7 +91,14 @@ function describeExplanation(explanation: Incident | WhyResult, count: number, s
     baselineShare: Number(baselineShare.toPrecision(3)),
   });
   return {
-    ...("kind" in explanation && { kind: explanation.kind, search: explanation.search ?? undefined }),
+    ...("kind" in explanation && {
+      kind: explanation.kind,
+      search: explanation.search ?? undefined,
+      evidence: explanation.evidence ?? undefined,
+      chain: explanation.chain
+        .slice(0, count)
+        .map((one) => ({ ...one, service: shorten(one.service), message: shorten(one.message) })),
+    }),
     onset,
     end,
     window,

@@ -1,7 +1,7 @@
 /** Drops the values that stand out only because they accompany another, such as the region in which a failing node runs. */
 
 import type { ResultTable, Value } from "../../job/result.js";
-import { valueSql } from "../series/dimensions.js";
+import { ADDRESS_FIELD, valueSql } from "../series/dimensions.js";
 import { type Proportion, sum } from "../series/statistics.js";
 import { windowSql } from "../series/time-windows.js";
 import type { Selection } from "./count-values.js";
@@ -49,6 +49,8 @@ export function withoutBystanders(
     const addsNothing = others[1] >= MIN_OTHERS && shareOf(within(cause, suspect, true)) - shareOf(others) < MIN_GAP;
     return (
       cause.isMajor &&
+      // An error log names the server that failed, and does not explain it.
+      !(cause.counts.dimension.field === "file" && ADDRESS_FIELD.test(suspect.counts.dimension.field)) &&
       addsNothing &&
       shareOf(covered) >= MIN_COVERAGE &&
       isEnriched(covered, within(suspect, cause, false))

@@ -1,6 +1,7 @@
 /** Decides which values set the matches in a window apart, and orders them. */
 
 import { MINUTE_MS } from "../../base/time-units.js";
+import { ADDRESS_FIELD } from "../series/dimensions.js";
 import { fraction, type Proportion, proportionEvidence, sum } from "../series/statistics.js";
 import type { Baseline } from "../series/why-model.js";
 import type { Counts, ValueCounts } from "./count-values.js";
@@ -22,6 +23,8 @@ const MINOR_WEIGHT = 0.35;
 const PREFERRED_WEIGHT = 1.1;
 /** A value that only failures have usually describes the failure, unless it names a release or an exception. */
 const INFORMATIVE = /version|release|build|commit|revision|image|^exception$/i;
+/** The number of a process or a connection explains little. */
+const PROCESS = /(?:^|[._])(?:pid|tid|thread(?:[._]?id)?|connection|session)$/i;
 const MAX_PER_FIELD = 3;
 const MAX_FINDINGS = 12;
 
@@ -61,9 +64,18 @@ export function rankValues(all: readonly ValueCounts[], comparison: Comparison):
       ({ counts, matches }) =>
         counts.value === value || (counts.dimension !== dimension && next.matches < 1.2 * matches),
     );
-    if (!isRepeated && ofField.length < MAX_PER_FIELD) ranked.push(next);
+    if (!isRepeated && !ranked.some((one) => restates(next, one)) && ofField.length < MAX_PER_FIELD) ranked.push(next);
   }
   return ranked.slice(0, MAX_FINDINGS);
+}
+
+/** Whether a value selects the same records as a better one. The same value in two fields is how two logs name one thing. */
+function restates({ counts }: RankedValue, { counts: better }: RankedValue): boolean {
+  const { field } = counts.dimension;
+  if (field === "node" || INFORMATIVE.test(field) || counts.value === better.value) return false;
+  const outline = ({ matches, others, firstMs, firstMatchMs }: ValueCounts): string =>
+    [matches, firstMatchMs, ...(PROCESS.test(field) ? [] : [others, firstMs])].join();
+  return outline(counts) === outline(better);
 }
 
 export const shareOf = ([count, total]: Proportion): number => fraction(count, total);
@@ -94,7 +106,12 @@ function compare(counts: ValueCounts, comparison: Comparison): RankedValue | und
   const isNew = counts.firstMs > (firstMs + fromMs) / 2 || (isRecent && counts.firstMs > firstMs + RECENT_MS);
   // A field that is itself new has no baseline to test against.
   if (other[1] === 0 ? !isNew || share < 0.5 : !isEnriched(now, other)) return undefined;
+  const { field } = counts.dimension;
+  // Every line of an error log may have the same value, such as the name of the server.
+  const isConstant = other[1] === 0 && sameTime[0] > 0 && sameTime[0] === sameTime[1] && sameTime[0] <= 2 * matches;
+  if (isConstant && !INFORMATIVE.test(field) && !ADDRESS_FIELD.test(field)) return undefined;
   const isSymptom =
+    !ADDRESS_FIELD.test(field) &&
     !INFORMATIVE.test(counts.dimension.field) &&
     sum(counts.others) === 0 &&
     (sum(counts.withField.others) > 0 || other[1] === 0);
@@ -102,8 +119,12 @@ function compare(counts: ValueCounts, comparison: Comparison): RankedValue | und
     matchesBefore[1] >= MIN_OTHERS &&
     shareOf(matchesBefore) > share - MIN_GAP &&
     !comparison.narrowedTo.includes(counts.value);
-  const isMajor = !isSymptom && !isHabitual;
-  const weight = !isMajor ? MINOR_WEIGHT : isNew || counts.dimension.field === "node" ? PREFERRED_WEIGHT : 1;
-  const score = (share - baselineShare) * Math.sqrt(Math.min(1, (2 * withField) / comparison.matches)) * weight;
+  const isMajor =
+    !isSymptom && !isHabitual && !PROCESS.test(field) && !(field === "file" && /err(?:ors?)?$/.test(counts.value));
+  const weight = !isMajor ? MINOR_WEIGHT : (isNew && field !== "file") || field === "node" ? PREFERRED_WEIGHT : 1;
+  // Of a method and a path that select the same records, the path says more.
+  const tieBreak = /method$/i.test(field) ? 0.999 : 1;
+  const score =
+    tieBreak * (share - baselineShare) * Math.sqrt(Math.min(1, (2 * withField) / comparison.matches)) * weight;
   return { counts, share, baselineShare, baseline, matches, isNew, isMajor, score };
 }

@@ -50,12 +50,28 @@ export function percentText(share: number): string {
 
 export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
-export function riseSentence(noun: string, rise: Rise, onsetMs: number, clock: Clock): string {
-  const { isOngoing, untilMs, perMinute, usualPerMinute } = rise;
-  const [from, until] = endsOf(clock, onsetMs, isOngoing ? onsetMs : untilMs);
+/** A rise with fewer matches, or one that was over sooner, has a count instead of a rate. */
+export const MIN_RATED = { matches: 6, ms: MINUTE_MS };
+
+/** `clauses` continue the sentence. */
+export function riseSentence(
+  noun: string,
+  rise: Rise,
+  onsetMs: number,
+  clock: Clock,
+  clauses: readonly string[] = [],
+): string {
+  const { isOngoing, untilMs, matches, perMinute, usualPerMinute } = rise;
+  const isBrief = !isOngoing && untilMs - onsetMs <= MIN_RATED.ms;
+  const precise: Clock = (time, _, withDate) => clock(time, isBrief, withDate);
+  const [from, until] = endsOf(precise, onsetMs, isOngoing ? onsetMs : untilMs);
   const when = `${usualPerMinute === 0 ? "began" : "rose"} at ${from}`;
   const end = isOngoing ? "" : ` and were back to normal by ${until}`;
-  return `${capitalized(noun)} ${when}${end}: ${rateText(perMinute)} per minute, up from ${rateText(usualPerMinute)}.`;
+  const figures =
+    isBrief || matches < MIN_RATED.matches
+      ? `${countText(matches)} in all${usualPerMinute === 0 ? "" : `, up from ${rateText(usualPerMinute)} per minute`}`
+      : `${rateText(perMinute)} per minute, up from ${rateText(usualPerMinute)}`;
+  return `${capitalized(noun)} ${when}${end}: ${[figures, ...clauses].join(", ")}.`;
 }
 
 /** Names the period that was requested, with its dates. */
@@ -108,7 +124,10 @@ const COMMON_FIELD = 0.9;
  * Names the values that most matches have, and their most frequent new pattern. The machine, and values that first appeared
  * before the onset, are named whatever their rank: together they usually identify a deployment.
  */
-export function causeSentence({ leading, patterns, matches, onsetMs }: WindowComparison, clock: Clock): string | null {
+export function causeSentence(
+  { leading, patterns, matches, onsetMs, evidence }: WindowComparison,
+  clock: Clock,
+): string | null {
   const isEarlyChange = ({ firstSeen }: Finding): boolean => firstSeen !== null && Date.parse(firstSeen) < onsetMs;
   const machine = leading.find(({ field }) => field === "node");
   const named = leading.filter((finding, rank) => rank < TOP_NAMED || isEarlyChange(finding) || finding === machine);
@@ -122,7 +141,8 @@ export function causeSentence({ leading, patterns, matches, onsetMs }: WindowCom
     last && `Most have ${phrases.length === 0 ? "" : `${phrases.join(", ")} and `}${last}.`,
     named.some((one) => one.matches < COMMON_FIELD * one.share * matches) &&
       "Percentages count only the records that have the field.",
-    fresh && `The message "${fresh.pattern}" is new.`,
+    // With an origin, the headline quotes its message.
+    evidence === null && fresh && `The message "${fresh.pattern}" is new.`,
   ];
   return sentences.filter(Boolean).join(" ") || null;
 }

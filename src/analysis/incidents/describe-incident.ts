@@ -1,18 +1,22 @@
 /** Turns what was detected and compared into the plain JSON of an incident, with its sentences. */
 
 import type { WindowComparison } from "../causes/compare-window.js";
+import type { JustBefore } from "../causes/just-before.js";
+import { doubtSentence, storyClauses } from "../causes/story-text.js";
 import { type Clock, causeSentence, riseSentence, silenceSentence } from "../causes/summary.js";
 import { type FieldValue, PATTERN } from "../series/dimensions.js";
 import type { Histogram } from "../series/find-onset.js";
 import { sum } from "../series/statistics.js";
 import { indexAt, isoOf, type Timeline } from "../series/timeline.js";
-import type { Explanation, FirstRecord, Incident, Series, TimeWindow } from "../series/why-model.js";
+import type { Explanation, Incident, Series, TimeWindow } from "../series/why-model.js";
 import { comparedWindow } from "./detect-incidents.js";
 import type { Outage } from "./outages.js";
 import type { Surge } from "./surges.js";
 import type { Timing } from "./timing.js";
 
 const MAX_BUCKETS = 60;
+const MIN_CONVINCING = 5;
+const FEW_ERRORS = "So few errors are weak evidence of an incident, but they are the first in these logs.";
 
 /** How the matches and the slow requests are named and searched for. */
 export interface MatchWords {
@@ -25,6 +29,7 @@ export interface MatchWords {
 
 interface Context extends MatchWords {
   readonly timeline: Timeline;
+  readonly hasHealthyLogs: boolean;
   readonly clock: Clock;
   /** Formats the times of a headline. */
   readonly headlineClock: Clock;
@@ -38,7 +43,7 @@ export const slowNoun = (timing: Timing | undefined, thresholdMs: number): strin
 /** Returns text such as `errors with tenant acme`. */
 export function withScope(noun: string, values: readonly FieldValue[]): string {
   const names = values.map(
-    ({ dimension, value }) => `${dimension.field} ${dimension === PATTERN ? `"${value}"` : value}`,
+    ({ dimension, value }) => `${dimension.field} ${dimension.field === PATTERN.field ? `"${value}"` : value}`,
   );
   return names.length === 0 ? noun : `${noun} with ${names.join(" or ")}`;
 }
@@ -51,17 +56,26 @@ export function surgeIncident(
 ): Incident {
   const onsetMs = comparison?.onsetMs ?? surge.onsetMs;
   const noun = thresholdMs === undefined ? words.noun : slowNoun(timing, thresholdMs);
-  const headline = riseSentence(withScope(noun, values), rise, onsetMs, headlineClock);
+  const kind = thresholdMs === undefined ? "errors" : "slow";
+  const { chain = [], evidence = null, change = null } = comparison ?? {};
+  const story = { chain, evidence, change };
+  const clauses = storyClauses(story, kind, onsetMs);
+  // The story quotes a message, which makes a list of patterns redundant.
+  const named = values.filter(({ dimension }) => evidence === null || dimension.field !== PATTERN.field);
+  const headline = riseSentence(withScope(noun, named), rise, onsetMs, headlineClock, clauses);
+  const explanation = comparison && explanationOf(headline, comparison, comparedWindow(rise), clock);
+  const isFew = rise.matches < MIN_CONVINCING && !words.hasHealthyLogs;
+  const doubts = [doubtSentence(story, kind), isFew ? FEW_ERRORS : undefined].flatMap((sentence) => sentence ?? []);
   const search = thresholdMs === undefined ? words.search : (timing?.search(thresholdMs) ?? null);
   const [own = [], others = []] = [values, excluded].map((list) => list.map((one) => one.dimension.search(one.value)));
   const terms = [search, own.length > 1 ? `(${own.join(" OR ")})` : own[0], ...others.map((term) => `-(${term})`)];
   return {
-    kind: thresholdMs === undefined ? "errors" : "slow",
+    kind,
     onset: isoOf(onsetMs),
     end: rise.isOngoing ? null : isoOf(rise.untilMs),
-    ...(comparison
-      ? explanationOf(headline, comparison, comparedWindow(rise), clock)
-      : { ...UNEXPLAINED, summary: [headline] }),
+    ...(explanation ?? UNEXPLAINED),
+    summary: [...(explanation?.summary ?? [headline]), ...doubts],
+    ...story,
     condition,
     perMinute: rise.perMinute,
     usualPerMinute: rise.usualPerMinute,
@@ -73,7 +87,7 @@ export function surgeIncident(
 
 export function silenceIncident(
   outage: Outage,
-  justBefore: readonly FirstRecord[],
+  { justBefore, change }: JustBefore,
   { headlineClock }: Context,
 ): Incident {
   const { field, value, share, search, condition } = outage;
@@ -85,6 +99,9 @@ export function silenceIncident(
     end,
     ...UNEXPLAINED,
     justBefore,
+    chain: [],
+    evidence: null,
+    change,
     condition,
     summary: [silenceSentence({ field, value, since: onset, usualShare: share }, end, headlineClock)],
     findings: [{ field, value, ...shares, firstSeen: null, firstMatch: null, search }],
@@ -105,7 +122,10 @@ export function explanationOf(
   const { matches, findings, patterns, notDifferent, justBefore } = comparison;
   const cause = causeSentence(comparison, clock);
   return {
-    summary: matches === 0 ? [headline] : [headline, cause ?? "No field value sets most of them apart."],
+    summary:
+      matches === 0 || (cause === null && comparison.evidence !== null)
+        ? [headline]
+        : [headline, cause ?? "No field value sets most of them apart."],
     window: { from: isoOf(window.fromMs), until: isoOf(window.untilMs), matches },
     cause,
     findings,

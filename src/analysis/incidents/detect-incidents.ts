@@ -8,10 +8,13 @@
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../base/time-units.js";
 import { visibleTerm } from "../../engine/front/search.js";
 import { type SilentOrigin, silenceCheck } from "../anomaly/silence.js";
+import { type ErrorKind, errorKindsOf } from "../failures/error-kinds.js";
+import type { HealthyLogs } from "../failures/healthy-logs.js";
+import { Services } from "../failures/services.js";
 import { runNamed } from "../run-named.js";
 import type { RunQuery } from "../run-query.js";
 import { type Dimension, type FieldValue, machineOf, valueSql } from "../series/dimensions.js";
-import { findRises, mostRelevant } from "../series/find-onset.js";
+import { findRises, isUsualIn, mostRelevant } from "../series/find-onset.js";
 import {
   type Candidates,
   type Logs,
@@ -37,8 +40,10 @@ import {
 import type { TimeWindow } from "../series/why-model.js";
 import { errorGroups } from "./error-signals.js";
 import { activitySql, findGaps, type Gap, recursDaily } from "./gaps.js";
+import { rareErrorCheck } from "./rare-errors.js";
 import { groupSignals, type Signal, type SignalGroup } from "./signals.js";
-import { findSlowRises } from "./slow-rises.js";
+import { findSlowRises, requestsAbove } from "./slow-rises.js";
+import { withSlowedSpans } from "./slowed-spans.js";
 import { slowedValues } from "./slowed-values.js";
 import { anyValueSql, surgesOf } from "./surges.js";
 import { type ValueSeries, valueSeriesOf, valueSeriesSql } from "./value-series.js";
@@ -65,10 +70,13 @@ export interface DetectOptions {
   readonly minSlowMs: number;
   /** When to spend two scans on single values and on machines that resumed. `after-rise` needs a rise of a total. */
   readonly examinesValues: "always" | "after-rise" | "never";
+  /** If given, the timeline has only the errors that these logs lack, and all of them are an incident. */
+  readonly healthy?: HealthyLogs | undefined;
 }
 
 export interface Detection {
   readonly errors: readonly SignalGroup[];
+  readonly kinds: readonly ErrorKind[];
   readonly slow: readonly SignalGroup[];
   readonly silent: readonly SilentOrigin[];
   readonly gaps: readonly (Gap & { readonly records: readonly number[] })[];
@@ -89,17 +97,9 @@ export async function detectIncidents(
   logs: Logs,
   measures: Measures,
   timeline: Timeline,
-  { minSlowMs, examinesValues }: DetectOptions,
+  { minSlowMs, examinesValues, healthy }: DetectOptions,
 ): Promise<Detection> {
-  const { matches, firstMatchMs } = timeline;
-  const errorRises = listed(
-    findRises(timeline).map((rise) => ({ rise, matches, firstMatchMs, isStrong: true })),
-    timeline,
-  );
-  const slowRises = listed(
-    findSlowRises(timeline, timeline.durations, minSlowMs).map((one) => ({ ...one, isStrong: true })),
-    timeline,
-  );
+  const [errorRises, slowRises] = risesOfTotals(timeline, minSlowMs);
   const totals = [...errorRises, ...slowRises];
   const recent = recentGrid(timeline, totals);
   const { values, gaps, samples } =
@@ -124,9 +124,13 @@ export async function detectIncidents(
     machineOf: machineOf(logs.files)?.nameOf,
   };
   const silence = silenceCheck(timeline.origins, scope);
+  const services = new Services(logs.files, measures.serviceField);
+  const kinds = errorKindsOf(timeline, services);
+  const rare = rareErrorCheck({ measures, timeline, kinds, services, healthy }, groups);
   const past = await runNamed(logs.run, {
     values: aggregates.length === 0 ? undefined : bucketQuery(timeline.stepMs, aggregates, where),
     silence: silence?.sql,
+    rare: rare.queries,
   });
   const rows = rowsByBucket(past.values?.table.rows ?? [], timeline);
   const histories = new Map(narrow.map(({ group }, index) => [group, countsOf(rows, 1 + index)]));
@@ -139,14 +143,28 @@ export async function detectIncidents(
     ),
   );
   return {
-    errors: groups.filter((group) => isUnusual(group, histories.get(group), timeline)),
-    slow: groupSignals([...slowRises, ...slowSignals], timeline),
+    errors: rare.groupsWith(past.rare).filter((group) => isUnusual(group, histories.get(group), timeline)),
+    kinds,
+    slow: await withSlowedSpans(
+      groupSignals([...slowRises, ...slowSignals], timeline),
+      logs,
+      { measures, timeline },
+      services,
+    ),
     silent: (past.silence && silence?.silentIn(past.silence.table)) ?? [],
     gaps: gaps
       .map((gap, index) => ({ ...gap, records: countsOf(rows, 1 + narrow.length + slowed.length + index) }))
       .filter((gap) => !recursDaily(gap, gap.records, timeline)),
     samples,
   };
+}
+
+/** Returns the rises of all matches, and those of all slow requests. */
+function risesOfTotals(timeline: Timeline, minSlowMs: number): readonly [readonly Signal[], readonly Signal[]] {
+  const { matches, firstMatchMs, durations } = timeline;
+  const errors = findRises(timeline).map((rise) => ({ rise, matches, firstMatchMs, isStrong: true }));
+  const slow = findSlowRises(timeline, durations, minSlowMs).map((one) => ({ ...one, isStrong: true }));
+  return [listed(errors, timeline), listed(slow, timeline)];
 }
 
 /** Takes the rises of a total, oldest first. */
@@ -232,6 +250,10 @@ function slowSignalsOf(
   const minScore = MIN_VALUE_EVIDENCE + Math.log(timeline.length);
   return rises
     .filter(({ rise }) => indexAt(recent, rise.untilMs) > 0)
+    .filter(
+      ({ rise, matches, thresholdMs }) =>
+        !isUsualIn({ ...timeline, matches: requestsAbove(timeline.durations, thresholdMs) }, rise, matches),
+    )
     .map((one) => ({ ...one, value, isStrong: one.rise.score >= minScore }));
 }
 

@@ -1,7 +1,7 @@
 /** Finds the rises among the matches of single values, which the total can hide, and groups them with its rises. */
 
 import { MINUTE_MS } from "../../base/time-units.js";
-import { excessMatches, findRises, type Rise } from "../series/find-onset.js";
+import { excessMatches, findRises, isUsualIn, type Rise } from "../series/find-onset.js";
 import { fraction, type Proportion, proportionEvidence, sum } from "../series/statistics.js";
 import { countIn } from "../series/time-windows.js";
 import { type Grid, indexAt, type Timeline } from "../series/timeline.js";
@@ -40,7 +40,31 @@ export function errorGroups(
       : [],
   );
   const later = onsetsMs.flatMap(signalsFrom).filter(({ isStrong }) => isStrong);
-  return groupSignals([...first, ...later], timeline).filter((group) => !group.every((one) => isMinor(one, timeline)));
+  const groups = groupSignals([...first, ...later], timeline).filter(
+    (group) => !group.every((one) => isMinor(one, timeline)),
+  );
+  const startsMs = groups.map(([{ rise }]) => rise.fromMs).sort((left, right) => left - right);
+  const ended = (signal: Signal): Signal => startsMs.reduce((own, ms) => endedBefore(own, ms, timeline), signal);
+  return groups.map(([clearest, ...others]) => [ended(clearest), ...others.map(ended)]);
+}
+
+/** A common value rises again with the next incident. Its own rise has ended if its matches paused before that onset. */
+function endedBefore(signal: Signal, onsetMs: number, grid: Grid): Signal {
+  const { rise, matches } = signal;
+  if (onsetMs <= rise.fromMs || onsetMs >= rise.untilMs) return signal;
+  const own = matches.slice(indexAt(grid, rise.fromMs), indexAt(grid, onsetMs));
+  const usual = (rise.usualPerMinute * grid.stepMs) / MINUTE_MS;
+  const length = own.findLastIndex((count) => count > MIN_GROWTH * usual) + 1;
+  const [count, pause] = [sum(own.slice(0, length)), own.length - length];
+  if (pause < 2 || fraction(count, length) * pause < MIN_MATCHES) return signal;
+  const lengthMs = length * grid.stepMs;
+  // Half the evidence, so that a value that only this incident has describes it.
+  const figures = {
+    matches: count,
+    perMinute: (count * MINUTE_MS) / lengthMs,
+    score: (rise.score * count) / rise.matches / 2,
+  };
+  return { ...signal, rise: { ...rise, ...figures, untilMs: rise.fromMs + lengthMs, isOngoing: false } };
 }
 
 interface Scan {
@@ -57,6 +81,8 @@ function valueSignals(series: ValueSeries, { timeline, recent, startMs, minScore
   const rises = findRises({ startMs, stepMs: recent.stepMs, matches, traffic, gaps: timeline.gaps });
   const padded = (values: readonly number[], padding: number): number[] =>
     new Array<number>(timeline.length - recent.length).fill(padding).concat(values);
+  // A burst of a new message is not usual, even if others are.
+  const isMessage = ["pattern", "exception"].includes(series.dimension.field);
   return rises
     .filter((rise) => failsMoreOften(series, recent, { fromMs: startMs, untilMs: rise.fromMs }, rise))
     .map((rise) => ({
@@ -65,7 +91,8 @@ function valueSignals(series: ValueSeries, { timeline, recent, startMs, minScore
       matches: padded(series.matches, 0),
       firstMatchMs: padded(series.firstMatchMs, Number.POSITIVE_INFINITY),
       isStrong: rise.score >= minScore && rise.perMinute >= MIN_GROWTH * rise.usualPerMinute,
-    }));
+    }))
+    .filter((signal) => isMessage || !isUsualIn(timeline, signal.rise, signal.matches));
 }
 
 /** False if the matches only follow the value's own traffic, as those of a new pod or a busy client do. */

@@ -28,6 +28,7 @@ import {
 } from "./detect-incidents.js";
 import { withoutGaps } from "./missing-lines.js";
 import { type Outage, outagesOf } from "./outages.js";
+import { outbreakOf } from "./outbreaks.js";
 import type { SignalGroup } from "./signals.js";
 import { anyValueSql, type Surge, surgesOf } from "./surges.js";
 
@@ -73,7 +74,7 @@ export async function findIncidents(
   const moments = outages.map(({ fromMs, node }) => ({ timeMs: fromMs, baselineMs: baselineOf(fromMs), node }));
   const explain = async (kinds: readonly (readonly SignalGroup[])[]) => {
     const surges = kinds.flatMap((groups) => byUrgency(surgesOf(groups, timeline)).slice(0, MAX_SURGES));
-    const targets = surges.map((surge) => {
+    const targets = surges.map((surge): Target => {
       const window = comparedWindow(surge.rise);
       const [baselineMs, matches] = [baselineOf(window.fromMs), countIn(surge.matches, timeline, window)];
       return {
@@ -86,6 +87,9 @@ export async function findIncidents(
         baseline: options.baseline,
         candidates: sampleOf(surge, detection),
         narrowedTo: surge.values.map(({ value }) => value),
+        outbreak:
+          surge.thresholdMs === undefined ? outbreakOf(surge, surges, measures, timeline, detection.kinds) : "slow",
+        healthy: options.healthy,
       };
     });
     const compared = await (options.compare?.(targets, moments) ?? compareWindows(logs, targets, moments));
@@ -100,17 +104,27 @@ export async function findIncidents(
   const merged = withoutRepeats(first.explained);
   const { explained, justBefore } = merged.flat().length < first.explained.length ? await explain(merged) : first;
   const clock = clockOf(timeline.lastMs, options.timeZone);
-  const context = { ...options, timeline, clock, headlineClock: options.showsDates ? withDates(clock) : clock };
+  const context = {
+    ...options,
+    timeline,
+    clock,
+    hasHealthyLogs: options.healthy !== undefined,
+    headlineClock: options.showsDates ? withDates(clock) : clock,
+  };
   const silences = outages.map((outage, index) => ({
     outage,
-    incident: silenceIncident(outage, justBefore[index] ?? [], context),
+    incident: silenceIncident(outage, justBefore[index] ?? { justBefore: [], change: null }, context),
   }));
   const surges = explained.map(({ surge, comparison }) => {
-    const incident = surgeIncident(surge, conditionOf(surge, measures), comparison, context);
     const related = silences.filter(
       ({ outage }) => outage.isMachine && Math.abs(outage.fromMs - surge.onsetMs) <= RELATED_MS,
     );
-    const findings = [...related.flatMap((one) => one.incident.findings), ...incident.findings];
+    // The first service to report a machine that has died is not the origin.
+    const isOutage = related.some(({ outage }) => outage.fromMs <= surge.onsetMs + MINUTE_MS);
+    const told = comparison && isOutage ? { ...comparison, evidence: null } : comparison;
+    const incident = surgeIncident(surge, conditionOf(surge, measures), told, context);
+    const at = incident.evidence === null ? 0 : 1;
+    const findings = incident.findings.toSpliced(at, 0, ...related.flatMap((one) => one.incident.findings));
     return { surge, incident: { ...incident, findings } };
   });
   return [...surges, ...silences].sort((left, right) => rankOf(left) - rankOf(right));

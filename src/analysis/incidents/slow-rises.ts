@@ -11,6 +11,9 @@ const SLOW_QUANTILE = 0.95;
 /** The first of this many parts of a timeline shows which thresholds are worth trying. */
 const BASELINE_PARTS = 10;
 
+/** A time without requests is not a time of fast ones, so this many requests must precede a rise. */
+const MIN_EARLIER_REQUESTS = 20;
+
 export interface SlowRequests {
   readonly thresholdMs: number;
   /** The requests that took at least that long, by bucket. */
@@ -25,6 +28,14 @@ function thresholdsOf(buckets: readonly SizeClasses[]): readonly (SlowRequests &
     matches = matches.map((count, index) => count + (buckets[index]?.[size] ?? 0));
     return { size, thresholdMs: Number((2 ** (size / CLASSES_PER_DOUBLING)).toPrecision(3)), matches };
   });
+}
+
+/** Takes a threshold of {@link findSlowRises}. Returns the requests in each bucket that took at least that long. */
+export function requestsAbove(buckets: readonly SizeClasses[], thresholdMs: number): readonly number[] {
+  const minSize = Math.round(CLASSES_PER_DOUBLING * Math.log2(thresholdMs));
+  return buckets.map((classes) =>
+    sum(Object.keys(classes).map((size) => (Number(size) >= minSize && classes[size]) || 0)),
+  );
 }
 
 /** Returns the slowest 5% or so of the requests, or undefined if there are no requests. */
@@ -43,20 +54,24 @@ export function findSlowRises(
   const thresholds = thresholdsOf(buckets);
   const all = thresholds.at(-1)?.matches ?? [];
   const requests = rangeSums(all);
-  const baseline = Math.ceil(all.length / BASELINE_PARTS);
+  const first = Math.max(0, all.findIndex(Boolean));
+  const baseline = first + Math.ceil((all.length - first) / BASELINE_PARTS);
   const found = thresholds.flatMap(({ size, thresholdMs, matches }) => {
     // If most requests have always been above a threshold, their share cannot grow much.
     const isUsual = 3 * sum(matches.slice(0, baseline)) > 2 * requests(0, baseline);
     if (thresholdMs < minMs || isUsual) return [];
     const traffic = all.map((count, index) => count - (matches[index] ?? 0));
     const halfAsSlow = rangeSums(thresholds.findLast((one) => one.size >= size - CLASSES_PER_DOUBLING)?.matches ?? []);
-    return findRises({ ...grid, matches, traffic }).flatMap((rise) => {
-      const [from, until] = [indexAt(grid, rise.fromMs), indexAt(grid, rise.untilMs)];
-      // Under daily load, a slight shift can multiply a tail. So some quantile must have doubled.
-      const hasDoubled =
-        fraction(rise.matches, requests(from, until)) > fraction(halfAsSlow(0, from), requests(0, from));
-      return hasDoubled ? { thresholdMs, matches, rise } : [];
-    });
+    const startMs = grid.startMs + first * grid.stepMs;
+    return findRises({ ...grid, startMs, matches: matches.slice(first), traffic: traffic.slice(first) }).flatMap(
+      (rise) => {
+        const [from, until] = [indexAt(grid, rise.fromMs), indexAt(grid, rise.untilMs)];
+        // Under daily load, a slight shift can multiply a tail. So some quantile must have doubled.
+        const hasDoubled =
+          fraction(rise.matches, requests(from, until)) > fraction(halfAsSlow(0, from), requests(0, from));
+        return hasDoubled && requests(0, from) >= MIN_EARLIER_REQUESTS ? { thresholdMs, matches, rise } : [];
+      },
+    );
   });
   const clearest: typeof found = [];
   for (const next of found.sort((left, right) => right.rise.score - left.rise.score)) {

@@ -4,7 +4,7 @@ import { sqlName, sqlString } from "../../base/sql-text.js";
 import { EMBEDDED_PREFIX } from "../../engine/front/formats.js";
 import { embeddedSearchName, fieldTerm, literalRegex, visibleTerm } from "../../engine/front/search.js";
 import type { ResultColumn } from "../../job/result.js";
-import { dimensionsOf, isDimension } from "./fields.js";
+import { dimensionsOf, isDimension, isRequestId } from "./fields.js";
 
 export interface LogFile {
   readonly node: string | null;
@@ -35,9 +35,20 @@ export const valueSql = ({ dimension, value }: FieldValue): string => `${dimensi
 const SUFFIXES =
   /(?:[-_.]\d{4}-?\d\d-?\d\d.*|(?:\.\d+)?\.(?:log|jsonl?|ndjson|txt|out)\b.*|(?:\.\d+)?(?:\.(?:gz|zst|xz|bz2))?)$/;
 /** Up to this many files are listed in SQL, which is much faster than a regular expression for each record. */
-const MAX_LISTED_FILES = 64;
+const MAX_LISTED_FILES = 128;
 /** Files with these names hold kinds of logs rather than machines. */
-const KINDS_OF_LOG = ["access", "app", "application", "auth", "debug", "error", "kern", "messages", "server", "syslog"];
+export const KINDS_OF_LOG = [
+  "access",
+  "app",
+  "application",
+  "auth",
+  "debug",
+  "error",
+  "kern",
+  "messages",
+  "server",
+  "syslog",
+];
 
 export const PATTERN: Dimension = {
   field: "pattern",
@@ -69,7 +80,7 @@ const EXCEPTION: Dimension = {
   search: visibleTerm,
 };
 
-const stemOf = (path: string): string => path.replace(/^.*[/:]/, "").replace(SUFFIXES, "");
+export const stemOf = (path: string): string => path.replace(/^.*[/:]/, "").replace(SUFFIXES, "");
 
 function fileDimension(files: readonly LogFile[]): Dimension {
   const paths = [...new Set(files.map(({ path }) => path))];
@@ -118,17 +129,33 @@ export function machineOf(files: readonly LogFile[]): Machine | undefined {
     : { ...fileDimension(files), field: "node", isFile: true, nameOf: stemOf };
 }
 
+/** The server that was called. Of a URL, only the host and port are compared. */
+export const ADDRESS_FIELD = /(?:^|[._])(?:upstream|backend|target|peer)(?:[._]?(?:ur[li]|addr(?:ess)?))?$/i;
+
 /** Bounds the width of the sample. */
 const MAX_COLUMNS = 200;
 
 export function columnDimensions(columns: readonly ResultColumn[], files: readonly LogFile[]): readonly Dimension[] {
   const machine = machineOf(files);
-  const names = dimensionsOf(columns).slice(0, MAX_COLUMNS);
+  const names = dimensionsOf(columns)
+    .filter((name) => !isRequestId(name))
+    .slice(0, MAX_COLUMNS);
   const own = names.flatMap((name): readonly Dimension[] => {
     const isText = columns.some((column) => column.name === name && column.type === "string");
     const sql = isText ? sqlName(name) : `CAST(${sqlName(name)} AS VARCHAR)`;
     const plain = { field: name, sql, search: (value: string) => fieldTerm(name, value) };
     if (name === "url" && names.includes("path")) return [];
+    if (ADDRESS_FIELD.test(name)) {
+      const search = (host: string): string =>
+        `${fieldTerm(name, "x").slice(0, -1)}/(^|:\\/\\/)${literalRegex(host)}(\\/|$)/`;
+      return [
+        {
+          field: name,
+          sql: `CASE WHEN contains(${sql}, '://') THEN split_part(${sql}, '/', 3) ELSE ${sql} END`,
+          search,
+        },
+      ];
+    }
     if (/(?:^|[._])(?:path|url|uri)$/i.test(name)) {
       const search = (route: string): string =>
         `${fieldTerm(name, "x").slice(0, -1)}/${literalRegex(route).replaceAll(":id", "[^\\/]+")}/`;
@@ -158,6 +185,8 @@ const PAIRS = [
 ];
 /** A name with a digit, such as `db-3`, or an IPv4 address. Patterns mask these. */
 const VARIABLE_WORD = /\b(?:[A-Za-z][\w.-]*\d[\w-]*|\d+\.\d+\.\d+\.\d+)\b/g;
+/** The ID of a request or an object. The hash of a commit is shorter or longer. */
+const RANDOM_ID = /\b[\da-f]{12,32}\b/;
 
 /**
  * Returns the keys and variable words of a record that are not columns, such as a key that only errors have. Patterns find the
@@ -170,7 +199,7 @@ export function textValuesOf(
   embedded: ReadonlyMap<string, string>,
 ): readonly FieldValue[] {
   const isCandidate = (key: string, value: string): boolean =>
-    !columns.has(key) && isDimension(key, !Number.isNaN(Number(value)));
+    !columns.has(key) && !isRequestId(key) && isDimension(key, !Number.isNaN(Number(value)));
   const fields = [...embedded].flatMap(([key, value]): FieldValue[] => {
     if (!isCandidate(key, value) || !/^[\w.@-]+$/.test(key)) return [];
     const search = (text: string): string => fieldTerm(embeddedSearchName(key), text);
@@ -186,9 +215,11 @@ export function textValuesOf(
     }),
   );
   const words = new Set(message === raw && columns.has("url") ? [] : message.split("\n", 1)[0]?.match(VARIABLE_WORD));
-  const wordValues = [...words].map((word): FieldValue => {
-    const sql = `CASE WHEN _message ~ ${sqlString(`\\b${literalRegex(word)}\\b`)} THEN ${sqlString(word)} ELSE '' END`;
-    return { dimension: { field: "text", sql, search: visibleTerm }, value: word };
-  });
+  const wordValues = [...words]
+    .filter((word) => !RANDOM_ID.test(word))
+    .map((word): FieldValue => {
+      const sql = `CASE WHEN _message ~ ${sqlString(`\\b${literalRegex(word)}\\b`)} THEN ${sqlString(word)} ELSE '' END`;
+      return { dimension: { field: "text", sql, search: visibleTerm }, value: word };
+    });
   return [...fields, ...pairs, ...wordValues];
 }

@@ -9,7 +9,7 @@
  */
 
 import { type GapTimes, mayFeignRise } from "../../job/gaps.js";
-import { binomialEvidence, dispersionOf, fraction, RangeSums, sum } from "./statistics.js";
+import { baselineDispersion, binomialEvidence, dispersionOf, fraction, RangeSums, sum } from "./statistics.js";
 
 export interface Histogram {
   /** The start of the first bucket, in milliseconds since 1970 UTC. */
@@ -77,7 +77,7 @@ export function findEpisodes(histogram: Histogram): readonly Episode[] {
 }
 
 function episodesOutside(masked: readonly Period[], histogram: Histogram): readonly Episode[] {
-  const dispersion = dispersionOf(histogram.matches);
+  const dispersion = { baseline: baselineDispersion(histogram.matches), whole: dispersionOf(histogram.matches) };
   const episodes: Episode[] = [];
   while (episodes.length < MAX_EPISODES) {
     const episode = new Scan(histogram, [...masked, ...episodes], dispersion).strongest();
@@ -98,16 +98,19 @@ interface Rates {
   readonly high: number;
 }
 
+/** The baseline's dispersion decides whether there is an episode. Its edges must also allow for its own bursts. */
+type Dispersion = Readonly<Record<"baseline" | "whole", number>>;
+
 class Scan {
   readonly #length: number;
-  readonly #dispersion: number;
+  readonly #dispersion: Dispersion;
   readonly #hasTraffic: boolean;
   /** Sums over the buckets that are not masked. */
   readonly #buckets: RangeSums;
   readonly #matches: RangeSums;
   readonly #traffic: RangeSums;
 
-  constructor({ matches, traffic = [] }: Histogram, masked: readonly Period[], dispersion: number) {
+  constructor({ matches, traffic = [] }: Histogram, masked: readonly Period[], dispersion: Dispersion) {
     const open = matches.map(() => 1);
     for (const { from, until } of masked) open.fill(0, from, until);
     this.#length = matches.length;
@@ -150,7 +153,7 @@ class Scan {
     const byTraffic = this.#hasTraffic ? this.#traffic.of(from, until) / (this.#traffic.of(start, from) + 1) : 0;
     const kind = this.#hasTraffic ? "withTraffic" : until - from <= MAX_SHORT_BUCKETS ? "short" : "long";
     const odds = Math.max(byTime, byTraffic) * TOLERANCE[kind];
-    return binomialEvidence(matches, this.#matches.of(start, until), odds / (1 + odds)) / this.#dispersion;
+    return binomialEvidence(matches, this.#matches.of(start, until), odds / (1 + odds)) / this.#dispersion.baseline;
   }
 
   #exposure(from: number, until: number): number {
@@ -167,7 +170,7 @@ class Scan {
   /** The Poisson evidence that some buckets have the high rate rather than the low one. */
   #gain(from: number, until: number, { low, high }: Rates): number {
     const gain = this.#matches.of(from, until) * Math.log(high / low) - (high - low) * this.#exposure(from, until);
-    return gain / this.#dispersion;
+    return gain / this.#dispersion.whole;
   }
 
   /** Moves the edges of a period from the scan's coarse grid to their most likely buckets. */

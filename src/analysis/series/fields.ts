@@ -37,6 +37,24 @@ export const dimensionsOf = (columns: readonly ResultColumn[]): readonly string[
     .filter(({ name, type }) => type !== "timestamp" && isDimension(name, type !== "string"))
     .map(({ name }) => name);
 
+const IDS = {
+  trace: /\btrace ?id$|^trace$/,
+  request: /\b(?:request|req|correlation) ?id$|^rid$/,
+  span: /(?<!parent )\bspan ?id$/,
+  parent: /\bparent(?: ?span)? ?id$|^parent(?: span)?$/,
+};
+export type IdKind = keyof typeof IDS;
+
+export const idFieldsOf = (columns: readonly ResultColumn[], kind: IdKind): readonly string[] =>
+  columns.map(({ name }) => name).filter((name) => IDS[kind].test(wordsOf(name)));
+
+/** Whether a field identifies one request. A request with many records is not a cause. */
+export const isRequestId = (name: string): boolean => Object.values(IDS).some((id) => id.test(wordsOf(name)));
+
+/** Returns the field that names the service of a record, if there is one. */
+export const serviceFieldOf = (names: Iterable<string>): string | undefined =>
+  [...names].find((name) => /\bservice name$|^(?:service|svc|app|app ?name|application)$/.test(wordsOf(name)));
+
 export interface Duration {
   readonly name: string;
   /** Whether its values are text such as `9ms`, which is read as seconds. */

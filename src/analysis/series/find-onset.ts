@@ -1,6 +1,7 @@
 /** Decides whether a count rose, and when. This is a pure function that also runs in a browser. */
 
 import { DAY_MS, MINUTE_MS } from "../../base/time-units.js";
+import { burstsOf, isOrdinary } from "./bursts.js";
 import { type Episode, findEpisodes, type Histogram } from "./episodes.js";
 import { rangeSums } from "./statistics.js";
 import type { TimeWindow } from "./why-model.js";
@@ -54,9 +55,12 @@ export function findRises(histogram: Histogram): readonly Rise[] {
     score: first.score + last.score,
   });
   const episodes = joinFlapping(joinAdjacent(findEpisodes(histogram), join), join);
+  const bursts = episodes.length === 0 ? [] : burstsOf(histogram);
   const unusual = episodes.filter(
     (episode) =>
-      comparableTo(episode, episodes).length <= USUAL_EPISODES && !recursDaily(episode, histogram, matchesIn),
+      comparableTo(episode, episodes).length <= USUAL_EPISODES &&
+      !recursDaily(episode, histogram, matchesIn) &&
+      !isOrdinary(matches, episode, bursts),
   );
   return unusual.map(({ from, isOngoing, usual, score, ...episode }) => {
     const until = isOngoing ? matches.length : episode.until;
@@ -71,6 +75,21 @@ export function findRises(histogram: Histogram): readonly Rise[] {
       usualPerMinute: (usual * MINUTE_MS) / stepMs,
     };
   });
+}
+
+/**
+ * Whether the rise of some of the matches is usual for the `total`, which has the same buckets. A new version or pod has
+ * no past of its own, so its first burst or nightly job looks like a rise.
+ */
+export function isUsualIn(total: Histogram, rise: Rise, matches: readonly number[]): boolean {
+  const { startMs, stepMs } = total;
+  const from = (rise.fromMs - startMs) / stepMs;
+  const until = Math.min((rise.untilMs - startMs) / stepMs, matches.findLastIndex(Boolean) + 1);
+  const episode = { ...rise, from, until, usual: (rise.usualPerMinute * stepMs) / MINUTE_MS };
+  if (isOrdinary(matches, episode, burstsOf(total))) return true;
+  const totalIn = rangeSums(total.matches);
+  const whole = { ...episode, matches: totalIn(from, until), usual: totalIn(0, from) / from };
+  return 2 * rise.matches > whole.matches && recursDaily(whole, total, totalIn);
 }
 
 type Join = (first: Episode, last: Episode) => Episode;

@@ -1,3 +1,4 @@
+import type { ResultTable } from "../../job/result.js";
 import { type LogSpan, whereClause } from "./buckets.js";
 
 export interface SilenceScope extends LogSpan {
@@ -10,7 +11,7 @@ export interface SilenceScope extends LogSpan {
   readonly machineOf?: ((path: string) => string | undefined) | undefined;
 }
 
-/** With more files and hosts than this, nothing is reported. */
+/** With more files and hosts than this, silence is not checked. */
 export const MAX_PARTS = 50_000;
 
 /** Returns the query whose result {@link silenceCheck} starts from, for callers that add it to a scan of their own. */
@@ -19,3 +20,11 @@ export function originsQuery({ where, hasNodes, host }: Omit<SilenceScope, keyof
   const columns = `${keys.join(", ")}, count(_time), min(_time), max(_time)`;
   return `SELECT ${columns} FROM logs ${whereClause(where)} GROUP BY 1, 2, 3 LIMIT ${MAX_PARTS + 1}`;
 }
+
+/** Takes the result of {@link originsQuery}. Returns a sentence if it has too many rows for the check. */
+export const silenceLimitSentences = ({ rows }: ResultTable): readonly string[] =>
+  rows.length > MAX_PARTS
+    ? [
+        `Machines and logs were not checked for silence, because there are over ${MAX_PARTS.toLocaleString("en-US")} files and hosts. Select fewer inputs or a shorter period.`,
+      ]
+    : [];

@@ -166,7 +166,7 @@ function frequent(occurrences: readonly FieldValue[], minCount: number, maxValue
   const tallies = new Map<string, Map<string, FieldValue & { count: number }>>();
   for (const { dimension, value } of occurrences) {
     // SQL text cannot express invalid UTF-8, which a sample shows as U+FFFD.
-    if (value.length > MAX_VALUE_LENGTH || /[\n\0\uFFFD]/.test(value)) continue;
+    if (value.trim() === "" || value.length > MAX_VALUE_LENGTH || /[\n\0\uFFFD]/.test(value)) continue;
     const ofDimension = tallies.get(dimension.sql) ?? new Map<string, FieldValue & { count: number }>();
     const tally = ofDimension.get(value) ?? { dimension, value, count: 0 };
     tallies.set(dimension.sql, ofDimension.set(value, tally));

@@ -59,3 +59,21 @@ export function dispersionOf(counts: readonly number[]): number {
   const kept = used.slice(0, -Math.max(MIN_TRIMMED, Math.ceil(used.length * TRIMMED_FRACTION)));
   return Math.max(1, fraction(sum(kept.map(({ square }) => square)), sum(kept.map(({ total }) => total))));
 }
+
+/** A calm start must be this many times as long as any pause between the bursts that follow it. */
+const CALM_FACTOR = 3;
+const MIN_CALM_BUCKETS = 5;
+
+/**
+ * Like {@link dispersionOf}, but without the bursts of an incident, which would hide that incident. Bursts are an incident
+ * if they follow a long calm. Bursts that occur throughout are the noise.
+ */
+export function baselineDispersion(counts: readonly number[]): number {
+  const typicalBurst = fraction(sum(counts.map((count) => count ** 2)), sum(counts));
+  const bursts = counts.flatMap((count, index) => (4 * count > typicalBurst ? index : []));
+  const [first = 0, last = 0] = [bursts[0], bursts.at(-1)];
+  const pause = bursts.reduce((longest, index, at) => Math.max(longest, index - (bursts[at - 1] ?? index) - 1), 0);
+  const whole = dispersionOf(counts);
+  if (whole === 1 || first < Math.max(MIN_CALM_BUCKETS, CALM_FACTOR * pause)) return whole;
+  return Math.min(whole, dispersionOf([...counts.slice(0, first), ...counts.slice(last + 1)]));
+}

@@ -1,6 +1,6 @@
 /** The first scan: counts the matches, the other records and the durations over time, and lists the files. */
 
-import { sqlBucket } from "../../base/sql-text.js";
+import { sqlBucket, sqlName } from "../../base/sql-text.js";
 import { HOUR_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
 import { gapsOfNotes, type LogGap } from "../../job/gaps.js";
 import type { ResultTable, Value } from "../../job/result.js";
@@ -16,6 +16,7 @@ import { MAX_SPAN_DAYS } from "./why-model.js";
 
 export const MAX_SPAN_MS = MAX_SPAN_DAYS * 24 * HOUR_MS;
 const MAX_BUCKETS = MAX_SPAN_MS / MINUTE_MS;
+export const MAX_KINDS = 20_000;
 /** A log with fewer minutes is counted again in shorter buckets. */
 const MIN_BUCKETS = 20;
 const SHORT_STEPS_MS = [1000, 5000, 10_000];
@@ -31,6 +32,11 @@ export interface Measures {
   readonly where?: string | undefined;
   /** Selects the matches. */
   readonly condition: string;
+  /** Also selects the rows that continue a match, if `condition` omits them. */
+  readonly rowCondition?: string | undefined;
+  /** Whether to list the patterns of the matches, and the field that names their service. */
+  readonly listsKinds?: boolean | undefined;
+  readonly serviceField?: string | undefined;
   /** Whether to count the records without a level whose words suggest an error, too. */
   readonly countsWords?: boolean | undefined;
   /** SQL for a duration in milliseconds, or NULL for a record that is not a timed request. */
@@ -69,9 +75,18 @@ export interface Timeline extends Grid, MatchSeries {
   readonly recordsWithLevel: number;
   /** The result of `originsQuery`. */
   readonly origins: ResultTable;
+  /** Up to {@link MAX_KINDS} rows, oldest first: file, node, service, pattern, count, first and last time, and a message. */
+  readonly kinds?: ResultTable["rows"] | undefined;
+  /** The difference between the clocks of a cluster, if that is large enough for a note. */
+  readonly skewMs?: number;
 }
 
-export type TimelineQueries = Readonly<{ buckets: string; words: string | undefined; origins: string }>;
+export type TimelineQueries = Readonly<{
+  buckets: string;
+  words: string | undefined;
+  origins: string;
+  kinds: string | undefined;
+}>;
 
 /** Returns the queries of {@link readTimeline}, for callers that add them to a scan of their own. */
 export function timelineQueries(measures: Measures, stepMs = MINUTE_MS): TimelineQueries {
@@ -86,7 +101,16 @@ export function timelineQueries(measures: Measures, stepMs = MINUTE_MS): Timelin
     buckets: bucketQuery(stepMs, aggregates, where),
     words: words || undefined,
     origins: originsQuery(measures),
+    kinds: measures.listsKinds ? kindsQuery(measures) : undefined,
   };
+}
+
+/** Returns the query for {@link Timeline.kinds}. */
+export function kindsQuery({ where, condition, hasNodes, serviceField }: Measures): string {
+  const service = serviceField === undefined ? "''" : `CAST(${sqlName(serviceField)} AS VARCHAR)`;
+  return `SELECT _file, ${hasNodes ? "_node" : "''"}, ${service}, _pattern, count(*), min(_time), max(_time),
+    left(min_by(_message, _time), 300) FROM logs ${whereClause(where, condition, "_time IS NOT NULL")}
+    GROUP BY 1, 2, 3, 4 ORDER BY 6, 1, 4 LIMIT ${MAX_KINDS}`;
 }
 
 /** Returns undefined if no record has a timestamp. `given` has the results of {@link timelineQueries}. */
@@ -96,7 +120,7 @@ export async function readTimeline(
   given?: Answers<TimelineQueries>,
   stepMs = MINUTE_MS,
 ): Promise<Timeline | undefined> {
-  const { buckets, words, origins } = given ?? (await runNamed(run, timelineQueries(measures, stepMs)));
+  const { buckets, words, origins, kinds } = given ?? (await runNamed(run, timelineQueries(measures, stepMs)));
   const dated = withoutStrays(buckets.table.rows.filter(([time]) => time !== null));
   const kept = dated.filter(([time]) => msOf(dated[0]?.[0]) - msOf(time) < MAX_SPAN_MS);
   const [newest, oldest] = [kept[0], kept.at(-1)];
@@ -107,6 +131,7 @@ export async function readTimeline(
     return await readTimeline(run, measures, undefined, SHORT_STEPS_MS[Math.min(2, Math.floor(grid.length / 3))]);
   }
   const rows = rowsByBucket(kept, grid);
+  const skew = buckets.notes?.find(({ code }) => code === "clock-skew");
   return {
     ...grid,
     ...matchSeriesOf(rows, 3),
@@ -119,6 +144,9 @@ export async function readTimeline(
     byWords: matchSeriesOf(rowsByBucket(words?.table.rows ?? [], grid), 1),
     undated: Number(buckets.table.rows.find(([time]) => time === null)?.[3] ?? 0),
     origins: origins.table,
+    kinds: kinds?.table.rows,
+    // Nodes of 0.3.0 do not send the amount.
+    skewMs: skew === undefined ? 0 : Number(skew.parameters.spreadMs ?? Number.POSITIVE_INFINITY),
     gaps: gapsOfNotes(buckets.notes),
   };
 }

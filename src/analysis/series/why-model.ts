@@ -110,7 +110,24 @@ export interface Explanation {
   readonly justBefore: readonly FirstRecord[];
 }
 
-export interface Incident extends Explanation {
+/** The record with which an incident reached a service. */
+export interface ChainStep extends Omit<FirstRecord, "level"> {
+  readonly service: string;
+}
+
+/** What identifies an origin: the calls in traces, the order of the first errors, or errors that quote or name it. */
+export type OriginEvidence = "traces" | "order" | "messages" | "weak";
+
+export interface Story {
+  /** From the likely origin to the services that it affected. */
+  readonly chain: readonly ChainStep[];
+  /** Null if the origin is unknown, or if the logs have only one service. Otherwise, the origin is the first finding. */
+  readonly evidence: OriginEvidence | null;
+  /** The record of `justBefore` that looks most like a cause, such as a deployment. */
+  readonly change: FirstRecord | null;
+}
+
+export interface Incident extends Explanation, Story {
   /** A rise of the matches of a search has the kind `errors` too. */
   readonly kind: "errors" | "slow" | "silent";
   readonly onset: string;
@@ -137,6 +154,8 @@ export interface WhyResult extends Explanation {
   readonly incidents: readonly Incident[];
   /** The machines and logs that are still silent. */
   readonly silent: readonly Silence[];
+  /** The sentences of the summary about checks that were skipped, because the logs exceed a limit. */
+  readonly unchecked: readonly string[];
   /** The matches of the whole period. Null if no record in it has a timestamp. */
   readonly timeline: Series | null;
 }

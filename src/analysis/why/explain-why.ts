@@ -18,6 +18,8 @@ import {
   withDates,
 } from "../causes/summary.js";
 import { IS_ERROR, IS_ERROR_BY_WORDS } from "../error-conditions.js";
+import { countFailures } from "../failures/count-failures.js";
+import type { HealthyLogs } from "../failures/healthy-logs.js";
 import { explanationOf, type MatchWords, seriesOf, slowNoun, UNEXPLAINED } from "../incidents/describe-incident.js";
 import { slowCondition } from "../incidents/detect-incidents.js";
 import { type FoundIncident, findIncidents, MIN_SLOW_MS } from "../incidents/find-incidents.js";
@@ -25,12 +27,15 @@ import { findSlowRises, slowestRequests } from "../incidents/slow-rises.js";
 import { timingOf } from "../incidents/timing.js";
 import type { RunQuery } from "../run-query.js";
 import type { LogFile } from "../series/dimensions.js";
+import { serviceFieldOf } from "../series/fields.js";
 import { findOnset } from "../series/find-onset.js";
+import { silenceLimitSentences } from "../series/origins-query.js";
 import type { Logs } from "../series/sample-values.js";
 import { sum } from "../series/statistics.js";
 import { countIn } from "../series/time-windows.js";
-import { type Measures, readTimeline, type Timeline, textOf } from "../series/timeline.js";
+import { kindsQuery, type Measures, readTimeline, type Timeline, textOf } from "../series/timeline.js";
 import type { TimeWindow, WhyRequest, WhyResult } from "../series/why-model.js";
+import { kindLimitSentences, undecidedSentences } from "./caveats.js";
 
 const MAX_TIMELINE_BUCKETS = 360;
 /** If fewer than this share of the records have a level, errors are always recognized by their words too. */
@@ -42,7 +47,12 @@ const HAS_SUCCEEDED = `(${IS_ERROR}) IS NOT TRUE`;
 /** The request cannot be answered for these logs. */
 export class WhyError extends Error {}
 
-const NOTHING = { ...UNEXPLAINED, onset: null, end: null, incidents: [], silent: [] };
+const NOTHING = { ...UNEXPLAINED, onset: null, end: null, incidents: [], silent: [], unchecked: [] };
+
+interface Request extends WhyRequest {
+  /** The baseline for the matches, instead of their own past. */
+  readonly healthy?: HealthyLogs | undefined;
+}
 
 /** What is counted, and how it developed. */
 interface Question extends MatchWords {
@@ -53,11 +63,11 @@ interface Question extends MatchWords {
 }
 
 /** Throws a {@link WhyError} if the logs have no timestamps, or no durations for `slow`. Rethrows errors of `run`. */
-export const explainWhy = (unbounded: RunQuery, request: WhyRequest = {}): Promise<WhyResult> =>
+export const explainWhy = (unbounded: RunQuery, request: Request = {}): Promise<WhyResult> =>
   explainPeriod(unbounded, request, false);
 
 /** `isEarlier` is true if a later period has already been analyzed. */
-async function explainPeriod(unbounded: RunQuery, request: WhyRequest, isEarlier: boolean): Promise<WhyResult> {
+async function explainPeriod(unbounded: RunQuery, request: Request, isEarlier: boolean): Promise<WhyResult> {
   const run = within(unbounded, request);
   const columns = await columnsOf(unbounded);
   const question = await (request.slow ? askAboutSlowness : askAboutMatches)(run, columns, request);
@@ -74,6 +84,7 @@ async function explainPeriod(unbounded: RunQuery, request: WhyRequest, isEarlier
     ...question,
     baseline,
     timeZone,
+    healthy: request.healthy,
     minSlowMs: slow ? 0 : MIN_SLOW_MS,
     examinesValues: "always" as const,
   };
@@ -92,7 +103,7 @@ async function explainPeriod(unbounded: RunQuery, request: WhyRequest, isEarlier
 }
 
 /** Returns undefined if the request cannot be answered for the earlier records. */
-const explainBefore = (run: RunQuery, request: WhyRequest, untilMs: number): Promise<WhyResult | undefined> =>
+const explainBefore = (run: RunQuery, request: Request, untilMs: number): Promise<WhyResult | undefined> =>
   explainPeriod(run, { ...request, untilMs }, true).catch((error: unknown) => {
     if (error instanceof WhyError) return undefined;
     throw error;
@@ -126,23 +137,34 @@ function machinesOf(columns: readonly ResultColumn[]): Pick<Measures, "hasNodes"
 async function askAboutMatches(
   run: RunQuery,
   columns: readonly ResultColumn[],
-  request: WhyRequest,
+  request: Request,
 ): Promise<Question | undefined> {
   const isDefault = request.condition === undefined;
   const timing =
     isDefault && request.window === undefined ? timingOf(columns, { condition: HAS_SUCCEEDED }) : undefined;
   const condition = isDefault ? IS_ERROR : `(${request.condition})`;
-  const measures = { ...machinesOf(columns), condition, countsWords: isDefault, durationSql: timing?.sql };
+  const { healthy } = request;
+  const measures = {
+    ...machinesOf(columns),
+    condition,
+    countsWords: isDefault,
+    durationSql: timing?.sql,
+    listsKinds: isDefault || healthy !== undefined,
+    serviceField: serviceFieldOf(columns.map(({ name }) => name)),
+  };
   const counted = await readTimeline(run, measures);
   if (counted === undefined) return undefined;
-  const questionOf = (timeline: Timeline, own: string, noun: string, search: string | null): Question => ({
-    measures: { ...measures, condition: own },
-    timeline,
-    noun: request.noun ?? noun,
-    search,
-    timing,
-    subject: { condition: own, noun: request.noun ?? noun, matches: timeline.matches },
-  });
+  const questionOf = async (rows: Timeline, own: string, name: string, search: string | null): Promise<Question> => {
+    const chosen = { ...measures, condition: own, countsWords: false };
+    const kinds =
+      own === condition || sum(counted.byWords.matches) === 0
+        ? rows.kinds
+        : (await run({ sql: kindsQuery(chosen) })).table.rows;
+    const failures = await countFailures(run, { measures: chosen, timeline: { ...rows, kinds } }, healthy);
+    const noun = request.noun ?? (healthy === undefined ? name : `${name} beyond the baseline`);
+    const subject = { condition: failures.measures.condition, noun, matches: failures.timeline.matches };
+    return { ...failures, noun, search, timing, subject };
+  };
   if (!isDefault) return questionOf(counted, condition, "matches", "");
   const { matches, firstMatchMs } = counted.byWords;
   const withWords = {
@@ -166,7 +188,7 @@ async function askAboutMatches(
 async function askAboutSlowness(
   run: RunQuery,
   columns: readonly ResultColumn[],
-  request: WhyRequest,
+  request: Request,
   countsFailures = request.window !== undefined,
 ): Promise<Question | undefined> {
   const conditions = [request.condition && `(${request.condition})`, !countsFailures && HAS_SUCCEEDED].filter(Boolean);
@@ -213,8 +235,8 @@ async function explainWindow(
 
 function resultOf(
   found: readonly FoundIncident[],
-  { timeline, subject }: Question,
-  request: WhyRequest,
+  { measures, timeline, subject }: Question,
+  request: Request,
   showsDates: boolean,
 ): WhyResult {
   const isDefault = request.condition === undefined && !request.slow;
@@ -228,8 +250,12 @@ function resultOf(
   const hasRise = incidents.some(({ kind }) => kind === (request.slow ? "slow" : "errors"));
   const calm = hasRise
     ? []
-    : calmSentences(subject.noun, own, showsDates ? withDates(clock) : clock, request.searchText);
+    : [
+        ...calmSentences(subject.noun, own, showsDates ? withDates(clock) : clock, request.searchText),
+        ...undecidedSentences({ measures, timeline }, filesOf(timeline.origins), clock),
+      ];
   const sentences = incidents.flatMap(({ summary }) => summary);
+  const unchecked = [...kindLimitSentences(timeline), ...silenceLimitSentences(timeline.origins)];
   const undated = `${capitalized(subject.noun)} without a timestamp were ignored: ${countText(timeline.undated)}.`;
   const { onset, end, cause, window, findings, patterns, notDifferent, justBefore } = first?.incident ?? NOTHING;
   return {
@@ -244,7 +270,9 @@ function resultOf(
     summary: [
       ...(first ? [...sentences, ...calm] : [...calm, ...sentences]),
       ...(timeline.undated > 0 ? [undated] : []),
+      ...unchecked,
     ],
+    unchecked,
     condition: first?.surge === undefined ? subject.condition : first.incident.condition,
     incidents,
     silent: found.flatMap(({ outage, incident }) =>

@@ -35,6 +35,7 @@ interface Flags extends Omit<SearchFlags, "output"> {
   readonly from?: string;
   readonly to?: string;
   readonly baseline?: WhyLogsRequest["baseline"];
+  readonly baselineInput?: readonly string[];
   readonly output?: "text" | "json";
 }
 
@@ -55,6 +56,11 @@ export function whyCommand(): Command {
       "choose the records to compare with: same-time or before (default: chosen for each value)",
       oneOf(["same-time", "before"]),
     )
+    .option(
+      "--baseline-input <input>",
+      "treat the errors in these healthy logs as normal, and all others as an incident; repeatable",
+      (input: string, earlier: readonly string[] = []) => [...earlier, input],
+    )
     .option("--no-seek", "read everything, instead of assuming that each file is in time order");
   const output = new Option("--output <format>", "print text or json (default: text)");
   addInputOptions(command)
@@ -74,6 +80,7 @@ async function runWhy(first: string | undefined, others: readonly string[], flag
     slow: flags.duration ?? flags.slow,
     window: windowOf(flags),
     baseline: flags.baseline,
+    baselineLogs: flags.baselineInput && clientOptionsOf(flags.baselineInput, flags, 0),
     seeks: flags.seek,
     searchesEarlier: true,
     search: text === undefined ? undefined : searchOf(text, flags),

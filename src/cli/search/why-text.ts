@@ -27,7 +27,6 @@ const MAX_BARS = 60;
 const BAR_WIDTH = 10;
 const MIN_WIDTH_WITH_BARS = 80;
 const MAX_FIELD_WIDTH = 20;
-const MAX_OTHER_RECORDS = 4;
 
 interface Page extends WhyTextOptions {
   readonly paint: Paint;
@@ -57,6 +56,7 @@ export function whyText(result: WhyResult, options: WhyTextOptions): string {
   const sections = [
     verdict,
     chartLines(result, endMs, page),
+    chainLines(onset === null ? undefined : incidents[0], page),
     tableLines(result, page),
     firstRecordLines(result, page),
     nextLines(result, page),
@@ -80,9 +80,20 @@ const toneOf = ({ kind, end }: Incident): keyof typeof MARKS =>
 function incidentLines(incident: Incident, page: Page): readonly string[] {
   const { kind, onset, scope, justBefore } = incident;
   const subject = { errors: "Rise", slow: "Slow requests", silent: `Silence of ${scope[0]?.value}` }[kind];
-  const [, ...records] = firstRecordLines({ justBefore: justBefore.slice(0, MAX_OTHER_RECORDS) }, page);
+  const [, ...records] = firstRecordLines({ justBefore }, page);
   const heading = `${safeText(subject)} at ${page.clock(onset)}${records.length === 0 ? ":" : ", first logged just before:"}`;
-  return [page.prose(heading), ...records, searchLine(onset, incident, page)];
+  return [page.prose(heading), ...records, searchLine(incident, page)];
+}
+
+/** A single step is already in the verdict. */
+function chainLines(incident: Incident | undefined, { width, clock, prose }: Page): readonly string[] {
+  if (incident === undefined || incident.chain.length < 2) return [];
+  const serviceWidth = Math.max(...incident.chain.map(({ service }) => displayWidth(safeText(service))));
+  const lines = incident.chain.map(({ time, service, message }) => {
+    const line = `${clock(time, true)} ${leftAligned(safeText(service), serviceWidth)}  ${safeText(message)}`;
+    return prose(fitWidth(line, Math.max(width, 120)));
+  });
+  return [incident.evidence === null ? "Affected services:" : "From the likely origin:", ...lines];
 }
 
 function chartLines(
@@ -151,7 +162,7 @@ function firstRecordLines(
   return lines.length === 0 ? [] : ["First logged just before:", ...lines];
 }
 
-function nextLines({ onset, findings, window, timeline }: WhyResult, page: Page): readonly string[] {
+function nextLines({ onset, incidents, window, timeline }: WhyResult, page: Page): readonly string[] {
   const { inputWords, matchWords, undatedFlag, paint, isAscii } = page;
   if (timeline === null && undatedFlag !== undefined)
     return [
@@ -164,13 +175,14 @@ function nextLines({ onset, findings, window, timeline }: WhyResult, page: Page)
     const command = ["logmr why", ...matchWords, ...inputWords, "--from", timeline.start.replace(".000", "")].join(" ");
     return [page.command(`${paint("dim", "To compare them anyway:")} ${printableCommand(command, isAscii)}`)];
   }
-  return [searchLine(onset, { findings }, page)];
+  return incidents.slice(0, 1).map((incident) => searchLine(incident, page));
 }
 
 /** The command shows the minutes around the onset, and at least one match with the value that it searches for. */
-function searchLine(onset: string, { findings }: Pick<Explanation, "findings">, page: Page): string {
+function searchLine({ onset, findings, evidence }: Incident, page: Page): string {
   const { inputWords, paint, isAscii } = page;
-  const { search = "", firstMatch = null } = findings.find(({ field }) => field === "node") ?? findings[0] ?? {};
+  const { search = "", firstMatch = null } =
+    findings.find(({ field }) => evidence === null && field === "node") ?? findings[0] ?? {};
   const at = (time: string, minutes: number): string =>
     `${new Date(Date.parse(time) + minutes * MINUTE_MS).toISOString().slice(0, 19)}Z`;
   const command = [

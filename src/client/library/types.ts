@@ -192,6 +192,8 @@ export interface WhyOptions extends Omit<SearchOptions, "limit" | "cursor" | "be
   readonly to?: string | Date;
   /** What the matches are compared with. By default, this is chosen for each value. */
   readonly baseline?: "same-time" | "before";
+  /** Healthy logs, named like `files`. Their errors are normal, and all others are an incident. */
+  readonly baselineInput?: string | readonly string[];
 }
 
 export interface WhyAnswer extends WhyResult, Pick<SearchSummary, "missing" | "missingNodes" | "notes"> {}

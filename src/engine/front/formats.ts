@@ -40,6 +40,7 @@ export { wrapperReader } from "../formats/interpreter/join-texts.js";
 export type { FieldValue } from "../formats/interpreter/values.js";
 export { whyUnparsed } from "../formats/interpreter/why-unparsed.js";
 export { splitLines } from "../formats/lines/lines.js";
+export { isFrameWithHeader } from "../formats/lines/repeated-headers.js";
 export { SAMPLED_LINES } from "../formats/lines/sample-lines.js";
 export { COMMON_FIELDS, fieldNamed } from "../formats/model/format.js";
 export { FormatError } from "../formats/model/format-error.js";

@@ -2,6 +2,7 @@
 
 import { IS_ERROR_BY_WORDS, LEVEL_OR_WORDS } from "../../analysis/error-conditions.js";
 import { groupByPattern } from "../../analysis/patterns/count-patterns.js";
+import { serviceFieldOf } from "../../analysis/series/fields.js";
 import { sqlBucket } from "../../base/sql-text.js";
 import type { ReportOptions } from "../access-report.js";
 import { clock, type QueryParameters, select } from "../report-queries.js";
@@ -42,7 +43,16 @@ const LABELS = {
 export function incidentScope(span: VerdictSpan, { where, fields, duration }: ReportOptions): IncidentScope {
   const { host } = logFieldsOf(fields);
   const machines = { hasNodes: fields.has("_node"), host: host === '"_node"' ? undefined : host };
-  return { ...span, ...machines, where, duration, isError: IS_ERROR_BY_WORDS, labels: LABELS };
+  return {
+    ...span,
+    ...machines,
+    listsKinds: true,
+    serviceField: serviceFieldOf(fields.keys()),
+    where,
+    duration,
+    isError: IS_ERROR_BY_WORDS,
+    labels: LABELS,
+  };
 }
 
 const PRESENT = ["count(_time) AS with_time", "count(_level) AS with_level"];

@@ -12,6 +12,8 @@ import {
   trustedSpan,
 } from "../../analysis/anomaly/log-anomalies.js";
 import { LOOK_BACK_MS } from "../../analysis/causes/compare-window.js";
+import { doubtSentence, storyClauses } from "../../analysis/causes/story-text.js";
+import { countFailures } from "../../analysis/failures/count-failures.js";
 import { withScope } from "../../analysis/incidents/describe-incident.js";
 import { type FoundIncident, findIncidents, MIN_SLOW_MS } from "../../analysis/incidents/find-incidents.js";
 import type { Outage } from "../../analysis/incidents/outages.js";
@@ -20,6 +22,7 @@ import type { Answers } from "../../analysis/run-named.js";
 import type { RunQuery } from "../../analysis/run-query.js";
 import type { Spread } from "../../analysis/series/baseline.js";
 import type { LogSpan } from "../../analysis/series/buckets.js";
+import { silenceLimitSentences } from "../../analysis/series/origins-query.js";
 import { countIn } from "../../analysis/series/time-windows.js";
 import {
   type Measures,
@@ -28,7 +31,7 @@ import {
   type TimelineQueries,
   timelineQueries,
 } from "../../analysis/series/timeline.js";
-import type { Explanation, TimeWindow, WhyRequest } from "../../analysis/series/why-model.js";
+import type { Explanation, Incident, TimeWindow, WhyRequest } from "../../analysis/series/why-model.js";
 import { columnsOf, filesOf } from "../../analysis/why/explain-why.js";
 import { mayFeignDeviation } from "../../job/gaps.js";
 import type { ReportOptions } from "../access-report.js";
@@ -45,7 +48,10 @@ export interface VerdictSpan extends LogSpan {
   readonly periodMs: number;
 }
 
-export interface IncidentScope extends VerdictSpan, SeriesScope, Pick<Measures, "hasNodes" | "host"> {
+export interface IncidentScope
+  extends VerdictSpan,
+    SeriesScope,
+    Pick<Measures, "hasNodes" | "host" | "listsKinds" | "serviceField"> {
   /** The SQL condition for an error. */
   readonly isError: string;
   /** How findings name each measure. They extend an existing finding with the same subject. */
@@ -84,10 +90,10 @@ export const incidentQueries = (scope: IncidentScope): IncidentQueries => ({
   timeline: timelineQueries(measuresOf(scope)),
 });
 
-function measuresOf({ where, isError, duration, hasNodes, host }: IncidentScope): Measures {
+function measuresOf({ where, isError, duration, hasNodes, host, listsKinds, serviceField }: IncidentScope): Measures {
   // A request that failed after a timeout belongs to the errors, not to the slow requests.
   const durationSql = duration && `CASE WHEN (${isError}) IS NOT TRUE THEN ${duration} END`;
-  return { where, condition: `(${isError})`, durationSql, hasNodes, host };
+  return { where, condition: `(${isError})`, durationSql, hasNodes, host, listsKinds, serviceField };
 }
 
 const seriesSql = (scope: IncidentScope): string => seriesQuery({ ...scope, duration: measuresOf(scope).durationSql });
@@ -112,12 +118,17 @@ export async function withIncidents(
 ): Promise<readonly Finding[]> {
   const scope = { ...whole, ...trustedSpan(answers.series.table) };
   const { table } = seriesSql(scope) === seriesSql(whole) ? answers.series : await run({ sql: seriesSql(scope) });
-  const timeline = await readTimeline(run, measuresOf(scope), answers.timeline);
-  if (timeline === undefined) return findings;
+  const rows = await readTimeline(run, measuresOf(scope), answers.timeline);
+  if (rows === undefined) return findings;
+  const unfolded = { measures: measuresOf(scope), timeline: rows };
+  // A report without an analysis may be anonymized, so it must not quote new messages.
+  const { measures, timeline } = options.analysis
+    ? await countFailures(options.analysis.run, unfolded)
+    : { ...unfolded, timeline: { ...rows, kinds: undefined } };
   // The verdict's period was chosen for the whole time range.
   const periodMs = Math.min(whole.periodMs, (scope.lastMs - scope.firstMs) / (scope.lastMs === whole.lastMs ? 2 : 4));
   const sinceMs = scope.lastMs - periodMs;
-  const all = await incidentsOf(run, options, measuresOf(scope), timeline);
+  const all = await incidentsOf(run, options, measures, timeline);
   const incidents = all.filter(({ incident: { end } }) => end === null || Date.parse(end) > sinceMs);
   const context = {
     labels: scope.labels,
@@ -139,7 +150,7 @@ export async function withIncidents(
   };
   for (const { surge, incident } of incidents) {
     const anomaly = surge && surgeAnomaly(surge, Date.parse(incident.onset), context);
-    if (anomaly !== undefined) add(anomaly, incident);
+    if (anomaly !== undefined) add(anomaly, withStory(incident));
   }
   for (const traffic of findTrafficAnomalies(context.series, sinceMs).filter(isNotable)) {
     const isUp = traffic.direction === "up";
@@ -152,6 +163,8 @@ export async function withIncidents(
   const isRepeated = ({ subject }: Finding): boolean =>
     found.some((other) => other.subject === subject || other.text.includes(`"${subject}"`));
   const others = findings.filter((finding) => !isRepeated(finding));
+  for (const text of silenceLimitSentences(timeline.origins))
+    others.push({ tone: "warn", subject: "Incomplete check:", text, panel: scope.labels.records.panel });
   return [...found, ...others].toSorted((one, other) => Number(other.tone === "bad") - Number(one.tone === "bad"));
 }
 
@@ -224,6 +237,15 @@ const whyRequestOf = (
   baseline: "before",
   timeZone,
 });
+
+/** Puts the origin and the change before the values that stand out. */
+function withStory(incident: Incident): Explanation {
+  const { kind, onset, evidence, cause } = incident;
+  const clauses = storyClauses(incident, kind, Date.parse(onset));
+  if (evidence === null || clauses.length === 0) return incident;
+  const story = `The logs show it ${clauses.join(", ")}.`;
+  return { ...incident, cause: [story, doubtSentence(incident, kind), cause].filter(Boolean).join(" ") };
+}
 
 function withCause(finding: Finding, { cause, findings }: Explanation, earlier: readonly Finding[]): Finding {
   const values = findings

@@ -109,3 +109,23 @@ test("A rise has its rate and the rate before it", () => {
     ...{ matches: 400, perMinute: 80, usualPerMinute: 4, score: expect.any(Number) },
   });
 });
+
+test("A storm of bursts after a calm is not its own noise", () => {
+  const storm = Array.from({ length: 30 }, (_, index) => (index % 3 === 0 ? 150 + 7 * index : 0));
+  const matches = [...new Array(17).fill(0), ...storm];
+  expect(findOnset({ startMs: 0, stepMs: 10_000, matches, traffic: matches.map(() => 50) })?.fromMs).toBe(170_000);
+});
+
+test.each([
+  ["a somewhat larger one is not a rise", [30], false],
+  ["a far larger one is a rise", [300], true],
+  ["one that lasts is a rise", new Array<number>(20).fill(12), true],
+])("Among many small bursts, %s", (_, last, isRise) => {
+  const matches = Array.from(
+    { length: DAY },
+    (_, at) => last[at - 1400] ?? (at % 170 === 100 ? 12 : Number(at % 9 === 0)),
+  );
+  expect(findOnset({ startMs: 0, stepMs: MINUTE_MS, matches, traffic: matches.map(() => 50) }) !== undefined).toBe(
+    isRise,
+  );
+});

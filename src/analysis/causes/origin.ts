@@ -1,0 +1,101 @@
+/** Joins the chain of an incident with the change before it, and makes its origin the first finding. */
+
+import { sqlTime } from "../../base/sql-text.js";
+import { MINUTE_MS, msOf } from "../../base/time-units.js";
+import type { ResultTable } from "../../job/result.js";
+import type { Chain } from "../chain/chain-model.js";
+import { mentions } from "../chain/order-failures.js";
+import type { Services } from "../failures/services.js";
+import { fraction, sum } from "../series/statistics.js";
+import { windowSql } from "../series/time-windows.js";
+import { isoOf } from "../series/timeline.js";
+import type { Finding, FirstRecord, Story } from "../series/why-model.js";
+import type { Selection } from "./count-values.js";
+
+/** Counts the records of each writer: before the window and in it, and by whether they match. */
+export const writersSql = ({ condition, window, baselineMs }: Selection, services: Services): string =>
+  `SELECT ${services.sql}, _time >= ${sqlTime(window.fromMs)}, (${condition}) IS TRUE, count(*), min(_time)
+    FROM logs WHERE ${windowSql({ ...window, fromMs: baselineMs })} GROUP BY 1, 2, 3, 4, 5`;
+
+export interface WriterCount {
+  readonly service: string;
+  readonly isInWindow: boolean;
+  readonly isMatch: boolean;
+  readonly count: number;
+  readonly firstMs: number;
+}
+
+/** Reads the result of {@link writersSql}. */
+export const writerCountsOf = (rows: ResultTable["rows"], services: Services): readonly WriterCount[] =>
+  rows.map((row) => ({
+    service: services.writerOf(row).service,
+    isInWindow: row[3] === true,
+    isMatch: row[4] === true,
+    count: Number(row[5]),
+    firstMs: msOf(row[6]),
+  }));
+
+export const countOf = (writers: readonly WriterCount[], test: (writer: WriterCount) => boolean): number =>
+  sum(writers.filter(test).map(({ count }) => count));
+
+interface Observations {
+  readonly chain: Chain;
+  readonly change: FirstRecord | null;
+  readonly findings: readonly Finding[];
+  readonly writers: readonly WriterCount[];
+}
+
+export function storyOf(
+  { chain, change, findings, writers }: Observations,
+  services: Services,
+): Story & Pick<Observations, "findings"> {
+  // A name that all machines share, such as `web`, does not set one failing service apart.
+  const isVague = chain.steps.length === 1 && chain.steps.every(({ service }) => services.isRoleOfAll(service));
+  const hasSeveral = !isVague && writers.some(({ service }) => service !== writers[0]?.service);
+  const { steps, evidence } = hasSeveral ? withChange(chain, change, services) : { ...chain, evidence: null };
+  const origins = steps.slice(0, evidence === null ? 0 : 1).map((origin): Finding => {
+    const count = (isMatch: boolean, service?: string): number =>
+      countOf(writers, (one) => one.isInWindow && one.isMatch === isMatch && one.service === (service ?? one.service));
+    const own = services.describe(origin);
+    return (
+      findings.find(({ field, value }) => field === own.field && value === own.value) ?? {
+        ...own,
+        share: fraction(count(true, origin.service), count(true)),
+        baselineShare: fraction(count(false, origin.service), count(false)),
+        matches: count(true, origin.service),
+        baseline: "same-time",
+        firstSeen: null,
+        firstMatch: isoOf(origin.timeMs),
+      }
+    );
+  });
+  const exceptions = chain.exception && !findings.some(({ field }) => field === "exception") ? [chain.exception] : [];
+  return {
+    chain: steps.map((step) => ({
+      service: step.service,
+      time: isoOf(step.timeMs),
+      message: step.message,
+      node: step.machine,
+      file: step.path,
+      offset: step.offset,
+    })),
+    evidence,
+    change,
+    findings: [...new Set([...origins, ...exceptions, ...findings])],
+  };
+}
+
+/** A service that stops or blocks may log no error. It is the origin if the first error points away from its own service. */
+function withChange(chain: Chain, change: FirstRecord | null, services: Services): Chain {
+  const [first] = chain.steps;
+  if (first === undefined || change === null || chain.evidence === "traces") return chain;
+  const writer = services.writerOf([change.file, first.node && change.node]);
+  const step = { ...writer, timeMs: Date.parse(change.time), offset: change.offset, message: change.message };
+  const own = chain.steps.find(
+    ({ service, path, node }) => service === step.service || (path === step.path && node === step.node),
+  );
+  if (own !== undefined) return chain;
+  const isNamed = mentions(first, step);
+  const isSuspect = chain.isRelayed && step.machine !== first.machine && first.timeMs - step.timeMs <= MINUTE_MS;
+  return isNamed || isSuspect ? { steps: [step, ...chain.steps], evidence: isNamed ? "messages" : "weak" } : chain;
+}

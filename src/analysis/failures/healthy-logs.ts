@@ -1,0 +1,41 @@
+/** The logs of a healthy run, as a baseline for logs that are too short to have their own. */
+
+import { IS_ERROR_BY_WORDS } from "../error-conditions.js";
+import type { RunQuery } from "../run-query.js";
+import { binomialEvidence, sum } from "../series/statistics.js";
+import type { Timeline } from "../series/timeline.js";
+import { groupBy } from "./group-by.js";
+
+export const MAX_HEALTHY_PATTERNS = 50_000;
+/** An error that healthy logs have too must be this many times as frequent, with this much evidence. */
+const TOLERANCE = 2;
+const MIN_EVIDENCE = 5;
+
+export interface HealthyLogs {
+  readonly records: number;
+  /** Every pattern, with the number of its records that match. */
+  readonly patterns: ReadonlyMap<string, number>;
+}
+
+/** `condition` selects the matches. Scans once, and returns undefined if there are too many patterns. */
+export async function readHealthyLogs(run: RunQuery, condition = IS_ERROR_BY_WORDS): Promise<HealthyLogs | undefined> {
+  const sql = `SELECT _pattern, count(*) FILTER (WHERE ${condition}), count(*) FROM logs GROUP BY 1
+    LIMIT ${MAX_HEALTHY_PATTERNS + 1}`;
+  const { rows } = (await run({ sql })).table;
+  if (rows.length > MAX_HEALTHY_PATTERNS) return undefined;
+  return {
+    records: sum(rows.map(([, , count]) => Number(count))),
+    patterns: new Map(rows.map(([pattern, matches]) => [String(pattern), Number(matches)])),
+  };
+}
+
+/** Returns the patterns of the matches that the healthy logs have about as often. */
+export function usualPatterns({ kinds = [], records }: Timeline, healthy: HealthyLogs): readonly string[] {
+  const odds = (TOLERANCE * sum(records)) / healthy.records;
+  return [...groupBy(kinds, (row) => String(row[3]))].flatMap(([pattern, rows]) => {
+    const [count, usual] = [sum(rows.map((row) => Number(row[4]))), healthy.patterns.get(pattern) ?? 0];
+    // A run that was cut short has the same start-up errors in far fewer records.
+    const isMore = count > usual && binomialEvidence(count, count + usual, odds / (1 + odds)) >= MIN_EVIDENCE;
+    return usual > 0 && !isMore ? pattern : [];
+  });
+}

@@ -1,0 +1,129 @@
+/** Names the service that wrote a record: by a field, by its pod, by its directory, or by the name of its log. */
+
+import { sqlName, sqlString } from "../../base/sql-text.js";
+import { fieldTerm, literalRegex } from "../../engine/front/search.js";
+import { parsePodPath, workloadOfName } from "../../job/pods.js";
+import type { Value } from "../../job/result.js";
+import { KINDS_OF_LOG, type LogFile, type Machine, machineOf, stemOf } from "../series/dimensions.js";
+import { textOf } from "../series/timeline.js";
+import { groupBy } from "./group-by.js";
+
+/** Where a record was written. */
+export interface Writer extends LogFile {
+  readonly service: string;
+  /** As in the finding `node`. Writers with the same machine share a clock. */
+  readonly machine: string | null;
+  /** Whether a field of the record names the service. */
+  readonly isDeclared: boolean;
+}
+
+/** The number or letter that distinguishes replicas, as in `web-2` or `edge-b`. */
+const REPLICA = /(?:[-_.]?\d+)+$|[-_][a-z]$/;
+/** Names that say nothing about the program that writes a log. */
+const GENERIC = new RegExp(`^(?:${KINDS_OF_LOG.join("|")}|logs?|var|out|stdout|stderr|[\\d_.-]*)$`);
+
+export class Services {
+  /** Three columns, which {@link writerOf} reads. */
+  readonly sql: string;
+  readonly #field: string | undefined;
+  readonly #files: readonly LogFile[];
+  readonly #machine: Machine | undefined;
+  readonly #roles = new Map<string, string>();
+  /** The directories and sources that all paths have. */
+  readonly #common: ReadonlySet<string>;
+  /** Whether a machine runs several services, instead of being one. */
+  readonly #namesLogs: boolean;
+  readonly #names = new Map<string, string>();
+
+  /** `field` is the column that names the service, if there is one. */
+  constructor(files: readonly LogFile[], field: string | undefined) {
+    this.sql = `_file, _node, ${field === undefined ? "''" : `CAST(${sqlName(field)} AS VARCHAR)`}`;
+    this.#field = field;
+    this.#files = files;
+    this.#machine = machineOf(files);
+    const parents = files.map(({ path }) => parentsOf(path));
+    this.#common = new Set(parents[0]?.filter((name) => parents.every((other) => other.includes(name))));
+    const machines = new Set(files.map((file) => this.#machineOf(file) ?? ""));
+    const workloads = groupBy(machines, workloadOfName);
+    for (const [role, replicas] of groupBy(workloads, ([name]) => name.replace(REPLICA, ""))) {
+      for (const [name, own] of replicas)
+        for (const one of own) this.#roles.set(one, replicas.length > 1 ? role : name);
+    }
+    const logs = [...groupBy(files, (file) => this.#logOf(file)).values()];
+    const shared = logs.filter((own) => 2 * new Set(own.map((file) => this.#machineOf(file))).size > machines.size);
+    this.#namesLogs = (files.some(({ node }) => node !== null) ? logs : shared).length > 1;
+  }
+
+  /** Takes a row that starts with the columns of {@link sql}. */
+  writerOf([path, node, declared]: readonly Value[]): Writer {
+    const file = { path: String(path), node: textOf(node) || null };
+    const service = textOf(declared) || this.nameOf(file);
+    return { ...file, service, machine: this.#machineOf(file), isDeclared: Boolean(declared) };
+  }
+
+  /** Returns the service of the records in a file that do not name theirs. */
+  nameOf(file: LogFile): string {
+    const key = `${file.node} ${file.path}`;
+    const name = this.#names.get(key) ?? this.#inferName(file);
+    this.#names.set(key, name);
+    return name;
+  }
+
+  /** Returns the name that a machine shares with its replicas. */
+  roleOf(machine: string | null): string | undefined {
+    return this.#roles.get(machine ?? "");
+  }
+
+  isRoleOfAll(name: string): boolean {
+    return [...this.#roles.values()].every((role) => role === name);
+  }
+
+  /** Returns a SQL condition for the records of a writer's service. */
+  conditionOf(writer: Writer): string {
+    if (writer.isDeclared) return `CAST(${sqlName(this.#field ?? "")} AS VARCHAR) = ${sqlString(writer.service)}`;
+    const files = this.#filesOf(writer);
+    const list = (values: readonly string[]): string => [...new Set(values)].map(sqlString).join(", ");
+    const nodes = list(files.flatMap(({ node }) => node ?? []));
+    return `_file IN (${list(files.map(({ path }) => path))})${nodes && ` AND _node IN (${nodes})`}`;
+  }
+
+  /** Returns a writer's service as a field and a value, with the search for its records. */
+  describe(writer: Writer): Readonly<Record<"field" | "value" | "search", string>> {
+    const { service: value, machine, isDeclared, path } = writer;
+    if (isDeclared && this.#field !== undefined)
+      return { field: this.#field, value, search: fieldTerm(this.#field, value) };
+    const isMachine = this.#files.every(
+      (file) => (this.#machineOf(file) === machine) === (this.nameOf(file) === value),
+    );
+    if (isMachine && machine !== null && this.#machine !== undefined && this.roleOf(machine) === value)
+      return { field: "node", value: machine, search: this.#machine.search(machine) };
+    const column = writer.node === null || path.includes(value) ? "_file" : "_node";
+    return { field: "service", value, search: `${column}:/(^|[\\/:_])${literalRegex(value)}([^A-Za-z]|$)/` };
+  }
+
+  #filesOf({ service }: Writer): readonly LogFile[] {
+    return this.#files.filter((file) => this.nameOf(file) === service);
+  }
+
+  #inferName(file: LogFile): string {
+    const pod = parsePodPath(file.path)?.pod;
+    if (pod !== undefined) return workloadOfName(pod);
+    const log = this.#logOf(file);
+    return this.#namesLogs && !GENERIC.test(log) ? log : this.roleOf(this.#machineOf(file)) || log;
+  }
+
+  #machineOf({ node, path }: LogFile): string | null {
+    return node ?? this.#machine?.nameOf(path) ?? null;
+  }
+
+  /** The innermost directory or source that is particular to a file, or else the name of the file. */
+  #logOf(file: LogFile): string {
+    const machine = this.#machineOf(file);
+    const own = parentsOf(file.path).findLast(
+      (name) => name !== machine && !this.#common.has(name) && !GENERIC.test(name),
+    );
+    return workloadOfName(own ?? stemOf(file.path));
+  }
+}
+
+const parentsOf = (path: string): readonly string[] => path.split(/[/:]/).slice(0, -1);

@@ -1,0 +1,50 @@
+/** Chooses the period at the beginning of an incident in which its chain is sought. */
+
+import { MINUTE_MS } from "../../base/time-units.js";
+import type { Outbreak } from "../chain/error-chain.js";
+import { ASSUMED_SKEW_MS } from "../chain/order-failures.js";
+import type { ErrorKind } from "../failures/error-kinds.js";
+import { indexAt, type Measures, type Timeline } from "../series/timeline.js";
+import { comparedWindow } from "./detect-incidents.js";
+import type { Surge } from "./surges.js";
+
+/** The period lasts for this time and this many errors, unless the incident ends or another begins. */
+const SPREAD_MS = 5 * MINUTE_MS;
+const MIN_ERRORS = 30;
+/** Single records are read up to the bucket that has this error. */
+const SAMPLED_ERRORS = 100;
+
+export function outbreakOf(
+  { rise, matches }: Surge,
+  all: readonly Surge[],
+  { where, condition, rowCondition }: Measures,
+  timeline: Timeline,
+  kinds: readonly ErrorKind[],
+): Outbreak {
+  const { startMs, stepMs, skewMs = 0 } = timeline;
+  const { fromMs } = rise;
+  const timeOf = (errors: number): number => {
+    let index = indexAt(timeline, fromMs);
+    for (let count = 0; count < errors && index < matches.length; index++) count += matches[index] ?? 0;
+    return startMs + index * stepMs;
+  };
+  const others = all.flatMap((other) => (other.thresholdMs === undefined ? other.rise : []));
+  const untilMs = Math.min(
+    Math.max(fromMs + SPREAD_MS, timeOf(MIN_ERRORS)),
+    comparedWindow(rise).untilMs,
+    ...others.map((other) => other.fromMs).filter((ms) => ms > fromMs),
+  );
+  const edgesMs = others.flatMap((other) => [other.fromMs, other.untilMs]).filter((ms) => ms < fromMs - stepMs);
+  return {
+    where,
+    condition,
+    rowCondition,
+    fromMs,
+    untilMs,
+    startMs,
+    calmSinceMs: Math.max(startMs, ...edgesMs),
+    sampledUntilMs: Math.min(untilMs, timeOf(SAMPLED_ERRORS)),
+    kinds,
+    skewMs: ASSUMED_SKEW_MS + skewMs,
+  };
+}

@@ -1,0 +1,231 @@
+import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import type { WhyResult } from "../../../src/analysis/series/why-model.js";
+import { SeededRandom } from "../../../src/base/seeded-random.js";
+import { searchLogs } from "../../../src/client/search/search-logs.js";
+import { type WhyLogsRequest, whyLogs } from "../../../src/client/why-logs.js";
+import { parseSearch } from "../../../src/engine/front/search.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
+
+const root = temporaryDirectory("chain");
+afterAll(() => removeDirectory(root));
+
+type Line = readonly [file: string, text: string];
+type Logs = { readonly inputs: readonly string[]; readonly threads: number };
+
+const timeOf = (second: number): string => new Date(Date.UTC(2026, 2, 2, 10) + second * 1000).toISOString();
+
+const json = (service: string, second: number, level: string, msg: string, fields: object = {}): Line => [
+  `${service}/out.log`,
+  JSON.stringify({ time: timeOf(second), level, msg, ...fields }),
+];
+
+function logsOf(seconds: number, linesAt: (second: number) => readonly (Line | false)[]): Logs {
+  const directory = mkdtempSync(join(root, "case-"));
+  const files = new Map<string, string>();
+  for (let second = 0; second < seconds; second++) {
+    for (const line of linesAt(second)) if (line) files.set(line[0], `${files.get(line[0]) ?? ""}${line[1]}\n`);
+  }
+  for (const [file, text] of files) {
+    mkdirSync(dirname(join(directory, file)), { recursive: true });
+    writeFileSync(join(directory, file), text);
+  }
+  return { inputs: [directory], threads: 1 };
+}
+
+const why = async (logs: Logs, request: WhyLogsRequest = {}): Promise<WhyResult> =>
+  (await whyLogs(logs, request)).value;
+const servicesOf = ({ incidents }: WhyResult): readonly string[] =>
+  incidents[0]?.chain.map(({ service }) => service) ?? [];
+const routine = (at: number): readonly Line[] =>
+  ["api", "store", "broker"].map((name) => json(name, at, "info", "done"));
+
+test("The first sentence has the origin, its error, a change in another service, and the noisier caller", async () => {
+  const result = await why(
+    logsOf(1800, (at) => [
+      ...routine(at),
+      at === 1498 && json("broker", at, "warn", "queue is paused"),
+      at >= 1500 && at % 10 === 0 && json("store", at, "error", "cannot append"),
+      at >= 1505 && json("api", at, "error", "order was lost"),
+    ]),
+  );
+  expect(result.summary[0]).toBe(
+    'Errors began at 10:25: 65 per minute, up from 0, starting in store with "cannot append", 2 s after broker logged "queue is paused", and spreading to api.',
+  );
+  expect(result.findings[0]).toMatchObject({ field: "node", value: "store", matches: 30 });
+  expect(result.incidents).toMatchObject([
+    { evidence: "order", chain: [{ time: timeOf(1500) }, { time: timeOf(1505) }] },
+  ]);
+});
+
+test("An order within the skew of two clocks names no origin", async () => {
+  const failures = (at: number): Line[] => [
+    json("api", at + 0.1, "error", "no order"),
+    json("store", at + 0.4, "error", "no row"),
+  ];
+  const result = await why(logsOf(1800, (at) => [...routine(at), ...(at >= 1500 ? failures(at) : [])]));
+  expect(result.incidents).toMatchObject([{ evidence: null }]);
+  expect(result.summary.at(-1)).toMatch(/^The origin is unclear/);
+});
+
+test.each([1, 2, 3, 4, 5, 6])("Traces lead to the planted service, whatever the clocks say (seed %i)", async (seed) => {
+  const random = new SeededRandom(seed);
+  const path = ["ant", "bee", "cat", "dog", "elk"]
+    .map((name) => ({ name, rank: random.next(), skew: (random.next() % 10_000) / 1000 }))
+    .sort((left, right) => left.rank - right.rank);
+  const [culprit, isSlow] = [1 + (random.next() % 4), seed % 2 === 0];
+  const logs = logsOf(1500, (at) => [
+    ...path.map(({ name, skew }, depth) => {
+      const isHit = at >= 1200 && at % 2 === 0 && depth <= culprit;
+      const ids = { trace_id: `t${at}`, span_id: `s${depth}`, parent_id: `s${depth - 1}` };
+      const fields = { ...ids, duration_ms: 50 - 10 * depth + (isHit && isSlow ? 900 : 0) };
+      return json(name, at + skew, isHit && !isSlow ? "error" : "info", "finished", fields);
+    }),
+    // Each of these is the parent of the other.
+    ...[0, 1].map((id) =>
+      json("fox", at, "info", "finished", {
+        trace_id: `t${at}`,
+        span_id: `c${id}`,
+        parent_id: `c${1 - id}`,
+        duration_ms: 3,
+      }),
+    ),
+  ]);
+  const result = await why(logs);
+  expect(servicesOf(result)).toEqual(
+    path
+      .slice(0, culprit + 1)
+      .map(({ name }) => name)
+      .reverse(),
+  );
+  expect(result.incidents[0]).toMatchObject({ kind: isSlow ? "slow" : "errors", evidence: "traces" });
+  expect(result.findings[0]?.value).toBe(path[culprit]?.name);
+});
+
+test("A delay on the way to a rarely called service is found among requests that are often as slow", async () => {
+  const logs = logsOf(240, (at) => {
+    const span = (service: string, id: number, ms: number): Line =>
+      json(service, at, "info", "span", {
+        trace_id: `t${at}`,
+        span_id: `s${id}`,
+        parent_id: `s${id - 1}`,
+        duration_ms: ms,
+      });
+    const delay = at >= 120 ? 300 : 2;
+    return at % 15 === 0
+      ? [span("api", 1, 12 + delay), span("api", 2, 10 + delay), span("store", 3, 10)]
+      : [span("batch", 1, 100 * (at % 9))];
+  });
+  expect(servicesOf(await why(logs))).toEqual(["store", "api"]);
+});
+
+const TRACES = {
+  KeyError: [
+    "Traceback (most recent call last):",
+    '  File "job.py", line 9, in run',
+    "    return rows[key]",
+    "KeyError: 'id'",
+  ],
+  "java.io.IOException": ["java.io.IOException: closed", "\tat a.Job.run(Job.java:9)", "\tat a.Main.main(Main.java:3)"],
+};
+const text = (at: number, level: string, message: string): Line => ["job.log", `${timeOf(at)} ${level} ${message}`];
+
+test.each(Object.entries(TRACES))("A trace of %s with a header on each line is one error", async (type, lines) => {
+  const failure = (at: number): Line[] => ["import broke", ...lines].map((line) => text(at, "ERROR", line));
+  const once = await why(logsOf(300, (at) => (at === 299 ? failure(at) : [text(at, "INFO", "step done")])));
+  expect(once).toMatchObject({
+    onset: timeOf(299),
+    window: { matches: 1 },
+    findings: [{ field: "exception", value: type }],
+  });
+  expect(once.summary[0]).toContain(`1 in all, starting with "import broke; ${type}: `);
+  const often = await why(
+    logsOf(1800, (at) => (at >= 1500 && at % 5 === 0 ? failure(at) : [text(at, "INFO", "step done")])),
+  );
+  expect(often.incidents).toMatchObject([{ perMinute: 12, patterns: [{ pattern: "import broke" }] }]);
+  const survived = await why(logsOf(600, (at) => (at === 299 ? failure(at) : [text(at, "INFO", "step done")])));
+  expect(survived.incidents).toEqual([]);
+  expect(survived.summary[1]).toMatch(/too short to tell .* "import broke" in job \(1 since 10:04:59\)/);
+});
+
+test("A rare error that is new for its service is an incident, although another service logs it all the time", async () => {
+  const logs = logsOf(3000, (at) => [
+    ...routine(at),
+    at % 2 === 0 && json("api", at, "error", "bad input"),
+    at >= 2700 && at % 60 === 0 && json("store", at, "error", "bad input"),
+  ]);
+  const { incidents } = await why(logs);
+  expect(incidents).toMatchObject([{ onset: timeOf(2700), chain: [{ service: "store", message: "bad input" }] }]);
+  const search = parseSearch(incidents[0]?.search ?? "");
+  expect((await searchLogs(logs, { search }, { onRecords: () => undefined })).matches).toBe(5);
+});
+
+test("A request log that starts later than another log is not slow", async () => {
+  const logs = logsOf(450, (at) => [
+    ...routine(at),
+    at > 80 && json("web", at, "info", "ok", { duration_ms: 5 + (at % 40) }),
+  ]);
+  expect((await why(logs)).incidents).toEqual([]);
+});
+
+test("An incident that has ended does not take the errors of the next, and names the server that failed", async () => {
+  const logs = logsOf(1800, (at) => {
+    const request = { method: "GET", upstream: `http://10.0.0.${at % 2}:80/items/${at}`, server: "" };
+    return [
+      json("web", at, "info", "ok", request),
+      at >= 1320 && at < 1440 && at % 4 === 1 && json("web", at, "error", "no answer", request),
+      at >= 1620 && json("web", at, "error", "no permission", request),
+    ];
+  });
+  expect((await why(logs)).incidents).toMatchObject([
+    { onset: timeOf(1620), end: null },
+    { end: timeOf(1440), window: { matches: 30 }, findings: [{ field: "upstream", value: "10.0.0.1:80" }] },
+  ]);
+});
+
+test("Healthy logs show which errors of a short run are normal", async () => {
+  const run = (hasFailed: boolean): Logs =>
+    logsOf(20, (at) => [
+      ...routine(at),
+      at % 5 === 0 && json("api", at, "error", `retry ${at} was needed`),
+      hasFailed && at === 3 && json("store", at, "error", "schema is outdated"),
+    ]);
+  const baselineLogs = run(false);
+  expect((await why(run(true))).incidents).toEqual([]);
+  expect((await why(run(true), { baselineLogs })).incidents).toMatchObject([
+    { onset: timeOf(3), window: { matches: 1 }, chain: [{ service: "store", message: "schema is outdated" }] },
+  ]);
+  expect((await why(run(false), { baselineLogs })).summary).toEqual([
+    expect.stringContaining("no errors beyond the baseline"),
+  ]);
+  await expect(why(baselineLogs, { baselineLogs, slow: true })).rejects.toThrow("cannot be combined");
+});
+
+test("With too many files and hosts, the summary says that silence was not checked", async () => {
+  const result = await why(logsOf(50_001, (at) => [json("api", at / 10, "info", "done", { hostname: `h${at}` })]));
+  expect(result.unchecked).toEqual([expect.stringContaining("not checked for silence")]);
+  expect(result.summary.at(-1)).toBe(result.unchecked[0]);
+});
+
+test("A trace ID in the text shows the callee, whose lines take less time than those of its caller", async () => {
+  const logs = logsOf(1800, (at) => {
+    const id = `(traceId: ${(at * 7919).toString(16).padStart(32, "a")})`;
+    const call = (service: string, from: number, to: number): Line[] => [
+      json(service, at + from, "info", `received ${id}`),
+      json(service, at + to, at >= 1500 ? "error" : "info", `${service} is done ${id}`),
+    ];
+    return [...call("api", 0.1, 0.3), ...call("store", 0.7, 0.75)];
+  });
+  expect((await why(logs)).incidents).toMatchObject([
+    { evidence: "traces", chain: [{ service: "store" }, { service: "api" }] },
+  ]);
+});
+
+test("An error that comes with each of two restarts is not an incident", async () => {
+  const logs = logsOf(1440, (minute) => [
+    ...routine(60 * minute),
+    ...[1, 2, 3, 4, 5].map((at) => [1200, 1400].includes(minute) && json("api", 60 * minute + at, "error", "closed")),
+  ]);
+  expect((await why(logs)).incidents).toEqual([]);
+});
