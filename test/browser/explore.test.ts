@@ -283,7 +283,7 @@ describeInChromium("Explore", ({ visit }) => {
       expect(summary).toContain(values.node);
       expect(summary).toContain(values.version);
       const printed = JSON.parse(await runCopied(page, ui, "--output json"));
-      expect(summary).toBe(printed.summary.join(" "));
+      expect(summary).toBe(printed.incidents[0].summary.join(" "));
       expect(numberIn(await textOf(page, ".why h3 small"))).toBe(printed.window.matches);
       await checkLooks(page, "explore-why");
       await button(page, `Show ${values.node} at`).click();

@@ -94,9 +94,13 @@ export function lineMaker(
 }
 
 export function coverageOf({ status, bytes, skippedBytes, notes }: Omit<SearchCoverage, "lines">): Coverage {
+  const keptUntil = notes.flatMap(({ code, parameters: { node, time } }) =>
+    code === "kept-until" && node && time ? { node, timeMs: Date.parse(time) } : [],
+  );
   return {
     missing: status.missing,
     absentNodes: [...new Set(status.absentHolders)],
+    ...(keptUntil.length > 0 && { keptUntil }),
     bytes,
     skippedBytes,
     notes: noteTexts(notes),

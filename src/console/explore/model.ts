@@ -39,6 +39,8 @@ export interface Coverage {
   /** The files, or the sources of absent nodes, that are not included. */
   readonly missing: readonly string[];
   readonly absentNodes: readonly string[];
+  /** The absent nodes whose kept logs are included, and up to when. The time is 0 if older lines are missing too. */
+  readonly keptUntil?: readonly { readonly node: string; readonly timeMs: number }[];
   readonly bytes: number;
   readonly skippedBytes: number;
   readonly notes: readonly string[];

@@ -111,6 +111,7 @@ function Panes({ result, spikes, question, table, nameOfFile }: PanesProps): JSX
     if (tab === "lines" || result.mistake !== undefined) return <LinesTab {...{ result, table, style }} />;
     if (tab === "patterns" && table.search !== undefined) return <PatternsTab search={table.search} />;
     if (tab === "chart") return <ChartTab result={result} />;
+    if (question === undefined && result.isCounted) return <p class="aside">Comparing…</p>;
     return question ? (
       <WhyTab {...{ question, spikes, range, style }} />
     ) : (
@@ -131,12 +132,15 @@ function Panes({ result, spikes, question, table, nameOfFile }: PanesProps): JSX
   );
 }
 
-/** Returns the selected incident, or else the first, unless the user or the histogram has a better question. */
-function incidentToExplain(incidents: readonly Incident[], [spike]: readonly Spike[]): Incident | undefined {
-  const { incident: key, selection, focus, baseline } = view.value;
-  if ((selection ?? focus ?? baseline) !== undefined) return undefined;
-  const isOnlySpike = spike?.focus === "error" && incidents.filter(({ end }) => end === null).length < 2;
-  return incidents.find((incident) => incidentKey(incident) === key) ?? (isOnlySpike ? undefined : incidents[0]);
+function hasOwnQuestion(): boolean {
+  const { selection, focus, baseline } = view.value;
+  return (selection ?? focus ?? baseline) !== undefined;
+}
+
+/** Returns the selected incident, or else the first, unless the user has asked another question. */
+function incidentToExplain(incidents: readonly Incident[]): Incident | undefined {
+  if (hasOwnQuestion()) return undefined;
+  return incidents.find((incident) => incidentKey(incident) === view.value.incident) ?? incidents[0];
 }
 
 export function ExplorePage(): JSX.Element {
@@ -147,15 +151,20 @@ export function ExplorePage(): JSX.Element {
     addEventListener("keydown", onShortcut);
     return () => removeEventListener("keydown", onShortcut);
   }, []);
-  const spikes = useMemo(() => spikesOf(result), [result.counts, result.isCounted]);
+  const rises = useMemo(() => spikesOf(result), [result.counts, result.isCounted]);
   const incidents = useIncidents(result);
+  // The histogram counts lines in a part of the logs, so the analysis overrules it.
+  const isOverruled = incidents.check === "done" && !incidents.list.some(({ kind }) => kind === "errors");
+  const spikes = rises.filter(({ focus }) => focus !== "error" || !isOverruled);
   const { tone, title, detail, invitesWhy } = verdictOf(result, spikes, incidents);
   const { search, isCounted, counts } = result;
   const range = counts?.counts.histogram ? extentOf(counts.counts.histogram) : undefined;
-  const incident = incidentToExplain(incidents.list, spikes);
+  const incident = incidentToExplain(incidents.list);
   const ask = (fixed: FixedSearch): WhyQuestion =>
     incident && range ? incidentQuestion(fixed, incident, intervalIn(range, incident)) : whyQuestionOf(fixed, spikes);
-  const question = tab === "why" && isCounted && search !== undefined ? ask(search) : undefined;
+  const awaitsIncidents =
+    incidents.check === "running" && search?.text === "" && result.start?.hasTimes && !hasOwnQuestion();
+  const question = tab === "why" && !awaitsIncidents && isCounted && search !== undefined ? ask(search) : undefined;
   const selected = incidents.list.find((one) => incidentKey(one) === view.value.incident);
   const narrowing = selected && search && range && narrowingOf(selected, search, result.start?.range ?? range);
   const nameOfFile = useMemo(() => fileNamer(filesOf(result)), [result.start, result.lines, counts]);

@@ -1,6 +1,6 @@
 /** Words an incident for its card, or for the headline. */
 
-import { percentText } from "../../../analysis/causes/summary.js";
+import { MIN_RATED, percentText } from "../../../analysis/causes/summary.js";
 import type { Finding, Incident } from "../../../analysis/series/why-model.js";
 import { MINUTE_MS } from "../../../base/time-units.js";
 import type { Interval } from "../../explore/model.js";
@@ -19,6 +19,8 @@ export interface IncidentText {
   readonly figures: string;
   /** Such as `96% tenant globex.`, or empty. */
   readonly cause: string;
+  /** Such as `Likely origin: billing.` */
+  readonly origin?: string | undefined;
 }
 
 /** Returns the route that most of an incident's records have, once for each field that holds it. */
@@ -46,6 +48,9 @@ export function incidentText(incident: Incident, range: Interval): IncidentText 
   const common = findings.filter(({ share }) => share >= MIN_SHARE);
   const causeOf = (finding: Finding | undefined): string =>
     finding === undefined ? "" : `${percentText(finding.share)} ${finding.field} ${finding.value}.`;
+  const { evidence, chain, window } = incident;
+  const origin =
+    evidence === null ? undefined : `${evidence === "weak" ? "Possible" : "Likely"} origin: ${chain[0]?.service}.`;
   const rates = `per minute${until}, up from ${numberOf(usualPerMinute)}.`;
   if (kind === "silent") {
     return {
@@ -59,13 +64,17 @@ export function incidentText(incident: Incident, range: Interval): IncidentText 
     const [route] = routeOf(incident);
     const cause = causeOf(common.find(({ value }) => value !== route?.value));
     const title = `${route?.value ?? "Requests"} slowed at ${clock(onset)}`;
-    return { tone: "warn", title, figures: `${numberOf(perMinute)} slow ${rates}`, cause };
+    return { tone: "warn", title, figures: `${numberOf(perMinute)} slow ${rates}`, cause: origin ?? cause, origin };
   }
-  const title = `Errors ${end === null ? "began" : "rose"} at ${clock(onset)}`;
+  const title = `Errors ${end === null || usualPerMinute === 0 ? "began" : "rose"} at ${clock(onset)}`;
   return {
     tone: end === null ? "error" : "warn",
     title,
-    figures: `${numberOf(perMinute)} ${rates}`,
+    figures:
+      window !== null && window.matches < MIN_RATED.matches
+        ? `${window.matches} in all.`
+        : `${numberOf(perMinute)} ${rates}`,
+    origin,
     cause: causeOf(common[0]),
   };
 }

@@ -17,6 +17,8 @@ export interface Incidents {
   /** The most urgent first. */
   readonly list: readonly Incident[];
   readonly check: "running" | "done" | "failed";
+  /** Sentences on the checks that were skipped. */
+  readonly unchecked: readonly string[];
 }
 
 export const incidentKey = ({ kind, onset, scope }: Incident): string =>
@@ -42,5 +44,9 @@ export function useIncidents({ search, start, isCurrent, isCounted }: SearchResu
   const shown = useRef<readonly Incident[]>([]);
   if (answer !== undefined || !isLive || !isWanted) shown.current = answer?.value.incidents ?? [];
   const list = shown.current.filter(({ end }) => end === null || Date.parse(end) > (range?.sinceMs ?? 0));
-  return { list, check: phase === "failed" ? "failed" : answer === undefined ? "running" : "done" };
+  return {
+    list,
+    unchecked: answer?.value.unchecked ?? [],
+    check: phase === "failed" ? "failed" : answer === undefined ? "running" : "done",
+  };
 }

@@ -74,9 +74,25 @@ export function spikesOf({ counts, search, start, isCounted }: SearchResult): re
 }
 
 /** Returns a sentence that names what a result lacks, or an empty string. */
-export function gapOf({ absentNodes, missing }: Pick<Coverage, "absentNodes" | "missing">): string {
-  const names = absentNodes.length > 0 ? absentNodes : missing;
-  return names.length === 0 ? "" : `${nameList(names)} ${names.length === 1 ? "is" : "are"} not included.`;
+export function gapOf({
+  absentNodes,
+  missing,
+  keptUntil = [],
+}: Pick<Coverage, "absentNodes" | "missing" | "keptUntil">): string {
+  const kept = keptUntil.filter(({ node }) => absentNodes.includes(node));
+  const partial = [...new Set(kept.map(({ node }) => node))];
+  const absent = absentNodes.length > 0 ? absentNodes.filter((node) => !partial.includes(node)) : missing;
+  const subject = (names: readonly string[]): string => `${nameList(names)} ${names.length === 1 ? "is" : "are"}`;
+  const timeMs = Math.min(...kept.map((one) => one.timeMs));
+  const extent = (): string =>
+    timeMs === 0
+      ? "only partly included"
+      : `included up to ${timeIn({ sinceMs: timeMs, untilMs: Date.now() }, timeMs)}`;
+  const sentences = [
+    absent.length > 0 && `${subject(absent)} not included.`,
+    partial.length > 0 && `${subject(partial)} ${extent()}.`,
+  ];
+  return sentences.filter(Boolean).join(" ");
 }
 
 export function verdictOf(result: SearchResult, spikes: readonly Spike[], incidents: Incidents): Verdict {
@@ -92,7 +108,7 @@ export function verdictOf(result: SearchResult, spikes: readonly Spike[], incide
       : { tone: "busy", title: "Searching.", detail };
   }
   const verdict = judge(result, counts.counts, spikes, incidents);
-  const gap = gapOf(counts.coverage);
+  const gap = [gapOf(counts.coverage), ...incidents.unchecked].join(" ").trim();
   if (gap === "") return verdict;
   const calm = { tone: "warn", title: `${counted(counts.counts.lines, "line")}.` } as const;
   return { ...verdict, ...(verdict.tone === "good" && calm), detail: `${gap} ${verdict.detail}` };
@@ -113,7 +129,7 @@ function judge(
   const active = extentOf({ ...counts.histogram, buckets: activeBuckets(counts.histogram) });
   const hasEnded = search?.text === "" && active.untilMs < range.untilMs;
   const ended = hasEnded ? `No lines since ${timeIn(range, active.untilMs)}.` : "";
-  if (list.length > 0 && (!hasEnded || list[0]?.kind === "errors")) return incidentVerdict(list, range, ended);
+  if (list.length > 0 && (!hasEnded || list[0]?.kind !== "silent")) return incidentVerdict(list, range, ended);
   // The histogram gives a first answer, and the only one for a search.
   if (spike?.focus === "error") return spikeVerdict(spike, range, ended);
   if (hasEnded) {
@@ -163,8 +179,8 @@ function incidentVerdict(incidents: Incidents["list"], range: Interval, remark: 
       invitesWhy: true,
     };
   }
-  const { title = "", figures = "" } = texts[0] ?? {};
-  return { tone, title: `${title}.`, detail: `${figures} ${remark}`, invitesWhy: true };
+  const { title = "", figures = "", origin = "" } = texts[0] ?? {};
+  return { tone, title: `${title}.`, detail: [figures, origin, remark].filter(Boolean).join(" "), invitesWhy: true };
 }
 
 function spikeVerdict(

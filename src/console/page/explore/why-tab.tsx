@@ -12,6 +12,7 @@ import type { Interval } from "../../explore/model.js";
 import { counted, visible } from "../format.js";
 import { clockOf, isoOf, spanOf, zoneOption } from "../times.js";
 import { useAnswer } from "../use-stream.js";
+import { ChainSteps } from "./chain-steps.js";
 import { LEVELS } from "./histogram.js";
 import { keysOf, LineRow, newLines, type RowStyle } from "./line-row.js";
 import { Choice, FilterButtons, Gap, Mark, Marked, Pending, Template } from "./parts.js";
@@ -165,16 +166,17 @@ function linesOf(incident: Incident | undefined, focus: Focus | undefined): Line
   return { noun: incident.kind === "slow" ? "requests" : "errors", terms };
 }
 
-/** The buttons for the next step: the most severe new message before the spike, and the lines of the spike. */
+/** The buttons for the next step: the likeliest cause of the spike, and its lines. */
 function NextSteps({
   result,
   lines,
 }: {
-  readonly result: Explanation;
+  readonly result: Explanation & Partial<Pick<Incident, "change" | "chain">>;
   readonly lines: Lines | undefined;
 }): JSX.Element {
   const severity = (level: string | null): number => Math.min(LEVELS.indexOf(level ?? "none"), LEVELS.indexOf("info"));
-  const [clue] = result.justBefore.toSorted((left, right) => severity(left.level) - severity(right.level));
+  const [severest] = result.justBefore.toSorted((left, right) => severity(left.level) - severity(right.level));
+  const clue = result.change ?? result.chain?.[0] ?? severest;
   const { window } = result;
   const showLines = (from: string, until: string): void =>
     zoom(
@@ -254,6 +256,7 @@ export function WhyTab({ question: { focus, interval, incident, body }, spikes, 
         />
       </div>
       {request.phase === "failed" && <Pending request={request} doing="" />}
+      {incident && <ChainSteps incident={incident} />}
       {result && <Differences result={result} focus={isSearchable ? focus : "all"} />}
       <p class="remarks">
         {other &&

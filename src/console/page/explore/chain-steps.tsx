@@ -1,0 +1,41 @@
+/** The chain of an incident, from its likely origin. Each step opens the lines around its record. */
+
+import type { JSX } from "preact";
+import type { Incident, OriginEvidence } from "../../../analysis/series/why-model.js";
+import { visible } from "../format.js";
+import { clockOf } from "../times.js";
+import { openAround } from "./view.js";
+
+const REASONS: Readonly<Record<OriginEvidence, string>> = {
+  traces: "according to the traces",
+  order: "by the time of each service’s first error",
+  messages: "according to what the errors say",
+  weak: "the evidence for this order is weak",
+};
+
+export function ChainSteps({ incident: { chain, evidence } }: { readonly incident: Incident }): JSX.Element | null {
+  if (chain.length < (evidence === null ? 2 : 1)) return null;
+  return (
+    <>
+      <h3>
+        {evidence === null ? "Affected services" : "From the origin"}
+        <small>{evidence === null ? "the logs do not show which failed first" : REASONS[evidence]}</small>
+      </h3>
+      <ol class={`chain${evidence === null ? "" : " has-origin"}`} aria-label="Chain">
+        {chain.map((step) => (
+          <li key={step.service}>
+            <button
+              type="button"
+              title="Show these lines"
+              onClick={() => openAround({ ...step, timeMs: Date.parse(step.time) })}
+            >
+              <b class="clip">{visible(step.service)}</b>
+              <time class="mono muted">{clockOf(Date.parse(step.time))}</time>
+              <span class="mono">{visible(step.message)}</span>
+            </button>
+          </li>
+        ))}
+      </ol>
+    </>
+  );
+}
