@@ -56,8 +56,7 @@ export function mayReportDoubts({
   untilMs,
 }: Pick<QueryState["request"], "sql" | "sinceMs" | "untilMs">): boolean {
   if (sinceMs !== undefined || untilMs !== undefined) return true;
-  const { columns, measuredAsText, readsRecords } = queryFactsOf(sql);
-  if (measuredAsText.length > 0 && !readsRecords) return true;
+  const { columns } = queryFactsOf(sql);
   return ["_time", "_level", "_message"].some((name) => columns.has(name));
 }
 

@@ -2,9 +2,17 @@
 
 import { logList } from "../base/log-names.js";
 import { arrayDoubt, isDetected, shortName } from "../engine/front/formats.js";
-import { type QueryFacts, queryFactsOf, showsAllColumns, tablesOfQuery } from "../engine/front/sql.js";
+import {
+  columnNamesOf,
+  namesPassedTo,
+  type QueryFacts,
+  queryFactsOf,
+  showsAllColumns,
+  splitsOf,
+  tablesOfQuery,
+} from "../engine/front/sql.js";
 import { limitSimilarNotes, type Note, type NoteCode, noteOf } from "../job/note.js";
-import { hasTime } from "../sources/model/format-fields.js";
+import { fieldsOfFormats, hasTime } from "../sources/model/format-fields.js";
 import { canonicalNotes, isCanonicalEnough, type NotedState, wordedNote } from "./canonical-notes.js";
 import { joinedTables } from "./joined-tables.js";
 import { podNotes } from "./query-pods.js";
@@ -60,6 +68,7 @@ export function queryNotes(state: NotedState, nameOf: NotedFiles["nameOf"]): rea
       namesWhere(state, nameOf, (format, file) => !tables.has(file) && applies(format, file)),
     ),
     ...dialectNotes(state, facts, nameOf),
+    ...skippedArrayNotes(state, nameOf),
     ...podNotes(state),
     ...listed(
       "range-skips-table",
@@ -100,6 +109,25 @@ function dialectNotes(state: NotedState, facts: QueryFacts, nameOf: NotedFiles["
       ),
     ),
   ];
+}
+
+/** Warns of a column of an object that is an array in other records, such as `Statement.Effect` in an IAM policy. */
+function skippedArrayNotes(state: NotedState, nameOf: NotedFiles["nameOf"]): readonly Note[] {
+  const { sql } = state.request;
+  return [...new Set(columnNamesOf(sql))].flatMap((column) =>
+    splitsOf(column).flatMap(([array, path]) => {
+      const names = namesWhere(
+        state,
+        nameOf,
+        (_, file) => state.traitsOf(file).doubts?.includes(arrayDoubt(array)) === true,
+      );
+      if (names.length === 0 || namesPassedTo(sql, ["any_element"]).includes(column)) return [];
+      const fields = new Set(fieldsOfFormats([...new Set(state.formats)]).map(({ name }) => name.toLowerCase()));
+      if (!fields.has(column.toLowerCase()) || !fields.has(array.toLowerCase())) return [];
+      const text = `${column} is NULL where ${array} is an array. To read both objects and arrays, use x.${path} FROM logs, unnest(${array}) AS t(x).`;
+      return [noteOf("array-as-text", text, names)];
+    }),
+  );
 }
 
 export function formatNotes(state: NotedState, { nameOf, hasInvalidUtf8 }: NotedFiles): readonly Note[] {

@@ -2,7 +2,8 @@
 
 import type { Batch, Column } from "../batches/batch.js";
 import { PlanError } from "../errors/plan-error.js";
-import type { Expression, MapPlan } from "../plan.js";
+import { VECTOR } from "../kernels/layout.js";
+import type { Expression, MapPlan, Unnest } from "../plan.js";
 import { callOf } from "./calls/call-compiler.js";
 import { conjunctsOf } from "./conditions.js";
 import { ElementRows } from "./element-rows.js";
@@ -27,11 +28,7 @@ export function unnestSteps(
   const steps = nestedSteps(batch, plan, fields, compile, (count) => {
     keepBounded();
     elements += count;
-    if (elements <= MAX_BATCH_ELEMENTS) return;
-    throw new PlanError(
-      "too-many-rows",
-      `unnest makes more than ${MAX_BATCH_ELEMENTS} rows from one batch of records; unnest fewer lists at once`,
-    );
+    checkElements(elements);
   });
   const run: MapSteps["run"] = (rows, failures) => {
     elements = 0;
@@ -51,15 +48,17 @@ function nestedSteps(
   const { unnests = [] } = plan;
   const [unnest, ...others] = unnests;
   if (unnest === undefined) return compile(plan, fields);
-  const readsElements = (filter: Expression): boolean => {
-    const names = fieldsOfMap({ filter, keys: [], aggregates: [] });
-    return unnests.some(({ element, ordinal }) => names.has(element.name) || names.has(ordinal.name));
-  };
+  const readsElements = (filter: Expression): boolean => readsAny(filter, unnests);
   const conditions = plan.filter === null ? [] : conjunctsOf(plan.filter);
   const compiler = new ExpressionCompiler(batch, fields);
   for (const condition of conditions.filter((each) => !readsElements(each))) {
     const { vector } = compiler.compile(condition);
     compiler.addStep((rows) => call.keepTrue(vector, batch.live, rows));
+  }
+  const filtersEarly = conditions.some((each) => readsElements(each) && !readsAny(each, others.slice(-1)));
+  if (others.length > 0 && !filtersEarly && !others.some(({ list }) => readsElements(list))) {
+    const lengths = unnests.map(({ list }) => compiler.compile(callOf("json_array_length", "i64", list)));
+    compiler.addStep((rows) => checkElements(combinationsOf(batch, lengths, rows)));
   }
   const elements = new ElementRows(batch, compiler.compile(unnest.list), unnest.keepsEmpty);
   const added = new Map([
@@ -94,6 +93,35 @@ function nestedSteps(
       return found;
     },
   };
+}
+
+function readsAny(filter: Expression, unnests: readonly Unnest[]): boolean {
+  const names = fieldsOfMap({ filter, keys: [], aggregates: [] });
+  return unnests.some(({ element, ordinal }) => names.has(element.name) || names.has(ordinal.name));
+}
+
+function checkElements(count: number): void {
+  if (count <= MAX_BATCH_ELEMENTS) return;
+  throw new PlanError(
+    "too-many-rows",
+    `unnest makes more than ${MAX_BATCH_ELEMENTS} rows from one batch of records; unnest fewer lists at once`,
+  );
+}
+
+/** Counts the combinations of independent lists in the live rows, so that too many are refused before any is made. */
+function combinationsOf({ kernels, live }: Batch, lengths: readonly Column[], rows: number): number {
+  const { view, bytes } = kernels.memory;
+  const word = (address: number): number => view.getUint32(address, true);
+  let total = 0;
+  for (let row = 0; row < rows; row++) {
+    let product = bytes[live + row] ?? 0;
+    for (const { vector } of lengths) {
+      const isNull = bytes[word(vector + VECTOR.nulls) + row * word(vector + VECTOR.nullStride)] !== 0;
+      product *= isNull ? 0 : word(word(vector + VECTOR.values) + row * word(vector + VECTOR.stride));
+    }
+    total += product;
+  }
+  return total;
 }
 
 /** The tree is balanced, because a filter can have thousands of conditions. */

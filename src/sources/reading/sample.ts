@@ -42,7 +42,7 @@ export function formatOf(sample: FormatSample, requested: string | undefined, fi
     !parseSpec(format).prefixes.some((prefix) => prefix.kind === "cleanup" && prefix.cleanup === "windows-1252") &&
     !isUtf8(isWhole ? bytes : bytes.subarray(0, bytes.lastIndexOf(NEWLINE) + 1));
   const offsetMinutes = suggestedOffset(format, sample);
-  const doubts = findsDoubts ? [...doubtsOf(format, sample), ...arrayDoubts(format, bytes)] : [];
+  const doubts = [...(findsDoubts ? doubtsOf(format, sample) : []), ...arrayDoubts(format, bytes)];
   return {
     format,
     ...(doubts.length > 0 && { doubts }),

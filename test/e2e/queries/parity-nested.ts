@@ -8,6 +8,8 @@ const ORDERS = jsonLines(
 );
 const files = { "a.json": ORDERS };
 const LONG = { "a.json": jsonLines({ list: Array.from({ length: 20_000 }, (_, n) => n) }) };
+const THOUSAND = { "a.json": jsonLines({ list: Array.from({ length: 1000 }, (_, index) => index) }) };
+const MIXED = { "a.json": jsonLines({ r: { n: 1 } }, { r: [{ n: 2 }, { n: 3 }] }) };
 
 export const NESTED_VALUES: readonly Scenario[] = [
   {
@@ -65,7 +67,26 @@ export const NESTED_VALUES: readonly Scenario[] = [
     stderr: /replace\(budget,/,
   },
   {
-    name: "too many combinations of elements are refused",
+    name: "a condition can keep the combinations within the limit",
+    files: THOUSAND,
+    sql: "SELECT count(*) AS n FROM '@/*', unnest(list) WITH ORDINALITY a(x, i), unnest(list) b, unnest(list) c WHERE i = 1",
+    rows: [{ n: 1_000_000 }],
+  },
+  {
+    name: "objects and arrays under one key have a note",
+    files: MIXED,
+    sql: "SELECT sum(r.n) AS n FROM '@/*'",
+    rows: [{ n: 1 }],
+    stderr: /use x.n FROM logs, unnest\(r\) AS t\(x\)/,
+  },
+  {
+    name: "objects and arrays under one key are unnested",
+    files: MIXED,
+    sql: "SELECT sum(x.n) AS n FROM '@/*', unnest(r) AS t(x)",
+    rows: [{ n: 6 }],
+  },
+  {
+    name: "too many lists are refused",
     files: LONG,
     sql: "SELECT count(*) FROM '@/*', unnest(list) a, unnest(list) b, unnest(list) c, unnest(list) d, unnest(list) e, unnest(list) f, unnest(list) g, unnest(list) h, unnest(list) i",
     code: 2,

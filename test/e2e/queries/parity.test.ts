@@ -69,6 +69,15 @@ test.each(SCENARIOS.map((scenario, index) => [scenario.name, scenario, index] as
   },
 );
 
+test("a billion combinations of elements are refused", async () => {
+  const path = join(logs, "cube.json");
+  writeFileSync(path, `${JSON.stringify({ list: Array(1000).fill(1) })}\n`);
+  const sql = "SELECT sum(x + y + z) FROM logs, unnest(list) a(x), unnest(list) b(y), unnest(list) c(z)";
+  const stderr = expect.stringContaining("unnest fewer lists");
+  expect(await runClient(["query", sql, path])).toMatchObject({ code: 2, stderr });
+  expect(await runClient(["query", sql, "app:cube.json", "--node", node])).toMatchObject({ code: 5, stderr });
+});
+
 test("a log with a hole stays correct as it grows and is truncated again", async () => {
   const path = join(logs, "hole.json");
   const lines = (n: number, count: number): string => `{"n":${n},"pad":"${"x".repeat(1000)}"}\n`.repeat(count);
