@@ -84,6 +84,7 @@ const cached = {
 const product = {
   decoder: "src/sources/reading/decoder.ts",
   fetcher: "src/sources/objects/fetch-thread.ts",
+  unxz: "src/sources/decoding/unxz-thread.ts",
   indexer: "src/sources/index/indexer-thread.ts",
   inspector: "src/sources/catalog/inspector.ts",
   feeds: "src/tail/feed-thread.ts",

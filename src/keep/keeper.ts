@@ -3,18 +3,14 @@
  * a crash the keeper goes on exactly where the segments end. See docs/keeping.md.
  */
 
-import { setTimeout as sleep } from "node:timers/promises";
 import { shortDuration } from "../base/duration.js";
 import { messageOf } from "../base/message-of.js";
 import type { Gap } from "../job/gaps.js";
 import type { Log } from "../ports/log.js";
-import { processClock } from "../runtime/clock.js";
-import type { SourceScope } from "../sources/files/confined-directory.js";
-import { keptPlace } from "./copying/kept-place.js";
-import { SourceCopier } from "./copying/source-copier.js";
 import { DISK_BYTES, type KeepSettings } from "./keep-settings.js";
 import type { KeeperStatus } from "./keeper-status.js";
 import { PollSchedule } from "./poll-schedule.js";
+import { Problems } from "./problems.js";
 import { type Limits, mergedBytesOf, retainedSegment, retentionAt } from "./retention.js";
 import { FIRST_PROVISIONAL_COMMIT, renumberProvisional } from "./segments/provisional-segments.js";
 import type { SegmentArchive } from "./segments/segment-archive.js";
@@ -22,6 +18,9 @@ import type { Retention } from "./segments/segment-format.js";
 import { writeSegment } from "./segments/write-segment.js";
 import { SteadyTime } from "./steady-time.js";
 import type { SegmentStore } from "./stores/segment-store.js";
+import type { Copier, CopierContext } from "./streams/copier.js";
+import type { KeeperClock, SourceFiles, TextParser } from "./streams/keeper-ports.js";
+import { StreamTable } from "./streams/stream-table.js";
 import { Upkeep } from "./upkeep.js";
 
 /** Queries wait for a round to end. */
@@ -29,61 +28,79 @@ const ROUND_MS = 200;
 const MAX_PENDING_BYTES = 8 * 2 ** 20;
 /** An idle keeper commits this often, which advances the watermark. */
 const HEARTBEAT_MS = 60_000;
+/** How long a query waits for the keeper. */
+const INSPECT_MS = 20_000;
 const RETRY_MS = 2_000;
 /** How long copying waits for the first response of the destination. */
 const CONNECT_MS = 2_000;
 
-export interface KeeperOptions extends Limits, Pick<KeepSettings, "delayMs" | "minFreeShare"> {
+export interface KeeperOptions<Input extends Copier> extends Limits, Pick<KeepSettings, "delayMs" | "minFreeShare"> {
   readonly source: string;
   readonly node: string;
   readonly zone: string;
-  readonly scope: SourceScope;
-  /** The format to detect with, which has the source's time zone. */
-  readonly requested: string | undefined;
+  readonly clock: KeeperClock;
+  readonly files: Pick<SourceFiles, "lastChangeMs" | "watch">;
+  readonly parser: TextParser;
+  openCopier(context: CopierContext): Input;
+  newStreamId(): string;
   readonly archive: SegmentArchive;
   /** The archive's local store. */
   readonly local: SegmentStore;
   readonly log: Log;
-  nextChange(): number;
   onStatus(): void;
 }
 
-export class Keeper {
-  readonly options: KeeperOptions;
+/** Returns undefined to have the keeper work on and call it again, unless this `isLast`. */
+type Inspection<Input, Result> = (
+  copier: Input,
+  turn: { commit(): Promise<void>; readonly isLast: boolean },
+) => Promise<Result | undefined>;
+
+export class Keeper<Input extends Copier = Copier> {
+  readonly options: KeeperOptions<Input>;
+  readonly #clock: KeeperClock;
+  readonly #table: StreamTable;
   readonly #upkeep: Upkeep;
   readonly #schedule: PollSchedule;
   /** Undefined until the newest segment is known. */
-  #copier: SourceCopier | undefined;
+  #copier: Input | undefined;
   #retention: Retention;
-  #sinceMs = Date.now();
+  #sinceMs: number;
   #watermarkMs = 0;
   #lastCommit = 0;
   #committedAtMs = Number.NEGATIVE_INFINITY;
-  #time = new SteadyTime(processClock);
+  #time: SteadyTime;
   #isLoaded = false;
   /** Whether all segments are known, and have their final numbers. */
   #isConnected = false;
   #hasBacklog = false;
+  /** The number of unreadable segments. It falls when one is restored. */
+  #unreadable = 0;
   #pause: KeeperStatus["pause"] = "starting";
-  readonly #problems = new Map<string, string>();
+  readonly #problems: Problems;
   #queue: Promise<unknown> = Promise.resolve();
   #isStopped = false;
   /** Resolves after the first attempt to load the segments. */
   readonly #loaded: Promise<void>;
 
-  constructor(options: KeeperOptions) {
+  constructor(options: KeeperOptions<Input>) {
+    this.#clock = options.clock;
+    this.#time = new SteadyTime(options.clock);
+    this.#sinceMs = options.clock.wallMs();
+    this.#table = new StreamTable(options.archive.set, options.parser, options.newStreamId);
+    this.#problems = new Problems(options);
     this.options = options;
     this.#retention = { ageMs: options.ageMs };
-    this.#schedule = new PollSchedule(options.scope);
+    this.#schedule = new PollSchedule(options.files, options.clock);
     this.#upkeep = new Upkeep({
       archive: options.archive,
+      clock: options.clock,
       time: () => this.#time,
       limits: () => this.#limits,
       hasRoom: (side) => this.#hasRoom(side),
-      onOutcome: (task, problem) => this.#report(task, problem),
+      onOutcome: (task, problem) => this.#problems.report(task, problem),
     });
     this.#loaded = this.#load();
-    void this.#run();
   }
 
   get #limits(): Limits {
@@ -101,7 +118,7 @@ export class Keeper {
   }
 
   get gaps(): readonly Gap[] {
-    return [...this.options.archive.set.gaps, ...(this.#copier?.gaps ?? []), ...(this.#copier?.likelyGaps ?? [])];
+    return [...this.options.archive.set.gaps, ...this.#table.gaps, ...(this.#copier?.likelyGaps ?? [])];
   }
 
   get status(): KeeperStatus {
@@ -120,40 +137,37 @@ export class Keeper {
       textBytes: segments.reduce((sum, { textBytes }) => sum + textBytes, 0),
       watermarkMs: archive.newestStored?.watermarkMs,
       pause: this.#pause,
-      problems: [...this.#problems.values()],
+      problems: this.#problems.reasons,
       gaps: this.gaps,
     };
   }
 
-  /**
-   * Polls, commits the text that only the segments will have, and passes the copier to `inspect` before anything changes
-   * again. Throws if the segments are not known, or if the commit fails.
-   */
-  async inspect<Result>(inspect: (copier: SourceCopier) => Result): Promise<Result> {
+  /** Polls, copies, and passes the copier to `inspect` before anything changes again. Throws if the segments are not known, or if a commit fails. */
+  async inspect<Result>(inspect: Inspection<Input, Result>): Promise<Result> {
     await this.#loaded;
-    const askedAtMs = performance.now();
-    return await this.#exclusively(async () => {
-      const copier = this.#copier ?? this.#begin();
-      if (copier === undefined) throw new Error(this.#problems.get("start") ?? "the keeper has stopped");
-      if (!this.#schedule.hasPolledSince(askedAtMs)) await this.#poll(copier);
-      if (this.#pause === "starting") await this.#updatePause();
-      for (let isDone = false; !isDone; ) {
-        if (this.#pause === undefined)
-          await copier.copy(
-            () => !this.#isFull(copier),
-            ({ isGone }) => isGone,
-          );
-        isDone = !this.#isFull(copier);
-        if (!isDone || [...copier.copies].some(({ needsCommit }) => needsCommit)) await this.#commit(copier);
-      }
-      return inspect(copier);
-    });
+    for (const deadlineMs = this.#clock.nowMs() + INSPECT_MS; ; await this.#clock.pause()) {
+      const askedAtMs = this.#clock.nowMs();
+      const result = await this.#exclusively(async () => {
+        const copier = this.#copier ?? this.#begin();
+        if (copier === undefined || this.#isStopped)
+          throw new Error(this.#problems.get("start") ?? "the keeper has stopped");
+        if (!this.#schedule.hasPolledSince(askedAtMs)) await this.#poll(copier);
+        if (this.#pause === "starting" || this.#isFull) await this.#updatePause();
+        if (this.#isFull) await this.#commit(copier);
+        await this.#copy(copier, true);
+        return await inspect(copier, { commit: () => this.#commit(copier), isLast: askedAtMs > deadlineMs });
+      });
+      if (result !== undefined) return result;
+    }
   }
 
-  /** Commits the text that has been written so far, unless there is a backlog. Throws like {@link inspect}. */
+  /** Commits the text that has been written so far, unless copying it takes long. Throws like {@link inspect}. */
   async commitNow(): Promise<void> {
-    await this.inspect(() => undefined);
-    await this.#exclusively(() => this.#round(true));
+    await this.inspect(async (copier, { commit, isLast }) => {
+      if ((await this.#copy(copier, false)) && !isLast) return undefined;
+      if (this.#pause === undefined) await commit();
+      return true;
+    });
   }
 
   async loadedArchive(): Promise<SegmentArchive> {
@@ -189,7 +203,7 @@ export class Keeper {
       const { archive } = this.options;
       await archive.load();
       this.#isConnected = archive.isListed;
-      await Promise.race([this.#connect(), sleep(CONNECT_MS, undefined, { ref: false })]);
+      await Promise.race([this.#connect(), this.#sleep(CONNECT_MS)]);
       this.#isLoaded = true;
     });
   }
@@ -204,36 +218,47 @@ export class Keeper {
           await archive.sync(true);
           await renumberProvisional(archive);
           [this.#lastCommit, this.#isConnected] = [0, true];
+          this.#copier?.reconcile();
         });
       });
-      if (!this.#isConnected) await sleep(RETRY_MS);
+      if (!this.#isConnected) await this.#sleep(RETRY_MS);
     }
   }
 
-  async #run(): Promise<void> {
+  #sleep(delayMs: number): Promise<void> {
+    return new Promise((resolve) => this.#clock.setTimer(delayMs, resolve));
+  }
+
+  /** Keeps the source until it is stopped. */
+  async run(): Promise<void> {
     await this.#loaded;
     while (!this.#isStopped && !this.#isLoaded) {
-      await sleep(RETRY_MS);
+      await this.#sleep(RETRY_MS);
       await this.#load();
     }
     while (!this.#isStopped) {
-      await this.#attempt("copy", async () => {
-        this.#hasBacklog = await this.#exclusively(() => this.#round(false));
-      });
-      if (this.#isConnected) await this.#attempt("delete", () => this.#upkeep.run());
-      this.options.onStatus();
-      if (!this.#hasBacklog || this.#problems.has("copy")) await this.#wait();
+      await this.step();
+      await (this.#hasBacklog && !this.#problems.has("copy") ? this.#clock.pause() : this.#wait());
     }
   }
 
+  /** Runs one round, and starts the upkeep that is due. */
+  async step(): Promise<void> {
+    await this.#attempt("copy", async () => {
+      this.#hasBacklog = await this.#exclusively(() => this.#round(false));
+    });
+    if (this.#isConnected) await this.#attempt("delete", () => this.#upkeep.run());
+    this.options.onStatus();
+  }
+
   /** Resumes from the newest segment. Returns undefined if that is not known. */
-  #begin(): SourceCopier | undefined {
-    const { archive, ageMs, scope, requested, nextChange, log, source } = this.options;
+  #begin(): Input | undefined {
+    const { archive, ageMs, log, source } = this.options;
     if (!this.#isLoaded || this.#isStopped) return undefined;
     const { segments } = archive.set;
     // A listing that failed halfway has only old segments.
     const state = this.#isConnected || segments.at(-1)?.local ? archive.set.state : undefined;
-    this.#time = new SteadyTime(processClock, segments.at(-1));
+    this.#time = new SteadyTime(this.#clock, segments.at(-1));
     this.#sinceMs = state?.sinceMs ?? this.#sinceMs;
     this.#watermarkMs = segments.at(-1)?.watermarkMs ?? 0;
     this.#retention = retentionAt(state?.retention, ageMs, this.steadyMs);
@@ -247,14 +272,12 @@ export class Keeper {
         `The shorter age in --keep takes effect at ${from}; until then, "${source}" is kept for ${age}`,
       );
     }
-    this.#copier = new SourceCopier({
-      place: keptPlace(scope),
-      segments: archive.set,
-      requested,
-      nextChange,
-      steadyMs: () => this.steadyMs,
-      state: { sinceMs: this.#sinceMs, retention: this.#retention, files: state?.files ?? [] },
-      importsOldArchives: () => archive.set.storedBytes < this.options.maxBytes / 2,
+    this.#copier = this.options.openCopier({
+      table: this.#table,
+      clock: this.#clock,
+      state: { files: [], ...state, sinceMs: this.#sinceMs, retention: this.#retention },
+      horizonMs: () => this.steadyMs - this.#retention.ageMs,
+      importsOldText: () => archive.set.storedBytes < this.options.maxBytes / 2,
       onProblem: (reason) => log.warn({ source, reason }, "A file is not kept"),
     });
     return this.#copier;
@@ -268,50 +291,54 @@ export class Keeper {
     if (!this.#hasBacklog || isLast || this.#schedule.isDue) await this.#poll(copier);
     const wasPaused = this.#pause !== undefined;
     await this.#updatePause();
+    if (this.#unreadable > this.options.archive.set.unreadable.size) copier.reconcile();
+    this.#unreadable = this.options.archive.set.unreadable.size;
+    const hasMore = await this.#copy(copier, false);
     if (this.#pause !== undefined) {
-      // Removed files must not occupy a disk that is nearly full.
-      copier.close();
       if (!wasPaused) await this.#commit(copier);
       return false;
     }
-    const deadlineMs = performance.now() + ROUND_MS;
-    const readAtMs = await copier.copy(() => performance.now() < deadlineMs && !this.#isFull(copier));
-    this.#watermarkMs = readAtMs ?? this.#watermarkMs;
-    const isFull = this.#isFull(copier);
-    const sinceCommitMs = performance.now() - this.#committedAtMs;
-    const isDue = sinceCommitMs >= (this.#hasNews(copier) ? this.options.delayMs : this.#heartbeatMs);
-    if (isFull || isDue || isLast) await this.#commit(copier);
-    return isFull || performance.now() >= deadlineMs;
+    const sinceCommitMs = this.#clock.nowMs() - this.#committedAtMs;
+    const isDue = sinceCommitMs >= (this.#hasNews ? this.options.delayMs : this.#heartbeatMs);
+    if (this.#isFull || isDue || isLast) await this.#commit(copier);
+    return hasMore;
+  }
+
+  /** Returns whether it has stopped early. */
+  async #copy(copier: Input, isUrgent: boolean): Promise<boolean> {
+    const deadlineMs = this.#clock.nowMs() + ROUND_MS;
+    const hasRoom = (): boolean => this.#clock.nowMs() < deadlineMs && !this.#isFull;
+    this.#watermarkMs =
+      (await copier.copy({ hasRoom, isUrgent, isPaused: this.#pause !== undefined })) ?? this.#watermarkMs;
+    return !hasRoom();
   }
 
   get #heartbeatMs(): number {
     return Math.max(this.options.delayMs, Math.min(HEARTBEAT_MS, this.#retention.ageMs / 2));
   }
 
-  #hasNews(copier: SourceCopier): boolean {
+  get #hasNews(): boolean {
     // One more commit after the last lines moves the watermark past them.
     const hadFrames = (this.options.archive.set.segments.at(-1)?.frames.length ?? 0) > 0;
-    return hadFrames || copier.gaps.length > 0 || [...copier.copies].some(({ isChanged }) => isChanged);
+    return hadFrames || this.#table.hasChanges;
   }
 
-  #isFull(copier: SourceCopier): boolean {
-    let bytes = 0;
-    for (const { pendingBytes } of copier.copies) bytes += pendingBytes;
-    return bytes >= Math.min(MAX_PENDING_BYTES, mergedBytesOf(this.#limits));
+  get #isFull(): boolean {
+    return this.#table.pendingBytes >= Math.min(MAX_PENDING_BYTES, mergedBytesOf(this.#limits));
   }
 
-  #poll(copier: SourceCopier): Promise<void> {
+  #poll(copier: Input): Promise<void> {
     const newest = this.options.archive.set.segments.at(-1);
     return this.#schedule.run(
       () => copier.poll(),
       newest?.watermarkMs || newest?.endMs,
-      (gap) => copier.gaps.push(gap),
+      (gap) => this.#table.gaps.push(gap),
     );
   }
 
-  async #commit(copier: SourceCopier): Promise<void> {
+  async #commit(copier: Input): Promise<void> {
     const { source, node, zone, archive, local, ageMs } = this.options;
-    const nowMs = Date.now();
+    const nowMs = this.#clock.wallMs();
     // A number is not reused even if its segment has been deleted, so that the gap shows.
     const isProvisional = !this.#isConnected && (archive.provisional.length > 0 || !archive.set.segments.at(-1)?.local);
     const number = Math.max(
@@ -320,7 +347,7 @@ export class Keeper {
       isProvisional ? FIRST_PROVISIONAL_COMMIT : 0,
     );
     this.#retention = retentionAt(this.#retention, ageMs, this.steadyMs);
-    await copier.commit(async ({ frames, index, streams, gaps, files }) => {
+    await this.#table.commit(async ({ frames, index, streams, gaps }) => {
       const newBytes = frames.reduce((sum, { storedBytes }) => sum + storedBytes, 0);
       const retained = isProvisional
         ? undefined
@@ -340,12 +367,12 @@ export class Keeper {
         watermarkMs: this.#watermarkMs,
         streams,
         gaps,
-        state: { sinceMs: this.#sinceMs, retention: this.#retention, files, retained },
+        state: { sinceMs: this.#sinceMs, retention: this.#retention, ...copier.saved, retained },
       };
       archive.addOwn(await writeSegment(local, header, frames, () => index));
-    });
+    }, copier.streamsInUse);
     this.#lastCommit = number;
-    this.#committedAtMs = performance.now();
+    this.#committedAtMs = this.#clock.nowMs();
   }
 
   async #hasRoom(side: "local" | "remote"): Promise<boolean> {
@@ -373,30 +400,16 @@ export class Keeper {
     if (this.#isStopped) return;
     await this.#schedule.wait(archive.spoolBytes > 0, (intervalMs) => {
       if (this.#problems.has("copy")) return RETRY_MS;
-      const hasNews = this.#copier !== undefined && this.#hasNews(this.#copier) && this.#pause === undefined;
-      const commitMs = this.#committedAtMs + (hasNews ? delayMs : this.#heartbeatMs) - performance.now();
+      const hasNews = this.#hasNews && this.#pause === undefined;
+      const commitMs = this.#committedAtMs + (hasNews ? delayMs : this.#heartbeatMs) - this.#clock.nowMs();
       return commitMs > 0 ? Math.min(intervalMs, commitMs) : intervalMs;
     });
   }
 
   async #attempt(task: string, work: () => Promise<unknown>): Promise<void> {
-    try {
-      await work();
-      this.#report(task, undefined);
-    } catch (error) {
-      if (task === "copy") this.#copier?.close();
-      this.#report(task, messageOf(error));
-    }
-  }
-
-  /** Logs a problem once, and its end. */
-  #report(task: string, reason: string | undefined): void {
-    const { log, source } = this.options;
-    const isKnown = this.#problems.has(task);
-    if (reason === undefined) this.#problems.delete(task);
-    else this.#problems.set(task, reason);
-    if (reason !== undefined && !isKnown) log.error({ source, task, reason }, "Keeping has failed; retrying");
-    if (reason === undefined && isKnown) log.info({ source, task }, "Keeping has recovered");
-    if (isKnown !== (reason !== undefined) || task === "upload") this.options.onStatus();
+    const problem = await work().then(() => undefined, messageOf);
+    // Removed files must not occupy a disk that is full.
+    if (problem !== undefined && task === "copy") await this.#exclusively(async () => this.#copier?.close());
+    this.#problems.report(task, problem);
   }
 }

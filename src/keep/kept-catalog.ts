@@ -1,8 +1,8 @@
 /**
  * Adds kept logs to a node's catalog. This is the entry point of `src/keep`, and the only part that runs on the main thread.
  *
- * A stream is read from its file or from its segments, never from both. The directory is listed first, and the keeper then says
- * which streams have no file. If that changed in between, both steps are repeated.
+ * Each byte of a stream is read from its file or from its segments, never from both. The directory is listed first, and the
+ * keeper then says what the segments add. They also answer for a file that changes while a job runs.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -22,8 +22,8 @@ import type { KeeperStatus } from "./keeper-status.js";
 import type { KeptSources } from "./kept-sources.js";
 import { COUNTERS, type Operation, type ThreadMessage, type ThreadStart } from "./thread-protocol.js";
 
-/** How long the listing is repeated while files come and go. */
-const SETTLE_MS = 5_000;
+/** The streams of this many of the latest versions of files are remembered. */
+const MAX_VERSIONS = 50_000;
 const RESTART_MS = 5_000;
 /** How long a shutdown waits for the last commit and upload. */
 const STOP_MS = 4_000;
@@ -36,6 +36,11 @@ export interface KeptCatalogOptions extends Pick<ThreadStart, "node" | "zone" | 
 
 type Inner = SourceCatalog & Pick<NodeCatalog, "scopeOf" | "formatFor" | "watchGaps">;
 
+const versionOf = (
+  source: string,
+  { path, size, generation }: Pick<ManifestFile, "path" | "size" | "generation">,
+): string => [source, path, size, generation].join("\0");
+
 export class KeptCatalog implements SourceCatalog {
   readonly #inner: Inner;
   readonly #options: KeptCatalogOptions;
@@ -46,6 +51,8 @@ export class KeptCatalog implements SourceCatalog {
   /** Resolves when the thread has the latest settings. */
   #configured: Promise<void> = Promise.resolve();
   #statuses: readonly KeeperStatus[] = [];
+  /** By {@link versionOf}, oldest first. */
+  readonly #streamIds = new Map<string, string>();
   #nextNumber = 1;
   readonly #pending = new Map<number, (result: unknown) => void>();
   /** By generation. All entries are from the same value of `COUNTERS.removals`. */
@@ -103,23 +110,40 @@ export class KeptCatalog implements SourceCatalog {
 
   open(file: ManifestFile, done: (outcome: OpenOutcome) => void, isCheck?: boolean): void {
     const { source, generation, scanSize, encoding } = file;
-    if (!isKeptGeneration(generation)) {
-      this.#inner.open(file, done, isCheck);
+    if (isKeptGeneration(generation)) {
+      const key = [source, scanSize, encoding, generation].join("\0");
+      void this.#openOnce(key, () =>
+        this.#call("open", { source, generation, scanSize, ...(encoding && { encoding }) }),
+      ).then(done);
       return;
     }
+    const orSegments = (outcome: OpenOutcome): void => {
+      const stream =
+        typeof outcome === "string" && encoding === undefined
+          ? this.#streamIds.get(versionOf(source, file))
+          : undefined;
+      if (stream === undefined) done(outcome);
+      else
+        void this.#openOnce(`${stream} ${scanSize}`, () => this.#call("openStream", { source, stream, scanSize })).then(
+          done,
+        );
+    };
+    this.#inner.open(file, orSegments, isCheck);
+  }
+
+  #openOnce(key: string, locate: () => Promise<OpenOutcome | Error>): Promise<OpenOutcome> {
     const removals = Atomics.load(this.#counters, COUNTERS.removals);
     if (removals !== this.#opened.removals) this.#opened = { removals, files: new Map() };
     const { files } = this.#opened;
     if (files.size === 0) setTimeout(() => files.clear(), OPENED_MS).unref();
-    const key = [source, scanSize, encoding, generation].join("\0");
     const open = async (): Promise<OpenOutcome> => {
-      const outcome = await this.#call("open", { source, generation, scanSize, ...(encoding && { encoding }) });
+      const outcome = await locate();
       if (typeof outcome === "string" || outcome instanceof Error) files.delete(key);
       return outcome instanceof Error ? "not-holder" : outcome;
     };
     const opened = files.get(key) ?? open();
     files.set(key, opened);
-    void opened.then(done);
+    return opened;
   }
 
   /** Returns nothing if the source is not kept. Throws if the keeper fails. */
@@ -140,27 +164,31 @@ export class KeptCatalog implements SourceCatalog {
       const files = await this.#call("describeStored", this.#inZone(request));
       return files instanceof Error ? [unreadableFile("(kept logs)", files.message)] : files;
     }
-    for (const deadlineMs = performance.now() + SETTLE_MS; ; ) {
-      const seenChange = Atomics.load(this.#counters, COUNTERS.changes);
-      const own = await new Promise<readonly FileDescription[]>((resolve) => this.#inner.describe(request, resolve));
-      const listed = own.flatMap(({ path, problem }) => (problem === undefined ? path : []));
-      const kept = await this.#call("describe", { request: this.#inZone(request), listed, seenChange });
-      if (kept instanceof Error) return [...own, unreadableFile("(kept logs)", kept.message)];
-      if (kept.unsettled.length > 0 && performance.now() < deadlineMs) continue;
-      const replaced = new Set(kept.replaced);
-      const notes = new Map(own.map(({ path, note }) => [path, note]));
-      const withNote = (file: FileDescription): FileDescription => {
-        const note = replaced.has(file.path) ? notes.get(file.path) : undefined;
-        return note === undefined ? file : { ...file, note };
-      };
-      return [
-        ...own.filter(({ path }) => !replaced.has(path)),
-        ...kept.files.map(withNote),
-        ...kept.unsettled
-          .slice(0, 1)
-          .map((path) => unreadableFile("(kept logs)", `"${path}" changed while it was listed. Run the query again.`)),
-      ];
-    }
+    const seenChange = Atomics.load(this.#counters, COUNTERS.changes);
+    const own = await new Promise<readonly FileDescription[]>((resolve) => this.#inner.describe(request, resolve));
+    const files = own.map(({ path, size, scanSize, mtimeMs, identity }) => ({
+      path,
+      size,
+      scanSize,
+      mtimeMs,
+      ...(identity && { identity }),
+    }));
+    const kept = await this.#call("describe", { request: this.#inZone(request), files, seenChange });
+    if (kept instanceof Error) return [...own, unreadableFile("(kept logs)", kept.message)];
+    for (const file of own) this.#remember(versionOf(request.source, file), kept.streamIds.get(file.path));
+    const replaced = new Set(kept.replaced);
+    const notes = new Map(own.map(({ path, note }) => [path, note]));
+    const withNote = (file: FileDescription): FileDescription => {
+      const note = replaced.has(file.path) ? notes.get(file.path) : undefined;
+      return note === undefined ? file : { ...file, note };
+    };
+    return [...own.filter(({ path }) => !replaced.has(path)), ...kept.files.map(withNote)];
+  }
+
+  #remember(version: string, stream: string | undefined): void {
+    this.#streamIds.delete(version);
+    if (stream !== undefined) this.#streamIds.set(version, stream);
+    if (this.#streamIds.size > MAX_VERSIONS) this.#streamIds.delete(this.#streamIds.keys().next().value ?? "");
   }
 
   async #standIn(request: DescribeRequest): Promise<readonly FileDescription[]> {

@@ -1,54 +1,57 @@
 /** The kept sources of a node, as the keeper thread has them. Its public methods are the operations of that thread. */
 
+import { randomBytes } from "node:crypto";
+import { setImmediate } from "node:timers/promises";
 import { digestOf } from "../base/digest.js";
 import type { ManifestFile } from "../job/manifest.js";
 import { compilePermitted, permittedGlobs } from "../job/source-rights.js";
 import { storedGlobOf } from "../job/stored-view.js";
 import type { Log } from "../ports/log.js";
 import type { DescribeRequest, FileDescription, OpenOutcome } from "../ports/source-catalog.js";
+import { processClock } from "../runtime/clock.js";
 import { dataKey } from "../runtime/encryption.js";
 import { ConfinedDirectory } from "../sources/files/confined-directory.js";
 import { isS3Url } from "../sources/model/object-url.js";
 import { unreadableFile } from "../sources/model/unreadable-file.js";
+import { keptFiles } from "./copying/kept-place.js";
+import { SourceCopier } from "./copying/source-copier.js";
 import type { ForgetRequest, Forgotten } from "./forgetting/forget.js";
 import { DISK_BYTES, footersDirectory, keptDirectory } from "./keep-settings.js";
 import { Keeper } from "./keeper.js";
 import type { KeeperStatus } from "./keeper-status.js";
 import { SegmentArchive } from "./segments/segment-archive.js";
 import { describeKept } from "./serving/describe-kept.js";
+import type { Listing } from "./serving/file-snapshot.js";
 import { describeKeptGaps } from "./serving/kept-gaps.js";
-import { parseGeneration } from "./serving/kept-version.js";
+import { contentOf, parseGeneration } from "./serving/kept-version.js";
 import { narrowKept } from "./serving/narrow-kept.js";
 import { openKept } from "./serving/open-kept.js";
-import {
-  type Selection,
-  type StreamFilter,
-  selectStreams,
-  streamsOfAbsent,
-  unreadableSegments,
-} from "./serving/select-streams.js";
+import { commitStream, planSource, type SourcePlan } from "./serving/plan-source.js";
+import { keptNote, type StreamFilter, selectStreams, unreadableSegments } from "./serving/select-streams.js";
 import { StandIn } from "./serving/stand-in.js";
 import { openDestination } from "./stores/destination.js";
 import { DirectoryStore } from "./stores/directory-store.js";
 import { nodeDirectory } from "./stores/segment-store.js";
-import { COUNTERS, type ThreadStart } from "./thread-protocol.js";
+import type { KeeperClock } from "./streams/keeper-ports.js";
+import { engineParser } from "./streams/stream-format.js";
+import { COUNTERS, type KeptSource, type ThreadStart } from "./thread-protocol.js";
 
 /** A request for which the source's directory has just been listed. */
-export interface ListedRequest {
+export interface ListedRequest extends Listing {
   readonly request: DescribeRequest;
-  /** The paths of the readable files. */
-  readonly listed: readonly string[];
-  /** The value of `COUNTERS.changes` before the listing. */
-  readonly seenChange: number;
 }
 
+const CLOCK: KeeperClock = { ...processClock, pause: () => setImmediate() };
+
 export class KeptSources {
-  readonly #keepers = new Map<string, Keeper>();
+  readonly #keepers = new Map<string, Keeper<SourceCopier>>();
+  readonly #sources: ReadonlyMap<string, KeptSource>;
   readonly #standIns = new Map<string, StandIn>();
   #forgetting: Promise<unknown> = Promise.resolve();
 
   constructor(start: ThreadStart, log: Log, onStatus: () => void) {
     const { node, zone, dataDir, destination, counters, delayMs, minFreeShare } = start;
+    this.#sources = new Map(start.sources.map((one) => [one.source, one]));
     const spool = new DirectoryStore(keptDirectory(dataDir), { key: dataKey() });
     const remote =
       destination === undefined
@@ -67,8 +70,22 @@ export class KeptSources {
       const local = spool.below(own);
       const archive = new SegmentArchive({ local, remote: remote?.below(own), footers: footers.below(own) }, onRemoved);
       const maxBytes = given ?? (isS3Url(destination ?? "") ? Number.POSITIVE_INFINITY : DISK_BYTES);
-      const options = { source, node, zone, scope, requested, archive, local, ageMs, maxBytes, delayMs, minFreeShare };
-      const keeper = new Keeper({ ...options, log, nextChange, onStatus });
+      const options = { source, node, zone, archive, local, ageMs, maxBytes, delayMs, minFreeShare };
+      const files = keptFiles(scope);
+      const ports = {
+        log,
+        onStatus,
+        clock: CLOCK,
+        parser: engineParser(requested),
+        newStreamId: () => randomBytes(8).toString("hex"),
+      };
+      const keeper = new Keeper({
+        ...options,
+        ...ports,
+        files,
+        openCopier: (context) => new SourceCopier(context, files, nextChange),
+      });
+      void keeper.run();
       this.#keepers.set(source, keeper);
       if (remote === undefined) continue;
       const stores = { remote: remote.below(source), footers: footers.below(source) };
@@ -83,28 +100,50 @@ export class KeptSources {
   /** Returns what the segments add to a listing of the source's directory. */
   async describe({
     request,
-    listed,
-    seenChange,
-  }: ListedRequest): Promise<Omit<Selection, "streams"> & { readonly files: readonly FileDescription[] }> {
+    ...listing
+  }: ListedRequest): Promise<
+    Pick<SourcePlan, "replaced" | "streamIds"> & { readonly files: readonly FileDescription[] }
+  > {
     const keeper = this.#keeperOf(request.source);
-    const { set } = keeper.options.archive;
-    await keeper.options.archive.noticeRestores();
-    const { streams, replaced, unsettled } = await keeper.inspect((copier) =>
-      selectStreams(set, copier, filterOf(keeper, request), { listed: new Set(listed), seenChange }),
+    const { archive } = keeper.options;
+    await archive.noticeRestores();
+    const { streams, replaced, streamIds, notes, unfinished } = await planSource(
+      keeper,
+      this.#filterOf(request),
+      listing,
     );
-    const files = await describeKept(streams, request, { needsColumns: listed.length === replaced.length });
-    const gaps = describeKeptGaps(keeper.gaps, request, [...listed, ...streams.map(({ path }) => path)]);
-    const note = keeper.unlistedReason && `Logs that were kept earlier may be missing: ${keeper.unlistedReason}`;
-    return {
-      files: [
-        ...(note ? [{ ...unreadableFile("(kept logs)", note), note }] : []),
-        ...files,
-        ...unreadableSegments(set, request.extent),
-        ...gaps,
-      ],
-      replaced,
-      unsettled,
-    };
+    const unread = new Set(replaced);
+    const needsColumns = listing.files.every(({ path, identity }) => identity === undefined || unread.has(path));
+    const unlisted =
+      keeper.unlistedReason === undefined
+        ? []
+        : [`Logs that were kept earlier may be missing: ${keeper.unlistedReason}`];
+    const files = [
+      ...(await describeKept(streams, request, { needsColumns })),
+      ...[...unlisted, ...notes].map(keptNote),
+      ...unfinished.map((path) =>
+        unreadableFile(`(${path})`, "it was removed, and is still being copied. Run the query again"),
+      ),
+      ...unreadableSegments(archive.set, request.extent),
+      ...describeKeptGaps(
+        keeper.gaps,
+        request,
+        [...listing.files, ...streams].map(({ path }) => path),
+      ),
+    ];
+    return { files, replaced, streamIds };
+  }
+
+  /** Opens the start of a stream in place of a file that has changed since a job was planned. */
+  async openStream({
+    source,
+    stream,
+    scanSize,
+  }: Pick<ManifestFile, "source" | "scanSize"> & { readonly stream: string }): Promise<OpenOutcome> {
+    const keeper = this.#keeperOf(source);
+    await commitStream(keeper, stream, scanSize);
+    const ranges = scanSize === 0 ? [] : [{ start: 0, end: scanSize }];
+    return openKept(keeper.options.archive, { stream, ranges, content: contentOf(ranges) }, { scanSize });
   }
 
   /** Describes all streams as the segments have them. See `stored-view.ts`. */
@@ -113,7 +152,7 @@ export class KeptSources {
     const { archive } = keeper.options;
     await keeper.commitNow();
     await archive.sync(true);
-    const files = await describeKept(streamsOfAbsent(archive.set, filterOf(keeper, request)), request, {
+    const files = await describeKept(selectStreams(archive.set, this.#filterOf(request)).streams, request, {
       needsColumns: true,
     });
     return [...files, ...unreadableSegments(archive.set, request.extent)];
@@ -121,7 +160,7 @@ export class KeptSources {
 
   /** Describes the logs that absent nodes have kept. */
   async standIn(request: DescribeRequest): Promise<readonly FileDescription[]> {
-    const filter = filterOf(this.#keeperOf(request.source), request);
+    const filter = this.#filterOf(request);
     return (await this.#standIns.get(request.source)?.describe(filter)) ?? [];
   }
 
@@ -144,11 +183,14 @@ export class KeptSources {
     const run = async (): Promise<readonly Forgotten[]> => {
       const { forgetRecords } = await import("./forgetting/forget.js");
       const keeper = this.#keeperOf(request.source);
-      const { node, archive, requested } = keeper.options;
+      const { node, archive } = keeper.options;
+      const requested = this.#sources.get(request.source)?.requested;
       const former = request.members && (await this.#standIns.get(request.source)?.formerNodes(request.members));
       const forgotten: Forgotten[] = [];
       for (const target of [{ node, archive }, ...(former ?? [])])
         forgotten.push(await forgetRecords({ ...target, requested }, request));
+      // After a rollback, release 0.3 must be able to read the newest positions.
+      if (request.removes) await keeper.commitNow();
       return forgotten;
     };
     const result = this.#forgetting.then(run);
@@ -173,16 +215,17 @@ export class KeptSources {
     return node === undefined || archive?.isListed === true ? archive : undefined;
   }
 
-  #keeperOf(source: string): Keeper {
+  #keeperOf(source: string): Keeper<SourceCopier> {
     const keeper = this.#keepers.get(source);
     if (keeper === undefined) throw new Error(`"${source}" is not kept`);
     return keeper;
   }
-}
 
-function filterOf({ options }: Keeper, request: DescribeRequest): StreamFilter {
-  if (storedGlobOf(request.glob) !== undefined) return { request, excludes: () => request.submitter !== undefined };
-  const directory = new ConfinedDirectory(options.scope);
-  const { matches } = compilePermitted(permittedGlobs(request.submitter?.sources, request.source));
-  return { request, excludes: (path) => directory.excludes(path) || !matches(path) };
+  #filterOf(request: DescribeRequest): StreamFilter {
+    if (storedGlobOf(request.glob) !== undefined) return { request, excludes: () => request.submitter !== undefined };
+    const scope = this.#sources.get(request.source)?.scope;
+    const directory = scope && new ConfinedDirectory(scope);
+    const { matches } = compilePermitted(permittedGlobs(request.submitter?.sources, request.source));
+    return { request, excludes: (path) => directory?.excludes(path) || !matches(path) };
+  }
 }

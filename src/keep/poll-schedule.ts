@@ -1,8 +1,8 @@
 /** Decides when a keeper polls its source: often while logs are written, and on a change while they are idle. */
 
 import type { Gap } from "../job/gaps.js";
-import type { SourceScope } from "../sources/files/confined-directory.js";
-import { lastChangeMs, watchOnce } from "../sources/follow/source-watch.js";
+import type { Clock } from "../ports/clock.js";
+import type { SourceFiles } from "./streams/keeper-ports.js";
 
 /** While logs are written, polls are at least this far apart, and take at most this share of the time. */
 const ACTIVE = { intervalMs: 200, share: 0.05, maxMs: 1_000 };
@@ -15,7 +15,8 @@ const DOWNTIME_MS = { active: 3_500, watched: 20_000 };
 const CLOCK_MARGIN_MS = 1_000;
 
 export class PollSchedule {
-  readonly #scope: SourceScope;
+  readonly #files: Pick<SourceFiles, "lastChangeMs" | "watch">;
+  readonly #clock: Clock;
   /** When the last poll began, or undefined before the first one. */
   #polledAtMs: number | undefined;
   #polledWallMs: number | undefined;
@@ -25,12 +26,14 @@ export class PollSchedule {
   #wasWatched = false;
   /** The change that ended the last watch. The poll that it caused has seen it. */
   #seenChangeMs: number | undefined;
-  #activeAtMs = performance.now();
+  #activeAtMs: number;
   #unwatch: (() => void) | undefined;
   #wake: () => void = () => undefined;
 
-  constructor(scope: SourceScope) {
-    this.#scope = scope;
+  constructor(files: Pick<SourceFiles, "lastChangeMs" | "watch">, clock: Clock) {
+    this.#files = files;
+    this.#clock = clock;
+    this.#activeAtMs = clock.nowMs();
   }
 
   /** Whether a poll has begun after this monotonic time. */
@@ -40,7 +43,7 @@ export class PollSchedule {
 
   /** Whether a source that is being written needs another poll. */
   get isDue(): boolean {
-    return !this.hasPolledSince(performance.now() - this.#intervalOf(ACTIVE));
+    return !this.hasPolledSince(this.#clock.nowMs() - this.#intervalOf(ACTIVE));
   }
 
   /**
@@ -48,20 +51,19 @@ export class PollSchedule {
    * `keptUntilMs` is when the previous process last polled, if there was one.
    */
   async run(poll: () => Promise<boolean>, keptUntilMs: number | undefined, onGap: (gap: Gap) => void): Promise<void> {
-    const { directory, excluded = [] } = this.#scope;
-    const [nowMs, startMs] = [Date.now(), performance.now()];
+    const [nowMs, startMs] = [this.#clock.wallMs(), this.#clock.nowMs()];
     const seenMs = this.#polledWallMs ?? keptUntilMs;
     const maxPauseMs = (this.#wasWatched ? DOWNTIME_MS.watched : DOWNTIME_MS.active) + this.#minPollMs;
     const wasDown = this.#polledAtMs === undefined || startMs - this.#polledAtMs > maxPauseMs;
     const hasWoken = this.#wasWatched && this.#unwatch === undefined;
     this.#wasWatched = this.#unwatch !== undefined;
-    const changeMs = wasDown || hasWoken ? lastChangeMs(directory, excluded) : 0;
+    const changeMs = wasDown || hasWoken ? this.#files.lastChangeMs() : 0;
     if (seenMs !== undefined && wasDown && changeMs >= seenMs - CLOCK_MARGIN_MS && changeMs !== this.#seenChangeMs)
       onGap({ kind: "downtime", fromMs: seenMs - CLOCK_MARGIN_MS, toMs: nowMs });
     if (hasWoken && Number.isFinite(changeMs)) this.#seenChangeMs = changeMs;
     [this.#polledAtMs, this.#polledWallMs] = [startMs, nowMs];
     const hasChanged = await poll();
-    this.#pollMs = performance.now() - startMs;
+    this.#pollMs = this.#clock.nowMs() - startMs;
     this.#minPollMs = Math.min(this.#minPollMs, this.#pollMs);
     if (hasChanged) this.#activate();
   }
@@ -71,17 +73,17 @@ export class PollSchedule {
    * logs are idle.
    */
   async wait(isBusy: boolean, waitMsOf: (intervalMs: number) => number): Promise<void> {
-    const isIdle = performance.now() - this.#activeAtMs > IDLE_AFTER_MS;
+    const isIdle = this.#clock.nowMs() - this.#activeAtMs > IDLE_AFTER_MS;
     if (isIdle && this.#unwatch === undefined) {
-      this.#unwatch = watchOnce(this.#scope.directory, this.#scope.excluded ?? [], () => this.#activate());
+      this.#unwatch = this.#files.watch(() => this.#activate());
       // One more poll finds what was written before the watch began.
       if (this.#unwatch !== undefined) return;
-      this.#activeAtMs = performance.now();
+      this.#activeAtMs = this.#clock.nowMs();
     }
     await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, waitMsOf(this.#intervalOf(isIdle && !isBusy ? IDLE : ACTIVE)));
+      const cancel = this.#clock.setTimer(waitMsOf(this.#intervalOf(isIdle && !isBusy ? IDLE : ACTIVE)), resolve);
       this.#wake = () => {
-        clearTimeout(timer);
+        cancel();
         resolve();
       };
     });
@@ -94,7 +96,7 @@ export class PollSchedule {
   }
 
   #activate(): void {
-    this.#activeAtMs = performance.now();
+    this.#activeAtMs = this.#clock.nowMs();
     if (this.#unwatch === undefined) return;
     this.stop();
     this.#unwatch = undefined;

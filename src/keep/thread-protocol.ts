@@ -28,7 +28,16 @@ export interface ThreadStart extends Omit<KeepSettings, "rules"> {
   readonly counters: Int32Array;
 }
 
-export type Operation = "describe" | "describeStored" | "standIn" | "narrow" | "forget" | "open" | "flush" | "stop";
+export type Operation =
+  | "describe"
+  | "describeStored"
+  | "standIn"
+  | "narrow"
+  | "forget"
+  | "open"
+  | "openStream"
+  | "flush"
+  | "stop";
 
 export interface ThreadCall {
   readonly number: number;

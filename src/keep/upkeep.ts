@@ -7,6 +7,7 @@ import { mergeSegments } from "./segments/merge-segments.js";
 import { footerOf, type SegmentArchive } from "./segments/segment-archive.js";
 import type { Segment } from "./segments/segment-set.js";
 import type { SteadyTime } from "./steady-time.js";
+import type { KeeperClock } from "./streams/keeper-ports.js";
 
 /** How often the stores are listed, to notice segments that something else has deleted. */
 const LOCAL_CHECK_MS = 60_000;
@@ -17,6 +18,7 @@ type Task = keyof typeof RETRY_MS;
 
 export interface UpkeepOptions {
   readonly archive: SegmentArchive;
+  readonly clock: KeeperClock;
   limits(): Limits;
   time(): SteadyTime;
   /** Whether a store's disk has room for another segment. */
@@ -29,13 +31,14 @@ export class Upkeep {
   readonly #options: UpkeepOptions;
   readonly #running = new Map<Task, Promise<void>>();
   readonly #retryAtMs = { merge: 0, upload: 0 };
-  readonly #checkedAtMs = { local: performance.now(), remote: Number.NEGATIVE_INFINITY };
+  readonly #checkedAtMs = { local: 0, remote: Number.NEGATIVE_INFINITY };
   /** Segments that are damaged, or were to be merged with a damaged one. */
   readonly #unmergeable = new WeakSet<Segment>();
   #isStopped = false;
 
   constructor(options: UpkeepOptions) {
     this.#options = options;
+    this.#checkedAtMs.local = options.clock.nowMs();
   }
 
   /** Applies retention to the local store, and starts whichever tasks are not running. Throws if a file cannot be deleted. */
@@ -58,10 +61,10 @@ export class Upkeep {
   }
 
   #start(task: Task, work: () => Promise<void>): void {
-    if (this.#running.has(task) || this.#isStopped || performance.now() < this.#retryAtMs[task]) return;
+    if (this.#running.has(task) || this.#isStopped || this.#options.clock.nowMs() < this.#retryAtMs[task]) return;
     const end = (problem: string | undefined): void => {
       this.#running.delete(task);
-      if (problem !== undefined) this.#retryAtMs[task] = performance.now() + RETRY_MS[task];
+      if (problem !== undefined) this.#retryAtMs[task] = this.#options.clock.nowMs() + RETRY_MS[task];
       this.#options.onOutcome(task, problem);
     };
     this.#running.set(
@@ -76,18 +79,18 @@ export class Upkeep {
   async #merge(): Promise<void> {
     const { archive, limits, hasRoom } = this.#options;
     const { local } = archive.stores;
-    if (performance.now() - this.#checkedAtMs.local > LOCAL_CHECK_MS) {
-      this.#checkedAtMs.local = performance.now();
+    if (this.#options.clock.nowMs() - this.#checkedAtMs.local > LOCAL_CHECK_MS) {
+      this.#checkedAtMs.local = this.#options.clock.nowMs();
       await archive.checkLocal();
     }
     // A merged segment would supersede those of a second writer.
     while (local !== undefined && !this.#isStopped && !archive.hasSecondWriter) {
       const candidates = archive.set.segments.filter((segment) => !this.#unmergeable.has(segment));
-      const segments = nextMerge(candidates, limits(), Date.now());
+      const segments = nextMerge(candidates, limits(), this.#options.clock.wallMs());
       if (segments.length === 0 || !(await hasRoom("local"))) return;
       const areRetained = (): boolean => segments.every((segment) => archive.set.segments.includes(segment));
       try {
-        const merged = await mergeSegments(local, segments, footerOf);
+        const merged = await mergeSegments(local, segments, footerOf, this.#options.clock.pause);
         if (areRetained()) archive.addOwn(merged);
         else await local.delete(merged.object.name);
       } catch (error) {
@@ -102,9 +105,9 @@ export class Upkeep {
 
   async #upload(): Promise<void> {
     const { archive, hasRoom } = this.#options;
-    if (performance.now() - this.#checkedAtMs.remote > REMOTE_CHECK_MS) {
+    if (this.#options.clock.nowMs() - this.#checkedAtMs.remote > REMOTE_CHECK_MS) {
       await archive.sync(true);
-      this.#checkedAtMs.remote = performance.now();
+      this.#checkedAtMs.remote = this.#options.clock.nowMs();
     }
     while (archive.spoolBytes > 0 && (await hasRoom("remote")) && (await archive.uploadNext()));
     await archive.dropUploaded();

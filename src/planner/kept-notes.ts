@@ -50,6 +50,7 @@ export interface NodeGaps extends GapSummary {
 const CAUSES: ReadonlyMap<string, string> = new Map([
   ["truncated", "a file was truncated"],
   ["removed", "a file was removed"],
+  ["unreadable", "a file could not be decoded"],
   ["rotated", "the kubelet rotated them away"],
   ["downtime", "files changed while the node was stopped or stalled"],
   ["segment-missing", "a segment is missing"],

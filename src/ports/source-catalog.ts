@@ -30,6 +30,8 @@ export interface FileDescription {
   readonly seekOffset?: number;
   /** See `ManifestFile.generation`. */
   readonly generation?: string;
+  /** The device and inode of a file in a directory. It does not leave the holder. */
+  readonly identity?: string;
   /** See `ManifestFile.linkedSource`. */
   readonly linkedSource?: string;
   /** Whether the format is based on the whole text. */
@@ -83,6 +85,8 @@ export interface GapSummary {
 export interface OpenedFile {
   readonly locator: Locator;
   readonly encoding?: Encoding;
+  /** Keeps the locator valid until the returned function is called, even if the file is deleted. */
+  readonly lease?: () => () => void;
   /** If set, only these ranges of the file are scanned. A record may extend to the `scanSize` of its range. */
   readonly parts?: readonly Pick<ScanRange, "start" | "end" | "scanSize">[];
   /** The values of `_node` and `_zone`, if another node kept the file. */

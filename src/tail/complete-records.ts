@@ -8,8 +8,10 @@ const MAX_RECORD_BYTES = MAX_LINE_BYTES;
 /** The last record of a multiline format is complete once nothing has been appended for this long. */
 export const CONTINUATION_MS = 150;
 /** How long the rest of a line that a container runtime split is awaited. */
-export const PARTIAL_LINE_MS = 10_000;
+const PARTIAL_LINE_MS = 10_000;
 
+/** How far before the end of some lines the start of their last record is searched first. */
+const RECORD_SEARCH_BYTES = 8 * 1024;
 const NEWLINE = 0x0a;
 
 /**
@@ -30,14 +32,63 @@ function startOfOpenRecord(lines: Buffer, name: string): number {
   const format = formatByName(name);
   const isMultiline =
     format.startShapes !== undefined || format.joins !== undefined || format.required[0]?.kind === "csv";
-  const last = isMultiline ? recordsOf(format, lines).at(-1) : undefined;
+  if (!isMultiline) return lines.length;
+  // Parsing all lines would cost more than compressing them. Only CSV needs that, to know what is quoted.
+  const isShort = lines.length <= RECORD_SEARCH_BYTES || (format.required[0]?.kind === "csv" && lines.includes('"'));
+  const near = isShort
+    ? []
+    : recordsOf(format, lines.subarray(lines.lastIndexOf(NEWLINE, lines.length - RECORD_SEARCH_BYTES) + 1));
+  const last = (near.length > 2 ? near : recordsOf(format, lines)).at(-1);
   return last === undefined ? lines.length : last.first.byteOffset - (last.nuls ?? 0) - lines.byteOffset;
 }
 
-/** Whether the last complete line is one that a container runtime marked as partial. */
-export function endsInPartialLine(bytes: Buffer, format: string): boolean {
+/** How many of the last lines are examined for one that awaits its rest. */
+const SPLIT_SEARCH_LINES = 64;
+
+/** Returns where a line starts that a container runtime has split and not finished, on any output stream, or else the length. */
+function startOfSplitLine(bytes: Buffer, format: string): number {
   const { joins } = formatByName(format);
-  const end = bytes.lastIndexOf(NEWLINE);
-  if (joins?.part === undefined || end <= 0) return false;
-  return wrapperReader(joins)(bytes.subarray(bytes.lastIndexOf(NEWLINE, end - 1) + 1, end))?.isPart === true;
+  if (joins?.part === undefined) return bytes.length;
+  const unwrap = wrapperReader(joins);
+  const finished = new Set<string>();
+  let found = bytes.length;
+  for (let end = bytes.lastIndexOf(NEWLINE), count = 0; end > 0 && count < SPLIT_SEARCH_LINES; count += 1) {
+    const start = bytes.lastIndexOf(NEWLINE, end - 1) + 1;
+    const line = unwrap(bytes.subarray(start, end));
+    if (line?.isPart === false) finished.add(line.stream);
+    else if (line !== undefined && !finished.has(line.stream)) found = start;
+    end = start - 1;
+  }
+  return found === bytes.length ? found : startOfSplitLine(bytes.subarray(0, found), format);
+}
+
+/** The bytes of a file after its position. */
+export interface UnreadText {
+  readonly bytes: Buffer;
+  readonly offset: number;
+  /** The size of the file's text. */
+  readonly size: number;
+  readonly format: string;
+  readonly outlook: Outlook;
+}
+
+/** Finds the end of a followed file's final records. A hole, as on NFS, or a split line is awaited for {@link PARTIAL_LINE_MS}. */
+export class FinalRecords {
+  #waiting: { readonly sinceMs: number; readonly size: number } | undefined;
+
+  /** Returns how many of the bytes are final. `nowMs` is monotonic. */
+  countIn({ bytes, offset, size, format, outlook }: UnreadText, nowMs: number): number {
+    if (outlook === "ended") return bytes.length;
+    if (offset >= (this.#waiting?.size ?? 0)) this.#waiting = undefined;
+    const awaitedBytes =
+      this.#waiting !== undefined && nowMs - this.#waiting.sinceMs >= PARTIAL_LINE_MS ? this.#waiting.size - offset : 0;
+    // Only recent writes can be outstanding.
+    const from = Math.max(0, awaitedBytes, size - MAX_RECORD_BYTES / 2 - offset);
+    const hole = bytes.indexOf(0, from);
+    const filled = hole < 0 ? bytes : bytes.subarray(0, hole);
+    const count = completeBytes(filled, format, outlook);
+    const end = Math.min(count, startOfSplitLine(filled.subarray(0, count), format));
+    if (hole >= 0 || end < count) this.#waiting ??= { sinceMs: nowMs, size };
+    return end < awaitedBytes || (end === 0 && from > 0) ? count : end;
+  }
 }

@@ -27,13 +27,7 @@ import { InputError } from "../sources/model/input-error.js";
 import type { PodTable } from "../sources/model/pod-table.js";
 import { readsJson } from "../sources/reading/encodings.js";
 import { SAMPLE_BYTES, sampleOf } from "../sources/reading/sample.js";
-import {
-  CONTINUATION_MS,
-  completeBytes,
-  endsInPartialLine,
-  type Outlook,
-  PARTIAL_LINE_MS,
-} from "./complete-records.js";
+import { CONTINUATION_MS, FinalRecords, type Outlook } from "./complete-records.js";
 import { RecordMatcher } from "./record-matcher.js";
 import { valueToWire } from "./wire-values.js";
 
@@ -91,6 +85,7 @@ export async function* followFeed(
 
 /** How a file is parsed. */
 interface Parsing {
+  readonly ends: FinalRecords;
   readonly matcher: RecordMatcher;
   /** The size of the file when its format was detected. */
   sampledBytes: number;
@@ -194,7 +189,11 @@ class Feed {
     if (file.unreadBytes === 0 || file.text === undefined) return undefined;
     const { path, offset } = file.position;
     const { query, source, node = null, zone, pods } = this.#request;
-    const parsing = this.#parsings.get(file) ?? { matcher: new RecordMatcher(query), sampledBytes: 0 };
+    const parsing = this.#parsings.get(file) ?? {
+      matcher: new RecordMatcher(query),
+      sampledBytes: 0,
+      ends: new FinalRecords(),
+    };
     this.#parsings.set(file, parsing);
     const lineEnd = lineEndOf(file.text, outlookOf(file) !== "more");
     const isDetected = this.#attempt(file, parsing, () => detect(file, parsing, lineEnd)) !== undefined;
@@ -205,8 +204,8 @@ class Feed {
       const isAtEnd = read.bytes.length < maxBytes || maxBytes >= file.unreadBytes;
       const bytes = withNewlines(begun.length === 0 ? read.bytes : Buffer.concat([begun, read.bytes]), lineEnd);
       const { format } = parsing.matcher;
-      const waitMs = endsInPartialLine(bytes, format) ? PARTIAL_LINE_MS : CONTINUATION_MS;
-      const count = completeBytes(bytes, format, isAtEnd ? outlookOf(file, waitMs) : "more");
+      const unread = { bytes, offset: offset - begun.length, size: offset + file.unreadBytes, format };
+      const count = parsing.ends.countIn({ ...unread, outlook: isAtEnd ? outlookOf(file) : "more" }, performance.now());
       if (count === 0 && isAtEnd) return undefined;
       if (count === 0) continue;
       const chunk = {
@@ -287,10 +286,10 @@ function begunLine(text: FileText, offset: number, lineEnd: LineEnd): Buffer {
   return isAtLineEnd ? Buffer.alloc(0) : lineBefore(text, offset, lineEnd);
 }
 
-function outlookOf({ isFinal, wasRotated, idleMs }: FollowedFile, waitMs = CONTINUATION_MS): Outlook {
+function outlookOf({ isFinal, wasRotated, idleMs }: FollowedFile): Outlook {
   if (isFinal || (wasRotated && idleMs >= ROTATED_IDLE_MS)) return "ended";
   // The last record of a rotated file must not be held back until after the first ones of its successor.
-  return wasRotated || idleMs >= waitMs ? "idle" : "more";
+  return wasRotated || idleMs >= CONTINUATION_MS ? "idle" : "more";
 }
 
 export const recordToWire = ({ time, offset, raw, level, message, match, values = [] }: LogRecord): TailRecord => ({

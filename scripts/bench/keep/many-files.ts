@@ -3,11 +3,11 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { boundsOf, detectFormat, textInMemory } from "../../../src/keep/copying/stream-format.js";
 import { keptDirectory } from "../../../src/keep/keep-settings.js";
 import { type MergedFrame, writeMergedSegment } from "../../../src/keep/segments/merge-segments.js";
 import { encodeFrame } from "../../../src/keep/segments/write-segment.js";
 import { DirectoryStore } from "../../../src/keep/stores/directory-store.js";
+import { boundsOf, detectFormat, textInMemory } from "../../../src/keep/streams/stream-format.js";
 import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
 import type { Workspace } from "../../demo/lib/workspace.js";
 import { BenchError, median } from "../local/measure.js";

@@ -2,15 +2,40 @@
 
 import { dirname } from "node:path";
 import { ConfinedDirectory, type SourceScope } from "../../sources/files/confined-directory.js";
+import { identityOf } from "../../sources/files/file-identity.js";
 import { snapshotOf } from "../../sources/files/snapshot.js";
+import { FileText } from "../../sources/follow/file-text.js";
 import { type LogPlace, sourcePlace } from "../../sources/follow/log-place.js";
+import { lastChangeMs, watchOnce } from "../../sources/follow/source-watch.js";
 import type { Snapshot } from "../../sources/model/file-state.js";
 import type { Listing } from "../../sources/model/source.js";
+import type { ListedLog, SourceFiles } from "../streams/keeper-ports.js";
 
 /** Permissions and the targets of symlinks can change without a change to a directory. */
 const MAX_LISTING_AGE_MS = 300_000;
 
-export function keptPlace(scope: SourceScope): LogPlace {
+export function keptFiles(scope: SourceScope): SourceFiles {
+  const place = keptPlace(scope);
+  const { directory, excluded = [] } = scope;
+  return {
+    async list() {
+      const [listing] = await place.list();
+      const files = new Map<string, ListedLog>();
+      for (const [path, stat] of listing?.files ?? []) {
+        if (stat?.isRegular && !files.has(identityOf(stat))) files.set(identityOf(stat), { path, stat });
+      }
+      return { files, problems: listing?.problems.map(({ message }) => message) ?? [] };
+    },
+    open(path) {
+      const descriptor = place.open(path);
+      return descriptor === undefined ? undefined : new FileText(descriptor);
+    },
+    lastChangeMs: () => lastChangeMs(directory, excluded),
+    watch: (onChange) => watchOnce(directory, excluded, onChange),
+  };
+}
+
+function keptPlace(scope: SourceScope): LogPlace {
   const place = sourcePlace(scope, ["**"]);
   const directory = new ConfinedDirectory(scope);
   let last: { readonly listing: Listing; readonly atMs: number } | undefined;
@@ -31,8 +56,7 @@ export function keptPlace(scope: SourceScope): LogPlace {
     last = { listing: { ...found, files: withoutAliases(found.files, directory), problems }, atMs };
     return [last.listing];
   };
-  // The glob matches every file, so no directory needs to be listed again for rotated ones.
-  return { ...place, list, namesIn: () => [] };
+  return { ...place, list };
 }
 
 /**

@@ -1,368 +1,282 @@
-/**
- * Follows the files of a source, and copies their text into frames. It assigns each file to a stream, which is how a query
- * knows whether to read the file or the segments. Calls must not overlap.
- */
+/** Copies the files of a source into streams. Each file ends as kept, as omitted for a documented reason, or as a gap. */
 
-import { setImmediate } from "node:timers/promises";
-import { crc32 } from "node:zlib";
 import { messageOf } from "../../base/message-of.js";
-import { isCompressedPath, isRotatedPath, uncompressedPath, unrotatedPath } from "../../base/rotated-names.js";
+import { isCompressedPath, isRotatedPath } from "../../base/rotated-names.js";
 import type { Gap } from "../../job/gaps.js";
-import type { FileText } from "../../sources/follow/file-text.js";
-import { CHECKED_BYTES, FollowedFile } from "../../sources/follow/followed-file.js";
-import { Follower } from "../../sources/follow/follower.js";
-import type { LogPlace } from "../../sources/follow/log-place.js";
-import { isBeingWritten } from "../../sources/model/quiet-time.js";
-import type { KeeperState, Stream } from "../segments/segment-format.js";
-import type { SegmentSet } from "../segments/segment-set.js";
-import type { EncodedFrame } from "../segments/write-segment.js";
-import { archiveContinues, headOfArchive, type ImportOutcome, importArchive, openArchive } from "./archive-import.js";
-import { PendingFrames } from "./pending-frames.js";
-import { findRewrites } from "./rewrites.js";
-import { newStreamId, StreamCopy } from "./stream-copy.js";
+import type { Copier, CopierContext, Round } from "../streams/copier.js";
+import type { SourceFiles } from "../streams/keeper-ports.js";
+import type { StreamCopy } from "../streams/stream-copy.js";
+import { type AdmissionParts, admit, type Delay } from "./admission.js";
+import { DecodingReader } from "./decoding-reader.js";
+import { FileEndings } from "./file-endings.js";
+import { FileTracker } from "./file-tracker.js";
+import { Reviews } from "./reviews.js";
+import { resumedFile, savedFiles } from "./saved-files.js";
+import { HEAD_BYTES, StreamMatcher } from "./stream-matcher.js";
+import type { TrackedFile } from "./tracked-file.js";
 
-/** Only an open file can be read to its end after it has been removed. */
-const MAX_OPEN_FILES = 2048;
-/** A line is written a moment after its timestamp. */
-const GAP_MARGIN_MS = 1_000;
-/** A rotated file that has been idle this long gets no more lines. */
-const SETTLED_MS = 2_000;
-const IMPORT_RETRY_MS = 30_000;
+/** Each may hold a decompressor. */
+const MAX_COMPARISONS = 4;
+const THROTTLE_BYTES_PER_MS = 10_000;
+const MAX_THROTTLE_MS = 10_000;
 
-export interface CopierOptions {
-  readonly place: LogPlace;
-  readonly segments: SegmentSet;
-  readonly state: KeeperState;
-  /** The format to detect with, which has the source's time zone. */
-  readonly requested: string | undefined;
-  /** Whether there is room for the archives that predate keeping. */
-  importsOldArchives(): boolean;
-  /** Returns the next value of a counter, to date a change in how a stream must be read. */
-  nextChange(): number;
-  /** Returns the time by which files age, in Unix milliseconds. */
-  steadyMs(): number;
-  onProblem(message: string): void;
-}
+/** Originals come before their copies. */
+const rankOf = ({ path }: TrackedFile): number => Number(isRotatedPath(path)) + Number(isCompressedPath(path));
 
-/** What a commit stores. */
-export interface Batch {
-  readonly frames: readonly EncodedFrame[];
-  readonly index: Uint8Array | undefined;
-  readonly streams: readonly Stream[];
-  readonly gaps: readonly Gap[];
-  readonly files: KeeperState["files"];
-}
+const isArchive = ({ reader }: TrackedFile): boolean =>
+  reader instanceof DecodingReader && reader.coding.compression !== undefined;
 
-interface RunningImport {
-  readonly copy: StreamCopy;
-  readonly text: FileText;
-  readonly steps: AsyncGenerator<void, ImportOutcome>;
-}
+export class SourceCopier implements Copier {
+  readonly tracker: FileTracker;
+  readonly context: CopierContext;
+  /** The number of the change with which a file was found, was bound to an existing stream, or lost its inode. */
+  readonly changes = {
+    found: new WeakMap<TrackedFile, number>(),
+    continued: new WeakMap<TrackedFile, number>(),
+    replaced: new WeakMap<TrackedFile, number>(),
+  };
+  /** The archives whose text a query awaits. */
+  readonly wanted = new WeakSet<TrackedFile>();
+  readonly #matcher: StreamMatcher;
+  readonly #reviews: Reviews;
+  readonly #endings: FileEndings;
+  readonly #admission: AdmissionParts;
+  readonly #nextChange: () => number;
+  /** The comparisons that are under way. */
+  readonly #tasks = new Map<
+    TrackedFile | StreamCopy,
+    { readonly steps: AsyncGenerator<void, Delay | undefined>; readonly text: TrackedFile["text"] }
+  >();
+  /** The files for which nothing more can be done until the next poll. */
+  readonly #stalled = new Map<TrackedFile, Delay>();
+  #import: TrackedFile | undefined;
+  #isPaused = false;
 
-const gapSince = (kind: Gap["kind"], path: string, fromMs: number): Gap => ({
-  kind,
-  path,
-  fromMs: Math.floor(fromMs - GAP_MARGIN_MS),
-  toMs: Date.now(),
-});
-
-export class SourceCopier {
-  readonly #options: CopierOptions;
-  readonly #follower: Follower;
-  /** The streams that have a followed file, by ID. */
-  readonly #copies = new Map<string, StreamCopy>();
-  /** The streams that have lost their file since the last commit. */
-  readonly #ended = new Map<string, StreamCopy>();
-  /** By stream ID, for about a minute. */
-  readonly #changes = new Map<string, { readonly change: number; readonly atMs: number }>();
-  readonly #retryAtMs = new WeakMap<StreamCopy, number>();
-  readonly #pending = new PendingFrames();
-  readonly gaps: Gap[] = [];
-  #import: RunningImport | undefined;
-  #polledAtMs = 0;
-
-  constructor(options: CopierOptions) {
-    const { place, state, segments } = options;
-    this.#options = options;
-    this.#follower = new Follower(place, {
-      positions: state.files.map(({ position }) => position),
-      ageMs: state.retention.ageMs,
-      maxOpenFiles: MAX_OPEN_FILES,
-      temporaryDirectory: undefined,
+  /** `nextChange` returns the next value of a counter, by which queries date their listings. */
+  constructor(context: CopierContext, source: SourceFiles, nextChange: () => number) {
+    this.context = context;
+    this.#nextChange = nextChange;
+    this.tracker = new FileTracker(source, context, {
+      onFound: (file) => this.changes.found.set(file, nextChange()),
+      onReplaced: (file, how) => {
+        this.changes.replaced.set(file, nextChange());
+        if (how === "truncated") this.#matcher.truncated.add(file);
+        this.#endings.lose(file, how);
+      },
     });
-    const saved = new Map(state.files.map((file) => [file.position.id, file]));
-    for (const file of this.#follower.files) {
-      const kept = saved.get(file.position.id);
-      if (kept === undefined) continue;
-      const id = kept.position.stream;
-      this.#copies.set(id, new StreamCopy(id, file, kept, this.#pending, segments.streams.get(id)?.stream));
+    this.#matcher = new StreamMatcher(context.table, this.tracker.files);
+    this.#reviews = new Reviews(context, this.#matcher);
+    this.#endings = new FileEndings(context, this.tracker, (file) => this.#isSkipped(file));
+    this.#admission = {
+      context,
+      matcher: this.#matcher,
+      hasBacklog: (file) => this.hasBacklog(file),
+      onBound: (...given) => this.#onBound(...given),
+    };
+    for (const file of context.state.files.flatMap((saved) => resumedFile(saved, context) ?? []))
+      this.tracker.add(file);
+    // The last process may have ended before it recognized an edit.
+    const ended = new Set([...this.tracker.files].flatMap(({ isListed, path }) => (isListed ? [] : path)));
+    for (const file of [...this.tracker.files].filter(({ isListed, log }) => isListed && ended.has(log))) {
+      const predecessors = this.#matcher.predecessorsOf(file).filter((copy) => copy !== file.copy);
+      if (file.copy !== undefined) this.#reviews.add(file.copy, { file, predecessors, comparedBytes: 0, isLate: true });
     }
+    this.reconcile();
   }
 
-  get copies(): Iterable<StreamCopy> {
-    return [...this.#copies.values(), ...this.#ended.values()];
+  get saved(): Copier["saved"] {
+    return { files: savedFiles(this.tracker.files) };
   }
 
-  /** The gaps that will be recorded in a moment, unless a missing file returns. */
+  get streamsInUse(): ReadonlySet<StreamCopy> {
+    return new Set([...[...this.tracker.files].flatMap(({ copy }) => copy ?? []), ...this.#reviews.open.keys()]);
+  }
+
   get likelyGaps(): readonly Gap[] {
-    const lost = [...this.#copies.values()].filter(
-      (copy) => copy.isGone && copy.file.isLost && this.#isUnfinished(copy),
-    );
-    return lost.map(({ path, readAtMs }) => gapSince("removed", path, readAtMs));
+    return this.#endings.likelyGaps;
   }
 
-  /** Returns the number of the last change in how a stream must be read, or 0 if that was long ago. */
-  changeOf(id: string): number {
-    return this.#changes.get(id)?.change ?? 0;
+  get isPaused(): boolean {
+    return this.#isPaused;
   }
 
-  /** Looks for changes in the files. Returns whether there were any. */
-  async poll(): Promise<boolean> {
-    const startMs = Date.now();
-    await this.#follower.poll();
-    const { gaps, positions, removed } = this.#follower.takeChanges();
-    for (const { kind, path, message } of gaps) {
-      if (kind === "unreadable") this.#options.onProblem(message);
-      if (kind !== "truncated") continue;
-      const copy = [...this.#copies.values()].find((one) => one.path === path && !one.isGone);
-      this.gaps.push(gapSince("truncated", path, copy?.readAtMs ?? this.#polledAtMs));
-    }
-    const { files } = this.#follower;
-    const followed = new Set(files.map(({ position }) => position.stream));
-    for (const copy of this.#copies.values()) if (!followed.has(copy.id)) this.#end(copy);
-    for (const file of files) {
-      const copy = this.#copies.get(file.position.stream ?? "") ?? (await this.#adopt(file));
-      if (copy !== undefined) this.#update(copy, file);
-    }
-    for (const copy of await findRewrites([...this.copies], this.#options.segments)) this.#noteChange(copy);
-    for (const [id, { atMs }] of this.#changes) if (startMs - atMs > 60_000) this.#changes.delete(id);
-    this.#polledAtMs = startMs;
+  /** Whether a bound file has records that are about to be copied. */
+  hasBacklog(file: TrackedFile): boolean {
+    const isReadable = !this.#isPaused && !this.#stalled.has(file) && (file.isListed || file.text !== undefined);
+    return file.reader?.hasUnread === true && isReadable && !this.#isSkipped(file);
+  }
+
+  /** Whether the file's text may turn out to be that of a stream without a file. */
+  isUndecided(file: TrackedFile): boolean {
+    if (file.isPending) return this.#stalled.get(file) !== "waiting";
+    const review = file.copy && this.#reviews.open.get(file.copy);
+    if (file.copy === undefined || review === undefined) return false;
     return (
-      positions.length + removed.length > 0 || files.some((file) => file.unreadBytes > 0 || file.missing !== undefined)
+      (review.predecessors.length > 0 && file.reader?.isDecoded === true && this.hasBacklog(file)) ||
+      this.#isReviewDue(file.copy, true)
     );
   }
 
-  /**
-   * Reads the files in turns, until `hasRoom` returns false. Returns the time before which everything has been read, if all
-   * that the last poll found has been.
-   */
-  async copy(hasRoom: () => boolean, only?: (copy: StreamCopy) => boolean): Promise<number | undefined> {
-    const { requested } = this.#options;
-    // Opens the files that the follower had closed.
-    const unread = [...this.#follower.unread()].flatMap(
-      ({ position }) => this.#copies.get(position.stream ?? "") ?? [],
-    );
-    const queue = new Set(unread.filter((copy) => only?.(copy) !== false));
-    for (const copy of queue) {
-      if (!hasRoom()) break;
-      queue.delete(copy);
-      if (!(await copy.read(requested)) || copy.file.unreadBytes === 0) continue;
-      queue.add(copy);
-      await setImmediate();
+  reconcile(): void {
+    const { table } = this.context;
+    const files = new Map([...this.tracker.files].map((file) => [file.copy?.stream.id, file]));
+    const orphans = table.filter(({ id, isGone }) => !isGone && !files.has(id));
+    const starts = new Set(orphans.flatMap(({ startHash, log }) => startHash ?? log));
+    for (const { id } of orphans) this.#matcher.orphaned.add(id);
+    for (const stream of table.filter(({ startHash = "", log }) => starts.has(startHash) || starts.has(log))) {
+      if (!this.#matcher.orphaned.has(stream.id))
+        this.#reviews.add(table.open(stream), { file: files.get(stream.id), predecessors: [], comparedBytes: 0 });
     }
-    if (only !== undefined) return undefined;
-    while (queue.size === 0 && hasRoom() && (await this.#importSome()));
+  }
+
+  async poll(): Promise<boolean> {
+    const startMs = this.context.clock.nowMs();
+    await this.tracker.poll();
+    this.#stalled.clear();
+    await this.#endings.review(false);
+    return [...this.tracker.files].some(
+      (file) => file.changedAtMs >= startMs || !file.isListed || this.hasBacklog(file),
+    );
+  }
+
+  async copy(round: Round): Promise<number | undefined> {
+    this.#isPaused = round.isPaused;
+    if (round.isUrgent) this.#stalled.clear();
+    for (let hasWorked = true; hasWorked && round.hasRoom(); ) {
+      hasWorked = false;
+      for (const step of this.#steps(round)) {
+        hasWorked = (await step()) || hasWorked;
+        if (!round.hasRoom()) break;
+      }
+      if (hasWorked) await this.context.clock.pause();
+    }
+    await this.#endings.review(true, round.isPaused);
+    const files = [...this.tracker.files];
+    if (this.#reviews.open.size === 0 && !files.some(({ isPending }) => isPending)) {
+      for (const id of this.#matcher.orphaned) this.context.table.find(id)?.update({ isGone: true });
+      this.#matcher.orphaned.clear();
+    }
     // The watermark must not pass a gap that is not recorded yet.
-    let isCaughtUp = this.likelyGaps.length === 0;
-    for (const copy of this.#copies.values()) {
-      const { file } = copy;
-      if (queue.has(copy) || this.#isAwaited(copy) || (file.unreadBytes > 0 && file.text === undefined))
-        isCaughtUp = false;
-      else if (file.missing === undefined && copy.archive === undefined) {
-        if (file.unreadBytes === 0) copy.readAtMs = this.#polledAtMs;
-        const isIdle = this.#polledAtMs - (file.state?.mtimeMs ?? this.#polledAtMs) > SETTLED_MS;
-        copy.isSettled = file.unreadBytes === 0 && isIdle && isRotatedPath(copy.path);
-      }
-    }
-    return isCaughtUp ? this.#polledAtMs : undefined;
+    const isBehind = (file: TrackedFile): boolean =>
+      file.loss !== undefined ||
+      ((file.stat.mtimeMs >= this.context.state.sinceMs || !isArchive(file)) &&
+        (this.hasBacklog(file) || (file.isPending && file.text !== undefined)));
+    return round.isPaused || files.some(isBehind) ? undefined : this.tracker.polledWallMs;
   }
 
-  /** Passes what has been read to `commit`, and forgets it if that succeeds. */
-  async commit(commit: (batch: Batch) => Promise<void>): Promise<void> {
-    const changed = [...this.copies].filter(({ isChanged }) => isChanged);
-    for (const copy of changed) copy.compress();
-    await commit({
-      frames: this.#pending.frames,
-      index: this.#pending.takeIndex(),
-      streams: changed.filter(({ keptBytes }) => keptBytes > 0).map(({ stream }) => stream),
-      gaps: [...this.gaps],
-      files: [...this.#copies.values()].map(({ saved }) => saved),
-    });
-    for (const copy of changed) Object.assign(copy, { frames: [], isChanged: false });
-    this.#pending.clear();
-    this.#ended.clear();
-    this.gaps.length = 0;
-  }
-
-  /** Closes all files, which frees the disk space of removed ones. The next poll opens them again. */
   close(): void {
-    this.#follower.close();
-    this.#stopImport();
+    for (const key of this.#tasks.keys()) this.#abandon(key);
+    for (const file of this.tracker.files) file.close();
   }
 
-  #noteChange(copy: StreamCopy): void {
-    copy.isChanged = true;
-    this.#changes.set(copy.id, { change: this.#options.nextChange(), atMs: Date.now() });
-  }
-
-  #update(copy: StreamCopy, file: FollowedFile): void {
-    if (file !== copy.file && file.position.isIgnored && !copy.file.position.isIgnored) {
-      const isComplete = copy.file.isFinal && copy.file.unreadBytes === 0;
-      copy.archive = isComplete ? "imported" : "pending";
-      if (!isComplete) copy.mtimeMs = Math.max(copy.mtimeMs, file.state?.mtimeMs ?? 0);
+  /** Yields one step of each piece of work. Each returns whether it has made progress. */
+  *#steps({ isUrgent }: Round): Generator<() => Promise<boolean>> {
+    for (const [key, { text }] of this.#tasks) if ("text" in key && key.text !== text) this.#abandon(key);
+    const files = [...this.tracker.files];
+    const pending = files.filter(
+      (file) => file.isPending && !this.#stalled.has(file) && (isUrgent || !this.#isThrottled(file)),
+    );
+    pending.sort((left, right) => rankOf(left) - rankOf(right) || left.stat.mtimeMs - right.stat.mtimeMs);
+    for (const file of pending) yield () => this.#guarded(file, () => this.#admitSome(file));
+    const unread = files.filter((file) => this.hasBacklog(file));
+    // The file that has waited longest comes first, so that a round that ends early starves none.
+    for (const file of unread
+      .filter((one) => !isArchive(one))
+      .sort((left, right) => left.servedAtMs - right.servedAtMs))
+      yield () => this.#guarded(file, () => this.#readSome(file, isUrgent));
+    const archives = unread.filter(isArchive).sort((left, right) => right.stat.mtimeMs - left.stat.mtimeMs);
+    if (this.#import === undefined || !archives.includes(this.#import)) this.#import = archives[0];
+    const isNeeded = (file: TrackedFile): boolean => !file.isListed || this.wanted.has(file) || this.isUndecided(file);
+    const archive =
+      archives.find(isNeeded) ?? (isUrgent && !pending.some(({ isPending }) => isPending) ? undefined : this.#import);
+    if (archive !== undefined) yield () => this.#guarded(archive, () => this.#readSome(archive, isUrgent));
+    // A predecessor may still turn out to have been rotated.
+    if (pending.some((file) => file.isPending && this.isUndecided(file))) return;
+    for (const copy of this.#reviews.open.keys()) {
+      if (this.#isReviewDue(copy, isUrgent))
+        yield () => this.#advance(copy, () => this.#reviews.run(copy)).then(() => true);
     }
-    copy.file = file;
-    const { path } = file.position;
-    const isGone = file.relation === undefined;
-    if (isGone !== copy.isGone || (path !== copy.path && copy.archive === "imported")) this.#noteChange(copy);
-    copy.isChanged ||= path !== copy.path;
-    Object.assign(copy, { path, isGone }, !isGone && { rewritten: undefined });
   }
 
-  /** Whether lines may be lost if the stream's file does not return. */
-  #isUnfinished(copy: StreamCopy): boolean {
-    const { file, archive, isSettled } = copy;
-    if (isSettled && (archive !== undefined || file.unreadBytes === 0)) return false;
-    if (file.position.isIgnored) return this.#isAwaited(copy, true);
-    // A truncation already has its gap.
-    return !file.wasTruncated && !(file.isFinal && file.unreadBytes === 0);
+  /** A JSON array or an archive is decoded from its start whenever it grows. */
+  #isThrottled({ copy, isListed, servedAtMs, stat }: TrackedFile): boolean {
+    const pauseMs = Math.min(MAX_THROTTLE_MS, stat.size / THROTTLE_BYTES_PER_MS);
+    return copy !== undefined && isListed && servedAtMs > 0 && this.context.clock.nowMs() - servedAtMs < pauseMs;
   }
 
-  #end(copy: StreamCopy): void {
-    if (this.#isUnfinished(copy)) this.gaps.push(gapSince("removed", copy.path, copy.readAtMs));
-    if (this.#import?.copy === copy) this.#stopImport();
-    this.#copies.delete(copy.id);
-    this.#ended.set(copy.id, copy);
-    if (!copy.isGone || copy.covers !== undefined) this.#noteChange(copy);
-    if (copy.covers !== undefined) this.#changes.set(copy.covers, { change: this.changeOf(copy.id), atMs: Date.now() });
-    Object.assign(copy, { isGone: true, covers: undefined });
+  #isReviewDue(copy: StreamCopy, isUrgent: boolean): boolean {
+    const file = this.#reviews.open.get(copy)?.file;
+    return (
+      this.#tasks.has(copy) ||
+      (!(file?.reader?.isDecoded && this.hasBacklog(file)) && this.#reviews.isDue(copy, isUrgent))
+    );
   }
 
-  /** Whether the stream is an archive with lines that were written since keeping began, and that have not been copied. */
-  #isAwaited(copy: StreamCopy, includesFailed = false): boolean {
-    const isNew = copy.mtimeMs >= this.#options.state.sinceMs;
-    return copy.archive === "pending" && isNew && (includesFailed || !this.#retryAtMs.has(copy));
-  }
-
-  /** Starts a stream for a new file, unless the file brings back the text of one that is gone. */
-  async #adopt(file: FollowedFile, mayReturn = true): Promise<StreamCopy | undefined> {
-    const { path, isIgnored } = file.position;
-    const { segments, state } = this.#options;
-    const mtimeMs = file.state?.mtimeMs ?? 0;
-    const head = isIgnored ? await headOfArchive(this.#options.place, file) : undefined;
-    // The next poll finds it under its new name.
-    if (head === "moved") return undefined;
-    const candidate = mayReturn ? this.#returningStream(file, head) : undefined;
-    // The path of a stream decides who may read it, so the start of an archive is not enough to move it.
-    const isElsewhere = isIgnored && candidate !== undefined && unrotatedPath(candidate.path) !== unrotatedPath(path);
-    const stream =
-      isElsewhere && !(await archiveContinues(this.#options.place, file, candidate.fingerprint))
-        ? undefined
-        : candidate;
-    const ended = this.#ended.get(stream?.id ?? "");
-    const lastFrame = segments.streams.get(stream?.id ?? "")?.frames.at(-1);
-    const isTooOld = this.#options.steadyMs() - mtimeMs > state.retention.ageMs;
-    const saved = {
-      keptBytes: lastFrame === undefined ? 0 : lastFrame.offset + lastFrame.bytes,
-      readAtMs: Math.min(this.#polledAtMs || state.sinceMs, mtimeMs),
-      isSettled: false,
-      archive: head === undefined ? undefined : isTooOld ? ("skipped" as const) : ("pending" as const),
-      covers:
-        isIgnored && head === undefined && isCompressedPath(path) ? this.#streamAt(uncompressedPath(path)) : undefined,
-    };
-    const copy = ended ?? new StreamCopy(stream?.id ?? newStreamId(), file, saved, this.#pending, stream);
-    Object.assign(copy, { file, archive: saved.archive });
-    const resumed = isIgnored ? {} : stream?.fingerprint;
-    file.position = { ...file.position, ...resumed, stream: copy.id };
-    if (stream === undefined && isTooOld) file.skip();
-    this.#ended.delete(copy.id);
-    this.#copies.set(copy.id, copy);
-    return copy;
-  }
-
-  /** Returns the stream of the file that an encrypted one was made from. */
-  #streamAt(path: string): string | undefined {
-    return [...this.copies].find((copy) => copy.keptBytes > 0 && uncompressedPath(copy.path) === path)?.id;
-  }
-
-  /** Unrelated logs can have the same few lines, so a short text must also have the same name and mtime. */
-  #returningStream(file: FollowedFile, archiveHead: Uint8Array | undefined): Stream | undefined {
-    const { text, position, state } = file;
-    const head = archiveHead ?? text?.read(0, CHECKED_BYTES);
-    if (head === undefined) return undefined;
-    const fullHead = crc32(head);
-    const origin = isRotatedPath(position.path) ? unrotatedPath(position.path) : undefined;
-    const isMatch = ({ id, fingerprint, log, mtimeMs }: Stream): boolean => {
-      if (fingerprint === undefined || this.#copies.has(id)) return false;
-      const { headBytes, headCrc32 } = fingerprint;
-      if (headBytes < head.length) {
-        // Only the first lines were kept before the log was rotated.
-        if (origin !== log || crc32(head.subarray(0, headBytes)) !== headCrc32) return false;
-      } else {
-        const isSameLog = uncompressedPath(log) === uncompressedPath(position.log) || origin !== undefined;
-        const isSameTime = Math.floor(mtimeMs / 1000) === Math.floor((state?.mtimeMs ?? 0) / 1000);
-        if (headCrc32 !== fullHead || (head.length < CHECKED_BYTES && !(isSameLog && isSameTime))) return false;
-      }
-      return text === undefined || new FollowedFile({ ...position, ...fingerprint }).fitOf(text) === "continues";
-    };
-    for (const { stream } of this.#ended.values()) if (isMatch(stream)) return stream;
-    for (const { stream } of this.#options.segments.streams.values()) {
-      if (isMatch(stream) && !this.#ended.has(stream.id)) return stream;
+  /** One file's failure must not stop the others. */
+  async #guarded(file: TrackedFile, step: () => Promise<boolean>): Promise<boolean> {
+    try {
+      if (this.tracker.open(file)) return await step();
+    } catch (error) {
+      this.#abandon(file);
+      this.tracker.reportProblem(`"${file.path}" cannot be read: ${messageOf(error)}`);
     }
+    this.#stalled.set(file, "waiting");
+    return false;
+  }
+
+  async #admitSome(file: TrackedFile): Promise<boolean> {
+    if (!this.#tasks.has(file) && this.#tasks.size >= MAX_COMPARISONS && isCompressedPath(file.path)) return false;
+    const delay = await this.#advance(file, () => admit(file, this.#admission));
+    if (delay === "waiting" || delay === "outdated") this.#stalled.set(file, delay);
+    return delay === undefined;
+  }
+
+  async #advance(
+    key: TrackedFile | StreamCopy,
+    start: () => AsyncGenerator<void, Delay | undefined>,
+  ): Promise<Delay | undefined> {
+    const task = this.#tasks.get(key) ?? { steps: start(), text: "text" in key ? key.text : undefined };
+    this.#tasks.delete(key);
+    const step = await task.steps.next();
+    if (step.done) return step.value;
+    this.#tasks.set(key, task);
     return undefined;
   }
 
-  /** Copies a piece of the newest archive that is pending. Returns false if there is nothing to do now. */
-  async #importSome(): Promise<boolean> {
-    const isDue = (copy: StreamCopy): boolean =>
-      copy.archive === "pending" &&
-      !copy.isGone &&
-      (this.#retryAtMs.get(copy) ?? 0) <= performance.now() &&
-      (this.#isAwaited(copy, true) || this.#options.importsOldArchives());
-    if (this.#import !== undefined && !isDue(this.#import.copy)) this.#stopImport();
-    const copy =
-      this.#import?.copy ??
-      [...this.#copies.values()].filter(isDue).sort((left, right) => right.mtimeMs - left.mtimeMs)[0];
-    if (copy === undefined) return false;
-    try {
-      if (this.#import === undefined) {
-        const archive = openArchive(this.#options.place, copy.file);
-        if (archive === "moved") return false;
-        if (archive === undefined) copy.archive = "skipped";
-        else
-          this.#import = {
-            copy,
-            text: archive.text,
-            steps: importArchive(copy, archive.parts, this.#options.requested),
-          };
-      }
-      const step = await this.#import?.steps.next();
-      if (step?.done === true) await this.#finishImport(copy, step.value);
-    } catch (error) {
-      this.#stopImport();
-      const isUnfinished = isBeingWritten(copy.file.state?.mtimeMs ?? 0, Date.now());
-      this.#retryAtMs.set(copy, performance.now() + (isUnfinished ? SETTLED_MS : IMPORT_RETRY_MS));
-      if (!isUnfinished) this.#options.onProblem(`"${copy.path}" cannot be decompressed: ${messageOf(error)}`);
-    }
-    await setImmediate();
+  #abandon(key: TrackedFile | StreamCopy): void {
+    void this.#tasks.get(key)?.steps.return(undefined);
+    this.#tasks.delete(key);
+  }
+
+  async #readSome(file: TrackedFile, isUrgent: boolean): Promise<boolean> {
+    file.servedAtMs = this.context.clock.nowMs();
+    if (!this.hasBacklog(file)) return false;
+    // A query counts the last record although it may continue.
+    const hasRead = await file.reader?.read(this.#endings.hasEnded(file) ? "ended" : isUrgent ? "idle" : "more");
+    if (!hasRead && file.role.kind === "bound") this.#stalled.set(file, "waiting");
     return true;
   }
 
-  async #finishImport(copy: StreamCopy, outcome: ImportOutcome): Promise<void> {
-    this.#stopImport();
-    if (outcome === "different") {
-      this.#end(copy);
-      await this.#adopt(copy.file, false);
-    } else {
-      copy.archive = outcome;
-      this.#noteChange(copy);
-    }
+  /** Whether the file is an archive that is too old, or that predates keeping and has no room. */
+  #isSkipped(file: TrackedFile): boolean {
+    const { horizonMs, importsOldText, state } = this.context;
+    if (!isArchive(file) || !file.reader?.hasUnread) return false;
+    return file.stat.mtimeMs < horizonMs() || (file.stat.mtimeMs < state.sinceMs && !importsOldText());
   }
 
-  #stopImport(): void {
-    const running = this.#import;
-    this.#import = undefined;
-    const close = (): void => running?.text.close();
-    running?.steps.return("skipped").then(close, close);
+  #onBound(...[file, { continues, predecessors, former, isUnfinished }]: Parameters<AdmissionParts["onBound"]>): void {
+    const { copy } = file;
+    if (copy === undefined) return;
+    this.#matcher.orphaned.delete(copy.stream.id);
+    this.#endings.onBound(file, former, continues?.outcome === "whole");
+    if (continues !== undefined) this.changes.continued.set(file, this.#nextChange());
+    const mayGrowIntoRepeat =
+      !file.reader?.isDecoded && (isUnfinished || (continues === undefined && file.stat.size < HEAD_BYTES));
+    if (mayGrowIntoRepeat || predecessors.length > 0)
+      this.#reviews.add(copy, {
+        file,
+        predecessors,
+        comparedBytes: mayGrowIntoRepeat ? file.stat.size : Number.POSITIVE_INFINITY,
+      });
   }
 }

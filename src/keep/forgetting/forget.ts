@@ -13,6 +13,8 @@ export interface ForgetRequest {
   readonly source: string;
   /** The ascending offsets of the records, by the ID of their stream. */
   readonly records: ReadonlyMap<string, readonly number[]>;
+  /** Whether every member can read version 2 of the segment format. */
+  readonly allowsHoles: boolean;
   /** False to only count the records. */
   readonly removes: boolean;
   /** If set, the segments at the destination of all nodes that have none of these names are included. */
@@ -48,7 +50,7 @@ export async function forgetRecords(target: ForgetTarget, request: ForgetRequest
   const { removals, problems, ...found } = await findAll(target, request);
   if (request.removes) {
     try {
-      problems.push(...(await removeAll(target.archive, removals)));
+      problems.push(...(await removeAll(target.archive, removals, request.allowsHoles)));
       await deleteOldCopies(target.archive);
     } catch (error) {
       problems.push(messageOf(error));
@@ -93,12 +95,18 @@ async function findAll(
 }
 
 /** Returns why some segments were not rewritten. */
-async function removeAll(archive: SegmentArchive, removals: Removals): Promise<readonly string[]> {
+async function removeAll(
+  archive: SegmentArchive,
+  removals: Removals,
+  allowsHoles: boolean,
+): Promise<readonly string[]> {
   const isAffected = ({ frames }: Segment): boolean => frames.some((frame) => removalsIn(frame, removals).length > 0);
   const failures = new Map<Segment, string>();
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
     for (const segment of archive.set.segments.filter(isAffected)) {
-      await replace(archive, segment, removals).catch((error: unknown) => failures.set(segment, messageOf(error)));
+      await replace(archive, segment, removals, allowsHoles).catch((error: unknown) =>
+        failures.set(segment, messageOf(error)),
+      );
     }
   }
   return archive.set.segments
@@ -106,11 +114,16 @@ async function removeAll(archive: SegmentArchive, removals: Removals): Promise<r
     .map((segment) => `${segment.name} was not rewritten: ${failures.get(segment) ?? "it was merged meanwhile"}`);
 }
 
-async function replace(archive: SegmentArchive, segment: Segment, removals: Removals): Promise<void> {
+async function replace(
+  archive: SegmentArchive,
+  segment: Segment,
+  removals: Removals,
+  allowsHoles: boolean,
+): Promise<void> {
   const { local, remote } = archive.stores;
   const store = local ?? remote;
   if (store === undefined || !archive.set.segments.includes(segment)) return;
-  const written = await rewriteSegment(segment, removals, store);
+  const written = await rewriteSegment(segment, removals, store, allowsHoles);
   if (local === undefined) await archive.sync(true);
   else if (archive.set.segments.includes(segment)) archive.addOwn(written);
   else await local.delete(written.object.name);

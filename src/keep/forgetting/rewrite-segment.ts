@@ -4,36 +4,33 @@ import type { ByteRange } from "../../job/tree.js";
 import { type MergedFrame, writeMergedSegment } from "../segments/merge-segments.js";
 import { footerOf } from "../segments/segment-archive.js";
 import { type KeptFrame, readStored, type Segment, verifiedText } from "../segments/segment-set.js";
+import { countBefore, coverageOf, intersect, subtract } from "../segments/stream-ranges.js";
 import { encodeFrame, type WrittenSegment, writeSegment } from "../segments/write-segment.js";
 import type { SegmentStore } from "../stores/segment-store.js";
 
 /** The ranges to remove by the ID of their stream, sorted and disjoint. */
 export type Removals = ReadonlyMap<string, readonly ByteRange[]>;
 
-/** Returns the removed ranges that overlap a frame. */
-export function removalsIn({ stream, offset, bytes }: KeptFrame, removals: Removals): readonly ByteRange[] {
+/** Up to this many holes split a frame, which release 0.3 can read too. */
+const MAX_SPLITS = 8;
+
+/** Returns the removed ranges that a frame still has. */
+export function removalsIn(frame: KeptFrame, removals: Removals): readonly ByteRange[] {
+  const { stream, offset, bytes } = frame;
   const ranges = removals.get(stream) ?? [];
-  const countOf = (isBefore: (range: ByteRange) => boolean): number => {
-    let [low, high] = [0, ranges.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const range = ranges[middle];
-      if (range !== undefined && isBefore(range)) low = middle + 1;
-      else high = middle;
-    }
-    return low;
-  };
-  return ranges.slice(
-    countOf(({ end }) => end <= offset),
-    countOf(({ start }) => start < offset + bytes),
+  const near = ranges.slice(
+    countBefore(ranges, ({ end }) => end <= offset),
+    countBefore(ranges, ({ start }) => start < offset + bytes),
   );
+  return intersect(near, coverageOf([frame]));
 }
 
-/** Throws if the segment is damaged, or if the store fails. */
+/** Unless it `allowsHoles`, the result has version 1. Throws if the segment is damaged, or if the store fails. */
 export async function rewriteSegment(
   segment: Segment,
   removals: Removals,
   store: SegmentStore,
+  allowsHoles: boolean,
 ): Promise<WrittenSegment> {
   const { frames: _frames, index: _index, ...footer } = await footerOf(segment);
   const header = { ...footer, revision: footer.revision + 1 };
@@ -44,7 +41,7 @@ export async function rewriteSegment(
       const text = verifiedText(frame, stored);
       const removed = removalsIn(frame, removals);
       if (removed.length === 0) yield { ...rest, stored, text };
-      else yield* remainderOf(frame, text, removed);
+      else yield* remainderOf(frame, text, subtract(coverageOf([frame]), removed), allowsHoles);
     }
   }
   async function* withoutTexts(): AsyncGenerator<Omit<MergedFrame, "text">> {
@@ -58,12 +55,23 @@ export async function rewriteSegment(
 function* remainderOf(
   { stream, offset, times }: KeptFrame,
   text: Buffer,
-  removed: readonly ByteRange[],
+  ranges: readonly ByteRange[],
+  allowsHoles: boolean,
 ): Generator<MergedFrame> {
-  let start = 0;
-  for (const range of [...removed, { start: offset + text.length, end: offset + text.length }]) {
-    const part = text.subarray(start, Math.max(start, range.start - offset));
-    if (part.length > 0) yield { ...encodeFrame(part, { stream, offset: offset + start, times }), text: part };
-    start = range.end - offset;
+  if (ranges.length <= MAX_SPLITS + 1 || !allowsHoles) {
+    for (const { start, end } of ranges) {
+      const part = text.subarray(start - offset, end - offset);
+      yield { ...encodeFrame(part, { stream, offset: start, times }), text: part };
+    }
+    return;
   }
+  const [first = 0, last = 0] = [ranges[0]?.start, ranges.at(-1)?.end];
+  const rest = Buffer.alloc(last - first, "\n");
+  for (const { start, end } of ranges) text.copy(rest, start - first, start - offset, end - offset);
+  const holes = ranges
+    .slice(0, -1)
+    .flatMap(({ start, end }, index) => [end - start, (ranges[index + 1]?.start ?? end) - end]);
+  const frame = encodeFrame(rest, { stream, offset: first, times });
+  const lines = holes.reduce((count, bytes, index) => count - (index % 2) * bytes, frame.lines);
+  yield { ...frame, lines, holes, text: rest };
 }

@@ -51,6 +51,7 @@ export async function mergeSegments(
   store: SegmentStore,
   segments: readonly Segment[],
   footerOf: (segment: Segment) => Promise<Footer>,
+  pause: () => Promise<void> = setImmediate,
 ): Promise<WrittenSegment> {
   const streams = new Map<string, Footer["streams"][number]>();
   let newest: Footer | undefined;
@@ -69,10 +70,17 @@ export async function mergeSegments(
     streams: [...streams.values()],
     gaps: segments.flatMap(({ gaps }) => gaps),
   };
-  return await writeMergedSegment(store, header, joinedFrames(segments.flatMap(({ frames }) => frames)));
+  return await writeMergedSegment(
+    store,
+    header,
+    joinedFrames(
+      segments.flatMap(({ frames }) => frames),
+      pause,
+    ),
+  );
 }
 
-async function* joinedFrames(frames: readonly KeptFrame[]): AsyncGenerator<MergedFrame> {
+async function* joinedFrames(frames: readonly KeptFrame[], pause: () => Promise<void>): AsyncGenerator<MergedFrame> {
   for (const run of runsOf(frames)) {
     const parts: MergedFrame[] = [];
     for (const frame of run) {
@@ -88,7 +96,7 @@ async function* joinedFrames(frames: readonly KeptFrame[]): AsyncGenerator<Merge
       yield { ...encodeFrame(text, { stream: first.stream, offset: first.offset, times: unionOf(run) }), text };
     }
     // The keeper and the queries share this thread.
-    await setImmediate();
+    await pause();
   }
 }
 
@@ -104,6 +112,7 @@ function runsOf(frames: readonly KeptFrame[]): readonly (readonly KeptFrame[])[]
       first !== undefined &&
       last !== undefined &&
       last.offset + last.bytes === frame.offset &&
+      (last.holes ?? frame.holes) === undefined &&
       Math.max(last.bytes, frame.bytes) < LONG_FRAME_BYTES &&
       frame.offset + frame.bytes - first.offset <= FRAME_BYTES;
     if (isJoined) run.push(frame);

@@ -4,7 +4,7 @@
  */
 
 import { footerOf, type SegmentArchive } from "./segment-archive.js";
-import { encodeFooter, type Footer, type Stream, segmentName } from "./segment-format.js";
+import { encodeFooter, segmentName } from "./segment-format.js";
 import { copyOf } from "./segment-set.js";
 
 export const FIRST_PROVISIONAL_COMMIT = 900_000_000_001;
@@ -20,8 +20,7 @@ export async function renumberProvisional(archive: SegmentArchive): Promise<void
       const taken = [...unreadable.values()].filter(({ last }) => last < FIRST_PROVISIONAL_COMMIT);
       const number = taken.reduce((max, { last }) => Math.max(max, last), before?.last ?? 0) + 1;
       const own = await footerOf(segment);
-      const streams = [...own.streams, ...keptAgain(archive, own)];
-      const footer = { ...own, streams, first: number, last: number, isProvisional: undefined };
+      const footer = { ...own, first: number, last: number, isProvisional: undefined };
       const end = own.index
         ? own.index.at + own.index.bytes
         : own.frames.reduce((sum, frame) => sum + frame.storedBytes, 0);
@@ -32,15 +31,4 @@ export async function renumberProvisional(archive: SegmentArchive): Promise<void
     } else archive.expire([segment]);
     await store.delete(object.name);
   }
-}
-
-/** Returns the predecessor's streams whose files were copied again from their start. */
-function keptAgain({ set }: SegmentArchive, { streams }: Footer): readonly Stream[] {
-  return [...set.streams.values()].flatMap(({ stream, frames }) => {
-    const again = streams.find(
-      ({ path, fingerprint }) => path === stream.path && fingerprint?.headCrc32 === stream.fingerprint?.headCrc32,
-    );
-    if (again?.fingerprint === undefined || stream.isGone || frames[0]?.segment.local !== undefined) return [];
-    return { ...stream, rewritten: { start: 0, end: again.fingerprint.offset } };
-  });
 }

@@ -3,6 +3,8 @@
  * the `remote` one if there is any. A stand-in has only the remote store.
  */
 
+import type { Clock } from "../../ports/clock.js";
+import { processClock } from "../../runtime/clock.js";
 import { isNotFound } from "../../sources/files/walk-files.js";
 import { damagedSegment } from "../../sources/kept/frame-reader.js";
 import { SecondWriterError, type SegmentStore, type StoredObject } from "../stores/segment-store.js";
@@ -18,7 +20,7 @@ import {
 import { copyOf, type Segment, type SegmentCopy, SegmentSet } from "./segment-set.js";
 import type { WrittenSegment } from "./write-segment.js";
 
-/** A scan reads a segment for at most this long after it has located it. */
+/** A replaced segment stays this long for the scans that have located it. A slower scan locates its frames again. */
 const IN_USE_MS = 300_000;
 const RESTORE_CHECK_MS = 10_000;
 const PARALLEL_READS = 16;
@@ -69,7 +71,8 @@ async function listSegments(store: SegmentStore): Promise<readonly Listed[]> {
 }
 
 export class SegmentArchive {
-  readonly set = new SegmentSet();
+  readonly set: SegmentSet;
+  readonly clock: Pick<Clock, "nowMs" | "wallMs">;
   readonly stores: ArchiveStores;
   /** Whether the set is known to have all segments. */
   isListed = false;
@@ -86,7 +89,9 @@ export class SegmentArchive {
   #firstOwn = Number.POSITIVE_INFINITY;
 
   /** `onRemoved` is called whenever earlier locators become outdated. */
-  constructor(stores: ArchiveStores, onRemoved: () => void) {
+  constructor(stores: ArchiveStores, onRemoved: () => void, clock: SegmentArchive["clock"] = processClock) {
+    this.clock = clock;
+    this.set = new SegmentSet(clock);
     this.stores = stores;
     this.#onRemoved = onRemoved;
   }
@@ -128,6 +133,7 @@ export class SegmentArchive {
   async load(): Promise<void> {
     const { local, remote, footers } = this.stores;
     if (local !== undefined) await this.#addListed(local, await listSegments(local), true);
+    const byName = new Map(this.set.segments.map((segment) => [segment.name, segment]));
     let isCached = false;
     for (const cached of footers === undefined || remote === undefined ? [] : await listSegments(footers)) {
       if (footers === undefined || remote === undefined || this.set.isSuperseded(cached)) continue;
@@ -139,13 +145,16 @@ export class SegmentArchive {
         continue;
       }
       const { object, ...rest } = footer;
-      const known = this.set.segments.findLast(({ name }) => name === cached.name);
+      const known = byName.get(cached.name);
       if (known === undefined) this.#add(rest, { local: undefined, remote: { store: remote, object } });
       else known.remote = { store: remote, object };
       isCached = true;
     }
+    // A predecessor's small segments are neither local nor cached.
+    const isUnbroken = this.set.gaps.every(({ kind }) => kind !== "segment-missing");
     this.isListed =
-      remote === undefined || (this.provisional.length === 0 && (isCached || this.set.segments[0]?.first === 1));
+      remote === undefined ||
+      (this.provisional.length === 0 && isUnbroken && (isCached || this.set.segments[0]?.first === 1));
   }
 
   /**
@@ -158,7 +167,7 @@ export class SegmentArchive {
 
   /** Lists the destination again if it had archived segments a while ago. Never rejects. */
   async noticeRestores(): Promise<void> {
-    if (performance.now() < this.#restoreCheckMs) return;
+    if (this.clock.nowMs() < this.#restoreCheckMs) return;
     this.#restoreCheckMs = Number.POSITIVE_INFINITY;
     await this.sync(true).catch(() => undefined);
   }
@@ -205,7 +214,7 @@ export class SegmentArchive {
     }
     await this.#addListed(remote, unknown, cleansUp);
     this.#restoreCheckMs =
-      performance.now() + (listed.some(({ archived }) => archived) ? RESTORE_CHECK_MS : Number.POSITIVE_INFINITY);
+      this.clock.nowMs() + (listed.some(({ archived }) => archived) ? RESTORE_CHECK_MS : Number.POSITIVE_INFINITY);
     this.isListed = true;
   }
 
@@ -213,9 +222,16 @@ export class SegmentArchive {
     return last < (this.set.segments[0]?.first ?? 0);
   }
 
-  /** Notices local segments that something else has deleted. */
+  /** Notices local segments that something else has deleted, and damaged ones that it has restored. */
   async checkLocal(): Promise<void> {
-    if (this.stores.local !== undefined) await this.#dropMissing("local", this.stores.local);
+    const { local } = this.stores;
+    if (local === undefined) return;
+    const listed = await this.#dropMissing("local", local);
+    await this.#addListed(
+      local,
+      listed.filter(({ name }) => this.set.unreadable.has(`${local.location}/${name}`)),
+      true,
+    );
   }
 
   /** Adds a segment that has been written to the local store. */
@@ -295,7 +311,7 @@ export class SegmentArchive {
       const { object, dueMs, successor } = discarded;
       const isAwaited =
         side === "remote" && successor?.remote === undefined && this.#unsent.some((one) => one === successor);
-      if (isAwaited || (dueMs > performance.now() && !isNeeded)) continue;
+      if (isAwaited || (dueMs > this.clock.nowMs() && !isNeeded)) continue;
       if (side === "remote") await this.stores.footers?.delete(object.name);
       await store?.delete(object.name);
       this.#discarded = this.#discarded.filter((one) => one !== discarded);
@@ -309,7 +325,7 @@ export class SegmentArchive {
   #discard({ local, remote }: Pick<Segment, "local" | "remote">, successor?: Segment): void {
     if (local !== undefined) this.#discarded.push({ ...local, dueMs: this.usedAtMs + IN_USE_MS });
     // A stand-in may be reading a segment that has been replaced.
-    const usedAtMs = successor === undefined ? this.usedAtMs : performance.now();
+    const usedAtMs = successor === undefined ? this.usedAtMs : this.clock.nowMs();
     if (remote !== undefined) this.#discarded.push({ ...remote, dueMs: usedAtMs + IN_USE_MS, successor });
   }
 
@@ -344,9 +360,10 @@ export class SegmentArchive {
 
   async #addListed(store: SegmentStore, listed: readonly Listed[], cleansUp: boolean): Promise<void> {
     const isLocal = store === this.stores.local;
-    for (let rest = listed; rest.length > 0; rest = rest.slice(PARALLEL_READS)) {
-      if (!cleansUp) rest = rest.filter((object) => !this.set.isSuperseded(object));
-      const batch = rest.slice(0, PARALLEL_READS);
+    for (let next = 0; next < listed.length; next += PARALLEL_READS) {
+      const batch = listed
+        .slice(next, next + PARALLEL_READS)
+        .filter((object) => cleansUp || !this.set.isSuperseded(object));
       const read = batch.map((object) => footerAt({ store, object }).catch(undefinedIfDeleted));
       for (const [index, footer] of (await Promise.all(read)).entries()) {
         const listedObject = batch[index];

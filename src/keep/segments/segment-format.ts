@@ -4,9 +4,11 @@
  */
 
 import { crc32 } from "node:zlib";
+import type { DirectiveLine } from "../../engine/front/formats.js";
 import type { Gap } from "../../job/gaps.js";
 import type { Encoding } from "../../job/manifest.js";
 import type { ByteRange } from "../../job/tree.js";
+import type { Fingerprint } from "../../sources/follow/fingerprint.js";
 import type { FilePosition } from "../../sources/follow/followed-file.js";
 import type { FramePlace } from "../../sources/kept/frame-reader.js";
 import { compressFrame, decompressFrame } from "../../sources/kept/zstd-codec.js";
@@ -14,7 +16,7 @@ import type { SampledFormat } from "../../sources/model/source.js";
 import { loadFormat, storeFormat } from "./stored-formats.js";
 
 /** Raise it for a change that older readers must not ignore. New keys in the footer need no new version. */
-const FORMAT_VERSION = 1;
+const FORMAT_VERSION = 2;
 /** The most text in one frame. */
 export const FRAME_BYTES = 1024 * 1024;
 
@@ -34,12 +36,13 @@ export interface Frame extends FramePlace {
   /** The ID of its stream. */
   readonly stream: string;
   readonly lines: number;
+  /** The CRC-32 of its text. Release 0.3 omits it. */
+  readonly textCrc32?: number | undefined;
+  /** The alternating sizes of kept and forgotten text, from the frame's start. Forgotten bytes are stored as newlines. */
+  readonly holes?: readonly number[] | undefined;
   /** Absent if no record has a time. */
   readonly times?: TimeBounds | undefined;
 }
-
-/** Checksums that recognize the text of a stream in any file. */
-export type Fingerprint = Pick<FilePosition, "offset" | "headBytes" | "headCrc32" | "lastCrc32">;
 
 export interface StreamFormat extends Omit<SampledFormat, "isEmpty"> {
   readonly encoding?: Encoding | undefined;
@@ -64,8 +67,28 @@ export interface Stream {
   /** Absent until text has been kept. */
   readonly fingerprint?: Fingerprint | undefined;
   readonly format?: StreamFormat | undefined;
-  /** The part that a newer stream has too, because the file was rewritten. Queries skip it. */
-  readonly rewritten?: ByteRange | undefined;
+  /** The lines that change its format, such as `#Fields:`. Absent if they are not known. */
+  readonly directives?: readonly DirectiveLine[] | undefined;
+  /** 16 bits of the checksum of its first line, which nominate it for a comparison. */
+  readonly startHash?: number | undefined;
+  /** The device, inode and birth time of its last file. */
+  readonly origin?: string | undefined;
+  /** The earlier streams whose text this one starts with. */
+  readonly repeats?: readonly Repeat[] | undefined;
+  /** A longer file has replaced its file, and may be a job's next run instead. */
+  readonly mayBeRerun?: boolean | undefined;
+  /**
+   * The part that a newer version of the file replaces. Queries skip it. With a `doubt`, that file may be a job's next run. A
+   * `repeat` is only for release 0.3, which ignores `repeats`.
+   */
+  readonly rewritten?: (ByteRange & { readonly cause?: "doubt" | "repeat" }) | undefined;
+}
+
+/** Two streams have the same first `bytes`. A query that reads both skips them in one, unless they may be different events. */
+export interface Repeat {
+  readonly stream: string;
+  readonly bytes: number;
+  readonly isDoubtful?: boolean;
 }
 
 /** What the keeper needs to resume with a file. */
@@ -73,6 +96,8 @@ export interface KeptFile {
   readonly position: FilePosition & { readonly stream: string };
   /** The end of the stream's text in the segments. */
   readonly keptBytes: number;
+  /** The size and mtime of the file, and how much of the stream it has. Release 0.3 omits it. */
+  readonly seen?: Readonly<Record<"size" | "mtimeMs" | "textBytes", number>> | undefined;
   /** When the file was last seen with nothing left to copy, in Unix milliseconds. */
   readonly readAtMs: number;
   /** The file has been rotated, copied and idle, so that its removal loses nothing. */
@@ -171,8 +196,10 @@ export function skippableFrame(magic: number, ...content: readonly Uint8Array[])
 export function encodeFooter(footer: Footer): Buffer {
   const json = Buffer.from(JSON.stringify({ ...footer, streams: footer.streams.map(storeFormat) }));
   const stored = compressFrame(json);
+  // Release 0.3 would read the holes as text.
+  const version = footer.frames.some(({ holes }) => holes !== undefined) ? FORMAT_VERSION : 1;
   const trailer = Buffer.alloc(TRAILER_BYTES);
-  for (const [index, number] of [stored.length, json.length, crc32(stored), FORMAT_VERSION].entries())
+  for (const [index, number] of [stored.length, json.length, crc32(stored), version].entries())
     trailer.writeUInt32LE(number, 4 * index);
   trailer.write(SIGNATURE, TRAILER_BYTES - SIGNATURE.length);
   return skippableFrame(SKIPPABLE_MAGIC.footer, stored, trailer);

@@ -2,6 +2,7 @@
 
 import { assert } from "../../base/assert.js";
 import type { Gap } from "../../job/gaps.js";
+import type { Clock } from "../../ports/clock.js";
 import { damagedSegment, textOfFrame } from "../../sources/kept/frame-reader.js";
 import type { SegmentStore, StoredObject } from "../stores/segment-store.js";
 import {
@@ -14,6 +15,7 @@ import {
   supersedes,
   type TimeBounds,
 } from "./segment-format.js";
+import { countBefore } from "./stream-ranges.js";
 
 export interface SegmentCopy {
   readonly store: SegmentStore;
@@ -35,14 +37,41 @@ export interface KeptFrame extends Frame {
   readonly segment: Segment;
 }
 
-export interface KeptStream {
+/** A stream and its retained frames. They are sorted when they are read, so that loading takes O(n log n). */
+export class KeptStream {
   stream: Stream;
   /** The last commit of the segment that `stream` is from. */
-  commit: number;
-  /** In the order of their offsets. Never empty. */
-  frames: KeptFrame[];
+  commit = 0;
+  /** The number of segments that have an entry for it. */
+  entries = 0;
+  readonly #all = new Set<KeptFrame>();
+  #summary: { readonly frames: readonly KeptFrame[]; readonly times: TimeBounds } | undefined;
+
+  constructor(stream: Stream) {
+    this.stream = stream;
+  }
+
+  /** Their starts and their ends ascend, so a restored segment adds only what is missing. Empty if nothing is retained. */
+  get frames(): readonly KeptFrame[] {
+    this.#summary ??= summarize(this.#all);
+    return this.#summary.frames;
+  }
+
   /** The union of the frames' bounds, which is unlimited if one has none. */
-  times: TimeBounds;
+  get times(): TimeBounds {
+    this.#summary ??= summarize(this.#all);
+    return this.#summary.times;
+  }
+
+  add(frame: KeptFrame): void {
+    this.#all.add(frame);
+    this.#summary = undefined;
+  }
+
+  delete(frame: KeptFrame): void {
+    this.#all.delete(frame);
+    this.#summary = undefined;
+  }
 }
 
 export interface UnreadableSegment extends SegmentNumbers {
@@ -84,6 +113,12 @@ export class SegmentSet {
   /** Cached, because every poll of the keeper reports it. */
   #oldestMs: number | undefined;
 
+  readonly #clock: Pick<Clock, "wallMs">;
+
+  constructor(clock: Pick<Clock, "wallMs">) {
+    this.#clock = clock;
+  }
+
   get segments(): readonly Segment[] {
     return this.#segments;
   }
@@ -105,7 +140,8 @@ export class SegmentSet {
   /** The earliest time in any stream, or infinity. A stream without times counts with its last write. */
   get oldestMs(): number {
     this.#oldestMs ??= [...this.#streams.values()].reduce(
-      (min, { times, stream }) => Math.min(min, Number.isFinite(times[0]) ? times[0] : stream.mtimeMs),
+      (min, { times, stream, frames }) =>
+        frames.length === 0 ? min : Math.min(min, Number.isFinite(times[0]) ? times[0] : stream.mtimeMs),
       Number.POSITIVE_INFINITY,
     );
     return this.#oldestMs;
@@ -116,7 +152,8 @@ export class SegmentSet {
   }
 
   isSuperseded(numbers: SegmentNumbers): boolean {
-    return this.#segments.some((segment) => supersedes(segment, numbers));
+    const before = this.#segments[countBefore(this.#segments, ({ first }) => first <= numbers.first) - 1];
+    return before !== undefined && supersedes(before, numbers);
   }
 
   /** Adds a segment that is not superseded. Returns those that it supersedes, which are removed. */
@@ -135,29 +172,41 @@ export class SegmentSet {
       frames,
       streamIds: streams.map(({ id }) => id),
     };
-    const entries = new Map(streams.map((stream) => [stream.id, stream]));
-    const touched = new Set<KeptStream>();
-    for (const { stream: id, offset, bytes, at, storedBytes, crc32, lines, times } of listed) {
-      const stream = entries.get(id);
-      if (stream === undefined) continue;
-      const frame = { stream: stream.id, offset, bytes, at, storedBytes, crc32, lines, times, segment };
-      const kept = this.#streams.get(id) ?? { stream, commit: 0, frames: [], times: ALL_TIMES };
-      this.#streams.set(id, kept);
-      frames.push(frame);
-      kept.frames.push(frame);
-      touched.add(kept);
-    }
     for (const stream of streams) {
-      const kept = this.#streams.get(stream.id);
+      const kept = this.#streams.get(stream.id) ?? new KeptStream(stream);
+      this.#streams.set(stream.id, kept);
+      kept.entries += 1;
       // The number of a provisional segment must not outrank those that replace it.
-      if (kept !== undefined && kept.commit <= footer.last)
-        Object.assign(kept, { stream, commit: footer.isProvisional ? 0 : footer.last });
+      if (kept.commit <= footer.last) Object.assign(kept, { stream, commit: footer.isProvisional ? 0 : footer.last });
+    }
+    for (const { stream: id, offset, bytes, at, storedBytes, crc32, textCrc32, holes, lines, times } of listed) {
+      const kept = this.#streams.get(id);
+      if (kept === undefined) continue;
+      const frame = {
+        stream: kept.stream.id,
+        offset,
+        bytes,
+        at,
+        storedBytes,
+        crc32,
+        textCrc32,
+        holes,
+        lines,
+        times,
+        segment,
+      };
+      frames.push(frame);
+      kept.add(frame);
     }
     if (footer.last >= (this.#segments.at(-1)?.last ?? 0)) this.#state = state;
-    const superseded = this.#segments.filter((other) => supersedes(segment, other));
-    this.#segments.splice(this.#segments.findLastIndex(({ first }) => first <= segment.first) + 1, 0, segment);
+    const from = countBefore(this.#segments, ({ first }) => first < segment.first);
+    const within = this.#segments.slice(
+      from,
+      countBefore(this.#segments, ({ first }) => first <= segment.last),
+    );
+    const superseded = within.filter((other) => supersedes(segment, other));
+    this.#segments.splice(from, 0, segment);
     this.remove(superseded);
-    for (const kept of touched) summarize(kept);
     return superseded;
   }
 
@@ -165,20 +214,23 @@ export class SegmentSet {
     if (segments.length === 0) return;
     this.#oldestMs = undefined;
     const removed = new Set(segments);
-    this.#segments = this.#segments.filter((segment) => !removed.has(segment));
-    for (const id of new Set(segments.flatMap(({ streamIds }) => streamIds))) {
-      const kept = this.#streams.get(id);
-      if (kept === undefined) continue;
-      kept.frames = kept.frames.filter(({ segment }) => !removed.has(segment));
-      if (kept.frames.length === 0) this.#streams.delete(id);
-      else summarize(kept);
+    for (const { frames, streamIds } of this.#segments.filter((segment) => removed.has(segment))) {
+      for (const frame of frames) this.#streams.get(frame.stream)?.delete(frame);
+      for (const kept of streamIds.flatMap((id) => this.#streams.get(id) ?? [])) {
+        kept.entries -= 1;
+        if (kept.entries === 0) this.#streams.delete(kept.stream.id);
+      }
     }
+    this.#segments = this.#segments.filter((segment) => !removed.has(segment));
   }
 
   /** Set if the oldest segments are missing although they have not expired, as when a directory is not mounted. */
   get lostStart(): KeeperState["retained"] {
     const { retained, retention } = this.#state ?? {};
-    if (retained === undefined || Date.now() - retained.endMs > (retention?.shorter ?? retention ?? { ageMs: 0 }).ageMs)
+    if (
+      retained === undefined ||
+      this.#clock.wallMs() - retained.endMs > (retention?.shorter ?? retention ?? { ageMs: 0 }).ageMs
+    )
       return undefined;
     return retained.first < (this.#segments[0]?.first ?? Number.POSITIVE_INFINITY) ? retained : undefined;
   }
@@ -207,12 +259,15 @@ export class SegmentSet {
   }
 }
 
-function summarize(kept: KeptStream): void {
-  kept.frames.sort((left, right) => left.offset - right.offset);
+function summarize(all: Iterable<KeptFrame>): Pick<KeptStream, "frames" | "times"> {
+  const frames: KeptFrame[] = [];
   let [max, min] = ALL_TIMES;
-  for (const { times = ALL_TIMES } of kept.frames) {
-    min = Math.min(min, times[0]);
-    max = Math.max(max, times[1]);
+  let end = 0;
+  for (const frame of [...all].sort((left, right) => left.offset - right.offset || right.bytes - left.bytes)) {
+    const { offset, bytes, times = ALL_TIMES } = frame;
+    if (offset + bytes <= end) continue;
+    frames.push(frame);
+    [min, max, end] = [Math.min(min, times[0]), Math.max(max, times[1]), offset + bytes];
   }
-  kept.times = [min, max];
+  return { frames, times: [min, max] };
 }

@@ -27,7 +27,15 @@ export function encodeFrame(text: Buffer, origin: Pick<Frame, "stream" | "offset
   const stored = compressFrame(isUnterminated ? Buffer.concat([text, Buffer.of(NEWLINE)]) : text);
   let lines = Number(isUnterminated);
   for (let at = text.indexOf(NEWLINE); at >= 0; at = text.indexOf(NEWLINE, at + 1)) lines += 1;
-  return { ...origin, bytes: text.length, lines, storedBytes: stored.length, crc32: crc32(stored), stored };
+  return {
+    ...origin,
+    bytes: text.length,
+    lines,
+    storedBytes: stored.length,
+    crc32: crc32(stored),
+    textCrc32: crc32(text),
+    stored,
+  };
 }
 
 export interface WrittenSegment {

@@ -7,16 +7,15 @@ import { definedOnly } from "../../base/defined-only.js";
 import { digestOf } from "../../base/digest.js";
 import { messageOf } from "../../base/message-of.js";
 import { FormatError } from "../../engine/front/formats.js";
-import { intersect } from "../../engine/plan-ranges.js";
 import type { Extent } from "../../job/extent.js";
-import { storedGlobOf } from "../../job/stored-view.js";
 import { type ByteRange, LEAF_BYTES } from "../../job/tree.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
 import { unreadableFile } from "../../sources/model/unreadable-file.js";
 import type { FooterProblem, StreamFormat, TimeBounds } from "../segments/segment-format.js";
 import { ALL_TIMES, copyOf, isArchived, type KeptFrame, type KeptStream } from "../segments/segment-set.js";
+import { coverageOf, intersect } from "../segments/stream-ranges.js";
 import { formatOfKept } from "./kept-format.js";
-import { contentOf, coverageOf, generationOf } from "./kept-version.js";
+import { contentOf, generationOf } from "./kept-version.js";
 
 /** Limits the size of a manifest. A stream may have one more range for every `RANGE_BYTES` that they span. */
 const MAX_RANGES = 64;
@@ -33,6 +32,8 @@ export const SEGMENT_PROBLEMS: Readonly<Record<FooterProblem, string>> = {
 export interface NamedStream {
   readonly path: string;
   readonly kept: Readonly<KeptStream>;
+  /** What the query reads of it. By default, everything. */
+  readonly ranges?: readonly ByteRange[];
 }
 
 export const overlaps = ([min, max]: TimeBounds, { sinceMs, untilMs }: Extent = {}): boolean =>
@@ -82,7 +83,7 @@ function timesAt(frames: readonly KeptFrame[], index: number, { timedFrom }: Str
 }
 
 async function describeStream(
-  { path, kept }: NamedStream,
+  { path, kept, ranges: wanted = [{ start: 0, end: Number.POSITIVE_INFINITY }] }: NamedStream,
   request: DescribeRequest,
   node: string | undefined,
   mayBeEmpty: boolean,
@@ -107,10 +108,7 @@ async function describeStream(
     const problem = `${copyOf(archived).store.location}/${archived.name} ${SEGMENT_PROBLEMS.archived}`;
     return { ...unreadableFile(path, problem), ...origin };
   }
-  const ranges = without(
-    fewRanges(coverageOf(needed)),
-    storedGlobOf(request.glob) === undefined ? stream.rewritten : undefined,
-  );
+  const ranges = intersect(fewRanges(coverageOf(needed)), wanted);
   if (ranges.length === 0 && !mayBeEmpty) return undefined;
   const coverage = coverageOf(frames);
   const [start = 0, end = 0] = [coverage[0]?.start, coverage.at(-1)?.end];
@@ -145,14 +143,6 @@ function retainedPart(frames: readonly KeptFrame[]): Partial<FileDescription> {
   const times = frames.flatMap((frame) => (frame.times === undefined ? [] : [frame.times]));
   return { size, scanSize: size, sealedSize: 0, ...definedOnly({ firstMs: times[0]?.[0], lastMs: times.at(-1)?.[1] }) };
 }
-
-const without = (ranges: readonly ByteRange[], hole: ByteRange | undefined): readonly ByteRange[] =>
-  hole === undefined
-    ? ranges
-    : intersect(ranges, [
-        { start: 0, end: hole.start },
-        { start: hole.end, end: Number.POSITIVE_INFINITY },
-      ]);
 
 /** Joins the closest ranges if there are too many. */
 export function fewRanges(ranges: readonly ByteRange[]): readonly ByteRange[] {

@@ -3,9 +3,9 @@
 import { type DirectiveLine, directiveOf, formatFrom } from "../../engine/front/formats.js";
 import { SAMPLE_BYTES } from "../../sources/reading/sample.js";
 import { findDirectives } from "../../sources/sampling/find-directives.js";
-import { boundsOf, detectFormat, textInMemory } from "../copying/stream-format.js";
 import type { StreamFormat } from "../segments/segment-format.js";
 import { type KeptFrame, type KeptStream, readStored, verifiedText } from "../segments/segment-set.js";
+import { boundsOf, detectFormat, textInMemory } from "../streams/stream-format.js";
 
 /** Each may be a request to a bucket. */
 const MAX_SAMPLED_FRAMES = 8;
@@ -21,6 +21,8 @@ export async function formatOfKept(kept: Readonly<KeptStream>, requested: string
   const stored = stream.format?.requested === requested ? stream.format : undefined;
   if (stored !== undefined && (stored.encoding !== undefined || directiveOf(stored.format) === undefined))
     return stored;
+  if (stored !== undefined && stream.directives !== undefined)
+    return { ...stored, format: formatFrom(stored.format, stream.directives) };
   const last = frames.at(-1);
   const key = JSON.stringify([requested, (last?.offset ?? 0) + (last?.bytes ?? 0)]);
   const known = detected.get(kept);

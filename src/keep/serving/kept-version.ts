@@ -6,7 +6,6 @@
 import { digestOf } from "../../base/digest.js";
 import { KEPT_PREFIX } from "../../job/manifest.js";
 import type { ByteRange } from "../../job/tree.js";
-import type { FramePlace } from "../../sources/kept/frame-reader.js";
 
 export interface KeptVersion {
   readonly stream: string;
@@ -32,17 +31,6 @@ export function parseGeneration(generation: string): KeptVersion | undefined {
   } catch {
     return undefined;
   }
-}
-
-/** Returns the ranges of a stream that the frames have, joining adjacent ones. */
-export function coverageOf(frames: readonly Pick<FramePlace, "offset" | "bytes">[]): ByteRange[] {
-  const ranges: ByteRange[] = [];
-  for (const { offset, bytes } of frames) {
-    const last = ranges.at(-1);
-    if (last?.end === offset) ranges[ranges.length - 1] = { start: last.start, end: offset + bytes };
-    else ranges.push({ start: offset, end: offset + bytes });
-  }
-  return ranges;
 }
 
 /** Identifies the kept parts of some ranges. It changes if text is deleted, but not if frames are merged. */

@@ -1,14 +1,14 @@
 /** Narrows what a job reads of kept logs to the frames that the indexes of their segments do not rule out. */
 
 import { type IndexMatches, searchIndex, searchIndexAsync } from "../../engine/front/text-index.js";
-import { intersect } from "../../engine/plan-ranges.js";
 import type { IndexNeedles } from "../../job/needles.js";
 import type { ByteRange } from "../../job/tree.js";
 import type { FileDescription } from "../../ports/source-catalog.js";
 import type { SegmentArchive } from "../segments/segment-archive.js";
 import { copyOf, type KeptFrame, type Segment } from "../segments/segment-set.js";
+import { coverageOf, intersect } from "../segments/stream-ranges.js";
 import { fewRanges } from "./describe-kept.js";
-import { contentOf, coverageOf, generationOf, type KeptVersion, parseGeneration } from "./kept-version.js";
+import { contentOf, generationOf, type KeptVersion, parseGeneration } from "./kept-version.js";
 
 /** The last line of a record starts at most this far after the record. */
 const RECORD_REACH_BYTES = 1024 * 1024;

@@ -1,14 +1,14 @@
 /** Finds the frames of a manifest's file. They may have been merged or uploaded since the job was planned. */
 
 import { randomUUID } from "node:crypto";
-import { intersect } from "../../engine/plan-ranges.js";
 import type { ManifestFile } from "../../job/manifest.js";
 import type { Locator } from "../../ports/executor.js";
 import type { OpenOutcome } from "../../ports/source-catalog.js";
 import { keptLocator } from "../../sources/kept/frame-reader.js";
 import type { SegmentArchive } from "../segments/segment-archive.js";
 import { copyOf, type Segment } from "../segments/segment-set.js";
-import { contentOf, coverageOf, type KeptVersion } from "./kept-version.js";
+import { coverageOf, intersect } from "../segments/stream-ranges.js";
+import { contentOf, type KeptVersion } from "./kept-version.js";
 
 /** A scan looks this far beyond its range, for the ends of a multiline record. */
 const REACH_BYTES = 2 * 1024 * 1024;
@@ -25,7 +25,7 @@ export function openKept(
   );
   const runs = coverageOf(frames);
   if (contentOf(intersect(ranges, runs)) !== version.content) return "input-changed";
-  archive.usedAtMs = performance.now();
+  archive.usedAtMs = archive.clock.nowMs();
   const locators = new Map<Segment, Locator>();
   const locatorOf = (segment: Segment): Locator => {
     const { store, object } = copyOf(segment);

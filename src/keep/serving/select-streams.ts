@@ -6,11 +6,14 @@ import type { Extent } from "../../job/extent.js";
 import { storedGlobOf } from "../../job/stored-view.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
 import { unreadableFile } from "../../sources/model/unreadable-file.js";
-import type { SourceCopier } from "../copying/source-copier.js";
+import { readsJson } from "../../sources/reading/encodings.js";
 import type { Stream } from "../segments/segment-format.js";
 import type { KeptStream, SegmentSet } from "../segments/segment-set.js";
+import { coverageOf } from "../segments/stream-ranges.js";
+import type { StreamTable } from "../streams/stream-table.js";
 import { mayBeInRange, type NamedStream, overlaps, SEGMENT_PROBLEMS } from "./describe-kept.js";
-import { coverageOf } from "./kept-version.js";
+import { DistinctRanges, type ReadStream } from "./distinct-ranges.js";
+import type { FileSnapshot } from "./file-snapshot.js";
 
 /** Matches the suffix of `app.log.1` and `0.log.20260302-101010`. The digits in `worker.1.log` may be part of its name. */
 const ROTATION_SUFFIX = /(?<=[.][a-z]+)[._-]\d[\d._T:-]*$/i;
@@ -59,7 +62,7 @@ function matching(
   for (const kept of set.streams.values()) {
     const state = stateOf(kept);
     // Names from different seconds differ, so most streams need not be named.
-    if (state.isGone && !seconds.has(secondOf(state.stream))) continue;
+    if (kept.frames.length === 0 || (state.isGone && !seconds.has(secondOf(state.stream)))) continue;
     const name = baseName(state);
     counts.set(name, (counts.get(name) ?? 0) + 1);
   }
@@ -68,85 +71,96 @@ function matching(
     const state = stateOf(kept);
     const { id, path, log } = state.stream;
     const base = baseName(state);
-    const name = counts.get(base) === 1 ? base : `${base}-${id.slice(0, 8)}`;
-    const isMatch = [path, base, name].some(matches) && !excludes(path) && !excludes(log);
+    const name = (counts.get(base) ?? 1) === 1 ? base : `${base}-${id.slice(0, 8)}`;
+    const isMatch = kept.frames.length > 0 && [path, base, name].some(matches) && !excludes(path) && !excludes(log);
     return isMatch ? { ...state, kept, path: name } : [];
   });
 }
 
-/** Returns the streams in the time range, those that `isRequired` accepts, and the newest, which has the columns of an empty result. */
-function candidatesOf(
-  set: SegmentSet,
-  request: DescribeRequest,
-  isRequired: (id: string) => boolean = () => false,
-): readonly Readonly<KeptStream>[] {
+/** Returns the streams in the time range, and the newest, which has the columns of an empty result. */
+function candidatesOf(set: SegmentSet, request: DescribeRequest): readonly Readonly<KeptStream>[] {
   const candidates: Readonly<KeptStream>[] = [];
   let newest: Readonly<KeptStream> | undefined;
   for (const kept of set.streams.values()) {
-    if (mayBeInRange(kept, request) || isRequired(kept.stream.id)) candidates.push(kept);
+    if (kept.frames.length === 0) continue;
+    if (mayBeInRange(kept, request)) candidates.push(kept);
     else if (newest === undefined || kept.stream.mtimeMs > newest.stream.mtimeMs) newest = kept;
   }
   return newest === undefined ? candidates : [...candidates, newest];
 }
 
-/** Returns the streams of a node that is absent. Those outside the time range may be omitted, unless no other one matches. */
-export function streamsOfAbsent(set: SegmentSet, filter: StreamFilter): readonly NamedStream[] {
-  const stateOf = ({ stream }: Readonly<KeptStream>): StreamState => ({ stream, isGone: stream.isGone });
-  const streams = matching(candidatesOf(set, filter.request), set, stateOf, filter);
-  return streams.length > 0 ? streams : matching([...set.streams.values()], set, stateOf, filter);
-}
-
 export interface Selection {
   /** Streams outside the time range may be omitted, unless nothing else matches. */
   readonly streams: readonly NamedStream[];
-  /** The listed archives that are read from segments instead, which have time bounds and an index. */
+  /** The listed paths that must not be read, because the segments answer for them. */
   readonly replaced: readonly string[];
-  /** The paths of the streams that lost or regained their file during the listing, which must be repeated. */
-  readonly unsettled: readonly string[];
+  /** Sentences to show with the result. */
+  readonly notes: readonly string[];
 }
 
-/** `listed` are the paths that the glob matched in a listing that began after the change with the number `seenChange`. */
+/** Without `live`, the node is absent, and the segments answer for all its files. */
 export function selectStreams(
   set: SegmentSet,
-  copier: SourceCopier,
   filter: StreamFilter,
-  { listed, seenChange }: { readonly listed: ReadonlySet<string>; readonly seenChange: number },
+  live?: FileSnapshot & Pick<StreamTable, "copies">,
 ): Selection {
-  const copies = new Map([...copier.copies].map((copy) => [copy.id, copy]));
-  const covered = new Set([...copies.values()].flatMap(({ covers, isGone }) => (isGone ? [] : (covers ?? []))));
-  const stateOf = ({ stream }: Readonly<KeptStream>): StreamState => {
-    const copy = copies.get(stream.id);
-    return { stream: copy?.stream ?? stream, isGone: (copy?.isGone ?? true) && !covered.has(stream.id) };
+  const { request } = filter;
+  const entryOf = ({ stream }: Readonly<KeptStream>): Stream => live?.copies.get(stream.id)?.stream ?? stream;
+  const stateOf = (kept: Readonly<KeptStream>): StreamState => {
+    const stream = entryOf(kept);
+    const hasNoFile =
+      live !== undefined && (!live.copies.has(stream.id) || live.holders.get(stream.id)?.hasRest === true);
+    return { stream, isGone: stream.isGone || hasNoFile };
   };
-  const hasChanged = (id: string): boolean => copier.changeOf(id) > seenChange;
-  const select = (candidates: readonly Readonly<KeptStream>[]): Selection => {
-    const matches = matching(candidates, set, stateOf, filter);
-    const matched = new Set(matches.map(({ kept }) => kept));
-    const unsettled = candidates.flatMap((kept) => {
-      const { id, log, path } = stateOf(kept).stream;
-      return hasChanged(id) && (matched.has(kept) || listed.has(log)) ? path : [];
-    });
-    const archives = matches.filter(({ kept, stream, isGone }) => {
-      const copy = copies.get(stream.id);
-      return !isGone && copy?.archive === "imported" && listed.has(stream.path) && isWhole(kept, copy.keptBytes);
-    });
+  const isServed = ({ stream: { id } }: Readonly<KeptStream>): boolean =>
+    !live?.unlisted.has(id) && live?.holders.get(id)?.hasRest !== false;
+  const inRange = matching(candidatesOf(set, request).filter(isServed), set, stateOf, filter);
+  const matches =
+    inRange.length > 0 || live?.holders.size
+      ? inRange
+      : matching([...set.streams.values()].filter(isServed), set, stateOf, filter);
+  if (storedGlobOf(request.glob) !== undefined) return { streams: matches, replaced: [], notes: [] };
+  const served = matches.map((match): Match & ReadStream => {
+    const fileBytes = live?.holders.get(match.stream.id)?.bytes ?? 0;
+    const [first, last] = [match.kept.frames[0], match.kept.frames.at(-1)];
     return {
-      streams: [
-        ...matches.filter(({ isGone }) => isGone),
-        ...archives.map(({ kept, stream }) => ({ kept, path: stream.path })),
-      ],
-      replaced: archives.map(({ stream }) => stream.path),
-      unsettled,
+      ...match,
+      fileBytes,
+      offered: { start: Math.max(fileBytes, first?.offset ?? 0), end: (last?.offset ?? 0) + (last?.bytes ?? 0) },
     };
+  });
+  const held = [...(live?.holders ?? [])].flatMap(([id, holder]) => {
+    const stream = live?.copies.get(id)?.stream;
+    return stream === undefined ? [] : { ...holder, stream, fileBytes: holder.bytes, offered: undefined };
+  });
+  const repeating = [...set.streams.values(), ...(live?.copies.values() ?? [])].filter(
+    ({ stream }) => stream.repeats !== undefined,
+  );
+  const distinct = new DistinctRanges(
+    [...held, ...served],
+    repeating.map(({ stream }) => stream),
+  );
+  const decoded = held.flatMap(({ stream, path, bytes, kind }): readonly NamedStream[] => {
+    const kept = set.streams.get(stream.id);
+    const isBetter = kind === "decoded" && kept !== undefined && readsJson(request.format) && isWhole(kept, bytes);
+    return kept !== undefined && (isBetter || kind === "damaged")
+      ? [{ kept, path, ranges: [{ start: 0, end: bytes }] }]
+      : [];
+  });
+  return {
+    streams: [...served.map((one) => ({ kept: one.kept, path: one.path, ranges: distinct.rangesOf(one) })), ...decoded],
+    replaced: [...(live?.dropped ?? []), ...decoded.map(({ path }) => path)],
+    notes: [...(live?.notes ?? []), ...distinct.notes(request.source)],
   };
-  const selection = select(candidatesOf(set, filter.request, (id) => copies.has(id) || hasChanged(id)));
-  return selection.streams.length > 0 || listed.size > 0 ? selection : select([...set.streams.values()]);
 }
 
 function isWhole({ frames }: Readonly<KeptStream>, bytes: number): boolean {
   const [first] = coverageOf(frames);
-  return first?.start === 0 && first.end === bytes;
+  return first?.start === 0 && first.end >= bytes;
 }
+
+/** Returns the entry with which a listing shows a note. */
+export const keptNote = (note: string): FileDescription => ({ ...unreadableFile("(kept logs)", note), note });
 
 /** Reports the segments without a footer that may have lines in the extent. */
 export const unreadableSegments = (set: SegmentSet, extent: Extent | undefined): readonly FileDescription[] =>

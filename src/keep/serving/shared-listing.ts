@@ -1,4 +1,4 @@
-/** A listing of the destination that concurrent queries share. Times are those of `performance.now()`. */
+/** A listing of the destination that concurrent queries share. Times are those of the monotonic clock. */
 
 import { messageOf } from "../../base/message-of.js";
 

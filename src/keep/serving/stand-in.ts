@@ -2,12 +2,13 @@
 
 import { storedGlobOf } from "../../job/stored-view.js";
 import type { FileDescription, StandInRequest } from "../../ports/source-catalog.js";
+import { processClock } from "../../runtime/clock.js";
 import { unreadableFile } from "../../sources/model/unreadable-file.js";
 import { SegmentArchive } from "../segments/segment-archive.js";
 import { nodeDirectory, nodeOfDirectory, type SegmentStore } from "../stores/segment-store.js";
 import { describeKept } from "./describe-kept.js";
 import { describeKeptGaps } from "./kept-gaps.js";
-import { type StreamFilter, streamsOfAbsent, unreadableSegments } from "./select-streams.js";
+import { keptNote, type StreamFilter, selectStreams, unreadableSegments } from "./select-streams.js";
 import { RETRY_MS, SharedListing } from "./shared-listing.js";
 
 /** How often the nodes at the destination are listed. Queries use the last list, unless a member has just left. */
@@ -49,7 +50,7 @@ export class StandIn {
   readonly #nodeListing = new SharedListing(async () => {
     this.#nodes = (await this.#options.remote.directories()).flatMap((name) => nodeOfDirectory(name) ?? []);
   });
-  /** When a query first named each departure, by its key. The times are those of `performance.now()`. */
+  /** When a query first named each departure, by its key. The times are those of the monotonic clock. */
   readonly #departures = new Map<string, number>();
 
   constructor(options: StandInOptions) {
@@ -134,7 +135,7 @@ export class StandIn {
     const { archive, listing } = absent;
     const { set } = archive;
     absent.absentAtMs = this.#options.steadyMs();
-    const isSilent = Date.now() - (set.segments.at(-1)?.endMs ?? Date.now()) > SILENT_MS;
+    const isSilent = processClock.wallMs() - (set.segments.at(-1)?.endMs ?? processClock.wallMs()) > SILENT_MS;
     // What a gone node has kept no longer changes, so any listing from after its last upload will do.
     const sinceMs = Math.min(performance.now(), leftAtMs + (isSilent ? 0 : LEAVING_MS));
     const refreshed = listing.refresh(isDead ? LISTING_MS.dead : LISTING_MS.gone);
@@ -145,7 +146,7 @@ export class StandIn {
     if (problem !== undefined && (isDead || !archive.isListed))
       return [ofNode(unreadableFile(`(kept logs of ${node})`, problem))];
     const watermarkMs = set.segments.at(-1)?.watermarkMs;
-    const streams = streamsOfAbsent(set, filter);
+    const { streams, notes } = selectStreams(set, filter);
     const files = await describeKept(streams, request, { needsColumns: true, node });
     const gaps = describeKeptGaps(
       set.gaps,
@@ -154,7 +155,9 @@ export class StandIn {
     );
     return [
       ...files,
-      ...[...unreadableSegments(set, request.extent), ...gaps, ...unlisted(problem)].map(ofNode),
+      ...[...unreadableSegments(set, request.extent), ...gaps, ...notes.map(keptNote), ...unlisted(problem)].map(
+        ofNode,
+      ),
       ...(watermarkMs === undefined ? [] : [ofNode({ ...unreadableFile("", "is a watermark"), watermarkMs })]),
     ];
   }
@@ -206,7 +209,7 @@ export class StandIn {
 /** Like the absence of a former node itself, a failed listing does not make the result incomplete. */
 function unlisted(problem: string | undefined): readonly FileDescription[] {
   const note = `The logs of former nodes may be missing: ${problem}`;
-  return problem === undefined ? [] : [{ ...unreadableFile("(kept logs)", note), note }];
+  return problem === undefined ? [] : [keptNote(note)];
 }
 
 /** Like {@link SharedListing.catchUp}, but does not wait for another attempt if the last one failed. */

@@ -5,6 +5,7 @@ import type { Dirent } from "node:fs";
 import { link, mkdir, open, readdir, rename, rm, rmdir, stat, statfs } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import type { Locator } from "../../ports/executor.js";
+import { processClock } from "../../runtime/clock.js";
 import { deriveKey, type Key } from "../../runtime/encryption.js";
 import { contentBytesOf, DecryptionError, FileAppender } from "../../runtime/private-file.js";
 import { readerAt, readRange } from "../../sources/files/read-at.js";
@@ -55,7 +56,8 @@ export class DirectoryStore implements SegmentStore {
       if (stats === undefined) continue;
       if (!UNFINISHED.test(entry.name))
         objects.push({ name, bytes: contentBytesOf(stats.size, this.#options.key), version: "" });
-      else if (Date.now() - stats.mtimeMs > ABANDONED_MS) await rm(join(this.location, name), { force: true });
+      else if (processClock.wallMs() - stats.mtimeMs > ABANDONED_MS)
+        await rm(join(this.location, name), { force: true });
     }
     return objects;
   }

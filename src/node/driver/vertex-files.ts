@@ -40,10 +40,12 @@ export class VertexFiles {
     manifest: Manifest,
     vertex: Vertex,
     done: (opened: readonly ScanRange[] | FileProblem, parts: FileParts) => void,
+    onOpened: (opened: OpenedFile) => void,
   ): void {
     const ranges: ScanRange[] = [];
     const parts = new Map<number, NonNullable<OpenedFile["parts"]>>();
     const take: Take = (opened, file, { fileIndex, start, end }, index) => {
+      onOpened(opened);
       const { format, scanSize, node } = file;
       const { locator, encoding, origin } = opened;
       const { node: nodeName, zone } = origin ?? { node: node === null ? null : this.#localName, zone: file.zone };
@@ -57,11 +59,21 @@ export class VertexFiles {
         ...(usesLegacyReaders(manifest) && { isLegacy: true }),
       };
     };
-    this.check(manifest, vertex, (problem) => done(problem ?? ranges, parts), take);
+    this.#visit(manifest, vertex, (problem) => done(problem ?? ranges, parts), take, false);
   }
 
   /** Verifies the files without collecting their ranges. */
   check(manifest: Manifest, vertex: Vertex, done: (problem: FileProblem | undefined) => void, take?: Take): void {
+    this.#visit(manifest, vertex, done, take, true);
+  }
+
+  #visit(
+    manifest: Manifest,
+    vertex: Vertex,
+    done: (problem: FileProblem | undefined) => void,
+    take: Take | undefined,
+    isCheck: boolean,
+  ): void {
     let count = 0;
     // The extra count keeps `done` from running before all files have been requested.
     let waiting = 1;
@@ -89,7 +101,7 @@ export class VertexFiles {
         take?.(outcome, file, { fileIndex, start, end }, index);
         settle();
       };
-      this.#catalog.open(file, onOpened, take === undefined);
+      this.#catalog.open(file, onOpened, isCheck);
     });
     settle();
   }

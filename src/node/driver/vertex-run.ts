@@ -37,6 +37,8 @@ export class VertexRun {
   readonly #keep: Keep;
   readonly #onEnd: () => void;
   isOver = false;
+  /** Each releases a file that the run reads. */
+  readonly leases: (() => void)[] = [];
   /** Cancels the executor task, once there is one. */
   cancel: Cancel = () => undefined;
 
@@ -70,6 +72,7 @@ export class VertexRun {
   end(): boolean {
     const isFirst = !this.isOver;
     this.isOver = true;
+    for (const release of this.leases.splice(0)) release();
     if (isFirst) this.#onEnd();
     return isFirst;
   }

@@ -5,12 +5,13 @@ import type { Manifest } from "../../job/manifest.js";
 import { NOTHING_SKIPPED } from "../../job/skipped.js";
 import type { Vertex } from "../../job/tree.js";
 import type { ScanRange, ScanTask } from "../../ports/executor.js";
+import type { OpenedFile } from "../../ports/source-catalog.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
 import { ExcludedPods, withExcluded } from "./excluded-pods.js";
 import { FileCheckSchedule } from "./file-check-schedule.js";
 import type { JobPlans } from "./job-plans.js";
 import { bytesIn, neededRanges, withinParts } from "./needed-ranges.js";
-import { VertexFiles } from "./vertex-files.js";
+import { type FileProblem, VertexFiles } from "./vertex-files.js";
 import type { VertexRun } from "./vertex-run.js";
 import { failureOfError } from "./vertex-run.js";
 import type { VertexValues } from "./vertex-values.js";
@@ -21,6 +22,9 @@ interface ScanContext {
   readonly values: VertexValues;
   draftFor(key: VertexKey, manifest: Manifest): Pick<ScanTask, "draft">;
 }
+
+/** A failed scan is repeated if its text has moved to other segments. */
+const MAX_ATTEMPTS = 3;
 
 export class VertexScanner {
   /** Total bytes scanned on this node, including those of abandoned scans. */
@@ -40,8 +44,14 @@ export class VertexScanner {
   }
 
   /** Ends `run` with the partial of the vertex, or with a failure. */
-  scan(run: VertexRun, key: VertexKey, manifest: Manifest, vertex: Vertex): void {
-    this.#files.open(manifest, vertex, (opened, parts) => {
+  scan(run: VertexRun, key: VertexKey, manifest: Manifest, vertex: Vertex, attempt = 1): void {
+    const kept: string[] = [];
+    const lease = (file: OpenedFile): void => {
+      if (file.lease !== undefined && !run.isOver) run.leases.push(file.lease());
+      if (file.locator.kind === "kept") kept.push(file.locator.path);
+    };
+    const again = (): void => this.scan(run, key, manifest, vertex, attempt + 1);
+    const start: Parameters<VertexFiles["open"]>[2] = (opened, parts) => {
       if (run.isOver) return;
       if ("failure" in opened) {
         run.fail(opened.failure, opened.detail);
@@ -76,10 +86,11 @@ export class VertexScanner {
           onDone: (handle) => {
             count(scannedBytes);
             // The result is valid only if the files still match the manifest.
-            this.#files.check(manifest, vertex, (problem) => {
-              if (problem !== undefined) {
+            this.#recheck(manifest, vertex, (problem, now) => {
+              if (problem !== undefined || now.length > kept.length) {
                 this.#context.values.discard(handle);
-                run.fail(problem.failure, problem.detail);
+                if (problem === undefined) again();
+                else run.fail(problem.failure, problem.detail);
                 return;
               }
               this.#zoneMaps?.record(manifest, map, vertex, handle.seen ?? []);
@@ -89,14 +100,29 @@ export class VertexScanner {
           },
           onFailed: (error) => {
             // If a file was truncated or replaced, report that as the cause of the failure.
-            this.#files.check(manifest, vertex, (problem) => {
+            this.#recheck(manifest, vertex, (problem, now) => {
               if (problem !== undefined) run.fail(problem.failure, problem.detail);
+              else if (attempt < MAX_ATTEMPTS && String(now.sort()) !== String(kept.sort())) again();
               else run.fail(failureOfError(error), namingFile(error.message, name));
             });
           },
         },
       );
-    });
+    };
+    this.#files.open(manifest, vertex, start, lease);
+  }
+
+  /** Also names the locators of kept logs. Segments take the place of a file that changes, and merges replace segments. */
+  #recheck(manifest: Manifest, vertex: Vertex, done: (problem: FileProblem | undefined, kept: string[]) => void): void {
+    const kept: string[] = [];
+    this.#files.check(
+      manifest,
+      vertex,
+      (problem) => done(problem, kept),
+      ({ locator }) => {
+        if (locator.kind === "kept") kept.push(locator.path);
+      },
+    );
   }
 
   /** Aborts a scan whose files no longer match the manifest. */

@@ -24,7 +24,7 @@ export interface NamedDirectory extends SourceOffer, Pick<SourceScope, "director
 }
 
 /** Idle files are closed by a timer, because the next request may be weeks away. */
-const CLOSE_IDLE_EVERY_MS = 60_000;
+const CLOSE_IDLE_EVERY_MS = 5_000;
 
 /** Maximum number of described versions whose identity is remembered. */
 const MAX_IDENTITIES = 10_000;
@@ -57,11 +57,11 @@ export class DirectoryCatalog implements SourceCatalog {
     linkTargets: readonly string[] = [],
   ) {
     this.#inspector = new FileInspector(dataDir);
-    this.#held = new HeldFiles(this.#inspector);
+    this.#held = new HeldFiles(this.#inspector, clock);
     this.offer(sources, linkTargets);
     this.#clock = clock;
     this.#idleTimer = setInterval(() => {
-      this.#held.closeIdle(clock.nowMs());
+      this.#held.closeIdle(clock.nowMs(), true);
       this.#pinned.closeIdle(clock.nowMs());
     }, CLOSE_IDLE_EVERY_MS).unref();
   }
@@ -116,7 +116,7 @@ export class DirectoryCatalog implements SourceCatalog {
       }
       // Files must not be omitted silently because one of them crashed the inspector.
       done(
-        inspected?.files.map(({ description }) => description) ?? [
+        inspected?.files.map(({ description, identity }) => ({ ...description, ...definedOnly({ identity }) })) ?? [
           unreadableFile(selection.glob, "one of these files crashed the thread that describes them"),
         ],
       );

@@ -7,9 +7,10 @@ import { closeSync, fstatSync, type Stats } from "node:fs";
 import type { Digest } from "../../base/ids.js";
 import type { ManifestFile } from "../../job/manifest.js";
 import { foldDigests } from "../../job/vertex-key.js";
-import type { OpenOutcome } from "../../ports/source-catalog.js";
+import type { Clock } from "../../ports/clock.js";
+import type { OpenedFile, OpenOutcome } from "../../ports/source-catalog.js";
 import { identityOf } from "../files/file-identity.js";
-import { canReopen } from "../files/pinned-files.js";
+import { canReopen, DELETED_IDLE_MS, isDeleted } from "../files/pinned-files.js";
 import { fileLocator } from "../reading/open-reader.js";
 import type { FileInspector } from "./file-inspector.js";
 
@@ -19,10 +20,7 @@ const MAX_HELD_FILES = 512;
 /** A growing log has a different version for each job, and rotation gives it a different name. */
 const MAX_VERSIONS = 10_000;
 
-/**
- * An unused descriptor is closed after this time. It exceeds the longest wait of a span for a thread, because a
- * descriptor number that is closed too early could be reused for another file.
- */
+/** A descriptor without a lease is closed after this time, or sooner if its file is deleted. */
 const IDLE_MS = 3_600_000;
 
 interface HeldFile {
@@ -37,6 +35,8 @@ interface HeldVersion {
   readonly descriptor: number;
   verified: Pick<Stats, "size" | "mtimeMs" | "ctimeMs">;
   usedMs: number;
+  /** The number of scans that may read it. */
+  leases: number;
 }
 
 type Done = (outcome: OpenOutcome) => void;
@@ -49,9 +49,11 @@ export class HeldFiles {
   readonly #versions = new Map<string, HeldVersion>();
   /** Callbacks that wait for a version to be verified. */
   readonly #verifying = new Map<string, Done[]>();
+  readonly #clock: Pick<Clock, "nowMs">;
   #isClosed = false;
 
-  constructor(inspector: FileInspector) {
+  constructor(inspector: FileInspector, clock: Pick<Clock, "nowMs">) {
+    this.#clock = clock;
     this.#inspector = inspector;
   }
 
@@ -71,12 +73,12 @@ export class HeldFiles {
     const now = fstatSync(held.descriptor);
     const { size, mtimeMs, ctimeMs } = held.verified;
     if (now.size < file.size || (now.size === size && now.mtimeMs !== mtimeMs)) done("input-changed");
-    else if (now.size === size && now.ctimeMs === ctimeMs) done(opened(file, held.descriptor));
+    else if (now.size === size && now.ctimeMs === ctimeMs) done(this.#opened(file, held));
     else {
       this.#verify(file, held.descriptor, done, (isSame) => {
         if (!isSame) return "input-changed";
         held.verified = now;
-        return opened(file, held.descriptor);
+        return this.#opened(file, held);
       });
     }
     return true;
@@ -95,9 +97,21 @@ export class HeldFiles {
       const held = isSame ? this.#retain(identityOf(now), descriptor) : undefined;
       if (held?.descriptor !== descriptor) closeSync(descriptor);
       if (held === undefined) return isSame ? openedAt(file, fallbackPath) : "input-changed";
-      this.#versions.set(versionOf(file), { ...held, verified: now, usedMs: nowMs });
-      return opened(file, held.descriptor);
+      const version = { ...held, verified: now, usedMs: this.#clock.nowMs(), leases: 0 };
+      this.#versions.set(versionOf(file), version);
+      return this.#opened(file, version);
     });
+  }
+
+  #opened(file: ManifestFile, held: HeldVersion): OpenedFile {
+    const lease = (): (() => void) => {
+      held.leases += 1;
+      return () => {
+        held.leases -= 1;
+        held.usedMs = this.#clock.nowMs();
+      };
+    };
+    return { ...openedAt(file, `/proc/self/fd/${held.descriptor}`), lease };
   }
 
   /**
@@ -123,8 +137,8 @@ export class HeldFiles {
 
   /** Evicts the oldest version whose file stays open for another version. */
   #evictOldest(): void {
-    for (const [version, { identity }] of this.#versions) {
-      if ((this.#files.get(identity)?.versions ?? 0) > 1 && !this.#verifying.has(version)) {
+    for (const [version, { identity, leases }] of this.#versions) {
+      if (leases === 0 && (this.#files.get(identity)?.versions ?? 0) > 1 && !this.#verifying.has(version)) {
         this.#release(version);
         return;
       }
@@ -155,20 +169,22 @@ export class HeldFiles {
   }
 
   /** A deleted file takes disk space until it is closed. */
-  closeIdle(nowMs: number): void {
-    for (const [version, { usedMs }] of this.#versions) {
-      if (nowMs - usedMs >= IDLE_MS && !this.#verifying.has(version)) this.#release(version);
+  closeIdle(nowMs: number, findsDeleted = false): void {
+    const deleted = new Set(
+      findsDeleted ? [...this.#files.values()].map(({ descriptor }) => descriptor).filter(isDeleted) : [],
+    );
+    for (const [version, { usedMs, leases, descriptor }] of this.#versions) {
+      const isIdle = leases === 0 && nowMs - usedMs >= (deleted.has(descriptor) ? DELETED_IDLE_MS : IDLE_MS);
+      if (isIdle && !this.#verifying.has(version)) this.#release(version);
     }
   }
 }
 
-const openedAt = ({ encoding, holeSize }: ManifestFile, path: string): OpenOutcome => ({
+const openedAt = ({ encoding, holeSize }: ManifestFile, path: string): OpenedFile => ({
   // The window has no end, so that every version of a growing file has the same locator.
   locator: fileLocator(path, holeSize === undefined ? undefined : { start: holeSize, end: Number.MAX_SAFE_INTEGER }),
   ...(encoding === undefined ? {} : { encoding }),
 });
-
-const opened = (file: ManifestFile, descriptor: number): OpenOutcome => openedAt(file, `/proc/self/fd/${descriptor}`);
 
 const versionOf = (file: ManifestFile): string =>
   `${file.source}\0${file.path}\0${file.size}\0${file.mtimeMs}\0${file.generation}\0${file.spanDigests.join("")}`;

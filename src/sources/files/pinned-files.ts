@@ -2,13 +2,25 @@
  * Keeps files open from when a job is planned until it opens them, in case rotation renames or removes them in between.
  */
 
-import { closeSync, openSync } from "node:fs";
+import { closeSync, fstatSync, openSync } from "node:fs";
 
 /** Together with `held-files.ts`, stays below the usual limit of 1024 descriptors per process. */
 export const MAX_PINNED_FILES = 256;
 
 /** A job opens its files within moments, and a deleted file takes disk space until it is closed. */
 const IDLE_MS = 60_000;
+
+/** A deleted file stays open this long, for the next scan of a job. */
+export const DELETED_IDLE_MS = 20_000;
+
+export function isDeleted(descriptor: number): boolean {
+  try {
+    return fstatSync(descriptor).nlink === 0;
+  } catch {
+    // NFS reports a stale handle.
+    return true;
+  }
+}
 
 /** Whether a file can be reopened through its descriptor, even after it was renamed or deleted. */
 export const canReopen = process.platform === "linux";
@@ -47,8 +59,8 @@ export class PinnedFiles {
   }
 
   closeIdle(nowMs: number): void {
-    for (const [identity, { pinnedMs }] of this.#files) {
-      if (nowMs - pinnedMs >= IDLE_MS) this.#close(identity);
+    for (const [identity, { pinnedMs, descriptor }] of this.#files) {
+      if (nowMs - pinnedMs >= (isDeleted(descriptor) ? DELETED_IDLE_MS : IDLE_MS)) this.#close(identity);
     }
   }
 

@@ -2,7 +2,7 @@
 
 import { isUtf8 } from "node:buffer";
 import { isAge, isBinary, isParquet, stepOf } from "../reading/known-bytes.js";
-import type { FileText } from "./file-text.js";
+import type { OpenText } from "./file-text.js";
 
 /**
  * `recovered` is text whose first line has NUL bytes, as a crash leaves them. `transcoded` is UTF-16 or compressed, and
@@ -17,7 +17,7 @@ const NEWLINE = 0x0a;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are the characters to exempt
 const CONTROL = /[^\P{Cc}\s\x1b\0]/u;
 
-export function kindOf(text: FileText): FileKind {
+export function kindOf(text: OpenText): FileKind {
   const head = text.read(0, EXAMINED_BYTES);
   if (isAge(head)) return "encrypted";
   if (isParquet(head)) return "parquet";
@@ -31,7 +31,7 @@ export function kindOf(text: FileText): FileKind {
 }
 
 /** Whether the last complete line and the bytes after it are text. Only the complete line may have NUL bytes. */
-function endsInText(text: FileText): boolean {
+function endsInText(text: OpenText): boolean {
   const end = text.read(Math.max(0, text.stat().size - EXAMINED_BYTES), EXAMINED_BYTES);
   const lineEnd = end.lastIndexOf(NEWLINE);
   if (lineEnd < 1 || end.includes(0, lineEnd)) return false;

@@ -8,39 +8,52 @@ import { FileAppender, TEMPORARY_PREFIX, temporaryKey } from "../../runtime/priv
 import { decodedText } from "../decoding/decoded-text.js";
 import { skipLeadingNuls } from "../decoding/leading-nuls.js";
 import { type Parts, partsOf } from "../decoding/parts.js";
-import { diskBytesOf, endOfHole } from "../files/leading-hole.js";
+import { diskBytesOf } from "../files/leading-hole.js";
 import { type ReadAt, readerAt } from "../files/read-at.js";
 import { SAMPLE_BYTES } from "../reading/sample.js";
+import { TextBounds } from "./text-bounds.js";
 
 const OWNER_ONLY = 0o600;
 
-/** Offsets and sizes exclude the NUL bytes that `copytruncate` can leave at the start of a file. */
+export type TextStat = Pick<Stats, "dev" | "ino" | "size" | "mtimeMs" | "ctimeMs" | "birthtimeMs">;
+
+/** The text of an open file, or of a simulated one. */
+export interface OpenText extends Pick<FileText, "read" | "decompressed" | "close"> {
+  stat(): TextStat;
+}
+
+/** Offsets and sizes exclude the NUL bytes around the text; see {@link TextBounds}. */
 export class FileText {
   readonly #descriptor: number;
   readonly #read: ReadAt;
   readonly #fixedSize: number | undefined;
-  readonly #start: number = 0;
+  readonly #bounds: TextBounds;
+  #start = 0;
+  /** The size of the text, if NUL bytes followed it at the last `stat`. */
+  #paddedSize = Number.POSITIVE_INFINITY;
 
   /** Takes over the descriptor. `spooled` is the text of a temporary file, which differs from the bytes in it. */
   constructor(descriptor: number, spooled?: { readonly size: number; readonly read: ReadAt }) {
     this.#descriptor = descriptor;
     this.#read = spooled?.read ?? readerAt(descriptor);
     this.#fixedSize = spooled?.size;
-    if (this.read(0, 1)[0] === 0) {
-      const stats = fstatSync(descriptor);
-      this.#start = endOfHole(readerAt(descriptor), stats.size, diskBytesOf(stats));
-    }
+    this.#bounds = new TextBounds(this.#read);
+    this.stat();
   }
 
   stat(): Stats {
     const stats = fstatSync(this.#descriptor);
-    stats.size = this.#fixedSize ?? Math.max(0, stats.size - this.#start);
+    const { start, end } =
+      this.#fixedSize === undefined ? this.#bounds.find(stats, diskBytesOf(stats)) : { start: 0, end: this.#fixedSize };
+    this.#start = start;
+    this.#paddedSize = end < stats.size ? end - start : Number.POSITIVE_INFINITY;
+    stats.size = end - start;
     return stats;
   }
 
   /** Returns fewer than `length` bytes at the end of the file. */
   read(offset: number, length: number): Buffer {
-    const bytes = Buffer.allocUnsafe(length);
+    const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(length, this.#paddedSize - offset)));
     return bytes.subarray(0, this.#read(bytes, this.#start + offset));
   }
 

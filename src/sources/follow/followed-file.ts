@@ -7,10 +7,8 @@ import type { Stats } from "node:fs";
 import { crc32 } from "node:zlib";
 import { identityOf } from "../files/file-identity.js";
 import type { FileText } from "./file-text.js";
+import { bytesBefore, CHECKED_BYTES, fingerprintAt, readAfter } from "./fingerprint.js";
 import type { ListedFile } from "./log-place.js";
-
-/** Checksums cover this many bytes at the start of the text, and as many before the offset. */
-export const CHECKED_BYTES = 4096;
 
 /** Everything that is needed to resume following a file. */
 export interface FilePosition {
@@ -30,8 +28,6 @@ export interface FilePosition {
   readonly lastCrc32: number;
   /** The file is not read, because it is compressed, is not text, or was rotated before following began. */
   readonly isIgnored: boolean;
-  /** A name that the caller has given to the text. Unlike `id`, it passes to the file that replaces this one. */
-  readonly stream?: string;
 }
 
 /** Lines of a file may be missing. `message` is a sentence that names the file. */
@@ -86,10 +82,13 @@ export class FollowedFile {
     names: Pick<FilePosition, "id" | "path" | "log" | "isIgnored">,
   ): FollowedFile {
     const stats = text.stat();
-    const head = text.read(0, CHECKED_BYTES);
-    const checksums = { headBytes: head.length, headCrc32: crc32(head), lastCrc32: crc32(bytesBefore(text, offset)) };
     const { birthtimeMs } = stats;
-    const file = new FollowedFile({ ...names, identity: identityOf(stats), birthtimeMs, offset, ...checksums });
+    const file = new FollowedFile({
+      ...names,
+      identity: identityOf(stats),
+      birthtimeMs,
+      ...fingerprintAt(text, offset),
+    });
     file.attach(text);
     return file;
   }
@@ -157,23 +156,14 @@ export class FollowedFile {
    * undefined if the file is closed or was just truncated: the same read includes the bytes that the checksums cover.
    */
   read(maxBytes: number): { readonly bytes: Buffer; advance(count: number): void } | undefined {
-    const { offset, lastCrc32 } = this.position;
-    const before = Math.min(offset, CHECKED_BYTES);
-    const all = this.text?.read(offset - before, before + Math.min(maxBytes, this.unreadBytes));
-    if (all === undefined || all.length <= before || crc32(all.subarray(0, before)) !== lastCrc32) return undefined;
-    const head = offset === before ? Buffer.from(all.subarray(0, CHECKED_BYTES)) : undefined;
-    if (head !== undefined && (head.length < this.position.headBytes || !this.hasHead(head))) return undefined;
+    const read = this.text && readAfter(this.text, this.position, Math.min(maxBytes, this.unreadBytes));
+    if (read === undefined) return undefined;
+    const head = this.position.offset <= CHECKED_BYTES ? this.text?.read(0, CHECKED_BYTES) : undefined;
     const advance = (count: number): void => {
-      const end = before + count;
       this.#head = head ?? this.#head;
-      this.position = {
-        ...this.position,
-        ...(head && { headBytes: head.length, headCrc32: crc32(head) }),
-        offset: offset + count,
-        lastCrc32: crc32(all.subarray(Math.max(0, end - CHECKED_BYTES), end)),
-      };
+      this.position = { ...this.position, ...read.after(count) };
     };
-    return { bytes: all.subarray(before), advance };
+    return { bytes: read.bytes, advance };
   }
 
   /** Advances to the end of the open file without reading the bytes in between. */
@@ -194,6 +184,3 @@ export class FollowedFile {
     this.state = { size, mtimeMs };
   }
 }
-
-const bytesBefore = (text: FileText, offset: number): Buffer =>
-  text.read(Math.max(0, offset - CHECKED_BYTES), Math.min(offset, CHECKED_BYTES));

@@ -21,11 +21,8 @@ export interface FollowerStart {
   readonly positions?: readonly FilePosition[] | undefined;
   /** How long ago following began, if it did not begin now. */
   readonly ageMs?: number | undefined;
-  /**
-   * Where the unread part of a compressed file is stored while it is read. Without it, a compressed file replaces its
-   * original as an ignored file, which the caller can read by itself.
-   */
-  readonly temporaryDirectory: string | undefined;
+  /** Where the unread part of a compressed file is stored while it is read. */
+  readonly temporaryDirectory: string;
   readonly maxOpenFiles?: number;
 }
 

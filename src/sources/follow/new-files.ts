@@ -13,7 +13,8 @@ import { isBeingWritten } from "../model/quiet-time.js";
 import { compressionOf } from "../reading/known-bytes.js";
 import { kindOf } from "./file-kind.js";
 import { type FileText, spoolText } from "./file-text.js";
-import { CHECKED_BYTES, type FileGap, FollowedFile } from "./followed-file.js";
+import { CHECKED_BYTES } from "./fingerprint.js";
+import { type FileGap, FollowedFile } from "./followed-file.js";
 import type { FollowedFiles } from "./followed-files.js";
 import { lineBefore, lineEndOf, MAX_LINE_BYTES } from "./line-ends.js";
 import type { ListedFile, LogPlace } from "./log-place.js";
@@ -24,7 +25,7 @@ export interface FollowerParts {
   readonly files: FollowedFiles;
   /** When following began, in milliseconds since the epoch. Undefined during the poll with which it begins. */
   readonly startedAtMs: () => number | undefined;
-  readonly temporaryDirectory: string | undefined;
+  readonly temporaryDirectory: string;
   /** Returns undefined if the file cannot be opened or has been rotated since it was listed. */
   open(file: ListedFile): FileText | undefined;
   onGap(gap: FileGap): void;
@@ -150,17 +151,9 @@ export class NewFiles {
       const head =
         isFirst && isOld ? undefined : (await readPrefix(text.decompressed(compression), CHECKED_BYTES)).bytes;
       const directory = this.#follower.temporaryDirectory;
-      const spool =
-        directory === undefined
-          ? undefined
-          : (offset: number) => spoolText(text.decompressed(compression), offset - MAX_LINE_BYTES, directory);
+      const spool = (offset: number) => spoolText(text.decompressed(compression), offset - MAX_LINE_BYTES, directory);
       const files = head === undefined || head.length === 0 ? [] : [...this.#follower.files];
       for (const file of files.filter((one) => head !== undefined && one.hasHead(head) && mayContinue(one, entry))) {
-        // Without a comparison, only the name relates an archive to its original.
-        if (spool === undefined && unrotatedPath(path) !== unrotatedPath(file.position.path)) {
-          if (file.missing !== undefined) return false;
-          continue;
-        }
         const outcome = await this.#compareWithOriginal(file, spool);
         if (outcome === "different") continue;
         if (outcome === "read") this.#replace(file, entry, text, { offset: 0, isIgnored: true });
@@ -168,7 +161,7 @@ export class NewFiles {
         return outcome === "read";
       }
       if (relation === "nearby") return false;
-      if (isOld || spool === undefined || head === undefined || head.length === 0 || isTar(head)) {
+      if (isOld || head === undefined || head.length === 0 || isTar(head)) {
         this.#add(entry, text, { offset: 0, isIgnored: true }).isPrior = isOld;
         return true;
       }
@@ -191,10 +184,10 @@ export class NewFiles {
   /** Compares an archive with a file that starts alike. If the archive has unread lines of it, the file continues there. */
   async #compareWithOriginal(
     file: FollowedFile,
-    spool: ((offset: number) => Promise<FileText>) | undefined,
+    spool: (offset: number) => Promise<FileText>,
   ): Promise<"read" | "reading" | "different"> {
     if (!file.isLost) return "reading";
-    if (spool === undefined || file.position.isIgnored || (file.isFinal && file.unreadBytes === 0)) return "read";
+    if (file.position.isIgnored || (file.isFinal && file.unreadBytes === 0)) return "read";
     const text = await spool(file.position.offset);
     const fit = file.fitOf(text);
     if (fit === "continues") {
@@ -233,8 +226,6 @@ export class NewFiles {
   #replace(file: FollowedFile, entry: ListedFile, text: FileText, start: Start): void {
     this.#follower.files.delete(file);
     const successor = this.#add(entry, text, start, file.position.log);
-    const { stream } = file.position;
-    if (stream !== undefined) successor.position = { ...successor.position, stream };
     successor.isPrior = file.isPrior;
     if (isCopyOf(file, entry)) successor.copiedBytes = successor.state?.size;
   }

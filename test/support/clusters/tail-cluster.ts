@@ -7,7 +7,7 @@ import { createInterface } from "node:readline";
 import type { LogRecord, TailGap } from "../../../src/client/library/types.js";
 import { CLIENT_FILE, type NodeProcess, Processes, runClient } from "../node-process.js";
 import { eventually, until } from "../polling.js";
-import { environment } from "../spawn-node.js";
+import { environment, freeListeners, nodeFile } from "../spawn-node.js";
 
 export class TailProcess {
   readonly process: ChildProcessWithoutNullStreams;
@@ -67,6 +67,9 @@ export class TailCluster {
   readonly #running = new Map<string, NodeProcess>();
   readonly #tails: TailProcess[] = [];
 
+  /** The built checkout whose node {@link start} runs. By default, this one. */
+  checkout: string | undefined;
+
   logs(name: string): string {
     const path = join(this.directory, `${name}-logs`);
     mkdirSync(path, { recursive: true, mode: 0o755 });
@@ -83,7 +86,11 @@ export class TailCluster {
   async start(name: string, flags: readonly string[] = [], variables: NodeJS.ProcessEnv = {}): Promise<NodeProcess> {
     const seeds = [...this.#running.values()].flatMap(({ listen }) => ["--join", listen]);
     const own = ["--name", name, "--data-dir", join(this.directory, name), "--logs", `web=${this.logs(name)}`];
-    const node = await this.#processes.node([...own, "--threads", "1", ...seeds, ...flags], undefined, variables);
+    const node = await this.#processes.command(
+      process.execPath,
+      [nodeFile(this.checkout), ...freeListeners(), ...own, "--threads", "1", ...seeds, ...flags],
+      variables,
+    );
     this.#running.set(name, node);
     return node;
   }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { rewrittenRange } from "../../../src/keep/copying/rewritten-range.js";
-import { detectFormat, textInMemory } from "../../../src/keep/copying/stream-format.js";
+import { rewrittenRange } from "../../../src/keep/sameness/rewritten-range.js";
+import { detectFormat, textInMemory } from "../../../src/keep/streams/stream-format.js";
 
 type Line = (n: number) => string;
 const timeOf = (seconds: number): string => new Date(Date.UTC(2026, 2, 2) + seconds * 1000).toISOString();
@@ -16,6 +16,7 @@ test.each<[string, Line, number, string, readonly [number, number] | undefined]>
   ["lines are deleted", timed, 100, text(timed, 0, 100).replace(/.*order \d*[18] .*\n/g, ""), [0, 100]],
   ["its start is cut off", timed, 30_000, text(timed, 20_000, 30_000), [20_000, 30_000]],
   ["the old file got more lines", timed, 100, text(timed, 0, 90).replaceAll("paid", "settled"), [0, 90]],
+  ["a backup is restored and continued", timed, 100, text(timed, 0, 50) + text(timed, 200, 210), [0, 50]],
   ["it has no timestamps", untimed, 100, text(untimed, 10, 100).replace("order 50", "x"), [10, 100]],
   ["the next log follows", timed, 100, text(timed, 100, 200), undefined],
   ["the next log starts in the same second", coarse, 150, text(coarse, 150, 300), undefined],
@@ -29,5 +30,7 @@ test.each<[string, Line, number, string, readonly [number, number] | undefined]>
     read: (at: number, length: number) => bytes.subarray(at, at + length),
   });
   const [start, end] = (expected ?? []).map((lines) => text(line, 0, lines).length);
-  expect(await rewrittenRange(compared(old), compared(Buffer.from(next)), format)).toEqual(expected && { start, end });
+  expect(await rewrittenRange(compared(old), compared(Buffer.from(next)), format)).toEqual(
+    expected && { start, end, ...(line === untimed && { cause: "doubt" }) },
+  );
 });

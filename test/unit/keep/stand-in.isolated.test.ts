@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Stream } from "../../../src/keep/segments/segment-format.js";
 import { encodeFrame, writeSegment } from "../../../src/keep/segments/write-segment.js";
-import { streamsOfAbsent } from "../../../src/keep/serving/select-streams.js";
+import { selectStreams } from "../../../src/keep/serving/select-streams.js";
 import { StandIn } from "../../../src/keep/serving/stand-in.js";
 import { DirectoryStore } from "../../../src/keep/stores/directory-store.js";
 import { gapNotes, goneNodeNotes } from "../../../src/planner/kept-notes.js";
@@ -127,7 +127,7 @@ test("Streams outside the time range are not matched, unless the query needs the
   const { set } = await standIn.archiveOf("b");
   const pathsOf = (glob: string): readonly string[] => {
     const request = { ...REQUEST, glob, extent: { sinceMs: START_MS + 5 } };
-    return streamsOfAbsent(set, { request, excludes: () => false }).map(({ path }) => path);
+    return selectStreams(set, { request, excludes: () => false }).streams.map(({ path }) => path);
   };
   expect(pathsOf("**")).toEqual(["5.log", "4.log"]);
   expect(pathsOf("1.log")).toEqual(["1.log"]);

@@ -5,7 +5,7 @@ import type { NodeId } from "../../../../base/ids.js";
 import { messageOf } from "../../../../base/message-of.js";
 import type { ListedRule } from "../../../../cluster/alerts/listed-rule.js";
 import { sourcesOfRule } from "../../../../cluster/alerts/rule-changes.js";
-import type { Member, View } from "../../../../cluster/member.js";
+import { isRetired, type Member, type View } from "../../../../cluster/member.js";
 import { checkSearch, fieldNamesOf, parseSearch } from "../../../../engine/front/search.js";
 import {
   ClusterClient,
@@ -151,7 +151,7 @@ const standInSources = (holder: Member, holders: readonly Member[]): string[] =>
   });
 
 async function forgetOwn(
-  { catalog, log }: ForgetParts,
+  { catalog, log, node: self }: ForgetParts,
   globs: readonly SourceGlob[],
   { query, members, standsInFor, selection }: ForgetRequest,
 ): Promise<Outcome> {
@@ -162,6 +162,7 @@ async function forgetOwn(
     const forgotten = await catalog.forget({
       records,
       removes,
+      allowsHoles: self.view().members.every((member) => isRetired(member) || member.revisions?.[STORED_VIEW_FEATURE]),
       source,
       members: standsInFor.includes(source) ? members : undefined,
     });

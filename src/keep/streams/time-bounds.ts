@@ -21,7 +21,7 @@ function planOf(format: string): QueryPlan | undefined {
   if (plans.size >= MAX_PLANS) plans.clear();
   const state = {
     request: { sql: SQL },
-    nowMs: Date.now(),
+    nowMs: 0,
     formats: [format],
     traitsOf: () => ({ name: "", isEmpty: false, hasUnlistedKeys: false }),
     filesByFrom: undefined,

@@ -3,8 +3,8 @@
  * rewritten one would hide lines, so a shared banner or a shared second is not enough.
  */
 
-import type { ByteRange } from "../../job/tree.js";
 import { edgeTimeOf } from "../../sources/sampling/seek-time.js";
+import type { Stream } from "../segments/segment-format.js";
 
 const SAMPLE_BYTES = 32 * 1024;
 const SAMPLE_LINES = 32;
@@ -15,7 +15,7 @@ const MIN_UNTIMED_LINES = 8;
 
 export interface ComparedText {
   readonly size: number;
-  /** Returns fewer bytes at the end, and where the text is no longer kept. */
+  /** Returns fewer bytes at the end. */
   read(offset: number, length: number): Promise<Buffer> | Buffer;
 }
 
@@ -28,7 +28,7 @@ interface Line {
 /** Returns the complete lines in a part of a text. */
 async function linesOf(text: ComparedText, from: number, length: number): Promise<readonly Line[]> {
   const start = Math.max(0, from);
-  const found = (await text.read(start, length)).toString("latin1").matchAll(/(?<=^|\n)[^\n]*\n/g);
+  const found = (await text.read(start, length)).toString("latin1").matchAll(/(?<=^|\n)[^\n]+\n/g);
   return Array.from(found, (match) => ({ text: match[0], offset: start + match.index })).slice(start > 0 ? 1 : 0);
 }
 
@@ -40,15 +40,26 @@ export async function rewrittenRange(
   old: ComparedText,
   next: ComparedText,
   format: string,
-): Promise<ByteRange | undefined> {
+): Promise<Stream["rewritten"]> {
   const timeOf = ({ text }: Line): number | undefined => edgeTimeOf(format, Buffer.from(text, "latin1"), 0, "first");
-  const head = (await linesOf(next, 0, SAMPLE_BYTES)).slice(0, SAMPLE_LINES);
+  // A banner may precede the first timestamp.
+  const headOf = async (text: ComparedText): Promise<readonly Line[]> => {
+    const lines = await linesOf(text, 0, SAMPLE_BYTES);
+    return lines.slice(
+      0,
+      Math.max(
+        0,
+        lines.findIndex((line) => timeOf(line) !== undefined),
+      ) + SAMPLE_LINES,
+    );
+  };
+  const head = await headOf(next);
   const firstMs = head.map(timeOf).find((time) => time !== undefined);
-  if (firstMs === undefined) return await untimedRange(old, next, head);
   const lastMs = lastTimeOf(await lastLinesOf(old, SAMPLE_BYTES), timeOf);
+  if (firstMs === undefined) return lastMs === undefined ? await untimedRange(old, next, head) : undefined;
   if (lastMs === undefined || firstMs >= lastMs) return undefined;
   const timesOf = (lines: readonly Line[]): number[] => lines.flatMap((line) => timeOf(line) ?? []);
-  const oldTimes = timesOf((await linesOf(old, 0, SAMPLE_BYTES)).slice(0, SAMPLE_LINES));
+  const oldTimes = timesOf(await headOf(old));
   const sameTimes = timesOf(head).slice(0, oldTimes.length);
   // An edit may have changed every line.
   const isEdited = new Set(sameTimes).size > 1 && sameTimes.every((time, index) => time === oldTimes[index]);
@@ -60,8 +71,9 @@ export async function rewrittenRange(
     if (2 * shared.length < earlier.length || new Set(timesOf(shared)).size < 2) return undefined;
     start = startOf(head, near);
   }
-  // A program that still has the old file open appends lines that the new one lacks.
-  const nextLastMs = lastTimeOf(await lastLinesOf(next, SAMPLE_BYTES), timeOf) ?? lastMs;
+  // The old text may end with lines that the new one lacks, as after a restore, or if a program still has the old file open.
+  const untilLast = (line: Line): number | undefined => ((timeOf(line) ?? 0) > lastMs ? undefined : timeOf(line));
+  const nextLastMs = lastTimeOf(await linesAround(next, lastMs + 1, timeOf), untilLast) ?? lastMs;
   const around = nextLastMs < lastMs ? await linesAround(old, nextLastMs + 1, timeOf) : [];
   return { start, end: around.find((line) => (timeOf(line) ?? 0) > nextLastMs)?.offset ?? old.size };
 }
@@ -71,13 +83,13 @@ async function untimedRange(
   old: ComparedText,
   next: ComparedText,
   head: readonly Line[],
-): Promise<ByteRange | undefined> {
+): Promise<Stream["rewritten"]> {
   const tail = (await lastLinesOf(old, SAMPLE_BYTES)).slice(-SAMPLE_LINES);
   const near = await linesOf(old, 0, WINDOW_BYTES);
   const isShared = (lines: readonly Line[], among: readonly Line[]): boolean =>
     new Set(sharedLines(lines, among).map(({ text }) => text)).size >= Math.max(MIN_UNTIMED_LINES, lines.length / 2);
   if (!isShared(head, near) || !isShared(tail, await lastLinesOf(next, WINDOW_BYTES))) return undefined;
-  return { start: startOf(head, near), end: old.size };
+  return { start: startOf(head, near), end: old.size, cause: "doubt" };
 }
 
 function sharedLines(lines: readonly Line[], among: readonly Line[]): readonly Line[] {

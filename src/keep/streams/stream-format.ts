@@ -1,23 +1,17 @@
 /** Detects the format of a stream, which is stored with it, so that planning a query reads no kept text. */
 
-import { directiveOf } from "../../engine/front/formats.js";
+import { directiveOf, FormatError } from "../../engine/front/formats.js";
 import { type ReadAt, readRange } from "../../sources/files/read-at.js";
+import { InputError } from "../../sources/model/input-error.js";
 import { headOf, sampleText } from "../../sources/reading/encodings.js";
 import { formatOf, sampleOf } from "../../sources/reading/sample.js";
 import type { StreamFormat, TimeBounds } from "../segments/segment-format.js";
+import type { StreamText, TextParser } from "./keeper-ports.js";
 import { timeBoundsOf } from "./time-bounds.js";
 
 /** How much text shows whether two formats read the same times. */
 const COMPARED_BYTES = 16 * 1024;
 const NEWLINE = 0x0a;
-
-/** The text of a stream, or its start. */
-export interface StreamText {
-  readonly path: string;
-  readonly read: ReadAt;
-  readonly size: number;
-  readonly mtimeMs: number;
-}
 
 export const textInMemory = (bytes: Buffer): Pick<StreamText, "read" | "size"> => ({
   read: (target, position) => bytes.copy(target, 0, Math.min(position, bytes.length)),
@@ -37,7 +31,7 @@ export async function detectFormat(text: StreamText, requested: string | undefin
 }
 
 /** Returns `format`, which replaces `before` at `offset`. The earlier time bounds stay valid if both read the same times. */
-export function succeeding(
+function succeeding(
   before: StreamFormat | undefined,
   format: StreamFormat,
   text: StreamText,
@@ -59,3 +53,17 @@ const isSelfContained = ({ format, encoding }: StreamFormat): boolean =>
 
 export const boundsOf = (text: Buffer, format: StreamFormat | undefined): TimeBounds | undefined =>
   format !== undefined && isSelfContained(format) ? timeBoundsOf(text, format.format) : undefined;
+
+/** `requested` is the format to detect with, which has the source's time zone. */
+export const engineParser = (requested: string | undefined): TextParser => ({
+  async detect(text, before, offset) {
+    try {
+      return succeeding(before, await detectFormat(text, requested), text, offset);
+    } catch (error) {
+      // The text is kept all the same. A query detects the format again, and reports the error.
+      if (error instanceof InputError || error instanceof FormatError) return undefined;
+      throw error;
+    }
+  },
+  boundsOf: timeBoundsOf,
+});

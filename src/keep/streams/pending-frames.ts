@@ -7,6 +7,8 @@ import type { EncodedFrame } from "../segments/write-segment.js";
 const MIN_INDEXED_BYTES = 64 * 1024;
 
 export class PendingFrames {
+  /** The memory that the next commit frees: the frames, and the text that is not compressed yet. */
+  bytes = 0;
   #frames: EncodedFrame[] = [];
   /** The texts that are not indexed yet, because they are too short so far. */
   #texts: Buffer[] = [];
@@ -19,6 +21,7 @@ export class PendingFrames {
   }
 
   add(frame: EncodedFrame, text: Buffer): void {
+    this.bytes += frame.storedBytes - text.length;
     this.#frames.push(frame);
     this.#texts.push(text);
     this.#textBytes += text.length;
@@ -39,6 +42,6 @@ export class PendingFrames {
 
   /** Call it after {@link takeIndex}. */
   clear(): void {
-    [this.#frames, this.#texts, this.#textBytes] = [[], [], 0];
+    [this.#frames, this.#texts, this.#textBytes, this.bytes] = [[], [], 0, 0];
   }
 }

@@ -1,0 +1,181 @@
+/** Binds each new file to a stream: to one whose text it is proven to have, or else to a new one. */
+
+import { uncompressedPath } from "../../base/rotated-names.js";
+import { fingerprintAt } from "../../sources/follow/fingerprint.js";
+import { isBeingWritten } from "../../sources/model/quiet-time.js";
+import { startHashOf, startsLike } from "../sameness/nominate.js";
+import {
+  type Compared,
+  isLive,
+  isNamedAfter,
+  isUnfinished,
+  type Subject,
+  type Verdict,
+  verdictOn,
+} from "../sameness/verdict.js";
+import type { CopierContext } from "../streams/copier.js";
+import type { StreamCopy } from "../streams/stream-copy.js";
+import { DecodedFile } from "./decoded-file.js";
+import { DecodingReader } from "./decoding-reader.js";
+import { type Examined, examineFile } from "./examine-file.js";
+import type { FileReader } from "./file-reader.js";
+import { PlainReader } from "./plain-reader.js";
+import type { Candidate, StreamMatcher } from "./stream-matcher.js";
+import type { TrackedFile } from "./tracked-file.js";
+
+/** Rotation ends the original this soon after it has finished a copy, and at the latest this long after it began. */
+const COPY_MS = { idle: 5_000, max: 60_000 };
+
+/** The last record of a file is read within this time. */
+const CATCH_UP_MS = 500;
+
+/**
+ * - `waiting`: the file is too short, or rotation may be writing it. No stream without a file has its text.
+ * - `blocked`: a stream must be read to its end first.
+ * - `outdated`: something has changed during the comparison.
+ */
+export type Delay = "waiting" | "blocked" | "outdated";
+
+export interface AdmissionParts {
+  readonly context: CopierContext;
+  readonly matcher: StreamMatcher;
+  /** Whether a bound file has records that are about to be copied. */
+  hasBacklog(file: TrackedFile): boolean;
+  onBound(
+    file: TrackedFile,
+    outcome: Verdict & {
+      readonly predecessors: readonly StreamCopy[];
+      readonly former: FileReader | undefined;
+      readonly isUnfinished: boolean;
+    },
+  ): void;
+}
+
+const subjectOf = ({ path, log, origin, stat }: TrackedFile, isDecoded: boolean): Subject => ({
+  path,
+  log,
+  origin,
+  isDecoded,
+  mtimeMs: stat.mtimeMs,
+  ctimeMs: stat.ctimeMs,
+});
+
+const hasUnreadText = ({ reader, text, fingerprint }: TrackedFile): boolean =>
+  reader?.canGrow === true && (text?.stat().size ?? 0) > fingerprint.offset;
+
+const keyOf = (nominees: readonly Candidate[]): string =>
+  nominees
+    .map((one) => `${one.stream.id} ${isLive(one) || one.stream.fingerprint?.offset}`)
+    .sort()
+    .join();
+
+/** Yields after each piece of text. Returns undefined once the file, which must be open, has its role. */
+export async function* admit(file: TrackedFile, parts: AdmissionParts): AsyncGenerator<void, Delay | undefined> {
+  const { context, matcher } = parts;
+  const { text, stat, fingerprint } = file;
+  const examined = await examine(file, context);
+  if (text === undefined || typeof examined !== "object") return examined === "waiting" ? examined : undefined;
+  const { coding, head } = examined;
+  const subject = subjectOf(file, (coding.compression ?? coding.form) !== undefined);
+  const nominees = matcher.nominate(subject, head, file);
+  const nowMs = context.clock.nowMs();
+  const isRecent = file.changedAtMs > file.seenAtMs || context.clock.wallMs() - stat.ctimeMs < COPY_MS.max;
+  const isYoung =
+    file.isListed && isRecent && nowMs - file.changedAtMs < COPY_MS.idle && nowMs - file.seenAtMs < COPY_MS.max;
+  const isOriginal = (one: Omit<Candidate, "files">): boolean =>
+    isYoung && isLive(one) && isNamedAfter(one.stream, file.log);
+  if (nominees.every(isLive) && nominees.some(isOriginal)) return "waiting";
+  if (nominees.some(({ files }) => files.some(parts.hasBacklog)))
+    return nominees.every(isLive) && file.isListed ? "waiting" : "blocked";
+  // A format that was detected from a banner has no timestamps.
+  for (const { reader } of nominees.flatMap(({ files }) => files))
+    if (reader instanceof PlainReader) await reader.updateFormat();
+  const decoded = new DecodedFile(text, coding);
+  try {
+    const { compared, size } = yield* matcher.compare(nominees, () => decoded.next(stat.size));
+    const verdict = verdictOn(subject, compared);
+    const { continues } = verdict;
+    const isComplete = continues?.outcome === "shorter" || size === continues?.sharedBytes;
+    const isStale = file.fingerprint !== fingerprint || (continues !== undefined && isComplete && !file.hasStat(stat));
+    const position = subject.isDecoded ? fingerprint : fingerprintAt(text, continues?.sharedBytes ?? 0);
+    if (isStale || !file.isIntact || text.stat().size < stat.size) return "outdated";
+    if (nominees.length > 0 && keyOf(matcher.nominate(subject, head, file)) !== keyOf(nominees)) return "outdated";
+    const sharedWithGone = Math.max(
+      0,
+      ...compared.map((one) => (!isLive(one) && one.hasTwoTimes ? one.sharedBytes : 0)),
+    );
+    const isCopying = (one: Compared): boolean =>
+      isOriginal(one) &&
+      one.outcome !== "diverges" &&
+      one.sharedBytes >= Math.max(sharedWithGone, (continues?.sharedBytes ?? -1) + 1);
+    if (compared.some(isCopying)) return "waiting";
+    // The file may also repeat the lines of an original that have not been read yet.
+    const isAhead = compared.some(
+      ({ outcome, sharedBytes }, index) =>
+        outcome === "whole" && sharedBytes !== size && nominees[index]?.files.some(hasUnreadText),
+    );
+    if (isAhead && nowMs - file.changedAtMs < CATCH_UP_MS && nowMs - file.seenAtMs < COPY_MS.max) return "outdated";
+    const former = file.role.kind === "new" ? file.role.former : undefined;
+    const predecessors = continues === undefined ? matcher.predecessorsOf(file) : [];
+    file.fingerprint = position;
+    const reader = bind(file, examined, verdict, parts);
+    if (reader instanceof DecodingReader && continues !== undefined && isComplete && coding.compression !== undefined)
+      reader.markRead(decoded.error);
+    parts.onBound(file, {
+      ...verdict,
+      predecessors,
+      former,
+      isUnfinished: compared.some(isUnfinished),
+    });
+    return undefined;
+  } finally {
+    decoded.close();
+  }
+}
+
+async function examine(file: TrackedFile, { table, clock }: CopierContext): Promise<Examined | "waiting" | undefined> {
+  if (file.text === undefined) return "waiting";
+  const examined = await examineFile(file.text, file.stat.size, {
+    isFresh:
+      file.isListed &&
+      isBeingWritten(file.changedAtMs, clock.nowMs()) &&
+      isBeingWritten(file.stat.mtimeMs, clock.wallMs()),
+    isKeptVerbatim: (head) => table.filter(startsLike(head, "")).some(({ format }) => format?.encoding !== undefined),
+  });
+  if (examined === "too-short") return "waiting";
+  if (typeof examined === "object") return examined;
+  const isOriginal = ({ stream }: StreamCopy): boolean => uncompressedPath(stream.path) === uncompressedPath(file.path);
+  const covers = examined === "encrypted" ? [...table.copies.values()].findLast(isOriginal)?.stream.id : undefined;
+  file.role = { kind: "omitted", covers };
+  file.close();
+  return undefined;
+}
+
+function bind(
+  file: TrackedFile,
+  { coding, head }: Examined,
+  { continues, repeats }: Verdict,
+  { context, matcher }: AdmissionParts,
+): FileReader {
+  const { log, path, origin, stat } = file;
+  const entry = { path, origin, isGone: !file.isListed };
+  const copy =
+    continues === undefined
+      ? context.table.create({ ...entry, log, mtimeMs: stat.mtimeMs, startHash: startHashOf(head) })
+      : context.table.open(continues.stream);
+  copy.update({ ...entry, ...(continues?.mayBeRerun && { mayBeRerun: true }) });
+  matcher.addRepeats(copy, repeats);
+  const isPlain = (coding.compression ?? coding.form) === undefined;
+  const offset = continues?.sharedBytes ?? 0;
+  const reader = isPlain
+    ? new PlainReader(file, copy, offset, context)
+    : Object.assign(new DecodingReader(file, copy, offset, context), { coding });
+  file.role = { kind: "bound", reader };
+  if (isPlain && continues === undefined && stat.mtimeMs < context.horizonMs() && file.text !== undefined) {
+    // Only the lines that are appended to a file this old are kept.
+    file.fingerprint = fingerprintAt(file.text, stat.size);
+    reader.offset = stat.size;
+    copy.advance(stat.size, file.fingerprint, stat.mtimeMs);
+  }
+  return reader;
+}

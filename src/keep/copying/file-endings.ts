@@ -1,0 +1,162 @@
+/** Closes the files that have ended, and records a gap for each one whose text may not have been kept. */
+
+import { dirname } from "node:path";
+import { messageOf } from "../../base/message-of.js";
+import type { Gap } from "../../job/gaps.js";
+import { isNamedAfter } from "../sameness/verdict.js";
+import type { CopierContext } from "../streams/copier.js";
+import type { StreamCopy } from "../streams/stream-copy.js";
+import { DecodingReader } from "./decoding-reader.js";
+import type { FileReader } from "./file-reader.js";
+import type { FileTracker } from "./file-tracker.js";
+import { ROTATION_MS } from "./stream-matcher.js";
+import type { TrackedFile } from "./tracked-file.js";
+
+/** A removed file stays open until it has been idle this long, because its writer may not have reopened the log yet. */
+const LINGER_MS = 5_000;
+/** How long a lost file's text may take to appear elsewhere. */
+const GRACE_MS = 1_000;
+/** A line is written a moment after its timestamp. */
+const GAP_MARGIN_MS = 1_000;
+/** A rotated file that has been idle this long gets no more lines. */
+const SETTLED_MS = 2_000;
+
+export const decodingErrorOf = ({ reader }: TrackedFile): unknown =>
+  reader instanceof DecodingReader && !reader.isShorter ? reader.error : undefined;
+
+export class FileEndings {
+  readonly #context: CopierContext;
+  readonly #tracker: FileTracker;
+  readonly #isSkipped: (file: TrackedFile) => boolean;
+  readonly #unopened = new Set<TrackedFile>();
+  /** The size that each file had at some poll. */
+  readonly #marks = new WeakMap<TrackedFile, { readonly size: number; readonly wallMs: number }>();
+  /** The size at which each missing file's reader was last finished. */
+  readonly #finished = new WeakMap<TrackedFile, number>();
+
+  constructor(context: CopierContext, tracker: FileTracker, isSkipped: (file: TrackedFile) => boolean) {
+    this.#context = context;
+    this.#tracker = tracker;
+    this.#isSkipped = isSkipped;
+  }
+
+  get likelyGaps(): readonly Gap[] {
+    return [...this.#tracker.files].flatMap(({ loss }) => loss ?? []);
+  }
+
+  /** Whether no more text is expected, so that an unterminated last line is final. */
+  hasEnded({ changedAtMs, missingSinceMs = Number.POSITIVE_INFINITY }: TrackedFile): boolean {
+    return this.#context.clock.nowMs() - Math.max(changedAtMs, missingSinceMs) >= LINGER_MS;
+  }
+
+  /** Closes a file that can no longer be read. */
+  lose(file: TrackedFile, how: "truncated" | "removed"): void {
+    const hadText = file.role.kind !== "omitted" && file.stat.size !== 0;
+    // Lines that are written between the copy and the truncation are nowhere, whichever file turns up.
+    if (how === "truncated" && !file.isSettled) this.#context.table.gaps.push(this.#gapOf(file, how));
+    else if (hadText && !file.isSettled)
+      file.loss = this.#gapOf(file, decodingErrorOf(file) === undefined ? how : "unreadable");
+    if (file.loss !== undefined && file.fingerprint.headBytes === 0) this.#unopened.add(file);
+    file.isSettled = true;
+    file.close();
+  }
+
+  /** `former` is what the file was bound to before it changed. With `isWhole`, it has all the text of its stream. */
+  onBound(file: TrackedFile, former: FileReader | undefined, isWhole: boolean): void {
+    if (former !== undefined && former.copy !== file.copy) {
+      if (![...this.#tracker.files].some((other) => other.isListed && other.copy === former.copy))
+        former.copy.update({ isGone: true });
+      if (former.offset > 0 && !former.isShorter) this.#context.table.gaps.push(this.#gapOf(file, "truncated"));
+    }
+    for (const other of this.#unopened) {
+      // It was rotated between the listing and the attempt to open it.
+      if (
+        file.log.startsWith(dirname(other.path).replace(/^\.$/, "")) &&
+        isNamedAfter(other, file.log) &&
+        file.stat.mtimeMs >= Math.floor(other.stat.mtimeMs)
+      )
+        other.loss = undefined;
+      if (other.loss === undefined) this.#unopened.delete(other);
+    }
+    for (const other of isWhole ? this.#tracker.files : []) {
+      if (other.copy !== file.copy || other === file) continue;
+      other.loss = undefined;
+      file.readAtMs = Math.max(file.readAtMs, other.readAtMs);
+    }
+  }
+
+  /** Call it after each poll, and with `hasRead` after each round. */
+  async review(hasRead: boolean, isPaused = false): Promise<void> {
+    const nowMs = this.#context.clock.nowMs();
+    const paths = new Map<StreamCopy, string | undefined>();
+    let pendingSinceMs = Number.POSITIVE_INFINITY;
+    for (const file of this.#tracker.files) {
+      const { copy, isListed, path } = file;
+      if (file.isPending && file.text !== undefined) pendingSinceMs = Math.min(pendingSinceMs, file.seenAtMs);
+      if (copy !== undefined) paths.set(copy, isListed ? path : paths.get(copy));
+      if (isListed && file.loss !== undefined) [file.loss, file.isSettled] = [undefined, false];
+      if (hasRead && (isListed || file.text !== undefined)) this.#settle(file, nowMs);
+      if (!isListed) await this.#end(file, isPaused);
+    }
+    for (const [copy, path] of paths) {
+      if (path !== (copy.stream.isGone ? undefined : copy.stream.path))
+        copy.update(path === undefined ? { isGone: true } : { isGone: false, path });
+    }
+    for (const file of hasRead && this.#tracker.isMounted ? this.#tracker.files : []) {
+      const { missingSinceMs = nowMs, loss } = file;
+      if (
+        file.text !== undefined ||
+        pendingSinceMs <= missingSinceMs + ROTATION_MS ||
+        nowMs - missingSinceMs < GRACE_MS
+      )
+        continue;
+      if (loss !== undefined) this.#context.table.gaps.push(loss);
+      file.loss = undefined;
+      if (nowMs - missingSinceMs > ROTATION_MS) this.#tracker.delete(file);
+    }
+  }
+
+  #settle(file: TrackedFile, nowMs: number): void {
+    const { reader } = file;
+    const error = decodingErrorOf(file);
+    if (error !== undefined) this.#tracker.reportProblem(`"${file.path}" cannot be decoded: ${messageOf(error)}`);
+    const isSkipped = this.#isSkipped(file);
+    const isRead = error === undefined && (reader === undefined ? file.stat.size === 0 : !reader.hasUnread);
+    const wallMs = this.#tracker.polledWallMs ?? file.readAtMs;
+    // A busy log always has a last record that may continue.
+    const mark = this.#marks.get(file);
+    if (isRead) file.readAtMs = wallMs;
+    else if (mark === undefined || file.fingerprint.offset >= mark.size) {
+      file.readAtMs = Math.max(file.readAtMs, mark?.wallMs ?? 0);
+      this.#marks.set(file, { size: file.stat.size, wallMs });
+    }
+    const isArchive = reader instanceof DecodingReader && reader.coding.compression !== undefined;
+    if (!isRead) file.isSettled = isSkipped;
+    else file.isSettled ||= isArchive || (nowMs - file.changedAtMs > SETTLED_MS && file.isRotated);
+    if (isArchive && (isSkipped || !reader.hasUnread)) file.close();
+  }
+
+  async #end(file: TrackedFile, isPaused: boolean): Promise<void> {
+    const { reader } = file;
+    const isRead = !file.isPending && !reader?.hasUnread;
+    if (reader !== undefined && (isRead || file.text === undefined) && this.#finished.get(file) !== reader.offset) {
+      await reader.finish();
+      this.#finished.set(file, reader.offset);
+    }
+    // Removed files must not occupy a disk that is nearly full.
+    if (file.text !== undefined && !isPaused && !(isRead && this.hasEnded(file))) return;
+    file.isSettled ||= file.text !== undefined && isRead && decodingErrorOf(file) === undefined;
+    this.lose(file, "removed");
+  }
+
+  #gapOf({ path, readAtMs }: TrackedFile, kind: Gap["kind"]): Gap {
+    const wallMs = this.#context.clock.wallMs();
+    // The clock may have been set back.
+    return {
+      kind,
+      path,
+      fromMs: Math.floor(Math.min(readAtMs, wallMs) - GAP_MARGIN_MS),
+      toMs: Math.max(readAtMs, wallMs),
+    };
+  }
+}

@@ -1,0 +1,70 @@
+/** Appends the final records of a file to the stream that it is bound to. */
+
+import type { ByteRange } from "../../job/tree.js";
+import type { Fingerprint } from "../../sources/follow/fingerprint.js";
+import type { Outlook } from "../../tail/complete-records.js";
+import { startHashOf } from "../sameness/nominate.js";
+import { coverageOf, intersect, subtract } from "../segments/stream-ranges.js";
+import type { CopierContext } from "../streams/copier.js";
+import type { StreamCopy } from "../streams/stream-copy.js";
+
+interface DatedFile {
+  readonly stat: { readonly mtimeMs: number };
+}
+
+export abstract class FileReader<File extends DatedFile = DatedFile> {
+  readonly copy: StreamCopy;
+  /** The file has the stream's text up to here. */
+  offset: number;
+  protected readonly file: File;
+  protected readonly context: CopierContext;
+  /** What the streams that this one repeats no longer have. It was forgotten or has expired, and must not return. */
+  #removed: readonly ByteRange[] | undefined;
+
+  constructor(file: File, copy: StreamCopy, offset: number, context: CopierContext) {
+    this.file = file;
+    this.copy = copy;
+    this.offset = offset;
+    this.context = context;
+  }
+
+  /** Whether its text differs from its stored bytes. */
+  abstract readonly isDecoded: boolean;
+  /** Whether bytes that are appended to the file continue the stream. */
+  abstract readonly canGrow: boolean;
+  abstract readonly hasUnread: boolean;
+  /** Copies a piece of the open file. Returns false if no record is final. `outlook` overrides what its idle time suggests. */
+  abstract read(outlook: Outlook): Promise<boolean>;
+  /** The file may have been changed in place, between its samples. */
+  abstract requireProof(): void;
+  /** Called when the file can no longer be read. */
+  abstract finish(): Promise<void>;
+  /** Releases what depends on the open file. */
+  abstract close(): void;
+
+  /** Whether the stream has more text than the file, which therefore cannot extend it. */
+  get isShorter(): boolean {
+    return this.offset < this.copy.keptBytes;
+  }
+
+  protected append(text: Buffer, fingerprint: Fingerprint): void {
+    const { copy, offset } = this;
+    this.#removed ??= this.#findRemoved();
+    this.offset += text.length;
+    for (const { start, end } of subtract([{ start: offset, end: this.offset }], this.#removed))
+      copy.append(text.subarray(start - offset, end - offset), start);
+    copy.advance(this.offset, fingerprint, this.file.stat.mtimeMs);
+    if (offset === 0) copy.update({ startHash: startHashOf(text) });
+  }
+
+  #findRemoved(): readonly ByteRange[] {
+    const all = [{ start: 0, end: Number.POSITIVE_INFINITY }];
+    let rest: readonly ByteRange[] = all;
+    for (const { stream, bytes, isDoubtful } of this.copy.stream.repeats ?? []) {
+      const frames = isDoubtful ? undefined : this.context.table.find(stream)?.sealedFrames();
+      if (frames !== undefined)
+        rest = intersect(rest, subtract(all, subtract([{ start: 0, end: bytes }], coverageOf(frames))));
+    }
+    return subtract(all, rest);
+  }
+}

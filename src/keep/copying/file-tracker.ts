@@ -1,0 +1,176 @@
+/** Follows the files of a source by inode. It reports what happens to them, and never guesses whether two have the same text. */
+
+import { messageOf } from "../../base/message-of.js";
+import { isRotatedPath } from "../../base/rotated-names.js";
+import { identityOf } from "../../sources/files/file-identity.js";
+import type { OpenText, TextStat } from "../../sources/follow/file-text.js";
+import { fingerprintAt } from "../../sources/follow/fingerprint.js";
+import type { CopierContext } from "../streams/copier.js";
+import type { ListedLog, SourceFiles } from "../streams/keeper-ports.js";
+import { TrackedFile } from "./tracked-file.js";
+
+/** Only an open file can be read to its end after it has been removed. Further files are opened when they change. */
+const MAX_OPEN_FILES = 2048;
+/** Rotation causes brief problems, such as a file that does not have its permissions yet. */
+const PROBLEM_MS = 1_000;
+
+export interface FileEvents {
+  onFound(file: TrackedFile): void;
+  /** The file's inode now has another text. */
+  onReplaced(file: TrackedFile, how: "truncated" | "removed"): void;
+}
+
+export class FileTracker {
+  readonly files = new Set<TrackedFile>();
+  /** When the last poll began, in Unix milliseconds. */
+  polledWallMs: number | undefined;
+  /** An empty listing with a problem is probably an unmounted file system, whose files will return. */
+  isMounted = true;
+  readonly #source: SourceFiles;
+  readonly #context: CopierContext;
+  readonly #events: FileEvents;
+  readonly #byIdentity = new Map<string, TrackedFile>();
+  /** Least recently opened first. */
+  readonly #open = new Set<TrackedFile>();
+  /** When each problem appeared, or Infinity once it has been reported. */
+  #problems = new Map<string, number>();
+  readonly #found = new Set<string>();
+
+  constructor(source: SourceFiles, context: CopierContext, events: FileEvents) {
+    this.#source = source;
+    this.#context = context;
+    this.#events = events;
+  }
+
+  withIdentity(identity: string): TrackedFile | undefined {
+    return this.#byIdentity.get(identity);
+  }
+
+  add(file: TrackedFile): void {
+    this.files.add(file);
+    if (file.isListed) this.#byIdentity.set(file.identity, file);
+  }
+
+  delete(file: TrackedFile): void {
+    file.close();
+    this.files.delete(file);
+    this.#open.delete(file);
+    if (this.#byIdentity.get(file.identity) === file) this.#byIdentity.delete(file.identity);
+  }
+
+  async poll(): Promise<void> {
+    const { clock, horizonMs } = this.#context;
+    const [nowMs, wallMs] = [clock.nowMs(), clock.wallMs()];
+    const { files: listed, problems } = await this.#source.list();
+    this.isMounted = listed.size > 0 || problems.length === 0;
+    for (const file of this.#byIdentity.values()) {
+      const entry = listed.get(file.identity);
+      const path = file.path;
+      file.path = entry?.path ?? path;
+      file.missingSinceMs = entry === undefined ? (file.missingSinceMs ?? nowMs) : undefined;
+      const how = this.#examine(file, entry, nowMs);
+      if (how === undefined) continue;
+      file.path = path;
+      file.missingSinceMs ??= nowMs;
+      this.#byIdentity.delete(file.identity);
+      this.#events.onReplaced(file, how);
+    }
+    for (const [identity, entry] of listed) {
+      if (this.#byIdentity.has(identity)) continue;
+      // The lines of a file that was not just written may have any age.
+      const { polledWallMs = Number.POSITIVE_INFINITY } = this;
+      const isNew = entry.stat.mtimeMs >= polledWallMs && !isRotatedPath(entry.path);
+      const file = new TrackedFile(entry, nowMs, isNew ? polledWallMs : horizonMs());
+      this.add(file);
+      this.#examine(file, entry, nowMs);
+      this.#events.onFound(file);
+    }
+    this.polledWallMs = wallMs;
+    this.#report(problems, nowMs);
+  }
+
+  /** Returns false if the file cannot be opened, or has been rotated since it was listed. */
+  open(file: TrackedFile): boolean {
+    if (file.text !== undefined || !file.isListed) return file.text !== undefined;
+    file.text = this.#openAs(file.path, file.identity);
+    if (file.text === undefined) return false;
+    this.#open.delete(file);
+    for (const other of this.#open) {
+      if (this.#open.size < MAX_OPEN_FILES) break;
+      if (!other.isListed) continue;
+      other.close();
+      this.#open.delete(other);
+    }
+    this.#open.add(file);
+    return true;
+  }
+
+  /** Logs a problem once, if it recurs after each poll. */
+  reportProblem(message: string): void {
+    this.#found.add(message);
+  }
+
+  /** Whether a path refers to this device and inode now. */
+  exists(path: string, identity: string): boolean {
+    const text = this.#openAs(path, identity);
+    text?.close();
+    return text !== undefined;
+  }
+
+  #openAs(path: string, identity: string): OpenText | undefined {
+    try {
+      const text = this.#source.open(path);
+      if (text === undefined || identityOf(text.stat()) === identity) return text;
+      text.close();
+    } catch (error) {
+      this.#found.add(messageOf(error));
+    }
+    return undefined;
+  }
+
+  /** Updates a file's size and times. Returns what has happened if its inode has another text now. */
+  #examine(file: TrackedFile, entry: ListedLog | undefined, nowMs: number): "truncated" | "removed" | undefined {
+    const wasOpen = file.text !== undefined;
+    if (!wasOpen && entry !== undefined) {
+      if (isAnotherFile(file.stat, entry.stat)) return "removed";
+      const isKnown = file.hasStat(entry.stat) && file.stat.ctimeMs > 0 && file.fingerprint.headBytes > 0;
+      if (!isKnown && (entry.stat.size > 0 || file.stat.size > 0 || this.#open.size < MAX_OPEN_FILES)) this.open(file);
+    }
+    if (file.text === undefined) return undefined;
+    const [before, stat] = [file.stat, file.text.stat()];
+    const isChanged = !file.hasStat(stat);
+    if (file.role.kind === "new" && file.fingerprint.headBytes === 0) {
+      if (stat.size > 0) file.fingerprint = fingerprintAt(file.text, 0);
+    } else if (isChanged || !wasOpen) {
+      const isIntact = stat.size >= before.size && file.isIntact;
+      const reader = file.role.kind === "new" ? file.role.former : file.reader;
+      // Writing to a document or an archive changes its end, so only a comparison of its text can show a loss.
+      const isReplaceable = file.role.kind === "omitted" || (reader?.isDecoded === true && stat.size > 0);
+      if (!isIntact && !isReplaceable) return "truncated";
+      // Release 0.3 has not saved the size.
+      const isModified = isChanged && before.size >= 0;
+      if (!isIntact || (isModified && (file.role.kind === "omitted" || file.reader?.canGrow === false))) file.release();
+      else if (isModified && (stat.size === before.size || before.ctimeMs === 0)) file.reader?.requireProof();
+    }
+    if (isChanged && before.size >= 0) [file.changedAtMs, file.isSettled] = [nowMs, false];
+    if (before.size === 0) file.seenAtMs = nowMs;
+    file.stat = stat;
+    return undefined;
+  }
+
+  #report(problems: readonly string[], nowMs: number): void {
+    const before = this.#problems;
+    this.#problems = new Map();
+    for (const message of new Set([...problems, ...this.#found])) {
+      const sinceMs = before.get(message) ?? nowMs;
+      const isDue = nowMs - sinceMs >= PROBLEM_MS;
+      if (isDue) this.#context.onProblem(message);
+      this.#problems.set(message, isDue ? Number.POSITIVE_INFINITY : sinceMs);
+    }
+    this.#found.clear();
+  }
+}
+
+/** Inodes are reused. Where the change time stands in for the birth time, this errs, and a comparison finds the stream again. */
+const isAnotherFile = (before: Pick<TextStat, "birthtimeMs">, now: TextStat): boolean =>
+  before.birthtimeMs !== now.birthtimeMs;

@@ -1,0 +1,117 @@
+/**
+ * Compares streams again once more of their text is known. A file that is restored or rewritten may be seen when it is half
+ * written, and a restored segment may have the text of a file that has since been kept under another ID.
+ */
+
+import type { ComparedText } from "../sameness/rewritten-range.js";
+import { isLive, isUnfinished, verdictOn } from "../sameness/verdict.js";
+import { FRAME_BYTES } from "../segments/segment-format.js";
+import type { CopierContext } from "../streams/copier.js";
+import type { StreamCopy } from "../streams/stream-copy.js";
+import { HEAD_BYTES, ROTATION_MS, type StreamMatcher } from "./stream-matcher.js";
+import type { TrackedFile } from "./tracked-file.js";
+
+export interface Review {
+  readonly file: TrackedFile | undefined;
+  /** The streams that it may be a new version of. */
+  readonly predecessors: readonly StreamCopy[];
+  /** The size of the text that has been compared, or Infinity if more text cannot change the result. */
+  comparedBytes: number;
+  reviewedBytes: number;
+  /** The file has been seen before, with less text. */
+  readonly isLate?: boolean;
+  /** It ends at this monotonic time, unless the stream still grows along another. */
+  untilMs: number;
+}
+
+const IDLE_MS = 200;
+
+/** The file has its text sooner than the frames do. */
+const plainTextOf = (copy: StreamCopy, { file }: Review): TrackedFile["text"] =>
+  file?.reader?.copy === copy && !file.reader.isDecoded && !file.reader.isShorter ? file.text : undefined;
+
+const sizeOf = (copy: StreamCopy, review: Review): number =>
+  (plainTextOf(copy, review) && review.file?.stat.size) ?? copy.keptBytes;
+
+export class Reviews {
+  readonly open = new Map<StreamCopy, Review>();
+  readonly #context: CopierContext;
+  readonly #matcher: StreamMatcher;
+
+  constructor(context: CopierContext, matcher: StreamMatcher) {
+    this.#context = context;
+    this.#matcher = matcher;
+  }
+
+  add(copy: StreamCopy, review: Pick<Review, "file" | "predecessors" | "comparedBytes" | "isLate">): void {
+    this.open.set(copy, { ...review, reviewedBytes: 0, untilMs: this.#context.clock.nowMs() + ROTATION_MS });
+  }
+
+  /** Whether the stream has grown enough. Doubling keeps the cost linear while no query waits. */
+  isDue(copy: StreamCopy, isUrgent: boolean): boolean {
+    const review = this.open.get(copy);
+    if (review === undefined) return false;
+    const isOver = this.#context.clock.nowMs() > review.untilMs;
+    const size = sizeOf(copy, review);
+    const isIdle = this.#context.clock.nowMs() - (review.file?.changedAtMs ?? 0) >= IDLE_MS;
+    if (size > review.reviewedBytes) return isUrgent || isOver || isIdle || size >= 2 * review.reviewedBytes;
+    if (isOver) this.open.delete(copy);
+    return false;
+  }
+
+  /** Yields after each piece of text. */
+  async *run(copy: StreamCopy): AsyncGenerator<void, undefined> {
+    const review = this.open.get(copy);
+    if (review === undefined) return;
+    const size = sizeOf(copy, review);
+    const read: ComparedText["read"] = (offset, length) => {
+      const bytes = plainTextOf(copy, review)?.read(offset, Math.max(0, Math.min(length, size - offset)));
+      return bytes !== undefined && review.file?.isIntact ? bytes : copy.read(offset, length);
+    };
+    if (size > review.comparedBytes) yield* this.#compare(copy, review, { size, read });
+    // Another file may have continued a predecessor meanwhile.
+    const replaced = review.predecessors.filter(({ stream }) =>
+      /^(?:|~|\.bak|\.orig)$/.test(stream.path.replace(copy.stream.log, "")),
+    );
+    await this.#matcher.markEdits(
+      replaced,
+      { size, read },
+      copy.stream.repeats ?? [],
+      review.reviewedBytes === 0 && !review.isLate,
+    );
+    // If the new version is lost before it is copied, its gap must cover the hidden lines.
+    if (review.file !== undefined && copy.keptBytes < size && replaced.some(({ stream }) => stream.rewritten))
+      review.file.readAtMs = this.#context.horizonMs();
+    review.reviewedBytes = size;
+    if (this.#context.clock.nowMs() > review.untilMs) this.open.delete(copy);
+  }
+
+  async *#compare(copy: StreamCopy, review: Review, { size, read }: ComparedText): AsyncGenerator<void> {
+    const { id, path, log, origin = "", mtimeMs, startHash } = copy.stream;
+    const subject = { path, log, origin, mtimeMs, ctimeMs: review.file?.stat.ctimeMs ?? mtimeMs, isDecoded: false };
+    const isAlone =
+      this.#context.table.filter((other) => other.id !== id && (other.startHash ?? startHash) === startHash).length ===
+      0;
+    const nominees = isAlone ? [] : this.#matcher.nominate(subject, await read(0, HEAD_BYTES), review.file);
+    // A stream that ended later has coexisted with this one.
+    const earlier = nominees.filter((one) => {
+      const { stream, state, files } = one;
+      if (stream.id === id) return false;
+      if (state === "orphaned" || copy.stream.repeats?.some((repeat) => repeat.stream === stream.id)) return true;
+      return (
+        !isLive(one) &&
+        review.file !== undefined &&
+        files.every(({ missingSinceMs = 0 }) => missingSinceMs <= (review.file?.seenAtMs ?? 0))
+      );
+    });
+    let offset = -FRAME_BYTES;
+    const { compared } = yield* this.#matcher.compare(earlier, async () => {
+      offset += FRAME_BYTES;
+      return await read(offset, FRAME_BYTES);
+    });
+    this.#matcher.addRepeats(copy, verdictOn(subject, compared, false).repeats);
+    const isGrowing = compared.some(isUnfinished);
+    review.comparedBytes = isGrowing || (!isAlone && size < HEAD_BYTES) ? size : Number.POSITIVE_INFINITY;
+    if (isGrowing) review.untilMs = this.#context.clock.nowMs() + ROTATION_MS;
+  }
+}

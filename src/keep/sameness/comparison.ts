@@ -1,0 +1,108 @@
+/** Proves how much of a stream another text repeats, from their start. Every retained frame is compared. */
+
+import { crc32 } from "node:zlib";
+import { CHECKED_BYTES } from "../../sources/follow/fingerprint.js";
+import type { TimeBounds } from "../segments/segment-format.js";
+import { coverageOf } from "../segments/stream-ranges.js";
+import { type AnyFrame, type StreamCopy, textOf } from "../streams/stream-copy.js";
+import type { Proof } from "./verdict.js";
+
+/** A frame, or a sample of the stream, which stands in for text that is no longer retained. */
+interface Piece {
+  readonly start: number;
+  readonly end: number;
+  readonly checksum: number | undefined;
+  readonly frame?: AnyFrame;
+}
+
+/** Bounds are rounded outward, so one timestamp can span a millisecond. */
+const hasTwoTimes = (times: TimeBounds | undefined): boolean => times !== undefined && times[1] - times[0] > 1;
+
+export class Comparison {
+  readonly copy: StreamCopy;
+  /** The next one is last. */
+  readonly #pieces: Piece[];
+  /** The other text from `#start` on. */
+  #window: Buffer = Buffer.alloc(0);
+  #start = 0;
+  #sharedBytes = 0;
+  /** The size of the complete lines of the other text. */
+  #lineBytes = 0;
+  #diverges = false;
+  #times: TimeBounds | undefined;
+
+  constructor(copy: StreamCopy) {
+    this.copy = copy;
+    const pieces = copy
+      .sealedFrames()
+      .map(
+        (frame): Piece => ({ start: frame.offset, end: frame.offset + frame.bytes, checksum: frame.textCrc32, frame }),
+      );
+    const { offset = 0, headBytes = 0, headCrc32, lastCrc32 } = copy.stream.fingerprint ?? {};
+    if (pieces[0]?.start !== 0 && headBytes > 0 && headBytes <= offset)
+      pieces.push({ start: 0, end: headBytes, checksum: headCrc32 });
+    if (offset > 0) pieces.push({ start: Math.max(0, offset - CHECKED_BYTES), end: offset, checksum: lastCrc32 });
+    this.#pieces = pieces.sort((left, right) => left.end - right.end).reverse();
+  }
+
+  /** Whether more of the other text would change nothing. */
+  get isDecided(): boolean {
+    return this.#diverges || this.#pieces.length === 0;
+  }
+
+  get proof(): Proof {
+    const rest = this.#lineBytes > this.#sharedBytes ? "unproven" : "shorter";
+    const outcome = this.#diverges ? "diverges" : this.#pieces.length === 0 ? "whole" : rest;
+    return { outcome, sharedBytes: this.#sharedBytes, hasTwoTimes: hasTwoTimes(this.#times) };
+  }
+
+  /** Compares the next bytes of the other text. */
+  async take(bytes: Buffer, isLast: boolean): Promise<void> {
+    if (this.isDecided) return;
+    this.#window = Buffer.concat([this.#window, bytes]);
+    const end = this.#start + this.#window.length;
+    if (bytes.includes("\n")) this.#lineBytes = end - bytes.length + bytes.lastIndexOf("\n") + 1;
+    for (let piece = this.#pieces.at(-1); piece !== undefined && !this.#diverges; piece = this.#pieces.at(-1)) {
+      if (piece.end > end && !isLast) break;
+      await this.#compare(piece, this.#window.subarray(piece.start - this.#start, piece.end - this.#start));
+      if (piece.end > end) break;
+      this.#pieces.pop();
+    }
+    const start = Math.max(this.#start, Math.min(end, this.#pieces.at(-1)?.start ?? end) - CHECKED_BYTES);
+    [this.#window, this.#start] = [this.#window.subarray(start - this.#start), start];
+  }
+
+  async #compare({ start, end, checksum, frame }: Piece, other: Buffer): Promise<void> {
+    const isWhole = other.length === end - start;
+    // The sample of the start ends anywhere.
+    const lineEnd = frame === undefined && this.#pieces.length > 1 ? start + other.lastIndexOf("\n") + 1 : end;
+    if (isWhole && crc32(other) === checksum) return this.#share(lineEnd, this.#timesIn(other, start));
+    if (end <= this.#sharedBytes || other.length === 0) return;
+    const own = frame && (await textOf(frame));
+    if (frame === undefined || own === undefined) {
+      this.#diverges = isWhole && checksum !== undefined && frame?.holes === undefined;
+      return;
+    }
+    let count = other.length;
+    for (const range of coverageOf([{ ...frame, offset: 0 }])) {
+      const part = other.subarray(range.start, range.end);
+      if (part.equals(own.subarray(range.start, range.start + part.length))) continue;
+      count = range.start + part.findIndex((byte, at) => byte !== own[range.start + at]);
+      this.#diverges = true;
+      break;
+    }
+    const lines = count === own.length ? other : other.subarray(0, other.subarray(0, count).lastIndexOf("\n") + 1);
+    if (lines.length > 0) this.#share(start + lines.length, this.#timesIn(lines, start));
+  }
+
+  /** The bounds of a frame would include its forgotten records. */
+  #timesIn(text: Buffer, start: number): TimeBounds | undefined {
+    return hasTwoTimes(this.#times) ? undefined : this.copy.boundsOf(text, start);
+  }
+
+  #share(end: number, times: TimeBounds | undefined): void {
+    this.#sharedBytes = Math.max(this.#sharedBytes, end);
+    const [min, max] = this.#times ?? times ?? [0, 0];
+    if (times !== undefined) this.#times = [Math.min(min, times[0]), Math.max(max, times[1])];
+  }
+}

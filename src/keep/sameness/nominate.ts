@@ -1,0 +1,31 @@
+/** Selects the streams that a text is compared with. Samples only nominate; `comparison.ts` proves. */
+
+import { basename } from "node:path";
+import { crc32 } from "node:zlib";
+import { unrotatedPath } from "../../base/rotated-names.js";
+import type { Stream } from "../segments/segment-format.js";
+
+const MAX_HASHED_BYTES = 256;
+
+/** Returns `Stream.startHash`, or undefined if the first line is incomplete. */
+export function startHashOf(head: Buffer): number | undefined {
+  const bytes = head.subarray(0, MAX_HASHED_BYTES).indexOf("\n") + 1 || MAX_HASHED_BYTES;
+  return bytes > head.length ? undefined : crc32(head.subarray(0, bytes)) & 0xffff;
+}
+
+/** Returns a test of whether a stream may start like the file with this path and these first bytes. */
+export function startsLike(head: Buffer, path: string): (stream: Stream) => boolean {
+  const hash = startHashOf(head);
+  const log = unrotatedPath(path);
+  const checksums = new Map<number, number>();
+  return ({ startHash, fingerprint, log: own }) => {
+    if (startHash !== undefined && hash !== undefined) return startHash === hash;
+    if (fingerprint === undefined) return false;
+    const { headBytes, headCrc32 } = fingerprint;
+    if (!checksums.has(headBytes)) checksums.set(headBytes, crc32(head.subarray(0, headBytes)));
+    return (
+      checksums.get(headBytes) === headCrc32 ||
+      (headBytes > head.length ? basename(path).startsWith(basename(own)) : own === log)
+    );
+  };
+}

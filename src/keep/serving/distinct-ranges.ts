@@ -1,0 +1,114 @@
+/**
+ * Makes each line count once among the streams of one query. A repeated range is skipped only if the query reads another copy of
+ * it, so globs and rights neither lose nor gain lines.
+ */
+
+import { STORED_VIEW } from "../../job/stored-view.js";
+import type { ByteRange } from "../../job/tree.js";
+import { CHECKED_BYTES } from "../../sources/follow/fingerprint.js";
+import type { Stream } from "../segments/segment-format.js";
+import { intersect, subtract } from "../segments/stream-ranges.js";
+
+/** A stream that a query reads. */
+export interface ReadStream {
+  readonly stream: Stream;
+  /** Its name in the query. */
+  readonly path: string;
+  /** How much of its start the query gets from a file, and what the segments offer after that. */
+  readonly fileBytes: number;
+  readonly offered: ByteRange | undefined;
+}
+
+const editOf = ({ rewritten }: Stream): readonly ByteRange[] =>
+  rewritten === undefined || rewritten.cause === "repeat" ? [] : [rewritten];
+
+/** The copy that expires last is read. */
+const outranks = (one: Stream, other: Stream): boolean =>
+  one.mtimeMs === other.mtimeMs ? one.id > other.id : one.mtimeMs > other.mtimeMs;
+
+export class DistinctRanges {
+  readonly #read: ReadonlyMap<string, ReadStream>;
+  readonly #ranges = new Map<string, readonly ByteRange[]>();
+  /** For each stream, the size of the start that it shares with each other one. */
+  readonly #shared = new Map<string, Map<string, number>>();
+
+  /** `all` must include the streams that the query does not read, through which two others can be related. */
+  constructor(read: readonly ReadStream[], all: Iterable<Stream>) {
+    this.#read = new Map(read.map((one) => [one.stream.id, one]));
+    const link = (from: string, to: string, bytes: number): void => {
+      const shared = this.#shared.get(from) ?? new Map<string, number>();
+      this.#shared.set(from, shared.set(to, Math.max(bytes, shared.get(to) ?? 0)));
+    };
+    for (const { id, repeats = [] } of all) {
+      for (const { stream, bytes } of repeats.filter(({ isDoubtful }) => !isDoubtful)) {
+        link(id, stream, bytes);
+        link(stream, id, bytes);
+      }
+    }
+  }
+
+  /** Returns what the query reads from the stream's segments. */
+  rangesOf({ stream, offered }: ReadStream): readonly ByteRange[] {
+    const known = this.#ranges.get(stream.id);
+    if (known !== undefined || offered === undefined) return known ?? [];
+    let ranges = subtract([offered], editOf(stream));
+    for (const [id, end] of this.#copiesOf(stream.id)) {
+      const other = this.#read.get(id);
+      if (other === undefined) continue;
+      const preferred = outranks(other.stream, stream) ? this.rangesOf(other) : [];
+      // An edit also replaces the copies of the old text, but not the later versions of the file.
+      const isLater =
+        stream.log === other.stream.log && !other.stream.repeats?.some((repeat) => repeat.stream === stream.id);
+      for (const skipped of [[{ start: 0, end: other.fileBytes }], preferred, isLater ? [] : editOf(other.stream)])
+        ranges = subtract(ranges, intersect(skipped, [{ start: 0, end }]));
+    }
+    this.#ranges.set(stream.id, ranges);
+    return ranges;
+  }
+
+  /** Returns a sentence for each doubt about whether two texts are the same events. */
+  notes(source: string): readonly string[] {
+    const notes = new Set<string>();
+    const bySamples = new Map<string, ReadStream>();
+    const noteCopy = (one: ReadStream, other: ReadStream | undefined): void => {
+      // The listing has a note on files that coexist.
+      if (
+        other !== undefined &&
+        (one.offered ?? other.offered) !== undefined &&
+        !this.#copiesOf(one.stream.id).has(other.stream.id)
+      )
+        notes.add(`"${one.path}" has the same lines as "${other.path}", and all of them are counted.`);
+    };
+    for (const one of this.#read.values()) {
+      const { log, rewritten, mayBeRerun, repeats = [], fingerprint } = one.stream;
+      if (mayBeRerun || (rewritten?.cause === "doubt" && one.offered !== undefined)) {
+        const advice = `If that was a job's next run, an admin can read the earlier text on the node: logmr search '' '${source}:${STORED_VIEW}${log}*'`;
+        notes.add(
+          `"${log}" was replaced by similar text without timestamps, so only the new version is shown. ${advice}`,
+        );
+      }
+      for (const { stream, isDoubtful } of repeats) if (isDoubtful) noteCopy(one, this.#read.get(stream));
+      if (fingerprint === undefined || fingerprint.offset < CHECKED_BYTES || rewritten !== undefined) continue;
+      const key = `${fingerprint.offset} ${fingerprint.headCrc32} ${fingerprint.lastCrc32}`;
+      noteCopy(one, bySamples.get(key));
+      bySamples.set(key, one);
+    }
+    return [...notes];
+  }
+
+  /** Two copies of a third stream share what both share with it. */
+  #copiesOf(id: string): ReadonlyMap<string, number> {
+    const best = new Map([[id, Number.POSITIVE_INFINITY]]);
+    const queue = [id];
+    for (const from of queue) {
+      for (const [to, shared] of this.#shared.get(from) ?? []) {
+        const bytes = Math.min(shared, best.get(from) ?? 0);
+        if (bytes <= (best.get(to) ?? 0)) continue;
+        best.set(to, bytes);
+        queue.push(to);
+      }
+    }
+    best.delete(id);
+    return best;
+  }
+}

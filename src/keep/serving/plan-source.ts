@@ -1,0 +1,72 @@
+/** Plans what a query reads of a kept directory, from one snapshot of its keeper. */
+
+import { compileGlob } from "../../base/glob.js";
+import type { SourceCopier } from "../copying/source-copier.js";
+import type { TrackedFile } from "../copying/tracked-file.js";
+import type { Keeper } from "../keeper.js";
+import type { StreamCopy } from "../streams/stream-copy.js";
+import { type Listing, snapshotFiles } from "./file-snapshot.js";
+import { keptNameAt, type Selection, type StreamFilter, selectStreams } from "./select-streams.js";
+
+export interface SourcePlan extends Selection {
+  /** The ID of the stream of each plain file, by its listed path. Its segments answer if the file changes during the job. */
+  readonly streamIds: ReadonlyMap<string, string>;
+  /** The removed files whose text has not been copied in time. */
+  readonly unfinished: readonly string[];
+}
+
+/** Waits for the comparisons that the answer depends on, and for the rest of removed files, but not for imports. Throws like `Keeper.inspect`. */
+export function planSource(keeper: Keeper<SourceCopier>, filter: StreamFilter, listing: Listing): Promise<SourcePlan> {
+  const { matches } = compileGlob(filter.request.glob);
+  const isMatched = ({ path, log, stat }: TrackedFile): boolean =>
+    [path, keptNameAt(log, stat.mtimeMs)].some(matches) && !filter.excludes(path);
+  let polls = 0;
+  return keeper.inspect(async (copier, { commit, isLast }) => {
+    polls += 1;
+    const snapshot = snapshotFiles(copier, listing);
+    const unfinished = snapshot.served.filter(
+      (file) => (copier.hasBacklog(file) || (file.isPending && copier.isUndecided(file))) && isMatched(file),
+    );
+    for (const file of unfinished) copier.wanted.add(file);
+    if (!isLast && (unfinished.length > 0 || (snapshot.hasUnknown && polls === 1))) return undefined;
+    const { copies } = copier.context.table;
+    const isServed = ({ stream: { id } }: StreamCopy): boolean => {
+      const holder = snapshot.holders.get(id);
+      return holder === undefined
+        ? !snapshot.unlisted.has(id)
+        : holder.hasRest || holder.kind === "damaged" || holder.kind === "decoded";
+    };
+    if ([...copies.values()].some((copy) => copy.isChanged && copy.keptBytes > 0 && isServed(copy))) await commit();
+    const selection = selectStreams(keeper.options.archive.set, filter, { ...snapshot, copies });
+    const undecided = [...copier.tracker.files].filter(
+      (file) =>
+        (selection.streams.length > 0 || (file.isPending && file.copy)) && copier.isUndecided(file) && isMatched(file),
+    );
+    if (!isLast && undecided.length > 0) return undefined;
+    const doubts = undecided.map(
+      ({ path }) => `"${path}" is still being compared with the kept logs, so its lines may count twice.`,
+    );
+    return {
+      ...selection,
+      notes: [...selection.notes, ...doubts],
+      streamIds: new Map(
+        [...snapshot.holders].flatMap(([id, { path, kind }]) => (kind === "plain" ? [[path, id] as const] : [])),
+      ),
+      unfinished: unfinished.map(({ path }) => path),
+    };
+  });
+}
+
+/** Commits a stream up to an offset, as far as any file still has its text. Throws like `Keeper.inspect`. */
+export async function commitStream(keeper: Keeper<SourceCopier>, id: string, bytes: number): Promise<void> {
+  await keeper.inspect(async (copier, { commit, isLast }) => {
+    const copy = copier.context.table.copies.get(id);
+    const busy = [...copier.tracker.files].filter((file) =>
+      file.copy === copy ? copier.hasBacklog(file) : file.isPending && copier.isUndecided(file),
+    );
+    for (const file of busy) copier.wanted.add(file);
+    if (!isLast && (copy?.keptBytes ?? bytes) < bytes && busy.length > 0) return undefined;
+    if (copy?.isChanged) await commit();
+    return true;
+  });
+}

@@ -1,0 +1,42 @@
+/** What a keeper needs from the input that it copies. Calls do not overlap. */
+
+import type { Gap } from "../../job/gaps.js";
+import type { KeeperState } from "../segments/segment-format.js";
+import type { KeeperClock } from "./keeper-ports.js";
+import type { StreamCopy } from "./stream-copy.js";
+import type { StreamTable } from "./stream-table.js";
+
+export interface CopierContext {
+  readonly table: StreamTable;
+  readonly clock: KeeperClock;
+  readonly state: KeeperState;
+  /** Returns the Unix time before which text is too old to keep. */
+  horizonMs(): number;
+  /** Whether there is room for the text that predates keeping, and is costly to read. */
+  importsOldText(): boolean;
+  onProblem(message: string): void;
+}
+
+export interface Round {
+  /** Returns false once the round must end. */
+  hasRoom(): boolean;
+  /** While keeping is paused, nothing is copied, and no removed file stays open. */
+  readonly isPaused: boolean;
+  /** A query waits, so imports are postponed. */
+  readonly isUrgent: boolean;
+}
+
+export interface Copier {
+  /** The positions from which to resume. */
+  readonly saved: Omit<KeeperState, "sinceMs" | "retention" | "retained">;
+  readonly streamsInUse: ReadonlySet<StreamCopy>;
+  /** The gaps that will be recorded in a moment, unless their text turns up. */
+  readonly likelyGaps: readonly Gap[];
+  /** Looks for changes. Returns whether there were any. */
+  poll(): Promise<boolean>;
+  /** Returns the Unix time before which everything has been read, if all that the last poll found has been. */
+  copy(round: Round): Promise<number | undefined>;
+  /** Called when segments have turned up that the copier did not resume from. */
+  reconcile(): void;
+  close(): void;
+}

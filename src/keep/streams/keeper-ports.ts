@@ -1,0 +1,43 @@
+/** Everything outside a keeper except its stores. The simulation in `test/sim/keeper` implements these too. */
+
+import type { Clock } from "../../ports/clock.js";
+import type { ReadAt } from "../../sources/files/read-at.js";
+import type { OpenText, TextStat } from "../../sources/follow/file-text.js";
+import type { StreamFormat, TimeBounds } from "../segments/segment-format.js";
+
+export interface KeeperClock extends Clock {
+  /** Lets the other work of the thread run. */
+  readonly pause: () => Promise<void>;
+}
+
+export interface ListedLog {
+  readonly path: string;
+  readonly stat: TextStat;
+}
+
+/** The files of a source. Paths are relative to it. */
+export interface SourceFiles {
+  /** Returns the files by device and inode. It can miss one that is renamed meanwhile. `problems` are sentences. */
+  list(): Promise<{ readonly files: Map<string, ListedLog>; readonly problems: readonly string[] }>;
+  /** Returns undefined if the file is gone. Throws if it cannot be read. */
+  open(path: string): OpenText | undefined;
+  /** Returns when a file was last created, renamed or removed, in Unix milliseconds. */
+  lastChangeMs(): number;
+  /** Calls `onChange` at the first change. Returns a function that stops watching, or undefined if watching is impossible. */
+  watch(onChange: () => void): (() => void) | undefined;
+}
+
+/** The text of a stream, or its start. */
+export interface StreamText {
+  readonly path: string;
+  readonly read: ReadAt;
+  readonly size: number;
+  readonly mtimeMs: number;
+}
+
+export interface TextParser {
+  /** Returns the format that replaces `before` from `offset` on, or undefined if the text has none. */
+  detect(text: StreamText, before: StreamFormat | undefined, offset: number): Promise<StreamFormat | undefined>;
+  /** `text` must start with a record. Returns undefined if no record has a time. */
+  boundsOf(text: Buffer, format: string): TimeBounds | undefined;
+}

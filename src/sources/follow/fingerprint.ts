@@ -1,0 +1,60 @@
+/** Two samples of a text, which show cheaply that a file no longer has it. Equal samples do not prove that it does. */
+
+import { crc32 } from "node:zlib";
+import type { OpenText } from "./file-text.js";
+
+/** Checksums cover this many bytes at the start of the text, and as many before the offset. */
+export const CHECKED_BYTES = 4096;
+
+export interface Fingerprint {
+  readonly offset: number;
+  /** The CRC-32 of the first `headBytes`, and that of the bytes before `offset`. */
+  readonly headBytes: number;
+  readonly headCrc32: number;
+  readonly lastCrc32: number;
+}
+
+type Text = Pick<OpenText, "read">;
+
+/** Returns the part of a text's first bytes that cannot change: after `offset`, a hole may still be filled. */
+function finalHead(head: Buffer, offset: number): Buffer {
+  const hole = head.indexOf(0, Math.max(offset, head.indexOf("\n") + 1 || head.length));
+  return head.subarray(0, Math.min(CHECKED_BYTES, hole < 0 ? head.length : hole));
+}
+
+export const bytesBefore = (text: Text, offset: number): Buffer =>
+  text.read(Math.max(0, offset - CHECKED_BYTES), Math.min(offset, CHECKED_BYTES));
+
+export function fingerprintAt(text: Text, offset: number): Fingerprint {
+  const head = finalHead(text.read(0, CHECKED_BYTES), offset);
+  return { offset, headBytes: head.length, headCrc32: crc32(head), lastCrc32: crc32(bytesBefore(text, offset)) };
+}
+
+export const hasFingerprint = (text: Text, { offset, headBytes, headCrc32, lastCrc32 }: Fingerprint): boolean =>
+  crc32(text.read(0, headBytes)) === headCrc32 && crc32(bytesBefore(text, offset)) === lastCrc32;
+
+export interface CheckedRead {
+  readonly bytes: Buffer;
+  /** Returns the fingerprint after the first `count` of the bytes. */
+  after(count: number): Fingerprint;
+}
+
+/** Reads after a fingerprint. Returns undefined if the file was just truncated: the same read includes the sampled bytes. */
+export function readAfter(text: Text, known: Fingerprint, maxBytes: number): CheckedRead | undefined {
+  const { offset, headBytes, headCrc32, lastCrc32 } = known;
+  const before = Math.min(offset, CHECKED_BYTES);
+  const all = text.read(offset - before, before + maxBytes);
+  if (all.length <= before || crc32(all.subarray(0, before)) !== lastCrc32) return undefined;
+  if (offset === before && crc32(all.subarray(0, headBytes)) !== headCrc32) return undefined;
+  const after = (count: number): Fingerprint => {
+    const end = before + count;
+    const head = offset === before ? finalHead(all.subarray(0, CHECKED_BYTES), end) : undefined;
+    return {
+      offset: offset + count,
+      headBytes: head?.length ?? headBytes,
+      headCrc32: head === undefined ? headCrc32 : crc32(head),
+      lastCrc32: crc32(all.subarray(Math.max(0, end - CHECKED_BYTES), end)),
+    };
+  };
+  return { bytes: all.subarray(before), after };
+}

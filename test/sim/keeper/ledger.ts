@@ -1,0 +1,61 @@
+/** The oracle: every record that was written, and what has happened to it. Records can have equal text, but are never the same. */
+
+import type { Gap } from "../../../src/job/gaps.js";
+
+export interface Entry {
+  /** The directory of its log. */
+  readonly team: string;
+  readonly line: string;
+  readonly wallMs: number;
+  /**
+   * - `safe`: a query must return it.
+   * - `exposed`: a fault may have destroyed it, which a gap must then report.
+   * - `optional`: it may have expired, or was forgotten while a file had it.
+   * - `erased`: it was edited or forgotten, and must not be returned.
+   */
+  fate: "safe" | "exposed" | "optional" | "erased";
+  /** Its file was deleted, and the next run may look like an edit, which a note must then say. */
+  mayLookEdited?: boolean;
+}
+
+export interface Answer {
+  readonly rows: readonly { readonly path: string; readonly line: string }[];
+  readonly gaps: readonly Gap[];
+  readonly notes: readonly string[];
+}
+
+const keyOf = (team: string, line: string): string => `${team}: ${line}`;
+
+export class Ledger {
+  readonly entries: Entry[] = [];
+
+  /** Call it when a query starts. The result returns what is wrong with the query's answer, if anything. */
+  expect(team?: string): (answer: Answer) => string | undefined {
+    const fates = this.entries.map(({ fate }) => fate);
+    return ({ rows, gaps, notes }) => {
+      const counts = new Map<string, { min: number; max: number; found: number }>();
+      const countOf = (key: string): { min: number; max: number; found: number } => {
+        const count = counts.get(key) ?? { min: 0, max: 0, found: 0 };
+        counts.set(key, count);
+        return count;
+      };
+      for (const [index, entry] of this.entries.entries()) {
+        if (fates[index] === "erased" || (team ?? entry.team) !== entry.team) continue;
+        const covers = ({ path, fromMs, toMs }: Gap): boolean =>
+          (path?.startsWith(`${entry.team}/`) ?? true) && fromMs <= entry.wallMs && entry.wallMs <= toMs;
+        const count = countOf(keyOf(entry.team, entry.line));
+        count.max += 1;
+        if (entry.mayLookEdited && notes.some((note) => note.includes(`"${entry.team}/app.log" was replaced`)))
+          continue;
+        if (index < fates.length && (entry.fate === "safe" || (entry.fate === "exposed" && !gaps.some(covers))))
+          count.min += 1;
+      }
+      for (const { path, line } of rows) countOf(keyOf(path.slice(0, path.indexOf("/")), line)).found += 1;
+      for (const [key, { min, max, found }] of counts) {
+        if (found < min) return `lost: ${found} of ${min} of ${key.slice(0, 120)}`;
+        if (found > max) return `doubled: ${found} instead of ${max} of ${key.slice(0, 120)}`;
+      }
+      return undefined;
+    };
+  }
+}
