@@ -11,12 +11,13 @@ export interface GapTimes {
 /**
  * - `truncated`, `removed`: that happened to a file whose lines are nowhere else.
  * - `unreadable`: a file that could not be decoded was removed.
+ * - `vacuumed`: journal files were deleted before they had been read to their end.
  * - `rotated`: the kubelet deleted recent lines to limit the size of a container's log.
  * - `downtime`: files were created or removed while the keeper did not run.
  * - `segment-missing`: something other than retention deleted a segment.
  */
 export interface Gap extends GapTimes {
-  readonly kind: "truncated" | "removed" | "unreadable" | "rotated" | "downtime" | "segment-missing";
+  readonly kind: "truncated" | "removed" | "unreadable" | "vacuumed" | "rotated" | "downtime" | "segment-missing";
   /** Relative to the source. Absent if any file may be affected. */
   readonly path?: string | undefined;
 }

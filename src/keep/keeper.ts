@@ -43,6 +43,8 @@ export interface KeeperOptions<Input extends Copier> extends Limits, Pick<KeepSe
   readonly parser: TextParser;
   openCopier(context: CopierContext): Input;
   newStreamId(): string;
+  /** Nothing is copied until the saved positions are known, because the input can wait. */
+  readonly awaitsPositions?: boolean;
   readonly archive: SegmentArchive;
   /** The archive's local store. */
   readonly local: SegmentStore;
@@ -115,6 +117,10 @@ export class Keeper<Input extends Copier = Copier> {
   /** Why the segments at the destination are not known, if they are not. */
   get unlistedReason(): string | undefined {
     return this.#isConnected ? undefined : (this.#problems.get("list") ?? "the destination does not respond");
+  }
+
+  get hasPositions(): boolean {
+    return this.#isConnected || this.options.archive.set.segments.at(-1)?.local !== undefined;
   }
 
   get gaps(): readonly Gap[] {
@@ -257,7 +263,8 @@ export class Keeper<Input extends Copier = Copier> {
     if (!this.#isLoaded || this.#isStopped) return undefined;
     const { segments } = archive.set;
     // A listing that failed halfway has only old segments.
-    const state = this.#isConnected || segments.at(-1)?.local ? archive.set.state : undefined;
+    const state = this.hasPositions ? archive.set.state : undefined;
+    if (!this.hasPositions && this.options.awaitsPositions) return undefined;
     this.#time = new SteadyTime(this.#clock, segments.at(-1));
     this.#sinceMs = state?.sinceMs ?? this.#sinceMs;
     this.#watermarkMs = segments.at(-1)?.watermarkMs ?? 0;
@@ -362,6 +369,7 @@ export class Keeper<Input extends Copier = Copier> {
         isMerged: false,
         startMs: nowMs,
         endMs: nowMs,
+        afterMicros: archive.set.state?.journal?.timeMicros ?? copier.startMicros,
         steady: this.#time.read(),
         ...(isProvisional && { isProvisional }),
         watermarkMs: this.#watermarkMs,

@@ -15,12 +15,13 @@ import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } fro
 import { THREAD_OPTIONS } from "../runtime/prestarted-threads.js";
 import type { NodeCatalog } from "../sources/catalog/node-catalog.js";
 import { isWithin } from "../sources/files/walk-files.js";
+import { parseJournalName } from "../sources/journal/journal-name.js";
 import { unreadableFile } from "../sources/model/unreadable-file.js";
 import type { ForgetRequest, Forgotten } from "./forgetting/forget.js";
 import type { KeepSettings } from "./keep-settings.js";
 import type { KeeperStatus } from "./keeper-status.js";
 import type { KeptSources } from "./kept-sources.js";
-import { COUNTERS, type Operation, type ThreadMessage, type ThreadStart } from "./thread-protocol.js";
+import { COUNTERS, type KeptSource, type Operation, type ThreadMessage, type ThreadStart } from "./thread-protocol.js";
 
 /** The streams of this many of the latest versions of files are remembered. */
 const MAX_VERSIONS = 50_000;
@@ -34,7 +35,7 @@ export interface KeptCatalogOptions extends Pick<ThreadStart, "node" | "zone" | 
   readonly log: Log;
 }
 
-type Inner = SourceCatalog & Pick<NodeCatalog, "scopeOf" | "formatFor" | "watchGaps">;
+type Inner = SourceCatalog & Pick<NodeCatalog, "scopeOf" | "locationOf" | "formatFor" | "watchGaps">;
 
 const versionOf = (
   source: string,
@@ -76,11 +77,16 @@ export class KeptCatalog implements SourceCatalog {
   /** Starts, restarts or stops the keepers, and has the other directories watched for gaps. The inner catalog must already have the sources. */
   configure({ rules, ...settings }: KeepSettings): void {
     const { node, zone, dataDir } = this.#options;
-    const sources = rules.flatMap((rule) => {
+    const sources = rules.flatMap((rule): KeptSource | [] => {
+      const [location, requested] = [
+        this.#inner.locationOf(rule.source),
+        this.#inner.formatFor(rule.source, undefined),
+      ];
+      if (location !== undefined) return { ...rule, input: parseJournalName(location), requested };
       const scope = this.#inner.scopeOf(rule.source, []);
       if (scope === undefined) return [];
       const excluded = [...(scope.excluded ?? []), ...(isWithin(scope.directory, dataDir) ? [] : [dataDir])];
-      return { ...rule, scope: { ...scope, excluded }, requested: this.#inner.formatFor(rule.source, undefined) };
+      return { ...rule, input: { ...scope, excluded }, requested };
     });
     this.#inner.watchGaps(sources.map(({ source }) => source));
     const start = { ...settings, node, zone, dataDir, sources, counters: this.#counters };
@@ -164,6 +170,7 @@ export class KeptCatalog implements SourceCatalog {
       const files = await this.#call("describeStored", this.#inZone(request));
       return files instanceof Error ? [unreadableFile("(kept logs)", files.message)] : files;
     }
+    if (this.#inner.locationOf(request.source) !== undefined) return await this.#describeJournal(request);
     const seenChange = Atomics.load(this.#counters, COUNTERS.changes);
     const own = await new Promise<readonly FileDescription[]>((resolve) => this.#inner.describe(request, resolve));
     const files = own.map(({ path, size, scanSize, mtimeMs, identity }) => ({
@@ -183,6 +190,17 @@ export class KeptCatalog implements SourceCatalog {
       return note === undefined ? file : { ...file, note };
     };
     return [...own.filter(({ path }) => !replaced.has(path)), ...kept.files.map(withNote)];
+  }
+
+  async #describeJournal(request: DescribeRequest): Promise<readonly FileDescription[]> {
+    const kept = await this.#call("describeJournal", this.#inZone(request));
+    const { files, keptEntries } =
+      kept instanceof Error ? { files: [unreadableFile("(kept logs)", kept.message)], keptEntries: undefined } : kept;
+    const rest = { ...request, ...(keptEntries && { keptEntries }) };
+    return [
+      ...files,
+      ...(await new Promise<readonly FileDescription[]>((resolve) => this.#inner.describe(rest, resolve))),
+    ];
   }
 
   #remember(version: string, stream: string | undefined): void {

@@ -16,6 +16,8 @@ import { unreadableFile } from "../sources/model/unreadable-file.js";
 import { keptFiles } from "./copying/kept-place.js";
 import { SourceCopier } from "./copying/source-copier.js";
 import type { ForgetRequest, Forgotten } from "./forgetting/forget.js";
+import { JournalCopier } from "./journal/journal-copier.js";
+import { type JournalPlan, journalFilter, planJournal } from "./journal/plan-journal.js";
 import { DISK_BYTES, footersDirectory, keptDirectory } from "./keep-settings.js";
 import { Keeper } from "./keeper.js";
 import type { KeeperStatus } from "./keeper-status.js";
@@ -44,7 +46,9 @@ export interface ListedRequest extends Listing {
 const CLOCK: KeeperClock = { ...processClock, pause: () => setImmediate() };
 
 export class KeptSources {
-  readonly #keepers = new Map<string, Keeper<SourceCopier>>();
+  readonly #keepers = new Map<string, Keeper>();
+  readonly #directories = new Map<string, Keeper<SourceCopier>>();
+  readonly #journals = new Map<string, Keeper<JournalCopier>>();
   readonly #sources: ReadonlyMap<string, KeptSource>;
   readonly #standIns = new Map<string, StandIn>();
   #forgetting: Promise<unknown> = Promise.resolve();
@@ -65,13 +69,12 @@ export class KeptSources {
     );
     const onRemoved = (): void => void Atomics.add(counters, COUNTERS.removals, 1);
     const nextChange = (): number => Atomics.add(counters, COUNTERS.changes, 1) + 1;
-    for (const { source, scope, requested, ageMs, maxBytes: given } of start.sources) {
+    for (const { source, input, requested, ageMs, maxBytes: given } of start.sources) {
       const own = `${source}/${nodeDirectory(node)}`;
       const local = spool.below(own);
       const archive = new SegmentArchive({ local, remote: remote?.below(own), footers: footers.below(own) }, onRemoved);
       const maxBytes = given ?? (isS3Url(destination ?? "") ? Number.POSITIVE_INFINITY : DISK_BYTES);
       const options = { source, node, zone, archive, local, ageMs, maxBytes, delayMs, minFreeShare };
-      const files = keptFiles(scope);
       const ports = {
         log,
         onStatus,
@@ -79,12 +82,25 @@ export class KeptSources {
         parser: engineParser(requested),
         newStreamId: () => randomBytes(8).toString("hex"),
       };
-      const keeper = new Keeper({
-        ...options,
-        ...ports,
-        files,
-        openCopier: (context) => new SourceCopier(context, files, nextChange),
-      });
+      if ("directory" in input) {
+        const files = keptFiles(input);
+        this.#directories.set(
+          source,
+          new Keeper({
+            ...options,
+            ...ports,
+            files,
+            openCopier: (context) => new SourceCopier(context, files, nextChange),
+          }),
+        );
+      } else {
+        const journal = { files: { lastChangeMs: () => 0, watch: () => undefined }, awaitsPositions: true };
+        this.#journals.set(
+          source,
+          new Keeper({ ...options, ...ports, ...journal, openCopier: (context) => new JournalCopier(context, input) }),
+        );
+      }
+      const keeper = this.#directories.get(source) ?? keeperIn(this.#journals, source);
       void keeper.run();
       this.#keepers.set(source, keeper);
       if (remote === undefined) continue;
@@ -104,7 +120,7 @@ export class KeptSources {
   }: ListedRequest): Promise<
     Pick<SourcePlan, "replaced" | "streamIds"> & { readonly files: readonly FileDescription[] }
   > {
-    const keeper = this.#keeperOf(request.source);
+    const keeper = keeperIn(this.#directories, request.source);
     const { archive } = keeper.options;
     await archive.noticeRestores();
     const { streams, replaced, streamIds, notes, unfinished } = await planSource(
@@ -114,24 +130,32 @@ export class KeptSources {
     );
     const unread = new Set(replaced);
     const needsColumns = listing.files.every(({ path, identity }) => identity === undefined || unread.has(path));
-    const unlisted =
-      keeper.unlistedReason === undefined
-        ? []
-        : [`Logs that were kept earlier may be missing: ${keeper.unlistedReason}`];
     const files = [
       ...(await describeKept(streams, request, { needsColumns })),
-      ...[...unlisted, ...notes].map(keptNote),
+      ...notes.map(keptNote),
       ...unfinished.map((path) =>
         unreadableFile(`(${path})`, "it was removed, and is still being copied. Run the query again"),
       ),
-      ...unreadableSegments(archive.set, request.extent),
-      ...describeKeptGaps(
-        keeper.gaps,
+      ...omissionsOf(
+        keeper,
         request,
         [...listing.files, ...streams].map(({ path }) => path),
       ),
     ];
     return { files, replaced, streamIds };
+  }
+
+  /** Returns what the segments have of a journal, and which of its entries those are. */
+  async describeJournal(
+    request: DescribeRequest,
+  ): Promise<Pick<JournalPlan, "keptEntries"> & { readonly files: readonly FileDescription[] }> {
+    const keeper = keeperIn(this.#journals, request.source);
+    await keeper.options.archive.noticeRestores();
+    const { streams, keptEntries } = await planJournal(keeper, this.#filterOf(request));
+    return {
+      keptEntries,
+      files: [...(await describeKept(streams, request, { needsColumns: true })), ...omissionsOf(keeper, request, [])],
+    };
   }
 
   /** Opens the start of a stream in place of a file that has changed since a job was planned. */
@@ -140,7 +164,7 @@ export class KeptSources {
     stream,
     scanSize,
   }: Pick<ManifestFile, "source" | "scanSize"> & { readonly stream: string }): Promise<OpenOutcome> {
-    const keeper = this.#keeperOf(source);
+    const keeper = keeperIn(this.#directories, source);
     await commitStream(keeper, stream, scanSize);
     const ranges = scanSize === 0 ? [] : [{ start: 0, end: scanSize }];
     return openKept(keeper.options.archive, { stream, ranges, content: contentOf(ranges) }, { scanSize });
@@ -148,7 +172,7 @@ export class KeptSources {
 
   /** Describes all streams as the segments have them. See `stored-view.ts`. */
   async describeStored(request: DescribeRequest): Promise<readonly FileDescription[]> {
-    const keeper = this.#keeperOf(request.source);
+    const keeper = keeperIn(this.#keepers, request.source);
     const { archive } = keeper.options;
     await keeper.commitNow();
     await archive.sync(true);
@@ -182,7 +206,7 @@ export class KeptSources {
   forget(request: ForgetRequest): Promise<readonly Forgotten[]> {
     const run = async (): Promise<readonly Forgotten[]> => {
       const { forgetRecords } = await import("./forgetting/forget.js");
-      const keeper = this.#keeperOf(request.source);
+      const keeper = keeperIn(this.#keepers, request.source);
       const { node, archive } = keeper.options;
       const requested = this.#sources.get(request.source)?.requested;
       const former = request.members && (await this.#standIns.get(request.source)?.formerNodes(request.members));
@@ -215,17 +239,29 @@ export class KeptSources {
     return node === undefined || archive?.isListed === true ? archive : undefined;
   }
 
-  #keeperOf(source: string): Keeper<SourceCopier> {
-    const keeper = this.#keepers.get(source);
-    if (keeper === undefined) throw new Error(`"${source}" is not kept`);
-    return keeper;
-  }
-
   #filterOf(request: DescribeRequest): StreamFilter {
+    const input = this.#sources.get(request.source)?.input;
+    if (input !== undefined && "units" in input) return journalFilter(input, request);
     if (storedGlobOf(request.glob) !== undefined) return { request, excludes: () => request.submitter !== undefined };
-    const scope = this.#sources.get(request.source)?.scope;
-    const directory = scope && new ConfinedDirectory(scope);
+    const directory = input && new ConfinedDirectory(input);
     const { matches } = compilePermitted(permittedGlobs(request.submitter?.sources, request.source));
     return { request, excludes: (path) => directory?.excludes(path) || !matches(path) };
   }
 }
+
+function keeperIn<One>(keepers: ReadonlyMap<string, One>, source: string): One {
+  const keeper = keepers.get(source);
+  if (keeper === undefined) throw new Error(`"${source}" is not kept`);
+  return keeper;
+}
+
+/** Reports what the segments may lack. `paths` are the files and streams that the request reads. */
+const omissionsOf = (
+  { unlistedReason, gaps, options }: Keeper,
+  request: DescribeRequest,
+  paths: readonly string[],
+): readonly FileDescription[] => [
+  ...(unlistedReason === undefined ? [] : [keptNote(`Logs that were kept earlier may be missing: ${unlistedReason}`)]),
+  ...unreadableSegments(options.archive.set, request.extent),
+  ...describeKeptGaps(gaps, request, paths),
+];

@@ -2,11 +2,12 @@
 
 import type { Log } from "../ports/log.js";
 import type { SourceScope } from "../sources/files/confined-directory.js";
+import type { JournalSelection } from "../sources/journal/journal-name.js";
 import type { KeepRule, KeepSettings } from "./keep-settings.js";
 import type { KeeperStatus } from "./keeper-status.js";
 
 export interface KeptSource extends KeepRule {
-  readonly scope: SourceScope;
+  readonly input: SourceScope | JournalSelection;
   /** The format to detect with, which has the source's time zone. */
   readonly requested: string | undefined;
 }
@@ -30,6 +31,7 @@ export interface ThreadStart extends Omit<KeepSettings, "rules"> {
 
 export type Operation =
   | "describe"
+  | "describeJournal"
   | "describeStored"
   | "standIn"
   | "narrow"

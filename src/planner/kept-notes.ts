@@ -51,6 +51,7 @@ const CAUSES: ReadonlyMap<string, string> = new Map([
   ["truncated", "a file was truncated"],
   ["removed", "a file was removed"],
   ["unreadable", "a file could not be decoded"],
+  ["vacuumed", "the journal was vacuumed"],
   ["rotated", "the kubelet rotated them away"],
   ["downtime", "files changed while the node was stopped or stalled"],
   ["segment-missing", "a segment is missing"],

@@ -125,8 +125,19 @@ export interface DescribeRequest {
   readonly samplesKeys?: boolean;
   /** Absent under the same conditions as in `JobRequest`. */
   readonly submitter?: Submitter;
+  /** The entries of a journal to omit, because its segments have them. It does not leave the holder. */
+  readonly keptEntries?: KeptEntries;
   /** Asks for the logs that other nodes have kept, instead of the holder's own. */
   readonly standIn?: StandInRequest;
+}
+
+export interface KeptEntries {
+  /** They start after this time, in Unix microseconds. */
+  readonly afterMicros: number;
+  /** The cursor of the last one, if the journal has later entries. */
+  readonly lastCursor: string | undefined;
+  /** Whether the request selects any of them. */
+  readonly areSelected: boolean;
 }
 
 export interface StandInRequest {

@@ -67,6 +67,7 @@ export async function mergeSegments(
     // A single segment keeps its numbers.
     revision: segments.length === 1 ? newest.revision + 1 : 0,
     startMs: oldest.startMs,
+    afterMicros: oldest.afterMicros,
     streams: [...streams.values()],
     gaps: segments.flatMap(({ gaps }) => gaps),
   };

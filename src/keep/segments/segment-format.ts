@@ -73,6 +73,10 @@ export interface Stream {
   readonly startHash?: number | undefined;
   /** The device, inode and birth time of its last file. */
   readonly origin?: string | undefined;
+  /** For entries of a journal, the units that select them. */
+  readonly units?: readonly string[] | undefined;
+  /** Their size, which includes those that were forgotten. */
+  readonly end?: number | undefined;
   /** The earlier streams whose text this one starts with. */
   readonly repeats?: readonly Repeat[] | undefined;
   /** A longer file has replaced its file, and may be a job's next run instead. */
@@ -115,12 +119,23 @@ export interface Retention {
   readonly shorter?: { readonly ageMs: number; readonly fromMs: number } | undefined;
 }
 
+/** The last entry that has been copied from a journal. */
+export interface JournalPosition {
+  /** Absent before the first entry. */
+  readonly cursor?: string | undefined;
+  /** Its time, or the time after which copying starts, in Unix microseconds. */
+  readonly timeMicros: number;
+  /** When the journal was last seen with nothing left to copy, in Unix milliseconds. */
+  readonly readAtMs: number;
+}
+
 /** What a keeper resumes from. Only that of the newest segment is used. */
 export interface KeeperState {
   /** When keeping began, in Unix milliseconds. */
   readonly sinceMs: number;
   readonly retention: Retention;
   readonly files: readonly KeptFile[];
+  readonly journal?: JournalPosition | undefined;
   /** A segment that retention will not delete before it is too old. `fromMs` is the earliest time in it. */
   readonly retained?: (Pick<SegmentNumbers, "first"> & Readonly<Record<"fromMs" | "endMs", number>>) | undefined;
 }
@@ -152,6 +167,8 @@ export interface Footer extends SegmentNumbers {
   readonly steady?: SteadyReading | undefined;
   /** It was written before the destination could be listed, and gets other numbers before its upload. */
   readonly isProvisional?: boolean | undefined;
+  /** For a journal, the time of the last entry before this segment, in Unix microseconds. */
+  readonly afterMicros?: number | undefined;
   readonly isMerged: boolean;
   /** In the order in which they are stored. */
   readonly frames: readonly Frame[];

@@ -34,6 +34,8 @@ export interface StreamFilter {
   readonly request: DescribeRequest;
   /** Whether `--exclude` covers a path, or the submitter may not read it. */
   excludes(path: string): boolean;
+  /** Replaces the test of the glob against paths. */
+  readonly selects?: (stream: Stream) => boolean;
 }
 
 /** The latest state of a stream, which may be newer than that in its segments. */
@@ -55,7 +57,7 @@ function matching(
   candidates: readonly Readonly<KeptStream>[],
   set: SegmentSet,
   stateOf: (kept: Readonly<KeptStream>) => StreamState,
-  { request, excludes }: StreamFilter,
+  { request, excludes, selects }: StreamFilter,
 ): readonly Match[] {
   const seconds = new Set(candidates.map((kept) => secondOf(stateOf(kept).stream)));
   const counts = new Map<string, number>();
@@ -72,7 +74,11 @@ function matching(
     const { id, path, log } = state.stream;
     const base = baseName(state);
     const name = (counts.get(base) ?? 1) === 1 ? base : `${base}-${id.slice(0, 8)}`;
-    const isMatch = kept.frames.length > 0 && [path, base, name].some(matches) && !excludes(path) && !excludes(log);
+    const isMatch =
+      kept.frames.length > 0 &&
+      (selects?.(state.stream) ?? [path, base, name].some(matches)) &&
+      !excludes(path) &&
+      !excludes(log);
     return isMatch ? { ...state, kept, path: name } : [];
   });
 }

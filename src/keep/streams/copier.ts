@@ -29,6 +29,8 @@ export interface Round {
 export interface Copier {
   /** The positions from which to resume. */
   readonly saved: Omit<KeeperState, "sinceMs" | "retention" | "retained">;
+  /** For a journal, the position from which it started, in Unix microseconds. */
+  readonly startMicros?: number;
   readonly streamsInUse: ReadonlySet<StreamCopy>;
   /** The gaps that will be recorded in a moment, unless their text turns up. */
   readonly likelyGaps: readonly Gap[];

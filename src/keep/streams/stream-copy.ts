@@ -45,7 +45,11 @@ export class StreamCopy {
     const last = context.segments.streams.get(stream.id)?.frames.at(-1);
     this.#context = context;
     this.#stream = stream;
-    this.#keptBytes = Math.max(keptBytes, stream.fingerprint?.offset ?? 0, (last?.offset ?? 0) + (last?.bytes ?? 0));
+    this.#keptBytes = Math.max(
+      keptBytes,
+      stream.fingerprint?.offset ?? stream.end ?? 0,
+      (last?.offset ?? 0) + (last?.bytes ?? 0),
+    );
   }
 
   get stream(): Stream {

@@ -12,6 +12,7 @@ import {
 } from "../../keep/keep-settings.js";
 import type { DeclaredSource } from "../../sources/catalog/node-catalog.js";
 import { isWithin } from "../../sources/files/walk-files.js";
+import { JOURNAL } from "../../sources/journal/journal-name.js";
 import { isS3Url, problemWithUrl } from "../../sources/model/object-url.js";
 import type { ServerEncryption } from "../../sources/objects/put-object.js";
 import type { SettingName } from "./node-settings.js";
@@ -68,7 +69,8 @@ export function problemWithKeeping(
     if (rules.findIndex((rule) => rule.source === name) !== index) return `keep names the source "${name}" twice`;
     if (source.shared)
       return `keep names the shared source "${name}", of which every node would keep a copy; declare it with --logs on one node`;
-    if (!("directory" in source)) return `keep names the source "${name}", which is not a directory`;
+    if (!("directory" in source) && !source.location.startsWith(JOURNAL))
+      return `keep names the source "${name}", which is not a directory or a journal`;
   }
   if (rules.length === 0 || destination === undefined || isS3Url(destination)) return undefined;
   const hidden = sources.find((source) => "directory" in source && isWithin(source.directory, destination));

@@ -6,6 +6,7 @@
 import { setImmediate, setTimeout } from "node:timers/promises";
 import { messageOf } from "../../base/message-of.js";
 import { FormatError } from "../../engine/front/formats.js";
+import type { Extent } from "../../job/extent.js";
 import type { ManifestFile } from "../../job/manifest.js";
 import { permittedGlobs } from "../../job/source-rights.js";
 import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
@@ -49,6 +50,12 @@ export function problemWithJournal({
     if (!(error instanceof InputError)) throw error;
     return `is invalid: ${error.message}`;
   }
+}
+
+interface DayFiles {
+  /** A query reads the first `size` bytes of each. */
+  readonly spools: readonly { readonly path: string; readonly spool: Spool; readonly size: number }[];
+  readonly note: string | undefined;
 }
 
 export class JournalCatalog implements SourceCatalog {
@@ -101,22 +108,49 @@ export class JournalCatalog implements SourceCatalog {
     return permittedUnits(this.#declared, permittedGlobs(submitter?.sources, source), source);
   }
 
+  /** Returns the files with the entries that the segments lack: the earlier ones, and those that have not been copied yet. */
+  async #unkept(selection: JournalSelection, { extent = {}, keptEntries }: DescribeRequest): Promise<DayFiles> {
+    const read = async (range: Extent, part: string, after?: string): Promise<DayFiles> => {
+      const { spools, note } = await this.#copies.read(selection, range, after);
+      return {
+        note,
+        spools: spools.map(([dayMs, spool]) => ({
+          path: part + dayFileName(selection.units, dayMs),
+          spool,
+          size: spool.size,
+        })),
+      };
+    };
+    if (keptEntries === undefined) return await read(extent, "");
+    const { afterMicros, lastCursor, areSelected } = keptEntries;
+    const earlier = await read(
+      { ...extent, untilMs: Math.min(extent.untilMs ?? Infinity, Math.floor(afterMicros / 1000) + 1) },
+      "earlier/",
+    );
+    const parts = [
+      { ...earlier, spools: earlier.spools.map((file) => ({ ...file, size: file.spool.sizeUntil(afterMicros) })) },
+      ...(lastCursor === undefined ? [] : [await read(extent, "later/", lastCursor)]),
+    ];
+    const filled = parts.filter(({ spools }) => spools.some(({ size }) => size > 0));
+    const shown = filled.length > 0 || areSelected ? filled : parts.slice(0, 1);
+    return { spools: shown.flatMap(({ spools }) => spools), note: shown.find(({ note }) => note)?.note };
+  }
+
   async #describeDays(request: DescribeRequest): Promise<readonly FileDescription[]> {
-    const { source, glob, extent, format, samplesKeys, seekMs } = request;
+    const { source, glob, format, samplesKeys, seekMs } = request;
     const selection = selectUnits(this.#permittedFor(request), [glob], source);
-    const { spools, note } = await this.#copies.read(selection, extent);
+    const { spools, note } = await this.#unkept(selection, request);
     const keySampleBytes = samplesKeys === true ? KEY_SAMPLE_BYTES / spools.length : 0;
     const files: FileDescription[] = [];
-    for (const [dayMs, spool] of spools) {
+    for (const { path, spool, size } of spools) {
       // This is the node's main thread.
       await setImmediate();
-      const path = dayFileName(selection.units, dayMs);
-      const key = [path, spool.size, keySampleBytes, format].join("\0");
+      const key = [path, size, keySampleBytes, format].join("\0");
       const known = this.#described.get(spool);
       const description =
         known?.key === key
           ? known.description
-          : descriptionOf(spool.describe(path, format), "versions", keySampleBytes);
+          : descriptionOf(spool.describe(path, format, size), "versions", keySampleBytes);
       this.#described.set(spool, { key, description });
       const { generation, locator } = spool;
       const seek = seekMs === undefined ? {} : seekTime({ ...description, locator }, seekMs);

@@ -11,6 +11,8 @@ export interface JournalEntry {
   /** When journald received the entry, in Unix microseconds. */
   readonly timeMicros: number;
   readonly bootId: string;
+  /** As Latin-1. A repeated field has an array. */
+  readonly fields: ReadonlyMap<string, string | readonly string[]>;
   /** A JSON object and a newline, as Latin-1. */
   readonly line: string;
 }
@@ -105,6 +107,7 @@ export class ExportParser {
       cursor: String(values.get("__CURSOR")),
       timeMicros: Number(values.get("__REALTIME_TIMESTAMP")),
       bootId: String(values.get("_BOOT_ID")),
+      fields: values,
       line: `{${members.join()}}\n`,
     };
   }

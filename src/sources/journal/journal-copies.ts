@@ -55,14 +55,18 @@ export class JournalCopies {
     };
   }
 
-  /** Returns files that have at least the current entries in the extent. Throws an {@link InputError}. */
-  async read(selection: JournalSelection, { sinceMs = 0, untilMs = Infinity }: Extent = {}): Promise<CopiedEntries> {
+  /** Returns files that have at least the current entries in the extent that are `after` a cursor. Throws an {@link InputError}. */
+  async read(
+    selection: JournalSelection,
+    { sinceMs = 0, untilMs = Infinity }: Extent = {},
+    after?: string,
+  ): Promise<CopiedEntries> {
     const { splitsDays } = this.#storage;
     const startMs = splitsDays ? startOfDay(sinceMs) : sinceMs;
     const name = journalName(selection);
     if (!splitsDays) this.#forgetBefore(name, startMs);
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
-      const copy = this.#copyFrom(selection, startMs);
+      const copy = this.#copyFrom(selection, startMs, after);
       if (!(await this.#update(copy, untilMs))) continue;
       const spools = [...copy.spools].filter(([day]) => !splitsDays || (day >= startMs && day < untilMs));
       for (const [, spool] of spools) spool.usedMs = performance.now();
@@ -107,10 +111,11 @@ export class JournalCopies {
   }
 
   /** Returns the smallest copy that has the entries at `startMs` or continues with them, or else a new one. */
-  #copyFrom(selection: JournalSelection, startMs: number): JournalCopy {
+  #copyFrom(selection: JournalSelection, startMs: number, after: string | undefined): JournalCopy {
     const name = journalName(selection);
     const [known] = [...this.#copies.keys()]
       .filter((copy) => journalName(copy.selection) === name && copy.sinceMs <= startMs && startMs <= copy.untilMs)
+      .filter((copy) => copy.after === after)
       .sort((left, right) => right.sinceMs - left.sinceMs);
     if (known !== undefined) return known;
     if (this.#copies.size >= MAX_COPIES) {
@@ -119,7 +124,7 @@ export class JournalCopies {
         throw new InputError("unreadable", name, `${MAX_COPIES} journal queries are already running. Try again later.`);
       this.#copies.delete(oldest);
     }
-    return new JournalCopy(selection, startMs, this.#storage);
+    return new JournalCopy(selection, startMs, this.#storage, after);
   }
 
   /** Returns false, and forgets the copy, if it is outdated. */

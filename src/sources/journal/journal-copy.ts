@@ -9,7 +9,7 @@ import { readEntries } from "./journalctl.js";
 import type { Spool } from "./spool.js";
 
 /** Even if every byte must be escaped, the line stays within the engine's limit. */
-const MAX_ENTRY_BYTES = 16 * 1024 * 1024;
+export const MAX_ENTRY_BYTES = 16 * 1024 * 1024;
 
 export const startOfDay = (timeMs: number): number => Math.floor(timeMs / DAY_MS) * DAY_MS;
 
@@ -30,6 +30,8 @@ export class JournalCopy {
   /** The copy has the entries from `sinceMs` up to `untilMs`, in Unix milliseconds. */
   sinceMs: number;
   untilMs: number;
+  /** If set, the copy has only the entries after this cursor. */
+  readonly after: string | undefined;
   readonly #storage: CopyStorage;
   #cursor: string | undefined;
   /** The journal's files before the latest update. */
@@ -37,7 +39,9 @@ export class JournalCopy {
   #isOutdated = false;
   #updating: Promise<unknown> = Promise.resolve();
 
-  constructor(selection: JournalSelection, sinceMs: number, storage: CopyStorage) {
+  constructor(selection: JournalSelection, sinceMs: number, storage: CopyStorage, after?: string) {
+    this.after = after;
+    this.#cursor = after;
     this.selection = selection;
     this.sinceMs = sinceMs;
     this.untilMs = sinceMs;

@@ -91,3 +91,13 @@ export function wasOnlyAppended(before: JournalFiles, after: JournalFiles): bool
     return machines.size === 1 && name !== undefined && (before.has(id) || rotation === undefined);
   });
 }
+
+/** Whether journald has rotated a file, and so no longer writes to it. */
+export const isArchivedJournal = ({ path }: JournalFile): boolean => basename(path).includes("@");
+
+/** Whether the files are from several machines, whose entries arrive out of order. */
+export function hasSeveralWriters(files: JournalFiles): boolean {
+  const writerOf = ({ path }: JournalFile): string =>
+    `${basename(dirname(path))} ${/^remote-[^@]*(?=@|\.journal)/.exec(basename(path))}`;
+  return new Set([...files.values()].map(writerOf)).size > 1;
+}

@@ -4,7 +4,7 @@ import { randomUUID } from "node:crypto";
 import { closeSync, ftruncateSync } from "node:fs";
 import type { Locator } from "../../ports/executor.js";
 import { FileAppender, openTemporaryFile, type TemporaryFile } from "../../runtime/private-file.js";
-import { readerAt } from "../files/read-at.js";
+import { endOfLastLine, readerAt, readRange } from "../files/read-at.js";
 import type { InputFile } from "../model/source.js";
 import { fileLocator } from "../reading/open-reader.js";
 import { formatOf, sampleOf } from "../reading/sample.js";
@@ -44,10 +44,27 @@ export class Spool {
   }
 
   /** Describes the current text. Throws a FormatError if `format`, the value of `--format`, does not fit. */
-  describe(path: string, format: string | undefined): InputFile {
-    const { size, locator } = this;
+  describe(path: string, format: string | undefined, size = this.size): InputFile {
+    const { locator } = this;
     const sample = sampleOf(readerAt(this.#file.descriptor, 0, this.#file.key), size, this.#mtimeMs);
     return { path, locator, size, mtimeMs: this.#mtimeMs, version: undefined, ...formatOf(sample, format) };
+  }
+
+  /** Returns the size of the entries up to a time, in Unix microseconds. */
+  sizeUntil(timeMicros: number): number {
+    const read = readerAt(this.#file.descriptor, 0, this.#file.key);
+    let [low, high] = [0, this.size];
+    while (low < high) {
+      const start = endOfLastLine(read, Math.floor((low + high) / 2));
+      let line = "";
+      for (let bytes = 4096; !line.endsWith("\n"); bytes *= 4) {
+        const text = readRange(read, start, Math.min(bytes, this.size - start));
+        line = text.toString("latin1", 0, text.indexOf("\n") + 1);
+      }
+      if (Number(JSON.parse(line).__REALTIME_TIMESTAMP) <= timeMicros) low = start + line.length;
+      else high = start;
+    }
+    return low;
   }
 
   /** Frees the disk space. A query that is still reading the file fails. */

@@ -25,6 +25,7 @@ export interface TestEntry {
   readonly timeMs?: number;
   readonly unit?: string;
   readonly priority?: number;
+  readonly others?: Readonly<Record<string, string>>;
 }
 
 /** Names its files as journald does. */
@@ -39,7 +40,7 @@ export class JournalWriter {
   }
 
   write(entries: readonly TestEntry[]): void {
-    const parts = entries.flatMap(({ message, timeMs = Date.now(), unit = "app", priority = 6 }) => {
+    const parts = entries.flatMap(({ message, timeMs = Date.now(), unit = "app", priority = 6, others }) => {
       this.#count += 1;
       const fields = {
         ...{
@@ -47,7 +48,7 @@ export class JournalWriter {
           __MONOTONIC_TIMESTAMP: `${this.#count}`,
           _BOOT_ID: "a".repeat(32),
         },
-        ...{ _SYSTEMD_UNIT: `${unit}.service`, PRIORITY: `${priority}`, MESSAGE: message },
+        ...{ _SYSTEMD_UNIT: `${unit}.service`, PRIORITY: `${priority}`, MESSAGE: message, ...others },
       };
       return [...Object.entries(fields).map(([name, value]) => exportField(name, value)), Buffer.from("\n")];
     });

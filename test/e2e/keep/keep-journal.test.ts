@@ -1,0 +1,99 @@
+/** A kept journal gives the answers of journalctl, and outlives its files. */
+
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { DAY_MS } from "../../../src/base/time-units.js";
+import { KeepCluster, QUICKLY } from "../../support/clusters/keep-cluster.js";
+import { JournalWriter, missingJournalTools } from "../../support/logs/journal-writer.js";
+import { eventually } from "../../support/polling.js";
+
+describe.skipIf(missingJournalTools())(`A kept journal${missingJournalTools()}`, () => {
+  let cluster: KeepCluster;
+  let journal: JournalWriter;
+  beforeEach(() => {
+    cluster = new KeepCluster();
+    journal = new JournalWriter(join(cluster.directory, "journal"));
+  });
+  afterEach(() => cluster.close());
+
+  const start = (node: string, { directory } = journal, flags = QUICKLY): Promise<unknown> =>
+    cluster.start(node, [
+      "--logs",
+      `system=journal:${directory}`,
+      "--keep",
+      "system=7d",
+      "--keep-in",
+      join(cluster.directory, "shared"),
+      ...flags,
+    ]);
+  const count = async (glob = "", node = "a"): Promise<unknown> =>
+    (await cluster.rows(node, "SELECT count(*) AS n FROM records()", [`system:${glob}`]))[0]?.n;
+  const write = (timeMs = Date.now()): void =>
+    journal.write(
+      [
+        {
+          message: "Started nginx",
+          others: { _SYSTEMD_UNIT: "init.scope", _SYSTEMD_CGROUP: "/init.scope", _PID: "1", UNIT: "nginx.service" },
+        },
+        { message: "GET /cart", unit: "nginx", others: { _SYSTEMD_SLICE: "web.slice" } },
+        { message: "claims to be nginx", unit: "shop", others: { _PID: "7", UNIT: "nginx.service" } },
+        { message: "about the shop", unit: "audit", others: { _UID: "0", OBJECT_SYSTEMD_UNIT: "shop.service" } },
+        { message: "login of ann", unit: "ssh" },
+      ].map((entry) => ({ ...entry, timeMs })),
+    );
+  const stop = async (): Promise<void> => {
+    cluster.node("a").process.kill("SIGTERM");
+    await cluster.node("a").ended;
+    await cluster.kill("a");
+  };
+
+  test("selects what journalctl does through rotation, a crash and a pause, with the entries that are too old to keep", async () => {
+    for (const days of [9, 7.001, 6.999, 1]) write(Math.round(Date.now() - days * DAY_MS));
+    await start("a");
+    expect(await count()).toBe(20);
+    journal.rotate();
+    write();
+    await cluster.kill("a");
+    write();
+    await start("a");
+    for (const units of [["nginx"], ["shop.service"], ["web.slice"], ["s*", "ssh"], ["init.scope", "nginx"]]) {
+      const glob = units.length > 1 ? `{${units}}` : units.join();
+      expect(await count(glob), glob).toBe(journal.count(...units.map((unit) => `--unit=${unit}`)));
+    }
+    await stop();
+    write();
+    await start("a", journal, ["--keep-min-free", "99%"]);
+    expect(await cluster.run("a", ["query", "SELECT count(*) AS n", "system:"])).toMatchObject({
+      stdout: '{"n":35}\n',
+      stderr: "",
+    });
+  });
+
+  test("outlives vacuuming and its machine, reports a vacuumed cursor, and can forget", async () => {
+    write();
+    await start("a");
+    expect(await count()).toBe(5);
+    await stop();
+    write();
+    rmSync(journal.rotate());
+    write();
+    await start("a");
+    expect(await cluster.run("a", ["query", "SELECT count(*) AS n", "system:"])).toMatchObject({
+      stdout: '{"n":10}\n',
+      stderr: expect.stringContaining("the journal was vacuumed"),
+    });
+    expect((await cluster.run("a", ["forget", "ann", "system:ssh", "--yes"])).stdout).toContain("Removed 2 records");
+    const other = new JournalWriter(join(cluster.directory, "other"));
+    other.write([{ message: "started" }]);
+    await start("b", other);
+    await cluster.converge();
+    await stop();
+    rmSync(journal.directory, { recursive: true });
+    await eventually(async () => {
+      const seen = await cluster.run("b", ["members", "retire", "a", "--yes"]);
+      return { found: seen.code === 0 || undefined, seen };
+    });
+    expect([await count("", "b"), await count("nginx", "b")]).toEqual([9, 4]);
+  });
+});
