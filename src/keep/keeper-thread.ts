@@ -2,11 +2,11 @@
 
 import { parentPort, workerData } from "node:worker_threads";
 import { assert } from "../base/assert.js";
-import { messageOf } from "../base/message-of.js";
 import type { Log } from "../ports/log.js";
+import { serveCalls } from "../runtime/service-thread.js";
 import { loadZstd } from "../sources/kept/zstd-codec.js";
-import { KeptSources } from "./kept-sources.js";
-import type { ThreadCall, ThreadMessage, ThreadStart } from "./thread-protocol.js";
+import { type KeeperOperations, KeptSources } from "./kept-sources.js";
+import type { ThreadMessage, ThreadStart } from "./thread-protocol.js";
 
 /** A status is sent at most this often. */
 const STATUS_MS = 500;
@@ -35,10 +35,4 @@ const sources: Promise<KeptSources> = loadZstd().then(() => {
   return kept;
 });
 
-port.on("message", async ({ number, operation, request }: ThreadCall) => {
-  try {
-    send({ kind: "reply", number, result: await (await sources)[operation](request as never) });
-  } catch (error) {
-    send({ kind: "reply", number, result: new Error(messageOf(error)) });
-  }
-});
+serveCalls<KeeperOperations>(sources);

@@ -6,13 +6,12 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { Worker } from "node:worker_threads";
-import { builtFile } from "../base/package-root.js";
 import { isKeptGeneration, type ManifestFile } from "../job/manifest.js";
 import { storedGlobOf } from "../job/stored-view.js";
 import type { Log } from "../ports/log.js";
 import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../ports/source-catalog.js";
 import { THREAD_OPTIONS } from "../runtime/prestarted-threads.js";
+import { ServiceThread } from "../runtime/service-thread.js";
 import type { NodeCatalog } from "../sources/catalog/node-catalog.js";
 import { isWithin } from "../sources/files/walk-files.js";
 import { parseJournalName } from "../sources/journal/journal-name.js";
@@ -20,8 +19,8 @@ import { unreadableFile } from "../sources/model/unreadable-file.js";
 import type { ForgetRequest, Forgotten } from "./forgetting/forget.js";
 import type { KeepSettings } from "./keep-settings.js";
 import type { KeeperStatus } from "./keeper-status.js";
-import type { KeptSources } from "./kept-sources.js";
-import { COUNTERS, type KeptSource, type Operation, type ThreadMessage, type ThreadStart } from "./thread-protocol.js";
+import type { KeeperOperations } from "./kept-sources.js";
+import { COUNTERS, type KeptSource, type ThreadMessage, type ThreadStart } from "./thread-protocol.js";
 
 /** The streams of this many of the latest versions of files are remembered. */
 const MAX_VERSIONS = 50_000;
@@ -48,20 +47,29 @@ export class KeptCatalog implements SourceCatalog {
   readonly #counters = new Int32Array(new SharedArrayBuffer(8));
   /** Undefined while nothing is kept. */
   #start: ThreadStart | undefined;
-  #thread: Worker | undefined;
+  readonly #thread: ServiceThread<KeeperOperations, ThreadMessage>;
   /** Resolves when the thread has the latest settings. */
   #configured: Promise<void> = Promise.resolve();
   #statuses: readonly KeeperStatus[] = [];
   /** By {@link versionOf}, oldest first. */
   readonly #streamIds = new Map<string, string>();
-  #nextNumber = 1;
-  readonly #pending = new Map<number, (result: unknown) => void>();
   /** By generation. All entries are from the same value of `COUNTERS.removals`. */
   #opened = { removals: 0, files: new Map<string, Promise<OpenOutcome>>() };
 
   constructor(inner: Inner, options: KeptCatalogOptions) {
     this.#inner = inner;
     this.#options = options;
+    this.#thread = new ServiceThread({
+      name: "keeper",
+      log: options.log,
+      restartMs: RESTART_MS,
+      workerOptions: () => ({ ...THREAD_OPTIONS, workerData: this.#start }),
+      onStart: () => Atomics.add(this.#counters, COUNTERS.removals, 1),
+      onMessage: (message) => {
+        if (message.kind === "status") this.#statuses = message.statuses;
+        else options.log[message.level](message.fields, message.message);
+      },
+    });
   }
 
   /** The latest status of each kept source. */
@@ -214,58 +222,23 @@ export class KeptCatalog implements SourceCatalog {
     return files instanceof Error ? [unreadableFile("(kept logs)", files.message)] : files;
   }
 
-  async #call<Name extends Operation>(
-    operation: Name,
-    request: Parameters<KeptSources[Name]>[0],
-  ): Promise<Awaited<ReturnType<KeptSources[Name]>> | Error> {
+  readonly #call: ServiceThread<KeeperOperations>["call"] = async (operation, request) => {
     await this.#configured;
-    return (await this.#send(operation, request)) as Awaited<ReturnType<KeptSources[Name]>> | Error;
-  }
-
-  #send(operation: Operation, request: unknown): Promise<unknown> {
-    const thread = this.#thread;
-    if (thread === undefined) return Promise.resolve(new Error("the keeper is not running"));
-    const number = this.#nextNumber++;
-    thread.postMessage({ number, operation, request });
-    return new Promise((resolve) => this.#pending.set(number, resolve));
-  }
+    return this.#thread.isRunning
+      ? ((await this.#thread.call(operation, request)) as never)
+      : new Error("the keeper is not running");
+  };
 
   #restartWith(start: ThreadStart | undefined): void {
     const textOf = (one: ThreadStart | undefined): string => JSON.stringify({ ...one, counters: undefined });
     if (textOf(start) === textOf(this.#start)) return;
     this.#start = start;
     this.#configured = this.#configured.then(async () => {
-      const thread = this.#thread;
-      if (thread !== undefined)
-        await Promise.race([this.#send("stop", undefined), sleep(STOP_MS, undefined, { ref: false })]);
-      this.#thread = undefined;
-      await thread?.terminate();
+      if (this.#thread.isRunning)
+        await Promise.race([this.#thread.call("stop", undefined), sleep(STOP_MS, undefined, { ref: false })]);
+      await this.#thread.stop();
       this.#statuses = [];
-      this.#startThread();
-    });
-  }
-
-  #startThread(): void {
-    if (this.#start === undefined || this.#thread !== undefined) return;
-    const { log } = this.#options;
-    const thread = new Worker(builtFile("bin/keeper.js"), { ...THREAD_OPTIONS, workerData: this.#start });
-    this.#thread = thread;
-    Atomics.add(this.#counters, COUNTERS.removals, 1);
-    thread.on("message", (message: ThreadMessage) => {
-      if (message.kind === "status") this.#statuses = message.statuses;
-      else if (message.kind === "log") log[message.level](message.fields, message.message);
-      else {
-        this.#pending.get(message.number)?.(message.result);
-        this.#pending.delete(message.number);
-      }
-    });
-    thread.on("error", (error) => log.error({ reason: error.stack }, "The keeper has crashed; restarting it"));
-    thread.on("exit", () => {
-      for (const resolve of this.#pending.values()) resolve(new Error("the keeper has stopped"));
-      this.#pending.clear();
-      if (this.#thread !== thread) return;
-      this.#thread = undefined;
-      setTimeout(() => this.#startThread(), RESTART_MS).unref();
+      if (this.#start !== undefined) this.#thread.start();
     });
   }
 }

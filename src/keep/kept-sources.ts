@@ -265,3 +265,5 @@ const omissionsOf = (
   ...unreadableSegments(options.archive.set, request.extent),
   ...describeKeptGaps(gaps, request, paths),
 ];
+
+export type KeeperOperations = Omit<KeptSources, "statuses">;

@@ -29,26 +29,7 @@ export interface ThreadStart extends Omit<KeepSettings, "rules"> {
   readonly counters: Int32Array;
 }
 
-export type Operation =
-  | "describe"
-  | "describeJournal"
-  | "describeStored"
-  | "standIn"
-  | "narrow"
-  | "forget"
-  | "open"
-  | "openStream"
-  | "flush"
-  | "stop";
-
-export interface ThreadCall {
-  readonly number: number;
-  readonly operation: Operation;
-  readonly request: unknown;
-}
-
 export type ThreadMessage =
-  | { readonly kind: "reply"; readonly number: number; readonly result: unknown }
   | { readonly kind: "status"; readonly statuses: readonly KeeperStatus[] }
   | {
       readonly kind: "log";

@@ -204,7 +204,7 @@ async function assemble(
   const diskUse = (): ReturnType<typeof store.diskUse> => store.diskUse();
   closers.push(startJournal(journal, driver, diskUse));
   const stopping = new AbortController();
-  const feeds = new NodeFeeds(files, config.dataDir, config.zone, kubernetes?.pods);
+  const feeds = new NodeFeeds(files, config.dataDir, config.zone, kubernetes?.pods, log);
   const tails = { feeds, trust, stopping: stopping.signal };
   const clearCache = cacheClearer(driver, store, trust, log);
   const forget = forgetHandler({ ...shared, node: driver, catalog: kept, alerts, clearCaches: clearCache });
@@ -223,7 +223,7 @@ async function openCatalogs(config: NodeConfig, { name, store, log }: DataDir, c
   const { sources, followLinks, dataDir, zone } = config;
   const problem = adoptSegments(config.keep, dataDir, name);
   if (problem !== undefined) throw new ConfigError("bad-value", problem);
-  const files = new NodeCatalog(sources, followLinks, { clock: processClock, dataDir });
+  const files = new NodeCatalog(sources, followLinks, { clock: processClock, dataDir, log });
   const kept = new KeptCatalog(files, { node: name, zone, dataDir, log });
   kept.configure(config.keep);
   closers.push(() => Promise.all([files.close(), kept.close()]), startIndexing(files, config, log));

@@ -1,11 +1,12 @@
 /** The feeds that a node reads from its own directories and journals. Their thread starts on demand and exits when idle. */
 
-import { MessageChannel, Worker } from "node:worker_threads";
-import { builtFile } from "../base/package-root.js";
+import { MessageChannel } from "node:worker_threads";
 import type { FeedBatch } from "../generated/logmr/v1/tail.js";
 import { permittedGlobs } from "../job/source-rights.js";
 import type { Sources } from "../job/submitter.js";
+import type { Log } from "../ports/log.js";
 import { THREAD_OPTIONS } from "../runtime/prestarted-threads.js";
+import { ServiceThread } from "../runtime/service-thread.js";
 import type { NodeCatalog } from "../sources/catalog/node-catalog.js";
 import { JOURNAL } from "../sources/journal/journal-name.js";
 import type { WatchedPods } from "../sources/model/pod-table.js";
@@ -31,15 +32,19 @@ export class NodeFeeds {
   readonly #catalog: Catalog;
   readonly #temporaryDirectory: string;
   readonly #zone: string;
-  readonly #pods: WatchedPods | undefined;
-  #thread: Worker | undefined;
+  readonly #thread: ServiceThread;
   #count = 0;
   #idleTimer: NodeJS.Timeout | undefined;
 
   /** `zone` is this node's, or empty. `pods` is undefined unless the node reads the Kubernetes API. */
-  constructor(catalog: Catalog, temporaryDirectory: string, zone = "", pods?: WatchedPods) {
-    this.#pods = pods;
-    pods?.subscribe((entry) => this.#thread?.postMessage({ pods: [entry] } satisfies PodUpdate));
+  constructor(catalog: Catalog, temporaryDirectory: string, zone = "", pods?: WatchedPods, log?: Log) {
+    this.#thread = new ServiceThread({
+      name: "feeds",
+      log,
+      workerOptions: () => THREAD_OPTIONS,
+      onStart: () => pods && this.#thread.post({ pods: pods.entries() } satisfies PodUpdate),
+    });
+    pods?.subscribe((entry) => this.#thread.isRunning && this.#thread.post({ pods: [entry] } satisfies PodUpdate));
     this.#zone = zone;
     this.#catalog = catalog;
     this.#temporaryDirectory = temporaryDirectory;
@@ -81,8 +86,7 @@ export class NodeFeeds {
     };
     this.#count += 1;
     clearTimeout(this.#idleTimer);
-    this.#thread ??= this.#startThread();
-    this.#thread.postMessage(order, [port2]);
+    this.#thread.post(order, [port2]);
     try {
       while (!signal.aborted) {
         const reply = await new Promise<FeedReply | undefined>((resolve) => {
@@ -100,24 +104,7 @@ export class NodeFeeds {
       signal.removeEventListener("abort", close);
       close();
       this.#count -= 1;
-      if (this.#count === 0) this.#idleTimer = setTimeout(() => this.#stopThread(), IDLE_MS).unref();
+      if (this.#count === 0) this.#idleTimer = setTimeout(() => void this.#thread.stop(), IDLE_MS).unref();
     }
-  }
-
-  #startThread(): Worker {
-    const thread = new Worker(builtFile("bin/feeds.js"), THREAD_OPTIONS);
-    thread.unref();
-    if (this.#pods !== undefined) thread.postMessage({ pods: this.#pods.entries() } satisfies PodUpdate);
-    // The feeds fail when their ports close.
-    thread.on("error", () => undefined);
-    thread.on("exit", () => {
-      if (this.#thread === thread) this.#thread = undefined;
-    });
-    return thread;
-  }
-
-  #stopThread(): void {
-    void this.#thread?.terminate();
-    this.#thread = undefined;
   }
 }

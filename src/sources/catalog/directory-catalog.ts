@@ -8,6 +8,7 @@ import { isEncoding, type ManifestFile } from "../../job/manifest.js";
 import { includesPartOf, permittedGlobs } from "../../job/source-rights.js";
 import type { Sources } from "../../job/submitter.js";
 import type { Clock } from "../../ports/clock.js";
+import type { Log } from "../../ports/log.js";
 import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
 import { identityOf } from "../files/file-identity.js";
@@ -55,8 +56,9 @@ export class DirectoryCatalog implements SourceCatalog {
     clock: Pick<Clock, "nowMs" | "wallMs">,
     dataDir: string,
     linkTargets: readonly string[] = [],
+    log?: Log,
   ) {
-    this.#inspector = new FileInspector(dataDir);
+    this.#inspector = new FileInspector(dataDir, log);
     this.#held = new HeldFiles(this.#inspector, clock);
     this.offer(sources, linkTargets);
     this.#clock = clock;

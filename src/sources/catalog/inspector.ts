@@ -4,10 +4,10 @@
  */
 
 import { closeSync } from "node:fs";
-import { parentPort, workerData } from "node:worker_threads";
-import { assert } from "../../base/assert.js";
+import { workerData } from "node:worker_threads";
 import type { Digest } from "../../base/ids.js";
 import type { Locator } from "../../ports/executor.js";
+import { serveCalls } from "../../runtime/service-thread.js";
 import { memberLocator } from "../archives/open-archive.js";
 import type { TarMember } from "../decoding/tar.js";
 import { Discovery } from "../discover.js";
@@ -93,10 +93,4 @@ const operations = {
 
 export type InspectorOperations = typeof operations;
 
-assert(parentPort !== null, "this module runs in a worker thread");
-const port = parentPort;
-
-port.on("message", async (call: { number: number; operation: keyof InspectorOperations; request: never }) => {
-  const result = await operations[call.operation](call.request).catch(() => undefined);
-  port.postMessage({ number: call.number, result });
-});
+serveCalls(operations);

@@ -24,7 +24,7 @@ export class NodeCatalog implements SourceCatalog {
   /** `linkTargets` are the `--follow-links` directories. */
   constructor(sources: readonly DeclaredSource[], linkTargets: readonly string[], context: NodeContext) {
     this.#context = context;
-    this.#directories = new DirectoryCatalog([], context.clock, context.dataDir);
+    this.#directories = new DirectoryCatalog([], context.clock, context.dataDir, [], context.log);
     this.offer(sources, linkTargets);
   }
 

@@ -2,6 +2,7 @@
 
 import { isEncoding, type ManifestFile } from "../../job/manifest.js";
 import { permittedGlobs } from "../../job/source-rights.js";
+import type { Log } from "../../ports/log.js";
 import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
 import { displayName, isS3Url, problemWithUrl } from "../model/object-url.js";
 import { unreadableFile } from "../model/unreadable-file.js";
@@ -26,10 +27,10 @@ export class ObjectCatalog implements SourceCatalog {
   /** A thread of its own, so that a slow server does not delay the other sources. */
   readonly #inspector: FileInspector;
 
-  constructor(url: string, wallMs: () => number, dataDir: string) {
+  constructor(url: string, wallMs: () => number, dataDir: string, log?: Log) {
     this.#location = new ObjectLocation(url);
     this.#wallMs = wallMs;
-    this.#inspector = new FileInspector(dataDir);
+    this.#inspector = new FileInspector(dataDir, log);
   }
 
   describe({ source, submitter, ...rest }: DescribeRequest, done: (files: readonly FileDescription[]) => void): void {

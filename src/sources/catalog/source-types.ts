@@ -2,6 +2,7 @@
 
 import type { SourceOffer } from "../../cluster/member.js";
 import type { Clock } from "../../ports/clock.js";
+import type { Log } from "../../ports/log.js";
 import type { SourceCatalog } from "../../ports/source-catalog.js";
 import { URL_SCHEME } from "../model/object-url.js";
 import { JournalCatalog, problemWithJournal } from "./journal-catalog.js";
@@ -25,6 +26,7 @@ export interface ServedSource extends SourceCatalog {
 export interface NodeContext {
   readonly clock: Pick<Clock, "nowMs" | "wallMs">;
   readonly dataDir: string;
+  readonly log?: Log;
 }
 
 interface SourceType {
@@ -42,7 +44,7 @@ const SOURCE_TYPES: readonly SourceType[] = [
     scheme: URL_SCHEME,
     isRemote: true,
     problemWith: ({ location, shared }) => problemWithObjects(location, shared),
-    serve: ({ location }, { clock, dataDir }) => new ObjectCatalog(location, () => clock.wallMs(), dataDir),
+    serve: ({ location }, { clock, dataDir, log }) => new ObjectCatalog(location, () => clock.wallMs(), dataDir, log),
   },
   {
     scheme: /^journal:/,

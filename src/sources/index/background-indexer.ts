@@ -1,9 +1,7 @@
 /** Schedules the passes of `indexer-thread.ts`. No thread exists between passes. */
 
-import { Worker } from "node:worker_threads";
-import { messageOf } from "../../base/message-of.js";
-import { builtFile } from "../../base/package-root.js";
 import type { Log } from "../../ports/log.js";
+import { ServiceThread } from "../../runtime/service-thread.js";
 import type { IndexingPass, IndexingReport } from "./indexer-thread.js";
 
 /** Leaves the CPU to startup, or to the query that found a new file. */
@@ -13,9 +11,9 @@ const EVERY_MS = 10 * 60_000;
 const PAUSE_FACTOR = 10;
 
 export class BackgroundIndexer {
-  readonly #nextPass: () => IndexingPass;
   readonly #log: Log;
-  #worker: Worker | undefined;
+  readonly #thread: ServiceThread<Record<never, never>, IndexingReport>;
+  #startedMs = 0;
   #timer: NodeJS.Timeout | undefined;
   #isDue = false;
   #isClosed = false;
@@ -23,21 +21,30 @@ export class BackgroundIndexer {
   #lastProblem: string | undefined;
 
   constructor(nextPass: () => IndexingPass, log: Log) {
-    this.#nextPass = nextPass;
+    this.#thread = new ServiceThread({
+      name: "indexer",
+      log,
+      workerOptions: () => ({ workerData: nextPass() }),
+      onMessage: (report) => this.#finish(report),
+      onExit: () => {
+        this.#pauseMs = Math.min(EVERY_MS, Math.max(SOON_MS, (performance.now() - this.#startedMs) * PAUSE_FACTOR));
+        this.#schedule(this.#isDue ? this.#pauseMs : EVERY_MS);
+      },
+    });
     this.#log = log;
     this.wake();
   }
 
   /** Starts a pass soon, because there may be new files. */
   wake(): void {
-    if (!this.#isDue && this.#worker === undefined) this.#schedule(this.#pauseMs);
+    if (!this.#isDue && !this.#thread.isRunning) this.#schedule(this.#pauseMs);
     this.#isDue = true;
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
     clearTimeout(this.#timer);
-    await this.#worker?.terminate();
+    await this.#thread.stop();
   }
 
   #schedule(delayMs: number): void {
@@ -46,23 +53,15 @@ export class BackgroundIndexer {
   }
 
   #run(): void {
-    const startedMs = performance.now();
-    const worker = new Worker(builtFile("bin/indexer.js"), { workerData: this.#nextPass() });
-    this.#worker = worker;
-    this.#isDue = false;
-    worker.unref();
-    worker.on("message", ({ built, hasRecent, problem }: IndexingReport) => {
-      if (built > 0) this.#log.info({ files: built }, `Indexed ${built} compressed ${built === 1 ? "file" : "files"}`);
-      this.#report(problem);
-      this.#isDue ||= hasRecent;
-      void worker.terminate();
-    });
-    worker.on("error", (error) => this.#report(messageOf(error)));
-    worker.on("exit", () => {
-      this.#worker = undefined;
-      this.#pauseMs = Math.min(EVERY_MS, Math.max(SOON_MS, (performance.now() - startedMs) * PAUSE_FACTOR));
-      this.#schedule(this.#isDue ? this.#pauseMs : EVERY_MS);
-    });
+    [this.#startedMs, this.#isDue] = [performance.now(), false];
+    this.#thread.start();
+  }
+
+  #finish({ built, hasRecent, problem }: IndexingReport): void {
+    if (built > 0) this.#log.info({ files: built }, `Indexed ${built} compressed ${built === 1 ? "file" : "files"}`);
+    this.#report(problem);
+    this.#isDue ||= hasRecent;
+    void this.#thread.stop();
   }
 
   #report(problem: string | undefined): void {

@@ -1,0 +1,110 @@
+/** Supervises a thread that serves a node: starts it on demand, logs why it has crashed, and fails the calls that it leaves behind. */
+
+import { parentPort, type TransferListItem, Worker, type WorkerOptions } from "node:worker_threads";
+import { assert } from "../base/assert.js";
+import { messageOf } from "../base/message-of.js";
+import { builtFile } from "../base/package-root.js";
+import type { Log } from "../ports/log.js";
+
+/** The functions that a thread passes to {@link serveCalls}. Their arguments and results must be cloneable. */
+type Operations<Served> = { readonly [Name in keyof Served]: (request: never) => Promise<unknown> };
+
+interface Call {
+  readonly callNumber: number;
+  readonly operation: string;
+  readonly request: unknown;
+}
+
+export interface ServiceOptions<Message> {
+  /** The name of its program in `dist/bin`, such as `keeper`. */
+  readonly name: string;
+  readonly log: Pick<Log, "error"> | undefined;
+  /** Called for each start. */
+  workerOptions(): WorkerOptions;
+  /** If set, a thread that has crashed starts again after this time. Otherwise, its next use starts it. */
+  readonly restartMs?: number;
+  onStart?(): void;
+  onExit?(): void;
+  /** Receives the messages that are not replies. */
+  onMessage?(message: Message): void;
+}
+
+export class ServiceThread<Served extends Operations<Served> = Record<never, never>, Message = never> {
+  readonly #options: ServiceOptions<Message>;
+  #running: { readonly worker: Worker; readonly calls: Map<number, (result: never) => void> } | undefined;
+  #restart: NodeJS.Timeout | undefined;
+  #callNumber = 0;
+
+  constructor(options: ServiceOptions<Message>) {
+    this.#options = options;
+  }
+
+  get isRunning(): boolean {
+    return this.#running !== undefined;
+  }
+
+  /** Does nothing if the thread is running. */
+  start(): void {
+    if (this.#running !== undefined) return;
+    const { name, log, workerOptions, restartMs, onStart, onExit, onMessage } = this.#options;
+    const worker = new Worker(builtFile(`bin/${name}.js`), workerOptions());
+    const calls = new Map<number, (result: unknown) => void>();
+    clearTimeout(this.#restart);
+    this.#running = { worker, calls };
+    worker.on("message", (message) => {
+      if (message.callNumber === undefined) onMessage?.(message);
+      calls.get(message.callNumber)?.(message.result);
+      if (calls.delete(message.callNumber) && calls.size === 0) worker.unref();
+    });
+    worker.on("error", (error) =>
+      log?.error({ thread: name, reason: error.stack }, "A thread has crashed; restarting it"),
+    );
+    worker.on("exit", () => {
+      if (this.#running?.worker === worker) {
+        this.#running = undefined;
+        if (restartMs !== undefined) this.#restart = setTimeout(() => this.start(), restartMs).unref();
+      }
+      for (const resolve of calls.values()) resolve(new Error(`the ${name} has stopped`));
+      onExit?.();
+    });
+    worker.unref();
+    onStart?.();
+  }
+
+  post(message: unknown, transferred: readonly TransferListItem[] = []): void {
+    this.start();
+    this.#running?.worker.postMessage(message, transferred);
+  }
+
+  /** Resolves with an Error if the operation throws or the thread exits. */
+  call<Name extends keyof Served & string>(
+    operation: Name,
+    request: Parameters<Served[Name]>[0],
+  ): Promise<Awaited<ReturnType<Served[Name]>> | Error> {
+    this.#callNumber += 1;
+    const callNumber = this.#callNumber;
+    this.post({ callNumber, operation, request } satisfies Call);
+    this.#running?.worker.ref();
+    return new Promise((resolve) => this.#running?.calls.set(callNumber, resolve));
+  }
+
+  async stop(): Promise<void> {
+    const running = this.#running;
+    this.#running = undefined;
+    clearTimeout(this.#restart);
+    await running?.worker.terminate();
+  }
+}
+
+/** Answers the calls of this thread's {@link ServiceThread}. */
+export function serveCalls<Served extends Operations<Served>>(served: Served | Promise<Served>): void {
+  assert(parentPort !== null, "this module runs in a worker thread");
+  const port = parentPort;
+  port.on("message", async ({ callNumber, operation, request }: Call) => {
+    try {
+      port.postMessage({ callNumber, result: await (await served)[operation as keyof Served](request as never) });
+    } catch (error) {
+      port.postMessage({ callNumber, result: new Error(messageOf(error)) });
+    }
+  });
+}
