@@ -35,8 +35,8 @@ export abstract class FileReader<File extends DatedFile = DatedFile> {
   abstract readonly hasUnread: boolean;
   /** Copies a piece of the open file. Returns false if no record is final. `outlook` overrides what its idle time suggests. */
   abstract read(outlook: Outlook): Promise<boolean>;
-  /** The file may have been changed in place, between its samples. */
-  abstract requireProof(): void;
+  /** The file may have been changed in place, between its samples. That `isLikely` if only its mtime has changed. */
+  abstract requireProof(isLikely: boolean): void;
   /** Called when the file can no longer be read. */
   abstract finish(): Promise<void>;
   /** Releases what depends on the open file. */

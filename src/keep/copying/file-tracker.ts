@@ -150,7 +150,8 @@ export class FileTracker {
       // Release 0.3 has not saved the size.
       const isModified = isChanged && before.size >= 0;
       if (!isIntact || (isModified && (file.role.kind === "omitted" || file.reader?.canGrow === false))) file.release();
-      else if (isModified && (stat.size === before.size || before.ctimeMs === 0)) file.reader?.requireProof();
+      else if (isModified && (stat.size === before.size || before.ctimeMs === 0))
+        file.reader?.requireProof(stat.size === before.size);
     }
     if (isChanged && before.size >= 0) [file.changedAtMs, file.isSettled] = [nowMs, false];
     if (before.size === 0) file.seenAtMs = nowMs;

@@ -7,7 +7,7 @@ import { isBeingWritten } from "../../sources/model/quiet-time.js";
 import { SAMPLE_BYTES } from "../../sources/reading/sample.js";
 import { CONTINUATION_MS, FinalRecords, type Outlook } from "../../tail/complete-records.js";
 import { FRAME_BYTES } from "../segments/segment-format.js";
-import type { AnyFrame } from "../streams/stream-copy.js";
+import { type AnyFrame, textOf } from "../streams/stream-copy.js";
 import { textInMemory } from "../streams/stream-format.js";
 import { FileReader } from "./file-reader.js";
 import type { TrackedFile } from "./tracked-file.js";
@@ -35,11 +35,11 @@ export class PlainReader extends FileReader<TrackedFile> {
     return this.#unproven.length > 0 || (this.canGrow && this.file.stat.size > this.file.fingerprint.offset);
   }
 
-  requireProof(): void {
+  requireProof(isLikely: boolean): void {
     if (this.offset !== this.file.fingerprint.offset) return;
     this.#unproven = this.copy
       .sealedFrames()
-      .filter(({ textCrc32, holes }) => textCrc32 !== undefined && holes === undefined);
+      .filter(({ textCrc32, holes }) => (isLikely || textCrc32 !== undefined) && holes === undefined);
   }
 
   async read(given: Outlook): Promise<boolean> {
@@ -64,9 +64,11 @@ export class PlainReader extends FileReader<TrackedFile> {
         format: copy.recordFormat,
         outlook,
       } as const;
-      // The segments answer for a removed file at once, so its lines cannot wait.
+      // The segments answer for a removed file at once, so its lines cannot wait. But one listing can miss a renamed file.
+      const mayWait =
+        file.isListed || (bytes.includes(0) && context.clock.nowMs() - (file.missingSinceMs ?? 0) < CONTINUATION_MS);
       const count =
-        file.isListed || outlook !== "idle"
+        mayWait || outlook !== "idle"
           ? this.#ends.countIn(unread, context.clock.nowMs())
           : bytes.lastIndexOf(NEWLINE) + 1;
       this.#held = count === 0 ? read : undefined;
@@ -112,10 +114,18 @@ export class PlainReader extends FileReader<TrackedFile> {
     this.append(read.bytes.subarray(0, count), this.file.fingerprint);
   }
 
-  #proveSome(): boolean {
+  async #proveSome(): Promise<boolean> {
     const { file } = this;
     const frame = this.#unproven.pop();
-    if (frame === undefined || crc32(file.text?.read(frame.offset, frame.bytes) ?? "") === frame.textCrc32) return true;
+    // Release 0.3 stores no checksum of the text.
+    const text = frame !== undefined && frame.textCrc32 === undefined ? await textOf(frame) : undefined;
+    const checksum = text === undefined ? frame?.textCrc32 : crc32(text);
+    if (
+      frame === undefined ||
+      checksum === undefined ||
+      crc32(file.text?.read(frame.offset, frame.bytes) ?? "") === checksum
+    )
+      return true;
     // The next poll handles a truncation.
     if (file.isIntact) file.release();
     return false;

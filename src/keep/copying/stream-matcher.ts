@@ -61,9 +61,11 @@ export class StreamMatcher {
       const [copy, key] = [this.#table.open(stream), stream.format?.format];
       const frames = copy.sealedFrames();
       const own = frames.find(({ times }) => times !== undefined)?.times;
-      if (own === undefined) return frames[0]?.offset !== 0 || files.some(({ reader }) => reader?.hasUnread);
       if (!bounds.has(key)) bounds.set(key, copy.boundsOf(head.subarray(0, head.lastIndexOf("\n") + 1), 0));
       const times = bounds.get(key);
+      // Frames have no bounds if they predate the detection of timestamps.
+      if (own === undefined)
+        return times !== undefined || frames[0]?.offset !== 0 || files.some(({ reader }) => reader?.hasUnread);
       return times === undefined
         ? head.length >= HEAD_BYTES
         : times[0] <= own[1] && (times[1] >= own[0] || frames[0]?.offset !== 0);

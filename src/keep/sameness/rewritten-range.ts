@@ -55,7 +55,7 @@ export async function rewrittenRange(
   };
   const head = await headOf(next);
   const firstMs = head.map(timeOf).find((time) => time !== undefined);
-  const lastMs = lastTimeOf(await lastLinesOf(old, SAMPLE_BYTES), timeOf);
+  const lastMs = lastTimeOf(await lastLinesOf(old, firstMs === undefined ? SAMPLE_BYTES : WINDOW_BYTES), timeOf);
   if (firstMs === undefined) return lastMs === undefined ? await untimedRange(old, next, head) : undefined;
   if (lastMs === undefined || firstMs >= lastMs) return undefined;
   const timesOf = (lines: readonly Line[]): number[] => lines.flatMap((line) => timeOf(line) ?? []);

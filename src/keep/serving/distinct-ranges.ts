@@ -58,7 +58,7 @@ export class DistinctRanges {
       const preferred = outranks(other.stream, stream) ? this.rangesOf(other) : [];
       // An edit also replaces the copies of the old text, but not the later versions of the file.
       const isLater =
-        stream.log === other.stream.log && !other.stream.repeats?.some((repeat) => repeat.stream === stream.id);
+        other.stream.log.startsWith(stream.log) && !other.stream.repeats?.some((repeat) => repeat.stream === stream.id);
       for (const skipped of [[{ start: 0, end: other.fileBytes }], preferred, isLater ? [] : editOf(other.stream)])
         ranges = subtract(ranges, intersect(skipped, [{ start: 0, end }]));
     }

@@ -10,3 +10,7 @@ test(`The keeper agrees with the ledger for the seeds ${FIRST} to ${LAST}`, {
 }, async () => {
   for (let seed = FIRST; seed <= LAST; seed += 1) expect(await simulateKeeper(seed)).toBeUndefined();
 });
+
+test.each([10_111, 10_316, 10_473, 11_191])("The keeper agrees with the ledger for the rare seed %i", async (seed) => {
+  expect(await simulateKeeper(seed)).toBeUndefined();
+});
