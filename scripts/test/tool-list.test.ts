@@ -14,7 +14,7 @@ const rows = [...lines.join("\n").matchAll(/^ {2}(\S+) *(.*)$/gm)].map(([, name 
 
 test("the list has every program in scripts/*/", () => {
   const programs = readdirSync(join(packageRoot(), "scripts"), { recursive: true, encoding: "utf8" })
-    .filter((path) => /^[^/\\]+[/\\][^/\\]+\.ts$/.test(path))
+    .filter((path) => /^[^/\\]+[/\\][^/\\]+\.ts$/.test(path) && !path.endsWith(".test.ts"))
     .map((path) => basename(path, ".ts"));
   expect(programs).toContain("check-layers");
   expect(rows.map(({ name }) => name).toSorted()).toEqual(programs.toSorted());
