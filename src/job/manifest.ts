@@ -196,6 +196,8 @@ export interface Manifest {
   readonly extent?: Extent;
   /** Set if the column types of any file were inferred from a sample, or if the query converts the text of a joined file. */
   readonly hasInferredTypes?: boolean;
+  /** Set if an input is the view of `stored-view.ts`. */
+  readonly readsStoredView?: boolean;
   /** Requested input that was unavailable. Absent if nothing is missing. */
   readonly lacking?: MissingInput;
   /** The holders that failed after planning. See `dropped-holders.ts`. A job that continues another inherits them. */

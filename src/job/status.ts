@@ -80,6 +80,8 @@ export interface JobStatus {
   readonly sources: readonly string[];
   /** What a user must be permitted to read to see the job; see `reachOf`. Absent if it equals `sources`. Not sent to clients. */
   readonly reach?: readonly string[];
+  /** Set if the job reads text that users of its sources may not, such as redacted lines. Not sent to clients. */
+  readonly isForAdmins?: boolean;
   /** Progress per node. Only the node that computes the root fills this in. */
   readonly nodeProgress: readonly NodeProgress[];
 }

@@ -18,6 +18,7 @@ import type { Protocol } from "../cluster/protocol.js";
 import { PREFER_CANONICAL } from "../engine/front/formats.js";
 import {
   clusterScope,
+  fieldTestsOf,
   fileKeyOf,
   POSITION_COLUMNS,
   type RecordPosition,
@@ -26,6 +27,7 @@ import {
 } from "../engine/front/search.js";
 import type { Extent } from "../job/extent.js";
 import { allFilesOf } from "../job/manifest.js";
+import type { Note } from "../job/note.js";
 import type { QueryErrorDetails } from "../job/query-error-details.js";
 import { DEFAULT_DEADLINE_MS } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
@@ -110,13 +112,29 @@ export async function selectKept(
   }
 }
 
+function negatedNames(node: Search["root"]): readonly string[] {
+  if ("operands" in node) return node.operands.flatMap(negatedNames);
+  return node.kind === "not" ? fieldTestsOf(node).map(({ name }) => name) : [];
+}
+
+/** A misspelled field excludes nothing, so the records that it was meant to spare would be removed. */
+function checkExclusions({ root }: Search, { code, parameters, text }: Note): void {
+  if (code !== "not-a-field" || !negatedNames(root).includes(parameters.name ?? "")) return;
+  throw new Error(`nothing was removed, because an exclusion needs a known field or quoted text: ${text}`);
+}
+
 async function* matchesOf(logs: SearchedLogs, search: Search, range: Extent): AsyncGenerator<RecordPosition> {
   for (let skipped = 0; ; skipped += PAGE_ROWS) {
-    const page = await withPredicate(search, logs, (predicate) => {
-      const condition = allOf(predicate, orTimeless(rangeCondition(range)));
-      const sql = `SELECT ${POSITION_COLUMNS} FROM records() WHERE ${condition} ORDER BY _node, _file, _offset LIMIT ${PAGE_ROWS} OFFSET ${skipped}`;
-      return logs.stream({ sql }, async ({ table }) => Array.from(table.rows, (row) => recordOf(row)));
-    });
+    const page = await withPredicate(
+      search,
+      logs,
+      (predicate) => {
+        const condition = allOf(predicate, orTimeless(rangeCondition(range)));
+        const sql = `SELECT ${POSITION_COLUMNS} FROM records() WHERE ${condition} ORDER BY _node, _file, _offset LIMIT ${PAGE_ROWS} OFFSET ${skipped}`;
+        return logs.stream({ sql }, async ({ table }) => Array.from(table.rows, (row) => recordOf(row)));
+      },
+      (note) => checkExclusions(search, note),
+    );
     yield* hasRange(range) ? (await withNeighborTimes(logs, page)).filter((match) => isInRange(match, range)) : page;
     if (page.length < PAGE_ROWS) return;
   }

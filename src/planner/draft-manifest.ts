@@ -17,6 +17,7 @@ import { distinctNotes, type Note, noMatchNote, noteOf, noteTexts } from "../job
 import { listedExtentOf } from "../job/request.js";
 import { EMBEDDED_FIELDS, usesLegacyReaders } from "../job/revisions.js";
 import { loadNotes, storeNotes } from "../job/stored-notes.js";
+import { storedGlobOf } from "../job/stored-view.js";
 import { isEvaluation } from "../job/submitter.js";
 import { chooseSpanLevel, type SpanLevel } from "../job/tree.js";
 import { foldDigests, IDLE_FILE_MS, spanRangeLevelOf, tailDigestsOf } from "../job/vertex-key.js";
@@ -98,6 +99,7 @@ export function draftManifest(
     ...(zones && { zones }),
     ...(filesByFrom && { inputs: { files, filesByFrom: [...filesByFrom], current: "" } }),
     ...(lacking && { lacking }),
+    ...(inputs.some(({ glob }) => storedGlobOf(glob) !== undefined) && { readsStoredView: true }),
     ...definedOnly({ seek: request.seek, extent: listedExtentOf(request) }),
     ...([...new Set(formats)].some(isInferred) && { hasInferredTypes: true }),
   };

@@ -103,9 +103,9 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
   };
 }
 
-function accessOf(manifest: Manifest): Pick<JobStatus, "sources" | "reach"> {
+function accessOf(manifest: Manifest): Pick<JobStatus, "sources" | "reach" | "isForAdmins"> {
   const sources = sourcesOfJob(manifest);
-  return { sources, ...reachOfJob(manifest, sources) };
+  return { sources, ...reachOfJob(manifest, sources), ...(manifest.readsStoredView && { isForAdmins: true }) };
 }
 
 function invalidQueryOf(failure: JobEntry["shown"]["failure"]): Pick<JobStatus, "isQueryInvalid" | "queryError"> {

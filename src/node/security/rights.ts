@@ -110,6 +110,8 @@ export interface OwnedJob {
   readonly sources: readonly string[];
   /** See `JobStatus.reach`. */
   readonly reach?: readonly string[];
+  /** See `JobStatus.isForAdmins`. */
+  readonly isForAdmins?: boolean;
 }
 
 /** A caller's permissions for one call. */
@@ -152,8 +154,9 @@ export class Permit {
     return this.#scopes.has("all");
   }
 
-  allowsJob({ submitter, sources, reach = sources }: OwnedJob): boolean {
+  allowsJob({ submitter, sources, reach = sources, isForAdmins }: OwnedJob): boolean {
     if (this.allowsAllJobs) return true;
+    if (isForAdmins === true) return false;
     const isOwn = this.#scopes.has("own-jobs") && this.#caller.kind === "user" && submitter === this.#caller.name;
     // Owning a job is not enough, because the name may have had wider rights before.
     return (isOwn || this.#scopes.has("own-sources")) && isWithinRights(reach, this.sources);

@@ -94,6 +94,15 @@ const range = fc.oneof(
   fc.nat(RECORDS / 2).map((n) => ["--since", timeOf(n), "--until", timeOf(n + RECORDS / 2)]),
 );
 
+test("forget refuses to exclude by a field that the logs lack", async () => {
+  const before = await search("");
+  expect(await cluster.run("a", ["forget", "card -usr.id:3", "web:", "--yes"])).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('"usr.id" is not a field'),
+  });
+  expect(await search("")).toEqual(before);
+});
+
 test("forget removes exactly the records that search finds", async () => {
   const random = fc.sample(fc.tuple(text, range), { seed: SEED, numRuns: ROUNDS - 2 });
   const fixed = [
