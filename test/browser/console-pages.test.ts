@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Locator, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, it, vi } from "vitest";
 import type { ListedRule } from "../../src/cluster/alerts/listed-rule.js";
 import type { JobStatus } from "../../src/job/status.js";
 import { type RunningConsole, startConsole } from "../support/console-process.js";
@@ -217,13 +217,17 @@ describeInChromium("The console of a cluster", ({ visit }) => {
     });
     await go("Alerts");
     await page.getByRole("heading", { name: "server-errors is firing." }).waitFor();
-    const listed: readonly ListedRule[] = JSON.parse((await ui.run("logmr alerts list --output json")).stdout);
     const shown = await cellsOf(page.getByRole("group", { name: "Alert rules" }));
     expect(shown.map(([, rule]) => rule)).toEqual([
       expect.stringMatching(/^server-errors/),
       expect.stringMatching(/^odd"<img/),
     ]);
-    expect(shown[0]?.[3]).toBe(listed.find(({ name }) => name === "server-errors")?.value?.toLocaleString("en-US"));
+    // The value changes with each tick, and the page may still show the previous one.
+    await vi.waitFor(async () => {
+      const listed: readonly ListedRule[] = JSON.parse((await ui.run("logmr alerts list --output json")).stdout);
+      const [first] = await cellsOf(page.getByRole("group", { name: "Alert rules" }));
+      expect(first?.[3]).toBe(listed.find(({ name }) => name === "server-errors")?.value?.toLocaleString("en-US"));
+    }, 60_000);
     await page.getByRole("button", { name: "server-errors" }).press("Enter");
     await page.getByText(/would have fired 1 time /).waitFor();
     await checkLooks(page, "alerts");
