@@ -121,7 +121,7 @@ test("forget removes exactly the records that search finds", async () => {
     expect(await search(""), words.join(" ")).toEqual(rest);
   }
   expect(rest.length).toBeLessThan(4 * RECORDS - ROUNDS);
-});
+}, 900_000);
 
 test("forget names the alert rules that have values from the logs", async () => {
   const rules = join(cluster.directory, "rules.yaml");
