@@ -13,6 +13,7 @@ import { timesOf } from "../../client/time-range.js";
 import { type Note, noteOf, noteTexts } from "../../job/note.js";
 import { inMemory, type LazyResultTable } from "../../job/result.js";
 import { monotonicMs } from "../../runtime/clock.js";
+import { halfOfMemory } from "../../runtime/memory-size.js";
 import { parseDuration } from "../options/durations.js";
 import { nodeOption } from "../options/listing.js";
 import { inputsOrPipe } from "../options/piped-input.js";
@@ -101,7 +102,9 @@ async function runQuery(first: string, others: readonly string[], parsed: Parsed
     throw new CommandError(EXIT.usage, problem);
   }
   const read = await inputsOrPipe(inputs, flags, { sql });
-  const given = { ...clientOptionsOf(read, flags, flags.wait), countsThreads: flags.stats };
+  // Encoding Parquet needs memory while the result is still held.
+  const budget = flags.writesParquet && flags.memory !== undefined && { memoryBytes: halfOfMemory(flags.memory) };
+  const given = { ...clientOptionsOf(read, flags, flags.wait), ...budget, countsThreads: flags.stats };
   const options = await withDefaultInputs(given, sql);
   const client = await openClient(options, sql);
   await runRequest(client, options, { sql }, flags, startedMs);
