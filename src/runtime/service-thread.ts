@@ -1,4 +1,4 @@
-/** Supervises a thread that serves a node: starts it on demand, logs why it has crashed, and fails the calls that it leaves behind. */
+/** Supervises a thread that serves a node: starts it on demand, logs why it has crashed, and fails its pending calls. */
 
 import { parentPort, type TransferListItem, Worker, type WorkerOptions } from "node:worker_threads";
 import { assert } from "../base/assert.js";

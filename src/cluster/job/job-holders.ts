@@ -1,4 +1,4 @@
-/** The holders that a job reads from, and the members behind them. */
+/** The holders that a job reads from, and their corresponding members. */
 
 import type { NodeId } from "../../base/ids.js";
 import { type Holder, holderOf, isDropped, type Manifest } from "../../job/manifest.js";

@@ -28,7 +28,7 @@ export const memberOf = (text: Expression, path: string, mayBeSeveral = path.inc
 /** Returns a flat list of the values at a path, or of an array's own. It is NULL for text that has neither. */
 export const leavesOf = (text: Expression, path = ""): Expression => call("json_leaves", "string", text, pathOf(path));
 
-/** Returns the JSON behind a result of {@link elementOf} or {@link memberOf} whose type is still open. */
+/** Returns the source JSON of a result of {@link elementOf} or {@link memberOf} whose type is still open. */
 export const jsonOf = (value: Expression): Expression | undefined =>
   value.kind === "call" && value.function === "json_text" && value.holds !== undefined ? value.arguments[0] : undefined;
 
