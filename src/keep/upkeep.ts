@@ -4,8 +4,9 @@ import { messageOf } from "../base/message-of.js";
 import { InputError } from "../sources/model/input-error.js";
 import { expiredSegments, type Limits, mergedBytesOf, nextMerge } from "./retention.js";
 import { mergeSegments } from "./segments/merge-segments.js";
-import { footerOf, type SegmentArchive } from "./segments/segment-archive.js";
+import type { SegmentArchive } from "./segments/segment-archive.js";
 import type { Segment } from "./segments/segment-set.js";
+import { footerOf } from "./segments/stored-segments.js";
 import type { SteadyTime } from "./steady-time.js";
 import type { KeeperClock } from "./streams/keeper-ports.js";
 

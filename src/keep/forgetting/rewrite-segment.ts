@@ -2,8 +2,8 @@
 
 import type { ByteRange } from "../../job/tree.js";
 import { type MergedFrame, writeMergedSegment } from "../segments/merge-segments.js";
-import { footerOf } from "../segments/segment-archive.js";
 import { type KeptFrame, readStored, type Segment, verifiedText } from "../segments/segment-set.js";
+import { footerOf } from "../segments/stored-segments.js";
 import { countBefore, coverageOf, intersect, subtract } from "../segments/stream-ranges.js";
 import { encodeFrame, type WrittenSegment, writeSegment } from "../segments/write-segment.js";
 import type { SegmentStore } from "../stores/segment-store.js";

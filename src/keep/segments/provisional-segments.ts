@@ -3,9 +3,10 @@
  * with its name may have segments. Until then, it writes provisional segments, whose numbers are above all real ones.
  */
 
-import { footerOf, type SegmentArchive } from "./segment-archive.js";
+import type { SegmentArchive } from "./segment-archive.js";
 import { encodeFooter, segmentName } from "./segment-format.js";
 import { copyOf } from "./segment-set.js";
+import { footerOf } from "./stored-segments.js";
 
 export const FIRST_PROVISIONAL_COMMIT = 900_000_000_001;
 

@@ -5,26 +5,24 @@
 
 import type { Clock } from "../../ports/clock.js";
 import { processClock } from "../../runtime/clock.js";
-import { isNotFound } from "../../sources/files/walk-files.js";
-import { damagedSegment } from "../../sources/kept/frame-reader.js";
 import { SecondWriterError, type SegmentStore, type StoredObject } from "../stores/segment-store.js";
+import { encodeFooter, type Footer, type FooterProblem, type SegmentNumbers } from "./segment-format.js";
+import { type Segment, type SegmentCopy, SegmentSet } from "./segment-set.js";
 import {
-  encodeFooter,
-  type Footer,
-  type FooterProblem,
-  numbersOf,
-  readFooter,
-  type SegmentNumbers,
-  TRAILER_BYTES,
-} from "./segment-format.js";
-import { copyOf, type Segment, type SegmentCopy, SegmentSet } from "./segment-set.js";
+  footerAt,
+  footerOf,
+  type Listed,
+  listSegments,
+  partsOf,
+  trailerAt,
+  undefinedIfDeleted,
+} from "./stored-segments.js";
 import type { WrittenSegment } from "./write-segment.js";
 
 /** A replaced segment stays this long for the scans that have located it. A slower scan locates its frames again. */
 const IN_USE_MS = 300_000;
 const RESTORE_CHECK_MS = 10_000;
 const PARALLEL_READS = 16;
-const UPLOAD_PART_BYTES = 1024 * 1024;
 
 export interface ArchiveStores {
   readonly local?: SegmentStore | undefined;
@@ -38,36 +36,6 @@ interface Discarded extends SegmentCopy {
   readonly dueMs: number;
   /** What must have been uploaded first. */
   readonly successor?: Segment | undefined;
-}
-
-type Listed = StoredObject & SegmentNumbers;
-
-const footerAt = ({ store, object }: SegmentCopy): Promise<Footer | FooterProblem> =>
-  object.archived
-    ? Promise.resolve("archived")
-    : readFooter(object.bytes, (start, end) => store.read(object, start, end));
-
-/** The trailer has the checksum of the footer, which has those of the frames. */
-const trailerAt = ({ store, object }: SegmentCopy): Promise<Buffer> =>
-  store.read(object, Math.max(0, object.bytes - TRAILER_BYTES), object.bytes);
-
-/** Throws if the footer cannot be read. */
-export async function footerOf(segment: Segment): Promise<Footer> {
-  const copy = copyOf(segment);
-  const footer = await footerAt(copy);
-  if (typeof footer === "string") throw damagedSegment(`${copy.store.location}/${segment.name}`);
-  return footer;
-}
-
-/** Returns the objects that are named like segments. Each precedes those that it supersedes. */
-async function listSegments(store: SegmentStore): Promise<readonly Listed[]> {
-  const listed = (await store.list()).flatMap((object) => {
-    const numbers = numbersOf(object.name);
-    return numbers === undefined ? [] : [{ ...object, ...numbers }];
-  });
-  return listed.sort(
-    (left, right) => left.first - right.first || right.last - left.last || right.revision - left.revision,
-  );
 }
 
 export class SegmentArchive {
@@ -393,19 +361,5 @@ export class SegmentArchive {
   async #cacheFooter(footer: Footer, { name, bytes, version }: StoredObject): Promise<void> {
     const cached = { ...footer, object: { name, bytes, version } };
     await this.stores.footers?.put(name, [encodeFooter(cached)]);
-  }
-}
-
-function undefinedIfDeleted(error: unknown): undefined {
-  if (isNotFound(error)) return undefined;
-  throw error;
-}
-
-async function* partsOf({ store, object }: SegmentCopy): AsyncGenerator<Uint8Array> {
-  for (let start = 0; start < object.bytes; start += UPLOAD_PART_BYTES) {
-    const end = Math.min(object.bytes, start + UPLOAD_PART_BYTES);
-    const part = await store.read(object, start, end);
-    // The damage stays detectable at the destination, and does not hold up later segments.
-    yield part.length === end - start ? part : Buffer.alloc(end - start);
   }
 }
