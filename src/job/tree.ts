@@ -269,16 +269,21 @@ export function scanRangesOf(shape: TreeShape, span: Vertex): readonly (ByteRang
 /** Target number of spans per thread, so that a slow or lost span costs only a fraction of the job. */
 const SPANS_PER_THREAD = 4;
 const MAX_SPAN_BYTES = 256 * 1024 * 1024;
+/** At this share of a job's bytes, decoding kept logs costs as much as scanning everything. */
+const MIN_KEPT_SHARE = 1 / 4;
 
-/** Returns the highest span level that gives each of the cluster's `threads` several spans of at most 256 MiB. */
-export function chooseSpanLevel(fileBytes: readonly number[], threads: number): SpanLevel {
+/**
+ * Returns the highest span level that gives each of the cluster's `threads` several spans of at most 256 MiB. `keptBytes` of the
+ * files are in kept logs. If those are a large part, spans have at least 16 MiB, because a single leaf overlaps two frames.
+ */
+export function chooseSpanLevel(fileBytes: readonly number[], threads: number, keptBytes = 0): SpanLevel {
   const total = fileBytes.reduce((sum, bytes) => sum + bytes, 0);
   const target = Math.min(MAX_SPAN_BYTES, Math.max(LEAF_BYTES, total / (SPANS_PER_THREAD * threads)));
   const mean = fileBytes.length === 0 ? 0 : total / fileBytes.length;
   let filesLevel = 0;
   while (FAN_IN ** (filesLevel + 1) * mean <= target && FAN_IN ** filesLevel < fileBytes.length) filesLevel += 1;
   if (filesLevel > 0) return { kind: "files", level: filesLevel };
-  let level = 0;
+  let level = keptBytes > total * MIN_KEPT_SHARE ? 1 : 0;
   while (gridBytes(level + 1) <= target) level += 1;
   return { kind: "range", level };
 }

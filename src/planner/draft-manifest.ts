@@ -71,7 +71,8 @@ export function draftManifest(
       compare(left.description.keptNode ?? "", right.description.keptNode ?? ""),
   );
   const sizes = found.map(({ description }) => description.scanSize);
-  const spanLevel = chooseSpanLevel(sizes, threadsOf(found));
+  const keptBytes = found.reduce((sum, { description }) => sum + (description.isKept ? description.scanSize : 0), 0);
+  const spanLevel = chooseSpanLevel(sizes, threadsOf(found), keptBytes);
   const described = found.map(({ format }) => format);
   const readsMessages = header.revisions?.[EMBEDDED_FIELDS] !== undefined;
   const formats = unifyFormats({

@@ -24,6 +24,8 @@ export interface FramePlace {
 const NEWLINE = 0x0a;
 /** The fields of {@link FramePlace}, and the index of the segment. */
 const COLUMNS = 6;
+/** A scan looks up to 1 MiB before and after its range, for the ends of a multiline record. */
+const CACHED_BYTES = 3 * 2 ** 20;
 
 /** `frames` must be in the order of their offsets. `name` must differ between locators that have different frames. */
 export function keptLocator(name: string, frames: readonly (readonly [FramePlace, Locator])[]): Locator {
@@ -55,8 +57,9 @@ export const damagedSegment = (segment: string, name = segment): InputError =>
 export class FrameReader implements ByteReader {
   readonly #table: FrameTable;
   readonly #name: string;
-  /** The two most recent frames by row, because a scan looks back across the start of a frame. */
+  /** The most recently decoded frames by row, and their total size. */
   readonly #texts = new Map<number, Buffer>();
+  #cachedBytes = 0;
   #segment: { readonly locator: Locator; readonly reader: ByteReader } | undefined;
 
   /** `name` appears in errors. `read` throws an InputError. */
@@ -101,7 +104,12 @@ export class FrameReader implements ByteReader {
     const stored = readRange((target, position) => reader.read(target, position), at, storedBytes);
     const text = textOfFrame({ offset, bytes, at, storedBytes, crc32: sum }, stored);
     if (text === undefined) throw damagedSegment(locator.path, this.#name);
-    for (const old of this.#texts.keys()) if (this.#texts.size > 1) this.#texts.delete(old);
+    this.#cachedBytes += text.length;
+    for (const [old, { length }] of this.#texts) {
+      if (this.#cachedBytes <= CACHED_BYTES || this.#texts.size === 1) break;
+      this.#texts.delete(old);
+      this.#cachedBytes -= length;
+    }
     this.#texts.set(row, text);
     return text;
   }

@@ -163,6 +163,11 @@ describe("vertices of a job", () => {
     expect(chooseSpanLevel(files, threads)).toEqual(level);
   });
 
+  test("Spans of mostly kept logs have at least 16 MiB", () => {
+    const levels = [0, 10, 50].map((keptMib) => chooseSpanLevel([100 * 2 ** 20], 8, keptMib * 2 ** 20).level);
+    expect(levels).toEqual([0, 0, 1]);
+  });
+
   test("a local job is one span, regardless of its files", () => {
     for (const count of [0, 1, 2, 17, 300]) {
       const files = Array.from({ length: count }, () => ({ bytes: 5 * LEAF_BYTES, group: "" }));
