@@ -100,10 +100,10 @@ function requestsFor(
 ): readonly DescribeRequest[] {
   const listings = questions.map((question): DescribeRequest => ({ ...question, detail: "names", needles }));
   const kept = files.filter(({ generation }) => isKeptGeneration(generation));
-  const batches = groupsOf(
-    kept,
-    (file, at) => `${Math.floor(at / MAX_GENERATIONS)} ${needlesFor(needles, file.format).joinsLines}`,
-  );
+  const batches = groupsOf(kept, (file, at) => {
+    const { joinsLines, isSingleLine } = needlesFor(needles, file.format);
+    return `${Math.floor(at / MAX_GENERATIONS)} ${joinsLines} ${isSingleLine}`;
+  });
   const named = batches.flatMap((batch) =>
     listings.slice(0, 1).map((listing) => ({
       ...listing,

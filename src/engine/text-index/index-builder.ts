@@ -6,7 +6,7 @@ import { COLUMN_BITS } from "./grams.js";
 import { type BuiltColumn, encodeIndex, INCOMPLETE, MAX_SIZE_SHARE, UNJOINED } from "./index-format.js";
 import { SplitLines } from "./split-lines.js";
 
-/** A column ends when half of its bits are set, within these limits on its text. */
+/** A column ends when enough of its bits are set, within these limits on its text. */
 const MIN_COLUMN_BYTES = COLUMN_BITS / 8 / MAX_SIZE_SHARE + 32 * 1024;
 const MAX_COLUMN_BYTES = 4 * 2 ** 20;
 /** A column ends early to keep a container log apart from other text, as long as the average column has this much text. */
@@ -31,6 +31,12 @@ export class IndexBuilder {
   #rest: Uint8Array[] = [];
   #restBytes = 0;
   #indexedBytes = 0;
+  readonly #maxSetBits: number;
+
+  /** `fill` is the share of set bits at which a column ends. A needle with n bits is a false positive in `fill ** n` of them. */
+  constructor(fill = 0.5) {
+    this.#maxSetBits = fill * COLUMN_BITS;
+  }
 
   /** The size of all text so far, which is the offset of the next piece. */
   get textBytes(): number {
@@ -96,7 +102,7 @@ export class IndexBuilder {
     this.#restBytes = 0;
     if (this.#columnBytes < MIN_COLUMN_BYTES) return;
     const setBits = this.#pack();
-    if (setBits * 2 >= COLUMN_BITS || this.#columnBytes >= MAX_COLUMN_BYTES) this.#endColumn(setBits);
+    if (setBits >= this.#maxSetBits || this.#columnBytes >= MAX_COLUMN_BYTES) this.#endColumn(setBits);
   }
 
   /** Other text makes a column {@link UNJOINED}, so every search of a container log in that column would have to read it. */

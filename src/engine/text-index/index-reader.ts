@@ -27,8 +27,11 @@ const ROWS_PER_ROUND = 4;
 const bitsOfClauses = new WeakMap<IndexNeedles["clauses"], readonly (readonly (readonly number[])[])[]>();
 
 /** Narrows the needles of a scan to one of its formats. Throws a FormatError. */
-export const needlesFor = (needles: IndexNeedles, format: string): IndexNeedles =>
-  needles.joinsLines && formatByName(format).joins?.part === undefined ? { ...needles, joinsLines: false } : needles;
+export function needlesFor(needles: IndexNeedles, format: string): IndexNeedles {
+  const { joins, startShapes, required } = formatByName(format);
+  const isSingleLine = (joins ?? startShapes) === undefined && required[0]?.kind !== "csv";
+  return { ...needles, joinsLines: needles.joinsLines && joins?.part !== undefined, isSingleLine };
+}
 
 /** Reads the header, the list of columns and a few rows. Returns undefined if the index is unreadable, damaged or of another version. */
 export const searchIndex = (read: ReadRange, needles: IndexNeedles): IndexMatches | undefined =>

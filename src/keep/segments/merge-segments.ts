@@ -10,6 +10,8 @@ import { type EncodedFrame, encodeFrame, type WrittenSegment, writeSegment } fro
 
 /** A frame of this size is copied as it is. Joining it with others would gain a few percent. */
 const LONG_FRAME_BYTES = FRAME_BYTES / 2;
+/** Eight digits of an ID set three bits, so about 3% of the filters match by chance. */
+const INDEX_FILL = 0.3;
 
 export interface MergedFrame extends EncodedFrame {
   readonly text: Buffer;
@@ -24,7 +26,7 @@ export async function writeMergedSegment(
   header: Omit<Footer, "frames" | "index" | "isMerged">,
   frames: AsyncIterable<MergedFrame>,
 ): Promise<WrittenSegment> {
-  const builder = idleBuilders.pop() ?? new IndexBuilder();
+  const builder = idleBuilders.pop() ?? new IndexBuilder(INDEX_FILL);
   async function* content(): AsyncGenerator<EncodedFrame> {
     let previous: EncodedFrame | undefined;
     for await (const { text, ...frame } of frames) {

@@ -47,7 +47,7 @@ export async function narrowKept(
   );
   return files.flatMap(({ path, version, frames }) => {
     const coverage = coverageOf(frames);
-    const ranges = intersect(version.ranges, fewRanges(coverageOf(framesWithMatches(frames, absent))));
+    const ranges = intersect(version.ranges, fewRanges(coverageOf(framesWithMatches(frames, absent, needles))));
     const parts = intersect(ranges, coverage);
     const ruledOutBytes = bytesIn(intersect(version.ranges, coverage)) - bytesIn(parts);
     if (ruledOutBytes <= 0) return [];
@@ -66,8 +66,13 @@ export async function narrowKept(
   });
 }
 
-/** A record that starts in one frame may have its needles in the following ones. */
-function framesWithMatches(frames: readonly KeptFrame[], absent: ReadonlyMap<KeptFrame, number>): readonly KeptFrame[] {
+/** The index covers every line that starts in a frame. A multiline record may have its needles in the following frames. */
+function framesWithMatches(
+  frames: readonly KeptFrame[],
+  absent: ReadonlyMap<KeptFrame, number>,
+  { isSingleLine }: IndexNeedles,
+): readonly KeptFrame[] {
+  if (isSingleLine === true) return frames.filter((frame) => (absent.get(frame) ?? 0) === 0);
   return frames.filter((frame, first) => {
     let clauses = -1;
     for (let next = first; clauses !== 0; next += 1) {

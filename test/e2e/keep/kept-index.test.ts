@@ -2,7 +2,7 @@
 
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 import { KeepCluster, QUICKLY, segmentsIn } from "../../support/clusters/keep-cluster.js";
 import { eventually } from "../../support/polling.js";
 
@@ -77,4 +77,32 @@ test("A search reads only the frames around its matches, also through a stand-in
     if (index >= 0) writeFileSync(path, bytes.fill(0, index + 20, index + 60));
   }
   expect(await search("b", idOf(7))).toMatchObject({ stdout: java(7), skippedBytes: 0 });
+});
+
+test("Eight digits of an ID in single-line records are found in a small part of the text", async () => {
+  const own = new KeepCluster();
+  onTestFinished(() => own.close());
+  const line = (n: number): string =>
+    `${JSON.stringify({ time: timeOf(n), id: idOf(n).slice(8), msg: "the order was paid ".repeat(12) })}\n`;
+  const [path, text] = [join(own.logs("a"), "app.log"), logOf(line)];
+  writeFileSync(path, text);
+  await own.start("a", ["--keep", "web=7d:4MiB", ...QUICKLY]);
+  await own.poll("a");
+  rmSync(path);
+  const find = async (word: string): Promise<{ readonly stdout: string; readonly bytes: number }> => {
+    const { stdout, stderr } = await own.run("a", ["search", word, "web:", "--stats"]);
+    return { stdout, ...JSON.parse(stderr.trim().split("\n").at(-1) ?? "") };
+  };
+  const { bytes: unindexedBytes } = await eventually(async () => {
+    const seen = await find("absent-everywhere");
+    return { found: seen.bytes < text.length / 4 ? seen : undefined, seen };
+  });
+  const numbers = [0, 20_011, 40_022, 60_033, RECORDS - 1];
+  let readBytes = 0;
+  for (const n of numbers) {
+    const { stdout, bytes } = await find(idOf(n).slice(16));
+    expect(stdout).toContain(line(n));
+    readBytes += bytes - unindexedBytes;
+  }
+  expect(readBytes / numbers.length / text.length).toBeLessThan(0.15);
 });

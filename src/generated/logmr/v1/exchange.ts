@@ -322,6 +322,8 @@ export interface IndexNeedles {
   clauses: NeedleClause[];
   /** A needle may also be in the joined text of lines that a container runtime split. */
   joinsLines: boolean;
+  /** Every record is known to be a single line. */
+  isSingleLine?: boolean | undefined;
 }
 
 export interface NeedleClause {
@@ -2353,7 +2355,7 @@ export const DescribeRequest: MessageFns<DescribeRequest> = {
 };
 
 function createBaseIndexNeedles(): IndexNeedles {
-  return { clauses: [], joinsLines: false };
+  return { clauses: [], joinsLines: false, isSingleLine: undefined };
 }
 
 export const IndexNeedles: MessageFns<IndexNeedles> = {
@@ -2363,6 +2365,9 @@ export const IndexNeedles: MessageFns<IndexNeedles> = {
     }
     if (message.joinsLines !== false) {
       writer.uint32(16).bool(message.joinsLines);
+    }
+    if (message.isSingleLine !== undefined) {
+      writer.uint32(24).bool(message.isSingleLine);
     }
     return writer;
   },
@@ -2394,6 +2399,14 @@ export const IndexNeedles: MessageFns<IndexNeedles> = {
             }
 
             message.joinsLines = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.isSingleLine = reader.bool();
             continue;
           }
         }
