@@ -9,13 +9,21 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isKeptGeneration, type ManifestFile } from "../job/manifest.js";
 import { storedGlobOf } from "../job/stored-view.js";
 import type { Log } from "../ports/log.js";
-import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../ports/source-catalog.js";
+import type {
+  DescribeRequest,
+  FileDescription,
+  Listing,
+  OpenOutcome,
+  PruneRequest,
+  SourceCatalog,
+  StandInRequest,
+} from "../ports/source-catalog.js";
 import { THREAD_OPTIONS } from "../runtime/prestarted-threads.js";
 import { ServiceThread } from "../runtime/service-thread.js";
 import type { NodeCatalog } from "../sources/catalog/node-catalog.js";
 import { isWithin } from "../sources/files/walk-files.js";
 import { parseJournalName } from "../sources/journal/journal-name.js";
-import { unreadableFile } from "../sources/model/unreadable-file.js";
+import { callCatalog, EMPTY_LISTING, joinListings, keptFailure } from "../sources/model/listing.js";
 import type { ForgetRequest, Forgotten } from "./forgetting/forget.js";
 import type { KeepSettings } from "./keep-settings.js";
 import type { KeeperStatus } from "./keeper-status.js";
@@ -40,6 +48,9 @@ const versionOf = (
   source: string,
   { path, size, generation }: Pick<ManifestFile, "path" | "size" | "generation">,
 ): string => [source, path, size, generation].join("\0");
+
+const orFailure = (outcome: Listing | Error): Listing =>
+  outcome instanceof Error ? keptFailure(outcome.message) : outcome;
 
 export class KeptCatalog implements SourceCatalog {
   readonly #inner: Inner;
@@ -112,14 +123,22 @@ export class KeptCatalog implements SourceCatalog {
     return this.#configured;
   }
 
-  describe(request: DescribeRequest, done: (files: readonly FileDescription[]) => void): void {
-    const isKept = this.#start?.sources.some(({ source }) => source === request.source) === true;
-    if (request.keptGenerations !== undefined)
-      void this.#call("narrow", request).then((files) => done(files instanceof Error ? [] : files));
-    else if (isKept && request.needles === undefined)
-      void (request.standIn === undefined ? this.#describeOwn(request) : this.#standIn(request)).then(done);
-    else if (request.standIn === undefined) this.#inner.describe(request, done);
-    else done([]);
+  describe(request: DescribeRequest, done: (listing: Listing) => void): void {
+    if (this.#isKept(request.source)) void this.#describeOwn(request).then(done);
+    else this.#inner.describe(request, done);
+  }
+
+  prune(request: PruneRequest, done: (listing: Listing) => void): void {
+    if (request.keptGenerations === undefined) callCatalog(this.#inner, request, done);
+    else
+      void this.#call("narrow", request).then((narrowed) =>
+        done(narrowed instanceof Error ? EMPTY_LISTING : { files: [], narrowed }),
+      );
+  }
+
+  standIn(request: StandInRequest, done: (listing: Listing) => void): void {
+    if (this.#isKept(request.source)) void this.#call("standIn", this.#inZone(request)).then(orFailure).then(done);
+    else done(EMPTY_LISTING);
   }
 
   open(file: ManifestFile, done: (outcome: OpenOutcome) => void, isCheck?: boolean): void {
@@ -162,26 +181,28 @@ export class KeptCatalog implements SourceCatalog {
 
   /** Returns nothing if the source is not kept. Throws if the keeper fails. */
   async forget(request: ForgetRequest): Promise<readonly Forgotten[]> {
-    if (this.#start?.sources.some(({ source }) => source === request.source) !== true) return [];
+    if (!this.#isKept(request.source)) return [];
     const forgotten = await this.#call("forget", request);
     if (forgotten instanceof Error) throw forgotten;
     return forgotten;
   }
 
-  #inZone(request: DescribeRequest): DescribeRequest {
+  #isKept(name: string): boolean {
+    return this.#start?.sources.some(({ source }) => source === name) === true;
+  }
+
+  #inZone<Request extends DescribeRequest>(request: Request): Request {
     const format = this.#inner.formatFor(request.source, request.format);
     return { ...request, ...(format !== undefined && { format }) };
   }
 
-  async #describeOwn(request: DescribeRequest): Promise<readonly FileDescription[]> {
-    if (storedGlobOf(request.glob) !== undefined) {
-      const files = await this.#call("describeStored", this.#inZone(request));
-      return files instanceof Error ? [unreadableFile("(kept logs)", files.message)] : files;
-    }
+  async #describeOwn(request: DescribeRequest): Promise<Listing> {
+    if (storedGlobOf(request.glob) !== undefined)
+      return orFailure(await this.#call("describeStored", this.#inZone(request)));
     if (this.#inner.locationOf(request.source) !== undefined) return await this.#describeJournal(request);
     const seenChange = Atomics.load(this.#counters, COUNTERS.changes);
-    const own = await new Promise<readonly FileDescription[]>((resolve) => this.#inner.describe(request, resolve));
-    const files = own.map(({ path, size, scanSize, mtimeMs, identity }) => ({
+    const own = await new Promise<Listing>((resolve) => this.#inner.describe(request, resolve));
+    const files = own.files.map(({ path, size, scanSize, mtimeMs, identity }) => ({
       path,
       size,
       scanSize,
@@ -189,37 +210,34 @@ export class KeptCatalog implements SourceCatalog {
       ...(identity && { identity }),
     }));
     const kept = await this.#call("describe", { request: this.#inZone(request), files, seenChange });
-    if (kept instanceof Error) return [...own, unreadableFile("(kept logs)", kept.message)];
-    for (const file of own) this.#remember(versionOf(request.source, file), kept.streamIds.get(file.path));
+    if (kept instanceof Error) return joinListings([own, keptFailure(kept.message)]);
+    for (const file of own.files) this.#remember(versionOf(request.source, file), kept.streamIds.get(file.path));
     const replaced = new Set(kept.replaced);
-    const notes = new Map(own.map(({ path, note }) => [path, note]));
+    const notes = new Map(own.files.map(({ path, note }) => [path, note]));
     const withNote = (file: FileDescription): FileDescription => {
       const note = replaced.has(file.path) ? notes.get(file.path) : undefined;
       return note === undefined ? file : { ...file, note };
     };
-    return [...own.filter(({ path }) => !replaced.has(path)), ...kept.files.map(withNote)];
+    return joinListings([
+      { ...own, files: own.files.filter(({ path }) => !replaced.has(path)) },
+      { ...kept, files: kept.files.map(withNote) },
+    ]);
   }
 
-  async #describeJournal(request: DescribeRequest): Promise<readonly FileDescription[]> {
+  async #describeJournal(request: DescribeRequest): Promise<Listing> {
     const kept = await this.#call("describeJournal", this.#inZone(request));
-    const { files, keptEntries } =
-      kept instanceof Error ? { files: [unreadableFile("(kept logs)", kept.message)], keptEntries: undefined } : kept;
+    const keptEntries = kept instanceof Error ? undefined : kept.keptEntries;
     const rest = { ...request, ...(keptEntries && { keptEntries }) };
-    return [
-      ...files,
-      ...(await new Promise<readonly FileDescription[]>((resolve) => this.#inner.describe(rest, resolve))),
-    ];
+    return joinListings([
+      orFailure(kept),
+      await new Promise<Listing>((resolve) => this.#inner.describe(rest, resolve)),
+    ]);
   }
 
   #remember(version: string, stream: string | undefined): void {
     this.#streamIds.delete(version);
     if (stream !== undefined) this.#streamIds.set(version, stream);
     if (this.#streamIds.size > MAX_VERSIONS) this.#streamIds.delete(this.#streamIds.keys().next().value ?? "");
-  }
-
-  async #standIn(request: DescribeRequest): Promise<readonly FileDescription[]> {
-    const files = await this.#call("standIn", this.#inZone(request));
-    return files instanceof Error ? [unreadableFile("(kept logs)", files.message)] : files;
   }
 
   readonly #call: ServiceThread<KeeperOperations>["call"] = async (operation, request) => {

@@ -7,12 +7,19 @@ import type { ManifestFile } from "../job/manifest.js";
 import { compilePermitted, permittedGlobs } from "../job/source-rights.js";
 import { storedGlobOf } from "../job/stored-view.js";
 import type { Log } from "../ports/log.js";
-import type { DescribeRequest, FileDescription, OpenOutcome } from "../ports/source-catalog.js";
+import type {
+  DescribeRequest,
+  Listing,
+  NarrowedFile,
+  OpenOutcome,
+  PruneRequest,
+  StandInRequest,
+} from "../ports/source-catalog.js";
 import { processClock } from "../runtime/clock.js";
 import { dataKey } from "../runtime/encryption.js";
 import { ConfinedDirectory } from "../sources/files/confined-directory.js";
+import { EMPTY_LISTING, joinListings } from "../sources/model/listing.js";
 import { isS3Url } from "../sources/model/object-url.js";
-import { unreadableFile } from "../sources/model/unreadable-file.js";
 import { keptFiles } from "./copying/kept-place.js";
 import { SourceCopier } from "./copying/source-copier.js";
 import type { ForgetRequest, Forgotten } from "./forgetting/forget.js";
@@ -23,13 +30,13 @@ import { Keeper } from "./keeper.js";
 import type { KeeperStatus } from "./keeper-status.js";
 import { SegmentArchive } from "./segments/segment-archive.js";
 import { describeKept } from "./serving/describe-kept.js";
-import type { Listing } from "./serving/file-snapshot.js";
+import type { DirectoryListing } from "./serving/file-snapshot.js";
 import { describeKeptGaps } from "./serving/kept-gaps.js";
 import { contentOf, parseGeneration } from "./serving/kept-version.js";
 import { narrowKept } from "./serving/narrow-kept.js";
 import { openKept } from "./serving/open-kept.js";
 import { commitStream, planSource, type SourcePlan } from "./serving/plan-source.js";
-import { keptNote, type StreamFilter, selectStreams, unreadableSegments } from "./serving/select-streams.js";
+import { type StreamFilter, selectStreams, unreadableSegments } from "./serving/select-streams.js";
 import { StandIn } from "./serving/stand-in.js";
 import { openDestination } from "./stores/destination.js";
 import { DirectoryStore } from "./stores/directory-store.js";
@@ -39,7 +46,7 @@ import { engineParser } from "./streams/stream-format.js";
 import { COUNTERS, type KeptSource, type ThreadStart } from "./thread-protocol.js";
 
 /** A request for which the source's directory has just been listed. */
-export interface ListedRequest extends Listing {
+export interface ListedRequest extends DirectoryListing {
   readonly request: DescribeRequest;
 }
 
@@ -117,9 +124,7 @@ export class KeptSources {
   async describe({
     request,
     ...listing
-  }: ListedRequest): Promise<
-    Pick<SourcePlan, "replaced" | "streamIds"> & { readonly files: readonly FileDescription[] }
-  > {
+  }: ListedRequest): Promise<Pick<SourcePlan, "replaced" | "streamIds"> & Listing> {
     const keeper = keeperIn(this.#directories, request.source);
     const { archive } = keeper.options;
     await archive.noticeRestores();
@@ -130,31 +135,27 @@ export class KeptSources {
     );
     const unread = new Set(replaced);
     const needsColumns = listing.files.every(({ path, identity }) => identity === undefined || unread.has(path));
-    const files = [
-      ...(await describeKept(streams, request, { needsColumns })),
-      ...notes.map(keptNote),
-      ...unfinished.map((path) =>
-        unreadableFile(`(${path})`, "it was removed, and is still being copied. Run the query again"),
-      ),
-      ...omissionsOf(
-        keeper,
-        request,
-        [...listing.files, ...streams].map(({ path }) => path),
-      ),
-    ];
-    return { files, replaced, streamIds };
+    const kept = {
+      files: await describeKept(streams, request, { needsColumns }),
+      notes: notes.map((text) => ({ text })),
+      unreadable: unfinished.map((part) => ({
+        part,
+        problem: "it was removed, and is still being copied. Run the query again",
+      })),
+    };
+    const paths = [...listing.files, ...streams].map(({ path }) => path);
+    return { ...joinListings([kept, omissionsOf(keeper, request, paths)]), replaced, streamIds };
   }
 
   /** Returns what the segments have of a journal, and which of its entries those are. */
-  async describeJournal(
-    request: DescribeRequest,
-  ): Promise<Pick<JournalPlan, "keptEntries"> & { readonly files: readonly FileDescription[] }> {
+  async describeJournal(request: DescribeRequest): Promise<Pick<JournalPlan, "keptEntries"> & Listing> {
     const keeper = keeperIn(this.#journals, request.source);
     await keeper.options.archive.noticeRestores();
     const { streams, keptEntries } = await planJournal(keeper, this.#filterOf(request));
     return {
       keptEntries,
-      files: [...(await describeKept(streams, request, { needsColumns: true })), ...omissionsOf(keeper, request, [])],
+      files: await describeKept(streams, request, { needsColumns: true }),
+      ...omissionsOf(keeper, request, []),
     };
   }
 
@@ -171,7 +172,7 @@ export class KeptSources {
   }
 
   /** Describes all streams as the segments have them. See `stored-view.ts`. */
-  async describeStored(request: DescribeRequest): Promise<readonly FileDescription[]> {
+  async describeStored(request: DescribeRequest): Promise<Listing> {
     const keeper = keeperIn(this.#keepers, request.source);
     const { archive } = keeper.options;
     await keeper.commitNow();
@@ -179,13 +180,13 @@ export class KeptSources {
     const files = await describeKept(selectStreams(archive.set, this.#filterOf(request)).streams, request, {
       needsColumns: true,
     });
-    return [...files, ...unreadableSegments(archive.set, request.extent)];
+    return { files, unreadable: unreadableSegments(archive.set, request.extent) };
   }
 
   /** Describes the logs that absent nodes have kept. */
-  async standIn(request: DescribeRequest): Promise<readonly FileDescription[]> {
+  async standIn(request: StandInRequest): Promise<Listing> {
     const filter = this.#filterOf(request);
-    return (await this.#standIns.get(request.source)?.describe(filter)) ?? [];
+    return (await this.#standIns.get(request.source)?.describe(filter, request.standIn)) ?? EMPTY_LISTING;
   }
 
   async open(file: Pick<ManifestFile, "source" | "generation" | "scanSize" | "encoding">): Promise<OpenOutcome> {
@@ -195,11 +196,9 @@ export class KeptSources {
     return archive === undefined ? "not-holder" : openKept(archive, version, file);
   }
 
-  /** Applies the indexes to the kept files of a job. See `DescribeRequest.keptGenerations`. */
-  async narrow({ source, needles, keptGenerations = [] }: DescribeRequest): Promise<readonly FileDescription[]> {
-    return needles === undefined
-      ? []
-      : await narrowKept(keptGenerations, needles, (node) => this.#archiveOf(source, node));
+  /** Applies the indexes to the kept files of a job. See `PruneRequest.keptGenerations`. */
+  async narrow({ source, needles, keptGenerations = [] }: PruneRequest): Promise<readonly NarrowedFile[]> {
+    return await narrowKept(keptGenerations, needles, (node) => this.#archiveOf(source, node));
   }
 
   /** Counts or removes records. Calls take turns, because each writes the next revision of a segment. */
@@ -260,10 +259,11 @@ const omissionsOf = (
   { unlistedReason, gaps, options }: Keeper,
   request: DescribeRequest,
   paths: readonly string[],
-): readonly FileDescription[] => [
-  ...(unlistedReason === undefined ? [] : [keptNote(`Logs that were kept earlier may be missing: ${unlistedReason}`)]),
-  ...unreadableSegments(options.archive.set, request.extent),
-  ...describeKeptGaps(gaps, request, paths),
-];
+): Omit<Listing, "files"> => ({
+  notes:
+    unlistedReason === undefined ? [] : [{ text: `Logs that were kept earlier may be missing: ${unlistedReason}` }],
+  unreadable: unreadableSegments(options.archive.set, request.extent),
+  gaps: describeKeptGaps(gaps, request, paths),
+});
 
 export type KeeperOperations = Omit<KeptSources, "statuses">;

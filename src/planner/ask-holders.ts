@@ -7,6 +7,7 @@ import { ringOf } from "../cluster/placement/ring.js";
 import { type Note, noteOf } from "../job/note.js";
 import type { Clock } from "../ports/clock.js";
 import type { DescribeRequest, FileDescription } from "../ports/source-catalog.js";
+import { filesOf } from "../sources/model/listing.js";
 import { askRemoteHolders, type Describe } from "./ask-remote-holders.js";
 import { type HolderAnswer, type MergedFiles, mergeHolders } from "./merge-holders.js";
 
@@ -109,16 +110,16 @@ function askFirst(
     next += 1;
     pending += 1;
     const ask = (attempts: number): void =>
-      describe(holder, request, (files) => {
+      describe(holder, request, (listing) => {
         if (isOver) return;
-        if (files === "unreachable" && attempts > 1) {
+        if (listing === "unreachable" && attempts > 1) {
           ask(attempts - 1);
           return;
         }
         pending -= 1;
-        if (files === "unreachable") askNext();
+        if (listing === "unreachable") askNext();
         else {
-          answers.set(holder.id, files);
+          answers.set(holder.id, filesOf(listing));
           if (answers.size === 1) stopWaiting = clock.setTimer(Math.max(GRACE_MS, clock.nowMs() - startedMs), end);
         }
         if ((pending === 0 || answers.size === QUERIED_HOLDERS) && haveAllStarted) end();

@@ -6,11 +6,12 @@
 import { ringHash } from "../base/ring-hash.js";
 import type { Member } from "../cluster/member.js";
 import type { Cancel, Clock } from "../ports/clock.js";
-import type { DescribeRequest, FileDescription } from "../ports/source-catalog.js";
+import type { CatalogRequest, DescribeRequest, Listing } from "../ports/source-catalog.js";
+import { filesOf } from "../sources/model/listing.js";
 import type { HolderAnswer } from "./merge-holders.js";
 
-type Listing = readonly FileDescription[] | "unreachable";
-export type Describe = (holder: Member, request: DescribeRequest, done: (files: Listing) => void) => void;
+type Response = Listing | "unreachable";
+export type Describe = (holder: Member, request: CatalogRequest, done: (listing: Response) => void) => void;
 
 /** A holder that has not responded by then is asked for {@link PROBE_GLOB}, which takes one request to the storage. */
 const PROBE_AFTER_MS = 8_000;
@@ -27,9 +28,9 @@ function remoteOrder(holders: readonly Member[], source: string): readonly Membe
 }
 
 /** A listing that failed is reported as an unreadable file whose path is the glob. */
-const isListed = (files: Listing, glob: string): boolean =>
-  files !== "unreachable" &&
-  !files.some(({ path, problem, hasFormatError }) => path === glob && problem !== undefined && !hasFormatError);
+const isListed = (listing: Response, glob: string): boolean =>
+  listing !== "unreachable" &&
+  !listing.files.some(({ path, problem, hasFormatError }) => path === glob && problem !== undefined && !hasFormatError);
 
 /** Calls `done` once: with the first listing, or else with the first failure, or with undefined if no holder responds. */
 export function askRemoteHolders(
@@ -58,17 +59,17 @@ export function askRemoteHolders(
     pending += 1;
     let stopTimer = clock.setTimer(PROBE_AFTER_MS, () => {
       stopTimer = clock.setTimer(PROBE_TIMEOUT_MS, askNext);
-      describe(holder, { ...request, glob: PROBE_GLOB }, (files) => isListed(files, PROBE_GLOB) && stopTimer());
+      describe(holder, { ...request, glob: PROBE_GLOB }, (listing) => isListed(listing, PROBE_GLOB) && stopTimer());
     });
     timers.push(() => stopTimer());
-    describe(holder, request, (files) => {
+    describe(holder, request, (listing) => {
       if (isOver) return;
       pending -= 1;
       stopTimer();
       // The second call reopens a broken channel.
-      if (files === "unreachable") return isRetry ? askNext() : ask(holder, true);
-      const answer = { id: holder.id, name: holder.name, files };
-      if (isListed(files, request.glob)) return end(answer);
+      if (listing === "unreachable") return isRetry ? askNext() : ask(holder, true);
+      const answer = { id: holder.id, name: holder.name, files: filesOf(listing) };
+      if (isListed(listing, request.glob)) return end(answer);
       failures.push(answer);
       askNext();
     });

@@ -1,11 +1,17 @@
 /** The notes that holders attach to their files, merged for display with a result. */
 
 import { nameList } from "../base/name-list.js";
+import type { Member } from "../cluster/member.js";
 import { limitSimilarNotes, type Note, noteOf } from "../job/note.js";
-import type { SourceFile } from "./source-files.js";
+
+interface Remark {
+  readonly source: string;
+  readonly holders: readonly Member[];
+  readonly description: { readonly note?: string };
+}
 
 /** Holders that report the same thing share one note: `web on web-1, web-2: "a.log.1.gz" was skipped: …`. */
-export function fileNotes(files: readonly Pick<SourceFile, "source" | "holders" | "description">[]): readonly Note[] {
+export function fileNotes(files: readonly Remark[]): readonly Note[] {
   const holdersByNote = new Map<string, Set<string>>();
   for (const { source, holders, description } of files) {
     if (description.note === undefined) continue;

@@ -16,7 +16,7 @@ import {
 } from "../job/manifest.js";
 import type { IndexNeedles } from "../job/needles.js";
 import { disagreements, INDEX_REVISIONS } from "../job/revisions.js";
-import type { DescribeRequest, FileDescription } from "../ports/source-catalog.js";
+import type { DescribeRequest, FileDescription, NarrowedFile, PruneRequest } from "../ports/source-catalog.js";
 import { needlesDigest } from "./manifest-state.js";
 import { offersOf, type SourceFinder } from "./source-files.js";
 
@@ -57,7 +57,7 @@ export function searchIndexes(
   done: (indexed: IndexedFiles | undefined) => void,
 ): void {
   const { files } = manifest;
-  const answers = new Map<string, FileDescription>();
+  const answers = new Map<string, Partial<NarrowedFile>>();
   // The extra count keeps `done` from running before all requests have been sent.
   let pending = 1;
   const settle = (): void => {
@@ -65,10 +65,10 @@ export function searchIndexes(
     if (pending > 0) return;
     const ruledOut = files.flatMap((file, position): IndexedFiles["ruledOut"] => {
       const isKept = isKeptGeneration(file.generation);
-      const { ruledOutBytes, generation } =
+      const { ruledOutBytes, rest } =
         answers.get(isKept ? keptKey(file, file.generation) : archiveKey(file, file)) ?? {};
       if (ruledOutBytes === undefined) return [];
-      return [isKept && generation !== undefined ? [position, ruledOutBytes, generation] : [position, ruledOutBytes]];
+      return [rest !== undefined ? [position, ruledOutBytes, rest] : [position, ruledOutBytes]];
     });
     done(ruledOut.length === 0 ? undefined : { files, needles: needlesDigest(needles), ruledOut });
   };
@@ -83,8 +83,8 @@ export function searchIndexes(
     for (const request of requestsFor(group, own, needles)) {
       pending += 1;
       finder.searchIndexes(view, holder, request, (found) => {
-        for (const file of found)
-          answers.set(request.keptGenerations ? keptKey(first, file.path) : archiveKey(first, file), file);
+        for (const file of found.files) answers.set(archiveKey(first, file), file);
+        for (const file of found.narrowed ?? []) answers.set(keptKey(first, file.generation), file);
         settle();
       });
     }
@@ -97,8 +97,8 @@ function requestsFor(
   files: readonly ManifestFile[],
   questions: readonly DescribeRequest[],
   needles: IndexNeedles,
-): readonly DescribeRequest[] {
-  const listings = questions.map((question): DescribeRequest => ({ ...question, detail: "names", needles }));
+): readonly PruneRequest[] {
+  const listings = questions.map((question): PruneRequest => ({ ...question, detail: "names", needles }));
   const kept = files.filter(({ generation }) => isKeptGeneration(generation));
   const batches = groupsOf(kept, (file, at) => {
     const { joinsLines, isSingleLine } = needlesFor(needles, file.format);

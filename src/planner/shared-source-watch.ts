@@ -5,7 +5,8 @@
 import type { SourceOffer, View } from "../cluster/member.js";
 import type { Cancel, Clock } from "../ports/clock.js";
 import type { Exchange } from "../ports/exchange.js";
-import type { FileDescription, SourceCatalog } from "../ports/source-catalog.js";
+import type { Listing, SourceCatalog } from "../ports/source-catalog.js";
+import { filesOf } from "../sources/model/listing.js";
 import { firstHolders } from "./ask-holders.js";
 import { mergeHolders } from "./merge-holders.js";
 import { offersOf } from "./source-files.js";
@@ -80,19 +81,16 @@ async function differsFromQueried(
   if (queried.some(({ id }) => id === view.self)) return false;
   const request = { source, glob: "**", detail: "names" } as const;
   const [own, ...answers] = await Promise.all([
-    new Promise<readonly FileDescription[]>((resolve) => catalog.describe(request, resolve)),
+    new Promise<Listing>((resolve) => catalog.describe(request, resolve)),
     ...queried.map(
-      (holder) =>
-        new Promise<readonly FileDescription[] | "unreachable">((resolve) =>
-          exchange.describe(holder, request, resolve),
-        ),
+      (holder) => new Promise<Listing | "unreachable">((resolve) => exchange.describe(holder, request, resolve)),
     ),
   ]);
-  const lists = answers.filter((files) => files !== "unreachable");
-  const isSame = (files: readonly FileDescription[]): boolean =>
+  const lists = answers.filter((listing) => listing !== "unreachable");
+  const isSame = (other: Listing): boolean =>
     !mergeHolders(
       source,
-      [own, files].map((list) => ({ id: view.self, name: "", files: list })),
+      [own, other].map((list) => ({ id: view.self, name: "", files: filesOf(list) })),
     ).isDifferent;
   return lists.length > 0 && !lists.some(isSame);
 }

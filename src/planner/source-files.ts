@@ -15,14 +15,22 @@ import { storedGlobOf } from "../job/stored-view.js";
 import { isEvaluation, type Sources } from "../job/submitter.js";
 import type { Clock } from "../ports/clock.js";
 import type { Exchange } from "../ports/exchange.js";
-import type { DescribeRequest, FileDescription, SourceCatalog } from "../ports/source-catalog.js";
+import type {
+  DescribeRequest,
+  FileDescription,
+  Listing,
+  PruneRequest,
+  SourceCatalog,
+} from "../ports/source-catalog.js";
+import { callCatalog, EMPTY_LISTING, filesOf } from "../sources/model/listing.js";
 import { askHolders } from "./ask-holders.js";
 import type { Describe } from "./ask-remote-holders.js";
+import { fileNotes } from "./file-notes.js";
 import { downNodeNote, gapNotes, goneNodeNotes, type NodeGaps } from "./kept-notes.js";
 import { type CachedFile, LastListings, type ListedPart } from "./last-listings.js";
 import type { MergedFiles } from "./merge-holders.js";
 import { listingFor } from "./revisions/legacy-listing.js";
-import { askStandIns, endsBefore, watermarksOf } from "./stand-ins.js";
+import { askStandIns, endsBefore, type HolderListing, watermarksOf } from "./stand-ins.js";
 
 export interface SourceFile {
   readonly source: string;
@@ -95,8 +103,15 @@ function goneNotes(members: View["members"], source: string): readonly Note[] {
   return gone.length === 0 ? [] : [noteOf("node-skipped", text)];
 }
 
-const gapsOf = ({ holders, description: { gaps, keptNode } }: SourceFile): readonly NodeGaps[] =>
-  gaps === undefined ? [] : [{ ...gaps, node: keptNode ?? holders[0]?.name ?? "" }];
+const gapsOf = ({ holder, listing: { gaps = [] } }: HolderListing): readonly NodeGaps[] =>
+  gaps.map(({ keptNode = holder.name, ...summary }) => ({ ...summary, node: keptNode }));
+
+const remarksOf = (source: string, listings: readonly HolderListing[]): readonly Note[] =>
+  fileNotes(
+    listings.flatMap(({ holder, listing: { notes = [] } }) =>
+      notes.map(({ text }) => ({ source, holders: [holder], description: { note: text } })),
+    ),
+  );
 
 /** According to the local view. The holder must not have left. */
 const isRunning = (holder: Member): boolean => holder.state !== "dead";
@@ -138,7 +153,7 @@ export class SourceFinder {
     const files: SourceFile[] = [];
     const unreachable: UnreachableHolder[] = [];
     const notes: Note[] = [];
-    const present: Member[] = [];
+    const present: HolderListing[] = [];
     const finish = (): void =>
       this.#addStandIns(
         view,
@@ -172,10 +187,10 @@ export class SourceFinder {
             ...(why === "version" && offering.every(ignoresLimits) && { disagreements: [LIMITED_RIGHTS] }),
           });
         } else {
-          const listed = described.files.filter(({ gaps }) => gaps === undefined);
+          const listed = described.files;
           if (listed.length === 0) notes.push(...this.#noteEmpty(part, glob, holders));
           notes.push(...described.notes);
-          if (node !== null) present.push(...holders);
+          if (described.own !== undefined) present.push(described.own);
           this.#listings.record(part, glob, listed, request.extent);
           for (const description of described.files) {
             const reader = described.readers.get(description.path);
@@ -193,7 +208,7 @@ export class SourceFinder {
   #addStandIns(
     view: View,
     request: DescribeRequest,
-    present: readonly Member[],
+    present: readonly HolderListing[],
     found: FoundFiles,
     done: (found: FoundFiles) => void,
   ): void {
@@ -203,7 +218,7 @@ export class SourceFinder {
     const dead = membersThatAre("silent");
     askStandIns(
       {
-        present,
+        present: present.map(({ holder }) => holder),
         dead,
         alsoRunning: membersThatAre("version"),
         left: view.members.filter(({ state }) => state === "left"),
@@ -212,10 +227,8 @@ export class SourceFinder {
       this.#describerFor(view),
       (answers) => {
         const watermarks = watermarksOf(answers);
-        const kept = answers.flatMap(({ holder, files }) =>
-          files.flatMap((description) =>
-            description.watermarkMs === undefined ? { source, node: holder.id, holders: [holder], description } : [],
-          ),
+        const kept = answers.flatMap(({ holder, listing }) =>
+          filesOf(listing).map((description) => ({ source, node: holder.id, holders: [holder], description })),
         );
         const unreachable = found.unreachable.flatMap((holder) => {
           const watermarkMs = holder.node === null ? undefined : watermarks.get(holder.members[0]?.name ?? "");
@@ -226,12 +239,13 @@ export class SourceFinder {
         const cutOff = [...watermarks].filter(([, watermarkMs]) => !endsBefore(extent, watermarkMs));
         // A node that was gone before the range began is not expected to have lines in it.
         const gone = cutOff.filter(([node, watermarkMs]) => !isDead(node) && (extent?.sinceMs ?? 0) <= watermarkMs);
-        const entries = [...found.files, ...kept];
-        const files = entries.filter(({ description }) => description.gaps === undefined);
+        const files = [...found.files, ...kept];
+        const listings = [...present, ...answers];
         const keptNotes = [
           ...cutOff.filter(([node]) => isDead(node)).map((watermark) => downNodeNote(source, watermark)),
           ...goneNodeNotes(source, gone),
-          ...gapNotes(source, entries.flatMap(gapsOf)),
+          ...gapNotes(source, listings.flatMap(gapsOf)),
+          ...remarksOf(source, listings),
         ];
         const skipped = view.members.filter(({ name }) => (watermarks.get(name) ?? -1) < (extent?.sinceMs ?? 0));
         const notes = [...goneNotes(skipped, source), ...found.notes, ...keptNotes];
@@ -246,20 +260,15 @@ export class SourceFinder {
   }
 
   /** Sends a holder a request with needles. Calls `done` once, with no files if the holder fails or is slow. */
-  searchIndexes(
-    view: View,
-    holder: Member,
-    request: DescribeRequest,
-    done: (files: readonly FileDescription[]) => void,
-  ): void {
+  searchIndexes(view: View, holder: Member, request: PruneRequest, done: (listing: Listing) => void): void {
     let isOver = false;
-    const finish = (files: readonly FileDescription[] | "unreachable"): void => {
+    const finish = (listing: Listing | "unreachable"): void => {
       if (isOver) return;
       isOver = true;
       cancelTimer();
-      done(files === "unreachable" ? [] : files);
+      done(listing === "unreachable" ? EMPTY_LISTING : listing);
     };
-    const cancelTimer = this.#clock.setTimer(INDEX_TIMEOUT_MS, () => finish([]));
+    const cancelTimer = this.#clock.setTimer(INDEX_TIMEOUT_MS, () => finish(EMPTY_LISTING));
     this.#describerFor(view)(holder, request, finish);
   }
 
@@ -294,9 +303,9 @@ export class SourceFinder {
 
   #describerFor({ self, members }: View): Describe {
     return (holder, question, done) => {
-      const answer: typeof done = (files) =>
-        done(typeof files === "string" ? files : listingFor(members, question, files));
-      if (holder.id === self) this.#catalog.describe(question, answer);
+      const answer: typeof done = (listing) =>
+        done(typeof listing === "string" ? listing : listingFor(members, question, listing));
+      if (holder.id === self) callCatalog(this.#catalog, question, answer);
       else this.#exchange.describe(holder, question, answer);
     };
   }
@@ -306,7 +315,9 @@ export class SourceFinder {
     node: NodeId | null,
     holders: readonly Member[],
     request: DescribeRequest,
-    done: (files: Pick<MergedFiles, "files" | "readers" | "notes"> | "unreachable") => void,
+    done: (
+      files: (Pick<MergedFiles, "files" | "readers" | "notes"> & { readonly own?: HolderListing }) | "unreachable",
+    ) => void,
   ): void {
     const describe = this.#describerFor(view);
     const running = holders.filter(isRunning);
@@ -314,8 +325,12 @@ export class SourceFinder {
     if (node === null) askHolders(view, running, request, describe, this.#clock, done);
     else if (only === undefined) done("unreachable");
     else {
-      const answer = (files: readonly FileDescription[] | "unreachable"): void =>
-        done(files === "unreachable" ? files : { files, readers: new Map(), notes: [] });
+      const answer = (listing: Listing | "unreachable"): void =>
+        done(
+          listing === "unreachable"
+            ? listing
+            : { files: filesOf(listing), readers: new Map(), notes: [], own: { holder: only, listing } },
+        );
       // The second call reopens a broken channel.
       describe(only, request, (files) => (files === "unreachable" ? describe(only, request, answer) : answer(files)));
     }

@@ -6,13 +6,13 @@
 import { ringHash } from "../base/ring-hash.js";
 import { isRetired, type Member } from "../cluster/member.js";
 import type { Extent } from "../job/extent.js";
-import type { DescribeRequest, FileDescription } from "../ports/source-catalog.js";
-import { unreadableFile } from "../sources/model/unreadable-file.js";
+import type { DescribeRequest, Listing } from "../ports/source-catalog.js";
+import { keptFailure } from "../sources/model/listing.js";
 import type { Describe } from "./ask-remote-holders.js";
 
-export interface StandInAnswer {
+export interface HolderListing {
   readonly holder: Member;
-  readonly files: readonly FileDescription[];
+  readonly listing: Listing;
 }
 
 const destinationOf = ({ sources }: Member, source: string): string | undefined =>
@@ -26,14 +26,14 @@ export function askStandIns(
   holders: Readonly<Record<"present" | "dead" | "alsoRunning" | "left", readonly Member[]>>,
   request: DescribeRequest,
   describe: Describe,
-  done: (answers: readonly StandInAnswer[]) => void,
+  done: (answers: readonly HolderListing[]) => void,
 ): void {
   const { source } = request;
   const hashOf = ({ name }: Member): number => ringHash(`${source} ${name}`);
   // The order is the same for every query, so that one node caches the footers and the vertices.
   const candidates = [...holders.present].sort((left, right) => hashOf(left) - hashOf(right));
   const destinations = new Set(candidates.flatMap((holder) => destinationOf(holder, source) ?? []));
-  const answers: StandInAnswer[] = [];
+  const answers: HolderListing[] = [];
   if (destinations.size === 0) done(answers);
   for (const destination of destinations) {
     const isThere = (holder: Member): boolean => destinationOf(holder, source) === destination;
@@ -47,10 +47,10 @@ export function askStandIns(
     };
     const ask = ([holder, ...others]: readonly Member[]): void => {
       if (holder === undefined) return;
-      describe(holder, { ...request, standIn }, (files) => {
-        if (files === "unreachable" && others.length > 0) return ask(others);
-        const failure = unreadableFile("(kept logs)", "no node has described the logs of absent nodes");
-        answers.push({ holder, files: files === "unreachable" ? [failure] : files });
+      describe(holder, { ...request, standIn }, (listing) => {
+        if (listing === "unreachable" && others.length > 0) return ask(others);
+        const failure = keptFailure("no node has described the logs of absent nodes");
+        answers.push({ holder, listing: listing === "unreachable" ? failure : listing });
         if (answers.length === destinations.size) done(answers);
       });
     };
@@ -59,14 +59,8 @@ export function askStandIns(
 }
 
 /** Returns the time up to which each absent node's logs are kept, by its name. */
-export const watermarksOf = (answers: readonly StandInAnswer[]): ReadonlyMap<string, number> =>
-  new Map(
-    answers.flatMap(({ files }) =>
-      files.flatMap(({ keptNode, watermarkMs }) =>
-        keptNode === undefined || watermarkMs === undefined ? [] : [[keptNode, watermarkMs] as const],
-      ),
-    ),
-  );
+export const watermarksOf = (answers: readonly HolderListing[]): ReadonlyMap<string, number> =>
+  new Map(answers.flatMap(({ listing }) => listing.watermarks ?? []).map(({ keptNode, timeMs }) => [keptNode, timeMs]));
 
 /** Whether the query needs nothing from after the watermark. */
 export const endsBefore = (extent: Extent | undefined, watermarkMs: number | undefined): boolean =>

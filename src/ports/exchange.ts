@@ -11,7 +11,7 @@ import type { PulledWant } from "../cluster/reduction/reduction-events.js";
 import type { FinishedVertex } from "../job/hash-bucket.js";
 import type { SkippedRange } from "../job/skipped.js";
 import type { Cancel } from "./clock.js";
-import type { DescribeRequest, FileDescription } from "./source-catalog.js";
+import type { CatalogRequest, Listing } from "./source-catalog.js";
 import type { PartialSource, ReceivingDraft } from "./stored-partial.js";
 
 export interface PullRequest {
@@ -105,7 +105,7 @@ export interface ExchangeHandlers {
   /** Replies with the encoded record of a job, or undefined. */
   onFetchRecord(jobId: JobId, done: (record: Uint8Array | undefined) => void): void;
   /** Replies with this node's files that match the glob, or `forbidden` if the submitter may not read the source. */
-  onDescribe(describeRequest: DescribeRequest, done: (files: readonly FileDescription[] | "forbidden") => void): void;
+  onDescribe(describeRequest: CatalogRequest, done: (listing: Listing | "forbidden") => void): void;
 }
 
 export interface Exchange {
@@ -117,9 +117,5 @@ export interface Exchange {
   replicate(to: Member, record: Uint8Array, done: (durable: boolean | "declined" | "unreachable") => void): void;
   /** `undefined`: the peer does not have the job. `unreachable`: it did not reply. */
   fetchRecord(from: Member, jobId: JobId, done: (record: Uint8Array | "unreachable" | undefined) => void): void;
-  describe(
-    from: Member,
-    describeRequest: DescribeRequest,
-    done: (files: readonly FileDescription[] | "unreachable") => void,
-  ): void;
+  describe(from: Member, describeRequest: CatalogRequest, done: (listing: Listing | "unreachable") => void): void;
 }

@@ -61,10 +61,30 @@ export interface FileDescription {
   readonly isKept?: boolean;
   /** In the response of a stand-in, the name of the node that kept the file. */
   readonly keptNode?: string;
-  /** Marks an entry that is not a file. The logs of `keptNode` are kept up to this time, in Unix milliseconds. */
-  readonly watermarkMs?: number;
-  /** Marks an entry that is not a file. The logs of `keptNode`, or else of the holder, have these gaps. */
-  readonly gaps?: GapSummary;
+}
+
+/** In the response of a stand-in, `keptNode` is the name of the node that an item is about. */
+type OfNode<Item> = Item & Pick<FileDescription, "keptNode">;
+
+/** A holder's response. An absent list is empty. */
+export interface Listing {
+  readonly files: readonly FileDescription[];
+  /** The parts of the kept logs that cannot be read, such as `segment 7`. They make a result incomplete. */
+  readonly unreadable?: readonly OfNode<{ readonly part: string; readonly problem: string }>[];
+  readonly gaps?: readonly OfNode<GapSummary>[];
+  /** The time up to which each absent node's logs are kept, in Unix milliseconds. */
+  readonly watermarks?: readonly { readonly keptNode: string; readonly timeMs: number }[];
+  /** Sentences to show with the result. */
+  readonly notes?: readonly OfNode<{ readonly text: string }>[];
+  /** The response to `PruneRequest.keptGenerations`. */
+  readonly narrowed?: readonly NarrowedFile[];
+}
+
+/** A kept file of which the indexes rule out a part. `rest` is the generation of what remains, if anything. */
+export interface NarrowedFile {
+  readonly generation: string;
+  readonly ruledOutBytes: number;
+  readonly rest?: string;
 }
 
 /** The intervals in which a node's logs may lack lines. Times are in Unix milliseconds, and inclusive. */
@@ -112,13 +132,6 @@ export interface DescribeRequest {
   readonly seekMs?: number;
   /** The source may omit the records outside this range. */
   readonly extent?: Extent;
-  /** If set, only the files with `ruledOutBytes` are needed, and the source may omit the others. */
-  readonly needles?: IndexNeedles;
-  /**
-   * Applies `needles` to the kept files with these generations instead of listing files. In the response, `path` is one of them,
-   * and `generation` is what remains of it, if anything.
-   */
-  readonly keptGenerations?: readonly string[];
   /** The value of `--format`, which the holder resolves for each file. */
   readonly format?: string;
   /** Whether to sample more of each JSON or logfmt file, for `SELECT *`. */
@@ -127,9 +140,20 @@ export interface DescribeRequest {
   readonly submitter?: Submitter;
   /** The entries of a journal to omit, because its segments have them. It does not leave the holder. */
   readonly keptEntries?: KeptEntries;
-  /** Asks for the logs that other nodes have kept, instead of the holder's own. */
-  readonly standIn?: StandInRequest;
 }
+
+export interface PruneRequest extends DescribeRequest {
+  readonly needles: IndexNeedles;
+  /** Selects the kept files with these generations instead of the files that match the glob. */
+  readonly keptGenerations?: readonly string[];
+}
+
+export interface StandInRequest extends DescribeRequest {
+  readonly standIn: Absences;
+}
+
+/** A call of a holder's catalog. */
+export type CatalogRequest = DescribeRequest | PruneRequest | StandInRequest;
 
 export interface KeptEntries {
   /** They start after this time, in Unix microseconds. */
@@ -140,7 +164,7 @@ export interface KeptEntries {
   readonly areSelected: boolean;
 }
 
-export interface StandInRequest {
+export interface Absences {
   /** The names of the nodes that describe their own logs. */
   readonly present: readonly string[];
   /** The names of the nodes that should, but cannot. */
@@ -150,7 +174,11 @@ export interface StandInRequest {
 }
 
 export interface SourceCatalog {
-  describe(request: DescribeRequest, done: (files: readonly FileDescription[]) => void): void;
+  describe(request: DescribeRequest, done: (listing: Listing) => void): void;
+  /** Lists the files that indexes rule out, each with `ruledOutBytes`. Absent if the catalog has no indexes. */
+  prune?(request: PruneRequest, done: (listing: Listing) => void): void;
+  /** Lists the logs that absent nodes have kept. Absent if the catalog keeps nothing. */
+  standIn?(request: StandInRequest, done: (listing: Listing) => void): void;
   /** Calls `done` once, synchronously if nothing has to be read. With `isCheck`, the caller does not use the locator. */
   open(file: ManifestFile, done: (outcome: OpenOutcome) => void, isCheck?: boolean): void;
 }

@@ -1,9 +1,12 @@
-/** Converts file descriptions to and from the wire format. The digests of a large file span several messages. */
+/**
+ * Converts listings to and from the wire format. The digests of a large file span several messages. The protocol has only
+ * files, so the other parts of a listing travel as empty ones, in the form that older releases expect.
+ */
 
 import type { Digest } from "../base/ids.js";
 import type { FileDescription as WireDescription } from "../generated/logmr/v1/exchange.js";
 import { isEncoding } from "../job/manifest.js";
-import type { FileDescription } from "../ports/source-catalog.js";
+import type { FileDescription, GapSummary, Listing } from "../ports/source-catalog.js";
 import { FRAME_BYTES } from "./frames.js";
 
 const DIGEST_BYTES = 16;
@@ -14,12 +17,40 @@ const DIGESTS_PER_MESSAGE = FRAME_BYTES / DIGEST_BYTES;
 /** Maximum number of files in one response. A larger source must be queried with a narrower glob. */
 const MAX_FILES = 1_000_000;
 
-export function* allMessagesOf(files: readonly FileDescription[]): Generator<WireDescription, void> {
+const NO_FILE = { path: "", size: 0, scanSize: 0, sealedSize: 0, mtimeMs: 0, format: "", leafDigests: [] };
+const PART_PATH = /^\(.*\)$/s;
+const NOTE_PATH = "(kept logs)";
+/** A planner of release 0.2 ignores `gaps`, and shows this instead. */
+const GAP_NOTE = "The logs have gaps, so lines may be missing.";
+
+type Entry = FileDescription & { readonly watermarkMs?: number; readonly gaps?: GapSummary };
+
+export function* allMessagesOf(listing: Listing): Generator<WireDescription, void> {
+  const { files, notes = [], unreadable = [], gaps = [], watermarks = [], narrowed = [] } = listing;
+  // Older releases keep the last entry of a path, so a failure must follow the notes.
+  const others: readonly Partial<Entry>[] = [
+    ...notes.map(({ text, ...node }) => ({ ...node, path: NOTE_PATH, problem: text, note: text })),
+    ...unreadable.map(({ part, ...rest }) => ({ ...rest, path: `(${part})` })),
+    ...gaps.map(({ keptNode = "", ...gaps }) => ({
+      keptNode,
+      gaps,
+      path: "(gaps)",
+      problem: GAP_NOTE,
+      note: GAP_NOTE,
+    })),
+    ...watermarks.map(({ keptNode, timeMs }) => ({ keptNode, watermarkMs: timeMs, problem: "is a watermark" })),
+    ...narrowed.map(({ generation, rest = "", ruledOutBytes }) => ({
+      path: generation,
+      generation: rest,
+      ruledOutBytes,
+    })),
+  ];
   for (const file of files) yield* messagesOf(file);
+  for (const entry of others) yield* messagesOf({ ...NO_FILE, ...entry });
 }
 
 /** Yields at least one message. */
-function* messagesOf(file: FileDescription): Generator<WireDescription, void> {
+function* messagesOf(file: Entry): Generator<WireDescription, void> {
   let first = 0;
   do {
     const digests = file.leafDigests.slice(first, first + DIGESTS_PER_MESSAGE);
@@ -58,18 +89,63 @@ function* messagesOf(file: FileDescription): Generator<WireDescription, void> {
   } while (first < file.leafDigests.length);
 }
 
-/** Reassembles file descriptions from a stream of messages. */
+/** Reassembles a listing from a stream of messages. */
 export class DescriptionJoiner {
   readonly #files = new Map<string, FileDescription>();
+  readonly #others: { [Key in Exclude<keyof Listing, "files">]: Required<Listing>[Key][number][] } = {
+    unreadable: [],
+    gaps: [],
+    watermarks: [],
+    notes: [],
+    narrowed: [],
+  };
+  readonly #isNarrowing: boolean;
+  #otherCount = 0;
 
-  get files(): readonly FileDescription[] {
-    return [...this.#files.values()];
+  /** `isNarrowing` says whether the request has `keptGenerations`. */
+  constructor(isNarrowing: boolean) {
+    this.#isNarrowing = isNarrowing;
+  }
+
+  get listing(): Listing {
+    const lists = Object.entries(this.#others).filter(([, items]) => items.length > 0);
+    return { ...Object.fromEntries(lists), files: [...this.#files.values()] };
+  }
+
+  /** Returns false if the message describes a file. */
+  #takeOther({
+    path,
+    problem,
+    note,
+    keptNode,
+    gaps,
+    watermarkMs,
+    generation,
+    ruledOutBytes,
+    hasFormatError,
+  }: WireDescription): boolean {
+    const [others, node] = [this.#others, keptNode === "" ? {} : { keptNode }];
+    if (gaps !== undefined) others.gaps.push({ ...gaps, ...node });
+    else if (watermarkMs !== undefined) others.watermarks.push({ keptNode, timeMs: watermarkMs });
+    else if (this.#isNarrowing && ruledOutBytes !== undefined)
+      others.narrowed.push({
+        generation: path,
+        ruledOutBytes: Number(ruledOutBytes),
+        ...(generation !== "" && { rest: generation }),
+      });
+    else if (problem === "" || hasFormatError) return false;
+    else if (path === NOTE_PATH && note !== "") others.notes.push({ text: note, ...node });
+    else if (PART_PATH.test(path) && note === "") others.unreadable.push({ part: path.slice(1, -1), problem, ...node });
+    else return false;
+    this.#otherCount += 1;
+    return true;
   }
 
   /** Returns false if the peer has sent too many files. */
   push(message: WireDescription | undefined): boolean {
     if (message === undefined) return true;
-    if (this.#files.size >= MAX_FILES) return false;
+    if (this.#files.size + this.#otherCount >= MAX_FILES) return false;
+    if (this.#takeOther(message)) return true;
     const key = `${message.keptNode}\0${message.path}`;
     const earlier = this.#files.get(key)?.leafDigests ?? [];
     this.#files.set(key, {
@@ -100,8 +176,6 @@ export class DescriptionJoiner {
       ...(message.hasFormatError && { hasFormatError: true }),
       ...(message.isKept && { isKept: true }),
       ...(message.keptNode !== "" && { keptNode: message.keptNode }),
-      ...(message.watermarkMs !== undefined && { watermarkMs: message.watermarkMs }),
-      ...(message.gaps && { gaps: message.gaps }),
     });
     return true;
   }

@@ -4,7 +4,7 @@ import { afterEach, describe, expect, test } from "vitest";
 import type { Digest, JobId, NodeId } from "../../src/base/ids.js";
 import type { FinishedVertex } from "../../src/job/hash-bucket.js";
 import type { ExchangeHandlers, PullProgress, PullResponder } from "../../src/ports/exchange.js";
-import type { FileDescription } from "../../src/ports/source-catalog.js";
+import type { FileDescription, Listing } from "../../src/ports/source-catalog.js";
 import {
   type ExchangePair,
   JOB,
@@ -275,14 +275,28 @@ export function exchangeContract(name: string, open: () => Promise<ExchangePair>
       const nodes = await start({
         onDescribe: ({ source, glob, detail }, done) => {
           requested.push(`${detail} of ${source}:${glob}`);
-          done(files);
+          done({ files });
         },
       });
       for (const detail of ["versions", "names"] as const) {
         const question = { source: "web", glob: "**/*.log", detail };
-        expect(await new Promise((done) => nodes.caller.describe(nodes.member, question, done))).toEqual(files);
+        expect(await new Promise((done) => nodes.caller.describe(nodes.member, question, done))).toEqual({ files });
       }
       expect(requested).toEqual(["versions of web:**/*.log", "names of web:**/*.log"]);
+    });
+
+    test("carries every note, failure, gap and watermark of a listing", async () => {
+      const gaps = { count: 1, kinds: ["truncated"], fromMs: 1, latest: [{ fromMs: 1, toMs: 2, path: "a.log" }] };
+      const listing: Listing = {
+        files: [],
+        notes: [{ text: "one" }, { text: "two" }, { text: "three", keptNode: "b" }],
+        unreadable: [{ part: "kept logs", problem: "no access" }],
+        gaps: [gaps, { ...gaps, count: 2 }, { ...gaps, keptNode: "b" }],
+        watermarks: [{ keptNode: "b", timeMs: 0 }],
+      };
+      const { caller, member } = await start({ onDescribe: (_request, done) => done(listing) });
+      const request = { source: "web", glob: "**", detail: "names" } as const;
+      expect(await new Promise((done) => caller.describe(member, request, done))).toEqual(listing);
     });
 
     test("serves many concurrent pulls, each with its own response", async () => {

@@ -20,7 +20,7 @@ import { jobZonesOf } from "../../src/planner/job-zones.js";
 import type { Cancel, Clock } from "../../src/ports/clock.js";
 import type { Executor, MergeOptions, PartialHandle, ScanRange, TaskEvents } from "../../src/ports/executor.js";
 import type { Planner } from "../../src/ports/planner.js";
-import type { FileDescription, OpenOutcome, SourceCatalog } from "../../src/ports/source-catalog.js";
+import type { Listing, OpenOutcome, SourceCatalog } from "../../src/ports/source-catalog.js";
 import type { PartialSource } from "../../src/ports/stored-partial.js";
 import {
   countRange,
@@ -224,8 +224,8 @@ export class ToyCatalog implements SourceCatalog {
     this.#held = new HeldToyFiles(sourcesOf(options));
   }
 
-  describe(_question: unknown, done: (files: readonly FileDescription[]) => void): void {
-    done([]);
+  describe(_question: unknown, done: (listing: Listing) => void): void {
+    done({ files: [] });
   }
 
   open(file: ManifestFile, done: (outcome: OpenOutcome) => void): void {

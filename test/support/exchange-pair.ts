@@ -48,7 +48,7 @@ export const refuseAll: ExchangeHandlers = {
   },
   onReplicate: (_record, done) => done(false),
   onFetchRecord: (_id, done) => done(undefined),
-  onDescribe: (_question, done) => done([]),
+  onDescribe: (_question, done) => done({ files: [] }),
 };
 
 export type PullOutcome =

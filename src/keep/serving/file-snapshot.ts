@@ -12,7 +12,7 @@ import type { TrackedFile } from "../copying/tracked-file.js";
 
 export type ListedFile = Pick<FileDescription, "path" | "identity" | "size" | "scanSize" | "mtimeMs">;
 
-export interface Listing {
+export interface DirectoryListing {
   readonly files: readonly ListedFile[];
   /** The number of the keeper's last change before the listing began. */
   readonly seenChange: number;
@@ -53,7 +53,7 @@ function damageOf(file: TrackedFile): string | undefined {
 
 export function snapshotFiles(
   { tracker, changes, isPaused }: SourceCopier,
-  { files, seenChange }: Listing,
+  { files, seenChange }: DirectoryListing,
 ): FileSnapshot {
   const since = (change: keyof typeof changes, file: TrackedFile): boolean =>
     (changes[change].get(file) ?? 0) > seenChange;

@@ -4,7 +4,7 @@ import { compileGlob } from "../../base/glob.js";
 import { unrotatedPath } from "../../base/rotated-names.js";
 import type { Gap } from "../../job/gaps.js";
 import { compilePermitted, permittedGlobs } from "../../job/source-rights.js";
-import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
+import type { DescribeRequest, GapSummary } from "../../ports/source-catalog.js";
 import { describeGaps } from "../../sources/gaps/describe-gaps.js";
 import { keptNameAt } from "./select-streams.js";
 
@@ -16,7 +16,7 @@ export function describeKeptGaps(
   gaps: readonly Gap[],
   { source, glob, extent, submitter }: DescribeRequest,
   paths: readonly string[],
-): readonly FileDescription[] {
+): readonly GapSummary[] {
   if (gaps.length === 0) return [];
   const { matches } = compileGlob(glob);
   const permitted = compilePermitted(permittedGlobs(submitter?.sources, source));

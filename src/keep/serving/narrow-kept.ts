@@ -3,7 +3,7 @@
 import { type IndexMatches, searchIndex, searchIndexAsync } from "../../engine/front/text-index.js";
 import type { IndexNeedles } from "../../job/needles.js";
 import type { ByteRange } from "../../job/tree.js";
-import type { FileDescription } from "../../ports/source-catalog.js";
+import type { NarrowedFile } from "../../ports/source-catalog.js";
 import type { SegmentArchive } from "../segments/segment-archive.js";
 import { copyOf, type KeptFrame, type Segment } from "../segments/segment-set.js";
 import { coverageOf, intersect } from "../segments/stream-ranges.js";
@@ -21,14 +21,14 @@ const SEARCH_MS = 10_000;
 const bytesIn = (ranges: readonly ByteRange[]): number => ranges.reduce((sum, { start, end }) => sum + end - start, 0);
 
 /**
- * Returns an entry for each of the `generations` of which a part is ruled out. Its `path` is that generation, and its own
- * `generation` is what remains, if anything. `archiveOf` takes the node of a {@link KeptVersion}.
+ * Returns an entry for each of the `generations` of which a part is ruled out.
+ * `archiveOf` takes the node of a {@link KeptVersion}.
  */
 export async function narrowKept(
   generations: readonly string[],
   needles: IndexNeedles,
   archiveOf: (node: string | undefined) => Promise<SegmentArchive | undefined>,
-): Promise<readonly FileDescription[]> {
+): Promise<readonly NarrowedFile[]> {
   const files: { readonly path: string; readonly version: KeptVersion; readonly frames: readonly KeptFrame[] }[] = [];
   for (const path of generations) {
     const version = parseGeneration(path);
@@ -51,18 +51,8 @@ export async function narrowKept(
     const parts = intersect(ranges, coverage);
     const ruledOutBytes = bytesIn(intersect(version.ranges, coverage)) - bytesIn(parts);
     if (ruledOutBytes <= 0) return [];
-    const rest = ranges.length > 0 && { generation: generationOf({ ...version, ranges, content: contentOf(parts) }) };
-    return {
-      path,
-      size: 0,
-      scanSize: 0,
-      sealedSize: 0,
-      mtimeMs: 0,
-      format: "",
-      leafDigests: [],
-      ruledOutBytes,
-      ...rest,
-    };
+    const rest = ranges.length > 0 && { rest: generationOf({ ...version, ranges, content: contentOf(parts) }) };
+    return { generation: path, ruledOutBytes, ...rest };
   });
 }
 

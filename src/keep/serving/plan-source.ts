@@ -5,7 +5,7 @@ import type { SourceCopier } from "../copying/source-copier.js";
 import type { TrackedFile } from "../copying/tracked-file.js";
 import type { Keeper } from "../keeper.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
-import { type Listing, snapshotFiles } from "./file-snapshot.js";
+import { type DirectoryListing, snapshotFiles } from "./file-snapshot.js";
 import { keptNameAt, type Selection, type StreamFilter, selectStreams } from "./select-streams.js";
 
 export interface SourcePlan extends Selection {
@@ -16,7 +16,11 @@ export interface SourcePlan extends Selection {
 }
 
 /** Waits for the comparisons that the answer depends on, and for the rest of removed files, but not for imports. Throws like `Keeper.inspect`. */
-export function planSource(keeper: Keeper<SourceCopier>, filter: StreamFilter, listing: Listing): Promise<SourcePlan> {
+export function planSource(
+  keeper: Keeper<SourceCopier>,
+  filter: StreamFilter,
+  listing: DirectoryListing,
+): Promise<SourcePlan> {
   const { matches } = compileGlob(filter.request.glob);
   const isMatched = ({ path, log, stat }: TrackedFile): boolean =>
     [path, keptNameAt(log, stat.mtimeMs)].some(matches) && !filter.excludes(path);

@@ -4,8 +4,7 @@ import { compileGlob } from "../../base/glob.js";
 import { uncompressedPath } from "../../base/rotated-names.js";
 import type { Extent } from "../../job/extent.js";
 import { storedGlobOf } from "../../job/stored-view.js";
-import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
-import { unreadableFile } from "../../sources/model/unreadable-file.js";
+import type { DescribeRequest, Listing } from "../../ports/source-catalog.js";
 import { readsJson } from "../../sources/reading/encodings.js";
 import type { Stream } from "../segments/segment-format.js";
 import type { KeptStream, SegmentSet } from "../segments/segment-set.js";
@@ -165,13 +164,11 @@ function isWhole({ frames }: Readonly<KeptStream>, bytes: number): boolean {
   return first?.start === 0 && first.end >= bytes;
 }
 
-/** Returns the entry with which a listing shows a note. */
-export const keptNote = (note: string): FileDescription => ({ ...unreadableFile("(kept logs)", note), note });
-
 /** Reports the segments without a footer that may have lines in the extent. */
-export const unreadableSegments = (set: SegmentSet, extent: Extent | undefined): readonly FileDescription[] =>
+export const unreadableSegments = (set: SegmentSet, extent: Extent | undefined): Required<Listing>["unreadable"] =>
   [...set.unreadable.values()]
     .filter((segment) => !set.isSuperseded(segment) && overlaps(set.timesAround(segment), extent))
-    .map(({ location, problem, first }) =>
-      unreadableFile(`(segment ${first})`, `${location} ${SEGMENT_PROBLEMS[problem]}`),
-    );
+    .map(({ location, problem, first }) => ({
+      part: `segment ${first}`,
+      problem: `${location} ${SEGMENT_PROBLEMS[problem]}`,
+    }));

@@ -1,14 +1,14 @@
 /** Serves the segments that other nodes have stored at the destination, while those nodes are dead or gone. */
 
 import { storedGlobOf } from "../../job/stored-view.js";
-import type { FileDescription, StandInRequest } from "../../ports/source-catalog.js";
+import type { Absences, Listing } from "../../ports/source-catalog.js";
 import { processClock } from "../../runtime/clock.js";
-import { unreadableFile } from "../../sources/model/unreadable-file.js";
+import { joinListings, keptFailure } from "../../sources/model/listing.js";
 import { SegmentArchive } from "../segments/segment-archive.js";
 import { nodeDirectory, nodeOfDirectory, type SegmentStore } from "../stores/segment-store.js";
 import { describeKept } from "./describe-kept.js";
 import { describeKeptGaps } from "./kept-gaps.js";
-import { keptNote, type StreamFilter, selectStreams, unreadableSegments } from "./select-streams.js";
+import { type StreamFilter, selectStreams, unreadableSegments } from "./select-streams.js";
 import { RETRY_MS, SharedListing } from "./shared-listing.js";
 
 /** How often the nodes at the destination are listed. Queries use the last list, unless a member has just left. */
@@ -62,10 +62,9 @@ export class StandIn {
     ).unref();
   }
 
-  /** Returns the files of all nodes that did not describe their own, and for each of them an entry with its watermark. */
-  async describe(filter: StreamFilter): Promise<readonly FileDescription[]> {
+  /** Returns the files of all nodes that did not describe their own, and their watermarks. */
+  async describe(filter: StreamFilter, { present, dead, departures }: Absences): Promise<Listing> {
     const nowMs = performance.now();
-    const { present = [], dead = [], departures = [] } = filter.request.standIn ?? {};
     const isAbsent = (node: string): boolean => node !== this.#options.node && !present.includes(node);
     for (const node of present) this.#absent.delete(node);
     const leftAt = this.#timesOf(
@@ -78,14 +77,14 @@ export class StandIn {
       this.#nodeListing,
       isStored ? nowMs : Math.min(nowMs, lastLeftAtMs + LEAVING_MS),
     );
-    if (isStored && problem !== undefined) return [unreadableFile("(kept logs)", problem)];
+    if (isStored && problem !== undefined) return keptFailure(problem);
     const nodes = new Set([...this.#nodes, ...dead].filter(isAbsent));
     const described = await Promise.all(
       [...nodes].map((node) =>
         this.#describeNode(node, filter, dead.includes(node), isStored ? nowMs : leftAt.get(node)),
       ),
     );
-    return [...described.flat(), ...unlisted(problem)];
+    return joinListings([...described, { notes: unlisted(problem).map((text) => ({ text })) }]);
   }
 
   /** Lists the node's segments if this process has not done so. */
@@ -114,7 +113,7 @@ export class StandIn {
   }
 
   /** Returns when each node's latest departure was first named, by the node's name. */
-  #timesOf(departures: StandInRequest["departures"], nowMs: number): ReadonlyMap<string, number> {
+  #timesOf(departures: Absences["departures"], nowMs: number): ReadonlyMap<string, number> {
     const times = new Map<string, number>();
     for (const { node, key } of departures) {
       const atMs = this.#departures.get(key) ?? nowMs;
@@ -129,7 +128,7 @@ export class StandIn {
     filter: StreamFilter,
     isDead: boolean,
     leftAtMs = Number.NEGATIVE_INFINITY,
-  ): Promise<readonly FileDescription[]> {
+  ): Promise<Listing> {
     const { request } = filter;
     const absent = this.#absentNode(node);
     const { archive, listing } = absent;
@@ -142,9 +141,8 @@ export class StandIn {
     const problem = await (isDead
       ? withTimeout(refreshed.then(() => listing.problem))
       : catchUpOrFail(listing, sinceMs));
-    const ofNode = (file: FileDescription): FileDescription => ({ ...file, keptNode: node });
     if (problem !== undefined && (isDead || !archive.isListed))
-      return [ofNode(unreadableFile(`(kept logs of ${node})`, problem))];
+      return { files: [], unreadable: [{ part: `kept logs of ${node}`, problem, keptNode: node }] };
     const watermarkMs = set.segments.at(-1)?.watermarkMs;
     const { streams, notes } = selectStreams(set, filter);
     const files = await describeKept(streams, request, { needsColumns: true, node });
@@ -153,13 +151,13 @@ export class StandIn {
       request,
       streams.map(({ path }) => path),
     );
-    return [
-      ...files,
-      ...[...unreadableSegments(set, request.extent), ...gaps, ...notes.map(keptNote), ...unlisted(problem)].map(
-        ofNode,
-      ),
-      ...(watermarkMs === undefined ? [] : [ofNode({ ...unreadableFile("", "is a watermark"), watermarkMs })]),
-    ];
+    return {
+      files,
+      unreadable: unreadableSegments(set, request.extent).map((one) => ({ ...one, keptNode: node })),
+      gaps: gaps.map((one) => ({ ...one, keptNode: node })),
+      notes: [...notes, ...unlisted(problem)].map((text) => ({ text, keptNode: node })),
+      watermarks: watermarkMs === undefined ? [] : [{ keptNode: node, timeMs: watermarkMs }],
+    };
   }
 
   #absentNode(node: string): AbsentNode {
@@ -207,9 +205,9 @@ export class StandIn {
 }
 
 /** Like the absence of a former node itself, a failed listing does not make the result incomplete. */
-function unlisted(problem: string | undefined): readonly FileDescription[] {
+function unlisted(problem: string | undefined): readonly string[] {
   const note = `The logs of former nodes may be missing: ${problem}`;
-  return problem === undefined ? [] : [keptNote(note)];
+  return problem === undefined ? [] : [note];
 }
 
 /** Like {@link SharedListing.catchUp}, but does not wait for another attempt if the last one failed. */

@@ -6,15 +6,16 @@ import { listingFor } from "../../planner/revisions/legacy-listing.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { ExchangeHandlers, PullRequest, PullResponder } from "../../ports/exchange.js";
 import type { SourceCatalog } from "../../ports/source-catalog.js";
+import { callCatalog } from "../../sources/model/listing.js";
 import type { DriverParts } from "./driver-parts.js";
 import { checkPull } from "./pull-check.js";
 
 export class PeerCalls {
   readonly #parts: DriverParts;
-  readonly #catalog: Pick<SourceCatalog, "describe">;
+  readonly #catalog: Omit<SourceCatalog, "open">;
   readonly #cluster: () => string;
 
-  constructor(parts: DriverParts, catalog: Pick<SourceCatalog, "describe">, cluster: () => string) {
+  constructor(parts: DriverParts, catalog: Omit<SourceCatalog, "open">, cluster: () => string) {
     this.#parts = parts;
     this.#catalog = catalog;
     this.#cluster = cluster;
@@ -39,7 +40,7 @@ export class PeerCalls {
         const isAllowed = includesPartOf(describeRequest.submitter?.sources ?? "all", describeRequest.source);
         if (!isAllowed) return done("forbidden");
         const members = this.#parts.members();
-        this.#catalog.describe(describeRequest, (files) => done(listingFor(members, describeRequest, files)));
+        callCatalog(this.#catalog, describeRequest, (listing) => done(listingFor(members, describeRequest, listing)));
       },
     };
   }

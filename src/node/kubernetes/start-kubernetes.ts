@@ -2,8 +2,9 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeDescription } from "../../cluster/member.js";
-import type { SourceCatalog } from "../../ports/source-catalog.js";
+import type { CatalogRequest, FileDescription, Listing, SourceCatalog } from "../../ports/source-catalog.js";
 import { monotonicMs } from "../../runtime/clock.js";
+import { callCatalog } from "../../sources/model/listing.js";
 import type { WatchedPods } from "../../sources/model/pod-table.js";
 import { ConfigError, type KubernetesSettings } from "../settings/config.js";
 import { DeletedNodes, type DeletedNodesOptions } from "./deleted-nodes.js";
@@ -53,18 +54,15 @@ export async function startKubernetes(
   return {
     pods,
     description: cluster === undefined ? {} : { kubernetes: { cluster, node: config.node } },
-    withPods: (catalog) => ({
-      describe: (request, done) =>
-        catalog.describe(request, (files) =>
-          done(
-            files.map((file) => {
-              const pod = pods.podOf(file.path);
-              return pod === undefined ? file : { ...file, pod };
-            }),
-          ),
-        ),
-      open: (...parameters) => catalog.open(...parameters),
-    }),
+    withPods: (catalog) => {
+      const withPod = (file: FileDescription): FileDescription => {
+        const pod = pods.podOf(file.path);
+        return pod === undefined ? file : { ...file, pod };
+      };
+      const call = (request: CatalogRequest, done: (listing: Listing) => void): void =>
+        callCatalog(catalog, request, (listing) => done({ ...listing, files: listing.files.map(withPod) }));
+      return { describe: call, prune: call, standIn: call, open: (...parameters) => catalog.open(...parameters) };
+    },
     retireDeletedNodes: (node) => {
       running.push(checkNodes(new DeletedNodes({ api, node, log: options.log, retireAfterMs: config.retireAfterMs })));
     },

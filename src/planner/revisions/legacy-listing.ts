@@ -3,7 +3,7 @@
 import type { Member } from "../../cluster/member.js";
 import { legacyFormatString, shortName } from "../../engine/front/formats.js";
 import { REVISED_READERS } from "../../job/revisions.js";
-import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
+import type { DescribeRequest, Listing } from "../../ports/source-catalog.js";
 import { allSupport } from "./own-revisions.js";
 
 export const olderReadingText = (formats: string): string =>
@@ -13,13 +13,14 @@ export const olderReadingText = (formats: string): string =>
 export function listingFor(
   members: readonly Member[],
   { format: requested = "" }: DescribeRequest,
-  files: readonly FileDescription[],
-): readonly FileDescription[] {
-  if (allSupport(members, REVISED_READERS) || legacyFormatString(requested) !== requested) return files;
-  return files.map((file) => {
+  listing: Listing,
+): Listing {
+  if (allSupport(members, REVISED_READERS) || legacyFormatString(requested) !== requested) return listing;
+  const files = listing.files.map((file) => {
     const format = legacyFormatString(file.format);
     if (format === file.format || file.problem !== undefined) return file;
     const note = olderReadingText(shortName(file.format));
     return { ...file, format, note: file.note === undefined ? note : `${note} ${file.note}` };
   });
+  return { ...listing, files };
 }

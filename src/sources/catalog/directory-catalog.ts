@@ -9,11 +9,12 @@ import { includesPartOf, permittedGlobs } from "../../job/source-rights.js";
 import type { Sources } from "../../job/submitter.js";
 import type { Clock } from "../../ports/clock.js";
 import type { Log } from "../../ports/log.js";
-import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
+import type { DescribeRequest, Listing, OpenOutcome, PruneRequest, SourceCatalog } from "../../ports/source-catalog.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
 import { identityOf } from "../files/file-identity.js";
 import { PinnedFiles } from "../files/pinned-files.js";
 import type { WatchedSource } from "../gaps/gap-watcher.js";
+import { EMPTY_LISTING } from "../model/listing.js";
 import { unreadableFile } from "../model/unreadable-file.js";
 import { FileInspector } from "./file-inspector.js";
 import { HeldFiles, isContentOf } from "./held-files.js";
@@ -98,13 +99,17 @@ export class DirectoryCatalog implements SourceCatalog {
     return own && { directory: own.directory, excluded: own.excluded ?? [], linkTargets, ...partOf(source) };
   }
 
-  describe(
-    { source, submitter, ...selection }: DescribeRequest,
-    done: (files: readonly FileDescription[]) => void,
+  describe(request: DescribeRequest, done: (listing: Listing) => void): void {
+    this.#inspect(request, done);
+  }
+
+  #inspect(
+    { source, submitter, ...selection }: DescribeRequest | PruneRequest,
+    done: (listing: Listing) => void,
   ): void {
     const scope = this.scopeOf(source, submitter?.sources ?? "all");
     if (scope === undefined) {
-      done([]);
+      done(EMPTY_LISTING);
       return;
     }
     const request = { ...scope, ...selection, source, wallMs: this.#clock.wallMs() };
@@ -117,12 +122,16 @@ export class DirectoryCatalog implements SourceCatalog {
         if (identity !== undefined) this.#remember(version, identity);
       }
       // Files must not be omitted silently because one of them crashed the inspector.
-      done(
-        inspected?.files.map(({ description, identity }) => ({ ...description, ...definedOnly({ identity }) })) ?? [
-          unreadableFile(selection.glob, "one of these files crashed the thread that describes them"),
-        ],
-      );
+      const files = inspected?.files.map(({ description, identity }) => ({
+        ...description,
+        ...definedOnly({ identity }),
+      })) ?? [unreadableFile(selection.glob, "one of these files crashed the thread that describes them")];
+      done({ files, gaps: inspected?.gaps ?? [] });
     });
+  }
+
+  prune(request: PruneRequest, done: (listing: Listing) => void): void {
+    this.#inspect(request, done);
   }
 
   open(file: ManifestFile, done: (outcome: OpenOutcome) => void): void {

@@ -31,6 +31,8 @@ import type { OpenArchives } from "./open-archives.js";
 
 export interface DirectoryRequest extends Omit<DescribeRequest, "source" | "submitter">, SourceScope {
   readonly wallMs: number;
+  /** Selects the files whose index rules them out. */
+  readonly needles?: IndexNeedles;
 }
 
 export interface DescribedDirectory {

@@ -7,6 +7,7 @@ import { closeSync } from "node:fs";
 import { workerData } from "node:worker_threads";
 import type { Digest } from "../../base/ids.js";
 import type { Locator } from "../../ports/executor.js";
+import type { Listing } from "../../ports/source-catalog.js";
 import { serveCalls } from "../../runtime/service-thread.js";
 import { memberLocator } from "../archives/open-archive.js";
 import type { TarMember } from "../decoding/tar.js";
@@ -54,14 +55,16 @@ const operations = {
   watchGaps: async (sources: readonly WatchedSource[]) => gapWatchers.watch(sources),
 
   /** Describes the files that match a glob, and the gaps among them. */
-  async describe(request: DirectoryRequest & { readonly source: string }): Promise<DescribedDirectory> {
+  async describe(
+    request: DirectoryRequest & { readonly source: string },
+  ): Promise<DescribedDirectory & Pick<Listing, "gaps">> {
     const { files, pinned } = await describeDirectory(request, state);
     const watcher = request.needles === undefined ? gapWatchers.get(request.source) : undefined;
     const gaps = await watcher?.describe(
       request,
       files.map(({ description }) => description),
     );
-    return { files: [...files, ...(gaps ?? []).map((description) => ({ description }))], pinned };
+    return { files, pinned, gaps: gaps ?? [] };
   },
 
   /** Computes the digests of the `fileBytes` that follow `start` in an open file. */

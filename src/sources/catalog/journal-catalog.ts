@@ -9,7 +9,13 @@ import { FormatError } from "../../engine/front/formats.js";
 import type { Extent } from "../../job/extent.js";
 import type { ManifestFile } from "../../job/manifest.js";
 import { permittedGlobs } from "../../job/source-rights.js";
-import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
+import type {
+  DescribeRequest,
+  FileDescription,
+  Listing,
+  OpenOutcome,
+  SourceCatalog,
+} from "../../ports/source-catalog.js";
 import { JournalCopies } from "../journal/journal-copies.js";
 import {
   dayFileName,
@@ -70,7 +76,7 @@ export class JournalCatalog implements SourceCatalog {
     this.#copies = new JournalCopies(dataDir, true);
   }
 
-  describe(request: DescribeRequest, done: (files: readonly FileDescription[]) => void): void {
+  describe(request: DescribeRequest, done: (listing: Listing) => void): void {
     const path = request.glob === "**" ? ALL_UNITS : request.glob;
     const described = (request.detail === "names" ? this.#summarize(request) : this.#describeDays(request)).catch(
       (error: unknown) => {
@@ -79,7 +85,7 @@ export class JournalCatalog implements SourceCatalog {
       },
     );
     const late = setTimeout(DESCRIBE_TIMEOUT_MS, [unreadableFile(path, STILL_COPYING)], { ref: false });
-    void Promise.race([described, late]).then(done);
+    void Promise.race([described, late]).then((files) => done({ files }));
   }
 
   /** The generation identifies the text exactly. After a restart, the job must be submitted again. */

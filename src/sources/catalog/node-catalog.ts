@@ -4,10 +4,18 @@ import { requestInZone } from "../../engine/front/formats.js";
 import type { ManifestFile } from "../../job/manifest.js";
 import type { Sources } from "../../job/submitter.js";
 import type { Log } from "../../ports/log.js";
-import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
+import type {
+  CatalogRequest,
+  DescribeRequest,
+  Listing,
+  OpenOutcome,
+  PruneRequest,
+  SourceCatalog,
+} from "../../ports/source-catalog.js";
 import type { SourceScope } from "../files/confined-directory.js";
 import { isWithin } from "../files/walk-files.js";
 import { BackgroundIndexer } from "../index/background-indexer.js";
+import { callCatalog } from "../model/listing.js";
 import { DirectoryCatalog, type NamedDirectory } from "./directory-catalog.js";
 import { type LocatedSource, type NodeContext, type ServedSource, sourceTypeOf } from "./source-types.js";
 
@@ -83,14 +91,17 @@ export class NodeCatalog implements SourceCatalog {
     return requestInZone(requested, this.#sources.find(({ name }) => name === source)?.logZone);
   }
 
-  describe(request: DescribeRequest, done: (files: readonly FileDescription[]) => void): void {
-    // Only directories have indexes.
-    if (request.needles !== undefined && this.#served.has(request.source)) {
-      done([]);
-      return;
-    }
+  describe(request: DescribeRequest, done: (listing: Listing) => void): void {
+    this.#call(request, done);
+  }
+
+  prune(request: PruneRequest, done: (listing: Listing) => void): void {
+    this.#call(request, done);
+  }
+
+  #call(request: CatalogRequest, done: (listing: Listing) => void): void {
     const format = this.formatFor(request.source, request.format);
-    this.#catalogOf(request.source).describe({ ...request, ...(format !== undefined && { format }) }, done);
+    callCatalog(this.#catalogOf(request.source), { ...request, ...(format !== undefined && { format }) }, done);
   }
 
   open(file: ManifestFile, done: (outcome: OpenOutcome) => void, isCheck = false): void {

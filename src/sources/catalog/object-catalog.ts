@@ -3,7 +3,7 @@
 import { isEncoding, type ManifestFile } from "../../job/manifest.js";
 import { permittedGlobs } from "../../job/source-rights.js";
 import type { Log } from "../../ports/log.js";
-import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
+import type { DescribeRequest, Listing, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
 import { displayName, isS3Url, problemWithUrl } from "../model/object-url.js";
 import { unreadableFile } from "../model/unreadable-file.js";
 import { objectLocator } from "../reading/open-reader.js";
@@ -33,11 +33,13 @@ export class ObjectCatalog implements SourceCatalog {
     this.#inspector = new FileInspector(dataDir, log);
   }
 
-  describe({ source, submitter, ...rest }: DescribeRequest, done: (files: readonly FileDescription[]) => void): void {
+  describe({ source, submitter, ...rest }: DescribeRequest, done: (listing: Listing) => void): void {
     const permitted = permittedGlobs(submitter?.sources, source);
     const request = { ...rest, permitted, location: this.#location.root, wallMs: this.#wallMs() };
     this.#inspector.call("describeObjects", request, (files) =>
-      done(files ?? [unreadableFile(rest.glob, "sampling an object crashed; narrow the glob to find the object")]),
+      done({
+        files: files ?? [unreadableFile(rest.glob, "sampling an object crashed; narrow the glob to find the object")],
+      }),
     );
   }
 

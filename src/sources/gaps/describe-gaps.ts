@@ -3,15 +3,14 @@
 import { definedOnly } from "../../base/defined-only.js";
 import type { Extent } from "../../job/extent.js";
 import { type Gap, latestGaps } from "../../job/gaps.js";
-import type { FileDescription } from "../../ports/source-catalog.js";
-import { unreadableFile } from "../model/unreadable-file.js";
+import type { GapSummary } from "../../ports/source-catalog.js";
 
-/** Returns one entry if the request covers any gaps, and otherwise none. `isRead` says whether it reads the log with a path. */
+/** Returns one summary if the request covers any gaps, and otherwise none. `isRead` says whether it reads the log with a path. */
 export function describeGaps(
   all: readonly Gap[],
   { sinceMs = Number.NEGATIVE_INFINITY, untilMs = Number.POSITIVE_INFINITY }: Extent = {},
   isRead: (path: string, gap: Gap) => boolean,
-): readonly FileDescription[] {
+): readonly GapSummary[] {
   const relevant = all.filter(
     (gap) => gap.toMs >= sinceMs && gap.fromMs < untilMs && (gap.path === undefined || isRead(gap.path, gap)),
   );
@@ -22,7 +21,5 @@ export function describeGaps(
     fromMs: relevant.reduce((min, { fromMs }) => Math.min(min, fromMs), Number.POSITIVE_INFINITY),
     latest: latestGaps(relevant).map(({ fromMs, toMs, path }) => ({ fromMs, toMs, ...definedOnly({ path }) })),
   };
-  // A planner of release 0.2 ignores `gaps`, and shows this instead.
-  const note = "The logs have gaps, so lines may be missing.";
-  return [{ ...unreadableFile("(gaps)", note), note, gaps }];
+  return [gaps];
 }

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { compileGlob } from "../../base/glob.js";
 import { DAY_MS } from "../../base/time-units.js";
 import { compilePermitted } from "../../job/source-rights.js";
-import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
+import type { DescribeRequest, FileDescription, GapSummary } from "../../ports/source-catalog.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
 import { watchOnce } from "../follow/source-watch.js";
 import { describeGaps } from "./describe-gaps.js";
@@ -71,11 +71,11 @@ export class GapWatcher {
     this.#isStopped = true;
   }
 
-  /** Returns the entry for the gaps that a request covers, if any. `listed` are the files that it has just found. */
+  /** Returns the summary of the gaps that a request covers, if any. `listed` are the files that it has just found. */
   async describe(
     { glob, extent, permitted }: Pick<DescribeRequest, "glob" | "extent"> & Pick<SourceScope, "permitted">,
     listed: readonly Pick<FileDescription, "path" | "size">[],
-  ): Promise<readonly FileDescription[]> {
+  ): Promise<readonly GapSummary[]> {
     const globs = [compileGlob(glob), compilePermitted(permitted)];
     const matches = (path: string): boolean => globs.every((each) => each.matches(path));
     if (!this.watched.isKept && (this.#costMs < CHEAP_MS || this.#differsFrom(listed, matches))) await this.#poll();

@@ -63,7 +63,9 @@ async function recordOf(jobId: JobId): Promise<JobRecord> {
 const describedTo = (submitter: Submitter | undefined, source: string): Promise<unknown> =>
   new Promise((resolve) => {
     const question = { source, glob: "*.log", detail: "names" as const, ...(submitter && { submitter }) };
-    exchange.describe(member, question, (files) => resolve(Array.isArray(files) ? files.length : files));
+    exchange.describe(member, question, (listing) =>
+      resolve(typeof listing === "string" ? listing : listing.files.length),
+    );
   });
 
 /** Sends the node a job with this submitter, as the accepting node would. */

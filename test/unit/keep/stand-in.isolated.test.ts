@@ -58,11 +58,16 @@ async function upload(number: number, state: Partial<Stream> = {}, timeMs = STAR
 /** Returns the paths and notes that the stand-in describes. `keys` are the departures of `b`. */
 async function described(keys: readonly string[], request: Partial<DescribeRequest> = {}): Promise<string[]> {
   const departures = keys.map((key) => ({ node: "b", key }));
-  const files = await standIn.describe({
-    request: { ...REQUEST, standIn: { present: ["a"], dead: [], departures }, ...request },
-    excludes: () => false,
-  });
-  return files.flatMap(({ path, note, watermarkMs }) => (watermarkMs === undefined ? (note ?? path) : []));
+  const {
+    files,
+    notes = [],
+    unreadable,
+  } = await standIn.describe(
+    { request: { ...REQUEST, ...request }, excludes: () => false },
+    { present: ["a"], dead: [], departures },
+  );
+  expect(unreadable).toEqual([]);
+  return [...files.map(({ path }) => path), ...notes.map(({ text }) => text)];
 }
 
 /** Returns a function that moves the monotonic clock forward. */

@@ -22,9 +22,9 @@ test.each<[readonly Behavior[], Behavior | undefined, number]>([
   const describe: Describe = ({ id }, { glob }, done) => {
     if (!queried.has(id)) queried.set(id, behaviors[queried.size]);
     const behavior = queried.get(id);
-    if (behavior === "slow" && glob === REQUEST.glob) time.schedule(60_000, () => done([]));
+    if (behavior === "slow" && glob === REQUEST.glob) time.schedule(60_000, () => done({ files: [] }));
     else if (behavior === "unreachable") done(behavior);
-    else if (behavior !== "hung") done(behavior === "denied" ? [unreadableFile(glob, "403")] : []);
+    else if (behavior !== "hung") done({ files: behavior === "denied" ? [unreadableFile(glob, "403")] : [] });
   };
   const winners: (Behavior | undefined)[] = [];
   const clock = { setTimer: (delayMs: number, fire: () => void) => time.schedule(delayMs, fire) };

@@ -13,7 +13,7 @@ import { SourcePlanner } from "../../../src/planner/planner.js";
 import { OWN_REVISIONS } from "../../../src/planner/revisions/own-revisions.js";
 import { SourceFinder } from "../../../src/planner/source-files.js";
 import type { PlanJob } from "../../../src/ports/planner.js";
-import type { DescribeRequest, FileDescription } from "../../../src/ports/source-catalog.js";
+import type { DescribeRequest, FileDescription, Listing } from "../../../src/ports/source-catalog.js";
 
 export const NOW_MS = 1_700_000_000_000;
 
@@ -76,9 +76,9 @@ export function clusterOf(nodes: readonly FakeNode[]) {
   const requested: string[] = [];
   const describeAt =
     (node: FakeNode) =>
-    ({ source, glob, format }: DescribeRequest, done: (files: readonly FileDescription[]) => void) => {
+    ({ source, glob, format }: DescribeRequest, done: (listing: Listing) => void) => {
       requested.push(`${node.name} ${source}:${glob}`);
-      done((node.files?.[source] ?? []).map((found) => ({ ...found, format: format ?? found.format })));
+      done({ files: (node.files?.[source] ?? []).map((found) => ({ ...found, format: format ?? found.format })) });
     };
   const unexpectedCall = (): never => {
     throw new Error("a planner only describes");

@@ -118,7 +118,7 @@ test("A node offers the members of an archive, and reads them in place", async (
   const catalog = new DirectoryCatalog([{ name: "web", shared: false, directory }], clock, directory);
   try {
     const files = await new Promise<readonly FileDescription[]>((resolve) => {
-      catalog.describe({ source: "web", glob: "offered*", detail: "versions" }, resolve);
+      catalog.describe({ source: "web", glob: "offered*", detail: "versions" }, ({ files }) => resolve(files));
     });
     const note = 'Skipped binary files in "offered.tar.gz": wtmp.';
     expect(files).toMatchObject([

@@ -38,7 +38,8 @@ export const describeGlob = (
   source = "web",
   detail: DescribeRequest["detail"] = "versions",
   from = catalog,
-): Promise<readonly FileDescription[]> => new Promise((resolve) => from.describe({ source, glob, detail }, resolve));
+): Promise<readonly FileDescription[]> =>
+  new Promise((resolve) => from.describe({ source, glob, detail }, ({ files }) => resolve(files)));
 
 export const catalogAt = (nowMs: () => number): DirectoryCatalog =>
   new DirectoryCatalog([{ name: "web", shared: true, directory: logs }], { ...clock, nowMs }, parent);

@@ -106,7 +106,7 @@ const KINDS: readonly (readonly [string, readonly Step[]])[] = [
 /** `then` runs between planning a job and starting it. */
 async function readByNode(then: () => void): Promise<readonly string[]> {
   const files = await new Promise<readonly FileDescription[]>((resolve) =>
-    catalog.describe({ source: "app", glob: "a.log*", detail: "versions" }, resolve),
+    catalog.describe({ source: "app", glob: "a.log*", detail: "versions" }, ({ files }) => resolve(files)),
   );
   then();
   const texts = files.map(async ({ leafDigests, problem, ...file }) => {

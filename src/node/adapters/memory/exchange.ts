@@ -4,7 +4,7 @@ import type { JobId } from "../../../base/ids.js";
 import type { Member } from "../../../cluster/member.js";
 import type { Cancel } from "../../../ports/clock.js";
 import type { Exchange, ExchangeHandlers, PullEvents, PullRequest } from "../../../ports/exchange.js";
-import type { DescribeRequest, FileDescription } from "../../../ports/source-catalog.js";
+import type { CatalogRequest, Listing } from "../../../ports/source-catalog.js";
 import { readSealedFile } from "../../../runtime/sealed-file.js";
 
 interface MemoryNode {
@@ -98,11 +98,7 @@ class MemoryExchange implements Exchange {
     });
   }
 
-  describe(
-    from: Member,
-    describeRequest: DescribeRequest,
-    done: (files: readonly FileDescription[] | "unreachable") => void,
-  ): void {
+  describe(from: Member, describeRequest: CatalogRequest, done: (listing: Listing | "unreachable") => void): void {
     queueMicrotask(() => {
       const handlers = this.#nodes.get(from.grpc)?.handlers;
       if (handlers === undefined) done("unreachable");

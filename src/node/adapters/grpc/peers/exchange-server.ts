@@ -4,7 +4,7 @@ import { type ServerWritableStream, status } from "@grpc/grpc-js";
 import type { JobId } from "../../../../base/ids.js";
 import type { DescribeRequest, DescribeResponse, ExchangeServer } from "../../../../generated/logmr/v1/exchange.js";
 import type { ExchangeHandlers } from "../../../../ports/exchange.js";
-import type { DescribeRequest as CatalogRequest, FileDescription } from "../../../../ports/source-catalog.js";
+import type { CatalogRequest, Listing } from "../../../../ports/source-catalog.js";
 import { monotonicMs } from "../../../../runtime/clock.js";
 import { guarded } from "../../../../transport/grpc/guarded-server.js";
 import { allMessagesOf } from "../../../../wire/file-descriptions.js";
@@ -96,7 +96,7 @@ export function exchangeServer(handlers: () => ExchangeHandlers | undefined): Ex
       }
       serving.onDescribe(
         describeRequestOf(call.request),
-        guarded(call, (files) => sendFiles(call, call.request.source, files)),
+        guarded(call, (listing) => sendFiles(call, call.request.source, listing)),
       );
     },
   };
@@ -120,15 +120,15 @@ function describeRequestOf(wire: DescribeRequest): CatalogRequest {
 function sendFiles(
   call: ServerWritableStream<DescribeRequest, DescribeResponse>,
   source: string,
-  files: readonly FileDescription[] | "forbidden",
+  listing: Listing | "forbidden",
 ): void {
-  if (files === "forbidden") {
+  if (listing === "forbidden") {
     call.emit("error", { code: status.PERMISSION_DENIED, details: `the submitter may not read ${source}` });
     return;
   }
   writeAll(
     call,
-    allMessagesOf(files),
+    allMessagesOf(listing),
     (file) => ({ file }),
     () => !call.cancelled,
     () => call.end(),

@@ -10,7 +10,7 @@ import { generationOf, type Member } from "../../../../cluster/member.js";
 import { ExchangeClient, type ExchangeServer } from "../../../../generated/logmr/v1/exchange.js";
 import type { Cancel } from "../../../../ports/clock.js";
 import type { Exchange, ExchangeHandlers, PullEvents, PullRequest } from "../../../../ports/exchange.js";
-import type { DescribeRequest, FileDescription } from "../../../../ports/source-catalog.js";
+import type { CatalogRequest, Listing, PruneRequest, StandInRequest } from "../../../../ports/source-catalog.js";
 import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
 import { readStream } from "../../../../transport/grpc/read-stream.js";
 import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
@@ -110,24 +110,11 @@ export class GrpcExchange implements Exchange {
     );
   }
 
-  describe(
-    from: Member,
-    {
-      source,
-      glob,
-      detail,
-      format = "",
-      samplesKeys = false,
-      seekMs,
-      extent,
-      needles,
-      keptGenerations = [],
-      submitter,
-      standIn,
-    }: DescribeRequest,
-    done: (files: readonly FileDescription[] | "unreachable") => void,
-  ): void {
-    const joiner = new DescriptionJoiner();
+  describe(from: Member, request: CatalogRequest, done: (listing: Listing | "unreachable") => void): void {
+    const { source, glob, detail, format = "", samplesKeys = false, seekMs, extent, submitter } = request;
+    const { needles, keptGenerations = [] }: Partial<PruneRequest> = request;
+    const { standIn }: Partial<StandInRequest> = request;
+    const joiner = new DescriptionJoiner(keptGenerations.length > 0);
     const describeRequest = {
       source,
       glob,
@@ -157,7 +144,7 @@ export class GrpcExchange implements Exchange {
       },
       (error) => {
         clearTimeout(timer);
-        done(error === null ? joiner.files : "unreachable");
+        done(error === null ? joiner.listing : "unreachable");
       },
     );
   }
