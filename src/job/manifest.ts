@@ -106,6 +106,23 @@ export interface ManifestFile {
   readonly hasEmptyText?: boolean;
   /** A job that seeks skips the records that start before this offset. See {@link seekOffsetOf}. */
   readonly seekOffset?: number;
+  /**
+   * Marks an entry that represents this many files, whose list stays on their holder. See `listed-files.ts`. `path` is then
+   * their glob, `generation` is the digest of the list, and the sizes and `seekOffset` are sums. It is 0 outside an excerpt's range.
+   */
+  readonly listed?: number;
+}
+
+/** Files that planning need not distinguish. `encoding` is set only if one of its steps has a revision. */
+export interface FileKind
+  extends Pick<ManifestFile, "source" | "format" | "encoding" | "offsetMinutes" | "doubts" | "hasUnlistedKeys"> {
+  /** The digest of the format in the holders' lists. `format` changes when types are unified or widened. */
+  readonly listedAs: Digest;
+  readonly isEmpty?: boolean;
+  readonly hasPods?: boolean;
+  readonly hasInvalidUtf8?: boolean;
+  /** The first distinct paths, for notes. */
+  readonly paths: readonly string[];
 }
 
 /** Starts the generation of a file that is read from kept segments. The rest of it says which parts a job reads. */
@@ -164,9 +181,14 @@ export interface IndexedFiles {
   readonly files: readonly ManifestFile[];
   /** The digest of the needles. A scan with other needles reads all files. */
   readonly needles: Digest;
-  /** An index in `files`, and the decoded bytes of that file that are not scanned. If the scan reads the rest, its generation. */
-  readonly ruledOut: readonly (readonly [file: number, bytes: number, rest?: string])[];
+  /**
+   * An index in `files`, and the decoded bytes of that file that are not scanned. If the scan reads the rest, its generation
+   * follows, and for listed files also its sizes.
+   */
+  readonly ruledOut: readonly (readonly [file: number, bytes: number, rest?: string, sizes?: ListedSizes])[];
 }
+
+export type ListedSizes = Required<Pick<ManifestFile, "scanSize" | "seekOffset">>;
 
 export interface Manifest {
   readonly jobId: JobId;
@@ -184,6 +206,14 @@ export interface Manifest {
   readonly spanLevel: SpanLevel;
   /** Sorted by source, node and path. */
   readonly files: readonly ManifestFile[];
+  /** Set if any entry is `listed`. The kinds of all files then determine the plan, in place of `files`. */
+  readonly kinds?: readonly FileKind[];
+  /** In a manifest that has only some files of its job, the number of files before them. */
+  readonly precedingFiles?: number;
+  /** Set if the files are those of one listed entry: the digest of the job's manifest. Only their holder has such a manifest. */
+  readonly expandedFrom?: Digest;
+  /** The record stays in the memory of `planner`, which computes the root. See `JobRequest.series`. */
+  readonly isTransient?: boolean;
   /** The zones that hold the files. Absent if the cluster has only one zone. */
   readonly zones?: readonly JobZone[];
   /** Absent if all FROM clauses select the same files. */
@@ -245,12 +275,12 @@ export const seekOffsetOf = ({ request }: Pick<Manifest, "request">, { seekOffse
 /** Returns how much text the indexes rule out. Of a file that is still scanned, seeking may have skipped some of that already. */
 export function ruledOutBytesOf(manifest: Manifest): number {
   const { files = [], ruledOut = [] } = manifest.indexed ?? {};
-  return ruledOut.reduce((sum, [position, bytes, rest]) => {
+  return ruledOut.reduce((sum, [position, bytes, rest, sizes]) => {
     const file = files[position];
-    return (
-      sum +
-      (file === undefined || rest === undefined ? bytes : Math.min(bytes, file.scanSize - seekOffsetOf(manifest, file)))
-    );
+    if (file === undefined || rest === undefined) return sum + bytes;
+    const skippedBytes = seekOffsetOf(manifest, { ...file, ...sizes });
+    // Listed files may be compressed, so their size does not bound their text.
+    return sum + (sizes !== undefined && skippedBytes === 0 ? bytes : Math.min(bytes, file.scanSize - skippedBytes));
   }, 0);
 }
 
@@ -311,7 +341,8 @@ function buildShape(manifest: Manifest): TreeShape {
       group: holderOf(file),
       ...(file.encoding === undefined ? {} : { isWhole: true }),
       ...(file.tailDigests === undefined ? {} : { growsFrom: file.sealedSize }),
-      ...(isDropped(manifest, file) && { bytes: 0, isOmitted: true }),
+      ...(file.listed !== undefined && { isWhole: true, isAlone: true }),
+      ...((file.listed === 0 || isDropped(manifest, file)) && { bytes: 0, isOmitted: true }),
     })),
   };
   if (zones === undefined) return grid;

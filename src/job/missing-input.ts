@@ -35,7 +35,7 @@ export function plannedFraction(manifest: Manifest): number {
 function fractionOfUnits(manifest: Manifest, { holders, parts }: MissingInput): number {
   const missing = unresponsiveHolders({ holders, parts }).length;
   if (missing > 0) return (holders - missing) / holders;
-  const { length } = (manifest.indexed ?? manifest).files;
+  const length = (manifest.indexed ?? manifest).files.reduce((sum, { listed = 1 }) => sum + listed, 0);
   return length / (length + parts.length);
 }
 

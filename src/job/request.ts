@@ -14,6 +14,11 @@ export interface JobRequest {
   readonly title?: string;
   /** An earlier job whose snapshot of the files this job reuses. */
   readonly continues?: JobId;
+  /**
+   * The first job of the series that this one continues. The client resubmits this job if it is lost, so it need not be
+   * replicated. If `continues` is lost, the first job takes its place. Like `dropsHolders`, it is not part of the digest.
+   */
+  readonly series?: JobId;
   /** Name of the format. If absent, it is detected per file. */
   readonly format?: string;
   /** The `NAME:glob` inputs that `FROM logs` reads. Absent if the query names its inputs. */
@@ -112,7 +117,7 @@ export const MAX_EXPECTED_HOLDERS = 10_000;
 const digests = new WeakMap<JobRequest, Digest>();
 
 export function requestDigest(request: JobRequest): Digest {
-  const { dropsHolders: _, ...identity } = request;
+  const { dropsHolders: _, series: _series, ...identity } = request;
   const digest = digests.get(request) ?? digestOf(canonicalJson(identity));
   digests.set(request, digest);
   return digest;

@@ -51,6 +51,9 @@ export const REVISED_READERS = "format:revised-readers";
 export const usesLegacyReaders = ({ revisions }: Pick<Semantics, "revisions">): boolean =>
   revisions !== undefined && revisions[REVISED_READERS] === undefined;
 
+/** A job has this revision if holders keep the lists of some of its files. See `listed-files.ts`. */
+export const LISTINGS = "feature:listings";
+
 /** A job has this revision if an index has ruled out some of its files. See `Manifest.indexed`. */
 export const INDEX_REVISIONS: Revisions = { "feature:index": 1 };
 

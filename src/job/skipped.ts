@@ -1,7 +1,8 @@
 /** Byte ranges omitted from a result because reading them crashes the reader, or because their file is truncated. */
 
 import { assert } from "../base/assert.js";
-import { compareFiles, type Manifest } from "./manifest.js";
+import { compare } from "../base/compare.js";
+import { compareFiles, holderOf, type Manifest } from "./manifest.js";
 import { fileName } from "./missing-input.js";
 
 /** The lines that start in a byte range. `file` is an index into the manifest. */
@@ -9,6 +10,8 @@ export interface SkippedRange {
   readonly file: number;
   readonly start: number;
   readonly end: number;
+  /** The path of the file, if the manifest's entry represents a list of files. */
+  readonly path?: string;
 }
 
 /** The last byte of a truncated gzip file stands for its missing rest. Nodes of any version can pass on such a range. */
@@ -27,11 +30,15 @@ export function renumberSkipped(
   to: Manifest,
 ): readonly SkippedRange[] {
   if (from === to || ranges.length === 0) return ranges;
-  return ranges.map((range) => {
-    const file = from.files[range.file];
-    const number = file === undefined ? -1 : to.files.findIndex((other) => compareFiles(file, other) === 0);
-    assert(number >= 0, `file ${range.file} of job ${from.jobId} is also in job ${to.jobId}`);
-    return { ...range, file: number };
+  return ranges.map(({ path: listedPath, ...range }) => {
+    const entry = from.files[range.file];
+    assert(entry !== undefined, `job ${from.jobId} has a file ${range.file}`);
+    const file = { ...entry, path: listedPath ?? entry.path };
+    const own = to.files.findIndex((other) => other.listed === undefined && compareFiles(file, other) === 0);
+    if (own >= 0) return { ...range, file: own };
+    const list = to.files.findIndex((other) => other.listed !== undefined && holderOf(other) === holderOf(file));
+    assert(list >= 0, `file ${range.file} of job ${from.jobId} is also in job ${to.jobId}`);
+    return { ...range, file: list, path: file.path };
   });
 }
 
@@ -39,8 +46,10 @@ export function renumberSkipped(
 export function joinSkipped(parts: readonly (readonly SkippedRange[])[]): readonly SkippedRange[] {
   const all = parts.flat();
   if (all.length === 0) return NOTHING_SKIPPED;
-  const byName = new Map(all.map((range) => [`${range.file}:${range.start}:${range.end}`, range]));
-  return [...byName.values()].sort((left, right) => left.file - right.file || left.start - right.start);
+  const byName = new Map(all.map((range) => [`${range.file}:${range.start}:${range.end}:${range.path}`, range]));
+  return [...byName.values()].sort(
+    (left, right) => left.file - right.file || compare(left.path ?? "", right.path ?? "") || left.start - right.start,
+  );
 }
 
 export const skippedBytes = (ranges: readonly SkippedRange[]): number =>
@@ -50,5 +59,6 @@ export const skippedBytes = (ranges: readonly SkippedRange[]): number =>
 export const skippedNames = (manifest: Pick<Manifest, "files">, ranges: readonly SkippedRange[]): readonly string[] =>
   ranges.map((range) => {
     const part = isCutEnd(range) ? "which ends in the middle of its gzip data" : `bytes ${range.start} to ${range.end}`;
-    return `${fileName(manifest.files[range.file])}, ${part}`;
+    const file = manifest.files[range.file];
+    return `${fileName(file && { ...file, path: range.path ?? file.path })}, ${part}`;
   });

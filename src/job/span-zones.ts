@@ -21,6 +21,7 @@ interface ZonedFile {
   readonly node: string | null;
   readonly zone?: string;
   readonly scanSize: number;
+  readonly listed?: number;
 }
 
 /** Returns the number of a zone's threads that can scan a shared source. */
@@ -31,7 +32,7 @@ export const shareOf = ({ shares }: JobZone, source: string): number =>
 export function positionOf(shape: TreeShape, files: readonly ZonedFile[], vertex: Vertex): number {
   const file = files[filesOf(shape, vertex).first];
   const start = vertex.kind === "range" ? rangeOf(vertex, file?.scanSize ?? 0).start : 0;
-  return ringHash(`${file?.source}\0${file?.path}\0${start}`);
+  return ringHash(`${file?.source}\0${file?.listed === undefined ? file?.path : file.node}\0${start}`);
 }
 
 /**

@@ -54,6 +54,8 @@ export interface TreeShape {
     readonly group: string;
     readonly isWhole?: boolean;
     readonly growsFrom?: number;
+    /** The entry is never part of a span of several files. */
+    readonly isAlone?: boolean;
     /** The tree has no vertex for this file. Applies to whole groups, and never to all files. */
     readonly isOmitted?: boolean;
   }[];
@@ -229,7 +231,9 @@ export function isSpan(shape: TreeShape, vertex: Vertex): boolean {
   if (shape.spanLevel.kind === "range" || vertex.level > shape.spanLevel.level) return false;
   const { first, end } = filesOf(shape, vertex);
   const group = shape.files[first]?.group;
-  return shape.files.slice(first, end).every((file) => file.group === group && file.growsFrom === undefined);
+  return shape.files
+    .slice(first, end)
+    .every((file) => file.group === group && file.growsFrom === undefined && file.isAlone !== true);
 }
 
 /** Tests whether a span can also be computed by merging its children. */

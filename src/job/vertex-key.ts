@@ -76,6 +76,15 @@ export function tailDigestsOf(file: ManifestFile, leaves: readonly Digest[], spa
 
 const isSealed = (file: ManifestFile, range: ByteRange): boolean => range.end < file.sealedSize;
 
+const keysIn = new WeakMap<Manifest, VertexKeys>();
+
+/** Cached per manifest. */
+export function vertexKeysOf(manifest: Manifest): VertexKeys {
+  const keys = keysIn.get(manifest) ?? new VertexKeys(manifest);
+  keysIn.set(manifest, keys);
+  return keys;
+}
+
 /** Computes and memoizes the keys of one manifest's vertices. */
 export class VertexKeys {
   readonly #manifest: Manifest;

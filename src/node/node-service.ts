@@ -84,6 +84,8 @@ export interface NodeService {
   /** Returns a running job's result so far, with its coverage, or a finished job's final result. */
   preview(id: JobId, done: JobCallback<FinishedJob>): Cancel;
   cancel(id: JobId, done: JobCallback<JobStatus>): void;
+  /** Fetches the records of the running jobs that this node has seen only in gossip, so that {@link jobs} includes them. */
+  fetchRunningJobs(done: () => void): void;
   /** The running jobs and the most recently finished ones. */
   jobs(): readonly JobStatus[];
   /** Counts all jobs on this node by state. States with no jobs may be omitted. */

@@ -22,10 +22,9 @@ import { type Note, noteOf } from "../job/note.js";
 import { INDEX_REVISIONS, SCOPED_SILENCES, USER_CODE_REVISIONS } from "../job/revisions.js";
 import { KeptCatalog } from "../keep/kept-catalog.js";
 import { adoptSegments } from "../keep/renamed-node.js";
-import { SourcePlanner } from "../planner/planner.js";
+import { planningPorts } from "../planner/planning-ports.js";
 import { OWN_REVISIONS } from "../planner/revisions/own-revisions.js";
 import { watchSharedSources } from "../planner/shared-source-watch.js";
-import { SourceFinder } from "../planner/source-files.js";
 import type { Log } from "../ports/log.js";
 import { DIALED_SELF, type PeerNetwork } from "../ports/peer-network.js";
 import type { Store } from "../ports/store.js";
@@ -144,7 +143,7 @@ async function assemble(
 
   const executor = openThreadPool(config, log);
   closers.push(() => executor.close());
-  const { files, kept, catalog, kubernetes } = await openCatalogs(config, opened, closers);
+  const { files, kept, catalog: sources, kubernetes } = await openCatalogs(config, opened, closers);
   const self = { ...(await describeSelf(config, opened, bound, executor.threads)), ...kubernetes?.description };
   await warmThreads(executor, config.dataDir);
   const metrics = new NodeMetrics(packageVersion(), () => store.diskUse(), kept);
@@ -158,8 +157,7 @@ async function assemble(
     onMissed: ({ id }) => driver.reach.take({ kind: "missed", member: id }),
     onCalled: () => firstCall.called(),
   });
-  const finder = new SourceFinder(catalog, watched, processClock);
-  const planner = new SourcePlanner(identity.id, finder, processClock);
+  const { catalog, finder, planner } = planningPorts(self, { sources, exchange: watched, store, clock: processClock });
   const protocol = protocolOf(config);
   const shared = { clock: processClock, network, store, protocol, trust, log };
   const { revocations, clocks, alerts } = openSideChannels({

@@ -1,37 +1,27 @@
 /** Builds the manifest of a new job from the files that the holders described. */
 
-import { compare } from "../base/compare.js";
 import { definedOnly } from "../base/defined-only.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
-import {
-  formatByName,
-  hasRevisedSteps,
-  hasUnlistedKeys,
-  isInferred,
-  reachOf,
-  shortName,
-} from "../engine/front/formats.js";
-import { allFilesOf, compareFiles, type ManifestFile } from "../job/manifest.js";
+import { formatByName, hasRevisedSteps, isInferred, shortName } from "../engine/front/formats.js";
+import type { FileKind } from "../job/manifest.js";
 import { fileName } from "../job/missing-input.js";
 import { distinctNotes, type Note, noMatchNote, noteOf, noteTexts } from "../job/note.js";
 import { listedExtentOf } from "../job/request.js";
 import { EMBEDDED_FIELDS, usesLegacyReaders } from "../job/revisions.js";
 import { loadNotes, storeNotes } from "../job/stored-notes.js";
 import { storedGlobOf } from "../job/stored-view.js";
-import { isEvaluation } from "../job/submitter.js";
-import { chooseSpanLevel, type SpanLevel } from "../job/tree.js";
-import { foldDigests, IDLE_FILE_MS, spanRangeLevelOf, tailDigestsOf } from "../job/vertex-key.js";
 import type { PlanJob } from "../ports/planner.js";
 import { noteOnSkipped, selectAccessLogs } from "./access-logs.js";
+import { kindsOf, notedFilesOf } from "./file-kinds.js";
 import { fileNotes } from "./file-notes.js";
 import { formatNotes, queryNotes } from "./format-notes.js";
 import { jobZonesOf } from "./job-zones.js";
 import { joinedTables } from "./joined-tables.js";
-import { type ManifestDraft, stateOf } from "./manifest-state.js";
+import { compareDescribed, describedKeyOf, isRepeated, manifestFiles, spanLevelOf } from "./manifest-files.js";
+import { type ManifestDraft, stateOf, withFormats } from "./manifest-state.js";
 import { type FoundInput, isReadable, missingFilesRefusal, missingInputOf, versionNotes } from "./missing-files.js";
 import { formatsToScan, mergeSelections, unifyFormats } from "./query-state.js";
 import { olderReadingText } from "./revisions/legacy-listing.js";
-import { type SeekableFile, seekOffsets } from "./seek-offsets.js";
 import type { FoundFiles, SourceFile } from "./source-files.js";
 import { noFilesIn } from "./source-glob.js";
 
@@ -64,36 +54,28 @@ export function draftManifest(
     request.inputs === undefined
       ? inputs.map(({ from }) => ({ from, files: logs.filter((file) => file.from === from) }))
       : [{ from: "logs", files: logs }],
-    // A stand-in has files with the same path from several nodes.
-    (file) => JSON.stringify([identityOf(file), file.description.keptNode]),
-    (left, right) =>
-      compareFiles(identityOf(left), identityOf(right)) ||
-      compare(left.description.keptNode ?? "", right.description.keptNode ?? ""),
+    describedKeyOf,
+    compareDescribed,
   );
-  const sizes = found.map(({ description }) => description.scanSize);
-  const keptBytes = found.reduce((sum, { description }) => sum + (description.isKept ? description.scanSize : 0), 0);
-  const spanLevel = chooseSpanLevel(sizes, threadsOf(found), keptBytes);
+  const explicit = found.filter(({ description }) => description.summary === undefined);
+  const spanLevel = spanLevelOf(explicit, threadsOf(explicit));
   const described = found.map(({ format }) => format);
   const readsMessages = header.revisions?.[EMBEDDED_FIELDS] !== undefined;
-  const formats = unifyFormats({
-    formats: readsMessages ? formatsToScan(described, request.format) : described,
-    filesByFrom,
-  });
-  const offsets = request.seek === undefined ? [] : seekOffsets(found.map(seekableFile), request.seek);
+  const scanned = readsMessages ? formatsToScan(described, request.format) : described;
+  const isListed = explicit.length < found.length;
+  const formats = isListed ? scanned : unifyFormats({ formats: scanned, filesByFrom });
   const tables = joinedTables(request.sql, filesByFrom, (file) => (found[file]?.isEmpty ? undefined : formats[file]));
-  const files = found.map((source, index) => {
-    const file = manifestFile(source, spanLevel, formats[index] ?? "plain");
-    // A rule or a dashboard repeats its query, so it gains from caching the parts of a span that is still growing.
-    const isDivided =
-      (isEvaluation(request) || request.repeats === true) &&
-      file.encoding === undefined &&
-      header.nowMs - file.mtimeMs < IDLE_FILE_MS;
-    const tailDigests = isDivided ? tailDigestsOf(file, source.description.leafDigests, spanLevel) : undefined;
-    return { ...file, ...definedOnly({ seekOffset: tables.has(index) ? undefined : offsets[index], tailDigests }) };
+  const files = manifestFiles(found, {
+    spanLevel,
+    formats,
+    tables,
+    seek: request.seek,
+    repeats: isRepeated(request),
+    nowMs: header.nowMs,
   });
   const lacking = missingInputOf(inputs, request);
   const zones = jobZonesOf(found, job.view);
-  const draft: ManifestDraft = {
+  const frozen: ManifestDraft = {
     ...header,
     spanLevel,
     files,
@@ -102,46 +84,49 @@ export function draftManifest(
     ...(lacking && { lacking }),
     ...(inputs.some(({ glob }) => storedGlobOf(glob) !== undefined) && { readsStoredView: true }),
     ...definedOnly({ seek: request.seek, extent: listedExtentOf(request) }),
-    ...([...new Set(formats)].some(isInferred) && { hasInferredTypes: true }),
   };
+  const typed = isListed ? withKinds(frozen, kindsOf(found, files)) : frozen;
+  const draft = { ...typed, ...([...new Set(stateOf(typed).formats)].some(isInferred) && { hasInferredTypes: true }) };
+  const noted = notedFilesOf(draft);
   const notes = distinctNotes([
     ...inputs.filter((input) => isUnmatchedGlob(input, job)).map(({ from }) => noMatchNote(from)),
     ...inputs.flatMap((input) => holderNotes(input.found)),
     ...versionNotes(inputs),
     ...(usesLegacyReaders(header) ? legacyNotes(formats) : []),
     ...noteOnSkipped(skipped),
-    ...formatNotes(stateOf(draft), {
-      nameOf: (file) => fileName(files[file]),
-      hasInvalidUtf8: (file) => found[file]?.description.hasInvalidUtf8 === true,
+    ...formatNotes(stateOf(draft, noted), {
+      nameOf: (file) => fileName(noted[file]),
+      hasInvalidUtf8: (file) => (isListed ? noted[file] : found[file]?.description)?.hasInvalidUtf8 === true,
     }),
   ]);
   return notes.length === 0 ? draft : { ...draft, ...storeNotes(notes) };
 }
 
-/** Builds the manifest of a job that reads the same files as an earlier one. */
-export function continueManifest(earlier: ManifestDraft, header: Omit<Header, "nowMs">): ManifestDraft {
-  const { parts: _parts, widenings: _widenings, notes: _notes, typedNotes: _typedNotes, indexed, ...frozen } = earlier;
-  const files = indexed && (header.request.ignoresIndexes ? { files: indexed.files } : { indexed });
-  const draft = { ...frozen, ...files, ...header };
-  const nameOf = (file: number): string => fileName(allFilesOf(earlier)[file]);
-  const obsolete = noteTexts(queryNotes(stateOf(earlier), nameOf));
-  const kept = loadNotes(earlier).filter(({ text }) => !obsolete.includes(text));
-  const notes = [...kept, ...queryNotes(stateOf(draft), nameOf)];
-  return notes.length === 0 ? draft : { ...draft, ...storeNotes(notes) };
+function withKinds(draft: ManifestDraft, kinds: readonly FileKind[]): ManifestDraft {
+  const listed = { ...draft, kinds };
+  return withFormats(listed, unifyFormats(stateOf(listed)));
 }
 
-const identityOf = ({ source, node, description: { path } }: SourceFile): Parameters<typeof compareFiles>[0] => ({
-  source,
-  node,
-  path,
-});
-
-const seekableFile = ({ source, node, description }: SourceFile): SeekableFile => ({
-  ...description,
-  path: [source, description.keptNode ?? node, description.path].join("\0"),
-  size: description.scanSize,
-  isEncoded: description.encoding !== undefined,
-});
+/** Builds the manifest of a job that reads the same files as an earlier one. */
+export function continueManifest(earlier: ManifestDraft, header: Omit<Header, "nowMs">): ManifestDraft {
+  const {
+    parts: _parts,
+    widenings: _widenings,
+    notes: _notes,
+    typedNotes: _typedNotes,
+    isTransient: _isTransient,
+    indexed,
+    ...frozen
+  } = earlier;
+  const files = indexed && (header.request.ignoresIndexes ? { files: indexed.files } : { indexed });
+  const draft = { ...frozen, ...files, ...header };
+  const noted = notedFilesOf(earlier);
+  const nameOf = (file: number): string => fileName(noted[file]);
+  const obsolete = noteTexts(queryNotes(stateOf(earlier, noted), nameOf));
+  const kept = loadNotes(earlier).filter(({ text }) => !obsolete.includes(text));
+  const notes = [...kept, ...queryNotes(stateOf(draft, noted), nameOf)];
+  return notes.length === 0 ? draft : { ...draft, ...storeNotes(notes) };
+}
 
 function formatRefusal({ found }: FoundInput): PlanRefusal | undefined {
   const message = found.files.find(({ description }) => description.hasFormatError)?.description.problem;
@@ -177,35 +162,4 @@ function threadsOf(files: readonly SourceFile[]): number {
   const holders = new Map(files.flatMap((file) => file.holders).map((holder) => [holder.id, holder]));
   const alive = [...holders.values()].filter((holder) => holder.state === "alive");
   return alive.reduce((sum, holder) => sum + holder.threads, 0) || 1;
-}
-
-function manifestFile(
-  { source, node, holders, description }: SourceFile,
-  spanLevel: SpanLevel,
-  format: string,
-): ManifestFile {
-  const zone = holders.find(({ id }) => id === node)?.zone ?? "";
-  const { path, size, scanSize, sealedSize, mtimeMs, leafDigests, encoding, generation, linkedSource } = description;
-  return {
-    source,
-    path,
-    node,
-    ...(zone !== "" && { zone }),
-    format,
-    size,
-    ...(description.holeSize !== undefined && { holeSize: description.holeSize }),
-    scanSize,
-    // The last record of a range can extend past the end of that range.
-    sealedSize: Math.max(0, sealedSize - reachOf(format)),
-    mtimeMs,
-    ...(encoding && { encoding }),
-    ...(description.hasEmptyText && { hasEmptyText: true }),
-    ...(description.offsetMinutes !== undefined && { offsetMinutes: description.offsetMinutes }),
-    ...(description.doubts !== undefined && { doubts: description.doubts }),
-    ...(description.pod !== undefined && { pod: description.pod }),
-    ...(generation !== undefined && { generation }),
-    ...(linkedSource !== undefined && { linkedSource }),
-    ...(hasUnlistedKeys(format, description.isFullySampled === true) && { hasUnlistedKeys: true }),
-    spanDigests: foldDigests(leafDigests, spanRangeLevelOf(spanLevel, description)),
-  };
 }

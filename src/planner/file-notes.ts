@@ -3,19 +3,22 @@
 import { nameList } from "../base/name-list.js";
 import type { Member } from "../cluster/member.js";
 import { limitSimilarNotes, type Note, noteOf } from "../job/note.js";
+import type { FileDescription } from "../ports/source-catalog.js";
 
 interface Remark {
   readonly source: string;
   readonly holders: readonly Member[];
-  readonly description: { readonly note?: string };
+  readonly description: Pick<FileDescription, "note" | "summary">;
 }
 
 /** Holders that report the same thing share one note: `web on web-1, web-2: "a.log.1.gz" was skipped: …`. */
 export function fileNotes(files: readonly Remark[]): readonly Note[] {
   const holdersByNote = new Map<string, Set<string>>();
-  for (const { source, holders, description } of files) {
-    if (description.note === undefined) continue;
-    const key = `${source}\0${description.note}`;
+  const noted = files.flatMap(({ description: { note, summary }, ...file }) =>
+    (summary?.notes ?? (note === undefined ? [] : [note])).map((text) => ({ ...file, text })),
+  );
+  for (const { source, holders, text } of noted) {
+    const key = `${source}\0${text}`;
     const names = holdersByNote.get(key) ?? new Set<string>();
     for (const { name } of holders) names.add(name);
     holdersByNote.set(key, names);

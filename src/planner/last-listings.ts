@@ -39,13 +39,16 @@ export class LastListings {
   /** Drops the files that no longer exist. If all are gone, keeps them, so that a note can report how many there were. */
   record(part: ListedPart, glob: string, listed: readonly FileDescription[], extent?: Extent): void {
     // Which kept logs are listed depends on the time range.
-    const descriptions = listed.filter(({ isKept }) => isKept !== true);
+    const descriptions = listed.flatMap(
+      ({ path, size, isKept, summary }) => summary?.onDisk ?? (isKept ? [] : [[path, size] as const]),
+    );
+    const fileCount = listed.reduce((sum, { summary }) => sum + (summary?.fileCount ?? 1), 0);
     const { files, globs }: Listing = this.#listingOf(part) ?? { files: new Map(), globs: new Map() };
     const { matches } = compileGlob(glob);
     if (descriptions.length > 0) for (const path of files.keys()) if (matches(path)) files.delete(path);
-    for (const { path, size } of descriptions) if (files.size < MAX_CACHED_FILES) files.set(path, size);
+    for (const [path, size] of descriptions) if (files.size < MAX_CACHED_FILES) files.set(path, size);
     const isKnown = globs.has(glob) && covers(globs.get(glob), extent);
-    if (descriptions.length < listed.length) globs.clear();
+    if (descriptions.length < fileCount) globs.clear();
     else if (!isKnown && globs.size < MAX_CACHED_GLOBS) globs.set(glob, extent);
     const key = holderKeyOf(part.source, part.node);
     const listings = this.#holders.get(key) ?? new Map<string, Listing>();

@@ -6,12 +6,13 @@ import type { Digest } from "../base/ids.js";
 import { decodeResult } from "../cluster/job/result-codec.js";
 import { indexNeedlesOf } from "../engine/front/sql.js";
 import { fromClausesOf, type MapPlan, mapPlanDigest } from "../engine/plan.js";
-import { allFilesOf, type Manifest, type ManifestFile, seekOffsetOf } from "../job/manifest.js";
+import { allFilesOf, type IndexedFiles, type Manifest, type ManifestFile, seekOffsetOf } from "../job/manifest.js";
 import { fileName } from "../job/missing-input.js";
 import type { IndexNeedles } from "../job/needles.js";
-import { EMBEDDED_FIELDS, INDEX_REVISIONS, NESTED_VALUES, usesLegacyReaders } from "../job/revisions.js";
+import { EMBEDDED_FIELDS, INDEX_REVISIONS, LISTINGS, NESTED_VALUES, usesLegacyReaders } from "../job/revisions.js";
 import { compileStage } from "./compile-stage.js";
 import { convertsJoinedText } from "./converted-tables.js";
+import { isEmptyFile, plannedFilesOf } from "./file-kinds.js";
 import { type QueryParameters, type QueryState, scannedFiles } from "./query-state.js";
 import { planRevisions } from "./revisions/used-revisions.js";
 
@@ -21,16 +22,16 @@ export type ManifestDraft = Omit<Manifest, "planDigest">;
 export const decodeLookups = ({ lookups = [] }: QueryParameters): QueryState["lookups"] =>
   new Map(lookups.map(({ name, table }) => [name, decodeResult(Buffer.from(table))]));
 
-export function stateOf(manifest: ManifestDraft): QueryState {
+export function stateOf(manifest: ManifestDraft, files = plannedFilesOf(manifest)): QueryState {
   const { request, nowMs, inputs, parts = [] } = manifest;
-  const files = allFilesOf(manifest);
+
   return {
     request,
     nowMs,
     formats: files.map(({ format }) => format),
     traitsOf: (file) => ({
       name: fileName(files[file]),
-      isEmpty: files[file]?.scanSize === 0 || files[file]?.hasEmptyText === true,
+      isEmpty: files[file] !== undefined && isEmptyFile(files[file]),
       offsetMinutes: files[file]?.offsetMinutes,
       pod: files[file]?.pod,
       doubts: files[file]?.doubts,
@@ -53,14 +54,15 @@ export function planNextScan(draft: ManifestDraft): Manifest {
   const all = allFilesOf(draft);
   const { indexed, ...rest } = draft;
   const isIndexed =
-    indexed !== undefined && indexed.needles === needlesDigest(indexNeedlesOf(map, scannedFormats(all)));
-  const rests = new Map(isIndexed ? indexed.ruledOut.map(([file, , generation]) => [file, generation]) : []);
-  const files = scannedFiles(state, plan).flatMap((position) => {
-    const [file, generation] = [all[position], rests.get(position)];
-    if (file === undefined || !rests.has(position)) return file ?? [];
-    return generation === undefined ? [] : { ...file, generation };
-  });
-  const revisions = { ...planRevisions(plan), ...draft.revisions, ...(isIndexed && INDEX_REVISIONS) };
+    indexed !== undefined && indexed.needles === needlesDigest(indexNeedlesOf(map, scannedFormats(draft)));
+  const scanned = draft.kinds === undefined ? scannedFiles(state, plan) : [...all.keys()];
+  const files = withoutRuledOut(all, isIndexed ? indexed.ruledOut : [], scanned);
+  const revisions = {
+    ...planRevisions(plan),
+    ...draft.revisions,
+    ...(isIndexed && INDEX_REVISIONS),
+    ...(draft.kinds && { [LISTINGS]: 1 }),
+  };
   const [current = "", ...joined] = fromClausesOf(plan).map((from) => from ?? "");
   const inputs = draft.inputs && { inputs: { ...draft.inputs, current, joined } };
   const inferred = convertsJoinedText(plan) && { hasInferredTypes: true };
@@ -70,20 +72,41 @@ export function planNextScan(draft: ManifestDraft): Manifest {
     ...inferred,
     files,
     revisions,
-    planDigest: jobPlanDigest(map, files, draft),
+    planDigest: withKindsDigest(jobPlanDigest(map, files, draft), draft),
   };
 }
 
+/** Returns what remains to be scanned of the files at some positions. */
+export function withoutRuledOut(
+  files: readonly ManifestFile[],
+  ruledOut: IndexedFiles["ruledOut"],
+  positions: readonly number[] = [...files.keys()],
+): readonly ManifestFile[] {
+  const rests = new Map(ruledOut.map((entry) => [entry[0], entry]));
+  return positions.flatMap((position) => {
+    const [file, rest] = [files[position], rests.get(position)];
+    if (file === undefined || rest === undefined) return file ?? [];
+    const [, , generation, sizes] = rest;
+    return generation === undefined ? [] : { ...file, ...sizes, generation };
+  });
+}
+
 /** An empty file has no format. */
-export const scannedFormats = (files: readonly ManifestFile[]): readonly string[] => [
-  ...new Set(files.flatMap(({ format, scanSize, hasEmptyText }) => (scanSize === 0 || hasEmptyText ? [] : format))),
+export const scannedFormats = (draft: ManifestDraft): readonly string[] => [
+  ...new Set(plannedFilesOf(draft).flatMap((file) => (isEmptyFile(file) ? [] : file.format))),
 ];
 
 export const needlesDigest = (needles: IndexNeedles | undefined): Digest => digestOf(canonicalJson(needles ?? null));
 
 /** Replaces the formats of all files. This discards the subquery results, which were computed with the previous types. */
-export function withFormats({ parts: _, ...draft }: ManifestDraft, formats: readonly string[]): ManifestDraft {
-  const files = allFilesOf(draft).map((file, index) => ({ ...file, format: formats[index] ?? file.format }));
+export function withFormats({ parts: _, ...before }: ManifestDraft, formats: readonly string[]): ManifestDraft {
+  const kinds = before.kinds?.map((kind, index) => ({ ...kind, format: formats[index] ?? kind.format }));
+  const byFormat = new Map(before.kinds?.map(({ format }, index) => [format, formats[index]]));
+  const draft = { ...before, ...(kinds && { kinds }) };
+  const files = allFilesOf(draft).map((file, index) => {
+    const format = kinds === undefined ? formats[index] : byFormat.get(file.format);
+    return file.listed === undefined ? { ...file, format: format ?? file.format } : file;
+  });
   if (draft.indexed !== undefined) return { ...draft, indexed: { ...draft.indexed, files } };
   return draft.inputs === undefined ? { ...draft, files } : { ...draft, inputs: { ...draft.inputs, files } };
 }
@@ -92,9 +115,17 @@ export function withFormats({ parts: _, ...draft }: ManifestDraft, formats: read
  * The rows of a row query contain their file's index in the manifest, so they are valid only for the same list of files.
  * The partials of a job that seeks are valid only for the same offsets.
  */
-function jobPlanDigest(map: MapPlan, files: readonly ManifestFile[], draft: ManifestDraft): Digest {
+export function jobPlanDigest(map: MapPlan, files: readonly ManifestFile[], draft: ManifestDraft): Digest {
   const hasRows = [map, ...(map.also ?? [])].some(({ rows }) => rows !== undefined);
   if (!hasRows && draft.request.seek === undefined) return mapPlanDigest(map);
   const names = files.map((file) => [file.source, file.node, file.path, seekOffsetOf(draft, file)]);
-  return digestOf(mapPlanDigest(map), canonicalJson(names));
+  const counts =
+    hasRows && draft.kinds ? canonicalJson([draft.precedingFiles ?? 0, ...files.map(({ listed = 1 }) => listed)]) : "";
+  return digestOf(mapPlanDigest(map), canonicalJson(names) + counts);
 }
+
+/** The key of a file has its format, but that of a listed entry has only the formats as they were listed. */
+const withKindsDigest = (digest: Digest, { kinds }: ManifestDraft): Digest =>
+  kinds === undefined
+    ? digest
+    : digestOf(digest, ...new Set(kinds.map(({ listedAs, format }) => `${listedAs}${format}\0`).sort()));

@@ -15,10 +15,11 @@ import type { View } from "../cluster/member.js";
 import { indexNeedlesOf, MISFIT_PART, showsAllColumns } from "../engine/front/sql.js";
 import { fromClausesOf, type QueryPlan } from "../engine/plan.js";
 import { type FailedHolder, mayDropHolders, withoutHolders } from "../job/dropped-holders.js";
+import { usesExcerpts } from "../job/excerpt.js";
 import { covers, type Extent } from "../job/extent.js";
 import type { Finding } from "../job/findings.js";
 import { hasElementMisfit } from "../job/findings.js";
-import { allFilesOf, type Manifest, SEMANTICS_VERSION } from "../job/manifest.js";
+import { type Manifest, SEMANTICS_VERSION } from "../job/manifest.js";
 import { queryErrorOf } from "../job/query-error-details.js";
 import { listedExtentOf } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
@@ -40,8 +41,12 @@ import type { PlanJob, Planner } from "../ports/planner.js";
 import type { DescribeRequest } from "../ports/source-catalog.js";
 import { compileStage, resumeAfter, type Stage, tooLarge } from "./compile-stage.js";
 import { continueManifest, draftManifest } from "./draft-manifest.js";
+import { plannedFilesOf } from "./file-kinds.js";
+import { expandEntry, summaryRequestOf } from "./listed-jobs.js";
+import type { ListingStore } from "./listing-store.js";
 import { type ManifestDraft, planNextScan, scannedFormats, stateOf, withFormats } from "./manifest-state.js";
 import type { FoundInput } from "./missing-files.js";
+import { namesPods } from "./query-pods.js";
 import { hasDeclaredColumns, widenFormats } from "./query-state.js";
 import { OWN_REVISIONS } from "./revisions/own-revisions.js";
 import { formatsOf, requestRevisions, withAgreeingHolders } from "./revisions/used-revisions.js";
@@ -61,17 +66,21 @@ export class SourcePlanner implements Planner {
   readonly #self: NodeId;
   readonly #finder: SourceFinder;
   readonly #clock: Pick<Clock, "wallMs">;
+  readonly #listings: ListingStore | undefined;
   readonly #stages = new WeakMap<Manifest, Stage>();
 
-  constructor(self: NodeId, finder: SourceFinder, clock: Pick<Clock, "wallMs">) {
+  /** `listings` are those of the `ListingCatalog` of this node. */
+  constructor(self: NodeId, finder: SourceFinder, clock: Pick<Clock, "wallMs">, listings?: ListingStore) {
+    this.#listings = listings;
     this.#self = self;
     this.#finder = finder;
     this.#clock = clock;
   }
 
-  plan(job: PlanJob, done: (outcome: Manifest | PlanRefusal) => void): void {
+  plan(job: PlanJob, onPlanned: (outcome: Manifest | PlanRefusal) => void): void {
+    const done: typeof onPlanned = (outcome) => onPlanned("code" in outcome ? outcome : withLifetime(outcome, job));
     const { jobId, clientKey, earlier } = job;
-    const { dropsHolders: _, ...request } = job.request;
+    const { dropsHolders: _, series: _series, ...request } = job.request;
     const globs = refusing(() => permittedGlobs(job));
     const header = { jobId, clientKey, request, semanticsVersion: SEMANTICS_VERSION, planner: this.#self };
     if ("code" in globs) {
@@ -130,6 +139,14 @@ export class SourcePlanner implements Planner {
     return restart({ ...manifest, parts: [...(manifest.parts ?? []), part] });
   }
 
+  expand(job: Manifest, entry: number): Manifest | undefined {
+    const { generation = "", source = "" } = job.files[entry] ?? {};
+    const listing = this.#listings?.get(generation, source, job.request.submitter);
+    const manifest = listing && expandEntry(job, entry, listing, this.queryPlanOf(job).map);
+    if (manifest !== undefined) this.#stages.set(manifest, this.#stageOf(job));
+    return manifest;
+  }
+
   /** The results of subqueries are discarded, because they include the holders' records. */
   dropHolders(
     { parts: _, ...manifest }: Manifest,
@@ -155,7 +172,7 @@ export class SourcePlanner implements Planner {
       done(planned);
       return;
     }
-    const needles = refusing(() => indexNeedlesOf(this.queryPlanOf(planned).map, scannedFormats(planned.files)));
+    const needles = refusing(() => indexNeedlesOf(this.queryPlanOf(planned).map, scannedFormats(planned)));
     if (needles === undefined || "code" in needles) {
       done(needles ?? planned);
       return;
@@ -171,7 +188,8 @@ export class SourcePlanner implements Planner {
     const inputs: FoundInput[] = [];
     let pending = globs.length;
     for (const [index, input] of globs.entries()) {
-      const question = questionOf(job, input, listedExtentOf(job.request));
+      const summary = summaryRequestOf(job, globs, input);
+      const question = { ...questionOf(job, input, listedExtentOf(job.request)), ...(summary && { summary }) };
       const collect = (found: FoundInput["found"]): void => {
         inputs[index] = { ...input, found };
         pending -= 1;
@@ -181,6 +199,12 @@ export class SourcePlanner implements Planner {
     }
   }
 }
+
+/** Marks the later jobs of a series as transient, if they need no record on other nodes. */
+const withLifetime = (manifest: Manifest, { request, earlier }: PlanJob): Manifest =>
+  earlier && request.series && request.durability === undefined && usesExcerpts(manifest)
+    ? { ...manifest, isTransient: true }
+    : manifest;
 
 /** A series of jobs that may drop holders waits only once for each, even if it lists the files again. */
 function viewForListing({ view, request, earlier }: PlanJob): View {
@@ -250,7 +274,9 @@ function planInputs(
     const draft = draftManifest(job, required, usable);
     return "code" in draft ? draft : planNextScan(draft);
   };
-  const formats = inputs.flatMap(({ found }) => found.files.flatMap(({ description }) => formatsOf(description)));
+  const formats = inputs.flatMap(({ found }) =>
+    found.files.flatMap(({ description }) => (description.summary?.kinds ?? [description]).flatMap(formatsOf)),
+  );
   const first = planWith(requestRevisions(job.request, formats, job.view.members));
   // Compiling may reveal more functions, such as operators, on which a holder disagrees.
   return "code" in first || isAgreed(first, job) ? first : planWith(first.revisions);
@@ -259,7 +285,7 @@ function planInputs(
 /** Plans a job over the files of an earlier one. Returns undefined if the holders must be asked again. */
 function planContinuation(job: PlanJob, header: Header, earlier: Manifest, submittedMs: number): Manifest | undefined {
   if (!canContinue(job, earlier)) return undefined;
-  const formats = allFilesOf(earlier).flatMap(formatsOf);
+  const formats = plannedFilesOf(earlier).flatMap(formatsOf);
   const revisions = requestRevisions(job.request, formats, job.view.members);
   // The formats of the earlier job may depend on these revisions.
   if (revisions[REVISED_READERS] !== earlier.revisions?.[REVISED_READERS]) return undefined;
@@ -273,6 +299,7 @@ function planContinuation(job: PlanJob, header: Header, earlier: Manifest, submi
 function canContinue({ request }: PlanJob, earlier: Manifest): boolean {
   const { request: before, lacking, seek } = earlier;
   if (earlier.omitsHolders === true) return false;
+  if (earlier.kinds?.some(({ hasPods }) => hasPods) && namesPods(request)) return false;
   if (!haveSameLimits(request.submitter?.sources, before.submitter?.sources)) return false;
   if (request.seek !== undefined && canonicalJson(request.seek) !== canonicalJson(seek ?? null)) return false;
   if (!covers(earlier.extent, request.extent ?? request)) return false;

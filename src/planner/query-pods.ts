@@ -5,13 +5,19 @@ import { columnNamesOf } from "../engine/front/sql.js";
 import { type Note, noteOf } from "../job/note.js";
 import { type FilePod, LABEL_PREFIX, parsePodPath } from "../job/pods.js";
 import { labelValue, type QueryPods } from "../sources/model/pod-columns.js";
-import type { QueryState } from "./query-state.js";
+import type { QueryParameters, QueryState } from "./query-state.js";
 
 type State = Pick<QueryState, "request" | "formats" | "traitsOf">;
 
+const podQueriesOf = ({ sql, also = [] }: Pick<QueryParameters, "sql" | "also">): readonly string[] =>
+  [sql, ...also].filter((text) => /workload|label\./i.test(text));
+
+/** Whether a query may need the workload or a label of the pods. */
+export const namesPods = (request: Pick<QueryParameters, "sql" | "also">): boolean => podQueriesOf(request).length > 0;
+
 /** Returns undefined if the query names neither `workload` nor a label, so that other queries do not pay for them. */
 export function podsOfQuery({ request, formats, traitsOf }: State): QueryPods | undefined {
-  const texts = [request.sql, ...(request.also ?? [])].filter((sql) => /workload|label\./i.test(sql));
+  const texts = podQueriesOf(request);
   if (texts.length === 0) return undefined;
   const names = [...new Set(texts.flatMap(columnNamesOf))];
   const byKey = new Map<string, FilePod>();

@@ -12,11 +12,11 @@ import {
   isKeptGeneration,
   type Manifest,
   type ManifestFile,
-  seekOffsetOf,
 } from "../job/manifest.js";
 import type { IndexNeedles } from "../job/needles.js";
 import { disagreements, INDEX_REVISIONS } from "../job/revisions.js";
-import type { DescribeRequest, FileDescription, NarrowedFile, PruneRequest } from "../ports/source-catalog.js";
+import type { DescribeRequest, FileDescription, Listing, NarrowedFile, PruneRequest } from "../ports/source-catalog.js";
+import { EMPTY_LISTING } from "../sources/model/listing.js";
 import { needlesDigest } from "./manifest-state.js";
 import { offersOf, type SourceFinder } from "./source-files.js";
 
@@ -30,6 +30,21 @@ interface IndexSearch {
   readonly questions: readonly DescribeRequest[];
 }
 
+/** The files of a manifest or of a holder's list. */
+interface SearchedJob extends Pick<Manifest, "files" | "dropped">, Pick<IndexSearch, "questions"> {
+  /** Whether the job seeks to a time. */
+  readonly isOldSkipped: boolean;
+}
+
+/** Sends a request to a holder of the file. Calls `done` once. */
+type AskHolder = (file: ManifestFile, request: PruneRequest, done: (found: Listing) => void) => void;
+
+const searchedJobOf = (manifest: Manifest, questions: IndexSearch["questions"]): SearchedJob => ({
+  ...manifest,
+  questions,
+  isOldSkipped: manifest.request.seek?.sinceMs !== undefined,
+});
+
 /** Every member must support indexes, because any of them may merge or continue the job. */
 export function mayUseIndexes(manifest: Manifest, { members }: View): boolean {
   const { request, inputs, indexed, semanticsVersion } = manifest;
@@ -38,15 +53,16 @@ export function mayUseIndexes(manifest: Manifest, { members }: View): boolean {
   const isSupported = members.every(
     (member) => member.state === "left" || disagreements(required, member).length === 0,
   );
-  return isSupported && manifest.files.some((file) => isCandidate(manifest, file));
+  const job = searchedJobOf(manifest, []);
+  return isSupported && job.files.some((file) => isCandidate(job, file));
 }
 
 /** A search for the newest matches skips old files only for now, so it gains from knowing that they have none. */
-function isCandidate(manifest: Manifest, file: ManifestFile): boolean {
-  if (isDropped(manifest, file)) return false;
+function isCandidate(job: SearchedJob, file: ManifestFile): boolean {
+  if (isDropped(job, file)) return false;
   // A compressed file has an index of its decoded text, and a segment has one of the text as it was written.
-  const mayHaveIndex = isKeptGeneration(file.generation) === (file.encoding === undefined);
-  return mayHaveIndex && (manifest.request.seek?.sinceMs === undefined || seekOffsetOf(manifest, file) < file.scanSize);
+  const mayHaveIndex = file.listed !== undefined || isKeptGeneration(file.generation) === (file.encoding === undefined);
+  return mayHaveIndex && (!job.isOldSkipped || (file.seekOffset ?? 0) < file.scanSize);
 }
 
 /** Calls `done` once, with undefined if nothing is ruled out. */
@@ -56,7 +72,24 @@ export function searchIndexes(
   { view, finder, questions }: IndexSearch,
   done: (indexed: IndexedFiles | undefined) => void,
 ): void {
-  const { files } = manifest;
+  const ask: AskHolder = (file, request, answer) => {
+    const holder = liveHolderOf(view, file);
+    if (holder === undefined) answer(EMPTY_LISTING);
+    else finder.searchIndexes(view, holder, request, answer);
+  };
+  ruleOutFiles(searchedJobOf(manifest, questions), needles, ask, (ruledOut) =>
+    done(ruledOut.length === 0 ? undefined : { files: manifest.files, needles: needlesDigest(needles), ruledOut }),
+  );
+}
+
+/** Calls `done` once. */
+export function ruleOutFiles(
+  job: SearchedJob,
+  needles: IndexNeedles,
+  ask: AskHolder,
+  done: (ruledOut: IndexedFiles["ruledOut"]) => void,
+): void {
+  const { files, questions } = job;
   const answers = new Map<string, Partial<NarrowedFile>>();
   // The extra count keeps `done` from running before all requests have been sent.
   let pending = 1;
@@ -64,25 +97,28 @@ export function searchIndexes(
     pending -= 1;
     if (pending > 0) return;
     const ruledOut = files.flatMap((file, position): IndexedFiles["ruledOut"] => {
-      const isKept = isKeptGeneration(file.generation);
-      const { ruledOutBytes, rest } =
-        answers.get(isKept ? keptKey(file, file.generation) : archiveKey(file, file)) ?? {};
+      const isNamed = file.listed !== undefined || isKeptGeneration(file.generation);
+      const {
+        ruledOutBytes,
+        rest,
+        sizes = { scanSize: 0, seekOffset: 0 },
+      } = answers.get(isNamed ? keptKey(file, file.generation) : archiveKey(file, file)) ?? {};
       if (ruledOutBytes === undefined) return [];
-      return [rest !== undefined ? [position, ruledOutBytes, rest] : [position, ruledOutBytes]];
+      if (rest === undefined) return [[position, ruledOutBytes]];
+      return [file.listed === undefined ? [position, ruledOutBytes, rest] : [position, ruledOutBytes, rest, sizes]];
     });
-    done(ruledOut.length === 0 ? undefined : { files, needles: needlesDigest(needles), ruledOut });
+    done(ruledOut);
   };
   for (const group of groupsOf(
-    files.filter((file) => isCandidate(manifest, file)),
-    holderOf,
+    files.filter((file) => isCandidate(job, file)),
+    (file, at) => (file.listed === undefined ? holderOf(file) : String(at)),
   )) {
     const [first] = group;
-    const holder = liveHolderOf(view, first);
-    if (holder === undefined) continue;
+
     const own = questions.filter(({ source }) => source === first.source);
     for (const request of requestsFor(group, own, needles)) {
       pending += 1;
-      finder.searchIndexes(view, holder, request, (found) => {
+      ask(first, request, (found) => {
         for (const file of found.files) answers.set(archiveKey(first, file), file);
         for (const file of found.narrowed ?? []) answers.set(keptKey(first, file.generation), file);
         settle();
@@ -99,6 +135,8 @@ function requestsFor(
   needles: IndexNeedles,
 ): readonly PruneRequest[] {
   const listings = questions.map((question): PruneRequest => ({ ...question, detail: "names", needles }));
+  const { listed, generation: listing = "" } = files[0] ?? {};
+  if (listed !== undefined) return listings.map((request) => ({ ...request, listing }));
   const kept = files.filter(({ generation }) => isKeptGeneration(generation));
   const batches = groupsOf(kept, (file, at) => {
     const { joinsLines, isSingleLine } = needlesFor(needles, file.format);

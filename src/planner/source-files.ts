@@ -113,6 +113,13 @@ const remarksOf = (source: string, listings: readonly HolderListing[]): readonly
     ),
   );
 
+/** The path of a summary is its glob. A holder that has a file with a wildcard in that name returns no summary. */
+function exactMatches(glob: string, files: readonly SourceFile[]): readonly SourceFile[] {
+  const explicit = files.filter(({ description }) => description.summary === undefined);
+  if (!/[*?[{]/.test(glob) || !explicit.some(({ description }) => description.path === glob)) return files;
+  return preferExactMatch(glob, explicit, ({ description }) => description.path);
+}
+
 /** According to the local view. The holder must not have left. */
 const isRunning = (holder: Member): boolean => holder.state !== "dead";
 
@@ -250,7 +257,7 @@ export class SourceFinder {
         const skipped = view.members.filter(({ name }) => (watermarks.get(name) ?? -1) < (extent?.sinceMs ?? 0));
         const notes = [...goneNotes(skipped, source), ...found.notes, ...keptNotes];
         done({
-          files: preferExactMatch(storedGlobOf(glob) ?? glob, files, ({ description }) => description.path),
+          files: exactMatches(storedGlobOf(glob) ?? glob, files),
           unreachable,
           holders: found.holders,
           notes: notes.sort((left, right) => compare(left.text, right.text)),
@@ -322,7 +329,9 @@ export class SourceFinder {
     const describe = this.#describerFor(view);
     const running = holders.filter(isRunning);
     const [only] = running;
-    if (node === null) askHolders(view, running, request, describe, this.#clock, done);
+    // Any holder must be able to read any file of a shared source.
+    const { summary: _, ...shared } = request;
+    if (node === null) askHolders(view, running, shared, describe, this.#clock, done);
     else if (only === undefined) done("unreachable");
     else {
       const answer = (listing: Listing | "unreachable"): void =>

@@ -26,6 +26,10 @@ export interface PullRequest {
   readonly previewMs?: number;
   /** Defaults to the whole partial. */
   readonly want?: PulledWant;
+  /** Replaces the job's record; see `job/excerpt.ts`. */
+  readonly excerpt?: Uint8Array;
+  /** The key that the puller derived for the vertex. A node that derives another one refuses the pull. */
+  readonly vertexKey?: string;
 }
 
 export interface PullProgress {

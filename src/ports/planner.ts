@@ -41,6 +41,8 @@ export interface Planner {
    * result. Depends only on its arguments.
    */
   proceed(manifest: Manifest, answer: LazyResultTable): Manifest | PlanRefusal | undefined;
+  /** Returns the manifest of the files of a listed entry, or undefined if this node does not have their list. */
+  expand?(manifest: Manifest, entry: number): Manifest | undefined;
   /** Returns the manifest without these holders. Only a planner whose jobs may drop holders has this method. */
   dropHolders?(manifest: Manifest, failed: readonly FailedHolder[], view: View): Manifest | PlanRefusal;
 }

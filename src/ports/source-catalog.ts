@@ -3,7 +3,8 @@
 import type { Digest } from "../base/ids.js";
 import type { Extent } from "../job/extent.js";
 import type { Gap } from "../job/gaps.js";
-import type { Encoding, ManifestFile } from "../job/manifest.js";
+import type { ListingSummary, SummaryRequest } from "../job/listed-files.js";
+import type { Encoding, ListedSizes, ManifestFile } from "../job/manifest.js";
 import type { IndexNeedles } from "../job/needles.js";
 import type { FilePod } from "../job/pods.js";
 import type { Submitter } from "../job/submitter.js";
@@ -57,6 +58,8 @@ export interface FileDescription {
    * complete.
    */
   readonly note?: string;
+  /** Marks an entry that represents the files of a list on the holder. See `ManifestFile.listed`. */
+  readonly summary?: ListingSummary;
   /** Whether the text is read from segments. */
   readonly isKept?: boolean;
   /** In the response of a stand-in, the name of the node that kept the file. */
@@ -85,6 +88,8 @@ export interface NarrowedFile {
   readonly generation: string;
   readonly ruledOutBytes: number;
   readonly rest?: string;
+  /** The sizes of the rest of a stored list. */
+  readonly sizes?: ListedSizes;
 }
 
 /** The intervals in which a node's logs may lack lines. Times are in Unix milliseconds, and inclusive. */
@@ -132,6 +137,7 @@ export interface DescribeRequest {
   readonly seekMs?: number;
   /** The source may omit the records outside this range. */
   readonly extent?: Extent;
+  readonly summary?: SummaryRequest;
   /** The value of `--format`, which the holder resolves for each file. */
   readonly format?: string;
   /** Whether to sample more of each JSON or logfmt file, for `SELECT *`. */
@@ -146,6 +152,8 @@ export interface PruneRequest extends DescribeRequest {
   readonly needles: IndexNeedles;
   /** Selects the kept files with these generations instead of the files that match the glob. */
   readonly keptGenerations?: readonly string[];
+  /** Applies the needles to the stored list with this digest instead, which is narrowed like one kept file. */
+  readonly listing?: string;
 }
 
 export interface StandInRequest extends DescribeRequest {

@@ -3,8 +3,10 @@
  * files, so the other parts of a listing travel as empty ones, in the form that older releases expect.
  */
 
+import { deflateJson, inflateJson } from "../base/deflated-json.js";
 import type { Digest } from "../base/ids.js";
 import type { FileDescription as WireDescription } from "../generated/logmr/v1/exchange.js";
+import type { ListingSummary } from "../job/listed-files.js";
 import { isEncoding } from "../job/manifest.js";
 import type { FileDescription, GapSummary, Listing } from "../ports/source-catalog.js";
 import { FRAME_BYTES } from "./frames.js";
@@ -39,7 +41,8 @@ export function* allMessagesOf(listing: Listing): Generator<WireDescription, voi
       note: GAP_NOTE,
     })),
     ...watermarks.map(({ keptNode, timeMs }) => ({ keptNode, watermarkMs: timeMs, problem: "is a watermark" })),
-    ...narrowed.map(({ generation, rest = "", ruledOutBytes }) => ({
+    ...narrowed.map(({ generation, rest = "", ruledOutBytes, sizes }) => ({
+      ...sizes,
       path: generation,
       generation: rest,
       ruledOutBytes,
@@ -80,6 +83,7 @@ function* messagesOf(file: Entry): Generator<WireDescription, void> {
       pod: file.pod === "unknown" ? { workload: "", labels: {} } : file.pod,
       hasFormatError: file.hasFormatError === true,
       isKept: file.isKept === true,
+      summary: Buffer.from(file.summary ? deflateJson(file.summary) : []),
       keptNode: file.keptNode ?? "",
       watermarkMs: file.watermarkMs,
       gaps: file.gaps && { ...file.gaps, kinds: [...file.gaps.kinds], latest: [...file.gaps.latest] },
@@ -132,6 +136,9 @@ export class DescriptionJoiner {
         generation: path,
         ruledOutBytes: Number(ruledOutBytes),
         ...(generation !== "" && { rest: generation }),
+        ...(message.scanSize > 0n && {
+          sizes: { scanSize: Number(message.scanSize), seekOffset: Number(message.seekOffset) },
+        }),
       });
     else if (problem === "" || hasFormatError) return false;
     else if (path === NOTE_PATH && note !== "") others.notes.push({ text: note, ...node });
@@ -146,7 +153,7 @@ export class DescriptionJoiner {
     if (message === undefined) return true;
     if (this.#files.size + this.#otherCount >= MAX_FILES) return false;
     if (this.#takeOther(message)) return true;
-    const key = `${message.keptNode}\0${message.path}`;
+    const key = `${message.keptNode}\0${message.path}\0${message.summary.length}`;
     const earlier = this.#files.get(key)?.leafDigests ?? [];
     this.#files.set(key, {
       path: message.path,
@@ -159,6 +166,7 @@ export class DescriptionJoiner {
       leafDigests: [...earlier, ...digestsOf(message.leafDigests)],
       ...(message.problem === "" ? {} : { problem: message.problem }),
       ...encodingOf(message),
+      ...summaryOf(message),
       ...(message.note === "" ? {} : { note: message.note }),
       ...(message.generation === "" ? {} : { generation: message.generation }),
       ...(message.linkedSource === "" ? {} : { linkedSource: message.linkedSource }),
@@ -179,6 +187,12 @@ export class DescriptionJoiner {
     });
     return true;
   }
+}
+
+function summaryOf({ summary: bytes }: WireDescription): Pick<FileDescription, "summary" | "problem"> {
+  if (bytes.length === 0) return {};
+  const summary = inflateJson(bytes) as ListingSummary | undefined;
+  return summary === undefined ? { problem: "has a damaged list of files" } : { summary };
 }
 
 /** Marks a file as unreadable if this version does not support its encoding. */

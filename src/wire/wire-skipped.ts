@@ -3,14 +3,16 @@
 import type { SkippedRange as WireSkipped } from "../generated/logmr/v1/exchange.js";
 import type { SkippedRange } from "../job/skipped.js";
 
-export const skippedToWire = ({ file, start, end }: SkippedRange): WireSkipped => ({
+export const skippedToWire = ({ file, start, end, path = "" }: SkippedRange): WireSkipped => ({
   file,
   start: BigInt(start),
   end: BigInt(end),
+  path,
 });
 
-export const skippedFromWire = ({ file, start, end }: WireSkipped): SkippedRange => ({
+export const skippedFromWire = ({ file, start, end, path }: WireSkipped): SkippedRange => ({
   file,
   start: Number(start),
   end: Number(end),
+  ...(path !== "" && { path }),
 });

@@ -3,6 +3,7 @@
 import type { NodeId } from "../../src/base/ids.js";
 import type { Cancel } from "../../src/ports/clock.js";
 import type { Exchange, ExchangeHandlers, PullEvents, PullRequest } from "../../src/ports/exchange.js";
+import type { DescribeRequest } from "../../src/ports/source-catalog.js";
 import type { SimulatedNetwork } from "./simulated-network.js";
 import type { SimulatedProcess } from "./simulated-process.js";
 import type { SimulatedTime } from "./simulated-time.js";
@@ -10,6 +11,8 @@ import type { SimulatedTime } from "./simulated-time.js";
 const REFUSED_MS = 1;
 /** The keepalive timeout of production servers, after which a lost puller is always detected. */
 const KEEPALIVE_MS = 20_000;
+/** A production channel detects a frozen server after 7 s, and the planner's second call fails after 4 s. This is their mean. */
+const CHANNEL_KEEPALIVE_MS = 5500;
 
 /** The handlers of all nodes, by address. */
 export type ExchangeServers = Map<NodeId, ExchangeHandlers>;
@@ -127,8 +130,17 @@ export class SimulatedExchange implements Exchange {
     );
   }
 
-  describe(_from: unknown, _question: unknown, done: Parameters<Exchange["describe"]>[2]): void {
-    done("unreachable");
+  describe(from: { readonly id: NodeId }, request: DescribeRequest, done: Parameters<Exchange["describe"]>[2]): void {
+    const finish = this.#once(done);
+    this.#time.schedule(CHANNEL_KEEPALIVE_MS, () => finish("unreachable"));
+    this.#call(
+      from.id,
+      (server) =>
+        server.onDescribe(request, (files) =>
+          this.#network.transmit(from.id, this.#self, () => finish(files === "forbidden" ? "unreachable" : files)),
+        ),
+      () => finish("unreachable"),
+    );
   }
 
   /** A reachable host without the process refuses immediately. Otherwise, the call is delivered or silently lost. */

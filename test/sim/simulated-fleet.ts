@@ -1,20 +1,32 @@
-/** Simulated members that each have private files, for jobs during which some of them fail. */
+/** Simulated members that each have private files. They run the production planner and cores, over the toy executor. */
 
+import { deepStrictEqual, ok } from "node:assert";
+import { assert } from "../../src/base/assert.js";
 import { type NodeId, nodeId } from "../../src/base/ids.js";
+import type { Member } from "../../src/cluster/member.js";
 import { INCARNATIONS_PER_GENERATION } from "../../src/cluster/member.js";
-import { protocolWith } from "../../src/cluster/protocol.js";
+import { updatesOf } from "../../src/cluster/membership/list-exchange.js";
+import { type Protocol, protocolWith } from "../../src/cluster/protocol.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest } from "../../src/job/request.js";
-import { DROPPED_HOLDERS } from "../../src/job/revisions.js";
-import { LEAF_BYTES, type SpanLevel } from "../../src/job/tree.js";
+import { inMemory } from "../../src/job/result.js";
+import { LISTINGS } from "../../src/job/revisions.js";
+import { LEAF_BYTES } from "../../src/job/tree.js";
+import type { DriverPorts } from "../../src/node/driver/driver-config.js";
+import { encodeControl } from "../../src/node/driver/wire.js";
 import type { FinishedJob } from "../../src/node/node-service.js";
+import { planningPorts } from "../../src/planner/planning-ports.js";
+import { OWN_REVISIONS } from "../../src/planner/revisions/own-revisions.js";
+import type { PeerNetworkHandlers } from "../../src/ports/peer-network.js";
 import { RandomStream } from "../support/random-stream.js";
+import { FleetTraffic } from "./fleet-traffic.js";
+import { oracleTable, textOf } from "./oracle.js";
 import type { ExchangeServers } from "./simulated-exchange.js";
 import { NO_NUISANCE, SimulatedNetwork } from "./simulated-network.js";
-import { addressOf, SimulatedNode } from "./simulated-node.js";
+import { SimulatedNode } from "./simulated-node.js";
 import { SimulatedDisk } from "./simulated-store.js";
 import { SimulatedTime } from "./simulated-time.js";
 import { Tally } from "./tally.js";
-import type { ToyFile } from "./toy-sources.js";
+import { nameOf, type ToyFile } from "./toy-sources.js";
 import { Trace } from "./trace.js";
 
 export interface FleetOptions {
@@ -22,7 +34,10 @@ export interface FleetOptions {
   readonly filesEach: number;
   readonly seed?: number;
   readonly zones?: number;
-  readonly spanLevel?: SpanLevel;
+  readonly leavesEach?: number;
+  readonly protocol?: Partial<Protocol>;
+  /** The last member does not support listings. */
+  readonly hasOldMember?: boolean;
 }
 
 export interface FleetOutcome {
@@ -34,11 +49,18 @@ export interface FleetOutcome {
 }
 
 const LEAF_MS = 20;
+/** Longer than a message takes, and shorter than a scan. */
+const LISTED_MS = 3;
 const STEP_MS = 250;
-const idOf = (index: number): NodeId => nodeId(`n${String(index).padStart(3, "0")}`);
+/** As long as a real ID, because records have one per holder. */
+const idOf = (index: number): NodeId => nodeId(`n${String(index).padStart(3, "0")}`.padEnd(52, "x"));
+const { [LISTINGS]: _, ...OLD_REVISIONS } = OWN_REVISIONS;
 
 export class SimulatedFleet {
   readonly time = new SimulatedTime();
+  readonly traffic = new FleetTraffic();
+  readonly network: SimulatedNetwork;
+  readonly #handlers = new Map<NodeId, PeerNetworkHandlers>();
   readonly files: readonly ToyFile[];
   readonly nodes: readonly SimulatedNode[];
   /** The name of the file of each finished scan. */
@@ -49,27 +71,28 @@ export class SimulatedFleet {
   readonly scanMs = new Map<NodeId, number>();
 
   /** Starts the members, and waits until they have joined. */
-  constructor({ members, filesEach, seed = 1, zones = 1, spanLevel = { kind: "files", level: 1 } }: FleetOptions) {
+  constructor({ members, filesEach, seed = 1, zones = 1, leavesEach = 1, protocol, hasOldMember }: FleetOptions) {
     const { time } = this;
     const ids = Array.from({ length: members }, (_, index) => idOf(index));
     this.files = ids.flatMap((node) =>
       Array.from({ length: filesEach }, (_, at) => ({
         source: "web",
-        path: `${node}-${at}`,
+        path: `${node.slice(0, 4)}-${at}`,
         node,
-        sizeBytes: LEAF_BYTES,
+        sizeBytes: leavesEach * LEAF_BYTES,
       })),
     );
     const network = new SimulatedNetwork(time, seed, NO_NUISANCE, new Trace(time, undefined), new Tally());
+    this.network = network;
     const servers: ExchangeServers = new Map();
     this.nodes = ids.map(
       (id, index) =>
         new SimulatedNode({
-          ...{ id, time, network, servers, skewMs: 0, threads: 2, protocol: protocolWith() },
-          seeds: index === 0 ? [] : [addressOf(idOf(index >> 1))],
+          ...{ id, time, network, servers, skewMs: 0, threads: 2, protocol: protocolWith(protocol), all: ids },
+          seeds: [],
           toy: {
-            files: this.files,
-            spanLevel,
+            files: this.files.slice(index * filesEach, (index + 1) * filesEach),
+            spanLevel: { kind: "range", level: 0 },
             taskMs: (leaves) => leaves * (this.scanMs.get(id) ?? LEAF_MS),
             onScanned: ({ name }) => this.scanned.push(name),
           },
@@ -80,28 +103,64 @@ export class SimulatedFleet {
           description: {
             sources: [{ name: "web", shared: false }],
             zone: `zone-${index % zones}`,
-            revisions: { [DROPPED_HOLDERS]: 1 },
+            revisions: hasOldMember && index === members - 1 ? OLD_REVISIONS : OWN_REVISIONS,
           },
-          decorate: (ports) => {
-            const open = ports.catalog.open.bind(ports.catalog);
-            ports.catalog.open = (...given) => (this.hungDisks.has(id) ? undefined : open(...given));
-            return ports;
-          },
+          decorate: (ports) => this.#decorate(ports, { id, zone: `zone-${index % zones}`, threads: 2 }),
         }),
     );
-    for (const [index, node] of this.nodes.entries()) time.schedule(index * 20, () => node.start());
-    time.runUntil(members * 20 + 10_000);
+    for (const node of this.nodes) node.start();
+    this.#introduceAll();
+    time.runUntil(6000);
   }
 
-  /** Submits a count to the first member, and waits up to `limitMs` of simulated time for its result. */
-  run(clientKey: string, changes: Partial<JobRequest>, limitMs: number): FleetOutcome {
+  /** Gives every member the whole list at once. Joining one by one would take minutes of CPU time for 500 members. */
+  #introduceAll(): void {
+    const records = this.nodes.flatMap(({ driver }) => driver?.view().members ?? []);
+    for (const message of updatesOf(records)) {
+      const bytes = encodeControl({ core: "membership", message });
+      for (const handlers of this.#handlers.values()) handlers.onGossip(idOf(0), bytes);
+    }
+  }
+
+  #decorate(ports: DriverPorts, self: Pick<Member, "id" | "zone" | "threads">): DriverPorts {
+    const { catalog: sources, peerNetwork } = ports;
+    assert(peerNetwork !== null, "a simulated node has a network");
+    const open = sources.open.bind(sources);
+    sources.open = (...given) => (this.hungDisks.has(self.id) ? undefined : open(...given));
+    const exchange = this.traffic.meter(ports.exchange);
+    const counted =
+      (receive: PeerNetworkHandlers["onMessage"]): typeof receive =>
+      (from, message) => {
+        this.traffic.countControl(message);
+        receive(from, message);
+      };
+    const start = (handlers: PeerNetworkHandlers): void => {
+      this.#handlers.set(self.id, handlers);
+      peerNetwork.start({ ...handlers, onMessage: counted(handlers.onMessage), onGossip: counted(handlers.onGossip) });
+    };
+    return {
+      ...ports,
+      exchange,
+      peerNetwork: { ...peerNetwork, start },
+      ...planningPorts(self, { ...ports, sources, exchange }),
+    };
+  }
+
+  /** Submits a new count to a member, and waits up to `limitMs` of simulated time for its result. */
+  run(clientKey: string, changes: Partial<JobRequest>, limitMs: number, via = 0): FleetOutcome {
     const { time } = this;
-    const [startMs, entry, roots] = [time.nowMs, this.nodes[0]?.driver, new Set<NodeId>()];
+    const [startMs, entry, roots] = [time.nowMs, this.nodes[via]?.driver, new Set<NodeId>()];
     const limits = { deadlineMs: DEFAULT_DEADLINE_MS, maxResultBytes: DEFAULT_MAX_RESULT_BYTES };
+    this.traffic.reset();
     let job: FinishedJob | undefined;
     entry?.submit(
       clientKey,
-      { sql: "SELECT key, count(*)", allowIncomplete: true, ...limits, ...changes },
+      {
+        sql: `SELECT _raw, count(*) FROM 'web:**' WHERE _raw <> '${clientKey}' GROUP BY 1`,
+        allowIncomplete: true,
+        ...limits,
+        ...changes,
+      },
       (outcome) => {
         if ("code" in outcome) throw new Error(outcome.message);
         entry.result(outcome.jobId, (finished) => {
@@ -115,5 +174,25 @@ export class SimulatedFleet {
         if (driver?.jobs().some(({ nodeProgress }) => nodeProgress.length > 0)) roots.add(id);
     }
     return { job, elapsedMs: time.nowMs - startMs, roots: roots.size };
+  }
+
+  /** Throws unless the job names exactly the `absent` holders, and has the exact result for all others. */
+  checkResult({ job }: FleetOutcome, absent: readonly string[]): void {
+    ok(job?.table !== undefined, job?.status.error ?? "the job did not finish");
+    const { state, absentHolders, missing, coverage } = job.status;
+    const present = this.files.filter(({ node }) => !absent.includes(node ?? ""));
+    deepStrictEqual(state, absent.length === 0 ? "COMPLETED" : "INCOMPLETE");
+    deepStrictEqual(absentHolders.toSorted(), absent.toSorted());
+    const lost = this.files.filter(({ node }) => absent.includes(node ?? "")).map(nameOf);
+    if (absent.length === 0 || !missing.includes("web:**")) deepStrictEqual(missing.toSorted(), lost.toSorted());
+    ok(Math.abs(coverage - present.length / this.files.length) < 1e-6, `the coverage is ${coverage}`);
+    deepStrictEqual(textOf(inMemory(job.table)), textOf(oracleTable(present)));
+  }
+
+  /** Freezes members just after they have listed their files for the next job. */
+  freezeAfterListing(nodes: readonly SimulatedNode[]): void {
+    this.time.schedule(LISTED_MS, () => {
+      for (const node of nodes) node.process.freeze();
+    });
   }
 }

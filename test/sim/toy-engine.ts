@@ -8,12 +8,10 @@ import type { JobId, NodeId } from "../../src/base/ids.js";
 import type { PlanRefusal } from "../../src/cluster/job/job-events.js";
 import type { View } from "../../src/cluster/member.js";
 import { mapPlanDigest, type QueryPlan } from "../../src/engine/plan.js";
-import { type FailedHolder, withoutHolders } from "../../src/job/dropped-holders.js";
 import { ALL_BUCKETS } from "../../src/job/hash-bucket.js";
 import { type Manifest, type ManifestFile, type MissingInput, SEMANTICS_VERSION } from "../../src/job/manifest.js";
 import type { JobRequest } from "../../src/job/request.js";
 import type { ResultTable } from "../../src/job/result.js";
-import { DROPPED_HOLDERS } from "../../src/job/revisions.js";
 import { LEAF_BYTES, type SpanLevel } from "../../src/job/tree.js";
 import { foldDigests, spanRangeLevel } from "../../src/job/vertex-key.js";
 import { jobZonesOf } from "../../src/planner/job-zones.js";
@@ -177,7 +175,6 @@ export class ToyPlanner implements Planner {
         clientKey,
         request,
         planner,
-        ...(request.dropsHolders && { revisions: { [DROPPED_HOLDERS]: 1 } }),
       };
       const whole = withZones(toyManifest(present, named, spanLevel, Math.floor(clock.wallMs()), semantics), view);
       const read = isNarrow === true ? { ...whole, files: readAs(NARROW_FORMAT, whole) } : whole;
@@ -194,10 +191,6 @@ export class ToyPlanner implements Planner {
 
   queryPlanOf(): QueryPlan {
     return PLAN;
-  }
-
-  dropHolders(manifest: Manifest, failed: readonly FailedHolder[]): Manifest {
-    return withoutHolders(manifest, failed);
   }
 
   proceed(): undefined {
@@ -225,7 +218,16 @@ export class ToyCatalog implements SourceCatalog {
   }
 
   describe(_question: unknown, done: (listing: Listing) => void): void {
-    done({ files: [] });
+    const own = this.#options.files.filter(({ node }) => node === this.#options.self);
+    done({
+      files: own.map(({ source, path, sizeBytes: size }) => {
+        const content = { name: nameOf({ source, path }), generation: 0, sizeBytes: size };
+        const leafDigests = Array.from({ length: Math.ceil(size / LEAF_BYTES) }, (_, leaf) =>
+          leafDigest(content, leaf),
+        );
+        return { path, size, scanSize: size, sealedSize: size, mtimeMs: 1, format: "plain", leafDigests };
+      }),
+    });
   }
 
   open(file: ManifestFile, done: (outcome: OpenOutcome) => void): void {

@@ -17,10 +17,11 @@ import { NodeClientError, type ResultOfJob, type SubmittedJob } from "./node-cli
 import type { RoamingClient } from "./roaming-client.js";
 import { watchForBlock } from "./watch-for-block.js";
 
-export type JobQuery = QueryRequest & Pick<JobRequest, "title" | "continues">;
+export type JobQuery = QueryRequest & Pick<JobRequest, "title" | "continues" | "series">;
 
 const SUBMIT_RETRIES = 3;
 const CHANGED_INPUT_RETRIES = 2;
+const LOST_JOB_RETRIES = 3;
 const RETRY_AFTER_MS = 500;
 /** An error reason from proto/logmr/v1/jobs.proto. */
 const TOO_FEW_COPIES = "TOO_FEW_COPIES";
@@ -33,7 +34,7 @@ export async function jobRequestOf(
   query: JobQuery,
 ): Promise<JobRequest> {
   const { format, durability, expectHolders, priority, extent } = options;
-  const { title, continues, timeZone } = query;
+  const { title, continues, series, timeZone } = query;
   const also = await Promise.all((query.also ?? []).map(sqlForNodes));
   const bound = await bindInputs(await sqlForNodes(query.sql), options.inputs);
   if (confinement() !== undefined) {
@@ -50,7 +51,7 @@ export async function jobRequestOf(
   const readTable = also.length > 0 || "inputs" in bound ? tableReader(client, options.waitMs) : undefined;
   return {
     ...bound,
-    ...definedOnly({ format, durability, expectHolders, priority, title, continues, timeZone }),
+    ...definedOnly({ format, durability, expectHolders, priority, title, continues, series, timeZone }),
     ...boundsOf(query),
     ...(extent && { extent }),
     ...(query.code && { code: query.code }),
@@ -136,7 +137,8 @@ export async function awaitResult(
 
 /**
  * Submits a job and waits for its result. If a file changes or disappears, as the log of a deleted pod does, the query starts
- * over as a new job, unless it is tied to a key or to the files of an earlier job.
+ * over as a new job, unless it is tied to a key or to the files of an earlier job. A job of a series also starts over if it was lost
+ * with its node.
  */
 export async function runJob(client: RoamingClient, options: ClientOptions, query: JobQuery): Promise<ResultOfJob> {
   const request = await jobRequestOf(client, options, query);
@@ -145,11 +147,15 @@ export async function runJob(client: RoamingClient, options: ClientOptions, quer
     try {
       return await runOnce(client, options, query, request);
     } catch (error) {
+      if (query.series !== undefined && isLost(error) && retries < LOST_JOB_RETRIES) continue;
       const hasFailed = error instanceof NodeClientError && error.reason === "NO_RESULT";
-      if (!hasFailed || error.causeCode !== "INPUT_CHANGED" || retries === maxRetries) throw error;
+      if (!hasFailed || error.causeCode !== "INPUT_CHANGED" || retries >= maxRetries) throw error;
     }
   }
 }
+
+const isLost = (error: unknown): boolean =>
+  error instanceof NodeClientError && (error.reason === "JOB_UNKNOWN" || error.reason === "JOB_UNANSWERED");
 
 let pendingCancellations = 0;
 

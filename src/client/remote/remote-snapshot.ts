@@ -41,10 +41,10 @@ function emptySourceNotes(
 
 export async function remoteSnapshot(client: RoamingClient, options: ClientOptions, label: string): Promise<Snapshot> {
   const title = titleOf(label, options.inputs.join(" "));
-  let previous: Pick<JobRequest, "continues"> = {};
+  let previous: Pick<JobRequest, "continues" | "series"> = {};
   const run = async (request: JobQuery): Promise<ResultOfJob> => {
     const job = await runJob(client, options, { ...request, title, ...previous });
-    previous = { continues: job.status.id };
+    previous = { continues: job.status.id, series: previous.series ?? job.status.id };
     if ((job.table.also?.length ?? 0) === (request.also?.length ?? 0)) return job;
     throw await olderNodeError(client, "combine queries in one job");
   };

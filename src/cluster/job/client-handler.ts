@@ -34,7 +34,9 @@ export class ClientHandler {
       return;
     }
     this.#waiting.set(id, [...(this.#waiting.get(id) ?? []), request]);
-    this.#table.effects.push(...this.#lookups.start(id, "everyone", this.#table.view, nowMs));
+    this.#table.effects.push(
+      ...this.#lookups.start(id, "everyone", this.#table.view, nowMs, this.#table.announced.get(id)?.node),
+    );
   }
 
   /** Answers the waiting requests after a successful lookup. */

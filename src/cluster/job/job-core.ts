@@ -7,8 +7,10 @@
  */
 
 import type { JobId } from "../../base/ids.js";
+import { usesExcerpts } from "../../job/excerpt.js";
 import { type Manifest, submittedMsOf } from "../../job/manifest.js";
 import type { JobState, JobStatus } from "../../job/status.js";
+import { RULES_SUBMITTER } from "../../job/submitter.js";
 import type { View } from "../member.js";
 import type { Protocol } from "../protocol.js";
 import { ClientHandler } from "./client-handler.js";
@@ -110,9 +112,16 @@ export class JobCore {
     return this.#table.listed().map((entry) => this.#table.statusOf(entry));
   }
 
+  /** Returns the running jobs of users that {@link statuses} lacks, because their records are not here. */
+  runningElsewhere(): readonly JobId[] {
+    return this.#table.announced.all().flatMap(({ id, user }) => (user === RULES_SUBMITTER ? [] : id));
+  }
+
   /** Counts the jobs of users by state. States without jobs may be absent. */
   countByState(): ReadonlyMap<JobState, number> {
     const counts = new Map<JobState, number>();
+    const elsewhere = this.runningElsewhere().length;
+    if (elsewhere > 0) counts.set("RUNNING", elsewhere);
     for (const { shown, isOfRule } of this.#table.all()) {
       if (!isOfRule) counts.set(shown.state, (counts.get(shown.state) ?? 0) + 1);
     }
@@ -306,6 +315,8 @@ export class JobCore {
   #refresh(nowMs: number, entry: JobEntry): void {
     const { refreshMs } = this.#protocol;
     if (!isRunning(entry) || nowMs - entry.beaconAtMs < refreshMs || nowMs - entry.refreshedAtMs < refreshMs) return;
+    // The record grows with the cluster, and a node that has an outcome replies to the beacons of the root anyway.
+    if (entry.rootHere && usesExcerpts(entry.record.manifest)) return;
     entry.refreshedAtMs = nowMs;
     this.#table.effects.push(...this.#lookups.start(entry.id, "successors", this.#table.view, nowMs));
   }

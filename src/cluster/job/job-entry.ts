@@ -43,6 +43,8 @@ export interface JobEntry {
   changedAtMs: number;
   /** The requested durability, cached because every tick needs it and decoding the record is expensive. */
   durability: number;
+  /** See `Manifest.isTransient`. */
+  isTransient: boolean;
   /** The version visible to clients and peers. A terminal record becomes visible only once it is replicated. */
   shown: JobRecord;
   /** Whether this node stores and replicates the record. Otherwise it only works on the job. */
@@ -99,6 +101,7 @@ export function createEntry(record: JobRecord, nowMs: number): JobEntry {
     record,
     changedAtMs: nowMs,
     durability: durabilityOf(record),
+    isTransient: record.manifest.isTransient === true,
     shown: record,
     kept: false,
     isOriginator: false,
@@ -173,6 +176,7 @@ export const requiredReplicas = (entry: JobEntry, view: View, protocol: Protocol
 
 /** Returns the nodes that should store the record and have not refused it. */
 function ableNodes(entry: JobEntry, view: View, protocol: Protocol): readonly NodeId[] {
+  if (entry.isTransient) return [];
   const targets = new Set([view.self, ...successorsOf(entry.id, view, replicaTargets(entry, protocol))]);
   return [...targets].filter((id) => !entry.refusals.has(id) && !isEphemeral(id, view));
 }
@@ -205,4 +209,4 @@ export const isTimeDependent = (entry: JobEntry): boolean =>
 
 /** Tests whether any successor has not confirmed the current version. */
 export const isUnderReplicated = (entry: JobEntry, view: View): boolean =>
-  entry.kept && entry.settledIn !== replicaPlacementKey(view);
+  entry.kept && !entry.isTransient && entry.settledIn !== replicaPlacementKey(view);

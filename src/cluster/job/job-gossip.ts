@@ -9,7 +9,7 @@ import { isTerminal } from "../../job/status.js";
 import { bytesOf, rootOf } from "../../job/tree.js";
 import type { Protocol } from "../protocol.js";
 import { announcementOf, isRunning, type JobEntry } from "./job-entry.js";
-import { type BeaconEntry, beaconsOf, type JobAnnouncement, type JobMessage } from "./job-messages.js";
+import { type BeaconEntry, beaconsOf, excerptNoticeOf, type JobAnnouncement, type JobMessage } from "./job-messages.js";
 import { compareStates, recordVersion } from "./job-record.js";
 import type { JobTable } from "./job-table.js";
 
@@ -66,6 +66,7 @@ export class JobGossip {
 
   /** Publishes the coverage of the local roots once per `beaconMs`. */
   tick(nowMs: number): void {
+    this.#table.announced.expire(nowMs, this.#protocol);
     if (nowMs - this.#beaconAtMs < this.#protocol.beaconMs) return;
     const running = this.#table.localRoots();
     if (running.length === 0) return;
@@ -76,6 +77,7 @@ export class JobGossip {
         manifestDigest: entry.record.manifestDigest,
         doneBytes: entry.doneBytes,
         doneSpans: entry.doneSpans,
+        ...excerptNoticeOf(entry.record),
       })),
     );
     for (const message of beacons) this.#table.effects.push({ kind: "publish", message });
@@ -86,10 +88,11 @@ export class JobGossip {
     const running = message.state === "RUNNING";
     if (entry === undefined) {
       if (running && message.isNew === true) {
-        this.#new.add(message.jobId);
+        if (message.excerpts === undefined) this.#new.add(message.jobId);
         this.#table.begun(message);
       }
-      if (running) this.#fetchFrom(from, message.jobId, message.record);
+      if (running) this.#onUnknown(nowMs, from, message, message.record);
+      else this.#table.announced.delete(message.jobId);
       return;
     }
     if (message.isNew === true && !entry.isNew && isRunning(entry)) {
@@ -127,10 +130,11 @@ export class JobGossip {
   #onBeacon(nowMs: number, from: NodeId, beacon: BeaconEntry): void {
     const entry = this.#table.get(beacon.jobId);
     const isSamePlan = entry?.record.manifestDigest === beacon.manifestDigest;
-    if (entry === undefined || !isSamePlan) {
-      if (entry === undefined || isRunning(entry)) this.#fetchFrom(from, beacon.jobId);
-      if (entry === undefined) return;
+    if (entry === undefined) {
+      this.#onUnknown(nowMs, from, beacon);
+      return;
     }
+    if (!isSamePlan && isRunning(entry)) this.#fetchFrom(from, beacon.jobId);
     if (!isRunning(entry)) {
       this.#announceTo(from, entry);
       return;
@@ -139,6 +143,12 @@ export class JobGossip {
     // Progress on another manifest does not apply: this one may have restarted with wider types.
     if (isSamePlan) this.advance(nowMs, beacon.jobId, beacon, from);
     this.#table.scheduleWork(nowMs, entry);
+  }
+
+  /** Handles a running job whose record is not here. */
+  #onUnknown(nowMs: number, from: NodeId, { jobId, excerpts }: JobAnnouncement | BeaconEntry, record?: string): void {
+    if (excerpts === undefined) this.#fetchFrom(from, jobId, record);
+    else this.#table.announced.set({ id: jobId, user: excerpts.user, node: from, atMs: nowMs });
   }
 
   #announceTo(to: NodeId, entry: JobEntry): void {

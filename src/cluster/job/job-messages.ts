@@ -5,6 +5,7 @@
 
 import type { JobId, NodeId } from "../../base/ids.js";
 import { decodeJson, encodeJson } from "../../base/json-bytes.js";
+import { usesExcerpts } from "../../job/excerpt.js";
 import { JOB_STATES, type JobState } from "../../job/status.js";
 import { type JobRecord, recordVersion } from "./job-record.js";
 
@@ -14,8 +15,18 @@ export interface AnnouncedReplica {
   readonly incarnation: number;
 }
 
+export interface ExcerptNotice {
+  /** Set for a running job whose pulls carry excerpts, so that the receiver needs no record. `user` is its submitter, or empty. */
+  readonly excerpts?: { readonly user: string };
+}
+
+export const excerptNoticeOf = (record: JobRecord): ExcerptNotice =>
+  record.state === "RUNNING" && usesExcerpts(record.manifest)
+    ? { excerpts: { user: record.manifest.request.submitter?.name ?? "" } }
+    : {};
+
 /** The sender has the job's record in this state. */
-export interface JobAnnouncement {
+export interface JobAnnouncement extends ExcerptNotice {
   readonly kind: "announce";
   readonly jobId: JobId;
   readonly state: JobState;
@@ -30,7 +41,7 @@ export interface JobAnnouncement {
   readonly record?: string;
 }
 
-export interface BeaconEntry {
+export interface BeaconEntry extends ExcerptNotice {
   readonly jobId: JobId;
   readonly manifestDigest: string;
   /** Finished bytes and spans, as seen by the root. */
@@ -70,6 +81,7 @@ export const announcementFor = (
   manifestDigest: record.manifestDigest,
   version: recordVersion(record),
   copies: copies.slice(0, MAX_COPIES),
+  ...excerptNoticeOf(record),
 });
 
 export const encodeJobMessage = (message: JobMessage): Uint8Array => encodeJson(message);
@@ -90,18 +102,23 @@ export function decodeJobMessage(bytes: Uint8Array): JobMessage | undefined {
 /** Splits a node's beacon entries into messages that fit the gossip limit. */
 export function beaconsOf(jobs: readonly BeaconEntry[]): readonly Beacon[] {
   const beacons: Beacon[] = [];
-  for (let first = 0; first < jobs.length; first += MAX_BEACON_JOBS) {
-    beacons.push({ kind: "beacon", jobs: jobs.slice(first, first + MAX_BEACON_JOBS) });
+  // The name of a user can triple the size of an entry.
+  const count = jobs.some(({ excerpts }) => excerpts?.user) ? MAX_BEACON_JOBS / 3 : MAX_BEACON_JOBS;
+  for (let first = 0; first < jobs.length; first += count) {
+    beacons.push({ kind: "beacon", jobs: jobs.slice(first, first + count) });
   }
   return beacons;
 }
 
 const isText = (value: unknown): value is string => typeof value === "string" && value.length <= 256;
 
+const isNotice = ({ excerpts }: ExcerptNotice): boolean => excerpts === undefined || isText(excerpts?.user);
+
 const isAnnouncement = (message: Partial<JobAnnouncement>): message is JobAnnouncement =>
   isText(message.jobId) &&
   isText(message.manifestDigest) &&
   isText(message.version) &&
+  isNotice(message) &&
   (message.record === undefined || typeof message.record === "string") &&
   JOB_STATES.some((state) => state === message.state) &&
   Array.isArray(message.copies) &&
@@ -120,6 +137,7 @@ const isBeacon = (message: Partial<Beacon>): message is Beacon =>
     (entry: Partial<BeaconEntry> | null) =>
       isText(entry?.jobId) &&
       isText(entry.manifestDigest) &&
+      isNotice(entry) &&
       Number.isFinite(entry.doneBytes) &&
       Number.isFinite(entry.doneSpans),
   );

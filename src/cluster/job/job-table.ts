@@ -8,6 +8,7 @@ import type { Manifest } from "../../job/manifest.js";
 import { isTerminal, type JobStatus } from "../../job/status.js";
 import type { View } from "../member.js";
 import type { Protocol } from "../protocol.js";
+import { AnnouncedJobs } from "./announced-jobs.js";
 import { Corrections } from "./corrections.js";
 import { DecodedRecords } from "./decoded-records.js";
 import { EndedJobs } from "./ended-jobs.js";
@@ -60,6 +61,7 @@ export class JobTable {
   readonly #flowControl: ReplicaFlowControl;
   readonly #records = new DecodedRecords();
   readonly #corrections: Corrections;
+  readonly announced = new AnnouncedJobs();
   view: View;
   joined: boolean;
   /** When this node joined its cluster, or -Infinity if it did not have to join. */
@@ -122,11 +124,13 @@ export class JobTable {
     return this.all().every((entry) => !isUnderReplicated(entry, this.view));
   }
 
-  /** Whether a running job reads files that only this node has. */
+  /** Whether only this node has the record or some files of a running job. */
   get isNeeded(): boolean {
     const { self } = this.view;
     return this.active().some(
-      (entry) => isRunning(entry) && entry.record.manifest.files.some(({ node }) => node === self),
+      (entry) =>
+        isRunning(entry) &&
+        ((entry.isTransient && entry.rootHere) || entry.record.manifest.files.some(({ node }) => node === self)),
     );
   }
 
@@ -169,11 +173,13 @@ export class JobTable {
 
   #isRootDue(nowMs: number, { id, record, root, isNew, beaconAtMs, progressedAtMs: grownAtMs }: JobEntry): boolean {
     const { rankDelayMs } = this.#protocol;
+    const { isTransient = false, planner } = record.manifest;
+    if (isTransient && planner === this.view.self) return true;
     const isRootAlive = this.view.members.some((member) => member.id === root && member.state === "alive");
     const isRootActive = isRootAlive && root !== this.view.self && nowMs - beaconAtMs < rankDelayMs;
     // Another root would wait for the same holder.
     if (isRootActive && lacksHolder(record.manifest, this.view)) return false;
-    const isElsewhere = isRootActive || (!isNew && nowMs - this.joinedAtMs < rankDelayMs);
+    const isElsewhere = isRootActive || isTransient || (!isNew && nowMs - this.joinedAtMs < rankDelayMs);
     const semantics = record.manifest;
     return isRootDue({ id, isElsewhere, semantics }, this.view, this.joined, nowMs - grownAtMs, this.#protocol);
   }
@@ -192,6 +198,7 @@ export class JobTable {
     }
     const entry = createEntry(record, nowMs);
     this.#index.add(entry);
+    this.announced.delete(id);
     this.#retentionOf(entry).returned(id);
     if (!isRunning(entry)) entry.shown = runningRecord(record.manifest);
     else if (aliveMembers(this.view).length > 1) entry.beaconAtMs = nowMs;
@@ -205,6 +212,7 @@ export class JobTable {
     if (entry.record === before) return;
     if (isTerminal(before.state)) this.#corrections.add(entry.id, nowMs);
     entry.durability = durabilityOf(entry.record);
+    entry.isTransient = entry.record.manifest.isTransient === true;
     entry.changedAtMs = nowMs;
     entry.sentAtMs.clear();
     entry.refusals.clear();

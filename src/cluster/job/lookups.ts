@@ -38,8 +38,8 @@ export class Lookups {
     return this.#open.has(id);
   }
 
-  /** Starts a lookup, or widens one in progress. If there are no peers, the next {@link advance} ends it. */
-  start(id: JobId, scope: LookupScope, view: View, nowMs: number): JobEffect[] {
+  /** Starts a lookup, or widens one in progress. If there are no peers, the next {@link advance} ends it. `hint` is a member that has announced the job. */
+  start(id: JobId, scope: LookupScope, view: View, nowMs: number, hint?: NodeId): JobEffect[] {
     const open = this.#open.get(id);
     if (open !== undefined) {
       if (scope === "everyone") open.scope = scope;
@@ -48,7 +48,8 @@ export class Lookups {
     const deadlineMs = nowMs + this.#protocol.lookupMs;
     const lookup: Lookup = { scope, queried: new Set(), answered: new Set(), pending: new Set(), deadlineMs };
     this.#open.set(id, lookup);
-    return this.#request(id, lookup, successorsOf(id, view, this.#protocol.recordCopies), view);
+    const successors = successorsOf(id, view, this.#protocol.recordCopies);
+    return this.#request(id, lookup, hint === undefined ? successors : [...new Set([hint, ...successors])], view);
   }
 
   /** Records that a peer does not have the job. */

@@ -7,8 +7,9 @@
  */
 
 import type { JobId, NodeId } from "../../base/ids.js";
+import { usesExcerpts } from "../../job/excerpt.js";
 import type { Manifest } from "../../job/manifest.js";
-import { requestDigest } from "../../job/request.js";
+import { type JobRequest, requestDigest } from "../../job/request.js";
 import { RULES_SUBMITTER } from "../../job/submitter.js";
 import type { Protocol } from "../protocol.js";
 import { AbsentHolders } from "./absent-holders.js";
@@ -159,7 +160,8 @@ export class SubmitHandler {
       if (planning === undefined || submit === undefined) continue;
       this.#inProgress.add(id);
       const { jobId, clientKey, request } = submit;
-      this.#table.effects.push(...this.#lookups.start(jobId, "successors", this.#table.view, nowMs));
+      if (this.#isInLocalSeries(request)) planning.isUnknown = true;
+      else this.#table.effects.push(...this.#lookups.start(jobId, "successors", this.#table.view, nowMs));
       this.#table.effects.push({
         kind: "plan",
         jobId,
@@ -168,6 +170,12 @@ export class SubmitHandler {
         waitsForMissing: planning.holders.shouldWait(nowMs),
       });
     }
+  }
+
+  /** The successors would not have such a job, because it is transient. */
+  #isInLocalSeries({ series }: JobRequest): boolean {
+    const first = series && this.#table.get(series)?.record.manifest;
+    return first !== undefined && first.planner === this.#table.view.self && usesExcerpts(first);
   }
 
   /** Each user's jobs are planned one at a time, which gives gossip about that user's other jobs time to arrive. */
@@ -197,7 +205,7 @@ export class SubmitHandler {
     const { activeJobs: limit } = this.#protocol;
     if (jobs >= limit) return { kind: "full", jobs, limit };
     const planned = [...this.#planning].flatMap(([id, { submits }]) =>
-      submits.slice(0, 1).map(({ request }) => ({ id, request })),
+      submits.slice(0, 1).map(({ request }) => ({ id, user: request.submitter?.name })),
     );
     return tooManyJobs(submit, planned, this.#protocol.jobsPerUser);
   }
@@ -208,7 +216,8 @@ export class SubmitHandler {
    */
   #lateRefusal(submit: Submit): SubmitOutcome | undefined {
     const running = this.#table.active().filter((entry) => isRunning(entry) && entry.id !== submit.jobId);
-    const known = running.map(({ id, record }) => ({ id, request: record.manifest.request }));
+    const known = running.map(({ id, record }) => ({ id, user: record.manifest.request.submitter?.name }));
+    known.push(...this.#table.announced.all().filter(({ id }) => id !== submit.jobId));
     return tooManyJobs(submit, known, this.#protocol.jobsPerUser);
   }
 

@@ -7,12 +7,11 @@
  */
 
 import type { JobId } from "../../base/ids.js";
-import type { JobRequest } from "../../job/request.js";
 import type { JobInput, SubmitOutcome } from "./job-events.js";
 
 interface KnownJob {
   readonly id: JobId;
-  readonly request: JobRequest;
+  readonly user: string | undefined;
 }
 
 /**
@@ -27,6 +26,6 @@ export function tooManyJobs(
   if (submitter === undefined) return undefined;
   const { name } = submitter;
   const limit = maxJobs ?? jobsPerUser;
-  const jobs = known.filter(({ request }) => request.submitter?.name === name).map(({ id }) => id);
+  const jobs = known.filter(({ user }) => user === name).map(({ id }) => id);
   return jobs.length < limit ? undefined : { kind: "too-many-jobs", name, jobs, limit };
 }

@@ -111,7 +111,9 @@ export class Prober {
     this.#number += 1;
     this.#probe = { target, number: this.#number, sentAtMs: nowMs, isIndirect: false };
     if (!connected.has(target.id)) return this.#probeIndirectly(this.#probe, random, connected);
-    return [{ to: target.id, message: { kind: "ping", number: this.#number, about: target } }];
+    // Only a suspect has anything to refute, and the record would be half of the traffic of an idle node.
+    const about = target.state === "alive" ? null : target;
+    return [{ to: target.id, message: { kind: "ping", number: this.#number, about } }];
   }
 
   /** Returns the next alive or suspect member, reshuffling when the round is over. */

@@ -223,8 +223,9 @@ export class Placement {
     const group = `${file.source}\0${file.node ?? ""}`;
     const known = this.#eligible.get(group);
     if (known !== undefined) return known;
-    const compatible = this.#view.members.filter((member) => this.#isCompatible(member));
-    const holders = compatible.filter((member) => holds(member, file, this.#view.self));
+    const holders = this.#view.members.filter(
+      (member) => holds(member, file, this.#view.self) && this.#isCompatible(member),
+    );
     this.#eligible.set(group, holders);
     return holders;
   }

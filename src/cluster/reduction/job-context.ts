@@ -3,8 +3,18 @@
 import type { NodeId, VertexKey } from "../../base/ids.js";
 import type { PartialSize } from "../../job/hash-bucket.js";
 import { type Manifest, treeShapeOf } from "../../job/manifest.js";
-import { bytesOf, filesOf, isSpan, isTop, rootOf, spansOf, type TreeShape, type Vertex } from "../../job/tree.js";
-import { VertexKeys } from "../../job/vertex-key.js";
+import {
+  bytesOf,
+  filesOf,
+  isSpan,
+  isTop,
+  type RangeVertex,
+  rootOf,
+  spansOf,
+  type TreeShape,
+  type Vertex,
+} from "../../job/tree.js";
+import { type VertexKeys, vertexKeysOf } from "../../job/vertex-key.js";
 import type { View } from "../member.js";
 import { type Placement, placementOf } from "../placement/placement.js";
 
@@ -21,7 +31,7 @@ export class JobContext {
     this.manifest = manifest;
     this.shape = treeShapeOf(manifest);
     this.root = rootOf(this.shape);
-    this.#keys = new VertexKeys(manifest);
+    this.#keys = vertexKeysOf(manifest);
   }
 
   /**
@@ -40,6 +50,11 @@ export class JobContext {
 
   isSpan(vertex: Vertex): boolean {
     return isSpan(this.shape, vertex);
+  }
+
+  /** Tests whether a span represents files whose list is on their holder. */
+  isListed(vertex: Vertex): vertex is RangeVertex {
+    return vertex.kind === "range" && this.manifest.files[vertex.file]?.listed !== undefined;
   }
 
   bytesOf(vertex: Vertex): number {
@@ -65,6 +80,7 @@ export class JobContext {
    * unless they belong to another zone.
    */
   candidatesOf(vertex: Vertex, view: View): readonly NodeId[] {
+    if (this.manifest.expandedFrom !== undefined) return [view.self];
     const placement = this.placement(view);
     if (this.isSpan(vertex) || placement.isRemote(vertex)) return placement.candidatesOf(vertex);
     return isTop(this.shape, vertex) || this.#isSmall(vertex, placement) ? [view.self] : placement.candidatesOf(vertex);

@@ -124,7 +124,7 @@ export class Previews {
       const isHere =
         child.isDone || options.hasValue(child.key) || child.attempts.some(({ node }) => node === view.self);
       if (isHere || pulling === undefined) this.#collect(child.context, child.vertex, found);
-      else if (!child.isSpan) {
+      else if (!child.isSpan || child.context.isListed(child.vertex)) {
         found.requests.push({ node: pulling.node, context: child.context, vertex: child.vertex });
       }
     }

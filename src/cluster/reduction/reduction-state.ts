@@ -39,6 +39,8 @@ export interface ReductionOptions {
   readonly topKOrderOf: (manifest: Manifest) => TopKOrder | undefined;
   /** Returns the number of leading rows that the result needs, or undefined if it needs the whole input. */
   readonly firstRowsOf: (manifest: Manifest) => number | undefined;
+  /** See `Planner.expand`. */
+  readonly expand: (manifest: Manifest, entry: number) => Manifest | undefined;
 }
 
 const aliveIn = ({ members }: View): ReadonlySet<NodeId> =>

@@ -13,6 +13,8 @@ import { keyOfWant } from "./vertex-want.js";
 
 /** Maximum slices per job. Each is a separate request that costs both nodes about a millisecond. */
 const MAX_SLICES = 4096;
+/** A large cluster may have more, because its nodes share that cost. */
+const MAX_SLICES_PER_NODE = 256;
 
 /** Maximum number of buckets requested concurrently. */
 const CONCURRENT_BUCKETS = 32;
@@ -24,7 +26,8 @@ const CONCURRENT_BUCKETS = 32;
 export function bucketBitsFor(finished: readonly FinishedVertex[], bucketBytes: number): number {
   const bytes = finished.reduce((sum, each) => sum + each.bytes, 0);
   const wanted = Math.ceil(Math.log2(Math.max(1, bytes / bucketBytes)));
-  const maxBits = Math.floor(Math.log2(MAX_SLICES / Math.max(1, finished.length)));
+  const maxSlices = Math.max(MAX_SLICES, MAX_SLICES_PER_NODE * new Set(finished.map(({ node }) => node)).size);
+  const maxBits = Math.floor(Math.log2(maxSlices / Math.max(1, finished.length)));
   return Math.max(0, Math.min(wanted, maxBits, MAX_BUCKET_BITS));
 }
 

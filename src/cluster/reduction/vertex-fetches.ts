@@ -137,7 +137,7 @@ export class VertexFetches {
       return;
     }
     this.tasks.mergeIfComplete(parent);
-    if (parent.want.kind !== "value") this.tasks.requestChildren(parent);
+    if (parent.isWindowed) this.tasks.requestChildren(parent);
   }
 
   #recordRate(fetch: VertexFetch): void {

@@ -5,6 +5,7 @@ import type { JobCore } from "../../cluster/job/job-core.js";
 import type { Member } from "../../cluster/member.js";
 import type { AbsentMember } from "../../job/absent-member.js";
 import type { DriverConfig } from "./driver-config.js";
+import type { ExcerptJobs } from "./excerpt-jobs.js";
 import type { Inbox } from "./inbox.js";
 import type { JobEffects } from "./job-effects.js";
 import type { ReductionEffects } from "./reduction-effects.js";
@@ -13,6 +14,7 @@ export interface DriverParts {
   readonly config: DriverConfig;
   readonly inbox: Inbox;
   readonly jobs: JobCore;
+  readonly excerpts: ExcerptJobs;
   readonly jobEffects: JobEffects;
   readonly reductionEffects: ReductionEffects;
   /** Returns a unique call ID. */

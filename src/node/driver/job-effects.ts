@@ -8,6 +8,7 @@ import type { JobRecord } from "../../cluster/job/job-record.js";
 import { compactRecord, decodeRecord, encodeRecord, isCompact } from "../../cluster/job/record-codec.js";
 import { encodeRetentionState, RETENTION_STATE_KEY } from "../../cluster/job/retention-state.js";
 import { callableMember, type Member, type View } from "../../cluster/member.js";
+import { usesExcerpts } from "../../job/excerpt.js";
 import { forbiddenReading } from "../../job/job-sources.js";
 import type { Manifest } from "../../job/manifest.js";
 import type { JobStatus } from "../../job/status.js";
@@ -168,7 +169,7 @@ export class JobEffects {
   }
 
   #withRecord(message: JobMessage, record: JobRecord | undefined): JobMessage {
-    const bytes = record && this.encode(record);
+    const bytes = record && !usesExcerpts(record.manifest) ? this.encode(record) : undefined;
     if (message.kind !== "announce" || bytes === undefined || bytes.length > MAX_ANNOUNCED_BYTES) return message;
     return { ...message, record: Buffer.from(bytes).toString("base64") };
   }
@@ -223,16 +224,19 @@ export class JobEffects {
         "code" in plan || notes.length === 0 ? plan : { ...plan, ...storeNotes([...loadNotes(plan), ...notes]) };
       this.#inbox.job({ kind: "planned", jobId, outcome });
     };
-    const { continues } = request;
+    const { continues, series } = request;
     if (continues === undefined) {
       this.#ports.planner.plan(job, planned);
       return;
     }
-    this.#findManifest(continues, (earlier) => {
-      const message = `cannot continue job ${continues}: no reachable node has it`;
-      if (earlier === undefined) planned({ code: "invalid-argument", message });
-      else this.#ports.planner.plan({ ...job, earlier }, planned);
-    });
+    const planAfter = (id: JobId): void =>
+      this.#findManifest(id, (earlier) => {
+        if (earlier !== undefined) this.#ports.planner.plan({ ...job, earlier }, planned);
+        else if (series !== undefined && id !== series) planAfter(series);
+        else
+          planned({ code: "invalid-argument", message: `cannot continue job ${continues}: no reachable node has it` });
+      });
+    planAfter(continues);
   }
 
   #store({ jobId, record, version }: Extract<JobEffect, { kind: "store" }>): void {

@@ -30,6 +30,7 @@ import type {
 import { ClientCalls } from "./client-calls.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
 import type { DriverParts } from "./driver-parts.js";
+import { ExcerptJobs } from "./excerpt-jobs.js";
 import { type CoreInput, Inbox } from "./inbox.js";
 import { JobEffects } from "./job-effects.js";
 import { MembershipDriver } from "./membership-driver.js";
@@ -51,6 +52,7 @@ export class NodeDriver implements NodeService {
   readonly #reductionEffects: ReductionEffects;
   readonly #clients: ClientCalls;
   readonly #peers: PeerCalls;
+  readonly #excerpts: ExcerptJobs;
   /** Checks whether members can connect to each other. */
   readonly reach: ReachCalls;
   #timer: { readonly delayMs: number; readonly cancel: Cancel } | undefined;
@@ -64,6 +66,7 @@ export class NodeDriver implements NodeService {
     const { protocol } = config;
     const worker = new VertexWorker(ports, config, () => this.#membership.state.view.members.length > 1);
     this.#worker = worker;
+    this.#excerpts = new ExcerptJobs(ports.jobGuard);
     this.#inbox = new Inbox(
       (input) => this.#handle(input),
       () => this.#setTimer(),
@@ -82,6 +85,7 @@ export class NodeDriver implements NodeService {
       bucketBytesOf: (manifest) => worker.plans.bucketBytesOf(manifest),
       topKOrderOf: (manifest) => worker.plans.topKOrderOf(manifest),
       firstRowsOf: (manifest) => worker.plans.firstRowsOf(manifest),
+      expand: (manifest, entry) => ports.planner.expand?.(manifest, entry),
     });
     const { view: first, joined } = this.#membership.state;
     this.#jobs = new JobCore(first, joined, protocol, {
@@ -98,11 +102,14 @@ export class NodeDriver implements NodeService {
       findManifest: (id, done) => this.#clients.status(id, (found) => done(found && this.#jobs.manifestOf(found))),
     });
     const recordOf = (id: JobId): JobRecord | undefined => this.#jobs.workingRecord(id);
-    this.#reductionEffects = new ReductionEffects(ports, config, this.#inbox, worker, { view, recordOf });
+    this.#reductionEffects = new ReductionEffects(ports, config, this.#inbox, worker, { view, recordOf }, (id, done) =>
+      this.#clients.status(id, done),
+    );
     const parts: DriverParts = {
       config,
       inbox: this.#inbox,
       jobs: this.#jobs,
+      excerpts: this.#excerpts,
       jobEffects: this.#jobEffects,
       reductionEffects: this.#reductionEffects,
       nextNumber: () => this.#nextNumber(),
@@ -161,7 +168,7 @@ export class NodeDriver implements NodeService {
     const nowMs = clock.nowMs();
     const isOver = nowMs >= deadlineMs;
     let leftAtMs = announcedAtMs;
-    if (leftAtMs === undefined && (isOver || !this.#jobs.isNeeded)) {
+    if (leftAtMs === undefined && (isOver || !(this.#jobs.isNeeded || this.#excerpts.hasOpenPulls))) {
       leftAtMs = nowMs;
       this.#membership.leave();
       this.#inbox.job({ kind: "leave" });
@@ -230,6 +237,12 @@ export class NodeDriver implements NodeService {
   /** Forgets which nodes have cached which spans. */
   clearCacheHints(): void {
     this.#inbox.reduction({ kind: "cache-cleared" });
+  }
+
+  fetchRunningJobs(done: () => void): void {
+    const ids = new Set(this.#jobs.runningElsewhere());
+    if (ids.size === 0) done();
+    for (const id of [...ids]) this.status(id, () => ids.delete(id) && ids.size === 0 && done());
   }
 
   jobs(): readonly JobStatus[] {
@@ -312,6 +325,7 @@ export class NodeDriver implements NodeService {
     const isLate = lateMs >= lagMs;
     if (isLate && this.#ports.peerNetwork !== null) this.#inbox.membership({ kind: "lagged", lateMs });
     if (this.#reduction.isSlow(dueMs)) this.#inbox.membership({ kind: "lagged", lateMs: degradedLagMs });
+    this.#excerpts.retain(this.#reductionEffects.responders);
     this.#tickMembership();
     this.#inbox.job({ kind: "tick" });
     if (this.#reduction.isBusy) this.#inbox.reduction({ kind: "tick" });

@@ -49,13 +49,16 @@ export class PeerCalls {
     const nothing = (): void => undefined;
     const { want } = request;
     const record = this.#parts.jobs.workingRecord(request.jobId);
+    const hasRecord = record?.manifestDigest === request.manifestDigest;
+    const known = hasRecord ? record.manifest : this.#parts.excerpts.manifestOf(request);
     // A node that is shutting down still serves jobs over its private files, since it may not return.
-    const isReplaceable = record?.manifest.files.every(({ node }) => node !== this.#parts.config.self.id) === true;
+    const isReplaceable =
+      (known ?? record?.manifest)?.files.every(({ node }) => node !== this.#parts.config.self.id) === true;
     if (!this.#parts.isRunning() && isReplaceable) {
       responder.fail("declined", "the node is leaving the cluster");
       return nothing;
     }
-    const checked = checkPull(request, record, this.#parts.config.self);
+    const checked = checkPull(request, known, this.#parts.config.self);
     if ("failure" in checked) {
       if (checked.failure === "unknown-job") this.#parts.inbox.job({ kind: "wanted", jobId: request.jobId });
       responder.fail(checked.failure, checked.detail);
@@ -66,6 +69,12 @@ export class PeerCalls {
     if (request.previewMs !== undefined) {
       const describeRequest = { manifest, vertex, root: null, withinMs: request.previewMs };
       return this.#parts.reductionEffects.previews.ask(puller, { kind: "peer", responder }, describeRequest);
+    }
+    const message = record === undefined ? this.#parts.excerpts.begin(puller, request.jobId) : undefined;
+    if (message !== undefined) {
+      this.#parts.reductionEffects.failJob(manifest, { code: "SCAN_FAILED", message });
+      responder.fail("failed", message);
+      return nothing;
     }
     this.#parts.reductionEffects.responders.set(puller, responder);
     this.#parts.inbox.reduction({ kind: "pulled", puller, manifest, vertex, ...(want === undefined ? {} : { want }) });

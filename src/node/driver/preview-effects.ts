@@ -4,14 +4,14 @@ import type { VertexKey } from "../../base/ids.js";
 import { encodeResult } from "../../cluster/job/result-codec.js";
 import { callableMember, type View } from "../../cluster/member.js";
 import type { Pull, Puller, ReductionEffect, ReductionInput } from "../../cluster/reduction/reduction-events.js";
-import { type Manifest, manifestDigest } from "../../job/manifest.js";
+import type { Manifest } from "../../job/manifest.js";
 import type { LazyResultTable } from "../../job/result.js";
 import { NOTHING_SKIPPED } from "../../job/skipped.js";
-import { vertexName } from "../../job/tree.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { PullResponder } from "../../ports/exchange.js";
 import type { DriverPorts } from "./driver-config.js";
 import type { Inbox } from "./inbox.js";
+import { pullRequestOf } from "./pull-request.js";
 import type { VertexWorker } from "./vertex-worker.js";
 
 type Effect<Kind extends ReductionEffect["kind"]> = Extract<ReductionEffect, { kind: Kind }>;
@@ -54,13 +54,7 @@ export class PreviewEffects {
       answered(undefined, 0);
       return;
     }
-    const request = {
-      jobId: manifest.jobId,
-      kind: "reduce" as const,
-      vertex: vertexName(vertex),
-      manifestDigest: manifestDigest(manifest),
-      previewMs,
-    };
+    const request = { ...pullRequestOf(manifest, vertex), kind: "reduce" as const, previewMs };
     const cancel = this.#ports.exchange.pull(member, request, {
       onProgress: () => undefined,
       newDraft: this.#worker.values.newDraft,

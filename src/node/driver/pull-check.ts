@@ -1,10 +1,10 @@
 /** Validates a pull request. */
 
-import type { JobRecord } from "../../cluster/job/job-record.js";
 import { forbiddenReading } from "../../job/job-sources.js";
 import type { Manifest } from "../../job/manifest.js";
 import { computes, disagreements, type Semantics } from "../../job/revisions.js";
 import { parseVertexName, type Vertex } from "../../job/tree.js";
+import { vertexKeysOf } from "../../job/vertex-key.js";
 import type { PullFailure, PullRequest } from "../../ports/exchange.js";
 import { isPullable } from "./pullable.js";
 
@@ -12,16 +12,16 @@ export type CheckedPull =
   | { readonly manifest: Manifest; readonly vertex: Vertex }
   | { readonly failure: PullFailure; readonly detail: string };
 
-/** `record` is this node's record of the job. */
+/** `manifest` is that of the request, if this node has it. */
 export function checkPull(
-  { jobId, manifestDigest, vertex: name, want }: PullRequest,
-  record: JobRecord | undefined,
+  { jobId, manifestDigest, vertex: name, want, vertexKey }: PullRequest,
+  manifest: Manifest | undefined,
   self: Semantics,
 ): CheckedPull {
-  if (record === undefined || record.manifestDigest !== manifestDigest) {
+  if (manifest === undefined) {
     return { failure: "unknown-job", detail: `job ${jobId} is unknown on this node with manifest ${manifestDigest}` };
   }
-  const { manifest } = record;
+
   const vertex = parseVertexName(name);
   const finished = want !== undefined && "finished" in want ? want.finished.map((each) => each.vertex) : [];
   if (vertex === undefined || ![vertex, ...finished].every((each) => isPullable(manifest, each))) {
@@ -32,6 +32,12 @@ export function checkPull(
   if (!computes(manifest)(self)) {
     const own = [`semantics version ${self.semanticsVersion}`, ...disagreements(manifest, self)];
     return { failure: "declined", detail: `this node runs ${own.join(" with another ")}` };
+  }
+  if (vertexKey !== undefined && vertexKey !== vertexKeysOf(manifest).keyOf(vertex)) {
+    return {
+      failure: "failed",
+      detail: `the nodes disagree on vertex ${name}; run the same version of logmr on all of them`,
+    };
   }
   return { manifest, vertex };
 }

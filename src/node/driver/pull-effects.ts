@@ -5,14 +5,13 @@ import { announcementFor } from "../../cluster/job/job-messages.js";
 import type { JobRecord } from "../../cluster/job/job-record.js";
 import { callableMember, type Member, type View } from "../../cluster/member.js";
 import type { Pull, ReductionEffect } from "../../cluster/reduction/reduction-events.js";
-import type { VertexWant } from "../../cluster/reduction/vertex-want.js";
-import { manifestDigest, treeShapeOf } from "../../job/manifest.js";
 import { NOTHING_SKIPPED } from "../../job/skipped.js";
-import { isSpan, vertexName } from "../../job/tree.js";
+import { vertexName } from "../../job/tree.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { PullEvents, PullRequest } from "../../ports/exchange.js";
 import type { DriverPorts } from "./driver-config.js";
 import type { Inbox } from "./inbox.js";
+import { pullRequestOf } from "./pull-request.js";
 import { isPullable } from "./pullable.js";
 import type { VertexWorker } from "./vertex-worker.js";
 import { encodeControl } from "./wire.js";
@@ -50,13 +49,7 @@ export class PullEffects {
       this.#inbox.reduction({ kind: "pull-failed", pull, failure: "unreachable", detail: from });
       return;
     }
-    const request = {
-      jobId: manifest.jobId,
-      kind: isSpan(treeShapeOf(manifest), vertex) ? ("map" as const) : ("reduce" as const),
-      vertex: vertexName(vertex),
-      manifestDigest: manifestDigest(manifest),
-      ...wireWantOf(want),
-    };
+    const request = pullRequestOf(manifest, vertex, want);
     let isOver = false;
     const end = (): boolean => {
       const isFirst = !isOver;
@@ -153,13 +146,4 @@ export class PullEffects {
     this.#pulls.get(pull)?.();
     this.#pulls.delete(pull);
   }
-}
-
-/** Converts a request to its wire form. A request for the whole value is the default and is omitted. */
-function wireWantOf(want: VertexWant): Pick<PullRequest, "want"> {
-  if (want.kind === "answer" || want.kind === "first" || (want.kind === "value" && want.inlineBytes === undefined))
-    return {};
-  if (want.kind !== "part") return { want };
-  const { kind, part, finished } = want;
-  return { want: { kind, part, finished } };
 }

@@ -2,7 +2,7 @@
 
 import { digestOf } from "../../base/digest.js";
 import type { JobId, VertexKey } from "../../base/ids.js";
-import type { JobInput, PlanRefusal } from "../../cluster/job/job-events.js";
+import type { JobInput } from "../../cluster/job/job-events.js";
 import type { JobFailure, JobRecord, JobResult } from "../../cluster/job/job-record.js";
 import { encodeResult, tooLargeMessage } from "../../cluster/job/result-codec.js";
 import type { View } from "../../cluster/member.js";
@@ -16,6 +16,7 @@ import type { PullResponder } from "../../ports/exchange.js";
 import { RESULT_TOO_LARGE } from "../../ports/executor.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
 import type { Inbox } from "./inbox.js";
+import { failureOf, invalidQuery } from "./job-failures.js";
 import { PreviewEffects } from "./preview-effects.js";
 import { PullEffects } from "./pull-effects.js";
 import { ResultSizeBound } from "./result-size-bound.js";
@@ -48,6 +49,7 @@ export class ReductionEffects {
   readonly #worker: VertexWorker;
   readonly #view: () => View;
   readonly #pulls: PullEffects;
+  readonly #lookUp: (id: JobId, done: () => void) => void;
   readonly responders = new Map<Puller, PullResponder>();
   readonly previews: PreviewEffects;
   readonly #sizeBound = new ResultSizeBound();
@@ -58,12 +60,14 @@ export class ReductionEffects {
     inbox: Inbox,
     worker: VertexWorker,
     state: { readonly view: () => View; readonly recordOf: (id: JobId) => JobRecord | undefined },
+    lookUp: (id: JobId, done: () => void) => void,
   ) {
     this.#ports = ports;
     this.#config = config;
     this.#inbox = inbox;
     this.#worker = worker;
     this.#view = state.view;
+    this.#lookUp = lookUp;
     this.#pulls = new PullEffects(ports, inbox, worker, state);
     this.previews = new PreviewEffects(ports, inbox, worker, state.view);
   }
@@ -137,7 +141,7 @@ export class ReductionEffects {
         this.#cover(effect);
         break;
       case "root-failed":
-        this.#rootFailed(effect.manifest, failureOf(effect.failure, effect.detail));
+        this.failJob(effect.manifest, failureOf(effect.failure, effect.detail));
         break;
     }
   }
@@ -248,7 +252,7 @@ export class ReductionEffects {
       },
       onFailed: (error) => {
         const isTooLarge = "code" in error && error.code === RESULT_TOO_LARGE;
-        this.#rootFailed(manifest, { code: isTooLarge ? "RESULT_TOO_LARGE" : "SCAN_FAILED", message: error.message });
+        this.failJob(manifest, { code: isTooLarge ? "RESULT_TOO_LARGE" : "SCAN_FAILED", message: error.message });
       },
       onLost: () => this.#restartRoot(manifest),
     });
@@ -259,7 +263,7 @@ export class ReductionEffects {
     const wider = findings.length === 0 ? undefined : this.#ports.planner.widen(manifest, findings);
     if (wider === undefined) return false;
     if ("files" in wider) this.#inbox.job({ kind: "root-void", ...identityOf(manifest), wider });
-    else this.#rootFailed(manifest, invalidQuery(wider));
+    else this.failJob(manifest, invalidQuery(wider));
     return true;
   }
 
@@ -273,7 +277,7 @@ export class ReductionEffects {
       const message =
         "files" in next ? "the query cannot continue because a subquery result is incomplete" : next.message;
       const isInvalid = isWhole && "code" in next && next.code === "invalid-query";
-      this.#rootFailed(manifest, isInvalid ? invalidQuery(next) : { code: "SCAN_FAILED", message });
+      this.failJob(manifest, isInvalid ? invalidQuery(next) : { code: "SCAN_FAILED", message });
     }
     return true;
   }
@@ -319,7 +323,7 @@ export class ReductionEffects {
     const ended = {
       ...this.#answered(manifest, key),
       onFailed: (_failure: VertexFailure, detail: string) =>
-        this.#rootFailed(manifest, { code: "SCAN_FAILED", message: detail }),
+        this.failJob(manifest, { code: "SCAN_FAILED", message: detail }),
       onLost: () => this.#restartRoot(manifest),
     };
     const [only, ...others] = parts;
@@ -352,18 +356,22 @@ export class ReductionEffects {
         this.#finish(manifest, key, covered, false);
         this.#worker.values.forget(key);
       },
-      onFailed: (_failure, detail) => this.#rootFailed(manifest, { code: "SCAN_FAILED", message: detail }),
+      onFailed: (_failure, detail) => this.failJob(manifest, { code: "SCAN_FAILED", message: detail }),
       onLost: (lost) => this.#inbox.reduction({ kind: "cover-lost", jobId: manifest.jobId, keys: lost }),
     });
   }
 
   #failTooLarge(manifest: Manifest): void {
     const message = tooLargeMessage(manifest.request.maxResultBytes);
-    this.#rootFailed(manifest, { code: "RESULT_TOO_LARGE", message });
+    this.failJob(manifest, { code: "RESULT_TOO_LARGE", message });
   }
 
-  #rootFailed(manifest: Manifest, failure: JobFailure): void {
-    this.#inbox.job({ kind: "root-failed", ...identityOf(manifest), failure });
+  /** Any node may fail a job. A node that has only an excerpt looks up the record first. */
+  failJob(manifest: Manifest, failure: JobFailure): void {
+    const { jobId, expandedFrom = manifestDigest(manifest) } = manifest;
+    const fail = (): void => this.#inbox.job({ kind: "root-failed", jobId, manifestDigest: expandedFrom, failure });
+    if (manifest.precedingFiles === undefined) fail();
+    else this.#lookUp(jobId, fail);
   }
 }
 
@@ -378,23 +386,4 @@ interface Answer {
 const identityOf = (manifest: Manifest): Pick<Answer, "jobId" | "manifestDigest"> => ({
   jobId: manifest.jobId,
   manifestDigest: manifestDigest(manifest),
-});
-
-function failureOf(failure: VertexFailure, detail: string): JobFailure {
-  if (failure === "input-changed") {
-    return {
-      code: "INPUT_CHANGED",
-      message: `${detail} changed while the job was reading it; resubmit with a new --id`,
-    };
-  }
-  if (failure === "not-holder") {
-    return { code: "INPUT_CHANGED", message: `${detail} is missing or shorter than when the job was planned` };
-  }
-  return { code: "SCAN_FAILED", message: detail };
-}
-
-const invalidQuery = ({ message, queryError }: PlanRefusal): JobFailure => ({
-  code: "INVALID_QUERY",
-  message,
-  ...(queryError && { queryError }),
 });

@@ -2,13 +2,13 @@
 
 import type { VertexKey } from "../../base/ids.js";
 import type { Manifest } from "../../job/manifest.js";
-import { NOTHING_SKIPPED } from "../../job/skipped.js";
 import type { Vertex } from "../../job/tree.js";
 import type { ScanRange, ScanTask } from "../../ports/executor.js";
 import type { OpenedFile } from "../../ports/source-catalog.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
 import { ExcludedPods, withExcluded } from "./excluded-pods.js";
 import { FileCheckSchedule } from "./file-check-schedule.js";
+import { FileNumbering } from "./file-numbering.js";
 import type { JobPlans } from "./job-plans.js";
 import { bytesIn, neededRanges, withinParts } from "./needed-ranges.js";
 import { type FileProblem, VertexFiles } from "./vertex-files.js";
@@ -69,11 +69,12 @@ export class VertexScanner {
       // With many files the ranges are large, so the callbacks must not capture them.
       const scannedBytes = bytesIn(ranges);
       const name = onlyFileOf(opened);
+      const numbering = new FileNumbering(manifest, vertex);
       run.cancel = this.#ports.executor.scan(
         {
           work: key,
           map,
-          ranges,
+          ranges: numbering.toJob(ranges),
           ...(passedOver === undefined ? {} : { passedOver }),
           ...this.#context.draftFor(key, manifest),
         },
@@ -93,9 +94,9 @@ export class VertexScanner {
                 else run.fail(problem.failure, problem.detail);
                 return;
               }
-              this.#zoneMaps?.record(manifest, map, vertex, handle.seen ?? []);
+              this.#zoneMaps?.record(manifest, map, vertex, numbering.zonesOf(handle));
               if (run.isOver) this.#context.values.discard(handle);
-              else run.done(handle, handle.skipped ?? NOTHING_SKIPPED);
+              else run.done(handle, numbering.skippedOf(handle));
             });
           },
           onFailed: (error) => {

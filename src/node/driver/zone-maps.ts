@@ -16,7 +16,7 @@ import { fieldsReadBy, isOutside, timeFieldOf, timeLimitsOf } from "../../engine
 import { type Manifest, treeShapeOf } from "../../job/manifest.js";
 import { addCounters, NO_COUNTERS } from "../../job/result.js";
 import { type RangeVertex, scanRangesOf, topLevelOf, type Vertex } from "../../job/tree.js";
-import { VertexKeys } from "../../job/vertex-key.js";
+import { vertexKeysOf } from "../../job/vertex-key.js";
 import type { PrunedCounters, ScanRange, ZoneStats } from "../../ports/executor.js";
 import type { Store } from "../../ports/store.js";
 import { decodeZoneMap, encodeZoneMap, type ZoneMap } from "./zone-map-codec.js";
@@ -29,7 +29,6 @@ export interface Remaining {
 
 export class ZoneMaps {
   readonly #store: Pick<Store, "getVertex" | "putVertex">;
-  readonly #keys = new WeakMap<Manifest, VertexKeys>();
 
   constructor(store: Pick<Store, "getVertex" | "putVertex">) {
     this.#store = store;
@@ -88,8 +87,7 @@ export class ZoneMaps {
 
   /** Returns the ranges of a span with their content keys. A range without a key has no zone map. */
   #contentsOf(manifest: Manifest, span: Vertex): readonly Content[] {
-    const keys = this.#keys.get(manifest) ?? new VertexKeys(manifest);
-    this.#keys.set(manifest, keys);
+    const keys = vertexKeysOf(manifest);
     const shape = treeShapeOf(manifest);
     return scanRangesOf(shape, span).map(({ file, start, end }) => {
       const top: RangeVertex = { kind: "range", file, level: topLevelOf(shape.files[file]?.bytes ?? 0), index: 0 };

@@ -10,6 +10,7 @@ import type { JobContext } from "../job-context.js";
 import { refetched } from "../lost-values.js";
 import type { Puller, VertexProgress } from "../reduction-events.js";
 import { isBucket, keyOfWant, type VertexWant, WHOLE } from "../vertex-want.js";
+import type { Expansion } from "./expansion.js";
 import { FirstRows } from "./first-rows.js";
 import { batchesOf, openBatches, type SliceBatch } from "./slice-batches.js";
 
@@ -64,17 +65,22 @@ export class VertexTask {
   /** Guards against reentrant requests for the children. */
   isRequesting = false;
 
-  constructor(context: JobContext, vertex: Vertex, want: VertexWant, view: View, isSplit = false) {
+  constructor(context: JobContext, vertex: Vertex, want: VertexWant, view: View, division?: "split" | Expansion) {
+    const isSplit = division === "split";
+    const expansion = isSplit ? undefined : division;
     this.context = context;
     this.vertex = vertex;
     this.want = want;
     this.key = keyOfWant(context.keyOf(vertex), want);
     this.isSplit = isSplit;
-    this.isSpan = want.kind === "value" && context.isSpan(vertex) && !isSplit;
+    this.isSpan = want.kind === "value" && context.isSpan(vertex) && division === undefined;
     this.bytes = context.bytesOf(vertex);
-    this.children = this.#childrenFor(want, view);
+    this.children =
+      expansion?.vertices.map((child) => new VertexFetch(expansion.context, child, this.key)) ??
+      this.#childrenFor(want, view);
     this.#openChildren = isBucket(want) ? openBatches(want) : this.children.length;
-    this.#first = want.kind === "first" ? new FirstRows(want.rows) : undefined;
+    const firstRows = want.kind === "first" ? want.rows : expansion?.firstRows;
+    this.#first = firstRows === undefined ? undefined : new FirstRows(firstRows);
     this.state = this.isSpan ? "queued" : "gathering";
   }
 
@@ -114,6 +120,11 @@ export class VertexTask {
 
   #fetchOf(child: Vertex, want: VertexWant): VertexFetch {
     return new VertexFetch(this.context, child, this.key, want);
+  }
+
+  /** Whether only some children are requested at a time. */
+  get isWindowed(): boolean {
+    return this.#first !== undefined || isBucket(this.want);
   }
 
   /** The children that may be requested now. */

@@ -16,6 +16,8 @@ import type { Puller, VertexFailure, VertexProgress } from "../reduction-events.
 import type { ReductionState } from "../reduction-state.js";
 import { queuedBytesOf } from "../root-progress.js";
 import { isBucket, isWhole, keyOfWant, type VertexWant, WHOLE } from "../vertex-want.js";
+import { expansionOf } from "./expansion.js";
+import { listed } from "./piece-list.js";
 import { ScanScheduler } from "./scan-scheduler.js";
 import { VertexTask, type Waiter } from "./vertex-task.js";
 
@@ -27,23 +29,6 @@ const EARLY_SCAN_FRACTION = 0.1;
  * the list.
  */
 const MAX_FINISHED = 4096;
-/** Maximum number of pieces that one message can list with their top-k candidates, which take 2 KiB each. */
-const MAX_WITH_CANDIDATES = 1024;
-/** Maximum total size of the candidates' rows in one message. */
-const MAX_ROWS_BYTES = 1024 * 1024;
-
-function listed(pieces: readonly FinishedVertex[]): readonly FinishedVertex[] {
-  if (pieces.length > MAX_WITH_CANDIDATES) return pieces.map(({ candidates: _, ...piece }) => piece);
-  const rowsBytes = pieces.reduce((sum, { candidates }) => sum + (candidates?.rows?.partial.length ?? 0), 0);
-  return rowsBytes > MAX_ROWS_BYTES ? pieces.map(withoutRows) : pieces;
-}
-
-function withoutRows(piece: FinishedVertex): FinishedVertex {
-  if (piece.candidates === undefined) return piece;
-  const { rows: _, ...candidates } = piece.candidates;
-  return { ...piece, candidates };
-}
-
 type ServedVertex = Pick<VertexTask, "context" | "vertex" | "key">;
 
 const wantOf = (waiter: Waiter): VertexWant =>
@@ -92,10 +77,13 @@ export class VertexTasks {
       known.waiters.push(waiter);
       return;
     }
-    const task = new VertexTask(context, vertex, want, this.#state.view);
+    const expansion = want.kind === "value" ? expansionOf(context, vertex, this.#state) : undefined;
+    const isLost = expansion !== undefined && "failure" in expansion;
+    const task = new VertexTask(context, vertex, want, this.#state.view, isLost ? undefined : expansion);
     task.waiters.push(waiter);
     tasks.set(key, task);
-    this.requestChildren(task);
+    if (isLost) this.failed(key, expansion.failure, expansion.detail);
+    else this.requestChildren(task);
     this.mergeIfComplete(task);
   }
 
@@ -109,7 +97,7 @@ export class VertexTasks {
       this.join(context, vertex, waiter);
       return;
     }
-    const task = new VertexTask(context, vertex, want, this.#state.view, true);
+    const task = new VertexTask(context, vertex, want, this.#state.view, "split");
     task.waiters = [...(queued?.waiters ?? []), waiter];
     tasks.set(key, task);
     this.requestChildren(task);

@@ -5,6 +5,7 @@
 
 import type { NodeId } from "../../../base/ids.js";
 import { mayDropHolders } from "../../../job/dropped-holders.js";
+import type { Protocol } from "../../protocol.js";
 import type { AttemptContext } from "../fetching/attempt.js";
 import type { VertexFetch } from "../fetching/vertex-fetch.js";
 import type { VertexProgress } from "../reduction-events.js";
@@ -24,8 +25,19 @@ export function stalledHolders(
 function stalledBelow(fetch: VertexFetch, { nowMs, protocol }: AttemptContext): readonly NodeId[] {
   if (fetch.isDone || !mayDropHolders(fetch.context.manifest)) return [];
   const holder = fetch.file?.node;
+  // A holder that has scanned its listed files reports no progress while it merges their partials.
+  if (
+    fetch.file?.listed !== undefined &&
+    fetch.bytes > 0 &&
+    fetch.doneBytes >= fetch.bytes &&
+    isReporting(fetch, nowMs, protocol)
+  )
+    return [];
   if (holder) return nowMs - (fetch.advancedAtMs ?? nowMs) >= protocol.stalledHolderMs ? [holder] : [];
   // A holder that one node cannot reach may be working for another.
   const isAdvancing = fetch.attempts.some(({ advancedAtMs }) => nowMs - advancedAtMs < protocol.pullSilenceMs);
   return isAdvancing ? [] : fetch.attempts.flatMap(({ progress }) => progress?.stalled ?? []);
 }
+
+const isReporting = ({ attempts }: VertexFetch, nowMs: number, { pullLostMs }: Protocol): boolean =>
+  attempts.some(({ reportedAtMs }) => nowMs - reportedAtMs < pullLostMs);

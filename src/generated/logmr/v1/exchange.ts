@@ -169,6 +169,10 @@ export interface PullRequest {
   previewMs: number;
   /** If positive, a map or reduce task whose partial exceeds this size responds with locations instead of data. */
   inlineBytes: bigint;
+  /** The part of the manifest that the task needs, as deflated JSON. If empty, the node needs the job's record. */
+  excerpt: Buffer;
+  /** With an excerpt, the key of the vertex. A node that derives another key refuses the task. */
+  vertexKey: string;
 }
 
 export interface PullManyRequest {
@@ -251,6 +255,8 @@ export interface SkippedRange {
   file: number;
   start: bigint;
   end: bigint;
+  /** The path of the file, if the manifest's entry represents a list of files. */
+  path: string;
 }
 
 export interface PullFailure {
@@ -315,6 +321,25 @@ export interface DescribeRequest {
    * and generation is what remains of it, if anything.
    */
   keptGenerations: string[];
+  /** If set, the holder may keep the list of its readable files, and return one entry with a summary in their place. */
+  summary:
+    | SummaryRequest
+    | undefined;
+  /** Applies the needles to the stored list with this digest. The response has at most one entry, for what remains of the list. */
+  listing: string;
+}
+
+export interface SummaryRequest {
+  /** The holder returns the files themselves if it has at most this many. */
+  maxFiles: number;
+  /** The job reads at most this much from the end of each file. */
+  newestBytes?:
+    | number
+    | undefined;
+  /** The query will run again as the files grow. */
+  repeats: boolean;
+  /** The query needs the workload or a label of every pod. */
+  needsPods: boolean;
 }
 
 /** A selected record contains at least one needle of every clause, ignoring case. */
@@ -451,7 +476,14 @@ export interface FileDescription {
     | bigint
     | undefined;
   /** Set for the log of a pod if the holder reads the Kubernetes API. */
-  pod?: PodDescription | undefined;
+  pod?:
+    | PodDescription
+    | undefined;
+  /**
+   * If not empty, the entry represents a stored list: generation is its digest, and the sizes are sums. Deflated JSON, whose
+   * layout belongs to the revision of "feature:listings".
+   */
+  summary: Buffer;
 }
 
 function createBaseWhoRequest(): WhoRequest {
@@ -1175,7 +1207,15 @@ export const PartTask: MessageFns<PartTask> = {
 };
 
 function createBasePullRequest(): PullRequest {
-  return { jobId: "", manifestDigest: "", task: undefined, previewMs: 0, inlineBytes: 0n };
+  return {
+    jobId: "",
+    manifestDigest: "",
+    task: undefined,
+    previewMs: 0,
+    inlineBytes: 0n,
+    excerpt: Buffer.alloc(0),
+    vertexKey: "",
+  };
 }
 
 export const PullRequest: MessageFns<PullRequest> = {
@@ -1211,6 +1251,12 @@ export const PullRequest: MessageFns<PullRequest> = {
         throw new globalThis.Error("value provided for field message.inlineBytes of type int64 too large");
       }
       writer.uint32(64).int64(message.inlineBytes);
+    }
+    if (message.excerpt.length !== 0) {
+      writer.uint32(82).bytes(message.excerpt);
+    }
+    if (message.vertexKey !== "") {
+      writer.uint32(90).string(message.vertexKey);
     }
     return writer;
   },
@@ -1298,6 +1344,22 @@ export const PullRequest: MessageFns<PullRequest> = {
             }
 
             message.inlineBytes = reader.int64() as bigint;
+            continue;
+          }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.excerpt = Buffer.from(reader.bytes());
+            continue;
+          }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.vertexKey = reader.string();
             continue;
           }
         }
@@ -1840,7 +1902,7 @@ export const PartialPlaces: MessageFns<PartialPlaces> = {
 };
 
 function createBaseSkippedRange(): SkippedRange {
-  return { file: 0, start: 0n, end: 0n };
+  return { file: 0, start: 0n, end: 0n, path: "" };
 }
 
 export const SkippedRange: MessageFns<SkippedRange> = {
@@ -1859,6 +1921,9 @@ export const SkippedRange: MessageFns<SkippedRange> = {
         throw new globalThis.Error("value provided for field message.end of type int64 too large");
       }
       writer.uint32(24).int64(message.end);
+    }
+    if (message.path !== "") {
+      writer.uint32(34).string(message.path);
     }
     return writer;
   },
@@ -1898,6 +1963,14 @@ export const SkippedRange: MessageFns<SkippedRange> = {
             }
 
             message.end = reader.int64() as bigint;
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.path = reader.string();
             continue;
           }
         }
@@ -2179,6 +2252,8 @@ function createBaseDescribeRequest(): DescribeRequest {
     standIn: undefined,
     needles: undefined,
     keptGenerations: [],
+    summary: undefined,
+    listing: "",
   };
 }
 
@@ -2228,6 +2303,12 @@ export const DescribeRequest: MessageFns<DescribeRequest> = {
     }
     for (const v of message.keptGenerations) {
       writer.uint32(490).string(v!);
+    }
+    if (message.summary !== undefined) {
+      SummaryRequest.encode(message.summary, writer.uint32(562).fork()).join();
+    }
+    if (message.listing !== "") {
+      writer.uint32(570).string(message.listing);
     }
     return writer;
   },
@@ -2339,6 +2420,101 @@ export const DescribeRequest: MessageFns<DescribeRequest> = {
             }
 
             message.keptGenerations.push(reader.string());
+            continue;
+          }
+          case 70: {
+            if (tag !== 562) {
+              break;
+            }
+
+            message.summary = SummaryRequest.decode(reader, reader.uint32());
+            continue;
+          }
+          case 71: {
+            if (tag !== 570) {
+              break;
+            }
+
+            message.listing = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSummaryRequest(): SummaryRequest {
+  return { maxFiles: 0, newestBytes: undefined, repeats: false, needsPods: false };
+}
+
+export const SummaryRequest: MessageFns<SummaryRequest> = {
+  encode(message: SummaryRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.maxFiles !== 0) {
+      writer.uint32(8).uint32(message.maxFiles);
+    }
+    if (message.newestBytes !== undefined) {
+      writer.uint32(17).double(message.newestBytes);
+    }
+    if (message.repeats !== false) {
+      writer.uint32(24).bool(message.repeats);
+    }
+    if (message.needsPods !== false) {
+      writer.uint32(32).bool(message.needsPods);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SummaryRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSummaryRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.maxFiles = reader.uint32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 17) {
+              break;
+            }
+
+            message.newestBytes = reader.double();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.repeats = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.needsPods = reader.bool();
             continue;
           }
         }
@@ -3002,6 +3178,7 @@ function createBaseFileDescription(): FileDescription {
     gaps: undefined,
     ruledOutBytes: undefined,
     pod: undefined,
+    summary: Buffer.alloc(0),
   };
 }
 
@@ -3111,6 +3288,9 @@ export const FileDescription: MessageFns<FileDescription> = {
     }
     if (message.pod !== undefined) {
       PodDescription.encode(message.pod, writer.uint32(562).fork()).join();
+    }
+    if (message.summary.length !== 0) {
+      writer.uint32(642).bytes(message.summary);
     }
     return writer;
   },
@@ -3358,6 +3538,14 @@ export const FileDescription: MessageFns<FileDescription> = {
             }
 
             message.pod = PodDescription.decode(reader, reader.uint32());
+            continue;
+          }
+          case 80: {
+            if (tag !== 642) {
+              break;
+            }
+
+            message.summary = Buffer.from(reader.bytes());
             continue;
           }
         }

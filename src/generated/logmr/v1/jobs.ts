@@ -188,6 +188,13 @@ export interface JobRequest {
     | boolean
     | undefined;
   /**
+   * With continues, the ID of the first job of the series, which takes the place of a lost one. The new job may then stay in
+   * the memory of this node without replicas, and the client must resubmit it if it is lost.
+   */
+  series?:
+    | string
+    | undefined;
+  /**
    * What FROM logs, or a query without FROM, reads: up to 64 inputs of the form 'NAME:glob'. A file that several of them
    * match is read once. INVALID_ARGUMENT if the query names its own inputs as well.
    */
@@ -525,6 +532,7 @@ function createBaseJobRequest(): JobRequest {
     ignoresIndexes: undefined,
     repeats: undefined,
     dropsHolders: undefined,
+    series: undefined,
     inputs: [],
     seekSinceMs: undefined,
     seekNewestBytes: undefined,
@@ -610,6 +618,9 @@ export const JobRequest: MessageFns<JobRequest> = {
     }
     if (message.dropsHolders !== undefined) {
       writer.uint32(568).bool(message.dropsHolders);
+    }
+    if (message.series !== undefined) {
+      writer.uint32(578).string(message.series);
     }
     for (const v of message.inputs) {
       writer.uint32(138).string(v!);
@@ -823,6 +834,14 @@ export const JobRequest: MessageFns<JobRequest> = {
             }
 
             message.dropsHolders = reader.bool();
+            continue;
+          }
+          case 72: {
+            if (tag !== 578) {
+              break;
+            }
+
+            message.series = reader.string();
             continue;
           }
           case 17: {

@@ -176,6 +176,7 @@ class PeerNetworkOverLibp2p implements Libp2pPeerNetwork {
   readonly self: NodeId;
   readonly listen: string;
   readonly #node: Node;
+  readonly #connections = new Map<string, Connection>();
   readonly #streams: ControlStreams;
   #topic: string;
   #handlers: PeerNetworkHandlers | undefined;
@@ -273,10 +274,14 @@ class PeerNetworkOverLibp2p implements Libp2pPeerNetwork {
     }
   }
 
+  /** Cached, because every message needs it, and a large cluster has hundreds of connections. */
   #openConnection(peer: string): Connection | undefined {
-    return this.#node
-      .getConnections()
-      .find((connection) => connection.remotePeer.toString() === peer && connection.status === "open");
+    const known = this.#connections.get(peer);
+    if (known?.status === "open") return known;
+    this.#connections.clear();
+    for (const connection of this.#node.getConnections().toReversed())
+      if (connection.status === "open") this.#connections.set(connection.remotePeer.toString(), connection);
+    return this.#connections.get(peer);
   }
 
   #receive(stream: Stream, connection: Connection): void {

@@ -111,6 +111,8 @@ function describeRequestOf(wire: DescribeRequest): CatalogRequest {
     ...extentFromWire(wire),
     ...(wire.keptGenerations.length > 0 && { keptGenerations: wire.keptGenerations }),
     ...(standIn && { standIn }),
+    ...(wire.summary && { summary: wire.summary }),
+    ...(wire.listing !== "" && { listing: wire.listing }),
     ...(needles && { needles: { ...needles, clauses: needles.clauses.map((clause) => clause.needles) } }),
   };
   const submitter = submitterFromWire(wire.submitter);

@@ -111,10 +111,10 @@ export class GrpcExchange implements Exchange {
   }
 
   describe(from: Member, request: CatalogRequest, done: (listing: Listing | "unreachable") => void): void {
-    const { source, glob, detail, format = "", samplesKeys = false, seekMs, extent, submitter } = request;
-    const { needles, keptGenerations = [] }: Partial<PruneRequest> = request;
+    const { source, glob, detail, format = "", samplesKeys = false, seekMs, extent, submitter, summary } = request;
+    const { needles, keptGenerations = [], listing = "" }: Partial<PruneRequest> = request;
     const { standIn }: Partial<StandInRequest> = request;
-    const joiner = new DescriptionJoiner(keptGenerations.length > 0);
+    const joiner = new DescriptionJoiner(keptGenerations.length > 0 || listing !== "");
     const describeRequest = {
       source,
       glob,
@@ -124,6 +124,8 @@ export class GrpcExchange implements Exchange {
       ...extentToWire(extent),
       needles: needles && { ...needles, clauses: needles.clauses.map((clause) => ({ needles: [...clause] })) },
       keptGenerations: [...keptGenerations],
+      summary,
+      listing,
       namesOnly: detail === "names",
       standIn: standIn && {
         present: [...standIn.present],

@@ -25,6 +25,8 @@ export const pullToWire = (request: PullRequest): WirePull => ({
   jobId: request.jobId,
   manifestDigest: request.manifestDigest,
   ...taskToWire(request),
+  excerpt: Buffer.from(request.excerpt ?? []),
+  vertexKey: request.vertexKey ?? "",
   previewMs: Math.ceil(request.previewMs ?? 0),
 });
 

@@ -22,12 +22,16 @@ const SHARED_CHUNK_BYTES = 64 * 1024;
 
 /** Returns undefined for an invalid request. */
 function serve(handlers: ExchangeHandlers, wire: PullRequest, sink: ResponseSink): Cancel | undefined {
-  const { jobId, manifestDigest, previewMs } = wire;
+  const { jobId, manifestDigest, previewMs, excerpt, vertexKey } = wire;
   const task = taskFromWire(wire);
   if (task === undefined) return undefined;
   const preview = previewMs > 0 ? { previewMs } : {};
+  const carried = { ...(excerpt.length > 0 && { excerpt }), ...(vertexKey !== "" && { vertexKey }) };
   const responder = new StreamResponder(sink);
-  const withdraw = handlers.onPull({ jobId: jobId as JobId, manifestDigest, ...task, ...preview }, responder);
+  const withdraw = handlers.onPull(
+    { jobId: jobId as JobId, manifestDigest, ...task, ...preview, ...carried },
+    responder,
+  );
   return () => {
     responder.close();
     withdraw();

@@ -148,9 +148,12 @@ export function jobsService(node: NodeService, callers: CallerCheck): JobsServer
       }),
     list: (call, callback) => {
       const permit = callers.permit(call);
-      const seen = node.jobs().filter((job) => permit.allowsJob(job));
-      const jobs = fitInMessage(seen.map(statusToWire), (job) => WireStatus.encode(job).finish().length);
-      callback(null, { jobs });
+      const reply = (): void => {
+        const seen = node.jobs().filter((job) => permit.allowsJob(job));
+        const jobs = fitInMessage(seen.map(statusToWire), (job) => WireStatus.encode(job).finish().length);
+        callback(null, { jobs });
+      };
+      node.fetchRunningJobs(guarded(call, reply));
     },
   };
 }
@@ -210,9 +213,9 @@ function checkSubmit(wire: Parameters<typeof requestFromWire>[0] | undefined, cl
   if (wire.also.length > MAX_EXTRA_QUERIES) {
     return invalid(`request.also has ${wire.also.length} queries; the maximum is ${MAX_EXTRA_QUERIES}`);
   }
-  const { continues } = wire;
-  if (continues !== undefined && !JOB_ID.test(continues)) {
-    return invalid(`request.continues is ${JSON.stringify(continues.slice(0, 40))}, which is not a valid job id`);
+  for (const [name, id] of Object.entries({ continues: wire.continues, series: wire.series })) {
+    if (id !== undefined && !JOB_ID.test(id))
+      return invalid(`request.${name} is ${JSON.stringify(id.slice(0, 40))}, which is not a valid job id`);
   }
   const titleBytes = Buffer.byteLength(wire.title ?? "");
   if (titleBytes > MAX_TITLE_BYTES) {

@@ -1,0 +1,18 @@
+/** JSON that is compressed for storage or transfer. */
+
+import { deflateRawSync, inflateRawSync } from "node:zlib";
+import { decodeJson, encodeJson } from "./json-bytes.js";
+
+const MAX_JSON_BYTES = 256 * 1024 * 1024;
+
+/** Returns a buffer of its own, so that holding it keeps no larger one alive. */
+export const deflateJson = (value: unknown): Uint8Array => new Uint8Array(deflateRawSync(encodeJson(value)));
+
+/** Returns undefined if the bytes are damaged. */
+export function inflateJson(bytes: Uint8Array): unknown {
+  try {
+    return decodeJson(inflateRawSync(bytes, { maxOutputLength: MAX_JSON_BYTES }));
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,45 @@
+/**
+ * The list of a holder's private files stays on that holder. The job's manifest has one entry for all of them, which is one
+ * span of the tree. The holder expands that entry into a manifest of its own, and computes the span as that manifest's root.
+ */
+
+import type { FileKind, Manifest } from "./manifest.js";
+
+/** Asks a holder to keep the list of its files, and to return a summary in their place. */
+export interface SummaryRequest {
+  /** The holder returns the files themselves if it has at most this many. */
+  readonly maxFiles: number;
+  /** See `Seek`. The holder computes the offsets. */
+  readonly newestBytes?: number | undefined;
+  /** Whether growing spans are divided. See `ManifestFile.tailDigests`. */
+  readonly repeats: boolean;
+  /** The plan has the workload or a label of every pod, so a holder that reads the Kubernetes API returns its files. */
+  readonly needsPods: boolean;
+}
+
+/** What a planner needs to know about the files whose list a holder keeps.  */
+export interface ListingSummary {
+  readonly fileCount: number;
+  readonly kinds: readonly FileKind[];
+  /** The first distinct notes of the files. */
+  readonly notes: readonly string[];
+  /** The paths and sizes of the first files that are not read from segments, to name them while the holder is down. */
+  readonly onDisk: readonly (readonly [path: string, bytes: number])[];
+}
+
+const ordinals = new WeakMap<Manifest, readonly number[]>();
+
+/** Returns the number of the job's files that precede an entry. Rows are ordered by it. */
+export function ordinalOf(manifest: Manifest, entry: number): number {
+  if (manifest.kinds === undefined) return entry;
+  let known = ordinals.get(manifest);
+  if (known === undefined) {
+    let next = manifest.precedingFiles ?? 0;
+    known = manifest.files.map(({ listed = 1 }) => {
+      next += listed;
+      return next - listed;
+    });
+    ordinals.set(manifest, known);
+  }
+  return known[entry] ?? 0;
+}

@@ -1,0 +1,77 @@
+/** Groups files by what planning needs to know about them. Thousands of files usually have only a few kinds. */
+
+import { canonicalJson } from "../base/canonical-json.js";
+import { compare } from "../base/compare.js";
+import { definedOnly } from "../base/defined-only.js";
+import { digestOf } from "../base/digest.js";
+import {
+  allFilesOf,
+  type FileKind,
+  type Manifest,
+  type ManifestFile,
+  stepsOf,
+  VERSIONED_STEPS,
+} from "../job/manifest.js";
+import type { DescribedFile } from "./manifest-files.js";
+
+/** Notes name and count only the paths that the kinds have. These limits apply to all kinds together, and to each. */
+const MAX_PATHS = 256;
+const MIN_PATHS_PER_KIND = 5;
+
+/** A file, or a kind of files, as a plan and its notes see it. */
+export type PlannedFile = Omit<FileKind, "listedAs" | "paths"> &
+  Pick<ManifestFile, "pod" | "hasEmptyText"> &
+  Partial<Pick<ManifestFile, "scanSize">> & { readonly path: string };
+
+export const isEmptyFile = ({ isEmpty, scanSize, hasEmptyText }: PlannedFile): boolean =>
+  isEmpty === true || scanSize === 0 || hasEmptyText === true;
+
+/** Returns the kinds in the order of their first files. `files` are the manifest entries of `found`. */
+export function kindsOf(found: readonly DescribedFile[], files: readonly ManifestFile[]): readonly FileKind[] {
+  const groups = new Map<
+    string,
+    { readonly traits: Omit<FileKind, "paths" | "listedAs">; readonly paths: Set<string> }
+  >();
+  for (const [index, file] of files.entries()) {
+    const { summary, hasInvalidUtf8 } = found[index]?.description ?? {};
+    for (const { paths, ...traits } of summary?.kinds ?? [kindOf(file, hasInvalidUtf8)]) {
+      const key = canonicalJson({ ...traits, listedAs: undefined });
+      const group = groups.get(key) ?? { traits, paths: new Set() };
+      for (const path of paths) if (group.paths.size < MAX_PATHS) group.paths.add(path);
+      groups.set(key, group);
+    }
+  }
+  let spare = MAX_PATHS;
+  return Array.from(groups.values(), ({ traits, paths: all }) => {
+    const paths = [...all].slice(0, Math.max(MIN_PATHS_PER_KIND, spare));
+    spare -= paths.length;
+    return { ...traits, listedAs: digestOf(traits.format), paths };
+  });
+}
+
+function kindOf(file: ManifestFile, hasInvalidUtf8: boolean | undefined): Omit<FileKind, "listedAs"> {
+  const { source, path, format, encoding, offsetMinutes, doubts, hasUnlistedKeys, pod } = file;
+  return {
+    source,
+    format,
+    paths: [path],
+    ...definedOnly({ offsetMinutes, doubts, hasUnlistedKeys }),
+    ...(encoding && VERSIONED_STEPS.some((step) => stepsOf(encoding).includes(step)) && { encoding }),
+    ...(isEmptyFile(file) && { isEmpty: true }),
+    ...(pod !== undefined && { hasPods: true }),
+    ...(hasInvalidUtf8 && { hasInvalidUtf8 }),
+  };
+}
+
+type Files = Pick<Manifest, "kinds" | "files" | "inputs" | "indexed">;
+
+/** Returns what determines a job's plan: its files, or one entry for each kind. */
+export const plannedFilesOf = (manifest: Files): readonly PlannedFile[] =>
+  manifest.kinds?.map((kind) => ({ ...kind, path: "" })) ?? allFilesOf(manifest);
+
+/** Returns the files that a job's notes can name. */
+export const notedFilesOf = (manifest: Files): readonly PlannedFile[] =>
+  manifest.kinds
+    ?.flatMap((kind) => kind.paths.map((path) => ({ ...kind, path })))
+    .sort((left, right) => compare(left.source, right.source) || compare(left.path, right.path)) ??
+  allFilesOf(manifest);

@@ -1,0 +1,145 @@
+/** The holder's side of `job/listed-files.ts`: a catalog that keeps the lists of its files, and returns summaries of them. */
+
+import { definedOnly } from "../base/defined-only.js";
+import type { Member } from "../cluster/member.js";
+import type { ListingSummary, SummaryRequest } from "../job/listed-files.js";
+import type { ListedSizes, ManifestFile } from "../job/manifest.js";
+import { limitsKeyOf } from "../job/source-rights.js";
+import type { Clock } from "../ports/clock.js";
+import type {
+  DescribeRequest,
+  FileDescription,
+  Listing,
+  PruneRequest,
+  SourceCatalog,
+  StandInRequest,
+} from "../ports/source-catalog.js";
+import { callCatalog, EMPTY_LISTING } from "../sources/model/listing.js";
+import { kindsOf } from "./file-kinds.js";
+import type { ListingStore } from "./listing-store.js";
+import { compareDescribed, manifestFiles, spanLevelOf } from "./manifest-files.js";
+import { withoutRuledOut } from "./manifest-state.js";
+import { formatsToScan } from "./query-state.js";
+import { ruleOutFiles } from "./search-indexes.js";
+
+/** These bound the size of a summary. */
+const MAX_NOTES = 100;
+const MAX_ON_DISK = 256;
+const MAX_KIND_CHARACTERS = 2 * 1024 * 1024;
+
+type Holder = Pick<Member, "id" | "zone" | "threads">;
+type Done = (listing: Listing) => void;
+
+export class ListingCatalog implements SourceCatalog {
+  readonly #catalog: SourceCatalog;
+  readonly #listings: ListingStore;
+  readonly #self: Holder;
+  readonly #clock: Pick<Clock, "wallMs">;
+
+  constructor(catalog: SourceCatalog, listings: ListingStore, self: Holder, clock: Pick<Clock, "wallMs">) {
+    this.#catalog = catalog;
+    this.#listings = listings;
+    this.#self = self;
+    this.#clock = clock;
+  }
+
+  describe({ summary, ...request }: DescribeRequest | StandInRequest, done: Done): void {
+    callCatalog(this.#catalog, request, (listing) =>
+      done(summary ? { ...listing, files: this.#summarize(listing.files, request, summary) } : listing),
+    );
+  }
+
+  standIn(request: StandInRequest, done: Done): void {
+    this.describe(request, done);
+  }
+
+  prune({ listing, ...request }: PruneRequest, done: Done): void {
+    if (listing === undefined) callCatalog(this.#catalog, request, done);
+    else this.#searchIndexes(listing, request, done);
+  }
+
+  open(...given: Parameters<SourceCatalog["open"]>): void {
+    this.#catalog.open(...given);
+  }
+
+  /** Replaces the readable files with one entry, unless the planner needs them. */
+  #summarize(
+    all: readonly FileDescription[],
+    request: DescribeRequest,
+    { maxFiles, newestBytes, repeats, needsPods }: SummaryRequest,
+  ): readonly FileDescription[] {
+    const { source, glob, seekMs: sinceMs } = request;
+    const readable = all.filter(({ problem }) => problem === undefined);
+    const [linkedSource, ...otherLinks] = new Set(readable.flatMap((file) => file.linkedSource ?? []));
+    // A file that is named like the glob excludes the other matches on all holders.
+    const isLiteral = /[*?[{]/.test(glob) && all.some(({ path }) => path === glob);
+    const hasNeededPods = needsPods && readable.some(({ pod }) => pod !== undefined);
+    if (readable.length <= maxFiles || otherLinks.length > 0 || isLiteral || hasNeededPods) return all;
+
+    const found = readable
+      .map((description) => ({ source, node: this.#self.id, holders: [this.#self], description }))
+      .sort(compareDescribed);
+    const spanLevel = spanLevelOf(found, this.#self.threads);
+    const formats = formatsToScan(
+      found.map(({ description }) => description.format),
+      request.format,
+    );
+    const seek = (sinceMs ?? newestBytes) === undefined ? undefined : definedOnly({ sinceMs, newestBytes });
+    const files = manifestFiles(found, { spanLevel, formats, seek, repeats, nowMs: this.#clock.wallMs() });
+    const kinds = kindsOf(found, files);
+    if (JSON.stringify(kinds).length > MAX_KIND_CHARACTERS) return all;
+
+    const summary: ListingSummary = {
+      fileCount: files.length,
+      kinds,
+      notes: [...new Set(readable.flatMap(({ note }) => note ?? []))].slice(0, MAX_NOTES),
+      onDisk: readable
+        .filter(({ isKept }) => !isKept)
+        .slice(0, MAX_ON_DISK)
+        .map(({ path, size }) => [path, size]),
+    };
+    const generation = this.#listings.put({ limits: limitsKeyOf(request.submitter?.sources), spanLevel, files });
+    const sizes = sizesOf(files);
+    const entry = {
+      path: glob,
+      format: "plain",
+      generation,
+      size: sizes.scanSize,
+      ...sizes,
+      sealedSize: 0,
+      mtimeMs: 0,
+      leafDigests: [],
+    };
+    return [
+      { ...entry, ...definedOnly({ linkedSource }), summary },
+      ...all.filter(({ problem }) => problem !== undefined),
+    ];
+  }
+
+  /** Stores the rest as a second list, so that the value of a span never depends on the state of an index. */
+  #searchIndexes(digest: string, { needles, ...request }: PruneRequest, done: Done): void {
+    const listing = this.#listings.get(digest, request.source, request.submitter);
+    if (listing === undefined) {
+      done(EMPTY_LISTING);
+      return;
+    }
+    const job = { files: listing.files, isOldSkipped: request.seekMs !== undefined, questions: [request] };
+    ruleOutFiles(
+      job,
+      needles,
+      (_, question, answer) => callCatalog(this.#catalog, question, answer),
+      (ruledOut) => {
+        if (ruledOut.length === 0) return done(EMPTY_LISTING);
+        const files = withoutRuledOut(listing.files, ruledOut);
+        const rest = files.length > 0 && { rest: this.#listings.put({ ...listing, files }), sizes: sizesOf(files) };
+        const ruledOutBytes = ruledOut.reduce((sum, [, bytes]) => sum + bytes, 0);
+        done({ files: [], narrowed: [{ generation: digest, ruledOutBytes, ...rest }] });
+      },
+    );
+  }
+}
+
+const sizesOf = (files: readonly ManifestFile[]): ListedSizes => ({
+  scanSize: files.reduce((sum, { scanSize }) => sum + scanSize, 0),
+  seekOffset: files.reduce((sum, { seekOffset = 0 }) => sum + seekOffset, 0),
+});

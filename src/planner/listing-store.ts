@@ -1,0 +1,63 @@
+/**
+ * The lists of this node's files that jobs refer to, by digest. They are in the vertex cache, which survives a restart and has a
+ * size limit. The recent ones are also in memory, because the cache may be full or cleared while a job runs.
+ */
+
+import { deflateJson, inflateJson } from "../base/deflated-json.js";
+import { digestOf } from "../base/digest.js";
+import type { Digest, VertexKey } from "../base/ids.js";
+import type { ManifestFile } from "../job/manifest.js";
+import { limitsKeyOf } from "../job/source-rights.js";
+import type { Submitter } from "../job/submitter.js";
+import type { SpanLevel } from "../job/tree.js";
+import type { Store } from "../ports/store.js";
+
+/** A list of 200 files takes about 15 KiB. */
+const MAX_MEMORY_BYTES = 8 * 1024 * 1024;
+
+export interface StoredListing {
+  /** The rights under which the files were listed; see `limitsKeyOf`. */
+  readonly limits: string;
+  readonly spanLevel: SpanLevel;
+  /** In manifest order, with the formats that this node detected. */
+  readonly files: readonly ManifestFile[];
+}
+
+export class ListingStore {
+  readonly #store: Pick<Store, "getVertex" | "hasVertex" | "putVertex">;
+  /** Least recently used first. */
+  readonly #recent = new Map<string, Uint8Array>();
+  #recentBytes = 0;
+
+  constructor(store: Pick<Store, "getVertex" | "hasVertex" | "putVertex">) {
+    this.#store = store;
+  }
+
+  put(listing: StoredListing): Digest {
+    const digest = digestOf("logmr listing\0", JSON.stringify(listing));
+    const key = digest as string as VertexKey;
+    const bytes = this.#recent.get(key) ?? deflateJson(listing);
+    if (!this.#store.hasVertex(key)) this.#store.putVertex(key, bytes);
+    this.#touch(key, bytes);
+    return digest;
+  }
+
+  /** Returns undefined if the list is lost, or was made for another source or other rights. */
+  get(digest: string, source: string, submitter: Submitter | undefined): StoredListing | undefined {
+    const bytes = this.#recent.get(digest) ?? this.#store.getVertex(digest as VertexKey);
+    const listing = bytes && (inflateJson(bytes) as StoredListing | undefined);
+    if (bytes === undefined || listing?.limits !== limitsKeyOf(submitter?.sources)) return undefined;
+    this.#touch(digest, new Uint8Array(bytes));
+    return listing.files.every((file) => file.source === source) ? listing : undefined;
+  }
+
+  #touch(digest: string, bytes: Uint8Array): void {
+    if (!this.#recent.delete(digest)) this.#recentBytes += bytes.length;
+    this.#recent.set(digest, bytes);
+    for (const [oldest, { length }] of this.#recent) {
+      if (this.#recentBytes <= MAX_MEMORY_BYTES || oldest === digest) return;
+      this.#recent.delete(oldest);
+      this.#recentBytes -= length;
+    }
+  }
+}

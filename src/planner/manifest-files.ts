@@ -1,0 +1,109 @@
+/** Freezes described files into the entries of a manifest. A planner does that, or a holder for the files that it lists. */
+
+import { compare } from "../base/compare.js";
+import { definedOnly } from "../base/defined-only.js";
+import type { Member } from "../cluster/member.js";
+import { hasUnlistedKeys } from "../engine/formats/inference/record-keys.js";
+import { reachOf } from "../engine/front/formats.js";
+import { compareFiles, type ManifestFile } from "../job/manifest.js";
+import type { JobRequest, Seek } from "../job/request.js";
+import { isEvaluation } from "../job/submitter.js";
+import { chooseSpanLevel, type SpanLevel } from "../job/tree.js";
+import { foldDigests, IDLE_FILE_MS, spanRangeLevelOf, tailDigestsOf } from "../job/vertex-key.js";
+import { type SeekableFile, seekOffsets } from "./seek-offsets.js";
+import type { SourceFile } from "./source-files.js";
+
+export interface DescribedFile extends Pick<SourceFile, "source" | "node" | "description"> {
+  readonly holders: readonly Pick<Member, "id" | "zone">[];
+}
+
+interface Reading {
+  readonly spanLevel: SpanLevel;
+  /** The format of each file. */
+  readonly formats: readonly string[];
+  readonly seek: Seek | undefined;
+  /** The indexes of the files to which seeking does not apply. */
+  readonly tables?: ReadonlySet<number>;
+  /** A rule or a dashboard repeats its query, so it gains from caching the parts of a span that is still growing. */
+  readonly repeats: boolean;
+  readonly nowMs: number;
+}
+
+export const isRepeated = (request: JobRequest): boolean => isEvaluation(request) || request.repeats === true;
+
+export function spanLevelOf(found: readonly DescribedFile[], threads: number): SpanLevel {
+  const sizes = found.map(({ description }) => description.scanSize);
+  const keptBytes = found.reduce((sum, { description }) => sum + (description.isKept ? description.scanSize : 0), 0);
+  return chooseSpanLevel(sizes, threads, keptBytes);
+}
+
+export function manifestFiles(
+  found: readonly DescribedFile[],
+  { spanLevel, formats, seek, tables, repeats, nowMs }: Reading,
+): readonly ManifestFile[] {
+  const offsets = seek === undefined ? [] : seekOffsets(found.map(seekableFile), seek);
+  return found.map((source, index) => {
+    const { summary, seekOffset, leafDigests } = source.description;
+    const file = manifestFile(source, spanLevel, formats[index] ?? "plain");
+    if (summary !== undefined) return { ...file, listed: summary.fileCount, ...(seekOffset && { seekOffset }) };
+    const isDivided = repeats && file.encoding === undefined && nowMs - file.mtimeMs < IDLE_FILE_MS;
+    const tailDigests = isDivided ? tailDigestsOf(file, leafDigests, spanLevel) : undefined;
+    return { ...file, ...definedOnly({ seekOffset: tables?.has(index) ? undefined : offsets[index], tailDigests }) };
+  });
+}
+
+/** A stand-in has files with the same path from several nodes, and lists them apart from its own. */
+export const describedKeyOf = (file: DescribedFile): string =>
+  JSON.stringify([
+    identityOf(file),
+    file.description.keptNode,
+    file.description.summary && file.description.generation,
+  ]);
+
+export const compareDescribed = (left: DescribedFile, right: DescribedFile): number =>
+  compareFiles(identityOf(left), identityOf(right)) ||
+  compare(left.description.keptNode ?? "", right.description.keptNode ?? "");
+
+const identityOf = ({ source, node, description: { path } }: DescribedFile): Parameters<typeof compareFiles>[0] => ({
+  source,
+  node,
+  path,
+});
+
+const seekableFile = ({ source, node, description }: DescribedFile): SeekableFile => ({
+  ...description,
+  path: [source, description.keptNode ?? node, description.path].join("\0"),
+  size: description.scanSize,
+  isEncoded: description.encoding !== undefined,
+});
+
+function manifestFile(
+  { source, node, holders, description }: DescribedFile,
+  spanLevel: SpanLevel,
+  format: string,
+): ManifestFile {
+  const zone = holders.find(({ id }) => id === node)?.zone ?? "";
+  const { path, size, scanSize, sealedSize, mtimeMs, leafDigests, encoding, generation, linkedSource } = description;
+  return {
+    source,
+    path,
+    node,
+    ...(zone !== "" && { zone }),
+    format,
+    size,
+    ...(description.holeSize !== undefined && { holeSize: description.holeSize }),
+    scanSize,
+    // The last record of a range can extend past the end of that range.
+    sealedSize: Math.max(0, sealedSize - reachOf(format)),
+    mtimeMs,
+    ...(encoding && { encoding }),
+    ...(description.hasEmptyText && { hasEmptyText: true }),
+    ...(description.offsetMinutes !== undefined && { offsetMinutes: description.offsetMinutes }),
+    ...(description.doubts !== undefined && { doubts: description.doubts }),
+    ...(description.pod !== undefined && { pod: description.pod }),
+    ...(generation !== undefined && { generation }),
+    ...(linkedSource !== undefined && { linkedSource }),
+    ...(hasUnlistedKeys(format, description.isFullySampled === true) && { hasUnlistedKeys: true }),
+    spanDigests: foldDigests(leafDigests, spanRangeLevelOf(spanLevel, description)),
+  };
+}

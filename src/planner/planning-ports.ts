@@ -1,0 +1,29 @@
+/** Assembles the parts of a node that list files and plan jobs. */
+
+import type { Member } from "../cluster/member.js";
+import type { Clock } from "../ports/clock.js";
+import type { Exchange } from "../ports/exchange.js";
+import type { SourceCatalog } from "../ports/source-catalog.js";
+import type { Store } from "../ports/store.js";
+import { ListingCatalog } from "./listing-catalog.js";
+import { ListingStore } from "./listing-store.js";
+import { SourcePlanner } from "./planner.js";
+import { SourceFinder } from "./source-files.js";
+
+interface Needed {
+  /** The node's own files. */
+  readonly sources: SourceCatalog;
+  readonly exchange: Exchange;
+  readonly store: Store;
+  readonly clock: Clock;
+}
+
+export function planningPorts(
+  self: Pick<Member, "id" | "zone" | "threads">,
+  { sources, exchange, store, clock }: Needed,
+): { readonly catalog: SourceCatalog; readonly finder: SourceFinder; readonly planner: SourcePlanner } {
+  const listings = new ListingStore(store);
+  const catalog = new ListingCatalog(sources, listings, self, clock);
+  const finder = new SourceFinder(catalog, exchange, clock);
+  return { catalog, finder, planner: new SourcePlanner(self.id, finder, clock, listings) };
+}
