@@ -126,6 +126,8 @@ export class DescriptionJoiner {
     watermarkMs,
     generation,
     ruledOutBytes,
+    scanSize,
+    seekOffset,
     hasFormatError,
   }: WireDescription): boolean {
     const [others, node] = [this.#others, keptNode === "" ? {} : { keptNode }];
@@ -136,9 +138,7 @@ export class DescriptionJoiner {
         generation: path,
         ruledOutBytes: Number(ruledOutBytes),
         ...(generation !== "" && { rest: generation }),
-        ...(message.scanSize > 0n && {
-          sizes: { scanSize: Number(message.scanSize), seekOffset: Number(message.seekOffset) },
-        }),
+        ...(scanSize > 0n && { sizes: { scanSize: Number(scanSize), seekOffset: Number(seekOffset) } }),
       });
     else if (problem === "" || hasFormatError) return false;
     else if (path === NOTE_PATH && note !== "") others.notes.push({ text: note, ...node });

@@ -61,6 +61,9 @@ test.each(SCENARIOS.map((scenario, index) => [scenario.name, scenario, index] as
     expect(local.stdout === "" ? undefined : JSON.parse(local.stdout)).toEqual(rows);
     expect(await query(`app:s${index}`, "--node", node)).toEqual(local);
 
+    // With so many files, the holder keeps their list.
+    for (let file = 0; file < 33; file += 1) writeFileSync(join(directory, `zz-empty-${file}`), "");
+    expect(await query(`app:s${index}`, "--node", node)).toEqual(await query(directory));
     if (scenario.onStdin !== true) return;
     const args = [CLIENT_FILE, "query", sql.replaceAll("'@/*'", "logs"), "-", ...flags];
     const [input] = Object.values(scenario.files);
