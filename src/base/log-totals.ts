@@ -39,19 +39,27 @@ export interface LogFiles<File> extends Totals {
   /** The format of the latest file that has one. */
   readonly format: string;
   readonly files: readonly File[];
+  readonly holders: readonly string[];
 }
 
+const MAX_SEPARATE_HOLDERS = 24;
+
+/** Whether so many nodes have the files that a row for each node would be unreadable. */
+export const hasManyHolders = (files: readonly { readonly holders: readonly string[] }[]): boolean =>
+  new Set(files.flatMap(({ holders }) => holders)).size > MAX_SEPARATE_HOLDERS;
+
 /**
- * Groups the rotations of each log, in the order of their first files. A log on another node is another log. `namesOf` returns
- * the name of a file, and its name before rotation.
+ * Groups the rotations of each log, in the order of their first files. A log on another node is another log, except in a
+ * large cluster. `namesOf` returns the name of a file, and its name before rotation.
  */
 export function groupByLog<File extends FileFigures & { readonly holders: readonly string[]; readonly format: string }>(
   all: readonly File[],
   namesOf: (file: File) => { readonly name: string; readonly log: string },
 ): readonly LogFiles<File>[] {
+  const isMerged = hasManyHolders(all);
   const groups = new Map<string, [File, ...File[]]>();
   for (const file of all) {
-    const key = [namesOf(file).log, ...file.holders].join("\0");
+    const key = [namesOf(file).log, ...(isMerged ? [] : file.holders)].join("\0");
     if (groups.get(key)?.push(file) === undefined) groups.set(key, [file]);
   }
   const rankOf = (file: File): string => {
@@ -61,6 +69,7 @@ export function groupByLog<File extends FileFigures & { readonly holders: readon
   return [...groups.values()].map((files) => {
     const [current] = files.sort((left, right) => compare(rankOf(right), rankOf(left)));
     const format = files.find((file) => file.format !== "" && file.bytes > 0)?.format ?? current.format;
-    return { ...totalsOf(files), current, format, files };
+    const holders = [...new Set(files.flatMap((file) => file.holders))].sort();
+    return { ...totalsOf(files), current, holders, format, files };
   });
 }

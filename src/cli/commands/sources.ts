@@ -5,12 +5,14 @@ import { formatByteSize } from "../../base/byte-size.js";
 import {
   type FileFigures,
   groupByLog,
+  hasManyHolders,
   type LogFiles,
   listedTime,
   shortTime,
   type Totals,
   totalsOf,
 } from "../../base/log-totals.js";
+import { nameList } from "../../base/name-list.js";
 import { unrotatedPath } from "../../base/rotated-names.js";
 import { safeText } from "../../base/safe-text.js";
 import { unreachableNote, withNode } from "../../client/remote/connect.js";
@@ -70,7 +72,11 @@ const LOG_COLUMNS: readonly ListingColumn<LogFiles<ListedFile>>[] = [
   { name: "size", type: "string", value: (log) => formatByteSize(log.bytes) },
   ...TIME_COLUMNS,
   { name: "format", type: "string", value: formatName, dropOrder: 2 },
-  { name: "holders", type: "string", value: (log) => log.current.holders.join(" ") },
+  {
+    name: "holders",
+    type: "string",
+    value: (log) => (hasManyHolders([log]) ? nameList(log.holders) : log.holders.join(" ")),
+  },
 ];
 
 /** Returns a line such as `web: 1.2 GiB in 40 files, from 2026-03-01 00:00:02 to 2026-03-02 10:15:00 UTC`. */
@@ -83,6 +89,9 @@ function summaryOf(name: string, files: readonly ListedFile[], isPartial: boolea
   return `${safeText(name)}: ${size} in ${count}${kept}${times}\n`;
 }
 
+/** A large cluster may have a log for each of its pods. */
+const MAX_LISTED_LOGS = 50;
+
 /** A table with a row for each log, and a summary of each source. */
 function logsText(files: readonly ListedFile[], isPartial: boolean): string {
   const logs = groupByLog(files, ({ name, path }) => ({
@@ -93,7 +102,13 @@ function logsText(files: readonly ListedFile[], isPartial: boolean): string {
   const summaries = [...new Set(files.map(({ name }) => name))].map((name) =>
     summaryOf(name, filesOf(name), isPartial),
   );
-  return `${listingText(logs, LOG_COLUMNS, "table", standardOutput())}${files.length === 0 ? "" : "\n"}${wrappedFor(standardOutput(), summaries.join(""), 2)}`;
+  const isCut = logs.length > MAX_LISTED_LOGS && hasManyHolders(files);
+  if (isCut)
+    summaries.push(
+      `These are the ${MAX_LISTED_LOGS} largest of ${logs.length} logs. To list every file, pass --files.\n`,
+    );
+  const shown = isCut ? logs.toSorted((left, right) => right.bytes - left.bytes).slice(0, MAX_LISTED_LOGS) : logs;
+  return `${listingText(shown, LOG_COLUMNS, "table", standardOutput())}${files.length === 0 ? "" : "\n"}${wrappedFor(standardOutput(), summaries.join(""), 2)}`;
 }
 
 export function sourcesCommand(): Command {
@@ -124,8 +139,14 @@ export function sourcesCommand(): Command {
       );
       const output = standardOutput();
       const isByLog = listingFormat(flags.output, output) === "table" && !flags.files;
+      const problems = [
+        ...(omitted > 0 ? [`${omitted} more files are not listed because the response is too large`] : []),
+        ...notes,
+        ...unreachable.map(unreachableNote),
+      ];
+      const leadsWithProblems = isByLog && hasManyHolders(listed);
+      if (leadsWithProblems) printNotes(problems);
       output.write(isByLog ? logsText(listed, omitted > 0) : listingText(listed, FILE_COLUMNS, flags.output, output));
-      if (omitted > 0) printNotes([`${omitted} more files are not listed because the response is too large`]);
-      printNotes([...notes, ...unreachable.map(unreachableNote)]);
+      if (!leadsWithProblems) printNotes(problems);
     });
 }

@@ -258,9 +258,15 @@ export class NodeClient {
 
   /** `format` is the value of `--format`. A file that it does not fit is listed with an empty format. */
   async sources(format = "", name = ""): Promise<ListedSources> {
-    return await this.#call<ListedSources>((done) =>
-      this.#cluster.listSources({ name, format }, new Metadata(), withTimeout(), done),
-    );
+    const pageAt = (pageToken: string): Promise<ListedSources & { readonly nextPageToken: string }> =>
+      this.#call((done) => this.#cluster.listSources({ name, format, pageToken }, new Metadata(), withTimeout(), done));
+    let page = await pageAt("");
+    const [{ unreachable, notes }, files] = [page, [page.files]];
+    while (page.nextPageToken !== "") {
+      page = await pageAt(page.nextPageToken);
+      files.push(page.files);
+    }
+    return { files: files.flat(), unreachable, omitted: page.omitted, notes };
   }
 
   /** Runs one `Tail.Follow` call until it fails. Receives only as fast as `onResponse` finishes. */

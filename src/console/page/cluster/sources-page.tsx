@@ -104,7 +104,7 @@ function Logs({
     <Grid label={label}>
       <Head names={["Log", "Format", ...(isLocal ? [] : ["Nodes"]), ...figures, ">Open in"]} />
       <tbody>
-        {rows.map(({ current: { input, holders }, files, ...log }) => (
+        {rows.map(({ current: { input }, holders, files, ...log }) => (
           <tr key={`${input} ${holders}`}>
             <td class="mono wide">{visible(input)}</td>
             <td>{log.format}</td>
@@ -114,7 +114,7 @@ function Logs({
             <td class="right">{shortTime(log.firstTime)}</td>
             <td class="right">{shortTime(log.lastTime)}</td>
             <td class="right">
-              <Links inputs={files.map((file) => file.input)} label={input} />
+              <Links inputs={[...new Set(files.map((file) => file.input))]} label={input} />
             </td>
           </tr>
         ))}

@@ -259,6 +259,8 @@ export interface ListSourcesRequest {
   name: string;
   /** The format to resolve for each file, as in a job. Empty to detect formats. */
   format: string;
+  /** The next_page_token of the previous response. It works once, for a minute, and on the same node. */
+  pageToken: string;
 }
 
 export interface ListSourcesResponse {
@@ -269,6 +271,8 @@ export interface ListSourcesResponse {
   omitted: number;
   /** Warnings about the sources, such as a node that lacks files of a shared source. */
   notes: string[];
+  /** Requests the omitted files. Empty if there are none. */
+  nextPageToken: string;
 }
 
 export interface SourceFile {
@@ -2020,7 +2024,7 @@ export const NodeUsage: MessageFns<NodeUsage> = {
 };
 
 function createBaseListSourcesRequest(): ListSourcesRequest {
-  return { name: "", format: "" };
+  return { name: "", format: "", pageToken: "" };
 }
 
 export const ListSourcesRequest: MessageFns<ListSourcesRequest> = {
@@ -2030,6 +2034,9 @@ export const ListSourcesRequest: MessageFns<ListSourcesRequest> = {
     }
     if (message.format !== "") {
       writer.uint32(18).string(message.format);
+    }
+    if (message.pageToken !== "") {
+      writer.uint32(26).string(message.pageToken);
     }
     return writer;
   },
@@ -2063,6 +2070,14 @@ export const ListSourcesRequest: MessageFns<ListSourcesRequest> = {
             message.format = reader.string();
             continue;
           }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.pageToken = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2077,7 +2092,7 @@ export const ListSourcesRequest: MessageFns<ListSourcesRequest> = {
 };
 
 function createBaseListSourcesResponse(): ListSourcesResponse {
-  return { files: [], unreachable: [], omitted: 0, notes: [] };
+  return { files: [], unreachable: [], omitted: 0, notes: [], nextPageToken: "" };
 }
 
 export const ListSourcesResponse: MessageFns<ListSourcesResponse> = {
@@ -2093,6 +2108,9 @@ export const ListSourcesResponse: MessageFns<ListSourcesResponse> = {
     }
     for (const v of message.notes) {
       writer.uint32(34).string(v!);
+    }
+    if (message.nextPageToken !== "") {
+      writer.uint32(42).string(message.nextPageToken);
     }
     return writer;
   },
@@ -2140,6 +2158,14 @@ export const ListSourcesResponse: MessageFns<ListSourcesResponse> = {
             }
 
             message.notes.push(reader.string());
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.nextPageToken = reader.string();
             continue;
           }
         }

@@ -4,13 +4,12 @@ import { status } from "@grpc/grpc-js";
 import { definedOnly } from "../../../../base/defined-only.js";
 import { isRetired, type Member } from "../../../../cluster/member.js";
 import { isUserName } from "../../../../credentials/certificates.js";
-import { type ClusterServer, SourceFile as WireFile } from "../../../../generated/logmr/v1/cluster.js";
+import type { ClusterServer } from "../../../../generated/logmr/v1/cluster.js";
 import { compareFiles } from "../../../../job/manifest.js";
 import { noteTexts } from "../../../../job/note.js";
 import { fileNotes } from "../../../../planner/file-notes.js";
 import { noteOnUnreadable } from "../../../../planner/missing-files.js";
 import { type FoundFiles, type SourceFile, type SourceFinder, sourceNames } from "../../../../planner/source-files.js";
-import { fitInMessage } from "../../../../transport/grpc/fit-in-message.js";
 import { refusal } from "../../../../wire/error-details.js";
 import { type MemberNotes, memberToWire, sourceFileToWire } from "../../../../wire/wire-cluster.js";
 import type { ClockSkew } from "../../../clock-skew.js";
@@ -22,6 +21,7 @@ import type { ServedAlerts } from "./alerts-service.js";
 import type { CallerCheck } from "./caller-check.js";
 import type { ClearCaches } from "./clear-cache.js";
 import { renewalHandler } from "./renew-certificate.js";
+import { SourcePages } from "./source-pages.js";
 import type { ServedTails } from "./tail-service.js";
 
 export interface ServedNode {
@@ -100,31 +100,45 @@ export function clusterService(
         callback(null, { knowing: others.length - absent.length + 1, absent, unknownUser: !isKnownUser });
       }
     },
-    listSources: (call, callback) => {
-      const view = node.view();
-      const permit = callers.permit(call);
-      const { submitter } = permit;
-      const format = call.request.format || undefined;
-      const isRequested = (name: string): boolean => call.request.name === "" || name === call.request.name;
-      const names = sourceNames(view).filter((name) => isRequested(name) && permit.allowsSource(name));
-      const answers = names.map((source) => {
-        const request = { source, glob: "**", detail: "names", ...definedOnly({ submitter, format }) } as const;
-        return new Promise<FoundFiles>((resolve) => finder.find(view, request, resolve));
-      });
-      return Promise.all(answers).then((found) => {
-        const all = found.flatMap((answer) => answer.files).sort(compareSourceFiles);
-        const listed = all.filter(
-          ({ description }) => description.problem === undefined || description.note === undefined,
-        );
-        const files = fitInMessage(listed.map(sourceFileToWire), (file) => WireFile.encode(file).finish().length);
-        const notes = [
-          ...found.flatMap((answer) => [...noteTexts(answer.notes), ...noteOnUnreadable(answer.files)]),
-          ...noteTexts(fileNotes(all)),
-        ];
-        const unreachable = names.filter((_, index) => (found[index]?.unreachable.length ?? 0) > 0);
-        callback(null, { files, unreachable, omitted: listed.length - files.length, notes });
-      });
-    },
+    listSources: sourcesHandler({ node, finder }, callers),
+  };
+}
+
+function sourcesHandler(
+  { node, finder }: Pick<ServedNode, "node" | "finder">,
+  callers: CallerCheck,
+): ClusterServer["listSources"] {
+  const pages = new SourcePages();
+  return (call, callback) => {
+    const view = node.view();
+    const permit = callers.permit(call);
+    const { submitter } = permit;
+    if (call.request.pageToken !== "") {
+      const page = pages.next(call.request.pageToken, submitter?.name);
+      if (page !== undefined) return callback(null, { ...page, unreachable: [], notes: [] });
+      const problem = "the page token is unknown or has expired; list the sources again";
+      return callback(refusal(status.INVALID_ARGUMENT, problem, { reason: "INVALID_ARGUMENT" }));
+    }
+    const format = call.request.format || undefined;
+    const isRequested = (name: string): boolean => call.request.name === "" || name === call.request.name;
+    const names = sourceNames(view).filter((name) => isRequested(name) && permit.allowsSource(name));
+    const answers = names.map((source) => {
+      const request = { source, glob: "**", detail: "names", ...definedOnly({ submitter, format }) } as const;
+      return new Promise<FoundFiles>((resolve) => finder.find(view, request, resolve));
+    });
+    return Promise.all(answers).then((found) => {
+      const all = found.flatMap((answer) => answer.files).sort(compareSourceFiles);
+      const listed = all.filter(
+        ({ description }) => description.problem === undefined || description.note === undefined,
+      );
+
+      const notes = [
+        ...found.flatMap((answer) => [...noteTexts(answer.notes), ...noteOnUnreadable(answer.files)]),
+        ...noteTexts(fileNotes(all)),
+      ];
+      const unreachable = names.filter((_, index) => (found[index]?.unreachable.length ?? 0) > 0);
+      callback(null, { ...pages.first(listed.map(sourceFileToWire), submitter?.name), unreachable, notes });
+    });
   };
 }
 
