@@ -75,7 +75,7 @@ describe("Failure detection", () => {
   it("suspects a member that leaves a ping unanswered for a period, and not one that answers", () => {
     const a = pair();
     const ping = a.tickAfter(1000).find((effect) => effect.kind === "send" && effect.message.kind === "ping");
-    expect(ping).toMatchObject({ to: "b", message: { number: 1, about: member("b") } });
+    expect(ping).toMatchObject({ to: "b", message: { number: 1, about: null } });
     a.hear("b", { kind: "ack", number: 1, from: member("b") });
     a.tickAfter(PROTOCOL.probeTimeoutMs);
     expect(a.states()).toBe("a=alive@1 b=alive@1");

@@ -180,6 +180,7 @@ describe("GetStatus, Cancel, List", () => {
         return nothing;
       },
       cancel: (_id, done) => done(cancelled),
+      fetchRunningJobs: (done) => done(),
       jobs: () => [STATUS, cancelled],
     });
     expect(await client.status(ID)).toEqual(STATUS);
@@ -189,7 +190,7 @@ describe("GetStatus, Cancel, List", () => {
 
   test("list the first jobs that fit in one message", async () => {
     const jobs = Array.from({ length: 100 }, (_, index) => ({ ...STATUS, copies: index, sql: "x".repeat(60_000) }));
-    serve({ jobs: () => jobs });
+    serve({ fetchRunningJobs: (done) => done(), jobs: () => jobs });
     const listed = await client.jobs();
     expect(listed.map(({ copies }) => copies)).toEqual(Array.from(listed.keys()));
     expect(listed.length).toBeGreaterThan(60);

@@ -83,6 +83,7 @@ beforeAll(async () => {
       return () => undefined;
     },
     cancel: (_id, done) => done({ ...job, state: "CANCELLED" }),
+    fetchRunningJobs: (done) => done(),
     jobs: () => [job],
   });
   const port = { port: "gRPC", address: "10.0.0.7:7401", why: "timeout", from: [nodeId("b")] } as const;
