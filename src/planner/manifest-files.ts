@@ -3,8 +3,7 @@
 import { compare } from "../base/compare.js";
 import { definedOnly } from "../base/defined-only.js";
 import type { Member } from "../cluster/member.js";
-import { hasUnlistedKeys } from "../engine/formats/inference/record-keys.js";
-import { reachOf } from "../engine/front/formats.js";
+import { hasUnlistedKeys, reachOf } from "../engine/front/formats.js";
 import { compareFiles, type ManifestFile } from "../job/manifest.js";
 import type { JobRequest, Seek } from "../job/request.js";
 import { isEvaluation } from "../job/submitter.js";
