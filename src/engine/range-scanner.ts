@@ -4,8 +4,11 @@ import { assert } from "../base/assert.js";
 import { type Finding, fromClauseFinding } from "../job/findings.js";
 import { formatWithin, segmentsOf } from "../job/format-segments.js";
 import type { ScanCounters } from "../job/result.js";
+import type { ByteRange } from "../job/tree.js";
 import type { Batch } from "./batches/batch.js";
 import type { ByteReader } from "./byte-reader.js";
+import { BlockScan, type ScanTally } from "./columns/block-scan.js";
+import { PlanColumns } from "./columns/plan-columns.js";
 import { legacyFormat } from "./formats/canonical/legacy-format.js";
 import { directiveOf } from "./formats/definitions/changing-format.js";
 import { formatWithKeys } from "./formats/inference/record-keys.js";
@@ -53,6 +56,7 @@ export class RangeScanner {
   readonly #totals: ScanTotals;
   /** By format, and by the plans that read the file. */
   readonly #programs = new Map<string, BatchProgram>();
+  readonly #columns = new Map<BatchProgram, PlanColumns>();
   /** For each grouping, the files that it reads, unless it reads all. */
   readonly #files: readonly (ReadonlySet<string> | undefined)[];
   /** The position at which the previous range started. */
@@ -82,36 +86,45 @@ export class RangeScanner {
     // A program captures only the first unparsed line that it sees, and an earlier range may have an earlier one.
     if (position < this.#position) this.reset();
     this.#position = position;
-    const failures = noFailures();
-    let lines = 0;
-    let bytes = 0;
-    let answered = 0;
-    let isCutShort = false;
+    const tally: ScanTally = { lines: 0, bytes: 0, answered: 0, isPartial: false, failures: noFailures() };
     const isEnough = (): boolean => {
-      isCutShort ||= events.isEnough?.(answered) === true;
-      return isCutShort;
+      if (events.isEnough === undefined) return false;
+      tally.isPartial ||= events.isEnough(tally.answered);
+      return tally.isPartial;
+    };
+    const keepBounded = (): void => {
+      for (const grouping of this.#groupings) grouping.keepBounded();
     };
     const onBatch = (rows: number, textBytes: number, origin: number, skipped: number): void => {
       const known = program.unparsed;
-      if (rows > 0) answered += program.run(rows, failures, filePosition + BigInt(origin));
+      if (rows > 0) tally.answered += program.run(rows, tally.failures, filePosition + BigInt(origin));
       if (program.unparsed !== undefined && program.unparsed !== known) {
-        const line = range.start === 0 ? lines + (program.unparsed.line ?? 0) : undefined;
+        const line = range.start === 0 ? tally.lines + (program.unparsed.line ?? 0) : undefined;
         this.#totals.noteUnparsed({ ...program.unparsed, line });
       }
-      lines += rows + skipped;
-      bytes += textBytes;
-      for (const grouping of this.#groupings) grouping.keepBounded();
+      tally.lines += rows + skipped;
+      tally.bytes += textBytes;
+      keepBounded();
     };
-    const { onProgress } = events;
+    const onProgress = (doneBytes: number): void => events.onProgress?.(doneBytes);
+    const scanText = (part: ByteRange): void => {
+      const own = { onBatch, isEnough, onProgress: (bytes: number) => onProgress(part.start - range.start + bytes) };
+      this.#lines.read(reader, { ...range, ...part }, own, program);
+    };
     program.inheritedTimes?.beginRange(reader, range, filePosition);
-    this.#lines.read(reader, range, { onBatch, isEnough, ...(onProgress && { onProgress }) }, program);
+    const cache = events.isEnough === undefined ? reader.columns : undefined;
+    if (cache !== undefined && program instanceof BatchProgram && this.#columnsOf(program).isUsable) {
+      const parts = { batch: this.#batch, program, plan: this.#columnsOf(program), cache, filePosition, tally };
+      new BlockScan({ ...parts, scanText, keepBounded, onProgress }, range).run();
+    } else scanText(range);
+    const { lines, bytes, answered, failures } = tally;
     const end = Math.min(range.end, range.scanSize);
     const coverageBytes = Number.isFinite(end) ? Math.max(0, end - range.start) : bytes;
     const { unparsed, malformedFields: malformed } = failures;
     const findings = this.#attributed(failures.findings, range);
     this.#totals.addCounters({ lines, bytes, unparsed, malformedFields: malformed, findings }, coverageBytes);
     // A range with findings gets no zone map. Skipping it would make the result's types depend on the cache.
-    if (program.zoneMap !== undefined && !isCutShort && findings.length === 0) {
+    if (program.zoneMap !== undefined && !tally.isPartial && findings.length === 0) {
       const { times, malformedFields } = program.zoneMap;
       events.onSeen?.({ lines, bytes, unparsed, malformedFields, coverageBytes, times });
     }
@@ -225,6 +238,12 @@ export class RangeScanner {
     const program = this.#batch.compileProgram(() => new BatchProgram(this.#batch, scanned, format));
     this.#programs.set(name, program);
     return program;
+  }
+
+  #columnsOf(program: BatchProgram): PlanColumns {
+    const columns = this.#columns.get(program) ?? new PlanColumns(this.#batch, program);
+    this.#columns.set(program, columns);
+    return columns;
   }
 
   /** Returns the groupings that read a file. */

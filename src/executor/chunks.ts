@@ -44,8 +44,10 @@ export function chunksOf<Source extends ScanSource>(ranges: readonly Source[]): 
       chunks.push(range);
       continue;
     }
-    for (let { start } = range; start < range.end; start += CHUNK_BYTES) {
-      chunks.push({ ...range, start, end: Math.min(start + CHUNK_BYTES, range.end) });
+    // The chunks of a kept log are aligned with its blocks of stored columns.
+    const shift = bytes > 0 && range.locator.frames !== undefined ? range.start % CHUNK_BYTES : 0;
+    for (let start = range.start - shift; start < range.end; start += CHUNK_BYTES) {
+      chunks.push({ ...range, start: Math.max(start, range.start), end: Math.min(start + CHUNK_BYTES, range.end) });
     }
   }
   return chunks;

@@ -28,6 +28,21 @@ export interface Locator {
   readonly object?: { readonly version: string; readonly size: number };
   /** Set for a kept log, whose `path` only identifies the locator. */
   readonly frames?: FrameTable;
+  /** Set if the scan may read and store the columns of a kept log. */
+  readonly columns?: ColumnPlace | undefined;
+}
+
+/** Where the columns of a kept log are stored. */
+export interface ColumnPlace {
+  readonly directory: string;
+  /** The start of the names of its files. */
+  readonly stream: string;
+  /** Only the blocks that start in these ranges have columns. */
+  readonly blocks: readonly Pick<ByteWindow, "start" | "end">[];
+  /** Keeping pauses if less of the disk is free, from 0 to 1. */
+  readonly minFreeShare: number;
+  /** One counter in shared memory: the space that is left for all columns. Writers subtract from it. */
+  readonly roomKib: Int32Array;
 }
 
 /** The zstd frames that have the text of a kept log. See `frame-reader.ts` for the rows. */

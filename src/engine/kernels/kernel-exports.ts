@@ -8,6 +8,14 @@ export interface KernelExports {
   takeAccessLines(lines: number, rows: number, access: number): number;
   takeAccessLinesFast(lines: number, from: number, linesEnd: number, access: number): number;
   takeAccessLineSlow(line: number, row: number, access: number, isAfterHost: number): number;
+  stageIntegers(column: number, isBool: number, live: number, out: number, rows: number): number;
+  stageCodes(dictionary: number, column: number, isText: number, live: number, out: number, rows: number): number;
+  codeIntegers(values: number, rows: number, isDelta: number, out: number): number;
+  splitPlanes(codes: number, rows: number, out: number): number;
+  spansOfLengths(lengths: number, count: number, text: number, out: number): void;
+  loadCodes(planes: number, planeBytes: number, width: number, table: number, out: number, rows: number): void;
+  loadIntegers(planes: number, planeBytes: number, width: number, state: number, out: number, rows: number): void;
+  loadDeltas(planes: number, planeBytes: number, width: number, state: number, out: number, rows: number): void;
   writeNetworks(text: number, live: number, bits: number, target: number, out: number, fallback: number, rows: number): number;
   countRows(groups: number, count: number, offset: number): void;
   countValues(groups: number, selection: number, count: number, column: number, offset: number): void;

@@ -45,6 +45,13 @@ export function isInfallible(expression: Expression): boolean {
   return TOTAL_FUNCTIONS.has(expression.function) || !mayFail({ ...expression, arguments: [] });
 }
 
+/** Whether evaluating an expression can neither change the counters nor fail the query. */
+export const isSilent = (expression: Expression): boolean =>
+  isInfallible(expression) &&
+  !countsMalformed(expression) &&
+  !mayOverflow(expression) &&
+  !hasCall(expression, (call) => call.function === "json_checked");
+
 /** Splits a filter into its AND-ed conditions. */
 export function conjunctsOf(filter: Expression): readonly Expression[] {
   return filter.kind === "call" && filter.function === "and" ? filter.arguments.flatMap(conjunctsOf) : [filter];

@@ -4,7 +4,7 @@
  */
 
 import { assert } from "../../base/assert.js";
-import type { Batch } from "../batches/batch.js";
+import type { Batch, Column } from "../batches/batch.js";
 import { RECORD_TIME, withCanonicalFields } from "../formats/canonical/canonical-fields.js";
 import { fieldOf } from "../formats/definitions/formats.js";
 import { skipsNuls, splitsAtNuls } from "../formats/lines/nul-runs.js";
@@ -27,7 +27,7 @@ import { storeNeedles } from "../operators/stored-needles.js";
 import { TextJoiner } from "../operators/text-joiner.js";
 import { collectFindings } from "../operators/type-checks.js";
 import { ZoneMapBuilder } from "../operators/zone-map-builder.js";
-import { inputOrderLimit, POSITION_FILE_BYTES } from "../plan.js";
+import { inputOrderLimit, type MapPlan, POSITION_FILE_BYTES } from "../plan.js";
 import { timeFieldOf } from "../plan-time.js";
 import type { PlanGroups } from "./plan-groups.js";
 import { SharedSteps } from "./shared-steps.js";
@@ -36,7 +36,19 @@ import { SharedSteps } from "./shared-steps.js";
 const MAX_BATCH_VALUES = 64 * BATCH_ROWS;
 const MIN_BATCH_ROWS = BATCH_ROWS / 4;
 
+/** What a program was compiled from, and the columns that its operators read. */
+interface ProgramParts {
+  readonly plans: readonly MapPlan[];
+  readonly format: Format;
+  readonly names: readonly string[];
+  readonly fields: FieldColumns;
+  readonly positions: readonly Column[];
+}
+
 export class BatchProgram {
+  readonly parts: ProgramParts;
+  /** While this is set, it runs the parser, in order to store its output. */
+  recorder: { record(parse: Step, rows: number, failures: ScanFailures): void } | undefined;
   readonly #batch: Batch;
   readonly #fields: FieldColumns;
   /** One byte per line, set to 1 for ignored lines such as comments and headers. */
@@ -73,7 +85,7 @@ export class BatchProgram {
    */
   readonly canMixFiles: boolean;
   /** Whether the result is the first rows in input order, so that findings need their positions. */
-  readonly #isLimitedByPosition: boolean;
+  readonly isLimitedByPosition: boolean;
 
   /** Throws a `PlanError` if the kernels cannot compute a plan. */
   constructor(batch: Batch, groupings: readonly PlanGroups[], format: Format) {
@@ -95,18 +107,20 @@ export class BatchProgram {
     this.#selectsUnparsed = plan.ofUnparsed === true;
     this.#ignored = batch.kernels.memory.allocate(BATCH_ROWS).address;
     this.#fields = new FieldColumns(batch, format, names, this.#ignored);
-    this.#parse =
+    const parse: Step =
       mixedFormatStep(batch, format, this.#fields, {
         names,
         ignored: this.#ignored,
         readsAll: plan.withUnparsed === true,
       }) ?? ((rows, failures) => this.#fields.run(rows, failures));
+    this.#parse = (rows, failures) =>
+      this.recorder ? this.recorder.record(parse, rows, failures) : parse(rows, failures);
     const times = format.timedLines && this.#fields.find(RECORD_TIME);
     this.inheritedTimes = times && new InheritedTimes(batch, format, times);
     const needles = groupings.length > 1 || times !== undefined ? undefined : prefilterOf(plan, format);
     this.needle = needles && storeNeedles(batch, needles);
     this.#firstUnparsed = new FirstUnparsed(batch, this.#ignored, this.#fields.raw);
-    this.#isLimitedByPosition = inputOrderLimit(plan) !== undefined;
+    this.isLimitedByPosition = inputOrderLimit(plan) !== undefined;
     const time = timeFieldOf(names);
     // A zone map is stored for the fields of the whole scan, but the side of a join reads only its own.
     const readsTimes =
@@ -118,6 +132,8 @@ export class BatchProgram {
         ? new ZoneMapBuilder(batch, this.#fields.column(time, "timestamp"))
         : undefined;
     this.#steps = new SharedSteps(batch, groupings, this.#fields);
+    const plans = groupings.map((grouping) => grouping.plan);
+    this.parts = { plans, format, names: [...names], fields: this.#fields, positions: this.#steps.positions };
     this.#keepUnparsed = plan.withUnparsed === true ? keepUnparsedStep(batch, this.#fields.parsedColumns) : undefined;
     const hasRecords = this.records !== undefined || this.joiner !== undefined || this.csv !== undefined;
     const readsPositions = this.#fields.offset !== undefined || this.#steps.positions.length > 0;
@@ -155,12 +171,15 @@ export class BatchProgram {
     this.#tokenize(rows, failures, origin, linesBefore);
     this.inheritedTimes?.fill(rows, origin);
     if (failures.mismatches.length > 0)
-      collectFindings(kernels, failures, this.#isLimitedByPosition ? positions[0] : undefined);
-    if (this.zoneMap !== undefined) {
-      this.zoneMap.malformedFields += failures.malformedFields - malformedBefore;
-      this.zoneMap.add(rows);
-    }
+      collectFindings(kernels, failures, this.isLimitedByPosition ? positions[0] : undefined);
+    if (this.zoneMap !== undefined) this.zoneMap.malformedFields += failures.malformedFields - malformedBefore;
     if (this.#selectsUnparsed) call.invertLive(live, this.#ignored, rows);
+    return this.runParsed(rows, failures);
+  }
+
+  /** Like {@link run}, for a batch whose columns and `live` are already filled. */
+  runParsed(rows: number, failures: ScanFailures): number {
+    this.zoneMap?.add(rows);
     return this.#steps.run(rows, failures);
   }
 

@@ -8,6 +8,7 @@ import { FileReader } from "../files/file-reader.js";
 import { readRange } from "../files/read-at.js";
 import { InputError } from "../model/input-error.js";
 import { openObject } from "../objects/object-reader.js";
+import { ColumnFiles } from "./column-files.js";
 import { decompressFrame } from "./zstd-codec.js";
 
 /** One zstd frame of a segment, with consecutive bytes of one log. */
@@ -55,6 +56,8 @@ export const damagedSegment = (segment: string, name = segment): InputError =>
 
 /** Bytes that no frame has read as newlines. A scan only looks at them to find where its first record starts. */
 export class FrameReader implements ByteReader {
+  readonly columns: ColumnFiles | undefined;
+  readonly #maxCachedBytes: number;
   readonly #table: FrameTable;
   readonly #name: string;
   /** The most recently decoded frames by row, and their total size. */
@@ -63,8 +66,10 @@ export class FrameReader implements ByteReader {
   #segment: { readonly locator: Locator; readonly reader: ByteReader } | undefined;
 
   /** `name` appears in errors. `read` throws an InputError. */
-  constructor({ frames }: Pick<Locator, "frames">, name: string) {
+  constructor({ frames, columns }: Pick<Locator, "frames" | "columns">, name: string, maxCachedBytes = CACHED_BYTES) {
     assert(frames !== undefined, "the locator of a kept log has its frames");
+    this.columns = columns && new ColumnFiles(columns);
+    this.#maxCachedBytes = maxCachedBytes;
     this.#table = frames;
     this.#name = name;
   }
@@ -106,7 +111,7 @@ export class FrameReader implements ByteReader {
     if (text === undefined) throw damagedSegment(locator.path, this.#name);
     this.#cachedBytes += text.length;
     for (const [old, { length }] of this.#texts) {
-      if (this.#cachedBytes <= CACHED_BYTES || this.#texts.size === 1) break;
+      if (this.#cachedBytes <= this.#maxCachedBytes || this.#texts.size === 1) break;
       this.#texts.delete(old);
       this.#cachedBytes -= length;
     }

@@ -93,6 +93,8 @@ export function forChildProcess(
   locator: Locator,
   childDescriptor: number,
 ): { readonly locator: Locator; readonly descriptor?: number } {
+  // The space for columns is counted in this process's memory.
+  if (locator.columns !== undefined) return { locator: { ...locator, columns: undefined } };
   if (locator.kind !== "file" || process.platform !== "linux") return { locator };
   const descriptor = openSync(locator.path, "r");
   return { locator: { ...locator, path: `/proc/self/fd/${childDescriptor}` }, descriptor };

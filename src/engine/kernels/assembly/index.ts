@@ -17,6 +17,7 @@
  */
 
 export * from "./access-lines";
+export { codeIntegers, loadCodes, loadDeltas, loadIntegers, spansOfLengths, splitPlanes, stageCodes, stageIntegers } from "./columns";
 export { writeNetworks } from "./addresses";
 export * from "./aggregates";
 export * from "./arithmetic";

@@ -1,0 +1,66 @@
+/** Collects the parser's output while the text of a block is scanned. */
+
+import { mergeFindings } from "../../job/findings.js";
+import type { Batch } from "../batches/batch.js";
+import type { ScanFailures, Step } from "../operators/step.js";
+import { NO_FAILURES } from "./block-failures.js";
+import { type LeafCounters, type LeafFailures, OFFSETS, PARSED, type RecordedColumn } from "./column-cache.js";
+import { ColumnEncoder } from "./column-encoder.js";
+import type { PlanColumn } from "./plan-columns.js";
+
+export class BlockRecorder {
+  readonly leaves: LeafCounters[] = [];
+  readonly failures: LeafFailures[] = [];
+  areAllParsed = true;
+  readonly #batch: Batch;
+  readonly #encoders: readonly (PlanColumn & { readonly encoder: ColumnEncoder })[];
+  #leaf = { rows: 0, unparsed: 0, ...NO_FAILURES };
+
+  constructor(batch: Batch, columns: readonly PlanColumn[]) {
+    const live = batch.shared("live rows", () => batch.newColumnOver("bool", batch.live));
+    const all: readonly PlanColumn[] = [...columns, { key: PARSED, name: "", column: live }];
+    this.#batch = batch;
+    this.#encoders = all.map((one) => {
+      // Offsets ascend, so they are encoded like timestamps.
+      const column = one.key === OFFSETS ? { ...one.column, type: "timestamp" as const } : one.column;
+      const hasAllRows = one.key === OFFSETS || one.key === PARSED;
+      return { ...one, encoder: new ColumnEncoder(batch.kernels, column, hasAllRows ? 0 : batch.live) };
+    });
+  }
+
+  /** Parses a batch, and adds it to the current leaf. */
+  record(parse: Step, rows: number, failures: ScanFailures): void {
+    const { kernels, live } = this.#batch;
+    const { unparsed, malformedFields } = failures;
+    parse(rows, failures);
+    const leaf = this.#leaf;
+    const found = failures.mismatches.map(({ field, tokenClass }) => ({ field, tokenClass, position: 0 }));
+    leaf.rows += rows;
+    leaf.unparsed += failures.unparsed - unparsed;
+    leaf.malformedFields += failures.malformedFields - malformedFields;
+    leaf.findings = mergeFindings(leaf.findings, found);
+    this.areAllParsed &&= !kernels.memory.texts.subarray(live, live + rows).includes(0);
+    for (const { encoder } of this.#encoders) encoder.add(rows);
+  }
+
+  endLeaf(lines: number, bytes: number): void {
+    const { rows, unparsed, ...failures } = this.#leaf;
+    this.leaves.push({ rows, lines, bytes, unparsed });
+    this.failures.push(failures);
+    this.#leaf = { rows: 0, unparsed: 0, ...NO_FAILURES };
+  }
+
+  finish(filePosition: bigint): readonly RecordedColumn[] {
+    return this.#encoders
+      .filter(({ key }) => key !== PARSED || !this.areAllParsed)
+      .map(({ key, name, encoder, isPosition }) => ({
+        key,
+        name,
+        encoded: encoder.finish(isPosition ? filePosition : 0n),
+      }));
+  }
+
+  release(): void {
+    for (const { encoder } of this.#encoders) encoder.release();
+  }
+}
