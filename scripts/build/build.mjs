@@ -89,6 +89,7 @@ const product = {
   inspector: "src/sources/catalog/inspector.ts",
   feeds: "src/tail/feed-thread.ts",
   keeper: "src/keep/keeper-thread.ts",
+  "column-builder": "src/keep/columns/builder-thread.ts",
   relay: "src/engine/code/relay-thread.ts",
   solo: "src/executor/isolation/solo.ts",
 };

@@ -29,7 +29,7 @@ const sources: Promise<KeptSources> = loadZstd().then(() => {
     isStatusDue = true;
     setTimeout(() => {
       isStatusDue = false;
-      send({ kind: "status", statuses: kept.statuses });
+      send({ kind: "status", statuses: kept.statuses, columnBytes: kept.columns.usedBytes });
     }, STATUS_MS);
   });
   return kept;

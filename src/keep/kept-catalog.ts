@@ -6,6 +6,7 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { messageOf } from "../base/message-of.js";
 import { isKeptGeneration, type ManifestFile } from "../job/manifest.js";
 import { storedGlobOf } from "../job/stored-view.js";
 import type { Log } from "../ports/log.js";
@@ -24,6 +25,7 @@ import type { NodeCatalog } from "../sources/catalog/node-catalog.js";
 import { isWithin } from "../sources/files/walk-files.js";
 import { parseJournalName } from "../sources/journal/journal-name.js";
 import { callCatalog, EMPTY_LISTING, joinListings, keptFailure } from "../sources/model/listing.js";
+import { deleteColumns } from "./columns/column-directory.js";
 import type { ForgetRequest, Forgotten } from "./forgetting/forget.js";
 import type { KeepSettings } from "./keep-settings.js";
 import type { KeeperStatus } from "./keeper-status.js";
@@ -37,9 +39,13 @@ const RESTART_MS = 5_000;
 const STOP_MS = 4_000;
 /** The keeper must be told now and then that a job still reads its segments. */
 const OPENED_MS = 30_000;
+/** Stored columns take at most this share of the cache. */
+const COLUMN_SHARE = 0.5;
 
 export interface KeptCatalogOptions extends Pick<ThreadStart, "node" | "zone" | "dataDir"> {
   readonly log: Log;
+  /** The cache, whose size limit includes stored columns. */
+  readonly cache: { readonly quotaBytes: number; reserve(bytes: number): void };
 }
 
 type Inner = SourceCatalog & Pick<NodeCatalog, "scopeOf" | "locationOf" | "formatFor" | "watchGaps">;
@@ -77,8 +83,10 @@ export class KeptCatalog implements SourceCatalog {
       workerOptions: () => ({ ...THREAD_OPTIONS, workerData: this.#start }),
       onStart: () => Atomics.add(this.#counters, COUNTERS.removals, 1),
       onMessage: (message) => {
-        if (message.kind === "status") this.#statuses = message.statuses;
-        else options.log[message.level](message.fields, message.message);
+        if (message.kind === "status") {
+          this.#statuses = message.statuses;
+          options.cache.reserve(message.columnBytes);
+        } else options.log[message.level](message.fields, message.message);
       },
     });
   }
@@ -95,7 +103,7 @@ export class KeptCatalog implements SourceCatalog {
 
   /** Starts, restarts or stops the keepers, and has the other directories watched for gaps. The inner catalog must already have the sources. */
   configure({ rules, ...settings }: KeepSettings): void {
-    const { node, zone, dataDir } = this.#options;
+    const { node, zone, dataDir, cache, log } = this.#options;
     const sources = rules.flatMap((rule): KeptSource | [] => {
       const [location, requested] = [
         this.#inner.locationOf(rule.source),
@@ -108,8 +116,28 @@ export class KeptCatalog implements SourceCatalog {
       return { ...rule, input: { ...scope, excluded }, requested };
     });
     this.#inner.watchGaps(sources.map(({ source }) => source));
-    const start = { ...settings, node, zone, dataDir, sources, counters: this.#counters };
+    const start = {
+      ...settings,
+      node,
+      zone,
+      dataDir,
+      sources,
+      maxColumnBytes: cache.quotaBytes * COLUMN_SHARE,
+      counters: this.#counters,
+    };
     this.#restartWith(sources.length === 0 ? undefined : start);
+    if (sources.length > 0) return;
+    this.#configured = this.#configured
+      .then(() => this.clearColumns())
+      .catch((error: unknown) => log.warn({ reason: messageOf(error) }, "Cannot delete stored columns"));
+  }
+
+  /** Deletes all stored columns, even if the keeper is not running. Rejects with a system error. */
+  async clearColumns(): Promise<void> {
+    const deleted = deleteColumns(this.#options.dataDir);
+    Atomics.add(this.#counters, COUNTERS.removals, 1);
+    this.#options.cache.reserve(0);
+    await deleted;
   }
 
   /** Commits and uploads what has been written, and goes on keeping. Resolves early if that is slow or fails. */
@@ -183,6 +211,7 @@ export class KeptCatalog implements SourceCatalog {
   async forget(request: ForgetRequest): Promise<readonly Forgotten[]> {
     if (!this.#isKept(request.source)) return [];
     const forgotten = await this.#call("forget", request);
+    if (request.removes) await this.clearColumns();
     if (forgotten instanceof Error) throw forgotten;
     return forgotten;
   }

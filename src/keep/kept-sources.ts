@@ -20,6 +20,7 @@ import { dataKey } from "../runtime/encryption.js";
 import { ConfinedDirectory } from "../sources/files/confined-directory.js";
 import { EMPTY_LISTING, joinListings } from "../sources/model/listing.js";
 import { isS3Url } from "../sources/model/object-url.js";
+import { KeptColumns } from "./columns/kept-columns.js";
 import { keptFiles } from "./copying/kept-place.js";
 import { SourceCopier } from "./copying/source-copier.js";
 import type { ForgetRequest, Forgotten } from "./forgetting/forget.js";
@@ -53,6 +54,7 @@ export interface ListedRequest extends DirectoryListing {
 const CLOCK: KeeperClock = { ...processClock, pause: () => setImmediate() };
 
 export class KeptSources {
+  readonly columns: KeptColumns;
   readonly #keepers = new Map<string, Keeper>();
   readonly #directories = new Map<string, Keeper<SourceCopier>>();
   readonly #journals = new Map<string, Keeper<JournalCopier>>();
@@ -74,7 +76,11 @@ export class KeptSources {
     const footers = new DirectoryStore(footersDirectory(dataDir), { key: dataKey() }).below(
       digestOf(destination ?? ""),
     );
-    const onRemoved = (): void => void Atomics.add(counters, COUNTERS.removals, 1);
+    this.columns = new KeptColumns({ dataDir, minFreeShare, maxBytes: start.maxColumnBytes, log, onResized: onStatus });
+    const onRemoved = (): void => {
+      Atomics.add(counters, COUNTERS.removals, 1);
+      this.columns.noteRemoval();
+    };
     const nextChange = (): number => Atomics.add(counters, COUNTERS.changes, 1) + 1;
     for (const { source, input, requested, ageMs, maxBytes: given } of start.sources) {
       const own = `${source}/${nodeDirectory(node)}`;
@@ -114,6 +120,8 @@ export class KeptSources {
       const stores = { remote: remote.below(source), footers: footers.below(source) };
       this.#standIns.set(source, new StandIn({ ...stores, node, ageMs, onRemoved, steadyMs: () => keeper.steadyMs }));
     }
+    const loading = [...this.#keepers].map(async ([source, keeper]) => [source, await keeper.loadedArchive()] as const);
+    void Promise.all(loading).then((archives) => this.columns.start(new Map(archives)));
   }
 
   get statuses(): readonly KeeperStatus[] {
@@ -193,7 +201,8 @@ export class KeptSources {
     const version = parseGeneration(file.generation ?? "");
     if (version === undefined) return "not-holder";
     const archive = await this.#archiveOf(file.source, version.node);
-    return archive === undefined ? "not-holder" : openKept(archive, version, file);
+    if (archive === undefined) return "not-holder";
+    return this.columns.attach(openKept(archive, version, file), file.source, archive, version);
   }
 
   /** Applies the indexes to the kept files of a job. See `PruneRequest.keptGenerations`. */
@@ -226,7 +235,7 @@ export class KeptSources {
   }
 
   async stop(): Promise<void> {
-    await Promise.all([...this.#keepers.values()].map((keeper) => keeper.stop()));
+    await Promise.all([this.columns, ...this.#keepers.values()].map((part) => part.stop()));
   }
 
   /** `node` is the node for which this one stands in. Returns undefined if the segments are not known. */
@@ -266,4 +275,4 @@ const omissionsOf = (
   gaps: describeKeptGaps(gaps, request, paths),
 });
 
-export type KeeperOperations = Omit<KeptSources, "statuses">;
+export type KeeperOperations = Omit<KeptSources, "statuses" | "columns">;

@@ -24,13 +24,15 @@ export interface ThreadStart extends Omit<KeepSettings, "rules"> {
   readonly node: string;
   readonly zone: string;
   readonly dataDir: string;
+  /** The part of the cache that stored columns may take. */
+  readonly maxColumnBytes: number;
   readonly sources: readonly KeptSource[];
   /** Shared with the main thread. */
   readonly counters: Int32Array;
 }
 
 export type ThreadMessage =
-  | { readonly kind: "status"; readonly statuses: readonly KeeperStatus[] }
+  | { readonly kind: "status"; readonly statuses: readonly KeeperStatus[]; readonly columnBytes: number }
   | {
       readonly kind: "log";
       readonly level: keyof Log;

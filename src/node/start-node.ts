@@ -204,7 +204,7 @@ async function assemble(
   const stopping = new AbortController();
   const feeds = new NodeFeeds(files, config.dataDir, config.zone, kubernetes?.pods, log);
   const tails = { feeds, trust, stopping: stopping.signal };
-  const clearCache = cacheClearer(driver, store, trust, log);
+  const clearCache = cacheClearer(driver, store, kept, trust, log);
   const forget = forgetHandler({ ...shared, node: driver, catalog: kept, alerts, clearCaches: clearCache });
   const served = { node: driver, finder, revocations, clocks, diskUse, tails, alerts, clearCache, forget };
   grpc.serve(served);
@@ -222,7 +222,7 @@ async function openCatalogs(config: NodeConfig, { name, store, log }: DataDir, c
   const problem = adoptSegments(config.keep, dataDir, name);
   if (problem !== undefined) throw new ConfigError("bad-value", problem);
   const files = new NodeCatalog(sources, followLinks, { clock: processClock, dataDir, log });
-  const kept = new KeptCatalog(files, { node: name, zone, dataDir, log });
+  const kept = new KeptCatalog(files, { node: name, zone, dataDir, log, cache: store.cache });
   kept.configure(config.keep);
   closers.push(() => Promise.all([files.close(), kept.close()]), startIndexing(files, config, log));
   const kubernetes =

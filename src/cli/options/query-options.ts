@@ -152,7 +152,7 @@ export const maxResultOption = (): Option =>
   );
 
 export const noIndexOption = (): Option =>
-  new Option("--no-index", "read all compressed files, even if their index rules out a match");
+  new Option("--no-index", "read all text, without using indexes or stored columns");
 
 export const addSeekOption = (command: Command): Command =>
   command

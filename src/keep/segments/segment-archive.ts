@@ -46,6 +46,8 @@ export class SegmentArchive {
   isListed = false;
   /** When a scan last located a segment, on the monotonic clock. */
   usedAtMs = Number.NEGATIVE_INFINITY;
+  /** Returns true to delay {@link dropUploaded} for a segment. */
+  needsLocalCopy: (segment: Segment) => boolean = () => false;
   /** Once set, nothing at the destination is changed anymore. */
   #secondWriter: SecondWriterError | undefined;
   readonly #onRemoved: () => void;
@@ -232,7 +234,7 @@ export class SegmentArchive {
   /** Uploads all segments, and deletes every discarded copy at once, even if a scan still reads it. Throws like `sync`. */
   async flush(): Promise<void> {
     while (await this.uploadNext());
-    await this.dropUploaded();
+    await this.dropUploaded(true);
     await this.deleteDiscarded("local", true);
     await this.deleteDiscarded("remote", true);
   }
@@ -260,10 +262,11 @@ export class SegmentArchive {
   }
 
   /** Frees the local copies of merged segments that have been uploaded. Small ones stay, because they will be merged. */
-  async dropUploaded(): Promise<void> {
+  async dropUploaded(isUrgent = false): Promise<void> {
     for (const segment of this.set.segments) {
       const { local, remote, isMerged } = segment;
       if (local === undefined || remote === undefined || !isMerged) continue;
+      if (!isUrgent && this.needsLocalCopy(segment)) continue;
       await this.#cacheFooter(await footerOf(segment), remote.object);
       this.#discard({ local, remote: undefined });
       segment.local = undefined;

@@ -6,7 +6,7 @@ import type { Locator } from "../../ports/executor.js";
 import type { OpenOutcome } from "../../ports/source-catalog.js";
 import { keptLocator } from "../../sources/kept/frame-reader.js";
 import type { SegmentArchive } from "../segments/segment-archive.js";
-import { copyOf, type Segment } from "../segments/segment-set.js";
+import { copyOf, type KeptFrame, type Segment } from "../segments/segment-set.js";
 import { coverageOf, intersect } from "../segments/stream-ranges.js";
 import { contentOf, type KeptVersion } from "./kept-version.js";
 
@@ -26,17 +26,7 @@ export function openKept(
   const runs = coverageOf(frames);
   if (contentOf(intersect(ranges, runs)) !== version.content) return "input-changed";
   archive.usedAtMs = archive.clock.nowMs();
-  const locators = new Map<Segment, Locator>();
-  const locatorOf = (segment: Segment): Locator => {
-    const { store, object } = copyOf(segment);
-    const locator = locators.get(segment) ?? store.locate(object);
-    locators.set(segment, locator);
-    return locator;
-  };
-  const locator = keptLocator(
-    randomUUID(),
-    frames.map((frame) => [frame, locatorOf(frame.segment)]),
-  );
+  const locator = locatorOf(frames);
   const origin = node === undefined ? {} : { origin: { node, zone: archive.set.segments.at(-1)?.zone || undefined } };
   const { encoding, scanSize } = file;
   if (encoding !== undefined) {
@@ -47,4 +37,19 @@ export function openKept(
     intersect(ranges, [run]).map((part) => ({ ...part, scanSize: Math.min(scanSize, run.end) })),
   );
   return { locator, parts, ...origin };
+}
+
+/** The frames must be in the order of their offsets. */
+export function locatorOf(frames: readonly KeptFrame[]): Locator {
+  const locators = new Map<Segment, Locator>();
+  const locate = (segment: Segment): Locator => {
+    const { store, object } = copyOf(segment);
+    const locator = locators.get(segment) ?? store.locate(object);
+    locators.set(segment, locator);
+    return locator;
+  };
+  return keptLocator(
+    randomUUID(),
+    frames.map((frame) => [frame, locate(frame.segment)]),
+  );
 }

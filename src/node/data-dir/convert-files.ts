@@ -3,6 +3,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { NOTES_FILE, SUSPECTS_FILE } from "../../executor/open-thread-pool.js";
+import { columnsDirectory } from "../../keep/columns/column-directory.js";
 import { convertSegments } from "../../keep/convert-segments.js";
 import { GENERATIONS_FILE } from "../../sources/catalog/file-generations.js";
 import { convertGapRecords } from "../../sources/gaps/gap-records.js";
@@ -14,6 +15,7 @@ import type { DataKeys } from "./key-file.js";
 export function convertFiles(dataDir: string, keys: DataKeys, hadKey: boolean): void {
   for (const name of [GENERATIONS_FILE, NOTES_FILE, SUSPECTS_FILE]) rmSync(join(dataDir, name), { force: true });
   rmSync(nodeIndexDirectory(dataDir), { recursive: true, force: true });
+  rmSync(columnsDirectory(dataDir), { recursive: true, force: true });
   convertAuditLogs(dataDir, keys, hadKey);
   const change = { key: keys.key, oldKey: hadKey ? keys.oldKey : undefined };
   convertSegments(dataDir, change);

@@ -53,6 +53,7 @@ export class VertexFiles {
       const range = { locator, format, scanSize, fileName: fileName(file), nodeName, start, end, fileIndex };
       ranges[index] = {
         ...range,
+        ...(locator.columns && manifest.request.ignoresIndexes && { locator: { ...locator, columns: undefined } }),
         ...(encoding && { encoding }),
         ...(zone !== undefined && { nodeZone: zone }),
         ...(encoding === "gzip" && manifest.request.allowIncomplete && { mayBeCut: true }),

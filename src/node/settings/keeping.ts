@@ -2,6 +2,7 @@
 
 import { resolve } from "node:path";
 import { durationMs } from "../../base/duration.js";
+import { columnsDirectory } from "../../keep/columns/column-directory.js";
 import {
   DEFAULT_DELAY_MS,
   DEFAULT_MIN_FREE_PERCENT,
@@ -43,7 +44,9 @@ export function keepSettingsOf(given: (name: SettingName) => readonly string[]):
 /** Returns the directories that no source may list, because their segments would count as logs of their own. */
 export function segmentDirectories({ rules, destination }: KeepSettings, dataDir: string): readonly string[] {
   const shared = destination === undefined || isS3Url(destination) ? [] : [destination];
-  return rules.length === 0 ? [] : [keptDirectory(dataDir), footersDirectory(dataDir), ...shared];
+  return rules.length === 0
+    ? []
+    : [keptDirectory(dataDir), footersDirectory(dataDir), columnsDirectory(dataDir), ...shared];
 }
 
 function problemWithEncryption({ algorithm, keyId }: ServerEncryption, destination = ""): string | undefined {

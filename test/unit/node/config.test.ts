@@ -100,7 +100,7 @@ describe("a node's configuration", () => {
         return [`LOGMR_${name.toUpperCase().replaceAll("-", "_")}`, samples[NODE_SETTINGS[name].type]];
       }),
     );
-    const excluded = ["/d/*", ...Array(3).fill(resolve("text")), "/d/kept", "/d/kept-footers"];
+    const excluded = ["/d/*", ...Array(3).fill(resolve("text")), "/d/kept", "/d/kept-footers", "/d/columns"];
     expect(parseNodeConfig([flags({ ephemeral: false }), environmentSettings(variables)])).toEqual({
       listen: "10.0.0.1:7",
       grpc: "10.0.0.1:7",

@@ -197,6 +197,10 @@ class LmdbStore implements Store {
     }
   }
 
+  get cache(): Pick<VertexCache, "quotaBytes" | "reserve"> {
+    return this.#vertices;
+  }
+
   get files(): VertexFilesPort {
     return this.#vertices;
   }

@@ -44,7 +44,9 @@ export interface VertexCacheOptions {
 }
 
 export class VertexCache implements VertexFilesPort {
-  readonly #quotaBytes: number;
+  readonly quotaBytes: number;
+  /** The part of the quota that is not reserved. */
+  #availableBytes: number;
   readonly #lruSize: number;
   readonly #disk: VertexCacheOptions["disk"];
   /** The disk space still available to the cache, and when it was measured. */
@@ -61,7 +63,8 @@ export class VertexCache implements VertexFilesPort {
 
   constructor(environment: Environment, files: VertexFiles, { disk, vertexQuotaBytes, lruSize }: VertexCacheOptions) {
     this.#files = files;
-    this.#quotaBytes = vertexQuotaBytes ?? DEFAULT_QUOTA_BYTES;
+    this.quotaBytes = vertexQuotaBytes ?? DEFAULT_QUOTA_BYTES;
+    this.#availableBytes = this.quotaBytes;
     this.#lruSize = lruSize ?? DEFAULT_LRU_SIZE;
     this.#disk = disk;
     this.#preallocator = environment.preallocator;
@@ -71,6 +74,17 @@ export class VertexCache implements VertexFilesPort {
   /** Total size of the cache's files. */
   get storedBytes(): number {
     return this.#preallocator.fileBytes + this.#files.totalBytes;
+  }
+
+  /** Sets how much of the quota another cache takes, and evicts vertices to make room for it. */
+  reserve(bytes: number): void {
+    const before = this.#availableBytes;
+    this.#availableBytes = Math.max(0, this.quotaBytes - bytes);
+    try {
+      if (this.#availableBytes < before) this.#evictFor(0);
+    } catch {
+      // The disk is full or failing. The next write evicts again.
+    }
   }
 
   get(key: VertexKey): Uint8Array | undefined {
@@ -110,7 +124,7 @@ export class VertexCache implements VertexFilesPort {
       return {
         key,
         path,
-        maxBytes: Math.min(this.#quotaBytes - this.#files.heldBytes, this.#currentDiskBudget().bytes),
+        maxBytes: Math.min(this.#availableBytes - this.#files.heldBytes, this.#currentDiskBudget().bytes),
       };
     } catch {
       // If the free space cannot be determined, assume that there is none.
@@ -190,8 +204,8 @@ export class VertexCache implements VertexFilesPort {
 
   /** Evicts vertices until `bytes` more fit within the quota. Returns false if that is impossible. */
   #evictFor(bytes: number): boolean {
-    if (bytes > this.#quotaBytes) return false;
-    let excessBytes = this.#storedBytes() + bytes - this.#quotaBytes;
+    if (bytes > this.#availableBytes) return false;
+    let excessBytes = this.#storedBytes() + bytes - this.#availableBytes;
     if (excessBytes <= 0) return true;
     for (const key of this.#evictionOrder()) {
       if (this.#files.isHeld(key)) continue;

@@ -22,21 +22,23 @@ export type ClearCaches = (request: ClearCacheRequest) => Promise<ClearCacheResp
 export function cacheClearer(
   node: Pick<NodeDriver, "view" | "deleteFinishedJobs" | "clearCacheHints">,
   store: { clearVertices(): void; eraseAtNextStart(): void },
+  kept: { clearColumns(): Promise<void> },
   trust: Trust | undefined,
   log: Log,
 ): ClearCaches {
-  const clearOwn = (results: boolean): void => {
+  const clearOwn = async (results: boolean): Promise<void> => {
     if (results) node.deleteFinishedJobs();
     store.clearVertices();
     node.clearCacheHints();
     if (results) store.eraseAtNextStart();
+    await kept.clearColumns();
     log.info({ results }, "Cache cleared");
   };
   return async ({ results, thisNodeOnly }) => {
     const { self, members } = node.view();
     const clear = async (member: Member): Promise<{ readonly name: string; readonly reason?: string }> => {
       try {
-        if (member.id === self) clearOwn(results);
+        if (member.id === self) await clearOwn(results);
         else await forward(member, results, trust);
         return { name: member.name };
       } catch (error) {

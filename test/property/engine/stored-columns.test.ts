@@ -1,0 +1,123 @@
+/** When a scan reads text despite stored columns. `ColumnLog` also compares each result with that of the text. */
+
+import { readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, expect, test } from "vitest";
+import { resolveFormat, widenTypes } from "../../../src/engine/front/formats.js";
+import { formatsToScan } from "../../../src/planner/query-state.js";
+import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
+import { ColumnLog, runHistory } from "./column-log.js";
+
+beforeAll(loadZstd);
+
+const corpusLog = (name: string): Buffer =>
+  readFileSync(join(import.meta.dirname, "../../unit/engine/formats/corpus", name, "input.log"));
+
+/** The format is detected in the first 20 lines. */
+function logOf(count: number, lineOf: (n: number) => string): ColumnLog {
+  const lines = Array.from({ length: count }, (_, n) => `${lineOf(n)}\n`);
+  const { format } = resolveFormat(undefined, {
+    bytes: Buffer.from(lines.slice(0, 20).join("")),
+    isWhole: false,
+    referenceMs: 0,
+  });
+  return new ColumnLog(Buffer.from(lines.join("")), formatsToScan([format], undefined)[0] ?? format);
+}
+
+const orders = (): ColumnLog =>
+  logOf(1000, (n) => `{"time":${1_772_409_600 + n},"level":"info","price":${n === 900 ? '"x"' : "1.10"},"n":${n}}`);
+
+const journal = (): ColumnLog =>
+  logOf(200, (n) =>
+    JSON.stringify({
+      __CURSOR: `s=1;i=${n}`,
+      __REALTIME_TIMESTAMP: String(1_772_409_600_000_000 + n * 100),
+      PRIORITY: "6",
+      _PID: "7",
+      _SYSTEMD_UNIT: "shop.service",
+      SYSLOG_IDENTIFIER: "shop",
+      MESSAGE: [`ERROR order=${n} failed`, "\tat shop.Orders.pay(Orders.java:1)", '{"level":"warn","msg":"slow"}'][
+        n % 3
+      ],
+    }),
+  );
+
+const LOGS: Readonly<Record<string, () => ColumnLog>> = {
+  orders,
+  journal,
+  ...Object.fromEntries(
+    ["cri-json", "docker-color-codes", "journal-multiline", "syslog-requests", "compose-mixed-formats"].map((name) => [
+      name,
+      () => ColumnLog.mutated(corpusLog(name), name),
+    ]),
+  ),
+};
+
+test.each(Object.entries(LOGS))("Built columns serve the first histogram of %s", (name, create) => {
+  const log = create();
+  log.build();
+  for (const from of ["logs", "records()"])
+    expect(log.compare(`SELECT date_trunc('hour', _time), _level, count(*) FROM ${from} GROUP BY 1, 2`).reads).toBe(0);
+  expect(runHistory(log, name, 10).compared).toBeGreaterThan(0);
+});
+
+test("Findings are replayed, and a widened type invalidates only its own column", () => {
+  const log = orders();
+  const sql = "SELECT price, count(*) GROUP BY 1";
+  log.build();
+  const { reads, findings } = log.compare(sql);
+  expect([reads, findings]).toMatchObject([0, [{ field: "price" }]]);
+  log.format = widenTypes([log.format], findings)?.[0] ?? "";
+  expect(["SELECT sum(n), max(_time)", sql, sql].map((one) => log.compare(one).reads > 0)).toEqual([
+    false,
+    true,
+    false,
+  ]);
+});
+
+test("A plan that needs text reads only the leaves with a match", () => {
+  const log = orders();
+  log.build();
+  expect([500, -1].map((n) => log.compare(`SELECT _raw, _message FROM records() WHERE n = ${n}`).reads)).toEqual([
+    1, 0,
+  ]);
+});
+
+test("Keys that share a path do not share a column", () => {
+  const log = logOf(100, (n) =>
+    n < 50 ? '{"level":"info","log":{"level":"warn"}}' : '{"LEVEL":"error","log.level":"debug"}',
+  );
+  const lists = ["level", "_level", '"LEVEL", _level', '"LEVEL"', '"log.level", _level'];
+  for (const list of lists) log.compare(`SELECT ${list}`);
+  expect(lists.map((list) => log.compare(`SELECT ${list}`).reads)).toEqual(lists.map(() => 0));
+});
+
+test("Extreme values and leaves of several batches survive", () => {
+  const doubles = ["-0.0", "0.0", "1e308", "5e-324", "null"];
+  const log = logOf(
+    100_000,
+    (n) =>
+      `{"i":${n % 2 ? -n : 2 ** 52},"d":${doubles[n % 5]},"b":${n % 3 ? n % 2 === 0 : null},"s":"${"é".repeat(n % 4)}"}`,
+  );
+  const sql = "SELECT d, b, s, min(i), max(i), sum(_offset) GROUP BY 1, 2, 3";
+  log.compare(sql);
+  expect(log.compare(sql, { start: 2 * log.limits.leafBytes }).reads).toBe(0);
+});
+
+test("A column that is too large is refused once", () => {
+  const log = orders();
+  log.limits = { ...log.limits, columnShare: 0 };
+  log.compare("SELECT sum(n)");
+  expect(log.compare("SELECT sum(n)").reads).toBe(log.files.length);
+});
+
+test("Nothing is stored without room, or after the directory was deleted", () => {
+  const log = orders();
+  log.place.roomKib[0] = 0;
+  log.compare("SELECT sum(n)");
+  expect(log.files).toEqual([]);
+  log.place.roomKib[0] = 1000;
+  rmSync(log.place.directory, { recursive: true });
+  log.compare("SELECT sum(n)");
+  expect(() => log.files).toThrow("ENOENT");
+});
