@@ -307,7 +307,7 @@ export class Keeper<Input extends Copier = Copier> {
     }
     const sinceCommitMs = this.#clock.nowMs() - this.#committedAtMs;
     const isDue = sinceCommitMs >= (this.#hasNews ? this.options.delayMs : this.#heartbeatMs);
-    if (this.#isFull || isDue || isLast) await this.#commit(copier);
+    if (this.#isFull || isDue || isLast || this.#table.hasUncommittedEdit) await this.#commit(copier);
     return hasMore;
   }
 

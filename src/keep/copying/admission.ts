@@ -9,6 +9,7 @@ import {
   isLive,
   isNamedAfter,
   isUnfinished,
+  mayBePruned,
   type Subject,
   type Verdict,
   verdictOn,
@@ -104,10 +105,10 @@ export async function* admit(file: TrackedFile, parts: AdmissionParts): AsyncGen
       0,
       ...compared.map((one) => (!isLive(one) && one.hasTwoTimes ? one.sharedBytes : 0)),
     );
+    const continuedBytes =
+      continues === undefined ? 0 : continues.sharedBytes + Number(!mayBePruned(subject, continues));
     const isCopying = (one: Compared): boolean =>
-      isOriginal(one) &&
-      one.outcome !== "diverges" &&
-      one.sharedBytes >= Math.max(sharedWithGone, (continues?.sharedBytes ?? -1) + 1);
+      isOriginal(one) && one.outcome !== "diverges" && one.sharedBytes >= Math.max(sharedWithGone, continuedBytes);
     if (compared.some(isCopying)) return "waiting";
     // The file may also repeat the lines of an original that have not been read yet.
     const isAhead = compared.some(

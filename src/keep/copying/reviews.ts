@@ -47,6 +47,10 @@ export class Reviews {
     this.open.set(copy, { ...review, reviewedBytes: 0, untilMs: this.#context.clock.nowMs() + ROTATION_MS });
   }
 
+  mayFindRepeat(copy: StreamCopy): boolean {
+    return Number.isFinite(this.open.get(copy)?.comparedBytes);
+  }
+
   /** Whether the stream has grown enough. Doubling keeps the cost linear while no query waits. */
   isDue(copy: StreamCopy, isUrgent: boolean): boolean {
     const review = this.open.get(copy);
@@ -98,11 +102,11 @@ export class Reviews {
       const { stream, state, files } = one;
       if (stream.id === id) return false;
       if (state === "orphaned" || copy.stream.repeats?.some((repeat) => repeat.stream === stream.id)) return true;
-      return (
-        !isLive(one) &&
-        review.file !== undefined &&
-        files.every(({ missingSinceMs = 0 }) => missingSinceMs <= (review.file?.seenAtMs ?? 0))
-      );
+      const { file, isLate } = review;
+      if (isLive(one) || file === undefined) return false;
+      // After a restart, only the times of the files show their order.
+      if (isLate) return stream.mtimeMs < file.stat.birthtimeMs;
+      return files.every(({ missingSinceMs = 0 }) => missingSinceMs <= file.seenAtMs);
     });
     let offset = -FRAME_BYTES;
     const { compared } = yield* this.#matcher.compare(earlier, async () => {

@@ -2,12 +2,16 @@
 
 import type { KeptFile } from "../segments/segment-format.js";
 import type { CopierContext } from "../streams/copier.js";
+import type { StreamCopy } from "../streams/stream-copy.js";
 import { DecodingReader } from "./decoding-reader.js";
 import { PlainReader } from "./plain-reader.js";
 import { TrackedFile } from "./tracked-file.js";
 
 /** Returns one position for each stream. A file that has gone stays among them for a while, as the witness of a move. */
-export function savedFiles(files: Iterable<TrackedFile>): readonly KeptFile[] {
+export function savedFiles(
+  files: Iterable<TrackedFile>,
+  isUnderReview: (copy: StreamCopy) => boolean,
+): readonly KeptFile[] {
   const byStream = new Map<string, TrackedFile>();
   for (const file of files) {
     const id =
@@ -43,6 +47,7 @@ export function savedFiles(files: Iterable<TrackedFile>): readonly KeptFile[] {
       },
       readAtMs,
       isSettled: isSettled && file.loss === undefined,
+      isUnderReview: (copy && isUnderReview(copy)) || undefined,
       archive: !isArchive ? undefined : isImported ? "imported" : own.coding.form === undefined ? "pending" : "skipped",
       covers: role.kind === "omitted" ? role.covers : undefined,
     };

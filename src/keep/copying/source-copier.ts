@@ -73,8 +73,12 @@ export class SourceCopier implements Copier {
       hasBacklog: (file) => this.hasBacklog(file),
       onBound: (...given) => this.#onBound(...given),
     };
-    for (const file of context.state.files.flatMap((saved) => resumedFile(saved, context) ?? []))
-      this.tracker.add(file);
+    for (const saved of context.state.files) {
+      const file = resumedFile(saved, context);
+      if (file !== undefined) this.tracker.add(file);
+      if (file?.copy !== undefined && saved.isUnderReview)
+        this.#reviews.add(file.copy, { file, predecessors: [], comparedBytes: 0, isLate: true });
+    }
     // The last process may have ended before it recognized an edit.
     const ended = new Set([...this.tracker.files].flatMap(({ isListed, path }) => (isListed ? [] : path)));
     for (const file of [...this.tracker.files].filter(({ isListed, log }) => isListed && ended.has(log))) {
@@ -85,7 +89,7 @@ export class SourceCopier implements Copier {
   }
 
   get saved(): Copier["saved"] {
-    return { files: savedFiles(this.tracker.files) };
+    return { files: savedFiles(this.tracker.files, (copy) => this.#reviews.mayFindRepeat(copy)) };
   }
 
   get streamsInUse(): ReadonlySet<StreamCopy> {
@@ -191,7 +195,7 @@ export class SourceCopier implements Copier {
       archives.find(isNeeded) ?? (isUrgent && !pending.some(({ isPending }) => isPending) ? undefined : this.#import);
     if (archive !== undefined) yield () => this.#guarded(archive, () => this.#readSome(archive, isUrgent));
     // A predecessor may still turn out to have been rotated.
-    if (pending.some((file) => file.isPending && this.isUndecided(file))) return;
+    if ([...pending, ...this.#stalled.keys()].some((file) => file.isPending && this.isUndecided(file))) return;
     for (const copy of this.#reviews.open.keys()) {
       if (this.#isReviewDue(copy, isUrgent))
         yield () => this.#advance(copy, () => this.#reviews.run(copy)).then(() => true);

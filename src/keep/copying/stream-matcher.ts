@@ -111,6 +111,9 @@ export class StreamMatcher {
     copy.update({ repeats: [...others, ...repeats] });
     for (const { stream, bytes, isDoubtful } of repeats) {
       const other = this.#table.find(stream);
+      // Its file is accounted for, and may get another text.
+      if (other !== undefined && !isDoubtful && bytes >= other.keptBytes && this.orphaned.delete(stream))
+        other.update({ isGone: true });
       const { cause, end } = other?.stream.rewritten ?? { cause: "repeat", end: 0 };
       if (other?.stream.isGone && !isDoubtful && cause === "repeat" && end < bytes)
         other.update({ rewritten: { start: 0, end: bytes, cause } });
@@ -144,7 +147,7 @@ export class StreamMatcher {
       const old = this.#table.find(stream.id);
       if (old === undefined) continue;
       const open = [...this.#files].find(
-        (file) => file.reader?.copy === old && !file.reader.isDecoded && file.isIntact,
+        (file) => file.reader?.copy === old && !file.reader.isDecoded && !file.reader.isShorter && file.isIntact,
       )?.text;
       // Forgotten and expired lines leave gaps in the frames, but not in the file.
       const read: ComparedText["read"] = (offset, length) =>
@@ -153,7 +156,10 @@ export class StreamMatcher {
       // A file that only grows into a similar text is being written by a job.
       if (rewritten?.cause === "doubt" && !isFirstLook) continue;
       const equalBytes = repeats.find((repeat) => repeat.stream === stream.id && !repeat.isDoubtful)?.bytes ?? 0;
-      if (rewritten !== undefined && rewritten.end > equalBytes) old.update({ rewritten });
+      // After a crash, only a part of the new version may be left.
+      const { cause, end = 0 } = old.stream.rewritten ?? {};
+      if (rewritten !== undefined && rewritten.end > Math.max(equalBytes, cause === "repeat" ? 0 : end))
+        old.update({ rewritten });
     }
   }
 

@@ -59,6 +59,7 @@ export class Comparison {
   /** Compares the next bytes of the other text. */
   async take(bytes: Buffer, isLast: boolean): Promise<void> {
     if (this.isDecided) return;
+    if (this.#start + this.#window.length === 0) this.#compareUnkeptHead(bytes);
     this.#window = Buffer.concat([this.#window, bytes]);
     const end = this.#start + this.#window.length;
     if (bytes.includes("\n")) this.#lineBytes = end - bytes.length + bytes.lastIndexOf("\n") + 1;
@@ -70,6 +71,13 @@ export class Comparison {
     }
     const start = Math.max(this.#start, Math.min(end, this.#pieces.at(-1)?.start ?? end) - CHECKED_BYTES);
     [this.#window, this.#start] = [this.#window.subarray(start - this.#start), start];
+  }
+
+  /** The sample of a short stream's start includes the lines that were seen but not kept. Their timestamps are a witness too. */
+  #compareUnkeptHead(bytes: Buffer): void {
+    const { offset = 0, headBytes = 0, headCrc32 } = this.copy.stream.fingerprint ?? {};
+    const head = bytes.subarray(0, headBytes);
+    if (headBytes > offset && crc32(head) === headCrc32) this.#share(0, this.#timesIn(head, 0));
   }
 
   async #compare({ start, end, checksum, frame }: Piece, other: Buffer): Promise<void> {

@@ -84,15 +84,21 @@ function hasMtimeOf({ stream: { mtimeMs, path }, fileMtimeMs = mtimeMs }: Nomine
 
 const inodeOf = (origin = ""): string => origin.slice(origin.indexOf(" "));
 
+/** A stream that began elsewhere and ended earlier has merely been given the orphan's file. */
+function isKeptAgain(subject: Subject, { origin, log, path, mtimeMs }: Stream): boolean {
+  if (origin === undefined) return subject.log === log;
+  return subject.origin === origin && (subject.mtimeMs >= mtimeMs - 1 || subject.log === path);
+}
+
+/** Rotation deletes `app.log.1.gz` and writes `app.log.1`, which looks like decompression except for the mtime. */
+export const mayBePruned = (subject: Subject, one: Compared): boolean =>
+  one.state !== "own" && !one.hasTwoTimes && isCompressedPath(one.stream.path) && !hasMtimeOf(one, subject);
+
 /** Whether the circumstances show a move, provided that one text starts with the other. */
 function looksMoved(subject: Subject, nominee: Nominee): boolean {
   const { stream, state } = nominee;
   if (state === "own" || (subject.isDecoded && subject.origin === stream.origin)) return true;
-  if (
-    state === "orphaned" &&
-    (stream.origin === undefined ? subject.log === stream.log : subject.origin === stream.origin)
-  )
-    return true;
+  if (state === "orphaned" && isKeptAgain(subject, stream)) return true;
   // A device can have another number after a reboot.
   if (state === "went" && subject.origin !== stream.origin && inodeOf(subject.origin) === inodeOf(stream.origin))
     return true;
@@ -152,7 +158,18 @@ export function verdictOn(subject: Subject, compared: readonly Compared[], mayCo
   // This is how rsync appends.
   const isExtended = (one: Compared): boolean =>
     isReplacedBy(subject, one) && one.outcome === "whole" && one.sharedBytes >= CHECKED_BYTES;
-  const taken = ranked.find((one) => mayContinue && mayTakeOver(subject, one) && (isWitnessed(one) || isExtended(one)));
+  // An edit of a longer version can leave a shorter one intact.
+  const isEdit = ({ sharedBytes }: Compared): boolean =>
+    ranked.some(
+      (old) =>
+        (old.state === "own" || isReplacedBy(subject, old)) &&
+        old.outcome === "diverges" &&
+        old.hasTwoTimes &&
+        old.sharedBytes >= sharedBytes,
+    );
+  const taken = ranked.find(
+    (one) => mayContinue && !isEdit(one) && mayTakeOver(subject, one) && (isWitnessed(one) || isExtended(one)),
+  );
   const repeats = ranked.flatMap((one): readonly Repeat[] => {
     const repeat = { stream: one.stream.id, bytes: one.sharedBytes };
     if (one.sharedBytes <= (taken?.sharedBytes ?? 0)) return [];

@@ -106,6 +106,8 @@ export interface KeptFile {
   readonly readAtMs: number;
   /** The file has been rotated, copied and idle, so that its removal loses nothing. */
   readonly isSettled: boolean;
+  /** Its text may still turn out to repeat another stream. */
+  readonly isUnderReview?: boolean | undefined;
   /** Set for a compressed file. It is `skipped` if it is too old, or not a log. */
   readonly archive?: "pending" | "imported" | "skipped" | undefined;
   /** For an encrypted file, the stream whose text it has. */

@@ -38,6 +38,18 @@ export class StreamTable {
     return this.gaps.length > 0 || [...this.#copies.values()].some(({ isChanged }) => isChanged);
   }
 
+  /** Whether a crash would show the text again that an edit has replaced. */
+  get hasUncommittedEdit(): boolean {
+    for (const {
+      isChanged,
+      stream: { id, rewritten },
+    } of this.#copies.values()) {
+      if (!isChanged || rewritten === undefined || rewritten.cause === "repeat") continue;
+      if (rewritten !== this.#context.segments.streams.get(id)?.stream.rewritten) return true;
+    }
+    return false;
+  }
+
   /** Returns the latest entries, committed or not, that satisfy a test. */
   filter(isWanted: (stream: Stream) => boolean): readonly Stream[] {
     const found: Stream[] = [];

@@ -59,7 +59,10 @@ export class TextBounds {
   /** Returns the length of a block without its trailing NUL bytes. */
   #textIn(start: number, length: number): number {
     const block = readRange(this.#read, start, length);
-    return block.equals(ZEROS.subarray(0, block.length)) ? 0 : block.findLastIndex((byte) => byte !== 0) + 1;
+    let end = block.length;
+    for (let step = ZEROS.length; step >= 1; step /= 2)
+      if (step <= end && ZEROS.compare(block, end - step, end, 0, step) === 0) end -= step;
+    return end;
   }
 
   /** In other files, trailing NUL bytes are data. */

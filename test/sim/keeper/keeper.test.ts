@@ -1,9 +1,9 @@
-/** `LOGMR_KEEPER_SEEDS=FIRST-LAST` selects other seeds. */
+/** `npm run tool -- sim-keeper` runs other seeds. */
 
 import { expect, test } from "vitest";
 import { simulateKeeper } from "./keeper-simulation.js";
 
-const [FIRST = 1, LAST = FIRST] = (process.env.LOGMR_KEEPER_SEEDS ?? "1-300").split("-").map(Number);
+const [FIRST, LAST] = [1, 300];
 
 test(`The keeper agrees with the ledger for the seeds ${FIRST} to ${LAST}`, {
   timeout: 1_000 * (LAST - FIRST + 300),
@@ -11,6 +11,11 @@ test(`The keeper agrees with the ledger for the seeds ${FIRST} to ${LAST}`, {
   for (let seed = FIRST; seed <= LAST; seed += 1) expect(await simulateKeeper(seed)).toBeUndefined();
 });
 
-test.each([10_111, 10_316, 10_473, 11_191])("The keeper agrees with the ledger for the rare seed %i", async (seed) => {
+const RARE_SEEDS = [
+  10_111, 10_316, 10_430, 10_473, 11_191, 11_310, 11_569, 11_588, 12_331, 12_748, 14_606, 14_877, 15_418, 16_335,
+  16_601,
+];
+
+test.each(RARE_SEEDS)("The keeper agrees with the ledger for the rare seed %i", async (seed) => {
   expect(await simulateKeeper(seed)).toBeUndefined();
 });

@@ -24,7 +24,30 @@ export interface Answer {
   readonly notes: readonly string[];
 }
 
-const keyOf = (team: string, line: string): string => `${team}: ${line}`;
+interface Count {
+  readonly team: string;
+  readonly line: string;
+  min: number;
+  max: number;
+  found: number;
+}
+
+/** Hashing long lines would dominate the simulation, so they are grouped by length and compared. */
+class Counts {
+  readonly all: Count[] = [];
+  readonly #byLength = new Map<number, Count[]>();
+
+  of(team: string, line: string): Count {
+    const group = this.#byLength.get(line.length) ?? [];
+    const known = group.find((count) => count.team === team && count.line === line);
+    if (known !== undefined) return known;
+    const count = { team, line, min: 0, max: 0, found: 0 };
+    this.#byLength.set(line.length, group);
+    group.push(count);
+    this.all.push(count);
+    return count;
+  }
+}
 
 export class Ledger {
   readonly entries: Entry[] = [];
@@ -33,27 +56,22 @@ export class Ledger {
   expect(team?: string): (answer: Answer) => string | undefined {
     const fates = this.entries.map(({ fate }) => fate);
     return ({ rows, gaps, notes }) => {
-      const counts = new Map<string, { min: number; max: number; found: number }>();
-      const countOf = (key: string): { min: number; max: number; found: number } => {
-        const count = counts.get(key) ?? { min: 0, max: 0, found: 0 };
-        counts.set(key, count);
-        return count;
-      };
+      const counts = new Counts();
       for (const [index, entry] of this.entries.entries()) {
         if (fates[index] === "erased" || (team ?? entry.team) !== entry.team) continue;
         const covers = ({ path, fromMs, toMs }: Gap): boolean =>
           (path?.startsWith(`${entry.team}/`) ?? true) && fromMs <= entry.wallMs && entry.wallMs <= toMs;
-        const count = countOf(keyOf(entry.team, entry.line));
+        const count = counts.of(entry.team, entry.line);
         count.max += 1;
         if (entry.mayLookEdited && notes.some((note) => note.includes(`"${entry.team}/app.log" was replaced`)))
           continue;
         if (index < fates.length && (entry.fate === "safe" || (entry.fate === "exposed" && !gaps.some(covers))))
           count.min += 1;
       }
-      for (const { path, line } of rows) countOf(keyOf(path.slice(0, path.indexOf("/")), line)).found += 1;
-      for (const [key, { min, max, found }] of counts) {
-        if (found < min) return `lost: ${found} of ${min} of ${key.slice(0, 120)}`;
-        if (found > max) return `doubled: ${found} instead of ${max} of ${key.slice(0, 120)}`;
+      for (const { path, line } of rows) counts.of(path.slice(0, path.indexOf("/")), line).found += 1;
+      for (const { team, line, min, max, found } of counts.all) {
+        if (found < min) return `lost: ${found} of ${min} of ${team}: ${line.slice(0, 120)}`;
+        if (found > max) return `doubled: ${found} instead of ${max} of ${team}: ${line.slice(0, 120)}`;
       }
       return undefined;
     };

@@ -1,0 +1,31 @@
+/** Simulates a keeper under rotation and faults, one history per seed. Exits with code 1 if a query differs from the ledger. */
+
+import { simulateKeeper } from "../../test/sim/keeper/keeper-simulation.js";
+import { readFlags, wholeNumber } from "../command-line.js";
+
+const HELP = `Usage: npm run tool -- sim-keeper [options]
+
+  --seeds N    the number of seeds (default 1000)
+  --first N    the first seed (default 1)
+`;
+
+const REPORT_EVERY = 5_000;
+
+async function main(): Promise<void> {
+  const flags = readFlags(HELP, {
+    seeds: { type: "string", default: "1000" },
+    first: { type: "string", default: "1" },
+  });
+  const first = wholeNumber("--first", flags.first, 0);
+  const seeds = wholeNumber("--seeds", flags.seeds, 1);
+  let failed = 0;
+  for (let count = 1; count <= seeds; count += 1) {
+    const violation = await simulateKeeper(first + count - 1);
+    if (violation !== undefined) console.log(violation);
+    failed += Number(violation !== undefined);
+    if (count === seeds || count % REPORT_EVERY === 0) console.log(`${failed} of ${count} seeds failed`);
+  }
+  process.exitCode = Number(failed > 0);
+}
+
+await main();
