@@ -90,8 +90,13 @@ export async function selectKept(
   try {
     const logs = await jobs.open();
     const problems: string[] = [];
+    const undated = new Set<string>();
     let count = 0;
     for await (const position of matchesOf(logs, search, extent ?? {})) {
+      if (position.time === null && hasRange(extent ?? {})) {
+        undated.add(position.file);
+        continue;
+      }
       count += 1;
       if (count > MAX_RECORDS) {
         problems.push(`more than ${MAX_RECORDS} records match`);
@@ -101,6 +106,10 @@ export async function selectKept(
       assert(stream !== undefined, "every match is in a kept stream");
       stream.offsets.push(position.offset);
     }
+    if (undated.size > 0)
+      problems.push(
+        `matches in ${nameList([...undated].sort())} have no timestamp nearby, so no time range selects them; omit --since and --until to remove them`,
+      );
     const streams = [...jobs.streams.values()].filter(({ offsets }) => offsets.length > 0);
     for (const { offsets } of streams) offsets.sort((left, right) => left - right);
     return { streams, problems: [...problems, ...jobs.problems] };
@@ -135,7 +144,9 @@ async function* matchesOf(logs: SearchedLogs, search: Search, range: Extent): As
       },
       (note) => checkExclusions(search, note),
     );
-    yield* hasRange(range) ? (await withNeighborTimes(logs, page)).filter((match) => isInRange(match, range)) : page;
+    yield* hasRange(range)
+      ? (await withNeighborTimes(logs, page)).filter((match) => match.time === null || isInRange(match, range))
+      : page;
     if (page.length < PAGE_ROWS) return;
   }
 }
