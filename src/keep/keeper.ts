@@ -3,54 +3,30 @@
  * a crash the keeper goes on exactly where the segments end. See docs/keeping.md.
  */
 
-import { shortDuration } from "../base/duration.js";
 import { messageOf } from "../base/message-of.js";
 import type { Gap } from "../job/gaps.js";
-import type { Log } from "../ports/log.js";
-import { DISK_BYTES, type KeepSettings } from "./keep-settings.js";
+import { Commits } from "./commits.js";
+import { DISK_BYTES } from "./keep-settings.js";
+import type { KeeperOptions } from "./keeper-options.js";
 import type { KeeperStatus } from "./keeper-status.js";
 import { PollSchedule } from "./poll-schedule.js";
 import { Problems } from "./problems.js";
-import { type Limits, mergedBytesOf, retainedSegment, retentionAt } from "./retention.js";
-import { FIRST_PROVISIONAL_COMMIT, renumberProvisional } from "./segments/provisional-segments.js";
+import { joinSpans } from "./sameness/forgotten-text.js";
+import { renumberProvisional } from "./segments/provisional-segments.js";
 import type { SegmentArchive } from "./segments/segment-archive.js";
-import type { Retention } from "./segments/segment-format.js";
-import { writeSegment } from "./segments/write-segment.js";
-import { SteadyTime } from "./steady-time.js";
-import type { SegmentStore } from "./stores/segment-store.js";
-import type { Copier, CopierContext } from "./streams/copier.js";
-import type { KeeperClock, SourceFiles, TextParser } from "./streams/keeper-ports.js";
+import type { ForgottenSpan } from "./segments/segment-format.js";
+import type { Copier } from "./streams/copier.js";
+import type { KeeperClock } from "./streams/keeper-ports.js";
 import { StreamTable } from "./streams/stream-table.js";
 import { Upkeep } from "./upkeep.js";
 
 /** Queries wait for a round to end. */
 const ROUND_MS = 200;
-const MAX_PENDING_BYTES = 8 * 2 ** 20;
-/** An idle keeper commits this often, which advances the watermark. */
-const HEARTBEAT_MS = 60_000;
 /** How long a query waits for the keeper. */
 const INSPECT_MS = 20_000;
 const RETRY_MS = 2_000;
 /** How long copying waits for the first response of the destination. */
 const CONNECT_MS = 2_000;
-
-export interface KeeperOptions<Input extends Copier> extends Limits, Pick<KeepSettings, "delayMs" | "minFreeShare"> {
-  readonly source: string;
-  readonly node: string;
-  readonly zone: string;
-  readonly clock: KeeperClock;
-  readonly files: Pick<SourceFiles, "lastChangeMs" | "watch">;
-  readonly parser: TextParser;
-  openCopier(context: CopierContext): Input;
-  newStreamId(): string;
-  /** Nothing is copied until the saved positions are known, because the input can wait. */
-  readonly awaitsPositions?: boolean;
-  readonly archive: SegmentArchive;
-  /** The archive's local store. */
-  readonly local: SegmentStore;
-  readonly log: Log;
-  onStatus(): void;
-}
 
 /** Returns undefined to have the keeper work on and call it again, unless this `isLast`. */
 type Inspection<Input, Result> = (
@@ -66,12 +42,7 @@ export class Keeper<Input extends Copier = Copier> {
   readonly #schedule: PollSchedule;
   /** Undefined until the newest segment is known. */
   #copier: Input | undefined;
-  #retention: Retention;
-  #sinceMs: number;
-  #watermarkMs = 0;
-  #lastCommit = 0;
-  #committedAtMs = Number.NEGATIVE_INFINITY;
-  #time: SteadyTime;
+  readonly #commits: Commits;
   #isLoaded = false;
   /** Whether all segments are known, and have their final numbers. */
   #isConnected = false;
@@ -87,31 +58,25 @@ export class Keeper<Input extends Copier = Copier> {
 
   constructor(options: KeeperOptions<Input>) {
     this.#clock = options.clock;
-    this.#time = new SteadyTime(options.clock);
-    this.#sinceMs = options.clock.wallMs();
     this.#table = new StreamTable(options.archive.set, options.parser, options.newStreamId);
     this.#problems = new Problems(options);
     this.options = options;
-    this.#retention = { ageMs: options.ageMs };
+    this.#commits = new Commits(options, this.#table);
     this.#schedule = new PollSchedule(options.files, options.clock);
     this.#upkeep = new Upkeep({
       archive: options.archive,
       clock: options.clock,
-      time: () => this.#time,
-      limits: () => this.#limits,
+      time: () => this.#commits.time,
+      limits: () => this.#commits.limits,
       hasRoom: (side) => this.#hasRoom(side),
       onOutcome: (task, problem) => this.#problems.report(task, problem),
     });
     this.#loaded = this.#load();
   }
 
-  get #limits(): Limits {
-    return { ageMs: this.#retention.ageMs, maxBytes: this.options.maxBytes };
-  }
-
   /** The time by which segments age, in Unix milliseconds. */
   get steadyMs(): number {
-    return this.#time.nowMs();
+    return this.#commits.time.nowMs();
   }
 
   /** Why the segments at the destination are not known, if they are not. */
@@ -133,7 +98,7 @@ export class Keeper<Input extends Copier = Copier> {
     return {
       source,
       location: (archive.stores.remote ?? local).location,
-      ageMs: this.#retention.ageMs,
+      ageMs: this.#commits.limits.ageMs,
       maxBytes: Number.isFinite(maxBytes) ? maxBytes : undefined,
       delayMs: this.options.delayMs,
       oldestMs: Number.isFinite(oldestMs) ? oldestMs : undefined,
@@ -158,8 +123,8 @@ export class Keeper<Input extends Copier = Copier> {
         if (copier === undefined || this.#isStopped)
           throw new Error(this.#problems.get("start") ?? "the keeper has stopped");
         if (!this.#schedule.hasPolledSince(askedAtMs)) await this.#poll(copier);
-        if (this.#pause === "starting" || this.#isFull) await this.#updatePause();
-        if (this.#isFull) await this.#commit(copier);
+        if (this.#pause === "starting" || this.#commits.isFull) await this.#updatePause();
+        if (this.#commits.isFull) await this.#commit(copier);
         await this.#copy(copier, true);
         return await inspect(copier, { commit: () => this.#commit(copier), isLast: askedAtMs > deadlineMs });
       });
@@ -172,6 +137,18 @@ export class Keeper<Input extends Copier = Copier> {
     await this.inspect(async (copier, { commit, isLast }) => {
       if ((await this.#copy(copier, false)) && !isLast) return undefined;
       if (this.#pause === undefined) await commit();
+      return true;
+    });
+  }
+
+  /** Records the text that is about to be forgotten, by the ID of its stream. Throws like {@link inspect}. */
+  async markForgotten(spans: ReadonlyMap<string, ForgottenSpan>): Promise<void> {
+    await this.inspect(async (_copier, { commit }) => {
+      for (const [id, span] of spans) {
+        const copy = this.#table.find(id);
+        copy?.update({ forgotten: joinSpans(span, copy.stream.forgotten) });
+      }
+      await commit();
       return true;
     });
   }
@@ -223,7 +200,8 @@ export class Keeper<Input extends Copier = Copier> {
         await this.#exclusively(async () => {
           await archive.sync(true);
           await renumberProvisional(archive);
-          [this.#lastCommit, this.#isConnected] = [0, true];
+          this.#commits.resetNumber();
+          this.#isConnected = true;
           this.#copier?.reconcile();
         });
       });
@@ -259,31 +237,16 @@ export class Keeper<Input extends Copier = Copier> {
 
   /** Resumes from the newest segment. Returns undefined if that is not known. */
   #begin(): Input | undefined {
-    const { archive, ageMs, log, source } = this.options;
+    const { archive, log, source } = this.options;
     if (!this.#isLoaded || this.#isStopped) return undefined;
-    const { segments } = archive.set;
     // A listing that failed halfway has only old segments.
     const state = this.hasPositions ? archive.set.state : undefined;
     if (!this.hasPositions && this.options.awaitsPositions) return undefined;
-    this.#time = new SteadyTime(this.#clock, segments.at(-1));
-    this.#sinceMs = state?.sinceMs ?? this.#sinceMs;
-    this.#watermarkMs = segments.at(-1)?.watermarkMs ?? 0;
-    this.#retention = retentionAt(state?.retention, ageMs, this.steadyMs);
-    if (this.#retention.shorter !== undefined) {
-      const [from, age] = [
-        new Date(this.#retention.shorter.fromMs).toISOString(),
-        shortDuration(this.#retention.ageMs),
-      ];
-      log.warn(
-        { source, from },
-        `The shorter age in --keep takes effect at ${from}; until then, "${source}" is kept for ${age}`,
-      );
-    }
     this.#copier = this.options.openCopier({
       table: this.#table,
       clock: this.#clock,
-      state: { files: [], ...state, sinceMs: this.#sinceMs, retention: this.#retention },
-      horizonMs: () => this.steadyMs - this.#retention.ageMs,
+      state: this.#commits.resume(state),
+      horizonMs: () => this.steadyMs - this.#commits.limits.ageMs,
       importsOldText: () => archive.set.storedBytes < this.options.maxBytes / 2,
       onProblem: (reason) => log.warn({ source, reason }, "A file is not kept"),
     });
@@ -305,33 +268,17 @@ export class Keeper<Input extends Copier = Copier> {
       if (!wasPaused) await this.#commit(copier);
       return false;
     }
-    const sinceCommitMs = this.#clock.nowMs() - this.#committedAtMs;
-    const isDue = sinceCommitMs >= (this.#hasNews ? this.options.delayMs : this.#heartbeatMs);
-    if (this.#isFull || isDue || isLast || this.#table.hasUncommittedEdit) await this.#commit(copier);
+    if (isLast || this.#commits.isDue) await this.#commit(copier);
     return hasMore;
   }
 
   /** Returns whether it has stopped early. */
   async #copy(copier: Input, isUrgent: boolean): Promise<boolean> {
     const deadlineMs = this.#clock.nowMs() + ROUND_MS;
-    const hasRoom = (): boolean => this.#clock.nowMs() < deadlineMs && !this.#isFull;
-    this.#watermarkMs =
-      (await copier.copy({ hasRoom, isUrgent, isPaused: this.#pause !== undefined })) ?? this.#watermarkMs;
+    const hasRoom = (): boolean => this.#clock.nowMs() < deadlineMs && !this.#commits.isFull;
+    this.#commits.watermarkMs =
+      (await copier.copy({ hasRoom, isUrgent, isPaused: this.#pause !== undefined })) ?? this.#commits.watermarkMs;
     return !hasRoom();
-  }
-
-  get #heartbeatMs(): number {
-    return Math.max(this.options.delayMs, Math.min(HEARTBEAT_MS, this.#retention.ageMs / 2));
-  }
-
-  get #hasNews(): boolean {
-    // One more commit after the last lines moves the watermark past them.
-    const hadFrames = (this.options.archive.set.segments.at(-1)?.frames.length ?? 0) > 0;
-    return hadFrames || this.#table.hasChanges;
-  }
-
-  get #isFull(): boolean {
-    return this.#table.pendingBytes >= Math.min(MAX_PENDING_BYTES, mergedBytesOf(this.#limits));
   }
 
   #poll(copier: Input): Promise<void> {
@@ -343,44 +290,8 @@ export class Keeper<Input extends Copier = Copier> {
     );
   }
 
-  async #commit(copier: Input): Promise<void> {
-    const { source, node, zone, archive, local, ageMs } = this.options;
-    const nowMs = this.#clock.wallMs();
-    // A number is not reused even if its segment has been deleted, so that the gap shows.
-    const isProvisional = !this.#isConnected && (archive.provisional.length > 0 || !archive.set.segments.at(-1)?.local);
-    const number = Math.max(
-      archive.set.lastCommit + 1,
-      this.#lastCommit + 1,
-      isProvisional ? FIRST_PROVISIONAL_COMMIT : 0,
-    );
-    this.#retention = retentionAt(this.#retention, ageMs, this.steadyMs);
-    await this.#table.commit(async ({ frames, index, streams, gaps }) => {
-      const newBytes = frames.reduce((sum, { storedBytes }) => sum + storedBytes, 0);
-      const retained = isProvisional
-        ? undefined
-        : (archive.set.lostStart ?? retainedSegment(archive.set.segments, this.#limits, newBytes, this.#time));
-      const header = {
-        source,
-        node,
-        zone,
-        first: number,
-        last: number,
-        revision: 0,
-        isMerged: false,
-        startMs: nowMs,
-        endMs: nowMs,
-        afterMicros: archive.set.state?.journal?.timeMicros ?? copier.startMicros,
-        steady: this.#time.read(),
-        ...(isProvisional && { isProvisional }),
-        watermarkMs: this.#watermarkMs,
-        streams,
-        gaps,
-        state: { sinceMs: this.#sinceMs, retention: this.#retention, ...copier.saved, retained },
-      };
-      archive.addOwn(await writeSegment(local, header, frames, () => index));
-    }, copier.streamsInUse);
-    this.#lastCommit = number;
-    this.#committedAtMs = this.#clock.nowMs();
+  #commit(copier: Input): Promise<void> {
+    return this.#commits.write(copier, this.#isConnected);
   }
 
   async #hasRoom(side: "local" | "remote"): Promise<boolean> {
@@ -404,12 +315,11 @@ export class Keeper<Input extends Copier = Copier> {
   }
 
   async #wait(): Promise<void> {
-    const { delayMs, archive } = this.options;
+    const { archive } = this.options;
     if (this.#isStopped) return;
     await this.#schedule.wait(archive.spoolBytes > 0, (intervalMs) => {
       if (this.#problems.has("copy")) return RETRY_MS;
-      const hasNews = this.#hasNews && this.#pause === undefined;
-      const commitMs = this.#committedAtMs + (hasNews ? delayMs : this.#heartbeatMs) - this.#clock.nowMs();
+      const commitMs = this.#commits.dueInMs(this.#pause !== undefined);
       return commitMs > 0 ? Math.min(intervalMs, commitMs) : intervalMs;
     });
   }

@@ -219,7 +219,7 @@ export class KeptSources {
       const requested = this.#sources.get(request.source)?.requested;
       const former = request.members && (await this.#standIns.get(request.source)?.formerNodes(request.members));
       const forgotten: Forgotten[] = [];
-      for (const target of [{ node, archive }, ...(former ?? [])])
+      for (const target of [{ node, archive, keeper }, ...(former ?? [])])
         forgotten.push(await forgetRecords({ ...target, requested }, request));
       // After a rollback, release 0.3 must be able to read the newest positions.
       if (request.removes) await keeper.commitNow();

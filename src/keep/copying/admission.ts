@@ -18,6 +18,7 @@ import type { CopierContext } from "../streams/copier.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import { DecodedFile } from "./decoded-file.js";
 import { DecodingReader } from "./decoding-reader.js";
+import { forgottenIn } from "./edited-text.js";
 import { type Examined, examineFile } from "./examine-file.js";
 import type { FileReader } from "./file-reader.js";
 import { PlainReader } from "./plain-reader.js";
@@ -93,9 +94,11 @@ export async function* admit(file: TrackedFile, parts: AdmissionParts): AsyncGen
     if (reader instanceof PlainReader) await reader.updateFormat();
   const decoded = new DecodedFile(text, coding);
   try {
-    const { compared, size } = yield* matcher.compare(nominees, () => decoded.next(stat.size));
+    const { compared, size } = yield* matcher.compare(subject, nominees, () => decoded.next(stat.size));
     const verdict = verdictOn(subject, compared);
     const { continues } = verdict;
+    const omitted = continues === undefined ? yield* forgottenIn(file, coding, matcher, nowMs) : undefined;
+    if (omitted === "unfinished") return "outdated";
     const isComplete = continues?.outcome === "shorter" || size === continues?.sharedBytes;
     const isStale = file.fingerprint !== fingerprint || (continues !== undefined && isComplete && !file.hasStat(stat));
     const position = subject.isDecoded ? fingerprint : fingerprintAt(text, continues?.sharedBytes ?? 0);
@@ -120,6 +123,7 @@ export async function* admit(file: TrackedFile, parts: AdmissionParts): AsyncGen
     const predecessors = continues === undefined ? matcher.predecessorsOf(file) : [];
     file.fingerprint = position;
     const reader = bind(file, examined, verdict, parts);
+    if (omitted !== undefined) reader.copy.update({ omitted });
     if (reader instanceof DecodingReader && continues !== undefined && isComplete && coding.compression !== undefined)
       reader.markRead(decoded.error);
     parts.onBound(file, {

@@ -3,6 +3,7 @@
 import type { ByteRange } from "../../job/tree.js";
 import type { Fingerprint } from "../../sources/follow/fingerprint.js";
 import type { Outlook } from "../../tail/complete-records.js";
+import { joinSpans, outlineOf } from "../sameness/forgotten-text.js";
 import { startHashOf } from "../sameness/nominate.js";
 import { coverageOf, intersect, subtract } from "../segments/stream-ranges.js";
 import type { CopierContext } from "../streams/copier.js";
@@ -49,12 +50,25 @@ export abstract class FileReader<File extends DatedFile = DatedFile> {
 
   protected append(text: Buffer, fingerprint: Fingerprint): void {
     const { copy, offset } = this;
-    this.#removed ??= this.#findRemoved();
+    this.#removed ??= copy.stream.omitted ?? this.#findRemoved();
     this.offset += text.length;
     for (const { start, end } of subtract([{ start: offset, end: this.offset }], this.#removed))
       copy.append(text.subarray(start - offset, end - offset), start);
+    for (const { start, end } of this.#hasForgotten
+      ? intersect([{ start: offset, end: this.offset }], this.#removed)
+      : []) {
+      const outline = outlineOf(text.subarray(start - offset, end - offset), start, copy.recordFormat);
+      copy.update({ forgotten: joinSpans({ first: outline, last: outline }, copy.stream.forgotten) });
+    }
+    if ((copy.stream.omitted?.at(-1)?.end ?? Infinity) <= this.offset) copy.update({ omitted: [] });
     copy.advance(this.offset, fingerprint, this.file.stat.mtimeMs);
     if (offset === 0) copy.update({ startHash: startHashOf(text) });
+  }
+
+  /** Whether any of the removed text was forgotten, as opposed to expired. */
+  get #hasForgotten(): boolean {
+    const { omitted, repeats = [] } = this.copy.stream;
+    return omitted !== undefined || repeats.some(({ stream }) => this.context.table.find(stream)?.stream.forgotten);
   }
 
   #findRemoved(): readonly ByteRange[] {

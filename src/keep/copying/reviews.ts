@@ -109,7 +109,7 @@ export class Reviews {
       return files.every(({ missingSinceMs = 0 }) => missingSinceMs <= file.seenAtMs);
     });
     let offset = -FRAME_BYTES;
-    const { compared } = yield* this.#matcher.compare(earlier, async () => {
+    const { compared } = yield* this.#matcher.compare(subject, earlier, async () => {
       offset += FRAME_BYTES;
       return await read(offset, FRAME_BYTES);
     });

@@ -6,7 +6,7 @@ import { isRotatedPath } from "../../base/rotated-names.js";
 import { CHECKED_BYTES } from "../../sources/follow/fingerprint.js";
 import { Comparison } from "../sameness/comparison.js";
 import { startsLike } from "../sameness/nominate.js";
-import { type ComparedText, rewrittenRange } from "../sameness/rewritten-range.js";
+import { type ComparedText, type OldText, rewrittenRange } from "../sameness/rewritten-range.js";
 import { type Compared, type Nominee, requirementOf, type Subject } from "../sameness/verdict.js";
 import { FRAME_BYTES, type Repeat, type Stream, type TimeBounds } from "../segments/segment-format.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
@@ -85,10 +85,14 @@ export class StreamMatcher {
 
   /** Yields after each piece of the text. `next` returns less than a frame at its end. `size` is undefined unless that was reached. */
   async *compare(
+    { log }: Subject,
     nominees: readonly Nominee[],
     next: () => Promise<Buffer>,
   ): AsyncGenerator<void, { readonly compared: readonly Compared[]; readonly size: number | undefined }> {
-    const all = nominees.map((nominee) => ({ nominee, comparison: new Comparison(this.#table.open(nominee.stream)) }));
+    const all = nominees.map((nominee) => ({
+      nominee,
+      comparison: new Comparison(this.#table.open(nominee.stream), log),
+    }));
     let [size, isLast] = [0, false];
     while (!isLast && all.some(({ comparison }) => !comparison.isDecided)) {
       if (size > 0) yield;
@@ -136,6 +140,17 @@ export class StreamMatcher {
     return [...copies];
   }
 
+  /** Returns the text of a stream that a new file may replace. */
+  textOf(old: StreamCopy): OldText {
+    const file = [...this.#files].find(
+      (file) => file.reader?.copy === old && !file.reader.isDecoded && !file.reader.isShorter && file.isIntact,
+    );
+    // Forgotten and expired lines leave gaps in the frames, but not in the file.
+    const read: ComparedText["read"] = (offset, length) =>
+      file?.text?.read(offset, Math.max(0, Math.min(length, old.keptBytes - offset))) ?? old.read(offset, length);
+    return { size: old.keptBytes, read, isWhole: file !== undefined, forgotten: old.stream.forgotten };
+  }
+
   /** Hides the lines of the `predecessors` of which `text` is a new version. */
   async markEdits(
     predecessors: readonly StreamCopy[],
@@ -146,13 +161,7 @@ export class StreamMatcher {
     for (const { stream } of predecessors) {
       const old = this.#table.find(stream.id);
       if (old === undefined) continue;
-      const open = [...this.#files].find(
-        (file) => file.reader?.copy === old && !file.reader.isDecoded && !file.reader.isShorter && file.isIntact,
-      )?.text;
-      // Forgotten and expired lines leave gaps in the frames, but not in the file.
-      const read: ComparedText["read"] = (offset, length) =>
-        open?.read(offset, Math.max(0, Math.min(length, old.keptBytes - offset))) ?? old.read(offset, length);
-      const rewritten = await rewrittenRange({ size: old.keptBytes, read }, text, old.recordFormat);
+      const rewritten = await rewrittenRange(this.textOf(old), text, old.recordFormat);
       // A file that only grows into a similar text is being written by a job.
       if (rewritten?.cause === "doubt" && !isFirstLook) continue;
       const equalBytes = repeats.find((repeat) => repeat.stream === stream.id && !repeat.isDoubtful)?.bytes ?? 0;

@@ -2,12 +2,15 @@
 
 import { messageOf } from "../../base/message-of.js";
 import type { ByteRange } from "../../job/tree.js";
+import type { Keeper } from "../keeper.js";
 import type { SegmentArchive } from "../segments/segment-archive.js";
+import type { ForgottenSpan } from "../segments/segment-format.js";
 import type { Segment } from "../segments/segment-set.js";
 import { SEGMENT_PROBLEMS } from "../serving/describe-kept.js";
 import { formatOfKept } from "../serving/kept-format.js";
-import { isSearchable, recordRanges } from "./record-ranges.js";
-import { type Removals, removalsIn, rewriteSegment } from "./rewrite-segment.js";
+import { ErasedSamples } from "./erased-samples.js";
+import { isSearchable, outlineAt, recordRanges } from "./record-ranges.js";
+import { type Removals, type Revision, removalsIn, rewriteSegment } from "./rewrite-segment.js";
 
 export interface ForgetRequest {
   readonly source: string;
@@ -37,6 +40,8 @@ export interface ForgetTarget {
   readonly archive: SegmentArchive;
   /** The format to detect with, which has the source's time zone. */
   readonly requested: string | undefined;
+  /** The keeper that writes the segments. Absent for a former node. */
+  readonly keeper?: Pick<Keeper, "markForgotten">;
 }
 
 const MAX_EXAMPLES = 3;
@@ -47,10 +52,18 @@ const MAX_ATTEMPTS = 3;
 
 /** Reports failures in the result. */
 export async function forgetRecords(target: ForgetTarget, request: ForgetRequest): Promise<Forgotten> {
-  const { removals, problems, ...found } = await findAll(target, request);
+  const { removals, spans, problems, ...found } = await findAll(target, request);
   if (request.removes) {
     try {
-      problems.push(...(await removeAll(target.archive, removals, request.allowsHoles)));
+      await target.keeper?.markForgotten(spans);
+      const samples = new ErasedSamples(target.archive.set, removals, spans);
+      problems.push(
+        ...(await removeAll(
+          target.archive,
+          { removals, allowsHoles: request.allowsHoles, revise: (footer) => samples.revise(footer) },
+          samples,
+        )),
+      );
       await deleteOldCopies(target.archive);
     } catch (error) {
       problems.push(messageOf(error));
@@ -63,8 +76,15 @@ export async function forgetRecords(target: ForgetTarget, request: ForgetRequest
 async function findAll(
   { archive: { set }, requested }: ForgetTarget,
   request: ForgetRequest,
-): Promise<Omit<Forgotten, "node"> & { readonly removals: Removals; readonly problems: string[] }> {
+): Promise<
+  Omit<Forgotten, "node"> & {
+    readonly removals: Removals;
+    readonly spans: ReadonlyMap<string, ForgottenSpan>;
+    readonly problems: string[];
+  }
+> {
   const removals = new Map<string, ByteRange[]>();
+  const spans = new Map<string, ForgottenSpan>();
   const examples: string[] = [];
   const problems = [...set.unreadable.values()].map(
     ({ location, problem }) => `${location} ${SEGMENT_PROBLEMS[problem]}`,
@@ -83,6 +103,10 @@ async function findAll(
         for (const range of own) bytes += range.end - range.start;
         ranges.push(...own);
       }
+      ranges.sort((left, right) => left.start - right.start);
+      const [first, last] = [ranges[0], ranges.at(-1)];
+      if (first && last)
+        spans.set(id, { first: await outlineAt(kept, format, first), last: await outlineAt(kept, format, last) });
     } catch (error) {
       problems.push(`"${kept.stream.path}" was skipped: ${messageOf(error)}`);
     }
@@ -91,39 +115,38 @@ async function findAll(
       ranges.sort((left, right) => left.start - right.start),
     );
   }
-  return { records, bytes, examples, problems, removals };
+  return { records, bytes, examples, problems, removals, spans };
 }
 
 /** Returns why some segments were not rewritten. */
 async function removeAll(
   archive: SegmentArchive,
-  removals: Removals,
-  allowsHoles: boolean,
+  revision: Revision,
+  samples: ErasedSamples,
 ): Promise<readonly string[]> {
-  const isAffected = ({ frames }: Segment): boolean => frames.some((frame) => removalsIn(frame, removals).length > 0);
+  const affected = async (): Promise<readonly Segment[]> => {
+    const outdated = await samples.outdated();
+    return archive.set.segments.filter(
+      (segment) =>
+        outdated.has(segment) || segment.frames.some((frame) => removalsIn(frame, revision.removals).length > 0),
+    );
+  };
   const failures = new Map<Segment, string>();
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
-    for (const segment of archive.set.segments.filter(isAffected)) {
-      await replace(archive, segment, removals, allowsHoles).catch((error: unknown) =>
-        failures.set(segment, messageOf(error)),
-      );
+    for (const segment of await affected()) {
+      await replace(archive, segment, revision).catch((error: unknown) => failures.set(segment, messageOf(error)));
     }
   }
-  return archive.set.segments
-    .filter(isAffected)
-    .map((segment) => `${segment.name} was not rewritten: ${failures.get(segment) ?? "it was merged meanwhile"}`);
+  return (await affected()).map(
+    (segment) => `${segment.name} was not rewritten: ${failures.get(segment) ?? "it was merged meanwhile"}`,
+  );
 }
 
-async function replace(
-  archive: SegmentArchive,
-  segment: Segment,
-  removals: Removals,
-  allowsHoles: boolean,
-): Promise<void> {
+async function replace(archive: SegmentArchive, segment: Segment, revision: Revision): Promise<void> {
   const { local, remote } = archive.stores;
   const store = local ?? remote;
   if (store === undefined || !archive.set.segments.includes(segment)) return;
-  const written = await rewriteSegment(segment, removals, store, allowsHoles);
+  const written = await rewriteSegment(segment, revision, store);
   if (local === undefined) await archive.sync(true);
   else if (archive.set.segments.includes(segment)) archive.addOwn(written);
   else await local.delete(written.object.name);

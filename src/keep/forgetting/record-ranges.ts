@@ -4,7 +4,8 @@ import { formatByName, recordsOf, splitLines } from "../../engine/front/formats.
 import { segmentsOf } from "../../job/format-segments.js";
 import type { ByteRange } from "../../job/tree.js";
 import { CARRIAGE_RETURN, type LineEnd, NEWLINE, withNewlines } from "../../sources/follow/line-ends.js";
-import type { StreamFormat } from "../segments/segment-format.js";
+import { outlineOf } from "../sameness/forgotten-text.js";
+import type { Outline, StreamFormat } from "../segments/segment-format.js";
 import { type KeptStream, readStored, verifiedText } from "../segments/segment-set.js";
 
 export interface FoundRecord {
@@ -47,6 +48,16 @@ export async function* recordRanges(
       };
     }
   }
+}
+
+/** Throws an InputError if a segment is damaged. */
+export async function outlineAt(
+  kept: Readonly<KeptStream>,
+  { format, encoding }: StreamFormat,
+  { start, end }: ByteRange,
+): Promise<Outline> {
+  const bytes = await linesFrom(kept, start, encoding === "cr" ? CARRIAGE_RETURN : NEWLINE);
+  return outlineOf(bytes.subarray(0, end - start), start, format);
 }
 
 /** Returns enough consecutive text for the records that start within {@link REACH_BYTES} of `start`. */

@@ -2,6 +2,7 @@
 
 import type { ByteRange } from "../../job/tree.js";
 import { type MergedFrame, writeMergedSegment } from "../segments/merge-segments.js";
+import type { Footer } from "../segments/segment-format.js";
 import { type KeptFrame, readStored, type Segment, verifiedText } from "../segments/segment-set.js";
 import { footerOf } from "../segments/stored-segments.js";
 import { countBefore, coverageOf, intersect, subtract } from "../segments/stream-ranges.js";
@@ -10,6 +11,13 @@ import type { SegmentStore } from "../stores/segment-store.js";
 
 /** The ranges to remove by the ID of their stream, sorted and disjoint. */
 export type Removals = ReadonlyMap<string, readonly ByteRange[]>;
+
+export interface Revision {
+  readonly removals: Removals;
+  /** Without it, the result has version 1. */
+  readonly allowsHoles: boolean;
+  revise(footer: Footer): Footer;
+}
 
 /** Up to this many holes split a frame, which release 0.3 can read too. */
 const MAX_SPLITS = 8;
@@ -25,14 +33,13 @@ export function removalsIn(frame: KeptFrame, removals: Removals): readonly ByteR
   return intersect(near, coverageOf([frame]));
 }
 
-/** Unless it `allowsHoles`, the result has version 1. Throws if the segment is damaged, or if the store fails. */
+/** Throws if the segment is damaged, or if the store fails. */
 export async function rewriteSegment(
   segment: Segment,
-  removals: Removals,
+  { removals, allowsHoles, revise }: Revision,
   store: SegmentStore,
-  allowsHoles: boolean,
 ): Promise<WrittenSegment> {
-  const { frames: _frames, index: _index, ...footer } = await footerOf(segment);
+  const { frames: _frames, index: _index, ...footer } = revise(await footerOf(segment));
   const header = { ...footer, revision: footer.revision + 1 };
   async function* frames(): AsyncGenerator<MergedFrame> {
     for (const frame of segment.frames) {

@@ -1,18 +1,22 @@
 /** Proves how much of a stream another text repeats, from their start. Every retained frame is compared. */
 
 import { crc32 } from "node:zlib";
+import { unrotatedPath } from "../../base/rotated-names.js";
 import { CHECKED_BYTES } from "../../sources/follow/fingerprint.js";
-import type { TimeBounds } from "../segments/segment-format.js";
+import { NEWLINE } from "../../sources/follow/line-ends.js";
+import type { Outline, TimeBounds } from "../segments/segment-format.js";
 import { coverageOf } from "../segments/stream-ranges.js";
 import { type AnyFrame, type StreamCopy, textOf } from "../streams/stream-copy.js";
+import { outlineOf } from "./forgotten-text.js";
 import type { Proof } from "./verdict.js";
 
-/** A frame, or a sample of the stream, which stands in for text that is no longer retained. */
+/** A frame, or a sample or an outline, which stands in for text that is no longer retained. */
 interface Piece {
   readonly start: number;
   readonly end: number;
   readonly checksum: number | undefined;
   readonly frame?: AnyFrame;
+  readonly outline?: Outline;
 }
 
 /** Bounds are rounded outward, so one timestamp can span a millisecond. */
@@ -30,8 +34,11 @@ export class Comparison {
   #lineBytes = 0;
   #diverges = false;
   #times: TimeBounds | undefined;
+  readonly #log: string;
 
-  constructor(copy: StreamCopy) {
+  /** `log` is the path of the other text. */
+  constructor(copy: StreamCopy, log: string) {
+    this.#log = log;
     this.copy = copy;
     const pieces = copy
       .sealedFrames()
@@ -42,6 +49,10 @@ export class Comparison {
     if (pieces[0]?.start !== 0 && headBytes > 0 && headBytes <= offset)
       pieces.push({ start: 0, end: headBytes, checksum: headCrc32 });
     if (offset > 0) pieces.push({ start: Math.max(0, offset - CHECKED_BYTES), end: offset, checksum: lastCrc32 });
+    const { fingerprint, forgotten } = copy.stream;
+    for (const outline of fingerprint === undefined && forgotten !== undefined ? [forgotten.first, forgotten.last] : [])
+      if (!pieces.some(({ start, end }) => start < outline.end && outline.start < end))
+        pieces.push({ start: outline.start, end: outline.end, checksum: undefined, outline });
     this.#pieces = pieces.sort((left, right) => left.end - right.end).reverse();
   }
 
@@ -80,7 +91,17 @@ export class Comparison {
     if (headBytes > offset && crc32(head) === headCrc32) this.#share(0, this.#timesIn(head, 0));
   }
 
-  async #compare({ start, end, checksum, frame }: Piece, other: Buffer): Promise<void> {
+  /** Two logs can have lines of the same size and time, so an outline is a witness only within one log. */
+  #compareOutline({ start, end, times }: Outline, other: Buffer): void {
+    if (other.length < end - start) return;
+    const found = outlineOf(other, start, this.copy.recordFormat).times;
+    const isSameLog = unrotatedPath(this.#log) === unrotatedPath(this.copy.stream.log);
+    if (other.at(-1) !== NEWLINE || found?.[0] !== times?.[0] || found?.[1] !== times?.[1]) this.#diverges = true;
+    else this.#share(end, isSameLog ? times : undefined);
+  }
+
+  async #compare({ start, end, checksum, frame, outline }: Piece, other: Buffer): Promise<void> {
+    if (outline !== undefined) return this.#compareOutline(outline, other);
     const isWhole = other.length === end - start;
     // The sample of the start ends anywhere.
     const lineEnd = frame === undefined && this.#pieces.length > 1 ? start + other.lastIndexOf("\n") + 1 : end;
@@ -91,13 +112,19 @@ export class Comparison {
       this.#diverges = isWhole && checksum !== undefined && frame?.holes === undefined;
       return;
     }
-    let count = other.length;
+    let count = 0;
     for (const range of coverageOf([{ ...frame, offset: 0 }])) {
       const part = other.subarray(range.start, range.end);
-      if (part.equals(own.subarray(range.start, range.start + part.length))) continue;
-      count = range.start + part.findIndex((byte, at) => byte !== own[range.start + at]);
-      this.#diverges = true;
-      break;
+      this.#diverges = !part.equals(own.subarray(range.start, range.start + part.length));
+      const equal = this.#diverges
+        ? part.subarray(
+            0,
+            part.findIndex((byte, at) => byte !== own[range.start + at]),
+          )
+        : part;
+      // A hole is not shared if the line after it differs.
+      if (!this.#diverges || equal.includes(NEWLINE)) count = Math.min(other.length, range.start + equal.length);
+      if (this.#diverges) break;
     }
     const lines = count === own.length ? other : other.subarray(0, other.subarray(0, count).lastIndexOf("\n") + 1);
     if (lines.length > 0) this.#share(start + lines.length, this.#timesIn(lines, start));

@@ -3,6 +3,7 @@
 import { basename } from "node:path";
 import { crc32 } from "node:zlib";
 import { unrotatedPath } from "../../base/rotated-names.js";
+import { NEWLINE } from "../../sources/follow/line-ends.js";
 import type { Stream } from "../segments/segment-format.js";
 
 const MAX_HASHED_BYTES = 256;
@@ -18,9 +19,10 @@ export function startsLike(head: Buffer, path: string): (stream: Stream) => bool
   const hash = startHashOf(head);
   const log = unrotatedPath(path);
   const checksums = new Map<number, number>();
-  return ({ startHash, fingerprint, log: own }) => {
+  return ({ startHash, fingerprint, forgotten, log: own }) => {
     if (startHash !== undefined && hash !== undefined) return startHash === hash;
-    if (fingerprint === undefined) return false;
+    if (fingerprint === undefined)
+      return forgotten !== undefined && (head[forgotten.first.end - 1] ?? NEWLINE) === NEWLINE;
     const { headBytes, headCrc32 } = fingerprint;
     if (!checksums.has(headBytes)) checksums.set(headBytes, crc32(head.subarray(0, headBytes)));
     return (

@@ -19,6 +19,11 @@ export interface ComparedText {
   read(offset: number, length: number): Promise<Buffer> | Buffer;
 }
 
+export interface OldText extends ComparedText, Pick<Stream, "forgotten"> {
+  /** Whether it is read from its file. Otherwise, forgotten and expired lines read as newlines. */
+  readonly isWhole?: boolean;
+}
+
 interface Line {
   /** With its newline, and one character per byte. */
   readonly text: string;
@@ -36,11 +41,7 @@ const lastLinesOf = (text: ComparedText, bytes: number): Promise<readonly Line[]
   linesOf(text, text.size - bytes, bytes);
 
 /** Returns the range of `old` that `next` has in place of it, or undefined if `next` is another log. `format` is that of `old`. */
-export async function rewrittenRange(
-  old: ComparedText,
-  next: ComparedText,
-  format: string,
-): Promise<Stream["rewritten"]> {
+export async function rewrittenRange(old: OldText, next: ComparedText, format: string): Promise<Stream["rewritten"]> {
   const timeOf = ({ text }: Line): number | undefined => edgeTimeOf(format, Buffer.from(text, "latin1"), 0, "first");
   // A banner may precede the first timestamp.
   const headOf = async (text: ComparedText): Promise<readonly Line[]> => {
@@ -55,7 +56,10 @@ export async function rewrittenRange(
   };
   const head = await headOf(next);
   const firstMs = head.map(timeOf).find((time) => time !== undefined);
-  const lastMs = lastTimeOf(await lastLinesOf(old, firstMs === undefined ? SAMPLE_BYTES : WINDOW_BYTES), timeOf);
+  const { first, last } = (old.isWhole ? undefined : old.forgotten) ?? {};
+  const lastMs =
+    (last?.end === old.size ? last.times?.[1] : undefined) ??
+    lastTimeOf(await lastLinesOf(old, firstMs === undefined ? SAMPLE_BYTES : WINDOW_BYTES), timeOf);
   if (firstMs === undefined) return lastMs === undefined ? await untimedRange(old, next, head) : undefined;
   if (lastMs === undefined || firstMs >= lastMs) return undefined;
   const timesOf = (lines: readonly Line[]): number[] => lines.flatMap((line) => timeOf(line) ?? []);
@@ -64,11 +68,23 @@ export async function rewrittenRange(
   // An edit may have changed every line.
   const isEdited = new Set(sameTimes).size > 1 && sameTimes.every((time, index) => time === oldTimes[index]);
   let start = 0;
-  if (!isEdited) {
+  const outlined = [first, last].flatMap((one) =>
+    one !== undefined && one.end <= SAMPLE_BYTES ? (one.times ?? []) : [],
+  );
+  const hasAllTimes = async (): Promise<boolean> => {
+    const [known, found] = [
+      new Set([...oldTimes, ...outlined]),
+      new Set(timesOf(await linesOf(next, 0, 2 * SAMPLE_BYTES))),
+    ];
+    return known.size > 1 && [...known].every((time) => found.has(time));
+  };
+  if (!isEdited && !(first !== undefined && (await hasAllTimes()))) {
     const near = await linesAround(old, firstMs, timeOf);
     const earlier = head.filter((line) => (timeOf(line) ?? Number.POSITIVE_INFINITY) <= lastMs);
     const shared = sharedLines(earlier, near);
-    if (2 * shared.length < earlier.length || new Set(timesOf(shared)).size < 2) return undefined;
+    // Any number of the lines may have been forgotten.
+    if ((first === undefined && 2 * shared.length < earlier.length) || new Set(timesOf(shared)).size < 2)
+      return undefined;
     start = startOf(head, near);
   }
   // The old text may end with lines that the new one lacks, as after a restore, or if a program still has the old file open.

@@ -92,7 +92,7 @@ function isKeptAgain(subject: Subject, { origin, log, path, mtimeMs }: Stream): 
 
 /** Rotation deletes `app.log.1.gz` and writes `app.log.1`, which looks like decompression except for the mtime. */
 export const mayBePruned = (subject: Subject, one: Compared): boolean =>
-  one.state !== "own" && !one.hasTwoTimes && isCompressedPath(one.stream.path) && !hasMtimeOf(one, subject);
+  one.state === "went" && !one.hasTwoTimes && isCompressedPath(one.stream.path) && !hasMtimeOf(one, subject);
 
 /** Whether the circumstances show a move, provided that one text starts with the other. */
 function looksMoved(subject: Subject, nominee: Nominee): boolean {

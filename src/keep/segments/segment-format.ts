@@ -75,8 +75,11 @@ export interface Stream {
   readonly origin?: string | undefined;
   /** For entries of a journal, the units that select them. */
   readonly units?: readonly string[] | undefined;
-  /** Their size, which includes those that were forgotten. */
+  /** Its size if it has no fingerprint, which includes forgotten text. */
   readonly end?: number | undefined;
+  readonly forgotten?: ForgottenSpan | undefined;
+  /** For an edited version of a log, the forgotten lines that copying has yet to skip. */
+  readonly omitted?: readonly ByteRange[] | undefined;
   /** The earlier streams whose text this one starts with. */
   readonly repeats?: readonly Repeat[] | undefined;
   /** A longer file has replaced its file, and may be a job's next run instead. */
@@ -87,6 +90,14 @@ export interface Stream {
    */
   readonly rewritten?: (ByteRange & { readonly cause?: "doubt" | "repeat" }) | undefined;
 }
+
+/** The place and the times of some lines, without anything of their text. */
+export interface Outline extends ByteRange {
+  readonly times?: TimeBounds | undefined;
+}
+
+/** The first and the last forgotten lines of a stream. */
+export type ForgottenSpan = Readonly<Record<"first" | "last", Outline>>;
 
 /** Two streams have the same first `bytes`. A query that reads both skips them in one, unless they may be different events. */
 export interface Repeat {

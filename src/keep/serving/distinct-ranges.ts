@@ -28,12 +28,14 @@ const outranks = (one: Stream, other: Stream): boolean =>
 
 export class DistinctRanges {
   readonly #read: ReadonlyMap<string, ReadStream>;
+  readonly #forgottenOf: (id: string) => readonly ByteRange[];
   readonly #ranges = new Map<string, readonly ByteRange[]>();
   /** For each stream, the size of the start that it shares with each other one. */
   readonly #shared = new Map<string, Map<string, number>>();
 
   /** `all` must include the streams that the query does not read, through which two others can be related. */
-  constructor(read: readonly ReadStream[], all: Iterable<Stream>) {
+  constructor(read: readonly ReadStream[], all: Iterable<Stream>, forgottenOf: (id: string) => readonly ByteRange[]) {
+    this.#forgottenOf = forgottenOf;
     this.#read = new Map(read.map((one) => [one.stream.id, one]));
     const link = (from: string, to: string, bytes: number): void => {
       const shared = this.#shared.get(from) ?? new Map<string, number>();
@@ -53,6 +55,8 @@ export class DistinctRanges {
     if (known !== undefined || offered === undefined) return known ?? [];
     let ranges = subtract([offered], editOf(stream));
     for (const [id, end] of this.#copiesOf(stream.id)) {
+      // The copy may have been kept before it was recognized.
+      ranges = subtract(ranges, intersect(this.#forgottenOf(id), [{ start: 0, end }]));
       const other = this.#read.get(id);
       if (other === undefined) continue;
       const preferred = outranks(other.stream, stream) ? this.rangesOf(other) : [];

@@ -6,6 +6,7 @@ import type { Extent } from "../../job/extent.js";
 import { storedGlobOf } from "../../job/stored-view.js";
 import type { DescribeRequest, Listing } from "../../ports/source-catalog.js";
 import { readsJson } from "../../sources/reading/encodings.js";
+import { forgottenRanges } from "../sameness/forgotten-text.js";
 import type { Stream } from "../segments/segment-format.js";
 import type { KeptStream, SegmentSet } from "../segments/segment-set.js";
 import { coverageOf } from "../segments/stream-ranges.js";
@@ -144,6 +145,10 @@ export function selectStreams(
   const distinct = new DistinctRanges(
     [...held, ...served],
     repeating.map(({ stream }) => stream),
+    (id) => {
+      const kept = set.streams.get(id);
+      return kept === undefined ? [] : forgottenRanges(kept.stream, kept.frames);
+    },
   );
   const decoded = held.flatMap(({ stream, path, bytes, kind }): readonly NamedStream[] => {
     const kept = set.streams.get(stream.id);

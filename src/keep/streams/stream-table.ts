@@ -1,6 +1,7 @@
 /** The streams that a keeper works on, and the gaps that it has found. A commit stores what has changed. */
 
 import type { Gap } from "../../job/gaps.js";
+import type { ByteRange } from "../../job/tree.js";
 import type { Footer, Stream } from "../segments/segment-format.js";
 import type { SegmentSet } from "../segments/segment-set.js";
 import type { EncodedFrame } from "../segments/write-segment.js";
@@ -74,6 +75,12 @@ export class StreamTable {
   find(id: string): StreamCopy | undefined {
     const stream = (this.#copies.get(id) ?? this.#context.segments.streams.get(id))?.stream;
     return stream && this.open(stream);
+  }
+
+  /** Returns the forgotten text of a stream without a file, whose checksums must not be stored. It may include more. */
+  erasedRanges(id: string): readonly ByteRange[] {
+    const { isGone, forgotten } = this.#copies.get(id)?.stream ?? {};
+    return isGone && forgotten ? [{ start: forgotten.first.start, end: forgotten.last.end }] : [];
   }
 
   /** Passes the changes to `write`. If that succeeds, only the streams that are `inUse` stay in memory. */

@@ -4,7 +4,7 @@ import { DAY_MS, HOUR_MS } from "../../../src/base/time-units.js";
 import type { TextParser } from "../../../src/keep/streams/keeper-ports.js";
 import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
 import { RandomStream } from "../../support/random-stream.js";
-import { Ledger } from "./ledger.js";
+import { type Entry, Ledger } from "./ledger.js";
 import { type Calls, LogHistory } from "./log-history.js";
 import { AGE_MS, DELAY_MS, SimulatedKeeper } from "./simulated-keeper.js";
 import { toyParser } from "./simulated-ports.js";
@@ -47,6 +47,8 @@ class KeeperSimulation {
   readonly #ledger = new Ledger();
   readonly #node: SimulatedKeeper;
   readonly #logs: readonly LogHistory[];
+  /** The records that were forgotten while a file had them. The segments must never answer with them. */
+  #forgotten: Entry[] = [];
   #hasFaults = false;
 
   constructor(seed: number, toy: TextParser) {
@@ -71,6 +73,7 @@ class KeeperSimulation {
     }
     await this.#wait(DELAY_MS);
     this.trace.push("stand-in");
+    for (const entry of this.#forgotten) entry.fate = "erased";
     refuse(this.#ledger.expect()(await node.standIn()));
     for (const log of this.#logs) Array.from(log.deleteAll());
     await this.#query()();
@@ -189,6 +192,8 @@ class KeeperSimulation {
     const node = this.#node;
     const jumpMs = how === "clock" ? this.#random.pick([365 * DAY_MS, -HOUR_MS]) : 0;
     await node.run(DELAY_MS);
+    // What was forgotten is known only as long as the log is kept.
+    if (how === "expiry") this.#forgotten = [];
     node.offsetMs += jumpMs;
     node.nowMs += { clock: 60_000, merge: 2 * HOUR_MS, expiry: AGE_MS + HOUR_MS }[how];
     for (const entry of how === "expiry" ? this.#ledger.entries : [])
@@ -205,6 +210,7 @@ class KeeperSimulation {
     );
     if (keeper !== undefined) refuse((await this.#node.forget(keeper, new Set(chosen.map(({ line }) => line))))[0]);
     const onDisk = new Set(this.#logs.flatMap((log) => [...log.onDisk]));
+    this.#forgotten.push(...chosen.filter(({ fate }) => fate === "safe"));
     for (const entry of chosen) entry.fate = onDisk.has(entry) ? "optional" : "erased";
   }
 

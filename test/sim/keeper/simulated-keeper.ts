@@ -189,6 +189,6 @@ export class SimulatedKeeper {
         (await linesOf(kept)).flatMap(({ line, offset }) => (lines.has(line) ? offset : [])),
       );
     const request = { source: "s", records, removes: true, allowsHoles: true, members: undefined };
-    return (await forgetRecords({ node: "n", archive, requested: undefined }, request)).problems;
+    return (await forgetRecords({ node: "n", archive, keeper, requested: undefined }, request)).problems;
   }
 }

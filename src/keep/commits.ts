@@ -1,0 +1,148 @@
+/** Decides when a keeper commits, and writes the text and the positions of each commit as one segment. */
+
+import { shortDuration } from "../base/duration.js";
+import type { KeeperOptions } from "./keeper-options.js";
+import { type Limits, mergedBytesOf, retainedSegment, retentionAt } from "./retention.js";
+import { withoutSamples } from "./sameness/forgotten-text.js";
+import { FIRST_PROVISIONAL_COMMIT } from "./segments/provisional-segments.js";
+import type { KeeperState, Retention } from "./segments/segment-format.js";
+import { writeSegment } from "./segments/write-segment.js";
+import { SteadyTime } from "./steady-time.js";
+import type { Copier } from "./streams/copier.js";
+import type { KeeperClock } from "./streams/keeper-ports.js";
+import type { StreamTable } from "./streams/stream-table.js";
+
+const MAX_PENDING_BYTES = 8 * 2 ** 20;
+/** An idle keeper commits this often, which advances the watermark. */
+const HEARTBEAT_MS = 60_000;
+
+export class Commits {
+  /** Everything that was written before this Unix time has been read. */
+  watermarkMs = 0;
+  readonly #options: KeeperOptions;
+  readonly #clock: KeeperClock;
+  readonly #table: StreamTable;
+  #time: SteadyTime;
+  #retention: Retention;
+  #sinceMs: number;
+  #lastCommit = 0;
+  #committedAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: KeeperOptions, table: StreamTable) {
+    this.#options = options;
+    this.#clock = options.clock;
+    this.#table = table;
+    this.#time = new SteadyTime(options.clock);
+    this.#sinceMs = options.clock.wallMs();
+    this.#retention = { ageMs: options.ageMs };
+  }
+
+  get time(): SteadyTime {
+    return this.#time;
+  }
+
+  get limits(): Limits {
+    return { ageMs: this.#retention.ageMs, maxBytes: this.#options.maxBytes };
+  }
+
+  get #heartbeatMs(): number {
+    return Math.max(this.#options.delayMs, Math.min(HEARTBEAT_MS, this.#retention.ageMs / 2));
+  }
+
+  get #hasNews(): boolean {
+    // One more commit after the last lines moves the watermark past them.
+    const hadFrames = (this.#options.archive.set.segments.at(-1)?.frames.length ?? 0) > 0;
+    return hadFrames || this.#table.hasChanges;
+  }
+
+  get isFull(): boolean {
+    return this.#table.pendingBytes >= Math.min(MAX_PENDING_BYTES, mergedBytesOf(this.limits));
+  }
+
+  get isDue(): boolean {
+    return this.isFull || this.dueInMs(false) <= 0 || this.#table.hasUncommittedEdit;
+  }
+
+  /** Returns the time until the next regular commit. */
+  dueInMs(isPaused: boolean): number {
+    return (
+      this.#committedAtMs +
+      (this.#hasNews && !isPaused ? this.#options.delayMs : this.#heartbeatMs) -
+      this.#clock.nowMs()
+    );
+  }
+
+  /** Continues after the newest segment, whose `state` is given if it can be trusted. Returns the state to copy from. */
+  resume(state: KeeperState | undefined): KeeperState {
+    const { archive, ageMs, log, source } = this.#options;
+    const { segments } = archive.set;
+    this.#time = new SteadyTime(this.#clock, segments.at(-1));
+    this.#sinceMs = state?.sinceMs ?? this.#sinceMs;
+    this.watermarkMs = segments.at(-1)?.watermarkMs ?? 0;
+    this.#retention = retentionAt(state?.retention, ageMs, this.#time.nowMs());
+    if (this.#retention.shorter !== undefined) {
+      const [from, age] = [
+        new Date(this.#retention.shorter.fromMs).toISOString(),
+        shortDuration(this.#retention.ageMs),
+      ];
+      log.warn(
+        { source, from },
+        `The shorter age in --keep takes effect at ${from}; until then, "${source}" is kept for ${age}`,
+      );
+    }
+    return { files: [], ...state, sinceMs: this.#sinceMs, retention: this.#retention };
+  }
+
+  /** Call it after provisional segments have been renumbered. */
+  resetNumber(): void {
+    this.#lastCommit = 0;
+  }
+
+  /** Unless the destination `isConnected`, the segment may be provisional. Throws if the store fails. */
+  async write(copier: Copier, isConnected: boolean): Promise<void> {
+    const { source, node, zone, archive, local, ageMs } = this.#options;
+    const nowMs = this.#clock.wallMs();
+    // A number is not reused even if its segment has been deleted, so that the gap shows.
+    const isProvisional = !isConnected && (archive.provisional.length > 0 || !archive.set.segments.at(-1)?.local);
+    const number = Math.max(
+      archive.set.lastCommit + 1,
+      this.#lastCommit + 1,
+      isProvisional ? FIRST_PROVISIONAL_COMMIT : 0,
+    );
+    this.#retention = retentionAt(this.#retention, ageMs, this.#time.nowMs());
+    await this.#table.commit(async ({ frames, index, streams, gaps }) => {
+      const newBytes = frames.reduce((sum, { storedBytes }) => sum + storedBytes, 0);
+      const retained = isProvisional
+        ? undefined
+        : (archive.set.lostStart ?? retainedSegment(archive.set.segments, this.limits, newBytes, this.#time));
+      const header = {
+        source,
+        node,
+        zone,
+        first: number,
+        last: number,
+        revision: 0,
+        isMerged: false,
+        startMs: nowMs,
+        endMs: nowMs,
+        afterMicros: archive.set.state?.journal?.timeMicros ?? copier.startMicros,
+        steady: this.#time.read(),
+        ...(isProvisional && { isProvisional }),
+        watermarkMs: this.watermarkMs,
+        streams,
+        gaps,
+        state: { sinceMs: this.#sinceMs, retention: this.#retention, ...copier.saved, retained },
+      };
+      archive.addOwn(
+        await writeSegment(
+          local,
+          withoutSamples(header, (id) => this.#table.erasedRanges(id)),
+          frames,
+          () => index,
+        ),
+      );
+    }, copier.streamsInUse);
+    this.#lastCommit = number;
+    this.#committedAtMs = this.#clock.nowMs();
+  }
+}

@@ -1,0 +1,29 @@
+/** The settings and ports of a keeper. */
+
+import type { Log } from "../ports/log.js";
+import type { KeepSettings } from "./keep-settings.js";
+import type { Limits } from "./retention.js";
+import type { SegmentArchive } from "./segments/segment-archive.js";
+import type { SegmentStore } from "./stores/segment-store.js";
+import type { Copier, CopierContext } from "./streams/copier.js";
+import type { KeeperClock, SourceFiles, TextParser } from "./streams/keeper-ports.js";
+
+export interface KeeperOptions<Input extends Copier = Copier>
+  extends Limits,
+    Pick<KeepSettings, "delayMs" | "minFreeShare"> {
+  readonly source: string;
+  readonly node: string;
+  readonly zone: string;
+  readonly clock: KeeperClock;
+  readonly files: Pick<SourceFiles, "lastChangeMs" | "watch">;
+  readonly parser: TextParser;
+  openCopier(context: CopierContext): Input;
+  newStreamId(): string;
+  /** Nothing is copied until the saved positions are known, because the input can wait. */
+  readonly awaitsPositions?: boolean;
+  readonly archive: SegmentArchive;
+  /** The archive's local store. */
+  readonly local: SegmentStore;
+  readonly log: Log;
+  onStatus(): void;
+}
