@@ -5,11 +5,12 @@
 
 import { messageOf } from "../base/message-of.js";
 import type { Gap } from "../job/gaps.js";
+import { type PollPolicy, PollSchedule } from "../sources/follow/poll-schedule.js";
 import { Commits } from "./commits.js";
+import { Downtime } from "./downtime.js";
 import { DISK_BYTES } from "./keep-settings.js";
 import type { KeeperOptions } from "./keeper-options.js";
 import type { KeeperStatus } from "./keeper-status.js";
-import { PollSchedule } from "./poll-schedule.js";
 import { Problems } from "./problems.js";
 import { joinSpans } from "./sameness/forgotten-text.js";
 import { renumberProvisional } from "./segments/provisional-segments.js";
@@ -20,6 +21,11 @@ import type { KeeperClock } from "./streams/keeper-ports.js";
 import { StreamTable } from "./streams/stream-table.js";
 import { Upkeep } from "./upkeep.js";
 
+const POLLS: PollPolicy = {
+  active: { intervalMs: 200, share: 0.05, maxMs: 1_000 },
+  idleAfterMs: 12_000,
+  idle: { intervalMs: 2_000, share: 0.003, maxMs: 10_000 },
+};
 /** Queries wait for a round to end. */
 const ROUND_MS = 200;
 /** How long a query waits for the keeper. */
@@ -39,6 +45,7 @@ export class Keeper<Input extends Copier = Copier> {
   readonly #clock: KeeperClock;
   readonly #table: StreamTable;
   readonly #upkeep: Upkeep;
+  readonly #downtime: Downtime;
   readonly #schedule: PollSchedule;
   /** Undefined until the newest segment is known. */
   #copier: Input | undefined;
@@ -62,7 +69,8 @@ export class Keeper<Input extends Copier = Copier> {
     this.#problems = new Problems(options);
     this.options = options;
     this.#commits = new Commits(options, this.#table);
-    this.#schedule = new PollSchedule(options.files, options.clock);
+    this.#schedule = new PollSchedule(POLLS, (onChange) => options.files.watch(onChange), options.clock);
+    this.#downtime = new Downtime(options.files, options.clock);
     this.#upkeep = new Upkeep({
       archive: options.archive,
       clock: options.clock,
@@ -281,13 +289,12 @@ export class Keeper<Input extends Copier = Copier> {
     return !hasRoom();
   }
 
-  #poll(copier: Input): Promise<void> {
+  async #poll(copier: Input): Promise<void> {
     const newest = this.options.archive.set.segments.at(-1);
-    return this.#schedule.run(
-      () => copier.poll(),
-      newest?.watermarkMs || newest?.endMs,
-      (gap) => this.#table.gaps.push(gap),
-    );
+    const gap = this.#downtime.beginPoll(this.#schedule.isWatching, newest?.watermarkMs || newest?.endMs);
+    if (gap !== undefined) this.#table.gaps.push(gap);
+    await this.#schedule.run(() => copier.poll());
+    this.#downtime.endPoll();
   }
 
   #commit(copier: Input): Promise<void> {

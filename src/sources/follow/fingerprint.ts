@@ -26,12 +26,23 @@ export const bytesBefore = (text: Text, offset: number): Buffer =>
   text.read(Math.max(0, offset - CHECKED_BYTES), Math.min(offset, CHECKED_BYTES));
 
 export function fingerprintAt(text: Text, offset: number): Fingerprint {
-  const head = finalHead(text.read(0, CHECKED_BYTES), offset);
-  return { offset, headBytes: head.length, headCrc32: crc32(head), lastCrc32: crc32(bytesBefore(text, offset)) };
+  return { offset, ...headSampleOf(text.read(0, CHECKED_BYTES), offset), lastCrc32: crc32(bytesBefore(text, offset)) };
 }
 
 export const hasFingerprint = (text: Text, { offset, headBytes, headCrc32, lastCrc32 }: Fingerprint): boolean =>
   crc32(text.read(0, headBytes)) === headCrc32 && crc32(bytesBefore(text, offset)) === lastCrc32;
+
+/** Whether a text that starts with `start` has the first sample. */
+export const hasHead = (
+  start: Uint8Array,
+  { headBytes, headCrc32 }: Pick<Fingerprint, "headBytes" | "headCrc32">,
+): boolean => start.length >= headBytes && crc32(start.subarray(0, headBytes)) === headCrc32;
+
+/** Returns the first sample of a text. */
+export function headSampleOf(start: Buffer, offset = 0): Pick<Fingerprint, "headBytes" | "headCrc32"> {
+  const head = finalHead(start.subarray(0, CHECKED_BYTES), offset);
+  return { headBytes: head.length, headCrc32: crc32(head) };
+}
 
 export interface CheckedRead {
   readonly bytes: Buffer;
@@ -45,7 +56,7 @@ export function readAfter(text: Text, known: Fingerprint, maxBytes: number): Che
   const before = Math.min(offset, CHECKED_BYTES);
   const all = text.read(offset - before, before + maxBytes);
   if (all.length <= before || crc32(all.subarray(0, before)) !== lastCrc32) return undefined;
-  if (offset === before && crc32(all.subarray(0, headBytes)) !== headCrc32) return undefined;
+  if (offset === before && !hasHead(all, known)) return undefined;
   const after = (count: number): Fingerprint => {
     const end = before + count;
     const head = offset === before ? finalHead(all.subarray(0, CHECKED_BYTES), end) : undefined;

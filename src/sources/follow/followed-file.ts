@@ -7,7 +7,7 @@ import type { Stats } from "node:fs";
 import { crc32 } from "node:zlib";
 import { identityOf } from "../files/file-identity.js";
 import type { FileText } from "./file-text.js";
-import { bytesBefore, CHECKED_BYTES, fingerprintAt, readAfter } from "./fingerprint.js";
+import { bytesBefore, CHECKED_BYTES, fingerprintAt, hasHead, readAfter } from "./fingerprint.js";
 import type { ListedFile } from "./log-place.js";
 
 /** Everything that is needed to resume following a file. */
@@ -121,8 +121,7 @@ export class FollowedFile {
 
   /** Whether content that starts with `head` starts like this file. */
   hasHead(head: Uint8Array): boolean {
-    const { headBytes, headCrc32 } = this.position;
-    if (head.length >= headBytes) return crc32(head.subarray(0, headBytes)) === headCrc32;
+    if (head.length >= this.position.headBytes) return hasHead(head, this.position);
     return this.#head?.subarray(0, head.length).equals(head) === true;
   }
 

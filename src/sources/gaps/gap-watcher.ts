@@ -8,17 +8,20 @@ import { compileGlob } from "../../base/glob.js";
 import { DAY_MS } from "../../base/time-units.js";
 import { compilePermitted } from "../../job/source-rights.js";
 import type { DescribeRequest, FileDescription, GapSummary } from "../../ports/source-catalog.js";
+import { processClock } from "../../runtime/clock.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
+import { type PollPolicy, PollSchedule } from "../follow/poll-schedule.js";
 import { watchOnce } from "../follow/source-watch.js";
 import { describeGaps } from "./describe-gaps.js";
 import type { SourceRecord } from "./gap-records.js";
 import { judgeLosses } from "./judge-losses.js";
 import { SourceCensus } from "./source-census.js";
 
-/** While files change, polls are at least this far apart, and take at most this share of the time. */
-const POLL = { minMs: 1_000, share: 0.002, maxMs: 30_000 };
-/** An idle source is watched. Polls go on at this interval, because network file systems send no events. */
-const IDLE_MS = 120_000;
+const POLLS: PollPolicy = {
+  active: { intervalMs: 1_000, share: 0.002, maxMs: 30_000 },
+  idleAfterMs: 1_500,
+  idle: { intervalMs: 120_000, share: 0.002, maxMs: 120_000 },
+};
 /** A listing can miss a file that is being renamed, so a loss must still be there after this time. */
 const CONFIRM_MS = 30;
 /** A query always waits for a poll that is this cheap. */
@@ -44,9 +47,8 @@ export class GapWatcher {
   readonly #census: SourceCensus;
   readonly #save: () => void;
   #queue: Promise<unknown> = Promise.resolve();
-  #startedAtMs = Number.NEGATIVE_INFINITY;
+  readonly #schedule: PollSchedule;
   #savedAtMs = Number.NEGATIVE_INFINITY;
-  #costMs = 0;
   #isUnsaved = false;
   #isStopped = false;
 
@@ -64,11 +66,17 @@ export class GapWatcher {
     };
     this.#census = new SourceCensus(scope, requested);
     this.#save = save;
+    this.#schedule = new PollSchedule(
+      POLLS,
+      (onChange) => watchOnce(scope.directory, scope.excluded ?? [], onChange),
+      processClock,
+    );
     if (!isKept) void this.#run();
   }
 
   stop(): void {
     this.#isStopped = true;
+    this.#schedule.stop();
   }
 
   /** Returns the summary of the gaps that a request covers, if any. `listed` are the files that it has just found. */
@@ -78,7 +86,8 @@ export class GapWatcher {
   ): Promise<readonly GapSummary[]> {
     const globs = [compileGlob(glob), compilePermitted(permitted)];
     const matches = (path: string): boolean => globs.every((each) => each.matches(path));
-    if (!this.watched.isKept && (this.#costMs < CHEAP_MS || this.#differsFrom(listed, matches))) await this.#poll();
+    if (!this.watched.isKept && (this.#schedule.pollMs < CHEAP_MS || this.#differsFrom(listed, matches)))
+      await this.#poll();
     const gaps = this.record.gaps.filter(({ foundMs }) => Date.now() - foundMs < REMEMBERED_MS);
     if (gaps.length === 0) return [];
     const directory = new ConfinedDirectory(this.watched.scope);
@@ -96,43 +105,27 @@ export class GapWatcher {
   }
 
   async #run(): Promise<void> {
-    const { directory, excluded = [] } = this.watched.scope;
-    let hasChanged = await this.#poll();
-    while (!this.#isStopped) {
+    for (await this.#poll(); !this.#isStopped; await this.#poll()) {
       const hasUnread = this.record.files.some(({ size }) => size < 0);
-      await sleep(hasUnread ? POLL.minMs : Math.min(Math.max(POLL.minMs, this.#costMs / POLL.share), POLL.maxMs));
-      if (hasChanged) {
-        hasChanged = await this.#poll();
-        continue;
-      }
-      const changed = new AbortController();
-      const unwatch = watchOnce(directory, excluded, () => changed.abort());
-      // This poll finds what happened before the watch began.
-      hasChanged = await this.#poll();
-      if (unwatch === undefined) continue;
-      if (!hasChanged) await sleep(IDLE_MS, undefined, { signal: changed.signal }).catch(() => undefined);
-      unwatch();
-      if (changed.signal.aborted && !hasChanged) hasChanged = await this.#poll();
+      await this.#schedule.wait(false, (intervalMs) => (hasUnread ? POLLS.active.intervalMs : intervalMs));
     }
   }
 
-  /** Resolves after a poll that began after the call. Returns whether anything has changed. It never rejects. */
-  #poll(): Promise<boolean> {
-    const askedAtMs = performance.now();
-    const polled = this.#queue.then(() => this.#isStopped || this.#startedAtMs > askedAtMs || this.#compare());
-    const settled = polled.catch(() => false);
-    this.#queue = settled;
-    return settled;
+  /** Resolves after a poll that began after the call. It never rejects. */
+  #poll(): Promise<unknown> {
+    const askedAtMs = processClock.nowMs();
+    const poll = async (): Promise<void> => {
+      if (!this.#isStopped && !this.#schedule.hasPolledSince(askedAtMs))
+        await this.#schedule.run(() => this.#compare());
+    };
+    this.#queue = this.#queue.then(poll).catch(() => undefined);
+    return this.#queue;
   }
 
   async #compare(): Promise<boolean> {
     const { record } = this;
     const nowMs = Date.now();
-    this.#startedAtMs = performance.now();
     let census = await this.#census.take(record.files);
-    const elapsedMs = performance.now() - this.#startedAtMs;
-    // One slow poll, as on a busy machine or with many new files, must not delay the next ones.
-    this.#costMs = Math.min(elapsedMs, 2 * this.#costMs + 1);
     if (census.lost.length > 0) census = await sleep(CONFIRM_MS).then(() => this.#census.take(record.files));
     const { files } = census;
     const current = record.gaps.filter(

@@ -2,16 +2,15 @@
 
 import { closeSync, fstatSync } from "node:fs";
 import { basename } from "node:path";
-import { crc32 } from "node:zlib";
 import type { GapTimes } from "../../job/gaps.js";
 import { diskBytesOf, endOfHole } from "../files/leading-hole.js";
 import { readerAt, readRange } from "../files/read-at.js";
+import { hasHead, headSampleOf } from "../follow/fingerprint.js";
 import { headOf, sampleText } from "../reading/encodings.js";
 import { stepOf } from "../reading/known-bytes.js";
 import { formatOf } from "../reading/sample.js";
 import { edgeTimeOf } from "../sampling/seek-time.js";
 
-const CHECKED_BYTES = 4096;
 /** How much of the start and of the end is searched for a timestamp. */
 const EDGE_BYTES = 16 * 1024;
 /** A file without timestamps is a log only if its name says so. Otherwise every PID file would leave gaps. */
@@ -46,7 +45,7 @@ export interface TextEdges {
 }
 
 export const startsWith = ({ start }: TextEdges, head: Head): boolean =>
-  start.length >= head.bytes && crc32(start.subarray(0, head.bytes)) === head.crc32;
+  hasHead(start, { headBytes: head.bytes, headCrc32: head.crc32 });
 
 /** Closes the descriptor. Returns undefined for a tar archive. Throws if the file is not text, or cannot be decoded. */
 export async function readEdges(path: string, descriptor: number): Promise<TextEdges | undefined> {
@@ -81,10 +80,10 @@ export function withText(listed: SeenFile, { start, end, isWhole }: TextEdges, f
   if (start.length === 0 || (firstMs === undefined && !LOG_NAME.test(basename(listed.path)))) return listed;
   const last = end ?? (isWhole ? { offset: 0, bytes: start } : undefined);
   const lastMs = (last && edgeTimeOf(format, last.bytes, last.offset, "last")) ?? listed.toMs;
-  const checked = start.subarray(0, CHECKED_BYTES);
+  const { headBytes, headCrc32 } = headSampleOf(Buffer.from(start));
   return {
     ...listed,
-    head: { bytes: checked.length, crc32: crc32(checked) },
+    head: { bytes: headBytes, crc32: headCrc32 },
     fromMs: Math.min(firstMs ?? listed.fromMs, lastMs),
     toMs: Math.max(firstMs ?? lastMs, lastMs),
     isEncoded: end === undefined,

@@ -17,6 +17,8 @@ const HISTORIES = {
   compressed: { commands: "mv app.log app.log.1; gzip app.log.1", query: 100, gap: false, tail: 100, keep: 100 },
   copytruncate: { commands: "cp app.log app.log.1; : >app.log", query: 100, gap: false, tail: 100, keep: 100 },
   copied: { commands: "cp app.log app.log.bak", query: 200, gap: false, tail: 200, keep: 200 },
+  olddir: { commands: "mkdir old; mv app.log old/app.log.1", query: 100, gap: false, tail: 100, keep: 100 },
+  replaced: { commands: "cp app.log .new; mv .new app.log", query: 100, gap: false, tail: 100, keep: 100 },
   removed: { commands: "rm app.log", query: 0, gap: true, tail: 100, keep: 100 },
   truncated: { commands: ": >app.log", query: 0, gap: true, tail: 100, keep: 100 },
   edited: { commands: "sed s/paid/sent/ app.log >.new; mv .new app.log", query: 100, gap: false, tail: 200, keep: 100 },

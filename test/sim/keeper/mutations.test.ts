@@ -27,7 +27,7 @@ const RULES: readonly (readonly [rule: string, file: string, expression: string,
   ["documents are kept as lines", "examine-file", "formOf(head)", "undefined"],
   ["a cut archive keeps only whole lines", "decoding-reader", "isCompressed && error === undefined", "isCompressed"],
   ["a truncation is a gap", "file-endings", "!file.isSettled", "false"],
-  ["downtime is a gap", "poll-schedule", "seenMs !== undefined && wasDown", "false"],
+  ["downtime is a gap", "downtime", "seenMs !== undefined && wasDown", "false"],
   ["segments answer for a file that moves during a query", "file-snapshot", 'since("continued", file)', "false"],
   ["a deleted file is closed", "file-endings", "isRead && this.hasEnded(file)", "false"],
   [
