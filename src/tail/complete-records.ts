@@ -12,6 +12,8 @@ const PARTIAL_LINE_MS = 10_000;
 
 /** How far before the end of some lines the start of their last record is searched first. */
 const RECORD_SEARCH_BYTES = 8 * 1024;
+/** More than a CSV record with line breaks can have. */
+const QUOTED_SEARCH_BYTES = 65 * 1024;
 const NEWLINE = 0x0a;
 
 /**
@@ -33,12 +35,12 @@ function startOfOpenRecord(lines: Buffer, name: string): number {
   const isMultiline =
     format.startShapes !== undefined || format.joins !== undefined || format.required[0]?.kind === "csv";
   if (!isMultiline) return lines.length;
-  // Parsing all lines would cost more than compressing them. Only CSV needs that, to know what is quoted.
-  const isShort = lines.length <= RECORD_SEARCH_BYTES || (format.required[0]?.kind === "csv" && lines.includes('"'));
-  const near = isShort
-    ? []
-    : recordsOf(format, lines.subarray(lines.lastIndexOf(NEWLINE, lines.length - RECORD_SEARCH_BYTES) + 1));
-  const last = (near.length > 2 ? near : recordsOf(format, lines)).at(-1);
+  // Parsing all lines would cost more than compressing them. Only CSV with quoted line breaks needs that.
+  const isQuoted = format.required[0]?.kind === "csv" && lines.includes('"');
+  const from = lines.length - (isQuoted ? QUOTED_SEARCH_BYTES : RECORD_SEARCH_BYTES);
+  const near = from <= 0 ? [] : recordsOf(format, lines.subarray(lines.lastIndexOf(NEWLINE, from) + 1));
+  const isCertain = near.length > 2 && !(isQuoted && near.some((record) => record.lines > 1));
+  const last = (isCertain ? near : recordsOf(format, lines)).at(-1);
   return last === undefined ? lines.length : last.first.byteOffset - (last.nuls ?? 0) - lines.byteOffset;
 }
 
