@@ -1,5 +1,6 @@
 /** Simulates a keeper under rotation and faults, one history per seed. Exits with code 1 if a query differs from the ledger. */
 
+import { loadZstd } from "../../src/sources/kept/zstd-codec.js";
 import { simulateKeeper } from "../../test/sim/keeper/keeper-simulation.js";
 import { readFlags, wholeNumber } from "../command-line.js";
 
@@ -9,7 +10,7 @@ const HELP = `Usage: npm run tool -- sim-keeper [options]
   --first N    the first seed (default 1)
 `;
 
-const REPORT_EVERY = 5_000;
+const REPORT_EVERY = 2_000;
 
 async function main(): Promise<void> {
   const flags = readFlags(HELP, {
@@ -18,6 +19,9 @@ async function main(): Promise<void> {
   });
   const first = wholeNumber("--first", flags.first, 0);
   const seeds = wholeNumber("--seeds", flags.seeds, 1);
+  // Compression decides nothing, and would take a fifth of the time.
+  const copy = (bytes: Uint8Array): Buffer => Buffer.from(bytes);
+  await loadZstd(async () => ({ compress: copy, decompress: copy }));
   let failed = 0;
   for (let count = 1; count <= seeds; count += 1) {
     const violation = await simulateKeeper(first + count - 1);

@@ -1,7 +1,7 @@
 /** Copies the files of a source into streams. Each file ends as kept, as omitted for a documented reason, or as a gap. */
 
 import { messageOf } from "../../base/message-of.js";
-import { isCompressedPath, isRotatedPath } from "../../base/rotated-names.js";
+import { isCompressedPath, isRotatedPath, uncompressedPath } from "../../base/rotated-names.js";
 import type { Gap } from "../../job/gaps.js";
 import type { Copier, CopierContext, Round } from "../streams/copier.js";
 import type { SourceFiles } from "../streams/keeper-ports.js";
@@ -229,10 +229,21 @@ export class SourceCopier implements Copier {
   }
 
   async #admitSome(file: TrackedFile): Promise<boolean> {
-    if (!this.#tasks.has(file) && this.#tasks.size >= MAX_COMPARISONS && isCompressedPath(file.path)) return false;
+    if (!this.#tasks.has(file) && isCompressedPath(file.path) && this.#mustWait(file)) return false;
     const delay = await this.#advance(file, () => admit(file, this.#admission));
     if (delay === "waiting" || delay === "outdated") this.#stalled.set(file, delay);
     return delay === undefined;
+  }
+
+  /** An archive must not take the stream that the file from which it is being made is about to get. */
+  #mustWait({ path }: TrackedFile): boolean {
+    const original = uncompressedPath(path);
+    return (
+      this.#tasks.size >= MAX_COMPARISONS ||
+      [...this.#tasks.keys(), ...this.#stalled.keys()].some(
+        (key) => "text" in key && key.path === original && key.isPending && this.isUndecided(key),
+      )
+    );
   }
 
   async #advance(

@@ -75,7 +75,7 @@ function stepAt({ before, after, own, line, timeOf }: Place): "paired" | "delete
 /** Whether the new lines up to the next unchanged one have exactly the size of the holes up to there. */
 function hasOnlyHoles(before: LineWindow, after: LineWindow): boolean {
   const start = after.at(0)?.start ?? 0;
-  for (let [index, end] = [1, start]; index < MAX_LOOKAHEAD_LINES; index += 1) {
+  for (let [index, end] = [0, start]; index < MAX_LOOKAHEAD_LINES; index += 1) {
     const own = before.at(index);
     if (own === undefined) break;
     if (own.text === "") end += own.end - own.start;
@@ -102,7 +102,12 @@ function fillsHole(
   if (restBytes < line.text.length / 2) return false;
   // The edit may have deleted the forgotten lines, and changed the following one.
   const isChanged = following !== undefined && expected !== undefined && before.count(expected) === 0;
-  return !isChanged || filledBytes > 0 || likeness(following, line) <= likeness(following, expected);
+  return (
+    !isChanged ||
+    filledBytes > 0 ||
+    hasOnlyHoles(before, after) ||
+    likeness(following, line) <= likeness(following, expected)
+  );
 }
 
 /** Returns the number of words that two lines share. */

@@ -50,8 +50,11 @@ export class Comparison {
       pieces.push({ start: 0, end: headBytes, checksum: headCrc32 });
     if (offset > 0) pieces.push({ start: Math.max(0, offset - CHECKED_BYTES), end: offset, checksum: lastCrc32 });
     const { fingerprint, forgotten } = copy.stream;
-    for (const outline of fingerprint === undefined && forgotten !== undefined ? [forgotten.first, forgotten.last] : [])
-      if (!pieces.some(({ start, end }) => start < outline.end && outline.start < end))
+    // A copy can end in forgotten lines, after which the stream has grown.
+    const outlines =
+      forgotten === undefined ? [] : fingerprint === undefined ? [forgotten.first, forgotten.last] : [forgotten.last];
+    for (const outline of outlines.filter(({ end }) => end !== offset))
+      if (!pieces.some((one) => (one.frame ?? one.outline) && one.start < outline.end && outline.start < one.end))
         pieces.push({ start: outline.start, end: outline.end, checksum: undefined, outline });
     this.#pieces = pieces.sort((left, right) => left.end - right.end).reverse();
   }
@@ -96,7 +99,8 @@ export class Comparison {
     if (other.length < end - start) return;
     const found = outlineOf(other, start, this.copy.recordFormat).times;
     const isSameLog = unrotatedPath(this.#log) === unrotatedPath(this.copy.stream.log);
-    if (other.at(-1) !== NEWLINE || found?.[0] !== times?.[0] || found?.[1] !== times?.[1]) this.#diverges = true;
+    if (other.at(-1) !== NEWLINE || found?.[0] !== times?.[0] || found?.[1] !== times?.[1])
+      this.#diverges = this.copy.stream.fingerprint === undefined;
     else this.#share(end, isSameLog ? times : undefined);
   }
 

@@ -23,9 +23,9 @@ let loading: Promise<void> | undefined;
 
 export const isZstdLoaded = (): boolean => codec !== undefined;
 
-/** Each thread must await this before it calls the other functions. */
-export function loadZstd(): Promise<void> {
-  loading ??= openCodec().then((opened) => {
+/** Each thread must await this before it calls the other functions. A simulation may `open` a cheaper codec first. */
+export function loadZstd(open = openCodec): Promise<void> {
+  loading ??= open().then((opened) => {
     codec = opened;
   });
   return loading;

@@ -36,12 +36,15 @@ async function linesOf(
   const coverage = coverageOf(frames);
   const text = Buffer.alloc(coverage.at(-1)?.end ?? 0);
   for (const frame of frames) verifiedText(frame, await readStored(frame)).copy(text, frame.offset);
-  return intersect(coverage, ranges).flatMap(({ start, end }) =>
-    Array.from(text.toString("latin1", start, end).matchAll(/[^\n]*\n|[^\n]+/g), (match) => ({
-      line: match[0].replace("\n", ""),
-      offset: start + match.index,
-    })),
-  );
+  const lines = [];
+  for (const { start, end } of intersect(coverage, ranges)) {
+    let offset = start;
+    for (const line of text.toString("latin1", start, end).split("\n")) {
+      if (offset < end) lines.push({ line, offset });
+      offset += line.length + 1;
+    }
+  }
+  return lines;
 }
 
 async function rowsOf(streams: readonly NamedStream[]): Promise<Answer["rows"]> {
