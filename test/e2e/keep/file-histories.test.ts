@@ -39,7 +39,7 @@ test("Queries, gaps, tail and the keeper differ about a file's history only as i
     const kept = await cluster.rows("a", "SELECT _file FROM 'web:'");
     const observed = histories.map(async ([name, { commands }]) => {
       // A glob must match some file.
-      const { stdout, stderr } = await cluster.run("a", ["query", "SELECT _file", `unkept:{${name},renamed}/*`]);
+      const { stdout, stderr } = await cluster.run("a", ["query", "SELECT _file", `unkept:{${name},renamed}/**`]);
       const count = (files: readonly unknown[]): number =>
         files.filter((file) => String(file).includes(`${name}/`)).length;
       const gap = stderr.includes("may be missing");

@@ -82,6 +82,34 @@ test.skipIf(["logrotate", "xz", "zstd"].some((program) => spawnSync(program, ["-
   },
 );
 
+test.skipIf(spawnSync("logrotate", ["--version"]).error)(
+  "The copies of logrotate's copy mode count once after they are removed (skipped without logrotate)",
+  async () => {
+    const logs = ["", "compress", "compress\ndelaycompress", "olddir old\ncreateolddir"].map((rules, index) => ({
+      rules,
+      path: at(`copied/${index}/app.log`),
+    }));
+    const configuration = join(cluster.directory, "copy.conf");
+    writeFileSync(configuration, logs.map(({ path, rules }) => `${path} {\nrotate 2\ncopy\n${rules}\n}\n`).join(""));
+    const sql = "SELECT count(*) AS n, count(DISTINCT n) AS different";
+    let count = 0;
+    for (let round = 0; round < 4; round += 1) {
+      for (const { path } of logs) {
+        appendFileSync(path, numberedLines(100_000 + count, 100_100 + count));
+        count += 100;
+      }
+      await cluster.poll("a");
+      execFileSync("logrotate", ["--force", "--state", `${configuration}.state`, configuration]);
+      await cluster.poll("a");
+    }
+    const names = readdirSync(at("copied"), { recursive: true, encoding: "utf8" });
+    for (const pattern of [/log\.\d/, /log$/]) {
+      for (const name of names.filter((one) => pattern.test(one))) rmSync(at(`copied/${name}`));
+      expect(await ask("copied/**", sql)).toEqual({ rows: [{ n: count, different: count }], notes: "" });
+    }
+  },
+);
+
 test("OTLP batches are kept as records, with time bounds and forget", async () => {
   const batch = (first: number): string => {
     const logRecords = Array.from({ length: 500 }, (_, n) => ({

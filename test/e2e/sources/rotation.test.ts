@@ -13,7 +13,6 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -133,14 +132,14 @@ describe.skipIf(LOGROTATE === undefined)("During logrotate rotations (skipped wi
       mkdirSync(join(root, folder), { mode: 0o755 });
       writeFileSync(log, "");
       const settings = join(processes.directory, `${folder}.conf`);
-      writeFileSync(settings, `${log} {\n  rotate 1000\n  ${options.join("\n  ")}\n}\n`);
       const outcomes = { node: newOutcomes(), files: newOutcomes() };
       let kept = 0;
       for (let rotation = 1; rotation <= ROTATIONS; rotation += 1) {
         const start = rotation * LINES;
         appendFileSync(log, Array.from({ length: LINES }, (_, index) => `${(start + index) * 7919} GET /\n`).join(""));
-        // `%s` names files by the second, and logrotate skips a name that already exists.
-        if (options.some((option) => option.includes("%s"))) await sleep(1000 - (Date.now() % 1000));
+        // logrotate skips a name that already exists, and two rotations can fall into one second.
+        const rules = options.join("\n").replace("%s", String(1_000_000_000 + rotation));
+        writeFileSync(settings, `${log} {\nrotate 1000\n${rules}\n}\n`);
         const state = join(processes.directory, `${folder}.state`);
         const rotated = promisify(execFile)(LOGROTATE ?? "", ["--force", "--state", state, settings]);
         await Promise.all([

@@ -14,14 +14,15 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { setTimeout } from "node:timers/promises";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import type { ManifestFile } from "../../../src/job/manifest.js";
 import type { FileDescription, OpenOutcome } from "../../../src/ports/source-catalog.js";
 import { DirectoryCatalog } from "../../../src/sources/catalog/directory-catalog.js";
+import { GrowingCopies } from "../../../src/sources/duplicates/growing-copies.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
+import { until } from "../../support/polling.js";
 
 const directory = temporaryDirectory("rotated");
 const at = (name: string): string => join(directory, name);
@@ -126,6 +127,16 @@ async function readByCommand(): Promise<readonly string[]> {
   return table.rows.map(([line]) => String(line));
 }
 
+/** Resolves once a new file is younger than the logs, whatever the resolution of the file system's clock. */
+async function nextFileTime(): Promise<void> {
+  const fileTimeMs = (): number => {
+    writeFileSync(join(dataDir, "clock"), "tick");
+    return statSync(join(dataDir, "clock")).ctimeMs;
+  };
+  const startMs = fileTimeMs();
+  await until(() => fileTimeMs() > startMs, fileTimeMs);
+}
+
 function isCopying(): boolean {
   const [log, copied] = ["a.log", "a.log.1"].map((name) =>
     existsSync(at(name)) ? readFileSync(at(name), "utf8") : "",
@@ -148,12 +159,20 @@ describe.each(KINDS)("Rotation with %s", (kind, steps) => {
       for (const step of rest.splice(0, count)) step();
     };
     start();
-    // A copy is newer than its original by more than the file system's clock resolution.
-    await setTimeout(25);
+    await nextFileTime();
     goOn(done);
     // A query waits for a copy to finish.
-    if (isCopying()) void setTimeout(20).then(() => goOn());
-    expect(countsOf(await readByCommand())).toEqual(EACH_ONCE);
+    const attempts = vi.spyOn(GrowingCopies.prototype, "find");
+    onTestFinished(() => attempts.mockRestore());
+    const lines = readByCommand();
+    if (isCopying()) {
+      await until(
+        () => attempts.mock.results.some(({ value }) => value !== undefined),
+        () => attempts.mock.results,
+      );
+      goOn();
+    }
+    expect(countsOf(await lines)).toEqual(EACH_ONCE);
     // A log that is truncated between planning and starting a job is rejected.
     expect(countsOf(await readByNode(kind === "copytruncate" ? () => undefined : goOn))).toEqual(EACH_ONCE);
   });
