@@ -14,7 +14,7 @@ import { digestOf } from "../base/digest.js";
 import type { Digest, VertexKey } from "../base/ids.js";
 import { formatWithin } from "./format-segments.js";
 import { type Manifest, type ManifestFile, manifestDigest, treeShapeOf } from "./manifest.js";
-import { FORMAT_PREFIX, nonzeroRevisions } from "./revisions.js";
+import { FORMAT_PREFIX, nonzeroRevisions, type Revisions } from "./revisions.js";
 import {
   type ByteRange,
   childrenOf,
@@ -89,9 +89,13 @@ export function vertexKeysOf(manifest: Manifest): VertexKeys {
 export class VertexKeys {
   readonly #manifest: Manifest;
   readonly #shape: TreeShape;
+  readonly #revisions: Revisions | undefined;
+  readonly #formatRevisions: Revisions | undefined;
   readonly #keys = new Map<string, VertexKey>();
 
   constructor(manifest: Manifest) {
+    this.#revisions = nonzeroRevisions(manifest);
+    this.#formatRevisions = nonzeroRevisions(manifest, FORMAT_PREFIX);
     this.#manifest = manifest;
     this.#shape = treeShapeOf(manifest);
   }
@@ -126,7 +130,7 @@ export class VertexKeys {
   }
 
   #rangeKey(vertex: RangeVertex): VertexKey {
-    const revisions = nonzeroRevisions(this.#manifest);
+    const revisions = this.#revisions;
     const { zone } = this.#fileOf(vertex);
     const identity = { ...this.#contentOf(vertex), zone, plan: this.#manifest.planDigest, revisions };
     return digestOf(canonicalJson(identity)) as string as VertexKey;
@@ -152,7 +156,7 @@ export class VertexKeys {
       generation: file.generation,
       version: isSealed(file, range) ? undefined : [file.size, file.mtimeMs],
       semantics: this.#manifest.semanticsVersion,
-      revisions: nonzeroRevisions(this.#manifest, FORMAT_PREFIX),
+      revisions: this.#formatRevisions,
     };
   }
 

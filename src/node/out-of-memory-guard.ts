@@ -16,8 +16,9 @@ import type { Log } from "../ports/log.js";
 import { availableMemoryBytes, type ReadText, readTextOrEmpty } from "../runtime/cgroup-limits.js";
 
 const FILE = "memory-pressure.json";
-/** Short enough that a process cannot grow by half of its limit between two samples. */
-const SAMPLE_MS = 50;
+/** Per GiB of headroom. Short enough that a process cannot grow by half of its limit between two samples. */
+const SAMPLE_MS_PER_GIB = 50;
+const MAX_SAMPLE_MS = 1000;
 
 interface PressureRecord {
   readonly bootId: string;
@@ -51,7 +52,8 @@ export class OutOfMemoryGuard implements JobGuard {
   begin(job: JobId): string | undefined {
     if (this.#blamed.includes(job)) return this.#reason;
     this.#running.add(job);
-    this.#timer ??= setInterval(() => this.#sample(), SAMPLE_MS).unref();
+    const sampleMs = Math.min(MAX_SAMPLE_MS, SAMPLE_MS_PER_GIB * Math.max(1, this.#limitBytes / 2 ** 31));
+    this.#timer ??= setInterval(() => this.#sample(), sampleMs).unref();
     this.#sample();
     return undefined;
   }

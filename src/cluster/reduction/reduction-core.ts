@@ -191,6 +191,7 @@ export class ReductionCore {
     this.#state.jobs.delete(jobId);
     this.#roots.stop(job);
     this.#tasks.leave((waiter) => waiter.kind === "own" && waiter.jobId === jobId);
+    this.#state.sendHints(true);
   }
 
   #onPulled({ puller, manifest, vertex, want: pulled = { kind: "value" } }: Input<"pulled">): void {

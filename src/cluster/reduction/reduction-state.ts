@@ -111,10 +111,11 @@ export class ReductionState implements AttemptContext {
     return location === SPLIT || (location !== undefined && this.alive.has(location)) ? location : undefined;
   }
 
-  /** Sends the hints when this node has no more spans to scan, and otherwise only at intervals. */
-  sendHints(): void {
+  /** Sends the hints at intervals, and when a job ends. Near that end, a node runs out of spans many times. */
+  sendHints(hasJobEnded = false): void {
     if (!this.hints.hasUnsent) return;
-    if (this.nowMs < this.#hintDueMs && [...this.tasks.values()].some((task) => task.isSpan)) return;
+    const isScanning = this.jobs.size > 0 || [...this.tasks.values()].some((task) => task.isSpan);
+    if (this.nowMs < this.#hintDueMs && isScanning && !hasJobEnded) return;
     this.#hintDueMs = this.nowMs + this.protocol.cacheHintMs;
     this.emit({ kind: "send-hint", ...this.hints.takeUnsent(this.view) });
   }

@@ -50,7 +50,10 @@ export class LateSpans {
 
   advance(): void {
     const groups: (readonly VertexFetch[])[] = [];
-    for (const { state, children } of this.#state.tasks.values()) if (state === "gathering") groups.push(children);
+    for (const { state, children } of this.#state.tasks.values()) {
+      // No other node can take over the spans of listed files.
+      if (state === "gathering" && children[0]?.context.manifest.expandedFrom === undefined) groups.push(children);
+    }
     // In a job with a single span, the root is that span.
     for (const { root } of this.#state.jobs.values()) if (root?.isSpan === true) groups.push([root]);
     const fetches: VertexFetch[] = [];
