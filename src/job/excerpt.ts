@@ -5,7 +5,7 @@
 
 import { deflateJson, inflateJson } from "../base/deflated-json.js";
 import type { Digest } from "../base/ids.js";
-import { ordinalOf } from "./listed-files.js";
+import { NOT_A_FILE, ordinalOf } from "./listed-files.js";
 import { type Manifest, type ManifestFile, manifestDigest, treeShapeOf } from "./manifest.js";
 import { filesOf, type Vertex } from "./tree.js";
 
@@ -53,13 +53,14 @@ export function encodeExcerpt(manifest: Manifest, vertices: readonly Vertex[]): 
 export function decodeExcerpt(bytes: Uint8Array, digest: Digest): Manifest | undefined {
   const { manifest: part, first = 0, count = 0 } = (inflateJson(bytes) ?? {}) as Partial<EncodedExcerpt>;
   if (part?.kinds?.[0] === undefined || !Array.isArray(part.files)) return undefined;
-  const sizes = { size: 0, scanSize: 0, sealedSize: 0, mtimeMs: 0, spanDigests: [] };
+
   const omitted: ManifestFile = {
     source: part.kinds[0].source,
     path: "",
     node: null,
-    format: "plain",
-    ...sizes,
+    ...NOT_A_FILE,
+    scanSize: 0,
+    spanDigests: [],
     listed: 0,
   };
   const manifest = { ...part, files: Array.from({ length: count }, (_, at) => part.files[at - first] ?? omitted) };

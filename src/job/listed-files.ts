@@ -27,6 +27,9 @@ export interface ListingSummary {
   readonly onDisk: readonly (readonly [path: string, bytes: number])[];
 }
 
+/** The fields of a listed entry that apply only to single files. */
+export const NOT_A_FILE = { format: "plain", size: 0, sealedSize: 0, mtimeMs: 0 } as const;
+
 const ordinals = new WeakMap<Manifest, readonly number[]>();
 
 /** Returns the number of the job's files that precede an entry. Rows are ordered by it. */

@@ -108,7 +108,7 @@ export interface ManifestFile {
   readonly seekOffset?: number;
   /**
    * Marks an entry that represents this many files, whose list stays on their holder. See `listed-files.ts`. `path` is then
-   * their glob, `generation` is the digest of the list, and the sizes and `seekOffset` are sums. It is 0 outside an excerpt's range.
+   * their glob, `generation` is the digest of the list, and `scanSize` and `seekOffset` are sums. It is 0 outside an excerpt's range.
    */
   readonly listed?: number;
 }

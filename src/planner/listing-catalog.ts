@@ -2,7 +2,7 @@
 
 import { definedOnly } from "../base/defined-only.js";
 import type { Member } from "../cluster/member.js";
-import type { ListingSummary, SummaryRequest } from "../job/listed-files.js";
+import { type ListingSummary, NOT_A_FILE, type SummaryRequest } from "../job/listed-files.js";
 import type { ListedSizes, ManifestFile } from "../job/manifest.js";
 import { limitsKeyOf } from "../job/source-rights.js";
 import type { Clock } from "../ports/clock.js";
@@ -99,17 +99,7 @@ export class ListingCatalog implements SourceCatalog {
         .map(({ path, size }) => [path, size]),
     };
     const generation = this.#listings.put({ limits: limitsKeyOf(request.submitter?.sources), spanLevel, files });
-    const sizes = sizesOf(files);
-    const entry = {
-      path: glob,
-      format: "plain",
-      generation,
-      size: sizes.scanSize,
-      ...sizes,
-      sealedSize: 0,
-      mtimeMs: 0,
-      leafDigests: [],
-    };
+    const entry = { path: glob, generation, ...sizesOf(files), ...NOT_A_FILE, leafDigests: [] };
     return [
       { ...entry, ...definedOnly({ linkedSource }), summary },
       ...all.filter(({ problem }) => problem !== undefined),

@@ -4,6 +4,7 @@ import { compare } from "../base/compare.js";
 import { definedOnly } from "../base/defined-only.js";
 import type { Member } from "../cluster/member.js";
 import { hasUnlistedKeys, reachOf } from "../engine/front/formats.js";
+import { NOT_A_FILE } from "../job/listed-files.js";
 import { compareFiles, type ManifestFile } from "../job/manifest.js";
 import type { JobRequest, Seek } from "../job/request.js";
 import { isEvaluation } from "../job/submitter.js";
@@ -44,7 +45,8 @@ export function manifestFiles(
   return found.map((source, index) => {
     const { summary, seekOffset, leafDigests } = source.description;
     const file = manifestFile(source, spanLevel, formats[index] ?? "plain");
-    if (summary !== undefined) return { ...file, listed: summary.fileCount, ...(seekOffset && { seekOffset }) };
+    if (summary !== undefined)
+      return { ...file, ...NOT_A_FILE, listed: summary.fileCount, ...(seekOffset && { seekOffset }) };
     const isDivided = repeats && file.encoding === undefined && nowMs - file.mtimeMs < IDLE_FILE_MS;
     const tailDigests = isDivided ? tailDigestsOf(file, leafDigests, spanLevel) : undefined;
     return { ...file, ...definedOnly({ seekOffset: tables?.has(index) ? undefined : offsets[index], tailDigests }) };

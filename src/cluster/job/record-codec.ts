@@ -13,7 +13,8 @@ import { digestOf } from "../../base/digest.js";
 import type { Digest } from "../../base/ids.js";
 import { decodeJson, encodeJson } from "../../base/json-bytes.js";
 import { type StashedBytes, stash } from "../../base/stashed-bytes.js";
-import { type Manifest, manifestDigest } from "../../job/manifest.js";
+import { NOT_A_FILE } from "../../job/listed-files.js";
+import { type Manifest, type ManifestFile, manifestDigest } from "../../job/manifest.js";
 import type { ScanCounters } from "../../job/result.js";
 import { NOTHING_SKIPPED, type SkippedRange } from "../../job/skipped.js";
 import { JOB_STATES, type JobState } from "../../job/status.js";
@@ -37,10 +38,27 @@ interface Header {
   readonly endedMs?: number;
 }
 
+/** A third of each listed entry would be fields that apply only to single files. */
+const withoutConstants = ({
+  format: _f,
+  size: _s,
+  sealedSize: _e,
+  mtimeMs: _m,
+  spanDigests: _d,
+  ...entry
+}: ManifestFile): ManifestFile => entry as ManifestFile;
+
+const withConstants = (entry: ManifestFile): ManifestFile => ({ ...entry, ...NOT_A_FILE, spanDigests: [] });
+
+const mapListed = (manifest: Manifest, change: (entry: ManifestFile) => ManifestFile): Manifest =>
+  manifest.kinds === undefined
+    ? manifest
+    : { ...manifest, files: manifest.files.map((file) => (file.listed === undefined ? file : change(file))) };
+
 export function encodeRecord(record: JobRecord): Uint8Array {
   if (record instanceof CompactRecord) return record.encode();
   const header: Header = {
-    manifest: record.manifest,
+    manifest: mapListed(record.manifest, withoutConstants),
     manifestDigest: record.manifestDigest,
     state: record.state,
     coverage: record.coverage,
@@ -183,7 +201,9 @@ function parseHeader(bytes: Uint8Array): Header | undefined {
       ["string", "undefined"].includes(typeof header.manifestDigest) &&
       Array.isArray(header.missing) &&
       (header.skipped === undefined || Array.isArray(header.skipped));
-    return known ? (header as Header) : undefined;
+    if (!known) return undefined;
+    const valid = header as Header;
+    return { ...valid, manifest: mapListed(valid.manifest, withConstants) };
   } catch {
     return undefined;
   }

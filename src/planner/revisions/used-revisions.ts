@@ -110,7 +110,7 @@ export function withAgreeingHolders(found: FoundFiles, job: Semantics): FoundFil
     ([node, group]): UnreachableHolder => ({
       members: group.members,
       node,
-      remembered: group.files.map(({ description: { path, size } }) => ({ path, bytes: size })),
+      remembered: group.files.map(({ description: { path, size, scanSize } }) => ({ path, bytes: size || scanSize })),
       why: "version",
       disagreements: [...new Set(group.members.flatMap((member) => disagreements(job, member)))],
     }),
