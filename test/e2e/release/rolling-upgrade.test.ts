@@ -125,7 +125,9 @@ function upgradeFrom({ version, variable }: (typeof RELEASES)[number]) {
         const lines = Array.from({ length: LINES_PER_FILE }, (_, line) => `${lineOf(line)}\n`);
         writeFileSync(join(directory, `logs-${name}`, file), lines.join(""));
       }
-      const seed = nodes.get("one");
+      // With so many files, upgraded holders keep their lists.
+for (let file = 0; file < 12; file += 1) writeFileSync(join(directory, `logs-${name}`, `empty-${file}.logfmt`), "");
+const seed = nodes.get("one");
       await start(name, "released", seed ? ["--join", seed.listen, "--token", await token()] : ["--new-cluster"]);
     }
     const { listen, grpc } = nodes.get("one");
@@ -203,7 +205,7 @@ function upgradeFrom({ version, variable }: (typeof RELEASES)[number]) {
 
   test("a rollback keeps the identities, credentials and jobs, also with a dashboard in the store", async () => {
     const through = ["--node", nodes.get("one").grpc];
-    const sql = "SELECT count(*) AS n FROM 'web:app.logfmt'";
+    const sql = "SELECT count(*) AS n FROM 'web:*.logfmt'";
     const file = join(directory, "dashboards.yaml");
     const panels = [{ title: "Needles", search: "needle" }];
     writeFileSync(file, JSON.stringify({ dashboards: [{ name: "web", sources: ["web"], panels }] }));
