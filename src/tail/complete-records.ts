@@ -35,12 +35,11 @@ function startOfOpenRecord(lines: Buffer, name: string): number {
   const isMultiline =
     format.startShapes !== undefined || format.joins !== undefined || format.required[0]?.kind === "csv";
   if (!isMultiline) return lines.length;
-  // Parsing all lines would cost more than compressing them. Only CSV with quoted line breaks needs that.
+  // Parsing all lines would cost more than compressing them. As in a scan, the number of columns shows where a CSV record starts.
   const isQuoted = format.required[0]?.kind === "csv" && lines.includes('"');
   const from = lines.length - (isQuoted ? QUOTED_SEARCH_BYTES : RECORD_SEARCH_BYTES);
   const near = from <= 0 ? [] : recordsOf(format, lines.subarray(lines.lastIndexOf(NEWLINE, from) + 1));
-  const isCertain = near.length > 2 && !(isQuoted && near.some((record) => record.lines > 1));
-  const last = (isCertain ? near : recordsOf(format, lines)).at(-1);
+  const last = (near.length > 2 ? near : recordsOf(format, lines)).at(-1);
   return last === undefined ? lines.length : last.first.byteOffset - (last.nuls ?? 0) - lines.byteOffset;
 }
 
