@@ -291,7 +291,7 @@ export class Keeper<Input extends Copier = Copier> {
 
   async #poll(copier: Input): Promise<void> {
     const newest = this.options.archive.set.segments.at(-1);
-    const gap = this.#downtime.beginPoll(this.#schedule.isWatching, newest?.watermarkMs || newest?.endMs);
+    const gap = this.#downtime.beginPoll(this.#schedule.isWatching, newest);
     if (gap !== undefined) this.#table.gaps.push(gap);
     await this.#schedule.run(() => copier.poll());
     this.#downtime.endPoll();
