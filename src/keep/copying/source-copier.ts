@@ -125,7 +125,7 @@ export class SourceCopier implements Copier {
     const { table } = this.context;
     const files = new Map([...this.tracker.files].map((file) => [file.copy?.stream.id, file]));
     const orphans = table.filter(({ id, isGone }) => !isGone && !files.has(id));
-    const starts = new Set(orphans.flatMap(({ startHash, log }) => startHash ?? log));
+    const starts = new Set(orphans.flatMap<number | string>(({ startHash, log, path }) => startHash ?? [log, path]));
     for (const { id } of orphans) this.#matcher.orphaned.add(id);
     for (const stream of table.filter(({ startHash = "", log }) => starts.has(startHash) || starts.has(log))) {
       if (!this.#matcher.orphaned.has(stream.id))

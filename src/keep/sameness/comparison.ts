@@ -35,6 +35,7 @@ export class Comparison {
   #diverges = false;
   #times: TimeBounds | undefined;
   readonly #log: string;
+  readonly #hasExpired: boolean;
 
   /** `log` is the path of the other text. */
   constructor(copy: StreamCopy, log: string) {
@@ -45,6 +46,7 @@ export class Comparison {
       .map(
         (frame): Piece => ({ start: frame.offset, end: frame.offset + frame.bytes, checksum: frame.textCrc32, frame }),
       );
+    this.#hasExpired = pieces.length === 0 && copy.stream.forgotten === undefined;
     const { offset = 0, headBytes = 0, headCrc32, lastCrc32 } = copy.stream.fingerprint ?? {};
     if (pieces[0]?.start !== 0 && headBytes > 0 && headBytes <= offset)
       pieces.push({ start: 0, end: headBytes, checksum: headCrc32 });
@@ -67,7 +69,12 @@ export class Comparison {
   get proof(): Proof {
     const rest = this.#lineBytes > this.#sharedBytes ? "unproven" : "shorter";
     const outcome = this.#diverges ? "diverges" : this.#pieces.length === 0 ? "whole" : rest;
-    return { outcome, sharedBytes: this.#sharedBytes, hasTwoTimes: hasTwoTimes(this.#times) };
+    return {
+      outcome,
+      sharedBytes: this.#sharedBytes,
+      hasTwoTimes: hasTwoTimes(this.#times),
+      hasExpired: this.#hasExpired,
+    };
   }
 
   /** Compares the next bytes of the other text. */

@@ -15,6 +15,8 @@ export interface Proof {
   /** The size of their common lines. */
   readonly sharedBytes: number;
   readonly hasTwoTimes: boolean;
+  /** Whether all of the stream's text has expired. */
+  readonly hasExpired: boolean;
 }
 
 /** The new file. Times are in Unix milliseconds. */
@@ -157,7 +159,7 @@ export function verdictOn(subject: Subject, compared: readonly Compared[], mayCo
     one === moved || (one.hasTwoTimes && !(isLive(one) && one.outcome === "diverges" && one.state === "live"));
   // This is how rsync appends.
   const isExtended = (one: Compared): boolean =>
-    isReplacedBy(subject, one) && one.outcome === "whole" && one.sharedBytes >= CHECKED_BYTES;
+    isReplacedBy(subject, one) && one.outcome === "whole" && one.sharedBytes >= CHECKED_BYTES && !one.hasExpired;
   // An edit of a longer version can leave a shorter one intact.
   const isEdit = ({ sharedBytes }: Compared): boolean =>
     ranked.some(
