@@ -278,7 +278,8 @@ test("A damaged segment fails the queries that need it, and a deleted one is a g
       intact.map((byte, index) => (index === position ? byte ^ 1 : byte)),
     );
     await cluster.start("a", KEEP);
-    const { code, stderr } = await cluster.run("a", ["query", COUNT]);
+    // Stored columns would answer without the segment.
+    const { code, stderr } = await cluster.run("a", ["query", COUNT, "--no-index"]);
     expect(code).not.toBe(0);
     expect(stderr).toMatch(/\.zst"? is damaged/);
     await stop("a");
