@@ -58,7 +58,12 @@ export function draftManifest(
     compareDescribed,
   );
   const explicit = found.filter(({ description }) => description.summary === undefined);
-  const spanLevel = spanLevelOf(explicit, threadsOf(explicit));
+  const spanLevel = spanLevelOf(
+    explicit,
+    threadsOf(explicit),
+    isRepeated(request) ? undefined : request.seek,
+    request.extent,
+  );
   const described = found.map(({ format }) => format);
   const readsMessages = header.revisions?.[EMBEDDED_FIELDS] !== undefined;
   const scanned = readsMessages ? formatsToScan(described, request.format) : described;

@@ -79,12 +79,12 @@ export class ListingCatalog implements SourceCatalog {
     const found = readable
       .map((description) => ({ source, node: this.#self.id, holders: [this.#self], description }))
       .sort(compareDescribed);
-    const spanLevel = spanLevelOf(found, this.#self.threads);
     const formats = formatsToScan(
       found.map(({ description }) => description.format),
       request.format,
     );
     const seek = (sinceMs ?? newestBytes) === undefined ? undefined : definedOnly({ sinceMs, newestBytes });
+    const spanLevel = spanLevelOf(found, this.#self.threads, repeats ? undefined : seek, request.extent);
     const files = manifestFiles(found, { spanLevel, formats, seek, repeats, nowMs: this.#clock.wallMs() });
     const kinds = kindsOf(found, files);
     if (JSON.stringify(kinds).length > MAX_KIND_CHARACTERS) return all;

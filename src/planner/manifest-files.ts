@@ -4,6 +4,7 @@ import { compare } from "../base/compare.js";
 import { definedOnly } from "../base/defined-only.js";
 import type { Member } from "../cluster/member.js";
 import { hasUnlistedKeys, reachOf } from "../engine/front/formats.js";
+import type { Extent } from "../job/extent.js";
 import { NOT_A_FILE } from "../job/listed-files.js";
 import { compareFiles, type ManifestFile } from "../job/manifest.js";
 import type { JobRequest, Seek } from "../job/request.js";
@@ -29,12 +30,24 @@ interface Reading {
   readonly nowMs: number;
 }
 
+/** One thread reads this much of a kept log in a tenth of a second. */
+const SMALL_READ_BYTES = 16 * 2 ** 20;
+
 export const isRepeated = (request: JobRequest): boolean => isEvaluation(request) || request.repeats === true;
 
-export function spanLevelOf(found: readonly DescribedFile[], threads: number): SpanLevel {
+/**
+ * If `seek` leaves little of kept logs, the spans are as large as possible, since most are empty. Omit it if the query repeats.
+ * A search without a start time may go on to scan everything with the same spans, so that does not apply to it.
+ */
+export function spanLevelOf(found: readonly DescribedFile[], threads: number, seek?: Seek, extent?: Extent): SpanLevel {
   const sizes = found.map(({ description }) => description.scanSize);
   const keptBytes = found.reduce((sum, { description }) => sum + (description.isKept ? description.scanSize : 0), 0);
-  return chooseSpanLevel(sizes, threads, keptBytes);
+  const offsets =
+    seek === undefined || (seek.sinceMs ?? extent?.sinceMs) === undefined || keptBytes <= SMALL_READ_BYTES
+      ? undefined
+      : seekOffsets(found.map(seekableFile), seek);
+  const isSmall = offsets && sizes.reduce((sum, size, at) => sum + size - (offsets[at] ?? 0), 0) <= SMALL_READ_BYTES;
+  return chooseSpanLevel(sizes, isSmall ? 0 : threads, keptBytes);
 }
 
 export function manifestFiles(

@@ -23,7 +23,7 @@ import { RecordReader } from "./record-batches.js";
 import type { SearchRequest } from "./search-request.js";
 
 const FIRST_ROUND_BYTES = 256 * 1024;
-const GROWTH = 32;
+const MAX_GROWTH = 32;
 /** A round is worthwhile only if the input is this many times larger than the round. */
 const MIN_SAVING = 4;
 /** How many matches without a timestamp one query has room for. With more, they get queries of their own. */
@@ -73,13 +73,28 @@ async function searchEnds(query: MatchQuery, count: number): Promise<readonly Lo
   const { request, snapshot } = query;
   if (request.seeks === false) return [];
   const condition = allOf(rangeCondition(request), cursorCondition(request.cursor));
-  for (let newestBytes = FIRST_ROUND_BYTES; newestBytes * MIN_SAVING < snapshot.bytes; newestBytes *= GROWTH) {
+  let found = 0;
+  for (let newestBytes = FIRST_ROUND_BYTES; newestBytes * MIN_SAVING < snapshot.bytes; ) {
     const records = await query.records({ condition, clauses: newestFirst("LAST", count), seek: { newestBytes } });
     if (records.length === count) return records;
+    if (query.coverage.skippedBytes < query.coverage.bytes * MIN_SAVING) break;
     // A time range has its own lower bound, and is often smaller than the next round.
-    if (request.sinceMs !== undefined || query.coverage.skippedBytes < query.coverage.bytes * MIN_SAVING) break;
+    if (request.sinceMs !== undefined && (records.length <= found || !areFrequent(records, count, request.sinceMs)))
+      break;
+    // Aim at twice the matches that are needed, unless the last round found no new ones.
+    newestBytes *= records.length > found ? Math.min(MAX_GROWTH, Math.ceil((2 * count) / records.length)) : MAX_GROWTH;
+    found = records.length;
   }
   return [];
+}
+
+/** Whether `count` matches at the rate of these, which are the newest, take only a small part of the time since `sinceMs`. */
+function areFrequent(records: readonly LogRecord[], count: number, sinceMs: number): boolean {
+  const timesMs = records.map(({ time }) => Number(time) / 1000);
+  const gapsMs = timesMs.slice(1).map((timeMs, index) => (timesMs[index] ?? 0) - timeMs);
+  // The median ignores the long gaps between the ends of rotated files.
+  const gapMs = gapsMs.sort((left, right) => left - right)[gapsMs.length >> 1] ?? 0;
+  return gapMs * count * MIN_SAVING < (timesMs[0] ?? 0) - sinceMs;
 }
 
 /** Returns a superset of the newest `count` matches in the range. */

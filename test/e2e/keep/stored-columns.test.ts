@@ -20,7 +20,7 @@ const USERS = [
 ];
 
 let cluster: KeepCluster;
-beforeAll(loadZstd);
+beforeAll(() => loadZstd());
 beforeEach(() => {
   cluster = new KeepCluster();
 });
@@ -172,4 +172,11 @@ test("Columns give way when the disk is too full for keeping", async () => {
   await cluster.start("a", ["--keep", "web=7d", "--keep-min-free", "99"]);
   await untilBlocks("a", 0);
   expect([await cluster.rows("a", BY_USER), blocksOn("a")]).toEqual([USERS, []]);
+});
+
+test("The newest matches of a long time range are found without a full scan", async () => {
+  await keepLog(KEEP);
+  const { stdout, stderr } = await run("search", "level:error", "web:", "-n", "12", "--stats");
+  expect(stdout).toBe(Array.from({ length: 12 }, (_, at) => lineOf(LINES - 200 * (12 - at))).join(""));
+  expect(JSON.parse(stderr.trim().split("\n").at(-1) ?? "").bytes).toBeLessThan(TEXT.length / 4);
 });

@@ -8,7 +8,7 @@ import { ColumnLog, runHistory } from "./column-log.js";
 
 const CORPUS = join(import.meta.dirname, "../../unit/engine/formats/corpus");
 
-beforeAll(loadZstd);
+beforeAll(() => loadZstd());
 
 test.each(readdirSync(CORPUS))("Generated queries over %s", (name) => {
   const options = join(CORPUS, name, "options.json");

@@ -8,7 +8,7 @@ import { formatsToScan } from "../../../src/planner/query-state.js";
 import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
 import { ColumnLog, runHistory } from "./column-log.js";
 
-beforeAll(loadZstd);
+beforeAll(() => loadZstd());
 
 const corpusLog = (name: string): Buffer =>
   readFileSync(join(import.meta.dirname, "../../unit/engine/formats/corpus", name, "input.log"));
