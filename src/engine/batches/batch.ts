@@ -46,6 +46,8 @@ export class Batch {
   readonly probe: Address;
   /** Addresses of the source rows during a merge. */
   readonly sources: Address;
+  /** Set while the rows are from stored columns, in which equal strings share an address. Only speed depends on it. */
+  isStored = false;
   readonly #notNull: Address;
   readonly #shared = new Map<string, unknown>();
   /** The column buffers that programs have in common, by type. */

@@ -25,7 +25,7 @@ import { ColumnDecoder } from "./column-decoder.js";
 import type { PlanColumn, PlanColumns, StoredFilter } from "./plan-columns.js";
 
 /** Each takes about 1 MiB of memory while it is recorded. A wider plan stores only the columns of its filter. */
-export const MAX_RECORDED_COLUMNS = 24;
+const MAX_RECORDED_COLUMNS = 24;
 
 /** The running totals of a scan. */
 export interface ScanTally {
@@ -197,13 +197,15 @@ export class BlockScan {
   }
 
   #runRows(load: LoadRows, { start, end }: ByteRange): void {
-    const { program, tally } = this.#context;
+    const { batch, program, tally } = this.#context;
+    batch.isStored = true;
     for (let row = start; row < end; row += program.batchRows) {
       const count = Math.min(program.batchRows, end - row);
       load(row, count);
       tally.answered += program.runParsed(count, tally.failures);
       this.#context.keepBounded();
     }
+    batch.isStored = false;
   }
 
   /** Also returns true if a condition counts a failure, which the scan of the text then counts. */

@@ -16,6 +16,7 @@ export interface KernelExports {
   loadCodes(planes: number, planeBytes: number, width: number, table: number, out: number, rows: number): void;
   loadIntegers(planes: number, planeBytes: number, width: number, state: number, out: number, rows: number): void;
   loadDeltas(planes: number, planeBytes: number, width: number, state: number, out: number, rows: number): void;
+  refineKeys(column: number, selection: number, count: number, table: number, distinct: number, ids: number): number;
   writeNetworks(text: number, live: number, bits: number, target: number, out: number, fallback: number, rows: number): number;
   countRows(groups: number, count: number, offset: number): void;
   countValues(groups: number, selection: number, count: number, column: number, offset: number): void;
@@ -84,7 +85,6 @@ export interface KernelExports {
   packColumn(column: number, target: number): number;
   lookupSingleGroup(table: number, groups: number, count: number): number;
   probeStrings(column: number, selection: number, count: number, probe: number): void;
-  listDistinctSpans(column: number, selection: number, count: number, seen: number, distinct: number, positions: number): number;
   probeFixed(column: number, selection: number, count: number, probe: number): void;
   lookupFixed(table: number, column: number, selection: number, groups: number, scratch: number, from: number, end: number): number;
   findCachedFixed(table: number, column: number, selection: number, groups: number, from: number, end: number): number;

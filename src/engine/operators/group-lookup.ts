@@ -24,7 +24,7 @@ export function compileGroupLookup(
 ): GroupLookup {
   const { batch } = compiler;
   if (keys.length === 0) return (count) => table.lookupSingle(batch.groups, count);
-  const lookUp = lookupOf(compiler, table, keys, selection);
+  const lookUp = distinctLookup(compiler, table, keys, selection);
   if (!keys.every(({ isConstant }) => isConstant === true)) return lookUp;
   const { memory } = batch.kernels;
   return (count) => {
@@ -41,8 +41,7 @@ function lookupOf(compiler: Compilation, table: GroupTable, keys: readonly Colum
   if (keys.length > 1) return composedLookup(compiler, table, keys, selection);
   const column = groupable(compiler, only);
   const { call } = batch.kernels;
-  if (column.type === "string")
-    return (column.isInterned ? internedLookup : stringLookup)(batch, table, column, selection);
+  if (column.type === "string") return stringLookup(batch, table, column, selection);
   return (count) => {
     if (table.rowCount < LARGE_TABLE_ROWS && !table.isAppendOnly) {
       table.lookupFixed(column.vector, selection, batch.groups, count);
@@ -62,27 +61,49 @@ export function stringLookup(batch: Batch, table: GroupTable, { vector }: Column
   };
 }
 
-/** The scratch memory of `listDistinctSpans`. */
-const SEEN_BYTES = 4096;
+/** The scratch memory of `refineKeys`. */
+const TABLE_BYTES = 32768;
+/** Fewer rows are not worth clearing that memory. */
+const MIN_DISTINCT_ROWS = 128;
+/** After a batch with too many keys, this many batches are looked up directly. */
+const PAUSED_BATCHES = 32;
 
-/** Looks up each distinct string of a batch only once, which is several times faster for a column such as `_level`. */
-function internedLookup(batch: Batch, table: GroupTable, column: Column, selection: Address): GroupLookup {
+/** If equal strings share an address, looks up each distinct key of a batch only once, which is several times faster. */
+function distinctLookup(
+  compiler: Compilation,
+  table: GroupTable,
+  keys: readonly Column[],
+  selection: Address,
+): GroupLookup {
+  const { batch } = compiler;
   const { call, memory } = batch.kernels;
-  const { seen, distinct, positions } = batch.shared("distinct spans", () => ({
-    seen: memory.allocate(SEEN_BYTES).address,
+  const lookUpAll = lookupOf(compiler, table, keys, selection);
+  const strings = keys.filter(({ type }) => type === "string");
+  if (strings.length === 0 || keys.some(({ type }) => type === "f64" || type === "bool")) return lookUpAll;
+  const areInterned = strings.every(({ isInterned }) => isInterned === true);
+  const { seen, distinct, ids } = batch.shared("distinct keys", () => ({
+    seen: memory.allocate(TABLE_BYTES).address,
     distinct: batch.newList(),
-    positions: batch.newList(),
+    ids: batch.newList(),
   }));
-  const lookUpAll = stringLookup(batch, table, column, selection);
-  const lookUpDistinct = stringLookup(batch, table, column, distinct);
+  const lookUpDistinct = lookupOf(compiler, table, keys, distinct);
+  let pause = 0;
   return (count) => {
-    const listed = table.isAppendOnly
-      ? 0
-      : call.listDistinctSpans(column.vector, selection, count, seen, distinct, positions);
-    if (listed === 0) return lookUpAll(count);
+    pause = Math.max(0, pause - 1);
+    const isUseful = (areInterned || batch.isStored) && pause === 0 && count >= MIN_DISTINCT_ROWS;
+    if (!isUseful || table.isAppendOnly) return lookUpAll(count);
+    call.clearMemory(ids, Math.ceil(count / 4) * 16);
+    const listed = keys.reduce(
+      (known, { vector }) => known && call.refineKeys(vector, selection, count, seen, distinct, ids),
+      1,
+    );
+    if (listed === 0) {
+      pause = PAUSED_BATCHES;
+      return lookUpAll(count);
+    }
     lookUpDistinct(listed);
     call.copyMemory(distinct, batch.groups, listed * 4);
-    call.gatherGroups(distinct, positions, count, batch.groups);
+    call.gatherGroups(distinct, ids, count, batch.groups);
   };
 }
 

@@ -2,7 +2,6 @@
 
 import { sqlName } from "../../base/sql-text.js";
 import { BLOCK_LEAVES, type ByteReader, type Kernels } from "../../engine/front/bytes.js";
-import { MAX_RECORDED_COLUMNS } from "../../engine/front/execution.js";
 import { COMMON_FIELDS, formatByName, withCanonicalFields } from "../../engine/front/formats.js";
 import { QueryError } from "../../engine/front/sql.js";
 import type { MapPlan } from "../../engine/plan.js";
@@ -12,7 +11,7 @@ import type { ColumnPlace } from "../../ports/executor.js";
 import { COLUMN_LIMITS, ColumnFiles, ESSENTIAL_COLUMNS } from "../../sources/kept/column-files.js";
 
 /** Further fields are left to the queries that read them. */
-const MAX_FIELDS = 2 * MAX_RECORDED_COLUMNS;
+const MAX_FIELDS = 48;
 /** A search reads these for its matches. It can skip a leaf only if their failures have been counted. */
 const SEARCHED = [...ESSENTIAL_COLUMNS, "_message"];
 
@@ -21,7 +20,7 @@ export class BlockBuilder {
   readonly #format: string;
   readonly #limits: typeof COLUMN_LIMITS;
   readonly #fields: readonly string[];
-  /** The fields that did not fit in an earlier block, and are not encoded again. */
+  /** The fields that did not fit in an earlier block, and are left out of later ones. */
   readonly #omitted = new Set(["_offset"]);
   /** The fields that had malformed values or findings in an earlier block. */
   readonly #failing = new Set<string>();
@@ -60,10 +59,10 @@ export class BlockBuilder {
       else for (const name of fields) this.#failing.add(name);
     };
     if (!reader.columns.accepts(start)) return;
-    const [failing, others] = [[...this.#failing], this.#fields.filter((name) => !this.#failing.has(name))];
-    for (let at = 0; at < others.length; at += MAX_RECORDED_COLUMNS)
-      bisect(others.slice(at, at + MAX_RECORDED_COLUMNS));
-    for (const name of failing) if (ESSENTIAL_COLUMNS.includes(name)) scan([name]);
+    const failing = [...this.#failing];
+    const wanted = this.#fields.filter((name) => SEARCHED.includes(name) || !this.#omitted.has(name));
+    bisect(wanted.filter((name) => !failing.includes(name)));
+    for (const name of failing) if (SEARCHED.includes(name)) scan([name]);
     // These formats parse more lines for a search, which therefore has blocks of its own.
     if (formatByName(this.#format).others?.supply === "records") scan(SEARCHED, "records()");
   }

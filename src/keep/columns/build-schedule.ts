@@ -11,8 +11,8 @@ import type { BuilderOperations } from "./builder-thread.js";
 import type { ColumnStore } from "./column-store.js";
 import { BLOCK_BYTES, blocksOf } from "./stream-blocks.js";
 
-/** The builder selects its columns again for each task. */
-const TASK_BLOCKS = 16;
+/** Streams take turns after this many blocks. */
+const TASK_BLOCKS = 32;
 /** The rest of the space is for the columns that queries add. */
 const BUILT_SHARE = 0.7;
 /** Starting the thread costs as much as building several blocks. */

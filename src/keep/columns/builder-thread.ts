@@ -29,6 +29,18 @@ export interface BuilderOperations {
 lowerThreadPriority();
 const kernels = Kernels.instantiate();
 
+/** A builder selects its columns in its first block, which costs more. It is replaced after this many, since logs change. */
+const BUILDER_BLOCKS = 64;
+let current: { readonly name: string; readonly builder: BlockBuilder; blocks: number } | undefined;
+
+function builderFor(stream: string, format: string): BlockBuilder {
+  const name = `${stream} ${format}`;
+  if (current?.name !== name || current.blocks >= BUILDER_BLOCKS)
+    current = { name, builder: new BlockBuilder(kernels, format), blocks: 0 };
+  current.blocks += 1;
+  return current.builder;
+}
+
 serveCalls<BuilderOperations>({
   async build({ locator, place, format: { format, requested }, starts, scanSize }) {
     await loadZstd();
@@ -36,12 +48,13 @@ serveCalls<BuilderOperations>({
     const reader = new FrameReader(locator, place.stream, BLOCK_BYTES + BLOCK_REACH_BYTES);
     let built = 0;
     try {
-      const builder = new BlockBuilder(kernels, formatsToScan([format], requested)[0] ?? format);
+      const [scanned = format] = formatsToScan([format], requested);
       for (const start of starts) {
-        builder.build(reader, place, start, scanSize);
+        builderFor(place.stream, scanned).build(reader, place, start, scanSize);
         built += 1;
       }
     } catch (error) {
+      current = undefined;
       if (!isOperatingError(error)) throw error;
     } finally {
       reader.close();

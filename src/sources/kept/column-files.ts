@@ -108,11 +108,17 @@ export class ColumnFiles implements ColumnCache {
 
   #addSmallest(draft: BlockDraft, added: readonly RecordedColumn[], textBytes: number): void {
     const { columnShare, builtShare } = this.#limits;
+    const frames: { readonly bytes: Uint8Array; readonly frame: Uint8Array }[] = [];
+    const compressOnce = (bytes: Uint8Array): Uint8Array => {
+      const frame = frames.find((known) => Buffer.compare(known.bytes, bytes) === 0)?.frame ?? compressFrame(bytes);
+      frames.push({ bytes, frame });
+      return frame;
+    };
     const candidates = added.map(({ key, name, encoded }) => {
       const column = encoded && {
         coding: encoded.coding,
         bytes: encoded.bytes.length,
-        frame: compressFrame(encoded.bytes),
+        frame: compressOnce(encoded.bytes),
       };
       const isEssential = key === PARSED || ESSENTIAL_COLUMNS.includes(name);
       return { key, name, column, isEssential, cost: isEssential ? 0 : (column?.frame.length ?? 0) };

@@ -41,39 +41,6 @@ export function probeStrings(column: Vector, selection: usize, count: u32, probe
   }
 }
 
-/** More distinct strings in a batch are not worth listing. */
-const MAX_DISTINCT: u32 = 64;
-/** 256 entries of {u64 span, u32 position + 1, u32 unused}. Keep in sync with operators/group-lookup.ts. */
-const SEEN_BYTES: usize = 4096;
-
-/**
- * Lists in `distinct` the first selected row with each address in a string column, and writes to `positions` where in that
- * list each selected row is represented. Returns the length of the list, or 0 if there are more than
- * {@link MAX_DISTINCT} addresses. `seen` is scratch memory.
- */
-export function listDistinctSpans(column: Vector, selection: usize, count: u32, seen: usize, distinct: usize, positions: usize): u32 {
-  const values = column.values;
-  const stride = column.stride;
-  const nulls = column.nulls;
-  const nullStride = column.nullStride;
-  memory.fill(seen, 0, SEEN_BYTES);
-  let listed: u32 = 0;
-  for (let at: usize = 0; at < usize(count); at++) {
-    const row = usize(load<u32>(selection + (at << 2)));
-    const span = select<u64>(u64.MAX_VALUE, load<u64>(values + row * stride), load<u8>(nulls + row * nullStride));
-    let offset = usize((span * 0x9e3779b97f4a7c15) >> 56) << 4;
-    while (load<u32>(seen + offset, 8) != 0 && load<u64>(seen + offset) != span) offset = (offset + 16) & (SEEN_BYTES - 1);
-    if (load<u32>(seen + offset, 8) == 0) {
-      if (listed == MAX_DISTINCT) return 0;
-      store<u32>(distinct + (listed++ << 2), u32(row));
-      store<u64>(seen + offset, span);
-      store<u32>(seen + offset, listed, 8);
-    }
-    store<u32>(positions + (at << 2), load<u32>(seen + offset, 8) - 1);
-  }
-  return listed;
-}
-
 /** Prepares a lookup by a single 8-byte column, without copying the keys. */
 export function probeFixed(column: Vector, selection: usize, count: u32, probe: Probe): void {
   for (let at: u32 = 0; at < count; at++) {

@@ -17,7 +17,7 @@ test.each([
   ["operators/record-steps", "CSV_WITH_BLANKS", "csv", "SKIP_SPACES"],
   ["operators/pick-steps", "ESCAPED", "records", "ESCAPED"],
   ["operators/level-cache", "TABLE_BYTES", "picks", "LEVEL_CACHE_BYTES"],
-  ["operators/group-lookup", "SEEN_BYTES", "group-keys", "SEEN_BYTES"],
+  ["operators/group-lookup", "TABLE_BYTES", "distinct-keys", "TABLE_BYTES"],
   ["operators/dictionaries/key-memo", "SET_BITS", "key-memo", "SET_BITS"],
   ["formats/lines/record-shapes", "RECORD_START_BYTES", "join-records", "START_BYTES"],
   ["kernels/layout", "BATCH_ROWS", "join-texts", "MAX_ROWS"],
