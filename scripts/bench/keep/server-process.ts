@@ -50,6 +50,15 @@ export class ServerProcess {
     return { seconds: (performance.now() - startMs) / 1000, cpuSeconds: this.cpuSeconds + childCpuSeconds() - before };
   }
 
+  /** Waits until background work has ended. */
+  async untilIdle(): Promise<void> {
+    await until(
+      "the server to be idle",
+      600,
+      async () => (await this.measure(() => setTimeout(2000))).cpuSeconds < 0.05,
+    );
+  }
+
   async stop(): Promise<void> {
     this.#child.kill("SIGTERM");
     await once(this.#child, "exit");

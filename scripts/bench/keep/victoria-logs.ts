@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import type { Workspace } from "../../demo/lib/workspace.js";
 import { BenchError } from "../local/measure.js";
+import { measureCounts } from "./count-queries.js";
 import { type Cost, directoryBytes, ServerProcess, until } from "./server-process.js";
 
 export interface PeerCosts {
@@ -16,7 +17,8 @@ export interface PeerCosts {
   readonly diskBytes: number;
   readonly wholeId: Cost;
   readonly halfId: Cost;
-  readonly groupBy: Cost;
+  /** See `measureCounts`. */
+  readonly counts: readonly number[];
 }
 
 /** `log` is the `service` log, and has `lines` lines. `id` is one of its trace IDs. */
@@ -68,10 +70,11 @@ export async function measureVictoriaLogs(
   };
   const wholeId = await server.measure(find(`trace_id:${id}`));
   const halfId = await server.measure(find(`trace_id:~"${id.slice(8)}"`));
-  const groupBy = await server.measure(() => query("* | stats by (service, level) count()"));
+  await server.untilIdle();
+  const counts = await measureCounts(server, ({ logsql }, since) => query(`_time:>=${since} | ${logsql}`));
   // It writes its last parts when it stops.
   await server.stop();
-  return { ingestion, diskBytes: directoryBytes(data), wholeId, halfId, groupBy };
+  return { ingestion, diskBytes: directoryBytes(data), wholeId, halfId, counts };
 }
 
 async function freePort(): Promise<number> {
