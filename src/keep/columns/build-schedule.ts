@@ -106,6 +106,7 @@ export class BuildSchedule {
     });
     this.#idleTimer = setTimeout(() => void this.#thread.stop(), IDLE_THREAD_MS).unref();
     if (this.#isStopped) return false;
+    if (this.#store.directory !== place.directory) return true;
     if (built instanceof Error)
       this.#log.warn({ path: kept.stream.path, reason: built.message }, "Cannot store columns; queries read the text");
     // A merge deletes segments, even if the builder is reading them.

@@ -40,6 +40,7 @@ export class ColumnStore {
   readonly #maxKib: number;
   readonly #roomKib = new Int32Array(new SharedArrayBuffer(4));
   #name: string | undefined;
+  #wasCleared = false;
 
   constructor(options: ColumnStoreOptions) {
     this.#options = options;
@@ -55,12 +56,21 @@ export class ColumnStore {
   /** Undefined if there is none, as after the cache was cleared. */
   get directory(): string | undefined {
     if (this.#name === undefined || !existsSync(join(this.#root, this.#name))) {
+      this.#wasCleared ||= this.#name !== undefined;
       Atomics.store(this.#roomKib, 0, this.#maxKib);
       this.#name = existsSync(this.#root)
         ? readdirSync(this.#root).find((name) => name.startsWith(this.#version))
         : undefined;
     }
     return this.#name && join(this.#root, this.#name);
+  }
+
+  /** Returns whether a directory has been deleted since the last call. */
+  takeCleared(): boolean {
+    const before = this.#name;
+    const wasCleared = (this.directory === undefined && before !== undefined) || this.#wasCleared;
+    this.#wasCleared = false;
+    return wasCleared;
   }
 
   /** Creates the directory if necessary. Returns undefined if that fails, or if there are no `blocks`. */

@@ -32,7 +32,6 @@ export class KeptColumns {
   readonly #names = new WeakMap<Readonly<KeptStream>, string>();
   readonly #heldSinceMs = new WeakMap<Segment, number>();
   #archives: ReadonlyMap<string, SegmentArchive> = new Map();
-  #directory: string | undefined;
   #reportedBytes = 0;
   #checkedAtMs = Number.NEGATIVE_INFINITY;
   #hasRemovals = false;
@@ -98,11 +97,10 @@ export class KeptColumns {
 
   async #maintain(): Promise<void> {
     const store = this.#store;
-    if (this.#directory !== undefined && this.#directory !== store.directory) {
+    if (store.takeCleared()) {
       this.#schedule.reset();
       this.#pass.atMs = Number.NEGATIVE_INFINITY;
     }
-    this.#directory = store.directory;
     const isFullCheck = performance.now() - this.#checkedAtMs > HOUR_MS;
     const hasRemovals = this.#hasRemovals;
     this.#hasRemovals = false;

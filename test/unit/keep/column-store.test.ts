@@ -43,4 +43,5 @@ test("The store deletes other versions, orphans and the least recently used bloc
   expect(readdirSync(columnsDirectory(dataDir))).toEqual([basename(directory)]);
   await deleteColumns(dataDir);
   expect([readdirSync(columnsDirectory(dataDir)), place() === directory, store.usedBytes]).toEqual([[], false, 0]);
+  expect([store.takeCleared(), store.takeCleared()]).toEqual([true, false]);
 });
