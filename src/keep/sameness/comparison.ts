@@ -72,6 +72,7 @@ export class Comparison {
     return {
       outcome,
       sharedBytes: this.#sharedBytes,
+      hasTime: this.#times !== undefined,
       hasTwoTimes: hasTwoTimes(this.#times),
       hasExpired: this.#hasExpired,
     };

@@ -14,6 +14,7 @@ export interface Proof {
   readonly outcome: "whole" | "shorter" | "unproven" | "diverges";
   /** The size of their common lines. */
   readonly sharedBytes: number;
+  readonly hasTime: boolean;
   readonly hasTwoTimes: boolean;
   /** Whether all of the stream's text has expired. */
   readonly hasExpired: boolean;
@@ -177,7 +178,9 @@ export function verdictOn(subject: Subject, compared: readonly Compared[], mayCo
     if (one.sharedBytes <= (taken?.sharedBytes ?? 0)) return [];
     if (isWitnessed(one)) return [repeat];
     const mayBeCopy = one.state === "older" && one.outcome !== "diverges" && isNamedAfter(one.stream, subject.log);
-    return mayBeCopy ? [{ ...repeat, isDoubtful: true }] : [];
+    // Two instances of a program can write the same first record at the same time.
+    const mayBeRestored = !isLive(one) && one.outcome === "whole" && one.hasTime;
+    return mayBeCopy || mayBeRestored ? [{ ...repeat, isDoubtful: true }] : [];
   });
   return { continues: taken && { ...taken, mayBeRerun: !isWitnessed(taken) }, repeats };
 }

@@ -1,7 +1,10 @@
 /** `npm run tool -- sim-keeper` runs other seeds. */
 
 import { expect, test } from "vitest";
+import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
 import { simulateKeeper } from "./keeper-simulation.js";
+import { SimulatedKeeper } from "./simulated-keeper.js";
+import { toyParser } from "./simulated-ports.js";
 
 const [FIRST, LAST] = [1, 300];
 
@@ -18,4 +21,19 @@ const RARE_SEEDS = [
 
 test.each(RARE_SEEDS)("The keeper agrees with the ledger for the rare seed %i", async (seed) => {
   expect(await simulateKeeper(seed)).toBeUndefined();
+});
+
+test("A file that repeats a removed log of one record counts too, with a note", async () => {
+  await loadZstd();
+  const node = new SimulatedKeeper(await toyParser(), false);
+  const first = "2026-03-02T00:00:01.000Z INFO started\n";
+  await node.start();
+  node.disk.write("a/app.log", 0, Buffer.from(first));
+  await node.run(6_000);
+  node.disk.remove("a/app.log");
+  await node.run(30_000);
+  node.disk.write("a/other.log", 0, Buffer.from(`${first}2026-03-02T00:00:02.000Z INFO ready\n`));
+  await node.run(9_000);
+  const { rows, notes } = await node.standIn();
+  expect([rows.length, notes]).toEqual([3, [expect.stringContaining('"a/other.log" has the same lines as')]]);
 });
