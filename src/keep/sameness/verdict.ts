@@ -71,6 +71,9 @@ export function isNamedAfter({ log, path }: Pick<Stream, "log" | "path">, other:
     // Files that are named after their date are different logs, whereas numbers shift.
     const shifts = !isRotatedPath(first) || /\.\d{1,3}$/.test(last);
     const isCompression = isCompressedPath(name) && !isCompressedPath(last);
+    const numberOf = (own: string): number => Number(/\.(\d{1,3})$/.exec(uncompressedPath(own))?.[1]);
+    // Compression never lowers the number.
+    if (numberOf(name) < numberOf(last)) return false;
     return isCompression && shifts && unrotatedPath(name) === unrotatedPath(last);
   }
   const original = first.replace(/\.tmp$/, "");
