@@ -22,4 +22,4 @@ export function patternStep(
 
 /** Stores a pattern whose first group is a token. */
 export const storeTokenPattern = (batch: Batch, pattern: string): Address =>
-  storeTaggedDfa(batch, compileLinePattern(pattern).automaton, [1], []);
+  batch.shared(`token ${pattern}`, () => storeTaggedDfa(batch, compileLinePattern(pattern).automaton, [1], []));

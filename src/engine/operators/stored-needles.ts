@@ -28,13 +28,15 @@ export function storeNeedles(batch: Batch, all: readonly Needle[]): Address {
   const gramBytes = Math.min(shortest, 8, Math.max(4, Math.ceil(shortest * 0.6)));
   const stride = Math.min(shortest - gramBytes + 1, MAX_STRIDE);
   const chains = new Uint32Array(2 ** HASH_BITS);
+  const flags = new Uint8Array(chains.length);
   for (const { bytes, address } of stored) {
     for (let offset = 0; offset < stride; offset += 1) {
       const hash = hashOf(bytes.subarray(offset, offset + gramBytes));
+      flags[hash] = 1;
       chains[hash] = batch.storeWords([address, offset, chains[hash] ?? 0]);
     }
   }
-  const occupied = batch.storeBytes(Uint8Array.from(chains, (chain) => Math.sign(chain)));
+  const occupied = batch.storeBytes(flags);
   return batch.storeWords([alphabet, 0, gramBytes, stride, occupied, batch.storeBytes(new Uint8Array(chains.buffer))]);
 }
 

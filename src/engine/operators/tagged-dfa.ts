@@ -19,12 +19,13 @@ export function storeTaggedDfa(
   const slots = groups.flatMap((index) => [2 * index, 2 * index + 1]);
   const writer = new MoveWriter(batch, slots, automaton.maxThreads);
   const columns = automaton.states[START]?.steps.length ?? 0;
-  const steps = automaton.states.flatMap((state, number) =>
-    state.steps.flatMap((step) => {
-      const isRest = automaton.states[step.next]?.isRest === true && step.next !== number;
-      return [step.next * columns, writer.addressOf(step, isRest)];
-    }),
-  );
+  const steps: number[] = [];
+  for (const state of automaton.states) {
+    for (const step of state.steps) {
+      const next = automaton.states[step.next];
+      steps.push(step.next * columns, writer.addressOf(step, next?.isRest === true && next !== state));
+    }
+  }
   return batch.storeWords([
     batch.storeBytes(automaton.classes),
     batch.storeWords(steps),
@@ -50,6 +51,8 @@ class MoveWriter {
   readonly #batch: Batch;
   readonly #slots: readonly number[];
   readonly #spare: number;
+  /** The move list of the most common transition, on which the last thread dies. */
+  readonly #stop: Address;
   readonly #written = new Map<string, Address>();
 
   constructor(batch: Batch, slots: readonly number[], maxThreads: number) {
@@ -57,10 +60,12 @@ class MoveWriter {
     this.#slots = slots;
     this.#spare = slots.length * (maxThreads + 2);
     this.registers = batch.storeWords(new Array<number>(this.#spare + 1).fill(0));
+    this.#stop = this.#store([], MATCHED, false);
   }
 
   /** Returns the address of a transition's move list, or 0 if it has no moves and needs no special handling. */
   addressOf({ next, threads, match }: TaggedStep, isRest: boolean): Address {
+    if (match === undefined && threads.length === 0 && !isRest && next <= MATCHED) return this.#stop;
     const moves: Move[] = [];
     if (match !== undefined) this.#addMoves(moves, match, 0);
     for (const [index, thread] of threads.entries()) this.#addMoves(moves, thread, index + 1);

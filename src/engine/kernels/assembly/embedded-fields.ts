@@ -86,7 +86,7 @@ export function markBare(text: Vector, kinds: usize, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) store<u8>(kinds + row, u8(isNull(text, row) != 0 ? ABSENT : BARE));
 }
 
-/** Whether the text contains a key in any case. */
+/** Whether the text contains a key in any case, followed by a byte that can end one. */
 function mayContain(key: usize, length: usize): bool {
   const fold = i8x16.splat(0x20);
   const first = v128.or(v128.load_splat<u8>(key), fold);
@@ -96,7 +96,8 @@ function mayContain(key: usize, length: usize): bool {
     const ends = i8x16.eq(v128.or(v128.load(at + length - 1), fold), last);
     for (let bits = i8x16.bitmask(v128.and(starts, ends)); bits != 0; bits &= bits - 1) {
       const start = at + ctz(bits);
-      if (start + length < textEnd && hasPrefix(key, start, start + length)) return true;
+      const next = byteAt(start + length);
+      if ((next == EQUALS || next == COLON || next == QUOTE) && hasPrefix(key, start, start + length)) return true;
     }
   }
   return false;

@@ -32,13 +32,23 @@ export interface SyntaxStatement {
   readonly newSyntaxAt: number | undefined;
 }
 
-/** A command asks for several properties of its query before it compiles the query. */
-let last: { readonly sql: string; readonly statement: SyntaxStatement } | undefined;
+/** A command asks for several properties of its queries before it compiles them, and a scan can have a hundred. */
+const parsed = new Map<string, SyntaxStatement>();
+const MAX_CACHED_CHARACTERS = 64 * 1024;
+let cachedCharacters = 0;
 
 /** Parses one statement. Throws a QueryError. */
 export function parseStatement(sql: string): SyntaxStatement {
-  if (last?.sql !== sql) last = { sql, statement: readStatement(sql) };
-  return last.statement;
+  const cached = parsed.get(sql);
+  if (cached !== undefined) return cached;
+  const statement = readStatement(sql);
+  cachedCharacters += sql.length;
+  if (cachedCharacters > MAX_CACHED_CHARACTERS) {
+    parsed.clear();
+    cachedCharacters = sql.length;
+  }
+  parsed.set(sql, statement);
+  return statement;
 }
 
 function readStatement(sql: string): SyntaxStatement {
