@@ -86,6 +86,8 @@ function hasUnmarkedLine({ lines: [first, ...rest], hasHeader }: Entry): boolean
       isInException ||
       classifyLine(line).isTrace ||
       endsTraceback(rest, index) ||
+      // A database driver includes the server's details in its exception.
+      (lastFrame >= 0 && classifyLine(line).header.search(DETAIL_LABEL) === 0) ||
       /^<\/?[a-z]/i.test(classifyLine(line).header);
     if (!isMarked && !(index === 0 && classifyLine(first).isHeaderOnly)) return true;
     isOpen = classifyLine(line).endsUnfinished || (isOpen && (!classifyLine(line).isTrace || line.at(-1) === COMMA));

@@ -14,6 +14,7 @@ import { edgeTimeMs, isYearless, yearLeadMs, yearlessTimesMs } from "../inferenc
 import { isMisread, lacksZone, showsLocalTime } from "../inference/written-times.js";
 import { readRecord, recordsOfLines } from "../interpreter/join-records.js";
 import type { LogRecord } from "../lines/lines.js";
+import { startsRecord } from "../lines/record-shapes.js";
 import { FRAME_AFTER_HEADER, FRAME_REACH, isFrameWithHeader } from "../lines/repeated-headers.js";
 import { type FormatSample, isIndented, linesOf, spread } from "../lines/sample-lines.js";
 import type { Format } from "../model/format.js";
@@ -133,31 +134,55 @@ function doubtsOfSegments(text: string): readonly Doubt[] {
     .map((role) => `no-${role}` as const);
 }
 
+type HeaderTest = (record: LogRecord) => boolean;
+
+/** Takes lines that can start in the middle of a record. */
+function wholeRecords(format: Format, lines: readonly Uint8Array[], hasHeader: HeaderTest): readonly LogRecord[] {
+  const all = recordsOfLines(format, lines);
+  const { startShapes, joins } = format;
+  const isStart = (record: LogRecord): boolean =>
+    (startShapes === undefined || startsRecord(record.first, startShapes)) && hasHeader(record);
+  const first = (startShapes ?? joins?.startShapes) === undefined ? 0 : all.findIndex(isStart);
+  return first < 0 ? [] : all.slice(first);
+}
+
+/** Returns runs of adjacent records. The rest of a stack trace must not be appended to a record from another part of the file. */
+function partsOfSample(
+  format: Format,
+  sampled: readonly Uint8Array[],
+  cuts: readonly number[],
+  hasHeader: HeaderTest,
+): readonly (readonly LogRecord[])[] {
+  if (format.startShapes === undefined) return [recordsOfLines(format, sampled)];
+  return [0, ...cuts].map((start, index) => {
+    const lines = sampled.slice(start, cuts[index]);
+    const whole = index === 0 ? [] : wholeRecords(format, lines, hasHeader);
+    const isInTrace = index > 0 && lines.some(isIndented);
+    return whole.length > 0 || isInTrace ? whole : recordsOfLines(format, lines);
+  });
+}
+
 export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
   if (segmentsOf(text).length > 1) return doubtsOfSegments(text);
   const format = formatByName(text);
   // The time and the status of an access log are required.
   if (supplyOf(format) === "records" && format.required.some(({ kind }) => kind === "clf-time")) return [];
-  const { sampled } = linesOf(sample, format.cleanup);
-  const records = recordsOfLines(format, sampled);
+  const { sampled, cuts = [] } = linesOf(sample, format.cleanup);
   const known = new Map<LogRecord, Row | undefined>();
   const rowsOf = (some: readonly LogRecord[]): readonly Row[] =>
     some.flatMap((record) => {
       if (!known.has(record)) known.set(record, rowOf(format, record));
       return known.get(record) ?? [];
     });
-  const starts = records.filter(({ first }) => !isIndented(first));
-  const typical = rowsOf(spread(starts.length > 0 ? starts : records, PROBED_RECORDS));
   // A line that does not parse is counted, so it needs no second note.
   const hasHeader = (record: LogRecord): boolean =>
     rowsOf([record]).every(({ time, containerTime, level }) => time !== containerTime || level !== "");
-  const excerpts = excerptsOf(format, sample, sampled).map((lines) => {
-    const all = recordsOfLines(format, lines);
-    // An excerpt can start in the middle of a record.
-    const first = (format.startShapes ?? format.joins?.startShapes) === undefined ? 0 : all.findIndex(hasHeader);
-    return first < 0 ? [] : all.slice(first);
-  });
-  const runs = [records, ...excerpts];
+  const parts = partsOfSample(format, sampled, cuts, hasHeader);
+  const records = parts.flat();
+  const starts = records.filter(({ first }) => !isIndented(first));
+  const typical = rowsOf(spread(starts.length > 0 ? starts : records, PROBED_RECORDS));
+  const excerpts = excerptsOf(format, sample, sampled).map((lines) => wholeRecords(format, lines, hasHeader));
+  const runs = [...parts, ...excerpts];
   const rows = rowsOf([...oneOfEachKind(records), ...excerpts.flat()]);
   const boundaries = boundaryDoubts(format, runs, hasHeader, (record) => rowsOf([record])[0]);
   const hasFrame = ({ first }: LogRecord): boolean => FRAME_AFTER_HEADER.test(latin1Of(first.subarray(0, FRAME_REACH)));

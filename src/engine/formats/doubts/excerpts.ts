@@ -32,7 +32,9 @@ export function excerptsOf(
     const mayHaveFrames = FRAME_HINT.test(text);
     let lines: readonly Uint8Array[] | undefined;
     let covered = 0;
-    for (const [index, line] of text.split(/\r?\n/).entries()) {
+    let index = -1;
+    for (const line of text.split(text.includes("\r") ? /\r?\n/ : "\n")) {
+      index += 1;
       if (index < covered || line === "" || line.startsWith("#")) continue;
       const isUnusual =
         (!starts.has(line.slice(0, 3)) && isNew(kindOf(line))) ||

@@ -55,15 +55,16 @@ function chooseLines(sample: FormatSample, cleanup: readonly Cleanup[]): SampleL
   const [middle = [], end = []] = later.map(withoutComments);
   const count = Math.min(PART_LINES, Math.max(middle.length, end.length));
   const first = count === PART_LINES ? SAMPLED_LINES - 2 * PART_LINES : Math.max(count, MIN_START_LINES);
-  const sampled =
-    count === 0 ? thirdsOf(start) : [...start.slice(0, first), ...middle.slice(0, count), ...end.slice(-count)];
-  return { head, sampled: inOneBuffer(sampled), referenceMs: sample.referenceMs };
+  const parts = count === 0 ? thirdsOf(start) : [start.slice(0, first), middle.slice(0, count), end.slice(-count)];
+  const cuts = parts.slice(1).map((_, index) => parts.slice(0, index + 1).flat().length);
+  return { head, sampled: inOneBuffer(parts.flat()), cuts, referenceMs: sample.referenceMs };
 }
 
 /** Judges only the start of the file. Appending then does not change the result, which would invalidate cached work. */
-export const startOf = (lines: SampleLines): SampleLines => ({
-  ...lines,
-  sampled: thirdsOf(withoutComments(lines.head)),
+export const startOf = ({ head, referenceMs }: SampleLines): SampleLines => ({
+  head,
+  sampled: thirdsOf(withoutComments(head)).flat(),
+  referenceMs,
 });
 
 /** Returns the complete lines at the start of a sample. */
@@ -79,13 +80,13 @@ export const isIndented = (line: Uint8Array): boolean => line[0] === 0x20 || lin
 /** Whether a line looks like a JSON object. */
 export const isObject = (line: Uint8Array): boolean => line[0] === 0x7b && line.at(-1) === 0x7d;
 
-function thirdsOf(lines: readonly Uint8Array[]): readonly Uint8Array[] {
-  if (lines.length <= SAMPLED_LINES) return lines;
+function thirdsOf(lines: readonly Uint8Array[]): readonly (readonly Uint8Array[])[] {
+  if (lines.length <= SAMPLED_LINES) return [lines];
   const middle = Math.ceil((lines.length - PART_LINES) / 2);
   return [
-    ...lines.slice(0, SAMPLED_LINES - 2 * PART_LINES),
-    ...lines.slice(middle, middle + PART_LINES),
-    ...lines.slice(-PART_LINES),
+    lines.slice(0, SAMPLED_LINES - 2 * PART_LINES),
+    lines.slice(middle, middle + PART_LINES),
+    lines.slice(-PART_LINES),
   ];
 }
 

@@ -7,6 +7,8 @@ export interface SampleLines {
   readonly head: readonly Uint8Array[];
   /** The lines that formats are tested on, in file order and without empty lines and comments. */
   readonly sampled: readonly Uint8Array[];
+  /** The indexes in `sampled` at which a later part of the file starts, possibly within a record. */
+  readonly cuts?: readonly number[];
   readonly referenceMs: number;
 }
 
