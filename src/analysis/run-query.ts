@@ -12,6 +12,8 @@ export interface AnalysisRequest {
   readonly sinceMs?: number;
   /** Exclusive. */
   readonly untilMs?: number;
+  /** Marks an aggregate query `FROM logs` whose time range later queries read in parts. The runner may index that range. */
+  readonly isOverview?: boolean;
 }
 
 export interface QueryAnswer {

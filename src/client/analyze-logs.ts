@@ -8,6 +8,7 @@ import { distinctNotes, type Note } from "../job/note.js";
 import { COMPLETE, combinedStatus } from "./combined-status.js";
 import type { ClientOptions, QueryResult, Snapshot } from "./query-client.js";
 import { withReachableLogs } from "./search/search-logs.js";
+import { withTimeIndex } from "./time-index.js";
 
 export interface AnalysisOptions {
   readonly search?: Search | undefined;
@@ -55,9 +56,10 @@ export async function analyzeSnapshot<Value>(
     skippedBytes: 0,
   };
   const absences = new Set<string>();
+  const query = withTimeIndex(snapshot);
   const run: RunQuery = async (request) => {
     const { sinceMs } = request;
-    const result = await snapshot.query({
+    const result = await query({
       ...request,
       ...definedOnly({ seek: seeks && sinceMs !== undefined ? { sinceMs } : undefined }),
     });

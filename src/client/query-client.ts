@@ -146,6 +146,8 @@ export interface QueryRequest extends AnalysisRequest, TimeRange {
   readonly signal?: AbortSignal;
   /** The only values of `_file` that `sql` can match. A local snapshot then plans the query over these files alone. */
   readonly onlyFiles?: ReadonlySet<string>;
+  /** Replaces `seek` for local files: the offset of the first record to read, by path. Other files are skipped. */
+  readonly starts?: ReadonlyMap<string, number>;
   /** User code, whose `map` receives the rows of `sql`. See `run/run-job.ts`. */
   readonly code?: JobCode;
   /** Allows a local scan to write rows directly to a file descriptor. `isWritten` in the result says whether it did. */

@@ -3,7 +3,7 @@
  * test: the durations of these few values are then counted in full.
  */
 
-import { fraction, rangeSums, sum } from "../series/statistics.js";
+import { fraction, RangeSums, sum } from "../series/statistics.js";
 import { CLASSES_PER_DOUBLING, type SizeClasses } from "../series/timeline.js";
 import type { Tallies, ValueSeries } from "./value-series.js";
 
@@ -48,21 +48,23 @@ function spreadOf(durations: readonly SizeClasses[]): number {
 function clearestShift(series: ValueSeries, spread: number): { from: number; sigmas: number } | undefined {
   const { withField, timed, doublings } = series;
   const minus = (key: keyof Tallies): number[] => withField[key].map((all, index) => all - (series[key][index] ?? 0));
-  const own = { count: rangeSums(timed), total: rangeSums(doublings) };
-  const rest = { count: rangeSums(minus("timed")), total: rangeSums(minus("doublings")) };
+  const own = { count: new RangeSums(timed), total: new RangeSums(doublings) };
+  const rest = { count: new RangeSums(minus("timed")), total: new RangeSums(minus("doublings")) };
   let best = { from: -1, sigmas: MIN_SIGMAS };
   for (let length = 1; length < timed.length; length = Math.ceil(length * 1.2)) {
     for (let until = timed.length; until > length; until -= Math.ceil(length / 4)) {
       const from = until - length;
       const start = from - Math.max(MIN_BASELINE_BUCKETS, 3 * length);
-      const [now, before] = [own.count(from, until), own.count(start, from)];
+      const now = own.count.of(from, until);
+      const before = own.count.of(start, from);
       if (Math.min(now, before) < MIN_REQUESTS) continue;
-      const shift = own.total(from, until) / now - own.total(start, from) / before;
+      const shift = own.total.of(from, until) / now - own.total.of(start, from) / before;
       const sigmas = shift / (spread * Math.sqrt(1 / now + 1 / before));
       if (shift < MIN_SHIFT || sigmas <= best.sigmas) continue;
       // It is NaN if no other value has requests, and the total then shows the shift.
       const restShift =
-        rest.total(from, until) / rest.count(from, until) - rest.total(start, from) / rest.count(start, from);
+        rest.total.of(from, until) / rest.count.of(from, until) -
+        rest.total.of(start, from) / rest.count.of(start, from);
       if (shift - restShift >= MIN_LEAD) best = { from, sigmas };
     }
   }

@@ -1,7 +1,7 @@
 /** Counts the matches and averages the durations of frequent values, bucket by bucket, over the last hours. */
 
 import { msOf } from "../../base/time-units.js";
-import type { ResultTable } from "../../job/result.js";
+import type { ResultTable, Value } from "../../job/result.js";
 import { whereClause } from "../series/buckets.js";
 import type { FieldValue } from "../series/dimensions.js";
 import { type Candidates, candidateSql } from "../series/sample-values.js";
@@ -56,15 +56,20 @@ export function valueSeriesOf(
       { ...empty(), dimension, value, withField, firstMatchMs: filled(Number.POSITIVE_INFINITY) },
     ]),
   );
-  for (const [value, bucket, records, matches, first, timed, classes] of table.rows) {
-    const [index, series] = [indexAt(grid, msOf(bucket)), all.get(value)];
-    for (const tallies of series === undefined ? [withField] : [withField, series]) {
-      tallies.records[index] = (tallies.records[index] ?? 0) + Number(records);
-      tallies.matches[index] = (tallies.matches[index] ?? 0) + Number(matches);
-      tallies.timed[index] = (tallies.timed[index] ?? 0) + Number(timed ?? 0);
-      tallies.doublings[index] = (tallies.doublings[index] ?? 0) + Number(classes ?? 0) / CLASSES_PER_DOUBLING;
-    }
-    if (series !== undefined && first !== null) series.firstMatchMs[index] = msOf(first);
+  for (const row of table.rows) {
+    const index = indexAt(grid, msOf(row[1]));
+    addRow(withField, index, row);
+    const series = all.get(row[0]);
+    if (series === undefined) continue;
+    addRow(series, index, row);
+    if (row[4] !== null) series.firstMatchMs[index] = msOf(row[4]);
   }
   return [...all.values()];
+}
+
+function addRow({ records, matches, timed, doublings }: Tallies, index: number, row: readonly Value[]): void {
+  records[index] = (records[index] ?? 0) + Number(row[2]);
+  matches[index] = (matches[index] ?? 0) + Number(row[3]);
+  timed[index] = (timed[index] ?? 0) + Number(row[5] ?? 0);
+  doublings[index] = (doublings[index] ?? 0) + Number(row[6] ?? 0) / CLASSES_PER_DOUBLING;
 }

@@ -77,6 +77,7 @@ export function findEpisodes(histogram: Histogram): readonly Episode[] {
 }
 
 function episodesOutside(masked: readonly Period[], histogram: Histogram): readonly Episode[] {
+  if (sum(histogram.matches) < MIN_MATCHES) return [];
   const dispersion = { baseline: baselineDispersion(histogram.matches), whole: dispersionOf(histogram.matches) };
   const episodes: Episode[] = [];
   while (episodes.length < MAX_EPISODES) {
@@ -131,7 +132,9 @@ class Scan {
         for (const baseline of BASELINES) {
           const start = from - Math.max(baseline, BASELINE_PER_BUCKET * length);
           const evidence = this.#evidence(start, from, until);
-          if (evidence > score) [best, score] = [{ start, from, until }, evidence];
+          if (evidence <= score) continue;
+          best = { start, from, until };
+          score = evidence;
         }
       }
     }
@@ -140,19 +143,21 @@ class Scan {
 
   #isCandidate(from: number, until: number): boolean {
     const matches = this.#matches.of(from, until);
-    const [first, last] = [this.#matches.of(from, from + 1), this.#matches.of(until - 1, until)];
     if (matches < MIN_MATCHES || this.#buckets.of(from, until) < until - from) return false;
-    return matches >= MIN_BURST_MATCHES || (first > 0 && first < matches && last < matches);
+    if (matches >= MIN_BURST_MATCHES) return true;
+    const first = this.#matches.of(from, from + 1);
+    return first > 0 && first < matches && this.#matches.of(until - 1, until) < matches;
   }
 
   /** Tests how the matches from `start` on are divided. The rate must have risen both per bucket and per record. */
   #evidence(start: number, from: number, until: number): number {
-    const [matches, before] = [this.#matches.of(from, until), this.#buckets.of(start, from)];
+    const matches = this.#matches.of(from, until);
+    const before = this.#buckets.of(start, from);
     if (before < MIN_BASELINE) return 0;
     const byTime = (until - from) / before;
     const byTraffic = this.#hasTraffic ? this.#traffic.of(from, until) / (this.#traffic.of(start, from) + 1) : 0;
-    const kind = this.#hasTraffic ? "withTraffic" : until - from <= MAX_SHORT_BUCKETS ? "short" : "long";
-    const odds = Math.max(byTime, byTraffic) * TOLERANCE[kind];
+    const byLength = until - from <= MAX_SHORT_BUCKETS ? TOLERANCE.short : TOLERANCE.long;
+    const odds = Math.max(byTime, byTraffic) * (this.#hasTraffic ? TOLERANCE.withTraffic : byLength);
     return binomialEvidence(matches, this.#matches.of(start, until), odds / (1 + odds)) / this.#dispersion.baseline;
   }
 

@@ -3,11 +3,10 @@
  * Memory does not depend on how many values a field has.
  */
 
-import { sqlName, sqlString } from "../../base/sql-text.js";
-import { EMBEDDED_NAMES } from "../../engine/front/formats.js";
+import { sqlString } from "../../base/sql-text.js";
 import { embeddedValuesOf } from "../../engine/front/search.js";
-import { queryErrorOf } from "../../job/query-error-details.js";
 import type { ResultColumn, Value } from "../../job/result.js";
+import { probingEmbeddedFields } from "../embedded-support.js";
 import type { RunQuery } from "../run-query.js";
 import {
   columnDimensions,
@@ -81,15 +80,19 @@ export async function sampleValues(
     `left(_message, ${MAX_TEXT})`,
     ...dimensions.map(({ sql, ofPath }) => (ofPath === undefined ? sql : "_file")),
   ];
-  const sql = `SELECT ${select.join(", ")} FROM logs WHERE ${chosen.join(" OR ")}
+  const clauses = `FROM logs WHERE ${chosen.join(" OR ")}
     ORDER BY CASE ${ranks.join(" ")} END LIMIT ${sum(strata.map(({ size }) => size))}`;
-  const { rows } = (await run({ sql, ...rangeOf(hullOf(strata.map(({ window }) => window))) })).table;
+  const range = rangeOf(hullOf(strata.map(({ window }) => window)));
+  const { result, readsEmbeddedFields } = await probingEmbeddedFields((probe) =>
+    run({ sql: `SELECT ${select.join(", ")}, ${probe} ${clauses}`, ...range }),
+  );
+  const { rows } = result.table;
   const names = new Set(columns.flatMap(({ name }) => [name, name.slice(name.lastIndexOf(".") + 1)]));
   const embedded = rows.map((row) =>
     embeddedValuesOf({ raw: String(row[strata.length]), message: String(row[strata.length + 1]) }),
   );
   const hasFields = embedded.some((fields) => [...fields.keys()].some((name) => !names.has(name)));
-  const usable = hasFields && (await readsEmbeddedFields(run)) ? embedded : [];
+  const usable = hasFields && readsEmbeddedFields ? embedded : [];
   const records = rows.map((row, index) => ({
     row,
     ...valuesOf(row.slice(strata.length), dimensions, names, usable[index]),
@@ -98,17 +101,6 @@ export async function sampleValues(
     const sample = records.filter(({ row }) => row[index] === true);
     return candidatesIn(sample, dimensions, isExhaustive === true);
   });
-}
-
-/** False while some member of a cluster runs an older release. */
-async function readsEmbeddedFields(run: RunQuery): Promise<boolean> {
-  try {
-    await run({ sql: `SELECT ${sqlName(EMBEDDED_NAMES)} FROM logs LIMIT 0` });
-    return true;
-  } catch (error) {
-    if (queryErrorOf(error)?.column === EMBEDDED_NAMES) return false;
-    throw error;
-  }
 }
 
 interface SampledRecord {

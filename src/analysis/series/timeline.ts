@@ -120,7 +120,8 @@ export async function readTimeline(
   given?: Answers<TimelineQueries>,
   stepMs = MINUTE_MS,
 ): Promise<Timeline | undefined> {
-  const { buckets, words, origins, kinds } = given ?? (await runNamed(run, timelineQueries(measures, stepMs)));
+  const overview: RunQuery = (request) => run({ ...request, isOverview: true });
+  const { buckets, words, origins, kinds } = given ?? (await runNamed(overview, timelineQueries(measures, stepMs)));
   const dated = withoutStrays(buckets.table.rows.filter(([time]) => time !== null));
   const kept = dated.filter(([time]) => msOf(dated[0]?.[0]) - msOf(time) < MAX_SPAN_MS);
   const [newest, oldest] = [kept[0], kept.at(-1)];

@@ -205,7 +205,16 @@ async function runPass(options: LocalQueryOptions, attempt: Attempt, pool: Local
   return { kind: "done", result };
 }
 
-function seekOffsetsOf({ sql, seek, kept }: LocalQueryOptions, { inputs, sources }: Attempt): readonly number[] {
+function seekOffsetsOf(
+  { sql, seek, starts, kept }: LocalQueryOptions,
+  { inputs, sources }: Attempt,
+): readonly number[] {
+  if (starts !== undefined && kept === undefined) {
+    // A compressed file is either read or skipped as a whole.
+    return inputs.map(({ path, encoding, size = 0 }) =>
+      encoding !== undefined && starts.has(path) ? 0 : (starts.get(path) ?? size),
+    );
+  }
   const tables = joinedTables(sql, sources, (file) => (inputs[file]?.isEmpty ? undefined : inputs[file]?.format));
   const isRounded = kept !== undefined && seek?.newestBytes === undefined;
   return seekInputs(inputs, seek).map((offset, file) => {

@@ -1,0 +1,56 @@
+/**
+ * Lets the first scan of an analysis record where each hour starts in each local file, so that later scans read only the hours
+ * that they need. Unlike seeking, this needs no margin and no probes, and does not assume that the files are in time order.
+ */
+
+import { sqlBucket } from "../base/sql-text.js";
+import { HOUR_MS, msOf } from "../base/time-units.js";
+import type { ResultTable } from "../job/result.js";
+import type { BufferedQuery, Snapshot, TimeRange } from "./query-client.js";
+
+const MAX_ENTRIES = 20_000;
+const INDEX_SQL = `SELECT ${sqlBucket(HOUR_MS / 1000)}, _file, min(_offset) FROM logs
+  GROUP BY 1, 2 ORDER BY 1 DESC NULLS LAST LIMIT ${MAX_ENTRIES}`;
+
+/** Has an entry for each hour of each file from `sinceMs` up to `untilMs`. */
+interface TimeIndex {
+  readonly sinceMs: number;
+  readonly untilMs: number;
+  readonly entries: readonly { readonly hourMs: number; readonly path: string; readonly offset: number }[];
+}
+
+/** Returns the snapshot's `query`, which indexes the range of a request with `isOverview`. */
+export function withTimeIndex({ query, paths }: Pick<Snapshot, "query" | "paths">): BufferedQuery {
+  let index: TimeIndex | undefined;
+  return async ({ isOverview, ...request }) => {
+    const starts = index && startsOf(index, request);
+    if (starts !== undefined) return await query({ ...request, starts });
+    if (isOverview !== true || paths.length === 0) return await query(request);
+    const result = await query({ ...request, also: [INDEX_SQL, ...(request.also ?? [])] });
+    const [own, ...also] = result.also;
+    index = own && result.status.state === "COMPLETED" ? indexOf(own.table, request, new Set(paths)) : undefined;
+    return { ...result, also };
+  };
+}
+
+function indexOf({ rows }: ResultTable, range: TimeRange, paths: ReadonlySet<string>): TimeIndex | undefined {
+  const { sinceMs = Number.NEGATIVE_INFINITY, untilMs = Number.POSITIVE_INFINITY } = range;
+  const entries = rows.flatMap(([hour, path, offset]) =>
+    hour === null ? [] : { hourMs: msOf(hour), path: String(path), offset: Number(offset) },
+  );
+  // The value of `_file` is not always the path, for example for an object.
+  if (entries.some(({ path }) => !paths.has(path))) return undefined;
+  const truncated = entries[MAX_ENTRIES - 1];
+  return { sinceMs: truncated === undefined ? sinceMs : truncated.hourMs + HOUR_MS, untilMs, entries };
+}
+
+/** Returns undefined unless the index covers the range. */
+function startsOf(index: TimeIndex, range: TimeRange): ReadonlyMap<string, number> | undefined {
+  const { sinceMs, untilMs = Number.POSITIVE_INFINITY } = range;
+  if (sinceMs === undefined || sinceMs < index.sinceMs || untilMs > index.untilMs) return undefined;
+  const starts = new Map<string, number>();
+  for (const { hourMs, path, offset } of index.entries) {
+    if (hourMs + HOUR_MS > sinceMs && hourMs < untilMs) starts.set(path, Math.min(offset, starts.get(path) ?? offset));
+  }
+  return starts;
+}
