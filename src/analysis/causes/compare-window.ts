@@ -105,7 +105,8 @@ export async function compareWindows(
     const chain = own.trail?.chainOf(answers[index]?.traces?.table) ?? NO_CHAIN;
     // The origin may have failed shortly before its callers made the errors frequent.
     const onsetMs = Math.min(fittedMs, chain.newSinceMs ?? fittedMs);
-    const { justBefore, change } = firstRecordsOf(counted.firstRecords, {
+    const hasBaseline = firstMs < target.window.fromMs || target.healthy !== undefined;
+    const { justBefore, change } = firstRecordsOf(hasBaseline ? counted.firstRecords : { rows: [] }, {
       // The onset may be the start of a bucket.
       timeMs: Math.max(onsetMs, Math.min(onsetMs + MINUTE_MS, chain.steps[0]?.timeMs ?? own.firstMatchMs)),
       baselineMs: firstMs,
@@ -134,7 +135,7 @@ function chainSearchOf(
 ): ChainSearch | undefined {
   const columns = spanColumnsOf(logs.columns);
   if (outbreak === "slow") return slowChainSearch(window, condition, columns, services);
-  return outbreak && errorChainSearch(outbreak, columns, services);
+  return outbreak && errorChainSearch(outbreak, condition, columns, services);
 }
 
 async function countValues(logs: Logs, services: Services, targets: readonly Target[], moments: readonly Moment[]) {

@@ -70,7 +70,7 @@ export interface JustBefore {
 }
 
 /** Takes the result of {@link firstRecordsSql}. Ranks by level, by nearness and by the kind of change. */
-export function firstRecordsOf({ rows }: ResultTable, onset: Onset): JustBefore {
+export function firstRecordsOf({ rows }: Pick<ResultTable, "rows">, onset: Onset): JustBefore {
   const { timeMs, baselineMs, node, mayAffect, matchPatterns, healthy } = onset;
   const earliestMs = Math.max(timeMs - JUST_BEFORE_MS, healthy ? baselineMs : (baselineMs + timeMs) / 2);
   const near = rows.flatMap(([machine, template, time, level, text, file, offset]) => {

@@ -98,12 +98,15 @@ function compare(counts: ValueCounts, comparison: Comparison): RankedValue | und
   const [[matches, withField], share] = [now, shareOf(now)];
   if (matches < MIN_MATCHES || matches < (MIN_GAP / 2) * comparison.matches) return undefined;
   const isSaturated = sameTime[1] >= MIN_OTHERS && shareOf(sameTime) >= SATURATED;
-  const isRecent = counts.firstMs >= fromMs - RECENT_MS && share >= shareOf(sameTime) - MIN_GAP / 2;
+  // Nothing is new in a window that starts with the logs.
+  const hasPast = firstMs < fromMs;
+  const isRecent = hasPast && counts.firstMs >= fromMs - RECENT_MS && share >= shareOf(sameTime) - MIN_GAP / 2;
   const baseline =
     comparison.baseline ?? (sameTime[1] < MIN_OTHERS || (isSaturated && isRecent) ? "before" : "same-time");
   const other = baseline === "before" ? before : sameTime;
   const baselineShare = shareOf(other);
-  const isNew = counts.firstMs > (firstMs + fromMs) / 2 || (isRecent && counts.firstMs > firstMs + RECENT_MS);
+  const isNew =
+    (hasPast && counts.firstMs > (firstMs + fromMs) / 2) || (isRecent && counts.firstMs > firstMs + RECENT_MS);
   // A field that is itself new has no baseline to test against.
   if (other[1] === 0 ? !isNew || share < 0.5 : !isEnriched(now, other)) return undefined;
   const { field } = counts.dimension;

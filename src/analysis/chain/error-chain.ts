@@ -27,6 +27,8 @@ const MAX_COINCIDENCES = 0.1;
 const MAX_TALLIES = 5000;
 const MAX_LINES = 2000;
 const MAX_TRACES = 20;
+/** The spans of a larger trace would displace those of the others. */
+const MAX_FAILURES_PER_TRACE = 200;
 const MAX_SERVICES = 30;
 const MAX_MESSAGE_LENGTH = 500;
 /** A labeled ID in the text, including that of a W3C `traceparent`. */
@@ -57,14 +59,21 @@ interface Risen extends Event {
 
 type Rows = readonly (readonly Value[])[];
 
-export function errorChainSearch(outbreak: Outbreak, columns: SpanColumns, services: Services): ChainSearch {
+/** `scope` selects the errors of the incident, which may be only some of those at the time. */
+export function errorChainSearch(
+  outbreak: Outbreak,
+  scope: string,
+  columns: SpanColumns,
+  services: Services,
+): ChainSearch {
   const { fromMs, untilMs, where, condition, rowCondition = condition, skewMs } = outbreak;
   const window = { fromMs: Math.max(outbreak.calmSinceMs, fromMs - BASELINE_MS), untilMs };
   const sampled = { fromMs: Math.max(window.fromMs, fromMs - LEAD_MS), untilMs: outbreak.sampledUntilMs };
   const isDetail = `_level IS NULL AND _message ~ ${sqlString(DETAIL.source)}`;
   const tallies = `SELECT ${services.sql}, _pattern, _time >= ${sqlTime(fromMs)}, count(*), min(_time), min(_offset),
-    left(min_by(_message, _offset), ${MAX_MESSAGE_LENGTH}) FROM logs ${whereClause(windowSql(window), where, condition)}
-    GROUP BY 1, 2, 3, 4, 5 ORDER BY 6 DESC, 7 LIMIT ${MAX_TALLIES}`;
+    left(min_by(_message, _offset), ${MAX_MESSAGE_LENGTH}), (${scope}) IS TRUE
+    FROM logs ${whereClause(windowSql(window), where, condition)}
+    GROUP BY 1, 2, 3, 4, 5, 10 ORDER BY 6 DESC, 7 LIMIT ${MAX_TALLIES}`;
   const lines = `SELECT ${services.sql}, _offset, min(_time), min(_pattern), left(min(_message), ${MAX_MESSAGE_LENGTH}),
     min(${columns.trace ?? "''"}), left(min(_raw), 1000), right(min(_raw), 1000)
     FROM logs ${whereClause(windowSql(sampled), where, `${rowCondition} OR ${isDetail}`)}
@@ -73,9 +82,9 @@ export function errorChainSearch(outbreak: Outbreak, columns: SpanColumns, servi
     window,
     queries: [tallies, lines],
     follow([counts, sample]) {
-      const risen = risenKinds(counts?.table.rows ?? [], outbreak, window.fromMs, services);
+      const risen = relatedKinds(counts?.table.rows ?? [], outbreak, window.fromMs, services);
       const keys = new Set(risen.map(kindKey));
-      const failures = eventsOf(sample?.table.rows ?? [], services).filter((one) => keys.has(kindKey(one)));
+      const failures = eventsOf(sample?.table.rows ?? [], services, keys);
       const firsts = [...groupBy(risen, ({ service }) => service).values()].slice(0, MAX_SERVICES).map(([first]) => ({
         ...first,
         ...failures.find(
@@ -83,9 +92,10 @@ export function errorChainSearch(outbreak: Outbreak, columns: SpanColumns, servi
         ),
       }));
       const shared = [...groupBy(failures, ({ trace }) => trace)].flatMap(([trace, own]) =>
-        trace !== undefined && own.some(({ service }) => service !== own[0].service) ? trace : [],
+        trace !== undefined && own.some(({ service }) => service !== own[0].service) ? { trace, size: own.length } : [],
       );
-      const ids = shared.slice(0, MAX_TRACES);
+      const small = shared.filter(({ size }) => size <= MAX_FAILURES_PER_TRACE);
+      const ids = (small.length > 0 ? small : shared).slice(0, MAX_TRACES).map(({ trace }) => trace);
       // IDs that were found in the text have only word characters and hyphens.
       const trace = columns.trace ?? `regexp_extract(_raw, ${sqlString(`\\b(?:${ids.join("|")})\\b`)})`;
       return {
@@ -105,6 +115,14 @@ export function errorChainSearch(outbreak: Outbreak, columns: SpanColumns, servi
       };
     },
   };
+}
+
+/** Errors outside the scope can lead to another service. Within one service, they are only concurrent. */
+function relatedKinds(rows: Rows, outbreak: Outbreak, baselineMs: number, services: Services): readonly Risen[] {
+  const risen = risenKinds(rows, outbreak, baselineMs, services);
+  const scoped = rows.filter((row) => row.at(-1) === true);
+  const names = new Set([...risen, ...scoped.map((row) => services.writerOf(row))].map(({ service }) => service));
+  return names.size > 1 ? risen : risenKinds(scoped, outbreak, baselineMs, services);
 }
 
 /** Returns the kinds that are new or far more frequent. Those that show best when their service failed are first. */
@@ -146,7 +164,8 @@ function risenKinds(rows: Rows, outbreak: Outbreak, baselineMs: number, services
 
 const firstLine = (text: string): string => text.split("\n", 1)[0]?.trim() ?? "";
 
-function eventsOf(rows: Rows, services: Services): readonly Event[] {
+/** Returns the events that have a line of one of the kinds. That line, usually the first, gives an event its place. */
+function eventsOf(rows: Rows, services: Services, kindKeys: ReadonlySet<string>): readonly Event[] {
   const lines = rows.map((row) => {
     const [offset, time, pattern, message, trace, start, end] = row.slice(3);
     const labeled = TRACE_ID.exec(String(start));
@@ -165,7 +184,9 @@ function eventsOf(rows: Rows, services: Services): readonly Event[] {
       ),
     };
   });
-  return foldLines(lines).map((own) => {
+  return foldLines(lines).flatMap((own) => {
+    const counted = own.find((line) => kindKeys.has(kindKey(line)));
+    if (counted === undefined) return [];
     const headline = own[0].message;
     const thrown = exceptionIn(own.flatMap(({ message, rest }) => [message, ...rest]));
     const details = own.slice(1).flatMap(({ message }) => (DETAIL.test(message) ? message.replace(/ +/, " ") : []));
@@ -178,7 +199,7 @@ function eventsOf(rows: Rows, services: Services): readonly Event[] {
       .slice(TITLE.test(headline) && thrown ? 1 : 0)
       .join("; ")
       .slice(0, MAX_MESSAGE_LENGTH);
-    return { ...own[0], headline, message, exception: thrown?.type, trace: own.find(({ trace }) => trace)?.trace };
+    return { ...counted, headline, message, exception: thrown?.type, trace: own.find(({ trace }) => trace)?.trace };
   });
 }
 

@@ -11,6 +11,7 @@ import { MAX_KINDS, type Measures, readTimeline, type Timeline, textOf } from ".
 import { isExpressible, patternsSql } from "./error-kinds.js";
 import { foldLines, isFrame } from "./fold-lines.js";
 import { type HealthyLogs, usualPatterns } from "./healthy-logs.js";
+import { uncountedPatterns } from "./uncounted-patterns.js";
 
 const MAX_LINES = 20_000;
 /** These bound the length of a query. */
@@ -66,11 +67,11 @@ async function continuingPatterns(run: RunQuery, { measures, timeline }: Counted
     message: String(message),
     pattern: String(pattern),
   }));
-  // A vote, because the sample can start within an event, and processes can interleave their lines.
-  const votes = new Map<string, number>();
-  for (const event of foldLines(lines)) {
-    for (const [index, { pattern }] of event.entries())
-      votes.set(pattern, (votes.get(pattern) ?? 0) + (index === 0 ? -3 : 1));
-  }
-  return [...votes].sort((left, right) => right[1] - left[1]).flatMap(([pattern, lead]) => (lead > 0 ? pattern : []));
+  const totals = new Map<string, number>();
+  for (const [, , , pattern, count] of kinds)
+    totals.set(String(pattern), (totals.get(String(pattern)) ?? 0) + Number(count));
+  return uncountedPatterns(
+    foldLines(lines).map((event) => event.map(({ pattern }) => pattern)),
+    totals,
+  );
 }

@@ -228,7 +228,8 @@ async function explainWindow(
   const [comparison] = (await compareWindows(logs, [target])).windows;
   assert(comparison !== undefined, "each target has a comparison");
   const clock = clockOf(timeline.lastMs, timeZone);
-  const count = `${countText(comparison.matches)} ${noun} ${periodText(clock, window.fromMs, window.untilMs)}.`;
+  const counted = comparison.matches === 1 ? noun.replace(/^(error|match|message|slow request)e?s\b/, "$1") : noun;
+  const count = `${countText(comparison.matches)} ${counted} ${periodText(clock, window.fromMs, window.untilMs)}.`;
   const series = seriesOf({ ...timeline, matches }, MAX_TIMELINE_BUCKETS);
   return { ...NOTHING, ...explanationOf(count, comparison, window, clock), condition, timeline: series };
 }

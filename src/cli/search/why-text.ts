@@ -137,7 +137,7 @@ function tableLines(
   const valueWidth = Math.max(20, Math.min(widthOf("value"), width - fieldWidth - header.length - widthOf("note") - 5));
   const columns = (field: string, value: string): string =>
     `${leftAligned(field, fieldWidth)}  ${leftAligned(value, valueWidth)}  `;
-  const caption = `${countText(window.matches)} matches ${periodText(clock, window.from, window.until)}:`;
+  const caption = `${countText(window.matches)} ${window.matches === 1 ? "match" : "matches"} ${periodText(clock, window.from, window.until)}:`;
   const table = cells.flatMap(({ field, value, shares, note }) => {
     const row = columns(field, value) + shares;
     const fits = isTTY !== true || note === "" || visibleWidth(`${row} ${note}`) <= width;

@@ -1,5 +1,6 @@
 /** `logmr why` as a command and in the library, on local files and on a cluster. */
 
+import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { why } from "../../../src/client/library/query.js";
@@ -71,3 +72,45 @@ test.each([
     stderr: expect.stringContaining(message),
   });
 });
+
+test("The command and the library accept healthy logs as the baseline", async () => {
+  const [good, bad] = [join(processes.directory, "good.log"), join(processes.directory, "bad.log")];
+  const usual = "2026-03-02T10:00:00Z INFO started\n2026-03-02T10:00:01Z ERROR cache is cold\n";
+  writeFileSync(good, usual);
+  writeFileSync(bad, `${usual}2026-03-02T10:00:09Z ERROR schema is outdated\n`);
+  const { stdout } = await runClient(["why", bad, "--baseline-input", good]);
+  expect(stdout).toContain('"schema is outdated"');
+  expect(stdout).toContain("1 match from");
+  expect((await why({ files: bad, baselineInput: good })).incidents).toMatchObject([
+    { window: { matches: 1 }, chain: [{ message: "schema is outdated" }] },
+  ]);
+});
+
+test("A trace of a million spans is analyzed within --memory, and does not hide the other traces", async () => {
+  const [file, probe, peak] = ["spans.log", "probe.cjs", "peak"].map((name) => join(processes.directory, name));
+  writeFileSync(
+    probe,
+    `process.on("exit", () => require("fs").writeFileSync(${JSON.stringify(peak)}, String(process.resourceUsage().maxRSS)));`,
+  );
+  const analyze = async (spansPerSecond: number): Promise<number> => {
+    writeFileSync(file, "");
+    for (let second = 0; second < 2000; second++) {
+      const time = new Date(Date.UTC(2026, 2, 2, 10, 0, second)).toISOString();
+      const span = (trace_id: string, id: number): string => {
+        const [level, service] = [second >= 1800 && id % 3 < 2 ? "error" : "info", ["api", "store", "disk"][id % 3]];
+        return `${JSON.stringify({ time, level, service, msg: "finished", trace_id, span_id: `s${id}`, parent_id: `s${id - 1}`, duration_ms: 5 })}\n`;
+      };
+      const huge = Array.from({ length: spansPerSecond }, (_, index) => span("huge", second * spansPerSecond + index));
+      appendFileSync(file, [...[0, 1, 2].map((id) => span(`t${second}`, id)), ...huge].join(""));
+    }
+    const flags = ["why", file, "--memory", "128MiB", "--threads", "1", "--output", "json"];
+    const { code, stdout, stderr } = await runClient(flags, { NODE_OPTIONS: `--require ${probe}` });
+    expect(code, stderr).toBe(0);
+    expect(JSON.parse(stdout).incidents).toMatchObject([
+      { onset: "2026-03-02T10:30:00.000Z", evidence: "traces", chain: [{ service: "store" }, { service: "api" }] },
+    ]);
+    return Number(readFileSync(peak, "utf8")) / 1024;
+  };
+  const programMib = await analyze(0);
+  expect(await analyze(500)).toBeLessThan(programMib + 128);
+}, 180_000);

@@ -229,3 +229,59 @@ test("An error that comes with each of two restarts is not an incident", async (
   ]);
   expect((await why(logs)).incidents).toEqual([]);
 });
+
+test.each(["KeyError: 'id'", "ValueError: empty row"])(
+  "Tracebacks count once if only some have a heading: %s",
+  async (exception) => {
+    const failure = (at: number): readonly string[] =>
+      at % 10 === 0 ? ["import broke", ...TRACES.KeyError] : [...TRACES.KeyError.slice(0, -1), exception];
+    const { incidents, summary } = await why(
+      logsOf(1805, (at) =>
+        at >= 1505 && at % 5 === 0
+          ? failure(at).map((line) => text(at, "ERROR", line))
+          : [text(at, "INFO", "step done")],
+      ),
+    );
+    expect(incidents).toMatchObject([{ window: { matches: 60 } }]);
+    expect(summary[0]).toContain(`starting with "${exception}"`);
+  },
+);
+
+test("Nothing is new in a window that starts with the logs", async () => {
+  const logs = logsOf(1800, (at) => [
+    ...routine(at),
+    at % 60 === 7 && json("api", at, "error", "no row", { table: "users" }),
+  ]);
+  const { findings, justBefore } = await why(logs, {
+    window: { fromMs: Date.parse(timeOf(-30)), untilMs: Date.parse(timeOf(1800)) },
+  });
+  expect(findings).toMatchObject([{ field: "node", value: "api", firstSeen: null }]);
+  expect(justBefore).toEqual([]);
+});
+
+test("An incident of some errors starts with one of those", async () => {
+  const { incidents } = await why(
+    logsOf(7200, (at) => [
+      json("api", at, "info", "done"),
+      json("api", at, "error", "bad password"),
+      at === 6595 && json("api", at, "error", "unknown option"),
+      at >= 6600 && at % 10 === 0 && json("api", at, "error", "disk is full"),
+    ]),
+  );
+  expect(incidents).toMatchObject([{ scope: [{ value: "disk is full" }], chain: [{ message: "disk is full" }] }]);
+});
+
+test("Long tracebacks cause no notes, wherever the sample of their file is cut", async () => {
+  const frames = Array.from({ length: 9 }, () => TRACES.KeyError.slice(1, 3)).flat();
+  const trace = [TRACES.KeyError[0], ...frames, "db.errors.UniqueError: duplicate key", "DETAIL:  Key exists."];
+  const lines = [...trace, "", "During handling of the above exception, another exception occurred:", "", ...trace];
+  for (const seconds of [3, 200, 201]) {
+    const logs = logsOf(seconds, (at) => [
+      [
+        "app.log",
+        [`[2026-03-02 ${timeOf(at).slice(11, 19)},000] ERROR in app: Exception on /a [GET]`, ...lines].join("\n"),
+      ],
+    ]);
+    expect((await whyLogs(logs, {})).notes).toEqual([]);
+  }
+});

@@ -49,6 +49,32 @@ describe("the verdict", () => {
     expect(anonymous.text).not.toContain(truth.values.node);
   });
 
+  const findingsOf = async (name: string, seconds: number, recordsAt: (second: number) => readonly object[]) => {
+    const lines = Array.from({ length: seconds }, (_, second) =>
+      recordsAt(second).map(
+        (record) =>
+          `${JSON.stringify({ time: new Date(Date.UTC(2026, 2, 2, 10, 0, second)), level: "info", msg: "done", ...record })}\n`,
+      ),
+    );
+    writeFileSync(join(root, name), lines.flat().join(""));
+    return (await verdictOf(join(root, name))).findings;
+  };
+
+  it("names the origin and the affected service", async () => {
+    const [finding] = await findingsOf("story.log", 3600, (second) => [
+      { service: "store", ...(second >= 3300 && second % 10 === 0 && { level: "error", msg: "cannot append" }) },
+      { service: "api", ...(second >= 3305 && { level: "error", msg: "order was lost" }) },
+    ]);
+    expect(finding.text).toMatch(/starting in store with "cannot append", and spreading to api/i);
+  });
+
+  it("says that there are too many hosts to check for silence", async () => {
+    const findings = await findingsOf("hosts.log", 50_001, (second) => [{ hostname: `h${second}` }]);
+    expect(findings).toContainEqual(
+      expect.objectContaining({ text: expect.stringContaining("not checked for silence") }),
+    );
+  });
+
   it("names what the slow requests have in common", async () => {
     const { directory, truth } = plant("slow");
     const { findings } = await verdictOf(`${directory}/*/app.log`);
