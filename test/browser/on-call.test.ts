@@ -3,6 +3,9 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { COMPLETE } from "../../src/client/combined-status.js";
+import { coverageOf } from "../../src/console/explore/lines.js";
+import { noteOf } from "../../src/job/note.js";
 import { startConsole, startSecuredCluster } from "../support/console-process.js";
 import { Processes, runClient } from "../support/node-process.js";
 import { describeInChromium } from "./chromium.js";
@@ -46,6 +49,42 @@ describeInChromium("Views for people on call", ({ visit }) => {
     const button = (name: string) => page.getByRole("button", { name, exact: true });
     return { page, button, menu: (name: string) => page.getByRole("combobox", { name, exact: true }) };
   }
+
+  it("says that nothing looks wrong in a short log without errors", async () => {
+    const lines = Array.from(
+      { length: 600 },
+      (_, second) => `${new Date(Date.now() - (600 - second) * 1000).toISOString()} INFO done\n`,
+    );
+    writeFileSync(at("short.log"), lines.join(""));
+    const { page } = await visit((await startConsole(processes, [at("short.log")])).url);
+    await expect.poll(() => page.locator("main").textContent(), { timeout: 30_000 }).toContain("Nothing looks wrong.");
+  });
+
+  it("says up to when an absent node is included, and what was not checked", async () => {
+    const { page } = await open("explore?tz=UTC");
+    const time = new Date(Date.now() - 60_000).toISOString();
+    const notes = [noteOf("kept-until", "", [], { node: "web-2", time })];
+    const coverage = coverageOf({
+      status: { ...COMPLETE, absentHolders: ["web-2", "web-3"] },
+      bytes: 1,
+      skippedBytes: 0,
+      notes,
+    });
+    await page.route(/explore\/(?:search|why)$/, async (route) => {
+      const response = await route.fetch();
+      const replaced: Readonly<Record<string, unknown>> = { coverage, unchecked: ["Silence was not checked."] };
+      const body = (await response.text()).replace(/.+/g, (line) =>
+        JSON.stringify(JSON.parse(line), (key, value) => replaced[key] ?? value),
+      );
+      await route.fulfill({ response, body });
+    });
+    await page.reload();
+    await expect
+      .poll(() => page.locator("main").textContent(), { timeout: 30_000 })
+      .toMatch(
+        new RegExp(`web-3 is not included. web-2 is included up to .*${time.slice(11, 16)}.* Silence was not checked.`),
+      );
+  });
 
   it("charts a percentile with the route that slowed, and continues in Query", async () => {
     const { page, button, menu } = await open("explore?q=step");

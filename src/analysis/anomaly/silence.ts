@@ -5,10 +5,9 @@ import { unrotatedPath } from "../../base/rotated-names.js";
 import { sqlString } from "../../base/sql-text.js";
 import { MINUTE_MS, msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
-import type { RunQuery } from "../run-query.js";
 import type { Spread } from "../series/baseline.js";
 import { type Buckets, bucketsOf, columnOf, type LogSpan, perMinute, whereClause, widened } from "../series/buckets.js";
-import { MAX_PARTS, originsQuery, type SilenceScope } from "../series/origins-query.js";
+import { MAX_PARTS, type SilenceScope } from "../series/origins-query.js";
 import { fraction, sum } from "../series/statistics.js";
 import { findAnomalies } from "./detector.js";
 
@@ -52,12 +51,6 @@ const MIN_RECORDS = 20;
 const HANDOVER_MS = 5 * MINUTE_MS;
 const MAX_SUSPECTS = 12;
 
-/** Returns the origins that are silent at the end of the logs. Scans up to twice, and rethrows errors of `run`. */
-export async function findSilence(run: RunQuery, scope: SilenceScope): Promise<readonly SilentOrigin[]> {
-  const check = silenceCheck((await run({ sql: originsQuery(scope) })).table, scope);
-  return check === undefined ? [] : check.silentIn((await run({ sql: check.sql })).table);
-}
-
 /** The query for the past of the origins that ended early, and the function that reads its result. */
 export interface SilenceCheck {
   readonly sql: string;
@@ -65,7 +58,7 @@ export interface SilenceCheck {
   silentIn(table: ResultTable): readonly SilentOrigin[];
 }
 
-/** Takes the result of {@link originsQuery}. Returns undefined if no origin ended early. */
+/** Takes the result of `originsQuery`. Returns undefined if no origin ended early. */
 export function silenceCheck(origins: ResultTable, scope: SilenceScope): SilenceCheck | undefined {
   const suspects = suspectsOf(partsOf(origins), scope).slice(0, MAX_SUSPECTS);
   if (suspects.length === 0) return undefined;

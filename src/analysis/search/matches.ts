@@ -2,6 +2,7 @@
 
 import { microsOf } from "../../base/unix-time.js";
 import type { LogRecord, RecordPosition, SearchScope } from "../../engine/front/search.js";
+import { fileOrderSql } from "../../engine/front/search.js";
 import { isoTimestamp } from "../../engine/front/time.js";
 import type { Extent } from "../../job/extent.js";
 import type { LazyResultTable } from "../../job/result.js";
@@ -33,8 +34,9 @@ export const matchOf = (record: LogRecord, time = record.time): Match => {
   return { time, node, file, offset, record };
 };
 
-/** The order of `compareRecords`. */
-export const OLDEST_FIRST = "_time NULLS FIRST, _node NULLS FIRST, _file, _offset";
+/** The order of `compareRecords`. `paths` are those of the snapshot. */
+export const oldestFirst = (paths: readonly string[]): string =>
+  `_time NULLS FIRST, _node NULLS FIRST, ${fileOrderSql(paths, "ASC")}`;
 
 export const sqlTimestamp = (micros: bigint): string => `TIMESTAMP '${isoTimestamp(micros)}'`;
 

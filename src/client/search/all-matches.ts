@@ -4,7 +4,7 @@ import {
   hasRange,
   type Match,
   matchOf,
-  OLDEST_FIRST,
+  oldestFirst,
   orTimeless,
   rangeCondition,
 } from "../../analysis/search/matches.js";
@@ -19,14 +19,14 @@ export type OnMatches = (matches: readonly Match[]) => Promise<void>;
 
 const BATCH_BYTES = 512 * 1024;
 
-export const allSelection = (request: SearchRequest): MatchSelection => ({
+export const allSelection = (request: SearchRequest, paths: readonly string[]): MatchSelection => ({
   condition: orTimeless(rangeCondition(request)),
-  clauses: `ORDER BY ${OLDEST_FIRST}`,
+  clauses: `ORDER BY ${oldestFirst(paths)}`,
   seek: request.sinceMs === undefined ? {} : { sinceMs: request.sinceMs },
 });
 
 export async function streamAllMatches(query: MatchQuery, onMatches: OnMatches): Promise<void> {
-  await query.stream(allSelection(query.request), async ({ table }) => {
+  await query.stream(allSelection(query.request, query.snapshot.paths), async ({ table }) => {
     const reader = new RecordReader(table.rows);
     const placed = new SortedMatches();
     try {

@@ -16,7 +16,13 @@ import {
 import { withNeighborTimes } from "../../analysis/search/neighbor-times.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { sqlString } from "../../base/sql-text.js";
-import { compareRecords, type LogRecord, type RecordPosition } from "../../engine/front/search.js";
+import {
+  compareRecords,
+  fileOrderSql,
+  type LogRecord,
+  precedingFilesSql,
+  type RecordPosition,
+} from "../../engine/front/search.js";
 import type { Seek } from "../../job/request.js";
 import type { MatchQuery, MatchSelection } from "./match-query.js";
 import { RecordReader } from "./record-batches.js";
@@ -31,28 +37,28 @@ const MAX_TIMELESS = 1000;
 
 export const HAS_TIMESTAMPS = "_file IN (SELECT DISTINCT _file FROM records() WHERE _time IS NOT NULL)";
 
-const newestFirst = (nulls: "FIRST" | "LAST", limit: number): string =>
-  `ORDER BY _time DESC NULLS ${nulls}, _node DESC NULLS LAST, _file DESC, _offset DESC LIMIT ${limit}`;
+const newestFirst = (paths: readonly string[], nulls: "FIRST" | "LAST", limit: number): string =>
+  `ORDER BY _time DESC NULLS ${nulls}, _node DESC NULLS LAST, ${fileOrderSql(paths, "DESC")} LIMIT ${limit}`;
 
 /** Returns the query for the newest `count` matches. */
-export const newestSelection = (request: SearchRequest, count: number): MatchSelection => ({
+export const newestSelection = (request: SearchRequest, count: number, paths: readonly string[]): MatchSelection => ({
   condition: allOf(orTimeless(rangeCondition(request)), cursorCondition(request.cursor)),
-  clauses: newestFirst("FIRST", count + MAX_TIMELESS),
+  clauses: newestFirst(paths, "FIRST", count + MAX_TIMELESS),
   seek: definedOnly({ sinceMs: request.sinceMs }),
 });
 
-/** Returns up to `count` matches, oldest first. */
-export async function newestMatches(query: MatchQuery, count: number): Promise<readonly Match[]> {
+/** Returns up to `count` matches, oldest first. `recentMs` is a time in the range from which there are that many, if one is known. */
+export async function newestMatches(query: MatchQuery, count: number, recentMs?: number): Promise<readonly Match[]> {
   const { request, snapshot } = query;
-  const candidates = await searchEnds(query, count);
+  const candidates = recentMs === undefined ? await searchEnds(query, count) : [];
   const oldest = candidates.at(-1)?.time ?? null;
-  const sinceMs = oldest === null ? request.sinceMs : Math.floor(Number(oldest) / 1000);
+  const sinceMs = oldest === null ? (recentMs ?? request.sinceMs) : Math.floor(Number(oldest) / 1000);
   // The last matches of a single file are its newest, even if they have no timestamps.
   const isEndOfFile = candidates[0]?.time === null && snapshot.paths.length === 1 && request.cursor === undefined;
   if (isEndOfFile) return newestOf(await placed(query, candidates), count);
   const recent = await searchSince(query, { ...request, ...definedOnly({ sinceMs }) }, count);
   // If the candidates were on a node that has since failed, the other nodes' newest matches may be older.
-  const mayLackCandidates = oldest !== null && query.coverage.status.state === "INCOMPLETE";
+  const mayLackCandidates = sinceMs !== request.sinceMs && query.coverage.status.state === "INCOMPLETE";
   const isShort = mayLackCandidates && recent.filter(({ time }) => time !== null).length < count;
   const records = isShort ? await searchSince(query, request, count) : recent;
   return newestOf(await placed(query, records), count);
@@ -75,7 +81,11 @@ async function searchEnds(query: MatchQuery, count: number): Promise<readonly Lo
   const condition = allOf(rangeCondition(request), cursorCondition(request.cursor));
   let found = 0;
   for (let newestBytes = FIRST_ROUND_BYTES; newestBytes * MIN_SAVING < snapshot.bytes; ) {
-    const records = await query.records({ condition, clauses: newestFirst("LAST", count), seek: { newestBytes } });
+    const records = await query.records({
+      condition,
+      clauses: newestFirst(snapshot.paths, "LAST", count),
+      seek: { newestBytes },
+    });
     if (records.length === count) return records;
     if (query.coverage.skippedBytes < query.coverage.bytes * MIN_SAVING) break;
     // A time range has its own lower bound, and is often smaller than the next round.
@@ -99,7 +109,8 @@ function areFrequent(records: readonly LogRecord[], count: number, sinceMs: numb
 
 /** Returns a superset of the newest `count` matches in the range. */
 async function searchSince(query: MatchQuery, request: SearchRequest, count: number): Promise<readonly LogRecord[]> {
-  const selection = newestSelection(request, count);
+  const { paths } = query.snapshot;
+  const selection = newestSelection(request, count, paths);
   query.resetStatus();
   const records = await query.stream(selection, async ({ table }) => {
     const reader = new RecordReader(table.rows);
@@ -121,15 +132,15 @@ async function searchSince(query: MatchQuery, request: SearchRequest, count: num
     return newest.map(({ record }) => record);
   });
   // A time range excludes the files without timestamps. One of their matches is enough to say so.
-  const undated = await select(`NOT ${HAS_TIMESTAMPS}`, newestFirst("LAST", hasRange(request) ? 1 : count));
-  return [...undated, ...timeless, ...(await select("_time IS NOT NULL", newestFirst("LAST", count)))];
+  const undated = await select(`NOT ${HAS_TIMESTAMPS}`, newestFirst(paths, "LAST", hasRange(request) ? 1 : count));
+  return [...undated, ...timeless, ...(await select("_time IS NOT NULL", newestFirst(paths, "LAST", count)))];
 }
 
 /** Records without a timestamp pass if the cursor has one, because their place in time is determined later. */
 export function cursorCondition(cursor: RecordPosition | undefined): string {
   if (cursor === undefined) return "";
   const [node, file] = [sqlString(cursor.node ?? ""), sqlString(cursor.file)];
-  const inNode = `_file < ${file} OR _file = ${file} AND _offset < ${cursor.offset}`;
+  const inNode = `${precedingFilesSql(cursor.file)} OR _file = ${file} AND _offset < ${cursor.offset}`;
   const isBefore = `(coalesce(_node, '') < ${node} OR coalesce(_node, '') = ${node} AND (${inNode}))`;
   if (cursor.time === null) return `_time IS NULL AND ${isBefore}`;
   return orTimeless(`_time < ${sqlTimestamp(cursor.time)} OR _time = ${sqlTimestamp(cursor.time)} AND ${isBefore}`);

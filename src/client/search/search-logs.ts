@@ -134,9 +134,10 @@ export async function withReachableLogs<Output>(
 /** Returns the SQL of the query that finds the matches. */
 export async function explainSearch(options: ClientOptions, request: SearchRequest): Promise<string> {
   const { search, limit } = request;
-  const selection = limit === undefined ? allSelection(request) : newestSelection(request, limit);
   const client = await openSearchClient({ ...options, extent: searchExtent(request) });
   return await client.snapshot("search", (snapshot) => {
+    const { paths } = snapshot;
+    const selection = limit === undefined ? allSelection(request, paths) : newestSelection(request, limit, paths);
     const explain = async (predicate: string): Promise<string> => {
       await snapshot.query({ sql: `SELECT _offset FROM records() WHERE ${predicate} LIMIT 0` });
       return matchSql(request, predicate, selection);

@@ -75,7 +75,7 @@ export async function frameOf(snapshot: Snapshot, request: FrameRequest): Promis
   }
   if (!isAge(request)) return expected;
   const { sinceMs = 0 } = timesOf(request);
-  const logsEndMs = await endOfLogs(snapshot, Math.min(sinceMs, nowMs - HOUR_MS), nowMs, true);
+  const logsEndMs = await endOfLogs(snapshot, Math.min(sinceMs, nowMs - HOUR_MS), nowMs, { repeats: true });
   if (logsEndMs === null) return expected;
   const endMs = floorTo(logsEndMs, 1000) + 1000;
   return { ...slidingFrame(Math.min(endMs, nowMs) - (nowMs - sinceMs), endMs, timeZone), logsEndMs };

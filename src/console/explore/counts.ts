@@ -2,6 +2,7 @@
 
 import { IS_ERROR, isErrorLevel } from "../../analysis/error-conditions.js";
 import { allOf, hasRange, orTimeless, rangeCondition } from "../../analysis/search/matches.js";
+import { originsSelection } from "../../analysis/series/origins-query.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { sqlBucket, sqlName } from "../../base/sql-text.js";
 import { DAY_MS, msOf } from "../../base/time-units.js";
@@ -31,12 +32,18 @@ function withoutFilters({ terms }: Search, column: string): Search {
   return parseSearch(others.map(({ text }) => text).join(" "));
 }
 
+export interface CountedLines {
+  readonly counts: Counts;
+  /** The result of `originsQuery`, if the search is empty and the lines have times. */
+  readonly origins: ResultTable | undefined;
+}
+
 /** `span` is the time that the histogram shows. It includes the time range of the query. */
 export async function countLines(
   query: MatchQuery,
   span: Interval | null,
   columns: readonly FacetColumn[],
-): Promise<Counts> {
+): Promise<CountedLines> {
   const { request } = query;
   const grid = span === null ? undefined : gridOf(span);
   const range = rangeCondition(request);
@@ -53,6 +60,8 @@ export async function countLines(
       clauses: `GROUP BY 1 ORDER BY 2 DESC, 1 LIMIT ${MAX_VALUES}`,
     })),
   };
+  if (request.search.terms.length === 0 && span !== null)
+    selection.also.push({ ...originsSelection(query.snapshot.traits), search: request.search, condition: range });
   const { rows, also } = await query.stream(selection, async ({ table, also }) => ({ rows: [...table.rows], also }));
   const isPlaced = ([time]: (typeof rows)[number]): boolean => time !== null || !hasRange(request);
   const timeless = rows.reduce((sum, row) => sum + (isPlaced(row) ? 0 : Number(row[2])), 0);
@@ -69,9 +78,14 @@ export async function countLines(
     series[key] = counts.with(bucket, (counts[bucket] ?? 0) + Number(count));
   }
   const histogram: Histogram | null = grid === undefined ? null : { ...grid, levels: series };
-  const facets = also.map((result, index) => facetOf(columns[index] ?? { name: "" }, result, placed, index + 1));
+  const facets = also
+    .slice(0, columns.length)
+    .map((result, index) => facetOf(columns[index] ?? { name: "" }, result, placed, index + 1));
   const lines = Object.values(levels).reduce((sum, count) => sum + count, 0);
-  return { lines, levels, histogram, facets: orderedFacets(facets, lines) };
+  return {
+    counts: { lines, levels, histogram, facets: orderedFacets(facets, lines) },
+    origins: also[columns.length]?.table,
+  };
 }
 
 /** `placed` are the matches without a timestamp. They have their level first, and the column's value at `index`. */

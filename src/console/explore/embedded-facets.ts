@@ -2,12 +2,12 @@
 
 import { isDimension } from "../../analysis/series/fields.js";
 import type { Snapshot } from "../../client/query-client.js";
-import { EMBEDDED_NAMES, EMBEDDED_PREFIX } from "../../engine/front/formats.js";
+import { EMBEDDED_PREFIX } from "../../engine/front/formats.js";
 import { embeddedSearchName, embeddedValuesOf, fieldNamesOf, type Search } from "../../engine/front/search.js";
-import { queryErrorOf } from "../../job/query-error-details.js";
+import type { ResultTable } from "../../job/result.js";
 
-const SAMPLE_BYTES = 256 * 1024;
-const SAMPLED_RECORDS = 400;
+/** A prime, so that lines of equal length fall into different groups. */
+const SAMPLED_RECORDS = 401;
 const MAX_CHARACTERS = 2000;
 const MAX_FIELDS = 6;
 /** A field with more values in the sample is an ID or a measurement. */
@@ -17,14 +17,21 @@ const MAX_DISTINCT = 50;
 export const facetName = (column: string): string =>
   column.startsWith(EMBEDDED_PREFIX) ? embeddedSearchName(column.slice(EMBEDDED_PREFIX.length)) : column;
 
+/** Returns the query for a sample, or undefined if the logs have no such fields. It is an aggregate, so that it can share a scan. */
+export function embeddedSampleSql({ fields, traits }: Snapshot): string | undefined {
+  if (!traits.decodesEscapes || (traits.hasAccessLog && !fields.has("_message"))) return undefined;
+  const texts = ["_raw", "coalesce(_message, _raw)"].map(
+    (text) => `min_by(left(${text}, ${MAX_CHARACTERS}), _offset % 997)`,
+  );
+  return `SELECT ${texts.join(", ")} FROM records() GROUP BY _offset % ${SAMPLED_RECORDS}`;
+}
+
 /** Returns columns with {@link EMBEDDED_PREFIX}: the fields that the search tests, and then the most frequent ones with few values. */
-export async function embeddedFacets(snapshot: Snapshot, search: Search): Promise<readonly string[]> {
-  const { fields, traits } = snapshot;
-  if (!traits.decodesEscapes || (traits.hasAccessLog && !fields.has("_message"))) return [];
+export function embeddedFacets({ fields }: Snapshot, search: Search, sample: ResultTable): readonly string[] {
   const columns = new Set([...fields].map((name) => name.toLowerCase()));
   const values = new Map<string, string[]>();
-  for (const record of await sampleRecords(snapshot)) {
-    for (const [name, value] of embeddedValuesOf(record)) {
+  for (const [raw, message] of sample.rows) {
+    for (const [name, value] of embeddedValuesOf({ raw: String(raw), message: String(message) })) {
       if (!values.has(name)) values.set(name, []);
       values.get(name)?.push(value);
     }
@@ -43,19 +50,4 @@ export async function embeddedFacets(snapshot: Snapshot, search: Search): Promis
     )
     .slice(0, MAX_FIELDS)
     .map(([name]) => EMBEDDED_PREFIX + name);
-}
-
-/** Returns no records if some member of the cluster does not support fields inside text. */
-async function sampleRecords(
-  snapshot: Snapshot,
-): Promise<readonly { readonly raw: string; readonly message: string }[]> {
-  const select = `left(_raw, ${MAX_CHARACTERS}), left(_message, ${MAX_CHARACTERS}), "${EMBEDDED_NAMES}"`;
-  const sql = `SELECT ${select} FROM records() ORDER BY _offset % 997 LIMIT ${SAMPLED_RECORDS}`;
-  try {
-    const { table } = await snapshot.query({ sql, seek: { newestBytes: SAMPLE_BYTES } });
-    return table.rows.map(([raw, message]) => ({ raw: String(raw), message: String(message ?? raw) }));
-  } catch (error) {
-    if (queryErrorOf(error)?.column === EMBEDDED_NAMES) return [];
-    throw error;
-  }
 }

@@ -1,11 +1,13 @@
 /** Chooses the columns whose values are worth counting, from a sample of the newest records. */
 
+import { probingEmbeddedFields } from "../../analysis/embedded-support.js";
 import { dimensionsOf } from "../../analysis/series/fields.js";
 import { sqlName } from "../../base/sql-text.js";
 import type { Snapshot } from "../../client/query-client.js";
 import { fieldNamesOf, type Search } from "../../engine/front/search.js";
 import { parsePodPath } from "../../job/pods.js";
-import type { ResultTable } from "../../job/result.js";
+import type { ResultTable, Value } from "../../job/result.js";
+import { embeddedFacets, embeddedSampleSql } from "./embedded-facets.js";
 
 const SAMPLE_BYTES = 256 * 1024;
 const MAX_SAMPLED = 100;
@@ -60,9 +62,8 @@ export async function facetColumns(
   const criFile = snapshot.traits.hasContainerText
     ? "max(_file) FILTER (WHERE _raw ~ '^[^ ]+ std(?:out|err) [FP]')"
     : "''";
-  const sql = `SELECT ${criFile}, ${counts.join(", ")} FROM records()`;
-  const [[file, sampled, ...distinct] = []] = (await snapshot.query({ sql, seek: { newestBytes: SAMPLE_BYTES } })).table
-    .rows;
+  const { row, embedded } = await sampleEnds(snapshot, [criFile, ...counts], search);
+  const [file, sampled, ...distinct] = row;
   const lists = texts.filter((_, index) => Number(distinct[names.length + index]) > 0).map(({ name }) => name);
   const ranked = names
     .map((name, index) => {
@@ -96,6 +97,26 @@ export async function facetColumns(
       "_level",
       ...chosen,
       ...searched.slice(0, MAX_FIELDS),
+      ...embedded,
     ]),
   ].map((name) => ({ name, isList: lists.includes(name) }));
+}
+
+/** Computes the aggregates over the newest records, and chooses the fields inside text in the same scan. */
+async function sampleEnds(
+  snapshot: Snapshot,
+  aggregates: readonly string[],
+  search: Search,
+): Promise<{ readonly row: readonly Value[]; readonly embedded: readonly string[] }> {
+  const sampleSql = embeddedSampleSql(snapshot);
+  const { result, readsEmbeddedFields } = await probingEmbeddedFields((probe) =>
+    snapshot.query({
+      sql: `SELECT ${aggregates.join(", ")}, min(${sampleSql === undefined ? "''" : probe}) FROM records()`,
+      also: sampleSql === undefined ? [] : [sampleSql],
+      seek: { newestBytes: SAMPLE_BYTES },
+    }),
+  );
+  const [sample] = result.also;
+  const embedded = sample && readsEmbeddedFields ? embeddedFacets(snapshot, search, sample.table) : [];
+  return { row: result.table.rows[0] ?? [], embedded };
 }

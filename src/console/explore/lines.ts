@@ -1,8 +1,6 @@
 /** Prepares records for the rows of a list, and reads them a page at a time. */
 
 import type { Match } from "../../analysis/search/matches.js";
-import { compare } from "../../base/compare.js";
-import { rotationOf } from "../../base/rotated-names.js";
 import { msOf } from "../../base/time-units.js";
 import { noteLines } from "../../client/note-lines.js";
 import type { Snapshot } from "../../client/query-client.js";
@@ -11,13 +9,7 @@ import { cursorOf } from "../../client/search/cursor.js";
 import type { MatchQuery, SearchCoverage } from "../../client/search/match-query.js";
 import { newestMatches } from "../../client/search/newest-matches.js";
 import { fieldsOfRecord } from "../../client/search/record-fields.js";
-import {
-  compareRecords,
-  type LogRecord,
-  matchFinder,
-  type RecordPosition,
-  type Search,
-} from "../../engine/front/search.js";
+import { type LogRecord, matchFinder, type Search } from "../../engine/front/search.js";
 import { noteTexts } from "../../job/note.js";
 import type { Coverage, Line, LinesEvent } from "./model.js";
 
@@ -108,23 +100,12 @@ export function coverageOf({ status, bytes, skippedBytes, notes }: Omit<SearchCo
   };
 }
 
-/** Like `compareRecords`, but of two lines of a log with equal times, the one in the older file comes first. */
-export function compareWritten(left: RecordPosition, right: RecordPosition): number {
-  const isTie = left.time === right.time && left.node === right.node && left.file !== right.file;
-  if (!isTie) return compareRecords(left, right);
-  // On a cluster, a colon separates the source from the path.
-  const [one, other] = [rotationOf(left.file.replace(":", "/")), rotationOf(right.file.replace(":", "/"))];
-  return compare(one.log, other.log) || other.age - one.age || compareRecords(left, right);
-}
-
-/** Returns the newest matches before the cursor of the request, newest first. */
-export async function pageOfLines(query: MatchQuery, limit: number): Promise<LinesEvent> {
+/** Returns the newest matches before the cursor of the request, newest first. See {@link newestMatches} for `recentMs`. */
+export async function pageOfLines(query: MatchQuery, limit: number, recentMs?: number): Promise<LinesEvent> {
   // One match more than the limit shows whether there are older ones.
-  const matches = (await newestMatches(query, limit + 1)).toReversed();
+  const matches = (await newestMatches(query, limit + 1, recentMs)).toReversed();
   const last = matches.length > limit ? matches[limit - 1] : undefined;
-  // The cursor follows the order of the scan, so no line is lost or repeated between pages.
-  const page = matches.slice(0, limit).sort((left, right) => compareWritten(right, left));
-  const lines = page.map(lineMaker(query.request.search, query.request.columns));
+  const lines = matches.slice(0, limit).map(lineMaker(query.request.search, query.request.columns));
   return {
     type: "lines",
     lines,

@@ -95,6 +95,8 @@ export interface StartEvent {
   readonly range: Interval | null;
   /** Set if a relative range counts back from the newest record, because that is old or in the future. */
   readonly logsEndMs: number | null;
+  /** Set if the range was shortened to start at the first line of the logs. */
+  readonly isFitted?: boolean;
   readonly hasTimes: boolean;
   /** The local files. */
   readonly paths: readonly string[];

@@ -14,7 +14,7 @@ import { POSITION, readContext, withRecord } from "../../service/operations/read
 import { choice, integer } from "../../service/parameters.js";
 import { type Emit, eventRoute } from "../../service/route.js";
 import { isSearchable } from "./facet-columns.js";
-import { compareWritten, coverageOf, lineMaker } from "./lines.js";
+import { coverageOf, lineMaker } from "./lines.js";
 import type { LinesEvent, RecordEvent } from "./model.js";
 
 const RECORD_COLUMN_COUNT = RECORD_COLUMNS.split(",").length;
@@ -74,8 +74,7 @@ export const contextRoute = eventRoute({
   },
   async run({ scope = "file", count = 50, ...position }, context, emit: Emit<LinesEvent>) {
     const { matches, coverage } = await readContext(context, position, scope, count);
-    const isByTime = scope !== "file" && matches.every(({ time }) => time !== null);
-    const lines = (isByTime ? matches.toSorted(compareWritten) : matches).map(lineMaker(parseSearch("")));
+    const lines = matches.map(lineMaker(parseSearch("")));
     await emit({ type: "lines", lines, cursor: null, coverage: coverageOf(coverage) });
   },
 });

@@ -19,10 +19,18 @@ const MAX_AHEAD_MS = 15 * HOUR_MS;
 const MAX_FITTED_BYTES = 128 * 1024 * 1024;
 const END_BYTES = 64 * 1024;
 
-type Resolved = Pick<StartEvent, "range" | "logsEndMs">;
+/** Enough for a page of lines from a single file. */
+const PAGE_BYTES = 256 * 1024;
+
+interface Resolved extends Pick<StartEvent, "range" | "logsEndMs" | "isFitted"> {
+  /** A time from which the range has {@link RangeRequest.lines} lines, if the ends of the files show one. */
+  readonly recentMs?: number | undefined;
+}
 
 interface RangeRequest extends TimeFlags {
   readonly text?: string;
+  /** How many of the newest lines the caller will read, if it does not filter them. */
+  readonly lines?: number | undefined;
   /** Whether to shorten a range of which local files fill less than half. */
   readonly fit?: boolean | undefined;
 }
@@ -33,7 +41,7 @@ interface RangeRequest extends TimeFlags {
  */
 export async function withRange<Output>(
   options: ClientOptions,
-  { since = "1h", text = "", fit, ...flags }: RangeRequest,
+  { since = "1h", text = "", fit, lines, ...flags }: RangeRequest,
   use: (snapshot: Snapshot, resolved: Resolved) => Promise<Output>,
 ): Promise<Output> {
   // The margins cover the start of the histogram's first bucket, and an age in `until`, which is evaluated again.
@@ -42,7 +50,7 @@ export async function withRange<Output>(
   const attempt = async (extent: Extent | undefined): Promise<Output> => {
     const outcome = await withReachableLogs({ ...options, extent }, searchLabel("explore", text), async (snapshot) => {
       if (extent !== undefined && snapshot.bytes === 0 && flags.until === undefined) return { wider: undefined };
-      const resolved = await resolveRange(snapshot, { since, ...flags });
+      const resolved = await resolveRange(snapshot, { since, ...flags }, lines);
       if (!covers(extent, resolved.range ?? {})) return { wider: extentFrom(resolved.range ?? {}) };
       return { output: await use(snapshot, fit && isComplete ? await fitted(snapshot, resolved) : resolved) };
     });
@@ -61,14 +69,18 @@ async function fitted(snapshot: Snapshot, resolved: Resolved): Promise<Resolved>
   const { sinceMs, untilMs } = range;
   const firstMs = typeof first === "bigint" ? Math.min(msOf(first), untilMs - MINUTE_MS) : sinceMs;
   if (firstMs < (sinceMs + untilMs) / 2) return resolved;
-  return { ...resolved, range: { sinceMs: gridOf({ sinceMs: firstMs, untilMs }).startMs, untilMs } };
+  return { ...resolved, isFitted: true, range: { sinceMs: gridOf({ sinceMs: firstMs, untilMs }).startMs, untilMs } };
 }
 
 /**
  * `since` is `all`, an age or a time. An age counts back from the current time, or from the newest record if the logs ended
  * before the range. If they are ahead of the clock, the range extends to the newest record. Throws a {@link CommandError}.
  */
-async function resolveRange(snapshot: Snapshot, { since, ...flags }: TimeFlags): Promise<Resolved> {
+async function resolveRange(
+  snapshot: Snapshot,
+  { since, ...flags }: TimeFlags,
+  lines: number | undefined,
+): Promise<Resolved> {
   if (since === "all" || (snapshot.bytes > 0 && !snapshot.fields.has("_time"))) return { range: null, logsEndMs: null };
   // Lines of the current second are still being written, and a command that is run later would count more of them.
   const nowMs = Math.floor(Date.now() / 1000) * 1000;
@@ -78,32 +90,47 @@ async function resolveRange(snapshot: Snapshot, { since, ...flags }: TimeFlags):
     if (sinceMs >= (untilMs ?? nowMs)) throw new CommandError(EXIT.usage, "the time range must start before it ends");
     return { range: { sinceMs, untilMs: untilMs ?? nowMs }, logsEndMs: null };
   }
-  const logsEndMs = await endOfLogs(snapshot, Math.min(sinceMs, nowMs - HOUR_MS), nowMs);
+  const timesMs = await newestTimes(snapshot, nowMs, lines ?? 1);
+  const logsEndMs = await endOfLogs(snapshot, Math.min(sinceMs, nowMs - HOUR_MS), nowMs, {
+    guessMs: timesMs[0] ?? null,
+  });
   const endMs = logsEndMs === null ? nowMs : Math.floor(logsEndMs / 1000) * 1000 + 1000;
   const { startMs } = gridOf({ sinceMs: Math.min(endMs, nowMs) - (nowMs - sinceMs), untilMs: endMs });
-  return { range: { sinceMs: startMs, untilMs: endMs }, logsEndMs };
+  const recentMs = lines && timesMs.filter((ms) => ms >= startMs && ms < endMs)[lines - 1];
+  return { range: { sinceMs: startMs, untilMs: endMs }, logsEndMs, recentMs };
+}
+
+/** A bound that rarely changes lets a repeated request use cached groups, which need a plan of their own for each seek. */
+const boundOf = (nowMs: number): string =>
+  sqlTimestamp(microsOf(Math.ceil((nowMs + MAX_AHEAD_MS) / HOUR_MS) * HOUR_MS));
+
+/** Returns the newest times at the ends of the files, newest first, without those that are about to enter the range. */
+async function newestTimes(snapshot: Snapshot, nowMs: number, count: number): Promise<readonly number[]> {
+  const [now, soon] = [nowMs, nowMs + MINUTE_MS].map((ms) => sqlTimestamp(microsOf(ms)));
+  const sql = `SELECT _time FROM records() WHERE _time < ${boundOf(nowMs)} AND _time NOT BETWEEN ${now} AND ${soon}
+    ORDER BY _time DESC LIMIT ${count}`;
+  const { table } = await snapshot.query({ sql, seek: { newestBytes: PAGE_BYTES } });
+  return table.rows.map(([time]) => msOf(time));
 }
 
 /**
  * Returns the time of the newest record, or null if that is between `sinceMs` and the current time. `repeats` is that of the
- * snapshot's client.
+ * snapshot's client. `guessMs` is the newest time at the ends of the files, if the caller has read them.
  */
 export async function endOfLogs(
   snapshot: Snapshot,
   sinceMs: number,
   nowMs: number,
-  repeats = false,
+  { repeats = false, guessMs }: { readonly repeats?: boolean; readonly guessMs?: number | null },
 ): Promise<number | null> {
-  // A bound that rarely changes lets a repeated request use cached groups, which need a plan of their own for each seek.
-  const bound = sqlTimestamp(microsOf(Math.ceil((nowMs + MAX_AHEAD_MS) / HOUR_MS) * HOUR_MS));
   const newest = async (seek: { readonly newestBytes: number } | { readonly sinceMs: number }) => {
-    const sql = `SELECT max(_time)${"sinceMs" in seek ? ", count(*)" : ""} FROM records() WHERE _time < ${bound}`;
+    const sql = `SELECT max(_time)${"sinceMs" in seek ? ", count(*)" : ""} FROM records() WHERE _time < ${boundOf(nowMs)}`;
     // A cluster caches nothing of a growing file in which it seeks.
     const readsAll = "sinceMs" in seek && repeats && snapshot.traits.hasNodes;
     const [[time] = []] = (await snapshot.query(readsAll ? { sql } : { sql, seek })).table.rows;
     return typeof time === "bigint" ? msOf(time) : null;
   };
-  const guess = await newest({ newestBytes: END_BYTES });
+  const guess = guessMs === undefined ? await newest({ newestBytes: END_BYTES }) : guessMs;
   // The ends of the files do not include large archives.
   const endMs = guess !== null && guess >= sinceMs ? guess : await newest({ sinceMs: guess ?? 0 });
   return endMs !== null && (endMs < sinceMs || endMs > nowMs + MINUTE_MS) ? endMs : null;

@@ -5,8 +5,7 @@
  * round is exact, and no top values have to be merged.
  */
 
-import { findSilence } from "../../analysis/anomaly/silence.js";
-import type { RunQuery } from "../../analysis/run-query.js";
+import { silenceCheck } from "../../analysis/anomaly/silence.js";
 import { rangeCondition } from "../../analysis/search/matches.js";
 import { durationsOf } from "../../analysis/series/fields.js";
 import { definedOnly } from "../../base/defined-only.js";
@@ -19,8 +18,7 @@ import { QueryError } from "../../engine/front/sql.js";
 import type { ResultTable } from "../../job/result.js";
 import { flag, integer, SELECTION, text } from "../../service/parameters.js";
 import { type Emit, eventRoute } from "../../service/route.js";
-import { countLines } from "./counts.js";
-import { embeddedFacets } from "./embedded-facets.js";
+import { type CountedLines, countLines } from "./counts.js";
 import { type FacetColumn, facetColumns } from "./facet-columns.js";
 import { coverageOf, pageOfLines, tableFields } from "./lines.js";
 import type { Interval, Relaxation, SearchEvent, StartEvent } from "./model.js";
@@ -53,31 +51,33 @@ export const searchRoute = eventRoute({
     try {
       const search = parseSearch(text);
       checkSearch(search);
-      await withRange(withProgress(options, emit), { since, until, tz, text, fit }, async (snapshot, resolved) => {
-        const query = new MatchQuery(snapshot, {
-          search,
-          ...resolved.range,
-          columns: withFields ? tableFields(snapshot) : undefined,
-        });
-        const page = limit === 0 ? undefined : await pageOfLines(query, limit);
-        const hasTimes = snapshot.fields.has("_time");
-        const start: StartEvent = { type: "start", ...resolved, hasTimes, paths: snapshot.paths };
-        await emit(start);
-        if (page !== undefined) await emit(page);
-        const { columns, bytes } = await describeRange(snapshot, resolved.range);
-        const durations = durationsOf(columns).map(({ name }) => name);
-        const numbers = columns.flatMap(({ name, type }) => (type === "i64" || type === "f64" ? name : []));
-        await emit({ type: "columns", names: columns.map(({ name }) => name), durations, numbers });
-        const span = resolved.range ?? (hasTimes ? await spanOfMatches(query) : null);
-        const facets = [
-          ...(await facetColumns(snapshot, columns, search)),
-          ...(await embeddedFacets(snapshot, search)).map((name) => ({ name })),
-        ];
-        const lines = await emitCounts(query, { span, bytes }, facets, emit);
-        if (lines === 0)
-          await emit({ type: "relaxations", relaxations: await relax(options, snapshot, search, start) });
-        else if (search.terms.length === 0 && span !== null) await emit(await silenceIn(snapshot, span));
-      });
+      const lines = search.terms.length === 0 ? limit + 1 : undefined;
+      await withRange(
+        withProgress(options, emit),
+        { since, until, tz, text, fit, lines },
+        async (snapshot, { recentMs, ...resolved }) => {
+          const query = new MatchQuery(snapshot, {
+            search,
+            ...resolved.range,
+            columns: withFields ? tableFields(snapshot) : undefined,
+          });
+          const page = limit === 0 ? undefined : await pageOfLines(query, limit, recentMs);
+          const hasTimes = snapshot.fields.has("_time");
+          const start: StartEvent = { type: "start", ...resolved, hasTimes, paths: snapshot.paths };
+          await emit(start);
+          if (page !== undefined) await emit(page);
+          const { columns, bytes } = await describeRange(snapshot, resolved.range);
+          const durations = durationsOf(columns).map(({ name }) => name);
+          const numbers = columns.flatMap(({ name, type }) => (type === "i64" || type === "f64" ? name : []));
+          await emit({ type: "columns", names: columns.map(({ name }) => name), durations, numbers });
+          const span = resolved.range ?? (hasTimes ? await spanOfMatches(query) : null);
+          const facets = await facetColumns(snapshot, columns, search);
+          const { counts, origins } = await emitCounts(query, { span, bytes }, facets, emit);
+          if (counts.lines === 0)
+            await emit({ type: "relaxations", relaxations: await relax(options, snapshot, search, start) });
+          else if (origins !== undefined && span !== null) await emit(await silenceIn(snapshot, origins, span));
+        },
+      );
     } catch (error) {
       const mistake = error instanceof QueryError && error.source === text ? error : undefined;
       if (mistake === undefined) throw error;
@@ -106,13 +106,12 @@ async function describeRange(
   return { columns: table.columns, bytes: snapshot.bytes - stats.skippedBytes };
 }
 
-/** Returns the number of matches. */
 async function emitCounts(
   query: MatchQuery,
   { span, bytes }: { readonly span: Interval | null; readonly bytes: number },
   columns: readonly FacetColumn[],
   emit: Emit<SearchEvent>,
-): Promise<number> {
+): Promise<CountedLines> {
   const { snapshot, request } = query;
   if (span !== null && bytes > LARGE_BYTES) {
     const { startMs, stepMs, buckets } = gridOf(span);
@@ -121,15 +120,15 @@ async function emitCounts(
     for (let count = first; count * 2 < buckets; count *= GROWTH) {
       const partialSinceMs = startMs + (buckets - count) * stepMs;
       const part = new MatchQuery(snapshot, { ...request, sinceMs: partialSinceMs, untilMs: span.untilMs });
-      const counts = { ...(await countLines(part, span, columns)), partialSinceMs };
+      const counts = { ...(await countLines(part, span, columns)).counts, partialSinceMs };
       await emit({ type: "counts", counts, coverage: coverageOf(part.coverage), condition: part.predicate });
     }
   }
-  const counts = await countLines(query, span, columns);
+  const { counts, origins } = await countLines(query, span, columns);
   const notes = [...query.coverage.notes, ...(await fieldNotes(snapshot, request.search))];
   const coverage = coverageOf({ ...query.coverage, notes });
   await emit({ type: "counts", counts, coverage, condition: query.predicate });
-  return counts.lines;
+  return { counts, origins };
 }
 
 async function spanOfMatches(query: MatchQuery): Promise<Interval | null> {
@@ -141,9 +140,10 @@ async function spanOfMatches(query: MatchQuery): Promise<Interval | null> {
 }
 
 /** Finds the nodes and files that stopped logging, since their silence lowers the count of errors. */
-async function silenceIn(snapshot: Snapshot, { sinceMs, untilMs }: Interval): Promise<SearchEvent> {
-  const run: RunQuery = (request) => snapshot.query({ ...request, sinceMs, untilMs, seek: { sinceMs } });
-  const silent = await findSilence(run, { firstMs: sinceMs, lastMs: untilMs, hasNodes: snapshot.traits.hasNodes });
+async function silenceIn(snapshot: Snapshot, files: ResultTable, { sinceMs, untilMs }: Interval): Promise<SearchEvent> {
+  const check = silenceCheck(files, { firstMs: sinceMs, lastMs: untilMs, hasNodes: snapshot.traits.hasNodes });
+  const silent =
+    check?.silentIn((await snapshot.query({ sql: check.sql, sinceMs, untilMs, seek: { sinceMs } })).table) ?? [];
   const origins = silent.map(({ value, lastMs, expected }) => ({ name: value, lastMs, perMinute: expected.typical }));
   return { type: "silence", origins };
 }

@@ -8,6 +8,7 @@ import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { Snapshot } from "../../client/query-client.js";
 import { placeTimeless } from "../../client/search/histogram.js";
 import type { MatchQuery, MatchSelection } from "../../client/search/match-query.js";
+import { fileOrderSql } from "../../engine/front/search.js";
 import type { ResultTable } from "../../job/result.js";
 import { coverageOf, lineMaker } from "./lines.js";
 import type { LinesEvent } from "./model.js";
@@ -48,9 +49,9 @@ export async function allMatches(query: MatchQuery): Promise<AllMatches> {
 
 /** `sort` is a column, after `-` for descending order. Lines without it come last, and ties are newest first. */
 export async function orderBy(snapshot: Snapshot, sort: string): Promise<string> {
-  const [name, direction] = [sort.replace(/^-/, ""), sort.startsWith("-") ? "DESC" : "ASC"];
-  const position = (order: string): string =>
-    ["_time", "_node", "_file", "_offset"].map((key) => `${key} ${order} NULLS LAST`).join(", ");
+  const [name, direction] = [sort.replace(/^-/, ""), sort.startsWith("-") ? "DESC" : "ASC"] as const;
+  const position = (order: "ASC" | "DESC"): string =>
+    `_time ${order} NULLS LAST, _node ${order} NULLS LAST, ${fileOrderSql(snapshot.paths, order)}`;
   if (name === "_time") return `ORDER BY ${position(direction)}`;
   // As text, 9ms would follow 10s.
   const duration = durationsOf(await columnsOfLogs(snapshot)).find((one) => one.name === name && one.isText);

@@ -4,6 +4,7 @@ import { compare } from "../../base/compare.js";
 import { type PodPath, parsePodPath } from "../../job/pods.js";
 import type { Value } from "../../job/result.js";
 import { isoTimestamp } from "../time/calendar.js";
+import { compareFiles } from "./file-order.js";
 
 /** Identifies a record and gives its place in the order of a search. */
 export interface RecordPosition {
@@ -74,7 +75,12 @@ export function compareRecords(left: RecordPosition, right: RecordPosition): num
     left.time === null || right.time === null
       ? Number(left.time !== null) - Number(right.time !== null)
       : compare(left.time, right.time);
-  return byTime || compare(fileKeyOf(left), fileKeyOf(right)) || left.offset - right.offset;
+  return (
+    byTime ||
+    compare(left.node ?? "", right.node ?? "") ||
+    compareFiles(left.file, right.file) ||
+    left.offset - right.offset
+  );
 }
 
 /** The form of a record in NDJSON and in the library. Only the records of a pod's log have the names of a pod. */

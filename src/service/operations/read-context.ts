@@ -1,6 +1,6 @@
 /** Reads the records around a record. */
 
-import { type Match, matchOf, OLDEST_FIRST } from "../../analysis/search/matches.js";
+import { type Match, matchOf, oldestFirst } from "../../analysis/search/matches.js";
 import { withNeighborTimes } from "../../analysis/search/neighbor-times.js";
 import { machineOf } from "../../analysis/series/dimensions.js";
 import { fileCondition } from "../../base/sql-text.js";
@@ -107,7 +107,7 @@ async function aroundInTime(query: MatchQuery, anchor: Match, count: number): Pr
   const anchorMs = msOf(anchor.time ?? 0n);
   const later = await query.records({
     condition: `_time IS NOT NULL AND NOT ${cursorCondition(anchor)}`,
-    clauses: `ORDER BY ${OLDEST_FIRST} LIMIT ${count + 1}`,
+    clauses: `ORDER BY ${oldestFirst(query.snapshot.paths)} LIMIT ${count + 1}`,
     seek: { sinceMs: anchorMs },
   });
   // Searching backward from the last of them also finds the records without a timestamp.

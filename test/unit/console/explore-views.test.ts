@@ -1,7 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { orderedFacets } from "../../../src/console/explore/facet-order.js";
-import { compareWritten } from "../../../src/console/explore/lines.js";
 import type { Facet, Line } from "../../../src/console/explore/model.js";
 import { waterfallOf } from "../../../src/console/explore/waterfall.js";
 
@@ -38,12 +37,6 @@ test("With missing parents and cycles, each span appears once, below its parent 
 test("A deep trace does not exhaust the stack", () => {
   const lines = Array.from({ length: 20_000 }, (_, id) => span(`s${id}`, `s${id - 1}`));
   expect(waterfallOf(lines).at(-1)?.depth).toBe(19_999);
-});
-
-test.each(["", "web:"])("Lines with equal times in %ssyslog follow the order of rotation", (source) => {
-  const files = ["syslog.10.gz", "syslog.9", "syslog"].map((name) => source + name);
-  const written = files.flatMap((file) => [0, 9].map((offset) => ({ time: 1n, node: null, file, offset })));
-  expect(written.toReversed().sort(compareWritten)).toEqual(written);
 });
 
 test("A field that separates the errors leads, and one with only rare values comes last", () => {

@@ -159,7 +159,9 @@ function judge(
   if ((counts.levels.none ?? 0) * 2 > lines)
     return { ...total, detail: "Most have no level, so errors are not counted." };
   const detail = `${errors === 0 ? "No errors" : counted(errors, "error")} from ${spanOf(range)}.`;
-  const isWhole = search?.text === "" && range.untilMs - range.sinceMs >= HOUR_MS && silence !== undefined;
+  // Short logs have no past that would show their errors to be normal.
+  const isLongEnough = range.untilMs - range.sinceMs >= HOUR_MS || (start?.isFitted === true && errors === 0);
+  const isWhole = search?.text === "" && isLongEnough && silence !== undefined;
   if (!isWhole || start?.logsEndMs !== null) return { ...total, detail };
   const unchecked = columns?.durations.length === 0 ? " No field has a response time to check." : "";
   if (check === "done") return { tone: "good", title: "Nothing looks wrong.", detail: detail + unchecked };
