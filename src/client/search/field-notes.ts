@@ -15,7 +15,24 @@ const POD_FIELDS = ["namespace", "workload", "pod", "container"];
 export const fieldNotes = async (snapshot: Snapshot, search: Search): Promise<readonly Note[]> => [
   ...(await zoneNotes(snapshot, search)),
   ...(await recordNotes(snapshot, search)),
+  ...subscriptNotes(snapshot, search.root),
 ];
+
+/** A test of one element, such as `tags[1]:x` or `items[-1].n>2`, and the name of its array. */
+const SUBSCRIPT_TEST = /^([\p{L}_@][\p{L}\p{N}_@.-]*)\[(?:-?\d+|\*)?\][\p{L}\p{N}_@.[\]-]*(?=[:<>].)/u;
+
+/** A search has no subscripts. Text such as `sshd[7]:error` needs no note, because `sshd` is not a field. */
+function subscriptNotes(snapshot: Snapshot, node: Search["root"]): readonly Note[] {
+  if ("operands" in node) return node.operands.flatMap((operand) => subscriptNotes(snapshot, operand));
+  if (node.kind === "not") return subscriptNotes(snapshot, node.operand);
+  const [name, array] = (node.kind === "word" && SUBSCRIPT_TEST.exec(node.text)) || [];
+  if (name === undefined || ![...snapshot.fields].some((field) => field.toLowerCase() === array?.toLowerCase()))
+    return [];
+  const advice = `use ${name.replace(/\[.*?\]/g, "")} to test all elements, or logmr query to test one`;
+  return [
+    noteOf("not-a-field", `"${name}" is not a field, so its term was searched for as text; ${advice}`, [], { name }),
+  ];
+}
 
 /**
  * That a file has no known format matters only if the search tests a field of the format. A term such as `localhost:8080`,

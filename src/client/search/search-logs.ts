@@ -93,8 +93,9 @@ function screenFor(request: SearchRequest): InputScreen | undefined {
   // Whether another name is a field depends on the formats of all files.
   if (sinceMs !== undefined && seeks && fieldTestsOf(search.root).every(({ name }) => name === "level"))
     return { sinceMs };
-  // To suggest another spelling, the search needs the files that do not match this one.
-  const needsAllFiles = hasRange(request) || respelledSearch(search, () => false) !== undefined;
+  // To suggest another spelling, or to recognize a subscript of a field, the search needs the files that do not match this one.
+  const needsAllFiles =
+    hasRange(request) || /\]\S*[:<>]\S/.test(search.text) || respelledSearch(search, () => false) !== undefined;
   const condition = needsAllFiles ? undefined : lineCondition(search);
   return condition === undefined ? undefined : { lineCondition: condition };
 }

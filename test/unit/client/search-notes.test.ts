@@ -9,6 +9,7 @@ const SYSLOG = {
   syslog: ["9.9s", "10.4s"].map((took) => `2026-03-02T10:15:30+00:00 box shop[7]: down host=db-1 took=${took}`),
 };
 const UNITS = { "app.log": ['{"msg":"paid","status":200,"took":"1500ms","lock":"250µs","age":"5m","size":"5M"}'] };
+const TAGS = { "app.log": ['{"msg":"sshd[7]:down","tags":["x"],"items":[{"n":3}]}'] };
 const pod = (name: string): string => `pods/${name}_0d1f6c2e-7b1a-4c57-9a3e-5f2b8c4d6e70/main/0.log`;
 const PODS = {
   [pod("shop_api")]: ['2026-03-02T10:15:30Z stdout F {"level":"error","msg":"no cart"}'],
@@ -35,6 +36,9 @@ test.each<[string, Readonly<Record<string, readonly string[]>>, number, readonly
   ["age:<10", UNITS, 0, ["missing-unit"]],
   ["status:>1000", UNITS, 0, []],
   ["size:<10", UNITS, 0, []],
+  ["tags[1]:x", TAGS, 0, ["not-a-field"]],
+  ["down -items[1].n>2", TAGS, 1, ["not-a-field"]],
+  ["sshd[7]:down", TAGS, 1, []],
   ["down or lost", SYSLOG, 0, ["operator-as-word"]],
   ["down|lost", SYSLOG, 0, ["operator-as-word"]],
   ["lost\\|down", SYSLOG, 0, ["operator-as-word"]],
@@ -55,7 +59,9 @@ test.each<[string, Readonly<Record<string, readonly string[]>>, number, readonly
     count += length;
   };
   const { notes } = await searchLogs({ inputs: [root], threads: 1 }, { search: parseSearch(text) }, { onRecords });
-  const advice = notes.map(({ code }) => code).filter((code) => /shadowed|unit|unleveled|operator/.test(code));
+  const advice = notes
+    .map(({ code }) => code)
+    .filter((code) => /not-a-field|shadowed|unit|unleveled|operator/.test(code));
   expect({ count, advice }).toEqual({ count: matches, advice: codes });
 });
 
