@@ -251,6 +251,8 @@ export interface KernelExports {
   keepCandidates(text: number, needles: number, out: number, rows: number): void;
   prefilterLines(split: number, lines: number, maxLines: number, batchBytes: number, needles: number): number;
   prefilterRecords(split: number, lines: number, records: number, rows: number, needles: number): number;
+  findWrappedCandidate(from: number, limit: number, needles: number, partKind: number): number;
+  skipLinesBefore(split: number, target: number): number;
   compareRows(table: number, left: number, right: number): number;
   listRows(table: number, from: number, end: number, entries: number): number;
   sortEntries(table: number, entries: number, count: number, scratch: number, counters: number): void;

@@ -63,7 +63,8 @@ export const TEXT_JOIN = {
   time: 92,
   priority: 96,
   gap: 100,
-  sizeBytes: 104,
+  needles: 104,
+  sizeBytes: 108,
 } as const;
 
 /** `GroupTable` in assembly/group-table.ts. */

@@ -5,10 +5,20 @@
 
 import { isVerbatim } from "../formats/canonical/verbatim-fields.js";
 import type { Format } from "../formats/model/format.js";
+import { latin1Of } from "../formats/model/latin1.js";
 import { CONTAINER_TEXT } from "../formats/model/pick.js";
 import type { Expression, MapPlan } from "../plan.js";
 import { compilePattern } from "../regex/compiled-pattern.js";
-import { allOf, anyOf, type Needles, needlesOfLike, needlesOfPattern, needlesOfText } from "../regex/needles.js";
+import {
+  allOf,
+  anyOf,
+  type Needle,
+  type Needles,
+  needlesOfBytes,
+  needlesOfLike,
+  needlesOfPattern,
+  needlesOfText,
+} from "../regex/needles.js";
 import { mayFail, testOfSource } from "./conditions.js";
 
 /**
@@ -17,9 +27,33 @@ import { mayFail, testOfSource } from "./conditions.js";
  */
 export function prefilterOf(plan: MapPlan, format: Format): Needles {
   if (plan.filter === null || plan.ofUnparsed === true) return undefined;
-  // A cleaned line or a joined container record differs from the bytes in the file.
-  if (format.joins !== undefined || format.cleanup !== undefined) return undefined;
-  return countsFailures(plan, format) ? undefined : needlesOf(plan.filter, format);
+  // A cleaned line differs from the bytes in the file.
+  if (format.cleanup !== undefined || countsFailures(plan, format)) return undefined;
+  const needles = needlesOf(plan.filter, format);
+  return format.joins === undefined ? needles : needles && wrappedNeedles(needles, format);
+}
+
+/** Whether lines may be split inside another wrapper, where their raw bytes do not show that. */
+export const hasNestedSplits = ({ joins }: Format): boolean =>
+  joins?.part !== undefined && joins.wrapper.filter(({ kind }) => kind === "enter").length > 1;
+
+/** Converts the needles of a container's text to those of its raw lines. assembly/prefilter-wrapped.ts handles split lines. */
+function wrappedNeedles(needles: readonly Needle[], format: Format): Needles {
+  // The journal can have a message as an array of bytes.
+  if (format.joins?.entries !== undefined || hasNestedSplits(format)) return undefined;
+  const formats = [format, ...(format.others?.formats ?? [])];
+  if (formats.some(({ cleanup }) => cleanup !== undefined) || !isVerbatim(format, CONTAINER_TEXT)) return undefined;
+  // The text may be a message that was unquoted, or assembled from several fields.
+  const isAssembled = formats.some(({ derivations }) => derivations.some(({ kind }) => kind === "join-url"));
+  const separator = isAssembled ? /[^\w.@\x80-\xff-]/ : /[^\w.@\x80-\xff :/,-]/;
+  const runs = needles.map(({ bytes, ignoresCase }) =>
+    allOf(
+      latin1Of(bytes)
+        .split(separator)
+        .map((run) => needlesOfBytes(Buffer.from(run, "latin1"), ignoresCase)),
+    ),
+  );
+  return anyOf(runs)?.map((needle) => ({ ...needle, mayBeEscaped: true, mayBeNested: true }));
 }
 
 /** Whether a scan counts unparsed lines or malformed fields in the records that its filter rejects. */
@@ -45,7 +79,7 @@ function needlesOf(condition: Expression, format: Format): Needles {
     if (needles?.some(({ mayBeEscaped }) => mayBeEscaped === true)) return undefined;
     return needles?.map((needle) => ({ ...needle, mayBeEscaped: true }));
   }
-  // The container text is NULL in a format that has a prefilter, so any needles will do.
+  // The container text is NULL in a format without a wrapper, so any needles will do there.
   const isRawLine = subject?.kind === "field" && (subject.name === "_raw" || subject.name === CONTAINER_TEXT);
   if (operand?.kind !== "literal" || typeof operand.value !== "string") return undefined;
   if (isRawLine) return needlesOfTest(condition.function, operand.value);
@@ -59,7 +93,10 @@ function needlesOf(condition: Expression, format: Format): Needles {
 /** Whether a value is text from a JSON record. A scan must see every value of a column whose type may still change. */
 function isJsonText(value: Expression, format: Format): boolean {
   if (value.kind !== "field" || value.type !== "string" || value.holds !== undefined) return false;
-  return format.required.length === 1 && format.required[0]?.kind === "json" && isVerbatim(format, value.name);
+  const { required, joins } = format;
+  return (
+    (required.length === 1 || joins !== undefined) && required.at(-1)?.kind === "json" && isVerbatim(format, value.name)
+  );
 }
 
 /** Returns needles of which a text must contain one for a function of it and a constant to be true. */

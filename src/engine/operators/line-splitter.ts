@@ -51,8 +51,12 @@ export interface JoinedRows {
 /** Joins wrapped lines into records. Needs up to `reachBytes` of context on both sides of a range. */
 export interface RowJoiner {
   readonly reachBytes: number;
-  /** Replaces the first `rows` lines of the batch with their records. */
-  join(rows: number, at: SplitLines): JoinedRows;
+  /** How partial lines are recognized, as in assembly/join-texts.ts, or 0 if there are none. */
+  readonly partKind: number;
+  /** Whether a record can continue after a line that is not partial. */
+  readonly joinsFullLines: boolean;
+  /** Replaces the first `rows` lines of the batch with their records, except those that cannot contain the `needle`. */
+  join(rows: number, at: SplitLines, needle?: Address): JoinedRows;
 }
 
 /** The rule for joining lines into multiline records. */
@@ -98,6 +102,8 @@ export interface SplitText {
 const MAX_ADDRESS = 0xffff_ffff;
 /** Keep in sync with assembly/join-texts.ts. */
 const MAX_JOINED_LINE_BYTES = 1024 * 1024;
+/** How much is joined from a candidate of the prefilter on. If its record is longer, a full batch follows. */
+const CANDIDATE_BYTES = 16 * 1024;
 /** Keep in sync with assembly/split-csv.ts. */
 const MAX_LOOKAHEAD_BYTES = 4 * 1024 * 1024;
 
@@ -123,7 +129,7 @@ export class LineSplitter {
   /** Emits all complete rows. */
   split(text: SplitText, kind: RowKind, events: LineEvents): void {
     if (kind.joiner !== undefined) {
-      this.#splitJoined(text, kind.joiner, events);
+      this.#splitJoined(text, kind.joiner, kind.needle, events);
       return;
     }
     this.#store(text, text.rangeEnd);
@@ -141,32 +147,59 @@ export class LineSplitter {
     if (kind.needle !== undefined && (kind.records ?? kind.csv) === undefined) text.searchFrom = text.textEnd;
   }
 
-  #splitJoined(text: SplitText, joiner: RowJoiner, events: LineEvents): void {
+  #splitJoined(text: SplitText, joiner: RowJoiner, needle: Address | undefined, events: LineEvents): void {
     this.#store(text, text.rangeEnd + joiner.reachBytes);
     const { view } = this.#kernels.memory;
     let { lineStart } = text;
     while (lineStart < Math.min(text.textEnd, text.rangeEnd)) {
-      const rows = this.#kernels.call.splitLines(this.#split, this.#lines, BATCH_ROWS, BATCH_TEXT_BYTES);
+      const batchBytes = needle === undefined ? BATCH_TEXT_BYTES : this.#skipWrapped(text, joiner, needle, events);
+      if (batchBytes === 0) break;
+      lineStart = this.#word(LINE_SPLIT.lineStart);
+      const rows = this.#kernels.call.splitLines(this.#split, this.#lines, BATCH_ROWS, batchBytes);
       const next = this.#word(LINE_SPLIT.lineStart);
       if (rows === 0) break;
-      const isLineLong = text.textEnd - next > MAX_JOINED_LINE_BYTES;
-      const joined = joiner.join(rows, {
-        rangeStart: text.rangeStart,
-        // The end of standard input or a compressed file is not known yet.
-        rangeEnd: Math.min(text.rangeEnd, MAX_ADDRESS),
-        next,
-        isLastText:
-          (text.isLastText && next === text.textEnd) || isLineLong || next >= text.rangeEnd + joiner.reachBytes,
-        isFull: rows === BATCH_ROWS || next - lineStart >= BATCH_TEXT_BYTES,
-      });
+      const isLineLong = batchBytes === BATCH_TEXT_BYTES && text.textEnd - next > MAX_JOINED_LINE_BYTES;
+      const joined = joiner.join(
+        rows,
+        {
+          rangeStart: text.rangeStart,
+          // The end of standard input or a compressed file is not known yet.
+          rangeEnd: Math.min(text.rangeEnd, MAX_ADDRESS),
+          next,
+          isLastText:
+            (text.isLastText && next === text.textEnd) || isLineLong || next >= text.rangeEnd + joiner.reachBytes,
+          isFull: rows === BATCH_ROWS || next - lineStart >= BATCH_TEXT_BYTES,
+        },
+        needle,
+      );
       view.setUint32(this.#split + LINE_SPLIT.lineStart, joined.cut, true);
       view.setUint32(this.#split + LINE_SPLIT.searchFrom, joined.cut, true);
-      if (joined.cut === lineStart) break;
+      if (joined.cut === lineStart && batchBytes === BATCH_TEXT_BYTES) break;
       events.onBatch(joined.rows, joined.bytes, text.origin, joined.lines - joined.rows);
       lineStart = joined.cut;
       if (events.isEnough?.() === true) break;
     }
     this.#load(text);
+  }
+
+  /**
+   * Skips the lines that cannot be in a record with a needle. Returns how many bytes to join next, or 0 if more text is needed.
+   * The lines around both ends of the range are always joined, because a line counts toward the range of its record.
+   */
+  #skipWrapped(text: SplitText, joiner: RowJoiner, needle: Address, events: LineEvents): number {
+    const { call } = this.#kernels;
+    const { rangeStart, rangeEnd, textEnd, isLastText } = text;
+    const from = this.#word(LINE_SPLIT.lineStart);
+    const edge = from < rangeStart ? rangeStart : rangeEnd;
+    const stop = call.findWrappedCandidate(from, Math.min(edge, textEnd), needle, joiner.partKind) >>> 0;
+    const isDone = isLastText && stop === textEnd;
+    const target = isDone || !joiner.joinsFullLines ? stop : stop - joiner.reachBytes;
+    const skipped = target > from ? call.skipLinesBefore(this.#split, target) : 0;
+    if (skipped === 0) return BATCH_TEXT_BYTES;
+    const start = this.#word(LINE_SPLIT.lineStart);
+    if (from >= rangeStart) events.onBatch(0, start - from, text.origin, skipped);
+    const needsText = !isLastText && call.findNewline(stop, textEnd) >>> 0 === textEnd;
+    return isDone || needsText ? 0 : Math.min(BATCH_TEXT_BYTES, stop - start + CANDIDATE_BYTES);
   }
 
   /**

@@ -10,6 +10,7 @@ const MASKS_AT = BYTES_AT + MAX_NEEDLE_BYTES;
 const CASE_BIT = 0x20;
 const ESCAPE = 0x1b;
 const NON_ASCII = 0x80;
+const IN_ESCAPES = "\\0123456789ABCDEFabcdefnrtux";
 const HASH_BITS = 14;
 const HASH_FACTOR = 0x9e37_79b9_7f4a_7c15n;
 /** Limits the number of grams per needle, and so the load of the hash table. */
@@ -51,6 +52,9 @@ function storeAlphabet(batch: Batch, needles: readonly Needle[]): Address {
     }
   }
   const hasShortEscapes = [...SHORT_ESCAPED].some((character) => members[character.charCodeAt(0)] === 1);
+  // An inner escape stays visible if only its backslash is doubled. Otherwise the numeric escape of one of its characters is found.
+  if (needles.some(({ mayBeNested }) => mayBeNested === true))
+    for (const byte of Buffer.from(IN_ESCAPES)) members[byte] = 1;
   return batch.storeWords([batch.storeBytes(members), Number(hasShortEscapes)]);
 }
 

@@ -21,6 +21,8 @@ const SLACK_BYTES = 4096;
 
 export class TextJoiner implements RowJoiner {
   readonly reachBytes: number;
+  readonly partKind: number;
+  readonly joinsFullLines: boolean;
   readonly #batch: Batch;
   readonly #columns: FieldColumns;
   readonly #join: Address;
@@ -35,6 +37,8 @@ export class TextJoiner implements RowJoiner {
     reachBytes = wrappedReachOf({ entries }),
   ) {
     this.reachBytes = reachBytes;
+    this.partKind = part === undefined ? 0 : PART_KINDS[part.kind];
+    this.joinsFullLines = startShapes !== undefined || entries !== undefined;
     const { memory } = batch.kernels;
     this.#batch = batch;
     this.#growth = 1 + (cleanup === undefined ? 1 : MAX_CLEANUP_GROWTH);
@@ -57,7 +61,7 @@ export class TextJoiner implements RowJoiner {
     this.#set(TEXT_JOIN.inner, batch.lines);
     for (const [index, key] of KEYS.entries()) this.#set(key, columnOf(streams[index]));
     this.#set(TEXT_JOIN.part, columnOf(part?.field));
-    this.#set(TEXT_JOIN.partKind, part === undefined ? 0 : PART_KINDS[part.kind]);
+    this.#set(TEXT_JOIN.partKind, this.partKind);
     const shapes = startShapes === undefined ? 0 : recordRule(batch.kernels, startShapes, this.reachBytes).shapes;
     this.#set(TEXT_JOIN.shapes, shapes);
     const gapBytes = entries === undefined ? 0 : entryGapOf(reachBytes);
@@ -70,7 +74,7 @@ export class TextJoiner implements RowJoiner {
     this.#set(TEXT_JOIN.records, batch.records);
   }
 
-  join(rows: number, at: SplitLines): JoinedRows {
+  join(rows: number, at: SplitLines, needle: Address = 0): JoinedRows {
     const { kernels, lines } = this.#batch;
     const { bytes } = kernels.memory;
     bytes.copyWithin(this.#raw, lines, lines + rows * LINE_BYTES);
@@ -82,6 +86,7 @@ export class TextJoiner implements RowJoiner {
     this.#set(TEXT_JOIN.next, at.next);
     this.#set(TEXT_JOIN.isLastText, at.isLastText ? 1 : 0);
     this.#set(TEXT_JOIN.isFull, at.isFull ? 1 : 0);
+    this.#set(TEXT_JOIN.needles, needle);
     this.#set(TEXT_JOIN.lines, lines);
     const records = kernels.call.joinTexts(this.#join, rows);
     const word = (offset: number): number => kernels.memory.view.getUint32(this.#join + offset, true);

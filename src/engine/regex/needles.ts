@@ -10,6 +10,8 @@ export interface Needle {
   readonly ignoresCase: boolean;
   /** Whether the text may also spell it with the escapes and color codes that `decode_escapes` handles. */
   readonly mayBeEscaped?: boolean;
+  /** Whether the characters of those escapes may be escaped in turn, as in JSON inside JSON. */
+  readonly mayBeNested?: boolean;
 }
 
 /** Undefined if no useful set is known. */
@@ -23,13 +25,12 @@ const MAX_COMPARED = 8;
 
 /** Returns the needles for a substring. */
 export function needlesOfText(text: string, ignoresCase: boolean): Needles {
-  return allOf(
-    text.split("\n").map((line) => {
-      const bytes = new TextEncoder().encode(line).subarray(0, MAX_NEEDLE_BYTES);
-      return bytes.length < MIN_NEEDLE_BYTES ? undefined : [{ bytes, ignoresCase }];
-    }),
-  );
+  return allOf(text.split("\n").map((line) => needlesOfBytes(new TextEncoder().encode(line), ignoresCase)));
 }
+
+/** `bytes` have no newline. */
+export const needlesOfBytes = (bytes: Uint8Array, ignoresCase: boolean): Needles =>
+  bytes.length < MIN_NEEDLE_BYTES ? undefined : [{ bytes: bytes.subarray(0, MAX_NEEDLE_BYTES), ignoresCase }];
 
 export const needlesOfLike = (pattern: string, ignoresCase: boolean): Needles =>
   allOf(pattern.split(/[%_]/).map((part) => needlesOfText(part, ignoresCase)));

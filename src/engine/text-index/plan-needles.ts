@@ -4,9 +4,8 @@ import { segmentsOf } from "../../job/format-segments.js";
 import type { IndexNeedles } from "../../job/needles.js";
 import { isVerbatim } from "../formats/canonical/verbatim-fields.js";
 import { formatWithKeys } from "../formats/inference/record-keys.js";
-import type { Format } from "../formats/model/format.js";
 import { testOfSource } from "../operators/conditions.js";
-import { countsFailures, needlesOfTest } from "../operators/line-prefilter.js";
+import { countsFailures, hasNestedSplits, needlesOfTest } from "../operators/line-prefilter.js";
 import type { Expression, MapPlan } from "../plan.js";
 import { type Needles, needlesOfText } from "../regex/needles.js";
 import { gramBits } from "./grams.js";
@@ -41,10 +40,6 @@ export function indexNeedlesOf(map: MapPlan, formats: readonly string[]): IndexN
   const joinsLines = scanned.some(({ joins }) => joins?.part !== undefined);
   return clauses.length === 0 ? undefined : { clauses, joinsLines };
 }
-
-/** The index joins split lines only if they have a single wrapper. */
-const hasNestedSplits = ({ joins }: Format): boolean =>
-  joins?.part !== undefined && joins.wrapper.filter(({ kind }) => kind === "enter").length > 1;
 
 function clausesOf(condition: Expression, isCovered: (field: string) => boolean): Clauses {
   if (condition.kind !== "call") return [];

@@ -94,7 +94,8 @@ export { aggregateFrames, numberRows, readAccumulators, readKeys, rowsAtOffset, 
 export * from "./embedded-fields";
 export { decodeEscapes } from "./escapes";
 export { keepCandidates } from "./needles";
-export * from "./prefilter-lines";
+export { prefilterLines, prefilterRecords } from "./prefilter-lines";
+export { findWrappedCandidate, skipLinesBefore } from "./prefilter-wrapped";
 export * from "./sort-rows";
 export { splitCsv } from "./split-csv";
 export * from "./strings";

@@ -5,6 +5,7 @@
  */
 
 import { isException, startsRecord, RecordShapes } from "./join-records";
+import { findNeedles, NeedleSet } from "./needles";
 import { isNull, i64At, setI64, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const FAILED: u32 = 0xffffffff;
@@ -20,11 +21,11 @@ const MAX_LINE_BYTES: u32 = 1024 * 1024;
  * Docker splits long lines into 16 KiB parts, and only the last has a newline. A part may be shorter by one truncated
  * character.
  */
-const DOCKER_PART_BYTES: u32 = 16 * 1024 - 4;
+export const DOCKER_PART_BYTES: u32 = 16 * 1024 - 4;
 
 /** Ways to detect a partial line. */
-const TAG: u32 = 1;
-const NO_LINE_END: u32 = 2;
+export const TAG: u32 = 1;
+export const NO_LINE_END: u32 = 2;
 
 /** Input and output of the join for one batch of unwrapped lines. Keep in sync with `TEXT_JOIN` in layout.ts. */
 @unmanaged
@@ -71,6 +72,8 @@ class TextJoin {
   time: usize;
   priority: usize;
   gap: u32;
+  /** The prefilter's `NeedleSet`, or 0. Records that cannot contain a needle are only counted. */
+  needles: usize;
 }
 
 /** Per row (u16): the first row of its record, and the next row of its record or 0. */
@@ -253,6 +256,18 @@ function cutBefore(join: TextJoin, rows: u32, streams: u32): u32 {
   return cut == 0 && join.isFull != 0 ? rows : cut;
 }
 
+/** A needle has no newline, so it can span two lines of a record only if the first is partial. */
+function mayMatch(join: TextJoin, first: u32): bool {
+  let row = first;
+  do {
+    const end = load<u32>(join.raw + (usize(row) << 3), 4);
+    if (findNeedles(startOf(join, row), end, changetype<NeedleSet>(join.needles)) != 0) return true;
+    if (nextRowOf(row) != 0 && isPartOfLine(join, row)) return true;
+    row = nextRowOf(row);
+  } while (row != 0);
+  return false;
+}
+
 function writeRecords(join: TextJoin, rows: u32, cut: u32): u32 {
   let records: u32 = 0;
   let buffer = join.buffer;
@@ -263,7 +278,7 @@ function writeRecords(join: TextJoin, rows: u32, cut: u32): u32 {
     if (first < join.rangeStart || first >= join.rangeEnd) continue;
     join.lineCount++;
     join.byteCount += u32((row + 1 < rows ? startOf(join, row + 1) : join.next) - startOf(join, row));
-    if (firstRowOf(row) != row) continue;
+    if (firstRowOf(row) != row || (join.needles != 0 && !mayMatch(join, row))) continue;
     const offset = usize(records) << 3;
     const raw = load<u64>(join.raw + (usize(row) << 3));
     if (nextRowOf(row) == 0) {

@@ -76,7 +76,7 @@ function endOfLines(split: LineSplit): usize {
   return last == 0 ? split.lineStart : last + 1;
 }
 
-function countNewlines(from: usize, end: usize): u32 {
+export function countNewlines(from: usize, end: usize): u32 {
   const newline = v128.load_splat<u8>(NEWLINES);
   let count: u32 = 0;
   let at = from;
@@ -111,7 +111,7 @@ function sumOfBytes(bytes: v128): u32 {
 }
 
 /** Returns the start of the line that contains `match`, searching back no further than `floor`. */
-function startOfLine(floor: usize, match: usize): usize {
+export function startOfLine(floor: usize, match: usize): usize {
   const last = lastNewline(floor, match);
   return last == 0 ? floor : last + 1;
 }
