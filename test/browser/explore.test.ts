@@ -287,10 +287,15 @@ describeInChromium("Explore", ({ visit }) => {
       expect(numberIn(await textOf(page, ".why h3 small"))).toBe(printed.window.matches);
       await checkLooks(page, "explore-why");
       await button(page, `Show ${values.node} at`).click();
-      await page.locator(".around .row", { hasText: `installing shop ${values.version}` }).waitFor();
       await page.locator(".is-anchor .row", { hasText: "unknown setting DB_POOL_SIZE" }).click();
       await page.locator(".fields li", { hasText: `version${values.version}` }).waitFor();
       await checkLooks(page, "explore-around");
+      // The list renders only nearby rows, and the traffic before the anchor depends on the time of day.
+      const scrollToInstallation = async (): Promise<number> => {
+        await page.locator(".around .scroller").evaluate((scroller) => scroller.scrollBy(0, -60));
+        return await page.locator(".around .row", { hasText: `installing shop ${values.version}` }).count();
+      };
+      await expect.poll(scrollToInstallation, { timeout: 30_000 }).toBe(1);
     });
 
     test("the counts are those of the copied command, after a facet, a zoom, Back and a copied link", async () => {
