@@ -70,10 +70,17 @@ export class StreamMatcher {
         ? head.length >= HEAD_BYTES
         : times[0] <= own[1] && (times[1] >= own[0] || frames[0]?.offset !== 0);
     };
+    // A rotated name refers to the log of its own directory, if that has one with the same start.
+    const isAbove = (path: string): boolean => subject.path.startsWith(`${dirname(path)}/`);
+    const localNames = new Set(streams.flatMap(({ log }) => (isAbove(log) ? basename(log) : [])));
+    const isForeign = ({ log, path }: Stream): boolean =>
+      localNames.has(basename(log)) && !isAbove(log) && !isAbove(path);
     return streams
       .map((stream): Candidate => {
         const files = holders.get(stream.id) ?? [];
-        return { stream, files, fileMtimeMs: files.at(-1)?.stat.mtimeMs, state: this.#stateOf(stream, files, file) };
+        const found = this.#stateOf(stream, files, file);
+        const state = (found === "went" || found === "truncated") && isForeign(stream) ? "gone" : found;
+        return { stream, files, fileMtimeMs: files.at(-1)?.stat.mtimeMs, state };
       })
       .filter((one) => {
         const requirement = requirementOf(subject, one);
