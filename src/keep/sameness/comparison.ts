@@ -30,6 +30,8 @@ export class Comparison {
   #window: Buffer = Buffer.alloc(0);
   #start = 0;
   #sharedBytes = 0;
+  /** The part of it that ends with equal text. If the text after an outline differs, another line may have taken its place. */
+  #provenBytes = 0;
   /** The size of the complete lines of the other text. */
   #lineBytes = 0;
   #diverges = false;
@@ -71,7 +73,7 @@ export class Comparison {
     const outcome = this.#diverges ? "diverges" : this.#pieces.length === 0 ? "whole" : rest;
     return {
       outcome,
-      sharedBytes: this.#sharedBytes,
+      sharedBytes: this.#diverges ? this.#provenBytes : this.#sharedBytes,
       hasTime: this.#times !== undefined,
       hasTwoTimes: hasTwoTimes(this.#times),
       hasExpired: this.#hasExpired,
@@ -109,7 +111,7 @@ export class Comparison {
     const isSameLog = unrotatedPath(this.#log) === unrotatedPath(this.copy.stream.log);
     if (other.at(-1) !== NEWLINE || found?.[0] !== times?.[0] || found?.[1] !== times?.[1])
       this.#diverges = this.copy.stream.fingerprint === undefined;
-    else this.#share(end, isSameLog ? times : undefined);
+    else this.#share(end, isSameLog ? times : undefined, false);
   }
 
   async #compare({ start, end, checksum, frame, outline }: Piece, other: Buffer): Promise<void> {
@@ -147,7 +149,8 @@ export class Comparison {
     return hasTwoTimes(this.#times) ? undefined : this.copy.boundsOf(text, start);
   }
 
-  #share(end: number, times: TimeBounds | undefined): void {
+  #share(end: number, times: TimeBounds | undefined, isProven = true): void {
+    if (isProven) this.#provenBytes = Math.max(this.#provenBytes, end);
     this.#sharedBytes = Math.max(this.#sharedBytes, end);
     const [min, max] = this.#times ?? times ?? [0, 0];
     if (times !== undefined) this.#times = [Math.min(min, times[0]), Math.max(max, times[1])];

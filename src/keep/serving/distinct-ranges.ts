@@ -93,6 +93,8 @@ export class DistinctRanges {
       }
       for (const { stream, isDoubtful } of repeats) if (isDoubtful) noteCopy(one, this.#read.get(stream));
       if (fingerprint === undefined || fingerprint.offset < CHECKED_BYTES || rewritten !== undefined) continue;
+      // The copy of an edited version can have the samples of the new one, but is not read.
+      if (one.fileBytes === 0 && this.rangesOf(one).length === 0) continue;
       const key = `${fingerprint.offset} ${fingerprint.headCrc32} ${fingerprint.lastCrc32}`;
       noteCopy(one, bySamples.get(key));
       bySamples.set(key, one);

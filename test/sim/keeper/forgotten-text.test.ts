@@ -107,6 +107,8 @@ async function editAfterForgetting(seed: number): Promise<string | undefined> {
 test("An edit copies none of the forgotten lines, and all the others", async () => {
   const failures = [];
   for (let seed = 1; seed <= SEEDS; seed += 1) failures.push(await editAfterForgetting(seed));
+  // A line with the size and the time of a forgotten one takes its place.
+  failures.push(await editAfterForgetting(2_269));
   expect(failures.filter((failure) => failure !== undefined)).toEqual([]);
 }, 300_000);
 
