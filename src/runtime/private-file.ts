@@ -11,7 +11,6 @@
 import { randomBytes, randomUUID } from "node:crypto";
 import { fstatSync, openSync, readFileSync, readSync, rmSync, writeSync, writevSync } from "node:fs";
 import { basename, join } from "node:path";
-import { MessageChannel, type MessagePort } from "node:worker_threads";
 import { assert } from "../base/assert.js";
 import {
   dataKey,
@@ -26,6 +25,7 @@ import {
   SALT_BYTES,
   TAG_BYTES,
 } from "./encryption.js";
+import { freeBuffer } from "./free-buffer.js";
 import { replaceFile } from "./replace-file.js";
 
 /** Smaller blocks cost more calls into OpenSSL, and larger ones waste more work on short reads. */
@@ -124,7 +124,7 @@ export class FileAppender {
     const written = writevSync(this.#descriptor, [ciphertext, tag], offsetOf(block));
     if (written < content.length + TAG_BYTES)
       writeAt(this.#descriptor, Buffer.concat([ciphertext, tag]), offsetOf(block));
-    free(ciphertext);
+    freeBuffer(ciphertext);
     this.#hasFailed = false;
   }
 }
@@ -140,21 +140,6 @@ function readStored(descriptor: number, position: number, bytes: number): Buffer
 /** Unlike `set`, `fill` copies to and from the kernels' shared memory at full speed. */
 function copy(source: Uint8Array, target: Uint8Array, offset: number): void {
   if (source.length > 0) Buffer.from(target.buffer, target.byteOffset + offset, source.length).fill(source);
-}
-
-let closedPort: MessagePort | undefined;
-
-/**
- * Frees a cipher's output by transferring it to a closed port. `node:crypto` allocates a buffer for every block, and
- * leaving those to the garbage collector takes more time than encrypting them.
- */
-function free({ buffer, length }: Buffer): void {
-  if (length < BLOCK_BYTES || !(buffer instanceof ArrayBuffer)) return;
-  if (closedPort === undefined) {
-    closedPort = new MessageChannel().port1;
-    closedPort.close();
-  }
-  closedPort.postMessage(null, [buffer]);
 }
 
 /** Writes all of `bytes`. Throws a system error. */
@@ -227,7 +212,7 @@ class EncryptedBlocks {
       content = this.#decrypt(block);
     }
     if (content.length < BLOCK_BYTES) return content;
-    if (this.#cached !== undefined) free(this.#cached.content);
+    if (this.#cached !== undefined) freeBuffer(this.#cached.content);
     this.#cached = { block, content };
     return content;
   }

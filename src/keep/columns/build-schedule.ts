@@ -17,7 +17,7 @@ const TASK_BLOCKS = 32;
 const BUILT_SHARE = 0.7;
 /** Starting the thread costs as much as building several blocks. */
 const IDLE_THREAD_MS = 20_000;
-/** Decoded frames are freed by collections of the young generation, which a small one makes frequent. */
+/** Temporary buffers are freed by collections of the young generation, which a small one makes frequent. */
 const THREAD_LIMITS = { maxOldGenerationSizeMb: 256, maxYoungGenerationSizeMb: 2 };
 
 /** The node's own streams, by `ColumnPlace.stream`. */

@@ -4,6 +4,7 @@ import { crc32 } from "node:zlib";
 import { assert } from "../../base/assert.js";
 import type { ByteReader } from "../../engine/front/bytes.js";
 import type { FrameTable, Locator } from "../../ports/executor.js";
+import { freeBuffer } from "../../runtime/free-buffer.js";
 import { FileReader } from "../files/file-reader.js";
 import { readRange } from "../files/read-at.js";
 import { InputError } from "../model/input-error.js";
@@ -91,6 +92,13 @@ export class FrameReader implements ByteReader {
   };
 
   close(): void {
+    for (const text of this.#texts.values()) freeBuffer(text);
+    this.#texts.clear();
+    this.#cachedBytes = 0;
+    this.#closeSegment();
+  }
+
+  #closeSegment(): void {
     this.#segment?.reader.close();
     this.#segment = undefined;
   }
@@ -110,10 +118,11 @@ export class FrameReader implements ByteReader {
     const text = textOfFrame({ offset, bytes, at, storedBytes, crc32: sum }, stored);
     if (text === undefined) throw damagedSegment(locator.path, this.#name);
     this.#cachedBytes += text.length;
-    for (const [old, { length }] of this.#texts) {
+    for (const [old, oldText] of this.#texts) {
       if (this.#cachedBytes <= this.#maxCachedBytes || this.#texts.size === 1) break;
       this.#texts.delete(old);
-      this.#cachedBytes -= length;
+      this.#cachedBytes -= oldText.length;
+      freeBuffer(oldText);
     }
     this.#texts.set(row, text);
     return text;
@@ -121,7 +130,7 @@ export class FrameReader implements ByteReader {
 
   #open(locator: Locator): ByteReader {
     if (this.#segment?.locator === locator) return this.#segment.reader;
-    this.close();
+    this.#closeSegment();
     const reader = locator.object === undefined ? new FileReader(locator, 0) : openObject(locator, locator.path);
     this.#segment = { locator, reader };
     return reader;
