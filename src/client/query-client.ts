@@ -144,6 +144,8 @@ export interface QueryRequest extends AnalysisRequest, TimeRange {
    * from `onProgress`, or run it in a child process as the library does.
    */
   readonly signal?: AbortSignal;
+  /** Receives the rows of the finished part, from time to time while a job on a cluster is slow. */
+  readonly onPreview?: ((table: ResultTable) => void) | undefined;
   /** The only values of `_file` that `sql` can match. A local snapshot then plans the query over these files alone. */
   readonly onlyFiles?: ReadonlySet<string>;
   /** Replaces `seek` for local files: the offset of the first record to read, by path. Other files are skipped. */

@@ -16,6 +16,7 @@ import { lookupsOf } from "./joined-files.js";
 import { NodeClientError, type ResultOfJob, type SubmittedJob } from "./node-client.js";
 import type { RoamingClient } from "./roaming-client.js";
 import { watchForBlock } from "./watch-for-block.js";
+import { watchPreviews } from "./watch-previews.js";
 
 export type JobQuery = QueryRequest & Pick<JobRequest, "title" | "continues" | "series">;
 
@@ -116,7 +117,9 @@ export async function awaitResult(
   client: RoamingClient,
   jobId: string,
   observer?: QueryObserver,
+  onPreview?: JobQuery["onPreview"],
 ): Promise<ResultOfJob> {
+  const stopPreviews = onPreview && watchPreviews(client, jobId, onPreview);
   const onProgress = observer?.onProgress;
   observer?.onJob?.(jobId);
   const stopWatching = observer?.onBlocked && watchForBlock(client, jobId, observer.onBlocked);
@@ -131,6 +134,7 @@ export async function awaitResult(
     return await client.result(jobId);
   } finally {
     stopWatching?.();
+    stopPreviews?.();
     observer?.onIdle?.();
   }
 }
@@ -190,7 +194,7 @@ async function runOnce(
   });
   signal?.addEventListener("abort", onAbort);
   try {
-    const running = submission.then(({ jobId }) => awaitResult(client, jobId, options.observer));
+    const running = submission.then(({ jobId }) => awaitResult(client, jobId, options.observer, query.onPreview));
     const result = await Promise.race([running, aborted]).finally(() => (signal?.aborted ? aborted : undefined));
     if (result.status.sql === request.sql) return result;
     // Nodes that are partitioned from each other may each accept a request with the same key. Only one job survives.

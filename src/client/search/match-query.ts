@@ -16,8 +16,9 @@ import {
 } from "../../engine/front/search.js";
 import { type Note, noteOf } from "../../job/note.js";
 import type { Seek } from "../../job/request.js";
+import type { ResultTable } from "../../job/result.js";
 import { COMPLETE, combinedStatus } from "../combined-status.js";
-import type { QueryResult, Snapshot } from "../query-client.js";
+import type { QueryRequest, QueryResult, Snapshot } from "../query-client.js";
 import type { SearchRequest } from "./search-request.js";
 
 export interface MatchSelection {
@@ -27,6 +28,7 @@ export interface MatchSelection {
   readonly clauses: string;
   readonly columns?: string;
   readonly seek: Seek;
+  readonly onPreview?: QueryRequest["onPreview"];
   /** More aggregate queries for the same scan. Each has a search of its own, made of some of the request's terms. */
   readonly also?: readonly (Omit<MatchSelection, "seek" | "also"> & { readonly search: Search })[];
 }
@@ -60,6 +62,8 @@ export class MatchQuery {
   readonly request: SearchRequest;
   /** The SQL condition of the search in the most recent query. */
   predicate = "true";
+  /** Receives the records that have arrived, while a query for records on a cluster is slow. */
+  onArrived: ((records: readonly LogRecord[]) => void) | undefined;
   #coverage: SearchCoverage = {
     lines: 0,
     bytes: 0,
@@ -103,11 +107,14 @@ export class MatchQuery {
     const { search, seeks = true } = this.request;
     const { sinceMs, newestBytes } = selection.seek;
     const seek = seeks && (sinceMs ?? newestBytes) !== undefined ? definedOnly({ sinceMs, newestBytes }) : undefined;
+    const onArrived = selection.columns === undefined ? this.onArrived : undefined;
+    const { onPreview = onArrived && (({ rows }: ResultTable) => onArrived(rows.map((row) => recordOf(row)))) } =
+      selection;
     const run = (predicate: string, predicateOf: (other: Search) => string): Promise<Output> => {
       this.predicate = predicate;
       const sql = matchSql(this.request, predicate, selection);
       const also = selection.also?.map((other) => matchSql(this.request, predicateOf(other.search), other));
-      return this.snapshot.stream({ sql, ...definedOnly({ seek, also }) }, (result) => {
+      return this.snapshot.stream({ sql, ...definedOnly({ seek, also, onPreview }) }, (result) => {
         const { table, stats } = result;
         const { status } = this.#coverage;
         // A search for text does not depend on the format.

@@ -43,6 +43,7 @@ export async function countLines(
   query: MatchQuery,
   span: Interval | null,
   columns: readonly FacetColumn[],
+  onArrived?: (counts: Counts) => void,
 ): Promise<CountedLines> {
   const { request } = query;
   const grid = span === null ? undefined : gridOf(span);
@@ -52,6 +53,17 @@ export async function countLines(
     columns: `${sqlBucket(Math.min(grid?.stepMs ?? DAY_MS, DAY_MS) / 1000)}, _level, count(*)`,
     condition: orTimeless(range),
     clauses: "GROUP BY 1, 2",
+    onPreview:
+      onArrived &&
+      (({ rows }: ResultTable) =>
+        onArrived({
+          ...totalsOf(
+            rows.filter(([time]) => time !== null),
+            grid,
+          ),
+          facets: [],
+          partialSinceMs: grid?.startMs ?? 0,
+        })),
     seek: definedOnly({ sinceMs: request.sinceMs }),
     also: columns.map(({ name: column, isList }) => ({
       search: withoutFilters(request.search, column),
@@ -67,6 +79,19 @@ export async function countLines(
   const timeless = rows.reduce((sum, row) => sum + (isPlaced(row) ? 0 : Number(row[2])), 0);
   const placed = await placeTimeless(query, timeless, ["_level", ...columns.map(({ name }) => asText(name))]);
   const cells = [...rows.filter(isPlaced), ...placed.map(({ time, values: [level = null] }) => [time, level, 1n])];
+  const totals = totalsOf(cells, grid);
+  const facets = also
+    .slice(0, columns.length)
+    .map((result, index) => facetOf(columns[index] ?? { name: "" }, result, placed, index + 1));
+
+  return {
+    counts: { ...totals, facets: orderedFacets(facets, totals.lines) },
+    origins: also[columns.length]?.table,
+  };
+}
+
+/** Each cell has the start of a bucket, a level and a count. */
+function totalsOf(cells: ResultTable["rows"], grid: ReturnType<typeof gridOf> | undefined): Omit<Counts, "facets"> {
   const levels: Record<string, number> = {};
   const series: Record<string, number[]> = {};
   for (const [time, level, count] of cells) {
@@ -78,14 +103,7 @@ export async function countLines(
     series[key] = counts.with(bucket, (counts[bucket] ?? 0) + Number(count));
   }
   const histogram: Histogram | null = grid === undefined ? null : { ...grid, levels: series };
-  const facets = also
-    .slice(0, columns.length)
-    .map((result, index) => facetOf(columns[index] ?? { name: "" }, result, placed, index + 1));
-  const lines = Object.values(levels).reduce((sum, count) => sum + count, 0);
-  return {
-    counts: { lines, levels, histogram, facets: orderedFacets(facets, lines) },
-    origins: also[columns.length]?.table,
-  };
+  return { lines: Object.values(levels).reduce((sum, count) => sum + count, 0), levels, histogram };
 }
 
 /** `placed` are the matches without a timestamp. They have their level first, and the column's value at `index`. */

@@ -113,3 +113,14 @@ export async function pageOfLines(query: MatchQuery, limit: number, recentMs?: n
     coverage: coverageOf(query.coverage),
   };
 }
+
+/** Returns the newest of some records that have arrived, without those whose place in time is still unknown. */
+export function previewOfLines(
+  { request, coverage }: MatchQuery,
+  records: readonly LogRecord[],
+  limit: number,
+): LinesEvent {
+  const timed = records.filter(({ time }) => time !== null).slice(0, limit);
+  const lines = timed.map((record) => ({ record, time: record.time })).map(lineMaker(request.search, request.columns));
+  return { type: "lines", lines, cursor: null, coverage: coverageOf(coverage) };
+}

@@ -154,7 +154,14 @@ export interface ColumnsEvent {
   readonly numbers: readonly string[];
 }
 
+/** What has arrived while a cluster is slow. A `lines` or `counts` event follows. */
+export interface PreviewEvent {
+  readonly type: "preview";
+  readonly of: LinesEvent | CountsEvent;
+}
+
 export type SearchEvent =
+  | PreviewEvent
   | StartEvent
   | LinesEvent
   | MistakeEvent

@@ -20,7 +20,7 @@ import { flag, integer, SELECTION, text } from "../../service/parameters.js";
 import { type Emit, eventRoute } from "../../service/route.js";
 import { type CountedLines, countLines } from "./counts.js";
 import { type FacetColumn, facetColumns } from "./facet-columns.js";
-import { coverageOf, pageOfLines, tableFields } from "./lines.js";
+import { coverageOf, pageOfLines, previewOfLines, tableFields } from "./lines.js";
 import type { Interval, Relaxation, SearchEvent, StartEvent } from "./model.js";
 import { withRange } from "./resolve-range.js";
 import { gridOf } from "./time-grid.js";
@@ -61,11 +61,10 @@ export const searchRoute = eventRoute({
             ...resolved.range,
             columns: withFields ? tableFields(snapshot) : undefined,
           });
-          const page = limit === 0 ? undefined : await pageOfLines(query, limit, recentMs);
+
           const hasTimes = snapshot.fields.has("_time");
           const start: StartEvent = { type: "start", ...resolved, hasTimes, paths: snapshot.paths };
-          await emit(start);
-          if (page !== undefined) await emit(page);
+          await emitLines(query, start, { limit, recentMs }, emit);
           const { columns, bytes } = await describeRange(snapshot, resolved.range);
           const durations = durationsOf(columns).map(({ name }) => name);
           const numbers = columns.flatMap(({ name, type }) => (type === "i64" || type === "f64" ? name : []));
@@ -85,6 +84,27 @@ export const searchRoute = eventRoute({
     }
   },
 });
+
+/** The page keeps its previous result until `start`, so that event waits for the first lines. */
+async function emitLines(
+  query: MatchQuery,
+  start: StartEvent,
+  { limit, recentMs }: { readonly limit: number; readonly recentMs: number | undefined },
+  emit: Emit<SearchEvent>,
+): Promise<void> {
+  let hasStarted = false;
+  query.onArrived = (records) => {
+    const arrived = previewOfLines(query, records, limit);
+    if (arrived.lines.length === 0) return;
+    if (!hasStarted) void emit(start);
+    hasStarted = true;
+    void emit({ type: "preview", of: arrived });
+  };
+  const page = limit === 0 ? undefined : await pageOfLines(query, limit, recentMs);
+  query.onArrived = undefined;
+  if (!hasStarted) await emit(start);
+  if (page !== undefined) await emit(page);
+}
 
 function withProgress(options: ClientOptions, emit: Emit<SearchEvent>): ClientOptions {
   let reportedMs = performance.now();
@@ -124,7 +144,12 @@ async function emitCounts(
       await emit({ type: "counts", counts, coverage: coverageOf(part.coverage), condition: part.predicate });
     }
   }
-  const { counts, origins } = await countLines(query, span, columns);
+  const { counts, origins } = await countLines(query, span, columns, (arrived) => {
+    void emit({
+      type: "preview",
+      of: { type: "counts", counts: arrived, coverage: coverageOf(query.coverage), condition: query.predicate },
+    });
+  });
   const notes = [...query.coverage.notes, ...(await fieldNotes(snapshot, request.search))];
   const coverage = coverageOf({ ...query.coverage, notes });
   await emit({ type: "counts", counts, coverage, condition: query.predicate });

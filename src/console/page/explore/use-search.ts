@@ -53,6 +53,7 @@ export function useSearch(): SearchResult {
   const [received, setReceived] = useState<Received>({});
   const startedMs = performance.now();
   const next = (before: Received, event: SearchEvent): Received => {
+    if (event.type === "preview") return next(before, event.of);
     if (event.type === "mistake") return { ...before, mistake: { ...event, text } };
     if (event.type === "start") {
       const search = { text, inputs, ...(event.range && rangeParams(event.range)) };
