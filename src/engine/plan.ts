@@ -201,6 +201,8 @@ export interface MapPlan {
   readonly recordKeys?: readonly RecordKey[];
   /** If set, the rows go to user code, and the keys and aggregates read the pairs that it emits. */
   readonly code?: CodePlan;
+  /** Set if a node has filled in constants about its own files: the digest of the original plan, whose partials these are. */
+  readonly filledFrom?: Digest;
 }
 
 /** The rows that a partial of a row query keeps: the first ones in a total order. */
@@ -395,4 +397,5 @@ export function keepsNewest({ keys, rows }: MapPlan): boolean {
   return rows?.limit !== null && (key?.type === "timestamp" || key?.kind === "position");
 }
 
-export const mapPlanDigest = (map: MapPlan): Digest => digestOf("logmr map plan\0", canonicalJson(map));
+export const mapPlanDigest = (map: MapPlan): Digest =>
+  map.filledFrom ?? digestOf("logmr map plan\0", canonicalJson(map));

@@ -13,8 +13,6 @@ export interface SummaryRequest {
   readonly newestBytes?: number | undefined;
   /** Whether growing spans are divided. See `ManifestFile.tailDigests`. */
   readonly repeats: boolean;
-  /** The plan has the workload or a label of every pod, so a holder that reads the Kubernetes API returns its files. */
-  readonly needsPods: boolean;
 }
 
 /** What a planner needs to know about the files whose list a holder keeps.  */

@@ -119,7 +119,8 @@ export interface FileKind
   /** The digest of the format in the holders' lists. `format` changes when types are unified or widened. */
   readonly listedAs: Digest;
   readonly isEmpty?: boolean;
-  readonly hasPods?: boolean;
+  /** Has only the names of the labels, which is enough for notes. */
+  readonly pod?: FilePod;
   readonly hasInvalidUtf8?: boolean;
   /** The first distinct paths, for notes. */
   readonly paths: readonly string[];

@@ -20,7 +20,7 @@ const MIN_PATHS_PER_KIND = 5;
 
 /** A file, or a kind of files, as a plan and its notes see it. */
 export type PlannedFile = Omit<FileKind, "listedAs" | "paths"> &
-  Pick<ManifestFile, "pod" | "hasEmptyText"> &
+  Pick<ManifestFile, "hasEmptyText"> &
   Partial<Pick<ManifestFile, "scanSize">> & { readonly path: string };
 
 export const isEmptyFile = ({ isEmpty, scanSize, hasEmptyText }: PlannedFile): boolean =>
@@ -58,7 +58,12 @@ function kindOf(file: ManifestFile, hasInvalidUtf8: boolean | undefined): Omit<F
     ...definedOnly({ offsetMinutes, doubts, hasUnlistedKeys }),
     ...(encoding && VERSIONED_STEPS.some((step) => stepsOf(encoding).includes(step)) && { encoding }),
     ...(isEmptyFile(file) && { isEmpty: true }),
-    ...(pod !== undefined && { hasPods: true }),
+    ...(pod !== undefined && {
+      pod:
+        pod === "unknown"
+          ? pod
+          : { workload: "", labels: Object.fromEntries(Object.keys(pod.labels).map((name) => [name, ""])) },
+    }),
     ...(hasInvalidUtf8 && { hasInvalidUtf8 }),
   };
 }

@@ -11,7 +11,6 @@ import type { PlanJob } from "../ports/planner.js";
 import type { StoredListing } from "./listing-store.js";
 import { isRepeated } from "./manifest-files.js";
 import { jobPlanDigest } from "./manifest-state.js";
-import { namesPods } from "./query-pods.js";
 import { allSupport } from "./revisions/own-revisions.js";
 import { offersOf } from "./source-files.js";
 import type { SourceGlob } from "./source-glob.js";
@@ -37,7 +36,6 @@ export function summaryRequestOf(
     maxFiles: Math.floor(MAX_EXPLICIT_FILES / holders.length),
     newestBytes: request.seek?.newestBytes,
     repeats: isRepeated(request),
-    needsPods: namesPods(request),
   };
 }
 

@@ -66,15 +66,15 @@ export class ListingCatalog implements SourceCatalog {
   #summarize(
     all: readonly FileDescription[],
     request: DescribeRequest,
-    { maxFiles, newestBytes, repeats, needsPods }: SummaryRequest,
+    { maxFiles, newestBytes, repeats }: SummaryRequest,
   ): readonly FileDescription[] {
     const { source, glob, seekMs: sinceMs } = request;
     const readable = all.filter(({ problem }) => problem === undefined);
     const [linkedSource, ...otherLinks] = new Set(readable.flatMap((file) => file.linkedSource ?? []));
     // A file that is named like the glob excludes the other matches on all holders.
     const isLiteral = /[*?[{]/.test(glob) && all.some(({ path }) => path === glob);
-    const hasNeededPods = needsPods && readable.some(({ pod }) => pod !== undefined);
-    if (readable.length <= maxFiles || otherLinks.length > 0 || isLiteral || hasNeededPods) return all;
+
+    if (readable.length <= maxFiles || otherLinks.length > 0 || isLiteral) return all;
 
     const found = readable
       .map((description) => ({ source, node: this.#self.id, holders: [this.#self], description }))

@@ -9,10 +9,12 @@ import { fromClausesOf, type MapPlan, mapPlanDigest } from "../engine/plan.js";
 import { allFilesOf, type IndexedFiles, type Manifest, type ManifestFile, seekOffsetOf } from "../job/manifest.js";
 import { fileName } from "../job/missing-input.js";
 import type { IndexNeedles } from "../job/needles.js";
+import { parsePodPath } from "../job/pods.js";
 import { EMBEDDED_FIELDS, INDEX_REVISIONS, LISTINGS, NESTED_VALUES, usesLegacyReaders } from "../job/revisions.js";
 import { compileStage } from "./compile-stage.js";
 import { convertsJoinedText } from "./converted-tables.js";
 import { isEmptyFile, plannedFilesOf } from "./file-kinds.js";
+import { placeholderPods } from "./listed-pods.js";
 import { type QueryParameters, type QueryState, scannedFiles } from "./query-state.js";
 import { planRevisions } from "./revisions/used-revisions.js";
 
@@ -39,6 +41,7 @@ export function stateOf(manifest: ManifestDraft, files = plannedFilesOf(manifest
     }),
     filesByFrom: inputs && new Map(inputs.filesByFrom),
     lookups: decodeLookups(request),
+    placeholderPods: placeholderPods(manifest),
     readsEmbeddedFields: manifest.revisions?.[EMBEDDED_FIELDS] !== undefined,
     isForOldNodes: manifest.revisions?.[NESTED_VALUES] === undefined,
     isLegacy: usesLegacyReaders(manifest),
@@ -113,15 +116,19 @@ export function withFormats({ parts: _, ...before }: ManifestDraft, formats: rea
 
 /**
  * The rows of a row query contain their file's index in the manifest, so they are valid only for the same list of files.
- * The partials of a job that seeks are valid only for the same offsets.
+ * The partials of a job that seeks are valid only for the same offsets, and those of listed pods for the same labels.
  */
 export function jobPlanDigest(map: MapPlan, files: readonly ManifestFile[], draft: ManifestDraft): Digest {
   const hasRows = [map, ...(map.also ?? [])].some(({ rows }) => rows !== undefined);
-  if (!hasRows && draft.request.seek === undefined) return mapPlanDigest(map);
+  const pods =
+    placeholderPods(draft) &&
+    new Set(files.map(({ path, pod }) => canonicalJson([parsePodPath(path)?.key ?? null, pod ?? null])));
+  const digest = pods === undefined ? mapPlanDigest(map) : digestOf(mapPlanDigest(map), [...pods].join());
+  if (!hasRows && draft.request.seek === undefined) return digest;
   const names = files.map((file) => [file.source, file.node, file.path, seekOffsetOf(draft, file)]);
   const counts =
     hasRows && draft.kinds ? canonicalJson([draft.precedingFiles ?? 0, ...files.map(({ listed = 1 }) => listed)]) : "";
-  return digestOf(mapPlanDigest(map), canonicalJson(names) + counts);
+  return digestOf(digest, canonicalJson(names) + counts);
 }
 
 /** The key of a file has its format, but that of a listed entry has only the formats as they were listed. */

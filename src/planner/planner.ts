@@ -43,10 +43,10 @@ import { compileStage, resumeAfter, type Stage, tooLarge } from "./compile-stage
 import { continueManifest, draftManifest } from "./draft-manifest.js";
 import { plannedFilesOf } from "./file-kinds.js";
 import { expandEntry, summaryRequestOf } from "./listed-jobs.js";
+import { needsAllPods, placeholderPods, withOwnPods } from "./listed-pods.js";
 import type { ListingStore } from "./listing-store.js";
 import { type ManifestDraft, planNextScan, scannedFormats, stateOf, withFormats } from "./manifest-state.js";
 import type { FoundInput } from "./missing-files.js";
-import { namesPods } from "./query-pods.js";
 import { hasDeclaredColumns, widenFormats } from "./query-state.js";
 import { OWN_REVISIONS } from "./revisions/own-revisions.js";
 import { formatsOf, requestRevisions, withAgreeingHolders } from "./revisions/used-revisions.js";
@@ -89,21 +89,32 @@ export class SourcePlanner implements Planner {
     }
     const continued =
       earlier && refusing(() => planContinuation(job, header, withUnneeded(earlier), this.#clock.wallMs()));
-    if (continued !== undefined) {
-      this.#applyIndexes(job, globs, continued, done);
-      return;
-    }
-    this.#findInputs(job, globs, (inputs) => {
-      const timed = { ...header, nowMs: this.#clock.wallMs() };
-      const plan = (found: readonly FoundInput[]): Manifest | PlanRefusal =>
-        refusing(() => planInputs(job, timed, found));
-      const planned = refusing(() => planWithoutMissing(request, inputs, plan) ?? plan(inputs));
-      this.#applyIndexes(job, globs, planned, done);
-    });
+    const proceed = (planned: Manifest | PlanRefusal): void => {
+      if (!("code" in planned) && this.#needsAllFiles(planned)) list(false);
+      else this.#applyIndexes(job, globs, planned, done);
+    };
+    const list = (allowsSummaries: boolean): void =>
+      this.#findInputs(job, globs, allowsSummaries, (inputs) => {
+        const timed = { ...header, nowMs: this.#clock.wallMs() };
+        const plan = (found: readonly FoundInput[]): Manifest | PlanRefusal =>
+          refusing(() => planInputs(job, timed, found));
+        proceed(refusing(() => planWithoutMissing(request, inputs, plan) ?? plan(inputs)));
+      });
+    if (continued === undefined) list(true);
+    else proceed(continued);
+  }
+
+  /** The later scans of a job are not compiled yet, so they may need all pods too. */
+  #needsAllFiles(manifest: Manifest): boolean {
+    const placeholder = placeholderPods(manifest);
+    if (placeholder === undefined) return false;
+    const { plan } = this.#stageOf(manifest);
+    return plan.part !== undefined || needsAllPods(plan, placeholder);
   }
 
   queryPlanOf(manifest: Manifest): QueryPlan {
-    return this.#stageOf(manifest).plan;
+    const { plan } = this.#stageOf(manifest);
+    return withOwnPods(plan, manifest);
   }
 
   widen(manifest: Manifest, findings: readonly Finding[]): Manifest | PlanRefusal | undefined {
@@ -142,7 +153,7 @@ export class SourcePlanner implements Planner {
   expand(job: Manifest, entry: number): Manifest | undefined {
     const { generation = "", source = "" } = job.files[entry] ?? {};
     const listing = this.#listings?.get(generation, source, job.request.submitter);
-    const manifest = listing && expandEntry(job, entry, listing, this.queryPlanOf(job).map);
+    const manifest = listing && expandEntry(job, entry, listing, this.#stageOf(job).plan.map);
     if (manifest !== undefined) this.#stages.set(manifest, this.#stageOf(job));
     return manifest;
   }
@@ -184,11 +195,16 @@ export class SourcePlanner implements Planner {
   }
 
   /** Calls `done` once, with the inputs in the order of `globs`. */
-  #findInputs(job: PlanJob, globs: readonly SourceGlob[], done: (inputs: FoundInput[]) => void): void {
+  #findInputs(
+    job: PlanJob,
+    globs: readonly SourceGlob[],
+    allowsSummaries: boolean,
+    done: (inputs: FoundInput[]) => void,
+  ): void {
     const inputs: FoundInput[] = [];
     let pending = globs.length;
     for (const [index, input] of globs.entries()) {
-      const summary = summaryRequestOf(job, globs, input);
+      const summary = allowsSummaries && summaryRequestOf(job, globs, input);
       const question = { ...questionOf(job, input, listedExtentOf(job.request)), ...(summary && { summary }) };
       const collect = (found: FoundInput["found"]): void => {
         inputs[index] = { ...input, found };
@@ -299,7 +315,7 @@ function planContinuation(job: PlanJob, header: Header, earlier: Manifest, submi
 function canContinue({ request }: PlanJob, earlier: Manifest): boolean {
   const { request: before, lacking, seek } = earlier;
   if (earlier.omitsHolders === true) return false;
-  if (earlier.kinds?.some(({ hasPods }) => hasPods) && namesPods(request)) return false;
+
   if (!haveSameLimits(request.submitter?.sources, before.submitter?.sources)) return false;
   if (request.seek !== undefined && canonicalJson(request.seek) !== canonicalJson(seek ?? null)) return false;
   if (!covers(earlier.extent, request.extent ?? request)) return false;

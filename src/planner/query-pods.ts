@@ -9,24 +9,27 @@ import type { QueryParameters, QueryState } from "./query-state.js";
 
 type State = Pick<QueryState, "request" | "formats" | "traitsOf">;
 
-const podQueriesOf = ({ sql, also = [] }: Pick<QueryParameters, "sql" | "also">): readonly string[] =>
-  [sql, ...also].filter((text) => /workload|label\./i.test(text));
-
-/** Whether a query may need the workload or a label of the pods. */
-export const namesPods = (request: Pick<QueryParameters, "sql" | "also">): boolean => podQueriesOf(request).length > 0;
+/** Returns the label columns that a query names, or undefined if it names neither a label nor `workload`. */
+export function labelColumnsOf({
+  sql,
+  also = [],
+}: Pick<QueryParameters, "sql" | "also">): readonly string[] | undefined {
+  const texts = [sql, ...also].filter((text) => /workload|label\./i.test(text));
+  const names = [...new Set(texts.flatMap(columnNamesOf))];
+  return texts.length === 0 ? undefined : names.filter((name) => name.toLowerCase().startsWith(LABEL_PREFIX));
+}
 
 /** Returns undefined if the query names neither `workload` nor a label, so that other queries do not pay for them. */
 export function podsOfQuery({ request, formats, traitsOf }: State): QueryPods | undefined {
-  const texts = podQueriesOf(request);
-  if (texts.length === 0) return undefined;
-  const names = [...new Set(texts.flatMap(columnNamesOf))];
+  const labelColumns = labelColumnsOf(request);
+  if (labelColumns === undefined) return undefined;
   const byKey = new Map<string, FilePod>();
   for (const file of formats.keys()) {
     const { name, pod } = traitsOf(file);
     const key = pod === undefined ? undefined : parsePodPath(name)?.key;
     if (pod !== undefined && key !== undefined) byKey.set(key, pod);
   }
-  return { labelColumns: names.filter((name) => name.toLowerCase().startsWith(LABEL_PREFIX)), byKey };
+  return { labelColumns, byKey };
 }
 
 /** `pods` are names in the form `NAMESPACE/POD`. */

@@ -15,6 +15,7 @@ import type { FilePod } from "../job/pods.js";
 import type { JobRequest } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
 import type { TimeBounds } from "../job/time-bounds.js";
+import type { QueryPods } from "../sources/model/pod-columns.js";
 
 /** The parts of a request that determine its result. */
 export type QueryParameters = Pick<
@@ -54,6 +55,8 @@ export interface QueryState {
   readonly lookups: ReadonlyMap<string, Pick<LazyResultTable, "columns" | "rows">>;
   /** See `CompileOptions.maxListValues`. Only a local query has it; a cluster limits the size of a subquery instead. */
   readonly maxListValues?: number | undefined;
+  /** Replaces the pods of the files in the plan. See `listed-pods.ts`. */
+  readonly placeholderPods?: QueryPods | undefined;
   /** Whether fields inside text are columns. On a cluster, every member must support them. */
   readonly readsEmbeddedFields?: boolean;
   /** See `CompileOptions.isForOldNodes`. */

@@ -7,6 +7,7 @@ import type { JobId, NodeId } from "../../base/ids.js";
 import { treeShapeOf } from "../../job/manifest.js";
 import { isTerminal } from "../../job/status.js";
 import { bytesOf, rootOf } from "../../job/tree.js";
+import { rootRanks } from "../placement/successors.js";
 import type { Protocol } from "../protocol.js";
 import { announcementOf, isRunning, type JobEntry } from "./job-entry.js";
 import { type BeaconEntry, beaconsOf, excerptNoticeOf, type JobAnnouncement, type JobMessage } from "./job-messages.js";
@@ -147,7 +148,12 @@ export class JobGossip {
 
   /** Handles a running job whose record is not here. */
   #onUnknown(nowMs: number, from: NodeId, { jobId, excerpts }: JobAnnouncement | BeaconEntry, record?: string): void {
-    if (excerpts === undefined) this.#fetchFrom(from, jobId, record);
+    // The root normally has a replica, but ephemeral members store none.
+    const { view } = this.#table;
+    const needsRecord = (): boolean =>
+      view.members.every(({ ephemeral, state }) => ephemeral || state !== "alive") &&
+      rootRanks(jobId, view).slice(0, this.#protocol.recordCopies).includes(view.self);
+    if (excerpts === undefined || needsRecord()) this.#fetchFrom(from, jobId, record);
     else this.#table.announced.set({ id: jobId, user: excerpts.user, node: from, atMs: nowMs });
   }
 

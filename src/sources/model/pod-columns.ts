@@ -44,6 +44,12 @@ function fromApi({ byKey }: QueryPods, select: (pod: PodMetadata) => string | un
   return textLookup(new Map(entries), call("pod_key", "string", field("_file")));
 }
 
+/** Returns what the API says for `workload`, and then for each label column. */
+export const podLookups = (pods: QueryPods): readonly Expression[] => [
+  fromApi(pods, ({ workload }) => workload),
+  ...pods.labelColumns.map((column) => fromApi(pods, (pod) => labelValue(pod, column))),
+];
+
 /** Like other column names, that of a label may be written in any case. */
 export function labelValue({ labels }: PodMetadata, column: string): string | undefined {
   const name = column.slice(LABEL_PREFIX.length);

@@ -100,6 +100,8 @@ beforeAll(async () => {
   schedule("a", first);
   schedule("b", second);
   schedule("b", gateway);
+  // With so many files, b keeps their list, while those of a are in the manifest.
+  for (let file = 0; file < 17; file += 1) writeFileSync(pathOf("b", `empty${file}.log`), "");
   for (const name of ["a", "b"]) {
     server.nodes.add(name);
     await start(name);
@@ -117,6 +119,21 @@ test("a workload or a label selects its pods on all nodes, and only their logs a
   expect((await untilPods(`"label.tier" = 'front'`, gateway)).stderr).toContain('"lines":1,');
   const { stdout } = await logmr("search", "label.app.kubernetes.io/name:api", "pods:", "--output", "unwrapped");
   expect(stdout.trim().split("\n").sort()).toEqual([first, second].map(({ name }) => `{"msg":"from ${name}"}`));
+});
+
+test.each([
+  "SELECT DISTINCT pod, workload FROM logs",
+  "SELECT min(pod) AS pod, workload FROM logs GROUP BY _file, workload",
+  "SELECT pod, min(workload) OVER (PARTITION BY _file) AS workload FROM logs",
+  "SELECT x.pod, y.workload FROM logs x JOIN logs y ON x.msg = y.msg",
+  "SELECT pod, workload FROM logs WHERE workload IN (SELECT workload FROM logs)",
+])("every part of a plan has the pods of all nodes: %s", async (sql) => {
+  const { stdout, stderr } = await logmr("query", `${sql} ORDER BY 1`, "pods:", "--output", "json");
+  expect(JSON.parse(stdout || "null"), stderr).toEqual([
+    { pod: gateway.name, workload: "api-gateway" },
+    { pod: first.name, workload: "api" },
+    { pod: second.name, workload: "api" },
+  ]);
 });
 
 test("a label that no pod has gets a note", async () => {

@@ -338,8 +338,6 @@ export interface SummaryRequest {
     | undefined;
   /** The query will run again as the files grow. */
   repeats: boolean;
-  /** The query needs the workload or a label of every pod. */
-  needsPods: boolean;
 }
 
 /** A selected record contains at least one needle of every clause, ignoring case. */
@@ -2452,7 +2450,7 @@ export const DescribeRequest: MessageFns<DescribeRequest> = {
 };
 
 function createBaseSummaryRequest(): SummaryRequest {
-  return { maxFiles: 0, newestBytes: undefined, repeats: false, needsPods: false };
+  return { maxFiles: 0, newestBytes: undefined, repeats: false };
 }
 
 export const SummaryRequest: MessageFns<SummaryRequest> = {
@@ -2465,9 +2463,6 @@ export const SummaryRequest: MessageFns<SummaryRequest> = {
     }
     if (message.repeats !== false) {
       writer.uint32(24).bool(message.repeats);
-    }
-    if (message.needsPods !== false) {
-      writer.uint32(32).bool(message.needsPods);
     }
     return writer;
   },
@@ -2507,14 +2502,6 @@ export const SummaryRequest: MessageFns<SummaryRequest> = {
             }
 
             message.repeats = reader.bool();
-            continue;
-          }
-          case 4: {
-            if (tag !== 32) {
-              break;
-            }
-
-            message.needsPods = reader.bool();
             continue;
           }
         }
