@@ -126,8 +126,9 @@ function upgradeFrom({ version, variable }: (typeof RELEASES)[number]) {
         writeFileSync(join(directory, `logs-${name}`, file), lines.join(""));
       }
       // With so many files, upgraded holders keep their lists.
-for (let file = 0; file < 12; file += 1) writeFileSync(join(directory, `logs-${name}`, `empty-${file}.logfmt`), "");
-const seed = nodes.get("one");
+      for (let file = 0; file < 12; file += 1)
+        writeFileSync(join(directory, `logs-${name}`, `empty-${file}.logfmt`), "");
+      const seed = nodes.get("one");
       await start(name, "released", seed ? ["--join", seed.listen, "--token", await token()] : ["--new-cluster"]);
     }
     const { listen, grpc } = nodes.get("one");
