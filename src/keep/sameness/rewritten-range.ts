@@ -134,7 +134,14 @@ async function linesAround(
   let [low, high] = [0, text.size];
   while (high - low > WINDOW_BYTES / 4) {
     const middle = Math.floor((low + high) / 2);
-    if ((lastTimeOf(await linesOf(text, middle, SAMPLE_BYTES), timeOf) ?? 0) < timeMs) low = middle;
+    let foundMs: number | undefined;
+    // A record can be longer than a sample.
+    for (let bytes = SAMPLE_BYTES; foundMs === undefined && bytes <= WINDOW_BYTES; bytes *= 2) {
+      const first = (await linesOf(text, middle, bytes)).find((line) => timeOf(line) !== undefined);
+      if (first !== undefined) foundMs = timeOf(first);
+      else if (middle + bytes >= text.size) foundMs = Number.POSITIVE_INFINITY;
+    }
+    if ((foundMs ?? 0) < timeMs) low = middle;
     else high = middle;
   }
   return await linesOf(text, low - SAMPLE_BYTES, WINDOW_BYTES);
