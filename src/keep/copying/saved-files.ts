@@ -72,12 +72,16 @@ export function resumedFile(
   if (covers !== undefined) return Object.assign(file, { role: { kind: "omitted", covers } });
   // All its segments may have expired.
   const known = context.table.find(id);
+  // A shorter file cannot extend its stream, and its samples do not describe the stream's end.
+  if (known === undefined && !isIgnored && (seen?.textBytes ?? keptBytes) < keptBytes) return undefined;
   const copy =
     known ??
     context.table.open(
       { id, log, path, isGone: false, mtimeMs: stat.mtimeMs, fingerprint: isIgnored ? undefined : file.fingerprint },
       keptBytes,
     );
+  // A restored segment can name another file than the positions, which are newer.
+  if (file.isListed && copy.stream.origin !== undefined) copy.update({ origin: file.origin });
   if (!isIgnored) {
     const textBytes = seen?.textBytes ?? (copy.stream.fingerprint?.offset === offset ? copy.keptBytes : offset);
     if (textBytes > copy.keptBytes) copy.advance(textBytes, file.fingerprint, stat.mtimeMs || copy.stream.mtimeMs);
