@@ -8,7 +8,6 @@ import {
   type Compared,
   isLive,
   isNamedAfter,
-  isUnfinished,
   mayBePruned,
   type Subject,
   type Verdict,
@@ -33,7 +32,7 @@ const CATCH_UP_MS = 500;
 
 /**
  * - `waiting`: the file is too short, or rotation may be writing it. No stream without a file has its text.
- * - `blocked`: a stream must be read to its end first.
+ * - `blocked`: a stream must be read to its end first, or another file must be compared with it.
  * - `outdated`: something has changed during the comparison.
  */
 export type Delay = "waiting" | "blocked" | "outdated";
@@ -43,12 +42,14 @@ export interface AdmissionParts {
   readonly matcher: StreamMatcher;
   /** Whether a bound file has records that are about to be copied. */
   hasBacklog(file: TrackedFile): boolean;
+  /** Returns the rotated files that are about to be compared, after this one. */
+  rotatedAfter(file: TrackedFile): readonly TrackedFile[];
   onBound(
     file: TrackedFile,
     outcome: Verdict & {
       readonly predecessors: readonly StreamCopy[];
       readonly former: FileReader | undefined;
-      readonly isUnfinished: boolean;
+      readonly compared: readonly Compared[];
     },
   ): void;
 }
@@ -97,6 +98,9 @@ export async function* admit(file: TrackedFile, parts: AdmissionParts): AsyncGen
     const { compared, size } = yield* matcher.compare(subject, nominees, () => decoded.next(stat.size));
     const verdict = verdictOn(subject, compared);
     const { continues } = verdict;
+    // A file that has a witness takes precedence over one that merely has the stream's path.
+    if (continues?.mayBeRerun && parts.rotatedAfter(file).some(({ log }) => isNamedAfter(continues.stream, log)))
+      return "blocked";
     const omitted = continues === undefined ? yield* forgottenIn(file, coding, matcher, nowMs) : undefined;
     if (omitted === "unfinished") return "outdated";
     const isComplete = continues?.outcome === "shorter" || size === continues?.sharedBytes;
@@ -130,7 +134,7 @@ export async function* admit(file: TrackedFile, parts: AdmissionParts): AsyncGen
       ...verdict,
       predecessors,
       former,
-      isUnfinished: compared.some(isUnfinished),
+      compared,
     });
     return undefined;
   } finally {

@@ -8,6 +8,7 @@ import { isLive, isUnfinished, verdictOn } from "../sameness/verdict.js";
 import { FRAME_BYTES } from "../segments/segment-format.js";
 import type { CopierContext } from "../streams/copier.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
+import { PostponedReviews } from "./postponed-reviews.js";
 import { HEAD_BYTES, ROTATION_MS, type StreamMatcher } from "./stream-matcher.js";
 import type { TrackedFile } from "./tracked-file.js";
 
@@ -35,20 +36,32 @@ const sizeOf = (copy: StreamCopy, review: Review): number =>
 
 export class Reviews {
   readonly open = new Map<StreamCopy, Review>();
+  readonly postponed: PostponedReviews;
   readonly #context: CopierContext;
   readonly #matcher: StreamMatcher;
 
   constructor(context: CopierContext, matcher: StreamMatcher) {
     this.#context = context;
     this.#matcher = matcher;
+    this.postponed = new PostponedReviews(context);
   }
 
   add(copy: StreamCopy, review: Pick<Review, "file" | "predecessors" | "comparedBytes" | "isLate">): void {
     this.open.set(copy, { ...review, reviewedBytes: 0, untilMs: this.#context.clock.nowMs() + ROTATION_MS });
   }
 
+  /** Opens the postponed reviews whose frames can be read again. `abandon` must end a run that is under way. */
+  resume(abandon: (copy: StreamCopy) => void): void {
+    for (const [copy, { file, isReady }] of this.postponed.waiting) {
+      if (!isReady) continue;
+      this.postponed.waiting.delete(copy);
+      abandon(copy);
+      this.add(copy, { file, predecessors: [], ...this.open.get(copy), comparedBytes: 0 });
+    }
+  }
+
   mayFindRepeat(copy: StreamCopy): boolean {
-    return Number.isFinite(this.open.get(copy)?.comparedBytes);
+    return Number.isFinite(this.open.get(copy)?.comparedBytes) || this.postponed.waiting.has(copy);
   }
 
   /** Whether the stream has grown enough. Doubling keeps the cost linear while no query waits. */
@@ -114,6 +127,7 @@ export class Reviews {
       return await read(offset, FRAME_BYTES);
     });
     this.#matcher.addRepeats(copy, verdictOn(subject, compared, false).repeats);
+    this.postponed.add(copy, review.file, compared);
     const isGrowing = compared.some(isUnfinished);
     review.comparedBytes = isGrowing || (!isAlone && size < HEAD_BYTES) ? size : Number.POSITIVE_INFINITY;
     if (isGrowing) review.untilMs = this.#context.clock.nowMs() + ROTATION_MS;

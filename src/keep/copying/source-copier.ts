@@ -3,6 +3,7 @@
 import { messageOf } from "../../base/message-of.js";
 import { isCompressedPath, isRotatedPath, uncompressedPath } from "../../base/rotated-names.js";
 import type { Gap } from "../../job/gaps.js";
+import { isUnfinished } from "../sameness/verdict.js";
 import type { Copier, CopierContext, Round } from "../streams/copier.js";
 import type { SourceFiles } from "../streams/keeper-ports.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
@@ -71,6 +72,8 @@ export class SourceCopier implements Copier {
       context,
       matcher: this.#matcher,
       hasBacklog: (file) => this.hasBacklog(file),
+      rotatedAfter: (file) =>
+        [...this.tracker.files].filter((one) => one.isPending && this.isUndecided(one) && rankOf(one) > rankOf(file)),
       onBound: (...given) => this.#onBound(...given),
     };
     for (const saved of context.state.files) {
@@ -93,7 +96,11 @@ export class SourceCopier implements Copier {
   }
 
   get streamsInUse(): ReadonlySet<StreamCopy> {
-    return new Set([...[...this.tracker.files].flatMap(({ copy }) => copy ?? []), ...this.#reviews.open.keys()]);
+    return new Set([
+      ...[...this.tracker.files].flatMap(({ copy }) => copy ?? []),
+      ...this.#reviews.open.keys(),
+      ...this.#reviews.postponed.waiting.keys(),
+    ]);
   }
 
   get likelyGaps(): readonly Gap[] {
@@ -135,6 +142,7 @@ export class SourceCopier implements Copier {
 
   async poll(): Promise<boolean> {
     const startMs = this.context.clock.nowMs();
+    this.#reviews.postponed.probe();
     await this.tracker.poll();
     this.#stalled.clear();
     await this.#endings.review(false);
@@ -146,6 +154,7 @@ export class SourceCopier implements Copier {
   async copy(round: Round): Promise<number | undefined> {
     this.#isPaused = round.isPaused;
     if (round.isUrgent) this.#stalled.clear();
+    this.#reviews.resume((copy) => this.#abandon(copy));
     for (let hasWorked = true; hasWorked && round.hasRoom(); ) {
       hasWorked = false;
       for (const step of this.#steps(round)) {
@@ -279,19 +288,21 @@ export class SourceCopier implements Copier {
     return file.stat.mtimeMs < horizonMs() || (file.stat.mtimeMs < state.sinceMs && !importsOldText());
   }
 
-  #onBound(...[file, { continues, predecessors, former, isUnfinished }]: Parameters<AdmissionParts["onBound"]>): void {
+  #onBound(...[file, { continues, predecessors, former, compared }]: Parameters<AdmissionParts["onBound"]>): void {
     const { copy } = file;
     if (copy === undefined) return;
     this.#matcher.orphaned.delete(copy.stream.id);
     this.#endings.onBound(file, former, continues?.outcome === "whole");
     if (continues !== undefined) this.changes.continued.set(file, this.#nextChange());
     const mayGrowIntoRepeat =
-      !file.reader?.isDecoded && (isUnfinished || (continues === undefined && file.stat.size < HEAD_BYTES));
+      !file.reader?.isDecoded &&
+      (compared.some(isUnfinished) || (continues === undefined && file.stat.size < HEAD_BYTES));
     if (mayGrowIntoRepeat || predecessors.length > 0)
       this.#reviews.add(copy, {
         file,
         predecessors,
         comparedBytes: mayGrowIntoRepeat ? file.stat.size : Number.POSITIVE_INFINITY,
       });
+    this.#reviews.postponed.add(copy, file, compared);
   }
 }

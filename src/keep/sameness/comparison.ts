@@ -35,6 +35,7 @@ export class Comparison {
   /** The size of the complete lines of the other text. */
   #lineBytes = 0;
   #diverges = false;
+  #unreadableAt: number | undefined;
   #times: TimeBounds | undefined;
   readonly #log: string;
   readonly #hasExpired: boolean;
@@ -77,6 +78,7 @@ export class Comparison {
       hasTime: this.#times !== undefined,
       hasTwoTimes: hasTwoTimes(this.#times),
       hasExpired: this.#hasExpired,
+      unreadableAt: this.#unreadableAt,
     };
   }
 
@@ -123,6 +125,7 @@ export class Comparison {
     if (end <= this.#sharedBytes || other.length === 0) return;
     const own = frame && (await textOf(frame));
     if (frame === undefined || own === undefined) {
+      this.#unreadableAt ??= frame?.offset;
       this.#diverges = isWhole && checksum !== undefined && frame?.holes === undefined;
       return;
     }

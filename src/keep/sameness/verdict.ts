@@ -18,6 +18,8 @@ export interface Proof {
   readonly hasTwoTimes: boolean;
   /** Whether all of the stream's text has expired. */
   readonly hasExpired: boolean;
+  /** The offset of a frame that could not be read, so that the texts may share more. */
+  readonly unreadableAt?: number | undefined;
 }
 
 /** The new file. Times are in Unix milliseconds. */
@@ -101,7 +103,7 @@ export const mayBePruned = (subject: Subject, one: Compared): boolean =>
   one.state === "went" && !one.hasTwoTimes && isCompressedPath(one.stream.path) && !hasMtimeOf(one, subject);
 
 /** Whether the circumstances show a move, provided that one text starts with the other. */
-function looksMoved(subject: Subject, nominee: Nominee): boolean {
+function looksMoved(subject: Subject, nominee: Nominee & Partial<Proof>): boolean {
   const { stream, state } = nominee;
   if (state === "own" || (subject.isDecoded && subject.origin === stream.origin)) return true;
   if (state === "orphaned" && isKeptAgain(subject, stream)) return true;
@@ -110,7 +112,9 @@ function looksMoved(subject: Subject, nominee: Nominee): boolean {
     return true;
   const isNamed = isNamedAfter(stream, subject.log);
   if (state === "live" || state === "older") return isNamed && hasMtimeOf(nominee, subject);
-  return hasMtimeOf(nominee, subject) || (isNamed && state !== "gone");
+  // An orphan's file was not seen to go, so the name may be from an earlier rotation. No copy is older than its text.
+  const isEarlier = state === "orphaned" && nominee.outcome === "whole" && subject.mtimeMs < stream.mtimeMs;
+  return hasMtimeOf(nominee, subject) || (isNamed && state !== "gone" && !isEarlier);
 }
 
 const isReplacedBy = (subject: Subject, { stream, state }: Nominee): boolean =>
