@@ -16,6 +16,8 @@ export interface Entry {
   fate: "safe" | "exposed" | "optional" | "erased";
   /** Its file was deleted, and the next run may look like an edit, which a note must then say. */
   mayLookEdited?: boolean;
+  /** It was restored to this path, and a fault may have destroyed the second timestamp of its log. A note must name a doubled file. */
+  unwitnessedCopy?: string;
 }
 
 export interface Answer {
@@ -62,7 +64,9 @@ export class Ledger {
         const covers = ({ path, fromMs, toMs }: Gap): boolean =>
           (path?.startsWith(`${entry.team}/`) ?? true) && fromMs <= entry.wallMs && entry.wallMs <= toMs;
         const count = counts.of(entry.team, entry.line);
-        count.max += 1;
+        const copy = entry.unwitnessedCopy;
+        count.max +=
+          copy && notes.some((note) => note.startsWith(`"${copy}`) && note.includes("has the same lines as")) ? 2 : 1;
         if (entry.mayLookEdited && notes.some((note) => note.includes(`"${entry.team}/app.log" was replaced`)))
           continue;
         if (index < fates.length && (entry.fate === "safe" || (entry.fate === "exposed" && !gaps.some(covers))))

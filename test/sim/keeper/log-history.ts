@@ -250,6 +250,9 @@ export class LogHistory {
       entries,
       bytes: textOf(entries).length,
     };
+    // A banner and one record are no witness: another instance of the program can have written them too.
+    if (all[this.bannerLines + 1]?.fate === "exposed")
+      for (const entry of entries.slice(0, this.bannerLines + 1)) entry.unwitnessedCopy = file.path;
     if (isLive) this.#live = file;
     else this.#rotated.push(file);
     yield* this.#put(file.path, 0, textOf(entries));
