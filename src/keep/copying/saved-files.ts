@@ -72,8 +72,9 @@ export function resumedFile(
   if (covers !== undefined) return Object.assign(file, { role: { kind: "omitted", covers } });
   // All its segments may have expired.
   const known = context.table.find(id);
-  // A shorter file cannot extend its stream, and its samples do not describe the stream's end.
-  if (known === undefined && !isIgnored && (seen?.textBytes ?? keptBytes) < keptBytes) return undefined;
+  // The samples of a document or of a shorter file do not describe the stream's end, so nothing could continue the stream.
+  const needsStream = isIgnored ? archive === undefined : (seen?.textBytes ?? keptBytes) < keptBytes;
+  if (known === undefined && needsStream) return undefined;
   const copy =
     known ??
     context.table.open(
