@@ -1,18 +1,17 @@
 /** The comparisons that lacked a frame, as during a bucket outage. Frames are probed in the background, so copying never waits. */
 
-import type { Compared } from "../sameness/verdict.js";
 import type { CopierContext } from "../streams/copier.js";
 import { type StreamCopy, textOf } from "../streams/stream-copy.js";
-import type { TrackedFile } from "./tracked-file.js";
+import type { Unread } from "./stream-matcher.js";
 
 /** The pause between two probes is this share of the time since the comparison, because a frame may be damaged for good. */
 const BACKOFF = { share: 0.1, maxMs: 60_000 };
 
 /** Times are monotonic. */
-interface Postponed {
-  readonly file: TrackedFile | undefined;
+interface Postponed<Review> {
+  readonly review: Review;
   /** The streams that have an unreadable frame. */
-  readonly unread: readonly Compared[];
+  readonly unread: readonly Unread[];
   readonly sinceMs: number;
   /** Infinity during a probe. */
   probeAtMs: number;
@@ -20,8 +19,8 @@ interface Postponed {
   isReady: boolean;
 }
 
-export class PostponedReviews {
-  readonly waiting = new Map<StreamCopy, Postponed>();
+export class PostponedReviews<Review> {
+  readonly waiting = new Map<StreamCopy, Postponed<Review>>();
   readonly #context: CopierContext;
 
   constructor(context: CopierContext) {
@@ -29,10 +28,10 @@ export class PostponedReviews {
   }
 
   /** Does nothing if every frame was read. */
-  add(copy: StreamCopy, file: TrackedFile | undefined, compared: readonly Compared[]): void {
+  add(copy: StreamCopy, review: Review, compared: readonly Unread[]): void {
     const unread = compared.filter(({ unreadableAt }) => unreadableAt !== undefined);
     const sinceMs = this.#context.clock.nowMs();
-    if (unread.length > 0) this.waiting.set(copy, { file, unread, sinceMs, probeAtMs: sinceMs, isReady: false });
+    if (unread.length > 0) this.waiting.set(copy, { review, unread, sinceMs, probeAtMs: sinceMs, isReady: false });
   }
 
   /** Starts the probes that are due. */
@@ -41,7 +40,7 @@ export class PostponedReviews {
       if (!one.isReady && one.probeAtMs <= this.#context.clock.nowMs()) void this.#probe(one);
   }
 
-  async #probe(one: Postponed): Promise<void> {
+  async #probe(one: Postponed<Review>): Promise<void> {
     const { table, clock } = this.#context;
     one.probeAtMs = Number.POSITIVE_INFINITY;
     // Merging replaces frames, so they are looked up each time.

@@ -19,6 +19,8 @@ export interface Review {
   /** The size of the text that has been compared, or Infinity if more text cannot change the result. */
   comparedBytes: number;
   reviewedBytes: number;
+  /** The size of the text at its first review. */
+  firstBytes?: number;
   /** The file has been seen before, with less text. */
   readonly isLate?: boolean;
   /** It ends at this monotonic time, unless the stream still grows along another. */
@@ -36,7 +38,7 @@ const sizeOf = (copy: StreamCopy, review: Review): number =>
 
 export class Reviews {
   readonly open = new Map<StreamCopy, Review>();
-  readonly postponed: PostponedReviews;
+  readonly postponed: PostponedReviews<Pick<Review, "file" | "predecessors" | "isLate" | "firstBytes">>;
   readonly #context: CopierContext;
   readonly #matcher: StreamMatcher;
 
@@ -52,11 +54,11 @@ export class Reviews {
 
   /** Opens the postponed reviews whose frames can be read again. `abandon` must end a run that is under way. */
   resume(abandon: (copy: StreamCopy) => void): void {
-    for (const [copy, { file, isReady }] of this.postponed.waiting) {
+    for (const [copy, { review, isReady }] of this.postponed.waiting) {
       if (!isReady) continue;
       this.postponed.waiting.delete(copy);
       abandon(copy);
-      this.add(copy, { file, predecessors: [], ...this.open.get(copy), comparedBytes: 0 });
+      this.add(copy, { ...review, ...this.open.get(copy), comparedBytes: 0 });
     }
   }
 
@@ -90,12 +92,14 @@ export class Reviews {
     const replaced = review.predecessors.filter(({ stream }) =>
       /^(?:|~|\.bak|\.orig)$/.test(stream.path.replace(copy.stream.log, "")),
     );
-    await this.#matcher.markEdits(
+    review.firstBytes ??= size;
+    const unread = await this.#matcher.markEdits(
       replaced,
       { size, read },
       copy.stream.repeats ?? [],
-      review.reviewedBytes === 0 && !review.isLate,
+      size === review.firstBytes && !review.isLate,
     );
+    this.postponed.add(copy, review, unread);
     // If the new version is lost before it is copied, its gap must cover the hidden lines.
     if (review.file !== undefined && copy.keptBytes < size && replaced.some(({ stream }) => stream.rewritten))
       review.file.readAtMs = this.#context.horizonMs();
@@ -127,7 +131,7 @@ export class Reviews {
       return await read(offset, FRAME_BYTES);
     });
     this.#matcher.addRepeats(copy, verdictOn(subject, compared, false).repeats);
-    this.postponed.add(copy, review.file, compared);
+    this.postponed.add(copy, review, compared);
     const isGrowing = compared.some(isUnfinished);
     review.comparedBytes = isGrowing || (!isAlone && size < HEAD_BYTES) ? size : Number.POSITIVE_INFINITY;
     if (isGrowing) review.untilMs = this.#context.clock.nowMs() + ROTATION_MS;

@@ -303,6 +303,6 @@ export class SourceCopier implements Copier {
         predecessors,
         comparedBytes: mayGrowIntoRepeat ? file.stat.size : Number.POSITIVE_INFINITY,
       });
-    this.#reviews.postponed.add(copy, file, compared);
+    this.#reviews.postponed.add(copy, { file, predecessors }, compared);
   }
 }

@@ -7,7 +7,7 @@ import { CHECKED_BYTES } from "../../sources/follow/fingerprint.js";
 import { Comparison } from "../sameness/comparison.js";
 import { startsLike } from "../sameness/nominate.js";
 import { type ComparedText, type OldText, rewrittenRange } from "../sameness/rewritten-range.js";
-import { type Compared, type Nominee, requirementOf, type Subject } from "../sameness/verdict.js";
+import { type Compared, type Nominee, requirementOf, type Subject, withKnownEnd } from "../sameness/verdict.js";
 import { FRAME_BYTES, type Repeat, type Stream, type TimeBounds } from "../segments/segment-format.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import type { StreamTable } from "../streams/stream-table.js";
@@ -25,6 +25,8 @@ export interface Candidate extends Nominee {
   /** The files that have or had its text. */
   readonly files: readonly TrackedFile[];
 }
+
+export type Unread = Pick<Compared, "stream" | "unreadableAt">;
 
 export class StreamMatcher {
   /** The IDs of the streams in that state. */
@@ -80,7 +82,13 @@ export class StreamMatcher {
         const files = holders.get(stream.id) ?? [];
         const found = this.#stateOf(stream, files, file);
         const state = (found === "went" || found === "truncated") && isForeign(stream) ? "gone" : found;
-        return { stream, files, fileMtimeMs: files.at(-1)?.stat.mtimeMs, state };
+        return {
+          stream,
+          files,
+          fileMtimeMs: files.at(-1)?.stat.mtimeMs,
+          fileBytes: files.at(-1)?.reader?.offset,
+          state,
+        };
       })
       .filter((one) => {
         const requirement = requirementOf(subject, one);
@@ -92,13 +100,13 @@ export class StreamMatcher {
 
   /** Yields after each piece of the text. `next` returns less than a frame at its end. `size` is undefined unless that was reached. */
   async *compare(
-    { log }: Subject,
+    subject: Subject,
     nominees: readonly Nominee[],
     next: () => Promise<Buffer>,
   ): AsyncGenerator<void, { readonly compared: readonly Compared[]; readonly size: number | undefined }> {
     const all = nominees.map((nominee) => ({
       nominee,
-      comparison: new Comparison(this.#table.open(nominee.stream), log),
+      comparison: new Comparison(this.#table.open(nominee.stream), subject.log),
     }));
     let [size, isLast] = [0, false];
     while (!isLast && all.some(({ comparison }) => !comparison.isDecided)) {
@@ -107,10 +115,9 @@ export class StreamMatcher {
       [size, isLast] = [size + bytes.length, bytes.length < FRAME_BYTES];
       for (const { comparison } of all) await comparison.take(bytes, isLast);
     }
-    return {
-      compared: all.map(({ nominee, comparison }) => ({ ...nominee, ...comparison.proof })),
-      size: isLast ? size : undefined,
-    };
+    const compared = all.map(({ nominee, comparison }) => ({ ...nominee, ...comparison.proof }));
+    if (!isLast) return { compared, size: undefined };
+    return { compared: compared.map((one) => withKnownEnd(subject, one, size)), size };
   }
 
   addRepeats(copy: StreamCopy, found: readonly Repeat[]): void {
@@ -148,27 +155,30 @@ export class StreamMatcher {
   }
 
   /** Returns the text of a stream that a new file may replace. */
-  textOf(old: StreamCopy): OldText {
+  textOf(old: StreamCopy, onUnreadable?: (frameOffset: number) => void): OldText {
     const file = [...this.#files].find(
       (file) => file.reader?.copy === old && !file.reader.isDecoded && !file.reader.isShorter && file.isIntact,
     );
     // Forgotten and expired lines leave gaps in the frames, but not in the file.
     const read: ComparedText["read"] = (offset, length) =>
-      file?.text?.read(offset, Math.max(0, Math.min(length, old.keptBytes - offset))) ?? old.read(offset, length);
+      file?.text?.read(offset, Math.max(0, Math.min(length, old.keptBytes - offset))) ??
+      old.read(offset, length, onUnreadable);
     return { size: old.keptBytes, read, isWhole: file !== undefined, forgotten: old.stream.forgotten };
   }
 
-  /** Hides the lines of the `predecessors` of which `text` is a new version. */
+  /** Hides the lines of the `predecessors` of which `text` is a new version. Returns the frames that could not be read. */
   async markEdits(
     predecessors: readonly StreamCopy[],
     text: ComparedText,
     repeats: readonly Repeat[],
     isFirstLook: boolean,
-  ): Promise<void> {
+  ): Promise<readonly Unread[]> {
+    const unread = new Map<string, Unread>();
     for (const { stream } of predecessors) {
       const old = this.#table.find(stream.id);
       if (old === undefined) continue;
-      const rewritten = await rewrittenRange(this.textOf(old), text, old.recordFormat);
+      const oldText = this.textOf(old, (unreadableAt) => unread.set(stream.id, { stream, unreadableAt }));
+      const rewritten = await rewrittenRange(oldText, text, old.recordFormat);
       // A file that only grows into a similar text is being written by a job.
       if (rewritten?.cause === "doubt" && !isFirstLook) continue;
       const equalBytes = repeats.find((repeat) => repeat.stream === stream.id && !repeat.isDoubtful)?.bytes ?? 0;
@@ -177,6 +187,7 @@ export class StreamMatcher {
       if (rewritten !== undefined && rewritten.end > Math.max(equalBytes, cause === "repeat" ? 0 : end))
         old.update({ rewritten });
     }
+    return [...unread.values()];
   }
 
   #stateOf({ id }: Stream, files: readonly TrackedFile[], subject: TrackedFile | undefined): Nominee["state"] {

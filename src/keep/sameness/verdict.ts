@@ -39,6 +39,8 @@ export interface Nominee {
   readonly stream: Stream;
   /** The mtime of its latest file, which differs from its own if that file is a copy. */
   readonly fileMtimeMs?: number | undefined;
+  /** How much of its text that file was proven to have. */
+  readonly fileBytes?: number | undefined;
   /**
    * - `live`, `older`: the stream has a file. An older one was there before the subject.
    * - `went`, `truncated`: that happened to its file as the subject appeared.
@@ -80,6 +82,13 @@ export function isNamedAfter({ log, path }: Pick<Stream, "log" | "path">, other:
   }
   const original = first.replace(/\.tmp$/, "");
   return unrotatedPath(name) === original || (name.startsWith(original) && /^[.~_-]/.test(name.slice(original.length)));
+}
+
+/** No sample covers the end of a shorter file. If that end is no longer kept, the name and the `size` of its copy stand in. */
+export function withKnownEnd(subject: Subject, one: Compared, size: number): Compared {
+  const isOpen = one.outcome === "unproven" && one.hasTwoTimes && one.unreadableAt === undefined;
+  const isCopy = isOpen && size === one.fileBytes && isNamedAfter(one.stream, subject.log);
+  return isCopy ? { ...one, outcome: "shorter", sharedBytes: size } : one;
 }
 
 /** Some tools preserve only whole seconds. Two logs can be written in the same tick, but then nothing has set their mtime. */

@@ -132,16 +132,19 @@ export class StreamCopy {
     return [...(this.#context.segments.streams.get(this.#stream.id)?.frames ?? []), ...this.#frames];
   }
 
-  /** Returns fewer bytes at the end. Text that is no longer kept reads as newlines. */
-  async read(offset: number, length: number): Promise<Buffer> {
+  /** Returns fewer bytes at the end. Text that is no longer kept reads as newlines, and so does an unreadable frame. */
+  async read(offset: number, length: number, onUnreadable?: (frameOffset: number) => void): Promise<Buffer> {
     const frames = this.sealedFrames();
     const text = Buffer.alloc(Math.max(0, Math.min(length, this.#keptBytes - offset)), "\n");
     const from = countBefore(frames, (frame) => frame.offset + frame.bytes <= offset);
     for (const frame of frames.slice(
       from,
       countBefore(frames, (one) => one.offset < offset + text.length),
-    ))
-      (await textOf(frame))?.copy(text, Math.max(0, frame.offset - offset), Math.max(0, offset - frame.offset));
+    )) {
+      const own = await textOf(frame);
+      if (own === undefined) onUnreadable?.(frame.offset);
+      else own.copy(text, Math.max(0, frame.offset - offset), Math.max(0, offset - frame.offset));
+    }
     return text;
   }
 

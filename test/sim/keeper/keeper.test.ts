@@ -17,7 +17,7 @@ test(`The keeper agrees with the ledger for the seeds ${FIRST} to ${LAST}`, {
 const RARE_SEEDS = [
   4_820, 5_772, 10_111, 10_316, 10_430, 10_473, 11_191, 11_310, 11_569, 11_588, 12_331, 12_748, 14_606, 14_877, 15_418,
   16_335, 16_601, 17_709, 28_918, 29_659, 30_317, 34_412, 37_965, 49_218, 57_282, 57_575, 66_998, 69_105, 69_746,
-  73_430, 74_223, 75_136,
+  73_430, 74_223, 75_136, 77_739, 87_866, 93_921,
 ];
 
 test.each(RARE_SEEDS)("The keeper agrees with the ledger for the rare seed %i", async (seed) => {
