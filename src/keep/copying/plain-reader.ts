@@ -93,7 +93,9 @@ export class PlainReader extends FileReader<TrackedFile> {
     if (this.isShorter || copy.keptBytes <= (copy.stream.format?.sampledBytes ?? 0)) return;
     if (file.isIntact) return await this.#detect();
     if (copy.keptBytes > 2 * FRAME_BYTES || copy.sealedFrames()[0]?.offset !== 0) return;
-    await copy.detect({ ...textInMemory(await copy.read(0, copy.keptBytes)), mtimeMs: copy.stream.mtimeMs });
+    const unreadable: number[] = [];
+    const text = await copy.read(0, copy.keptBytes, (offset) => unreadable.push(offset));
+    if (unreadable.length === 0) await copy.detect({ ...textInMemory(text), mtimeMs: copy.stream.mtimeMs });
   }
 
   close(): void {

@@ -189,7 +189,13 @@ export class SourceCopier implements Copier {
     const pending = files.filter(
       (file) => file.isPending && !this.#stalled.has(file) && (isUrgent || !this.#isThrottled(file)),
     );
-    pending.sort((left, right) => rankOf(left) - rankOf(right) || left.stat.mtimeMs - right.stat.mtimeMs);
+    // A changed file holds its former stream until it is compared, and a new file may have that text.
+    pending.sort(
+      (left, right) =>
+        rankOf(left) - rankOf(right) ||
+        Number(!left.copy) - Number(!right.copy) ||
+        left.stat.mtimeMs - right.stat.mtimeMs,
+    );
     for (const file of pending) yield () => this.#guarded(file, () => this.#admitSome(file));
     const unread = files.filter((file) => this.hasBacklog(file));
     // The file that has waited longest comes first, so that a round that ends early starves none.
