@@ -80,5 +80,5 @@ export function mergeJournalGlobs(globs: readonly SourceGlob[], view: View): rea
 
 export const noFilesIn = ({ source, glob }: SourceGlob): PlanRefusal => ({
   code: "no-files",
-  message: `no file of "${source}" matches "${glob}"; logmr sources lists them`,
+  message: `no file of "${source}" matches "${glob}"; ${glob.endsWith("/") ? `for a directory, use "${source}:${glob}**"` : "logmr sources lists them"}`,
 });

@@ -155,7 +155,7 @@ async function examine(file: TrackedFile, { table, clock }: CopierContext): Prom
   if (typeof examined === "object") return examined;
   const isOriginal = ({ stream }: StreamCopy): boolean => uncompressedPath(stream.path) === uncompressedPath(file.path);
   const covers = examined === "encrypted" ? [...table.copies.values()].findLast(isOriginal)?.stream.id : undefined;
-  file.role = { kind: "omitted", covers };
+  file.role = { kind: "omitted", covers, hasOwnLines: examined !== "no-log" && covers === undefined };
   file.close();
   return undefined;
 }

@@ -39,17 +39,14 @@ export async function examineFile(
   text: OpenText,
   size: number,
   { isFresh, isKeptVerbatim }: Circumstances,
-): Promise<Examined | "omitted" | "encrypted" | "too-short"> {
+): Promise<Examined | "omitted" | "no-log" | "encrypted" | "too-short"> {
   const compression = compressionOf(text.read(0, CHECKED_BYTES));
   const kind = compression === undefined ? kindOf(text) : "text";
+  if (kind === "binary" || kind === "unsupported") return "no-log";
   if (kind !== "text" && kind !== "recovered") return kind === "encrypted" ? kind : "omitted";
   const { head, isCut } = await headOf(text, size, { compression });
-  if (
-    isTar(head) ||
-    isParquet(head) ||
-    (compression !== undefined && isBinary(head.subarray(0, head.indexOf("\n") + 1 || head.length)))
-  )
-    return "omitted";
+  if (isTar(head) || isParquet(head)) return "omitted";
+  if (compression !== undefined && isBinary(head.subarray(0, head.indexOf("\n") + 1 || head.length))) return "no-log";
   const found = formOf(head);
   const coding = { compression, form: found !== undefined && isKeptVerbatim(head) ? undefined : found };
   const start = coding.form === undefined ? head : (await headOf(text, size, coding)).head;

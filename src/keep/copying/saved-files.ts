@@ -1,6 +1,6 @@
 /** Converts tracked files to the positions in a footer, and back. Release 0.3 can resume from them, and so can this one from its. */
 
-import type { KeptFile } from "../segments/segment-format.js";
+import type { KeeperState, KeptFile } from "../segments/segment-format.js";
 import type { CopierContext } from "../streams/copier.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import { DecodingReader } from "./decoding-reader.js";
@@ -95,4 +95,16 @@ export function resumedFile(
   reader.markRead();
   file.role = archive === "imported" ? { kind: "bound", reader } : { kind: "new", former: reader };
   return file;
+}
+
+/** Returns `KeeperState.unkept`. Files that were last modified before `horizonMs` have expired, or were never copied. */
+export function unkeptFiles(
+  files: Iterable<TrackedFile>,
+  horizonMs: number,
+  isSkipped: (file: TrackedFile) => boolean,
+): KeeperState["unkept"] {
+  const isUnkept = (file: TrackedFile): boolean =>
+    file.role.kind === "omitted" ? file.role.hasOwnLines === true : file.stat.mtimeMs < horizonMs || isSkipped(file);
+  const unkept = [...files].filter((file) => file.isListed && file.stat.size > 0 && isUnkept(file));
+  return unkept.length === 0 ? undefined : unkept.map(({ path, stat }) => ({ path, mtimeMs: stat.mtimeMs }));
 }

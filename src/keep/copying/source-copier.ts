@@ -12,7 +12,7 @@ import { DecodingReader } from "./decoding-reader.js";
 import { FileEndings } from "./file-endings.js";
 import { FileTracker } from "./file-tracker.js";
 import { Reviews } from "./reviews.js";
-import { resumedFile, savedFiles } from "./saved-files.js";
+import { resumedFile, savedFiles, unkeptFiles } from "./saved-files.js";
 import { HEAD_BYTES, StreamMatcher } from "./stream-matcher.js";
 import type { TrackedFile } from "./tracked-file.js";
 
@@ -92,7 +92,8 @@ export class SourceCopier implements Copier {
   }
 
   get saved(): Copier["saved"] {
-    return { files: savedFiles(this.tracker.files, (copy) => this.#reviews.mayFindRepeat(copy)) };
+    const unkept = unkeptFiles(this.tracker.files, this.context.horizonMs(), (file) => this.#isSkipped(file));
+    return { files: savedFiles(this.tracker.files, (copy) => this.#reviews.mayFindRepeat(copy)), unkept };
   }
 
   get streamsInUse(): ReadonlySet<StreamCopy> {

@@ -13,11 +13,12 @@ import type { FileReader } from "./file-reader.js";
  * - `new`: its text has not been compared with the streams yet. It had the text of `former` before it changed.
  * - `bound`: it has the start of a stream, or all of it.
  * - `omitted`: it is not kept, for a documented reason. An encrypted file `covers` the stream that it was made from.
+ *   With `hasOwnLines`, queries read lines from it that no stream has.
  */
 export type Role =
   | { readonly kind: "new"; readonly former?: FileReader | undefined }
   | { readonly kind: "bound"; readonly reader: FileReader }
-  | { readonly kind: "omitted"; readonly covers?: string | undefined };
+  | { readonly kind: "omitted"; readonly covers?: string | undefined; readonly hasOwnLines?: boolean };
 
 export const NO_TEXT: Fingerprint = { offset: 0, headBytes: 0, headCrc32: 0, lastCrc32: 0 };
 

@@ -1,10 +1,13 @@
 /** Serves the segments that other nodes have stored at the destination, while those nodes are dead or gone. */
 
+import { compileGlob } from "../../base/glob.js";
+import { nameList } from "../../base/name-list.js";
 import { storedGlobOf } from "../../job/stored-view.js";
 import type { Absences, Listing } from "../../ports/source-catalog.js";
 import { processClock } from "../../runtime/clock.js";
 import { joinListings, keptFailure } from "../../sources/model/listing.js";
 import { SegmentArchive } from "../segments/segment-archive.js";
+import type { KeeperState } from "../segments/segment-format.js";
 import { nodeDirectory, nodeOfDirectory, type SegmentStore } from "../stores/segment-store.js";
 import { describeKept } from "./describe-kept.js";
 import { describeKeptGaps } from "./kept-gaps.js";
@@ -155,7 +158,10 @@ export class StandIn {
       files,
       unreadable: unreadableSegments(set, request.extent).map((one) => ({ ...one, keptNode: node })),
       gaps: gaps.map((one) => ({ ...one, keptNode: node })),
-      notes: [...notes, ...unlisted(problem)].map((text) => ({ text, keptNode: node })),
+      notes: [...notes, ...(isDead ? unkeptNotes(node, set.state, filter) : []), ...unlisted(problem)].map((text) => ({
+        text,
+        keptNode: node,
+      })),
       watermarks: watermarkMs === undefined ? [] : [{ keptNode: node, timeMs: watermarkMs }],
     };
   }
@@ -202,6 +208,21 @@ export class StandIn {
       }
     }
   }
+}
+
+/** Names the selected files that a query would read if their node were running. */
+function unkeptNotes(
+  node: string,
+  state: KeeperState | undefined,
+  { request, excludes }: StreamFilter,
+): readonly string[] {
+  const { matches } = compileGlob(request.glob);
+  const paths = (state?.unkept ?? []).flatMap(({ path, mtimeMs }) =>
+    matches(path) && !excludes(path) && mtimeMs >= (request.extent?.sinceMs ?? 0) ? path : [],
+  );
+  return paths.length === 0
+    ? []
+    : [`These files of ${node} are not kept, and are missing while it is down: ${nameList(paths.sort())}`];
 }
 
 /** Like the absence of a former node itself, a failed listing does not make the result incomplete. */

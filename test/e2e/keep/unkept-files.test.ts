@@ -1,0 +1,29 @@
+import { utimesSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { KeepCluster, numberedLines, QUICKLY } from "../../support/clusters/keep-cluster.js";
+
+const cluster = new KeepCluster();
+afterAll(() => cluster.close());
+
+test("While a node is down, a result names its selected files that are not kept", async () => {
+  const pathOf = (name) => join(cluster.logs("b"), name);
+  writeFileSync(pathOf("app.log"), numberedLines(0, 10));
+  writeFileSync(pathOf("old.log"), numberedLines(10, 20));
+  utimesSync(pathOf("old.log"), new Date("2026-03-03"), new Date("2026-03-03"));
+  writeFileSync(pathOf("wide.log"), Buffer.from(`\ufeff${numberedLines(20, 30)}`, "utf16le"));
+  writeFileSync(pathOf("binary.log"), Buffer.alloc(500, "\x01\x00\x00\x02"));
+  const flags = ["--keep", "web=1d", "--keep-in", cluster.logs("shared"), ...QUICKLY];
+  for (const name of ["a", "b"]) await cluster.start(name, flags);
+  await cluster.converge();
+  await cluster.poll("b");
+  cluster.node("b").process.kill("SIGTERM");
+  await cluster.node("b").ended;
+
+  const count = (input) => cluster.run("a", ["query", "SELECT count(*) AS n", input, "--until", "2026-04-01"]);
+  expect(await count("web:")).toMatchObject({
+    stdout: '{"n":10}\n',
+    stderr: expect.stringContaining("down: old.log, wide.log\n"),
+  });
+  expect(await count("web:app*")).toEqual({ code: 0, stdout: '{"n":10}\n', stderr: "" });
+});
