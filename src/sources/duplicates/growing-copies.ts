@@ -35,7 +35,7 @@ const IDLE_MS = 1_000;
 /** Truncation follows a completed copy within this time. */
 const TRUNCATE_WITHIN_MS = 1_000;
 /** Files created this close together come from one program, so neither is a copy. File system clocks are coarse. */
-const CLOCK_TOLERANCE_MS = 20;
+export const CLOCK_TOLERANCE_MS = 20;
 const PAGE_BYTES = 4 * 1024;
 /** Different logs almost never share this many first bytes, which include a timestamp. */
 const PREFIX_BYTES = 256;

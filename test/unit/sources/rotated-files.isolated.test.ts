@@ -20,7 +20,7 @@ import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import type { ManifestFile } from "../../../src/job/manifest.js";
 import type { FileDescription, OpenOutcome } from "../../../src/ports/source-catalog.js";
 import { DirectoryCatalog } from "../../../src/sources/catalog/directory-catalog.js";
-import { GrowingCopies } from "../../../src/sources/duplicates/growing-copies.js";
+import { CLOCK_TOLERANCE_MS, GrowingCopies } from "../../../src/sources/duplicates/growing-copies.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 import { until } from "../../support/polling.js";
 
@@ -127,14 +127,14 @@ async function readByCommand(): Promise<readonly string[]> {
   return table.rows.map(([line]) => String(line));
 }
 
-/** Resolves once a new file is younger than the logs, whatever the resolution of the file system's clock. */
+/** Resolves once a new file is so much younger than the logs that it can be a copy. */
 async function nextFileTime(): Promise<void> {
   const fileTimeMs = (): number => {
     writeFileSync(join(dataDir, "clock"), "tick");
     return statSync(join(dataDir, "clock")).ctimeMs;
   };
   const startMs = fileTimeMs();
-  await until(() => fileTimeMs() > startMs, fileTimeMs);
+  await until(() => fileTimeMs() > startMs + CLOCK_TOLERANCE_MS, fileTimeMs);
 }
 
 function isCopying(): boolean {
