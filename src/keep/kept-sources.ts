@@ -76,7 +76,14 @@ export class KeptSources {
     const footers = new DirectoryStore(footersDirectory(dataDir), { key: dataKey() }).below(
       digestOf(destination ?? ""),
     );
-    this.columns = new KeptColumns({ dataDir, minFreeShare, maxBytes: start.maxColumnBytes, log, onResized: onStatus });
+    this.columns = new KeptColumns({
+      dataDir,
+      minFreeShare,
+      maxBytes: start.maxColumnBytes,
+      log,
+      standIns: this.#standIns,
+      onResized: onStatus,
+    });
     const onRemoved = (): void => {
       Atomics.add(counters, COUNTERS.removals, 1);
       this.columns.noteRemoval();

@@ -43,6 +43,12 @@ export interface ColumnPlace {
   readonly minFreeShare: number;
   /** One counter in shared memory: the space that is left for all columns. Writers subtract from it. */
   readonly roomKib: Int32Array;
+  /**
+   * In shared memory: how often text has been removed, and a flag that asks for obsolete blocks to be deleted. A writer sets the
+   * flag if the count is no longer `removalsBefore`, because `blocks` may then be out of date.
+   */
+  readonly removals: Readonly<Record<"count" | "isSweepDue", Int32Array>>;
+  readonly removalsBefore: number;
 }
 
 /** The zstd frames that have the text of a kept log. See `frame-reader.ts` for the rows. */

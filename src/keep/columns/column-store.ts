@@ -33,12 +33,15 @@ const parserVersion = (): string =>
     readFileSync(builtFile("kernels.wasm")),
   ).slice(0, 16);
 
+const sharedCounter = (): Int32Array => new Int32Array(new SharedArrayBuffer(4));
+
 export class ColumnStore {
   readonly #options: ColumnStoreOptions;
   readonly #root: string;
   readonly #version = parserVersion();
   readonly #maxKib: number;
-  readonly #roomKib = new Int32Array(new SharedArrayBuffer(4));
+  readonly #roomKib = sharedCounter();
+  readonly #removals = { count: sharedCounter(), isSweepDue: sharedCounter() };
   #name: string | undefined;
   #wasCleared = false;
 
@@ -73,6 +76,17 @@ export class ColumnStore {
     return wasCleared;
   }
 
+  /** Call this when text may have been removed. */
+  noteRemoval(): void {
+    Atomics.add(this.#removals.count, 0, 1);
+    Atomics.store(this.#removals.isSweepDue, 0, 1);
+  }
+
+  /** Returns whether, since the last call, text was removed or a scan that began before a removal stored a block. */
+  takeSweepDue(): boolean {
+    return Atomics.exchange(this.#removals.isSweepDue, 0, 0) === 1;
+  }
+
   /** Creates the directory if necessary. Returns undefined if that fails, or if there are no `blocks`. */
   placeOf(stream: string, blocks: ColumnPlace["blocks"]): ColumnPlace | undefined {
     if (blocks.length === 0) return undefined;
@@ -80,9 +94,16 @@ export class ColumnStore {
       if (this.directory === undefined)
         mkdirSync(join(this.#root, `${this.#version}.${randomUUID()}`), { recursive: true, mode: 0o700 });
       const { directory } = this;
-      return directory === undefined
-        ? undefined
-        : { directory, stream, blocks, minFreeShare: this.#options.minFreeShare, roomKib: this.#roomKib };
+      if (directory === undefined) return undefined;
+      return {
+        directory,
+        stream,
+        blocks,
+        minFreeShare: this.#options.minFreeShare,
+        roomKib: this.#roomKib,
+        removals: this.#removals,
+        removalsBefore: Atomics.load(this.#removals.count, 0),
+      };
     } catch {
       return undefined;
     }

@@ -8,6 +8,8 @@ import { hasBlock } from "../../sources/kept/column-files.js";
 import type { SegmentArchive } from "../segments/segment-archive.js";
 import type { KeptStream, Segment } from "../segments/segment-set.js";
 import type { KeptVersion } from "../serving/kept-version.js";
+import type { SharedListing } from "../serving/shared-listing.js";
+import type { StandIn } from "../serving/stand-in.js";
 import { BuildSchedule, type NamedStreams } from "./build-schedule.js";
 import { ColumnStore, type ColumnStoreOptions } from "./column-store.js";
 import { BLOCK_BYTES, blocksOf, STAND_IN_PREFIX, streamName } from "./stream-blocks.js";
@@ -18,11 +20,21 @@ const PASS_MS = 60_000;
 const PASS_BYTES = 2 * BLOCK_BYTES;
 /** How long the local copy of an uploaded segment may wait for the builder. */
 const MAX_HOLD_MS = 60_000;
+/** How often a stand-in lists the segments whose columns it has, because another node may delete them. */
+const STAND_IN_MS = 60_000;
 
 interface KeptColumnsOptions extends ColumnStoreOptions {
   readonly log: Log;
+  /** By source. */
+  readonly standIns: ReadonlyMap<string, StandIn>;
   /** Called when `usedBytes` has changed. */
   onResized(): void;
+}
+
+/** A stream of a node for which this one stands in. */
+interface ForeignStream {
+  readonly kept: Readonly<KeptStream>;
+  readonly listing: SharedListing;
 }
 
 export class KeptColumns {
@@ -34,7 +46,7 @@ export class KeptColumns {
   #archives: ReadonlyMap<string, SegmentArchive> = new Map();
   #reportedBytes = 0;
   #checkedAtMs = Number.NEGATIVE_INFINITY;
-  #hasRemovals = false;
+  #sweptAtMs = Number.NEGATIVE_INFINITY;
   /** The time of the last pass, and the newest commit of each archive at that time. */
   #pass = { atMs: Number.NEGATIVE_INFINITY, commits: new Map<SegmentArchive, number>() };
   #isBuilding = false;
@@ -66,7 +78,7 @@ export class KeptColumns {
 
   /** Call this when segments have been replaced or deleted. */
   noteRemoval(): void {
-    this.#hasRemovals = true;
+    this.#store.noteRemoval();
   }
 
   /** Adds the place of its columns to a stream that has just been opened. */
@@ -90,7 +102,7 @@ export class KeptColumns {
       if (reason !== this.#problem && (error as NodeJS.ErrnoException).code !== "ENOENT")
         this.#options.log.warn({ reason }, "Cannot delete obsolete stored columns; retrying");
       this.#problem = reason;
-      this.#hasRemovals = true;
+      this.#store.noteRemoval();
     }
     setTimeout(() => void this.#tick(), TICK_MS).unref();
   }
@@ -102,9 +114,9 @@ export class KeptColumns {
       this.#pass.atMs = Number.NEGATIVE_INFINITY;
     }
     const isFullCheck = performance.now() - this.#checkedAtMs > HOUR_MS;
-    const hasRemovals = this.#hasRemovals;
-    this.#hasRemovals = false;
-    if (isFullCheck || hasRemovals) await this.#deleteOrphans(isFullCheck);
+    const hasRemovals = store.takeSweepDue();
+    const isStandInCheck = this.#options.standIns.size > 0 && performance.now() - this.#sweptAtMs > STAND_IN_MS;
+    if (isFullCheck || hasRemovals || isStandInCheck) await this.#deleteOrphans(isFullCheck);
     if (isFullCheck || store.excessBytes > 0) await store.trim();
     if (isFullCheck) this.#checkedAtMs = performance.now();
     if (!this.#isBuilding && (hasRemovals || this.#isPassDue())) void this.#build();
@@ -113,15 +125,19 @@ export class KeptColumns {
     this.#options.onResized();
   }
 
-  /** A stand-in does not follow the retention of another node, so a full check deletes all of that node's columns. */
+  /** A full check deletes all columns of other nodes, so that they expire even if the destination cannot be listed. */
   async #deleteOrphans(isFullCheck: boolean): Promise<void> {
+    this.#sweptAtMs = performance.now();
     let streams: NamedStreams | undefined;
+    let foreign: ReadonlyMap<string, ForeignStream> | undefined;
     const remaining = await this.#store.retain(({ stream, start }) => {
       streams ??= this.#streams();
-      return stream.startsWith(STAND_IN_PREFIX)
-        ? !isFullCheck
-        : hasBlock(blocksOf(streams.get(stream)?.frames ?? []), start);
+      if (stream.startsWith(STAND_IN_PREFIX) && !isFullCheck) foreign ??= this.#foreignStreams();
+      const kept = streams.get(stream) ?? foreign?.get(stream)?.kept;
+      return hasBlock(blocksOf(kept?.frames ?? []), start);
     });
+    for (const listing of new Set(remaining.map(({ stream }) => foreign?.get(stream)?.listing)))
+      void listing?.refresh(STAND_IN_MS / 2);
     if (Number.isFinite(this.#checkedAtMs)) return;
     for (const { stream, start } of remaining) {
       const kept = streams?.get(stream);
@@ -149,15 +165,8 @@ export class KeptColumns {
         [...this.#archives.values()].map((archive) => [archive, archive.set.segments.at(-1)?.last ?? 0]),
       );
       this.#pass = { atMs: performance.now(), commits };
-      const oldest = this.#oldestSegments();
       this.#isBuilding = await this.#schedule.runPass(this.#streams());
-      // Text may have expired while its columns were built.
-      this.#hasRemovals ||= oldest !== this.#oldestSegments();
     }
-  }
-
-  #oldestSegments(): string {
-    return [...this.#archives.values()].map(({ set }) => set.segments[0]?.first).join();
   }
 
   #awaitsBuilder({ set }: SegmentArchive, segment: Segment): boolean {
@@ -173,13 +182,23 @@ export class KeptColumns {
 
   #streams(): NamedStreams {
     const streams = new Map<string, Readonly<KeptStream>>();
-    for (const [source, { set }] of this.#archives) {
-      for (const [id, kept] of set.streams) {
-        const name = this.#names.get(kept) ?? streamName(source, id);
-        this.#names.set(kept, name);
-        streams.set(name, kept);
-      }
-    }
+    for (const [source, { set }] of this.#archives)
+      for (const [id, kept] of set.streams) streams.set(this.#nameOf(kept, source, id), kept);
     return streams;
+  }
+
+  #foreignStreams(): ReadonlyMap<string, ForeignStream> {
+    const streams = new Map<string, ForeignStream>();
+    for (const [source, { absentNodes }] of this.#options.standIns)
+      for (const [node, { archive, listing }] of absentNodes)
+        for (const [id, kept] of archive.set.streams)
+          streams.set(this.#nameOf(kept, source, id, node), { kept, listing });
+    return streams;
+  }
+
+  #nameOf(kept: Readonly<KeptStream>, source: string, id: string, node?: string): string {
+    const name = this.#names.get(kept) ?? streamName(source, id, node);
+    this.#names.set(kept, name);
+    return name;
   }
 }

@@ -65,6 +65,11 @@ export class StandIn {
     ).unref();
   }
 
+  /** The nodes that queries have found absent, by name. */
+  get absentNodes(): ReadonlyMap<string, Pick<AbsentNode, "archive" | "listing">> {
+    return this.#absent;
+  }
+
   /** Returns the files of all nodes that did not describe their own, and their watermarks. */
   async describe(filter: StreamFilter, { present, dead, departures }: Absences): Promise<Listing> {
     const nowMs = performance.now();

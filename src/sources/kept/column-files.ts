@@ -104,6 +104,8 @@ export class ColumnFiles implements ColumnCache {
     } catch {
       // The disk is full or failing, or the cache was cleared. Scans read the text.
     }
+    const { removals, removalsBefore } = this.#place;
+    if (Atomics.load(removals.count, 0) !== removalsBefore) Atomics.store(removals.isSweepDue, 0, 1);
   }
 
   #addSmallest(draft: BlockDraft, added: readonly RecordedColumn[], textBytes: number): void {

@@ -7,6 +7,7 @@ import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
 import { BlockFile } from "../../../src/sources/kept/block-file.js";
 import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
 import { KeepCluster, QUICKLY, segmentsIn } from "../../support/clusters/keep-cluster.js";
+import { type Finished, runClient } from "../../support/node-process.js";
 import { eventually, until } from "../../support/polling.js";
 
 const KEEP = ["--keep", "web=7d", ...QUICKLY];
@@ -104,7 +105,8 @@ test("After a restart, the first count reads no text, unless it has --no-index",
   expect((await run("query", BY_USER, "--no-index")).stderr).toContain("is damaged");
 });
 
-test("forget deletes the columns of the holder and of a former stand-in", async () => {
+/** Kills node a, and has node b answer for it. Returns the flags of both. */
+async function queryStandIn(): Promise<readonly string[]> {
   const flags = [...KEEP, "--keep-in", join(cluster.directory, "shared")];
   await keepLog(flags);
   await cluster.start("b", flags);
@@ -117,7 +119,47 @@ test("forget deletes the columns of the holder and of a former stand-in", async 
     const seen = await cluster.run("b", ["query", BY_USER, "--allow-incomplete"]);
     return { found: seen.stdout.includes(ADDRESS) || undefined, seen };
   });
-  await cluster.start("a", flags);
+  return flags;
+}
+
+test("A stand-in deletes its columns when another node has deleted their segments", async () => {
+  await queryStandIn();
+  expect(hasAddress("b")).toBe(true);
+  for (const path of segmentsIn(join(cluster.directory, "shared"))) rmSync(path, { force: true });
+  await eventually(async () => {
+    await cluster.run("b", ["query", BY_USER, "--allow-incomplete"]);
+    return { found: blocksOn("b").length === 0 || undefined, seen: blocksOn("b") };
+  });
+});
+
+test("Columns answer only for the files that a user may read", async () => {
+  const logs = cluster.logs("a");
+  writeFileSync(join(logs, "app.log"), TEXT);
+  writeFileSync(join(logs, "public.log"), lineOf(1));
+  const node = await cluster.start("a", [...KEEP, "--new-cluster"]);
+  const as = (user: string, ...words: readonly string[]): Promise<Finished> =>
+    runClient(words, {
+      XDG_CONFIG_HOME: join(cluster.directory, user),
+      XDG_DATA_HOME: join(cluster.directory, "none"),
+    });
+  for (const [user, sources] of Object.entries({ all: "web", some: "web:public*" })) {
+    const grant = ["--user", user, "--roles", "read,submit", "--sources", sources];
+    const token = await runClient(["cluster", "token", "--data-dir", join(cluster.directory, "a"), ...grant]);
+    expect(await as(user, "login", node.listen, "--token", token.stdout.trim())).toMatchObject({ code: 0 });
+  }
+  await as("all", "sources");
+  rmSync(join(logs, "app.log"));
+  await as("all", "sources");
+  await untilBlocks("a", 3);
+  expect([hasAddress("a"), (await as("all", "query", BY_USER)).stdout.includes(ADDRESS)]).toEqual([true, true]);
+  expect(await as("some", "query", BY_USER)).toMatchObject({ code: 0, stdout: '{"user":"guest","n":1}\n' });
+  const named = (file: string): Promise<Finished> => as("some", "query", BY_USER.replace("web:", `web:${file}`));
+  const { stderr } = await named("absent.log");
+  expect(await named("app.log")).toEqual({ code: 3, stdout: "", stderr: stderr.replaceAll("absent.log", "app.log") });
+});
+
+test("forget deletes the columns of the holder and of a former stand-in", async () => {
+  await cluster.start("a", await queryStandIn());
   await cluster.converge();
   expect(["a", "b"].map(hasAddress)).toEqual([true, true]);
   expect(await cluster.run("a", ["forget", ADDRESS, "web:", "--yes"])).toMatchObject({ code: 0 });

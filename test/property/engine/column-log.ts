@@ -50,7 +50,16 @@ export class ColumnLog {
     onTestFinished(() => removeDirectory(directory));
     [this.text, this.format] = [text, format];
     const blocks = [{ start: 0, end: text.length }];
-    this.place = { directory, stream: "log", blocks, minFreeShare: 0, roomKib: Int32Array.of(2 ** 30) };
+    const removals = { count: Int32Array.of(0), isSweepDue: Int32Array.of(0) };
+    this.place = {
+      directory,
+      stream: "log",
+      blocks,
+      minFreeShare: 0,
+      roomKib: Int32Array.of(2 ** 30),
+      removals,
+      removalsBefore: 0,
+    };
     this.limits = { leafBytes: Math.ceil(text.length / LEAVES), columnShare: 10, builtShare: 100 };
   }
 

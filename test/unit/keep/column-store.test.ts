@@ -1,10 +1,10 @@
 import { mkdirSync, readdirSync, utimesSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, assert, expect, test } from "vitest";
 import { columnsDirectory, deleteColumns } from "../../../src/keep/columns/column-directory.js";
 import { ColumnStore } from "../../../src/keep/columns/column-store.js";
 import { blocksOf } from "../../../src/keep/columns/stream-blocks.js";
-import { hasBlock } from "../../../src/sources/kept/column-files.js";
+import { ColumnFiles, hasBlock } from "../../../src/sources/kept/column-files.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const MIB = 2 ** 20;
@@ -44,4 +44,23 @@ test("The store deletes other versions, orphans and the least recently used bloc
   await deleteColumns(dataDir);
   expect([readdirSync(columnsDirectory(dataDir)), place() === directory, store.usedBytes]).toEqual([[], false, 0]);
   expect([store.takeCleared(), store.takeCleared()]).toEqual([true, false]);
+});
+
+test("A block that a scan stores after its text was removed causes another sweep", async () => {
+  const store = new ColumnStore({ dataDir, maxBytes: MIB, minFreeShare: 0 });
+  const place = store.placeOf("a", [{ start: 0, end: 1 }]);
+  assert(place !== undefined);
+  const files = new ColumnFiles(structuredClone(place));
+  const write = (): void =>
+    files.write("x", 0, { scanSize: 1, leaves: [], areAllParsed: true, clean: [], failures: [] }, []);
+  const blocksAfterTick = async (): Promise<readonly string[]> => {
+    if (store.takeSweepDue()) await store.retain(() => false);
+    return readdirSync(place.directory);
+  };
+  write();
+  expect(await blocksAfterTick()).toEqual(["a.0.x"]);
+  store.noteRemoval();
+  expect(await blocksAfterTick()).toEqual([]);
+  write();
+  expect([readdirSync(place.directory), await blocksAfterTick()]).toEqual([["a.0.x"], []]);
 });
