@@ -44,6 +44,8 @@ const RELATED_MS = 10 * MINUTE_MS;
 
 export interface IncidentOptions extends DetectOptions, MatchWords {
   readonly baseline?: Baseline | undefined;
+  /** Omits the incidents that ended by this time, in Unix milliseconds. */
+  readonly endsAfterMs?: number;
   /** Whether each headline has a date, even on the day of the last record. */
   readonly showsDates?: boolean;
   /** The zone of the times in sentences. The default is UTC. */
@@ -70,6 +72,10 @@ export async function findIncidents(
   const outages = outagesOf(detection, logs.files, timeline).flatMap(
     (one) => withoutGaps(one, timeline.gaps ?? []) ?? [],
   );
+  const { endsAfterMs = Number.NEGATIVE_INFINITY } = options;
+  const periods = [...outages, ...[...detection.errors, ...detection.slow].flat().map(({ rise }) => rise)];
+  // No incident outlasts its signals, and explaining one takes several scans.
+  if (periods.every(({ isOngoing, untilMs }) => !isOngoing && untilMs <= endsAfterMs)) return [];
   const baselineOf = (timeMs: number): number => Math.max(timeline.startMs, timeMs - LOOK_BACK_MS);
   const moments = outages.map(({ fromMs, node }) => ({ timeMs: fromMs, baselineMs: baselineOf(fromMs), node }));
   const explain = async (kinds: readonly (readonly SignalGroup[])[]) => {
@@ -127,7 +133,9 @@ export async function findIncidents(
     const findings = incident.findings.toSpliced(at, 0, ...related.flatMap((one) => one.incident.findings));
     return { surge, incident: { ...incident, findings } };
   });
-  return [...surges, ...silences].sort((left, right) => rankOf(left) - rankOf(right));
+  return [...surges, ...silences]
+    .filter(({ incident: { end } }) => end === null || Date.parse(end) > endsAfterMs)
+    .sort((left, right) => rankOf(left) - rankOf(right));
 }
 
 function rankOf({ incident: { kind, end }, outage }: FoundIncident): number {

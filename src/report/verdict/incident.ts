@@ -128,8 +128,7 @@ export async function withIncidents(
   // The verdict's period was chosen for the whole time range.
   const periodMs = Math.min(whole.periodMs, (scope.lastMs - scope.firstMs) / (scope.lastMs === whole.lastMs ? 2 : 4));
   const sinceMs = scope.lastMs - periodMs;
-  const all = await incidentsOf(run, options, measures, timeline);
-  const incidents = all.filter(({ incident: { end } }) => end === null || Date.parse(end) > sinceMs);
+  const incidents = await incidentsOf(run, options, measures, timeline, sinceMs);
   const context = {
     labels: scope.labels,
     series: seriesOf(table, scope),
@@ -173,6 +172,7 @@ async function incidentsOf(
   { analysis, timeZone }: ReportOptions,
   measures: Measures,
   timeline: Timeline,
+  endsAfterMs: number,
 ): Promise<readonly FoundIncident[]> {
   const recent = countIn(timeline.records, timeline, {
     fromMs: timeline.lastMs - LOOK_BACK_MS,
@@ -187,6 +187,7 @@ async function incidentsOf(
     noun: "errors",
     search: null,
     timeZone,
+    endsAfterMs,
     minSlowMs: MIN_SLOW_MS,
     examinesValues: analysis === undefined ? "never" : recent <= MAX_EXAMINED_RECORDS ? "always" : "after-rise",
     compare: analysis === undefined ? async () => ({ windows: [], moments: [] }) : analysis.compare,
