@@ -25,6 +25,14 @@ test("a user agent with quotes is plain combined, but trailing text is not", () 
   expect(arePlainCombined([line(time, 'a" "b')]).areAll).toBe(false);
 });
 
+test("a request may have escaped bytes, but no escaped quote", () => {
+  const withRequest = (request: string): Uint8Array =>
+    Buffer.from(`1.2.3.4 - - [28/Feb/2023:23:59:59 +0000] "${request}" 400 1 "-" "-"`);
+  for (const escaped of ["\\x16\\x03\\x01", "GET /\\x22 HTTP/1.1", "\\x"].map(withRequest))
+    expect([arePlainCombined([escaped]).valid, runFieldProgram(COMBINED, escaped)?.isWhole]).toEqual([1, true]);
+  expect(arePlainCombined([withRequest("\\x16\\")]).valid).toBe(0);
+});
+
 test("a valid line parses completely", () => {
   fc.assert(
     fc.property(logText(), (text) => {

@@ -142,6 +142,8 @@ export function arePlainCombined(lines: readonly Uint8Array[]): { readonly areAl
 
 const PLAIN_COMBINED_LINE = /^[\w.:-]+ [^ ]+ [^ ]+ \[[^\]]+\] "[^"]*" \d+ (?:\d+|-) "[^"]*" "[^"]*"$/;
 const QUOTED = '"[^"\\\\\n]*(?:\\\\.[^"\\\\\n]*)*"';
+/** Most public logs have requests such as `\x16\x03`, a TLS handshake on a plain port. */
+const PLAIN_REQUEST = '"[^"\\\\\n]*(?:\\\\x[^"\\\\\n]*)*"';
 /** Like `PLAIN_COMBINED_LINE`, with a valid date, a user that `rejections` does not match, and escaped quotes allowed. */
 const VALID = `[\\w.:-]+ [^ \n]+ [^ [|\n][^ \n]* \\[(?:${[
   "(?:0[1-9]|1\\d|2[0-8])/(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)",
@@ -149,7 +151,7 @@ const VALID = `[\\w.:-]+ [^ \n]+ [^ [|\n][^ \n]* \\[(?:${[
   "31/(?:Jan|Mar|May|Jul|Aug|Oct|Dec)",
 ].join(
   "|",
-)})/[12]\\d{3}:(?:[01]\\d|2[0-3]):[0-5]\\d:[0-5]\\d [+-][01]\\d[0-5]\\d\\] "[^"\\\\\n]*" \\d{1,15} (?:\\d{1,15}|-) ${QUOTED} ${QUOTED}`;
+)})/[12]\\d{3}:(?:[01]\\d|2[0-3]):[0-5]\\d:[0-5]\\d [+-][01]\\d[0-5]\\d\\] ${PLAIN_REQUEST} \\d{1,15} (?:\\d{1,15}|-) ${QUOTED} ${QUOTED}`;
 const NEXT_VALID_LINE = new RegExp(`${VALID}\r?(?:\n|$)`, "y");
 
 /** 100 lines rarely exceed this size. */
