@@ -1,6 +1,7 @@
 /** Scans file ranges into an accumulator. Used by both worker threads and the main thread. */
 
 import { assert } from "../base/assert.js";
+import { CONTENT_DIGEST } from "../base/canonical-json.js";
 import type { ByteReader, Kernels, MemoryBudget } from "../engine/front/bytes.js";
 import {
   type Accumulator,
@@ -66,7 +67,8 @@ export class ThreadAccumulator {
 
   /** Returns an empty accumulator for the plan, and invalidates any accumulator returned earlier. */
   begin(map: MapPlan): Accumulator {
-    const plan = JSON.stringify(map);
+    // The table of a JOIN can have megabytes.
+    const plan = JSON.stringify(map, (_, value) => value?.[CONTENT_DIGEST] ?? value);
     if (this.#current !== undefined && this.#plan === plan) {
       this.#current.reset();
       return this.#current;

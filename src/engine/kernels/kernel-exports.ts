@@ -114,6 +114,7 @@ export interface KernelExports {
   takeInteger(lines: number, rows: number, delimiter: number, mayEnd: number, out: number): number;
   takeIntegerSlow(line: number, delimiter: number, mayEnd: number, out: number, row: number): number;
   parseDigitWord(digits: bigint): bigint;
+  takeShortIntegers(tokens: number, kinds: number, out: number, rows: number): number;
   splitRecords(split: number, lines: number, records: number, maxLines: number, batchBytes: number, shapes: number): number;
   skipRecord(split: number, until: number, shapes: number): number;
   lastRecordStart(from: number, to: number, textEnd: number, shapes: number): number;
@@ -137,6 +138,9 @@ export interface KernelExports {
   indexList(list: number, areStrings: number): void;
   integersIn(column: number, list: number, out: number, rows: number): void;
   stringsIn(column: number, list: number, out: number, rows: number): void;
+  countLinkedEntries(slots: number, bits: number, from: number, end: number): void;
+  sideCountOf(slots: number, bits: number, group: number): number;
+  readSideCounts(slots: number, bits: number, rows: number, count: number, values: number, nulls: number): void;
   linkEntries(groups: number, side: number, from: number, end: number, entries: number, bucket: number, bucketCount: number, fixedCount: number, stringCount: number, isString: number, scratch: number): number;
   sortLinkedEntries(entries: number, count: number, scratch: number, byValue: number): void;
   listGroupHashes(side: number, from: number, end: number, fixedCount: number, stringCount: number, isString: number, scratch: number, entries: number): number;
@@ -192,6 +196,8 @@ export interface KernelExports {
   listJoinRows(cursor: number, table: number, isMatched: number, end: number, out: number, capacity: number): number;
   indexLookup(table: number): void;
   findLookupRows(table: number, keys: number, live: number, out: number, rows: number): void;
+  encodeLookupValues(table: number, codes: number, spans: number, maxValues: number): number;
+  readEncodedValues(table: number, codes: number, spans: number, numbers: number, out: number, rows: number): void;
   readLookupValues(table: number, numbers: number, out: number, rows: number): void;
   packColumns(columns: number, count: number, live: number, target: number, out: number, rows: number): void;
   keepPendingLines(lines: number, records: number, pending: number, rows: number): void;

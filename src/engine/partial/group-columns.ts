@@ -40,7 +40,7 @@ export class GroupColumns {
     if (kind === "key") return true;
     const result = results[index];
     if (result?.kind === "listed")
-      return result.aggregate.sideValue !== undefined && sides[result.side]?.entries !== undefined;
+      return result.aggregate.sideValue !== undefined && sides[result.side]?.hasValues === true;
     if (result === undefined || result.place.argumentType === "bool") return false;
     return result.place.aggregate.rankKind(result.place.argumentType) !== undefined;
   }
@@ -131,14 +131,9 @@ export class GroupColumns {
     if (result === undefined) throw new RangeError(`the plan has no aggregate ${aggregate}`);
     const [values, nulls] = [this.#values.address, this.#nulls.address];
     if (result.kind === "listed") {
-      const [entries, { sideValue }, [q = 0.5]] = [
-        this.#sides[result.side]?.entries,
-        result.aggregate,
-        result.parameters,
-      ];
-      assert(entries !== undefined && sideValue !== undefined, "the kernels can read the aggregate");
-      const isDouble = Number(result.type === "f64");
-      call.readSideValues(entries.address, entries.count, sideValue, q, isDouble, rows, count, values, nulls);
+      const [side, { sideValue: kind }, [q = 0.5]] = [this.#sides[result.side], result.aggregate, result.parameters];
+      assert(side?.hasValues === true && kind !== undefined, "the kernels can read the aggregate");
+      side.readValues({ kind, q, isDouble: result.type === "f64" }, rows, count, values, nulls);
       return undefined;
     }
     const { aggregate: kind, argumentType, offset } = result.place;

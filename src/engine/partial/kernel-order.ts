@@ -56,8 +56,8 @@ export class KernelOrder {
     if (count < found) call.selectInOrder(this.#address, table.address, entries, found, count);
     call.sortInOrder(this.#address, table.address, entries, count, entries + sizeBytes / 2);
     const words = new Uint32Array(memory.bytes.buffer, entries, (count * SORT_ENTRY_BYTES) / 4);
-    const rows: GroupRow[] = [];
-    for (let word = ENTRY_ROW / 4; word < words.length; word += SORT_ENTRY_BYTES / 4) rows.push(words[word] ?? 0);
+    const rows = new Array<GroupRow>(count);
+    for (let at = 0; at < count; at += 1) rows[at] = words[(at * SORT_ENTRY_BYTES + ENTRY_ROW) / 4] ?? 0;
     memory.release(ranked);
     this.#entries = undefined;
     return rows;

@@ -209,12 +209,7 @@ export class PlanGroups {
 
   /** Returns the rows of the chosen groups in each table. */
   #withSideRows(chosen: readonly GroupRow[]): readonly (readonly GroupRow[])[] {
-    const sideRows = this.#sides.map((side) =>
-      chosen.flatMap((group) => {
-        const { start, end } = side.sideRowsOf(group);
-        return Array.from({ length: end - start }, (_, index) => side.rowAt(start + index));
-      }),
-    );
+    const sideRows = this.#sides.map((side) => chosen.flatMap((group) => side.addressesOf(group)));
     return [chosen, ...sideRows];
   }
 

@@ -20,19 +20,33 @@ const number = fc.oneof(
   },
 );
 
+/** Runs of integers that fit in a word, which are converted together, with a few other values. Undefined omits the key. */
+const mostlyShort = fc.oneof(
+  {
+    weight: 20,
+    arbitrary: fc.tuple(fc.nat(99_999_999), fc.nat(7)).map(([value, cut]) => String(Math.floor(value / 10 ** cut))),
+  },
+  { weight: 3, arbitrary: fc.constant(undefined) },
+  { weight: 1, arbitrary: fc.constantFrom("-5", "007", "1.5", "1e3", '"12"', "null", "true", "123456789") },
+);
+const numberLists = fc.oneof(
+  fc.array(number, { maxLength: 40 }),
+  fc.array(mostlyShort, { minLength: 8, maxLength: 40 }),
+);
+
 test.each(["f64", "i64"] as const)("numbers parse to %s as in the reference implementation", (type) => {
   const format = `json:[["x","${type}"]]`;
   const map = plan({ keys: [field("x", type)] });
   const accumulator = new VertexAccumulator(Kernels.instantiate(), map);
   fc.assert(
-    fc.property(fc.array(number, { maxLength: 40 }), (numbers) => {
-      const text = bytesOf(numbers.map((written) => `{"x":${written}}`).join("\n"));
+    fc.property(numberLists, (numbers) => {
+      const text = bytesOf(numbers.map((written) => (written === undefined ? "{}" : `{"x":${written}}`)).join("\n"));
       accumulator.reset();
       accumulator.scan(memoryReader(text), wholeRange(text, format));
       const expected = naiveTable(text, map, format);
       expect(tableOf(accumulator, map)).toEqual(expected.table);
       expect(accumulator.counters).toMatchObject({ unparsed: expected.unparsed });
     }),
-    { numRuns: 400 },
+    { numRuns: 800 },
   );
 });

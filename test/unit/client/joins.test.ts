@@ -289,3 +289,21 @@ test("long IDs are compared exactly if one side has them as text", async () => {
   expect(await rowsOf(`SELECT id FROM '${strings}' WHERE id = ${ids[1]}`)).toEqual([ids[1]]);
   expect(await rowsOf(`SELECT id FROM '${strings}' WHERE id IN (${ids[0]}, 7)`)).toEqual([ids[0]]);
 });
+
+test.each([1, 32, 33])("A lookup in a table with %i different values finds those of each key", async (count) => {
+  const planOf = (n: number): string | null => (n % 41 === 0 ? null : "p".repeat(n % count));
+  const plans = new Map(app.slice(0, 6000).map(({ n }) => [`u${3 * n}`, planOf(n)]));
+  const path = write(
+    `plans-${count}.json`,
+    [...plans].map(([user, plan]) => JSON.stringify({ user, plan })),
+  );
+  const sums = new Map<string | null, bigint>();
+  for (const { n, id } of web) {
+    const plan = id === null ? null : (plans.get(`u${n}`) ?? null);
+    sums.set(plan, (sums.get(plan) ?? 0n) + BigInt(n));
+  }
+  const { table } = await query(
+    `SELECT plan, sum(n) FROM logs LEFT JOIN '${path}' ON user = CASE WHEN id IS NOT NULL THEN 'u' || n END GROUP BY plan`,
+  );
+  expect(new Map(Array.from(table.rows, ([plan, sum]) => [plan, sum]))).toEqual(sums);
+});

@@ -116,7 +116,9 @@ export function splitPlanes(codes: usize, rows: u32, out: usize): u32 {
 function codeAt(at: usize, planeBytes: u32, width: u32): u64 {
   let code = u64(load<u8>(at));
   if (width > 1) code |= u64(load<u8>(at + planeBytes)) << 8;
-  for (let plane: u32 = 2; plane < width; plane++) code |= u64(load<u8>(at + plane * planeBytes)) << (u64(plane) << 3);
+  if (width > 2) {
+    for (let plane: u32 = 2; plane < width; plane++) code |= u64(load<u8>(at + plane * planeBytes)) << (u64(plane) << 3);
+  }
   return code;
 }
 
@@ -129,21 +131,45 @@ export function spansOfLengths(lengths: usize, count: u32, text: usize, out: usi
   }
 }
 
+/** Sets the flag of the rows whose code is 0, for a multiple of 16 rows. */
+function markNulls(planes: usize, planeBytes: u32, width: u32, nulls: usize, rows: u32): void {
+  for (let row: u32 = 0; row < rows; row += 16) {
+    let bits = v128.load(planes + row);
+    for (let plane: u32 = 1; plane < width; plane++) bits = v128.or(bits, v128.load(planes + plane * planeBytes + row));
+    v128.store(nulls + row, i8x16.neg(i8x16.eq(bits, i8x16.splat(0))));
+  }
+}
+
+// The following kernels have a copy of their loop for each common width.
+
 /** `table` has the 8-byte value of each code. */
 export function loadCodes(planes: usize, planeBytes: u32, width: u32, table: usize, out: Vector, rows: u32): void {
+  markNulls(planes, planeBytes, width, out.nulls, rows);
+  if (width == 1) decodeCodes(planes, planeBytes, 1, table, out, rows);
+  else if (width == 2) decodeCodes(planes, planeBytes, 2, table, out, rows);
+  else decodeCodes(planes, planeBytes, width, table, out, rows);
+}
+
+@inline
+function decodeCodes(planes: usize, planeBytes: u32, width: u32, table: usize, out: Vector, rows: u32): void {
   const values = out.values;
-  const nulls = out.nulls;
   for (let row: u32 = 0; row < rows; row++) {
     const code = usize(codeAt(planes + row, planeBytes, width));
     store<u64>(values + (row << 3), load<u64>(table + (code << 3)));
-    store<u8>(nulls + row, code == 0);
   }
 }
 
 /** `state` is {i64 base}. */
 export function loadIntegers(planes: usize, planeBytes: u32, width: u32, state: usize, out: Vector, rows: u32): void {
+  markNulls(planes, planeBytes, width, out.nulls, rows);
+  if (width == 1) decodeIntegers(planes, planeBytes, 1, state, out, rows);
+  else if (width == 2) decodeIntegers(planes, planeBytes, 2, state, out, rows);
+  else decodeIntegers(planes, planeBytes, width, state, out, rows);
+}
+
+@inline
+function decodeIntegers(planes: usize, planeBytes: u32, width: u32, state: usize, out: Vector, rows: u32): void {
   const values = out.values;
-  const nulls = out.nulls;
   const base = load<i64>(state) - 1;
   const isBool = out.stride == 1;
   for (let row: u32 = 0; row < rows; row++) {
@@ -151,14 +177,20 @@ export function loadIntegers(planes: usize, planeBytes: u32, width: u32, state: 
     const value = select<i64>(base + code, 0, code != 0);
     if (isBool) store<u8>(values + row, u8(value));
     else store<i64>(values + (row << 3), value);
-    store<u8>(nulls + row, code == 0);
   }
 }
 
 /** `state` is {i64 previous, i64 unit}, and carries over to the next call. */
 export function loadDeltas(planes: usize, planeBytes: u32, width: u32, state: usize, out: Vector, rows: u32): void {
+  markNulls(planes, planeBytes, width, out.nulls, rows);
+  if (width == 1) decodeDeltas(planes, planeBytes, 1, state, out, rows);
+  else if (width == 2) decodeDeltas(planes, planeBytes, 2, state, out, rows);
+  else decodeDeltas(planes, planeBytes, width, state, out, rows);
+}
+
+@inline
+function decodeDeltas(planes: usize, planeBytes: u32, width: u32, state: usize, out: Vector, rows: u32): void {
   const values = out.values;
-  const nulls = out.nulls;
   const unit = load<i64>(state, 8);
   let value = load<i64>(state);
   for (let row: u32 = 0; row < rows; row++) {
@@ -166,7 +198,6 @@ export function loadDeltas(planes: usize, planeBytes: u32, width: u32, state: us
     const zigzag = code - u64(code != 0);
     value += (i64(zigzag >> 1) ^ -i64(zigzag & 1)) * unit;
     store<i64>(values + (row << 3), value);
-    store<u8>(nulls + row, code == 0);
   }
   store<i64>(state, value);
 }

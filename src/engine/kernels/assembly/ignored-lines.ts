@@ -69,6 +69,11 @@ const MAX_PARTIAL_BYTES: u32 = 4096;
 @inline
 function mayHaveRun(start: u32, end: u32): bool {
   let at = start;
+  // The product of four bytes fits in 32 bits, and needs only one branch.
+  for (; at + 4 * MIN_RUN_BYTES <= end; at += 4 * MIN_RUN_BYTES) {
+    const front = u32(load<u8>(at)) * u32(load<u8>(at, MIN_RUN_BYTES));
+    if (front * u32(load<u8>(at, 2 * MIN_RUN_BYTES)) * u32(load<u8>(at, 3 * MIN_RUN_BYTES)) == 0) return true;
+  }
   while (at < end && load<u8>(at) != 0) at += MIN_RUN_BYTES;
   return at < end;
 }

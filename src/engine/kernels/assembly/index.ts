@@ -62,6 +62,7 @@ export * from "./levels";
 export * from "./like";
 export * from "./lines";
 export { indexList, integersIn, stringsIn } from "./lists";
+export * from "./side-counts";
 export * from "./side-rows";
 export * from "./side-values";
 export * from "./logfmt";

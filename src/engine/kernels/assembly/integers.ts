@@ -1,6 +1,7 @@
 /** Parses integer fields, following the contract in tokenizer.ts. */
 
-import { setI64, setNoToken, setNull, Vector } from "./vector";
+import { ABSENT, BARE } from "./records";
+import { setI64, setNoToken, setNull, spanOf, Vector } from "./vector";
 
 const FAILED: u32 = 0xffffffff;
 
@@ -89,4 +90,55 @@ export function parseDigitWord(digits: u64): u64 {
   const pairs = (digits * 10 + (digits >> 8)) & 0x00ff00ff00ff00ff;
   const fours = (pairs * 100 + (pairs >> 16)) & 0x0000ffff0000ffff;
   return (fours * 10000 + (fours >> 32)) & 0xffffffff;
+}
+
+/** The token that stands for a missing value. */
+const ZERO = memory.data<u64>([0x30]);
+
+/**
+ * Converts the leading tokens that are absent, or 1 to 8 bare digits without a leading zero, and returns their count, rounded down
+ * to a multiple of 4. Most integers are that short. `out` must not be `tokens`, because its later rows may be overwritten.
+ */
+export function takeShortIntegers(tokens: Vector, kinds: usize, out: Vector, rows: u32): u32 {
+  if (kinds == 0 || tokens.stride != 8 || out.stride != 8 || out.nullStride != 1) return 0;
+  const spans = tokens.values;
+  const values = out.values;
+  const nulls = out.nulls;
+  // A separate pass reads the text, so that its cache misses overlap.
+  let count: u32 = 0;
+  for (; count < rows; count++) {
+    const kind = u32(load<u8>(kinds + count));
+    const span = select<u64>(spanOf(ZERO, 1), load<u64>(spans + (count << 3)), kind == ABSENT);
+    const length = u32(span >> 32);
+    if ((((kind - BARE) * (kind - ABSENT)) | ((length - 1) >> 3)) != 0) break;
+    const digits = load<u64>(u32(span)) ^ 0x3030303030303030;
+    if (u32(u8(digits)) < u32(length > 1)) break;
+    store<u64>(values + (count << 3), digits << u64(0 - (length << 3)));
+    store<u8>(nulls + count, u8(kind == ABSENT));
+  }
+  return parseDigitWords(values, count);
+}
+
+/** Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration. */
+const WORD_CONSTANTS = memory.data<u16>([0x0909, 0x0a01, 100, 1, 10000, 1]);
+
+/** Applies {@link parseDigitWord} in place, four words at a time, until a byte exceeds 9. Returns the number of converted words. */
+function parseDigitWords(words: usize, count: u32): u32 {
+  const nines = v128.load_splat<u16>(WORD_CONSTANTS);
+  const tens = v128.load_splat<u16>(WORD_CONSTANTS, 2);
+  const hundreds = v128.load_splat<u32>(WORD_CONSTANTS, 4);
+  const tenThousands = v128.load_splat<u32>(WORD_CONSTANTS, 8);
+  let done: u32 = 0;
+  for (; done + 4 <= count; done += 4) {
+    const at = words + (done << 3);
+    const low = v128.load(at);
+    const high = v128.load(at, 16);
+    if (v128.any_true(i8x16.sub_sat_u(i8x16.max_u(low, high), nines))) break;
+    const lowFours = i32x4.dot_i16x8_s(i16x8.shr_u(i16x8.mul(low, tens), 8), hundreds);
+    const highFours = i32x4.dot_i16x8_s(i16x8.shr_u(i16x8.mul(high, tens), 8), hundreds);
+    const eights = i32x4.dot_i16x8_s(i16x8.narrow_i32x4_u(lowFours, highFours), tenThousands);
+    v128.store(at, i64x2.extend_low_i32x4_u(eights));
+    v128.store(at, i64x2.extend_high_i32x4_u(eights), 16);
+  }
+  return done;
 }

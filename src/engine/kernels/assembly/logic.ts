@@ -132,11 +132,15 @@ export function selectLive(live: usize, rows: u32, selection: usize): u32 {
 export function widenBounds(column: Vector, live: usize, bounds: usize, rows: u32): void {
   let lowest = load<i64>(bounds);
   let highest = load<i64>(bounds, 8);
+  const values = column.values;
+  const stride = column.stride;
+  const nulls = column.nulls;
+  const nullStride = column.nullStride;
   for (let row: u32 = 0; row < rows; row++) {
-    const isCounted = (load<u8>(live + row) & (1 - isNull(column, row))) != 0;
-    const value = i64At(column, row);
-    lowest = select<i64>(value, lowest, isCounted && value < lowest);
-    highest = select<i64>(value, highest, isCounted && value > highest);
+    if (load<u8>(live + row) <= load<u8>(nulls + row * nullStride)) continue;
+    const value = load<i64>(values + row * stride);
+    lowest = min(lowest, value);
+    highest = max(highest, value);
   }
   store<i64>(bounds, lowest);
   store<i64>(bounds, highest, 8);

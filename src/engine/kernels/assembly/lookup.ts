@@ -1,6 +1,6 @@
 /** Finds rows in a constant table by their keys, and reads their values. functions/scalar/lookup.ts has the layout. */
 
-import { equalBytes } from "./bytes";
+import { equalBytes, equalKeys } from "./bytes";
 import { hashOf } from "./hash";
 import { i64At, isNull, setBool, setI64, setNull, spanAddress, spanLength, Vector } from "./vector";
 
@@ -22,7 +22,7 @@ export class LookupTable {
   columnCount: u32;
   /** A u32 for each column: its `OUTPUT_TYPE`. */
   types: usize;
-  /** Each slot holds a row number plus 1, or 0 if it is empty. Their count is a power of two. */
+  /** A slot is 0 if it is empty. Otherwise its bits below `slotCount`, a power of two, are a row number plus 1, and the others a tag. */
   slots: usize;
   slotCount: u32;
   /** Receives the sum of the prefetch loads, so that the compiler does not eliminate them. */
@@ -53,6 +53,12 @@ function slotOf(table: LookupTable, hash: u64): u32 {
   return u32(((hash >> 32) * u64(table.slotCount)) >> 32);
 }
 
+/** Other bits of the hash, which reject most candidates without reading them. */
+@inline
+function tagOf(table: LookupTable, hash: u64): u32 {
+  return u32(hash) & (0 - table.slotCount);
+}
+
 @inline
 function keyAt(keys: usize, column: u32): Vector {
   return changetype<Vector>(usize(load<u32>(keys + (usize(column) << 2))));
@@ -68,7 +74,7 @@ export function indexLookup(table: LookupTable): void {
     }
     let slot = slotOf(table, hash);
     while (load<u32>(table.slots + (usize(slot) << 2)) != 0) slot = (slot + 1) & (table.slotCount - 1);
-    store<u32>(table.slots + (usize(slot) << 2), row + 1);
+    store<u32>(table.slots + (usize(slot) << 2), tagOf(table, hash) | (row + 1));
   }
 }
 
@@ -85,24 +91,82 @@ function hasKeys(table: LookupTable, candidate: u32, keys: usize, row: u32): boo
   return isEqual;
 }
 
-/** Loads each row's slot, then its first candidate, then that row's string. The loads of a pass overlap their cache misses. */
-function prefetchCandidates(table: LookupTable, slotNumbers: usize, rows: u32): void {
+/** Returns the first slot from `from` on that is empty or has the tag. */
+@inline
+function nextSlot(slots: usize, mask: u32, from: u32, tag: u32): u32 {
+  let slot = from;
+  for (let entry = load<u32>(slots + (usize(slot) << 2)); (u32(entry != 0) & u32((entry ^ tag) > mask)) != 0; ) {
+    slot = (slot + 1) & mask;
+    entry = load<u32>(slots + (usize(slot) << 2));
+  }
+  return slot;
+}
+
+/**
+ * Replaces the hashes in [from, end) with {u32 slot, u32 entry} of their first candidates, and prefetches those. The loads of a
+ * pass overlap their cache misses.
+ */
+function findCandidates(table: LookupTable, from: usize, end: usize): void {
   const slots = table.slots;
+  const mask = table.slotCount - 1;
+  const isLarge = table.rowCount >= MIN_PREFETCHED_ROWS;
+  let touched: u32 = 0;
+  if (isLarge) for (let at = from; at < end; at += 8) touched += load<u32>(slots + (usize(slotOf(table, load<u64>(at))) << 2));
+  for (let at = from; at < end; at += 8) {
+    const hash = load<u64>(at);
+    const slot = nextSlot(slots, mask, slotOf(table, hash), tagOf(table, hash));
+    store<u32>(at, slot);
+    store<u32>(at, load<u32>(slots + (usize(slot) << 2)), 4);
+  }
+  if (!isLarge) return;
   const cells = table.cells;
   const rowBytes = usize(table.columnCount) << 3;
-  const end = slotNumbers + (usize(rows) << 3);
-  const passes = isString(table, 0) ? 3 : 2;
-  let touched: u32 = 0;
-  for (let pass = 0; pass < passes; pass++) {
-    for (let at = slotNumbers; at < end; at += 8) {
-      let word = load<u32>(slots + (usize(load<u32>(at)) << 2));
-      // An empty slot leads to the first cell.
-      if (pass > 0) word = load<u32>(cells + usize(word - u32(word != 0)) * rowBytes);
-      if (pass > 1) word = load<u8>(cells + word);
-      touched += word;
-    }
+  const offsetMask = isString(table, 0) ? u32.MAX_VALUE : 0;
+  for (let at = from; at < end; at += 8) {
+    const number = load<u32>(at, 4) & mask;
+    // An empty slot leads to the first cell.
+    touched += load<u8>(cells + (load<u32>(cells + usize(number - u32(number != 0)) * rowBytes) & offsetMask));
   }
   table.touched = touched;
+}
+
+/** Writes the hash of each row's keys, or NULL, one column at a time. */
+function hashKeys(table: LookupTable, keys: usize, live: usize, hashes: usize, missing: usize, rows: usize): void {
+  memory.fill(hashes, 0, rows << 3);
+  for (let row: usize = 0; row < rows; row++) store<u8>(missing + row, u8(load<u8>(live + row) == 0));
+  for (let column: u32 = 0; column < table.columnCount; column++) {
+    const key = keyAt(keys, column);
+    const values = key.values;
+    const stride = key.stride;
+    const nulls = key.nulls;
+    const nullStride = key.nullStride;
+    for (let row: usize = 0; row < rows; row++) {
+      const isMissing = u32(load<u8>(missing + row) | load<u8>(nulls + row * nullStride));
+      const value = load<u64>(values + row * stride) & (u64(isMissing) - 1);
+      store<u8>(missing + row, u8(isMissing));
+      store<u64>(hashes + (row << 3), withKey(load<u64>(hashes + (row << 3)), table, column, value));
+    }
+  }
+}
+
+/** Accepts the candidates for a single string key, and returns the first row whose candidate differs, or `end`. */
+function matchStrings(table: LookupTable, key: Vector, numbers: usize, missing: usize, from: u32, end: u32): u32 {
+  const cells = table.cells;
+  const mask = table.slotCount - 1;
+  const values = key.values;
+  const stride = key.stride;
+  let row = from;
+  for (; row < end; row++) {
+    const number = load<u32>(numbers + (row << 3), 4) & mask & (u32(load<u8>(missing + row)) - 1);
+    // A row without a candidate compares two empty strings, because a branch would often be mispredicted.
+    const present = u64(number == 0) - 1;
+    const cell = load<u64>(cells + (usize(number) << 3) - 8) & present;
+    const span = load<u64>(values + row * stride) & present;
+    if (spanLength(cell) != spanLength(span) || !equalKeys(cells + spanAddress(cell), spanAddress(span), spanLength(span))) break;
+    store<i64>(numbers + (row << 3), i64(number) - 1);
+    store<u8>(missing + row, u8(number == 0));
+  }
+  return row;
 }
 
 /**
@@ -110,29 +174,59 @@ function prefetchCandidates(table: LookupTable, slotNumbers: usize, rows: u32): 
  * each column.
  */
 export function findLookupRows(table: LookupTable, keys: usize, live: usize, out: Vector, rows: u32): void {
-  for (let row: u32 = 0; row < rows; row++) {
-    let hash: u64 = 0;
-    let missing = u32(load<u8>(live + row) == 0);
-    for (let column: u32 = 0; column < table.columnCount; column++) {
-      const key = keyAt(keys, column);
-      missing |= isNull(key, row);
-      if (missing == 0) hash = withKey(hash, table, column, u64(i64At(key, row)));
+  hashKeys(table, keys, live, out.values, out.nulls, rows);
+  const mask = table.slotCount - 1;
+  const isOneString = table.columnCount == 1 && isString(table, 0);
+  for (let first: u32 = 0; first < rows; first += PREFETCH_STEP) {
+    const end = min(first + PREFETCH_STEP, rows);
+    findCandidates(table, out.values + (first << 3), out.values + (end << 3));
+    for (let row = first; row < end; row++) {
+      if (isOneString) row = matchStrings(table, keyAt(keys, 0), out.values, out.nulls, row, end);
+      if (row == end) break;
+      let slot = u32(i64At(out, row));
+      let entry = isNull(out, row) != 0 ? 0 : u32(i64At(out, row) >> 32);
+      while (entry != 0 && !hasKeys(table, (entry & mask) - 1, keys, row)) {
+        slot = nextSlot(table.slots, mask, (slot + 1) & mask, entry & ~mask);
+        entry = load<u32>(table.slots + (usize(slot) << 2));
+      }
+      setI64(out, row, i64(entry & mask) - 1);
+      setNull(out, row, u32(entry == 0));
     }
-    setI64(out, row, slotOf(table, hash));
-    setNull(out, row, missing);
   }
+}
+
+/**
+ * Dictionary-encodes a table with one string column, unless it has more than `maxValues` values. `codes` gets a byte for each row,
+ * which is 0 for NULL and otherwise an index in `spans`. Returns 1 if it succeeded.
+ */
+export function encodeLookupValues(table: LookupTable, codes: usize, spans: usize, maxValues: u32): u32 {
+  let count: u32 = 0;
+  store<u64>(spans, 0);
+  for (let row: u32 = 0; row < table.rowCount; row++) {
+    const cell = cellOf(table, row, 0);
+    let code = u32(load<u8>(table.nulls + row) == 0);
+    for (; code != 0 && code <= count; code++) {
+      const known = load<u64>(spans + (code << 3));
+      if (spanLength(known) == spanLength(cell) && equalBytes(spanAddress(known), spanAddress(cell), spanLength(cell))) break;
+    }
+    if (code > maxValues) return 0;
+    if (code > count) store<u64>(spans + (++count << 3), cell);
+    store<u8>(codes + row, u8(code));
+  }
+  return 1;
+}
+
+/** Like {@link readLookupValues}, for the output of {@link encodeLookupValues}. */
+export function readEncodedValues(table: LookupTable, codes: usize, spans: usize, numbers: Vector, out: Vector, rows: u32): void {
+  const rowCount = u64(table.rowCount);
+  const values = out.values;
+  const nulls = out.nulls;
   for (let row: u32 = 0; row < rows; row++) {
-    if (row % PREFETCH_STEP == 0 && table.rowCount >= MIN_PREFETCHED_ROWS) {
-      prefetchCandidates(table, out.values + (usize(row) << 3), min(PREFETCH_STEP, rows - row));
-    }
-    let slot = u32(i64At(out, row));
-    let entry = isNull(out, row) != 0 ? 0 : load<u32>(table.slots + (usize(slot) << 2));
-    while (entry != 0 && !hasKeys(table, entry - 1, keys, row)) {
-      slot = (slot + 1) & (table.slotCount - 1);
-      entry = load<u32>(table.slots + (usize(slot) << 2));
-    }
-    setI64(out, row, i64(entry) - 1);
-    setNull(out, row, u32(entry == 0));
+    const number = u64(i64At(numbers, row));
+    const isFound = u32(isNull(numbers, row) == 0) & u32(number < rowCount);
+    const code = u32(load<u8>(codes + u32(number) * isFound)) * isFound;
+    store<u64>(values + (row << 3), load<u64>(spans + (code << 3)));
+    store<u8>(nulls + row, u8(code == 0));
   }
 }
 

@@ -4,9 +4,9 @@
  * comparisons never read the row.
  */
 
-import { compareBytes } from "./bytes";
+import { compareBytes, equalKeys } from "./bytes";
 import { GroupTable, ROW_HEADER_BYTES, rowBytes, rowKey } from "./group-table";
-import { RADIX_MASK, scatterByDigit } from "./sort-rows";
+import { sortByRank } from "./sort-ranks";
 
 /** Sort key kinds addressed by index: a fixed-width key column or a string key column. */
 const FIXED_KEY: u32 = 0;
@@ -23,10 +23,6 @@ const LAST_RANK: u64 = 0xffffffffffffffff;
 export const KEY_BYTES: usize = 16;
 /** Length of the initial runs, which are sorted by insertion sort. */
 const SHORT_RUN: u32 = 8;
-/** Minimum row count at which radix sort beats merge sort. */
-const MIN_RADIX_ROWS: u32 = 4096;
-/** Histogram for the radix sort. */
-const COUNTERS = memory.data(8192);
 /** A string is ranked in parts of PART_BYTES plus a length byte. A length of LONGER means that more parts follow. */
 const PART_BYTES: u32 = 7;
 const LONGER: u32 = 16;
@@ -123,6 +119,26 @@ export function compareInOrder(order: RowOrder, table: GroupTable, left: usize, 
     if (found != 0) return (flags & DESCENDING) != 0 ? -found : found;
   }
   return 0;
+}
+
+/** Whether {@link compareInOrder} would return 0. Key columns need no calls, because a NULL is stored as zeros or as an empty string. */
+@inline
+export function tieInOrder(order: RowOrder, table: GroupTable, left: usize, right: usize): bool {
+  const end = order.keys + usize(order.count) * KEY_BYTES;
+  const nullsDiffer = load<u32>(left, 12) ^ load<u32>(right, 12);
+  let ties = true;
+  for (let entry = order.keys; ties && entry < end; entry += KEY_BYTES) {
+    const index = load<u32>(entry, 4);
+    if (load<u32>(entry) > STRING_KEY) ties = compareInOrder(order, table, left, right) == 0;
+    else if (((nullsDiffer >> load<u32>(entry, 8)) & 1) != 0) ties = false;
+    else if (load<u32>(entry) == FIXED_KEY) ties = load<u64>(rowKey(table, left) + (index << 3)) == load<u64>(rowKey(table, right) + (index << 3));
+    else {
+      const first = inline.always(stringOf(order, table, left, index));
+      const second = inline.always(stringOf(order, table, right, index));
+      ties = first >> 32 == second >> 32 && equalKeys(usize(u32(first)), usize(u32(second)), u32(first >> 32));
+    }
+  }
+  return ties;
 }
 
 function compareValues(order: RowOrder, table: GroupTable, left: usize, right: usize, kind: u32, offset: u32): i32 {
@@ -232,36 +248,6 @@ function sortRanked(order: RowOrder, table: GroupTable, entries: usize, count: u
 
 /** An order without sort keys, which compares only ranks. */
 export const ONLY_RANKS = memory.data(i32(offsetof<RowOrder>()));
-
-/** Sorts entries by their first word, without reading rows. */
-export function sortByRank(entries: usize, count: u32, scratch: usize): void {
-  let sorted: u32 = 1;
-  while (sorted < count && load<u64>(entries + (usize(sorted - 1) << 4)) <= load<u64>(entries + (usize(sorted) << 4))) sorted++;
-  if (sorted >= count) return;
-  if (count >= MIN_RADIX_ROWS) sortByDigits(entries, count, scratch, 0);
-  else sortEntries(changetype<RowOrder>(ONLY_RANKS), changetype<GroupTable>(0), entries, count, scratch);
-}
-
-/** Stable LSD radix sort by the bits from `firstBit` to the end of their word. Skips bits that are equal in all entries. */
-export function sortByDigits(entries: usize, count: u32, scratch: usize, firstBit: u32): void {
-  const words = entries + (usize(firstBit >> 6) << 3);
-  const end = words + (usize(count) << 4);
-  const first = load<u64>(words);
-  let differing: u64 = 0;
-  for (let word = words; word < end; word += 16) differing |= load<u64>(word) ^ first;
-  differing &= LAST_RANK << (firstBit & 63);
-  let source = entries;
-  let target = scratch;
-  while (differing != 0) {
-    const shift = ctz(differing);
-    differing &= ~(RADIX_MASK << shift);
-    scatterByDigit(source, target, count, (firstBit & 64) + u32(shift), COUNTERS);
-    const swapped = source;
-    source = target;
-    target = swapped;
-  }
-  if (source != entries) memory.copy(entries, source, usize(count) << 4);
-}
 
 /** Sorts a run of entries with equal rank. */
 function sortEqual(order: RowOrder, table: GroupTable, entries: usize, count: u32, scratch: usize, part: u32): void {

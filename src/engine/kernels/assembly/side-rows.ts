@@ -6,7 +6,7 @@
 import { copyBytes, equalKeys } from "./bytes";
 import { GroupTable, Probe, rowBytes, rowKey } from "./group-table";
 import { hashKey, hashOf } from "./hash";
-import { sortByDigits, sortByRank } from "./order-rows";
+import { sortByDigits, sortByRank } from "./sort-ranks";
 import { compareRows } from "./sort-rows";
 import { spanAddress, spanLength, spanOf } from "./vector";
 

@@ -169,7 +169,7 @@ export function reverseStrings(text: Vector, target: usize, out: Vector, rows: u
 /** Returns the total length of the strings that are not valid UTF-8. */
 export function illFormedBytes(text: Vector, rows: u32): u64 {
   let total: u64 = 0;
-  for (let row: u32 = 0; row < rows; row++) {
+  for (let row = skipShortAscii(text, rows); row < rows; row++) {
     if (isNull(text, row) != 0) continue;
     const span = u64(i64At(text, row));
     if (isIllFormed(spanAddress(span), spanAddress(span) + spanLength(span))) total += spanLength(span);
@@ -234,4 +234,18 @@ export function translateStrings(text: Vector, map: usize, target: usize, out: V
     setI64(out, row, spanOf(start, u32(top - start)));
     setNull(out, row, missing);
   }
+}
+
+/** Returns the first row whose string is longer than 16 bytes or may not be ASCII. The loop makes no calls. */
+function skipShortAscii(text: Vector, rows: u32): u32 {
+  const values = text.values;
+  const stride = text.stride;
+  const nulls = text.nulls;
+  const nullStride = text.nullStride;
+  let row: u32 = 0;
+  for (; row < rows; row++) {
+    const span = select<u64>(0, load<u64>(values + row * stride), load<u8>(nulls + row * nullStride));
+    if (spanLength(span) > u32(ctz(i8x16.bitmask(v128.load(spanAddress(span))) | 0x10000))) break;
+  }
+  return row;
 }

@@ -23,7 +23,8 @@ export function appendRows(table: GroupTable, probe: Probe, order: RowOrder, fro
     store<u64>(row, load<u64>(probe.hashes + (usize(at) << 3)));
     store<u32>(row, keyLength, 8);
     store<u32>(row, load<u32>(probe.nullMasks + (usize(at) << 2)), 12);
-    memory.fill(row + ROW_HEADER_BYTES, 0, table.accumulatorBytes);
+    // `memory.fill` would call out of WebAssembly for each row.
+    for (let offset: u32 = 0; offset < table.accumulatorBytes; offset += 8) store<u64>(row + offset, 0, ROW_HEADER_BYTES);
     copyPadded(rowKey(table, row), usize(u32(key)), keyLength);
     if (hasBound && compareInOrder(order, table, row, order.bound) > 0) continue;
     table.arenaTop = row + size;

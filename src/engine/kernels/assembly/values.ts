@@ -6,6 +6,7 @@
 
 import { bitsOf } from "./bytes";
 import { takeDecimals } from "./decimals";
+import { takeShortIntegers } from "./integers";
 import { isExact, isIntegerSyntax, parsedDouble, parsedInteger, parseDouble, parseInteger } from "./numbers";
 import { parseTime, timeEnd } from "./time-layouts";
 import { ABSENT, BARE, ESCAPED, NULL_VALUE, TEXT, BOOLEAN } from "./records";
@@ -59,7 +60,7 @@ function isIrregularNumber(kind: u32, span: u64): bool {
 /** Converts digits with an optional minus sign that fit in an i64. */
 export function convertIntegers(tokens: Vector, kinds: usize, live: usize, out: Vector, rows: u32): u32 {
   let failures: u32 = 0;
-  for (let row: u32 = 0; row < rows; row++) {
+  for (let row = takeShortIntegers(tokens, kinds, out, rows); row < rows; row++) {
     row = convertFast<i64>(tokens, kinds, 1, out, row, rows);
     if (row == rows) break;
     const kind = kindOf(tokens, kinds, row);

@@ -5,7 +5,7 @@
 
 import { copyBytes } from "./bytes";
 import { GroupTable, rowKey } from "./group-table";
-import { compareInOrder, RowOrder, stringOf } from "./order-rows";
+import { compareInOrder, RowOrder, stringOf, tieInOrder } from "./order-rows";
 import { spanOf, spanLength } from "./vector";
 
 const STRING: u32 = 0;
@@ -16,6 +16,9 @@ const DOUBLE: u32 = 4;
 const COUNT: u32 = 0;
 const SUM: u32 = 1;
 const EXTREME_DOUBLE: u32 = 3;
+
+/** The rows of a whole batch would leave the cache and the TLB before they are compared. */
+const PREFETCH_STEP: u32 = 256;
 
 /** Prefetches scattered rows with independent loads, so that their cache misses overlap. */
 function prefetchRows(table: GroupTable, rows: usize, count: u32): void {
@@ -42,20 +45,21 @@ export function numberRows(
   ranks: usize,
   groups: usize,
 ): void {
-  prefetchRows(table, rows + (usize(from) << 2), count);
   let previous = from == 0 ? 0 : usize(load<u32>(rows + (usize(from - 1) << 2)));
   let number = load<i64>(numbers);
   let rank = load<i64>(ranks);
   let group = load<i64>(groups);
   for (let index: usize = 0; index < usize(count); index++) {
-    const row = usize(load<u32>(rows + ((usize(from) + index) << 2)));
-    if (previous == 0 || compareInOrder(partition, table, previous, row) != 0) {
+    const entry = rows + ((usize(from) + index) << 2);
+    if (index % PREFETCH_STEP == 0) prefetchRows(table, entry, min(PREFETCH_STEP, count - u32(index)));
+    const row = usize(load<u32>(entry));
+    if (previous == 0 || !tieInOrder(partition, table, previous, row)) {
       number = 1;
       rank = 1;
       group = 1;
     } else {
       number++;
-      if (compareInOrder(order, table, previous, row) != 0) {
+      if (!tieInOrder(order, table, previous, row)) {
         rank = number;
         group++;
       }

@@ -12,6 +12,10 @@ import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler
 
 /** A low load factor, so that most lookups end at the first slot. */
 const SLOTS_PER_ROW = 2;
+/** A column with this few values is dictionary-encoded, so that it fits in the cache and is grouped by address. */
+const MAX_ENCODED_VALUES = 32;
+/** The offset of `rowCount` in a `LookupTable`. */
+const ROW_COUNT_AT = 8;
 
 /** Returns the `LookupTable` of assembly/lookup.ts for the call's first argument. Only the table of `lookup` has an index. */
 function storeTable(batch: Batch, call: CallExpression, types: readonly ValueType[]): Address {
@@ -45,11 +49,30 @@ function compileLookup(compiler: Compilation, call: CallExpression): Column {
   return out;
 }
 
+/** Returns undefined if the table has too many values. */
+function encodeValues(
+  { kernels: { memory, call } }: Batch,
+  table: Address,
+): Readonly<Record<"codes" | "spans", Address>> | undefined {
+  const codes = memory.allocate(1 + memory.view.getUint32(table + ROW_COUNT_AT, true)).address;
+  const spans = memory.allocate((1 + MAX_ENCODED_VALUES) * CELL_BYTES).address;
+  return call.encodeLookupValues(table, codes, spans, MAX_ENCODED_VALUES) === 0 ? undefined : { codes, spans };
+}
+
 function compileLookupValue(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const table = storeTable(batch, call, [call.type]);
   const numbers = compiler.compile(argumentOf(call, 1));
   const out = batch.newColumn(call.type);
+  const encoded =
+    call.type === "string" ? batch.shared(`encoded ${table}`, () => encodeValues(batch, table)) : undefined;
+  if (encoded !== undefined) {
+    const { codes, spans } = encoded;
+    compiler.addStep((rows) =>
+      batch.kernels.call.readEncodedValues(table, codes, spans, numbers.vector, out.vector, rows),
+    );
+    return { ...out, isInterned: true };
+  }
   compiler.addStep((rows) => batch.kernels.call.readLookupValues(table, numbers.vector, out.vector, rows));
   return out;
 }
