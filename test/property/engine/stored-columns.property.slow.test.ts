@@ -16,5 +16,7 @@ test.each(readdirSync(CORPUS))("Generated queries over %s", (name) => {
   const log = ColumnLog.mutated(readFileSync(join(CORPUS, name, "input.log")), name, format);
   const { compared, withoutText } = runHistory(log, name, 30);
   expect(compared).toBeGreaterThan(20);
-  expect(withoutText).toBeGreaterThan(0);
+  // Without a planner to split it, every scan of this log fails at its second header. Columns must not hide that.
+  if (name === "w3c-changing-columns") expect(log.compare("SELECT count(*)").partial).toContain("changes the fields");
+  else expect(withoutText).toBeGreaterThan(0);
 });
