@@ -65,6 +65,16 @@ const commonJs = {
   define: { "import.meta.url": "__moduleUrl" },
   banner: { js: 'const __moduleUrl=require("node:url").pathToFileURL(__filename).href;' },
 };
+/**
+ * With a fixed threshold, glibc returns large blocks to the system as soon as they are freed; see mallopt(3). It reads the
+ * variable only at startup, so `logmr-node` starts as a shell script. `exec` keeps the process ID, and thus signals and exit
+ * codes. In JavaScript, the second line is a string and a comment. `env -S` would override the user's value, and BusyBox lacks it.
+ */
+const nodeBanner = {
+  js: `#!/bin/sh
+":" //; export MALLOC_MMAP_THRESHOLD_="\${MALLOC_MMAP_THRESHOLD_-131072}"; exec node "$0" "$@"
+${commonJs.banner.js}`,
+};
 /** Small entry points that load a cached bundle at run time. */
 const launchers = {
   logmr: "src/cli/launch/logmr.ts",
@@ -137,7 +147,7 @@ const built = await Promise.all([
   }),
   build({ ...commonJs, plugins: [...commonJs.plugins, loadRedeeming], outdir: "dist/bin", entryPoints: product }),
   build({ ...node, outdir: "dist/bin", entryPoints: { redeeming: REDEEMING } }),
-  build({ ...node, outdir: "dist/bin", entryPoints: { "logmr-node": "src/cli/logmr-node.ts" } }),
+  build({ ...node, banner: nodeBanner, outdir: "dist/bin", entryPoints: { "logmr-node": "src/cli/logmr-node.ts" } }),
   build({ ...commonJs, outdir: "dist/library", entryPoints: { query: "src/client/library/query.ts" } }),
   build({ ...whole, outdir: "dist/bin", entryPoints: { ...rarelyUsed, nats: NATS, "mcp-sdk": MCP_SDK } }),
   // Where there is `fetch`, the zstd package loads its embedded module through it, which costs each thread 40 ms.

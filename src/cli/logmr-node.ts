@@ -1,4 +1,3 @@
-#!/usr/bin/env node
 /**
  * The `logmr-node` daemon. It prints one JSON line on stdout once its listeners are open, and logs to stderr. SIGTERM
  * and SIGINT shut it down gracefully with exit code 0; a second signal exits immediately.
