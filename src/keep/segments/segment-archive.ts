@@ -7,7 +7,7 @@ import type { Clock } from "../../ports/clock.js";
 import { processClock } from "../../runtime/clock.js";
 import { SecondWriterError, type SegmentStore, type StoredObject } from "../stores/segment-store.js";
 import { encodeFooter, type Footer, type FooterProblem, type SegmentNumbers } from "./segment-format.js";
-import { type Segment, type SegmentCopy, SegmentSet } from "./segment-set.js";
+import { copyOf, type KeptFrame, type Segment, type SegmentCopy, SegmentSet, summarize } from "./segment-set.js";
 import {
   footerAt,
   footerOf,
@@ -53,6 +53,8 @@ export class SegmentArchive {
   readonly #onRemoved: () => void;
   #restoreCheckMs = Number.POSITIVE_INFINITY;
   #discarded: Discarded[] = [];
+  /** The expired segments that still exist, by the object that scans read. */
+  readonly #expired = new Map<StoredObject, Segment>();
   /** Uploads and listings take turns, so that no segment is sent twice. */
   #uploads: Promise<unknown> = Promise.resolve();
   /** The first commit of this process. */
@@ -214,7 +216,16 @@ export class SegmentArchive {
   /** Stops serving the segments, and deletes them once no scan reads them. */
   expire(segments: readonly Segment[]): void {
     this.#remove(segments);
-    for (const segment of segments) this.#discard(segment);
+    for (const segment of segments) {
+      this.#discard(segment);
+      this.#expired.set(copyOf(segment).object, segment);
+    }
+  }
+
+  /** Returns the frames of a stream for a job that was planned before some of them expired. */
+  framesWithExpired(id: string): readonly KeptFrame[] {
+    const expired = [...this.#expired.values()].flatMap(({ frames }) => frames.filter(({ stream }) => stream === id));
+    return summarize([...(this.set.streams.get(id)?.frames ?? []), ...expired]).frames;
   }
 
   /** Expires the archived segments without a known footer that were uploaded before this Unix time. */
@@ -283,6 +294,7 @@ export class SegmentArchive {
       const isAwaited =
         side === "remote" && successor?.remote === undefined && this.#unsent.some((one) => one === successor);
       if (isAwaited || (dueMs > this.clock.nowMs() && !isNeeded)) continue;
+      if (this.#expired.delete(object)) this.#onRemoved();
       if (side === "remote") await this.stores.footers?.delete(object.name);
       await store?.delete(object.name);
       this.#discarded = this.#discarded.filter((one) => one !== discarded);

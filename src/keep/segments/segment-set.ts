@@ -259,7 +259,8 @@ export class SegmentSet {
   }
 }
 
-function summarize(all: Iterable<KeptFrame>): Pick<KeptStream, "frames" | "times"> {
+/** Sorts the frames of a stream, and omits those that add no text. */
+export function summarize(all: Iterable<KeptFrame>): Pick<KeptStream, "frames" | "times"> {
   const frames: KeptFrame[] = [];
   let [max, min] = ALL_TIMES;
   let end = 0;

@@ -1,7 +1,8 @@
-/** Finds the frames of a manifest's file. They may have been merged or uploaded since the job was planned. */
+/** Finds the frames of a manifest's file. They may have been merged or uploaded, or have expired, since the job was planned. */
 
 import { randomUUID } from "node:crypto";
 import type { ManifestFile } from "../../job/manifest.js";
+import type { ByteRange } from "../../job/tree.js";
 import type { Locator } from "../../ports/executor.js";
 import type { OpenOutcome } from "../../ports/source-catalog.js";
 import { keptLocator } from "../../sources/kept/frame-reader.js";
@@ -19,12 +20,11 @@ export function openKept(
   file: Pick<ManifestFile, "scanSize" | "encoding">,
 ): OpenOutcome {
   const { ranges, node } = version;
-  const all = archive.set.streams.get(version.stream)?.frames ?? [];
-  const frames = all.filter(({ offset, bytes }) =>
-    ranges.some(({ start, end }) => offset + bytes > start - REACH_BYTES && offset < end + REACH_BYTES),
-  );
-  const runs = coverageOf(frames);
-  if (contentOf(intersect(ranges, runs)) !== version.content) return "input-changed";
+  const found =
+    framesOf(version, archive.set.streams.get(version.stream)?.frames ?? []) ??
+    framesOf(version, archive.framesWithExpired(version.stream));
+  if (found === undefined) return "input-changed";
+  const { frames, runs } = found;
   archive.usedAtMs = archive.clock.nowMs();
   const locator = locatorOf(frames);
   const origin = node === undefined ? {} : { origin: { node, zone: archive.set.segments.at(-1)?.zone || undefined } };
@@ -37,6 +37,18 @@ export function openKept(
     intersect(ranges, [run]).map((part) => ({ ...part, scanSize: Math.min(scanSize, run.end) })),
   );
   return { locator, parts, ...origin };
+}
+
+/** Returns the frames that a scan needs and the ranges that they cover, or undefined if their text is not that of the version. */
+function framesOf(
+  { ranges, content }: KeptVersion,
+  all: readonly KeptFrame[],
+): { readonly frames: readonly KeptFrame[]; readonly runs: readonly ByteRange[] } | undefined {
+  const frames = all.filter(({ offset, bytes }) =>
+    ranges.some(({ start, end }) => offset + bytes > start - REACH_BYTES && offset < end + REACH_BYTES),
+  );
+  const runs = coverageOf(frames);
+  return contentOf(intersect(ranges, runs)) === content ? { frames, runs } : undefined;
 }
 
 /** The frames must be in the order of their offsets. */

@@ -9,8 +9,12 @@ import { SegmentArchive } from "../../../src/keep/segments/segment-archive.js";
 import { readStored, verifiedText } from "../../../src/keep/segments/segment-set.js";
 import { footerOf } from "../../../src/keep/segments/stored-segments.js";
 import { encodeFrame, writeSegment } from "../../../src/keep/segments/write-segment.js";
+import { contentOf } from "../../../src/keep/serving/kept-version.js";
+import { openKept } from "../../../src/keep/serving/open-kept.js";
 import { SteadyTime } from "../../../src/keep/steady-time.js";
 import { DirectoryStore } from "../../../src/keep/stores/directory-store.js";
+import { readRange } from "../../../src/sources/files/read-at.js";
+import { FrameReader } from "../../../src/sources/kept/frame-reader.js";
 import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
@@ -102,6 +106,25 @@ test("Segments expire by age and by size, except for the newest", async () => {
   expect(
     expiredSegments(segments, { ...LIMITS, maxBytes: storedBytes }, at(Date.now())).map(({ first }) => first),
   ).toEqual([1]);
+});
+
+test.each([1, 3])("A running job reads %i expired segments until they are deleted", async (count) => {
+  const archive = await uploaded(["a", "b", "c"]);
+  const ranges = [{ start: 0, end: 6 }];
+  const read = (): string => {
+    const opened = openKept(archive, { stream: "s", ranges, content: contentOf(ranges) }, { scanSize: 6 });
+    if (typeof opened === "string") return opened;
+    const reader = new FrameReader(opened.locator, "app.log");
+    const text = Buffer.from(readRange(reader.read, 0, 6)).toString();
+    reader.close();
+    return text;
+  };
+  expect(read()).toBe("a\nb\nc\n");
+  archive.expire(archive.set.segments.slice(0, count));
+  await archive.deleteDiscarded("local");
+  expect([read(), await textOf(archive)]).toEqual(["a\nb\nc\n", "a\nb\nc\n".slice(2 * count)]);
+  await archive.flush();
+  expect(read()).toBe("input-changed");
 });
 
 test("A shorter age takes effect after a day, and a longer one at once", () => {
