@@ -15,6 +15,8 @@ export type TlsProbeResult =
   | { readonly kind: "ready"; readonly cluster: string }
   /** The server claims to belong to `cluster`, but one side did not accept the other's certificate. */
   | { readonly kind: "refused"; readonly cluster: string; readonly issuerNumber: number }
+  /** A node of `cluster` completed the handshake, and then timed out. */
+  | { readonly kind: "silent"; readonly cluster: string }
   | { readonly kind: "unrecognized" };
 
 /** Without a credential, only determines the cluster. Aborting `signal` resolves as `unrecognized`. */
@@ -36,7 +38,7 @@ export function probeTls(
       if (holder?.kind === "node") [cluster, issuerNumber] = [holder.cluster, issuerNumberOf(certificate)];
       if (cluster === undefined || credential === undefined || !socket.authorized) end();
     });
-    const timeout = setTimeout(() => end(), TIMEOUT_MS);
+    const timeout = setTimeout(() => end(cluster === undefined ? undefined : { kind: "silent", cluster }), TIMEOUT_MS);
     const end = (result?: TlsProbeResult): void => {
       clearTimeout(timeout);
       signal.removeEventListener("abort", onAbort);
