@@ -40,6 +40,8 @@ export class ChaosNode {
   readonly logPath: string;
   readonly grpc: string;
   readonly listen: string;
+  /** The words that run `logmr-node` at the next start. */
+  program: readonly string[] = [process.execPath, nodeFile()];
   /** Accumulated since the last call of `takeUnexpectedExits`. */
   #unexpectedExits: UnexpectedExit[] = [];
   readonly #options: ChaosNodeOptions;
@@ -111,7 +113,7 @@ export class ChaosNode {
     const { addresses, command, flags, dataDir, name, logPath } = this.#options;
     const listeners = Object.entries(addresses).flatMap(([flag, address]) => [`--${flag}`, String(address)]);
     const own = [...listeners, "--name", name, "--data-dir", dataDir];
-    const options = { command: [...command, process.execPath, nodeFile()], logPath };
+    const options = { command: [...command, ...this.program], logPath };
     const { process: child, ready, ended } = spawnNode([...own, ...flags, ...onceFlags], options);
     const run: NodeRun = {
       child,

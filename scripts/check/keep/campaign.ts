@@ -3,17 +3,16 @@
  * down. At the end, one node is destroyed with its disk. Then every line is accounted for.
  */
 
-import { execFile } from "node:child_process";
-import { rmSync, writeFileSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { promisify } from "node:util";
 import type { Gap } from "../../../src/job/gaps.js";
 import { SegmentArchive } from "../../../src/keep/segments/segment-archive.js";
 import { openDestination } from "../../../src/keep/stores/destination.js";
 import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
 import type { KeepCluster } from "../../../test/support/clusters/keep-cluster.js";
 import { eventually } from "../../../test/support/polling.js";
+import { configureLogrotate, rotatedLogsIn } from "./logrotate.js";
 import { TimedWriter, type Write } from "./timed-writer.js";
 
 const NODES = ["web-1", "web-2", "web-3"] as const;
@@ -140,16 +139,11 @@ async function rotate(
   writers: ReadonlyMap<string, TimedWriter>,
   running: { isOver: boolean },
 ): Promise<number> {
-  const config = join(cluster.directory, "logrotate.conf");
-  const directives = { create: "create", compress: "create\n compress\n delaycompress", copytruncate: "copytruncate" };
-  const rules = Object.entries(directives).map(
-    ([kind, text]) =>
-      `${NODES.map((node) => join(cluster.logs(node), `${kind}.log`)).join(" ")} {\n rotate 2\n ${text}\n}\n`,
-  );
-  writeFileSync(config, rules.join(""), { mode: 0o644 });
+  const logs = NODES.flatMap((node) => rotatedLogsIn(cluster.logs(node)));
+  const logrotate = configureLogrotate(cluster.directory, logs, 2);
   let rotations = 0;
   for (await sleep(ROTATE_EVERY_MS); !running.isOver; await sleep(ROTATE_EVERY_MS)) {
-    await promisify(execFile)("logrotate", ["--force", "--state", `${config}.state`, config]);
+    await logrotate();
     rotations += 1;
     for (const writer of writers.values()) {
       if (rotations % (POD_MS / ROTATE_EVERY_MS) === 0) writer.replacePod();

@@ -7,26 +7,41 @@ const WRITE_EVERY_MS = 20;
 
 /** The first three are named after their logrotate directive. A pod's directory is deleted when the next pod starts. */
 const LOG_KINDS = ["create", "compress", "copytruncate", "pod"] as const;
-type LogKind = (typeof LOG_KINDS)[number];
+export type LogKind = (typeof LOG_KINDS)[number];
 
 /** Consecutive lines that were written in one call. */
 export interface Write {
   readonly first: number;
   readonly end: number;
   readonly kind: LogKind;
-  /** Relative to the source. */
+  /** Relative to the writer's directory. */
   readonly path: string;
   readonly atMs: number;
 }
 
+export interface LogLayout {
+  /** `pod` counts the pods that have been replaced. A pod's directory is the first two parts of its path. */
+  pathOf(kind: LogKind, pod: number): string;
+  /** Returns line `n` with its line break. `time` is in ISO 8601. */
+  lineOf(kind: LogKind, n: number, time: string): string;
+}
+
+const JSON_LOGS: LogLayout = {
+  pathOf: (kind, pod) => (kind === "pod" ? `pods/${pod}/0.log` : `${kind}.log`),
+  lineOf: (_kind, n, time) => `{"time":"${time}","level":"info","n":${n},"msg":"order paid"}\n`,
+};
+
 export class TimedWriter {
   readonly writes: Write[] = [];
+  count = 0;
+  readonly #layout: LogLayout;
   readonly #directory: string;
   readonly #descriptors = new Map<LogKind, number>();
   readonly #timer: NodeJS.Timeout;
   #pod = 0;
 
-  constructor(directory: string, linesPerSecond: number) {
+  constructor(directory: string, linesPerSecond: number, layout = JSON_LOGS) {
+    this.#layout = layout;
     this.#directory = directory;
     this.reopen();
     const startMs = performance.now();
@@ -37,12 +52,8 @@ export class TimedWriter {
     }, WRITE_EVERY_MS);
   }
 
-  get count(): number {
-    return this.writes.at(-1)?.end ?? 0;
-  }
-
   pathOf(kind: LogKind): string {
-    return kind === "pod" ? `pods/${this.#pod}/0.log` : `${kind}.log`;
+    return this.#layout.pathOf(kind, this.#pod);
   }
 
   /** As after a postrotate script. */
@@ -56,7 +67,7 @@ export class TimedWriter {
   }
 
   replacePod(): void {
-    rmSync(join(this.#directory, dirname(this.pathOf("pod"))), { recursive: true });
+    rmSync(join(this.#directory, ...this.pathOf("pod").split("/", 2)), { recursive: true });
     this.#pod += 1;
     this.reopen();
   }
@@ -70,10 +81,10 @@ export class TimedWriter {
     const write = { first: this.count, end: this.count + lines, kind, path: this.pathOf(kind), atMs: Date.now() };
     const time = new Date(write.atMs).toISOString();
     let text = "";
-    for (let n = write.first; n < write.end; n += 1)
-      text += `{"time":"${time}","level":"info","n":${n},"msg":"order paid"}\n`;
+    for (let n = write.first; n < write.end; n += 1) text += this.#layout.lineOf(kind, n, time);
     writeSync(descriptor, text);
     this.writes.push(write);
+    this.count = write.end;
   }
 
   #close(): void {
