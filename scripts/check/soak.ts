@@ -1,0 +1,66 @@
+/**
+ * Runs all features together on five nodes, through an upgrade and faults. A ledger of the written lines judges every answer.
+ * Exits with code 1 if a target is missed. Needs Linux, nginx, logrotate, SeaweedFS's `weed` and the previous release.
+ *
+ *     npm run tool -- soak --minutes 90 --seed 1
+ */
+
+import { existsSync, rmSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { temporaryDirectory } from "../../test/support/directories.js";
+import { hasSeaweed } from "../../test/support/servers/seaweed.js";
+import { nodeFile } from "../../test/support/spawn-node.js";
+import { onSignals, readFlags, refuse, run, ScriptError, wholeNumber } from "../command-line.js";
+import { isInstalled } from "../release/package/tools.js";
+import { planOf, SEARCHES_PER_MINUTE } from "./soak/plan.js";
+import { Recorder } from "./soak/recorder.js";
+import { reportOf, targetsOf } from "./soak/report.js";
+import { runSoak } from "./soak/run-soak.js";
+
+const HELP = `Usage: npm run tool -- soak [options]
+
+  --minutes N      how long to run after the upgrade (default 90)
+  --seed S         seed for the faults, requests and incidents (default 1)
+  --rate N         searches per minute, with jobs and dashboard refreshes in proportion (default ${SEARCHES_PER_MINUTE})
+  --released DIR   a built checkout of version 0.3 (default: $LOGMR_RELEASED_0_3)
+
+The report, the nodes' logs and one file per finding remain in a temporary directory, whose path is printed.
+`;
+
+await run("soak", async () => {
+  const flags = readFlags(HELP, {
+    minutes: { type: "string", default: "90" },
+    seed: { type: "string", default: "1" },
+    rate: { type: "string", default: `${SEARCHES_PER_MINUTE}` },
+    released: { type: "string", default: process.env.LOGMR_RELEASED_0_3 ?? "" },
+  });
+  const plan = planOf(
+    wholeNumber("--minutes", flags.minutes, 1),
+    wholeNumber("--seed", flags.seed, 0),
+    wholeNumber("--rate", flags.rate, 11),
+  );
+  if (flags.released === "" || !existsSync(nodeFile(flags.released)))
+    refuse(
+      "The soak starts on version 0.3. Check it out, run npm run build there, and pass its directory as --released.",
+    );
+  for (const tool of ["nginx", "logrotate"]) if (!isInstalled(tool)) throw new ScriptError(`${tool} is not installed`);
+  if (!hasSeaweed()) throw new ScriptError("SeaweedFS's weed is not installed");
+  // In a checkout, the path of a node's admin socket could be too long.
+  const directory = temporaryDirectory("soak");
+  const recorder = new Recorder(directory, plan.retentionMs, console.error);
+  recorder.event(`writing the evidence to ${directory}`);
+  const controller = new AbortController();
+  onSignals(() => controller.abort(new ScriptError("interrupted")));
+  process.on("uncaughtException", (error) => controller.abort(error));
+  const totals = await runSoak({ plan, directory, recorder, controller, released: resolve(flags.released) }).finally(
+    () => process.removeAllListeners("uncaughtException"),
+  );
+  const outcome = { ...recorder, ...totals, plan };
+  const report = reportOf(outcome);
+  writeFileSync(join(directory, "report.txt"), report);
+  process.stdout.write(report);
+  if (targetsOf(outcome).some(({ verdict }) => verdict === "MISSED")) process.exitCode = 1;
+  else rmSync(join(directory, "logs"), { recursive: true });
+});
+// Requests that have timed out may still be open.
+process.exit();

@@ -1,0 +1,86 @@
+/** Defines the rules, and checks that each incident is notified and that nothing else fires. */
+
+import { clockText, type Finding } from "./model.js";
+
+/** A rule matches the lines that contain its name. */
+export const RULES = Array.from({ length: 20 }, (_, index) => `incident${String(index).padStart(2, "0")}`);
+const EVERY_MS = 10_000;
+const WINDOW_MS = 30_000;
+
+/** Returns the file for `logmr alerts apply`. Two rules are SQL, and half of the others read all sources. */
+export function rulesFile(webhook: string): string {
+  const rules = RULES.map((name, index) => ({
+    name,
+    sources: index % 2 === 0 ? ["web"] : ["web", "app", "pods"],
+    ...(index % 10 === 0
+      ? { sql: `SELECT _node, count(*) WHERE url LIKE '%${name}' GROUP BY ALL` }
+      : { search: name, above: 0 }),
+    every: `${EVERY_MS / 1000}s`,
+    window: `${WINDOW_MS / 1000}s`,
+    notify: ["soak"],
+  }));
+  return JSON.stringify({ receivers: [{ name: "soak", webhook }], rules });
+}
+
+/** One line that matches a rule. */
+interface Incident {
+  readonly rule: string;
+  readonly node: string;
+  readonly timeMs: number;
+}
+
+/** The body of a webhook request, and when it arrived. */
+export interface Notification {
+  readonly id: string;
+  readonly rule: string;
+  readonly state: string;
+  /** The tick, in ISO 8601. */
+  readonly time: string;
+  readonly value: number | null;
+  readonly atMs: number;
+}
+
+function isAbout({ rule, state, time }: Notification, incident: Incident): boolean {
+  const ageMs = Date.parse(time) - incident.timeMs;
+  return state === "firing" && rule === incident.rule && ageMs >= 0 && ageMs <= WINDOW_MS;
+}
+
+export class AlertLedger {
+  readonly incidents: Incident[] = [];
+  readonly notifications: Notification[] = [];
+
+  /** The time from each notified incident to its first notification. */
+  get delaysMs(): readonly number[] {
+    return this.incidents.flatMap((incident) => {
+      const first = this.notifications.find((one) => isAbout(one, incident));
+      return first === undefined ? [] : first.atMs - incident.timeMs;
+    });
+  }
+
+  /** Notifications that are still on their way count as missed. */
+  judge(): readonly Finding[] {
+    const findingOf = (kind: Finding["kind"], rule: string, atMs: number): Finding => ({
+      kind,
+      atMs,
+      text: `${rule} at ${clockText(atMs)}`,
+      evidence: [...this.incidents, ...this.notifications].filter((one) => one.rule === rule),
+    });
+    const firing = this.notifications.filter(({ state }) => state === "firing");
+    // After `unknown`, an alert fires again with the same ID and a later tick.
+    const justified = new Set(
+      firing.filter((one) => this.incidents.some((incident) => isAbout(one, incident))).map(({ id }) => id),
+    );
+    return [
+      ...this.incidents
+        .filter((incident) => !firing.some((one) => isAbout(one, incident)))
+        .map(({ rule, timeMs }) => findingOf("missed alert", rule, timeMs)),
+      ...firing
+        .filter(({ id }) => !justified.has(id))
+        .map(({ rule, time }) => findingOf("false alert", rule, Date.parse(time))),
+      // The incidents of a rule are several windows apart.
+      ...firing
+        .filter(({ value }) => (value ?? 0) > 1)
+        .map(({ rule, time }) => findingOf("doubled line", rule, Date.parse(time))),
+    ];
+  }
+}

@@ -1,0 +1,97 @@
+/** Five secured nodes on loopback that keep their logs in a bucket. */
+
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { NodeClient } from "../../../src/client/remote/node-client.js";
+import { runClient } from "../../../test/support/node-process.js";
+import { eventually } from "../../../test/support/polling.js";
+import { BUCKET } from "../../../test/support/servers/seaweed.js";
+import { ScriptError } from "../../command-line.js";
+import { NODE_NAMES } from "../chaos/arena.js";
+import { ChaosNode } from "../chaos/chaos-node.js";
+import type { ArenaCredentials } from "../chaos/credentials.js";
+import type { Host } from "../chaos/host.js";
+import { SOURCES } from "./model.js";
+import { type Plan, STEADY_NODE } from "./plan.js";
+import { logsOf } from "./traffic.js";
+
+/** Runs `logmr` and returns its output. Throws a {@link ScriptError} if it fails. */
+export async function logmr(...words: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await runClient(words);
+  if (code !== 0) throw new ScriptError(`logmr ${words[0]} exited with code ${code}: ${stderr}`);
+  return stdout.trim();
+}
+
+export class Fleet {
+  readonly nodes: readonly ChaosNode[];
+  readonly #directory: string;
+  readonly #credentials: ArenaCredentials;
+
+  constructor(directory: string, host: Host, credentials: ArenaCredentials, { retentionMs, cacheBytes }: Plan) {
+    this.#directory = directory;
+    this.#credentials = credentials;
+    mkdirSync(join(directory, "nodes"));
+    this.nodes = NODE_NAMES.map((name, index) => {
+      const flags = [
+        ...[1, 2].flatMap((step) => ["--join", host.addressesOf((index + step) % NODE_NAMES.length).listen]),
+        ...SOURCES.flatMap((source) => ["--logs", `${source}=${join(logsOf(directory, name), source)}`]),
+        ...SOURCES.flatMap((source) => ["--keep", `${source}=${retentionMs / 1000}s`]),
+        ...["--keep-in", `s3://${BUCKET}/kept`, "--keep-min-free", "0", "--cache-size", `${cacheBytes}`],
+        // One user sends the requests of many.
+        ...["--trust", credentials.trust, "--threads", "1", "--max-jobs", "100"],
+      ];
+      const dataDir = join(directory, "nodes", name);
+      return new ChaosNode({
+        index,
+        name,
+        dataDir,
+        logPath: `${dataDir}.log`,
+        addresses: host.addressesOf(index),
+        command: [],
+        flags,
+      });
+    });
+  }
+
+  node(name: string): ChaosNode {
+    const node = this.nodes.find((one) => one.name === name);
+    if (node === undefined) throw new Error(`there is no node named ${name}`);
+    return node;
+  }
+
+  /** Returns a value for `--node` that has all nodes, starting with a different one at each turn. */
+  addresses(turn: number): string {
+    return this.nodes.map((_, index) => this.nodes[(index + turn) % this.nodes.length]?.grpc).join(",");
+  }
+
+  /** Throws a {@link ScriptError} if the node exits instead. */
+  async start(node: ChaosNode, program = node.program): Promise<void> {
+    node.program = program;
+    if (!(await node.start())) throw new ScriptError(`${node.name} did not start:\n${node.lastLines()}`);
+  }
+
+  /** Waits until every node lists all others as alive. */
+  async converge(): Promise<void> {
+    for (const { grpc } of this.nodes) {
+      const client = new NodeClient(grpc, this.#credentials.client);
+      await eventually(async () => {
+        const seen = (await client.members().catch(() => []))
+          .filter(({ state }) => state === "alive")
+          .map(({ name }) => name);
+        return { ...(seen.length === this.nodes.length && { found: true }), seen };
+      }).finally(() => client.close());
+    }
+  }
+
+  /** Signs this process and its children in, without touching the user's own configuration. */
+  async signIn(): Promise<void> {
+    for (const name of ["XDG_CONFIG_HOME", "XDG_DATA_HOME"]) process.env[name] = join(this.#directory, "home");
+    const { dataDir, listen } = this.node(STEADY_NODE);
+    const token = await logmr("cluster", "token", "--data-dir", dataDir, "--user", "soak", "--roles", "admin");
+    await logmr("login", listen, "--token", token);
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.nodes.map((node) => node.kill()));
+  }
+}

@@ -1,0 +1,153 @@
+/** Records every written line and every outage, and judges answers against them. It uses none of the product's logic. */
+
+import type { LogGap } from "../../../src/job/gaps.js";
+import { clockText, type Finding, type Line, type Source } from "./model.js";
+
+/** A node counts as healthy once it has been running again for this long. */
+export const RECOVERY_MS = 10_000;
+const EVIDENCE_ITEMS = 50;
+
+/** The lines that a query selects. */
+export interface Selection {
+  readonly source: Source;
+  readonly sinceMs: number;
+  /** Exclusive. */
+  readonly untilMs: number;
+  readonly matches: (line: Line) => boolean;
+  /** Lines from this time on may have been written after the query began. */
+  readonly settledMs: number;
+  /** The width of the time buckets in which lines are counted. Without it, each row is one line. */
+  readonly stepMs?: number;
+}
+
+export interface Row {
+  readonly node: string;
+  /** The line's number, or the start of the time bucket. */
+  readonly key: number;
+  readonly count: number;
+  /** The sum of the lines' numbers. */
+  readonly sum?: number;
+  readonly file?: string;
+}
+
+export interface Answer {
+  readonly rows: readonly Row[];
+  /** The nodes that the answer names as missing. It still claims to have their lines before `keptUntilMs`. */
+  readonly absent: readonly { readonly node: string; readonly keptUntilMs: number }[];
+  readonly gaps: readonly LogGap[];
+  /** Set if a limit has cut off lines up to this time. */
+  readonly cutOffMs?: number;
+}
+
+export interface Period {
+  readonly fromMs: number;
+  toMs: number;
+}
+
+interface Group {
+  readonly lines: Line[];
+  readonly rows: Row[];
+}
+
+export class Ledger {
+  readonly outages: (Period & { readonly target: string })[] = [];
+  readonly #retentionMs: number;
+  readonly #lines: Record<Source, Line[]> = { web: [], app: [], pods: [] };
+
+  constructor(retentionMs: number) {
+    this.#retentionMs = retentionMs;
+  }
+
+  add(line: Line): void {
+    const lines = this.#lines[line.source];
+    lines.push(line);
+    // No query reaches back that far.
+    if ((lines[0]?.timeMs ?? 0) < line.timeMs - 4 * this.#retentionMs)
+      this.#lines[line.source] = lines.filter(({ timeMs }) => timeMs > line.timeMs - 3 * this.#retentionMs);
+  }
+
+  linesOf({ source, sinceMs, untilMs, matches }: Selection): readonly Line[] {
+    return this.#lines[source].filter((line) => line.timeMs >= sinceMs && line.timeMs < untilMs && matches(line));
+  }
+
+  /** `target` is a node's name, or `bucket`. The caller sets `toMs` when the outage ends. */
+  beginOutage(target: string, fromMs: number): Period {
+    const outage = { target, fromMs, toMs: Number.POSITIVE_INFINITY };
+    this.outages.push(outage);
+    return outage;
+  }
+
+  wasDown(target: string, { fromMs, toMs }: Period, graceMs = 0): boolean {
+    return this.outages.some(
+      (outage) => outage.target === target && outage.fromMs <= toMs && fromMs <= outage.toMs + graceMs,
+    );
+  }
+
+  /** Returns at most one finding of each kind. `period` lasts from the request to its answer. */
+  judge(selection: Selection, answer: Answer, period: Period): readonly Finding[] {
+    const optionalUntilMs = Math.max(period.toMs - this.#retentionMs, answer.cutOffMs ?? 0);
+    const isRequired = (line: Line): boolean =>
+      line.timeMs > optionalUntilMs && line.timeMs < selection.settledMs && !isReportedMissing(line, answer);
+    const faulty = new Map<Finding["kind"], Group[]>();
+    for (const group of this.#groupsOf(selection, answer)) {
+      const kind = faultOf(group, isRequired);
+      if (kind === undefined) continue;
+      if (!faulty.has(kind)) faulty.set(kind, []);
+      faulty.get(kind)?.push(group);
+    }
+    const findings = [...faulty].map(([kind, groups]): Finding => {
+      const evidence = groups.slice(0, EVIDENCE_ITEMS);
+      return {
+        kind,
+        atMs: period.fromMs,
+        text: `${groups.length} rows, first ${groups.slice(0, 1).map(groupText)}`,
+        evidence,
+      };
+    });
+    const healthy = answer.absent.map(({ node }) => node).filter((node) => !this.wasDown(node, period, RECOVERY_MS));
+    if (healthy.length > 0)
+      findings.push({ kind: "omitted healthy node", atMs: period.fromMs, text: healthy.join(", ") });
+    return findings;
+  }
+
+  #groupsOf(selection: Selection, { rows }: Answer): Iterable<Group> {
+    const { stepMs } = selection;
+    const groups = new Map<string, Group>();
+    const groupOf = (node: string, key: number): Group => {
+      const group = groups.get(`${node} ${key}`) ?? { lines: [], rows: [] };
+      groups.set(`${node} ${key}`, group);
+      return group;
+    };
+    for (const line of this.linesOf(selection))
+      groupOf(line.node, stepMs === undefined ? line.n : line.timeMs - (line.timeMs % stepMs)).lines.push(line);
+    for (const row of rows) groupOf(row.node, row.key).rows.push(row);
+    return groups.values();
+  }
+}
+
+const countOf = (rows: readonly Row[]): number => rows.reduce((sum, { count }) => sum + count, 0);
+
+function faultOf({ lines, rows }: Group, isRequired: (line: Line) => boolean): Finding["kind"] | undefined {
+  const count = countOf(rows);
+  if (count > lines.length) return lines.length === 0 ? "wrong answer" : "doubled line";
+  if (count < lines.length) return count < lines.filter(isRequired).length ? "unreported loss" : undefined;
+  const sum = lines.reduce((total, { n }) => total + n, 0);
+  return rows.length > 1 || (rows[0]?.sum ?? sum) !== sum ? "wrong answer" : undefined;
+}
+
+function isReportedMissing({ node, source, file, timeMs }: Line, { absent, gaps }: Answer): boolean {
+  // nginx rounds its timestamps down to a second.
+  const latestMs = source === "web" ? timeMs + 999 : timeMs;
+  return (
+    absent.some((one) => one.node === node && latestMs >= one.keptUntilMs) ||
+    gaps.some(
+      (gap) => gap.node === node && gap.fromMs <= latestMs && timeMs <= gap.toMs && (gap.file ?? file).startsWith(file),
+    )
+  );
+}
+
+function groupText({ lines, rows }: Group): string {
+  const [line] = lines;
+  if (line === undefined) return JSON.stringify(rows[0]);
+  return `${line.file} on ${line.node} at ${clockText(line.timeMs)}: ${countOf(rows)} instead of ${lines.length}`;
+}

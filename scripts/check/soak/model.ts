@@ -1,0 +1,61 @@
+/** The facts that a soak records. Times are Unix milliseconds. */
+
+import { createHash } from "node:crypto";
+
+export const SOURCES = ["web", "app", "pods"] as const;
+export type Source = (typeof SOURCES)[number];
+
+export interface Line {
+  readonly node: string;
+  readonly source: Source;
+  /** Unique within the node and source. */
+  readonly n: number;
+  /** As in `_file` before any rotation, such as `web:access.log`. */
+  readonly file: string;
+  /** The timestamp in the line. */
+  readonly timeMs: number;
+}
+
+export type LineName = Pick<Line, "node" | "source" | "n">;
+
+export const VIOLATION_KINDS = [
+  "wrong answer",
+  "doubled line",
+  "unreported loss",
+  "missed alert",
+  "false alert",
+  "crash",
+] as const;
+
+export interface Finding {
+  /** The kinds that are not violations count toward availability. */
+  readonly kind: (typeof VIOLATION_KINDS)[number] | "omitted healthy node" | "no answer" | "late answer";
+  readonly atMs: number;
+  readonly text: string;
+  /** Saved as JSON. */
+  readonly evidence?: unknown;
+}
+
+export const isError = (n: number): boolean => n % 13 === 0;
+
+/** Returns 32 hexadecimal digits that occur in only this line. */
+export const traceOf = ({ node, source, n }: LineName): string =>
+  createHash("sha256").update(`${node} ${source} ${n}`).digest("hex").slice(0, 32);
+
+/** Every line contains its URL. */
+export const urlOf = (line: LineName): string => `/order/${line.n}/${traceOf(line)}`;
+
+/** Returns undefined unless the record has exactly one URL, and that belongs to the record's node and source. */
+export function nameOf(record: {
+  readonly node: string | null;
+  readonly file: string;
+  readonly raw: string;
+}): LineName | undefined {
+  const [match, another] = record.raw.matchAll(/\/order\/(\d+)\/[0-9a-f]{32}/g);
+  const source = SOURCES.find((name) => record.file.startsWith(`${name}:`));
+  if (match === undefined || another !== undefined || source === undefined) return undefined;
+  const name = { node: record.node ?? "", source, n: Number(match[1]) };
+  return urlOf(name) === match[0] ? name : undefined;
+}
+
+export const clockText = (timeMs: number): string => new Date(timeMs).toISOString().slice(11, 23);

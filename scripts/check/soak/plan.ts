@@ -1,0 +1,63 @@
+/** Scales the periods and sizes of a soak to its length, and draws its faults. */
+
+import { MINUTE_MS } from "../../../src/base/time-units.js";
+import { RandomStream } from "../../../test/support/random-stream.js";
+import { NODE_NAMES } from "../chaos/arena.js";
+
+/** After its upgrade, this node has no fault, so that its resource usage can be compared over time. */
+export const STEADY_NODE = NODE_NAMES[0];
+
+/** 90 minutes then have over 3,000 searches outside bucket outages. */
+export const SEARCHES_PER_MINUTE = 41;
+
+const FAULT_KINDS = ["kill", "freeze", "bucket"] as const;
+
+export interface PlannedFault {
+  readonly kind: (typeof FAULT_KINDS)[number];
+  /** A node's name, or `bucket`. */
+  readonly target: string;
+  /** From the end of the upgrade. */
+  readonly afterMs: number;
+  readonly durationMs: number;
+}
+
+export interface Plan {
+  readonly seed: number;
+  /** Without the upgrade. */
+  readonly durationMs: number;
+  readonly retentionMs: number;
+  readonly cacheBytes: number;
+  readonly rotateEveryMs: number;
+  readonly searchEveryMs: number;
+  readonly faults: readonly PlannedFault[];
+}
+
+/** From three minutes on, a plan has every kind of fault. */
+export function planOf(minutes: number, seed: number, searchesPerMinute = SEARCHES_PER_MINUTE): Plan {
+  const durationMs = minutes * MINUTE_MS;
+  const random = new RandomStream(seed, "faults");
+  const everyMs = Math.min(3 * MINUTE_MS, Math.max(MINUTE_MS, durationMs / 10));
+  const faults: PlannedFault[] = [];
+  let unused: readonly PlannedFault["kind"][] = [];
+  for (let slotMs = 0; slotMs + everyMs <= durationMs; slotMs += everyMs) {
+    if (unused.length === 0) unused = FAULT_KINDS;
+    const kind = random.pick(unused);
+    unused = unused.filter((other) => other !== kind);
+    faults.push({
+      kind,
+      target: kind === "bucket" ? kind : random.pick(NODE_NAMES.filter((name) => name !== STEADY_NODE)),
+      afterMs: slotMs + random.integer(everyMs / 10, everyMs / 3),
+      durationMs: random.integer(5_000, everyMs / 3),
+    });
+  }
+  return {
+    seed,
+    durationMs,
+    retentionMs: Math.max(80_000, durationMs / 4),
+    // A node accepts no smaller cache.
+    cacheBytes: 64 * 2 ** 20,
+    rotateEveryMs: everyMs / 5,
+    searchEveryMs: MINUTE_MS / searchesPerMinute,
+    faults,
+  };
+}

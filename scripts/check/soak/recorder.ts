@@ -1,0 +1,93 @@
+/** Collects what happens in a soak, and writes the evidence to its directory at once, so that an interrupted run keeps it. */
+
+import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { messageOf } from "../../../src/base/message-of.js";
+import { AlertLedger } from "./alert-ledger.js";
+import { Ledger } from "./ledger.js";
+import { clockText, type Finding } from "./model.js";
+import type { Reply, Request } from "./requests.js";
+import { TailLedger } from "./tail-ledger.js";
+import type { Usage } from "./usage.js";
+
+export const MAX_SEARCH_MS = 20_000;
+/** A job may wait for a node throughout the longest fault. */
+const TIMEOUT_MS = 120_000;
+
+export interface Attempt {
+  readonly kind: "search" | "job" | "dashboard";
+  readonly atMs: number;
+  readonly elapsedMs: number;
+  readonly inBucketOutage: boolean;
+  /** Answered without any finding. */
+  readonly isGood: boolean;
+  readonly isComplete: boolean;
+  readonly rows: number;
+}
+
+export class Recorder {
+  readonly ledger: Ledger;
+  readonly tail = new TailLedger();
+  readonly alerts = new AlertLedger();
+  readonly attempts: Attempt[] = [];
+  readonly findings: Finding[] = [];
+  readonly usage: Usage[] = [];
+  readonly #directory: string;
+  readonly #print: (line: string) => void;
+
+  constructor(directory: string, retentionMs: number, print: (line: string) => void) {
+    this.#directory = directory;
+    this.#print = print;
+    this.ledger = new Ledger(retentionMs);
+    mkdirSync(join(directory, "findings"));
+  }
+
+  /** Appends a line to `NAME.ndjson`. */
+  append(name: string, value: object): void {
+    appendFileSync(join(this.#directory, `${name}.ndjson`), `${JSON.stringify(value)}\n`);
+  }
+
+  event(text: string, isShown = true): void {
+    this.append("events", { time: new Date(), text });
+    if (isShown) this.#print(`${clockText(Date.now())} ${text.slice(0, 300)}`);
+  }
+
+  found({ evidence, ...finding }: Finding, context: object = {}, isShown = true): void {
+    const file = `findings/${this.findings.push(finding)}.json`;
+    const saved = { ...finding, ...context, outages: this.ledger.outages.slice(-3), evidence };
+    writeFileSync(
+      join(this.#directory, file),
+      JSON.stringify(saved, (_, value: unknown) => (typeof value === "bigint" ? `${value}` : value), 1),
+    );
+    this.event(`${finding.kind} (${file}): ${finding.text}`, isShown);
+  }
+
+  /** Sends a request and judges its result. `settle` brings the ledger up to date. */
+  async attempt(kind: Attempt["kind"], request: Request, settle: () => Promise<unknown>): Promise<void> {
+    const atMs = Date.now();
+    const timeout = sleep(TIMEOUT_MS, `timed out after ${TIMEOUT_MS / 1000} s`, { ref: false });
+    const outcome: Reply | string = await Promise.race([request.send().catch(messageOf), timeout]);
+    const period = { fromMs: atMs, toMs: Date.now() };
+    const elapsedMs = period.toMs - atMs;
+    await settle();
+    const { parts = [], isComplete = false, evidence }: Partial<Reply> = typeof outcome === "string" ? {} : outcome;
+    const findings = parts.flatMap(([selection, answer]) => this.ledger.judge(selection, answer, period));
+    if (typeof outcome === "string") findings.push({ kind: "no answer", atMs, text: outcome });
+    else if (kind === "search" && elapsedMs > MAX_SEARCH_MS)
+      findings.push({ kind: "late answer", atMs, text: `${elapsedMs} ms` });
+    const inBucketOutage = this.ledger.wasDown("bucket", period);
+    for (const finding of findings) {
+      const context = { request: request.text, period, reply: evidence };
+      this.found(
+        { ...finding, text: `${kind}: ${finding.text}` },
+        context,
+        !inBucketOutage || finding.kind !== "no answer",
+      );
+    }
+    const rows = parts.reduce((sum, [, answer]) => sum + answer.rows.length, 0);
+    const attempt = { kind, atMs, elapsedMs, inBucketOutage, isGood: findings.length === 0, isComplete, rows };
+    this.attempts.push(attempt);
+    this.append("requests", { ...attempt, text: request.text });
+  }
+}

@@ -1,0 +1,114 @@
+/** Writes the logs of all nodes: nginx's access log, three application logs, and the log of a pod that is replaced regularly. */
+
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import type { Processes } from "../../../test/support/node-process.js";
+import { NODE_NAMES } from "../chaos/arena.js";
+import { configureLogrotate, rotatedLogsIn } from "../keep/logrotate.js";
+import { type LogKind, type LogLayout, TimedWriter } from "../keep/timed-writer.js";
+import { isError, type Line, SOURCES, type Source, traceOf, urlOf } from "./model.js";
+import { type Nginx, startNginx } from "./nginx.js";
+
+/** Per node, without nginx's. */
+const LINES_PER_SECOND = 80;
+const ROTATED_FILES = 3;
+const ROTATIONS_PER_POD = 3;
+
+/** Returns the directory that has a node's sources. */
+export const logsOf = (directory: string, node: string): string => join(directory, "logs", node);
+
+const accessLogOf = (directory: string, node: string): string => join(logsOf(directory, node), "web/access.log");
+const sourceOf = (kind: LogKind): Source => (kind === "pod" ? "pods" : "app");
+
+/** Pods have the kubelet's paths and the CRI format. */
+const layoutOf = (node: string): LogLayout => ({
+  pathOf: (kind, pod) =>
+    kind === "pod"
+      ? `pods/shop_api-${pod}_${traceOf({ node, source: "pods", n: -1 - pod })}/api/0.log`
+      : `app/${kind}.log`,
+  lineOf(kind, n, time) {
+    const msg = `paid ${urlOf({ node, source: sourceOf(kind), n })}`;
+    const json = JSON.stringify({ time, level: isError(n) ? "error" : "info", n, msg });
+    return kind === "pod" ? `${time} stdout F ${json}\n` : `${json}\n`;
+  },
+});
+
+export class Traffic {
+  lines = 0;
+  rotations = 0;
+  readonly #directory: string;
+  readonly #nginx: Nginx;
+  readonly #onLine: (line: Line) => void;
+  readonly #logrotate: () => Promise<unknown>;
+  readonly #writers = new Map<string, TimedWriter>();
+  readonly #inFlight = new Set<Promise<unknown>>();
+  #requests = 0;
+
+  /** Creates the sources and starts nginx, but writes no line yet. */
+  static async open(directory: string, processes: Processes, onLine: (line: Line) => void): Promise<Traffic> {
+    for (const node of NODE_NAMES)
+      for (const source of SOURCES) mkdirSync(join(logsOf(directory, node), source), { recursive: true, mode: 0o755 });
+    const nginx = await startNginx(processes, new Map(NODE_NAMES.map((node) => [node, accessLogOf(directory, node)])));
+    return new Traffic(directory, nginx, onLine);
+  }
+
+  private constructor(directory: string, nginx: Nginx, onLine: (line: Line) => void) {
+    this.#directory = directory;
+    this.#nginx = nginx;
+    this.#onLine = (line) => {
+      this.lines += 1;
+      onLine(line);
+    };
+    const logs = NODE_NAMES.flatMap((node) => [
+      ...rotatedLogsIn(join(logsOf(directory, node), "app")),
+      { path: accessLogOf(directory, node), method: "compress" } as const,
+    ]);
+    this.#logrotate = configureLogrotate(directory, logs, ROTATED_FILES);
+  }
+
+  start(): void {
+    for (const node of NODE_NAMES)
+      this.#writers.set(node, new TimedWriter(logsOf(this.#directory, node), LINES_PER_SECOND, layoutOf(node)));
+  }
+
+  stop(): void {
+    for (const writer of this.#writers.values()) writer.stop();
+  }
+
+  /** Sends one request, whose URL ends with `tag`. Returns the timestamp of its line. */
+  async request(node: string, tag = ""): Promise<number> {
+    this.#requests += 1;
+    const name = { node, source: "web", n: this.#requests } as const;
+    const request = this.#nginx.request(node, `${urlOf(name)}?fails=${Number(isError(name.n))}&tag=${tag}`);
+    this.#inFlight.add(request);
+    const timeMs = await request;
+    this.#inFlight.delete(request);
+    this.#onLine({ ...name, file: "web:access.log", timeMs });
+    return timeMs;
+  }
+
+  /** Reports all lines that were written before the call. Returns a time before which every line is in its file. */
+  async settle(): Promise<number> {
+    const nowMs = Date.now();
+    await Promise.all(this.#inFlight);
+    // nginx logs a request after responding to it, but before it handles the next one.
+    await this.#nginx.request("unlogged", "/");
+    for (const [node, { writes }] of this.#writers) {
+      for (const { first, end, kind, path, atMs } of writes.splice(0)) {
+        const file = path.replace("/", ":");
+        for (let n = first; n < end; n += 1) this.#onLine({ node, source: sourceOf(kind), n, file, timeMs: atMs });
+      }
+    }
+    return nowMs - (nowMs % 1000);
+  }
+
+  async rotate(): Promise<void> {
+    await this.#logrotate();
+    this.rotations += 1;
+    this.#nginx.reopenLogs();
+    for (const [index, writer] of [...this.#writers.values()].entries()) {
+      if ((this.rotations + index) % ROTATIONS_PER_POD === 0) writer.replacePod();
+      else writer.reopen();
+    }
+  }
+}

@@ -1,0 +1,79 @@
+/** Samples the memory, open files and disk space of a node. */
+
+import { lstatSync, readdirSync } from "node:fs";
+import { get } from "node:https";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import type { Credential } from "../../../src/credentials/certificates.js";
+import { memoryBytesOf } from "../../../test/support/process-usage.js";
+
+export interface Usage {
+  readonly atMs: number;
+  readonly residentBytes: number;
+  readonly privateBytes: number;
+  readonly peakBytes: number;
+  readonly openFiles: number;
+  /** The data directory without the audit log. */
+  readonly diskBytes: number;
+  /** The same, by entry of the data directory. */
+  readonly entries: Readonly<Record<string, number>>;
+  readonly cacheBytes: number;
+  /** The used heap of the main thread, and the size of its young generation. */
+  readonly heapBytes: number;
+  readonly youngBytes: number;
+  /** The age of the oldest kept line of the source `web`. */
+  readonly keptMs: number;
+}
+
+/** Counts allocated blocks, because LMDB's files are sparse. */
+function diskBytesOf(path: string): number {
+  try {
+    const stats = lstatSync(path);
+    const names = stats.isDirectory() ? readdirSync(path) : [];
+    return names.reduce((sum, name) => sum + diskBytesOf(join(path, name)), stats.blocks * 512);
+  } catch (error) {
+    if (error instanceof Error && "code" in error && error.code === "ENOENT") return 0;
+    throw error;
+  }
+}
+
+/** A node's certificate has the cluster's name instead of its address, so only the issuer is checked. */
+const scrape = (address: string, { certificate, key, issuer }: Credential): Promise<string> =>
+  new Promise((resolve, reject) => {
+    const options = {
+      cert: certificate,
+      key,
+      ca: issuer,
+      checkServerIdentity: () => undefined,
+      agent: false,
+      signal: AbortSignal.timeout(30_000),
+    };
+    get(`https://${address}/metrics`, options, (response) => resolve(text(response))).on("error", reject);
+  });
+
+/** `http` is the node's `--http` address. Rejects if the node does not respond. */
+export async function usageOf(
+  pid: number | undefined,
+  dataDir: string,
+  http: string,
+  credential: Credential,
+): Promise<Usage> {
+  const metrics = (await scrape(http, credential)).split("\n");
+  const metric = (series: string): number =>
+    Number(metrics.find((line) => line.startsWith(`${series} `))?.slice(series.length));
+  const names = readdirSync(dataDir).filter((name) => !name.startsWith("audit."));
+  const entries = Object.fromEntries(names.map((name) => [name, diskBytesOf(join(dataDir, name))]));
+  return {
+    atMs: Date.now(),
+    residentBytes: memoryBytesOf(pid, "VmRSS"),
+    privateBytes: memoryBytesOf(pid, "RssAnon"),
+    peakBytes: memoryBytesOf(pid, "VmHWM"),
+    openFiles: readdirSync(`/proc/${pid}/fd`).length,
+    diskBytes: Object.values(entries).reduce((sum, bytes) => sum + bytes, 0),
+    entries,
+    cacheBytes: metric('logmr_store_bytes{content="vertices"}'),
+    heapBytes: metric("nodejs_heap_size_used_bytes"),
+    youngBytes: metric('nodejs_heap_space_size_total_bytes{space="new"}'),
+    keptMs: metric('logmr_keep_oldest_age_seconds{source="web"}') * 1000,
+  };
+}

@@ -1,0 +1,164 @@
+/** Everything that runs throughout a soak: logs, rotation, incidents, a tail, searches, jobs and a dashboard. */
+
+import { writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
+import { json } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
+import { TailProcess } from "../../../test/support/clusters/tail-cluster.js";
+import { startConsole } from "../../../test/support/console-process.js";
+import type { Processes } from "../../../test/support/node-process.js";
+import { RandomStream } from "../../../test/support/random-stream.js";
+import { NODE_NAMES } from "../chaos/arena.js";
+import { type Notification, RULES, rulesFile } from "./alert-ledger.js";
+import { type Fleet, logmr } from "./fleet.js";
+import { SOURCES } from "./model.js";
+import type { Plan } from "./plan.js";
+import { type Attempt, MAX_SEARCH_MS, type Recorder } from "./recorder.js";
+import { drawJob, drawSearch, type Request, type RequestContext, refreshDashboard } from "./requests.js";
+import type { Traffic } from "./traffic.js";
+
+/** The intervals between requests, as multiples of that between searches. */
+const SPACING = { search: 1, job: 3.3, dashboard: 10.5 };
+const EVERY_MS = { incident: 13_000, request: 200 };
+/** How long the last lines and notifications may take to arrive. */
+const DRAIN_MS = 60_000;
+
+/** Counts as a failed search. */
+const UNSENT: Request = { text: "", send: () => Promise.reject(new Error("not sent, because too many are open")) };
+
+interface Parts {
+  readonly plan: Plan;
+  readonly fleet: Fleet;
+  readonly traffic: Traffic;
+  readonly recorder: Recorder;
+  readonly processes: Processes;
+  /** Receives an error of the harness itself. */
+  readonly onError: (error: unknown) => void;
+}
+
+export class Workload {
+  readonly #parts: Parts;
+  readonly #timers: NodeJS.Timeout[] = [];
+  readonly #running = new Set<Promise<unknown>>();
+  #tail: TailProcess | undefined;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  /** Starts `task` at a fixed rate, even while earlier calls are running, so that a stall does not reduce the load. */
+  every(intervalMs: number, task: (turn: number) => Promise<unknown>): void {
+    let turn = 0;
+    const start = (): void => {
+      const running = task(turn)
+        .catch(this.#parts.onError)
+        .finally(() => this.#running.delete(running));
+      this.#running.add(running);
+      turn += 1;
+    };
+    this.#timers.push(setInterval(start, intervalMs));
+  }
+
+  async start(): Promise<void> {
+    const { plan, fleet, traffic, recorder, processes } = this.#parts;
+    const flags = ["-n", "0", "", ...SOURCES.map((source) => `${source}:`), "--node", fleet.addresses(1)];
+    this.#tail = new TailProcess(flags, (record) => recorder.tail.received(record, Date.now()));
+    processes.adopt(this.#tail.process);
+    await this.#tail.started();
+    const firstMs = Date.now();
+    traffic.start();
+    this.every(EVERY_MS.request, () => Promise.all(NODE_NAMES.map((node) => traffic.request(node))));
+    // A gap is dated by its arrival, so this outlasts the other timers.
+    setInterval(() => this.#collectGaps(), 1_000).unref();
+    this.every(plan.rotateEveryMs, () => traffic.rotate().then(() => recorder.event("rotated the logs", false)));
+    const ui = await startConsole(processes, ["--node", fleet.addresses(2)]);
+    await this.#startAlerts();
+    this.#repeat("search", firstMs, drawSearch);
+    this.#repeat("job", firstMs, drawJob);
+    this.#repeat("dashboard", firstMs, (context) => refreshDashboard(context, ui));
+  }
+
+  /** Waits for the running requests, and then judges the tail and the alerts. */
+  async finish(): Promise<void> {
+    const { traffic, recorder } = this.#parts;
+    for (const timer of this.#timers) clearInterval(timer);
+    await Promise.all(this.#running);
+    traffic.stop();
+    await traffic.settle();
+    const judge = (): ReturnType<Recorder["tail"]["judge"]> => [...recorder.tail.judge(), ...recorder.alerts.judge()];
+    const endMs = Date.now() + DRAIN_MS;
+    do {
+      await sleep(2_000);
+      this.#collectGaps();
+    } while (Date.now() < endMs && judge().some(({ kind }) => kind === "missed alert" || kind === "unreported loss"));
+    for (const finding of judge()) recorder.found(finding);
+    const code = this.#tail?.process.exitCode ?? this.#tail?.process.signalCode;
+    if (code !== null)
+      recorder.found({
+        kind: "crash",
+        atMs: Date.now(),
+        text: `the tail ended with ${code}`,
+        evidence: this.#tail?.stderr,
+      });
+  }
+
+  close(): void {
+    for (const timer of this.#timers) clearInterval(timer);
+    this.#parts.traffic.stop();
+  }
+
+  #collectGaps(): void {
+    for (const gap of this.#tail?.gaps.splice(0) ?? []) this.#parts.recorder.tail.gap(gap, Date.now());
+  }
+
+  #repeat(kind: Attempt["kind"], firstMs: number, draw: (context: RequestContext) => Request): void {
+    const { plan, fleet, traffic, recorder } = this.#parts;
+    const intervalMs = SPACING[kind] * plan.searchEveryMs;
+    let open = 0;
+    this.every(intervalMs, async (turn) => {
+      // The oldest request is already late. An unbounded backlog would keep an overloaded machine from recovering.
+      if (open * intervalMs > MAX_SEARCH_MS) {
+        if (kind === "search") await recorder.attempt(kind, UNSENT, () => traffic.settle());
+        return;
+      }
+      open += 1;
+      const random = new RandomStream(plan.seed, `${kind} ${turn}`);
+      const request = draw({
+        plan,
+        random,
+        firstMs,
+        ledger: recorder.ledger,
+        node: fleet.addresses(turn),
+        settledMs: await traffic.settle(),
+      });
+      await recorder.attempt(kind, request, () => traffic.settle());
+      open -= 1;
+    });
+  }
+
+  /** An incident may be on a node that is down. */
+  async #startAlerts(): Promise<void> {
+    const { plan, fleet, traffic, recorder, processes } = this.#parts;
+    const webhook = createServer(async (request, response) => {
+      // A node may be killed while it sends.
+      const body = await json(request).catch(() => undefined);
+      response.end();
+      if (body === undefined) return;
+      const notification = { ...(body as Notification), atMs: Date.now() };
+      recorder.alerts.notifications.push(notification);
+      recorder.append("notifications", notification);
+    }).unref();
+    await new Promise<void>((resolve) => webhook.listen(0, "127.0.0.1", resolve));
+    const file = join(processes.directory, "rules.yaml");
+    writeFileSync(file, rulesFile(`http://127.0.0.1:${(webhook.address() as AddressInfo).port}/`));
+    await logmr("alerts", "apply", file, "--node", fleet.addresses(0));
+    const random = new RandomStream(plan.seed, "incidents");
+    this.every(EVERY_MS.incident, async (turn) => {
+      const [rule = "", node] = [RULES[turn % RULES.length], random.pick(NODE_NAMES)];
+      const timeMs = await traffic.request(node, rule);
+      recorder.alerts.incidents.push({ rule, node, timeMs });
+    });
+  }
+}

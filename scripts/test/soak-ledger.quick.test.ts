@@ -1,0 +1,138 @@
+import { describe, expect, test } from "vitest";
+import { AlertLedger, type Notification } from "../check/soak/alert-ledger.js";
+import { type Answer, Ledger, RECOVERY_MS, type Row, type Selection } from "../check/soak/ledger.js";
+import { type Finding, type Line, urlOf } from "../check/soak/model.js";
+import { TailLedger } from "../check/soak/tail-ledger.js";
+
+const START_MS = Date.UTC(2026, 2, 2);
+const at = (seconds: number): number => START_MS + seconds * 1000;
+const line = (n: number): Line => ({ node: "bert", source: "app", n, file: "app:a.log", timeMs: at(n) });
+const kindsOf = (findings: readonly Finding[]): string[] => findings.map(({ kind }) => kind);
+
+describe("An answer about lines 1 to 3", () => {
+  const rows = (...keys: number[]): Row[] => keys.map((key) => ({ node: "bert", key, count: 1 }));
+  const gap = { node: "bert", file: "app:a.log.1", fromMs: at(2), toMs: at(2) };
+  const absent = (keptUntilMs = 0): Answer["absent"] => [{ node: "bert", keptUntilMs }];
+  type Case = Partial<Answer & Selection> & { readonly backAtMs?: number; readonly retentionMs?: number };
+
+  function judge({ backAtMs, retentionMs = 600_000, ...given }: Case): string[] {
+    const ledger = new Ledger(retentionMs);
+    for (const n of [0, 1, 2, 3, 4]) ledger.add(line(n));
+    ledger.beginOutage("cleo", at(0));
+    if (backAtMs !== undefined) ledger.beginOutage("bert", at(0)).toMs = backAtMs;
+    const selection: Selection = {
+      source: "app",
+      sinceMs: at(1),
+      untilMs: at(4),
+      settledMs: at(60),
+      matches: () => true,
+      ...given,
+    };
+    return kindsOf(
+      ledger.judge(selection, { rows: [], absent: [], gaps: [], ...given }, { fromMs: at(60), toMs: at(61) }),
+    );
+  }
+
+  test.each<[string, Case]>([
+    ["is exact", { rows: rows(1, 2, 3) }],
+    ["reports a gap for its loss", { rows: rows(1, 3), gaps: [gap] }],
+    ["names a node that is down", { absent: absent(), backAtMs: at(70) }],
+    ["has what a down node kept", { rows: rows(1, 2), absent: absent(at(3)), backAtMs: at(70) }],
+    ["lacks an expired line", { rows: rows(2, 3), retentionMs: 60_000 }],
+    ["lacks a line that was being written", { rows: rows(1, 2), settledMs: at(3) }],
+    ["is cut off by its limit", { rows: rows(2, 3), cutOffMs: at(2) }],
+  ])("passes if it %s", (_, given) => {
+    expect(judge(given)).toEqual([]);
+  });
+
+  test.each<[string, Finding["kind"], Case]>([
+    ["repeats a line", "doubled line", { rows: rows(1, 2, 2, 3) }],
+    ["repeats a line in a gap", "doubled line", { rows: rows(1, 2, 2, 3), gaps: [gap] }],
+    ["exceeds its range", "wrong answer", { rows: rows(1, 2, 3, 4) }],
+    ["ignores its filter", "wrong answer", { rows: rows(1, 2, 3), matches: ({ n }) => n !== 2 }],
+    ["lacks a line", "unreported loss", { rows: rows(1, 3) }],
+    ["has a gap at another time", "unreported loss", { rows: rows(1), gaps: [gap] }],
+    ["has a gap on another node", "unreported loss", { rows: rows(1, 3), gaps: [{ ...gap, node: "cleo" }] }],
+    ["has a gap in another file", "unreported loss", { rows: rows(1, 3), gaps: [{ ...gap, file: "app:b.log" }] }],
+    ["silently omits a down node", "unreported loss", { backAtMs: at(70) }],
+    ["lacks what a down node kept", "unreported loss", { rows: rows(1), absent: absent(at(3)), backAtMs: at(70) }],
+    ["lacks the newest line", "unreported loss", { rows: rows(1, 2), cutOffMs: at(1) }],
+    ["omits a node without a fault", "omitted healthy node", { absent: absent() }],
+    ["omits a node that has recovered", "omitted healthy node", { absent: absent(), backAtMs: at(59) - RECOVERY_MS }],
+  ])("that %s is caught as: %s", (_, kind, given) => {
+    expect(judge(given)).toEqual([kind]);
+  });
+
+  test.each([
+    [3, 6, []],
+    [4, 8, ["doubled line"]],
+    [2, 4, ["unreported loss"]],
+    [3, 7, ["wrong answer"]],
+  ])("with the count %i and the sum %i has the findings %j", (count, sum, kinds) => {
+    expect(judge({ stepMs: 5_000, rows: [{ node: "bert", key: at(0), count, sum }] })).toEqual(kinds);
+  });
+});
+
+describe("A tail", () => {
+  const record = (n: number) => ({ ...line(n), raw: `paid ${urlOf(line(n))}` });
+  const gap = { gap: true, kind: "removed", lost: true, node: "bert", file: "app:a.log", message: "" } as const;
+
+  /** Line 2 is reported as written only after it was printed. */
+  function tailOf(...printed: number[]): TailLedger {
+    const tail = new TailLedger();
+    tail.written(line(1));
+    for (const n of printed) tail.received(record(n), at(5));
+    tail.written(line(2));
+    return tail;
+  }
+
+  test.each([
+    [[1, 2], []],
+    [[1, 1, 2], ["doubled line"]],
+    [[1, 2, 2], ["doubled line"]],
+    [[2], ["unreported loss"]],
+  ])("that prints %j has the findings %j", (printed, kinds) => {
+    expect(kindsOf(tailOf(...printed).judge())).toEqual(kinds);
+  });
+
+  test("may lose a line only with a timely gap for its node and file", () => {
+    const tail = tailOf(2);
+    for (const other of [{ lost: false }, { node: "cleo" }, { file: "app:b.log" }])
+      tail.gap({ ...gap, ...other }, at(5));
+    for (const seconds of [0, 600]) tail.gap(gap, at(seconds));
+    expect(kindsOf(tail.judge())).toEqual(["unreported loss"]);
+    tail.gap(gap, at(5));
+    expect(tail.judge()).toEqual([]);
+  });
+
+  test("must attribute a line to its node", () => {
+    const tail = tailOf(1, 2);
+    tail.received({ ...record(3), node: "cleo" }, at(5));
+    expect(kindsOf(tail.judge())).toEqual(["wrong answer"]);
+  });
+});
+
+const later = new Date(at(100)).toISOString();
+
+test.each<[string, Partial<Notification>[], string[]]>([
+  ["fires", [{}], []],
+  ["fires again after being unknown", [{}, { state: "unknown" }, { time: later }], []],
+  ["sends nothing", [], ["missed alert"]],
+  ["is only unknown", [{ state: "unknown" }], ["missed alert"]],
+  ["fires for another window", [{ time: later }], ["missed alert", "false alert"]],
+  ["is confused with another", [{ rule: "other" }], ["missed alert", "false alert"]],
+  ["counts the line twice", [{ value: 2 }], ["doubled line"]],
+])("An incident is judged correctly if its rule %s", (_, sent, kinds) => {
+  const alerts = new AlertLedger();
+  alerts.incidents.push({ rule: "disk", node: "bert", timeMs: at(1) });
+  const firing = {
+    id: "a",
+    rule: "disk",
+    state: "firing",
+    time: new Date(at(10)).toISOString(),
+    value: 1,
+    atMs: at(11),
+  };
+  alerts.notifications.push(...sent.map((one) => ({ ...firing, ...one })));
+  expect(kindsOf(alerts.judge())).toEqual(kinds);
+});
