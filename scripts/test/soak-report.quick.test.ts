@@ -12,6 +12,7 @@ const attempts = (length: number, given: Partial<Attempt> = {}): Attempt[] =>
     atMs: 1,
     elapsedMs: 1,
     inBucketOutage: false,
+    isAnswered: true,
     isGood: true,
     isComplete: true,
     rows: 1,

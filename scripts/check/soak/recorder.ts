@@ -20,6 +20,7 @@ export interface Attempt {
   readonly atMs: number;
   readonly elapsedMs: number;
   readonly inBucketOutage: boolean;
+  readonly isAnswered: boolean;
   /** Answered without any finding. */
   readonly isGood: boolean;
   readonly isComplete: boolean;
@@ -86,7 +87,16 @@ export class Recorder {
       );
     }
     const rows = parts.reduce((sum, [, answer]) => sum + answer.rows.length, 0);
-    const attempt = { kind, atMs, elapsedMs, inBucketOutage, isGood: findings.length === 0, isComplete, rows };
+    const attempt = {
+      kind,
+      atMs,
+      elapsedMs,
+      inBucketOutage,
+      isAnswered: typeof outcome !== "string",
+      isGood: findings.length === 0,
+      isComplete,
+      rows,
+    };
     this.attempts.push(attempt);
     this.append("requests", { ...attempt, text: request.text });
   }

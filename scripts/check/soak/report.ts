@@ -130,7 +130,10 @@ export function reportOf(outcome: Outcome): string {
     ["lines written, rotations, faults", `${lines}, ${rotations}, ${plan.faults.length}`],
     ["rows judged", `${attempts.reduce((sum, { rows }) => sum + rows, 0)}`],
     ["complete searches", shareText(searches, ({ isComplete }) => isComplete)],
-    ["search latency: p50, p99, max", secondsText(searches.map(({ elapsedMs }) => elapsedMs))],
+    [
+      "answered searches: p50, p99, max",
+      secondsText(searches.filter(({ isAnswered }) => isAnswered).map(({ elapsedMs }) => elapsedMs)),
+    ],
     [
       "answers that omit a healthy node",
       `${findings.filter(({ atMs, kind }) => atMs >= startMs && kind === "omitted healthy node").length}`,
