@@ -4,6 +4,7 @@ import type { KeeperState, KeptFile } from "../segments/segment-format.js";
 import type { CopierContext } from "../streams/copier.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import { DecodingReader } from "./decoding-reader.js";
+import { decodingErrorOf } from "./file-endings.js";
 import { PlainReader } from "./plain-reader.js";
 import { TrackedFile } from "./tracked-file.js";
 
@@ -105,6 +106,11 @@ export function unkeptFiles(
 ): KeeperState["unkept"] {
   const isUnkept = (file: TrackedFile): boolean =>
     file.role.kind === "omitted" ? file.role.hasOwnLines === true : file.stat.mtimeMs < horizonMs || isSkipped(file);
-  const unkept = [...files].filter((file) => file.isListed && file.stat.size > 0 && isUnkept(file));
-  return unkept.length === 0 ? undefined : unkept.map(({ path, stat }) => ({ path, mtimeMs: stat.mtimeMs }));
+  const unkept = [...files].flatMap((file): NonNullable<KeeperState["unkept"]> => {
+    if (!file.isListed || file.stat.size === 0) return [];
+    const entry = { path: file.path, mtimeMs: file.stat.mtimeMs };
+    if (isUnkept(file)) return [entry];
+    return decodingErrorOf(file) === undefined ? [] : [{ ...entry, isDamaged: true }];
+  });
+  return unkept.length === 0 ? undefined : unkept;
 }

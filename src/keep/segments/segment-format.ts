@@ -148,8 +148,10 @@ export interface KeeperState {
   readonly sinceMs: number;
   readonly retention: Retention;
   readonly files: readonly KeptFile[];
-  /** The files with lines that only this node can read, because of their type or age. */
-  readonly unkept?: readonly { readonly path: string; readonly mtimeMs: number }[] | undefined;
+  /** The files with lines that no segment has, because of their type or age, or because they are damaged. */
+  readonly unkept?:
+    | readonly { readonly path: string; readonly mtimeMs: number; readonly isDamaged?: true }[]
+    | undefined;
   readonly journal?: JournalPosition | undefined;
   /** A segment that retention will not delete before it is too old. `fromMs` is the earliest time in it. */
   readonly retained?: (Pick<SegmentNumbers, "first"> & Readonly<Record<"fromMs" | "endMs", number>>) | undefined;

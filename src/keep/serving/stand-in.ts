@@ -222,12 +222,16 @@ function unkeptNotes(
   { request, excludes }: StreamFilter,
 ): readonly string[] {
   const { matches } = compileGlob(request.glob);
-  const paths = (state?.unkept ?? []).flatMap(({ path, mtimeMs }) =>
-    matches(path) && !excludes(path) && mtimeMs >= (request.extent?.sinceMs ?? 0) ? path : [],
+  const selected = (state?.unkept ?? []).filter(
+    ({ path, mtimeMs }) => matches(path) && !excludes(path) && mtimeMs >= (request.extent?.sinceMs ?? 0),
   );
-  return paths.length === 0
-    ? []
-    : [`These files of ${node} are not kept, and are missing while it is down: ${nameList(paths.sort())}`];
+  const noteOn = (files: typeof selected, problem: string): readonly string[] =>
+    files.length === 0 ? [] : [`These files of ${node} ${problem}: ${nameList(files.map(({ path }) => path).sort())}`];
+  const [intact, damaged] = [selected.filter((one) => !one.isDamaged), selected.filter((one) => one.isDamaged)];
+  return [
+    ...noteOn(intact, "are not kept, and are missing while it is down"),
+    ...noteOn(damaged, "are damaged, so only their start is kept"),
+  ];
 }
 
 /** Like the absence of a former node itself, a failed listing does not make the result incomplete. */

@@ -1,5 +1,6 @@
 import { utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import { afterAll, expect, test } from "vitest";
 import { KeepCluster, numberedLines, QUICKLY } from "../../support/clusters/keep-cluster.js";
 
@@ -13,6 +14,7 @@ test("While a node is down, a result names its selected files that are not kept"
   utimesSync(pathOf("old.log"), new Date("2026-03-03"), new Date("2026-03-03"));
   writeFileSync(pathOf("wide.log"), Buffer.from(`\ufeff${numberedLines(20, 30)}`, "utf16le"));
   writeFileSync(pathOf("binary.log"), Buffer.alloc(500, "\x01\x00\x00\x02"));
+  writeFileSync(pathOf("cut.log.gz"), gzipSync(numberedLines(30, 5_000)).subarray(0, -500));
   const flags = ["--keep", "web=1d", "--keep-in", cluster.logs("shared"), ...QUICKLY];
   for (const name of ["a", "b"]) await cluster.start(name, flags);
   await cluster.converge();
@@ -21,9 +23,10 @@ test("While a node is down, a result names its selected files that are not kept"
   await cluster.node("b").ended;
 
   const count = (input) => cluster.run("a", ["query", "SELECT count(*) AS n", input, "--until", "2026-04-01"]);
-  expect(await count("web:")).toMatchObject({
+  expect(await count("web:*.log")).toMatchObject({
     stdout: '{"n":10}\n',
     stderr: expect.stringContaining("down: old.log, wide.log\n"),
   });
+  expect((await count("web:cut*")).stderr).toContain("only their start is kept: cut.log.gz\n");
   expect(await count("web:app*")).toEqual({ code: 0, stdout: '{"n":10}\n', stderr: "" });
 });
