@@ -216,7 +216,8 @@ export interface DetectedFile {
 /** Runs a query and buffers its rows. */
 export type BufferedQuery = (request: QueryRequest) => Promise<QueryResult<ResultTable>>;
 
-export type SnapshotTraits = FormatTraits & Pick<SearchScope, "hasNodes" | "decodesEscapes" | "readsArrays">;
+export type SnapshotTraits = FormatTraits &
+  Pick<SearchScope, "hasNodes" | "decodesEscapes" | "readsArrays" | "needsRowKeys">;
 
 /** The inputs of a client at one point in time. */
 export interface Snapshot {

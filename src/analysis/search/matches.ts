@@ -1,7 +1,7 @@
 /** The matches of a search, and the SQL conditions that select them. */
 
 import { microsOf } from "../../base/unix-time.js";
-import type { LogRecord, RecordPosition, SearchScope } from "../../engine/front/search.js";
+import type { LogRecord, OrderedFiles, RecordPosition, SearchScope } from "../../engine/front/search.js";
 import { fileOrderSql } from "../../engine/front/search.js";
 import { isoTimestamp } from "../../engine/front/time.js";
 import type { Extent } from "../../job/extent.js";
@@ -34,9 +34,9 @@ export const matchOf = (record: LogRecord, time = record.time): Match => {
   return { time, node, file, offset, record };
 };
 
-/** The order of `compareRecords`. `paths` are those of the snapshot. */
-export const oldestFirst = (paths: readonly string[]): string =>
-  `_time NULLS FIRST, _node NULLS FIRST, ${fileOrderSql(paths, "ASC")}`;
+/** The order of `compareRecords`. */
+export const oldestFirst = (files: OrderedFiles): string =>
+  `_time NULLS FIRST, _node NULLS FIRST, ${fileOrderSql(files, "ASC")}`;
 
 export const sqlTimestamp = (micros: bigint): string => `TIMESTAMP '${isoTimestamp(micros)}'`;
 

@@ -9,7 +9,7 @@ import {
   rangeCondition,
 } from "../../analysis/search/matches.js";
 import { withNeighborTimes } from "../../analysis/search/neighbor-times.js";
-import { fileKeyOf, type LogRecord } from "../../engine/front/search.js";
+import { fileKeyOf, type LogRecord, type OrderedFiles } from "../../engine/front/search.js";
 import type { MatchQuery, MatchSelection } from "./match-query.js";
 import { batchesOf, RecordReader } from "./record-batches.js";
 import type { SearchRequest } from "./search-request.js";
@@ -19,14 +19,14 @@ export type OnMatches = (matches: readonly Match[]) => Promise<void>;
 
 const BATCH_BYTES = 512 * 1024;
 
-export const allSelection = (request: SearchRequest, paths: readonly string[]): MatchSelection => ({
+export const allSelection = (request: SearchRequest, files: OrderedFiles): MatchSelection => ({
   condition: orTimeless(rangeCondition(request)),
-  clauses: `ORDER BY ${oldestFirst(paths)}`,
+  clauses: `ORDER BY ${oldestFirst(files)}`,
   seek: request.sinceMs === undefined ? {} : { sinceMs: request.sinceMs },
 });
 
 export async function streamAllMatches(query: MatchQuery, onMatches: OnMatches): Promise<void> {
-  await query.stream(allSelection(query.request, query.snapshot.paths), async ({ table }) => {
+  await query.stream(allSelection(query.request, query.snapshot), async ({ table }) => {
     const reader = new RecordReader(table.rows);
     const placed = new SortedMatches();
     try {

@@ -20,6 +20,7 @@ import {
   compareRecords,
   fileOrderSql,
   type LogRecord,
+  type OrderedFiles,
   precedingFilesSql,
   type RecordPosition,
 } from "../../engine/front/search.js";
@@ -37,13 +38,13 @@ const MAX_TIMELESS = 1000;
 
 export const HAS_TIMESTAMPS = "_file IN (SELECT DISTINCT _file FROM records() WHERE _time IS NOT NULL)";
 
-const newestFirst = (paths: readonly string[], nulls: "FIRST" | "LAST", limit: number): string =>
-  `ORDER BY _time DESC NULLS ${nulls}, _node DESC NULLS LAST, ${fileOrderSql(paths, "DESC")} LIMIT ${limit}`;
+const newestFirst = (files: OrderedFiles, nulls: "FIRST" | "LAST", limit: number): string =>
+  `ORDER BY _time DESC NULLS ${nulls}, _node DESC NULLS LAST, ${fileOrderSql(files, "DESC")} LIMIT ${limit}`;
 
 /** Returns the query for the newest `count` matches. */
-export const newestSelection = (request: SearchRequest, count: number, paths: readonly string[]): MatchSelection => ({
+export const newestSelection = (request: SearchRequest, count: number, files: OrderedFiles): MatchSelection => ({
   condition: allOf(orTimeless(rangeCondition(request)), cursorCondition(request.cursor)),
-  clauses: newestFirst(paths, "FIRST", count + MAX_TIMELESS),
+  clauses: newestFirst(files, "FIRST", count + MAX_TIMELESS),
   seek: definedOnly({ sinceMs: request.sinceMs }),
 });
 
@@ -83,7 +84,7 @@ async function searchEnds(query: MatchQuery, count: number): Promise<readonly Lo
   for (let newestBytes = FIRST_ROUND_BYTES; newestBytes * MIN_SAVING < snapshot.bytes; ) {
     const records = await query.records({
       condition,
-      clauses: newestFirst(snapshot.paths, "LAST", count),
+      clauses: newestFirst(snapshot, "LAST", count),
       seek: { newestBytes },
     });
     if (records.length === count) return records;
@@ -109,8 +110,8 @@ function areFrequent(records: readonly LogRecord[], count: number, sinceMs: numb
 
 /** Returns a superset of the newest `count` matches in the range. */
 async function searchSince(query: MatchQuery, request: SearchRequest, count: number): Promise<readonly LogRecord[]> {
-  const { paths } = query.snapshot;
-  const selection = newestSelection(request, count, paths);
+  const files = query.snapshot;
+  const selection = newestSelection(request, count, files);
   query.resetStatus();
   const records = await query.stream(selection, async ({ table }) => {
     const reader = new RecordReader(table.rows);
@@ -132,8 +133,8 @@ async function searchSince(query: MatchQuery, request: SearchRequest, count: num
     return newest.map(({ record }) => record);
   });
   // A time range excludes the files without timestamps. One of their matches is enough to say so.
-  const undated = await select(`NOT ${HAS_TIMESTAMPS}`, newestFirst(paths, "LAST", hasRange(request) ? 1 : count));
-  return [...undated, ...timeless, ...(await select("_time IS NOT NULL", newestFirst(paths, "LAST", count)))];
+  const undated = await select(`NOT ${HAS_TIMESTAMPS}`, newestFirst(files, "LAST", hasRange(request) ? 1 : count));
+  return [...undated, ...timeless, ...(await select("_time IS NOT NULL", newestFirst(files, "LAST", count)))];
 }
 
 /** Records without a timestamp pass if the cursor has one, because their place in time is determined later. */

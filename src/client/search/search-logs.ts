@@ -137,8 +137,7 @@ export async function explainSearch(options: ClientOptions, request: SearchReque
   const { search, limit } = request;
   const client = await openSearchClient({ ...options, extent: searchExtent(request) });
   return await client.snapshot("search", (snapshot) => {
-    const { paths } = snapshot;
-    const selection = limit === undefined ? allSelection(request, paths) : newestSelection(request, limit, paths);
+    const selection = limit === undefined ? allSelection(request, snapshot) : newestSelection(request, limit, snapshot);
     const explain = async (predicate: string): Promise<string> => {
       await snapshot.query({ sql: `SELECT _offset FROM records() WHERE ${predicate} LIMIT 0` });
       return matchSql(request, predicate, selection);

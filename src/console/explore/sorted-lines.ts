@@ -51,7 +51,7 @@ export async function allMatches(query: MatchQuery): Promise<AllMatches> {
 export async function orderBy(snapshot: Snapshot, sort: string): Promise<string> {
   const [name, direction] = [sort.replace(/^-/, ""), sort.startsWith("-") ? "DESC" : "ASC"] as const;
   const position = (order: "ASC" | "DESC"): string =>
-    `_time ${order} NULLS LAST, _node ${order} NULLS LAST, ${fileOrderSql(snapshot.paths, order)}`;
+    `_time ${order} NULLS LAST, _node ${order} NULLS LAST, ${fileOrderSql(snapshot, order)}`;
   if (name === "_time") return `ORDER BY ${position(direction)}`;
   // As text, 9ms would follow 10s.
   const duration = durationsOf(await columnsOfLogs(snapshot)).find((one) => one.name === name && one.isText);

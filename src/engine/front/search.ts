@@ -12,7 +12,7 @@ export {
   withValue,
 } from "../search/edit-search.js";
 export { embeddedSearchName, embeddedValuesOf } from "../search/embedded-values.js";
-export { fileOrderSql, precedingFilesSql } from "../search/file-order.js";
+export { fileOrderSql, type OrderedFiles, precedingFilesSql } from "../search/file-order.js";
 export { ignoringCase } from "../search/ignore-case.js";
 export { lineCondition } from "../search/line-condition.js";
 export {

@@ -5,6 +5,7 @@
 
 import { compare } from "../../base/compare.js";
 import { sqlString } from "../../base/sql-text.js";
+import type { SearchScope } from "./search-scope.js";
 
 /** The groups are the log, the number of `syslog.2.gz`, and the date of `syslog-20260302` or of a kept log. */
 const ROTATED = String.raw`^([^\n]*?)(?:\.(\d{1,4})|[._-](\d{4}-?\d\d-?\d\d)[\dTZa-f._:-]*)(?:\.(?:gz|zst|xz|bz2))?(?:\.age)?$`;
@@ -28,9 +29,23 @@ function keyOf(file: string): FileKey {
   return key;
 }
 
-const part = (group: number): string => `regexp_extract(_file, ${sqlString(ROTATED)}, ${group})`;
-const LOG = `coalesce(nullif(${part(1)}, ''), _file)`;
-const AGE = `CASE WHEN ${part(3)} = '' THEN lpad(${part(2)}, 4, ' ') ELSE '${DATED}' END`;
+function keySql(file: string): FileKey {
+  const part = (group: number): string => `regexp_extract(${file}, ${sqlString(ROTATED)}, ${group})`;
+  return {
+    log: `coalesce(nullif(${part(1)}, ''), _file)`,
+    age: `CASE WHEN ${part(3)} = '' THEN lpad(${part(2)}, 4, ' ') ELSE '${DATED}' END`,
+  };
+}
+
+const PER_FILE = keySql("_file");
+/** Has the same values, but is evaluated for each row. */
+const PER_ROW = keySql("CASE WHEN _offset >= 0 THEN _file END");
+
+export interface OrderedFiles {
+  /** All files, or empty if they are unknown. */
+  readonly paths: readonly string[];
+  readonly traits: Pick<SearchScope, "needsRowKeys">;
+}
 
 /** Returns a negative number if `left` comes first. */
 export function compareFiles(left: string, right: string): number {
@@ -39,15 +54,16 @@ export function compareFiles(left: string, right: string): number {
   return compare(one.log, other.log) || compare(other.age, one.age) || compare(left, right);
 }
 
-/** Returns the sort keys for that order, followed by the offset. `paths` are all files, or empty if they are unknown. */
-export function fileOrderSql(paths: readonly string[], direction: "ASC" | "DESC"): string {
+/** Returns the sort keys for that order, followed by the offset. */
+export function fileOrderSql({ paths, traits }: OrderedFiles, direction: "ASC" | "DESC"): string {
   const [forward, backward] = direction === "ASC" ? ["", " DESC"] : [" DESC", ""];
   const namesSuffice = paths.length === 1 || (paths.length > 0 && !paths.some((path) => ROTATED_NAME.test(path)));
-  return `${namesSuffice ? "" : `${LOG}${forward}, ${AGE}${backward}, `}_file${forward}, _offset${forward}`;
+  const { log, age } = traits.needsRowKeys === true ? PER_ROW : PER_FILE;
+  return `${namesSuffice ? "" : `${log}${forward}, ${age}${backward}, `}_file${forward}, _offset${forward}`;
 }
 
 /** Returns a SQL condition for the files that precede `file`. */
 export function precedingFilesSql(file: string): string {
   const [log, age] = [sqlString(keyOf(file).log), sqlString(keyOf(file).age)];
-  return `(${LOG} < ${log} OR ${LOG} = ${log} AND (${AGE} > ${age} OR ${AGE} = ${age} AND _file < ${sqlString(file)}))`;
+  return `(${PER_FILE.log} < ${log} OR ${PER_FILE.log} = ${log} AND (${PER_FILE.age} > ${age} OR ${PER_FILE.age} = ${age} AND _file < ${sqlString(file)}))`;
 }

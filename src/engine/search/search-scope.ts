@@ -12,6 +12,8 @@ export interface SearchScope {
   readonly decodesEscapes: boolean;
   /** Whether every node sees the elements of arrays, and compares addresses. If false, a note says that they do not. */
   readonly readsArrays?: boolean | undefined;
+  /** Whether a node may run release 0.3, which returns a wrong row per batch if a sort key is a function of `_file` alone. */
+  readonly needsRowKeys?: boolean | undefined;
   /** Whether any log is JSON, logfmt or CSV. The columns of other formats have no arrays. */
   readonly hasStructuredLog?: boolean | undefined;
   /** Whether any log is wrapped by a container runtime. If undefined, the first query finds out. */
@@ -27,13 +29,14 @@ export interface SearchScope {
 /** Returns the scope of a cluster with these members. Those of release 0.2 would decline a job with `decode_escapes`. */
 export function clusterScope(
   members: readonly (Pick<Semantics, "revisions"> & { readonly state: string })[],
-): Pick<SearchScope, "hasNodes" | "decodesEscapes" | "readsArrays"> {
+): Pick<SearchScope, "hasNodes" | "decodesEscapes" | "readsArrays" | "needsRowKeys"> {
   const allHave = (name: string): boolean =>
     members.every(({ state, revisions = {} }) => state === "left" || name in revisions);
   return {
     hasNodes: true,
     decodesEscapes: allHave(`${FUNCTION_PREFIX}decode_escapes`),
     readsArrays: allHave(NESTED_VALUES),
+    needsRowKeys: !allHave(NESTED_VALUES),
   };
 }
 

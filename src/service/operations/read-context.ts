@@ -107,7 +107,7 @@ async function aroundInTime(query: MatchQuery, anchor: Match, count: number): Pr
   const anchorMs = msOf(anchor.time ?? 0n);
   const later = await query.records({
     condition: `_time IS NOT NULL AND NOT ${cursorCondition(anchor)}`,
-    clauses: `ORDER BY ${oldestFirst(query.snapshot.paths)} LIMIT ${count + 1}`,
+    clauses: `ORDER BY ${oldestFirst(query.snapshot)} LIMIT ${count + 1}`,
     seek: { sinceMs: anchorMs },
   });
   // Searching backward from the last of them also finds the records without a timestamp.

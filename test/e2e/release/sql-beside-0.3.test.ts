@@ -94,6 +94,11 @@ describe.skipIf(RELEASED === undefined)("With a node of 0.3.0 (skipped without L
     }
   });
 
+  test.each([[[]], [["-n", "3"]]])("a search with the flags %j prints its matches and no other line", async (flags) => {
+    const words = ["search", "id:>4 id:<6", "old:", "--output", "raw", "--node", current.grpc, ...flags];
+    expect((await runClient(words)).stdout).toBe(LOG.match(/^.*"id":5,.*\n/gm)?.join(""));
+  });
+
   test("ANTI JOIN is right or refused, and an inner join still runs", async () => {
     expect((await query(joined("ANTI", "new", "id >= 0"), current)).stdout).toBe(`{"n":2000}\n`);
     expect(await query(joined("ANTI", "old"), current)).toMatchObject({
