@@ -46,6 +46,7 @@ export interface SearchSummary extends SearchCoverage {
   readonly cursor: string | null;
 }
 
+const CHANGED_INPUT_RETRIES = 2;
 /** Context is assembled in memory. */
 const MAX_CONTEXT_MATCHES = 200_000;
 /** How far outside the time range a source that omits records still has context. */
@@ -76,16 +77,36 @@ export async function searchLogs(
   });
 }
 
+/** On a cluster, starts over with a new snapshot if a file changes or expires before any record has been passed on. */
 async function runSearch(options: ClientOptions, request: SearchRequest, events: SearchEvents): Promise<SearchSummary> {
-  const search = (snapshot: Snapshot): Promise<SearchSummary> => searchSnapshot(snapshot, request, events);
+  let [hasStarted, hasRecords] = [false, false];
+  const watched: SearchEvents = {
+    onCounts: events.onCounts && ((counts) => events.onCounts?.(counts)),
+    onStart(paths) {
+      if (!hasStarted) events.onStart?.(paths);
+      hasStarted = true;
+    },
+    onRecords(records) {
+      hasRecords ||= records.length > 0;
+      return events.onRecords(records);
+    },
+  };
   // Records without a timestamp are placed by further queries while the result of the first one is still open.
   const memoryBytes = options.memoryBytes && halfOfMemory(options.memoryBytes);
   const needs = { memoryBytes, findsDoubts: false, screen: screenFor(request) };
-  return await withReachableLogs(
-    { ...options, ...needs, extent: searchExtent(request) },
-    searchLabel("search", request.search.text),
-    search,
-  );
+  for (let retries = 0; ; retries += 1) {
+    try {
+      return await withReachableLogs(
+        { ...options, ...needs, extent: searchExtent(request) },
+        searchLabel("search", request.search.text),
+        (snapshot) => searchSnapshot(snapshot, request, watched),
+      );
+    } catch (error) {
+      const cause = error instanceof CommandError ? error.cause : undefined;
+      const hasChanged = cause instanceof Error && "causeCode" in cause && cause.causeCode === "INPUT_CHANGED";
+      if (!hasChanged || hasRecords || retries === CHANGED_INPUT_RETRIES) throw error;
+    }
+  }
 }
 
 function screenFor(request: SearchRequest): InputScreen | undefined {
