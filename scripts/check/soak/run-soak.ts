@@ -27,6 +27,8 @@ const BETWEEN_UPGRADES_MS = 4_000;
 const SAMPLE_EVERY_MS = 5_000;
 /** A run that takes this much longer than planned is aborted. */
 const OVERTIME_MS = 600_000;
+/** How long to wait for the pipes of killed processes to close. */
+const CLOSE_MS = 30_000;
 
 export interface Soak {
   readonly plan: Plan;
@@ -100,7 +102,7 @@ export async function runSoak(soak: Soak): Promise<Totals> {
   } finally {
     workload?.close();
     recordCrashes(fleet, recorder);
-    await Promise.all([fleet.close(), processes.close()]);
+    await Promise.race([Promise.all([fleet.close(), processes.close()]), sleep(CLOSE_MS)]);
   }
 }
 
