@@ -104,14 +104,16 @@ const product = {
   solo: "src/executor/isolation/solo.ts",
 };
 /**
- * The node is bundled because resolving libp2p's thousand modules takes almost a second. Names and lines are preserved
- * for the stack traces in its log.
+ * The node is bundled because resolving libp2p's thousand modules takes almost a second. Names are preserved, and lines
+ * are short, for the stack traces in its log.
  */
 const node = {
   ...commonJs,
   plugins: [loadSplitBundles, copyProtos],
   minify: false,
   minifySyntax: true,
+  minifyWhitespace: true,
+  lineLimit: 120,
 };
 /** The script and styles that are embedded in HTML reports. See src/report/page. */
 const page = {
