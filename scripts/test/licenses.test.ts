@@ -16,8 +16,9 @@ const packages = new Map(
 );
 
 test("Every package in the node's bundle is listed", () => {
-  // This bundle keeps its whitespace, so esbuild precedes each module with a comment that has its path.
-  const paths = readFileSync(nodeFile(), "utf8").matchAll(/^\/\/ (.*node_modules\/(?:@[^/]+\/)?[^/]+)\//gm);
+  // This bundle keeps its names, so esbuild names each module's function after its path.
+  const text = readFileSync(nodeFile(), "utf8").replaceAll("\\\n", "");
+  const paths = text.matchAll(/"([^"\s]*node_modules\/(?:@[^/]+\/)?[^/]+)\/[^"\s]*"\(/g);
   const directories = new Set([...paths].map(([, directory]) => directory));
   const names = [...directories].map(
     (path) => JSON.parse(readFileSync(builtFile(`../${path}/package.json`), "utf8")).name,

@@ -8,8 +8,8 @@ export const NEXT_VERSION = "99.0.0";
 
 /** Each pattern must match in at least one bundle. In the next release, `nfc_normalize` appends an exclamation mark. */
 const PATCHES: readonly (readonly [RegExp, string])[] = [
-  [/"nfc_normalize", ?"string", ?\(?\w+\)? ?=> ?\w+\.normalize\("NFC"\)/, '$&+"!"'],
-  [/\b(CHANGED\d* = \{)/, '$1"function:nfc_normalize": 99,'],
+  [/"nfc_normalize",\s?"string",\s?\(?\w+\)?=>\s?\w+\.\s?normalize\(\s?"NFC"\)/, '$&+"!"'],
+  [/\b(CHANGED\d*=\s?\{)/, '$1"function:nfc_normalize": 99,'],
 ];
 
 /** Copies the built package to `root`, patches it, and returns the path of its `logmr-node`. */
