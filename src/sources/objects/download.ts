@@ -48,10 +48,11 @@ function receive(reply: FetchReply): void {
   waiters.get(reply.id)?.();
 }
 
-function waitForProgress(progress: Int32Array, seen: number): void {
-  Atomics.wait(progress, 0, seen, TIMEOUT_MS);
-  if (Atomics.load(progress, 0) === seen)
-    throw new FetchError("transient", `no data arrived for ${TIMEOUT_MS / 1000} s`);
+/** Blocks until the fetching thread replies. Throws a {@link FetchError} if `progress` stays at `seen` until the timeout. */
+export function waitForProgress(progress: Int32Array, seen: number, timeoutMs = TIMEOUT_MS): void {
+  // A wake-up can belong to a reply that was already received, so it may come without any progress.
+  if (Atomics.wait(progress, 0, seen, timeoutMs) === "timed-out" && Atomics.load(progress, 0) === seen)
+    throw new FetchError("transient", `no data arrived for ${timeoutMs / 1000} s`);
 }
 
 /** A range of an object, which is requested at once. Its bytes are valid until it is released. */
