@@ -8,6 +8,10 @@ const GAP_REACH_MS = 120_000;
 
 const keyOf = ({ node, source, n }: LineName): string => `${node} ${source} ${n}`;
 
+/** A gap names a log, one of its rotated files, or a directory. */
+const covers = (named: string, log: string): boolean =>
+  /[:/]$/.test(named) ? log.startsWith(named) : named.startsWith(log);
+
 export class TailLedger {
   printed = 0;
   /** Lines that were written but not printed. */
@@ -51,7 +55,7 @@ export class TailLedger {
         (gap) =>
           gap.lost &&
           gap.node === node &&
-          (gap.file ?? file).startsWith(file) &&
+          covers(gap.file ?? file, file) &&
           timeMs <= gap.atMs &&
           gap.atMs <= timeMs + GAP_REACH_MS,
       );

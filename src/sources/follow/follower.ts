@@ -13,7 +13,7 @@ import { kindOf } from "./file-kind.js";
 import { FileText } from "./file-text.js";
 import type { FileGap, FilePosition, FollowedFile } from "./followed-file.js";
 import { FollowedFiles, type PositionChanges } from "./followed-files.js";
-import { type ListedFile, type LogPlace, listLogs } from "./log-place.js";
+import { type ListedFile, type LogPlace, listLogs, parentOfRemovedDirectory } from "./log-place.js";
 import { NewFiles } from "./new-files.js";
 
 export interface FollowerStart {
@@ -84,9 +84,11 @@ export class Follower {
     }
     await this.#newFiles.admit(listed.values(), this.#isFirstPoll);
     this.#report([...problems, ...this.#found.splice(0)]);
-    for (const file of this.#files) {
-      if (isListed && file.isLost && nowMs - (file.missing?.sinceMs ?? 0) >= GRACE_MS) this.#forget(file);
-    }
+    const gone = this.files.filter(
+      (file) => isListed && file.isLost && nowMs - (file.missing?.sinceMs ?? 0) >= GRACE_MS,
+    );
+    for (const file of gone) this.#forget(file);
+    this.#reportUnseen(gone);
     this.#isFirstPoll = false;
     this.#polledAtMs = nowMs;
   }
@@ -178,6 +180,20 @@ export class Follower {
     this.#files.delete(file);
     if (file.wasTruncated || (file.unreadBytes === 0 && file.missing?.wasWatched === true)) return;
     this.#gap(file, "removed", "was removed before it could be read to its end. Lines may be missing.");
+  }
+
+  /** Where whole directories were removed during a pause, as those of pods are, their successors may be gone too. */
+  #reportUnseen(gone: readonly FollowedFile[]): void {
+    const unwatched = gone.filter(({ missing, position }) => missing?.wasWatched === false && !position.isIgnored);
+    const parents = unwatched.flatMap(({ position }) => parentOfRemovedDirectory(this.#place, position.path) ?? []);
+    for (const path of new Set(parents)) {
+      const event = `Directories${path === "" ? "" : ` in "${path}"`} were removed while the tail was interrupted.`;
+      this.#gaps.push({
+        kind: "removed",
+        path,
+        message: `${event} Any log that existed only in that time is missing.`,
+      });
+    }
   }
 
   #gap({ position: { path, isIgnored } }: FollowedFile, kind: FileGap["kind"], event: string): void {

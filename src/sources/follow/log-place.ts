@@ -1,6 +1,6 @@
 /** Where followed logs are: the local file system, or a directory that a node serves. */
 
-import { constants, lstatSync, openSync, readdirSync, realpathSync } from "node:fs";
+import { constants, existsSync, lstatSync, openSync, readdirSync, realpathSync } from "node:fs";
 import { basename, dirname, join, normalize } from "node:path";
 import { firstWordOf, unrotatedPath } from "../../base/rotated-names.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
@@ -110,6 +110,17 @@ export async function listLogs(place: LogPlace, followed: readonly string[]): Pr
     add(path, stat, logs.has(unrotatedPath(path)) ? "rotated" : "nearby");
   }
   return { files, problems: listings.flatMap(({ problems }) => problems) };
+}
+
+/**
+ * If a file's directory is gone, returns its nearest remaining ancestor, with a trailing slash. The top of a relative path is
+ * the empty string.
+ */
+export function parentOfRemovedDirectory(place: LogPlace, path: string): string | undefined {
+  let directory = dirname(path);
+  while (directory !== dirname(directory) && !existsSync(place.locate(directory))) directory = dirname(directory);
+  if (directory === dirname(path)) return undefined;
+  return directory === "." ? "" : join(directory, "/");
 }
 
 /** Returns the files in the directories of `logs` whose names start with the same word as one of them. */

@@ -28,6 +28,7 @@ import { type LogPlace, localPlace, sourcePlace } from "../../../src/sources/fol
 class Reader {
   text = "";
   readonly gaps: string[] = [];
+  readonly gapPaths: string[] = [];
   readonly #place: LogPlace;
   readonly #positions = new Map<number, FilePosition>();
   readonly #startedAtMs = Date.now();
@@ -51,6 +52,7 @@ class Reader {
     for (const position of positions) this.#positions.set(position.id, position);
     for (const id of removed) this.#positions.delete(id);
     this.gaps.push(...gaps.map(({ kind }) => kind));
+    this.gapPaths.push(...gaps.map(({ path }) => path));
   }
 
   /** Polls until every timeout has passed. */
@@ -195,6 +197,18 @@ describe("a follower", () => {
     rmSync(log);
     await reader.settle();
     expect([reader.text, reader.gaps]).toEqual(["", ["removed"]]);
+  });
+
+  it.each([true, false])("names the parent of a removed pod only after an interruption: %s", async (isInterrupted) => {
+    const pods = join(directory, "pods/");
+    const podLog = join(pods, "shop_api-1/api/0.log");
+    mkdirSync(join(podLog, ".."), { recursive: true });
+    writeFileSync(podLog, "one\n");
+    const reader = await follow(pods);
+    if (isInterrupted) reader.restart();
+    rmSync(join(pods, "shop_api-1"), { recursive: true });
+    await reader.settle();
+    expect(reader.gapPaths).toEqual(isInterrupted ? [podLog, pods] : []);
   });
 
   it("continues in a longer file that replaces the log", async () => {
