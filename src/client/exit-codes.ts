@@ -1,5 +1,7 @@
 /** Exit codes, and the mapping from errors to them. */
 
+import type { NodeClientError, NodeRefusal } from "./remote/node-client.js";
+
 export const EXIT = {
   done: 0,
   internal: 1,
@@ -48,12 +50,27 @@ const USAGE_ERRORS: ReadonlySet<string> = new Set([
   "ScalarError",
   "YamlError",
 ]);
+const NODE_EXIT_CODES: Readonly<Record<NodeRefusal, ExitCode>> = {
+  unreachable: EXIT.unreachable,
+  unavailable: EXIT.unreachable,
+  invalid: EXIT.usage,
+  conflict: EXIT.usage,
+  limit: EXIT.usage,
+  forbidden: EXIT.usage,
+  unknown: EXIT.input,
+  precondition: EXIT.failed,
+  internal: EXIT.internal,
+};
+
+const isNodeError = (error: Error): error is NodeClientError => error.name === "NodeClientError";
+
 /** Input errors that are mistakes on the command line. */
 const USAGE_INPUT_CODES: ReadonlySet<unknown> = new Set(["none", "ambiguous"]);
 
 export function exitCodeOf(error: unknown): ExitCode {
   if (error instanceof CommandError) return error.code;
   if (!(error instanceof Error)) return EXIT.internal;
+  if (isNodeError(error)) return NODE_EXIT_CODES[error.code];
   if (USAGE_ERRORS.has(error.name)) return EXIT.usage;
   // The query needs more memory than `--memory` allows. A full or failing disk is not a usage error.
   if (error.name === "SpillError" && "code" in error && error.code === "memory") return EXIT.usage;

@@ -2,24 +2,12 @@
 
 import { isHostPort } from "../../base/host-port.js";
 import { isSocketAddress } from "../../transport/grpc/node-address.js";
-import { CommandError, EXIT, type ExitCode } from "../exit-codes.js";
+import { CommandError, EXIT, exitCodeOf } from "../exit-codes.js";
 import { defaultNode } from "./default-node.js";
 import { noNodeRespondsError } from "./find-node.js";
 import { SignedAccess } from "./node-access.js";
-import { NodeClientError, type NodeRefusal } from "./node-client.js";
+import { NodeClientError } from "./node-client.js";
 import { RoamingClient } from "./roaming-client.js";
-
-const EXIT_CODES: Readonly<Record<NodeRefusal, ExitCode>> = {
-  unreachable: EXIT.unreachable,
-  unavailable: EXIT.unreachable,
-  invalid: EXIT.usage,
-  conflict: EXIT.usage,
-  limit: EXIT.usage,
-  forbidden: EXIT.usage,
-  unknown: EXIT.input,
-  precondition: EXIT.failed,
-  internal: EXIT.internal,
-};
 
 /** Runs `use` with a connection to `node`, or to the default node. Errors from the node become a {@link CommandError}. */
 export async function withNode<Result>(
@@ -30,7 +18,7 @@ export async function withNode<Result>(
   try {
     return await use(client);
   } catch (error) {
-    if (error instanceof NodeClientError) throw new CommandError(EXIT_CODES[error.code], error.message, error);
+    if (error instanceof NodeClientError) throw new CommandError(exitCodeOf(error), error.message, error);
     throw error;
   } finally {
     client.close();

@@ -27,3 +27,15 @@ test("A search of a cluster starts over if a log is truncated between its jobs",
   );
   expect([status.state, seen]).toEqual(["COMPLETED", ["start", numberedLines(100, 101).trim()]]);
 });
+
+test("A search of a cluster succeeds if a log is truncated after its last match", async () => {
+  const log = join(cluster.logs("b"), "levels.log");
+  writeFileSync(log, '{"time":"2026-03-02T10:00:00Z","level":"error","msg":"declined"}\n'.repeat(3));
+  const { grpc } = await cluster.start("b");
+  const { status, matches } = await searchLogs(
+    { inputs: ["web:levels.log"], node: grpc },
+    { search: parseSearch("level:error") },
+    { onRecords: (records) => void (records.length > 0 && writeFileSync(log, "")) },
+  );
+  expect([status.state, matches]).toEqual(["COMPLETED", 3]);
+});
