@@ -23,6 +23,7 @@ RUN set -eu; \
       sed -i '1s|.*|#!/usr/lib/logmr/libexec/node|' usr/lib/logmr/dist/bin/$program.js; \
       ln -s ../lib/logmr/dist/bin/$program.js usr/bin/$program; \
     done; \
+    sed -i '1s|$| --max-semi-space-size=4|' usr/lib/logmr/dist/bin/logmr-node.js; \
     usr/lib/logmr/libexec/node usr/lib/logmr/dist/bin/warm-up.js > /dev/null; \
     printf 'root:x:0:0::/:\nlogmr:x:65532:65532::/var/lib/logmr:\n' > etc/passwd; \
     printf 'root:x:0:\nlogmr:x:65532:\n' > etc/group; \

@@ -69,10 +69,11 @@ const commonJs = {
  * With a fixed threshold, glibc returns large blocks to the system as soon as they are freed; see mallopt(3). It reads the
  * variable only at startup, so `logmr-node` starts as a shell script. `exec` keeps the process ID, and thus signals and exit
  * codes. In JavaScript, the second line is a string and a comment. `env -S` would override the user's value, and BusyBox lacks it.
+ * docs/decisions/0051 explains the flag.
  */
 const nodeBanner = {
   js: `#!/bin/sh
-":" //; export MALLOC_MMAP_THRESHOLD_="\${MALLOC_MMAP_THRESHOLD_-131072}"; exec node "$0" "$@"
+":" //; export MALLOC_MMAP_THRESHOLD_="\${MALLOC_MMAP_THRESHOLD_-131072}"; exec node --max-semi-space-size=4 "$0" "$@"
 ${commonJs.banner.js}`,
 };
 /** Small entry points that load a cached bundle at run time. */

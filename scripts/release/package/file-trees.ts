@@ -13,6 +13,8 @@ export interface Target extends NativeFiles {
 }
 
 const PROGRAMS = ["logmr", "logmr-node"] as const;
+/** Follows the path of Node.js. A `#!` line takes only one argument. */
+const NODE_FLAG = { logmr: "", "logmr-node": " --max-semi-space-size=4" } as const;
 const PREFIX = "/usr/lib/logmr";
 
 const read = (path: string): string => readFileSync(inProject(path), "utf8");
@@ -41,7 +43,8 @@ export async function writePortableTree(directory: string, target: Target): Prom
   for (const program of PROGRAMS) {
     // The client does not load LMDB.
     const glibcMinor = program === "logmr" ? NODE_GLIBC_MINOR : target.glibcMinor;
-    put(join(directory, "bin", program), template("launcher.sh", { PROGRAM: program, GLIBC_MINOR: glibcMinor }), 0o755);
+    const values = { PROGRAM: program, GLIBC_MINOR: glibcMinor, NODE_FLAG: NODE_FLAG[program] };
+    put(join(directory, "bin", program), template("launcher.sh", values), 0o755);
   }
   cpSync(inProject("deploy/systemd"), join(directory, "systemd"), { recursive: true });
   put(join(directory, "LICENSE"), read("LICENSE"));
@@ -57,7 +60,7 @@ export async function writeSystemTree(root: string, target: Target): Promise<voi
   mkdirSync(join(root, "usr/bin"));
   for (const program of PROGRAMS) {
     const script = `dist/bin/${program}.js`;
-    put(join(root, PREFIX, script), read(script).replace(/^#!.*/, `#!${PREFIX}/libexec/node`));
+    put(join(root, PREFIX, script), read(script).replace(/^#!.*/, `#!${PREFIX}/libexec/node${NODE_FLAG[program]}`));
     symlinkSync(`../lib/logmr/${script}`, join(root, "usr/bin", program));
   }
   put(join(root, "usr/bin/logmr-join"), read("deploy/systemd/logmr-join"));

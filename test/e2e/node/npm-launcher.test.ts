@@ -22,7 +22,7 @@ test.runIf(process.platform === "linux").each([
   const node = await processes.command(command, flags, { MALLOC_MMAP_THRESHOLD_: given });
   const read = (file: string): string[] => readFileSync(`/proc/${node.process.pid}/${file}`, "utf8").split("\0");
   expect(read("environ")).toContain(`MALLOC_MMAP_THRESHOLD_=${expected}`);
-  expect(read("cmdline")).toEqual([expect.stringMatching(/node$/), command, ...flags, ""]);
+  expect(read("cmdline")).toEqual([expect.stringMatching(/node$/), "--max-semi-space-size=4", command, ...flags, ""]);
   node.process.kill("SIGHUP");
   await until(() => node.log().includes("Reloaded the configuration"), node.log);
   node.process.kill("SIGTERM");
