@@ -7,7 +7,15 @@ import type { Clock } from "../../ports/clock.js";
 import { processClock } from "../../runtime/clock.js";
 import { SecondWriterError, type SegmentStore, type StoredObject } from "../stores/segment-store.js";
 import { encodeFooter, type Footer, type FooterProblem, type SegmentNumbers } from "./segment-format.js";
-import { copyOf, type KeptFrame, type Segment, type SegmentCopy, SegmentSet, summarize } from "./segment-set.js";
+import {
+  copyOf,
+  type KeptFrame,
+  newestSegments,
+  type Segment,
+  type SegmentCopy,
+  SegmentSet,
+  summarize,
+} from "./segment-set.js";
 import {
   footerAt,
   footerOf,
@@ -21,6 +29,8 @@ import type { WrittenSegment } from "./write-segment.js";
 
 /** A replaced segment stays this long for the scans that have located it. A slower scan locates its frames again. */
 const IN_USE_MS = 300_000;
+/** The size of the newest segments that stay local after their upload, while queries read the source. */
+const RECENT_BYTES = 64 * 2 ** 20;
 const RESTORE_CHECK_MS = 10_000;
 const PARALLEL_READS = 16;
 
@@ -274,15 +284,22 @@ export class SegmentArchive {
 
   /** Frees the local copies of merged segments that have been uploaded. Small ones stay, because they will be merged. */
   async dropUploaded(isUrgent = false): Promise<void> {
+    const recent = this.#recentInUse();
     for (const segment of this.set.segments) {
       const { local, remote, isMerged } = segment;
       if (local === undefined || remote === undefined || !isMerged) continue;
-      if (!isUrgent && this.needsLocalCopy(segment)) continue;
+      if (!isUrgent && (recent.has(segment) || this.needsLocalCopy(segment))) continue;
       await this.#cacheFooter(await footerOf(segment), remote.object);
       this.#discard({ local, remote: undefined });
       segment.local = undefined;
       this.#onRemoved();
     }
+  }
+
+  /** Rules and dashboards read the last minutes again and again, and must not depend on the destination for them. */
+  #recentInUse(): ReadonlySet<Segment> {
+    if (this.clock.nowMs() - this.usedAtMs > IN_USE_MS) return new Set();
+    return newestSegments(this.set.segments, this.clock.wallMs() - IN_USE_MS, RECENT_BYTES);
   }
 
   /** Deletes the discarded copies in one store that are due, or all of them if space `isNeeded`. */

@@ -272,3 +272,13 @@ export function summarize(all: Iterable<KeptFrame>): Pick<KeptStream, "frames" |
   }
   return { frames, times: [min, max] };
 }
+
+/** Returns the last segments that end at the Unix time `sinceMs` or later, with a stored size of at most `maxBytes` in all. */
+export function newestSegments(segments: readonly Segment[], sinceMs: number, maxBytes: number): ReadonlySet<Segment> {
+  let bytes = 0;
+  const before = segments.findLastIndex(({ endMs, storedBytes }) => {
+    bytes += storedBytes;
+    return endMs < sinceMs || bytes > maxBytes;
+  });
+  return new Set(segments.slice(before + 1));
+}

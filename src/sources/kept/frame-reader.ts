@@ -8,7 +8,9 @@ import { freeBuffer } from "../../runtime/free-buffer.js";
 import { FileReader } from "../files/file-reader.js";
 import { readRange } from "../files/read-at.js";
 import { InputError } from "../model/input-error.js";
+import { Download } from "../objects/download.js";
 import { openObject } from "../objects/object-reader.js";
+import { objectOf } from "../objects/read-ahead.js";
 import { ColumnFiles } from "./column-files.js";
 import { decompressFrame } from "./zstd-codec.js";
 
@@ -28,6 +30,7 @@ const NEWLINE = 0x0a;
 const COLUMNS = 6;
 /** A scan looks up to 1 MiB before and after its range, for the ends of a multiline record. */
 const CACHED_BYTES = 3 * 2 ** 20;
+const MAX_DOWNLOADS = 16;
 
 /** `frames` must be in the order of their offsets. `name` must differ between locators that have different frames. */
 export function keptLocator(name: string, frames: readonly (readonly [FramePlace, Locator])[]): Locator {
@@ -64,6 +67,8 @@ export class FrameReader implements ByteReader {
   /** The most recently decoded frames by row, and their total size. */
   readonly #texts = new Map<number, Buffer>();
   #cachedBytes = 0;
+  /** The first frames of the next segments in a bucket. */
+  readonly #requested = new Map<Locator, Download>();
   #segment: { readonly locator: Locator; readonly reader: ByteReader } | undefined;
 
   /** `name` appears in errors. `read` throws an InputError. */
@@ -86,6 +91,7 @@ export class FrameReader implements ByteReader {
     const offset = rows[row * COLUMNS];
     if (offset === undefined || target.length === 0) return 0;
     if (offset > position) return target.subarray(0, offset - position).fill(NEWLINE).length;
+    if (!this.#texts.has(row)) this.#requestAfter(row, position + target.length);
     const part = this.#textOf(row).subarray(position - offset, position - offset + target.length);
     // Unlike `set`, `fill` copies into shared memory at full speed from any address.
     return Buffer.from(target.buffer, target.byteOffset, part.length).fill(part).length;
@@ -96,6 +102,32 @@ export class FrameReader implements ByteReader {
     this.#texts.clear();
     this.#cachedBytes = 0;
     this.#closeSegment();
+    for (const download of this.#requested.values()) download.release();
+    this.#requested.clear();
+  }
+
+  /** A quiet log has one short frame per segment. Those before the offset `end` are downloaded at once. */
+  #requestAfter(current: number, end: number): void {
+    const { rows } = this.#table;
+    for (let row = current + 1; row <= current + MAX_DOWNLOADS && this.#requested.size < MAX_DOWNLOADS; row += 1) {
+      if ((rows[row * COLUMNS] ?? end) >= end) return;
+      const [{ at, storedBytes }, locator] = this.#frameAt(row);
+      const object = objectOf(locator);
+      const isKnown = this.#texts.has(row) || this.#requested.has(locator) || locator === this.#frameAt(row - 1)[1];
+      if (object !== undefined && !isKnown && at + storedBytes <= object.size)
+        this.#requested.set(locator, new Download(object, at, at + storedBytes));
+    }
+  }
+
+  #frameAt(row: number): readonly [FramePlace, Locator] {
+    const { rows, segments } = this.#table;
+    const [offset = 0, bytes = 0, at = 0, storedBytes = 0, sum = 0, index = 0] = rows.slice(
+      row * COLUMNS,
+      (row + 1) * COLUMNS,
+    );
+    const locator = segments[index];
+    assert(locator !== undefined, "every frame has a segment");
+    return [{ offset, bytes, at, storedBytes, crc32: sum }, locator];
   }
 
   #closeSegment(): void {
@@ -106,16 +138,10 @@ export class FrameReader implements ByteReader {
   #textOf(row: number): Buffer {
     const known = this.#texts.get(row);
     if (known !== undefined) return known;
-    const { rows, segments } = this.#table;
-    const [offset = 0, bytes = 0, at = 0, storedBytes = 0, sum = 0, index = 0] = rows.slice(
-      row * COLUMNS,
-      (row + 1) * COLUMNS,
-    );
-    const locator = segments[index];
-    assert(locator !== undefined, "every frame has a segment");
+    const [frame, locator] = this.#frameAt(row);
     const reader = this.#open(locator);
-    const stored = readRange((target, position) => reader.read(target, position), at, storedBytes);
-    const text = textOfFrame({ offset, bytes, at, storedBytes, crc32: sum }, stored);
+    const stored = readRange((target, position) => reader.read(target, position), frame.at, frame.storedBytes);
+    const text = textOfFrame(frame, stored);
     if (text === undefined) throw damagedSegment(locator.path, this.#name);
     this.#cachedBytes += text.length;
     for (const [old, oldText] of this.#texts) {
@@ -131,7 +157,11 @@ export class FrameReader implements ByteReader {
   #open(locator: Locator): ByteReader {
     if (this.#segment?.locator === locator) return this.#segment.reader;
     this.#closeSegment();
-    const reader = locator.object === undefined ? new FileReader(locator, 0) : openObject(locator, locator.path);
+    const reader =
+      locator.object === undefined
+        ? new FileReader(locator, 0)
+        : openObject(locator, locator.path, this.#requested.get(locator));
+    this.#requested.delete(locator);
     this.#segment = { locator, reader };
     return reader;
   }

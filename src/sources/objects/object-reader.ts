@@ -17,11 +17,11 @@ export interface Piece {
   readonly bytes: Uint8Array;
 }
 
-/** Opens a plain object for a scan. `read` throws an InputError about `name`. */
-export function openObject(locator: Locator, name: string): ByteReader {
+/** Opens a plain object for a scan, and takes over a `requested` part of it. `read` throws an InputError about `name`. */
+export function openObject(locator: Locator, name: string, requested?: Download): ByteReader {
   const object = objectOf(locator);
   assert(object !== undefined, "the locator of an object has its version");
-  const reader = new ObjectReader(object);
+  const reader = new ObjectReader(object, [], requested);
   const { start = 0, end = object.size } = locator.within ?? {};
   const read: ByteReader["read"] = (target, position) => {
     try {
@@ -43,7 +43,8 @@ export class ObjectReader implements ByteReader {
   #sequentialBytes = 0;
 
   /** `known` pieces are not downloaded again. */
-  constructor(object: RemoteObject, known: readonly Piece[] = []) {
+  constructor(object: RemoteObject, known: readonly Piece[] = [], requested?: Download) {
+    if (requested !== undefined) this.#ahead.push(requested);
     this.#object = object;
     this.#known = known;
   }
@@ -64,6 +65,9 @@ export class ObjectReader implements ByteReader {
   }
 
   #downloadAt(position: number, length: number): Download {
+    const [first] = this.#ahead;
+    // Reading exactly what was requested in advance is no sign of a sequential scan.
+    if (first?.start === position && first.end === position + length && this.#sequentialBytes === 0) return first;
     const isSequential = position >= (this.#ahead[0]?.start ?? 0) && position <= (this.#ahead.at(-1)?.end ?? -1);
     if (!isSequential) this.close();
     while (this.#ahead[0] !== undefined && this.#ahead[0].end <= position) this.#ahead.shift()?.release();

@@ -84,6 +84,23 @@ test("A merged segment hides the small ones that are still at the destination", 
   expect(await storeAt("remote").list()).toHaveLength(1);
 });
 
+test.each([
+  ["stays local if it is recent and its source is read", true, 0, true],
+  ["is dropped if nobody reads its source", false, 0, false],
+  ["is dropped once it is old", true, 301_000, false],
+])("An uploaded segment %s", async (_, isRead, laterMs, isLocal) => {
+  const clock = { nowMs: () => 0, wallMs: () => Date.now() + laterMs };
+  const archive = new SegmentArchive({ local: storeAt("local"), remote: storeAt("remote") }, () => undefined, clock);
+  await commit(archive, "a");
+  archive.addOwn(await mergeSegments(storeAt("local"), archive.set.segments, footerOf));
+  await archive.uploadNext();
+  if (isRead) archive.usedAtMs = 0;
+  await archive.dropUploaded();
+  expect(archive.set.segments.map(({ local }) => local !== undefined)).toEqual([isLocal]);
+  await archive.flush();
+  expect(await storeAt("local").list()).toEqual([]);
+});
+
 test("A second writer with the same name overwrites nothing", async () => {
   const second = await archiveAt("second");
   await uploaded(["first"]);
