@@ -35,6 +35,11 @@ export class Dialer {
     this.#seeds = seeds;
   }
 
+  /** A degraded node dials few addresses at a time, so that it can finish their handshakes. */
+  throttle(isDegraded: boolean): void {
+    this.#redial.isThrottled = isDegraded;
+  }
+
   /** Records a connection. `address` is the dialed address, and `listen` is the address that the peer advertises. */
   connected(peer: NodeId, address: string | undefined, listen: string | undefined): void {
     if (address !== undefined) {

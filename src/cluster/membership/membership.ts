@@ -6,6 +6,7 @@
 
 import type { NodeId } from "../../base/ids.js";
 import { isRetired, type Member, type NodeDescription, type View } from "../member.js";
+import { Pace } from "../pace.js";
 import type { Protocol } from "../protocol.js";
 import { Absences } from "./absences.js";
 import { Announcements, audienceOf } from "./announcing.js";
@@ -29,6 +30,7 @@ import { StableView } from "./stable-view.js";
 
 export class Membership {
   readonly #table = new MemberTable();
+  readonly #pace: Pace;
   readonly #dialer: Dialer;
   readonly #connected = new Set<NodeId>();
   readonly #lists: ListExchange;
@@ -48,7 +50,9 @@ export class Membership {
   readonly #persistThrottle: PersistThrottle;
   #effects: MembershipEffect[] = [];
 
-  constructor(self: NodeDescription, seeds: readonly string[], protocol: Protocol) {
+  constructor(self: NodeDescription, seeds: readonly string[], base: Protocol) {
+    this.#pace = new Pace(base);
+    const { protocol } = this.#pace;
     this.#own = new OwnRecord(self, protocol);
     const others = this.#others(seeds);
     this.#detector = new FailureDetector(this.#table, this.#census, protocol);
@@ -107,6 +111,7 @@ export class Membership {
       this.#persistThrottle.changed();
       this.#effects.push({ kind: "view-changed", view: this.view, joined: this.joined });
       this.#stable.observe(nowMs, this.view);
+      this.#pace.observe(this.view);
     }
     const stable = this.#stable.advance(nowMs);
     if (stable !== undefined) this.#effects.push({ kind: "placement-changed", view: stable });
@@ -295,7 +300,7 @@ export class Membership {
   #onTick(nowMs: number, random: number): void {
     this.#dialAll(nowMs, random);
     this.#sendAll(this.#lists.tick(nowMs, random, this.#connected));
-    if (this.#own.recovered(nowMs)) this.#publishSelf(nowMs);
+    if (this.#own.recovered(nowMs, this.view.members.length)) this.#publishSelf(nowMs);
     this.#runProbe(nowMs, random);
     for (const { id, state } of this.#detector.verdicts(nowMs, this.view, this.#connected))
       this.#records.declare(nowMs, id, state);
@@ -372,6 +377,7 @@ export class Membership {
 
   /** Publishes a change to this node's own record. */
   #publishSelf(nowMs: number): void {
+    this.#dialer.throttle(this.#own.member.demoted === true);
     this.#records.publish(nowMs, this.#own.member);
   }
 

@@ -31,8 +31,8 @@ export class OwnRecord {
     return this.#update({ ...this.#member, ...changes });
   }
 
-  recovered(nowMs: number): boolean {
-    if (this.#member.demoted !== true || !this.#lag.hasRecovered(nowMs)) return false;
+  recovered(nowMs: number, members: number): boolean {
+    if (this.#member.demoted !== true || !this.#lag.hasRecovered(nowMs, members)) return false;
     const { demoted, ...healthy } = this.#member;
     return this.#update(healthy);
   }

@@ -108,6 +108,8 @@ export class Prober {
     const target = connected.size === 0 ? undefined : this.#next(members, random);
     if (target === undefined) return [];
     this.#probedAtMs = nowMs;
+    // Under overload, neither this node nor its helpers may have connected yet. Connected members probe the target.
+    if (!connected.has(target.id) && (target.demoted || members.get(this.#self)?.demoted)) return [];
     this.#number += 1;
     this.#probe = { target, number: this.#number, sentAtMs: nowMs, isIndirect: false };
     if (!connected.has(target.id)) return this.#probeIndirectly(this.#probe, random, connected);
@@ -145,7 +147,7 @@ export class Prober {
 
   #forgetRelayed(nowMs: number): void {
     for (const [number, { sinceMs }] of this.#relayed) {
-      if (nowMs - sinceMs >= this.#protocol.probeIntervalMs) this.#relayed.delete(number);
+      if (nowMs - sinceMs >= this.#protocol.probeIntervalMs * this.#awareness.factor) this.#relayed.delete(number);
     }
   }
 }

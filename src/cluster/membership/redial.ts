@@ -15,6 +15,8 @@ interface DialState {
 /** Above this many dead members, the backoff is scaled up to keep the total dial rate constant. */
 const MAX_DEAD_AT_FULL_RATE = 64;
 
+const THROTTLED_DIALS = 4;
+
 /**
  * Returns the delay after consecutive failures: uniform between zero and a bound that doubles from `redialMinMs` to
  * `redialMaxMs` ("full jitter"), so that nodes do not redial in lockstep. `random` is in [0, 1).
@@ -29,6 +31,7 @@ export function redialDelayMs(
 }
 
 export class Redial {
+  isThrottled = false;
   readonly #protocol: Protocol;
   readonly #addresses = new Map<string, DialState>();
   /** Start times of the dials in progress, oldest first. */
@@ -68,7 +71,8 @@ export class Redial {
 
   /** Tests whether another dial may start. A dial without an outcome counts until `dialTimeoutMs`. */
   #hasCapacity(nowMs: number): boolean {
-    const { concurrentDials, dialTimeoutMs } = this.#protocol;
+    const { dialTimeoutMs } = this.#protocol;
+    const concurrentDials = this.isThrottled ? THROTTLED_DIALS : this.#protocol.concurrentDials;
     for (const [address, sinceMs] of this.#inProgress) {
       if (this.#inProgress.size < concurrentDials || nowMs - sinceMs < dialTimeoutMs) break;
       this.#inProgress.delete(address);

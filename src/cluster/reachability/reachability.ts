@@ -10,7 +10,8 @@
 
 import type { NodeId } from "../../base/ids.js";
 import { ringHash } from "../../base/ring-hash.js";
-import type { Member, View } from "../member.js";
+import { generationOf, type Member, type View } from "../member.js";
+import { Pace } from "../pace.js";
 import type { Protocol } from "../protocol.js";
 import { type BlockedPort, blockedPorts, isSameProblem, type PortProblem } from "./blocked-port.js";
 import type { ReachMessage } from "./reach-messages.js";
@@ -52,8 +53,11 @@ const NEWCOMER_CHECKERS = 8;
 const REPORT_EXPIRY_INTERVALS = 4;
 
 export class Reachability {
+  readonly #pace: Pace;
   readonly #protocol: Protocol;
   readonly #members = new Map<NodeId, Member>();
+  /** Also has the suspects. Checking each one that refutes would add to the overload that made it suspect. */
+  #known = new Map<NodeId, Member>();
   readonly #self: NodeId;
   /** Members that this node cannot reach. */
   readonly #failures = new Map<NodeId, Failure>();
@@ -70,7 +74,8 @@ export class Reachability {
 
   constructor(self: NodeId, protocol: Protocol) {
     this.#self = self;
-    this.#protocol = protocol;
+    this.#pace = new Pace(protocol);
+    this.#protocol = this.#pace.protocol;
   }
 
   /**
@@ -81,6 +86,7 @@ export class Reachability {
     this.#effects = [];
     switch (input.kind) {
       case "view":
+        this.#pace.observe(input.view);
         this.#onView(input.view);
         break;
       case "tick":
@@ -100,13 +106,19 @@ export class Reachability {
   }
 
   #onView({ members }: View): void {
-    const before = new Map(this.#members);
+    const before = this.#known;
+    const stays = ({ id, state }: Member): boolean => state === "alive" || (state === "suspect" && before.has(id));
+    this.#known = new Map(members.filter(stays).map((member) => [member.id, member]));
     this.#members.clear();
     for (const member of members) {
       if (member.id === this.#self || member.state !== "alive") continue;
       this.#members.set(member.id, member);
       const known = before.get(member.id);
-      const isNew = known === undefined || known.grpc !== member.grpc || known.listen !== member.listen;
+      const isNew =
+        known === undefined ||
+        known.grpc !== member.grpc ||
+        known.listen !== member.listen ||
+        generationOf(known.incarnation) !== generationOf(member.incarnation);
       if (isNew && this.#isChosenFor(member.id, members.length)) this.#next.add(member.id);
     }
     for (const id of this.#failures.keys()) if (!this.#members.has(id)) this.#failures.delete(id);

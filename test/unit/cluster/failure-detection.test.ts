@@ -250,6 +250,28 @@ describe("A degraded node", () => {
     expect(a.core.view.members[0]).toEqual(member("a", "alive", 3));
   });
 
+  it("dials only four members at a time while it is degraded, and recovers later among 40", () => {
+    const a = node("a");
+    a.step({ kind: "lagged", lateMs: 400 });
+    a.step({ kind: "lagged", lateMs: 400 });
+    a.meet("b0");
+    const others = Array.from({ length: 39 }, (_, index) => member(`b${index}`));
+    expect(dials(a.hear("b0", sync(...others)))).toHaveLength(4);
+    a.tickAfter(9999);
+    expect(a.core.view.members[0]?.demoted).toBe(true);
+    a.tickAfter(1);
+    expect(a.core.view.members[0]?.demoted).toBeUndefined();
+  });
+
+  it("is degraded by a series of long pauses", () => {
+    const a = node("a");
+    for (let pause = 0; pause < 2; pause += 1) {
+      a.tickAfter(1750);
+      a.step({ kind: "lagged", lateMs: 1500 });
+    }
+    expect(a.core.view.members[0]?.demoted).toBe(true);
+  });
+
   it("is not degraded by a single pause of any length", () => {
     const a = node("a");
     a.step({ kind: "lagged", lateMs: 30_000 });

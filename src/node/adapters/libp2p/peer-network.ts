@@ -8,7 +8,7 @@ import "../../../transport/libp2p/with-resolvers.js";
 import { setTimeout } from "node:timers/promises";
 import { type GossipSub, gossipsub, StrictSign } from "@chainsafe/libp2p-gossipsub";
 import { identify } from "@libp2p/identify";
-import type { Connection, Libp2p, Stream } from "@libp2p/interface";
+import type { Connection, DialTarget, Libp2p, Stream } from "@libp2p/interface";
 import { ping } from "@libp2p/ping";
 import { tcp } from "@libp2p/tcp";
 import { createLibp2p } from "libp2p";
@@ -45,10 +45,13 @@ const MAX_GOSSIP_BYTES = 64 * 1024;
  */
 const MAX_GOSSIP_RPC_BYTES = 512 * MAX_GOSSIP_BYTES;
 
-const DIAL_TIMEOUT_MS = 5_000;
+const CONNECT_TIMEOUT_MS = 5_000;
 
-/** Inbound connections that are not admitted within this time are closed. */
-const ADMISSION_TIMEOUT_MS = 5_000;
+/**
+ * A connection that is not admitted within this time is closed. A handshake has several round trips through two event loops.
+ * If those are overloaded, abandoning it wastes the work so far, and the retry adds to the load.
+ */
+const HANDSHAKE_TIMEOUT_MS = 20_000;
 
 /** A burst of reconnections exhausts libp2p's defaults of 32 and 64. */
 const MAX_STREAMS = 256;
@@ -115,16 +118,17 @@ export async function openPeerNetwork(
     streamMuxers: [safeYamux()],
     connectionManager: {
       maxConnections: MAX_CONNECTIONS,
-      dialTimeout: DIAL_TIMEOUT_MS,
+      addressDialTimeout: HANDSHAKE_TIMEOUT_MS,
       inboundConnectionThreshold: INBOUND_CONNECTIONS_PER_SECOND,
       maxIncomingPendingConnections: 1_000,
-      inboundUpgradeTimeout: ADMISSION_TIMEOUT_MS,
+      inboundUpgradeTimeout: HANDSHAKE_TIMEOUT_MS,
       reconnectRetries: 0,
     },
     // SWIM detects dead peers and closes their connections. Pinging 1000 connections would take a tenth of a core.
     connectionMonitor: { enabled: false },
     services: {
-      identify: identify(),
+      // Gossipsub ignores a peer that has not been identified.
+      identify: identify({ timeout: HANDSHAKE_TIMEOUT_MS }),
       ping: ping(),
       gossip: gossipsub({
         allowPublishToZeroTopicPeers: true,
@@ -133,6 +137,8 @@ export async function openPeerNetwork(
         emitSelf: false,
         heartbeatInterval: HEARTBEAT_MS,
         seenTTL: SEEN_MS,
+        // Declining a duplicate costs as much as receiving it.
+        idontwantMinDataSize: MAX_GOSSIP_RPC_BYTES,
         ...MESH,
         // By default gossipsub treats many peers on one IP address as a Sybil attack. Behind NAT they are normal.
         scoreParams: { IPColocationFactorWeight: 0, ...SCORE_DECAY },
@@ -170,6 +176,21 @@ function listenAddressOf(node: Node, listen: string): string {
     .find((found) => found !== undefined);
   const requested = parseHostPort(listen);
   return formatHostPort({ host: requested.host, port: port === undefined ? requested.port : Number(port) });
+}
+
+/** An address that does not answer fails sooner than a slow handshake. */
+function connect(node: Node, target: DialTarget): Promise<Connection> {
+  const controller = new AbortController();
+  const abortAfter = (delayMs: number): NodeJS.Timeout =>
+    globalThis.setTimeout(() => controller.abort(new Error("the connection timed out")), delayMs).unref();
+  const timers = { connect: abortAfter(CONNECT_TIMEOUT_MS), handshake: abortAfter(HANDSHAKE_TIMEOUT_MS) };
+  const onProgress = ({ type }: { readonly type: string }): void => {
+    if (type === "upgrader:encrypt-outbound-connection" || type === "dial-queue:already-in-dial-queue")
+      clearTimeout(timers.connect);
+  };
+  return node.dial(target, { signal: controller.signal, onProgress }).finally(() => {
+    for (const timer of Object.values(timers)) clearTimeout(timer);
+  });
 }
 
 class PeerNetworkOverLibp2p implements Libp2pPeerNetwork {
@@ -258,9 +279,7 @@ class PeerNetworkOverLibp2p implements Libp2pPeerNetwork {
     const targets = await resolveMultiaddrs(address);
     const known = new Map(this.#node.getConnections().map((connection) => [bareAddress(connection), connection]));
     const attempts = targets.map(async (target) => {
-      const connection =
-        known.get(target.toString()) ??
-        (await this.#node.dial(target, { signal: AbortSignal.timeout(DIAL_TIMEOUT_MS) }));
+      const connection = known.get(target.toString()) ?? (await connect(this.#node, target));
       // The peer may already be connected inbound, so report which address leads to it.
       if (!this.#stopped && connection.status === "open") {
         this.#handlers?.onConnected(nodeId(connection.remotePeer.toString()), address);
