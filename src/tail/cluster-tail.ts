@@ -32,6 +32,8 @@ export interface ClusterTailRequest {
 const REFRESH_MS = 100;
 /** How long the other feeds wait for a slow one at the start. */
 const START_TIMEOUT_MS = 5_000;
+/** If more live nodes than this are late, the cluster is busy rather than broken, and the start waits longer. */
+const BUSY = { nodes: 8, timeoutMs: 45_000 };
 const MIN_RETRY_MS = 200;
 const MAX_RETRY_MS = 5_000;
 
@@ -49,11 +51,16 @@ interface RunningFeed {
   state: "connecting" | "following" | { readonly problem: string };
 }
 
+const isLate = ({ state, wanted }: RunningFeed): boolean =>
+  (typeof state === "string" ? state === "connecting" : state.problem === NO_RESPONSE) &&
+  wanted.holders.some((holder) => holder.state === "alive");
+
 export class ClusterTail {
   readonly #request: ClusterTailRequest;
   readonly #ports: ClusterTailPorts;
   readonly #feeds = new Map<string, RunningFeed>();
   readonly #beganAtMs = performance.now();
+  #busyAtMs = this.#beganAtMs;
   /** The feeds as they were last sent to the client. Undefined at the start. */
   #listed: string | undefined;
 
@@ -108,9 +115,8 @@ export class ClusterTail {
   /** Sends the feeds if they have changed. A client that has stopped reading gets one message per change. */
   #sendList(): void {
     const running = [...this.#feeds.values()];
-    const isWaiting = performance.now() - this.#beganAtMs < START_TIMEOUT_MS;
     const isStarting = this.#listed === undefined;
-    if (isStarting && isWaiting && running.some(({ state }) => state === "connecting")) return;
+    if (isStarting && this.#awaitsFeeds(running)) return;
     for (const feed of running) if (isStarting && feed.state === "connecting") feed.state = { problem: NO_RESPONSE };
     const feeds = running.flatMap(({ wanted: { id, source, node }, state }) => {
       return state === "connecting" ? [] : [{ id, source, node, ...(state !== "following" && state) }];
@@ -118,6 +124,13 @@ export class ClusterTail {
     if (JSON.stringify(feeds) === this.#listed) return;
     this.#listed = JSON.stringify(feeds);
     void this.#ports.send({ part: { $case: "feeds", value: { feeds } } });
+  }
+
+  #awaitsFeeds(running: readonly RunningFeed[]): boolean {
+    const nowMs = performance.now();
+    const isBusy = new Set(running.filter(isLate).map(({ wanted }) => wanted.node)).size > BUSY.nodes;
+    if (isBusy && nowMs - this.#beganAtMs < BUSY.timeoutMs) this.#busyAtMs = nowMs;
+    return nowMs - this.#busyAtMs < START_TIMEOUT_MS && (isBusy || running.some(({ state }) => state === "connecting"));
   }
 
   /** Never rejects. */

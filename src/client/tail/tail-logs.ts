@@ -162,7 +162,9 @@ export class Tail {
       });
       this.#options.observer?.onNotes?.(notes.filter(({ code }) => code !== "no-match"));
       this.#hasSearched = true;
-      if (status.missing.length > 0) problem = `cannot read ${nameList(status.missing)}`;
+      const { missing, absentHolders = [] } = status;
+      const cause = absentHolders.length === 0 ? "" : ` (unavailable: ${nameList(absentHolders)})`;
+      if (missing.length > 0) problem = `cannot read ${nameList(missing)}${cause}`;
     } catch (error) {
       if (live.length === 0 && refusalReasonOf(error) === "NO_FILES") return;
       // Following must go on if a node dies or a file is rotated during the search.

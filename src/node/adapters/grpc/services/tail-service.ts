@@ -46,7 +46,7 @@ const MAX_POSITIONS = 500_000;
 /** How often a tail checks that the caller's certificate is still valid. */
 const RIGHTS_CHECK_MS = 1_000;
 /** A frozen machine accepts connections but never responds. */
-const CONNECT_TIMEOUT_MS = 4_000;
+const CONNECT_TIMEOUT_MS = { healthy: 4_000, degraded: 20_000 };
 
 /**
  * Each feed has its own connection. A client that stops reading must not use up the flow control window of the calls that
@@ -226,7 +226,7 @@ async function* followAt(
   const client = new TailClient(holder.grpc, credentials, { ...FEED_CHANNEL, ...options });
   const call = client.followFeed({ ...request, source, cursor, submitter: submitterToWire(submitter) });
   const cancel = (): void => call.cancel();
-  const timeout = setTimeout(cancel, CONNECT_TIMEOUT_MS);
+  const timeout = setTimeout(cancel, CONNECT_TIMEOUT_MS[holder.demoted ? "degraded" : "healthy"]);
   call.on("metadata", () => clearTimeout(timeout)).on("error", () => undefined);
   signal.addEventListener("abort", cancel);
   try {
