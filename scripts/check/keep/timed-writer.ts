@@ -40,7 +40,7 @@ export class TimedWriter {
   readonly #timer: NodeJS.Timeout;
   #pod = 0;
 
-  constructor(directory: string, linesPerSecond: number, layout = JSON_LOGS) {
+  constructor(directory: string, linesPerSecond: number, layout = JSON_LOGS, everyMs = WRITE_EVERY_MS) {
     this.#layout = layout;
     this.#directory = directory;
     this.reopen();
@@ -49,7 +49,7 @@ export class TimedWriter {
       const due = ((performance.now() - startMs) / 1000) * linesPerSecond;
       const share = Math.ceil((due - this.count) / LOG_KINDS.length);
       if (share > 0) for (const [kind, descriptor] of this.#descriptors) this.#write(kind, descriptor, share);
-    }, WRITE_EVERY_MS);
+    }, everyMs);
   }
 
   pathOf(kind: LogKind): string {

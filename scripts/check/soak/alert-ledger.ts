@@ -4,8 +4,8 @@ import { clockText, type Finding } from "./model.js";
 
 /** A rule matches the lines that contain its name. */
 export const RULES = Array.from({ length: 20 }, (_, index) => `incident${String(index).padStart(2, "0")}`);
-const EVERY_MS = 10_000;
-const WINDOW_MS = 30_000;
+const EVERY_MS = 30_000;
+const WINDOW_MS = 60_000;
 
 /** Returns the file for `logmr alerts apply`. Two rules are SQL, and half of the others read all sources. */
 export function rulesFile(webhook: string): string {

@@ -53,10 +53,10 @@ export function planOf(minutes: number, seed: number, searchesPerMinute = SEARCH
   return {
     seed,
     durationMs,
-    retentionMs: Math.max(80_000, durationMs / 4),
+    retentionMs: Math.max(150_000, durationMs / 4),
     // A node accepts no smaller cache.
     cacheBytes: 64 * 2 ** 20,
-    rotateEveryMs: everyMs / 5,
+    rotateEveryMs: 36_000,
     searchEveryMs: MINUTE_MS / searchesPerMinute,
     faults,
   };

@@ -78,6 +78,7 @@ export async function runSoak(soak: Soak): Promise<Totals> {
     await workload.start();
     workload.every(1_000, async () => recordCrashes(fleet, recorder));
     await upgrade(soak, fleet, packaged);
+    workload.isUpgraded = true;
     const startMs = Date.now();
     const { pid, dataDir, index } = fleet.node(STEADY_NODE);
     workload.every(SAMPLE_EVERY_MS, () =>

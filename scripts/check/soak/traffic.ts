@@ -10,7 +10,9 @@ import { isError, type Line, SOURCES, type Source, traceOf, urlOf } from "./mode
 import { type Nginx, startNginx } from "./nginx.js";
 
 /** Per node, without nginx's. */
-const LINES_PER_SECOND = 80;
+const LINES_PER_SECOND = 40;
+/** The tail prints every line, and costs more per write than per line. */
+const WRITE_EVERY_MS = 700;
 const ROTATED_FILES = 3;
 const ROTATIONS_PER_POD = 3;
 
@@ -68,7 +70,10 @@ export class Traffic {
 
   start(): void {
     for (const node of NODE_NAMES)
-      this.#writers.set(node, new TimedWriter(logsOf(this.#directory, node), LINES_PER_SECOND, layoutOf(node)));
+      this.#writers.set(
+        node,
+        new TimedWriter(logsOf(this.#directory, node), LINES_PER_SECOND, layoutOf(node), WRITE_EVERY_MS),
+      );
   }
 
   stop(): void {

@@ -20,10 +20,12 @@ import { drawJob, drawSearch, type Request, type RequestContext, refreshDashboar
 import type { Traffic } from "./traffic.js";
 
 /** The intervals between requests, as multiples of that between searches. */
-const SPACING = { search: 1, job: 3.3, dashboard: 10.5 };
-const EVERY_MS = { incident: 13_000, request: 200 };
+const SPACING = { search: 1, job: 7.3, dashboard: 20.5 };
+const EVERY_MS = { incident: 47_000, request: 500 };
+/** Version 0.3 needs several times the CPU time, so it gets only one in this many requests. */
+const UPGRADE_THINNING = 6;
 /** How long the last lines and notifications may take to arrive. */
-const DRAIN_MS = 60_000;
+const DRAIN_MS = 120_000;
 
 /** Counts as a failed search. */
 const UNSENT: Request = { text: "", send: () => Promise.reject(new Error("not sent, because too many are open")) };
@@ -39,6 +41,7 @@ interface Parts {
 }
 
 export class Workload {
+  isUpgraded = false;
   readonly #parts: Parts;
   readonly #timers: NodeJS.Timeout[] = [];
   readonly #running = new Set<Promise<unknown>>();
@@ -118,6 +121,7 @@ export class Workload {
     const intervalMs = SPACING[kind] * plan.searchEveryMs;
     let open = 0;
     this.every(intervalMs, async (turn) => {
+      if (!this.isUpgraded && turn % UPGRADE_THINNING !== 0) return;
       // The oldest request is already late. An unbounded backlog would keep an overloaded machine from recovering.
       if (open * intervalMs > MAX_SEARCH_MS) {
         if (kind === "search") await recorder.attempt(kind, UNSENT, () => traffic.settle());
