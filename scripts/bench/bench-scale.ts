@@ -24,12 +24,14 @@ import { type Inputs, manyGroups, type Outcome, privateFiles, SIZES, sharedFiles
 import { markdownReport, mergeReports, plotsOf, type ScalingReport, terminalReport } from "./scale/scaling-report.js";
 import { NODES } from "./scale/series.js";
 import { quotaDelivered } from "./scale/spare-cores.js";
+import { surge } from "./scale/surge.js";
 
 const MEASUREMENTS: Readonly<Record<string, (inputs: Inputs) => Promise<Outcome>>> = {
   shared: sharedFiles,
   private: privateFiles,
   groups: manyGroups,
   doubling,
+  surge,
   local: compareWithLocal,
 };
 const PART_NAMES = [...Object.keys(MEASUREMENTS), "cost"];

@@ -147,7 +147,7 @@ export const atLeast = (name: string, value: number, min: number): Target => ({
   holds: value >= min,
 });
 
-const atMost = (name: string, value: number, max: number): Target => ({
+export const atMost = (name: string, value: number, max: number): Target => ({
   name,
   bar: `≤ ${max}`,
   figure: value.toFixed(2),
