@@ -31,7 +31,7 @@ export class EventLoopLag {
   add(nowMs: number, lateMs: number): boolean {
     const countedMs = Math.min(lateMs, MAX_PAUSE_FRACTION * this.#protocol.degradedLagMs);
     // The leak shrinks by the same factor as the pause. Otherwise, a series of long pauses would never add up.
-    const leakedMs = LEAK_RATE * (nowMs - this.#atMs) * (countedMs / lateMs);
+    const leakedMs = this.#lateMs === 0 ? 0 : LEAK_RATE * (nowMs - this.#atMs) * (countedMs / lateMs);
     this.#lateMs = Math.max(0, this.#lateMs - leakedMs) + countedMs;
     this.#atMs = nowMs;
     return this.#lateMs >= this.#protocol.degradedLagMs;
