@@ -31,3 +31,13 @@ describe.skipIf(!hasHelm)(`The nodes, the workers and the console${hasHelm ? "" 
     expect(podsWith({ extraEnv, extraVolumes, extraVolumeMounts })).toMatchObject([pod, pod, pod]);
   });
 });
+
+// Helm 3 needs a cluster even for a dry run.
+const rendersNotes = hasHelm && !execFileSync("helm", ["version", "--short"], { encoding: "utf8" }).startsWith("v3");
+
+test.skipIf(!rendersNotes)("The chart's notes run commands on a terminal, where they print tables", () => {
+  const flags = ["install", "logmr", "deploy/helm/logmr", "--dry-run=client"];
+  const notes = execFileSync("helm", flags, { encoding: "utf8" }).split("NOTES:")[1];
+  expect(notes).toContain("logmr cluster init");
+  expect(notes).toMatch(/kubectl exec -it .* logmr members/);
+});
