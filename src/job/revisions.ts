@@ -60,6 +60,9 @@ export const INDEX_REVISIONS: Revisions = { "feature:index": 1 };
 /** Listed by a node that honors silences with labels or a start. */
 export const SCOPED_SILENCES = "feature:scoped-silences";
 
+/** Listed by a node that understands the messages of `health-updates.ts`. */
+export const HEALTH_UPDATES = "feature:health-updates";
+
 /** What a node computes, or what a job requires. */
 export interface Semantics {
   readonly semanticsVersion: number;

@@ -276,7 +276,7 @@ const NO_HELLO_TIMEOUT_FACTOR = 5;
 /** Tests whether a legacy node has no other members: the digest of its table then equals that of its own record. */
 function isAlone(buffered: readonly MembershipInput[]): boolean {
   const messages = buffered.flatMap((input) => (input.kind === "message" ? input.message : []));
-  const record = messages.flatMap((message) => (message.kind === "ack" ? message.from : [])).at(-1);
+  const record = messages.flatMap((message) => (message.kind === "ack" ? (message.from ?? []) : [])).at(-1);
   const digests = messages.flatMap((message) => (message.kind === "compare" ? message.digests : [])).at(-1);
   if (record === undefined || digests === undefined) return false;
   const table = new MemberTable();

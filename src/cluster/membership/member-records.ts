@@ -42,9 +42,14 @@ export class MemberRecords {
 
   /** Stores and gossips a record that this node created, unless the table has a newer one. */
   publish(nowMs: number, record: Member): void {
-    if (!this.#table.merge(record, nowMs)) return;
-    this.#updates.add(record.id);
-    this.#isChanged = true;
+    if (this.store(nowMs, record)) this.announce(record.id);
+  }
+
+  /** Stores a record without gossiping it. Returns true if it superseded the known record. */
+  store(nowMs: number, record: Member): boolean {
+    const isNewer = this.#table.merge(record, nowMs);
+    this.#isChanged ||= isNewer;
+    return isNewer;
   }
 
   /** Stores a record from disk. Its state is usually still correct, so it holds until a dial fails. */

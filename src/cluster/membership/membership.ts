@@ -15,6 +15,7 @@ import { CatchUp } from "./catch-up.js";
 import { Census } from "./census.js";
 import { Dialer } from "./dialer.js";
 import { FailureDetector } from "./failure-detector.js";
+import { applyHealth, healthUpdatesOf } from "./health-updates.js";
 import { Introductions } from "./introductions.js";
 import { Joining } from "./joining.js";
 import { ListExchange } from "./list-exchange.js";
@@ -24,7 +25,7 @@ import type { MembershipEffect, MembershipInput } from "./membership-events.js";
 import type { CompareMessage, MembershipMessage, SyncMessage } from "./messages.js";
 import { OwnRecord } from "./own-record.js";
 import { PersistThrottle } from "./persist-throttle.js";
-import { type Outgoing, Prober } from "./prober.js";
+import { ackOf, type Outgoing, Prober } from "./prober.js";
 import { Retirements } from "./retirements.js";
 import { StableView } from "./stable-view.js";
 
@@ -151,18 +152,18 @@ export class Membership {
         this.#onSeeds(nowMs, random, this.#others(input.seeds));
         break;
       case "own":
-        if (this.#own.change(input.changes)) this.#publishSelf(nowMs);
+        if (this.#own.change(input.changes)) this.#records.publish(nowMs, this.#own.member);
         break;
       case "tick":
         this.#onTick(nowMs, random);
         break;
       case "lagged":
         this.#awareness.worse();
-        if (this.#own.lagged(nowMs, input.lateMs)) this.#publishSelf(nowMs);
+        if (this.#own.lagged(nowMs, input.lateMs)) this.#publishHealth(nowMs);
         break;
       case "leave":
         this.#own.leave(input);
-        this.#publishSelf(nowMs);
+        this.#records.publish(nowMs, this.#own.member);
         for (const to of this.#connected) this.#send(to, { kind: "news", members: [this.#own.member] });
         break;
       case "retire":
@@ -242,15 +243,19 @@ export class Membership {
         break;
       case "ping":
         if (message.about !== null) this.#mergeAll(nowMs, random, from, [message.about]);
-        this.#send(from, { kind: "ack", number: message.number, from: this.#own.member });
+        this.#send(from, ackOf(message, this.#own.member));
         return;
       case "ping-request":
         if (this.#connected.has(message.target)) this.#sendAll(this.#prober.relay(nowMs, from, message, this.#table));
         return;
       case "ack":
+        this.#sendAll(this.#prober.answered(from, message));
+        if (message.from === undefined) return;
         this.#detector.markSeen(nowMs, message.from.id);
-        this.#sendAll(this.#prober.answered(message.number, message.from));
         this.#mergeAll(nowMs, random, from, [message.from]);
+        return;
+      case "health":
+        this.#mergeAll(nowMs, random, from, applyHealth(this.#table.get(from), message));
         return;
       case "retire":
         this.#effects.push({ kind: "retire-self", retirement: { by: message.by, atMs: message.atMs } });
@@ -300,7 +305,7 @@ export class Membership {
   #onTick(nowMs: number, random: number): void {
     this.#dialAll(nowMs, random);
     this.#sendAll(this.#lists.tick(nowMs, random, this.#connected));
-    if (this.#own.recovered(nowMs, this.view.members.length)) this.#publishSelf(nowMs);
+    if (this.#own.recovered(nowMs, this.view.members.length)) this.#publishHealth(nowMs);
     this.#runProbe(nowMs, random);
     for (const { id, state } of this.#detector.verdicts(nowMs, this.view, this.#connected))
       this.#records.declare(nowMs, id, state);
@@ -372,13 +377,16 @@ export class Membership {
     }
     if (!this.#own.refuted(record)) return;
     if (record.state === "suspect") this.#awareness.worse();
-    this.#publishSelf(nowMs);
+    this.#records.publish(nowMs, this.#own.member);
   }
 
-  /** Publishes a change to this node's own record. */
-  #publishSelf(nowMs: number): void {
-    this.#dialer.throttle(this.#own.member.demoted === true);
-    this.#records.publish(nowMs, this.#own.member);
+  #publishHealth(nowMs: number): void {
+    const { member } = this.#own;
+    this.#dialer.throttle(member.demoted === true);
+    this.#records.store(nowMs, member);
+    const updates = healthUpdatesOf(member, this.audience, this.#table);
+    if (updates === undefined) this.#records.announce(member.id);
+    else this.#sendAll(updates);
   }
 
   #dialAll(nowMs: number, random: number): void {

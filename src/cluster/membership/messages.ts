@@ -39,6 +39,8 @@ export interface PingMessage {
   readonly kind: "ping";
   readonly number: number;
   readonly about: Member | null;
+  /** The sender has this incarnation of the receiver as alive. If it is current, the ack omits the record. */
+  readonly incarnation?: number;
 }
 
 /** Requests an indirect probe of a member that did not answer the sender. */
@@ -48,11 +50,18 @@ export interface PingRequestMessage {
   readonly target: NodeId;
 }
 
-/** `from` is the probed member. For an indirect probe, it differs from the sender. */
+/** `from` is the probed member, unless the prober has its record. For an indirect probe, it differs from the sender. */
 export interface AckMessage {
   readonly kind: "ack";
   readonly number: number;
-  readonly from: Member;
+  readonly from?: Member;
+}
+
+/** The sender's record at `incarnation` differs from the previous one only in `demoted`. */
+export interface HealthMessage {
+  readonly kind: "health";
+  readonly incarnation: number;
+  readonly demoted: boolean;
 }
 
 /** Asks the receiver to shut down permanently because an operator retired it. */
@@ -79,6 +88,7 @@ export type MembershipMessage =
   | PingMessage
   | PingRequestMessage
   | AckMessage
+  | HealthMessage
   | RetireMessage
   | KeepMessage
   | KeptMessage;
@@ -94,20 +104,7 @@ const MAX_TEXT = 256;
 
 const STATES: readonly MemberState[] = ["alive", "suspect", "dead", "left"];
 
-/** Most messages are pings and acks that repeat the same member record, so its JSON is cached. */
-export function encodeMembershipMessage(message: MembershipMessage): Uint8Array {
-  if (message.kind === "ack") return Buffer.from(textWith(message, "from", message.from));
-  if (message.kind === "ping" && message.about !== null) return Buffer.from(textWith(message, "about", message.about));
-  return encodeJson(message);
-}
-
-const recordTexts = new WeakMap<Member, string>();
-
-function textWith({ kind, number }: PingMessage | AckMessage, name: "about" | "from", record: Member): string {
-  const known = recordTexts.get(record) ?? JSON.stringify(record);
-  recordTexts.set(record, known);
-  return `{"kind":"${kind}","number":${number},"${name}":${known}}`;
-}
+export const encodeMembershipMessage = (message: MembershipMessage): Uint8Array => encodeJson(message);
 
 /** Returns undefined for a malformed or oversized message. */
 export function decodeMembershipMessage(bytes: Uint8Array): MembershipMessage | undefined {
@@ -140,11 +137,17 @@ function isMessage(message: Fields): message is Fields & MembershipMessage {
     case "news":
       return isMemberList(message.members);
     case "ping":
-      return isCount(message.number) && (message.about === null || isMember(message.about));
+      return (
+        isCount(message.number) &&
+        (message.about === null || isMember(message.about)) &&
+        (message.incarnation === undefined || isCount(message.incarnation))
+      );
     case "ping-request":
       return isCount(message.number) && isText(message.target);
     case "ack":
-      return isCount(message.number) && isMember(message.from);
+      return isCount(message.number) && (message.from === undefined || isMember(message.from));
+    case "health":
+      return isCount(message.incarnation) && typeof message.demoted === "boolean";
     case "retire":
       return isRetirement(message);
     case "keep":

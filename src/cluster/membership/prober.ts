@@ -10,7 +10,7 @@ import { isPlaced } from "../placement/ring.js";
 import type { Protocol } from "../protocol.js";
 import type { Awareness } from "./awareness.js";
 import type { MemberTable } from "./member-table.js";
-import type { MembershipMessage, PingRequestMessage } from "./messages.js";
+import type { AckMessage, MembershipMessage, PingMessage, PingRequestMessage } from "./messages.js";
 
 interface Probe {
   readonly target: Member;
@@ -34,6 +34,9 @@ export interface FailedProbe {
   readonly target: NodeId;
   readonly sentAtMs: number;
 }
+
+export const ackOf = ({ number, incarnation }: PingMessage, self: Member): AckMessage =>
+  incarnation === self.incarnation ? { kind: "ack", number } : { kind: "ack", number, from: self };
 
 export class Prober {
   readonly #self: NodeId;
@@ -92,13 +95,13 @@ export class Prober {
   }
 
   /** Handles an ack for a direct or relayed probe. */
-  answered(number: number, from: Member): readonly Outgoing[] {
-    if (this.#probe?.number === number && this.#probe.target.id === from.id) {
+  answered(sender: NodeId, { number, from }: AckMessage): readonly Outgoing[] {
+    if (this.#probe?.number === number && this.#probe.target.id === (from?.id ?? sender)) {
       this.#probe = undefined;
       this.#awareness.better();
     }
     const relayed = this.#relayed.get(number);
-    if (relayed === undefined) return [];
+    if (relayed === undefined || from === undefined) return [];
     this.#relayed.delete(number);
     return [{ to: relayed.to, message: { kind: "ack", number: relayed.number, from } }];
   }
@@ -113,9 +116,9 @@ export class Prober {
     this.#number += 1;
     this.#probe = { target, number: this.#number, sentAtMs: nowMs, isIndirect: false };
     if (!connected.has(target.id)) return this.#probeIndirectly(this.#probe, random, connected);
-    // Only a suspect has anything to refute, and the record would be half of the traffic of an idle node.
-    const about = target.state === "alive" ? null : target;
-    return [{ to: target.id, message: { kind: "ping", number: this.#number, about } }];
+    // Only a suspect has anything to refute. Records would be nearly all the traffic of an idle node.
+    const known = target.state === "alive" ? { about: null, incarnation: target.incarnation } : { about: target };
+    return [{ to: target.id, message: { kind: "ping", number: this.#number, ...known } }];
   }
 
   /** Returns the next alive or suspect member, reshuffling when the round is over. */

@@ -6,6 +6,7 @@ import type { MembershipEffect } from "../../../src/cluster/membership/membershi
 import type { MembershipMessage } from "../../../src/cluster/membership/messages.js";
 import { Redial, redialDelayMs } from "../../../src/cluster/membership/redial.js";
 import { confirmedTimeoutMs, suspicionTimeoutMs } from "../../../src/cluster/membership/suspicion.js";
+import { HEALTH_UPDATES } from "../../../src/job/revisions.js";
 
 import { dials, member, node, PROTOCOL, sync } from "./membership-node.js";
 
@@ -95,6 +96,13 @@ describe("Failure detection", () => {
       message: { kind: "ack", number: 7, from: member("a", "alive", 2) },
     });
     expect(effects).toContainEqual({ kind: "publish", message: { kind: "news", members: [member("a", "alive", 2)] } });
+  });
+
+  it("omits its record from an ack only if the prober has the current one", () => {
+    const a = pair();
+    const ack = (incarnation: number) => a.hear("b", { kind: "ping", number: 7, about: null, incarnation })[0];
+    expect(ack(1)).toEqual({ kind: "send", to: "b", message: { kind: "ack", number: 7 } });
+    expect(ack(0)).toEqual({ kind: "send", to: "b", message: { kind: "ack", number: 7, from: member("a") } });
   });
 
   it("treats a refutation as proof of life", () => {
@@ -261,6 +269,30 @@ describe("A degraded node", () => {
     expect(a.core.view.members[0]?.demoted).toBe(true);
     a.tickAfter(1);
     expect(a.core.view.members[0]?.demoted).toBeUndefined();
+  });
+
+  it.each([
+    [{ [HEALTH_UPDATES]: 1 }, { kind: "send", to: "b", message: { kind: "health", incarnation: 2, demoted: true } }],
+    [{}, { kind: "publish", message: { kind: "news", members: [{ ...member("a", "alive", 2), demoted: true }] } }],
+  ])("reports its health in a form that a member with the revisions %j understands", (revisions, expected) => {
+    const a = node("a");
+    a.meet("b");
+    a.hear("b", sync({ ...member("b"), revisions }));
+    a.step({ kind: "lagged", lateMs: 400 });
+    expect(a.step({ kind: "lagged", lateMs: 400 }).filter((effect) => "message" in effect)).toEqual([expected]);
+  });
+
+  it("applies a health update only to the record before it", () => {
+    const a = node("a");
+    a.meet("b");
+    a.hear("b", sync(member("b")));
+    const recordAfter = (incarnation: number, demoted: boolean) => {
+      a.hear("b", { kind: "health", incarnation, demoted });
+      return a.core.view.members[1];
+    };
+    expect(recordAfter(3, true)).toEqual(member("b"));
+    expect(recordAfter(2, true)).toEqual({ ...member("b", "alive", 2), demoted: true });
+    expect(recordAfter(3, false)).toEqual(member("b", "alive", 3));
   });
 
   it("is degraded by a series of long pauses", () => {

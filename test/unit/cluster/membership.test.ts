@@ -212,6 +212,9 @@ describe("Membership messages", () => {
       { kind: "ping", number: 3, about: known },
       { kind: "ping", number: 4, about: suspected },
       { kind: "ack", number: 4, from: known },
+      { kind: "ping", number: 5, about: null, incarnation: 1 },
+      { kind: "ack", number: 5 },
+      { kind: "health", incarnation: 2, demoted: true },
     ];
     expect(messages.map((message) => decodeMembershipMessage(encodeMembershipMessage(message)))).toEqual(messages);
   });
