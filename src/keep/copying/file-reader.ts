@@ -43,6 +43,11 @@ export abstract class FileReader<File extends DatedFile = DatedFile> {
   /** Releases what depends on the open file. */
   abstract close(): void;
 
+  /** Whether complete lines wait for the end of their record. */
+  get holdsLines(): boolean {
+    return false;
+  }
+
   /** Whether the stream has more text than the file, which therefore cannot extend it. */
   get isShorter(): boolean {
     return this.offset < this.copy.keptBytes;

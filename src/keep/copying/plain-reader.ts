@@ -35,6 +35,11 @@ export class PlainReader extends FileReader<TrackedFile> {
     return this.#unproven.length > 0 || (this.canGrow && this.file.stat.size > this.file.fingerprint.offset);
   }
 
+  override get holdsLines(): boolean {
+    const bytes = this.#held?.bytes;
+    return bytes?.includes(NEWLINE) === true && this.canGrow && !bytes.includes(0);
+  }
+
   requireProof(isLikely: boolean): void {
     if (this.offset !== this.file.fingerprint.offset) return;
     this.#unproven = this.copy
@@ -81,8 +86,7 @@ export class PlainReader extends FileReader<TrackedFile> {
   /** The stored format must not be older than the text. */
   async finish(): Promise<void> {
     const count = (this.#held?.bytes.lastIndexOf(NEWLINE) ?? -1) + 1;
-    if (this.#held !== undefined && count > 0 && this.canGrow && !this.#held.bytes.includes(0))
-      this.#take(this.#held, count);
+    if (this.#held !== undefined && this.holdsLines) this.#take(this.#held, count);
     this.#held = undefined;
     await this.updateFormat();
   }

@@ -11,6 +11,7 @@ import { type AdmissionParts, admit, type Delay } from "./admission.js";
 import { DecodingReader } from "./decoding-reader.js";
 import { FileEndings } from "./file-endings.js";
 import { FileTracker } from "./file-tracker.js";
+import { HeldLines } from "./held-lines.js";
 import { Reviews } from "./reviews.js";
 import { resumedFile, savedFiles, unkeptFiles } from "./saved-files.js";
 import { HEAD_BYTES, StreamMatcher } from "./stream-matcher.js";
@@ -40,6 +41,7 @@ export class SourceCopier implements Copier {
   readonly wanted = new WeakSet<TrackedFile>();
   readonly #matcher: StreamMatcher;
   readonly #reviews: Reviews;
+  readonly #heldLines = new HeldLines();
   readonly #endings: FileEndings;
   readonly #admission: AdmissionParts;
   readonly #nextChange: () => number;
@@ -175,7 +177,8 @@ export class SourceCopier implements Copier {
       file.loss !== undefined ||
       ((file.stat.mtimeMs >= this.context.state.sinceMs || !isArchive(file)) &&
         (this.hasBacklog(file) || (file.isPending && file.text !== undefined)));
-    return round.isPaused || files.some(isBehind) ? undefined : this.tracker.polledWallMs;
+    if (round.isPaused || files.some(isBehind)) return undefined;
+    return this.#heldLines.copiedUntilMs(files, this.tracker.polledWallMs ?? 0);
   }
 
   close(): void {
