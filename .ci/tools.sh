@@ -34,6 +34,7 @@ install_debian_tools() {
     as_root install -D --mode=644 --target-directory="$templates" "$tools$templates"/*.tmpl
   fi
   works systemd-journal-remote || extract_journal_tools
+  command -v nginx >/dev/null || (apt_get update && cd "$tools" && apt-get -qq download nginx && dpkg-deb --extract nginx_*.deb .)
 }
 
 # Extracted with their missing dependencies, because installing them may upgrade the machine's systemd.

@@ -9,7 +9,7 @@ import { type Plan, STEADY_NODE } from "./plan.js";
 import { type Attempt, MAX_SEARCH_MS, type Recorder } from "./recorder.js";
 import type { Usage } from "./usage.js";
 
-/** A shorter run has too few searches, and its nodes are still warming up in the middle third. */
+/** A shorter run has too few searches, and its nodes are still warming up. Only its correctness is judged. */
 const FULL_RUN_MS = 90 * MINUTE_MS;
 const MIN_SEARCHES = 3_000;
 const MIN_AVAILABILITY = 0.999;
@@ -35,6 +35,7 @@ export interface Target {
 
 const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`;
 const isGood = (attempt: Attempt): boolean => attempt.isGood;
+const isAnswered = (attempt: Attempt): boolean => attempt.isAnswered;
 
 function shareText(attempts: readonly Attempt[], holds: (attempt: Attempt) => boolean): string {
   const count = attempts.filter(holds).length;
@@ -97,15 +98,16 @@ export function targetsOf(outcome: Outcome): readonly Target[] {
       `≥ ${100 * MIN_AVAILABILITY}%`,
       shareText(searches, isGood),
       searches.filter(isGood).length / searches.length >= MIN_AVAILABILITY,
+      true,
     ),
     // Without this, a run in which they all fail would have no wrong answer.
-    ...(["job", "dashboard"] as const).map((kind) => {
+    ...(["search", "job", "dashboard"] as const).map((kind) => {
       const attempts = attemptsOf(outcome, kind);
       return target(
-        `correct ${kind} results`,
+        `${kind} requests answered`,
         "most",
-        shareText(attempts, isGood),
-        2 * attempts.filter(isGood).length > attempts.length,
+        shareText(attempts, isAnswered),
+        2 * attempts.filter(isAnswered).length > attempts.length,
       );
     }),
     change("memory", "residentBytes", megabytes),
@@ -116,6 +118,7 @@ export function targetsOf(outcome: Outcome): readonly Target[] {
       `≤ ${megabytes(MAX_RESIDENT_BYTES)}`,
       megabytes(peakBytes),
       peakBytes <= MAX_RESIDENT_BYTES,
+      true,
     ),
   ];
 }
@@ -130,10 +133,7 @@ export function reportOf(outcome: Outcome): string {
     ["lines written, rotations, faults", `${lines}, ${rotations}, ${plan.faults.length}`],
     ["rows judged", `${attempts.reduce((sum, { rows }) => sum + rows, 0)}`],
     ["complete searches", shareText(searches, ({ isComplete }) => isComplete)],
-    [
-      "answered searches: p50, p99, max",
-      secondsText(searches.filter(({ isAnswered }) => isAnswered).map(({ elapsedMs }) => elapsedMs)),
-    ],
+    ["answered searches: p50, p99, max", secondsText(searches.filter(isAnswered).map(({ elapsedMs }) => elapsedMs))],
     [
       "answers that omit a healthy node",
       `${findings.filter(({ atMs, kind }) => atMs >= startMs && kind === "omitted healthy node").length}`,
@@ -154,6 +154,10 @@ export function reportOf(outcome: Outcome): string {
     ["tail: lines printed, not printed", `${tail.printed}, ${tail.unprinted}`],
     ["incidents notified", `${alerts.delaysMs.length} of ${alerts.incidents.length}`],
     ["alert delay: p50, p99, max", secondsText(alerts.delaysMs)],
+    [
+      `peak memory of ${STEADY_NODE} without mapped files`,
+      megabytes(Math.max(...outcome.usage.map(({ privateBytes }) => privateBytes))),
+    ],
     ["first third: cache size, limit", `${megabytes(firstPeak("cacheBytes"))}, ${megabytes(plan.cacheBytes)}`],
     [
       "first third: oldest kept line, retention",
