@@ -23,7 +23,7 @@ RUN set -eu; \
       sed -i '1s|.*|#!/usr/lib/logmr/libexec/node|' usr/lib/logmr/dist/bin/$program.js; \
       ln -s ../lib/logmr/dist/bin/$program.js usr/bin/$program; \
     done; \
-    sed -i '1s|$| --max-semi-space-size=4|' usr/lib/logmr/dist/bin/logmr-node.js; \
+    sed -i '1s|$| --max-semi-space-size=2|' usr/lib/logmr/dist/bin/logmr-node.js; \
     usr/lib/logmr/libexec/node usr/lib/logmr/dist/bin/warm-up.js > /dev/null; \
     printf 'root:x:0:0::/:\nlogmr:x:65532:65532::/var/lib/logmr:\n' > etc/passwd; \
     printf 'root:x:0:\nlogmr:x:65532:\n' > etc/group; \
@@ -36,7 +36,7 @@ COPY --from=build /image /
 LABEL org.opencontainers.image.title="logmr" \
       org.opencontainers.image.description="SQL queries over log files, on one machine or many" \
       org.opencontainers.image.licenses="Apache-2.0"
-ENV PATH=/usr/bin:/usr/lib/logmr/libexec LOGMR_DATA_DIR=/var/lib/logmr MALLOC_MMAP_THRESHOLD_=131072
+ENV PATH=/usr/bin:/usr/lib/logmr/libexec LOGMR_DATA_DIR=/var/lib/logmr MALLOC_MMAP_THRESHOLD_=32768
 USER 65532:65532
 EXPOSE 7400 7401 7402
 ENTRYPOINT ["logmr-node"]

@@ -15,5 +15,5 @@ if ! $supported; then
 fi
 self=$(readlink -f -- "$0")
 # With a fixed threshold, glibc returns large blocks to the system as soon as they are freed; see mallopt(3).
-case $self in */logmr-node) export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_-131072}" ;; esac
+case $self in */logmr-node) export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_-32768}" ;; esac
 exec "${self%/*/*}/libexec/node"@NODE_FLAG@ "${self%/*/*}/dist/bin/@PROGRAM@.js" "$@"

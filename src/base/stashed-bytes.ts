@@ -1,7 +1,7 @@
 /** Holds bytes that are rarely read. They are compressed if that is worthwhile. */
 
 /** Smaller ones save little, and larger ones would block the thread for a tenth of a second. */
-const MIN_BYTES = 16 * 1024;
+const MIN_BYTES = 2 * 1024;
 const MAX_BYTES = 8 * 1024 * 1024;
 
 export interface StashedBytes {

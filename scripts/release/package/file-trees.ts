@@ -14,7 +14,7 @@ export interface Target extends NativeFiles {
 
 const PROGRAMS = ["logmr", "logmr-node"] as const;
 /** Follows the path of Node.js. A `#!` line takes only one argument. */
-const NODE_FLAG = { logmr: "", "logmr-node": " --max-semi-space-size=4" } as const;
+const NODE_FLAG = { logmr: "", "logmr-node": " --max-semi-space-size=2" } as const;
 const PREFIX = "/usr/lib/logmr";
 
 const read = (path: string): string => readFileSync(inProject(path), "utf8");

@@ -15,14 +15,14 @@ symlinkSync(nodeFile(), command);
 afterAll(() => processes.close());
 
 test.runIf(process.platform === "linux").each([
-  [undefined, "131072"],
+  [undefined, "32768"],
   ["65536", "65536"],
 ])("Given the mmap threshold %s, the node runs with %s and receives signals", async (given, expected) => {
   const flags = [...freeListeners(), "--threads", "1", "--data-dir", join(processes.directory, `$data ${expected}`)];
   const node = await processes.command(command, flags, { MALLOC_MMAP_THRESHOLD_: given });
   const read = (file: string): string[] => readFileSync(`/proc/${node.process.pid}/${file}`, "utf8").split("\0");
   expect(read("environ")).toContain(`MALLOC_MMAP_THRESHOLD_=${expected}`);
-  expect(read("cmdline")).toEqual([expect.stringMatching(/node$/), "--max-semi-space-size=4", command, ...flags, ""]);
+  expect(read("cmdline")).toEqual([expect.stringMatching(/node$/), "--max-semi-space-size=2", command, ...flags, ""]);
   node.process.kill("SIGHUP");
   await until(() => node.log().includes("Reloaded the configuration"), node.log);
   node.process.kill("SIGTERM");
