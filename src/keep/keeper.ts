@@ -18,6 +18,7 @@ import type { SegmentArchive } from "./segments/segment-archive.js";
 import type { ForgottenSpan } from "./segments/segment-format.js";
 import type { Copier } from "./streams/copier.js";
 import type { KeeperClock } from "./streams/keeper-ports.js";
+import { StreamPods } from "./streams/stream-pods.js";
 import { StreamTable } from "./streams/stream-table.js";
 import { Upkeep } from "./upkeep.js";
 
@@ -43,6 +44,7 @@ type Inspection<Input, Result> = (
 export class Keeper<Input extends Copier = Copier> {
   readonly options: KeeperOptions<Input>;
   readonly #clock: KeeperClock;
+  readonly pods = new StreamPods();
   readonly #table: StreamTable;
   readonly #upkeep: Upkeep;
   readonly #downtime: Downtime;
@@ -286,6 +288,7 @@ export class Keeper<Input extends Copier = Copier> {
     const hasRoom = (): boolean => this.#clock.nowMs() < deadlineMs && !this.#commits.isFull;
     this.#commits.watermarkMs =
       (await copier.copy({ hasRoom, isUrgent, isPaused: this.#pause !== undefined })) ?? this.#commits.watermarkMs;
+    this.pods.applyTo(this.#table);
     return !hasRoom();
   }
 

@@ -25,6 +25,7 @@ import type { NodeCatalog } from "../sources/catalog/node-catalog.js";
 import { isWithin } from "../sources/files/walk-files.js";
 import { parseJournalName } from "../sources/journal/journal-name.js";
 import { callCatalog, EMPTY_LISTING, joinListings, keptFailure } from "../sources/model/listing.js";
+import type { WatchedPods } from "../sources/model/pod-table.js";
 import { deleteColumns } from "./columns/column-directory.js";
 import type { ForgetRequest, Forgotten } from "./forgetting/forget.js";
 import type { KeepSettings } from "./keep-settings.js";
@@ -41,6 +42,8 @@ const STOP_MS = 4_000;
 const OPENED_MS = 30_000;
 /** Stored columns take at most this share of the cache. */
 const COLUMN_SHARE = 0.5;
+/** A rollout changes many pods at once. */
+const PODS_DELAY_MS = 500;
 
 export interface KeptCatalogOptions extends Pick<ThreadStart, "node" | "zone" | "dataDir"> {
   readonly log: Log;
@@ -68,6 +71,8 @@ export class KeptCatalog implements SourceCatalog {
   /** Resolves when the thread has the latest settings. */
   #configured: Promise<void> = Promise.resolve();
   #statuses: readonly KeeperStatus[] = [];
+  #pods: WatchedPods | undefined;
+  #podsTimer: NodeJS.Timeout | undefined;
   /** By {@link versionOf}, oldest first. */
   readonly #streamIds = new Map<string, string>();
   /** By generation. All entries are from the same value of `COUNTERS.removals`. */
@@ -81,7 +86,10 @@ export class KeptCatalog implements SourceCatalog {
       log: options.log,
       restartMs: RESTART_MS,
       workerOptions: () => ({ ...THREAD_OPTIONS, workerData: this.#start }),
-      onStart: () => Atomics.add(this.#counters, COUNTERS.removals, 1),
+      onStart: () => {
+        Atomics.add(this.#counters, COUNTERS.removals, 1);
+        this.#sendPods();
+      },
       onMessage: (message) => {
         if (message.kind === "status") {
           this.#statuses = message.statuses;
@@ -130,6 +138,20 @@ export class KeptCatalog implements SourceCatalog {
     this.#configured = this.#configured
       .then(() => this.clearColumns())
       .catch((error: unknown) => log.warn({ reason: messageOf(error) }, "Cannot delete stored columns"));
+  }
+
+  /** Stores the workload and labels of these pods with their logs. */
+  watchPods(pods: WatchedPods): void {
+    this.#pods = pods;
+    this.#sendPods();
+    pods.subscribe(() => {
+      this.#podsTimer ??= setTimeout(() => this.#sendPods(), PODS_DELAY_MS).unref();
+    });
+  }
+
+  #sendPods(): void {
+    this.#podsTimer = undefined;
+    if (this.#pods !== undefined && this.#thread.isRunning) void this.#thread.call("setPods", this.#pods.entries());
   }
 
   /** Deletes all stored columns, even if the keeper is not running. Rejects with a system error. */

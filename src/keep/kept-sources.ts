@@ -20,6 +20,7 @@ import { dataKey } from "../runtime/encryption.js";
 import { ConfinedDirectory } from "../sources/files/confined-directory.js";
 import { EMPTY_LISTING, joinListings } from "../sources/model/listing.js";
 import { isS3Url } from "../sources/model/object-url.js";
+import { type PodEntry, PodTable } from "../sources/model/pod-table.js";
 import { KeptColumns } from "./columns/kept-columns.js";
 import { keptFiles } from "./copying/kept-place.js";
 import { SourceCopier } from "./copying/source-copier.js";
@@ -133,6 +134,13 @@ export class KeptSources {
 
   get statuses(): readonly KeeperStatus[] {
     return [...this.#keepers.values()].map(({ status }) => status);
+  }
+
+  /** Replaces the known pods. */
+  async setPods(entries: readonly PodEntry[]): Promise<void> {
+    const table = new PodTable();
+    for (const entry of entries) table.set(entry);
+    for (const { pods } of this.#directories.values()) pods.replace(table);
   }
 
   /** Returns what the segments add to a listing of the source's directory. */

@@ -228,6 +228,7 @@ async function openCatalogs(config: NodeConfig, { name, store, log }: DataDir, c
   const kubernetes =
     config.kubernetes && (await startKubernetes(config.kubernetes, { store, log, keptMs: () => kept.maxAgeMs }));
   closers.push(() => kubernetes?.stop());
+  if (kubernetes) kept.watchPods(kubernetes.pods);
   return { files, kept, catalog: kubernetes?.withPods(kept) ?? kept, kubernetes };
 }
 

@@ -7,6 +7,7 @@ import { crc32 } from "node:zlib";
 import type { DirectiveLine } from "../../engine/front/formats.js";
 import type { Gap } from "../../job/gaps.js";
 import type { Encoding } from "../../job/manifest.js";
+import type { PodMetadata } from "../../job/pods.js";
 import type { ByteRange } from "../../job/tree.js";
 import type { Fingerprint } from "../../sources/follow/fingerprint.js";
 import type { FilePosition } from "../../sources/follow/followed-file.js";
@@ -73,6 +74,8 @@ export interface Stream {
   readonly startHash?: number | undefined;
   /** The device, inode and birth time of its last file. */
   readonly origin?: string | undefined;
+  /** What the Kubernetes API said about the pod that wrote it. */
+  readonly pod?: PodMetadata | undefined;
   /** For entries of a journal, the units that select them. */
   readonly units?: readonly string[] | undefined;
   /** Its size if it has no fingerprint, which includes forgotten text. */

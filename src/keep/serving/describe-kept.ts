@@ -88,7 +88,7 @@ async function describeStream(
   node: string | undefined,
   mayBeEmpty: boolean,
 ): Promise<FileDescription | undefined> {
-  const origin = { isKept: true, ...definedOnly({ keptNode: node }) };
+  const origin = { isKept: true, ...definedOnly({ keptNode: node, pod: kept.stream.pod }) };
   const { stream } = kept;
   const frames = [...kept.frames];
   let format: StreamFormat;

@@ -5,8 +5,8 @@ import type { ObjectMeta } from "./kubernetes-api.js";
 
 /** The API has only a mirror of a static pod. This annotation has the UID under which the kubelet stores its logs. */
 const MIRROR = "kubernetes.io/config.mirror";
-/** A CronJob appends the scheduled time, in minutes since 1970, to the names of its Jobs. */
-const SCHEDULED_TIME = /-[23]\d{7}$/;
+/** A CronJob appends the scheduled time, in minutes since 1970, to the names of its Jobs. A date such as 20260302 is smaller. */
+const SCHEDULED_TIME = /-(?:2[5-9]|3\d)\d{6}$/;
 
 export function podEntry(pod: ObjectMeta): PodEntry {
   const { uid = "", namespace, name, labels = {}, annotations = {} } = pod;

@@ -57,7 +57,9 @@ export async function startKubernetes(
     withPods: (catalog) => {
       const withPod = (file: FileDescription): FileDescription => {
         const pod = pods.podOf(file.path);
-        return pod === undefined ? file : { ...file, pod };
+        // Kept logs have what their own node knew. For this node's logs, the table may be newer.
+        const isStoredBetter = file.pod !== undefined && (pod === "unknown" || file.keptNode !== undefined);
+        return pod === undefined || isStoredBetter ? file : { ...file, pod };
       };
       const call = (request: CatalogRequest, done: (listing: Listing) => void): void =>
         callCatalog(catalog, request, (listing) => done({ ...listing, files: listing.files.map(withPod) }));

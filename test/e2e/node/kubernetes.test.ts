@@ -17,7 +17,7 @@ const pathOf = (...names: string[]): string => join(processes.directory, ...name
 let url = "";
 let count = 0;
 
-async function start(name: string): Promise<void> {
+async function start(name: string, ...more: string[]): Promise<void> {
   const seed = [...nodes].find(([other]) => other !== name)?.[1].listen;
   const flags = [
     "--name",
@@ -39,7 +39,7 @@ async function start(name: string): Promise<void> {
     "1s",
     ...(seed === undefined ? [] : ["--join", seed]),
   );
-  nodes.set(name, await processes.node(flags));
+  nodes.set(name, await processes.node([...flags, ...more]));
 }
 
 async function stop(name: string): Promise<void> {
@@ -227,4 +227,18 @@ test("a dead member is required until its Kubernetes node is deleted, and rejoin
   await start("b");
   await untilMembers("a=alive b=alive");
   expect(new Set(server.requests)).toEqual(new Set(["list pods", "watch pods", "get nodes"]));
+});
+
+test("the workload and labels of a deleted pod outlive its machine", async () => {
+  mkdirSync(pathOf("bucket"));
+  for (const name of ["a", "b"]) {
+    await stop(name);
+    await start(name, "--keep-in", pathOf("bucket"));
+    await untilMembers("a=alive b=alive");
+  }
+  await stop("b");
+  for (const name of ["b", "data-b"]) rmSync(pathOf(name), { recursive: true });
+  expect(await logmr("members", "retire", "b", "--yes")).toMatchObject({ code: 0 });
+  await untilPods("workload = 'api-gateway'", gateway);
+  expect((await untilPods(`"label.tier" = 'old' AND _node = 'b'`, gateway)).stderr).not.toContain("are unknown");
 });

@@ -32,3 +32,8 @@ test("a static pod is found by the UID of its log directory, and under /var/log/
     undefined,
   ]);
 });
+
+test("a date in the name of a Job is not the scheduled time of a CronJob", () => {
+  const ownerReferences = [{ kind: "Job", name: "backup-20260302", controller: true }];
+  expect(podEntry({ name: "backup-20260302-4fj7z", ownerReferences }).metadata.workload).toBe("backup-20260302");
+});
