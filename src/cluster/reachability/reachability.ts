@@ -26,8 +26,8 @@ export type ReachInput =
   | { readonly kind: "message"; readonly from: NodeId; readonly message: ReachMessage };
 
 export type ReachEffect =
-  /** Open new connections to the member's ports and report the outcome. */
-  | { readonly kind: "check"; readonly member: Member }
+  /** Open new connections to the member's ports and report the outcome. A routine check has no reason to expect a problem. */
+  | { readonly kind: "check"; readonly member: Member; readonly isRoutine: boolean }
   | { readonly kind: "send"; readonly to: NodeId; readonly message: ReachMessage }
   /** Publish this list of this node's blocked ports. */
   | { readonly kind: "blocked"; readonly ports: readonly BlockedPort[] };
@@ -139,7 +139,7 @@ export class Reachability {
     if (nowMs - this.#checkedAtMs >= this.#protocol.reachIntervalMs) {
       this.#checkedAtMs = nowMs;
       const turn = this.#nextTurn(random);
-      if (turn !== undefined) this.#check(turn);
+      if (turn !== undefined) this.#check(turn, !this.#failures.has(turn) && !this.#next.has(turn));
     }
     for (const [id, { retryAtMs }] of this.#failures) if (nowMs >= retryAtMs) this.#check(id);
     const oldestMs = nowMs - REPORT_EXPIRY_INTERVALS * this.#protocol.reachIntervalMs;
@@ -158,11 +158,11 @@ export class Reachability {
     return [...this.#members.keys()].sort((left, right) => rank(left) - rank(right));
   }
 
-  #check(id: NodeId): void {
+  #check(id: NodeId, isRoutine = false): void {
     const member = this.#members.get(id);
     if (member === undefined || this.#inProgress.has(id)) return;
     this.#inProgress.add(id);
-    this.#effects.push({ kind: "check", member });
+    this.#effects.push({ kind: "check", member, isRoutine });
   }
 
   #onChecked(nowMs: number, random: number, id: NodeId, problem: PortProblem | undefined): void {

@@ -36,7 +36,11 @@ export class ReachCalls {
       switch (effect.kind) {
         case "check": {
           const { id } = effect.member;
-          check.check(effect.member, (problem) => this.take({ kind: "checked", member: id, problem }));
+          check.check(
+            effect.member,
+            (problem) => this.take({ kind: "checked", member: id, problem }),
+            effect.isRoutine,
+          );
           break;
         }
         case "send":

@@ -13,27 +13,32 @@ const REASONS: { readonly [code: string]: string } = { ETIMEDOUT: "timeout", ECO
 
 /** The identity of the node on a port rarely changes, and checking it costs both nodes a TLS handshake. */
 const IDENTIFY_INTERVAL_MS = 600_000;
+/** In a large cluster, every routine check would otherwise be due to identify its member. */
+const ROUTINE_INTERVAL_MS = 120_000;
 
 export class MemberCheckOverTcp implements MemberCheck {
   readonly #trust: Trust | undefined;
   /** Keyed by record, so a member that restarts or moves is identified again. */
   readonly #identifiedUntilMs = new WeakMap<Member, number>();
+  #lastIdentifiedMs = Number.NEGATIVE_INFINITY;
 
   constructor(trust?: Trust) {
     this.#trust = trust;
   }
 
-  check(member: Member, done: (problem: PortProblem | undefined) => void): void {
-    this.#check(member).then(done, () => done(undefined));
+  check(member: Member, done: (problem: PortProblem | undefined) => void, isRoutine = false): void {
+    this.#check(member, isRoutine).then(done, () => done(undefined));
   }
 
-  async #check(member: Member): Promise<PortProblem | undefined> {
+  async #check(member: Member, isRoutine: boolean): Promise<PortProblem | undefined> {
     const { listen, grpc } = member;
     const peer = await connectionProblem(listen, LIBP2P_PREFACE);
     if (peer !== undefined) return { port: "peer-to-peer", address: listen, why: peer };
     const data = await connectionProblem(grpc, HTTP2_PREFACE);
     if (data !== undefined) return { port: "gRPC", address: grpc, why: data };
     if (monotonicMs() < (this.#identifiedUntilMs.get(member) ?? 0)) return undefined;
+    if (isRoutine && monotonicMs() - this.#lastIdentifiedMs < ROUTINE_INTERVAL_MS) return undefined;
+    this.#lastIdentifiedMs = monotonicMs();
     const answer = await identityAt(grpc, this.#trust?.credential);
     if (answer === undefined) return undefined;
     if (answer.id !== member.id)
