@@ -388,7 +388,8 @@ export class JobTable {
 
   /** Checks the next batch of records that may be under-replicated. */
   checkReplicas(nowMs: number, limit = this.#protocol.recordsCheckedPerTick): void {
-    for (const entry of this.#index.underReplicated(limit)) this.#settle(nowMs, entry);
+    for (const entry of this.#index.underReplicated(limit))
+      if (this.isLeaving || this.#flowControl.pace.allows(nowMs)) this.#settle(nowMs, entry);
   }
 
   /** Handles a reply or failed call for a replica, which may free capacity for the next one. */

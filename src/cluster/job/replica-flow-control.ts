@@ -6,6 +6,7 @@
 
 import type { JobId, NodeId } from "../../base/ids.js";
 import type { Protocol } from "../protocol.js";
+import { RepairPace } from "./repair-pace.js";
 
 /** Estimated size of a record without its result. */
 const RECORD_BYTES = 2048;
@@ -45,6 +46,7 @@ interface Refusal {
 }
 
 export class ReplicaFlowControl {
+  readonly pace = new RepairPace();
   readonly #protocol: Protocol;
   readonly #lanes = new Map<NodeId, Lane>();
   readonly #refusals = new Map<NodeId, Refusal>();
@@ -71,6 +73,7 @@ export class ReplicaFlowControl {
     }
     lane.sent.set(id, { version, bytes, sentAtMs: nowMs });
     lane.bytes += bytes;
+    this.pace.sent(nowMs, isUrgent);
     return true;
   }
 

@@ -132,6 +132,24 @@ describe("A node with many finished jobs", () => {
     expect(node.sees(back).length + node.at(400_000).length).toBeGreaterThan(0);
   });
 
+  it("resends slowly while a client waits for a job, and the rest once it is idle", () => {
+    const node = nodeWith(300);
+    node.sees(back);
+    const submit = { kind: "submit" as const, jobId: jobIdOf("job 3"), clientKey: "job 3", caller: 7 };
+    const waited = node.core.step(5000, { ...submit, request: manifestOf([2]).request });
+    let sent = 0;
+    const confirm = (first: readonly Replicate[]): void => {
+      for (let copied = first; copied.length > 0; copied = copied.flatMap((copy) => node.answers(copy)))
+        sent += copied.length;
+    };
+    confirm([...node.at(5000), ...waited.filter((effect) => effect.kind === "replicate")]);
+    for (let ms = 5100; ms <= 10_000; ms += 100) confirm(node.at(ms));
+    expect(sent).toBeGreaterThan(80);
+    expect(sent).toBeLessThan(90);
+    for (let ms = 15_000; ms <= 20_000; ms += 100) confirm(node.at(ms));
+    expect(sent).toBe(300);
+  });
+
   it("still sends awaited records", () => {
     const node = nodeWith(4, { concurrentResends: 1 });
     node.sees(back);
