@@ -6,6 +6,8 @@ import { RequestLimiter } from "./request-limiter.js";
 
 /** The delays add up to between 3 and 6 seconds. Throttled attempts do not count. */
 const MAX_FAILURES = 8;
+/** A server that has just been unreachable gets fewer attempts, because retries block a scan thread that other jobs need. */
+const OUTAGE = { maxFailures: 2, lastsMs: 30_000 };
 const FIRST_BACKOFF_MS = 50;
 const MAX_BACKOFF_MS = 4000;
 /** No retry is scheduled later than this, so that a request fails before its scan thread is considered hung. */
@@ -15,6 +17,8 @@ interface Server {
   readonly limiter: RequestLimiter;
   /** `Retry-After` applies to all requests, not only to the one that received it. */
   pausedUntilMs: number;
+  /** Set by a request that never got a response, and cleared by any success. */
+  downUntilMs: number;
 }
 
 /** By bucket or host. */
@@ -23,12 +27,14 @@ const servers = new Map<string, Server>();
 /** Repeats `attempt`, a request for `url`, with exponential backoff and jitter. */
 export async function withRetries<Result>(url: string, attempt: () => Promise<Result>): Promise<Result> {
   const name = url.split("/", 3).join("/");
-  const server = servers.get(name) ?? { limiter: new RequestLimiter(), pausedUntilMs: 0 };
+  const server = servers.get(name) ?? { limiter: new RequestLimiter(), pausedUntilMs: 0, downUntilMs: 0 };
   servers.set(name, server);
   const deadlineMs = performance.now() + RETRY_WINDOW_MS;
   for (let count = 1, failures = 0; ; count += 1) {
     try {
-      return await attemptInTurn(server, deadlineMs, attempt);
+      const result = await attemptInTurn(server, deadlineMs, attempt);
+      server.downUntilMs = 0;
+      return result;
     } catch (error) {
       if (!(error instanceof FetchError) || error.fault !== "transient") throw error;
       const { retryAfterMs } = error;
@@ -37,7 +43,10 @@ export async function withRetries<Result>(url: string, attempt: () => Promise<Re
       if (retryAfterMs !== undefined && retryAfterMs > RETRY_WINDOW_MS) {
         throw new FetchError("transient", `${error.message}. Try again in ${Math.ceil(retryAfterMs / 1000)} s`);
       }
-      if (failures === MAX_FAILURES || performance.now() + Math.max(backoffMs, retryAfterMs ?? 0) > deadlineMs) {
+      const isUnreachable = error.status === undefined;
+      const maxFailures = isUnreachable && performance.now() < server.downUntilMs ? OUTAGE.maxFailures : MAX_FAILURES;
+      if (failures >= maxFailures || performance.now() + Math.max(backoffMs, retryAfterMs ?? 0) > deadlineMs) {
+        if (isUnreachable) server.downUntilMs = performance.now() + OUTAGE.lastsMs;
         throw new FetchError("transient", `${error.message}, in the last of ${count} attempts`);
       }
       if (retryAfterMs) server.pausedUntilMs = Math.max(server.pausedUntilMs, performance.now() + retryAfterMs);
