@@ -2,6 +2,7 @@
 
 import type { Stats } from "node:fs";
 import type { FileDescription } from "../../ports/source-catalog.js";
+import { recentFormats } from "./recent-formats.js";
 
 /** The metadata that changes when a file does. */
 type Fingerprint = Pick<Stats, "size" | "mtimeMs" | "ctimeMs" | "ino">;
@@ -25,6 +26,8 @@ interface Entry {
 }
 
 export class DescriptionCache {
+  /** Detects the format of a file whose description is not cached. */
+  readonly formatOf = recentFormats();
   /** Least recently used first. */
   readonly #entries = new Map<string, Entry>();
   #digests = 0;

@@ -182,6 +182,7 @@ class DirectorySource implements Source<DirectoryFile> {
       const found = await describeFile(path, descriptor, {
         format,
         realPath: pathOfOpen(descriptor, location),
+        formatOf: descriptions.formatOf,
         excludesPartialLine: isBeingWritten(stats.mtimeMs, wallMs),
         openArchive: () => archives.open(path, location, descriptor, wallMs),
       });

@@ -26,6 +26,8 @@ export interface DescribeOptions {
   readonly defersDetection?: boolean;
   /** Whether to exclude an unterminated last line of plain text, because it is still being written. */
   readonly excludesPartialLine?: boolean;
+  /** Replaces {@link formatOf}, for example with a cache. */
+  readonly formatOf?: typeof formatOf;
   /** Called if the file is an archive. The archive must stay open while its members are read. */
   readonly openArchive: () => Promise<OpenArchive>;
 }
@@ -73,13 +75,13 @@ export async function describeStored(
 
 async function describeLog(file: LogFile, head: Uint8Array, options: DescribeOptions): Promise<InputFile | "archive"> {
   const { read: readStored, size, diskBytes, createdMs, ...origin } = file;
-  const { format, findsDoubts, excludesPartialLine = false } = options;
+  const { format, findsDoubts, excludesPartialLine = false, formatOf: detectIn = formatOf } = options;
   const { encoding, bytes, isWhole, isArchive, columns } = await sampleText(file, head, format);
   if (isArchive) return "archive";
   if (encoding !== undefined) {
     const sample = { bytes, isWhole, referenceMs: file.mtimeMs };
     const detect: Detect = () => {
-      const sampled = formatOf(sample, format, findsDoubts);
+      const sampled = detectIn(sample, format, findsDoubts);
       // A table has columns even without rows, and its first row need not be its oldest.
       if (columns !== undefined) {
         if (!isDetected(format) && format !== "json") return sampled;
@@ -96,7 +98,7 @@ async function describeLog(file: LogFile, head: Uint8Array, options: DescribeOpt
   const read: ReadAt = (target, position) => readStored(target, holeSize + position);
   const textSize = excludesPartialLine ? endOfLastLine(read, size - holeSize) : size - holeSize;
   const sample = sampleOf(read, textSize, file.mtimeMs, holeSize === 0 ? head : undefined);
-  const detect: Detect = () => formatOf({ ...sample, createdMs }, format, findsDoubts);
+  const detect: Detect = () => detectIn({ ...sample, createdMs }, format, findsDoubts);
   return { ...origin, ...hole, size: textSize, ...detectOrDefer(sample, options, detect) };
 }
 
