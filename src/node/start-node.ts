@@ -154,6 +154,7 @@ async function assemble(
   const mayBeSkipped = seeds.length > 0 && !config.replaceDead;
   const firstCall = new FirstCall(store, mayBeSkipped, () => driver.updateDescription({ isUntried: false }));
   const watched = watchedExchange(exchange, {
+    view: () => driver.view(),
     onMissed: ({ id }) => driver.reach.take({ kind: "missed", member: id }),
     onCalled: () => firstCall.called(),
   });

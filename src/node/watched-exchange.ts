@@ -1,15 +1,18 @@
-import type { Member } from "../cluster/member.js";
+import type { Member, View } from "../cluster/member.js";
 import type { Exchange, ExchangeHandlers } from "../ports/exchange.js";
 
+const DEATH_CHECK_MS = 250;
+
 interface Watch {
+  readonly view: () => View;
   /** A call to the member failed to connect. */
   readonly onMissed: (member: Member) => void;
   /** This node received a call. */
   readonly onCalled: () => void;
 }
 
-/** Wraps an exchange to observe which members are reachable. */
-export function watchedExchange(exchange: Exchange, { onMissed, onCalled }: Watch): Exchange {
+/** Wraps an exchange to observe which members are reachable. A listing fails once its holder is declared dead. */
+export function watchedExchange(exchange: Exchange, { view, onMissed, onCalled }: Watch): Exchange {
   const observe =
     <Outcome>(member: Member, done: (outcome: Outcome | "unreachable") => void) =>
     (outcome: Outcome | "unreachable"): void => {
@@ -28,8 +31,29 @@ export function watchedExchange(exchange: Exchange, { onMissed, onCalled }: Watc
       }),
     replicate: (to, record, done) => exchange.replicate(to, record, observe(to, done)),
     fetchRecord: (from, jobId, done) => exchange.fetchRecord(from, jobId, observe(from, done)),
-    describe: (from, describeRequest, done) => exchange.describe(from, describeRequest, observe(from, done)),
+    describe: (from, describeRequest, done) =>
+      exchange.describe(from, describeRequest, observe(from, untilDead(from, view, done))),
   };
+}
+
+/** A frozen member is declared dead in half the time that a call and its retry take to fail. One that is away may still answer. */
+function untilDead<Outcome>(
+  member: Member,
+  view: () => View,
+  done: (outcome: Outcome | "unreachable") => void,
+): (outcome: Outcome | "unreachable") => void {
+  let isOver = false;
+  const end: typeof done = (outcome) => {
+    if (isOver) return;
+    isOver = true;
+    clearInterval(timer);
+    done(outcome);
+  };
+  const timer = setInterval(() => {
+    const current = view().members.find(({ id }) => id === member.id);
+    if (current?.state === "dead" && current.away === undefined) end("unreachable");
+  }, DEATH_CHECK_MS).unref();
+  return end;
 }
 
 function watchedHandlers(handlers: ExchangeHandlers, onCalled: () => void): ExchangeHandlers {

@@ -53,6 +53,6 @@ export const CHANNEL_OPTIONS: ChannelOptions = {
 /** Clients use longer timeouts, because they depend on one node and a busy machine responds slowly. */
 export const CLIENT_CHANNEL_OPTIONS: ChannelOptions = {
   ...CHANNEL,
-  "grpc.keepalive_time_ms": 5_000,
+  "grpc.keepalive_time_ms": 2_000,
   "grpc.keepalive_timeout_ms": 10_000,
 };
