@@ -26,6 +26,8 @@ const EVERY_MS = { incident: 47_000, request: 500 };
 const UPGRADE_THINNING = 6;
 /** How long the last lines and notifications may take to arrive. */
 const DRAIN_MS = 120_000;
+/** Requests may pile up throughout the longest fault. */
+const MAX_BACKLOG_MS = 60_000 + MAX_SEARCH_MS;
 
 /** Counts as a failed search. */
 const UNSENT: Request = { text: "", send: () => Promise.reject(new Error("not sent, because too many are open")) };
@@ -122,8 +124,8 @@ export class Workload {
     let open = 0;
     this.every(intervalMs, async (turn) => {
       if (!this.isUpgraded && turn % UPGRADE_THINNING !== 0) return;
-      // The oldest request is already late. An unbounded backlog would keep an overloaded machine from recovering.
-      if (open * intervalMs > MAX_SEARCH_MS) {
+      // An unbounded backlog would keep an overloaded machine from recovering.
+      if (open * intervalMs > MAX_BACKLOG_MS) {
         if (kind === "search") await recorder.attempt(kind, UNSENT, () => traffic.settle());
         return;
       }
