@@ -80,6 +80,7 @@ async function expectToWork(folder: string, node: string): Promise<void> {
     expect(runQuery(sql.replace(" WHERE", " FROM 'web:access.log' WHERE"), "--node", grpc)).toEqual(result);
   } finally {
     member.process.kill();
+    await member.ended;
   }
 }
 
