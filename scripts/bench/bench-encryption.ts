@@ -13,6 +13,7 @@ import { DEFAULT_LOG_OPTIONS, generateLog } from "../../test/support/logs/genera
 import { type NodeProcess, Processes, runClient } from "../../test/support/node-process.js";
 import { cpuSecondsOf } from "../../test/support/process-usage.js";
 import { byteSize, onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
+import { median, timeText } from "./local/measure.js";
 
 const HELP = `Usage: npm run tool -- bench-encryption [options]
 
@@ -94,26 +95,31 @@ async function main(): Promise<void> {
   if (unproven.length > 0) throw new ScriptError(`the queries did not write ${unproven.join(", ")}; raise --size`);
   if (encrypted.search.withMarker.size > 0) throw new ScriptError("the encrypted data directory has the marker");
 
-  const rows = Object.entries(QUERIES).map(([name, sql]) => ({ name, sql, without: 0, withKey: 0 }));
+  const rows = Object.entries(QUERIES).map(([name, sql]) => ({
+    name,
+    sql,
+    without: [] as number[],
+    withKey: [] as number[],
+  }));
   for (let done = 0; done < runs; done += 1) {
     await clearCaches([plain.node, encrypted.node]);
     for (const row of rows) {
       // Both nodes run at the same time, so that other load affects them equally.
       const [without, withKey] = await Promise.all([measure(plain.node, row.sql), measure(encrypted.node, row.sql)]);
       if (without.result !== withKey.result) throw new ScriptError(`${row.name}: the results differ`);
-      row.without += without.seconds / runs;
-      row.withKey += withKey.seconds / runs;
+      row.without.push(without.seconds);
+      row.withKey.push(withKey.seconds);
     }
   }
-  const sum = (side: "without" | "withKey"): number => rows.reduce((total, row) => total + row[side], 0);
-  const total = { name: "total", without: sum("without"), withKey: sum("withKey") };
-  console.log(`\nCPU time of the node for ${formatByteSize(sizeBytes)}, mean of ${runs} runs: no key, key, ratio`);
+  const sum = (side: "without" | "withKey"): number => rows.reduce((total, row) => total + median(row[side]), 0);
+  const total = { name: "total", without: [sum("without")], withKey: [sum("withKey")] };
+  console.log(`\nCPU time of the node for ${formatByteSize(sizeBytes)}, median of ${runs} runs: no key, key, ratio`);
   for (const { name, without, withKey } of [...rows, total]) {
     console.log(
-      `${name.padEnd(20)}${without.toFixed(2)} s  ${withKey.toFixed(2)} s  ${(withKey / without).toFixed(2)}`,
+      `${name.padEnd(20)}${timeText(without)}  ${timeText(withKey)}  ${(median(withKey) / median(without)).toFixed(2)}`,
     );
   }
-  if (total.withKey > MAX_RATIO * total.without) throw new ScriptError(`the total is over ${MAX_RATIO} times`);
+  if (sum("withKey") > MAX_RATIO * sum("without")) throw new ScriptError(`the total is over ${MAX_RATIO} times`);
 }
 
 onSignals((code) => void processes.close().then(() => process.exit(code)));

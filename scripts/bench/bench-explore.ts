@@ -15,7 +15,7 @@ import { DEFAULT_LOG_OPTIONS, generateLog } from "../../test/support/logs/genera
 import { LOG_START_MS } from "../../test/support/logs/generator/traffic-clock.js";
 import { Processes } from "../../test/support/node-process.js";
 import { byteSize, choice, onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
-import { median } from "./local/measure.js";
+import { timeText } from "./local/measure.js";
 
 const HELP = `Usage: npm run tool -- bench-explore [options]
 
@@ -78,9 +78,9 @@ async function open(page: Page, url: string, inputs: string, runs: number): Prom
     times.push([await timeOf(page, "button.row"), await timeOf(page, ".facets:not(.is-stale) .facet")]);
     await timeOf(page, ".explore[data-phase=done]");
   }
-  const [lines, counts] = [0, 1].map((index) => (median(times.map((pair) => pair[index] ?? 0)) / 1000).toFixed(2));
+  const [lines, counts] = [0, 1].map((index) => timeText(times.map((pair) => (pair[index] ?? 0) / 1000)));
   const [total, coverage] = await page.locator(".total, .coverage summary").allTextContents();
-  return `first lines ${lines} s, histogram and facets ${counts} s (${total}; ${coverage})`;
+  return `first lines ${lines}, histogram and facets ${counts} (${total}; ${coverage})`;
 }
 
 /** Returns the JavaScript heap after garbage collection, and the number of DOM nodes. */

@@ -16,7 +16,7 @@ import { builtFile, packageRoot } from "../../src/base/package-root.js";
 import { freeListeners, nodeFile, spawnNode } from "../../test/support/spawn-node.js";
 import { onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
 import { Workspace } from "../demo/lib/workspace.js";
-import { environment, median } from "./local/measure.js";
+import { environment, timeText } from "./local/measure.js";
 
 const HELP = `Usage: npm run tool -- bench-idle [options]
 
@@ -89,8 +89,8 @@ function untilLogged(nodes: readonly IdleNode[], subject: IdleNode, state: strin
   return Promise.race([Promise.all(nodes.filter((node) => node !== subject).map(logged)), timeout]);
 }
 
-/** Returns the median time until all other nodes have declared a frozen node dead. */
-async function detectionMs(nodes: readonly IdleNode[], freezes: number): Promise<number> {
+/** Returns, for each freeze, the time until all other nodes have declared a frozen node dead. */
+async function detectionSeconds(nodes: readonly IdleNode[], freezes: number): Promise<readonly number[]> {
   const times: number[] = [];
   for (let freeze = 0; freeze < freezes; freeze += 1) {
     const frozen = nodes[freeze % nodes.length];
@@ -98,13 +98,13 @@ async function detectionMs(nodes: readonly IdleNode[], freezes: number): Promise
     const startedMs = performance.now();
     frozen.child.kill("SIGSTOP");
     await untilLogged(nodes, frozen, "dead");
-    times.push(performance.now() - startedMs);
+    times.push((performance.now() - startedMs) / 1000);
     frozen.child.kill("SIGCONT");
     await untilLogged(nodes, frozen, "alive");
     // Lets local health recover. The jitter keeps freezes from recurring at the same phase of the probes.
     await setTimeout(10_000 + 4_000 * Math.random());
   }
-  return median(times);
+  return times;
 }
 
 async function measure(
@@ -129,7 +129,7 @@ async function measure(
     );
   }
   const reportDetection = async ({ label, nodes }: (typeof clusters)[number]): Promise<void> =>
-    console.log(`${label}: a frozen node is dead after ${((await detectionMs(nodes, freezes)) / 1000).toFixed(1)} s`);
+    console.log(`${label}: a frozen node is dead after ${timeText(await detectionSeconds(nodes, freezes), 1)}`);
   if (freezes > 0) await Promise.all(clusters.map(reportDetection));
 }
 

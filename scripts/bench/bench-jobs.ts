@@ -12,7 +12,7 @@ import { builtFile, packageRoot } from "../../src/base/package-root.js";
 import { removeDirectory, temporaryDirectory } from "../../test/support/directories.js";
 import { byteSize, choice, readFlags, refuse, run, wholeNumber } from "../command-line.js";
 import { Inputs, readThrough } from "./local/inputs.js";
-import { BenchError, median, runOnce } from "./local/measure.js";
+import { BenchError, median, runOnce, timeText } from "./local/measure.js";
 import { textTable } from "./local/text-table.js";
 
 const HELP = `Usage: npm run tool -- bench-jobs [options]
@@ -62,10 +62,9 @@ await run("bench-jobs", async () => {
           throw new BenchError(`logmr and PySpark print different results for ${name}`);
         return [logmr.seconds, spark.seconds, Number(/job seconds: (\S+)/.exec(spark.stderr)?.[1])];
       });
-      const [logmr = 0, spark = 0, sparkJob = 0] = [0, 1, 2].map((index) =>
-        median(times.map((one) => one[index] ?? 0)),
-      );
-      const seconds = [logmr, spark, sparkJob].map((time) => `${time.toFixed(1)} s`);
+      const columns = [0, 1, 2].map((index) => times.map((one) => one[index] ?? 0));
+      const [logmr = 0, spark = 0, sparkJob = 0] = columns.map(median);
+      const seconds = columns.map((column) => timeText(column, 1));
       return [name, ...seconds, (spark / logmr).toFixed(1), (sparkJob / logmr).toFixed(1)];
     });
     const heading = ["job", "logmr", "PySpark", "without its startup", "PySpark / logmr", "without its startup"];

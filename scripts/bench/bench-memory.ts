@@ -10,6 +10,7 @@ import { formatByteSize } from "../../src/base/byte-size.js";
 import { builtFile } from "../../src/base/package-root.js";
 import { removeDirectory, temporaryDirectory } from "../../test/support/directories.js";
 import { readFlags, wholeNumber } from "../command-line.js";
+import { timeText } from "./local/measure.js";
 import { PEAK_HOOK, peakBytesOf } from "./local/peak-memory.js";
 
 const HELP = `Usage: npm run tool -- bench-memory [options]
@@ -17,6 +18,7 @@ const HELP = `Usage: npm run tool -- bench-memory [options]
   --groups N      URLs in the log (default 10000000)
   --memory SIZE   memory limit of logmr query (default 512MB)
   --threads N     threads of logmr query (default 2)
+  --runs N        runs of each query (default 1)
 `;
 
 /** A prime. Multiplying by it modulo the number of groups shuffles the groups. */
@@ -30,8 +32,10 @@ const values = readFlags(HELP, {
   groups: { type: "string", default: "10000000" },
   memory: { type: "string", default: "512MB" },
   threads: { type: "string", default: "2" },
+  runs: { type: "string", default: "1" },
 });
 const groups = wholeNumber("--groups", values.groups, 1);
+const runs = wholeNumber("--runs", values.runs, 1);
 
 const urlOf = (group: number): string => `/item/${group.toString(36)}/view`;
 const groupOf = (url: string): number => Number.parseInt(url.slice("/item/".length, -"/view".length), 36);
@@ -137,7 +141,9 @@ function distinctGroups(): Check {
   };
 }
 
-async function runCheck(log: string, { sql, row, end }: Check): Promise<string> {
+type Cost = Readonly<Record<"seconds" | "peakBytes" | "spilledBytes", number>>;
+
+async function runCheck(log: string, { sql, row, end }: Check): Promise<Cost> {
   const flags = ["--memory", values.memory, "--threads", values.threads, "--output", "csv", "--stats", "--quiet"];
   const child = spawn(
     process.execPath,
@@ -162,8 +168,7 @@ async function runCheck(log: string, { sql, row, end }: Check): Promise<string> 
   if (code !== 0 || stats === undefined || peakBytes === undefined) throw new Error(`exit ${code}: ${stderr.trim()}`);
   end();
   const { elapsedMs, spilledBytes } = JSON.parse(stats) as { elapsedMs: number; spilledBytes: number };
-  const peak = formatByteSize(peakBytes);
-  return `${(elapsedMs / 1000).toFixed(1)} s, peak ${peak}, spilled ${formatByteSize(spilledBytes)}: ${sql}`;
+  return { seconds: elapsedMs / 1000, peakBytes, spilledBytes };
 }
 
 const directory = temporaryDirectory("bench-memory");
@@ -172,7 +177,13 @@ try {
   process.stderr.write(`Writing a log of ${groups} URLs …\n`);
   writeLog(log);
   for (const check of [someGroups, distinctGroups, allGroups]) {
-    process.stdout.write(`${await runCheck(log, check())}\n`);
+    const costs: Cost[] = [];
+    while (costs.length < runs) costs.push(await runCheck(log, check()));
+    const all = (figure: keyof Cost): number[] => costs.map((cost) => cost[figure]);
+    const most = (figure: keyof Cost): string => formatByteSize(Math.max(...all(figure)));
+    console.log(
+      `${timeText(all("seconds"), 1)}, peak ${most("peakBytes")}, spilled ${most("spilledBytes")}: ${check().sql}`,
+    );
   }
 } finally {
   removeDirectory(directory);

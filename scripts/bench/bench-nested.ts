@@ -12,7 +12,7 @@ import { DuckDb, installDuckDb } from "../../test/differential/duckdb.js";
 import { cpuSecondsOf } from "../../test/support/process-usage.js";
 import { RandomStream } from "../../test/support/random-stream.js";
 import { byteSize, readFlags, run, wholeNumber } from "../command-line.js";
-import { BenchError, median, runOnce } from "./local/measure.js";
+import { BenchError, runOnce, timeText } from "./local/measure.js";
 import { textTable } from "./local/text-table.js";
 
 const HELP = `Usage: npm run tool -- bench-nested [options]
@@ -109,7 +109,7 @@ await run("bench-nested", async () => {
       times[0].push(ours.seconds);
       times[1].push(theirs.seconds);
     }
-    rows.push([name, ...times.map((seconds) => `${median(seconds).toFixed(2)} s`)]);
+    rows.push([name, ...times.map((seconds) => timeText(seconds))]);
   }
   duckDb.close();
   process.stdout.write(`${textTable(["CPU time", "logmr", "DuckDB"], rows)}\n`);

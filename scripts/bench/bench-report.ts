@@ -14,7 +14,7 @@ import { byteSize, readFlags, refuse, run, wholeNumber } from "../command-line.j
 import { isPresent } from "./local/contenders.js";
 import { Inputs, readThrough } from "./local/inputs.js";
 import { liveDelays } from "./local/live-delay.js";
-import { median, type Run, runOnce } from "./local/measure.js";
+import { median, type Run, runOnce, timeText } from "./local/measure.js";
 import { PEAK_HOOK, peakBytesOf } from "./local/peak-memory.js";
 import { textTable } from "./local/text-table.js";
 
@@ -44,7 +44,7 @@ function measure(log: string, directory: string, rounds: number): string {
   }
   const rowOf = (name: string, runs: readonly Run[], page: string): readonly string[] => [
     name,
-    `${secondsOf(runs).toFixed(2)} s`,
+    timeText(runs.map(({ seconds }) => seconds)),
     formatByteSize(statSync(page).size),
     runs.map(({ seconds }) => seconds.toFixed(1)).join(" "),
   ];

@@ -24,7 +24,7 @@ import {
 } from "../../test/support/servers/seaweed.js";
 import { byteSize, onSignals, readFlags, run, wholeNumber } from "../command-line.js";
 import { Inputs } from "./local/inputs.js";
-import { BenchError, childCpuSeconds, median, runAtOnce } from "./local/measure.js";
+import { BenchError, childCpuSeconds, median, runAtOnce, timeText } from "./local/measure.js";
 import { installEngines } from "./local/peers.js";
 import { textTable } from "./local/text-table.js";
 
@@ -188,8 +188,8 @@ async function main(processes: Processes): Promise<void> {
       }
       for (const timing of [...own, ...others]) checkAnswer(timing, answer, title);
       const figures = (["seconds", "cpuSeconds"] as const).flatMap((figure) => {
-        const [one = 0, other = 0] = [own, others].map((timings) => median(timings.map((timing) => timing[figure])));
-        return [one, other, one / other].map((value) => value.toFixed(2));
+        const [one = [], other = []] = [own, others].map((timings) => timings.map((timing) => timing[figure]));
+        return [timeText(one), timeText(other), (median(one) / median(other)).toFixed(2)];
       });
       rows.push([title, `${delayMs} ms`, ...figures]);
     }

@@ -11,7 +11,7 @@ import { removeDirectory, temporaryDirectory } from "../../test/support/director
 import { byteSize, readFlags, refuse, run, wholeNumber } from "../command-line.js";
 import { type Contender, isPresent } from "./local/contenders.js";
 import { Inputs, JSON_SHARE } from "./local/inputs.js";
-import { BenchError, median, runInterleaved, runOnce } from "./local/measure.js";
+import { BenchError, median, runInterleaved, runOnce, timeText } from "./local/measure.js";
 import { textTable } from "./local/text-table.js";
 
 const HELP = `Usage: npm run tool -- bench-search [options]
@@ -74,8 +74,9 @@ function measure({ title, search, ripgrep }: Case, path: string, shortLog: strin
   const { answer } = runOnce(ours);
   if (answer !== runOnce(theirs).answer) throw new BenchError(`logmr and ripgrep print different lines for ${title}`);
   const times = runInterleaved([ours, logmr("startup", shortLog), theirs], rounds);
-  const [total = 0, startup = 0, peer = 0] = [...times.values()].map((runs) => median(runs.map((one) => one.seconds)));
-  const figures = [total, startup, peer].map((seconds) => `${seconds.toFixed(2)} s`);
+  const seconds = [...times.values()].map((runs) => runs.map((one) => one.seconds));
+  const [total = 0, startup = 0, peer = 0] = seconds.map(median);
+  const figures = seconds.map((own) => timeText(own));
   return [title, String(answer.split("\n").length - 1), ...figures, ((total - startup) / peer).toFixed(2)];
 }
 

@@ -23,7 +23,7 @@ import { readerAt, readRange } from "../../src/sources/files/read-at.js";
 import { DEFAULT_LOG_OPTIONS, generateLog } from "../../test/support/logs/generator/log-generator.js";
 import { LOG_START_MS } from "../../test/support/logs/generator/traffic-clock.js";
 import { byteSize, readFlags, run, wholeNumber } from "../command-line.js";
-import { BenchError, median, type Run, runOnce } from "./local/measure.js";
+import { BenchError, median, type Run, runOnce, timeText } from "./local/measure.js";
 import { textTable } from "./local/text-table.js";
 
 const HELP = `Usage: npm run tool -- bench-seek [options]
@@ -87,12 +87,12 @@ await run("bench-seek", async () => {
     // Five minutes can be more than the small file has.
     if (pairs.some(([one, other]) => !one.answer.endsWith(other.answer)))
       throw new BenchError(`the results of ${words.join(" ")} differ`);
-    const [slow, fast] = [median(pairs.map(([one]) => one.seconds)), median(pairs.map(([, other]) => other.seconds))];
+    const [slow, fast] = [pairs.map(([one]) => one.seconds), pairs.map(([, other]) => other.seconds)];
     return [
       words.map((word) => word || "''").join(" "),
-      `${slow.toFixed(3)} s`,
-      `${fast.toFixed(3)} s`,
-      (slow / fast).toFixed(2),
+      timeText(slow, 3),
+      timeText(fast, 3),
+      (median(slow) / median(fast)).toFixed(2),
     ];
   });
   process.stdout.write(`${textTable(["search", `${flags.size} and ${ARCHIVES} archives`, "8 MiB", "ratio"], rows)}\n`);

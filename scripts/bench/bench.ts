@@ -25,7 +25,7 @@ import {
 import { type EverydayOptions, everydayTable, measureEveryday } from "./local/everyday.js";
 import { PHRASE } from "./local/everyday-logs.js";
 import { Inputs } from "./local/inputs.js";
-import { BenchError, median, type Run, runInterleaved, runOnce } from "./local/measure.js";
+import { BenchError, median, type Run, runInterleaved, runOnce, spreadText } from "./local/measure.js";
 import { type Engine, installEngines, installRipgrep } from "./local/peers.js";
 import { byPhase, profileOf } from "./local/profile.js";
 import { QUERIES, type Query } from "./local/queries.js";
@@ -178,8 +178,10 @@ function withUsers(query: Query, inputs: Inputs): Query {
 function measurementTable(heading: string, measurements: readonly Measurement[]): string {
   const names = [...new Set(measurements.flatMap(({ medians }) => Object.keys(medians)))];
   const peers = names.filter((name) => name !== "logmr");
-  const rows = measurements.map(({ question, medians }) => {
-    const times = names.map((name) => (medians[name] === undefined ? "" : `${(medians[name] * 1000).toFixed(0)} ms`));
+  const rows = measurements.map(({ question, medians, seconds }) => {
+    const times = names.map((name) =>
+      medians[name] === undefined ? "" : `${(medians[name] * 1000).toFixed(0)} ms${spreadText(seconds[name] ?? [])}`,
+    );
     const ratios = peers.map((peer) => ratioText(medians[peer], medians.logmr));
     return [question, ...times, ...ratios];
   });
@@ -278,7 +280,7 @@ async function main(): Promise<void> {
     const titles = new Set(table.map(({ title }) => title));
     const measured = measurements.filter(({ question }) => titles.has(question));
     if (measured.length === 0) continue;
-    const cpuTimes = measured.map((measurement) => ({ ...measurement, medians: measurement.cpuMedians }));
+    const cpuTimes = measured.map((measurement) => ({ ...measurement, seconds: {}, medians: measurement.cpuMedians }));
     for (const [heading, times] of Object.entries({ "elapsed time": measured, "CPU time": cpuTimes })) {
       const summary = engineSummary(times);
       process.stdout.write(`${measurementTable(heading, times)}\n\n${summary === undefined ? "" : `${summary}\n\n`}`);

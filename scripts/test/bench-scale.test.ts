@@ -27,6 +27,7 @@ describe("A figure from several trials", () => {
     expect(figureOf(2, trials, 0.25)).toEqual({
       nodes: 2,
       trials: 3,
+      trialSeconds: [10, 20, 16],
       seconds: 16,
       cpuSeconds: 3,
       readBytes: 65_536,

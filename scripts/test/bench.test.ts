@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { differenceOf } from "../bench/local/compare-answers.js";
-import { BenchError, median, runInterleaved, runOnce } from "../bench/local/measure.js";
+import { BenchError, median, runInterleaved, runOnce, timeText } from "../bench/local/measure.js";
 import { phaseOfKernel, phaseOfScript } from "../bench/local/phases.js";
 import { QUERIES } from "../bench/local/queries.js";
 import { textTable } from "../bench/local/text-table.js";
@@ -124,4 +124,8 @@ describe("the queries", () => {
       if (ripgrep !== undefined) expect(sql).toMatch(/^SELECT count\(\*\) FROM logs WHERE/);
     }
   });
+});
+
+it("A time has its median and half its range, unless there is only one run", () => {
+  expect([timeText([2.6, 1.8, 2]), timeText([2], 1)]).toEqual(["2.00 s ±20%", "2.0 s"]);
 });

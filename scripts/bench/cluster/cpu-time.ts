@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { builtFile } from "../../../src/base/package-root.js";
 import { cpuSecondsOf } from "../../../test/support/process-usage.js";
-import { BenchError, environment, median } from "../local/measure.js";
+import { BenchError, environment, median, spreadText } from "../local/measure.js";
 import type { Figure, Inputs } from "./targets.js";
 import { WarmCluster } from "./warm-cluster.js";
 
@@ -57,14 +57,19 @@ export async function cpuTime({ workspace, largeLog, runs, threads }: Inputs): P
       }
     }
     const alone = median(local);
-    figures.push({ name: `${title}, logmr query`, bar: "", figure: `${alone.toFixed(0)} ms`, holds: true });
+    figures.push({
+      name: `${title}, logmr query`,
+      bar: "",
+      figure: `${alone.toFixed(0)} ms${spreadText(local)}`,
+      holds: true,
+    });
     for (const [index, usedMsOfRuns] of clustered.entries()) {
       const ratio = median(usedMsOfRuns) / alone;
       const hasTarget = SIZES[index] === 1;
       figures.push({
         name: `${title}, ${hasTarget ? "one node" : `${SIZES[index]} nodes`}`,
         bar: hasTarget ? `≤ ${maxRatio} × logmr query` : "",
-        figure: `${median(usedMsOfRuns).toFixed(0)} ms = ${ratio.toFixed(2)} ×`,
+        figure: `${median(usedMsOfRuns).toFixed(0)} ms${spreadText(usedMsOfRuns)} = ${ratio.toFixed(2)} ×`,
         holds: !hasTarget || ratio <= maxRatio,
       });
     }

@@ -6,7 +6,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { chooseSpanLevel, FAN_IN, LEAF_BYTES } from "../../../src/job/tree.js";
 import { runLogmr } from "../../demo/lib/commands.js";
 import type { Workspace } from "../../demo/lib/workspace.js";
-import { median } from "../local/measure.js";
+import { median, spreadText } from "../local/measure.js";
 import { bytesReadBy, bytesScannedBy, WarmCluster } from "./warm-cluster.js";
 
 export interface Inputs {
@@ -51,7 +51,7 @@ export async function smallJob({ workspace, smallLog, runs }: Inputs): Promise<r
   await cluster.kill();
   const p50 = median(times);
   const name = `${sizeOf(smallLog)} over 5 warm nodes, submit to result, p50`;
-  return [{ name, bar: "≤ 250 ms", figure: ms(p50), holds: p50 <= 250 }];
+  return [{ name, bar: "≤ 250 ms", figure: ms(p50) + spreadText(times), holds: p50 <= 250 }];
 }
 
 /** Alternates between one node and `logmr query`, then repeats the query before and after the log grows. */

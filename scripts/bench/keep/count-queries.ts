@@ -1,6 +1,5 @@
 /** The counts that logmr and VictoriaLogs compute over the `service` log. */
 
-import { median } from "../local/measure.js";
 import type { ServerProcess } from "./server-process.js";
 
 const RUNS = 3;
@@ -28,12 +27,12 @@ export const COUNT_QUERIES = [
   },
 ] as const;
 
-/** Returns the server's median CPU seconds for each query. Each run has another start time before the log, so no cached result applies. */
+/** Returns the server's CPU seconds for each run of each query. Each run has another start time before the log, so no cached result applies. */
 export async function measureCounts(
   server: ServerProcess,
   run: (query: (typeof COUNT_QUERIES)[number], since: string) => Promise<unknown>,
-): Promise<readonly number[]> {
-  const medians: number[] = [];
+): Promise<readonly (readonly number[])[]> {
+  const queries: number[][] = [];
   for (const query of COUNT_QUERIES) {
     const seconds: number[] = [];
     for (let day = 1; day <= RUNS; day += 1) {
@@ -41,7 +40,7 @@ export async function measureCounts(
       await run(query, new Date(Date.UTC(2000, 0, day)).toISOString());
       seconds.push(server.cpuSeconds - before);
     }
-    medians.push(median(seconds));
+    queries.push(seconds);
   }
-  return medians;
+  return queries;
 }

@@ -12,7 +12,7 @@ import type { Segment } from "../../../src/keep/segments/segment-set.js";
 import { DirectoryStore } from "../../../src/keep/stores/directory-store.js";
 import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
 import type { Workspace } from "../../demo/lib/workspace.js";
-import { BenchError, median } from "../local/measure.js";
+import { BenchError, median, timeText } from "../local/measure.js";
 import { COUNT_QUERIES, measureCounts } from "./count-queries.js";
 import { BenchNode, type Cost, directoryBytes, type Figure, until } from "./server-process.js";
 import { measureVictoriaLogs, type PeerCosts } from "./victoria-logs.js";
@@ -107,7 +107,7 @@ export async function keptSearch(
       holds: whole.cpuSeconds <= 0.05 * scan.cpuSeconds && whole.seconds < 1,
     },
     { name: "8 digits of an ID", figure: searchText(half), bar: "read ≤ 5%", holds: half.bytes <= 0.05 * size },
-    ...COUNT_QUERIES.map(({ name }, at) => ({ name, figure: `${counts[at]?.toFixed(2)} s of the node's CPU` })),
+    ...COUNT_QUERIES.map(({ name }, at) => ({ name, figure: `${timeText(counts[at] ?? [])} of the node's CPU` })),
     {
       name: "memory for building columns",
       figure: `${(builderBytes / 1e6).toFixed(0)} MB`,
@@ -179,7 +179,7 @@ function compared(own: Pick<PeerCosts, "ingestion" | "diskBytes" | "counts">, pe
     { name: "VictoriaLogs: one ID in its field", figure: costText(peer.wholeId) },
     { name: "VictoriaLogs: half an ID in its field", figure: costText(peer.halfId) },
     ...COUNT_QUERIES.map(({ name }, at) => {
-      const [ours = 0, theirs = 0] = [own.counts[at], peer.counts[at]];
+      const [ours, theirs] = [median(own.counts[at] ?? []), median(peer.counts[at] ?? [])];
       const figure = `${theirs.toFixed(2)} s of CPU; logmr needs ${(ours / theirs).toFixed(1)} ×`;
       return { name: `VictoriaLogs: ${name}`, figure, bar: "≤ 2 ×, at 2 GiB", holds: ours <= 2 * theirs };
     }),

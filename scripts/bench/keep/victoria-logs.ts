@@ -18,7 +18,7 @@ export interface PeerCosts {
   readonly wholeId: Cost;
   readonly halfId: Cost;
   /** See `measureCounts`. */
-  readonly counts: readonly number[];
+  readonly counts: readonly (readonly number[])[];
 }
 
 /** `log` is the `service` log, and has `lines` lines. `id` is one of its trace IDs. */

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { packageRoot } from "../../../src/base/package-root.js";
 import { type Contender, isPresent } from "./contenders.js";
 import { FORMAT_NAMES, PHRASE, prepareEverydayLogs } from "./everyday-logs.js";
-import { BenchError, median, runInterleaved, runOnce } from "./measure.js";
+import { BenchError, median, runInterleaved, runOnce, spreadText } from "./measure.js";
 import { textTable } from "./text-table.js";
 
 export interface EverydayOptions {
@@ -31,6 +31,8 @@ export interface EverydayTime {
   readonly program: string;
   readonly seconds: number;
   readonly cpuSeconds: number;
+  /** The elapsed time of each run. */
+  readonly runSeconds: readonly number[];
 }
 
 const RECENT_MS = 15 * 60_000;
@@ -116,6 +118,7 @@ function measureTask({ title, contenders, isSlow = false }: Task, runs: number):
     program,
     seconds: median(own.map(({ seconds }) => seconds)),
     cpuSeconds: median(own.map(({ cpuSeconds }) => cpuSeconds)),
+    runSeconds: own.map(({ seconds }) => seconds),
   }));
 }
 
@@ -145,7 +148,7 @@ export function everydayTable(times: readonly EverydayTime[]): string {
     const first = times.find((other) => other.task === task) ?? time;
     const row = [
       `  ${program}`,
-      milliseconds(seconds),
+      milliseconds(seconds) + spreadText(time.runSeconds),
       milliseconds(cpuSeconds),
       `${(seconds / first.seconds).toFixed(2)} ×`,
     ];

@@ -76,3 +76,13 @@ export function median(values: readonly number[]): number {
   const upper = sorted[middle] ?? Number.NaN;
   return sorted.length % 2 === 1 ? upper : ((sorted[middle - 1] ?? Number.NaN) + upper) / 2;
 }
+
+/** Returns half the range of the values, relative to their median, such as ` ±4%`. A single value has no spread. */
+export function spreadText(values: readonly number[]): string {
+  const spread = (Math.max(...values) - Math.min(...values)) / 2 / median(values);
+  return values.length > 1 && Number.isFinite(spread) ? ` ±${Math.round(100 * spread)}%` : "";
+}
+
+/** Returns the median and the spread of times in seconds, such as `1.25 s ±4%`. */
+export const timeText = (seconds: readonly number[], decimals = 2): string =>
+  `${median(seconds).toFixed(decimals)} s${spreadText(seconds)}`;

@@ -1,6 +1,7 @@
 /** Formats the scaling benchmark's results as terminal tables, Markdown and plots. */
 
 import { formatByteSize } from "../../../src/base/byte-size.js";
+import { spreadText } from "../local/measure.js";
 import { textTable } from "../local/text-table.js";
 import type { CostFigure } from "./cost.js";
 import { linePlot } from "./line-plot.js";
@@ -48,7 +49,7 @@ function seriesTable({ title, work, figures }: Series): Table {
     const cpu = figure.cpuSeconds / (first?.cpuSeconds ?? Number.NaN) / (work === "growing" ? figure.nodes : 1);
     return [
       `${figure.nodes}`,
-      seconds(figure.seconds),
+      seconds(figure.seconds) + spreadText(figure.trialSeconds ?? []),
       ratio(efficiency * figure.nodes),
       ratio(efficiency),
       seconds(figure.cpuSeconds),

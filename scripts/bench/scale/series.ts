@@ -24,6 +24,8 @@ const WHOLE_RUNS = 6;
 export interface Figure {
   readonly nodes: number;
   readonly trials: number;
+  /** Missing in older reports. */
+  readonly trialSeconds?: readonly number[];
   readonly seconds: number;
   readonly cpuSeconds: number;
   /** See {@link Trial}. Missing in older reports. */
@@ -188,6 +190,7 @@ export function figureOf(nodes: number, trials: readonly Trial[], share: number)
   return {
     nodes,
     trials: trials.length,
+    trialSeconds: trials.map(({ seconds }) => seconds),
     seconds: medianOf(({ seconds }) => seconds),
     cpuSeconds: medianOf(({ cpuSeconds }) => sum(cpuSeconds)),
     readBytes: medianOf(({ readBytes }) => readBytes),
