@@ -46,10 +46,14 @@ export class Journal {
       this.#log.info({ member: name, id, state: "left", listen }, `${name} ${CHANGES.left.text}`);
     }
     this.#members = members;
-    for (const { id, name, state, listen } of members) {
+    for (const { id, name, state, listen, sources } of members) {
       if (id !== self && this.#states.get(id) !== state) {
         const { level, text } = CHANGES[state];
-        this.#log[level]({ member: name, id, state, listen }, `${name} ${text}`);
+        const hasKeptLogs = state === "dead" && sources.some(({ keptIn }) => keptIn !== undefined);
+        this.#log[level](
+          { member: name, id, state, listen },
+          `${name} ${text}${hasKeptLogs ? ", except for kept logs" : ""}`,
+        );
       }
     }
     this.#states = new Map(members.map(({ id, state }) => [id, state]));

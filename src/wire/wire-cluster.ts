@@ -59,9 +59,9 @@ export function memberToWire(member: Member, { absentMs, awaitedMs, clockSkewMs,
     zone: member.zone,
     threads: member.threads,
     incarnation: BigInt(member.incarnation),
-    sources: member.sources.map(({ name, shared }) => {
+    sources: member.sources.map(({ name, shared, keptIn }) => {
       const seen = shared ? undefined : lastSeen(name);
-      return { name, shared, files: seen?.files, bytes: seen && BigInt(seen.bytes) };
+      return { name, shared, keptIn, files: seen?.files, bytes: seen && BigInt(seen.bytes) };
     }),
     protocolVersion: member.protocolVersion,
     semanticsVersion: member.semanticsVersion,
@@ -90,9 +90,12 @@ export function memberFromWire(wire: WireMember): ListedMember {
     zone: wire.zone,
     threads: wire.threads,
     incarnation: Number(wire.incarnation),
-    sources: wire.sources.map(({ name, shared, files, bytes }) =>
-      files === undefined ? { name, shared } : { name, shared, files, bytes: Number(bytes ?? 0n) },
-    ),
+    sources: wire.sources.map(({ name, shared, keptIn, files, bytes }) => ({
+      name,
+      shared,
+      ...(keptIn === undefined ? {} : { keptIn }),
+      ...(files === undefined ? {} : { files, bytes: Number(bytes ?? 0n) }),
+    })),
     protocolVersion: wire.protocolVersion,
     semanticsVersion: wire.semanticsVersion,
     ...(wire.version === "" ? {} : { version: wire.version }),

@@ -27,8 +27,11 @@ export function commonVersion(members: readonly ListedMember[]): string | undefi
   return others.length === 0 ? version : undefined;
 }
 
-/** Returns one line per member, in aligned columns. Versions are shown only if they differ. */
-export function memberLines(members: readonly ListedMember[]): readonly string[] {
+/** Returns one line per member, in aligned columns. Versions are shown only if they differ. `cluster` has all members. */
+export function memberLines(
+  members: readonly ListedMember[],
+  cluster: readonly ListedMember[] = members,
+): readonly string[] {
   const isDuplicate = ({ name }: ListedMember): boolean => members.filter((other) => other.name === name).length > 1;
   const labels = members.map((member) => safeText(member.name) + (isDuplicate(member) ? ` (${idSuffix(member)})` : ""));
   const columns = versionsOf(members).length > 1 ? [labels, members.map(versionOf)] : [labels];
@@ -37,7 +40,7 @@ export function memberLines(members: readonly ListedMember[]): readonly string[]
     return cells.map((cell) => cell.padEnd(width));
   });
   return members.map((member, index) => {
-    const state = `${stateText(member)}${member.ephemeral === true ? "; ephemeral" : ""}${skewText(member)}`;
+    const state = `${stateText(member, cluster)}${member.ephemeral === true ? "; ephemeral" : ""}${skewText(member)}`;
     return [...padded.map((cells) => cells[index]), state].join("  ");
   });
 }
@@ -50,13 +53,17 @@ export function summaryLines(members: readonly ListedMember[]): readonly string[
     const names = healthy.filter((member) => versionOf(member) === version).map(({ name }) => safeText(name));
     return `${names.length} of ${members.length} alive with version ${version}: ${nameList(names)}`;
   });
-  return [...memberLines(members.filter(needsAttention)), ...counts, "To list every member, pass --output table."];
+  return [
+    ...memberLines(members.filter(needsAttention), members),
+    ...counts,
+    "To list every member, pass --output table.",
+  ];
 }
 
 const skewText = ({ clockSkewMs }: ListedMember): string =>
   clockSkewMs === undefined ? "" : `; its clock is ${describeSkew(clockSkewMs)}`;
 
-function stateText(member: ListedMember): string {
+function stateText(member: ListedMember, cluster: readonly ListedMember[]): string {
   const { state, away, absentMs = 0, awaitedMs = 0, retired } = member;
   const since = shortDuration(absentMs);
   if (retired !== undefined) {
@@ -67,19 +74,45 @@ function stateText(member: ListedMember): string {
   if (away === true && awaitedMs > 0) {
     return `away for ${since} (restarting); queries will wait another ${shortDuration(awaitedMs)}`;
   }
-  const own = ownSources(member).map(({ name }) => `"${safeText(name)}"`);
-  const missing = own.length === 0 ? "." : `; its ${own.join(", ")} logs are unavailable.`;
+  const { lost, served } = privateSources(member, cluster);
+  const missing = lost.length === 0 ? "" : `; its ${quotedNames(lost)} logs are unavailable`;
+  const kept = served.length === 0 ? "" : `; other nodes serve its kept ${quotedNames(served)} logs`;
   const advice = `Start it, or remove it permanently with: logmr members retire ${safeText(member.name)}`;
-  return `${away === true ? "away" : "dead"} for ${since}${missing} ${advice}`;
+  return `${away === true ? "away" : "dead"} for ${since}${missing}${kept}. ${advice}`;
 }
 
-const ownSources = ({ sources }: ListedMember): ListedMember["sources"] => sources.filter(({ shared }) => !shared);
+type Sources = ListedMember["sources"];
 
-/** Describes the logs that only this member has, such as `web, 14 files, 3.1 GiB when last seen`. */
-export function lossText(member: ListedMember): string | undefined {
-  const own = ownSources(member);
-  if (own.length === 0) return undefined;
-  const sizes = own.map(({ name, files, bytes }) => {
+const quotedNames = (sources: Sources): string => sources.map(({ name }) => `"${safeText(name)}"`).join(", ");
+
+/** Splits a member's private sources by whether a running member of `others` keeps them in the same place. */
+function privateSources(
+  { sources }: ListedMember,
+  others: readonly ListedMember[],
+): Record<"lost" | "served", Sources> {
+  const own = sources.filter(({ shared }) => !shared);
+  const offers = others.flatMap((other) => (other.state === "alive" ? other.sources : []));
+  const served = own.filter(
+    ({ name, keptIn }) =>
+      keptIn !== undefined && offers.some((offer) => offer.name === name && offer.keptIn === keptIn),
+  );
+  return { lost: own.filter((source) => !served.includes(source)), served };
+}
+
+/** Returns sentences on what retiring a member does to its private logs. */
+export function retirementEffects(member: ListedMember, remaining: readonly ListedMember[]): readonly string[] {
+  const { lost, served } = privateSources(member, remaining);
+  return [
+    ...(lost.length === 0 ? [] : [`These logs will become unavailable: ${sizesText(lost)}.`]),
+    ...(served.length === 0
+      ? []
+      : [`Of its ${quotedNames(served)} logs, only those already kept will remain available.`]),
+  ];
+}
+
+/** For example: `web, 14 files, 3.1 GiB when last seen`. */
+function sizesText(sources: Sources): string {
+  const sizes = sources.map(({ name, files, bytes }) => {
     if (files === undefined) return safeText(name);
     return `${safeText(name)}, ${files} ${files === 1 ? "file" : "files"}, ${formatByteSize(bytes ?? 0)} when last seen`;
   });

@@ -6,7 +6,7 @@ import { safeText } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { withNode } from "../../client/remote/connect.js";
 import type { ListedMember } from "../../wire/wire-cluster.js";
-import { idSuffix, lossText } from "../cluster/member-lines.js";
+import { idSuffix, retirementEffects } from "../cluster/member-lines.js";
 import { nodeOption } from "../options/listing.js";
 import { confirm } from "../output/confirm.js";
 import { standardOutput } from "../output/standard-streams.js";
@@ -37,9 +37,9 @@ async function retire(names: readonly string[], { node, dead, yes }: RetireFlags
     standardOutput().write("No member is dead.\n");
     return;
   }
-  if (!yes && !(await confirm([...chosen].map(describeRemoval).join("\n")))) return;
-  const label = nameList([...chosen].map(({ name }) => safeText(name)));
   const remaining = members.filter((member) => !chosen.has(member));
+  if (!yes && !(await confirm([...chosen].map((member) => describeRemoval(member, remaining)).join("\n")))) return;
+  const label = nameList([...chosen].map(({ name }) => safeText(name)));
   const other = remaining.find(({ state, ephemeral }) => state === "alive" && ephemeral !== true);
   const includesSelf = [...chosen].some(({ id }) => id === self);
   if (includesSelf && other === undefined) {
@@ -79,9 +79,8 @@ export function findMember(members: readonly ListedMember[], name: string): List
   );
 }
 
-function describeRemoval(member: ListedMember): string {
-  const loss = lossText(member);
+function describeRemoval(member: ListedMember, remaining: readonly ListedMember[]): string {
   const running = member.state === "alive" ? ", which is still running" : "";
-  const what = loss === undefined ? "" : ` These logs will become unavailable: ${loss}.`;
-  return `This permanently removes ${safeText(member.name)} (${idSuffix(member)})${running}.${what}`;
+  const removal = `This permanently removes ${safeText(member.name)} (${idSuffix(member)})${running}.`;
+  return [removal, ...retirementEffects(member, remaining)].join(" ");
 }

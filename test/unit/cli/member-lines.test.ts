@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { memberLines, summaryLines } from "../../../src/cli/cluster/member-lines.js";
+import { memberLines, retirementEffects, summaryLines } from "../../../src/cli/cluster/member-lines.js";
 import { findMember } from "../../../src/cli/commands/retire.js";
 import type { ListedMember } from "../../../src/wire/wire-cluster.js";
 import { member } from "../cluster/membership-node.js";
@@ -69,4 +69,26 @@ it("The summary of 500 members leads with those that have a problem", () => {
       /--output table/,
     ].map((line) => expect.stringMatching(line)),
   );
+});
+
+describe("A dead member that kept its logs in a bucket", () => {
+  const sources = [{ ...web, keptIn: "bucket" }];
+  const dead = listed("web-4", { state: "dead", absentMs: 12_000, sources });
+
+  it("is served by a member with the same bucket", () => {
+    const other = listed("web-1", { sources });
+    expect(memberLines([dead, other])[0]).toContain('dead for 12 s; other nodes serve its kept "web" logs. Start it');
+    expect(retirementEffects(dead, [other])).toEqual([
+      'Of its "web" logs, only those already kept will remain available.',
+    ]);
+  });
+
+  it("is not served by a dead member, or by one with another bucket", () => {
+    const others = [
+      listed("web-1", { state: "dead", sources }),
+      listed("web-2", { sources: [{ ...web, keptIn: "other" }] }),
+    ];
+    expect(memberLines([dead, ...others])[0]).toContain('its "web" logs are unavailable. Start it');
+    expect(retirementEffects(dead, others)).toEqual(["These logs will become unavailable: web."]);
+  });
 });

@@ -86,7 +86,8 @@ function lossText(lacking: readonly string[], absent: readonly ListedMember[]): 
   const isKnown = offers.every(({ files }) => files !== undefined);
   // A node remembers only the files that queries have selected.
   const what = isKnown ? `at least ${counted(sum("files"), "file")} (${bytes(sum("bytes"))})` : "the files";
-  return `${listed(lacking)} ${lacking.length === 1 ? "lacks" : "lack"} ${what} of ${listed(holders.map(({ name }) => name))}.`;
+  const except = offers.some(({ keptIn }) => keptIn !== undefined) ? ", except for kept logs" : "";
+  return `${listed(lacking)} ${lacking.length === 1 ? "lacks" : "lack"} ${what} of ${listed(holders.map(({ name }) => name))}${except}.`;
 }
 
 function FirstSteps(): JSX.Element {

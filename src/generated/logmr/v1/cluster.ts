@@ -152,7 +152,11 @@ export interface SourceOffer {
   shared: boolean;
   /** The size of a private source, as last seen by this node. Absent if it has never been seen. */
   files?: number | undefined;
-  bytes?: bigint | undefined;
+  bytes?:
+    | bigint
+    | undefined;
+  /** A digest of `--keep-in`, if the source is kept there. Nodes with the same value serve each other's kept logs. */
+  keptIn?: string | undefined;
 }
 
 /** Where and when a member was retired. */
@@ -1146,7 +1150,7 @@ export const RevokeResponse: MessageFns<RevokeResponse> = {
 };
 
 function createBaseSourceOffer(): SourceOffer {
-  return { name: "", shared: false, files: undefined, bytes: undefined };
+  return { name: "", shared: false, files: undefined, bytes: undefined, keptIn: undefined };
 }
 
 export const SourceOffer: MessageFns<SourceOffer> = {
@@ -1165,6 +1169,9 @@ export const SourceOffer: MessageFns<SourceOffer> = {
         throw new globalThis.Error("value provided for field message.bytes of type int64 too large");
       }
       writer.uint32(32).int64(message.bytes);
+    }
+    if (message.keptIn !== undefined) {
+      writer.uint32(42).string(message.keptIn);
     }
     return writer;
   },
@@ -1212,6 +1219,14 @@ export const SourceOffer: MessageFns<SourceOffer> = {
             }
 
             message.bytes = reader.int64() as bigint;
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.keptIn = reader.string();
             continue;
           }
         }
