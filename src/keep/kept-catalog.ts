@@ -6,6 +6,7 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { BoundedMap } from "../base/bounded-map.js";
 import { messageOf } from "../base/message-of.js";
 import { isKeptGeneration, type ManifestFile } from "../job/manifest.js";
 import { storedGlobOf } from "../job/stored-view.js";
@@ -74,7 +75,7 @@ export class KeptCatalog implements SourceCatalog {
   #pods: WatchedPods | undefined;
   #podsTimer: NodeJS.Timeout | undefined;
   /** By {@link versionOf}, oldest first. */
-  readonly #streamIds = new Map<string, string>();
+  readonly #streamIds = new BoundedMap<string, string>(MAX_VERSIONS);
   /** By generation. All entries are from the same value of `COUNTERS.removals`. */
   #opened = { removals: 0, files: new Map<string, Promise<OpenOutcome>>() };
 
@@ -286,9 +287,8 @@ export class KeptCatalog implements SourceCatalog {
   }
 
   #remember(version: string, stream: string | undefined): void {
-    this.#streamIds.delete(version);
-    if (stream !== undefined) this.#streamIds.set(version, stream);
-    if (this.#streamIds.size > MAX_VERSIONS) this.#streamIds.delete(this.#streamIds.keys().next().value ?? "");
+    if (stream === undefined) this.#streamIds.delete(version);
+    else this.#streamIds.set(version, stream);
   }
 
   readonly #call: ServiceThread<KeeperOperations>["call"] = async (operation, request) => {

@@ -8,16 +8,8 @@ import { canonicalValue, RECORD_ZONE, withCanonicalFields } from "../formats/can
 import { recordOperationOf } from "../formats/canonical/sampled-keys.js";
 import { supplies } from "../formats/interpreter/supplied-columns.js";
 import { skipsNuls, splitsAtNuls } from "../formats/lines/nul-runs.js";
-import {
-  type Derivation,
-  type FieldOperation,
-  type Format,
-  inputsOf,
-  isRequired,
-  type KeyedField,
-  neededNames,
-  outputsOf,
-} from "../formats/model/format.js";
+import { inputsOf, isRequired, neededNames, outputsOf } from "../formats/model/field-dependencies.js";
+import type { Derivation, FieldOperation, Format, KeyedField } from "../formats/model/format.js";
 import { keysOf, pathsOf } from "../formats/model/pick.js";
 import { resolveField } from "../formats/model/synonyms.js";
 import type { FieldColumns } from "../operators/field-columns.js";

@@ -8,14 +8,8 @@ import type { Batch, Column } from "../batches/batch.js";
 import { RECORD_OFFSET, RECORD_ZONE, withCanonicalFields } from "../formats/canonical/canonical-fields.js";
 import { recordOperationOf } from "../formats/canonical/sampled-keys.js";
 import { fieldOf } from "../formats/definitions/formats.js";
-import {
-  type Format,
-  isRequired,
-  mayBeEmpty,
-  neededNames,
-  neededOptional,
-  outputsOf,
-} from "../formats/model/format.js";
+import { isRequired, neededNames, neededOptional, outputsOf } from "../formats/model/field-dependencies.js";
+import { type Format, mayBeEmpty } from "../formats/model/format.js";
 import { keysOf, RECORD_TEXT } from "../formats/model/pick.js";
 import { resolveField } from "../formats/model/synonyms.js";
 import type { Address } from "../kernels/kernel-exports.js";

@@ -2,8 +2,8 @@
 
 import type { Column } from "../batches/batch.js";
 import { hasBlanks, pathKey } from "../formats/interpreter/records.js";
+import { recordFieldsOf } from "../formats/model/field-dependencies.js";
 import type { RecordField, RecordOperation } from "../formats/model/format.js";
-import { recordFieldsOf } from "../formats/model/format.js";
 import { pathsOf } from "../formats/model/pick.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { KEY_GRAPH, RECORD_NONE } from "../kernels/layout.js";

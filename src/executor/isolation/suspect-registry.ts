@@ -8,6 +8,7 @@
  */
 
 import { existsSync } from "node:fs";
+import { BoundedMap } from "../../base/bounded-map.js";
 import type { Log } from "../../ports/log.js";
 import { readPrivateText, writePrivateText } from "../../runtime/private-file.js";
 import type { Piece } from "./piece.js";
@@ -40,7 +41,7 @@ export interface RegistryFile {
 
 export class SuspectRegistry {
   readonly #file: RegistryFile | undefined;
-  readonly #entries = new Map<string, Entry>();
+  readonly #entries = new BoundedMap<string, Entry>(MAX_ENTRIES);
 
   /**
    * Without a file, entries are kept only in memory. An unreadable file, or one from another version, is treated as
@@ -87,10 +88,7 @@ export class SuspectRegistry {
   }
 
   #set(entry: Entry): void {
-    this.#entries.delete(entry.id);
     this.#entries.set(entry.id, entry);
-    const oldest = this.#entries.keys().next();
-    if (this.#entries.size > MAX_ENTRIES && oldest.done !== true) this.#entries.delete(oldest.value);
     this.#save();
   }
 

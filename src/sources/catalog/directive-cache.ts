@@ -3,6 +3,7 @@
  * searched once, and after an append only the new part is searched.
  */
 
+import { BoundedMap } from "../../base/bounded-map.js";
 import { type DirectiveLine, directiveOf, formatFrom } from "../../engine/front/formats.js";
 import { HEAD_BYTES } from "../files/file-version.js";
 import { type ReadAt, readRange } from "../files/read-at.js";
@@ -25,7 +26,7 @@ interface Entry {
 const MAX_FILES = 10_000;
 
 export class DirectiveCache {
-  readonly #files = new Map<string, Entry>();
+  readonly #files = new BoundedMap<string, Entry>(MAX_FILES);
 
   /** Returns `format` with all of the file's directives applied. Throws what `read` throws. */
   formatOf(file: WholeLines, format: string): string {
@@ -36,10 +37,7 @@ export class DirectiveCache {
     const hasOnlyGrown = known !== undefined && known.bytes <= file.bytes && head.equals(known.head);
     const cached = hasOnlyGrown ? known : { bytes: 0, directives: [] };
     const directives = [...cached.directives, ...findDirectives(boundedReader(file), directive, cached.bytes)];
-    this.#files.delete(file.key);
     this.#files.set(file.key, { head, bytes: file.bytes, directives });
-    const oldest = this.#files.keys().next();
-    if (this.#files.size > MAX_FILES && oldest.done !== true) this.#files.delete(oldest.value);
     return formatFrom(format, directives);
   }
 }

@@ -2,6 +2,7 @@
 
 import { closeSync, fstatSync } from "node:fs";
 import { join } from "node:path";
+import { BoundedMap } from "../../base/bounded-map.js";
 import { definedOnly } from "../../base/defined-only.js";
 import type { SourceOffer } from "../../cluster/member.js";
 import { isEncoding, type ManifestFile } from "../../job/manifest.js";
@@ -45,7 +46,7 @@ export class DirectoryCatalog implements SourceCatalog {
   readonly #held: HeldFiles;
   readonly #pinned = new PinnedFiles();
   /** The identity of the file behind each version that this node described. */
-  readonly #described = new Map<string, string>();
+  readonly #described = new BoundedMap<string, string>(MAX_IDENTITIES);
   readonly #idleTimer: NodeJS.Timeout;
 
   /**
@@ -119,7 +120,7 @@ export class DirectoryCatalog implements SourceCatalog {
       for (const { description, identity } of inspected?.files ?? []) {
         const version = versionOf(source, description);
         if (description.encoding !== undefined && !this.#described.has(version)) this.onNewArchive?.();
-        if (identity !== undefined) this.#remember(version, identity);
+        if (identity !== undefined) this.#described.set(version, identity);
       }
       // Files must not be omitted silently because one of them crashed the inspector.
       const files = inspected?.files.map(({ description, identity }) => ({
@@ -177,13 +178,6 @@ export class DirectoryCatalog implements SourceCatalog {
     await this.#inspector.close();
     this.#held.closeAll();
     this.#pinned.closeAll();
-  }
-
-  #remember(version: string, identity: string): void {
-    this.#described.delete(version);
-    this.#described.set(version, identity);
-    const oldest = this.#described.keys().next();
-    if (this.#described.size > MAX_IDENTITIES && oldest.done !== true) this.#described.delete(oldest.value);
   }
 
   /** Whether this node described the manifest's version, and the file has since changed by more than an append. */

@@ -1,5 +1,6 @@
 /** Describes the objects of a node's source, on the inspector thread. An object is sampled once per version. */
 
+import { BoundedMap } from "../../base/bounded-map.js";
 import { digestOf } from "../../base/digest.js";
 import { FormatError } from "../../engine/front/formats.js";
 import { compilePermitted } from "../../job/source-rights.js";
@@ -46,7 +47,7 @@ type Descriptions = readonly FileDescription[];
 export class ObjectInspector {
   readonly #archives: OpenArchives;
   /** Least recently used first. Concurrent requests share the downloads. */
-  readonly #cache = new Map<string, Promise<Descriptions>>();
+  readonly #cache = new BoundedMap<string, Promise<Descriptions>>(MAX_CACHED_OBJECTS);
 
   constructor(archives: OpenArchives) {
     this.#archives = archives;
@@ -113,10 +114,7 @@ export class ObjectInspector {
     const seekMs = object.size < MIN_REMOTE_SEEK_BYTES ? undefined : request.seekMs;
     const key = [object.url, object.version, request.format, keySampleBytes > SAMPLE_BYTES, seekMs].join("\0");
     const described = this.#cache.get(key) ?? this.#describe(object, { ...request, seekMs }, keySampleBytes);
-    this.#cache.delete(key);
     this.#cache.set(key, described);
-    const oldest = this.#cache.keys().next();
-    if (this.#cache.size > MAX_CACHED_OBJECTS && oldest.done !== true) this.#cache.delete(oldest.value);
     described.catch(() => this.#cache.delete(key));
     return described;
   }

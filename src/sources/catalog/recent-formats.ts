@@ -3,6 +3,7 @@
  * and detection would otherwise be most of the cost of each job over it.
  */
 
+import { BoundedMap } from "../../base/bounded-map.js";
 import { digestOf } from "../../base/digest.js";
 import type { SampledFormat } from "../model/source.js";
 import { formatOf } from "../reading/sample.js";
@@ -11,15 +12,12 @@ const MAX_SAMPLES = 256;
 
 /** Returns a function like {@link formatOf}, with a cache of its own. */
 export function recentFormats(): typeof formatOf {
-  /** Least recently used first. */
-  const formats = new Map<string, SampledFormat>();
+  const formats = new BoundedMap<string, SampledFormat>(MAX_SAMPLES);
   return (sample, ...options) => {
     const { bytes, middle = "", end = "", ...rest } = sample;
     const key = digestOf(JSON.stringify([rest, options, bytes.length, middle.length]), bytes, middle, end);
     const format = formats.get(key) ?? formatOf(sample, ...options);
-    formats.delete(key);
     formats.set(key, format);
-    if (formats.size > MAX_SAMPLES) formats.delete(formats.keys().next().value ?? "");
     return format;
   };
 }

@@ -1,7 +1,8 @@
 /** The keys that the sample of a JSON, logfmt or CSV file contains. */
 
 import type { GuessedType } from "../../plan.js";
-import { type Format, type RecordOperation, recordFieldsOf } from "../model/format.js";
+import { recordFieldsOf } from "../model/field-dependencies.js";
+import type { Format, RecordOperation } from "../model/format.js";
 import type { Roles } from "../model/pick.js";
 import { listOf } from "./profiles.js";
 

@@ -11,7 +11,8 @@
 
 import { lazy } from "../../../base/lazy.js";
 import { type GuessedType, isWrittenTimes } from "../../plan.js";
-import { type Format, namesIn, recordFieldsOf } from "../model/format.js";
+import { namesIn, recordFieldsOf } from "../model/field-dependencies.js";
+import type { Format } from "../model/format.js";
 import {
   AUDIT_TIME,
   DATE_AND_TIME,

@@ -1,6 +1,7 @@
 /** Decides which string fields consist of text from their record, so that a substring index covers their values. */
 
-import { type Derivation, type Format, inputsOf, outputsOf, recordFieldsOf } from "../model/format.js";
+import { inputsOf, outputsOf, recordFieldsOf } from "../model/field-dependencies.js";
+import type { Derivation, Format } from "../model/format.js";
 import { resolveField } from "../model/synonyms.js";
 import { RECORD_OFFSET, RECORD_ZONE, withCanonicalFields } from "./canonical-fields.js";
 

@@ -5,6 +5,7 @@
 
 import { innerTexts, wrapperReader } from "../interpreter/join-texts.js";
 import { sampleCache } from "../lines/sample-cache.js";
+import { namesIn } from "../model/field-dependencies.js";
 import {
   COMMON_FIELDS,
   type Derivation,
@@ -12,7 +13,6 @@ import {
   type Format,
   fieldNamed,
   keepEmpty,
-  namesIn,
   type RecordJoin,
 } from "../model/format.js";
 import { synonymsOf } from "../model/synonyms.js";

@@ -4,17 +4,13 @@ import { compileLinePattern } from "../../regex/line-pattern.js";
 import { inLogZone } from "../../time/log-zone.js";
 import { withCanonicalFields } from "../canonical/canonical-fields.js";
 import { cleanText } from "../model/cleanup.js";
+import { isRequired, neededNames, neededOptional, outputsOf, recordFieldsOf } from "../model/field-dependencies.js";
 import {
   type Derivation,
   type FieldOperation,
   type Format,
-  isRequired,
   mayBeEmpty,
-  neededNames,
-  neededOptional,
-  outputsOf,
   type PatternOperation,
-  recordFieldsOf,
 } from "../model/format.js";
 import { latin1Of } from "../model/latin1.js";
 import { RECORD_TEXT } from "../model/pick.js";

@@ -1,7 +1,8 @@
 /** Explains why a line does not parse. */
 
 import { fitWidth, safeText } from "../../../base/safe-text.js";
-import { type Derivation, type FieldOperation, type Format, recordFieldsOf } from "../model/format.js";
+import { recordFieldsOf } from "../model/field-dependencies.js";
+import type { Derivation, FieldOperation, Format } from "../model/format.js";
 import { failedStepOf } from "./field-program.js";
 
 /** Maximum display width of the quoted text. */

@@ -1,13 +1,7 @@
 /** Helpers for defining message log formats. */
 
-import {
-  type Derivation,
-  type FieldOperation,
-  type Format,
-  fieldsNamed,
-  outputsOf,
-  type TimeLayout,
-} from "../../model/format.js";
+import { outputsOf } from "../../model/field-dependencies.js";
+import { type Derivation, type FieldOperation, type Format, fieldsNamed, type TimeLayout } from "../../model/format.js";
 import { NO_LEVEL } from "../../model/levels.js";
 import { WHOLE_MESSAGE } from "../../model/pick.js";
 import type { Traits } from "../../model/traits.js";
