@@ -126,3 +126,42 @@ describe("Under the quota", () => {
     await withStore((store) => expect(store.files.draft(key("any")).maxBytes).toBe(7), { disk });
   });
 });
+
+describe("The LMDB file of a full cache", () => {
+  const vertexQuotaBytes = 32 * 2 ** 20;
+  function fill(store: Opened) {
+    for (let index = 0; index < 1000; index += 1) store.putVertex(key(`first-${index}`), PARTIAL.subarray(0, 30_000));
+  }
+
+  test("counts its free pages toward the quota when larger vertices replace smaller ones", async () => {
+    await withStore(
+      (store) => {
+        fill(store);
+        // Using every other vertex leaves gaps that are too small for the new ones.
+        for (let index = 0; index < 1000; index += 2) store.hasVertex(key(`first-${index}`));
+        for (let index = 0; index < 1000; index += 1) store.putVertex(key(`next-${index}`), PARTIAL);
+        expect(store.diskUse().storeBytes.vertices).toBeLessThan(1.25 * vertexQuotaBytes);
+        expect(store.hasVertex(key("next-820"))).toBe(true);
+      },
+      { vertexQuotaBytes },
+    );
+  });
+
+  test("does not keep out files that are in use", async () => {
+    await withStore(
+      (store) => {
+        fill(store);
+        for (let index = 0; index < 330; index += 1) expect(keep(store, `held-${index}`)).toBeDefined();
+      },
+      { vertexQuotaBytes },
+    );
+  });
+
+  test.runIf(process.platform === "linux")("is mapped only once", async () => {
+    await withStore((store) => {
+      fill(store);
+      const maps = readFileSync("/proc/self/maps", "utf8").split("\n");
+      expect(maps.filter((line) => line.endsWith(join(dataDir, "vertices.lmdb")))).toHaveLength(1);
+    });
+  });
+});

@@ -20,6 +20,12 @@ export type Table = Database<Uint8Array, string>;
  */
 const LOCK_FILE_BYTES = 16 * 1024;
 
+/**
+ * Address space to reserve for a file. A file that outgrows its map gets a new one, but lmdb keeps the old maps, so the
+ * same pages would count several times toward the resident memory.
+ */
+const MAP_BYTES = 32 * 1024 ** 3;
+
 /** An open LMDB file. Writers must reserve space through `preallocator` first. */
 export interface Environment {
   readonly root: RootDatabase<Uint8Array, string>;
@@ -74,6 +80,7 @@ export function openEnvironment(path: string, isCache: boolean): Environment {
     noSubdir: true,
     encoding: "binary",
     maxDbs: 8,
+    ...(process.platform === "linux" && { mapSize: MAP_BYTES }),
     // With overlapping sync, the flush continues after the commit resolves, and its errors are lost.
     overlappingSync: false,
     noSync: isCache,

@@ -7,7 +7,7 @@ import { closeSync, fstatSync, openSync, writeSync } from "node:fs";
 import type { RootDatabase } from "lmdb";
 
 /** A commit's overhead: B-tree pages and the free list. */
-const COMMIT_OVERHEAD_BYTES = 1024 ** 2;
+export const COMMIT_OVERHEAD_BYTES = 1024 ** 2;
 
 export class Preallocator {
   readonly #root: RootDatabase<Uint8Array, string>;
@@ -26,12 +26,17 @@ export class Preallocator {
    * the caller must not write in that case.
    */
   extendFor(bytes: number): void {
-    const { lastPageNumber, pageSize } = this.#root.getStats() as EnvironmentStats;
-    const neededBytes = (lastPageNumber + 1) * pageSize + bytes + COMMIT_OVERHEAD_BYTES;
+    const neededBytes = this.pageBytes + bytes + COMMIT_OVERHEAD_BYTES;
     while (this.#fileBytes < neededBytes) {
       const zeros = ZEROS.subarray(0, neededBytes - this.#fileBytes);
       this.#fileBytes += writeSync(this.#file, zeros);
     }
+  }
+
+  /** The size of all pages that LMDB has written, including those that are free again. It never decreases. */
+  get pageBytes(): number {
+    const { lastPageNumber, pageSize } = this.#root.getStats() as EnvironmentStats;
+    return (lastPageNumber + 1) * pageSize;
   }
 
   /** The current size of the file, which LMDB may also extend. */

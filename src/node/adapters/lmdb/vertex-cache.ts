@@ -16,11 +16,17 @@ import { dataKey, encryptValue } from "../../../runtime/encryption.js";
 import { removeFile } from "../../../runtime/replace-file.js";
 import type { DiskUse } from "./disk.js";
 import { type Environment, readSealed, type Table } from "./environment.js";
-import type { Preallocator } from "./preallocator.js";
+import { COMMIT_OVERHEAD_BYTES, type Preallocator } from "./preallocator.js";
 import { isReceived, type VertexFiles } from "./vertex-files.js";
 
 /** LMDB's map size grows automatically, so it does not limit the cache. */
 const DEFAULT_QUOTA_BYTES = 16 * 1024 ** 3;
+
+/**
+ * LMDB's free pages take disk space, so they count toward the quota. Its file never shrinks, so they count only up to this
+ * fraction, or they could crowd out every vertex.
+ */
+const MAX_FREE_PAGE_FRACTION = 1 / 3;
 
 /** The cache leaves 5% of the disk free, up to this many bytes, for job records and other programs. */
 const MAX_RESERVED_BYTES = 1024 ** 3;
@@ -205,14 +211,20 @@ export class VertexCache implements VertexFilesPort {
   /** Evicts vertices until `bytes` more fit within the quota. Returns false if that is impossible. */
   #evictFor(bytes: number): boolean {
     if (bytes > this.#availableBytes) return false;
-    let excessBytes = this.#storedBytes() + bytes - this.#availableBytes;
+    const tableBytes = this.#tableBytes();
+    const freePageBytes = Math.min(
+      Math.max(0, this.#preallocator.pageBytes - tableBytes - COMMIT_OVERHEAD_BYTES),
+      this.#availableBytes * MAX_FREE_PAGE_FRACTION,
+    );
+    let excessBytes = tableBytes + freePageBytes + this.#files.totalBytes + bytes - this.#availableBytes;
     if (excessBytes <= 0) return true;
     for (const key of this.#evictionOrder()) {
       if (this.#files.isHeld(key)) continue;
       excessBytes -= this.#remove(key);
       if (excessBytes <= 0) return true;
     }
-    return false;
+    // Free pages alone never keep a vertex out, because a large one would stay in memory instead.
+    return excessBytes <= freePageBytes;
   }
 
   /** Returns the number of bytes freed. */
@@ -251,10 +263,10 @@ export class VertexCache implements VertexFilesPort {
     }
   }
 
-  /** The size that counts toward the quota. LMDB's share is measured in whole pages. */
-  #storedBytes(): number {
+  /** The size of the pages that hold vertices. */
+  #tableBytes(): number {
     const { pageSize, treeBranchPageCount, treeLeafPageCount, overflowPages } = this.#stats();
-    return pageSize * (treeBranchPageCount + treeLeafPageCount + overflowPages) + this.#files.totalBytes;
+    return pageSize * (treeBranchPageCount + treeLeafPageCount + overflowPages);
   }
 
   #stats(): TreeStats {
