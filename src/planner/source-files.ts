@@ -244,8 +244,14 @@ export class SourceFinder {
         });
         const isDead = (node: string): boolean => dead.some(({ name }) => name === node);
         const cutOff = [...watermarks].filter(([, watermarkMs]) => !endsBefore(extent, watermarkMs));
-        // A node that was gone before the range began is not expected to have lines in it.
-        const gone = cutOff.filter(([node, watermarkMs]) => !isDead(node) && (extent?.sinceMs ?? 0) <= watermarkMs);
+        // A node may have logged after its last upload, but is not expected to have lines from after its retirement.
+        const sinceMs = extent?.sinceMs ?? 0;
+        const retiredSince = new Set(
+          view.members.flatMap(({ name, retired }) => (retired !== undefined && retired.atMs >= sinceMs ? name : [])),
+        );
+        const gone = cutOff.filter(
+          ([node, watermarkMs]) => !isDead(node) && (sinceMs <= watermarkMs || retiredSince.has(node)),
+        );
         const files = [...found.files, ...kept];
         const listings = [...present, ...answers];
         const keptNotes = [
@@ -254,7 +260,7 @@ export class SourceFinder {
           ...gapNotes(source, listings.flatMap(gapsOf)),
           ...remarksOf(source, listings),
         ];
-        const skipped = view.members.filter(({ name }) => (watermarks.get(name) ?? -1) < (extent?.sinceMs ?? 0));
+        const skipped = view.members.filter(({ name }) => (watermarks.get(name) ?? -1) < sinceMs);
         const notes = [...goneNotes(skipped, source), ...found.notes, ...keptNotes];
         done({
           files: exactMatches(storedGlobOf(glob) ?? glob, files),

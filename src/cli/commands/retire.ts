@@ -1,4 +1,4 @@
-/** `logmr members retire NAME…`: permanently removes members, alive or dead, along with their private logs. */
+/** `logmr members retire NAME…`: permanently removes members, alive or dead, and their private logs unless kept elsewhere. */
 
 import { Command } from "commander";
 import { nameList } from "../../base/name-list.js";
@@ -19,7 +19,7 @@ interface RetireFlags {
 
 export function retireCommand(): Command {
   return new Command("retire")
-    .description("permanently remove members, alive or dead, along with their private logs")
+    .description("permanently remove members, alive or dead, and their private logs unless kept elsewhere")
     .argument("[name...]", "a member's name or ID suffix")
     .addOption(nodeOption())
     .option("--dead", "retire all dead members, except those that queries still wait for", false)

@@ -323,8 +323,13 @@ test("Another node answers for one that is dead, retired, or back without its di
   );
   expect(listed.map(({ kept, holders }) => `${holders} ${kept}`).sort()).toEqual(["a false", "b true"]);
 
+  const afterLastUpload = new Date();
   await cluster.run("a", ["members", "retire", "b", "--yes"]);
   expect(await cluster.rows("a", BY_NODE)).toEqual(both);
+  const notesSince = async (time: Date) =>
+    (await cluster.run("a", ["search", "", "web:", "--since", time.toISOString()])).stderr;
+  expect(await notesSince(afterLastUpload)).toContain("b is gone");
+  expect(await notesSince(new Date())).not.toContain("b is gone");
   expect((await cluster.run("a", ["query", COUNT])).stderr).toContain('b is gone. Its "web" logs are kept up to');
 
   writeFileSync(at("app.log", "b"), numberedLines(2000, 2100));

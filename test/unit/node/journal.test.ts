@@ -13,7 +13,7 @@ function journalLines(write: (journal: Journal) => void): readonly string[] {
 }
 
 const member = (name: string, state: MemberState): Member =>
-  ({ id: `id-${name}`, name, state, listen: `${name}:7400` }) as unknown as Member;
+  ({ id: `id-${name}`, name, state, listen: `${name}:7400`, sources: [] }) as unknown as Member;
 
 const view = (...members: Member[]) => ({ self: "id-web-1" as NodeId, members });
 
@@ -30,6 +30,11 @@ describe("The journal of a node", () => {
       "info  web-2 is alive (member=web-2 id=id-web-2 state=alive listen=web-2:7400)",
       "warn  web-2 is dead; its private logs are unavailable (member=web-2 id=id-web-2 state=dead listen=web-2:7400)",
     ]);
+  });
+
+  test("does not call a dead member's kept logs unavailable", () => {
+    const dead = { ...member("web-2", "dead"), sources: [{ name: "web", shared: false, keptIn: "bucket" }] };
+    expect(journalLines((journal) => journal.observeMembers(view(dead)))[0]).toContain("except for kept logs");
   });
 
   test("logs a job's outcome without terminal control codes", () => {
