@@ -3,6 +3,7 @@
 import { execFile, spawnSync } from "node:child_process";
 import { promisify } from "node:util";
 import { cpuSecondsOf } from "../../../test/support/process-usage.js";
+import { environment as withoutSettings } from "../../../test/support/spawn-node.js";
 import { ScriptError } from "../../command-line.js";
 import type { Contender } from "./contenders.js";
 
@@ -57,7 +58,7 @@ export async function runAtOnce(contender: Contender, processes: number): Promis
  * which added 45 ms to logmr and the other engines alike.
  */
 export function environment(): NodeJS.ProcessEnv {
-  const { NODE_EXTRA_CA_CERTS: _, ...rest } = process.env;
+  const { NODE_EXTRA_CA_CERTS: _, ...rest } = withoutSettings();
   return { ...rest, LC_ALL: "C" };
 }
 
