@@ -3,7 +3,7 @@
  * would wait for its partials and consider it degraded.
  */
 
-import { setPriority } from "node:os";
+import { getPriority, setPriority } from "node:os";
 
 /**
  * At this nice value, a thread gets about a tenth of a core that it shares with the event loop, and all of an idle
@@ -13,5 +13,6 @@ const NICENESS = 10;
 
 /** Applies to the calling thread. Only Linux has per-thread priorities. */
 export function lowerThreadPriority(): void {
-  if (process.platform === "linux") setPriority(NICENESS);
+  // A process that was started with `nice` may already be lower, and only root may raise a priority.
+  if (process.platform === "linux" && getPriority() < NICENESS) setPriority(NICENESS);
 }
