@@ -3,12 +3,14 @@
  * command line does not name. Cron, ssh and other programs also pass pipes, which are empty or idle, so a pipe alone is not enough.
  */
 
-import { fstatSync, readFileSync, readlinkSync, type Stats, statSync } from "node:fs";
+import { readFileSync, readlinkSync } from "node:fs";
 import { namedInputs } from "../../client/default-inputs.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { defaultNode } from "../../client/remote/default-node.js";
+import { exactFstat, exactStat } from "../../sources/files/file-identity.js";
 import { isSource } from "../../sources/files/is-source.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
+import type { ExactStats } from "../../sources/model/file-state.js";
 import { peekStdin, type StdinState } from "../../sources/reading/stdin-peek.js";
 import { printNotes } from "../output/result-notes.js";
 
@@ -53,7 +55,7 @@ function isStdinExplicit(): boolean {
   throw new CommandError(EXIT.usage, `LOGMR_STDIN is ${JSON.stringify(value)}; ${advice}`);
 }
 
-async function readsPipe(stdin: Stats, flags: Flags, hasDefault: boolean): Promise<boolean> {
+async function readsPipe(stdin: ExactStats, flags: Flags, hasDefault: boolean): Promise<boolean> {
   const isCluster = hasDefaultCluster();
   // With nothing else to read, an empty pipe is an empty log, and a slow one is worth waiting for.
   if (!isCluster && !hasDefault && !stdin.isSocket()) return true;
@@ -68,7 +70,7 @@ async function readsPipe(stdin: Stats, flags: Flags, hasDefault: boolean): Promi
 }
 
 /** Returns a note if the user may have meant the other one of standard input and the cluster. */
-function noteOnChoice(stdin: Stats, state: StdinState): string | undefined {
+function noteOnChoice(stdin: ExactStats, state: StdinState): string | undefined {
   const inheritance = inheritanceOf(stdin);
   if (state === "data" && inheritance === "inherited")
     return "reading standard input; to read the cluster instead, name a source, add </dev/null or set LOGMR_STDIN=explicit";
@@ -96,9 +98,9 @@ export function noteIgnoredPipe(flags: Flags): void {
 }
 
 /** Returns undefined for a terminal, /dev/null or a closed descriptor. */
-function redirectedStdin(): Stats | undefined {
+function redirectedStdin(): ExactStats | undefined {
   try {
-    const stats = fstatSync(0);
+    const stats = exactFstat(0);
     return stats.isFIFO() || stats.isSocket() || stats.isFile() ? stats : undefined;
   } catch {
     return undefined;
@@ -123,7 +125,7 @@ async function awaitData(waitMs: number): Promise<StdinState> {
 }
 
 /** A file that is partly read belongs to the caller, as in `while read id; do logmr search "$id"; done < ids.txt`. */
-function stateOfFile({ size }: Stats): StdinState {
+function stateOfFile({ size }: ExactStats): StdinState {
   try {
     if (!/^pos:\s+0$/m.test(readFileSync("/proc/self/fdinfo/0", "latin1"))) return "ended";
   } catch {
@@ -133,9 +135,9 @@ function stateOfFile({ size }: Stats): StdinState {
 }
 
 /** Whether standard input is also that of the parent process, or was set up for this command. Only Linux shows that. */
-function inheritanceOf({ dev, ino }: Stats): "inherited" | "own" | "unknown" {
+function inheritanceOf({ dev, ino }: ExactStats): "inherited" | "own" | "unknown" {
   try {
-    const parents = statSync(`/proc/${process.ppid}/fd/0`);
+    const parents = exactStat(`/proc/${process.ppid}/fd/0`);
     return parents.dev === dev && parents.ino === ino ? "inherited" : "own";
   } catch {
     return "unknown";
@@ -143,7 +145,7 @@ function inheritanceOf({ dev, ino }: Stats): "inherited" | "own" | "unknown" {
 }
 
 /** Whether a shell created the pipe for this command, as in `grep x app.log | logmr`. Such a pipe counts even if it is empty or slow. */
-function isShellPipeline(stdin: Stats): boolean {
+function isShellPipeline(stdin: ExactStats): boolean {
   if (!stdin.isFIFO() || inheritanceOf(stdin) !== "own") return false;
   try {
     const isAnonymous = readlinkSync("/proc/self/fd/0").startsWith("pipe:");

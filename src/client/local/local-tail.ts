@@ -3,7 +3,7 @@
 import { existsSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import type { FeedBatch, FollowResponse, TailQuery } from "../../generated/logmr/v1/tail.js";
-import { identityOf } from "../../sources/files/file-identity.js";
+import { exactStat, identityOf } from "../../sources/files/file-identity.js";
 import { localPlace } from "../../sources/follow/log-place.js";
 import { listJournalFiles } from "../../sources/journal/journal-files.js";
 import { isJournalName, journalName, parseJournalName } from "../../sources/journal/journal-name.js";
@@ -63,7 +63,7 @@ export async function tailLocal(
 
 /** Among other inputs, the output file is skipped, because the shell may have expanded `*.log` to it. */
 function refuseToFollowOnly(outputs: ReadonlySet<string>, inputs: readonly string[]): void {
-  const isOutput = (input: string): boolean => existsSync(input) && outputs.has(identityOf(statSync(input)));
+  const isOutput = (input: string): boolean => existsSync(input) && outputs.has(identityOf(exactStat(input)));
   const [input = ""] = inputs;
   if (inputs.every(isOutput))
     throw new InputError("unreadable", input, `"${input}" is also the output. Redirect the output to another file.`);

@@ -7,6 +7,7 @@ import type { OpenText, TextStat } from "../../sources/follow/file-text.js";
 import { fingerprintAt } from "../../sources/follow/fingerprint.js";
 import type { CopierContext } from "../streams/copier.js";
 import type { ListedLog, SourceFiles } from "../streams/keeper-ports.js";
+import { exactIdentities } from "./rounded-inodes.js";
 import { TrackedFile } from "./tracked-file.js";
 
 /** Only an open file can be read to its end after it has been removed. Further files are opened when they change. */
@@ -30,6 +31,8 @@ export class FileTracker {
   readonly #context: CopierContext;
   readonly #events: FileEvents;
   readonly #byIdentity = new Map<string, TrackedFile>();
+  /** The resumed files whose exact inode number is not known yet. */
+  readonly #rounded = new Set<TrackedFile>();
   /** Least recently opened first. */
   readonly #open = new Set<TrackedFile>();
   /** When each problem appeared, or Infinity once it has been reported. */
@@ -48,6 +51,7 @@ export class FileTracker {
 
   add(file: TrackedFile): void {
     this.files.add(file);
+    if (file.largeInode === "rounded") this.#rounded.add(file);
     if (file.isListed) this.#byIdentity.set(file.identity, file);
   }
 
@@ -63,6 +67,7 @@ export class FileTracker {
     const [nowMs, wallMs] = [clock.nowMs(), clock.wallMs()];
     const { files: listed, problems } = await this.#source.list();
     this.isMounted = listed.size > 0 || problems.length === 0;
+    if (this.#rounded.size > 0 && this.isMounted) this.#resolveRounded(listed);
     for (const file of this.#byIdentity.values()) {
       const entry = listed.get(file.identity);
       const path = file.path;
@@ -115,6 +120,16 @@ export class FileTracker {
     const text = this.#openAs(path, identity);
     text?.close();
     return text !== undefined;
+  }
+
+  #resolveRounded(listed: ReadonlyMap<string, ListedLog>): void {
+    for (const [file, identity] of exactIdentities(this.#rounded, listed)) {
+      this.#byIdentity.delete(file.identity);
+      [file.identity, file.largeInode] = [identity, "exact"];
+      this.#byIdentity.set(identity, file);
+      file.copy?.update({ origin: file.origin });
+    }
+    this.#rounded.clear();
   }
 
   #openAs(path: string, identity: string): OpenText | undefined {

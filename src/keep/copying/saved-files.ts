@@ -6,6 +6,7 @@ import type { StreamCopy } from "../streams/stream-copy.js";
 import { DecodingReader } from "./decoding-reader.js";
 import { decodingErrorOf } from "./file-endings.js";
 import { PlainReader } from "./plain-reader.js";
+import { roundedIdentities } from "./rounded-inodes.js";
 import { TrackedFile } from "./tracked-file.js";
 
 /** Returns one position for each stream. A file that has gone stays among them for a while, as the witness of a move. */
@@ -20,12 +21,14 @@ export function savedFiles(
       (file.role.kind === "omitted" && file.role.covers !== undefined ? `${file.role.covers}-age` : undefined);
     if (id !== undefined && !byStream.get(id)?.isListed) byStream.set(id, file);
   }
+  const rounded = roundedIdentities(byStream.values());
   return [...byStream].map(([stream, file], index): KeptFile => {
     const { role, reader, copy, path, stat, readAtMs, isSettled } = file;
     const own = role.kind === "new" ? role.former : reader;
     const isIgnored = own?.isDecoded ?? true;
     const fingerprint = (role.kind === "new" && !isIgnored && copy?.stream.fingerprint) || file.fingerprint;
-    const identity = file.isListed ? file.identity : "";
+    const exactIdentity = file.isListed && file.largeInode === "exact" ? file.identity : undefined;
+    const identity = rounded.get(file) ?? (file.isListed && exactIdentity === undefined ? file.identity : "");
     const isImported = reader instanceof DecodingReader && !reader.hasUnread && reader.error === undefined;
     const isArchive = own instanceof DecodingReader && own.coding.compression !== undefined;
     return {
@@ -39,6 +42,7 @@ export function savedFiles(
         isIgnored,
         stream,
       },
+      exactIdentity,
       keptBytes: copy?.keptBytes ?? 0,
       // Another mtime makes the next process compare the text.
       seen: {
@@ -57,12 +61,14 @@ export function savedFiles(
 
 /** Returns undefined for a file that has no stream. */
 export function resumedFile(
-  { position, keptBytes, seen, readAtMs, isSettled, archive, covers }: KeptFile,
+  { position, exactIdentity, keptBytes, seen, readAtMs, isSettled, archive, covers }: KeptFile,
   context: CopierContext,
 ): TrackedFile | undefined {
-  const { stream: id, path, log, identity, birthtimeMs, isIgnored, offset, headBytes, headCrc32, lastCrc32 } = position;
+  const { stream: id, path, log, birthtimeMs, isIgnored, offset, headBytes, headCrc32, lastCrc32 } = position;
   if (isIgnored && keptBytes === 0 && covers === undefined && (archive !== "pending" || isSettled)) return undefined;
-  const [dev = 0, ino = 0] = identity.split(" ").map(Number);
+  const identity = exactIdentity ?? position.identity;
+  const [device = "0", inode = "0"] = identity.split(" ");
+  const [dev, ino] = [Number(device), exactIdentity === undefined ? Number(inode) : inode];
   const stat = { dev, ino, birthtimeMs, size: seen?.size ?? -1, mtimeMs: seen?.mtimeMs ?? 0, ctimeMs: 0 };
   const nowMs = context.clock.nowMs();
   // It was there before the files that the first poll finds.

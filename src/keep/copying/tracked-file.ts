@@ -23,7 +23,9 @@ export type Role =
 export const NO_TEXT: Fingerprint = { offset: 0, headBytes: 0, headCrc32: 0, lastCrc32: 0 };
 
 export class TrackedFile {
-  readonly identity: string;
+  identity: string;
+  /** How `identity` has an inode number of 2^53 or more. It is `rounded` if release 0.4 or older saved it, until it is listed. */
+  largeInode: "exact" | "rounded" | undefined;
   /** When it was first seen with text. */
   seenAtMs: number;
   /** Its path when it was first listed, and when it was last listed. */
@@ -50,6 +52,7 @@ export class TrackedFile {
 
   constructor({ path, stat }: ListedLog, nowMs: number, readAtMs: number, log = path) {
     this.identity = identityOf(stat);
+    if (!Number.isSafeInteger(stat.ino)) this.largeInode = typeof stat.ino === "string" ? "exact" : "rounded";
     this.log = log;
     this.path = path;
     this.stat = stat;

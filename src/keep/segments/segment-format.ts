@@ -112,6 +112,8 @@ export interface Repeat {
 /** What the keeper needs to resume with a file. */
 export interface KeptFile {
   readonly position: FilePosition & { readonly stream: string };
+  /** Replaces `position.identity` if the inode number is 2^53 or more. Releases up to 0.4 expect it to be rounded there. */
+  readonly exactIdentity?: string | undefined;
   /** The end of the stream's text in the segments. */
   readonly keptBytes: number;
   /** The size and mtime of the file, and how much of the stream it has. Release 0.3 omits it. */

@@ -1,11 +1,11 @@
 /** Caches the descriptions of unchanged files, so that a job over idle files is planned without reading them. */
 
-import type { Stats } from "node:fs";
 import type { FileDescription } from "../../ports/source-catalog.js";
+import type { ExactStats } from "../model/file-state.js";
 import { recentFormats } from "./recent-formats.js";
 
 /** The metadata that changes when a file does. */
-type Fingerprint = Pick<Stats, "size" | "mtimeMs" | "ctimeMs" | "ino">;
+type Fingerprint = Pick<ExactStats, "size" | "mtimeMs" | "ctimeMs" | "ino">;
 
 /**
  * Minimum age of a file that is cached. File times are coarse, and an unterminated last line counts only after this

@@ -1,6 +1,6 @@
 /** Implements the `SourceCatalog` port over the directories that a node serves. */
 
-import { closeSync, fstatSync } from "node:fs";
+import { closeSync } from "node:fs";
 import { join } from "node:path";
 import { BoundedMap } from "../../base/bounded-map.js";
 import { definedOnly } from "../../base/defined-only.js";
@@ -12,7 +12,7 @@ import type { Clock } from "../../ports/clock.js";
 import type { Log } from "../../ports/log.js";
 import type { DescribeRequest, Listing, OpenOutcome, PruneRequest, SourceCatalog } from "../../ports/source-catalog.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
-import { identityOf } from "../files/file-identity.js";
+import { exactFstat, identityOf } from "../files/file-identity.js";
 import { PinnedFiles } from "../files/pinned-files.js";
 import type { WatchedSource } from "../gaps/gap-watcher.js";
 import { EMPTY_LISTING } from "../model/listing.js";
@@ -184,7 +184,7 @@ export class DirectoryCatalog implements SourceCatalog {
   #wasReplaced(file: ManifestFile, descriptor: number): boolean {
     const described = this.#described.get(versionOf(file.source, file));
     if (described === undefined) return false;
-    const now = fstatSync(descriptor);
+    const now = exactFstat(descriptor);
     return (
       identityOf(now) !== described || now.size < file.size || (now.size === file.size && now.mtimeMs !== file.mtimeMs)
     );

@@ -1,6 +1,6 @@
 /** A node's directory as a source. It describes files for the planner, and keeps the newest ones open so that a job finds them. */
 
-import { closeSync, fstatSync } from "node:fs";
+import { closeSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
 import { definedOnly } from "../../base/defined-only.js";
 import { messageOf } from "../../base/message-of.js";
@@ -10,7 +10,7 @@ import type { Locator } from "../../ports/executor.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
 import type { Discovery } from "../discover.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
-import { identityOf } from "../files/file-identity.js";
+import { exactFstat, identityOf } from "../files/file-identity.js";
 import { versionWith } from "../files/file-version.js";
 import { canReopen, MAX_PINNED_FILES, pathOfOpen } from "../files/pinned-files.js";
 import { IndexStore } from "../index/index-store.js";
@@ -106,7 +106,7 @@ class DirectorySource implements Source<DirectoryFile> {
     const file = this.#directory.open(path);
     if (file === undefined || file instanceof InputError) return file === undefined ? [] : [file];
     const { descriptor, linkedSource } = file;
-    const stats = fstatSync(descriptor);
+    const stats = exactFstat(descriptor);
     const identity = identityOf(stats);
     const isPinned = this.#newestPaths.has(path) && !this.pinned.has(identity);
     if (isPinned) this.pinned.set(identity, descriptor);
@@ -172,7 +172,7 @@ class DirectorySource implements Source<DirectoryFile> {
   ): Promise<readonly (FileDescription | InputError)[]> {
     const { detail, format, samplesKeys = false, wallMs } = this.#request;
     const { archives, descriptions } = this.#state;
-    const stats = fstatSync(descriptor);
+    const stats = exactFstat(descriptor);
     const location = this.#directory.locate(path);
     const keySampleBytes = samplesKeys ? KEY_SAMPLE_BYTES / fileCount : 0;
     const key = [location, path, keySampleBytes, format].join("\0");

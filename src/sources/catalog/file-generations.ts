@@ -3,19 +3,21 @@
  * its cache keys, so it must survive appends and restarts, and change on anything else (docs/decisions/0002-sampled-pages.md).
  */
 
-import { fstatSync, readSync, rmSync, type Stats } from "node:fs";
+import { readSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { digestOf } from "../../base/digest.js";
 import { LEAF_BYTES } from "../../job/tree.js";
 import { SAMPLE_PAGE_BYTES } from "../../job/vertex-key.js";
 import { readPrivateText, writePrivateText } from "../../runtime/private-file.js";
+import { exactFstat } from "../files/file-identity.js";
+import type { ExactStats } from "../model/file-state.js";
 
 export const GENERATIONS_FILE = "generations.json";
 /** Maximum number of files tracked. The most recently modified ones are kept: they are the ones that grow. */
 const MAX_FILES = 10_000;
 
 /** A file as it was last seen. This is the format of the entries in {@link GENERATIONS_FILE}. */
-interface Observation extends Pick<Stats, "ino" | "birthtimeMs" | "size" | "mtimeMs" | "ctimeMs"> {
+interface Observation extends Pick<ExactStats, "ino" | "birthtimeMs" | "size" | "mtimeMs" | "ctimeMs"> {
   /** Digest of the last page. Inserting or deleting bytes anywhere before it changes that page. */
   readonly tail: string;
   readonly generation: string;
@@ -37,7 +39,7 @@ export class FileGenerations {
    * can only cause cache misses, and none for files that have not changed.
    */
   generationOf(path: string, descriptor: number): string {
-    const now = fstatSync(descriptor);
+    const now = exactFstat(descriptor);
     const { ino, birthtimeMs, size, mtimeMs, ctimeMs } = now;
     const fresh = digestOf(`${ino} ${size} ${mtimeMs} ${ctimeMs}`);
     // A file of one leaf has no sealed range, so nothing cached of it survives an append anyway.
@@ -87,7 +89,7 @@ function load(path: string): Map<string, Observation> {
 }
 
 /** Inode numbers are reused, so birth times are compared too, unless the platform reports the change time in their place. */
-function isSameInode(before: Observation, now: Stats): boolean {
+function isSameInode(before: Observation, now: ExactStats): boolean {
   const lacksBirthTime = before.birthtimeMs === before.ctimeMs && now.birthtimeMs === now.ctimeMs;
   return before.ino === now.ino && (lacksBirthTime || before.birthtimeMs === now.birthtimeMs);
 }

@@ -3,14 +3,15 @@
  * verified against the manifest when it is first opened, and again whenever its size or times change.
  */
 
-import { closeSync, fstatSync, type Stats } from "node:fs";
+import { closeSync } from "node:fs";
 import type { Digest } from "../../base/ids.js";
 import type { ManifestFile } from "../../job/manifest.js";
 import { foldDigests } from "../../job/vertex-key.js";
 import type { Clock } from "../../ports/clock.js";
 import type { OpenedFile, OpenOutcome } from "../../ports/source-catalog.js";
-import { identityOf } from "../files/file-identity.js";
+import { exactFstat, identityOf } from "../files/file-identity.js";
 import { canReopen, DELETED_IDLE_MS, isDeleted } from "../files/pinned-files.js";
+import type { ExactStats } from "../model/file-state.js";
 import { fileLocator } from "../reading/open-reader.js";
 import type { FileInspector } from "./file-inspector.js";
 
@@ -33,7 +34,7 @@ interface HeldVersion {
   /** Device and inode. */
   readonly identity: string;
   readonly descriptor: number;
-  verified: Pick<Stats, "size" | "mtimeMs" | "ctimeMs">;
+  verified: Pick<ExactStats, "size" | "mtimeMs" | "ctimeMs">;
   usedMs: number;
   /** The number of scans that may read it. */
   leases: number;
@@ -70,7 +71,7 @@ export class HeldFiles {
     held.usedMs = nowMs;
     this.#versions.delete(version);
     this.#versions.set(version, held);
-    const now = fstatSync(held.descriptor);
+    const now = exactFstat(held.descriptor);
     const { size, mtimeMs, ctimeMs } = held.verified;
     if (now.size < file.size || (now.size === size && now.mtimeMs !== mtimeMs)) done("input-changed");
     else if (now.size === size && now.ctimeMs === ctimeMs) done(this.#opened(file, held));
@@ -86,7 +87,7 @@ export class HeldFiles {
 
   /** Takes ownership of a newly opened descriptor. Keeps it if it matches the manifest, and closes it otherwise. */
   hold(file: ManifestFile, descriptor: number, fallbackPath: string, nowMs: number, done: Done): void {
-    const now = fstatSync(descriptor);
+    const now = exactFstat(descriptor);
     if (now.size < file.size) {
       closeSync(descriptor);
       done("not-holder");

@@ -3,8 +3,9 @@
  * closed only when no span can still be waiting for a thread.
  */
 
-import { closeSync, fstatSync, openSync } from "node:fs";
+import { closeSync, openSync } from "node:fs";
 import { localArchive, type OpenArchive, openArchive } from "../archives/open-archive.js";
+import { exactFstat } from "../files/file-identity.js";
 import { pathOfOpen } from "../files/pinned-files.js";
 
 /** As long as a job holds its other files: see `held-files.ts`. */
@@ -23,7 +24,7 @@ export class OpenArchives {
 
   /** `path` appears in errors, and `location` is absolute. The caller keeps `descriptor`. Throws an InputError. */
   open(path: string, location: string, descriptor: number, wallMs: number): Promise<OpenArchive> {
-    const { ino, size, mtimeMs, ctimeMs } = fstatSync(descriptor);
+    const { ino, size, mtimeMs, ctimeMs } = exactFstat(descriptor);
     return this.keep([location, ino, size, mtimeMs, ctimeMs].join("\0"), wallMs, async (directory) => {
       const own = openSync(pathOfOpen(descriptor, location), "r");
       let open: OpenArchive | undefined;

@@ -3,11 +3,13 @@
  * compressed. It compares the full content, never just names and times, and caches the result.
  */
 
-import { fstatSync, readSync, type Stats } from "node:fs";
+import { fstatSync, readSync } from "node:fs";
 import type { Encoding, EncodingStep } from "../../job/manifest.js";
 import { decodedText } from "../decoding/decoded-text.js";
 import { DecodingError } from "../decoding/decoding-error.js";
 import { partsOf, readPrefix } from "../decoding/parts.js";
+import { exactFstat } from "../files/file-identity.js";
+import type { ExactStats } from "../model/file-state.js";
 import { isBeingWritten } from "../model/quiet-time.js";
 import { compressionOf, isAge } from "../reading/known-bytes.js";
 import { CompressedComparison } from "./compressed-comparison.js";
@@ -51,8 +53,8 @@ interface Derivation {
 
 interface Pair extends Derivation {
   readonly comparison: CompressedComparison;
-  readonly plain: Stats;
-  readonly compressed: Stats;
+  readonly plain: ExactStats;
+  readonly compressed: ExactStats;
 }
 
 export class CompressedCopies {
@@ -64,8 +66,8 @@ export class CompressedCopies {
    * written file as final. Throws a system error.
    */
   async compare(plain: number, compressed: number, wallMs: number, isToEnd = false): Promise<CopyVerdict | undefined> {
-    const plainNow = fstatSync(plain);
-    const compressedNow = fstatSync(compressed);
+    const plainNow = exactFstat(plain);
+    const compressedNow = exactFstat(compressed);
     // A compressor creates its output file before it writes anything.
     if (compressedNow.size === 0) return "unfinished";
     const head = headOf(compressed);
@@ -94,7 +96,7 @@ export class CompressedCopies {
   }
 
   /** Returns the cached comparison if it is still valid. */
-  #cached(plain: number, plainNow: Stats, compressedNow: Stats): Pair | undefined {
+  #cached(plain: number, plainNow: ExactStats, compressedNow: ExactStats): Pair | undefined {
     const key = keyOf(plainNow, compressedNow);
     const before = this.#pairs.get(key);
     if (before === undefined) return undefined;
@@ -164,10 +166,11 @@ export function hasGzipSizeOf(plain: number, compressed: number): boolean {
   return endsWith(compressed, fstatSync(compressed).size, size);
 }
 
-const keyOf = (plain: Stats, compressed: Stats): string =>
+const keyOf = (plain: ExactStats, compressed: ExactStats): string =>
   `${plain.dev} ${plain.ino} ${compressed.dev} ${compressed.ino}`;
 
-const isUnchanged = (now: Stats, before: Stats): boolean => now.size === before.size && now.mtimeMs === before.mtimeMs;
+const isUnchanged = (now: ExactStats, before: ExactStats): boolean =>
+  now.size === before.size && now.mtimeMs === before.mtimeMs;
 
 const isSameSecond = (oneMs: number, otherMs: number): boolean =>
   Math.floor(oneMs / 1000) === Math.floor(otherMs / 1000);

@@ -54,7 +54,7 @@ export async function findDuplicates(snapshot: Snapshot, options: DuplicateOptio
   const unfinished: InputError[] = [];
   for (const names of groupsOf(
     snapshot,
-    (_, { ino }) => ino,
+    (_, { ino }) => Number(ino),
     (_, stat) => identityOf(stat),
   )) {
     const kept = names.find((path) => snapshot.get(path)?.isSymlink === false) ?? names[0];

@@ -3,20 +3,23 @@
  * read. A rename or removal is an error: threads open files by path, so some may have read a different file.
  */
 
-import { closeSync, fstatSync, openSync, readSync, type Stats, statSync } from "node:fs";
+import { closeSync, openSync, readSync } from "node:fs";
 import { crc32Of } from "../../base/crc32.js";
-import type { FileVersion } from "../model/file-state.js";
+import type { ExactStats, FileVersion } from "../model/file-state.js";
 import { asInputError, InputError } from "../model/input-error.js";
 import { isBeingWritten } from "../model/quiet-time.js";
+import { exactFstat, exactStat } from "./file-identity.js";
 
 /** Enough to recognize a file that was truncated and has grown again, because its first timestamps differ. */
 export const HEAD_BYTES = 4 * 1024;
 
-type ChangeTimes = Pick<Stats, "ino" | "size" | "mtimeMs" | "ctimeMs">;
+type ChangeTimes = Pick<ExactStats, "ino" | "size" | "mtimeMs" | "ctimeMs">;
 
 /** Stores the versions of many files in one array. As an object, each takes 150 bytes. */
 export class FileVersions {
   readonly #numbers: Float64Array;
+  /** The inode numbers that a double cannot hold, by index. */
+  readonly #largeInodes = new Map<number, string>();
 
   constructor(count: number) {
     this.#numbers = new Float64Array(count * VERSION_SLOTS);
@@ -24,7 +27,8 @@ export class FileVersions {
 
   set(index: number, { inode, size, mtimeMs, changedMs = Number.NaN, headCrc32, headBytes }: FileVersion): void {
     const first = index * VERSION_SLOTS;
-    this.#numbers[first] = inode;
+    if (typeof inode === "string") this.#largeInodes.set(index, inode);
+    else this.#numbers[first] = inode;
     this.#numbers[first + 1] = size;
     this.#numbers[first + 2] = mtimeMs;
     this.#numbers[first + 3] = changedMs;
@@ -35,7 +39,8 @@ export class FileVersions {
   get(index: number): FileVersion {
     const slot = (field: number): number => this.#numbers[index * VERSION_SLOTS + field] ?? 0;
     const changedMs = Number.isNaN(slot(3)) ? undefined : slot(3);
-    return { inode: slot(0), size: slot(1), mtimeMs: slot(2), changedMs, headCrc32: slot(4), headBytes: slot(5) };
+    const inode = this.#largeInodes.get(index) ?? slot(0);
+    return { inode, size: slot(1), mtimeMs: slot(2), changedMs, headCrc32: slot(4), headBytes: slot(5) };
   }
 }
 
@@ -81,7 +86,7 @@ function changeOf(path: string, before: FileVersion): string | undefined {
 /** Whether the metadata alone proves that the file is unchanged. */
 function isUntouched(path: string, { inode, size, changedMs }: FileVersion): boolean {
   try {
-    const now = statSync(path);
+    const now = exactStat(path);
     return now.ino === inode && now.size === size && now.ctimeMs === changedMs;
   } catch {
     return false;
@@ -94,7 +99,7 @@ function currentVersion(path: string, headBytes: number): FileVersion | undefine
   let descriptor: number | undefined;
   try {
     descriptor = openSync(path, "r");
-    return versionOf(fstatSync(descriptor), headBuffer.subarray(0, readSync(descriptor, headBuffer, 0, headBytes, 0)));
+    return versionOf(exactFstat(descriptor), headBuffer.subarray(0, readSync(descriptor, headBuffer, 0, headBytes, 0)));
   } catch (error) {
     const reason = asInputError(error, path);
     if (reason instanceof InputError && reason.code === "missing") return undefined;

@@ -12,7 +12,7 @@ const DISK_BLOCK_BYTES = 512;
 /** The unit in which file systems usually allocate space. */
 const PAGE_BYTES = 4096;
 
-export const diskBytesOf = ({ blocks }: Stats): number => blocks * DISK_BLOCK_BYTES;
+export const diskBytesOf = ({ blocks }: Pick<Stats, "blocks">): number => blocks * DISK_BLOCK_BYTES;
 
 /** Returns the offset of the first byte that is not NUL, or `size` if there is none. */
 export function endOfHole(read: ReadAt, size: number, diskBytes = size): number {

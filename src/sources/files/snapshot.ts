@@ -1,10 +1,9 @@
 /** A snapshot records which file each path refers to. Comparing two snapshots shows whether rotation hid a file or listed it twice. */
 
-import { lstatSync, type Stats, statSync } from "node:fs";
-import type { FileStat, Snapshot } from "../model/file-state.js";
-import { identityOf } from "./file-identity.js";
+import type { ExactStats, FileStat, Inode, Snapshot } from "../model/file-state.js";
+import { exactLstat, exactStat, identityOf } from "./file-identity.js";
 
-const FIELDS_PER_FILE = 6;
+const FIELDS_PER_FILE = 5;
 
 /** `locate` maps a path to its location in the file system. */
 export function snapshotOf(paths: readonly string[], locate = (path: string): string => path): Snapshot {
@@ -17,9 +16,9 @@ export function snapshotOf(paths: readonly string[], locate = (path: string): st
 
 function statOf(path: string, fields: Float64Array, offset: number): FileStat | undefined {
   try {
-    const entry = lstatSync(path);
+    const entry = exactLstat(path);
     const isSymlink = entry.isSymbolicLink();
-    return new CompactStat(isSymlink ? statSync(path) : entry, isSymlink, fields, offset);
+    return new CompactStat(isSymlink ? exactStat(path) : entry, isSymlink, fields, offset);
   } catch {
     return undefined;
   }
@@ -27,41 +26,39 @@ function statOf(path: string, fields: Float64Array, offset: number): FileStat | 
 
 /** Stores its numbers in an array shared by the snapshot. As object fields they take twice the memory. */
 class CompactStat implements FileStat {
+  readonly ino: Inode;
   readonly isRegular: boolean;
   readonly isSymlink: boolean;
   readonly #fields: Float64Array;
   readonly #offset: number;
 
-  constructor(stats: Stats, isSymlink: boolean, fields: Float64Array, offset: number) {
+  constructor(stats: ExactStats, isSymlink: boolean, fields: Float64Array, offset: number) {
+    this.ino = stats.ino;
     this.isRegular = stats.isFile();
     this.isSymlink = isSymlink;
     this.#fields = fields;
     this.#offset = offset;
-    fields.set([stats.dev, stats.ino, stats.size, stats.mtimeMs, stats.ctimeMs, stats.birthtimeMs], offset);
+    fields.set([stats.dev, stats.size, stats.mtimeMs, stats.ctimeMs, stats.birthtimeMs], offset);
   }
 
   get dev(): number {
     return this.#field(0);
   }
 
-  get ino(): number {
+  get size(): number {
     return this.#field(1);
   }
 
-  get size(): number {
+  get mtimeMs(): number {
     return this.#field(2);
   }
 
-  get mtimeMs(): number {
+  get ctimeMs(): number {
     return this.#field(3);
   }
 
-  get ctimeMs(): number {
-    return this.#field(4);
-  }
-
   get birthtimeMs(): number {
-    return this.#field(5);
+    return this.#field(4);
   }
 
   #field(index: number): number {

@@ -1,12 +1,12 @@
 /** Expands a glob below a directory. */
 
-import { statSync } from "node:fs";
 import { readdir, realpath, stat } from "node:fs/promises";
 import { join, sep } from "node:path";
 import { compileGlob } from "../../base/glob.js";
 import { originalOfLeftover } from "../../base/rotated-names.js";
 import { InputError } from "../model/input-error.js";
 import { isBeingWritten } from "../model/quiet-time.js";
+import { exactStat } from "./file-identity.js";
 
 /** All paths are relative to the root of the walk. */
 export interface Walk {
@@ -76,7 +76,7 @@ export async function walkFiles(
 /** Returns undefined for a directory that changed recently: its next change could have the same timestamp. */
 function stateOf(directory: string): string | undefined {
   try {
-    const { dev, ino, mtimeMs, ctimeMs } = statSync(directory);
+    const { dev, ino, mtimeMs, ctimeMs } = exactStat(directory);
     return isBeingWritten(Math.max(mtimeMs, ctimeMs), Date.now()) ? undefined : `${dev} ${ino} ${mtimeMs} ${ctimeMs}`;
   } catch {
     return undefined;

@@ -1,21 +1,23 @@
 /** Random access to the text of an open file. */
 
 import { randomUUID } from "node:crypto";
-import { closeSync, fstatSync, openSync, type Stats, unlinkSync } from "node:fs";
+import { closeSync, openSync, unlinkSync } from "node:fs";
 import { join } from "node:path";
 import type { EncodingStep } from "../../job/manifest.js";
 import { FileAppender, TEMPORARY_PREFIX, temporaryKey } from "../../runtime/private-file.js";
 import { decodedText } from "../decoding/decoded-text.js";
 import { skipLeadingNuls } from "../decoding/leading-nuls.js";
 import { type Parts, partsOf } from "../decoding/parts.js";
+import { exactFstat } from "../files/file-identity.js";
 import { diskBytesOf } from "../files/leading-hole.js";
 import { type ReadAt, readerAt } from "../files/read-at.js";
+import type { ExactStats } from "../model/file-state.js";
 import { SAMPLE_BYTES } from "../reading/sample.js";
 import { TextBounds } from "./text-bounds.js";
 
 const OWNER_ONLY = 0o600;
 
-export type TextStat = Pick<Stats, "dev" | "ino" | "size" | "mtimeMs" | "ctimeMs" | "birthtimeMs">;
+export type TextStat = Pick<ExactStats, "dev" | "ino" | "size" | "mtimeMs" | "ctimeMs" | "birthtimeMs">;
 
 /** The text of an open file, or of a simulated one. */
 export interface OpenText extends Pick<FileText, "read" | "decompressed" | "close"> {
@@ -41,8 +43,8 @@ export class FileText {
     this.stat();
   }
 
-  stat(): Stats {
-    const stats = fstatSync(this.#descriptor);
+  stat(): ExactStats {
+    const stats = exactFstat(this.#descriptor);
     const { start, end } =
       this.#fixedSize === undefined ? this.#bounds.find(stats, diskBytesOf(stats)) : { start: 0, end: this.#fixedSize };
     this.#start = start;

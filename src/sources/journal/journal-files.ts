@@ -3,9 +3,9 @@
  * does not report that files were rotated or vacuumed.
  */
 
-import { closeSync, openSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { closeSync, openSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { identityOf } from "../files/file-identity.js";
+import { exactStat, identityOf } from "../files/file-identity.js";
 import { asInputError, InputError } from "../model/input-error.js";
 import { type JournalSelection, journalName } from "./journal-name.js";
 
@@ -33,7 +33,7 @@ export function listJournalFiles(selection: JournalSelection): JournalFiles {
   const files = new Map<string, JournalFile>();
   const visit = (path: string, admits?: (subdirectory: string) => boolean): void => {
     try {
-      const stats = statSync(path);
+      const stats = exactStat(path);
       if (stats.isDirectory() && !isJournalFile(path)) {
         for (const name of readdirSync(path)) if (isJournalFile(name) || admits?.(name)) visit(join(path, name));
       } else if (stats.isFile()) {

@@ -2,9 +2,15 @@
 
 import type { Stats } from "node:fs";
 
+/** An inode number. From 2^53 on it is a decimal string, which unlike a bigint can be stored as JSON. */
+export type Inode = number | string;
+
+/** `Stats` whose inode number is not rounded. */
+export type ExactStats = Omit<Stats, "ino"> & { readonly ino: Inode };
+
 /** Distinguishes a file from a later file with the same path. */
 export interface FileVersion {
-  readonly inode: number;
+  readonly inode: Inode;
   readonly size: number;
   readonly mtimeMs: number;
   /** The ctime. Undefined if it was so recent that the next change could have the same timestamp. */
@@ -15,7 +21,7 @@ export interface FileVersion {
 }
 
 /** The part of `Stats` that is kept per file. */
-export interface FileStat extends Pick<Stats, "dev" | "ino" | "size" | "mtimeMs" | "ctimeMs" | "birthtimeMs"> {
+export interface FileStat extends Pick<ExactStats, "dev" | "ino" | "size" | "mtimeMs" | "ctimeMs" | "birthtimeMs"> {
   readonly isRegular: boolean;
   /** Whether the path is a symlink. The other fields describe its target. */
   readonly isSymlink: boolean;

@@ -1,10 +1,10 @@
 /** Describes the logs in an open file: finds its encoding, skips leading NUL bytes, expands an archive and samples the text. */
 
-import { fstatSync } from "node:fs";
 import { nameList } from "../../base/name-list.js";
 import { type FormatSample, hasVerbatimLines, isDetected, withDeclaredColumns } from "../../engine/front/formats.js";
 import type { Locator } from "../../ports/executor.js";
 import { memberLocator, type OpenArchive } from "../archives/open-archive.js";
+import { exactFstat } from "../files/file-identity.js";
 import { versionOf } from "../files/file-version.js";
 import { diskBytesOf, endOfHole } from "../files/leading-hole.js";
 import { endOfLastLine, type ReadAt, readerAt } from "../files/read-at.js";
@@ -56,7 +56,7 @@ export async function describeFile(
   descriptor: number,
   options: DescribeOptions & { readonly realPath: string },
 ): Promise<readonly (InputFile | InputError)[]> {
-  const stats = fstatSync(descriptor);
+  const stats = exactFstat(descriptor);
   const whole = { path, read: readerAt(descriptor), size: stats.size, mtimeMs: stats.mtimeMs };
   const head = headOf(whole);
   const place = { locator: fileLocator(options.realPath), diskBytes: diskBytesOf(stats), createdMs: stats.birthtimeMs };
