@@ -217,7 +217,7 @@ export interface DetectedFile {
 export type BufferedQuery = (request: QueryRequest) => Promise<QueryResult<ResultTable>>;
 
 export type SnapshotTraits = FormatTraits &
-  Pick<SearchScope, "hasNodes" | "decodesEscapes" | "readsArrays" | "needsRowKeys">;
+  Pick<SearchScope, "hasNodes" | "decodesEscapes" | "readsArrays" | "needsRowKeys" | "lacking">;
 
 /** The inputs of a client at one point in time. */
 export interface Snapshot {

@@ -115,7 +115,7 @@ export interface AggregateCall {
   readonly filter: Expression | null;
   /** Constant arguments after the first, such as the fraction of a quantile. */
   readonly parameters?: readonly number[];
-  /** A 64-bit sort key that `first`, `last` and `list` use instead of the time. */
+  /** A 64-bit sort key that `first`, `last` and `list` use instead of the column `time`. */
   readonly order?: Expression;
 }
 

@@ -8,6 +8,7 @@ import { compare } from "../base/compare.js";
 import { digestOf } from "../base/digest.js";
 import type { Digest, JobId, NodeId } from "../base/ids.js";
 import type { Extent } from "./extent.js";
+import type { LackingFeatures } from "./features.js";
 import type { Note } from "./note.js";
 import type { FilePod } from "./pods.js";
 import type { JobRequest, Seek } from "./request.js";
@@ -198,6 +199,8 @@ export interface Manifest {
   readonly semanticsVersion: number;
   /** The revision of each function and format that the job uses. Absent in a local query. */
   readonly revisions?: Revisions;
+  /** The features that the job was planned without, because of outdated members. Read it with `lackingInJob`. */
+  readonly lackingFeatures?: LackingFeatures;
   /** The value of `now()`, as Unix time in milliseconds. */
   readonly nowMs: number;
   /** Submission time of a job that inherits `nowMs` from another job. Absent if it equals `nowMs`. */

@@ -63,6 +63,9 @@ export const SCOPED_SILENCES = "feature:scoped-silences";
 /** Listed by a node that understands the messages of `health-updates.ts`. */
 export const HEALTH_UPDATES = "feature:health-updates";
 
+/** Stands for all changes of release 0.5. See `features.ts`. */
+export const RELEASE_0_5 = "release:0.5";
+
 /** What a node computes, or what a job requires. */
 export interface Semantics {
   readonly semanticsVersion: number;

@@ -12,6 +12,7 @@ import {
   withUserCode,
 } from "../engine/front/sql.js";
 import { combinePlans, fromClausesOf, hasJoin, type MapPlan, type QueryPlan } from "../engine/plan.js";
+import type { Feature } from "../job/features.js";
 import { inMemory, type LazyResultTable, NO_COUNTERS, type RowSequence, type Value } from "../job/result.js";
 import { exactRangeOf } from "../job/time-bounds.js";
 import { fieldsOfFiles } from "../sources/model/format-fields.js";
@@ -30,15 +31,18 @@ export interface Stage {
   readonly searchedKey?: string;
   /** Set if it searches for that key inside the text of the records. */
   readonly searchesText?: boolean;
+  /** The lacking features without which the query has an older meaning. */
+  readonly fallbacks?: ReadonlySet<Feature>;
 }
 
 /** Throws a QueryError, or a FormatError for an unknown format. */
 export function compileStage(state: QueryState): Stage {
   try {
     const { sql, code } = state.request;
-    const rows = compileQueries(state);
+    const fallbacks = new Set<Feature>();
+    const rows = compileQueries(state, (feature) => fallbacks.add(feature));
     const plan = code === undefined ? rows : withUserCode(sql, rows, code);
-    return { plan: withInputs(state, plan) };
+    return { plan: withInputs(state, plan), fallbacks };
   } catch (error) {
     if (!(error instanceof QueryError) || error.column === undefined) throw error;
     const inSampledArray = planArraySearch(state, error.column, true);
@@ -147,14 +151,15 @@ function fieldsOf(state: QueryState, from: string | null): FieldsOfFiles {
   };
 }
 
-function compileQueries(state: QueryState): QueryPlan {
+function compileQueries(state: QueryState, onFallback: CompileOptions["onFallback"]): QueryPlan {
   const { request, nowMs, lookups, results, filesByFrom } = state;
   const { timeZone } = request;
   const options: CompileOptions = {
     nowMs,
     lookups,
     parts: results,
-    isForOldNodes: state.isForOldNodes === true,
+    lacking: state.lacking,
+    onFallback,
     ...(state.maxListValues !== undefined && { maxListValues: state.maxListValues }),
     mayBeColumn: (name) => planKeySearch(state, name) !== undefined,
     ...fieldsOf(state, null),

@@ -97,7 +97,7 @@ export function draftManifest(
     ...inputs.filter((input) => isUnmatchedGlob(input, job)).map(({ from }) => noMatchNote(from)),
     ...inputs.flatMap((input) => holderNotes(input.found)),
     ...versionNotes(inputs),
-    ...(usesLegacyReaders(header) ? legacyNotes(formats) : []),
+    ...legacyNotes(formats, header),
     ...noteOnSkipped(skipped),
     ...formatNotes(stateOf(draft, noted), {
       nameOf: (file) => fileName(noted[file]),
@@ -120,6 +120,7 @@ export function continueManifest(earlier: ManifestDraft, header: Omit<Header, "n
     notes: _notes,
     typedNotes: _typedNotes,
     isTransient: _isTransient,
+    lackingFeatures: _lackingFeatures,
     indexed,
     ...frozen
   } = earlier;
@@ -128,7 +129,7 @@ export function continueManifest(earlier: ManifestDraft, header: Omit<Header, "n
   const noted = notedFilesOf(earlier);
   const nameOf = (file: number): string => fileName(noted[file]);
   const obsolete = noteTexts(queryNotes(stateOf(earlier, noted), nameOf));
-  const kept = loadNotes(earlier).filter(({ text }) => !obsolete.includes(text));
+  const kept = loadNotes(earlier).filter(({ code, text }) => code !== "upgrade-pending" && !obsolete.includes(text));
   const notes = [...kept, ...queryNotes(stateOf(draft, noted), nameOf)];
   return notes.length === 0 ? draft : { ...draft, ...storeNotes(notes) };
 }
@@ -154,10 +155,12 @@ const isUnmatchedGlob = (input: FoundInput, { request }: PlanJob): boolean =>
   !input.found.files.some(isReadable) &&
   missingInputOf([input], request) === undefined;
 
-function legacyNotes(formats: readonly string[]): readonly Note[] {
+function legacyNotes(formats: readonly string[], header: Header): readonly Note[] {
+  const lacking = header.lackingFeatures?.revisedReaders;
+  if (lacking === undefined) return [];
   const affected = [...new Set(formats)].filter((format) => hasRevisedSteps(formatByName(format)));
   const names = [...new Set(affected.map(shortName))].join(", ");
-  return affected.length === 0 ? [] : [noteOf("older-reading", olderReadingText(names))];
+  return affected.length === 0 ? [] : [noteOf("older-reading", olderReadingText(names, lacking))];
 }
 
 const holderNotes = ({ files, notes }: FoundFiles): readonly Note[] => [...notes, ...fileNotes(files)];

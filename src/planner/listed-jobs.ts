@@ -2,16 +2,15 @@
 
 import { digestOf } from "../base/digest.js";
 import type { MapPlan } from "../engine/plan.js";
+import { supports } from "../job/features.js";
 import { forbiddenReading } from "../job/job-sources.js";
 import { ordinalOf, type SummaryRequest } from "../job/listed-files.js";
 import { type Manifest, manifestDigest } from "../job/manifest.js";
-import { LISTINGS } from "../job/revisions.js";
 import { storedGlobOf } from "../job/stored-view.js";
 import type { PlanJob } from "../ports/planner.js";
 import type { StoredListing } from "./listing-store.js";
 import { isRepeated } from "./manifest-files.js";
 import { jobPlanDigest } from "./manifest-state.js";
-import { allSupport } from "./revisions/own-revisions.js";
 import { offersOf } from "./source-files.js";
 import type { SourceGlob } from "./source-glob.js";
 
@@ -31,7 +30,7 @@ export function summaryRequestOf(
     (inputs.length === 1 || (request.inputs !== undefined && inputs.every(({ isJoined }) => isJoined !== true)));
   const isOnlyGlob = inputs.every((other) => other === input || other.source !== input.source);
   if (!readsAll || !isOnlyGlob || storedGlobOf(input.glob) !== undefined) return undefined;
-  if (view.members.length === 1 || holders.length === 0 || !allSupport(view.members, LISTINGS)) return undefined;
+  if (view.members.length === 1 || holders.length === 0 || !supports(view.members, "listings")) return undefined;
   return {
     maxFiles: Math.floor(MAX_EXPLICIT_FILES / holders.length),
     newestBytes: request.seek?.newestBytes,

@@ -6,16 +6,20 @@ import type { Digest } from "../base/ids.js";
 import { decodeResult } from "../cluster/job/result-codec.js";
 import { indexNeedlesOf } from "../engine/front/sql.js";
 import { fromClausesOf, type MapPlan, mapPlanDigest } from "../engine/plan.js";
+import { lackingInJob } from "../job/features.js";
 import { allFilesOf, type IndexedFiles, type Manifest, type ManifestFile, seekOffsetOf } from "../job/manifest.js";
 import { fileName } from "../job/missing-input.js";
 import type { IndexNeedles } from "../job/needles.js";
+import { distinctNotes } from "../job/note.js";
 import { parsePodPath } from "../job/pods.js";
-import { EMBEDDED_FIELDS, INDEX_REVISIONS, LISTINGS, NESTED_VALUES, usesLegacyReaders } from "../job/revisions.js";
+import { EMBEDDED_FIELDS, INDEX_REVISIONS, LISTINGS, usesLegacyReaders } from "../job/revisions.js";
+import { loadNotes, storeNotes } from "../job/stored-notes.js";
 import { compileStage } from "./compile-stage.js";
 import { convertsJoinedText } from "./converted-tables.js";
 import { isEmptyFile, plannedFilesOf } from "./file-kinds.js";
 import { placeholderPods } from "./listed-pods.js";
 import { type QueryParameters, type QueryState, scannedFiles } from "./query-state.js";
+import { fallbackNotes } from "./revisions/fallback-notes.js";
 import { planRevisions } from "./revisions/used-revisions.js";
 
 /** A manifest whose next scan is not planned yet. */
@@ -43,7 +47,7 @@ export function stateOf(manifest: ManifestDraft, files = plannedFilesOf(manifest
     lookups: decodeLookups(request),
     placeholderPods: placeholderPods(manifest),
     readsEmbeddedFields: manifest.revisions?.[EMBEDDED_FIELDS] !== undefined,
-    isForOldNodes: manifest.revisions?.[NESTED_VALUES] === undefined,
+    lacking: lackingInJob(manifest),
     isLegacy: usesLegacyReaders(manifest),
     results: new Map(parts.map(({ id, answer }) => [id, decodeResult(Buffer.from(answer))])),
   };
@@ -52,7 +56,8 @@ export function stateOf(manifest: ManifestDraft, files = plannedFilesOf(manifest
 /** Compiles the next scan, and returns the manifest that runs it. Throws what `compileStage` throws. */
 export function planNextScan(draft: ManifestDraft): Manifest {
   const state = stateOf(draft);
-  const { plan } = compileStage(state);
+  const { plan, fallbacks } = compileStage(state);
+  const notes = fallbackNotes(state, fallbacks);
   const { map } = plan;
   const all = allFilesOf(draft);
   const { indexed, ...rest } = draft;
@@ -73,6 +78,7 @@ export function planNextScan(draft: ManifestDraft): Manifest {
     ...(isIndexed ? draft : rest),
     ...inputs,
     ...inferred,
+    ...(notes.length > 0 && storeNotes(distinctNotes([...loadNotes(draft), ...notes]))),
     files,
     revisions,
     planDigest: withKindsDigest(jobPlanDigest(map, files, draft), draft),

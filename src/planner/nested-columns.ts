@@ -47,7 +47,7 @@ const keyOf = (name: string): RecordKey => ({ name, type: "string", embedded: "t
  */
 export function planArraySearch(state: QueryState, name: string, isSampled: boolean): QueryPlan | undefined {
   if (
-    state.isForOldNodes === true ||
+    state.lacking?.nestedValues !== undefined ||
     !name.includes(".") ||
     name.startsWith(LABEL_PREFIX) ||
     readsUnparsed(state.request.sql)
@@ -86,7 +86,7 @@ export interface NestedColumns {
 }
 
 export function nestedColumns(state: QueryState, from: string | null, formats: readonly string[]): NestedColumns {
-  const queries = state.isForOldNodes === true ? [] : [state.request.sql, ...(state.request.also ?? [])];
+  const queries = state.lacking?.nestedValues !== undefined ? [] : [state.request.sql, ...(state.request.also ?? [])];
   const arrays = (state.results.size === 0 ? [] : [...new Set(queries.flatMap(columnNamesOf))]).flatMap((name) => {
     const [[array] = []] = state.results.get(idOf(state, from, name))?.rows ?? [];
     return typeof array === "string" ? { name, array } : [];

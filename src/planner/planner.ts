@@ -17,6 +17,7 @@ import { fromClausesOf, type QueryPlan } from "../engine/plan.js";
 import { type FailedHolder, mayDropHolders, withoutHolders } from "../job/dropped-holders.js";
 import { usesExcerpts } from "../job/excerpt.js";
 import { covers, type Extent } from "../job/extent.js";
+import { jobFeaturesOf } from "../job/features.js";
 import type { Finding } from "../job/findings.js";
 import { hasElementMisfit } from "../job/findings.js";
 import { type Manifest, SEMANTICS_VERSION } from "../job/manifest.js";
@@ -284,8 +285,9 @@ function planInputs(
   header: Header & Pick<Manifest, "nowMs">,
   inputs: readonly FoundInput[],
 ): Manifest | PlanRefusal {
+  const features = jobFeaturesOf(job.view.members);
   const planWith = (revisions: Revisions = {}): Manifest | PlanRefusal => {
-    const required = { ...header, revisions };
+    const required = { ...header, ...features, revisions: { ...revisions, ...features.revisions } };
     const usable = inputs.map((input) => ({ ...input, found: withAgreeingHolders(input.found, required) }));
     const draft = draftManifest(job, required, usable);
     return "code" in draft ? draft : planNextScan(draft);
@@ -302,12 +304,13 @@ function planInputs(
 function planContinuation(job: PlanJob, header: Header, earlier: Manifest, submittedMs: number): Manifest | undefined {
   if (!canContinue(job, earlier)) return undefined;
   const formats = plannedFilesOf(earlier).flatMap(formatsOf);
-  const revisions = requestRevisions(job.request, formats, job.view.members);
+  const features = jobFeaturesOf(job.view.members);
+  const revisions = { ...requestRevisions(job.request, formats, job.view.members), ...features.revisions };
   // The formats of the earlier job may depend on these revisions.
   if (revisions[REVISED_READERS] !== earlier.revisions?.[REVISED_READERS]) return undefined;
   if (revisions[EMBEDDED_FIELDS] !== earlier.revisions?.[EMBEDDED_FIELDS]) return undefined;
   if (earlier.dropped !== undefined && !mayDropHolders({ revisions })) return undefined;
-  const manifest = planNextScan(continueManifest(earlier, { ...header, revisions, submittedMs }));
+  const manifest = planNextScan(continueManifest(earlier, { ...header, ...features, revisions, submittedMs }));
   return isAgreed(manifest, job) ? withoutUnneeded(manifest, job.view) : undefined;
 }
 

@@ -10,6 +10,7 @@
 
 import { isDetected, isInferred, unifyTypes, widenTypes, withJournalMessages } from "../engine/front/formats.js";
 import { fromClausesOf, type QueryPlan, type UserCode } from "../engine/plan.js";
+import type { LackingFeatures } from "../job/features.js";
 import { type Finding, findingsOf } from "../job/findings.js";
 import type { FilePod } from "../job/pods.js";
 import type { JobRequest } from "../job/request.js";
@@ -59,8 +60,8 @@ export interface QueryState {
   readonly placeholderPods?: QueryPods | undefined;
   /** Whether fields inside text are columns. On a cluster, every member must support them. */
   readonly readsEmbeddedFields?: boolean;
-  /** See `CompileOptions.isForOldNodes`. */
-  readonly isForOldNodes?: boolean;
+  /** The features that some member of the cluster lacks. */
+  readonly lacking?: LackingFeatures;
   /** Whether formats are read as in version 0.3.0. */
   readonly isLegacy?: boolean;
   /** Results of the subqueries and key searches that have run, by ID. They are discarded when a format changes. */

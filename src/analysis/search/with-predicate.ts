@@ -19,6 +19,7 @@ export async function searchScopeOf(
     hasStructuredLog,
     decodesEscapes,
     readsArrays,
+    lacking: traits.lacking,
     columns: fields,
   };
   // Looking for a key that the samples lack would read all logs of a cluster, only to select one of its nodes.

@@ -2,10 +2,9 @@
 
 import { canonicalJson } from "../../base/canonical-json.js";
 import { digestOf } from "../../base/digest.js";
-import { nameList } from "../../base/name-list.js";
 import { DAY_MS } from "../../base/time-units.js";
 import { type Labels, MAX_COMMENT_CHARACTERS } from "../../job/alert-rule.js";
-import { SCOPED_SILENCES } from "../../job/revisions.js";
+import { lackingFeatures } from "../../job/features.js";
 import type { Member } from "../member.js";
 import type { AlertTable } from "./alert-table.js";
 import { silencesEntry } from "./entries.js";
@@ -34,11 +33,8 @@ export type SilenceRefusal =
 export function outdatedRefusal(
   members: readonly Pick<Member, "name" | "state" | "revisions">[],
 ): SilenceRefusal | undefined {
-  const older = members.filter(({ state, revisions }) => state !== "left" && !revisions?.[SCOPED_SILENCES]);
-  if (older.length === 0) return undefined;
-  const problem = "version 0.3 and earlier ignore a silence with labels or a start";
-  const names = nameList(older.map(({ name }) => name));
-  return { code: "outdated", message: `${problem}; upgrade ${names}, or silence the whole rule` };
+  const lacking = lackingFeatures(members).scopedSilences;
+  return lacking === undefined ? undefined : { code: "outdated", message: `${lacking}, or silence the whole rule` };
 }
 
 function problemOf({ labels, durationMs }: NewSilence, aheadMs: number): string | undefined {

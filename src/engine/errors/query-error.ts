@@ -61,13 +61,3 @@ function pointAt(sql: string, position: number): string {
  * Keeps one printable character per code unit, so that the caret stays aligned. Cutting may have split surrogate pairs.
  */
 const printable = (text: string): string => text.replace(/[\p{Cc}\p{Cf}\p{Cs}\u2028\u2029]/gu, " ");
-
-/** Throws a QueryError if nodes of version 0.3.0, which lack the syntax at `position`, must compile the query too. */
-export function refuseOnOldNodes(
-  { sql, isForOldNodes }: { readonly sql: string; readonly isForOldNodes: boolean },
-  position: number,
-): void {
-  if (!isForOldNodes) return;
-  const problem = "a node of version 0.3.0 or earlier does not support this syntax; finish the upgrade";
-  throw new QueryError("not-supported", sql, position, `${problem}. Until then, put a name with dots in double quotes`);
-}

@@ -111,14 +111,9 @@ export class SearchCompiler {
     }
     const mayDiffer = (test: FieldTest): boolean =>
       this.#fields.has(test.name) && (isOrderedByParts(test) || mayHaveElements(test.name, this.#scope));
-    if (this.#scope.readsArrays === false && fieldTestsOf(search.root).some(mayDiffer)) {
-      notes.push(
-        noteOf(
-          "upgrade-pending",
-          "until every node is upgraded, a search compares arrays, addresses and versions as text",
-        ),
-      );
-    }
+    const lacking = this.#scope.lacking?.arraySearch;
+    if (lacking !== undefined && fieldTestsOf(search.root).some(mayDiffer))
+      notes.push(noteOf("upgrade-pending", lacking));
     return notes;
   }
 

@@ -1,6 +1,6 @@
 /** What the meaning of a search depends on, apart from its text and the fields of the logs. */
 
-import { FUNCTION_PREFIX, NESTED_VALUES, type Semantics } from "../../job/revisions.js";
+import { type LackingFeatures, lackingFeatures, type VersionedMember } from "../../job/features.js";
 import type { FieldTest } from "./parse-search.js";
 
 export interface SearchScope {
@@ -10,8 +10,10 @@ export interface SearchScope {
   readonly machine?: string | undefined;
   /** Whether every node that may scan the logs has `decode_escapes`. */
   readonly decodesEscapes: boolean;
-  /** Whether every node sees the elements of arrays, and compares addresses. If false, a note says that they do not. */
+  /** Whether every node sees the elements of arrays, and compares addresses. */
   readonly readsArrays?: boolean | undefined;
+  /** The features that are off because of outdated members, for notes. */
+  readonly lacking?: LackingFeatures | undefined;
   /** Whether a node may run release 0.3, which returns a wrong row per batch if a sort key is a function of `_file` alone. */
   readonly needsRowKeys?: boolean | undefined;
   /** Whether any log is JSON, logfmt or CSV. The columns of other formats have no arrays. */
@@ -26,17 +28,17 @@ export interface SearchScope {
   readonly columns?: ReadonlySet<string> | undefined;
 }
 
+type ClusterScope = Pick<SearchScope, "hasNodes" | "decodesEscapes" | "readsArrays" | "needsRowKeys" | "lacking">;
+
 /** Returns the scope of a cluster with these members. Those of release 0.2 would decline a job with `decode_escapes`. */
-export function clusterScope(
-  members: readonly (Pick<Semantics, "revisions"> & { readonly state: string })[],
-): Pick<SearchScope, "hasNodes" | "decodesEscapes" | "readsArrays" | "needsRowKeys"> {
-  const allHave = (name: string): boolean =>
-    members.every(({ state, revisions = {} }) => state === "left" || name in revisions);
+export function clusterScope(members: readonly VersionedMember[]): ClusterScope {
+  const lacking = lackingFeatures(members, ["decodedEscapes", "arraySearch"]);
   return {
     hasNodes: true,
-    decodesEscapes: allHave(`${FUNCTION_PREFIX}decode_escapes`),
-    readsArrays: allHave(NESTED_VALUES),
-    needsRowKeys: !allHave(NESTED_VALUES),
+    decodesEscapes: lacking.decodedEscapes === undefined,
+    readsArrays: lacking.arraySearch === undefined,
+    needsRowKeys: lacking.arraySearch !== undefined,
+    lacking,
   };
 }
 

@@ -40,7 +40,7 @@ import { constantOf, withoutWideIntegers } from "./selects/constant-of.js";
 import { withoutDistinctOn } from "./selects/distinct-on.js";
 import { MISFIT_PART, NeedsScan, type Scan, ScannedTypes } from "./selects/element-types.js";
 import { allOf, markedColumns, setOperationSelects } from "./selects/intersect-except.js";
-import { type BoundQuery, logsRelation, queryRelation, type Relation } from "./selects/relation.js";
+import { type BoundQuery, logsRelation, queryRelation, type Relation, withSelectedTime } from "./selects/relation.js";
 import { shownFields } from "./selects/select-items.js";
 
 /** The right side of a JOIN is numbered by its position in the text, above the numbers of all subqueries. */
@@ -219,7 +219,7 @@ export class QueryBinder implements Subqueries {
   }
 
   get #context(): StatementContext {
-    const { nowMs, lookups, mayBeColumn, onAlias, isForOldNodes = false } = this.#options;
+    const { nowMs, lookups, mayBeColumn, onAlias, lacking, onFallback } = this.#options;
     const [[countries] = []] = lookups?.get(CUSTOM_COUNTRIES)?.rows ?? [];
     return {
       sql: this.#sql,
@@ -230,7 +230,8 @@ export class QueryBinder implements Subqueries {
       countries: countries?.toString(),
       mayBeColumn,
       onAlias,
-      isForOldNodes,
+      lacking,
+      onFallback,
     };
   }
 
@@ -315,13 +316,13 @@ export class QueryBinder implements Subqueries {
     const relation = this.#subqueryOf(source);
     // A CTE that is used more than once is materialized, unless it can be inlined.
     const isShared = (this.#statement.uses.get(query.id) ?? 0) > 1 && this.bind(query).view === undefined;
-    return isShared ? this.#tableOf(this.#resultOf(query), columnNames ?? []) : relation;
+    return isShared ? { ...this.#tableOf(this.#resultOf(query), columnNames ?? []), time: relation.time } : relation;
   }
 
   #subqueryOf(source: SyntaxTable): Relation {
     const bound = this.bind(source.query);
     this.#checkNames(source, bound.columns.length);
-    return queryRelation(bound, source.columnNames ?? []);
+    return withSelectedTime(queryRelation(bound, source.columnNames ?? []), source.query);
   }
 
   #checkNames({ columnNames, start }: SyntaxTable, columns: number): void {

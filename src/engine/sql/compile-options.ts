@@ -2,6 +2,7 @@
 
 import type { LazyResultTable, Value } from "../../job/result.js";
 import { innerName } from "../plan.js";
+import type { FeatureGates } from "./feature-gates.js";
 import type { FieldName } from "./scope.js";
 
 /** The key in `lookups` of a custom table for `country()`. Its only value is the table in base64. */
@@ -16,7 +17,7 @@ export const tooManyValues = (hasNull: boolean): readonly (readonly Value[])[] =
 /** The options that depend on the input files. */
 export type FieldsOfFiles = Pick<CompileOptions, "fields" | "areFieldsOpen" | "hasTime" | "isLog">;
 
-export interface CompileOptions {
+export interface CompileOptions extends FeatureGates {
   /** The value of `now()`, in milliseconds since the Unix epoch. */
   readonly nowMs: number;
   /** Inclusive lower bound on `_time`, in milliseconds since the Unix epoch. */
@@ -45,8 +46,6 @@ export interface CompileOptions {
   readonly hasTime?: boolean;
   /** Whether the files are logs, as opposed to tables of reference data. It matters only on the right of a JOIN. */
   readonly isLog?: boolean;
-  /** Set if nodes of version 0.3.0 must compile the same plan. What they lack is then refused. */
-  readonly isForOldNodes?: boolean;
   /** Lookup tables sent with the query, by their FROM string. */
   readonly lookups?: ReadonlyMap<string, Pick<LazyResultTable, "columns" | "rows">>;
   /** If `IN (SELECT …)` has more distinct values, it becomes a hash join where possible. By default, it never does. */

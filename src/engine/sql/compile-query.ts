@@ -7,10 +7,11 @@
  * time.
  */
 
-import { QueryError, refuseOnOldNodes } from "../errors/query-error.js";
+import { QueryError } from "../errors/query-error.js";
 import type { QueryPlan } from "../plan.js";
 import { QueryBinder } from "./bind-query.js";
 import type { CompileOptions } from "./compile-options.js";
+import { refuseOnOldNodes } from "./feature-gates.js";
 import { withJoinedScans } from "./joins/bind-join.js";
 import { parseStatement } from "./parsing/parse-query.js";
 import type { SyntaxQuery } from "./parsing/syntax.js";
@@ -25,7 +26,7 @@ import { withSource } from "./tree/edit-query.js";
 export function compileQuery(sql: string, options: CompileOptions): QueryPlan {
   const statement = parseStatement(sql);
   const { query, newSyntaxAt } = statement;
-  if (newSyntaxAt !== undefined) refuseOnOldNodes({ sql, isForOldNodes: options.isForOldNodes === true }, newSyntaxAt);
+  if (newSyntaxAt !== undefined) refuseOnOldNodes({ sql, lacking: options.lacking }, newSyntaxAt);
   const binder = new QueryBinder(sql, statement, options);
   const plan = withJoinedScans(sql, nextPlan(binder, query));
   if (!binder.hasAssumed || checksAssumptions(plan)) return plan;

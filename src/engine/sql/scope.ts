@@ -6,6 +6,7 @@ import { synonymsOf } from "../formats/model/synonyms.js";
 import type { AggregateCall, Expression, SortKey, TextContent, ValueType, WindowFrame } from "../plan.js";
 import type { TimeZone } from "../time/time-zone.js";
 import type { ExpansionBudget } from "./expansion-budget.js";
+import type { FeatureGates } from "./feature-gates.js";
 import type { SyntaxItem, SyntaxNode, SyntaxQuery, SyntaxWindow } from "./parsing/syntax.js";
 
 /** What a timestamp represents. See time-forms.ts. */
@@ -159,13 +160,15 @@ export interface Subqueries {
 }
 
 /** The binder's state for one SELECT. */
-export interface BindingContext {
+export interface BindingContext extends FeatureGates {
   readonly sql: string;
   /** The value of `now()`, in milliseconds since the Unix epoch. */
   readonly nowMs: number;
   /** The zone for calendar functions and for timestamps without an offset, or undefined for UTC. */
   readonly zone: TimeZone | undefined;
   readonly fields: FieldNames;
+  /** See `Relation.time`. */
+  readonly time?: Expression | undefined;
   /** The names that may qualify a column, in lowercase. */
   readonly qualifiers: ReadonlySet<string>;
   /** Select items by lowercase alias. The first of several wins. */
@@ -183,7 +186,6 @@ export interface BindingContext {
   /** Absent where no rows can be scanned for the types of elements, which are then text. */
   readonly elementTypes?: ElementTypes;
   /** See `CompileOptions`. */
-  readonly isForOldNodes: boolean;
   readonly mayBeColumn: ((name: string) => boolean) | undefined;
   readonly onAlias: ((alias: FieldName) => void) | undefined;
 }

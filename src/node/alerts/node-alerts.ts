@@ -30,7 +30,7 @@ import type { Protocol } from "../../cluster/protocol.js";
 import { issuerHash } from "../../credentials/cluster-file.js";
 import { clusterScope } from "../../engine/front/search.js";
 import type { RuleSet } from "../../job/alert-rule.js";
-import { DROPPED_HOLDERS } from "../../job/revisions.js";
+import { lackingFeatures } from "../../job/features.js";
 import type { Sources } from "../../job/submitter.js";
 import { sourceNames } from "../../planner/source-files.js";
 import type { Log } from "../../ports/log.js";
@@ -133,12 +133,8 @@ export class NodeAlerts {
         .filter((source) => !offered.includes(source))
         .map((source) => `no member has the source "${source}", so ${rule.name} is unknown until one does`),
     );
-    const hasOlder = this.#options
-      .node()
-      .view()
-      .members.some(({ state, revisions }) => state !== "left" && revisions?.[DROPPED_HOLDERS] === undefined);
-    if (hasOlder && set.rules.some(({ allowMissing }) => allowMissing !== undefined))
-      notes.push('nodes of version 0.3 and older ignore "allow-missing"; upgrade all nodes');
+    const lacking = lackingFeatures(this.#options.node().view().members).droppedHolders;
+    if (lacking !== undefined && set.rules.some(({ allowMissing }) => allowMissing !== undefined)) notes.push(lacking);
     return await this.#change(permit, (editor, wallMs) => {
       const applied = applyRules(table, { ...set, file }, editor, wallMs);
       return "code" in applied ? applied : { ...applied, notes: [...warnings, ...notes] };

@@ -2,12 +2,12 @@
 
 import type { Member } from "../../cluster/member.js";
 import { legacyFormatString, shortName } from "../../engine/front/formats.js";
-import { REVISED_READERS } from "../../job/revisions.js";
+import { lackingFeatures } from "../../job/features.js";
 import type { DescribeRequest, Listing } from "../../ports/source-catalog.js";
-import { allSupport } from "./own-revisions.js";
 
-export const olderReadingText = (formats: string): string =>
-  `Until all nodes are upgraded, ${formats} logs are read as in version 0.3.0, which misses some values.`;
+/** `lacking` is the message of the feature `revisedReaders`. */
+export const olderReadingText = (formats: string, lacking: string): string =>
+  `Until all nodes are upgraded, ${formats} ${lacking}.`;
 
 /** Returns the files in formats that all `members` can read, with a note on each that changed. A requested format stays. */
 export function listingFor(
@@ -15,11 +15,12 @@ export function listingFor(
   { format: requested = "" }: DescribeRequest,
   listing: Listing,
 ): Listing {
-  if (allSupport(members, REVISED_READERS) || legacyFormatString(requested) !== requested) return listing;
+  const lacking = lackingFeatures(members, ["revisedReaders"]).revisedReaders;
+  if (lacking === undefined || legacyFormatString(requested) !== requested) return listing;
   const files = listing.files.map((file) => {
     const format = legacyFormatString(file.format);
     if (format === file.format || file.problem !== undefined) return file;
-    const note = olderReadingText(shortName(file.format));
+    const note = olderReadingText(shortName(file.format), lacking);
     return { ...file, format, note: file.note === undefined ? note : `${note} ${file.note}` };
   });
   return { ...listing, files };

@@ -1,6 +1,5 @@
 /** The revision of each function and format in this build. See `job/revisions.ts`. */
 
-import type { Member } from "../../cluster/member.js";
 import { FORMATS, SAMPLED_FORMATS } from "../../engine/front/formats.js";
 import { AGGREGATE_NAMES, FUNCTION_NAMES, SCALAR_NAMES, SYNONYMS, WINDOW_ONLY } from "../../engine/front/sql.js";
 import { WRITTEN_TIMES } from "../../engine/plan.js";
@@ -14,6 +13,7 @@ import {
   LISTINGS,
   MICROSECOND_RANGE,
   NESTED_VALUES,
+  RELEASE_0_5,
   REVISED_READERS,
   type Revisions,
   SQL_SYNTAX,
@@ -22,8 +22,8 @@ import { STORED_VIEW_FEATURE } from "../../job/stored-view.js";
 import { BASELINE } from "./baseline.js";
 
 /**
- * The functions and formats whose values have changed since `SEMANTICS_VERSION` was last raised. Enter 2 for the first
- * change, as in `"function:lower": 2`, and increment it once per release. A new function or format needs no entry.
+ * The functions and formats whose values changed up to release 0.4. Later changes are rows of `job/features.ts`, which need no
+ * entry of their own in a member record.
  */
 const CHANGED: Revisions = {
   "function:quantity": 2,
@@ -61,6 +61,7 @@ export const VERSIONED_NAMES: ReadonlySet<string> = new Set([
   STORED_VIEW_FEATURE,
   NESTED_VALUES,
   REVISED_READERS,
+  RELEASE_0_5,
 ]);
 
 /** A name that was added after the baseline has revision 1, so it differs from a node that lacks it. */
@@ -68,7 +69,3 @@ export const OWN_REVISIONS: Revisions = {
   ...Object.fromEntries([...VERSIONED_NAMES].filter((name) => !BASELINE.has(name)).map((name) => [name, 1])),
   ...CHANGED,
 };
-
-/** Whether every member that may return has this node's revision of a name. */
-export const allSupport = (members: readonly Member[], name: string): boolean =>
-  members.every(({ state, revisions }) => state === "left" || revisions?.[name] === OWN_REVISIONS[name]);

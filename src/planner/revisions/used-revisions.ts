@@ -4,19 +4,17 @@ import type { Member } from "../../cluster/member.js";
 import { shortName } from "../../engine/front/formats.js";
 import { queryFactsOf, SYNONYMS, tokenize } from "../../engine/front/sql.js";
 import type { QueryPlan } from "../../engine/plan.js";
+import { supports } from "../../job/features.js";
 import { type ManifestFile, stepsOf, VERSIONED_STEPS } from "../../job/manifest.js";
 import type { JobRequest } from "../../job/request.js";
 import {
   computes,
   DROPPED_HOLDERS,
   disagreements,
-  EMBEDDED_FIELDS,
   FORMAT_PREFIX,
   FUNCTION_PREFIX,
   LIMITED_RIGHTS,
   MICROSECOND_RANGE,
-  NESTED_VALUES,
-  REVISED_READERS,
   type Revisions,
   type Semantics,
   SQL_SYNTAX,
@@ -24,7 +22,7 @@ import {
 } from "../../job/revisions.js";
 import { isLimited } from "../../job/source-rights.js";
 import type { FoundFiles, SourceFile, UnreachableHolder } from "../source-files.js";
-import { allSupport, OWN_REVISIONS, VERSIONED_NAMES } from "./own-revisions.js";
+import { OWN_REVISIONS, VERSIONED_NAMES } from "./own-revisions.js";
 
 const ownRevisionsOf = (names: Iterable<string>): Revisions =>
   Object.fromEntries([...names].map((name) => [name, OWN_REVISIONS[name] ?? 0]));
@@ -46,12 +44,10 @@ export function requestRevisions(
     ...queries.flatMap(calledNames).map((name) => FUNCTION_PREFIX + name),
     ...[...texts].flatMap(formatWords).map((name) => FORMAT_PREFIX + name),
     ...((request.sinceOffsetMicros ?? request.untilOffsetMicros) === undefined ? [] : [MICROSECOND_RANGE]),
-    ...[EMBEDDED_FIELDS, NESTED_VALUES].filter((name) => allSupport(members, name)),
-    ...(request.dropsHolders && request.allowIncomplete && allSupport(members, DROPPED_HOLDERS)
+    ...(request.dropsHolders && request.allowIncomplete && supports(members, "droppedHolders")
       ? [DROPPED_HOLDERS]
       : []),
     ...(isLimited(request.submitter?.sources) ? [LIMITED_RIGHTS] : []),
-    ...(allSupport(members, REVISED_READERS) ? [REVISED_READERS] : []),
   ]);
   const foreign = new Set(members.flatMap(({ revisions = {} }) => Object.keys(revisions)));
   const named = ownRevisionsOf([...candidates].filter((name) => VERSIONED_NAMES.has(name) || foreign.has(name)));

@@ -91,9 +91,9 @@ describe("a tail of a log that starts as plain text", () => {
 });
 
 test("with a node of release 0.2, a search finds the usual escapes without the function that the node lacks", async () => {
-  const upgraded = { state: "alive", revisions: OWN_REVISIONS };
-  expect(clusterScope([upgraded, { state: "left" }]).decodesEscapes).toBe(true);
-  const mixed = clusterScope([upgraded, { state: "alive" }]);
+  const upgraded = { name: "new", state: "alive", revisions: OWN_REVISIONS };
+  expect(clusterScope([upgraded, { name: "old", state: "left" }]).decodesEscapes).toBe(true);
+  const mixed = clusterScope([upgraded, { name: "old", state: "alive" }]);
   const client = await openClient({ inputs: [path], threads: 1 });
   await client.snapshot("search", async (snapshot) => {
     for (const text of ["Müller", "müller", "can't", "ош", "id=4711"]) {

@@ -3,6 +3,7 @@
 import { canonicalJson } from "../../../base/canonical-json.js";
 import type { AggregateFunction } from "../../functions/aggregate-catalog.js";
 import type { AggregateCall, Expression, ValueType } from "../../plan.js";
+import { hasFeature, tryFeature } from "../feature-gates.js";
 import type { Binder } from "./binder.js";
 
 /** An aggregate call without its filter. */
@@ -11,7 +12,7 @@ export interface AggregateTarget {
   /** Null for `count(*)`. */
   readonly argument: Expression | null;
   readonly parameters: readonly number[];
-  readonly order?: Expression;
+  readonly order?: Expression | undefined;
 }
 
 const reference = (type: ValueType, index: number): Expression => ({ kind: "aggregate", type, index });
@@ -42,4 +43,12 @@ export function aggregateReference(
   }
   const type = definition.resultType(argument?.type ?? "i64");
   return reference(type, known < 0 ? aggregates.length - 1 : known);
+}
+
+/** Returns the sort key of `first`, `last`, `any_value` or `list` without an ORDER BY, or undefined for other aggregates. */
+export function defaultOrderOf({ context }: Binder, name: string): Expression | undefined {
+  if (context.time === undefined) return undefined;
+  // Any order is right for `any_value`, so its fallback needs no note.
+  if (name === "any_value") return hasFeature(context, "timeOrder") ? context.time : undefined;
+  return ["first", "last", "list"].includes(name) && tryFeature(context, "timeOrder") ? context.time : undefined;
 }

@@ -1,6 +1,5 @@
 /** Binds an aggregate: its argument, DISTINCT, FILTER, and the fraction of a quantile. */
 
-import { refuseOnOldNodes } from "../../errors/query-error.js";
 import {
   type AggregateFunction,
   aggregateFunction,
@@ -10,12 +9,13 @@ import {
 import type { Expression, ValueType } from "../../plan.js";
 import { asFilter, call } from "../canonical.js";
 import { type Operand, quoteOperand, refuseAmbiguous } from "../coerce.js";
+import { refuseOnOldNodes } from "../feature-gates.js";
 import { leavesOf, listOf } from "../json-values.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxExpression, SyntaxNode } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
 import { ambiguousTextHint, holdsOf, orderedValuesOf, valuesOf } from "../text-values.js";
-import { aggregateReference } from "./aggregate-reference.js";
+import { aggregateReference, defaultOrderOf } from "./aggregate-reference.js";
 import { bindOrdered, ORDERED_AGGREGATES } from "./bind-ordered.js";
 import type { Binder } from "./binder.js";
 
@@ -47,7 +47,11 @@ export function bindAggregate(binder: Binder, node: CallNode, name: string, scop
   const aggregated = (argument: Expression | null): Expression => {
     if (name === "avg" && argument !== null) return average(binder, argument, filter);
     const parameters = definition.takesFraction ? [fraction ?? fractionOf(binder, name, operands?.[1])] : [];
-    return aggregateReference(binder, { definition, argument, parameters }, filter);
+    return aggregateReference(
+      binder,
+      { definition, argument, parameters, order: defaultOrderOf(binder, name) },
+      filter,
+    );
   };
   if (operands === null) return aggregated(null);
   const [operand] = operands;

@@ -2,7 +2,6 @@
 
 import { assert } from "../../../base/assert.js";
 import { nearestName } from "../../errors/nearest-name.js";
-import { refuseOnOldNodes } from "../../errors/query-error.js";
 import { AGGREGATE_NAMES, AGGREGATE_SYNONYMS } from "../../functions/aggregate-catalog.js";
 import { CALLABLE_FUNCTIONS, SCALAR_SYNONYMS, scalarFunction } from "../../functions/catalog.js";
 import { countryTable } from "../../functions/scalar/countries.js";
@@ -11,6 +10,7 @@ import { WINDOW_ONLY } from "../../functions/windows/windows.js";
 import type { Expression, ValueType } from "../../plan.js";
 import { compilePattern, highestGroup } from "../../regex/compiled-pattern.js";
 import { converted, type Operand, quoteOperand, unify } from "../coerce.js";
+import { refuseOnOldNodes } from "../feature-gates.js";
 import { listOf } from "../json-values.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import { replacementFor } from "../parsing/other-dialects.js";

@@ -1,10 +1,11 @@
 /** Binds CAST, TRY_CAST and `::`. */
 
 import { nearestName } from "../../errors/nearest-name.js";
-import { QueryError, refuseOnOldNodes } from "../../errors/query-error.js";
+import { QueryError } from "../../errors/query-error.js";
 import type { Expression, ValueType } from "../../plan.js";
 import { call } from "../canonical.js";
 import { asClock, convertedLiteral, EPOCH_HELP, type Operand, refuseAmbiguous } from "../coerce.js";
+import { refuseOnOldNodes } from "../feature-gates.js";
 import { listOf } from "../json-values.js";
 import { isLiteral, literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxNode } from "../parsing/syntax.js";

@@ -1,4 +1,4 @@
-import { QueryError, refuseOnOldNodes } from "../../errors/query-error.js";
+import { QueryError } from "../../errors/query-error.js";
 import { ScalarError } from "../../errors/scalar-error.js";
 import { parseJsonPath } from "../../functions/scalar/json.js";
 import { countsMalformed } from "../../operators/conditions.js";
@@ -7,6 +7,7 @@ import { type Expression, type FieldExpression, innerName, withFields } from "..
 import { call, connected } from "../canonical.js";
 import { converted, type Operand, quoteOperand } from "../coerce.js";
 import type { Binder } from "../expressions/binder.js";
+import { refuseOnOldNodes } from "../feature-gates.js";
 import {
   ELEMENT,
   elementOf,

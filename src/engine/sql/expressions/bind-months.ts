@@ -1,5 +1,5 @@
-import { refuseOnOldNodes } from "../../errors/query-error.js";
 import type { Expression } from "../../plan.js";
+import { refuseOnOldNodes } from "../feature-gates.js";
 import { literalOf, parseInterval } from "../literals.js";
 import type { SyntaxExpression, SyntaxNode } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";

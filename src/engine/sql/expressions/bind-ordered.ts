@@ -11,7 +11,7 @@ import { isLiteral, literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxNode, SyntaxSortKey } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
 import { orderedValuesOf } from "../text-values.js";
-import { aggregateReference } from "./aggregate-reference.js";
+import { aggregateReference, defaultOrderOf } from "./aggregate-reference.js";
 import type { Binder } from "./binder.js";
 
 type CallNode = SyntaxNode<"call">;
@@ -102,8 +102,8 @@ function listOf(
     const byValue = [key?.descending === true ? 1 : 0, 1];
     return aggregateReference(binder, { definition: definitionOf("list"), argument, parameters: byValue }, filter);
   }
-  const order = sorted === undefined ? undefined : sortable(binder, "ORDER BY", sorted);
-  const target = { definition: definitionOf("list"), argument, parameters, ...(order === undefined ? {} : { order }) };
+  const order = sorted === undefined ? defaultOrderOf(binder, "list") : sortable(binder, "ORDER BY", sorted);
+  const target = { definition: definitionOf("list"), argument, parameters, order };
   return aggregateReference(binder, target, filter);
 }
 

@@ -2,6 +2,7 @@
 
 import type { Expression } from "../../plan.js";
 import type { Binder } from "../expressions/binder.js";
+import { hasFeature } from "../feature-gates.js";
 import { memberOf, splitsOf } from "../json-values.js";
 import type { SyntaxExpression, SyntaxNode } from "../parsing/syntax.js";
 import type { FieldNames, Scope } from "../scope.js";
@@ -10,9 +11,9 @@ import { holdsOf } from "../text-values.js";
 
 /** Resolves a dotted name whose start is an element, as in `item.sku` after `unnest`, or a subquery's column of JSON. */
 export function bindNestedName(binder: Binder, node: SyntaxNode<"name">, scope: Scope): Expression | undefined {
-  const { fields, qualifiers, isForOldNodes } = binder.context;
+  const { fields, qualifiers } = binder.context;
   const { qualifier, name } = node;
-  if (isForOldNodes) return undefined;
+  if (!hasFeature(binder.context, "nestedValues")) return undefined;
   if (qualifier === null) return memberIn(binder, fields, name, scope);
   const whole = `${qualifier}.${name}`;
   if (qualifiers.has(qualifier.toLowerCase()))
@@ -44,7 +45,7 @@ function aliasedElement(binder: Binder, alias: string, scope: Scope): Expression
 
 /** `SELECT *` has the members of an object, but not the object. Returns the column `a.b` for `a ->> 'b'` if there is no `a`. */
 export function flattenedColumn(binder: Binder, node: SyntaxNode<"call">): SyntaxNode<"name"> | undefined {
-  const { fields, isForOldNodes } = binder.context;
+  const { fields } = binder.context;
   const keys: string[] = [];
   let object: SyntaxExpression | undefined = node;
   while (object?.kind === "call" && (object === node || object.call.name === "json_extract")) {
@@ -53,7 +54,8 @@ export function flattenedColumn(binder: Binder, node: SyntaxNode<"call">): Synta
     keys.unshift(key.value.replace(/^\$\./, ""));
     object = inner;
   }
-  if (isForOldNodes || object?.kind !== "name" || fields.get(object.name) !== undefined) return undefined;
+  if (!hasFeature(binder.context, "nestedValues") || object?.kind !== "name" || fields.get(object.name) !== undefined)
+    return undefined;
   const name = [object.name, ...keys].join(".");
   return fields.get(name) === undefined ? undefined : { ...object, name };
 }

@@ -1,7 +1,8 @@
 /** Turns an EXISTS that refers to the enclosing query into a join. */
 
-import { QueryError, refuseOnOldNodes } from "../../errors/query-error.js";
+import { QueryError } from "../../errors/query-error.js";
 import { innerName } from "../../plan.js";
+import { refuseOnOldNodes } from "../feature-gates.js";
 import { isLiteral, literalOf } from "../literals.js";
 import type { SyntaxJoin, SyntaxNode, SyntaxQuery, SyntaxSelect, SyntaxSource } from "../parsing/syntax.js";
 import { FieldNames } from "../scope.js";

@@ -82,7 +82,8 @@ class HashJoinBinder {
     const added = carried("right", right.columns);
     const shown = SIDES.slice(0, join.filter === undefined ? 2 : 1);
     const order = shown.flatMap((side) => (this.#sides[side].order ?? [POSITION]).map((key) => this.#carry(side, key)));
-    const rows: Pick<Relation, "filter" | "order" | "plan"> = {
+    const rows: Pick<Relation, "filter" | "order" | "time" | "plan"> = {
+      time: left.time && this.#carryTime(left.time),
       filter: null,
       order,
       plan: (halves) => this.#plan(...inJoinOrder(halves, order)),
@@ -117,6 +118,13 @@ class HashJoinBinder {
 
   #isPreserved(side: JoinSide): boolean {
     return this.#join.keeps === side || this.#join.keeps === "both";
+  }
+
+  /** Has a fixed name, so that the other placeholders are numbered as in earlier releases. */
+  #carryTime(expression: Expression): Expression {
+    const placeholder = { ...TIME, name: innerName("time of the left side") };
+    this.#carried.set(placeholder.name, { side: "left", expression, placeholder });
+    return placeholder;
   }
 
   /** An element travels as JSON, from which the enclosing query infers its type. */

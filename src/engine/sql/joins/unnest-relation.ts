@@ -1,10 +1,11 @@
 import type { RowSequence } from "../../../job/result.js";
-import { QueryError, refuseOnOldNodes } from "../../errors/query-error.js";
+import { QueryError } from "../../errors/query-error.js";
 import type { Unnest } from "../../plan.js";
 import { quoteOperand } from "../coerce.js";
 import { isAggregateName } from "../expressions/bind-call.js";
 import { jsonOperand, unnestedName } from "../expressions/bind-lists.js";
 import type { Binder } from "../expressions/binder.js";
+import { refuseOnOldNodes } from "../feature-gates.js";
 import { columnsOf, tablesOf } from "../joins/join-columns.js";
 import { inJoinOrder } from "../joins/join-order.js";
 import { elementOf, listOf } from "../json-values.js";

@@ -16,6 +16,7 @@ import { asFilter, call, connected, TRUE } from "../canonical.js";
 import { refuseAmbiguous } from "../coerce.js";
 import { ExpressionBinder } from "../expressions/bind-expression.js";
 import { isWindowValue } from "../expressions/bind-window.js";
+import { hasFeature } from "../feature-gates.js";
 import { isLiteral, isNull } from "../literals.js";
 import type { SyntaxExpression, SyntaxItem, SyntaxSelect, SyntaxSource, SyntaxWindow } from "../parsing/syntax.js";
 import { type BindingContext, type FieldName, FieldNames, type Scope } from "../scope.js";
@@ -59,7 +60,8 @@ export type StatementContext = Pick<
   | "countries"
   | "mayBeColumn"
   | "onAlias"
-  | "isForOldNodes"
+  | "lacking"
+  | "onFallback"
   | "elementTypes"
 >;
 
@@ -79,11 +81,11 @@ export function bindSelect(statement: StatementContext, select: SyntaxSelect, re
     return definition === undefined ? column : { ...column, definition };
   });
   if (canonicalJson(named).length > MAX_VIEW_CHARACTERS) return { plan: whole, columns };
-  const { plan: planOf } = relation;
+  const { plan: planOf, time } = relation;
   return {
     plan: whole,
     columns,
-    view: { columns: named, areColumnsOpen: false, filter: clauses.filter, plan: planOf },
+    view: { columns: named, areColumnsOpen: false, filter: clauses.filter, time, plan: planOf },
   };
 }
 
@@ -164,7 +166,7 @@ function rowSteps(binder: ExpressionBinder, select: SyntaxSelect, clauses: Bound
     return selectSteps({ kind: "rows", filter }, windows, output);
   }
   refuseQualify(binder, select);
-  const rowKeys = new RowKeys(!binder.context.isForOldNodes);
+  const rowKeys = new RowKeys(hasFeature(binder.context, "nestedValues"));
   const columns = outputColumns(binder, items, (expression) => rowKeys.take(expression));
   const orderBy = sortKeys.map((key) => ({ ...key, expression: rowKeys.takeWhole(key.expression) }));
   return { first: rowPlans(filter, rowKeys, { columns, having: null, orderBy, limit, offset }), others: [] };
@@ -267,6 +269,7 @@ function contextOf(
     ...statement,
     fields: new FieldNames(relation.columns, relation.areColumnsOpen, relation.tables),
     qualifiers: new Set(relation.tables?.keys() ?? select.source.qualifiers.map((name) => name.toLowerCase())),
+    time: relation.time ?? undefined,
     aliases,
     aggregates: [],
     windows: [],

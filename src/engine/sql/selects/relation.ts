@@ -22,8 +22,8 @@ import {
 import { asFilter, call, connected, TRUE } from "../canonical.js";
 import type { CompileOptions } from "../compile-options.js";
 import { literalOf } from "../literals.js";
-import type { SyntaxLogs } from "../parsing/syntax.js";
-import { type FieldName, FieldNames } from "../scope.js";
+import type { SyntaxLogs, SyntaxQuery } from "../parsing/syntax.js";
+import { definitionOf, type FieldName, FieldNames } from "../scope.js";
 import { timeRange } from "../time-range.js";
 import { fuseStages } from "./fuse-stages.js";
 
@@ -40,6 +40,11 @@ export interface Relation {
   readonly tables?: ReadonlyMap<string, readonly FieldName[]>;
   /** For a hash join, the sort keys that define the order of its rows. Otherwise their position does. */
   readonly order?: readonly Expression[];
+  /**
+   * The `_time` of a row, by which aggregates such as `first` order rows by default. It is null if a subquery has sorted the
+   * rows. Without it, a column named `time` decides, and then the position.
+   */
+  readonly time?: Expression | null | undefined;
   /** Returns the plan of a query over this relation. */
   plan(halves: Halves): QueryPlan;
 }
@@ -110,6 +115,20 @@ function canonicalColumn(field: FieldName): FieldName {
   return { ...canonical, definition: { kind: "field", type: canonical.type, name: canonicalValue(canonical.name) } };
 }
 
+const CANONICAL_TIME: Expression = { kind: "field", type: "timestamp", name: canonicalValue("_time") };
+
+/** Returns the `_time` that a subquery selects, or that is a log's own key. */
+function visibleTimeOf(columns: readonly FieldName[]): Expression | undefined {
+  const column = columns.find(({ name, type, isHidden }) => name === "_time" && type === "timestamp" && !isHidden);
+  return column && definitionOf(column);
+}
+
+/** Sets the time of a subquery's rows. An inlined subquery keeps that of its source. */
+export function withSelectedTime(rows: Relation, { orderBy }: SyntaxQuery): Relation {
+  if (rows.time !== undefined) return rows;
+  return { ...rows, time: orderBy.length > 0 ? null : visibleTimeOf(rows.columns) };
+}
+
 /** Returns the relation of the log lines within the requested time range. */
 export function logsRelation(sql: string, logs: SyntaxLogs, options: CompileOptions): Relation {
   const { from, readsUnparsed } = logs;
@@ -123,6 +142,7 @@ export function logsRelation(sql: string, logs: SyntaxLogs, options: CompileOpti
   return {
     columns,
     areColumnsOpen: areFieldsOpen,
+    time: hasTime && !readsUnparsed ? (visibleTimeOf(columns) ?? CANONICAL_TIME) : undefined,
     filter: timeRange(sql, new FieldNames(columns, areFieldsOpen), { ...options, hasTime: hasTime && !readsUnparsed }),
     plan: ({ map, finish }) => ({
       map: {

@@ -1,0 +1,27 @@
+/** Makes a query compile to the plan of an older release while a node of that release is a member. */
+
+import type { Feature, LackingFeatures } from "../../job/features.js";
+import { QueryError } from "../errors/query-error.js";
+
+export interface FeatureGates {
+  /** The features that some node of the job lacks. By default, all are available. */
+  readonly lacking?: LackingFeatures | undefined;
+  /** Called when the query gets an older meaning, because it needs a feature that is lacking. */
+  readonly onFallback?: ((feature: Feature) => void) | undefined;
+}
+
+export const hasFeature = ({ lacking }: FeatureGates, feature: Feature): boolean => lacking?.[feature] === undefined;
+
+/** Like {@link hasFeature}, where the result of the query depends on the feature. Reports the fallback if it is lacking. */
+export function tryFeature(gates: FeatureGates, feature: Feature): boolean {
+  if (hasFeature(gates, feature)) return true;
+  gates.onFallback?.(feature);
+  return false;
+}
+
+/** Throws a QueryError if nodes of version 0.3.0, which lack the syntax at `position`, must compile the query too. */
+export function refuseOnOldNodes({ sql, lacking }: FeatureGates & { readonly sql: string }, position: number): void {
+  const problem = lacking?.nestedValues;
+  if (problem === undefined) return;
+  throw new QueryError("not-supported", sql, position, `${problem}. Until then, put a name with dots in double quotes`);
+}

@@ -1,0 +1,113 @@
+/**
+ * Decides what a cluster of mixed versions supports. A feature is on once every member that may return advertises it, so a
+ * member that is down keeps it off until that member is upgraded or retired.
+ */
+
+import { nameList } from "../base/name-list.js";
+import {
+  DROPPED_HOLDERS,
+  EMBEDDED_FIELDS,
+  FUNCTION_PREFIX,
+  LISTINGS,
+  NESTED_VALUES,
+  RELEASE_0_5,
+  REVISED_READERS,
+  type Revisions,
+  SCOPED_SILENCES,
+} from "./revisions.js";
+
+interface FeatureDefinition {
+  /** The entry of a member record that advertises it. All features of a release since 0.5 share one. */
+  readonly revision: string;
+  /** What happens while it is off, as the start of a message. */
+  readonly without: string;
+}
+
+const FEATURES = {
+  decodedEscapes: { revision: `${FUNCTION_PREFIX}decode_escapes`, without: "a search decodes fewer escapes" },
+  embeddedFields: { revision: EMBEDDED_FIELDS, without: "the fields inside messages are not columns" },
+  listings: { revision: LISTINGS, without: "a job lists each of its files" },
+  droppedHolders: { revision: DROPPED_HOLDERS, without: 'nodes of version 0.3 and older ignore "allow-missing"' },
+  revisedReaders: { revision: REVISED_READERS, without: "logs are read as in version 0.3.0, which misses some values" },
+  nestedValues: { revision: NESTED_VALUES, without: "a node of version 0.3.0 or earlier does not support this syntax" },
+  arraySearch: {
+    revision: NESTED_VALUES,
+    without: "until every node is upgraded, a search compares arrays, addresses and versions as text",
+  },
+  scopedSilences: {
+    revision: SCOPED_SILENCES,
+    without: "version 0.3 and earlier ignore a silence with labels or a start",
+  },
+  timeOrder: {
+    revision: RELEASE_0_5,
+    without: 'until every node is upgraded, first, last, list and string_agg order rows by "time" instead of _time',
+  },
+} as const satisfies Record<string, FeatureDefinition>;
+
+export type Feature = keyof typeof FEATURES;
+
+export interface VersionedMember {
+  readonly name: string;
+  readonly state: string;
+  readonly revisions?: Revisions | undefined;
+}
+
+/** The features that are off, each with a message that names the effect, the outdated members and the remedy. */
+export type LackingFeatures = Readonly<Partial<Record<Feature, string>>>;
+
+const ALL_FEATURES = Object.keys(FEATURES) as readonly Feature[];
+
+/** The features that change how a query is planned. A job records each one that is on among its revisions. */
+const JOB_FEATURES: readonly Feature[] = ["embeddedFields", "revisedReaders", "nestedValues", "timeOrder"];
+
+const lacks = ({ state, revisions }: VersionedMember, feature: Feature): boolean =>
+  state !== "left" && !revisions?.[FEATURES[feature].revision];
+
+function remedyFor(outdated: readonly VersionedMember[]): string {
+  const upgrade = `upgrade ${nameList(outdated.map(({ name }) => name))}`;
+  const down = outdated.filter(({ state }) => state === "dead").map(({ name }) => name);
+  if (down.length === 0) return upgrade;
+  return down.length === 1
+    ? `${upgrade}, or if ${down[0]} will not return, run "logmr members retire ${down[0]}"`
+    : `${upgrade}, or if ${nameList(down)} will not return, run "logmr members retire NAME" for each`;
+}
+
+/** Returns those of `features` that a cluster with these members lacks. */
+export function lackingFeatures(members: readonly VersionedMember[], features = ALL_FEATURES): LackingFeatures {
+  return Object.fromEntries(
+    features.flatMap((feature) => {
+      const outdated = members.filter((member) => lacks(member, feature));
+      return outdated.length === 0 ? [] : [[feature, `${FEATURES[feature].without}; ${remedyFor(outdated)}`]];
+    }),
+  );
+}
+
+/** Whether a feature is on. If users can notice that it is off, use {@link lackingFeatures} and show the message. */
+export const supports = (members: readonly VersionedMember[], feature: Feature): boolean =>
+  !members.some((member) => lacks(member, feature));
+
+/** The fields of a manifest that freeze its features. */
+interface JobFeatures {
+  readonly revisions?: Revisions;
+  readonly lackingFeatures?: LackingFeatures;
+}
+
+/** Resolves the features of a new job. */
+export function jobFeaturesOf(members: readonly VersionedMember[]): JobFeatures {
+  const lacking = lackingFeatures(members, JOB_FEATURES);
+  const supported = JOB_FEATURES.filter((feature) => lacking[feature] === undefined);
+  return {
+    revisions: Object.fromEntries(supported.map((feature) => [FEATURES[feature].revision, 1])),
+    ...(supported.length < JOB_FEATURES.length && { lackingFeatures: lacking }),
+  };
+}
+
+/** Returns the features that a job was planned without. An older planner does not record which members lack them. */
+export const lackingInJob = (job: JobFeatures): LackingFeatures =>
+  Object.fromEntries(
+    JOB_FEATURES.filter((feature) => job.revisions?.[FEATURES[feature].revision] === undefined).map((feature) => [
+      feature,
+      job.lackingFeatures?.[feature] ??
+        `${FEATURES[feature].without}; upgrade or retire the older nodes that "logmr members" lists`,
+    ]),
+  );

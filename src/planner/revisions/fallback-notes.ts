@@ -1,0 +1,17 @@
+/** Notes on the parts of a query that keep an older meaning during an upgrade. */
+
+import type { Feature } from "../../job/features.js";
+import { type Note, noteOf } from "../../job/note.js";
+import { fieldsOfFormats, suppliedFields } from "../../sources/model/format-fields.js";
+import { distinctFormats, type QueryState } from "../query-state.js";
+
+const hasTimeElsewhere = (format: string): boolean =>
+  suppliedFields([format]).includes("_time") &&
+  !fieldsOfFormats([format]).some(({ name, type }) => name === "time" && type === "timestamp");
+
+/** The older order is right for logs whose timestamp is named `time`, so those get no note. */
+export const fallbackNotes = (state: QueryState, fallbacks: Iterable<Feature> = []): readonly Note[] =>
+  [...fallbacks]
+    .filter((feature) => feature !== "timeOrder" || distinctFormats(state, null).some(hasTimeElsewhere))
+    .flatMap((feature) => state.lacking?.[feature] ?? [])
+    .map((text) => noteOf("upgrade-pending", text));
