@@ -4,6 +4,7 @@ import { shortDuration } from "../base/duration.js";
 import type { KeeperOptions } from "./keeper-options.js";
 import { type Limits, mergedBytesOf, retainedSegment, retentionAt } from "./retention.js";
 import { withoutSamples } from "./sameness/forgotten-text.js";
+import { summaryOf } from "./segments/node-summary.js";
 import { FIRST_PROVISIONAL_COMMIT } from "./segments/provisional-segments.js";
 import type { KeeperState, Retention } from "./segments/segment-format.js";
 import { writeSegment } from "./segments/write-segment.js";
@@ -15,6 +16,8 @@ import type { StreamTable } from "./streams/stream-table.js";
 const MAX_PENDING_BYTES = 8 * 2 ** 20;
 /** An idle keeper commits this often, which advances the watermark. */
 const HEARTBEAT_MS = 60_000;
+/** A node without a summary tries to compute one at its start, and after this many commits. */
+const RESCAN_COMMITS = 8_640;
 
 export class Commits {
   /** Everything that was written before this Unix time has been read. */
@@ -100,7 +103,8 @@ export class Commits {
 
   /** Unless the destination `isConnected`, the segment may be provisional. Throws if the store fails. */
   async write(copier: Copier, isConnected: boolean): Promise<void> {
-    const { source, node, zone, archive, local, ageMs } = this.#options;
+    const { source, node, zone, archive, local, ageMs, owner } = this.#options;
+    await copier.prepareCommit?.();
     const nowMs = this.#clock.wallMs();
     // A number is not reused even if its segment has been deleted, so that the gap shows.
     const isProvisional = !isConnected && (archive.provisional.length > 0 || !archive.set.segments.at(-1)?.local);
@@ -115,6 +119,11 @@ export class Commits {
       const retained = isProvisional
         ? undefined
         : (archive.set.lostStart ?? retainedSegment(archive.set.segments, this.limits, newBytes, this.#time));
+      const next = { frames, streams, gaps, startMs: nowMs, endMs: nowMs, watermarkMs: this.watermarkMs };
+      const summary =
+        isConnected && archive.stores.remote !== undefined
+          ? summaryOf(archive.set, next, owner?.logZone, this.#lastCommit % RESCAN_COMMITS === 0)
+          : undefined;
       const header = {
         source,
         node,
@@ -131,7 +140,7 @@ export class Commits {
         watermarkMs: this.watermarkMs,
         streams,
         gaps,
-        state: { sinceMs: this.#sinceMs, retention: this.#retention, ...copier.saved, retained },
+        state: { sinceMs: this.#sinceMs, retention: this.#retention, ...copier.saved, retained, owner, summary },
       };
       archive.addOwn(
         await writeSegment(

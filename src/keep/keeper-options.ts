@@ -4,6 +4,7 @@ import type { Log } from "../ports/log.js";
 import type { KeepSettings } from "./keep-settings.js";
 import type { Limits } from "./retention.js";
 import type { SegmentArchive } from "./segments/segment-archive.js";
+import type { OwnerSettings } from "./segments/segment-format.js";
 import type { SegmentStore } from "./stores/segment-store.js";
 import type { Copier, CopierContext } from "./streams/copier.js";
 import type { KeeperClock, SourceFiles, TextParser } from "./streams/keeper-ports.js";
@@ -14,6 +15,7 @@ export interface KeeperOptions<Input extends Copier = Copier>
   readonly source: string;
   readonly node: string;
   readonly zone: string;
+  readonly owner?: OwnerSettings;
   readonly clock: KeeperClock;
   readonly files: Pick<SourceFiles, "lastChangeMs" | "watch">;
   readonly parser: TextParser;

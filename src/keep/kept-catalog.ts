@@ -32,7 +32,13 @@ import type { ForgetRequest, Forgotten } from "./forgetting/forget.js";
 import type { KeepSettings } from "./keep-settings.js";
 import type { KeeperStatus } from "./keeper-status.js";
 import type { KeeperOperations } from "./kept-sources.js";
-import { COUNTERS, type KeptSource, type ThreadMessage, type ThreadStart } from "./thread-protocol.js";
+import {
+  COUNTERS,
+  type KeptSource,
+  type RetentionDuty,
+  type ThreadMessage,
+  type ThreadStart,
+} from "./thread-protocol.js";
 
 /** The streams of this many of the latest versions of files are remembered. */
 const MAX_VERSIONS = 50_000;
@@ -45,6 +51,8 @@ const OPENED_MS = 30_000;
 const COLUMN_SHARE = 0.5;
 /** A rollout changes many pods at once. */
 const PODS_DELAY_MS = 500;
+/** How often the segments of absent nodes are checked. That needs no request unless some have expired. */
+const RETENTION_MS = { min: 2_000, max: 60_000 };
 
 export interface KeptCatalogOptions extends Pick<ThreadStart, "node" | "zone" | "dataDir"> {
   readonly log: Log;
@@ -52,7 +60,7 @@ export interface KeptCatalogOptions extends Pick<ThreadStart, "node" | "zone" | 
   readonly cache: { readonly quotaBytes: number; reserve(bytes: number): void };
 }
 
-type Inner = SourceCatalog & Pick<NodeCatalog, "scopeOf" | "locationOf" | "formatFor" | "watchGaps">;
+type Inner = SourceCatalog & Pick<NodeCatalog, "scopeOf" | "locationOf" | "formatFor" | "logZoneOf" | "watchGaps">;
 
 const versionOf = (
   source: string,
@@ -73,6 +81,7 @@ export class KeptCatalog implements SourceCatalog {
   #configured: Promise<void> = Promise.resolve();
   #statuses: readonly KeeperStatus[] = [];
   #pods: WatchedPods | undefined;
+  #isClosed = false;
   #podsTimer: NodeJS.Timeout | undefined;
   /** By {@link versionOf}, oldest first. */
   readonly #streamIds = new BoundedMap<string, string>(MAX_VERSIONS);
@@ -114,15 +123,12 @@ export class KeptCatalog implements SourceCatalog {
   configure({ rules, ...settings }: KeepSettings): void {
     const { node, zone, dataDir, cache, log } = this.#options;
     const sources = rules.flatMap((rule): KeptSource | [] => {
-      const [location, requested] = [
-        this.#inner.locationOf(rule.source),
-        this.#inner.formatFor(rule.source, undefined),
-      ];
-      if (location !== undefined) return { ...rule, input: parseJournalName(location), requested };
+      const [location, logZone] = [this.#inner.locationOf(rule.source), this.#inner.logZoneOf(rule.source)];
+      if (location !== undefined) return { ...rule, input: parseJournalName(location), logZone };
       const scope = this.#inner.scopeOf(rule.source, []);
       if (scope === undefined) return [];
       const excluded = [...(scope.excluded ?? []), ...(isWithin(scope.directory, dataDir) ? [] : [dataDir])];
-      return { ...rule, input: { ...scope, excluded }, requested };
+      return { ...rule, input: { ...scope, excluded }, logZone };
     });
     this.#inner.watchGaps(sources.map(({ source }) => source));
     const start = {
@@ -139,6 +145,17 @@ export class KeptCatalog implements SourceCatalog {
     this.#configured = this.#configured
       .then(() => this.clearColumns())
       .catch((error: unknown) => log.warn({ reason: messageOf(error) }, "Cannot delete stored columns"));
+  }
+
+  /** Applies retention to absent nodes until the catalog is closed. `dutyOf` returns undefined until this node has joined. */
+  expireAbsentNodes(dutyOf: () => RetentionDuty | undefined): void {
+    const delayMs = Math.min(RETENTION_MS.max, ...(this.#start?.sources ?? []).map(({ ageMs }) => ageMs / 4));
+    const run = async (): Promise<void> => {
+      const duty = this.#start?.destination === undefined ? undefined : dutyOf();
+      if (duty !== undefined) await this.#call("expireAbsent", duty);
+      if (!this.#isClosed) this.expireAbsentNodes(dutyOf);
+    };
+    setTimeout(() => void run(), Math.max(RETENTION_MS.min, delayMs)).unref();
   }
 
   /** Stores the workload and labels of these pods with their logs. */
@@ -170,6 +187,7 @@ export class KeptCatalog implements SourceCatalog {
 
   /** Commits what has been written, and ends the thread. */
   close(): Promise<void> {
+    this.#isClosed = true;
     this.#restartWith(undefined);
     return this.#configured;
   }
@@ -188,7 +206,7 @@ export class KeptCatalog implements SourceCatalog {
   }
 
   standIn(request: StandInRequest, done: (listing: Listing) => void): void {
-    if (this.#isKept(request.source)) void this.#call("standIn", this.#inZone(request)).then(orFailure).then(done);
+    if (this.#isKept(request.source)) void this.#call("standIn", request).then(orFailure).then(done);
     else done(EMPTY_LISTING);
   }
 

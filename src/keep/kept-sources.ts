@@ -3,9 +3,8 @@
 import { randomBytes } from "node:crypto";
 import { setImmediate } from "node:timers/promises";
 import { digestOf } from "../base/digest.js";
+import { requestInZone } from "../engine/front/formats.js";
 import type { ManifestFile } from "../job/manifest.js";
-import { compilePermitted, permittedGlobs } from "../job/source-rights.js";
-import { storedGlobOf } from "../job/stored-view.js";
 import type { Log } from "../ports/log.js";
 import type {
   DescribeRequest,
@@ -17,7 +16,6 @@ import type {
 } from "../ports/source-catalog.js";
 import { processClock } from "../runtime/clock.js";
 import { dataKey } from "../runtime/encryption.js";
-import { ConfinedDirectory } from "../sources/files/confined-directory.js";
 import { EMPTY_LISTING, joinListings } from "../sources/model/listing.js";
 import { isS3Url } from "../sources/model/object-url.js";
 import { type PodEntry, PodTable } from "../sources/model/pod-table.js";
@@ -26,11 +24,12 @@ import { keptFiles } from "./copying/kept-place.js";
 import { SourceCopier } from "./copying/source-copier.js";
 import type { ForgetRequest, Forgotten } from "./forgetting/forget.js";
 import { JournalCopier } from "./journal/journal-copier.js";
-import { type JournalPlan, journalFilter, planJournal } from "./journal/plan-journal.js";
+import { type JournalPlan, planJournal } from "./journal/plan-journal.js";
 import { DISK_BYTES, footersDirectory, keptDirectory } from "./keep-settings.js";
 import { Keeper } from "./keeper.js";
 import type { KeeperStatus } from "./keeper-status.js";
 import { SegmentArchive } from "./segments/segment-archive.js";
+import type { OwnerSettings } from "./segments/segment-format.js";
 import { describeKept } from "./serving/describe-kept.js";
 import type { DirectoryListing } from "./serving/file-snapshot.js";
 import { describeKeptGaps } from "./serving/kept-gaps.js";
@@ -39,13 +38,14 @@ import { narrowKept } from "./serving/narrow-kept.js";
 import { openKept } from "./serving/open-kept.js";
 import { commitStream, planSource, type SourcePlan } from "./serving/plan-source.js";
 import { type StreamFilter, selectStreams, unreadableSegments } from "./serving/select-streams.js";
-import { StandIn } from "./serving/stand-in.js";
+import { StandIn, type StandInOptions } from "./serving/stand-in.js";
 import { openDestination } from "./stores/destination.js";
 import { DirectoryStore } from "./stores/directory-store.js";
 import { nodeDirectory } from "./stores/segment-store.js";
+import { settingsOf, standInFilter, streamFilter } from "./stream-filters.js";
 import type { KeeperClock } from "./streams/keeper-ports.js";
 import { engineParser } from "./streams/stream-format.js";
-import { COUNTERS, type KeptSource, type ThreadStart } from "./thread-protocol.js";
+import { COUNTERS, type RetentionDuty, type ThreadStart } from "./thread-protocol.js";
 
 /** A request for which the source's directory has just been listed. */
 export interface ListedRequest extends DirectoryListing {
@@ -59,13 +59,13 @@ export class KeptSources {
   readonly #keepers = new Map<string, Keeper>();
   readonly #directories = new Map<string, Keeper<SourceCopier>>();
   readonly #journals = new Map<string, Keeper<JournalCopier>>();
-  readonly #sources: ReadonlyMap<string, KeptSource>;
+  readonly #settings: ReadonlyMap<string, OwnerSettings>;
   readonly #standIns = new Map<string, StandIn>();
   #forgetting: Promise<unknown> = Promise.resolve();
 
   constructor(start: ThreadStart, log: Log, onStatus: () => void) {
     const { node, zone, dataDir, destination, counters, delayMs, minFreeShare } = start;
-    this.#sources = new Map(start.sources.map((one) => [one.source, one]));
+    this.#settings = new Map(start.sources.map((one) => [one.source, settingsOf(one)]));
     const spool = new DirectoryStore(keptDirectory(dataDir), { key: dataKey() });
     const remote =
       destination === undefined
@@ -90,17 +90,18 @@ export class KeptSources {
       this.columns.noteRemoval();
     };
     const nextChange = (): number => Atomics.add(counters, COUNTERS.changes, 1) + 1;
-    for (const { source, input, requested, ageMs, maxBytes: given } of start.sources) {
+    for (const { source, input, logZone, ageMs, maxBytes: given } of start.sources) {
+      const owner = keeperIn(this.#settings, source);
       const own = `${source}/${nodeDirectory(node)}`;
       const local = spool.below(own);
       const archive = new SegmentArchive({ local, remote: remote?.below(own), footers: footers.below(own) }, onRemoved);
       const maxBytes = given ?? (isS3Url(destination ?? "") ? Number.POSITIVE_INFINITY : DISK_BYTES);
-      const options = { source, node, zone, archive, local, ageMs, maxBytes, delayMs, minFreeShare };
+      const options = { source, node, zone, owner, archive, local, ageMs, maxBytes, delayMs, minFreeShare };
       const ports = {
         log,
         onStatus,
         clock: CLOCK,
-        parser: engineParser(requested),
+        parser: engineParser(requestInZone(undefined, logZone)),
         newStreamId: () => randomBytes(8).toString("hex"),
       };
       if ("directory" in input) {
@@ -126,7 +127,9 @@ export class KeptSources {
       this.#keepers.set(source, keeper);
       if (remote === undefined) continue;
       const stores = { remote: remote.below(source), footers: footers.below(source) };
-      this.#standIns.set(source, new StandIn({ ...stores, node, ageMs, onRemoved, steadyMs: () => keeper.steadyMs }));
+      const filterOf: StandInOptions["filterOf"] = (request, ...absent) => standInFilter(request, owner, ...absent);
+      const steadyMs = (): number => keeper.steadyMs;
+      this.#standIns.set(source, new StandIn({ ...stores, node, ageMs, onRemoved, filterOf, steadyMs }));
     }
     const loading = [...this.#keepers].map(async ([source, keeper]) => [source, await keeper.loadedArchive()] as const);
     void Promise.all(loading).then((archives) => this.columns.start(new Map(archives)));
@@ -208,8 +211,12 @@ export class KeptSources {
 
   /** Describes the logs that absent nodes have kept. */
   async standIn(request: StandInRequest): Promise<Listing> {
-    const filter = this.#filterOf(request);
-    return (await this.#standIns.get(request.source)?.describe(filter, request.standIn)) ?? EMPTY_LISTING;
+    return (await this.#standIns.get(request.source)?.describe(request, request.standIn)) ?? EMPTY_LISTING;
+  }
+
+  /** Deletes the expired segments of absent nodes. */
+  async expireAbsent({ running, sources }: RetentionDuty): Promise<void> {
+    for (const [source, standIn] of this.#standIns) await standIn.applyRetention(running, sources.includes(source));
   }
 
   async open(file: Pick<ManifestFile, "source" | "generation" | "scanSize" | "encoding">): Promise<OpenOutcome> {
@@ -231,11 +238,13 @@ export class KeptSources {
       const { forgetRecords } = await import("./forgetting/forget.js");
       const keeper = keeperIn(this.#keepers, request.source);
       const { node, archive } = keeper.options;
-      const requested = this.#sources.get(request.source)?.requested;
+      const own = keeperIn(this.#settings, request.source);
       const former = request.members && (await this.#standIns.get(request.source)?.formerNodes(request.members));
       const forgotten: Forgotten[] = [];
-      for (const target of [{ node, archive, keeper }, ...(former ?? [])])
-        forgotten.push(await forgetRecords({ ...target, requested }, request));
+      for (const target of [{ node, archive, keeper }, ...(former ?? [])]) {
+        const { logZone } = (target.node !== node && target.archive.set.state?.owner) || own;
+        forgotten.push(await forgetRecords({ ...target, requested: requestInZone(undefined, logZone) }, request));
+      }
       // After a rollback, release 0.3 must be able to read the newest positions.
       if (request.removes) await keeper.commitNow();
       return forgotten;
@@ -263,12 +272,7 @@ export class KeptSources {
   }
 
   #filterOf(request: DescribeRequest): StreamFilter {
-    const input = this.#sources.get(request.source)?.input;
-    if (input !== undefined && "units" in input) return journalFilter(input, request);
-    if (storedGlobOf(request.glob) !== undefined) return { request, excludes: () => request.submitter !== undefined };
-    const directory = input && new ConfinedDirectory(input);
-    const { matches } = compilePermitted(permittedGlobs(request.submitter?.sources, request.source));
-    return { request, excludes: (path) => directory?.excludes(path) || !matches(path) };
+    return streamFilter(request, keeperIn(this.#settings, request.source));
   }
 }
 

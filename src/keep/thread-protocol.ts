@@ -8,8 +8,8 @@ import type { KeeperStatus } from "./keeper-status.js";
 
 export interface KeptSource extends KeepRule {
   readonly input: SourceScope | JournalSelection;
-  /** The format to detect with, which has the source's time zone. */
-  readonly requested: string | undefined;
+  /** The value of `--log-tz`. */
+  readonly logZone: string | undefined;
 }
 
 /** Indexes into {@link ThreadStart.counters}. */
@@ -39,3 +39,11 @@ export type ThreadMessage =
       readonly fields: Record<string, unknown>;
       readonly message: string;
     };
+
+/** What the retention of absent nodes needs from membership. */
+export interface RetentionDuty {
+  /** The names of the members that are running. */
+  readonly running: readonly string[];
+  /** The sources for which this node is the first stand-in. */
+  readonly sources: readonly string[];
+}

@@ -25,6 +25,7 @@ import { adoptSegments } from "../keep/renamed-node.js";
 import { planningPorts } from "../planner/planning-ports.js";
 import { OWN_REVISIONS } from "../planner/revisions/own-revisions.js";
 import { watchSharedSources } from "../planner/shared-source-watch.js";
+import { standInDuty } from "../planner/stand-ins.js";
 import type { Log } from "../ports/log.js";
 import { DIALED_SELF, type PeerNetwork } from "../ports/peer-network.js";
 import type { Store } from "../ports/store.js";
@@ -161,11 +162,8 @@ async function assemble(
   const { catalog, finder, planner } = planningPorts(self, { sources, exchange: watched, store, clock: processClock });
   const protocol = protocolOf(config);
   const shared = { clock: processClock, network, store, protocol, trust, log };
-  const { revocations, clocks, alerts } = openSideChannels({
-    proxyReceivers: config.proxyReceivers,
-    ...shared,
-    node: (): NodeDriver => driver,
-  });
+  const channels = { ...shared, proxyReceivers: config.proxyReceivers, node: (): NodeDriver => driver };
+  const { revocations, clocks, alerts } = openSideChannels(channels);
   closers.push(clocks.start());
   const peerNetwork = watchDials(alerts.network, firstCall, log, onUnusable);
   const jobGuard = new OutOfMemoryGuard(config.dataDir, name, log);
@@ -199,6 +197,7 @@ async function assemble(
   });
   alerts.start();
   closers.push(() => alerts.stop(), watchSharedSources(driver, files, watched, processClock));
+  kept.expireAbsentNodes(() => (driver.isReady() ? standInDuty(driver.view()) : undefined));
   kubernetes?.retireDeletedNodes(driver);
   const diskUse = (): ReturnType<typeof store.diskUse> => store.diskUse();
   closers.push(startJournal(journal, driver, diskUse));

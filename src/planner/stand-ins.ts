@@ -4,7 +4,7 @@
  */
 
 import { ringHash } from "../base/ring-hash.js";
-import { isRetired, type Member } from "../cluster/member.js";
+import { isRetired, type Member, type View } from "../cluster/member.js";
 import type { Extent } from "../job/extent.js";
 import type { DescribeRequest, Listing } from "../ports/source-catalog.js";
 import { keptFailure } from "../sources/model/listing.js";
@@ -18,6 +18,24 @@ export interface HolderListing {
 const destinationOf = ({ sources }: Member, source: string): string | undefined =>
   sources.find(({ name }) => name === source)?.keptIn;
 
+/** The order is the same for every query, so that one node caches the footers and the vertices. */
+function inStandInOrder(members: readonly Member[], source: string): readonly Member[] {
+  const hashOf = ({ name }: Member): number => ringHash(`${source} ${name}`);
+  return [...members].sort((left, right) => hashOf(left) - hashOf(right));
+}
+
+/** Returns the names of the running members, and the sources for which this node is the first stand-in among them. */
+export function standInDuty({ self, members }: View): Readonly<Record<"running" | "sources", readonly string[]>> {
+  const running = members.filter(({ state }) => state !== "dead" && state !== "left");
+  const sources = running
+    .find(({ id }) => id === self)
+    ?.sources.filter(({ name, keptIn }) => {
+      const peers = running.filter((member) => keptIn !== undefined && destinationOf(member, name) === keptIn);
+      return inStandInOrder(peers, name)[0]?.id === self;
+    });
+  return { running: running.map(({ name }) => name), sources: sources?.map(({ name }) => name) ?? [] };
+}
+
 /**
  * `present` are the holders that described their own logs, and `dead` those that did not respond. `alsoRunning` were not asked,
  * because of their version. `left` are all members that have left. Calls `done` once, with an answer for each destination.
@@ -29,9 +47,7 @@ export function askStandIns(
   done: (answers: readonly HolderListing[]) => void,
 ): void {
   const { source } = request;
-  const hashOf = ({ name }: Member): number => ringHash(`${source} ${name}`);
-  // The order is the same for every query, so that one node caches the footers and the vertices.
-  const candidates = [...holders.present].sort((left, right) => hashOf(left) - hashOf(right));
+  const candidates = inStandInOrder(holders.present, source);
   const destinations = new Set(candidates.flatMap((holder) => destinationOf(holder, source) ?? []));
   const answers: HolderListing[] = [];
   if (destinations.size === 0) done(answers);

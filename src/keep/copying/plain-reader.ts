@@ -10,6 +10,7 @@ import { FRAME_BYTES } from "../segments/segment-format.js";
 import { type AnyFrame, textOf } from "../streams/stream-copy.js";
 import { textInMemory } from "../streams/stream-format.js";
 import { FileReader } from "./file-reader.js";
+import { FormatDrift } from "./format-drift.js";
 import type { TrackedFile } from "./tracked-file.js";
 
 /** The year of a syslog timestamp depends on when the format was detected. */
@@ -21,6 +22,7 @@ const SHORT_REDETECT_MS = 60_000;
 export class PlainReader extends FileReader<TrackedFile> {
   readonly isDecoded = false;
   readonly #ends = new FinalRecords();
+  readonly #drift = new FormatDrift((line) => this.copy.boundsOf(line, this.offset) !== undefined);
   #detectedAtMs = Number.NEGATIVE_INFINITY;
   /** The frames that the file must be compared with before more is read. */
   #unproven: AnyFrame[] = [];
@@ -51,9 +53,7 @@ export class PlainReader extends FileReader<TrackedFile> {
     const { file, copy, context } = this;
     if (this.#unproven.length > 0) return this.#proveSome();
     // The first lines may not be typical, so the format is detected again whenever the file has doubled.
-    const isStale =
-      context.clock.nowMs() - this.#detectedAtMs > (file.stat.size < SAMPLE_BYTES ? SHORT_REDETECT_MS : REDETECT_MS);
-    if (isStale || file.stat.size >= 2 * (copy.stream.format?.sampledBytes ?? 0)) await this.#detect();
+    if (this.#isFormatOld || file.stat.size >= 2 * (copy.stream.format?.sampledBytes ?? 0)) await this.#detect();
     for (;;) {
       const { text, fingerprint, stat } = file;
       const unreadBytes = stat.size - fingerprint.offset;
@@ -91,6 +91,18 @@ export class PlainReader extends FileReader<TrackedFile> {
     await this.updateFormat();
   }
 
+  /** Whether the text since the last detection may have another format. Call it once per commit. */
+  hasStaleFormat(): boolean {
+    const { copy, file } = this;
+    if (file.text === undefined || copy.keptBytes <= (copy.stream.format?.sampledBytes ?? Infinity)) return false;
+    return this.#drift.isDue(copy.keptBytes) || this.#isFormatOld;
+  }
+
+  get #isFormatOld(): boolean {
+    const maxAgeMs = this.file.stat.size < SAMPLE_BYTES ? SHORT_REDETECT_MS : REDETECT_MS;
+    return this.context.clock.nowMs() - this.#detectedAtMs > maxAgeMs;
+  }
+
   /** Detects the format again if the text has grown. */
   async updateFormat(): Promise<void> {
     const { copy, file } = this;
@@ -117,6 +129,7 @@ export class PlainReader extends FileReader<TrackedFile> {
 
   #take(read: CheckedRead, count: number): void {
     this.file.fingerprint = read.after(count);
+    this.#drift.add(read.bytes.subarray(0, count), this.offset, this.copy.stream.format?.sampledBytes ?? 0);
     this.append(read.bytes.subarray(0, count), this.file.fingerprint);
   }
 
@@ -140,9 +153,15 @@ export class PlainReader extends FileReader<TrackedFile> {
   async #detect(): Promise<void> {
     const { file } = this;
     const { size, mtimeMs } = file.stat;
-    const read = (target: Uint8Array, at: number): number => file.text?.read(at, target.length).copy(target) ?? 0;
+    let head: Buffer | undefined;
+    const read = (target: Uint8Array, at: number): number => {
+      const bytes = file.text?.read(at, target.length);
+      if (at === 0) head ??= bytes;
+      return bytes?.copy(target) ?? 0;
+    };
     // A file that has been truncated since the poll yields an empty sample, or that of the next stream.
     await this.copy.detect({ read, size, mtimeMs }, () => (file.text?.stat().size ?? 0) >= size && file.isIntact);
+    this.#drift.reset(head ?? Buffer.alloc(0));
     this.#detectedAtMs = this.context.clock.nowMs();
   }
 }

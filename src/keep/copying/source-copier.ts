@@ -12,6 +12,7 @@ import { DecodingReader } from "./decoding-reader.js";
 import { FileEndings } from "./file-endings.js";
 import { FileTracker } from "./file-tracker.js";
 import { HeldLines } from "./held-lines.js";
+import { PlainReader } from "./plain-reader.js";
 import { Reviews } from "./reviews.js";
 import { resumedFile, savedFiles, unkeptFiles } from "./saved-files.js";
 import { HEAD_BYTES, StreamMatcher } from "./stream-matcher.js";
@@ -179,6 +180,13 @@ export class SourceCopier implements Copier {
         (this.hasBacklog(file) || (file.isPending && file.text !== undefined)));
     if (round.isPaused || files.some(isBehind)) return undefined;
     return this.#heldLines.copiedUntilMs(files, this.tracker.polledWallMs ?? 0);
+  }
+
+  async prepareCommit(): Promise<void> {
+    for (const { reader } of this.tracker.files) {
+      // The next read reports a file that fails.
+      if (reader instanceof PlainReader && reader.hasStaleFormat()) await reader.updateFormat().catch(() => undefined);
+    }
   }
 
   close(): void {

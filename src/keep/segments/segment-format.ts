@@ -147,6 +147,25 @@ export interface JournalPosition {
   readonly readAtMs: number;
 }
 
+/** The settings with which a node reads its logs. A stand-in uses them instead of its own. */
+export interface OwnerSettings {
+  /** The value of `--log-tz`, if any. */
+  readonly logZone?: string | undefined;
+  /** For a directory, its path and the absolute globs of `--exclude`. */
+  readonly directory?: string;
+  readonly excluded?: readonly string[];
+  /** For a journal, the declared units. */
+  readonly units?: readonly string[];
+}
+
+/** Describes all segments of a node, so that a stand-in can skip the node after reading one footer. */
+export interface NodeSummary {
+  /** Every record, gap and commit is within these bounds. */
+  readonly times: TimeBounds;
+  /** A digest of the newest stream's format, which has the columns of an empty result. */
+  readonly columns: string;
+}
+
 /** What a keeper resumes from. Only that of the newest segment is used. */
 export interface KeeperState {
   /** When keeping began, in Unix milliseconds. */
@@ -158,6 +177,9 @@ export interface KeeperState {
     | readonly { readonly path: string; readonly mtimeMs: number; readonly isDamaged?: true }[]
     | undefined;
   readonly journal?: JournalPosition | undefined;
+  /** Releases up to 0.4 omit both. The summary is also absent if any text has no time bounds. */
+  readonly owner?: OwnerSettings | undefined;
+  readonly summary?: NodeSummary | undefined;
   /** A segment that retention will not delete before it is too old. `fromMs` is the earliest time in it. */
   readonly retained?: (Pick<SegmentNumbers, "first"> & Readonly<Record<"fromMs" | "endMs", number>>) | undefined;
 }

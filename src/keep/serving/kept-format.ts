@@ -1,13 +1,15 @@
 /** The format in which a query reads a stream. The keeper has stored it, unless the query asks for another. */
 
 import { type DirectiveLine, directiveOf, formatFrom } from "../../engine/front/formats.js";
-import { SAMPLE_BYTES } from "../../sources/reading/sample.js";
+import type { ReadAt } from "../../sources/files/read-at.js";
+import { NEWLINE } from "../../sources/follow/line-ends.js";
+import { laterSamplesOf, SAMPLE_BYTES } from "../../sources/reading/sample.js";
 import { findDirectives } from "../../sources/sampling/find-directives.js";
 import type { StreamFormat } from "../segments/segment-format.js";
 import { type KeptFrame, type KeptStream, readStored, verifiedText } from "../segments/segment-set.js";
 import { boundsOf, detectFormat, textInMemory } from "../streams/stream-format.js";
 
-/** Each may be a request to a bucket. */
+/** The limit for each part of a sample. Each frame may be a request to a bucket. */
 const MAX_SAMPLED_FRAMES = 8;
 
 /** The most recent result for each stream. */
@@ -36,22 +38,40 @@ async function detectAgain(
   { stream, frames }: Readonly<KeptStream>,
   requested: string | undefined,
 ): Promise<StreamFormat> {
-  const sampled = frames.slice(0, MAX_SAMPLED_FRAMES);
-  const texts: Buffer[] = [];
-  let bytes = 0;
-  for (const frame of sampled) {
-    if (bytes > SAMPLE_BYTES) break;
-    texts.push(await textOf(frame));
-    bytes += frame.bytes;
-  }
-  const format = await detectFormat(
-    { path: stream.path, mtimeMs: stream.mtimeMs, ...textInMemory(Buffer.concat(texts)) },
-    requested,
-  );
+  const { sampled, ...text } = await sampleOfFrames(frames);
+  const format = await detectFormat({ path: stream.path, mtimeMs: stream.mtimeMs, ...text }, requested);
   // The stored time bounds apply only if this format reads the same times.
-  const isAlike = texts.every((text, index) => String(boundsOf(text, format)) === String(sampled[index]?.times));
-  const hasTimes = sampled[0]?.times !== undefined;
-  return { ...format, timedFrom: isAlike && hasTimes ? (stream.format?.timedFrom ?? 0) : Number.POSITIVE_INFINITY };
+  const isAlike = sampled.every(({ frame, bytes }) => String(boundsOf(bytes, format)) === String(frame.times));
+  const hasTimes = frames[0]?.times !== undefined;
+  return {
+    ...format,
+    sampledBytes: sampled.reduce((sum, { bytes }) => sum + bytes.length, 0),
+    timedFrom: isAlike && hasTimes ? (stream.format?.timedFrom ?? 0) : Number.POSITIVE_INFINITY,
+  };
+}
+
+/** Reads the start, the middle and the end, as the sample of a file does. The other text reads as newlines. */
+async function sampleOfFrames(frames: readonly KeptFrame[]) {
+  let size = 0;
+  const placed = frames.map((frame) => {
+    size += frame.bytes;
+    return { frame, start: size - frame.bytes, end: size };
+  });
+  const wanted = [{ start: 0, end: SAMPLE_BYTES + 1 }, ...laterSamplesOf(size)].flatMap((part) => {
+    const within = placed.filter(({ start, end }) => end > part.start && start < part.end);
+    return part.end === size ? within.slice(-MAX_SAMPLED_FRAMES) : within.slice(0, MAX_SAMPLED_FRAMES);
+  });
+  const sampled = await Promise.all(
+    [...new Set(wanted)].map(async (one) => ({ ...one, bytes: await textOf(one.frame) })),
+  );
+  const read: ReadAt = (target, position) => {
+    const part = target.subarray(0, Math.max(0, size - position)).fill(NEWLINE);
+    for (const { start, end, bytes } of sampled) {
+      if (end > position) bytes.copy(part, Math.max(0, start - position), Math.max(0, position - start));
+    }
+    return part.length;
+  };
+  return { sampled, read, size };
 }
 
 /** Applies the directives in the text, such as `#Fields:`. */

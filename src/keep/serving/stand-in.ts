@@ -3,13 +3,13 @@
 import { compileGlob } from "../../base/glob.js";
 import { nameList } from "../../base/name-list.js";
 import { storedGlobOf } from "../../job/stored-view.js";
-import type { Absences, Listing } from "../../ports/source-catalog.js";
-import { processClock } from "../../runtime/clock.js";
+import type { Absences, DescribeRequest, Listing } from "../../ports/source-catalog.js";
 import { joinListings, keptFailure } from "../../sources/model/listing.js";
-import { SegmentArchive } from "../segments/segment-archive.js";
-import type { KeeperState } from "../segments/segment-format.js";
+import type { SegmentArchive } from "../segments/segment-archive.js";
+import type { KeeperState, OwnerSettings } from "../segments/segment-format.js";
 import { nodeDirectory, nodeOfDirectory, type SegmentStore } from "../stores/segment-store.js";
-import { describeKept } from "./describe-kept.js";
+import { AbsentNode } from "./absent-node.js";
+import { describeKept, mayBeInRange, overlaps } from "./describe-kept.js";
 import { describeKeptGaps } from "./kept-gaps.js";
 import { type StreamFilter, selectStreams, unreadableSegments } from "./select-streams.js";
 import { RETRY_MS, SharedListing } from "./shared-listing.js";
@@ -24,7 +24,9 @@ const SILENT_MS = 3_600_000;
 const LISTING_MS = { dead: 2_000, gone: 60_000 };
 /** Planning must not wait for all retries of a bucket that is down. */
 const TIMEOUT_MS = 15_000;
-const RETENTION_MS = 3_600_000;
+/** A node must be absent for this long before its segments are deleted, so that membership has settled. */
+const SETTLING_MS = { min: 10_000, max: 300_000 };
+const PARALLEL_NODES = 8;
 
 export interface StandInOptions {
   /** The source's directory at the destination, and in the cache of footers. */
@@ -36,13 +38,16 @@ export interface StandInOptions {
   /** Returns the time by which segments age, in Unix milliseconds. */
   steadyMs(): number;
   onRemoved(): void;
+  /** Returns the filter that the absent node would apply. `owner` is undefined if its segments do not have its settings. */
+  filterOf(request: DescribeRequest, owner: OwnerSettings | undefined, isDead: boolean): StreamFilter;
 }
 
-interface AbsentNode {
-  readonly archive: SegmentArchive;
-  readonly listing: SharedListing;
-  /** When a query last found the node absent. */
-  absentAtMs: number;
+/** An absent node, as one query sees it. */
+interface Absence {
+  readonly node: string;
+  readonly isDead: boolean;
+  /** When a query first named its latest departure, on the monotonic clock. */
+  readonly leftAtMs: number | undefined;
 }
 
 export class StandIn {
@@ -55,42 +60,39 @@ export class StandIn {
   });
   /** When a query first named each departure, by its key. The times are those of the monotonic clock. */
   readonly #departures = new Map<string, number>();
+  /** When retention first found each node absent. */
+  readonly #absentSinceMs = new Map<string, number>();
 
   constructor(options: StandInOptions) {
     this.#options = options;
     void this.#watchNodes();
-    setInterval(
-      () => void this.#applyRetention(),
-      Math.min(RETENTION_MS, Math.max(RETRY_MS, options.ageMs / 4)),
-    ).unref();
   }
 
-  /** The nodes that queries have found absent, by name. */
+  /** The nodes that were found absent, by name. */
   get absentNodes(): ReadonlyMap<string, Pick<AbsentNode, "archive" | "listing">> {
     return this.#absent;
   }
 
   /** Returns the files of all nodes that did not describe their own, and their watermarks. */
-  async describe(filter: StreamFilter, { present, dead, departures }: Absences): Promise<Listing> {
+  async describe(request: DescribeRequest, { present, dead, departures }: Absences): Promise<Listing> {
     const nowMs = performance.now();
     const isAbsent = (node: string): boolean => node !== this.#options.node && !present.includes(node);
-    for (const node of present) this.#absent.delete(node);
+    for (const node of present) this.#markPresent(node);
     const leftAt = this.#timesOf(
       departures.filter(({ node }) => isAbsent(node)),
       nowMs,
     );
     const lastLeftAtMs = [...leftAt.values()].reduce((max, atMs) => Math.max(max, atMs), Number.NEGATIVE_INFINITY);
-    const isStored = storedGlobOf(filter.request.glob) !== undefined;
+    const isStored = storedGlobOf(request.glob) !== undefined;
     const problem = await catchUpOrFail(
       this.#nodeListing,
       isStored ? nowMs : Math.min(nowMs, lastLeftAtMs + LEAVING_MS),
     );
     if (isStored && problem !== undefined) return keptFailure(problem);
     const nodes = new Set([...this.#nodes, ...dead].filter(isAbsent));
-    const described = await Promise.all(
-      [...nodes].map((node) =>
-        this.#describeNode(node, filter, dead.includes(node), isStored ? nowMs : leftAt.get(node)),
-      ),
+    const described = await this.#describeAll(
+      [...nodes].map((node) => ({ node, isDead: dead.includes(node), leftAtMs: isStored ? nowMs : leftAt.get(node) })),
+      request,
     );
     return joinListings([...described, { notes: unlisted(problem).map((text) => ({ text })) }]);
   }
@@ -131,28 +133,67 @@ export class StandIn {
     return times;
   }
 
-  async #describeNode(
-    node: string,
-    filter: StreamFilter,
-    isDead: boolean,
-    leftAtMs = Number.NEGATIVE_INFINITY,
-  ): Promise<Listing> {
-    const { request } = filter;
+  /** A node outside the time range adds only its columns, so one such node is read for all that have the same. */
+  async #describeAll(absences: readonly Absence[], request: DescribeRequest): Promise<readonly Listing[]> {
+    const keys = await Promise.all(absences.map((absence) => this.#columnsIfOutside(absence, request)));
+    const groups = new Map<string | number, Absence[]>();
+    for (const [index, absence] of absences.entries()) {
+      const key = keys[index] ?? index;
+      if (groups.get(key)?.push(absence) === undefined) groups.set(key, [absence]);
+    }
+    const describe = (some: readonly Absence[]): Promise<Listing[]> =>
+      Promise.all(some.map((one) => this.#describeNode(one, request)));
+    const describeGroup = async (group: readonly Absence[]): Promise<readonly Listing[]> => {
+      const [first, others] = [await describe(group.slice(0, 1)), group.slice(1)];
+      // The glob or the rights may select only the logs of the others.
+      if (first[0]?.files.length === 0) return [...first, ...(await describe(others))];
+      const watermarks = others.map(({ node }) => ({
+        keptNode: node,
+        timeMs: this.#absentNode(node).newest?.watermarkMs ?? 0,
+      }));
+      return [...first, { files: [], watermarks }];
+    };
+    return (await Promise.all([...groups.values()].map(describeGroup))).flat();
+  }
+
+  /** Returns `NodeSummary.columns` if the summary of a gone node shows that it has nothing in the time range. */
+  async #columnsIfOutside(
+    { node, isDead, leftAtMs }: Absence,
+    { extent, format }: DescribeRequest,
+  ): Promise<string | undefined> {
+    if (isDead || extent === undefined || format !== undefined) return undefined;
+    const absent = this.#absentNode(node);
+    // A full listing may be more recent than the preview.
+    const isOutdated = (): boolean =>
+      absent.archive.isListed && absent.archive.set.segments.at(-1)?.endMs !== absent.newest?.endMs;
+    if (isOutdated()) return undefined;
+    void absent.preview.refresh(idleListingMs(absent, leftAtMs));
+    const problem = await catchUpOrFail(absent.preview, lastUploadAtMs(absent, leftAtMs));
+    const summary = problem === undefined && !isOutdated() ? absent.newest?.summary : undefined;
+    return summary === undefined || overlaps(summary.times, extent) ? undefined : summary.columns;
+  }
+
+  async #describeNode({ node, isDead, leftAtMs }: Absence, given: DescribeRequest): Promise<Listing> {
     const absent = this.#absentNode(node);
     const { archive, listing } = absent;
     const { set } = archive;
-    absent.absentAtMs = this.#options.steadyMs();
-    const isSilent = processClock.wallMs() - (set.segments.at(-1)?.endMs ?? processClock.wallMs()) > SILENT_MS;
-    // What a gone node has kept no longer changes, so any listing from after its last upload will do.
-    const sinceMs = Math.min(performance.now(), leftAtMs + (isSilent ? 0 : LEAVING_MS));
-    const refreshed = listing.refresh(isDead ? LISTING_MS.dead : LISTING_MS.gone);
+    const sinceMs = lastUploadAtMs(absent, leftAtMs);
+    const refreshed = listing.refresh(isDead ? LISTING_MS.dead : idleListingMs(absent, leftAtMs));
     const problem = await (isDead
       ? withTimeout(refreshed.then(() => listing.problem))
       : catchUpOrFail(listing, sinceMs));
     if (problem !== undefined && (isDead || !archive.isListed))
       return { files: [], unreadable: [{ part: `kept logs of ${node}`, problem, keptNode: node }] };
     const watermarkMs = set.segments.at(-1)?.watermarkMs;
+    const { steadyMs, ageMs, filterOf } = this.#options;
+    // `forget` must also find the text that awaits its deletion.
+    if (listing.problem === undefined && storedGlobOf(given.glob) === undefined)
+      await withTimeout(absent.expire(steadyMs(), ageMs).then(() => undefined));
+    const filter = filterOf(given, set.state?.owner, isDead);
+    const { request } = filter;
     const { streams, notes } = selectStreams(set, filter);
+    // Another node may rewrite or delete the segments that are being read.
+    if (streams.some(({ kept }) => mayBeInRange(kept, request))) void listing.refresh(LISTING_MS.gone);
     const files = await describeKept(streams, request, { needsColumns: true, node });
     const gaps = describeKeptGaps(
       set.gaps,
@@ -176,15 +217,7 @@ export class StandIn {
     if (known !== undefined) return known;
     const { remote, footers, onRemoved } = this.#options;
     const stores = { remote: remote.below(nodeDirectory(node)), footers: footers.below(nodeDirectory(node)) };
-    const archive = new SegmentArchive(stores, onRemoved);
-    let isFirst = true;
-    const listing = new SharedListing(async () => {
-      const needsFooters = isFirst;
-      isFirst = false;
-      if (needsFooters) await archive.load();
-      await archive.sync(false);
-    });
-    const absent = { archive, listing, absentAtMs: 0 };
+    const absent = new AbsentNode(stores, onRemoved);
     this.#absent.set(node, absent);
     return absent;
   }
@@ -194,26 +227,44 @@ export class StandIn {
     setTimeout(() => void this.#watchNodes(), this.#nodeListing.problem === undefined ? NODES_MS : RETRY_MS).unref();
   }
 
-  /** Deletes the expired segments of the nodes that queries have found absent. A failure is retried by the next call. */
-  async #applyRetention(): Promise<void> {
-    for (const absent of this.#absent.values()) {
-      const { archive } = absent;
-      const ageMs = Math.max(this.#options.ageMs, archive.set.state?.retention.ageMs ?? Number.POSITIVE_INFINITY);
-      // A segment expires only if its node was still absent after that, so a node that has returned keeps control.
-      const expired = archive.set.segments.filter(
-        ({ endMs, steady }) => absent.absentAtMs - Math.max(endMs, steady?.timeMs ?? endMs) > ageMs,
-      );
-      try {
-        if (expired.length > 0) await archive.sync(true);
-        archive.expire(expired);
-        archive.expireArchived(absent.absentAtMs - ageMs);
-        await archive.deleteDiscarded("remote");
-      } catch {
-        return;
+  #markPresent(node: string): void {
+    this.#absent.delete(node);
+    this.#absentSinceMs.delete(node);
+  }
+
+  /**
+   * Deletes the expired segments of the nodes that have not been among the `running` members for a while. Unless this node
+   * `isResponsible`, it covers only the nodes that it has served. A failure is retried by the next call.
+   */
+  async applyRetention(running: readonly string[], isResponsible: boolean): Promise<void> {
+    const { node: self, ageMs, steadyMs } = this.#options;
+    const [nowMs, present] = [performance.now(), new Set([self, ...running])];
+    const absentNodes = new Set(this.#nodes.filter((node) => !present.has(node)));
+    for (const node of this.#absentSinceMs.keys()) if (!absentNodes.has(node)) this.#markPresent(node);
+    for (const node of absentNodes) if (!this.#absentSinceMs.has(node)) this.#absentSinceMs.set(node, nowMs);
+    const settlingMs = Math.min(SETTLING_MS.max, Math.max(SETTLING_MS.min, ageMs / 4));
+    const waiting = [...absentNodes].filter((node) => isResponsible || this.#absent.get(node)?.archive.isListed);
+    const work = async (): Promise<void> => {
+      for (let node = waiting.pop(); node !== undefined; node = waiting.pop()) {
+        if (nowMs - (this.#absentSinceMs.get(node) ?? nowMs) < settlingMs) continue;
+        const absent = this.#absentNode(node);
+        await absent
+          .expire(steadyMs(), ageMs)
+          .then(() => absent.archive.deleteDiscarded("remote"))
+          .catch(() => undefined);
       }
-    }
+    };
+    await Promise.all(Array.from({ length: PARALLEL_NODES }, work));
   }
 }
+
+/** What a gone node has kept no longer changes, so any listing from after this monotonic time will do. */
+const lastUploadAtMs = ({ silentMs }: AbsentNode, leftAtMs = Number.NEGATIVE_INFINITY): number =>
+  Math.min(performance.now(), leftAtMs + (silentMs > SILENT_MS ? 0 : LEAVING_MS));
+
+/** A member that has timed out may only be unreachable, and go on uploading. */
+const idleListingMs = (absent: AbsentNode, leftAtMs: number | undefined): number =>
+  leftAtMs !== undefined && absent.silentMs < absent.idleListingMs ? LISTING_MS.gone : absent.idleListingMs;
 
 /** Names the selected files that a query would read if their node were running. */
 function unkeptNotes(

@@ -38,6 +38,8 @@ export interface Copier {
   poll(): Promise<boolean>;
   /** Returns the Unix time before which everything has been read, if all that the last poll found has been. */
   copy(round: Round): Promise<number | undefined>;
+  /** Brings the entries of the streams up to date. Never rejects. */
+  prepareCommit?(): Promise<void>;
   /** Called when segments have turned up that the copier did not resume from. */
   reconcile(): void;
   close(): void;

@@ -43,7 +43,11 @@ function succeeding(
   const lines = head.subarray(0, head.lastIndexOf(NEWLINE) + 1);
   const [old, current] = [boundsOf(lines, before), boundsOf(lines, format)];
   // Without bounds, a frame is never skipped.
-  const isAlike = old === undefined || String(old) === String(current);
+  const isStartAlike = old === undefined || String(old) === String(current);
+  // The last frames may already have lines that only the new format parses.
+  const tail = readRange(text.read, Math.max(0, offset - COMPARED_BYTES), Math.min(offset, COMPARED_BYTES));
+  const last = tail.subarray(tail.indexOf(NEWLINE) + 1);
+  const isAlike = isStartAlike && String(boundsOf(last, before)) === String(boundsOf(last, format));
   return { ...format, timedFrom: isAlike ? before.timedFrom : offset };
 }
 

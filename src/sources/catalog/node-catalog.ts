@@ -86,9 +86,14 @@ export class NodeCatalog implements SourceCatalog {
     return this.#directories.scopeOf(source, permitted);
   }
 
+  /** Returns the source's `--log-tz`. */
+  logZoneOf(source: string): string | undefined {
+    return this.#sources.find(({ name }) => name === source)?.logZone;
+  }
+
   /** Adds the source's time zone to the requested format. */
   formatFor(source: string, requested: string | undefined): string | undefined {
-    return requestInZone(requested, this.#sources.find(({ name }) => name === source)?.logZone);
+    return requestInZone(requested, this.logZoneOf(source));
   }
 
   describe(request: DescribeRequest, done: (listing: Listing) => void): void {

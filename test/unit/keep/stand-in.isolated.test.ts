@@ -21,7 +21,14 @@ beforeEach(async () => {
   await loadZstd();
   vi.useFakeTimers({ toFake: ["setTimeout", "setInterval", "clearTimeout"] });
   const stores = { remote: storeAt("remote"), footers: storeAt("footers") };
-  standIn = new StandIn({ ...stores, node: "a", ageMs: 1e9, steadyMs: Date.now, onRemoved: () => undefined });
+  standIn = new StandIn({
+    ...stores,
+    node: "a",
+    ageMs: 1e9,
+    steadyMs: () => Date.now(),
+    filterOf: (request) => ({ request, excludes: () => false }),
+    onRemoved: () => undefined,
+  });
 });
 afterEach(() => {
   vi.useRealTimers();
@@ -31,14 +38,20 @@ afterEach(() => {
 
 const storeAt = (name: string): DirectoryStore => new DirectoryStore(join(directory, name));
 
-/** Stores a segment of node `b` with one line of a new stream, whose ID repeats the number. */
-async function upload(number: number, state: Partial<Stream> = {}, timeMs = START_MS): Promise<void> {
+/** Stores a segment with one line of a new stream, whose ID repeats the number. */
+async function upload(
+  number: number,
+  state: Partial<Stream> = {},
+  timeMs = START_MS,
+  node = "b",
+  ageMs = 1e9,
+): Promise<void> {
   const [id, nowMs] = [String(number).repeat(16), Date.now()];
   const format = { format: "plain", sampledBytes: 2, timedFrom: 0 };
   const stream = { id, log: "app.log", path: `${number}.log`, isGone: false, mtimeMs: START_MS, format, ...state };
   const header = {
     source: "web",
-    node: "b",
+    node,
     zone: "",
     first: number,
     last: number,
@@ -49,10 +62,10 @@ async function upload(number: number, state: Partial<Stream> = {}, timeMs = STAR
     watermarkMs: nowMs,
     gaps: [],
     streams: [stream],
-    state: { sinceMs: 0, retention: { ageMs: 1e9 }, files: [] },
+    state: { sinceMs: 0, retention: { ageMs }, files: [], summary: { times: [START_MS, nowMs] as const, columns: "" } },
   };
   const frame = encodeFrame(Buffer.from("x\n"), { stream: id, offset: 0, times: [timeMs, timeMs] });
-  await writeSegment(storeAt("remote/b"), header, [frame]);
+  await writeSegment(storeAt(`remote/${node}`), header, [frame]);
 }
 
 /** Returns the paths and notes that the stand-in describes. `keys` are the departures of `b`. */
@@ -62,10 +75,7 @@ async function described(keys: readonly string[], request: Partial<DescribeReque
     files,
     notes = [],
     unreadable,
-  } = await standIn.describe(
-    { request: { ...REQUEST, ...request }, excludes: () => false },
-    { present: ["a"], dead: [], departures },
-  );
+  } = await standIn.describe({ ...REQUEST, ...request }, { present: ["a"], dead: [], departures });
   expect(unreadable).toEqual([]);
   return [...files.map(({ path }) => path), ...notes.map(({ text }) => text)];
 }
@@ -155,4 +165,41 @@ test("Hundreds of gone nodes share one note, and so do their gaps", () => {
   expect(gapNotes("web", gaps.slice(0, 1))[0]?.text).toBe(
     'Lines of "web:app.log" on n0 from 2026-03-02T00:00:00Z to 2026-03-02T00:00:00Z may be missing: a file was truncated.',
   );
+});
+
+test("Former nodes outside the time range cost one footer each, and are not listed every minute", async () => {
+  const skip = skippingClock();
+  for (const node of "cdefghij") for (const number of [1, 2, 3, 4]) await upload(number, {}, START_MS, node);
+  const [reads, lists] = [vi.spyOn(DirectoryStore.prototype, "read"), vi.spyOn(DirectoryStore.prototype, "list")];
+  const recent = { extent: { sinceMs: Date.now() + 1 } };
+  expect(await described(["first"], recent)).toHaveLength(1);
+  expect(reads).toHaveBeenCalledTimes(8 + 4);
+  lists.mockClear();
+  skip(120_000);
+  await described(["first"], recent);
+  expect(lists).not.toHaveBeenCalled();
+  expect(await described(["first"], { extent: { sinceMs: START_MS } })).toHaveLength(32);
+});
+
+test("Absent nodes expire without a query, by the longer age, once membership has settled", async () => {
+  const [skip, startMs] = [skippingClock(), Date.now()];
+  const ages = { short: 1, long: 3e9, running: 1 };
+  for (const [node, ageMs] of Object.entries(ages)) await upload(1, {}, START_MS, node, ageMs);
+  await standIn.formerNodes(Object.keys(ages));
+  const leftAfter = async (ms: number): Promise<readonly (string | undefined)[]> => {
+    vi.spyOn(Date, "now").mockReturnValue(startMs + ms);
+    await standIn.applyRetention(["running"], true);
+    skip(300_000);
+    return (await storeAt("remote").list()).map(({ name }) => name.split("/")[0]).sort();
+  };
+  expect(await leftAfter(4e9)).toHaveLength(3);
+  expect(await leftAfter(0.9e9)).toHaveLength(3);
+  expect(await leftAfter(2e9)).toEqual(["long", "running"]);
+  expect(await leftAfter(4e9)).toEqual(["running"]);
+});
+
+test("The first query of a former node omits its expired lines", async () => {
+  await upload(1);
+  vi.spyOn(Date, "now").mockReturnValue(Date.now() + 2e9);
+  expect(await described(["first"])).toEqual([]);
 });

@@ -1,0 +1,56 @@
+/** Computes `KeeperState.summary`. */
+
+import { digestOf } from "../../base/digest.js";
+import { requestInZone } from "../../engine/front/formats.js";
+import type { Footer, Frame, NodeSummary, Stream, TimeBounds } from "./segment-format.js";
+import { ALL_TIMES, type SegmentSet } from "./segment-set.js";
+
+interface Timed extends Pick<Footer, "startMs" | "endMs" | "watermarkMs" | "gaps"> {
+  readonly frames: readonly Pick<Frame, "times">[];
+}
+
+const union = (one: TimeBounds, other: TimeBounds): TimeBounds => [
+  Math.min(one[0], other[0]),
+  Math.max(one[1], other[1]),
+];
+
+const timesOf = ({ frames, gaps, startMs, endMs, watermarkMs }: Timed): TimeBounds =>
+  [...frames.map(({ times }) => times ?? ALL_TIMES), ...gaps.map(({ fromMs, toMs }) => [fromMs, toMs] as const)].reduce(
+    union,
+    [watermarkMs || startMs, endMs],
+  );
+
+/** Returns undefined unless all text has bounds for the `requested` format. */
+function extended(
+  before: NodeSummary | undefined,
+  segments: readonly Timed[],
+  streams: readonly Stream[],
+  requested: string | undefined,
+): NodeSummary | undefined {
+  const times = segments.map(timesOf).reduce(union, before?.times ?? [ALL_TIMES[1], ALL_TIMES[0]]);
+  // The frames of a stream without a format have no bounds.
+  const isTimed = ({ format }: Stream): boolean =>
+    format === undefined || (format.timedFrom === 0 && format.requested === requested);
+  if (!times.every(Number.isFinite) || !streams.every(isTimed)) return undefined;
+  const newest = streams.reduce(
+    (left, right) => (left !== undefined && left.mtimeMs > right.mtimeMs ? left : right),
+    streams[0],
+  );
+  return { times, columns: newest?.format ? digestOf(newest.format.format).slice(0, 16) : (before?.columns ?? "") };
+}
+
+/** Summarizes the set and its `next` segment. Only if it `mayRescan` does it examine earlier segments. */
+export function summaryOf(
+  set: SegmentSet,
+  next: Timed & Pick<Footer, "streams">,
+  logZone: string | undefined,
+  mayRescan: boolean,
+): NodeSummary | undefined {
+  if (set.unreadable.size > 0 || set.lostStart !== undefined) return undefined;
+  const requested = requestInZone(undefined, logZone);
+  const before = set.state?.owner?.logZone === logZone ? set.state?.summary : undefined;
+  if (before !== undefined) return extended(before, [next], next.streams, requested);
+  if (!mayRescan) return undefined;
+  const streams = [...set.streams.values()].map(({ stream }) => stream);
+  return extended(undefined, [...set.segments, next], [...streams, ...next.streams], requested);
+}
