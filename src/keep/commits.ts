@@ -7,6 +7,7 @@ import { withoutSamples } from "./sameness/forgotten-text.js";
 import { summaryOf } from "./segments/node-summary.js";
 import { FIRST_PROVISIONAL_COMMIT } from "./segments/provisional-segments.js";
 import type { KeeperState, Retention } from "./segments/segment-format.js";
+import type { Segment } from "./segments/segment-set.js";
 import { writeSegment } from "./segments/write-segment.js";
 import { SteadyTime } from "./steady-time.js";
 import type { Copier } from "./streams/copier.js";
@@ -22,6 +23,8 @@ const RESCAN_COMMITS = 8_640;
 export class Commits {
   /** Everything that was written before this Unix time has been read. */
   watermarkMs = 0;
+  /** The segments that were written for a query, between two regular commits. */
+  readonly extras = new WeakSet<Segment>();
   readonly #options: KeeperOptions;
   readonly #clock: KeeperClock;
   readonly #table: StreamTable;
@@ -56,6 +59,13 @@ export class Commits {
     // One more commit after the last lines moves the watermark past them.
     const hadFrames = (this.#options.archive.set.segments.at(-1)?.frames.length ?? 0) > 0;
     return hadFrames || this.#table.hasChanges;
+  }
+
+  /** Whether all unsent segments are extra ones, which are uploaded together with the next regular commit. */
+  get defersUpload(): boolean {
+    const { archive, delayMs } = this.#options;
+    const isOverdue = this.#clock.nowMs() - this.#committedAtMs > 2 * delayMs;
+    return !isOverdue && archive.unsent.every((segment) => this.extras.has(segment));
   }
 
   get isFull(): boolean {
@@ -101,8 +111,8 @@ export class Commits {
     this.#lastCommit = 0;
   }
 
-  /** Unless the destination `isConnected`, the segment may be provisional. Throws if the store fails. */
-  async write(copier: Copier, isConnected: boolean): Promise<void> {
+  /** Unless the destination `isConnected`, the segment may be provisional. A commit that `isExtra` does not delay the next. Throws if the store fails. */
+  async write(copier: Copier, isConnected: boolean, isExtra = false): Promise<void> {
     const { source, node, zone, archive, local, ageMs, owner } = this.#options;
     await copier.prepareCommit?.();
     const nowMs = this.#clock.wallMs();
@@ -152,6 +162,8 @@ export class Commits {
       );
     }, copier.streamsInUse);
     this.#lastCommit = number;
-    this.#committedAtMs = this.#clock.nowMs();
+    const written = archive.set.segments.at(-1);
+    if (isExtra && written !== undefined) this.extras.add(written);
+    else this.#committedAtMs = this.#clock.nowMs();
   }
 }

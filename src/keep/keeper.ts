@@ -38,7 +38,7 @@ const CONNECT_MS = 2_000;
 /** Returns undefined to have the keeper work on and call it again, unless this `isLast`. */
 type Inspection<Input, Result> = (
   copier: Input,
-  turn: { commit(): Promise<void>; readonly isLast: boolean },
+  turn: { commit(): Promise<void>; commitLocally(): Promise<void>; readonly isLast: boolean },
 ) => Promise<Result | undefined>;
 
 export class Keeper<Input extends Copier = Copier> {
@@ -78,6 +78,8 @@ export class Keeper<Input extends Copier = Copier> {
       clock: options.clock,
       time: () => this.#commits.time,
       limits: () => this.#commits.limits,
+      defersUpload: () => this.#commits.defersUpload,
+      isExtra: (segment) => this.#commits.extras.has(segment),
       hasRoom: (side) => this.#hasRoom(side),
       onOutcome: (task, problem) => this.#problems.report(task, problem),
     });
@@ -136,18 +138,23 @@ export class Keeper<Input extends Copier = Copier> {
         if (this.#pause === "starting" || this.#commits.isFull) await this.#updatePause();
         if (this.#commits.isFull) await this.#commit(copier);
         await this.#copy(copier, true);
-        return await inspect(copier, { commit: () => this.#commit(copier), isLast: askedAtMs > deadlineMs });
+        const commitLocally = (): Promise<void> => this.#commits.write(copier, this.#isConnected, true);
+        return await inspect(copier, {
+          commit: () => this.#commit(copier),
+          commitLocally,
+          isLast: askedAtMs > deadlineMs,
+        });
       });
       if (result !== undefined) return result;
     }
   }
 
-  /** Commits the text that has been written so far, unless copying it takes long. Throws like {@link inspect}. */
-  async commitNow(): Promise<void> {
-    await this.inspect(async (copier, { commit, isLast }) => {
+  /** Commits the text that has been written so far, unless copying it takes long, and returns the rest. Throws like {@link inspect}. */
+  async commitNow(): Promise<Copier["uncopied"]> {
+    return await this.inspect(async (copier, { commit, isLast }) => {
       if ((await this.#copy(copier, false)) && !isLast) return undefined;
       if (this.#pause === undefined) await commit();
-      return true;
+      return copier.uncopied;
     });
   }
 

@@ -42,6 +42,8 @@ import {
 
 /** The streams of this many of the latest versions of files are remembered. */
 const MAX_VERSIONS = 50_000;
+/** A version that no job has described or opened for this long is forgotten. */
+const VERSION_MS = 15 * 60_000;
 const RESTART_MS = 5_000;
 /** How long a shutdown waits for the last commit and upload. */
 const STOP_MS = 4_000;
@@ -62,10 +64,9 @@ export interface KeptCatalogOptions extends Pick<ThreadStart, "node" | "zone" | 
 
 type Inner = SourceCatalog & Pick<NodeCatalog, "scopeOf" | "locationOf" | "formatFor" | "logZoneOf" | "watchGaps">;
 
-const versionOf = (
-  source: string,
-  { path, size, generation }: Pick<ManifestFile, "path" | "size" | "generation">,
-): string => [source, path, size, generation].join("\0");
+/** A generation survives only appends, so all its sizes have the same stream. */
+const versionOf = (source: string, { path, generation }: Pick<ManifestFile, "path" | "generation">): string =>
+  [source, path, generation].join("\0");
 
 const orFailure = (outcome: Listing | Error): Listing =>
   outcome instanceof Error ? keptFailure(outcome.message) : outcome;
@@ -83,8 +84,8 @@ export class KeptCatalog implements SourceCatalog {
   #pods: WatchedPods | undefined;
   #isClosed = false;
   #podsTimer: NodeJS.Timeout | undefined;
-  /** By {@link versionOf}, oldest first. */
-  readonly #streamIds = new BoundedMap<string, string>(MAX_VERSIONS);
+  /** By {@link versionOf}, least recently used first. */
+  readonly #streamIds = new BoundedMap<string, { readonly stream: string; readonly usedMs: number }>(MAX_VERSIONS);
   /** By generation. All entries are from the same value of `COUNTERS.removals`. */
   #opened = { removals: 0, files: new Map<string, Promise<OpenOutcome>>() };
 
@@ -103,6 +104,7 @@ export class KeptCatalog implements SourceCatalog {
       onMessage: (message) => {
         if (message.kind === "status") {
           this.#statuses = message.statuses;
+          this.#expireVersions();
           options.cache.reserve(message.columnBytes);
         } else options.log[message.level](message.fields, message.message);
       },
@@ -220,11 +222,10 @@ export class KeptCatalog implements SourceCatalog {
       return;
     }
     const orSegments = (outcome: OpenOutcome): void => {
-      const stream =
-        typeof outcome === "string" && encoding === undefined
-          ? this.#streamIds.get(versionOf(source, file))
-          : undefined;
-      if (stream === undefined) done(outcome);
+      const version = versionOf(source, file);
+      const stream = this.#streamIds.get(version)?.stream;
+      this.#remember(version, stream);
+      if (stream === undefined || typeof outcome !== "string" || encoding !== undefined) done(outcome);
       else
         void this.#openOnce(`${stream} ${scanSize}`, () => this.#call("openStream", { source, stream, scanSize })).then(
           done,
@@ -271,25 +272,34 @@ export class KeptCatalog implements SourceCatalog {
       return orFailure(await this.#call("describeStored", this.#inZone(request)));
     if (this.#inner.locationOf(request.source) !== undefined) return await this.#describeJournal(request);
     const seenChange = Atomics.load(this.#counters, COUNTERS.changes);
+    const startedMs = Date.now();
     const own = await new Promise<Listing>((resolve) => this.#inner.describe(request, resolve));
-    const files = own.files.map(({ path, size, scanSize, mtimeMs, identity }) => ({
-      path,
-      size,
-      scanSize,
-      mtimeMs,
-      ...(identity && { identity }),
-    }));
-    const kept = await this.#call("describe", { request: this.#inZone(request), files, seenChange });
+    const hasMoved = ({ problem, identity }: FileDescription): boolean =>
+      problem !== undefined && identity !== undefined;
+    const moved = own.files.filter(hasMoved).flatMap(({ identity }) => identity ?? []);
+    const files = own.files
+      .filter((file) => !hasMoved(file))
+      .map(({ path, size, scanSize, mtimeMs, identity }) => ({
+        path,
+        size,
+        scanSize,
+        mtimeMs,
+        ...(identity && { identity }),
+      }));
+    const listing = { files, seenChange, startedMs, moved, duplicates: own.duplicates ?? [] };
+    const kept = await this.#call("describe", { request: this.#inZone(request), ...listing });
     if (kept instanceof Error) return joinListings([own, keptFailure(kept.message)]);
     for (const file of own.files) this.#remember(versionOf(request.source, file), kept.streamIds.get(file.path));
-    const replaced = new Set(kept.replaced);
+    const [replaced, recovered] = [new Set(kept.replaced), new Set<string | undefined>(kept.recovered)];
+    const remains = (file: FileDescription): boolean =>
+      !(hasMoved(file) ? recovered.has(file.identity) : replaced.has(file.path));
     const notes = new Map(own.files.map(({ path, note }) => [path, note]));
     const withNote = (file: FileDescription): FileDescription => {
       const note = replaced.has(file.path) ? notes.get(file.path) : undefined;
       return note === undefined ? file : { ...file, note };
     };
     return joinListings([
-      { ...own, files: own.files.filter(({ path }) => !replaced.has(path)) },
+      { ...own, files: own.files.filter(remains) },
       { ...kept, files: kept.files.map(withNote) },
     ]);
   }
@@ -306,7 +316,14 @@ export class KeptCatalog implements SourceCatalog {
 
   #remember(version: string, stream: string | undefined): void {
     if (stream === undefined) this.#streamIds.delete(version);
-    else this.#streamIds.set(version, stream);
+    else this.#streamIds.set(version, { stream, usedMs: performance.now() });
+  }
+
+  #expireVersions(): void {
+    for (const [version, { usedMs }] of this.#streamIds) {
+      if (performance.now() - usedMs < VERSION_MS) return;
+      this.#streamIds.delete(version);
+    }
   }
 
   readonly #call: ServiceThread<KeeperOperations>["call"] = async (operation, request) => {

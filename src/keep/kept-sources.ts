@@ -61,6 +61,8 @@ export class KeptSources {
   readonly #journals = new Map<string, Keeper<JournalCopier>>();
   readonly #settings: ReadonlyMap<string, OwnerSettings>;
   readonly #standIns = new Map<string, StandIn>();
+  /** By source, as of the last description of the stored view. */
+  readonly #uncopied = new Map<string, Forgotten["uncopied"]>();
   #forgetting: Promise<unknown> = Promise.resolve();
 
   constructor(start: ThreadStart, log: Log, onStatus: () => void) {
@@ -150,11 +152,11 @@ export class KeptSources {
   async describe({
     request,
     ...listing
-  }: ListedRequest): Promise<Pick<SourcePlan, "replaced" | "streamIds"> & Listing> {
+  }: ListedRequest): Promise<Pick<SourcePlan, "replaced" | "recovered" | "streamIds"> & Listing> {
     const keeper = keeperIn(this.#directories, request.source);
     const { archive } = keeper.options;
     await archive.noticeRestores();
-    const { streams, replaced, streamIds, notes, unfinished } = await planSource(
+    const { streams, replaced, recovered, streamIds, notes, unfinished } = await planSource(
       keeper,
       this.#filterOf(request),
       listing,
@@ -170,19 +172,17 @@ export class KeptSources {
       })),
     };
     const paths = [...listing.files, ...streams].map(({ path }) => path);
-    return { ...joinListings([kept, omissionsOf(keeper, request, paths)]), replaced, streamIds };
+    return { ...joinListings([kept, omissionsOf(keeper, request, paths)]), replaced, recovered, streamIds };
   }
 
   /** Returns what the segments have of a journal, and which of its entries those are. */
   async describeJournal(request: DescribeRequest): Promise<Pick<JournalPlan, "keptEntries"> & Listing> {
     const keeper = keeperIn(this.#journals, request.source);
     await keeper.options.archive.noticeRestores();
-    const { streams, keptEntries } = await planJournal(keeper, this.#filterOf(request));
-    return {
-      keptEntries,
-      files: await describeKept(streams, request, { needsColumns: true }),
-      ...omissionsOf(keeper, request, []),
-    };
+    const { streams, keptEntries, warnings = [] } = await planJournal(keeper, this.#filterOf(request));
+    const files = await describeKept(streams, request, { needsColumns: true });
+    const notes = warnings.map((text) => ({ text }));
+    return { ...joinListings([{ files, notes }, omissionsOf(keeper, request, [])]), keptEntries };
   }
 
   /** Opens the start of a stream in place of a file that has changed since a job was planned. */
@@ -201,7 +201,7 @@ export class KeptSources {
   async describeStored(request: DescribeRequest): Promise<Listing> {
     const keeper = keeperIn(this.#keepers, request.source);
     const { archive } = keeper.options;
-    await keeper.commitNow();
+    this.#uncopied.set(request.source, await keeper.commitNow());
     await archive.sync(true);
     const files = await describeKept(selectStreams(archive.set, this.#filterOf(request)).streams, request, {
       needsColumns: true,
@@ -247,7 +247,9 @@ export class KeptSources {
       }
       // After a rollback, release 0.3 must be able to read the newest positions.
       if (request.removes) await keeper.commitNow();
-      return forgotten;
+      return forgotten.map((one) =>
+        one.node === node ? { ...one, uncopied: this.#uncopied.get(request.source) } : one,
+      );
     };
     const result = this.#forgetting.then(run);
     this.#forgetting = result.catch(() => undefined);

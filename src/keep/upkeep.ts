@@ -22,6 +22,9 @@ export interface UpkeepOptions {
   readonly clock: KeeperClock;
   limits(): Limits;
   time(): SteadyTime;
+  /** See `Commits.defersUpload` and `Commits.extras`. */
+  defersUpload(): boolean;
+  isExtra(segment: Segment): boolean;
   /** Whether a store's disk has room for another segment. */
   hasRoom(side: "local" | "remote"): Promise<boolean>;
   /** Called after each run of a task, with undefined if it succeeded. */
@@ -36,6 +39,7 @@ export class Upkeep {
   /** Segments that are damaged, or were to be merged with a damaged one. */
   readonly #unmergeable = new WeakSet<Segment>();
   #isStopped = false;
+  #isJoining = false;
 
   constructor(options: UpkeepOptions) {
     this.#options = options;
@@ -50,7 +54,7 @@ export class Upkeep {
     archive.expireArchived(this.#options.time().nowMs() - limits.ageMs);
     const usedBytes = archive.set.storedBytes + archive.discardedBytes;
     await archive.deleteDiscarded("local", usedBytes + 2 * mergedBytesOf(limits) > limits.maxBytes);
-    this.#start("merge", () => this.#merge());
+    if (!this.#isJoining) this.#start("merge", () => this.#merge());
     if (archive.stores.remote !== undefined) this.#start("upload", () => this.#upload());
   }
 
@@ -58,6 +62,7 @@ export class Upkeep {
   async stop(): Promise<void> {
     this.#isStopped = true;
     await Promise.all(this.#running.values());
+    await this.#joinExtras();
     while (await this.#options.archive.uploadNext());
   }
 
@@ -104,13 +109,35 @@ export class Upkeep {
     }
   }
 
+  /** Joins the first unsent segments, if queries have caused them, with the next regular one. If that fails, each is uploaded. */
+  async #joinExtras(): Promise<void> {
+    const { archive, isExtra, clock } = this.#options;
+    this.#isJoining = true;
+    try {
+      await this.#running.get("merge");
+      const [{ local }, { unsent }] = [archive.stores, archive];
+      const segments = unsent.slice(0, unsent.findIndex((segment) => !isExtra(segment)) + 1 || unsent.length);
+      const isRun = segments.every(({ isMerged, first }, at) => !isMerged && first === (segments[0]?.first ?? 0) + at);
+      if (local === undefined || segments.length < 2 || !isRun || archive.hasSecondWriter) return;
+      const joined = await mergeSegments(local, segments, footerOf, clock.pause, false).catch(() => undefined);
+      if (joined === undefined) return;
+      if (segments.every((segment) => archive.unsent.includes(segment))) archive.addOwn(joined);
+      else await local.delete(joined.object.name);
+    } finally {
+      this.#isJoining = false;
+    }
+  }
+
   async #upload(): Promise<void> {
     const { archive, hasRoom } = this.#options;
     if (this.#options.clock.nowMs() - this.#checkedAtMs.remote > REMOTE_CHECK_MS) {
       await archive.sync(true);
       this.#checkedAtMs.remote = this.#options.clock.nowMs();
     }
-    while (archive.spoolBytes > 0 && (await hasRoom("remote")) && (await archive.uploadNext()));
+    while (archive.spoolBytes > 0 && !this.#options.defersUpload() && (await hasRoom("remote"))) {
+      if (archive.unsent.some(this.#options.isExtra)) await this.#joinExtras();
+      if (!(await archive.uploadNext())) break;
+    }
     await archive.dropUploaded();
     await archive.deleteDiscarded("remote");
     if (archive.spoolBytes > 0 && !(await hasRoom("remote")))

@@ -13,7 +13,9 @@ import { withNeighborTimes } from "../analysis/search/neighbor-times.js";
 import { withPredicate } from "../analysis/search/with-predicate.js";
 import { assert } from "../base/assert.js";
 import type { NodeId } from "../base/ids.js";
+import { messageOf } from "../base/message-of.js";
 import { nameList } from "../base/name-list.js";
+import { sqlString } from "../base/sql-text.js";
 import type { Protocol } from "../cluster/protocol.js";
 import { PREFER_CANONICAL } from "../engine/front/formats.js";
 import {
@@ -24,6 +26,7 @@ import {
   type RecordPosition,
   recordOf,
   type Search,
+  SearchCompiler,
 } from "../engine/front/search.js";
 import type { Extent } from "../job/extent.js";
 import { allFilesOf } from "../job/manifest.js";
@@ -34,9 +37,11 @@ import type { LazyResultTable } from "../job/result.js";
 import type { JobStatus } from "../job/status.js";
 import { STORED_VIEW } from "../job/stored-view.js";
 import { parseGeneration } from "../keep/serving/kept-version.js";
+import type { UncopiedText } from "../keep/streams/copier.js";
 import type { SourceGlob } from "../planner/source-glob.js";
 import { parseSuppliedFields, SUPPLIED_FIELDS } from "../sources/model/format-fields.js";
 import type { NodeDriver } from "./driver/node-driver.js";
+import { arraySearch, valuesSearch, widenedSearch } from "./forget-leftovers.js";
 import type { FinishedJob, SubmitRefusal, Submitted } from "./node-service.js";
 
 /** Bounds the memory of one call, and the size of its messages. The next call finds more. */
@@ -86,13 +91,19 @@ export async function selectKept(
   globs: readonly SourceGlob[],
   extent: Extent | undefined,
 ): Promise<KeptSelection> {
-  const jobs = new StoredJobs(parts, globs, extent);
+  const jobs = new SearchJobs(
+    parts,
+    globs.map(({ source, glob }) => `${source}:${STORED_VIEW}${glob}`),
+    extent,
+  );
   try {
     const logs = await jobs.open();
     const problems: string[] = [];
     const undated = new Set<string>();
     let count = 0;
-    for await (const position of matchesOf(logs, search, extent ?? {})) {
+    for await (const position of matchesOf(logs, search, extent ?? {}, {
+      onNote: (note) => checkExclusions(search, note),
+    })) {
       if (position.time === null && hasRange(extent ?? {})) {
         undated.add(position.file);
         continue;
@@ -110,6 +121,7 @@ export async function selectKept(
       problems.push(
         `matches in ${nameList([...undated].sort())} have no timestamp nearby, so no time range selects them; omit --since and --until to remove them`,
       );
+    if (count <= MAX_RECORDS) problems.push(...(await leftoversOf(logs, search, extent ?? {})));
     const streams = [...jobs.streams.values()].filter(({ offsets }) => offsets.length > 0);
     for (const { offsets } of streams) offsets.sort((left, right) => left - right);
     return { streams, problems: [...problems, ...jobs.problems] };
@@ -118,6 +130,79 @@ export async function selectKept(
     return error.code === "no-files"
       ? { streams: [], problems: [] }
       : { streams: [], problems: [error.message], hasFailed: true };
+  }
+}
+
+const positionKey = (position: RecordPosition): string => `${fileKeyOf(position)} ${position.offset}`;
+
+async function filesOf(
+  matches: AsyncIterable<RecordPosition>,
+  isWanted: (match: RecordPosition) => boolean = () => true,
+): Promise<string | undefined> {
+  const files = new Set<string>();
+  for await (const match of matches) if (isWanted(match)) files.add(match.file);
+  return files.size === 0 ? undefined : nameList([...files].sort());
+}
+
+/** Describes the records that the search does not select, although they may match. */
+async function leftoversOf(logs: SearchedLogs, search: Search, range: Extent): Promise<readonly string[]> {
+  const values = valuesSearch(search);
+  if (values === undefined) return [];
+  const unselected = (wider: Search): Search => ({
+    ...wider,
+    root: { kind: "and", operands: [wider.root, { kind: "not", operand: search.root }] },
+  });
+  const scope = {
+    hasNodes: true,
+    decodesEscapes: logs.traits.decodesEscapes,
+    hasContainerText: false,
+    hasTemplates: false,
+  };
+  const sql = `SELECT NULL, _node, _file, _offset FROM unparsed() WHERE ${new SearchCompiler([values], scope).predicate(values)} LIMIT ${PAGE_ROWS}`;
+  const unparsed = await logs.stream(
+    { sql },
+    async ({ table }) => new Set(Array.from(table.rows, (row) => positionKey(recordOf(row)))),
+  );
+  const isUnparsed = (match: RecordPosition): boolean =>
+    unparsed.has(positionKey(match)) || (unparsed.size === PAGE_ROWS && match.time === null);
+  // The time of an unparsed line is not known.
+  const withLines =
+    unparsed.size > 0 && (await filesOf(matchesOf(logs, unselected(widenedSearch(search)), {}), isUnparsed));
+  const lacking = logs.traits.lacking?.arraySearch;
+  const withArrays = lacking && (await filesOf(matchesOf(logs, unselected(arraySearch(search)), range)));
+  return [
+    withLines &&
+      `lines in ${withLines} may match, but do not parse, so they have no fields; search for the value as text to remove them`,
+    withArrays && `more records in ${withArrays} may match: ${lacking}`,
+  ].flatMap((problem) => problem || []);
+}
+
+/** Searches the original logs of one node. Returns a problem if the text that it has yet to copy has a match. */
+export async function checkUncopied(
+  parts: SelectingNode,
+  search: Search,
+  { source, glob, node, uncopied }: SourceGlob & { readonly node: string; readonly uncopied: readonly UncopiedText[] },
+  extent: Extent | undefined,
+): Promise<readonly string[]> {
+  if (uncopied.length === 0) return [];
+  const offsets = new Map(uncopied.map(({ path, offset }) => [`${source}:${path}`, offset]));
+  const isUncopied = ({ file, offset }: RecordPosition): boolean =>
+    offset >=
+    (offsets.get(file) ?? offsets.get(file.slice(0, Math.max(source.length, file.indexOf("/")) + 1)) ?? Infinity);
+  try {
+    const logs = await new SearchJobs(parts, [`${source}:${glob}`], extent).open();
+    const files = await filesOf(
+      matchesOf(logs, search, extent ?? {}, { only: `_node = ${sqlString(node)}` }),
+      isUncopied,
+    );
+    return files === undefined
+      ? []
+      : [`keeping is paused or behind, and will still copy matches in ${files}; see logmr sources`];
+  } catch (error) {
+    if (error instanceof JobError && error.code === "no-files") return [];
+    return [
+      `keeping is paused or behind, and the lines that it will still copy could not be searched: ${messageOf(error)}`,
+    ];
   }
 }
 
@@ -132,17 +217,22 @@ function checkExclusions({ root }: Search, { code, parameters, text }: Note): vo
   throw new Error(`nothing was removed, because an exclusion needs a known field or quoted text: ${text}`);
 }
 
-async function* matchesOf(logs: SearchedLogs, search: Search, range: Extent): AsyncGenerator<RecordPosition> {
+async function* matchesOf(
+  logs: SearchedLogs,
+  search: Search,
+  range: Extent,
+  { only, onNote }: { readonly only?: string; readonly onNote?: (note: Note) => void } = {},
+): AsyncGenerator<RecordPosition> {
   for (let skipped = 0; ; skipped += PAGE_ROWS) {
     const page = await withPredicate(
       search,
       logs,
       (predicate) => {
-        const condition = allOf(predicate, orTimeless(rangeCondition(range)));
+        const condition = allOf(predicate, only ?? "true", orTimeless(rangeCondition(range)));
         const sql = `SELECT ${POSITION_COLUMNS} FROM records() WHERE ${condition} ORDER BY _node, _file, _offset LIMIT ${PAGE_ROWS} OFFSET ${skipped}`;
         return logs.stream({ sql }, async ({ table }) => Array.from(table.rows, (row) => recordOf(row)));
       },
-      (note) => checkExclusions(search, note),
+      onNote,
     );
     yield* hasRange(range)
       ? (await withNeighborTimes(logs, page)).filter((match) => match.time === null || isInRange(match, range))
@@ -151,8 +241,8 @@ async function* matchesOf(logs: SearchedLogs, search: Search, range: Extent): As
   }
 }
 
-/** A series of jobs over one snapshot of the segments. */
-class StoredJobs {
+/** A series of jobs over one snapshot of the logs. */
+class SearchJobs {
   /** By {@link fileKeyOf}. */
   readonly streams = new Map<string, SelectedStream>();
   readonly problems = new Set<string>();
@@ -161,9 +251,9 @@ class StoredJobs {
   readonly #extent: Extent | undefined;
   #previous: JobStatus | undefined;
 
-  constructor(parts: SelectingNode, globs: readonly SourceGlob[], extent: Extent | undefined) {
+  constructor(parts: SelectingNode, inputs: readonly string[], extent: Extent | undefined) {
     this.#parts = parts;
-    this.#inputs = globs.map(({ source, glob }) => `${source}:${STORED_VIEW}${glob}`);
+    this.#inputs = inputs;
     this.#extent = extent;
   }
 

@@ -79,6 +79,8 @@ export interface Listing {
   readonly watermarks?: readonly { readonly keptNode: string; readonly timeMs: number }[];
   /** Sentences to show with the result. */
   readonly notes?: readonly OfNode<{ readonly text: string }>[];
+  /** The identities of the files that were skipped because another has their lines. They do not leave the holder. */
+  readonly duplicates?: readonly string[];
   /** The response to `PruneRequest.keptGenerations`. */
   readonly narrowed?: readonly NarrowedFile[];
 }
@@ -112,6 +114,8 @@ export interface OpenedFile {
   readonly encoding?: Encoding;
   /** Keeps the locator valid until the returned function is called, even if the file is deleted. */
   readonly lease?: () => () => void;
+  /** Its path no longer refers to it, so a scan that has used the path must be repeated. */
+  readonly hasMoved?: boolean;
   /** If set, only these ranges of the file are scanned. A record may extend to the `scanSize` of its range. */
   readonly parts?: readonly Pick<ScanRange, "start" | "end" | "scanSize">[];
   /** The values of `_node` and `_zone`, if another node kept the file. */

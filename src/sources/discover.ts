@@ -6,7 +6,7 @@
 import { closeSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { originalOfLeftover } from "../base/rotated-names.js";
+import { originalOfLeftover, uncompressedPath } from "../base/rotated-names.js";
 import { FormatError } from "../engine/front/formats.js";
 import { monotonicMs } from "../runtime/clock.js";
 import { CompressedCopies } from "./duplicates/compressed-copies.js";
@@ -14,7 +14,7 @@ import { findDuplicates, NO_DUPLICATES } from "./duplicates/find-duplicates.js";
 import { type Attempt, type CopiedFile, GrowingCopies, mayBeGrowing } from "./duplicates/growing-copies.js";
 import { identityOf } from "./files/file-identity.js";
 import { readerAt, readRange } from "./files/read-at.js";
-import { mayMissFiles } from "./files/snapshot.js";
+import { existedAt, mayMissFiles } from "./files/snapshot.js";
 import type { FileStat, Snapshot } from "./model/file-state.js";
 import { asInputError, InputError } from "./model/input-error.js";
 import type { DescribedFile, Listing, Source } from "./model/source.js";
@@ -39,6 +39,18 @@ export interface Discovered<File> {
   readonly files: readonly File[];
   /** Paths that cannot be read. A result is incomplete without them, unless the code is `skipped`. */
   readonly problems: readonly InputError[];
+  /** The identities of the files that were skipped because another file has their lines. */
+  readonly duplicates: readonly string[];
+}
+
+/** A file that was still moving when discovery gave up. */
+export class MovedFileError extends InputError {
+  readonly identity: string | undefined;
+
+  constructor(path: string, stat: FileStat | undefined) {
+    super("changed", path, `"${path}" changed while it was listed. Run the query again.`);
+    this.identity = stat && identityOf(stat);
+  }
 }
 
 interface Described<File> extends Discovered<File> {
@@ -70,29 +82,37 @@ export class Discovery {
     attempt: Attempt,
     growing: GrowingCopies,
   ): Promise<Discovered<File> | undefined> {
+    const startedMs = Date.now();
     const listing = await listAll(request);
     const listedMs = Date.now();
     const before = listing.files;
-    const { files, problems, failedPaths } = await this.#describeAll(request, before);
+    const described = await this.#describeAll(request, before);
+    const { files, problems, failedPaths, duplicates } = described;
     // This precedes the second listing, which then detects a log that was truncated during the comparison.
     const copy = findGrowingCopy(files, before, request, (candidates) =>
       growing.find(candidates, request.wallMs, attempt),
     );
+    if (copy !== undefined && !attempt.isLast) return undefined;
+    const after = listing.isCurrent?.() === true ? before : (await listAll(request)).files;
     if (!attempt.isLast) {
-      if (copy !== undefined) return undefined;
-      const after = listing.isCurrent?.() === true ? before : (await listAll(request)).files;
       const hasMoved =
         mayMissFiles(before, after, listedMs) ||
         files.some((file) => wasReplaced(file, before) || (after !== before && wasMoved(file, after))) ||
         failedPaths.some((path) => !isUnchanged(before.get(path), after.get(path)));
       if (hasMoved) return undefined;
     }
+    const missed = attempt.isLast ? missedFiles(described, before, after, startedMs) : [];
+    const replaced = files.filter((file) => wasReplaced(file, before));
     // The lines of these files could be counted twice.
-    const unsettled = [...(copy ? [copy] : []), ...files.filter((file) => wasReplaced(file, before)).map(rotatedError)];
-    const unsettledPaths = new Set(unsettled.map(({ path }) => path));
+    const unsettled = [
+      ...(copy ? [copy] : []),
+      ...replaced.map(({ path }) => new MovedFileError(path, before.get(path))),
+    ];
+    const unsettledPaths = new Set([...unsettled, ...missed].map(({ path }) => path));
     return {
-      files: unsettled.length === 0 ? files : files.filter(({ path }) => !unsettledPaths.has(path)),
-      problems: [...listing.problems, ...problems, ...unsettled],
+      files: unsettledPaths.size === 0 ? files : files.filter(({ path }) => !unsettledPaths.has(path)),
+      problems: [...listing.problems, ...problems, ...unsettled, ...missed],
+      duplicates,
     };
   }
 
@@ -125,7 +145,7 @@ export class Discovery {
       }
       if (files.length === count) failedPaths.push(path);
     }
-    return { files, problems, failedPaths };
+    return { files, problems, failedPaths, duplicates: skippedIdentities(duplicates.skipped, failedPaths, snapshot) };
   }
 }
 
@@ -178,10 +198,43 @@ function wasMoved({ path, versionPath = path, version }: DescribedFile, after: S
 }
 
 const isUnchanged = (before: FileStat | undefined, after: FileStat | undefined): boolean =>
-  before?.ino === after?.ino && before?.size === after?.size && before?.mtimeMs === after?.mtimeMs;
+  before?.ino === after?.ino &&
+  before?.size === after?.size &&
+  before?.mtimeMs === after?.mtimeMs &&
+  before?.ctimeMs === after?.ctimeMs;
 
-const rotatedError = ({ path }: DescribedFile): InputError =>
-  new InputError("changed", path, `"${path}" changed while it was listed. Run the query again.`);
+const identitiesOf = (paths: readonly string[], snapshot: Snapshot): readonly string[] =>
+  paths.flatMap((path) => snapshot.get(path) ?? []).map(identityOf);
+
+/** A second name or a compressed copy is no duplicate if the original has not been read. */
+function skippedIdentities(
+  skipped: ReadonlySet<string>,
+  failedPaths: readonly string[],
+  snapshot: Snapshot,
+): readonly string[] {
+  const [paths, identities] = [new Set(failedPaths), new Set(identitiesOf(failedPaths, snapshot))];
+  const copies = [...skipped].filter((path) => !paths.has(uncompressedPath(path)));
+  return identitiesOf(copies, snapshot).filter((identity) => !identities.has(identity));
+}
+
+/** Returns the files that existed at the Unix time `startedMs` and still do, but were neither described nor reported. */
+function missedFiles(
+  { files, problems, failedPaths, duplicates }: Described<DescribedFile>,
+  before: Snapshot,
+  after: Snapshot,
+  startedMs: number,
+): readonly InputError[] {
+  const paths = [
+    ...files.map(({ path, versionPath = path }) => versionPath),
+    ...problems.map(({ path }) => path),
+    ...failedPaths.filter((path) => isUnchanged(before.get(path), after.get(path))),
+  ];
+  const known = new Set([...identitiesOf(paths, before), ...duplicates]);
+  return [...after].flatMap(([path, stat]) => {
+    const isMissed = stat?.isRegular && stat.size > 0 && !known.has(identityOf(stat)) && existedAt(stat, startedMs);
+    return isMissed ? new MovedFileError(path, stat) : [];
+  });
+}
 
 /** Finds a file that `copytruncate` is still writing. Until the original is truncated, both have the same lines. */
 function findGrowingCopy(

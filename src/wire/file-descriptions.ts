@@ -96,7 +96,7 @@ function* messagesOf(file: Entry): Generator<WireDescription, void> {
 /** Reassembles a listing from a stream of messages. */
 export class DescriptionJoiner {
   readonly #files = new Map<string, FileDescription>();
-  readonly #others: { [Key in Exclude<keyof Listing, "files">]: Required<Listing>[Key][number][] } = {
+  readonly #others: { [Key in Exclude<keyof Listing, "files" | "duplicates">]: Required<Listing>[Key][number][] } = {
     unreadable: [],
     gaps: [],
     watermarks: [],

@@ -4,7 +4,7 @@
  */
 
 import type { ComparedText } from "../sameness/rewritten-range.js";
-import { isLive, isUnfinished, verdictOn } from "../sameness/verdict.js";
+import { isLive, isUnfinished, looksRelated, verdictOn } from "../sameness/verdict.js";
 import { FRAME_BYTES } from "../segments/segment-format.js";
 import type { CopierContext } from "../streams/copier.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
@@ -130,6 +130,9 @@ export class Reviews {
       offset += FRAME_BYTES;
       return await read(offset, FRAME_BYTES);
     });
+    // A replica looks like a copy until it writes a line of its own.
+    for (const { stream } of compared.filter((one) => one.outcome === "diverges" && !looksRelated(subject, one)))
+      copy.update({ repeats: copy.stream.repeats?.filter((repeat) => repeat.stream !== stream.id) });
     this.#matcher.addRepeats(copy, verdictOn(subject, compared, false).repeats);
     this.postponed.add(copy, review, compared);
     const isGrowing = compared.some(isUnfinished);

@@ -99,6 +99,14 @@ export class SourceCopier implements Copier {
     return { files: savedFiles(this.tracker.files, (copy) => this.#reviews.mayFindRepeat(copy)), unkept };
   }
 
+  get uncopied(): Copier["uncopied"] {
+    const isBehind = (file: TrackedFile): boolean =>
+      this.#isPaused
+        ? file.isPending || (file.reader?.hasUnread === true && !this.#isSkipped(file))
+        : this.hasBacklog(file);
+    return [...this.tracker.files].filter(isBehind).map(({ path, reader }) => ({ path, offset: reader?.offset ?? 0 }));
+  }
+
   get streamsInUse(): ReadonlySet<StreamCopy> {
     return new Set([
       ...[...this.tracker.files].flatMap(({ copy }) => copy ?? []),

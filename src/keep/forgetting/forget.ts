@@ -8,6 +8,7 @@ import type { ForgottenSpan } from "../segments/segment-format.js";
 import type { Segment } from "../segments/segment-set.js";
 import { SEGMENT_PROBLEMS } from "../serving/describe-kept.js";
 import { formatOfKept } from "../serving/kept-format.js";
+import type { UncopiedText } from "../streams/copier.js";
 import { ErasedSamples } from "./erased-samples.js";
 import { isSearchable, outlineAt, recordRanges } from "./record-ranges.js";
 import { type Removals, type Revision, removalsIn, rewriteSegment } from "./rewrite-segment.js";
@@ -31,6 +32,8 @@ export interface Forgotten {
   readonly bytes: number;
   /** The start of the first few records. */
   readonly examples: readonly string[];
+  /** What its keeper had not copied when the segments were searched. */
+  readonly uncopied?: readonly UncopiedText[] | undefined;
   /** Why matching records may remain. */
   readonly problems: readonly string[];
 }

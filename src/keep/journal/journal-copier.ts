@@ -1,5 +1,6 @@
 /** Copies a systemd journal by its cursor, which is exact. A stream has the JSON lines of one unit and one UTC day. */
 
+import { basename } from "node:path";
 import { digestOf } from "../../base/digest.js";
 import { messageOf } from "../../base/message-of.js";
 import type { Gap } from "../../job/gaps.js";
@@ -30,6 +31,7 @@ interface Reading {
   readonly files: JournalFiles;
   readonly startMs: number;
   readonly wallMs: number;
+  readonly warnings: readonly string[];
   /** Segments are told apart from the journal by time, so entries with one timestamp are committed together. */
   held: readonly JournalEntry[];
 }
@@ -45,6 +47,8 @@ export class JournalCopier implements Copier {
   readUntilMs = Number.NEGATIVE_INFINITY;
   /** Whether it is paused, or has failed. */
   isStalled = false;
+  /** What journalctl reported during the last complete read, such as that it skips a damaged file. */
+  warnings: readonly string[] = [];
   readonly #selection: JournalSelection;
   #position: JournalPosition;
   #reading: Reading | undefined;
@@ -66,6 +70,11 @@ export class JournalCopier implements Copier {
 
   get saved(): Copier["saved"] {
     return { files: [], journal: this.#position };
+  }
+
+  get uncopied(): Copier["uncopied"] {
+    if (!this.isStalled && this.#reading === undefined) return [];
+    return [{ path: this.#position.cursor === undefined ? "" : "later/", offset: 0 }];
   }
 
   poll(): Promise<boolean> {
@@ -105,7 +114,7 @@ export class JournalCopier implements Copier {
     if (!isUrgent && isUnchanged && startMs - this.#startedAtMs < READ_EVERY_MS.unchanged) return undefined;
     [this.#startedAtMs, this.#hasRead] = [startMs, false];
     if (files.size === 0) throw noJournal(this.#selection);
-    if (hasSeveralWriters(files))
+    if (this.#selection.path !== undefined && hasSeveralWriters(files))
       throw new Error("the journal has the files of several machines; declare a source for each one");
     const { cursor, timeMicros } = this.#position;
     // A file that was archived before a complete read has nothing new.
@@ -114,8 +123,10 @@ export class JournalCopier implements Copier {
         ? cursor !== undefined && (await findEntry(this.#selection, cursor)) === undefined
         : [...this.#files].some(([id, file]) => !files.has(id) && !isArchivedJournal(file));
     if (isVacuumed) this.#recordGap();
-    const options = { cursor, sinceMs: timeMicros / 1000, maxEntryBytes: MAX_ENTRY_BYTES };
-    return { batches: readEntries(this.#selection, options), files, startMs, wallMs, held: [] };
+    const warnings: string[] = [];
+    const onWarning = (warning: string): void => void warnings.push(warning);
+    const options = { cursor, sinceMs: timeMicros / 1000, maxEntryBytes: MAX_ENTRY_BYTES, onWarning };
+    return { batches: readEntries(this.#selection, options), files, startMs, wallMs, warnings, held: [] };
   }
 
   async #readSome(reading: Reading): Promise<void> {
@@ -131,6 +142,7 @@ export class JournalCopier implements Copier {
     reading.held = entries.slice(count);
     await this.#append(entries.slice(0, count));
     if (!done) return;
+    this.#recordDamage(reading);
     // journald frees the blocks of a file that it removes, so journalctl may have read only a part.
     const now = listJournalFiles(this.#selection);
     const wasRead = (id: string): boolean => [this.#files?.get(id)].some((file) => file && isArchivedJournal(file));
@@ -143,6 +155,21 @@ export class JournalCopier implements Copier {
       reading.startMs,
     ];
     this.#position = { ...this.#position, readAtMs: reading.wallMs };
+  }
+
+  /** The cursor passes the entries of a file that journalctl skips, so they are never copied. */
+  #recordDamage({ warnings, files, wallMs }: Reading): void {
+    const { readAtMs } = this.#position;
+    for (const warning of warnings) {
+      const isNew = !this.warnings.includes(warning);
+      if (isNew) this.context.onProblem(warning);
+      const named = [...files.values()].filter(({ path }) => warning.includes(basename(path)));
+      const writtenMs = Math.max(...named.map(({ mtimeMs }) => mtimeMs));
+      if (writtenMs < readAtMs - (isNew ? GAP_MARGIN_MS : 0) || (!isNew && writtenMs > wallMs)) continue;
+      const toMs = Math.ceil(Math.min(wallMs, writtenMs + GAP_MARGIN_MS));
+      this.context.table.gaps.push({ kind: "unreadable", fromMs: Math.min(readAtMs, toMs) - GAP_MARGIN_MS, toMs });
+    }
+    this.warnings = warnings;
   }
 
   #recordGap(): void {

@@ -27,29 +27,32 @@ export function journalFilter(declared: JournalSelection, request: DescribeReque
 
 export interface JournalPlan {
   readonly streams: readonly NamedStream[];
+  /** The warnings of journalctl. */
+  readonly warnings?: readonly string[];
   /** Undefined if the journal answers alone. */
   readonly keptEntries: KeptEntries | undefined;
 }
 
-/** Commits first, so that an entry has the same file and offset in every query. Throws like `Keeper.inspect`. */
+/** Commits locally first, so that an entry has the same file and offset in every query. Throws like `Keeper.inspect`. */
 export async function planJournal(keeper: Keeper<JournalCopier>, filter: StreamFilter): Promise<JournalPlan> {
   const { clock } = keeper.options;
   const { set } = await keeper.loadedArchive();
   const askedAtMs = clock.nowMs();
   if (!keeper.hasPositions) return { streams: [], keptEntries: undefined };
-  return await keeper.inspect(async (copier, { commit }) => {
+  return await keeper.inspect(async (copier, { commitLocally }) => {
     const isCaughtUp = copier.readUntilMs >= askedAtMs;
     if (!isCaughtUp && !copier.isStalled && clock.nowMs() - askedAtMs < CATCH_UP_MS) return undefined;
     if (
       [...copier.context.table.copies.values()].some(({ isChanged, stream }) => isChanged && filter.selects?.(stream))
     )
-      await commit();
+      await commitLocally();
     const cursor = set.state?.journal?.cursor;
     const afterMicros = set.segments.find((segment) => segment.afterMicros !== undefined)?.afterMicros;
     if (cursor === undefined || afterMicros === undefined) return { streams: [], keptEntries: undefined };
     const { streams } = selectStreams(set, filter);
     return {
       streams,
+      warnings: copier.warnings,
       keptEntries: { afterMicros, lastCursor: isCaughtUp ? undefined : cursor, areSelected: streams.length > 0 },
     };
   });

@@ -1,7 +1,7 @@
 /**
  * Decides what a new file is. It repeats a stream only as far as their text is proven equal, and only if a witness shows that
  * these are the same events: the shared text has two different timestamps, or one text starts with the other and was moved.
- * A header or a banner alone is no witness. These functions are pure.
+ * A header or a banner alone is no witness, and texts that diverge also need a related name, inode or mtime. These functions are pure.
  */
 
 import { basename, dirname } from "node:path";
@@ -58,6 +58,9 @@ export interface Verdict {
   readonly continues: (Compared & { readonly mayBeRerun: boolean }) | undefined;
   readonly repeats: readonly Repeat[];
 }
+
+/** The suffix of a rotated file or of a backup. The digits in `worker-1.log` are part of its name. */
+const ROTATED = /(?<=\.[a-z]+)(?:[._-]\d[^/]*|~|\.(?:bak|orig|gz|zst|bz2|xz))$/i;
 
 const isPrefix = ({ outcome }: Proof): boolean => outcome === "whole" || outcome === "shorter";
 
@@ -135,6 +138,21 @@ function looksCopied(subject: Subject, { stream, state }: Nominee): boolean {
   return isLaterNeighbor || isNamedAfter(stream, subject.log) || isNamedAfter(subject, stream.log);
 }
 
+/** Whether a name, the inode or the mtime links two texts. Replicas write the same first lines at the same times, and then differ. */
+export function looksRelated(subject: Subject, nominee: Nominee): boolean {
+  const { stream, state } = nominee;
+  if (state === "own" || subject.origin === stream.origin || hasMtimeOf(nominee, subject)) return true;
+  const isSameLog = [stream.log, stream.path].some((path) => path === subject.log || path === subject.path);
+  const isSibling = ROTATED.test(stream.log) && stream.log.replace(ROTATED, "") === subject.log.replace(ROTATED, "");
+  return (
+    isSameLog ||
+    isSibling ||
+    isNamedAfter(stream, subject.log) ||
+    isNamedAfter({ ...stream, path: stream.log }, subject.log) ||
+    isNamedAfter(subject, stream.log)
+  );
+}
+
 /** Returns what must hold for a comparison to matter: `nothing`, that the texts share `times`, or it `cannot`. */
 export function requirementOf(subject: Subject, nominee: Nominee): "nothing" | "times" | "cannot" {
   if (looksMoved(subject, nominee) || isReplacedBy(subject, nominee)) return "nothing";
@@ -173,7 +191,8 @@ export function verdictOn(subject: Subject, compared: readonly Compared[], mayCo
   // A file is moved from one place, however many runs of a job have written the same text.
   const moved = ranked.find((one) => isPrefix(one) && !isOutdone(one) && looksMoved(subject, one));
   const isWitnessed = (one: Compared): boolean =>
-    one === moved || (one.hasTwoTimes && !(isLive(one) && one.outcome === "diverges" && one.state === "live"));
+    one === moved ||
+    (one.hasTwoTimes && (one.outcome !== "diverges" || (one.state !== "live" && looksRelated(subject, one))));
   // This is how rsync appends.
   const isExtended = (one: Compared): boolean =>
     isReplacedBy(subject, one) && one.outcome === "whole" && one.sharedBytes >= CHECKED_BYTES && !one.hasExpired;

@@ -25,6 +25,7 @@ export async function writeMergedSegment(
   store: SegmentStore,
   header: Omit<Footer, "frames" | "index" | "isMerged">,
   frames: AsyncIterable<MergedFrame>,
+  isMerged = true,
 ): Promise<WrittenSegment> {
   const builder = idleBuilders.pop() ?? new IndexBuilder(INDEX_FILL);
   async function* content(): AsyncGenerator<EncodedFrame> {
@@ -38,7 +39,7 @@ export async function writeMergedSegment(
     builder.interrupt();
   }
   try {
-    return await writeSegment(store, { ...header, isMerged: true }, content(), () =>
+    return await writeSegment(store, { ...header, isMerged }, content(), () =>
       builder.textBytes === 0 ? undefined : builder.finish(),
     );
   } finally {
@@ -48,12 +49,13 @@ export async function writeMergedSegment(
   }
 }
 
-/** `segments` must have consecutive numbers. Throws if one is damaged, or if a store fails. */
+/** `segments` must have consecutive numbers. Unless it `isFinal`, the result is merged again. Throws if one is damaged, or if a store fails. */
 export async function mergeSegments(
   store: SegmentStore,
   segments: readonly Segment[],
   footerOf: (segment: Segment) => Promise<Footer>,
   pause: () => Promise<void> = setImmediate,
+  isFinal = true,
 ): Promise<WrittenSegment> {
   const streams = new Map<string, Footer["streams"][number]>();
   let newest: Footer | undefined;
@@ -80,6 +82,7 @@ export async function mergeSegments(
       segments.flatMap(({ frames }) => frames),
       pause,
     ),
+    isFinal,
   );
 }
 

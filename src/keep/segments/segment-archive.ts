@@ -84,12 +84,12 @@ export class SegmentArchive {
 
   /** The segments that need their final numbers before anything is uploaded. */
   get provisional(): readonly Segment[] {
-    return this.set.segments.at(-1)?.isProvisional ? this.#unsent.filter(({ isProvisional }) => isProvisional) : [];
+    return this.set.segments.at(-1)?.isProvisional ? this.unsent.filter(({ isProvisional }) => isProvisional) : [];
   }
 
   /** The size of the segments that await their upload. */
   get spoolBytes(): number {
-    return this.#unsent.reduce((sum, { storedBytes }) => sum + storedBytes, 0);
+    return this.unsent.reduce((sum, { storedBytes }) => sum + storedBytes, 0);
   }
 
   /** The size of the local copies that await their deletion. */
@@ -103,11 +103,12 @@ export class SegmentArchive {
   /** The newest segment that would outlive this machine, together with all earlier ones. */
   get newestStored(): Segment | undefined {
     const { segments } = this.set;
-    const [unsent] = this.#unsent;
+    const [unsent] = this.unsent;
     return unsent === undefined ? segments.at(-1) : segments[segments.indexOf(unsent) - 1];
   }
 
-  get #unsent(): readonly Segment[] {
+  /** The segments that await their upload, oldest first. */
+  get unsent(): readonly Segment[] {
     return this.stores.remote === undefined ? [] : this.set.segments.filter(({ remote }) => remote === undefined);
   }
 
@@ -261,7 +262,7 @@ export class SegmentArchive {
   }
 
   async #uploadNext(): Promise<boolean> {
-    const [segment] = this.#unsent;
+    const [segment] = this.unsent;
     const { remote } = this.stores;
     const local = segment?.local;
     if (segment === undefined || local === undefined || remote === undefined || this.provisional.length > 0)
@@ -309,7 +310,7 @@ export class SegmentArchive {
     for (const discarded of this.#discarded.filter((one) => one.store === store)) {
       const { object, dueMs, successor } = discarded;
       const isAwaited =
-        side === "remote" && successor?.remote === undefined && this.#unsent.some((one) => one === successor);
+        side === "remote" && successor?.remote === undefined && this.unsent.some((one) => one === successor);
       if (isAwaited || (dueMs > this.clock.nowMs() && !isNeeded)) continue;
       if (this.#expired.delete(object)) this.#onRemoved();
       if (side === "remote") await this.stores.footers?.delete(object.name);

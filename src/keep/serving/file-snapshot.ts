@@ -6,6 +6,7 @@
 import { messageOf } from "../../base/message-of.js";
 import type { FileDescription } from "../../ports/source-catalog.js";
 import { DecodingError } from "../../sources/decoding/decoding-error.js";
+import { existedAt } from "../../sources/files/snapshot.js";
 import { decodingErrorOf } from "../copying/file-endings.js";
 import type { SourceCopier } from "../copying/source-copier.js";
 import type { TrackedFile } from "../copying/tracked-file.js";
@@ -16,6 +17,11 @@ export interface DirectoryListing {
   readonly files: readonly ListedFile[];
   /** The number of the keeper's last change before the listing began. */
   readonly seenChange: number;
+  /** When the listing began, in Unix milliseconds. */
+  readonly startedMs: number;
+  /** The identities of the files that it skipped as duplicates, and of those that it missed because they were moving. */
+  readonly duplicates: readonly string[];
+  readonly moved: readonly string[];
 }
 
 /** A listed file that has the start of a stream. */
@@ -34,6 +40,8 @@ export interface FileSnapshot {
   readonly holders: ReadonlyMap<string, Holder>;
   /** The streams whose file exists, but is not part of the query. */
   readonly unlisted: ReadonlySet<string>;
+  /** The listed paths that are read from their files. */
+  readonly readPaths: ReadonlySet<string>;
   /** The listed paths that must not be read. */
   readonly dropped: ReadonlySet<string>;
   /** The files for whose text the segments answer. */
@@ -51,9 +59,11 @@ function damageOf(file: TrackedFile): string | undefined {
     : undefined;
 }
 
+/** `isSelected` tests whether the glob and the rights of the query include a file. */
 export function snapshotFiles(
   { tracker, changes, isPaused }: SourceCopier,
-  { files, seenChange }: DirectoryListing,
+  { files, seenChange, startedMs, duplicates, moved }: DirectoryListing,
+  isSelected: (file: TrackedFile) => boolean,
 ): FileSnapshot {
   const since = (change: keyof typeof changes, file: TrackedFile): boolean =>
     (changes[change].get(file) ?? 0) > seenChange;
@@ -100,12 +110,21 @@ export function snapshotFiles(
       bytes: hasRest ? Math.min(bytes, reader.offset) : bytes,
     });
   }
+  const readPaths = new Set(files.flatMap(({ path }) => (dropped.has(path) ? [] : path)));
+  const [skipped, missed] = [new Set(duplicates), new Set(moved)];
+  // A listing can miss a file that moves, so a selected file is omitted only as a duplicate, as new, or for the file at its path.
+  const wasMissed = (file: TrackedFile): boolean => {
+    if (missed.has(file.identity)) return true;
+    const isNew = since("found", file) && !existedAt(file.stat, startedMs);
+    return !isNew && !skipped.has(file.identity) && !readPaths.has(file.path) && isSelected(file);
+  };
   const isServed = (file: TrackedFile): boolean =>
-    !confirmed.has(file) && (!file.isListed || since("continued", file) || (hasMoved && since("found", file)));
+    !confirmed.has(file) &&
+    (!file.isListed || since("continued", file) || (hasMoved && since("found", file)) || wasMissed(file));
   const unlisted = new Set<string>();
   for (const file of tracked) {
     const id = file.role.kind === "omitted" ? file.role.covers : file.copy?.stream.id;
     if (id !== undefined && !isServed(file) && !holders.has(id)) unlisted.add(id);
   }
-  return { holders, unlisted, dropped, served: tracked.filter(isServed), hasUnknown, notes };
+  return { holders, unlisted, readPaths, dropped, served: tracked.filter(isServed), hasUnknown, notes };
 }

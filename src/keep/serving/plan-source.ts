@@ -1,6 +1,7 @@
 /** Plans what a query reads of a kept directory, from one snapshot of its keeper. */
 
 import { compileGlob } from "../../base/glob.js";
+import { permittedGlobs } from "../../job/source-rights.js";
 import type { SourceCopier } from "../copying/source-copier.js";
 import type { TrackedFile } from "../copying/tracked-file.js";
 import type { Keeper } from "../keeper.js";
@@ -11,6 +12,8 @@ import { keptNameAt, type Selection, type StreamFilter, selectStreams } from "./
 export interface SourcePlan extends Selection {
   /** The ID of the stream of each plain file, by its listed path. Its segments answer if the file changes during the job. */
   readonly streamIds: ReadonlyMap<string, string>;
+  /** Those of `DirectoryListing.moved` whose whole text the segments supply. */
+  readonly recovered: readonly string[];
   /** The removed files whose text has not been copied in time. */
   readonly unfinished: readonly string[];
 }
@@ -24,10 +27,14 @@ export function planSource(
   const { matches } = compileGlob(filter.request.glob);
   const isMatched = ({ path, log, stat }: TrackedFile): boolean =>
     [path, keptNameAt(log, stat.mtimeMs)].some(matches) && !filter.excludes(path);
+  // Limited rights also hide a file behind a symlink, so there must be a sign that it has moved.
+  const isLimited = permittedGlobs(filter.request.submitter?.sources, filter.request.source) !== undefined;
+  const isSelected = ({ path, stat }: TrackedFile): boolean =>
+    matches(path) && !filter.excludes(path) && (!isLimited || stat.ctimeMs >= listing.startedMs);
   let polls = 0;
   return keeper.inspect(async (copier, { commit, isLast }) => {
     polls += 1;
-    const snapshot = snapshotFiles(copier, listing);
+    const snapshot = snapshotFiles(copier, listing, isSelected);
     const unfinished = snapshot.served.filter(
       (file) => (copier.hasBacklog(file) || (file.isPending && copier.isUndecided(file))) && isMatched(file),
     );
@@ -56,6 +63,12 @@ export function planSource(
       streamIds: new Map(
         [...snapshot.holders].flatMap(([id, { path, kind }]) => (kind === "plain" ? [[path, id] as const] : [])),
       ),
+      recovered: listing.moved.filter((identity) => {
+        const file = copier.tracker.withIdentity(identity);
+        return (
+          file !== undefined && !copier.isPaused && isMatched(file) && file.reader?.copy.sealedFrames()[0]?.offset === 0
+        );
+      }),
       unfinished: unfinished.map(({ path }) => path),
     };
   });

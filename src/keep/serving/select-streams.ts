@@ -115,7 +115,9 @@ export function selectStreams(
   const stateOf = (kept: Readonly<KeptStream>): StreamState => {
     const stream = entryOf(kept);
     const hasNoFile =
-      live !== undefined && (!live.copies.has(stream.id) || live.holders.get(stream.id)?.hasRest === true);
+      live !== undefined &&
+      (!live.copies.has(stream.id) ||
+        (live.holders.get(stream.id)?.hasRest ?? (live.readPaths.has(stream.path) && !live.unlisted.has(stream.id))));
     return { stream, isGone: stream.isGone || hasNoFile };
   };
   const isServed = ({ stream: { id } }: Readonly<KeptStream>): boolean =>

@@ -26,7 +26,16 @@ export interface Round {
   readonly isUrgent: boolean;
 }
 
+/** Text that a keeper will still copy. */
+export interface UncopiedText {
+  /** A file as queries name it, or a directory of files: `later/`, or an empty string for the top level. */
+  readonly path: string;
+  readonly offset: number;
+}
+
 export interface Copier {
+  /** What remains after a round that was paused, has failed or has run out of time. */
+  readonly uncopied: readonly UncopiedText[];
   /** The positions from which to resume. */
   readonly saved: Omit<KeeperState, "sinceMs" | "retention" | "retained">;
   /** For a journal, the position from which it started, in Unix microseconds. */

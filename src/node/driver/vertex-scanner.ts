@@ -48,7 +48,7 @@ export class VertexScanner {
     const kept: string[] = [];
     const lease = (file: OpenedFile): void => {
       if (file.lease !== undefined && !run.isOver) run.leases.push(file.lease());
-      if (file.locator.kind === "kept") kept.push(file.locator.path);
+      if (isRelocated(file)) kept.push(file.locator.path);
     };
     const again = (): void => this.scan(run, key, manifest, vertex, attempt + 1);
     const start: Parameters<VertexFiles["open"]>[2] = (opened, parts) => {
@@ -103,6 +103,7 @@ export class VertexScanner {
             // If a file was truncated or replaced, report that as the cause of the failure.
             this.#recheck(manifest, vertex, (problem, now) => {
               if (problem !== undefined) run.fail(problem.failure, problem.detail);
+              else if (now.length > kept.length || (attempt < MAX_ATTEMPTS && isMissing(error))) again();
               else if (attempt < MAX_ATTEMPTS && String(now.sort()) !== String(kept.sort())) again();
               else run.fail(failureOfError(error), namingFile(error.message, name));
             });
@@ -113,15 +114,15 @@ export class VertexScanner {
     this.#files.open(manifest, vertex, start, lease);
   }
 
-  /** Also names the locators of kept logs. Segments take the place of a file that changes, and merges replace segments. */
+  /** Also names the locators of kept logs and moved files. Segments take the place of a file that changes, and merges replace segments. */
   #recheck(manifest: Manifest, vertex: Vertex, done: (problem: FileProblem | undefined, kept: string[]) => void): void {
     const kept: string[] = [];
     this.#files.check(
       manifest,
       vertex,
       (problem) => done(problem, kept),
-      ({ locator }) => {
-        if (locator.kind === "kept") kept.push(locator.path);
+      (file) => {
+        if (isRelocated(file)) kept.push(file.locator.path);
       },
     );
   }
@@ -145,6 +146,12 @@ export class VertexScanner {
     };
   }
 }
+
+/** Whether the text is not at the path that the manifest has. */
+const isRelocated = ({ locator, hasMoved }: OpenedFile): boolean => locator.kind === "kept" || hasMoved === true;
+
+/** A file that is not held open is scanned by its path. Opening it again may find it elsewhere. */
+const isMissing = (error: Error): boolean => "code" in error && error.code === "missing";
 
 /** Returns the name of the ranges' file, or undefined if there are several files. */
 function onlyFileOf(ranges: readonly ScanRange[]): string | undefined {

@@ -127,7 +127,7 @@ export class DirectoryCatalog implements SourceCatalog {
         ...description,
         ...definedOnly({ identity }),
       })) ?? [unreadableFile(selection.glob, "one of these files crashed the thread that describes them")];
-      done({ files, gaps: inspected?.gaps ?? [] });
+      done({ files, gaps: inspected?.gaps ?? [], ...definedOnly({ duplicates: inspected?.duplicates }) });
     });
   }
 

@@ -8,7 +8,7 @@ import { FormatError } from "../../engine/front/formats.js";
 import type { IndexNeedles } from "../../job/needles.js";
 import type { Locator } from "../../ports/executor.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
-import type { Discovery } from "../discover.js";
+import { type Discovery, MovedFileError } from "../discover.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
 import { exactFstat, identityOf } from "../files/file-identity.js";
 import { versionWith } from "../files/file-version.js";
@@ -36,8 +36,10 @@ export interface DirectoryRequest extends Omit<DescribeRequest, "source" | "subm
 }
 
 export interface DescribedDirectory {
-  /** `identity` is that of the regular file, or of the archive of a member. It is absent for a file that cannot be read. */
+  /** `identity` is that of the regular file, or of the archive of a member. It is absent for a file that cannot be read, unless it has moved. */
   readonly files: readonly { readonly description: FileDescription; readonly identity?: string }[];
+  /** See `Listing.duplicates`. */
+  readonly duplicates?: readonly string[];
   /** Open descriptors by identity. The receiver closes them. */
   readonly pinned: ReadonlyMap<string, number>;
 }
@@ -54,20 +56,24 @@ export interface InspectorState {
 export async function describeDirectory(request: DirectoryRequest, state: InspectorState): Promise<DescribedDirectory> {
   const source = new DirectorySource(request, state);
   if (request.needles !== undefined) return { files: await source.ruleOut(request.needles), pinned: source.pinned };
-  const { files, problems } = await state.discovery.discover({
+  const { files, problems, duplicates } = await state.discovery.discover({
     patterns: [request.glob],
     sourceOf: () => source,
     wallMs: request.wallMs,
   });
   state.generations.save();
-  const unreadable = problems.map(({ path, code, message }) => ({
-    description: { ...unreadableFile(path, message), ...(code === "skipped" && { note: message }) },
+  const unreadable = problems.map((error) => ({
+    description: {
+      ...unreadableFile(error.path, error.message),
+      ...(error.code === "skipped" && { note: error.message }),
+    },
+    ...(error instanceof MovedFileError && definedOnly({ identity: error.identity })),
   }));
   const readable = files.map(({ description, identity, note }) => ({
     description: note === undefined ? description : { ...description, note },
     identity,
   }));
-  return { files: [...readable, ...unreadable], pinned: source.pinned };
+  return { files: [...readable, ...unreadable], ...(duplicates.length > 0 && { duplicates }), pinned: source.pinned };
 }
 
 interface DirectoryFile extends DescribedFile {

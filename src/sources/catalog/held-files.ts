@@ -9,7 +9,7 @@ import type { ManifestFile } from "../../job/manifest.js";
 import { foldDigests } from "../../job/vertex-key.js";
 import type { Clock } from "../../ports/clock.js";
 import type { OpenedFile, OpenOutcome } from "../../ports/source-catalog.js";
-import { exactFstat, identityOf } from "../files/file-identity.js";
+import { exactFstat, exactStat, identityOf } from "../files/file-identity.js";
 import { canReopen, DELETED_IDLE_MS, isDeleted } from "../files/pinned-files.js";
 import type { ExactStats } from "../model/file-state.js";
 import { fileLocator } from "../reading/open-reader.js";
@@ -17,12 +17,16 @@ import type { FileInspector } from "./file-inspector.js";
 
 /** Stays below the usual limit of 1024 descriptors per process. */
 const MAX_HELD_FILES = 512;
+/** Room for further files that can no longer be opened by their path. */
+const MAX_MOVED_FILES = 128;
 
 /** A growing log has a different version for each job, and rotation gives it a different name. */
 const MAX_VERSIONS = 10_000;
 
 /** A descriptor without a lease is closed after this time, or sooner if its file is deleted. */
-const IDLE_MS = 3_600_000;
+const IDLE_MS = 15 * 60_000;
+/** After this time, it also makes room for another file. Until then, its job may need it for the next scan. */
+const EVICTABLE_MS = 20_000;
 
 interface HeldFile {
   readonly descriptor: number;
@@ -38,6 +42,7 @@ interface HeldVersion {
   usedMs: number;
   /** The number of scans that may read it. */
   leases: number;
+  readonly hasMoved: boolean;
 }
 
 type Done = (outcome: OpenOutcome) => void;
@@ -95,10 +100,12 @@ export class HeldFiles {
     }
     this.#verify(file, descriptor, done, (isSame) => {
       this.closeIdle(nowMs);
-      const held = isSame ? this.#retain(identityOf(now), descriptor) : undefined;
+      this.#makeRoom(nowMs);
+      const hasMoved = !refersTo(fallbackPath, identityOf(now));
+      const held = isSame ? this.#retain(identityOf(now), descriptor, hasMoved) : undefined;
       if (held?.descriptor !== descriptor) closeSync(descriptor);
-      if (held === undefined) return isSame ? openedAt(file, fallbackPath) : "input-changed";
-      const version = { ...held, verified: now, usedMs: this.#clock.nowMs(), leases: 0 };
+      if (held === undefined) return isSame && !hasMoved ? openedAt(file, fallbackPath) : "input-changed";
+      const version = { ...held, verified: now, usedMs: this.#clock.nowMs(), leases: 0, hasMoved };
       this.#versions.set(versionOf(file), version);
       return this.#opened(file, version);
     });
@@ -112,17 +119,21 @@ export class HeldFiles {
         held.usedMs = this.#clock.nowMs();
       };
     };
-    return { ...openedAt(file, `/proc/self/fd/${held.descriptor}`), lease };
+    return { ...openedAt(file, `/proc/self/fd/${held.descriptor}`), lease, ...(held.hasMoved && { hasMoved: true }) };
   }
 
   /**
    * Adds a reference to a file. All its versions share one descriptor. Returns undefined if no more files can be held.
    */
-  #retain(identity: string, descriptor: number): Pick<HeldVersion, "identity" | "descriptor"> | undefined {
+  #retain(
+    identity: string,
+    descriptor: number,
+    hasMoved: boolean,
+  ): Pick<HeldVersion, "identity" | "descriptor"> | undefined {
     if (!canReopen || this.#isClosed) return undefined;
     if (this.#versions.size >= MAX_VERSIONS) this.#evictOldest();
     const known = this.#files.get(identity);
-    if (known === undefined && this.#files.size >= MAX_HELD_FILES) return undefined;
+    if (known === undefined && this.#files.size >= MAX_HELD_FILES + (hasMoved ? MAX_MOVED_FILES : 0)) return undefined;
     const file = known ?? { descriptor, versions: 0 };
     file.versions += 1;
     this.#files.set(identity, file);
@@ -134,6 +145,14 @@ export class HeldFiles {
     for (const { descriptor } of this.#files.values()) closeSync(descriptor);
     this.#files.clear();
     this.#versions.clear();
+  }
+
+  #makeRoom(nowMs: number): void {
+    for (const [version, { usedMs, leases }] of this.#versions) {
+      if (leases > 0 || this.#verifying.has(version)) continue;
+      if (this.#files.size < MAX_HELD_FILES || nowMs - usedMs < EVICTABLE_MS) return;
+      this.#release(version);
+    }
   }
 
   /** Evicts the oldest version whose file stays open for another version. */
@@ -178,6 +197,14 @@ export class HeldFiles {
       const isIdle = leases === 0 && nowMs - usedMs >= (deleted.has(descriptor) ? DELETED_IDLE_MS : IDLE_MS);
       if (isIdle && !this.#verifying.has(version)) this.#release(version);
     }
+  }
+}
+
+function refersTo(path: string, identity: string): boolean {
+  try {
+    return identityOf(exactStat(path)) === identity;
+  } catch {
+    return false;
   }
 }
 

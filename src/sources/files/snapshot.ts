@@ -3,6 +3,10 @@
 import type { ExactStats, FileStat, Inode, Snapshot } from "../model/file-state.js";
 import { exactLstat, exactStat, identityOf } from "./file-identity.js";
 
+type FileTimes = Pick<FileStat, "birthtimeMs" | "mtimeMs">;
+
+/** The times of files lag the clock by up to one tick of the kernel. */
+const TICK_MS = 10;
 const FIELDS_PER_FILE = 5;
 
 /** `locate` maps a path to its location in the file system. */
@@ -86,4 +90,7 @@ export function mayMissFiles(before: Snapshot, after: Snapshot, listedMs: number
 const isSameInode = (one: FileStat | undefined, { dev, ino }: FileStat): boolean => one?.dev === dev && one.ino === ino;
 
 /** Some file systems do not record a birth time. */
-const createdMsOf = ({ birthtimeMs, mtimeMs }: FileStat): number => (birthtimeMs > 0 ? birthtimeMs : mtimeMs);
+const createdMsOf = ({ birthtimeMs, mtimeMs }: FileTimes): number => (birthtimeMs > 0 ? birthtimeMs : mtimeMs);
+
+/** Whether a file was certainly created before a Unix time. */
+export const existedAt = (stat: FileTimes, timeMs: number): boolean => createdMsOf(stat) < timeMs - TICK_MS;

@@ -5,6 +5,7 @@
 
 import { closeSync, openSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { DAY_MS } from "../../base/time-units.js";
 import { exactStat, identityOf } from "../files/file-identity.js";
 import { asInputError, InputError } from "../model/input-error.js";
 import { type JournalSelection, journalName } from "./journal-name.js";
@@ -14,6 +15,8 @@ export interface JournalFile {
   readonly size: number;
   /** No entry in the file was written much later than this. */
   readonly mtimeMs: number;
+  /** 0 if the file system does not record it. */
+  readonly birthtimeMs: number;
 }
 
 /** By identity, which rotation preserves. */
@@ -38,7 +41,8 @@ export function listJournalFiles(selection: JournalSelection): JournalFiles {
         for (const name of readdirSync(path)) if (isJournalFile(name) || admits?.(name)) visit(join(path, name));
       } else if (stats.isFile()) {
         closeSync(openSync(path, "r"));
-        files.set(`${identityOf(stats)} ${stats.birthtimeMs}`, { path, size: stats.size, mtimeMs: stats.mtimeMs });
+        const { size, mtimeMs, birthtimeMs } = stats;
+        files.set(`${identityOf(stats)} ${birthtimeMs}`, { path, size, mtimeMs, birthtimeMs });
       }
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
@@ -95,9 +99,20 @@ export function wasOnlyAppended(before: JournalFiles, after: JournalFiles): bool
 /** Whether journald has rotated a file, and so no longer writes to it. */
 export const isArchivedJournal = ({ path }: JournalFile): boolean => basename(path).includes("@");
 
-/** Whether the files are from several machines, whose entries arrive out of order. */
+/**
+ * Whether several machines write the files, so that their entries arrive out of order. An earlier machine ID, as an initrd or a
+ * cloned image leaves it, does not count: its last write precedes the files of the current one, or is a day old.
+ */
 export function hasSeveralWriters(files: JournalFiles): boolean {
   const writerOf = ({ path }: JournalFile): string =>
     `${basename(dirname(path))} ${/^remote-[^@]*(?=@|\.journal)/.exec(basename(path))}`;
-  return new Set([...files.values()].map(writerOf)).size > 1;
+  const all = [...files.values()].sort((left, right) => right.mtimeMs - left.mtimeMs);
+  const [newest] = all;
+  if (newest === undefined) return false;
+  const isCurrent = (file: JournalFile): boolean => writerOf(file) === writerOf(newest);
+  const startMs = Math.min(newest.mtimeMs, ...all.filter(isCurrent).map(({ birthtimeMs }) => birthtimeMs));
+  // A remote machine may send its backlog at any time.
+  const isActive = ({ path, mtimeMs }: JournalFile): boolean =>
+    basename(path).startsWith("remote-") || mtimeMs > Math.max(startMs, newest.mtimeMs - DAY_MS);
+  return all.some((file) => !isCurrent(file) && isActive(file));
 }

@@ -1,10 +1,10 @@
 /** A kept journal gives the answers of journalctl, and outlives its files. */
 
-import { rmSync } from "node:fs";
+import { rmSync, truncateSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { DAY_MS } from "../../../src/base/time-units.js";
-import { KeepCluster, QUICKLY } from "../../support/clusters/keep-cluster.js";
+import { KeepCluster, QUICKLY, segmentsIn } from "../../support/clusters/keep-cluster.js";
 import { JournalWriter, missingJournalTools } from "../../support/logs/journal-writer.js";
 import { eventually } from "../../support/polling.js";
 
@@ -68,6 +68,40 @@ describe.skipIf(missingJournalTools())(`A kept journal${missingJournalTools()}`,
       stdout: '{"n":35}\n',
       stderr: "",
     });
+  });
+
+  test("is kept despite an earlier machine ID, and reports a damaged file even after its removal", async () => {
+    const initrd = new JournalWriter(join(journal.directory, "1".repeat(32)));
+    initrd.write([{ message: "booting" }]);
+    utimesSync(join(initrd.directory, "system.journal"), 1, 1);
+    write();
+    const damaged = journal.rotate();
+    truncateSync(damaged, 100 * 1024);
+    write();
+    await start("a");
+    const query = (): Promise<unknown> =>
+      cluster.run("a", ["query", "SELECT count(*) AS n", "system:", "--since", "1h"]);
+    expect(await query()).toMatchObject({ stdout: '{"n":6}\n', stderr: expect.stringContaining("truncated") });
+    rmSync(damaged);
+    expect(await query()).toMatchObject({ stdout: '{"n":6}\n', stderr: expect.stringContaining("may be missing") });
+  });
+
+  test("uploads nothing for a query, and everything in one segment when it stops", async () => {
+    const uploaded = (): number => segmentsIn(join(cluster.directory, "shared")).length;
+    write();
+    await start("a", journal, ["--keep-delay", "1h", "--keep-min-free", "0"]);
+    await eventually(async () => ({ found: uploaded() > 0 || undefined, seen: uploaded() }));
+    for (const expected of [10, 15, 20]) {
+      write();
+      expect(await count()).toBe(expected);
+    }
+    expect(uploaded()).toBe(1);
+    await stop();
+    expect(uploaded()).toBe(2);
+    const other = new JournalWriter(join(cluster.directory, "other"));
+    other.write([{ message: "started" }]);
+    await start("b", other);
+    expect(await count("", "b")).toBe(21);
   });
 
   test("outlives vacuuming and its machine, reports a vacuumed cursor, and can forget", async () => {

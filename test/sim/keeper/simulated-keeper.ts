@@ -150,7 +150,7 @@ export class SimulatedKeeper {
 
   /** Lists the files. The result plans and reads, at any later time. */
   list(team?: string): (keeper: Keeper<SourceCopier>) => Promise<Answer> {
-    const seenChange = this.#changes;
+    const start = { seenChange: this.#changes, startedMs: this.disk.wallMs(), duplicates: [], moved: [] };
     const files = [...this.disk.names]
       .filter(([path]) => path.startsWith(team ?? ""))
       .map(([path, inode]) => ({
@@ -161,7 +161,7 @@ export class SimulatedKeeper {
         scanSize: inode.bytes.lastIndexOf("\n") + 1,
       }));
     return async (keeper) => {
-      const { streams, replaced, notes, unfinished } = await planSource(keeper, filterOf(team), { files, seenChange });
+      const { streams, replaced, notes, unfinished } = await planSource(keeper, filterOf(team), { files, ...start });
       const read = files.flatMap(({ path, bytes }) =>
         replaced.includes(path) ? [] : linesInFile(bytes).map((line) => ({ path, line })),
       );

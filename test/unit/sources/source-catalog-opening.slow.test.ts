@@ -156,6 +156,24 @@ describe("opening", () => {
     await other.close();
   });
 
+  test("reads a deleted file although 512 others are held, and evicts the idle ones", async () => {
+    let nowMs = 0;
+    const other = catalogAt(() => nowMs);
+    const openCopy = (name: string): Promise<OpenOutcome> => {
+      writeFileSync(join(logs, name), content);
+      return outcomeOf({ ...file, path: name }, other);
+    };
+    for (let index = 0; index < 512; index += 1) await openCopy(`${index}.log`);
+    await describeGlob("a.log", "web", "versions", other);
+    expect(await outcomeOf(file, other)).not.toHaveProperty("lease");
+    rmSync(path());
+    expect(await outcomeOf(file, other)).toMatchObject({ hasMoved: true });
+    expect(await read(file, other)).toBe(content);
+    nowMs = 30_000;
+    expect(await openCopy("new.log")).toHaveProperty("lease");
+    await other.close();
+  });
+
   test("recognizes a copy on another machine by its pages, not its times, and rejects a shorter one", async () => {
     const other = catalogAt(() => 0);
     utimesSync(path(), 5_000, 5_000);

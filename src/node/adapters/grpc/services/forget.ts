@@ -15,7 +15,7 @@ import {
   type ForgetResponse,
   type ForgetSelection,
 } from "../../../../generated/logmr/v1/cluster.js";
-import { extentOf } from "../../../../job/extent.js";
+import { type Extent, extentOf } from "../../../../job/extent.js";
 import { LABEL_PREFIX } from "../../../../job/pods.js";
 import { STORED_VIEW_FEATURE } from "../../../../job/stored-view.js";
 import type { KeptCatalog } from "../../../../keep/kept-catalog.js";
@@ -27,7 +27,7 @@ import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
 import { refusal } from "../../../../wire/error-details.js";
 import type { NodeAlerts } from "../../../alerts/node-alerts.js";
 import type { Trust } from "../../../security/trust.js";
-import { type SelectedStream, type SelectingNode, selectKept } from "../../../select-kept.js";
+import { checkUncopied, type SelectedStream, type SelectingNode, selectKept } from "../../../select-kept.js";
 import type { ClearCaches } from "./clear-cache.js";
 
 interface ForgetParts extends SelectingNode {
@@ -60,9 +60,7 @@ async function forget(parts: ForgetParts, request: ForgetRequest): Promise<Forge
   const globs = globsOf(query, view);
   if (request.thisNodeOnly && request.selection !== undefined)
     return { ...(await forgetOwn(parts, globs, request)), uncleared: [], rules: [] };
-  const timeOf = (ms: bigint | undefined): number | undefined => (ms === undefined ? undefined : Number(ms));
-  const extent = extentOf({ sinceMs: timeOf(query.sinceMs), untilMs: timeOf(query.untilMs) });
-  const { streams, problems, hasFailed } = await selectKept(parts, search, globs, extent);
+  const { streams, problems, hasFailed } = await selectKept(parts, search, globs, extentOfQuery(query));
   const unsearched = problems.map((reason) => ({ name: "the cluster", reason }));
   if (hasFailed) return { logs: [], failures: unsearched, uncleared: [], rules: [] };
   if (request.thisNodeOnly) {
@@ -104,6 +102,11 @@ async function forget(parts: ForgetParts, request: ForgetRequest): Promise<Forge
     rules: parts.alerts.list("all").flatMap((rule) => (hasValuesFrom(rule, globs) ? rule.name : [])),
   };
 }
+
+const timeOf = (ms: bigint | undefined): number | undefined => (ms === undefined ? undefined : Number(ms));
+
+const extentOfQuery = (query: ForgetQuery | undefined): Extent | undefined =>
+  extentOf({ sinceMs: timeOf(query?.sinceMs), untilMs: timeOf(query?.untilMs) });
 
 const needsPodMetadata = (field: string): boolean => field.startsWith(LABEL_PREFIX) || field === "workload";
 
@@ -151,14 +154,17 @@ const standInSources = (holder: Member, holders: readonly Member[]): string[] =>
   });
 
 async function forgetOwn(
-  { catalog, log, node: self }: ForgetParts,
+  parts: ForgetParts,
   globs: readonly SourceGlob[],
   { query, members, standsInFor, selection }: ForgetRequest,
 ): Promise<Outcome> {
+  const { catalog, log, node: self } = parts;
+  const search = parseSearch(query?.search ?? "");
   const removes = query?.dryRun === false;
   const records = new Map(selection?.streams.map(({ stream, offsetDeltas }) => [stream, offsetsOf(offsetDeltas)]));
   const outcome: Outcome = { logs: [], failures: [] };
-  for (const { source } of globs) {
+  for (const glob of globs) {
+    const { source } = glob;
     const forgotten = await catalog.forget({
       records,
       removes,
@@ -166,7 +172,7 @@ async function forgetOwn(
       source,
       members: standsInFor.includes(source) ? members : undefined,
     });
-    for (const { node, records, bytes, examples, problems } of forgotten) {
+    for (const { node, records, bytes, examples, problems, uncopied = [] } of forgotten) {
       outcome.logs.push({
         node,
         source,
@@ -174,7 +180,8 @@ async function forgetOwn(
         bytes: BigInt(bytes),
         examples: removes ? [] : [...examples],
       });
-      outcome.failures.push(...problems.map((reason) => ({ name: node, reason })));
+      const later = await checkUncopied(parts, search, { ...glob, node, uncopied }, extentOfQuery(query));
+      outcome.failures.push(...[...problems, ...later].map((reason) => ({ name: node, reason })));
       if (removes && records > 0)
         log.info({ source, node, records }, `Removed ${records} records from the kept logs of "${source}" on ${node}`);
     }

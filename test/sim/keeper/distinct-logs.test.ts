@@ -1,0 +1,42 @@
+/** Every log counts in full, even if a listing misses it or another log starts alike. */
+
+import { assert, beforeEach, expect, test } from "vitest";
+import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
+import { SimulatedKeeper } from "./simulated-keeper.js";
+import { toyParser } from "./simulated-ports.js";
+
+const START = "2026-03-02T10:00:00.000Z INFO starting\n2026-03-02T10:00:01.000Z INFO listening\n";
+const requestOf = (name: string): string => `2026-03-02T10:00:02.000Z INFO request ${name}\n`;
+
+let node: SimulatedKeeper;
+async function append(path: string, text: string): Promise<void> {
+  node.disk.write(path, node.disk.read(path).length, Buffer.from(text));
+  await node.run(6_000);
+}
+
+beforeEach(async () => {
+  await loadZstd();
+  node = new SimulatedKeeper(await toyParser(), false);
+  await node.start();
+  await append("a/worker-1.log", START + requestOf("A"));
+});
+
+test.each([
+  ["a/worker-2.log", false, [START + requestOf("B")], 6],
+  ["a/worker-2.log", false, [START, requestOf("B")], 6],
+  ["b/worker-1.log", true, [START + requestOf("B")], 6],
+  ["a/worker-1.log.bak", false, [START + requestOf("B")], 4],
+])("%s starts like another log, and then differs (case %$)", async (path, isRemoved, writes, count) => {
+  if (isRemoved) node.disk.remove("a/worker-1.log");
+  for (const text of writes) await append(path, text);
+  await node.run(15_000);
+  expect((await node.standIn()).rows).toHaveLength(count);
+});
+
+test("The segments answer for a file that was elsewhere during the listing", async () => {
+  node.disk.rename("a/worker-1.log", "outside");
+  const answer = node.list("a");
+  node.disk.rename("outside", "a/worker-1.log");
+  assert(node.keeper !== undefined);
+  expect((await answer(node.keeper)).rows).toHaveLength(3);
+});
