@@ -1,5 +1,6 @@
 /** Derives the byte ranges of a file that a filter on `_file`, `_node` and `_offset` can match. */
 
+import type { BundledFile } from "../job/bundled-files.js";
 import type { ByteRange } from "../job/tree.js";
 import { RECORD_OFFSET } from "./formats/canonical/canonical-fields.js";
 import { MAX_PARTIAL_BYTES } from "./formats/lines/nul-runs.js";
@@ -11,6 +12,7 @@ export { filtersByPath, mayHaveRows } from "./file-filter.js";
 export interface FileOrigin {
   readonly fileName: string;
   readonly nodeName: string | null;
+  readonly bundled?: readonly BundledFile[];
 }
 
 const END = Number.POSITIVE_INFINITY;
@@ -21,6 +23,11 @@ const PAGE_BYTES = 4096;
 /** Returns sorted, disjoint ranges. Every record that passes the filter starts in one of them. */
 export function matchingRanges(filter: Expression | null, origin: FileOrigin): readonly ByteRange[] {
   if (filter?.kind !== "call") return EVERYTHING;
+  if (origin.bundled !== undefined) {
+    const { bundled, nodeName } = origin;
+    const files = bundled.filter(({ fileName }) => matchingRanges(filter, { fileName, nodeName }).length > 0);
+    return union(files.map(({ start, end }) => ({ start, end })));
+  }
   if (filter.function !== "and" && filter.function !== "or") return rangesOfComparison(filter, origin);
   const operands = filter.arguments.map((operand) => matchingRanges(operand, origin));
   return filter.function === "and" ? operands.reduce(intersect) : union(operands.flat());

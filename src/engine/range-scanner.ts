@@ -1,9 +1,11 @@
 /** Feeds the lines of file ranges to the batch programs that aggregate them. */
 
 import { assert } from "../base/assert.js";
+import type { BundledFile } from "../job/bundled-files.js";
 import { type Finding, fromClauseFinding } from "../job/findings.js";
 import { formatWithin, segmentsOf } from "../job/format-segments.js";
 import type { ScanCounters } from "../job/result.js";
+import { NO_COUNTERS } from "../job/result.js";
 import type { ByteRange } from "../job/tree.js";
 import type { Batch } from "./batches/batch.js";
 import type { ByteReader } from "./byte-reader.js";
@@ -39,6 +41,8 @@ export interface VertexRange extends LineRange {
   readonly nodeZone?: string | undefined;
   /** The file's index in the manifest, which orders rows. Defaults to 0. */
   readonly fileIndex?: number;
+  /** Set if the file is a bundle. */
+  readonly bundled?: readonly BundledFile[];
 }
 
 /** Receives the counters of a scan. */
@@ -79,9 +83,39 @@ export class RangeScanner {
   /** See `VertexAccumulator.scan`. */
   scan(reader: ByteReader, range: VertexRange, events: ScanEvents): number {
     const program = this.#programFor(range);
-    program.setOrigin(range.fileName, range.nodeName, range.nodeZone);
+    if (range.bundled === undefined) return this.#scanFile(program, reader, range, events);
+    let answered = 0;
+    const { isEnough } = events;
+    // Each file is read as if it were alone, so that no record continues in the next one.
+    for (const file of range.bundled) {
+      const [start, end] = [Math.max(range.start, file.start), Math.min(range.end, file.end)];
+      if (start >= end) continue;
+      const own = { ...range, start: start - file.start, end: end - file.start, scanSize: file.end - file.start };
+      const read: ByteReader["read"] = (target, at) =>
+        reader.read(target.subarray(0, Math.max(0, own.scanSize - at)), file.start + at);
+      const ownEvents = isEnough === undefined ? {} : { isEnough: (rows: number) => isEnough(answered + rows) };
+      answered += this.#scanFile(program, { read, close: () => undefined }, own, ownEvents, file);
+      events.onProgress?.(end - range.start);
+      if (isEnough?.(answered)) {
+        this.#totals.addCounters(NO_COUNTERS, Math.min(range.end, range.scanSize) - end);
+        break;
+      }
+    }
+    return answered;
+  }
+
+  #scanFile(
+    program: BatchProgram | SegmentedProgram,
+    reader: ByteReader,
+    range: VertexRange,
+    events: ScanEvents,
+    bundled?: BundledFile,
+  ): number {
+    program.setOrigin((bundled ?? range).fileName, range.nodeName, range.nodeZone);
+    const fileStart = BigInt(bundled?.start ?? 0);
+    if (program instanceof BatchProgram) program.fileStart = fileStart;
     program.zoneMap?.begin(events.onSeen !== undefined);
-    const filePosition = filePositionOf(range.fileIndex ?? 0);
+    const filePosition = filePositionOf(range.fileIndex ?? 0) + fileStart;
     const position = filePosition + BigInt(range.start);
     // A program captures only the first unparsed line that it sees, and an earlier range may have an earlier one.
     if (position < this.#position) this.reset();

@@ -2,6 +2,7 @@
 
 import type { MapPlan, QueryPlan } from "../engine/plan.js";
 import type { RangeStats } from "../engine/plan-time.js";
+import type { BundledFile } from "../job/bundled-files.js";
 import type { HashBucket, PartialSize, TopKCandidates, TopKOrder } from "../job/hash-bucket.js";
 import type { Encoding } from "../job/manifest.js";
 import type { LazyResultTable, ScanCounters } from "../job/result.js";
@@ -74,6 +75,8 @@ export interface ScanRange {
   /** Values of `_file` and `_node`. */
   readonly fileName: string;
   readonly nodeName: string | null;
+  /** Set if the file is a bundle. In order, without gaps. */
+  readonly bundled?: readonly BundledFile[];
   /** Value of `_zone`. Absent for NULL. */
   readonly nodeZone?: string | undefined;
   /** The file's index in the manifest, which orders rows. */

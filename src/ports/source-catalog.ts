@@ -116,6 +116,7 @@ export interface OpenedFile {
   readonly lease?: () => () => void;
   /** Its path no longer refers to it, so a scan that has used the path must be repeated. */
   readonly hasMoved?: boolean;
+  readonly bundled?: NonNullable<ScanRange["bundled"]>;
   /** If set, only these ranges of the file are scanned. A record may extend to the `scanSize` of its range. */
   readonly parts?: readonly Pick<ScanRange, "start" | "end" | "scanSize">[];
   /** The values of `_node` and `_zone`, if another node kept the file. */

@@ -84,6 +84,8 @@ export class BatchProgram {
    * neither file names nor positions.
    */
   readonly canMixFiles: boolean;
+  /** Where the current file starts in its bundle. Positions include it, and `_offset` does not. */
+  fileStart = 0n;
   /** Whether the result is the first rows in input order, so that findings need their positions. */
   readonly isLimitedByPosition: boolean;
 
@@ -163,7 +165,12 @@ export class BatchProgram {
     const { offset } = this.#fields;
     if (offset !== undefined && rows > 0) {
       const first = BigInt(kernels.memory.view.getUint32(lines, true));
-      call.positionLines(lines, rows, ((origin + first) % BigInt(POSITION_FILE_BYTES)) - first, offset.vector);
+      call.positionLines(
+        lines,
+        rows,
+        ((origin - this.fileStart + first) % BigInt(POSITION_FILE_BYTES)) - first,
+        offset.vector,
+      );
     }
     const malformedBefore = failures.malformedFields;
     this.inheritedTimes?.saveLines(rows);

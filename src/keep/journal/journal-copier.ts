@@ -1,6 +1,7 @@
 /** Copies a systemd journal by its cursor, which is exact. A stream has the JSON lines of one unit and one UTC day. */
 
 import { basename } from "node:path";
+import { BoundedMap } from "../../base/bounded-map.js";
 import { digestOf } from "../../base/digest.js";
 import { messageOf } from "../../base/message-of.js";
 import type { Gap } from "../../job/gaps.js";
@@ -16,13 +17,14 @@ import {
 } from "../../sources/journal/journal-files.js";
 import { dayFileName, type JournalSelection } from "../../sources/journal/journal-name.js";
 import { findEntry, readEntries } from "../../sources/journal/journalctl.js";
-import { FRAME_BYTES, type JournalPosition } from "../segments/segment-format.js";
+import { FRAME_BYTES, type JournalPosition, type StreamFormat } from "../segments/segment-format.js";
 import type { Copier, CopierContext, Round } from "../streams/copier.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import { textInMemory } from "../streams/stream-format.js";
 
 /** Each read starts journalctl. It also runs if no file has changed, because journald updates their times with a delay. */
 const READ_EVERY_MS = { changed: 1_000, unchanged: 5_000 };
+const MAX_SHAPES = 256;
 const GAP_MARGIN_MS = 1_000;
 
 /** One run of journalctl, with the journal's files before it. */
@@ -37,6 +39,10 @@ interface Reading {
 }
 
 const keyOf = (units: readonly string[], timeMs: number): string => `${startOfDay(timeMs)} ${JSON.stringify(units)}`;
+
+/** Entries that differ only in their IDs and digits have the same format. */
+const shapeOf = ({ line }: JournalEntry): string =>
+  line.replace(/"__CURSOR":"[^"]*"|\b(?=\d*[a-f])[\da-f]{32,}\b/g, "ID").replace(/\d/g, "0");
 
 export class JournalCopier implements Copier {
   readonly startMicros: number;
@@ -55,6 +61,8 @@ export class JournalCopier implements Copier {
   #startedAtMs = Number.NEGATIVE_INFINITY;
   /** The files before the last complete read. */
   #files: JournalFiles | undefined;
+  /** By the shape of a stream's first entries. Detection would be most of the cost of a transient unit. */
+  readonly #formats = new BoundedMap<string, StreamFormat | undefined>(MAX_SHAPES);
   #hasRead = false;
   #problem: string | undefined;
   /** The IDs of one day's streams, by {@link keyOf}. */
@@ -182,15 +190,16 @@ export class JournalCopier implements Copier {
   }
 
   async #append(entries: readonly JournalEntry[]): Promise<void> {
-    const starts = new Map<StreamCopy, Buffer[]>();
+    const starts = new Map<StreamCopy, JournalEntry[]>();
     const lines = entries.map((entry) => ({
       entry,
       copy: this.#streamOf(entry),
       text: Buffer.from(entry.line, "latin1"),
     }));
-    for (const { copy, text } of lines) if (copy.keptBytes === 0) starts.set(copy, [...(starts.get(copy) ?? []), text]);
-    for (const [copy, texts] of starts)
-      await copy.detect({ ...textInMemory(Buffer.concat(texts)), mtimeMs: copy.stream.mtimeMs });
+    for (const { entry, copy } of lines) {
+      if (copy.keptBytes === 0 && starts.get(copy)?.push(entry) === undefined) starts.set(copy, [entry]);
+    }
+    for (const [copy, first] of starts) await this.#detect(copy, first);
     for (const { entry, copy, text } of lines) {
       for (let at = 0; at < text.length; at += FRAME_BYTES)
         copy.append(text.subarray(at, at + FRAME_BYTES), copy.keptBytes);
@@ -198,6 +207,15 @@ export class JournalCopier implements Copier {
       this.#position = { ...this.#position, cursor: entry.cursor, timeMicros: entry.timeMicros };
       this.#hasRead = true;
     }
+  }
+
+  async #detect(copy: StreamCopy, entries: readonly JournalEntry[]): Promise<void> {
+    const text = Buffer.from(entries.map(({ line }) => line).join(""), "latin1");
+    const shape = digestOf(`${startOfDay(copy.stream.mtimeMs)}${entries.map(shapeOf).join("")}`);
+    const known = this.#formats.get(shape);
+    if (known === undefined) await copy.detect({ ...textInMemory(text), mtimeMs: copy.stream.mtimeMs });
+    else copy.update({ format: { ...known, sampledBytes: text.length } });
+    this.#formats.set(shape, copy.stream.format);
   }
 
   #streamOf({ fields, timeMicros, cursor }: JournalEntry): StreamCopy {

@@ -3,6 +3,7 @@
  * the `remote` one if there is any. A stand-in has only the remote store.
  */
 
+import { BoundedMap } from "../../base/bounded-map.js";
 import type { Clock } from "../../ports/clock.js";
 import { processClock } from "../../runtime/clock.js";
 import { SecondWriterError, type SegmentStore, type StoredObject } from "../stores/segment-store.js";
@@ -65,6 +66,8 @@ export class SegmentArchive {
   #discarded: Discarded[] = [];
   /** The expired segments that still exist, by the object that scans read. */
   readonly #expired = new Map<StoredObject, Segment>();
+  /** For a journal, the paths of their streams by ID. */
+  readonly #expiredPaths = new BoundedMap<string, string | undefined>(100_000);
   /** Uploads and listings take turns, so that no segment is sent twice. */
   #uploads: Promise<unknown> = Promise.resolve();
   /** The first commit of this process. */
@@ -226,6 +229,10 @@ export class SegmentArchive {
 
   /** Stops serving the segments, and deletes them once no scan reads them. */
   expire(segments: readonly Segment[]): void {
+    if (this.#expired.size === 0) this.#expiredPaths.clear();
+    for (const { streamIds, afterMicros } of segments) {
+      for (const id of afterMicros === undefined ? [] : streamIds) this.#expiredPaths.set(id, this.pathOf(id));
+    }
     this.#remove(segments);
     for (const segment of segments) {
       this.#discard(segment);
@@ -237,6 +244,11 @@ export class SegmentArchive {
   framesWithExpired(id: string): readonly KeptFrame[] {
     const expired = [...this.#expired.values()].flatMap(({ frames }) => frames.filter(({ stream }) => stream === id));
     return summarize([...(this.set.streams.get(id)?.frames ?? []), ...expired]).frames;
+  }
+
+  /** Returns the path of a journal's stream, even if it has just expired. */
+  pathOf(id: string): string | undefined {
+    return this.set.streams.get(id)?.stream.path ?? this.#expiredPaths.get(id);
   }
 
   /** Expires the archived segments without a known footer that were uploaded before this Unix time. */

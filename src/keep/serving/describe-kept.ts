@@ -6,8 +6,9 @@
 import { definedOnly } from "../../base/defined-only.js";
 import { digestOf } from "../../base/digest.js";
 import { messageOf } from "../../base/message-of.js";
-import { FormatError } from "../../engine/front/formats.js";
+import { FormatError, isDetected } from "../../engine/front/formats.js";
 import type { Extent } from "../../job/extent.js";
+import { storedGlobOf } from "../../job/stored-view.js";
 import { type ByteRange, LEAF_BYTES } from "../../job/tree.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
 import { unreadableFile } from "../../sources/model/unreadable-file.js";
@@ -16,6 +17,7 @@ import { ALL_TIMES, copyOf, isArchived, type KeptFrame, type KeptStream } from "
 import { coverageOf, intersect } from "../segments/stream-ranges.js";
 import { formatOfKept } from "./kept-format.js";
 import { contentOf, generationOf } from "./kept-version.js";
+import { inBundles, type NamedStream } from "./stream-bundles.js";
 
 /** Limits the size of a manifest. A stream may have one more range for every `RANGE_BYTES` that they span. */
 const MAX_RANGES = 64;
@@ -28,13 +30,7 @@ export const SEGMENT_PROBLEMS: Readonly<Record<FooterProblem, string>> = {
   archived: "is in an archive storage class: restore it first",
 };
 
-/** A stream, and the path under which a query sees it. */
-export interface NamedStream {
-  readonly path: string;
-  readonly kept: Readonly<KeptStream>;
-  /** What the query reads of it. By default, everything. */
-  readonly ranges?: readonly ByteRange[];
-}
+export type { NamedStream };
 
 export const overlaps = ([min, max]: TimeBounds, { sinceMs, untilMs }: Extent = {}): boolean =>
   max >= (sinceMs ?? ALL_TIMES[0]) && min < (untilMs ?? ALL_TIMES[1]);
@@ -55,8 +51,12 @@ export async function describeKept(
   { needsColumns, node }: { readonly needsColumns: boolean; readonly node?: string },
 ): Promise<readonly FileDescription[]> {
   const files: FileDescription[] = [];
-  for (const stream of streams) {
-    const file = mayBeInRange(stream.kept, request) ? await describeStream(stream, request, node, false) : undefined;
+  const inRange = streams.filter(({ kept }) => mayBeInRange(kept, request));
+  // `forget` identifies each stream by its entry in the manifest.
+  const mayBundle =
+    request.detail === "versions" && storedGlobOf(request.glob) === undefined && isDetected(request.format);
+  for (const stream of mayBundle ? inBundles(inRange) : inRange) {
+    const file = await describeStream(stream, request, node, false);
     if (file !== undefined) files.push(file);
   }
   if (files.length > 0 || !needsColumns || streams.length === 0) return files;

@@ -9,6 +9,7 @@ import { copyOf, type KeptFrame, type Segment } from "../segments/segment-set.js
 import { coverageOf, intersect } from "../segments/stream-ranges.js";
 import { fewRanges } from "./describe-kept.js";
 import { contentOf, generationOf, type KeptVersion, parseGeneration } from "./kept-version.js";
+import { framesIn, type PlacedFrame } from "./stream-bundles.js";
 
 /** The last line of a record starts at most this far after the record. */
 const RECORD_REACH_BYTES = 1024 * 1024;
@@ -29,10 +30,11 @@ export async function narrowKept(
   needles: IndexNeedles,
   archiveOf: (node: string | undefined) => Promise<SegmentArchive | undefined>,
 ): Promise<readonly NarrowedFile[]> {
-  const files: { readonly path: string; readonly version: KeptVersion; readonly frames: readonly KeptFrame[] }[] = [];
+  const files: { readonly path: string; readonly version: KeptVersion; readonly frames: readonly PlacedFrame[] }[] = [];
   for (const path of generations) {
     const version = parseGeneration(path);
-    const all = version && (await archiveOf(version.node))?.set.streams.get(version.stream)?.frames;
+    const set = version && (await archiveOf(version.node))?.set;
+    const all = version && set && framesIn(version.stream, (id) => set.streams.get(id)?.frames);
     if (version === undefined || all === undefined) continue;
     const frames = all.filter(({ offset, bytes }) =>
       version.ranges.some(({ start, end }) => offset + bytes > start && offset <= end + RECORD_REACH_BYTES),
@@ -58,17 +60,17 @@ export async function narrowKept(
 
 /** The index covers every line that starts in a frame. A multiline record may have its needles in the following frames. */
 function framesWithMatches(
-  frames: readonly KeptFrame[],
+  frames: readonly PlacedFrame[],
   absent: ReadonlyMap<KeptFrame, number>,
   { isSingleLine }: IndexNeedles,
-): readonly KeptFrame[] {
-  if (isSingleLine === true) return frames.filter((frame) => (absent.get(frame) ?? 0) === 0);
+): readonly PlacedFrame[] {
+  if (isSingleLine === true) return frames.filter((frame) => (absent.get(frame.original ?? frame) ?? 0) === 0);
   return frames.filter((frame, first) => {
     let clauses = -1;
     for (let next = first; clauses !== 0; next += 1) {
       const other = frames[next];
       if (other === undefined || other.offset > frame.offset + frame.bytes + RECORD_REACH_BYTES) return false;
-      clauses &= absent.get(other) ?? 0;
+      clauses &= absent.get(other.original ?? other) ?? 0;
     }
     return true;
   });

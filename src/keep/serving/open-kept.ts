@@ -10,6 +10,7 @@ import type { SegmentArchive } from "../segments/segment-archive.js";
 import { copyOf, type KeptFrame, type Segment } from "../segments/segment-set.js";
 import { coverageOf, intersect } from "../segments/stream-ranges.js";
 import { contentOf, type KeptVersion } from "./kept-version.js";
+import { bundledFilesOf, framesIn } from "./stream-bundles.js";
 
 /** A scan looks this far beyond its range, for the ends of a multiline record. */
 const REACH_BYTES = 2 * 1024 * 1024;
@@ -17,13 +18,20 @@ const REACH_BYTES = 2 * 1024 * 1024;
 export function openKept(
   archive: SegmentArchive,
   version: KeptVersion,
-  file: Pick<ManifestFile, "scanSize" | "encoding">,
+  file: Pick<ManifestFile, "scanSize" | "encoding"> & { readonly source?: string },
 ): OpenOutcome {
   const { ranges, node } = version;
   const found =
-    framesOf(version, archive.set.streams.get(version.stream)?.frames ?? []) ??
-    framesOf(version, archive.framesWithExpired(version.stream));
-  if (found === undefined) return "input-changed";
+    framesOf(
+      version,
+      framesIn(version.stream, (id) => archive.set.streams.get(id)?.frames),
+    ) ??
+    framesOf(
+      version,
+      framesIn(version.stream, (id) => archive.framesWithExpired(id)),
+    );
+  const bundled = bundledFilesOf(version.stream, file.source ?? "", (id) => archive.pathOf(id));
+  if (found === undefined || bundled === "expired") return "input-changed";
   const { frames, runs } = found;
   archive.usedAtMs = archive.clock.nowMs();
   const locator = locatorOf(frames);
@@ -36,7 +44,7 @@ export function openKept(
   const parts = runs.flatMap((run) =>
     intersect(ranges, [run]).map((part) => ({ ...part, scanSize: Math.min(scanSize, run.end) })),
   );
-  return { locator, parts, ...origin };
+  return { locator, parts, ...(bundled && { bundled }), ...origin };
 }
 
 /** Returns the frames that a scan needs and the ranges that they cover, or undefined if their text is not that of the version. */

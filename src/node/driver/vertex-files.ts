@@ -54,6 +54,7 @@ export class VertexFiles {
       ranges[index] = {
         ...range,
         ...(locator.columns && manifest.request.ignoresIndexes && { locator: { ...locator, columns: undefined } }),
+        ...(opened.bundled && { bundled: opened.bundled }),
         ...(encoding && { encoding }),
         ...(zone !== undefined && { nodeZone: zone }),
         ...(encoding === "gzip" && manifest.request.allowIncomplete && { mayBeCut: true }),

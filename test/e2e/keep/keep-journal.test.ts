@@ -104,6 +104,41 @@ describe.skipIf(missingJournalTools())(`A kept journal${missingJournalTools()}`,
     expect(await count("", "b")).toBe(21);
   });
 
+  test("reads hundreds of transient units in bundles, with the same files and offsets", async () => {
+    const units = Array.from({ length: 600 }, (_, index) => `job-${index}`);
+    const timeMs = Math.floor(Date.now() / DAY_MS) * DAY_MS - DAY_MS;
+    for (const [step, word] of ["began", "ended"].entries())
+      journal.write(
+        units.map((unit, n) => ({ unit, message: `${unit} ${word}`, timeMs: timeMs + (600 * step + n) * 1000 })),
+      );
+    await start("a");
+    const since = ["--since", new Date(timeMs + 900_000).toISOString()];
+    for (const [sql, length, flags = []] of [
+      ["SELECT _file, _offset, _message FROM records() ORDER BY _time", 1200],
+      ["SELECT _file, _offset ORDER BY _time", 300, since],
+      ["SELECT _file, _offset FROM records() WHERE _raw LIKE '%job-599 ended%'", 1],
+      ["SELECT _file, last(_message) GROUP BY 1 ORDER BY 1", 600],
+    ] as const) {
+      // The stored view has no bundles.
+      const expected = await cluster.rows("a", sql, ["system:@kept/*", ...flags]);
+      expect(expected).toHaveLength(length);
+      expect(await cluster.rows("a", sql, ["system:", ...flags]), sql).toEqual(expected);
+    }
+    const { stdout } = await cluster.run("a", [
+      "search",
+      '"job-300 ended"',
+      "-C",
+      "5",
+      "system:",
+      "--output",
+      "ndjson",
+    ]);
+    expect([...new Set(stdout.match(/job-\d+ \w+/g))]).toEqual(["job-300 began", "job-300 ended"]);
+    expect(await count("job-[1-4]*")).toBe(journal.count("--unit=job-[1-4]*"));
+    const joined = "SELECT count(*) AS n FROM 'system:' a JOIN 'system:job-[1-4]*' b ON a._message = b._message";
+    expect(await cluster.rows("a", joined)).toEqual([{ n: 888 }]);
+  });
+
   test("outlives vacuuming and its machine, reports a vacuumed cursor, and can forget", async () => {
     write();
     await start("a");
