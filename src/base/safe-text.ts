@@ -64,3 +64,13 @@ export function fitWidth(text: string, columns: number): string {
   }
   return `${kept}…`;
 }
+
+/**
+ * Disarms what chat services interpret even in a code span: Slack's `<!channel>` and `<url|text>`, and `@name`. Such
+ * characters are replaced with lookalikes, because no escape works everywhere.
+ */
+export const inertText = (text: string): string =>
+  safeText(text)
+    .replace(/<(?=[!@#/\p{L}])/gu, "\u2039")
+    .replace(/(?<![\p{L}\p{N}])@|@(?=everyone|here)/gu, "\uff20")
+    .replaceAll("`", "'");

@@ -25,7 +25,7 @@ import {
 } from "../node/settings/config.js";
 import { ignoredSettings } from "../node/settings/ignored-settings.js";
 import { type Listeners, resolveListeners } from "../node/settings/listeners.js";
-import { NODE_SETTINGS, SETTING_NAMES } from "../node/settings/node-settings.js";
+import { SETTING_NAMES } from "../node/settings/node-settings.js";
 import type { RunningNode } from "../node/start-node.js";
 import type { Log } from "../ports/log.js";
 import { loopbackNote } from "./cluster/loopback-note.js";
@@ -52,8 +52,7 @@ function readConfig(arguments_: readonly string[]): { config: NodeConfig; ignore
   ];
   const file = given.config ?? (ORIGINAL_ENVIRONMENT.LOGMR_CONFIG || undefined);
   if (typeof file === "string") sources.push(fileSettings(file));
-  const repeatable = SETTING_NAMES.filter((name) => NODE_SETTINGS[name].repeated).map((name) => `--${name}`);
-  const overwritten = overwrittenFlags(written, repeatable).map(overwrittenNote);
+  const overwritten = overwrittenFlags(written).map(overwrittenNote);
   return { config: parseNodeConfig(sources), ignored: [...overwritten, ...ignoredSettings(sources)] };
 }
 

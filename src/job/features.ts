@@ -42,6 +42,13 @@ const FEATURES = {
     revision: RELEASE_0_5,
     without: 'until every node is upgraded, first, last, list and string_agg order rows by "time" instead of _time',
   },
+  typedValues: {
+    revision: RELEASE_0_5,
+    without:
+      "until every node is upgraded, this query treats lists as JSON text, or a divided interval as microseconds",
+  },
+  cloudfrontParquet: { revision: RELEASE_0_5, without: "logs of CloudFront have no level and no access log columns" },
+  ruleLabelSilences: { revision: RELEASE_0_5, without: "version 0.4 ignores a silence that names a label of the rule" },
 } as const satisfies Record<string, FeatureDefinition>;
 
 export type Feature = keyof typeof FEATURES;
@@ -58,7 +65,13 @@ export type LackingFeatures = Readonly<Partial<Record<Feature, string>>>;
 const ALL_FEATURES = Object.keys(FEATURES) as readonly Feature[];
 
 /** The features that change how a query is planned. A job records each one that is on among its revisions. */
-const JOB_FEATURES: readonly Feature[] = ["embeddedFields", "revisedReaders", "nestedValues", "timeOrder"];
+const JOB_FEATURES: readonly Feature[] = [
+  "embeddedFields",
+  "revisedReaders",
+  "nestedValues",
+  "timeOrder",
+  "typedValues",
+];
 
 const lacks = ({ state, revisions }: VersionedMember, feature: Feature): boolean =>
   state !== "left" && !revisions?.[FEATURES[feature].revision];

@@ -2,9 +2,10 @@
 
 import { isoTime } from "../../base/iso-time.js";
 import { nameList } from "../../base/name-list.js";
-import { fitWidth, safeText } from "../../base/safe-text.js";
+import { fitWidth, inertText, safeText } from "../../base/safe-text.js";
 import { shellWord } from "../../base/shell-word.js";
 import { withClockAt } from "../../engine/front/sql.js";
+import { notifiedLabels } from "../../job/alert-labels.js";
 import type { AlertRule, Labels } from "../../job/alert-rule.js";
 import type { AlertEvent } from "../../job/alert-status.js";
 import { type Evidence, windowOf } from "./alert-evidence.js";
@@ -39,29 +40,8 @@ export interface Notification {
 
 const MAX_QUOTED_COLUMNS = 200;
 
-/**
- * Disarms what chat services interpret even in a code span: Slack's `<!channel>` and `<url|text>`, and `@name`. Such
- * characters are replaced with lookalikes, because no escape works everywhere.
- */
-export const inertText = (text: string): string =>
-  safeText(text)
-    .replace(/<(?=[!@#/\p{L}])/gu, "\u2039")
-    .replace(/(?<![\p{L}\p{N}])@|@(?=everyone|here)/gu, "\uff20")
-    .replaceAll("`", "'");
-
 /** A code span turns off Markdown and links. */
 export const quoted = (text: string): string => `\`${fitWidth(inertText(text), MAX_QUOTED_COLUMNS) || " "}\``;
-
-/** Adds an alert's labels to `fixed`. As in Prometheus, a label whose name is taken gets the prefix `exported_`. */
-export function combineLabels(own: readonly (readonly [string, string])[], fixed: Labels): Labels {
-  const labels = new Map<string, string>();
-  for (const [name, value] of own) {
-    let free = name;
-    while (labels.has(free) || Object.hasOwn(fixed, free)) free = `exported_${free}`;
-    labels.set(free, value);
-  }
-  return { ...Object.fromEntries(labels), ...fixed };
-}
 
 export function notificationOf(
   rule: AlertRule,
@@ -103,7 +83,7 @@ export function notificationOf(
       samples,
       nodes,
       finding,
-      labels: combineLabels(Object.entries(alert.labels), rule.labels),
+      labels: notifiedLabels(rule, alert.labels),
       reason: unknown ?? omitted ?? null,
       command,
     },

@@ -18,6 +18,7 @@ import {
   listingText,
   nodeOption,
 } from "../options/listing.js";
+import { RepeatableOption } from "../options/repeatable-option.js";
 import { printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 import { alertsTestCommand, readRulesFile } from "./alerts-test.js";
@@ -63,7 +64,13 @@ export function alertsCommand(): Command {
           .argParser(parseDuration)
           .default(DEFAULT_SILENCE_MS, "1h"),
       )
-      .option("--label <name=value>", "silence only the alerts with this label; can be repeated", parseLabel)
+      .addOption(
+        new RepeatableOption(
+          "--label <name=value>",
+          "silence only the alerts with this label; can be repeated",
+          parseLabel,
+        ),
+      )
       .option("--from <time>", "start later, such as 2030-01-31T22:00:00Z or now+2h")
       .addOption(new Option("--end", "end the silence").conflicts("for"))
       .option("--id <id>", "select the silence that --end ends")

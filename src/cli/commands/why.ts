@@ -14,6 +14,7 @@ import {
   OPTIONAL_INPUTS_HELP,
   verboseOption,
 } from "../options/query-options.js";
+import { RepeatableOption } from "../options/repeatable-option.js";
 import { oneOf, outputOf } from "../options/value-parsers.js";
 import { reportTerminal } from "../output/report-terminal.js";
 import { noteWarnings } from "../output/result-notes.js";
@@ -56,10 +57,12 @@ export function whyCommand(): Command {
       "choose the records to compare with: same-time or before (default: chosen for each value)",
       oneOf(["same-time", "before"]),
     )
-    .option(
-      "--baseline-input <input>",
-      "treat the errors in these healthy logs as normal, and all others as an incident; repeatable",
-      (input: string, earlier: readonly string[] = []) => [...earlier, input],
+    .addOption(
+      new RepeatableOption(
+        "--baseline-input <input>",
+        "treat the errors in these healthy logs as normal, and all others as an incident; repeatable",
+        (input: string, earlier: readonly string[] = []) => [...earlier, input],
+      ),
     )
     .option("--no-seek", "read everything, instead of assuming that each file is in time order");
   const output = new Option("--output <format>", "print text or json (default: text)");

@@ -9,6 +9,7 @@ import type { OutputStream } from "../output/standard-streams.js";
 import { readableWidth, type TableColumn } from "../output/table-format.js";
 import { terminalColumns } from "../output/terminal-columns.js";
 import { GROUP } from "./option-groups.js";
+import { RepeatableOption } from "./repeatable-option.js";
 import { outputOf } from "./value-parsers.js";
 
 export type ListingFormat = "table" | "json";
@@ -26,11 +27,9 @@ export const textOnlyOption = (): Option =>
 export const nodeOption = (
   description = "connect to this gRPC address; repeat for fallbacks (default: $LOGMR_NODE, the local node, or the cluster you signed in to)",
 ): Option =>
-  new Option("--node <host:port>", description)
-    .argParser((address: string, earlier: string | undefined) =>
-      earlier === undefined ? address : `${earlier},${address}`,
-    )
-    .helpGroup(GROUP.cluster);
+  new RepeatableOption("--node <host:port>", description, (address: string, earlier: string | undefined) =>
+    earlier === undefined ? address : `${earlier},${address}`,
+  ).helpGroup(GROUP.cluster);
 
 export interface ListingColumn<Item> extends TableColumn {
   readonly value: (item: Item) => Value;

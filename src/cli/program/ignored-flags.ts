@@ -51,9 +51,6 @@ const MODES: Readonly<Record<string, readonly Mode[]>> = {
   "members retire": [{ flags: ["--all", "--output"] }],
 };
 
-/** The flags whose parsers combine all values. */
-const REPEATABLE = ["--node", "-e"];
-
 /** Dropping a value of these flags would count or remove records that the user has excluded. */
 const ONLY_ONCE: Readonly<Record<string, readonly string[]>> = {
   report: ["--where"],
@@ -65,13 +62,13 @@ const ONLY_ONCE: Readonly<Record<string, readonly string[]>> = {
  * a {@link CommandError} where ignoring a value would do harm.
  */
 export function ignoredFlagNotes(command: string, written: WrittenFlags): readonly string[] {
-  const overwritten = overwrittenFlags(written, REPEATABLE);
+  const overwritten = overwrittenFlags(written);
   const refused = overwritten.find((flag) => ONLY_ONCE[command]?.includes(flag));
   if (refused !== undefined) {
     const advice = refused === "--where" ? "join the conditions with AND" : "pass it once";
     throw new CommandError(EXIT.usage, `${refused} takes one value, but is given several; ${advice}`);
   }
-  const given = [...written].flatMap(([flag, values]) => [flag, `${flag} ${values.at(-1)}`]);
+  const given = [...written].flatMap(([flag, { values }]) => [flag, `${flag} ${values.at(-1)}`]);
   const isGiven = (flag: string): boolean => given.includes(flag);
   const active = Object.entries(MODES)
     .flatMap(([name, modes]) => (`${command} `.startsWith(`${name} `) ? modes : []))

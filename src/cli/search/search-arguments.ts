@@ -11,6 +11,7 @@ import { displayName, isS3Url, isUrl } from "../../sources/model/object-url.js";
 import { GROUP } from "../options/option-groups.js";
 import { hasDefaultCluster, inputsOrPipe } from "../options/piped-input.js";
 import { addInputOptions, type QueryFlags, verboseOption } from "../options/query-options.js";
+import { RepeatableOption } from "../options/repeatable-option.js";
 import { outputOf, wholeNumber } from "../options/value-parsers.js";
 import { printNotes } from "../output/result-notes.js";
 import { RECORD_OUTPUTS, type RecordOutput } from "./record-printer.js";
@@ -51,7 +52,9 @@ export class SearchCommand extends Command {
 
 /** Several `-e` are alternatives, as in grep. They need no parentheses, because OR binds the least tightly. */
 export const searchTextOption = (): Option =>
-  new Option("-e <text>", "search for this text; all arguments are then inputs").argParser(
+  new RepeatableOption(
+    "-e <text>",
+    "search for this text; all arguments are then inputs",
     (text, earlier: string | undefined) => (earlier === undefined ? text : `${earlier} OR ${text}`),
   );
 

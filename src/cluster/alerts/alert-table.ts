@@ -1,5 +1,6 @@
 /** One node's copy of the alerting entries. */
 
+import { shownLabels } from "../../job/alert-labels.js";
 import type { Labels } from "../../job/alert-rule.js";
 import {
   type AppliedRule,
@@ -51,7 +52,11 @@ export class AlertTable {
 
   /** Returns the longest silence that holds back an alert with these labels, or by default the whole rule. */
   silenceOf(name: string, wallMs: number, labels: Labels = {}): EntryValues["silence"] | undefined {
-    const scoped = this.get("silences", name)?.value.findLast((silence) => applies(silence, labels, wallMs));
+    const scoped = this.get("silences", name)?.value.findLast(
+      (silence) =>
+        wallMs < silence.untilMs &&
+        shownLabels(this.get("rule", name)?.value?.rule, labels).some((shown) => applies(silence, shown, wallMs)),
+    );
     const whole = this.get("silence", name)?.value;
     return whole !== undefined && whole.untilMs > (scoped?.untilMs ?? wallMs) ? whole : scoped;
   }

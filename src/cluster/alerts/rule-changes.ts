@@ -2,6 +2,7 @@
 
 import { canonicalJson } from "../../base/canonical-json.js";
 import { nameList } from "../../base/name-list.js";
+import { shownLabels } from "../../job/alert-labels.js";
 import type { AlertRule, RuleSet } from "../../job/alert-rule.js";
 import { MAX_COMMENT_CHARACTERS } from "../../job/alert-rule.js";
 import { includesPartOf, isLimited, isWithinRights, reachOf, sourceOfEntry } from "../../job/source-rights.js";
@@ -195,7 +196,7 @@ export function silenceRule(
     ...(comment && { comment: comment.slice(0, MAX_COMMENT_CHARACTERS) }),
   };
   const ended = (table.get("silences", name)?.value ?? [])
-    .filter((silence) => applies(silence, {}, wallMs))
+    .filter((silence) => shownLabels(rule.value?.rule, {}).some((shown) => applies(silence, shown, wallMs)))
     .map((silence): Silence => ({ ...silence, isEnded: true }));
   const entry: Entry = { kind: "silence", name, epoch: rule.epoch, version, value };
   return { entries: ended.length === 0 ? [entry] : [entry, silencesEntry(rule, ended)], untilMs };

@@ -3,8 +3,9 @@
 import { canonicalJson } from "../../base/canonical-json.js";
 import { digestOf } from "../../base/digest.js";
 import { DAY_MS } from "../../base/time-units.js";
+import { shownLabels } from "../../job/alert-labels.js";
 import { type Labels, MAX_COMMENT_CHARACTERS } from "../../job/alert-rule.js";
-import { lackingFeatures } from "../../job/features.js";
+import { type LackingFeatures, lackingFeatures } from "../../job/features.js";
 import type { Member } from "../member.js";
 import type { AlertTable } from "./alert-table.js";
 import { silencesEntry } from "./entries.js";
@@ -52,6 +53,7 @@ export function addSilence(
   request: NewSilence,
   editor: Editor,
   wallMs: number,
+  lacking: LackingFeatures = {},
 ): AddedSilence | SilenceRefusal {
   const { name, labels, durationMs, comment, fromMs = wallMs } = request;
   const rule = findRule(table, name, editor);
@@ -73,8 +75,13 @@ export function addSilence(
   // A silence that is added again must not get the ID of its tombstone.
   const silence = { id: digestOf(canonicalJson([fields, wallMs, stored.length])).slice(0, 12), ...fields };
   const alerts = table.get("evaluation", name)?.value.status.alerts ?? [];
-  const missesAll = fromMs <= wallMs && alerts.length > 0 && !alerts.some((alert) => hasLabels(alert.labels, labels));
+  const shown = alerts.flatMap((alert) => shownLabels(rule.value?.rule, alert.labels));
+  const missesAll = fromMs <= wallMs && alerts.length > 0 && !shown.some((own) => hasLabels(own, labels));
   const notes = missesAll ? [`no current alert of ${name} has ${scopeText(labels)}`] : [];
+  const isAdded = (label: string): boolean =>
+    label.startsWith("exported_") || shownLabels(rule.value?.rule, {}).some((fixed) => Object.hasOwn(fixed, label));
+  if (lacking.ruleLabelSilences !== undefined && Object.keys(labels).some(isAdded))
+    notes.push(lacking.ruleLabelSilences);
   return { entries: [silencesEntry(rule, [silence])], silence, notes };
 }
 

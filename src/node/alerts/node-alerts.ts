@@ -186,7 +186,9 @@ export class NodeAlerts {
   addSilence(request: NewSilence, permit: Permit): Outcome<AddedSilence> {
     return this.#change<AddedSilence>(permit, (editor, wallMs) => {
       const { members } = this.#options.node().view();
-      return outdatedRefusal(members) ?? addSilence(this.#driver.table, request, editor, wallMs);
+      return (
+        outdatedRefusal(members) ?? addSilence(this.#driver.table, request, editor, wallMs, lackingFeatures(members))
+      );
     });
   }
 

@@ -41,6 +41,8 @@ test.each([
 
 test.each([
   "search -e a -e b --node 127.0.0.1:1 --node 127.0.0.1:2",
+  "alerts silence errors --label host=a --label env=prod",
+  "why --baseline-input a --baseline-input b",
   "search x -n 1 -n 1 -i -i",
   "search x -C 2 -A 1",
   "search x -c -C 2 --quiet",

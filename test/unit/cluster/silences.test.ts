@@ -100,3 +100,24 @@ test("An older member blocks new silences until it has left", () => {
   expect(outdatedRefusal([current, { name: "web-2", state: "dead" }])?.message).toContain("upgrade web-2,");
   expect(outdatedRefusal([current, { name: "web-2", state: "left" }])).toBeUndefined();
 });
+
+test.each<[Labels, boolean]>([
+  [{ "k8s.pod": "b", env: "prod" }, true],
+  [{ env: "prod", exported_env: "blue" }, true],
+  [{ env: "blue" }, true],
+  [{ alertname: "a", k8s_pod: "b", env: "prod" }, true],
+  [{ "k8s.pod": "c", env: "prod" }, false],
+  [{ "k8s.pod": "b", env: "test" }, false],
+])("A silence of %j matches the labels that receivers see: %s", (labels, isSilenced) => {
+  const table = new AlertTable();
+  const rules = [{ ...ruleOf("a"), labels: { env: "prod" } }];
+  commit(table, applyRules(table, { rules, receivers: [], file: "rules.yaml" }, ADMIN, 0));
+  commit(table, addSilence(table, { ...REQUEST, labels }, ADMIN, 0));
+  expect(table.silenceOf("a", 1, { "k8s.pod": "b", env: "blue" }) !== undefined).toBe(isSilenced);
+});
+
+test("An older member causes a note only for a label that it would not match", () => {
+  const add = (labels: Labels) =>
+    addSilence(withRule(), { ...REQUEST, labels }, ADMIN, 0, { ruleLabelSilences: "upgrade old" });
+  expect([add({ host: "a" }), add({ alertname: "a" })]).toMatchObject([{ notes: [] }, { notes: ["upgrade old"] }]);
+});

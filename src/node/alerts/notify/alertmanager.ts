@@ -1,7 +1,9 @@
 /** Converts notifications to Alertmanager's API v2. See https://prometheus.io/docs/alerting/latest/alerts_api. */
 
-import { combineLabels, inertText, type Notification, quoted } from "../../../analysis/rules/notification.js";
+import { type Notification, quoted } from "../../../analysis/rules/notification.js";
 import { isoTime } from "../../../base/iso-time.js";
+import { inertText } from "../../../base/safe-text.js";
+import { alertmanagerLabels } from "../../../job/alert-labels.js";
 import type { AlertRule, Labels } from "../../../job/alert-rule.js";
 import type { AlertEvent } from "../../../job/alert-status.js";
 
@@ -36,12 +38,8 @@ export function postableAlerts(
   { id, text, value, samples, nodes, command, link }: Notification,
   nowMs: number,
 ): readonly PostableAlert[] {
-  // Notification templates insert labels and annotations without escaping them.
-  const own = Object.entries(alert.labels).map(([column, value]): [string, string] => {
-    const name = column.replace(/\W|^(?=\d)|^$/g, "_");
-    return [name === "state" && value === "unknown" ? "exported_state" : name, inertText(value)];
-  });
-  const labels = combineLabels(own, { ...rule.labels, alertname: rule.name });
+  const labels = alertmanagerLabels(rule, alert.labels);
+  // Notification templates insert annotations without escaping them.
   const annotations = {
     id,
     summary: text,

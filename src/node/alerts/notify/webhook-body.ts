@@ -1,6 +1,7 @@
 /** Converts a notification to what each service documents, within its size limit. */
 
-import { inertText, type Notification } from "../../../analysis/rules/notification.js";
+import type { Notification } from "../../../analysis/rules/notification.js";
+import { inertText } from "../../../base/safe-text.js";
 import type { Receiver, WebhookService } from "../../../job/alert-rule.js";
 import type { AlertEvent } from "../../../job/alert-status.js";
 
