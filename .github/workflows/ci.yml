@@ -12,7 +12,7 @@ permissions:
   contents: read
 jobs:
   stages:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     strategy:
       fail-fast: false
@@ -29,16 +29,23 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      - name: Install micromamba with the runner's Miniconda
+      - name: Install micromamba
+        working-directory: ${{ runner.temp }}
+        env:
+          VERSION: 2.3.2
+          SHA256: 5512233cdd8564a671626081026dc861537a963baa06706baab08fac6f3bb9d2
         run: |
-          "$CONDA/bin/conda" create --quiet --yes --prefix "$RUNNER_TEMP/mamba" --override-channels --channel conda-forge micromamba
+          curl --fail --silent --show-error --location --retry 3 --output mamba.tar.bz2 "https://micro.mamba.pm/api/micromamba/linux-64/$VERSION"
+          sha256sum --check <<<"$SHA256  mamba.tar.bz2"
+          mkdir mamba
+          tar --extract --file mamba.tar.bz2 --directory mamba bin/micromamba
           echo "$RUNNER_TEMP/mamba/bin" >>"$GITHUB_PATH"
       - run: bash .ci/run ${{ matrix.job.stages }}
         env:
           SHARD: ${{ matrix.job.shard }}
   quick:
     if: github.event_name != 'schedule' && github.ref_type != 'tag'
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     strategy:
       fail-fast: false
       matrix:
