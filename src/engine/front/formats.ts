@@ -46,7 +46,7 @@ export { COMMON_FIELDS, fieldNamed } from "../formats/model/format.js";
 export { FormatError } from "../formats/model/format-error.js";
 export { type FieldSource, isTimeUnit, TIME_UNITS } from "../formats/model/format-spec.js";
 export { valueTypeOf } from "../formats/model/guessed-types.js";
-export { legacyFormatString } from "../formats/model/legacy-spec.js";
+export { legacyFormatString, withoutProfile } from "../formats/model/legacy-spec.js";
 export {
   CONTAINER_TEXT,
   EMBEDDED_NAMES,

@@ -1,13 +1,25 @@
-/** Keeps newer format strings out of listings while a node of 0.3.0 is a member, since it may plan or run any job. */
+/** Keeps newer format strings out of listings while an older node is a member, since it may plan or run any job. */
 
 import type { Member } from "../../cluster/member.js";
-import { legacyFormatString, shortName } from "../../engine/front/formats.js";
+import { legacyFormatString, shortName, withoutProfile } from "../../engine/front/formats.js";
 import { lackingFeatures } from "../../job/features.js";
-import type { DescribeRequest, Listing } from "../../ports/source-catalog.js";
+import type { DescribeRequest, FileDescription, Listing } from "../../ports/source-catalog.js";
 
-/** `lacking` is the message of the feature `revisedReaders`. */
+/** `lacking` is the message of the feature that the logs need. */
 export const olderReadingText = (formats: string, lacking: string): string =>
   `Until all nodes are upgraded, ${formats} ${lacking}.`;
+
+/** Each feature with the rewrite that removes it from a format string, newest first. */
+const REWRITES = [
+  ["cloudfrontParquet", withoutProfile],
+  ["revisedReaders", legacyFormatString],
+] as const;
+
+function withOlderFormat(file: FileDescription, format: string, lacking: string): FileDescription {
+  if (format === file.format || file.problem !== undefined) return file;
+  const note = olderReadingText(file.encoding === "parquet" ? "Parquet" : shortName(file.format), lacking);
+  return { ...file, format, note: file.note === undefined ? note : `${note} ${file.note}` };
+}
 
 /** Returns the files in formats that all `members` can read, with a note on each that changed. A requested format stays. */
 export function listingFor(
@@ -15,13 +27,11 @@ export function listingFor(
   { format: requested = "" }: DescribeRequest,
   listing: Listing,
 ): Listing {
-  const lacking = lackingFeatures(members, ["revisedReaders"]).revisedReaders;
-  if (lacking === undefined || legacyFormatString(requested) !== requested) return listing;
-  const files = listing.files.map((file) => {
-    const format = legacyFormatString(file.format);
-    if (format === file.format || file.problem !== undefined) return file;
-    const note = olderReadingText(shortName(file.format), lacking);
-    return { ...file, format, note: file.note === undefined ? note : `${note} ${file.note}` };
-  });
-  return { ...listing, files };
+  let { files } = listing;
+  for (const [feature, rewrite] of REWRITES) {
+    const lacking = lackingFeatures(members, [feature])[feature];
+    if (lacking === undefined || rewrite(requested) !== requested) continue;
+    files = files.map((file) => withOlderFormat(file, rewrite(file.format), lacking));
+  }
+  return files === listing.files ? listing : { ...listing, files };
 }

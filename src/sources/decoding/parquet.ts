@@ -14,21 +14,16 @@ import {
 } from "hyparquet";
 import type { DeclaredColumn } from "../../engine/front/formats.js";
 import { readRange } from "../files/read-at.js";
+import { batchRowsOf, MAX_GROUP_BYTES } from "./parquet-batches.js";
 import { columnsOf, encoderOf, rawSchema } from "./parquet-schema.js";
 import { TIME_PARSERS } from "./parquet-values.js";
-import { MemoryLimitError, type Parts, type SeekableBytes, UNEXPECTED_END, UnsupportedDataError } from "./parts.js";
+import { type Parts, type SeekableBytes, UNEXPECTED_END, UnsupportedDataError } from "./parts.js";
 
-const MIB = 2 ** 20;
 const MAGIC = "PAR1";
 const PART_CHARACTERS = 64 * 1024;
-/** A row group is decoded in batches of about this much memory. */
-const BATCH_BYTES = 128 * MIB;
-/** A file's first batch is small, because a sample needs no more. */
+/** A file's first batches are small, because a sample needs no more. */
 const FIRST_BATCH_ROWS = 4096;
-/** Approximate size of a decoded value, without its content. */
-const VALUE_BYTES = 32;
-/** Limit on the part of a row group that cannot be split into batches, whatever the memory limit is. */
-const MAX_GROUP_BYTES = 1024 * MIB;
+const BATCH_GROWTH = 16;
 
 interface RowGroupReader {
   readonly file: AsyncBuffer;
@@ -82,26 +77,6 @@ async function decompressorsOf({ row_groups: groups }: FileMetaData): Promise<Co
   return known;
 }
 
-/** Returns the number of rows to decode at a time. Throws if the group is too large. */
-function batchRowsOf(group: RowGroup, memoryBytes: number): number {
-  let flatBytes = 0;
-  let fixedBytes = 0;
-  for (const chunk of chunksOf(group)) {
-    const decodedBytes = Number(chunk.total_uncompressed_size) + VALUE_BYTES * Number(chunk.num_values);
-    fixedBytes += Number(chunk.total_compressed_size);
-    // The library decodes all pages of a nested column for each batch.
-    if (chunk.path_in_schema.length > 1) fixedBytes += decodedBytes;
-    else flatBytes += decodedBytes;
-  }
-  const need = `a row group that needs ${Math.ceil(fixedBytes / MIB)} MiB of memory`;
-  if (fixedBytes > MAX_GROUP_BYTES) throw new UnsupportedDataError(need);
-  if (fixedBytes > Math.max(BATCH_BYTES, memoryBytes)) throw new MemoryLimitError(`has ${need}`);
-  const batches = Math.ceil((flatBytes + fixedBytes) / BATCH_BYTES);
-  const rows = Number(group.num_rows);
-  if (!(rows >= 0 && batches >= 0)) throw new Error("invalid row group size");
-  return Math.ceil(rows / Math.max(1, batches));
-}
-
 async function readColumn(reader: RowGroupReader, name: string, rowStart: number, rowEnd: number): Promise<unknown[]> {
   const pages: ColumnData[] = [];
   const onChunk = (page: ColumnData): void => void pages.push(page);
@@ -121,7 +96,7 @@ export async function parquetColumns(stored: SeekableBytes): Promise<readonly De
 }
 
 /**
- * Yields one JSON object per row. Throws an {@link UnsupportedDataError}, a {@link MemoryLimitError} if a row group needs more
+ * Yields one JSON object per row. Throws an {@link UnsupportedDataError}, a `MemoryLimitError` if a row group needs more
  * than `memoryBytes`, or another error if the file is damaged.
  */
 export async function* parquetLines(stored: SeekableBytes, memoryBytes: number = MAX_GROUP_BYTES): Parts {
@@ -131,12 +106,15 @@ export async function* parquetLines(stored: SeekableBytes, memoryBytes: number =
   const schema = rawSchema(tree);
   const names = tree.children.map(({ element }) => element.name);
   if (new Set(names).size < names.length) throw new UnsupportedDataError("duplicate column names");
-  const groups = footer.row_groups.map((group) => ({ group, batchRows: batchRowsOf(group, memoryBytes) }));
+  const groups = footer.row_groups.map((group) => ({
+    group,
+    batchRows: batchRowsOf(chunksOf(group), Number(group.num_rows), memoryBytes),
+  }));
   let maxRows = FIRST_BATCH_ROWS;
   for (const { group, batchRows } of groups) {
     const metadata = { ...footer, schema, row_groups: [group], num_rows: group.num_rows };
     const reader = { file: cachedFile(stored), metadata, compressors };
-    for (let start = 0; start < group.num_rows; maxRows = Number.POSITIVE_INFINITY) {
+    for (let start = 0; start < group.num_rows; maxRows *= BATCH_GROWTH) {
       const rows = Math.min(maxRows, batchRows, Number(group.num_rows) - start);
       const columns: BatchColumn[] = [];
       for (const field of tree.children) {

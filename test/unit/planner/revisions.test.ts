@@ -178,3 +178,11 @@ describe("a feature that a member lacks", () => {
     expect(notesOf(expectManifest(await withOlder("left").plan(FIRST)))).toEqual([]);
   });
 });
+
+test("a format that release 0.4 cannot parse is rewritten while such a node is a member", async () => {
+  const format = 'json:[["sc_status","numbers"],["cloudfront","_profile"]]';
+  expect(expectManifest(await besideNode({}, format).plan(COUNT)).files[1]?.format).toBe(format);
+  const { files, notes } = expectManifest(await besideNode({ [RELEASE_0_5]: 0 }, format).plan(COUNT));
+  expect(files[1]?.format).toBe('json:[["sc_status","numbers"]]');
+  expect(notes).toContainEqual(expect.stringMatching(/CloudFront.*upgrade two/));
+});

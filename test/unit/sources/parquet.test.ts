@@ -1,10 +1,11 @@
 import fc from "fast-check";
-import { parquetMetadata } from "hyparquet";
+import { type ColumnMetaData, parquetMetadata } from "hyparquet";
 import { parquetWriteBuffer } from "hyparquet-writer";
 import { expect, test } from "vitest";
 import { parquetFormat } from "../../../src/cli/output/parquet-format.js";
 import type { ResultColumn, Value } from "../../../src/job/result.js";
 import { parquetLines } from "../../../src/sources/decoding/parquet.js";
+import { batchRowsOf } from "../../../src/sources/decoding/parquet-batches.js";
 import { decimalJson, floatJson, timestampFormatter } from "../../../src/sources/decoding/parquet-values.js";
 import { type Parts, readPrefix } from "../../../src/sources/decoding/parts.js";
 import { headOf, type OpenFile, sampleText } from "../../../src/sources/reading/encodings.js";
@@ -71,4 +72,24 @@ test("an unsupported codec is named", async () => {
   const columnData = [{ name: "n", data: [1] }];
   const bytes = parquetWriteBuffer({ columnData, codec: "LZO", compressors: { LZO: (page) => page } });
   await expect(sample(Buffer.from(bytes))).rejects.toThrow("is Parquet with LZO compression");
+});
+
+const MIB = 2 ** 20;
+const chunkOf = (path: string[], values: number, nulls: number, bytes: number): ColumnMetaData => ({
+  ...{ type: "BYTE_ARRAY", encodings: ["PLAIN"], codec: "SNAPPY", data_page_offset: 4n, path_in_schema: path },
+  ...{ num_values: BigInt(values), statistics: { null_count: BigInt(nulls) } },
+  ...{ total_uncompressed_size: BigInt(bytes), total_compressed_size: BigInt(bytes / 4) },
+});
+
+test("sparse structs fit in little memory, and a large dense one is refused", () => {
+  const members = (nulls: number, bytes: number) =>
+    Array.from({ length: 90 }, (_, at) => chunkOf([`s${at % 9}`, `m${at}`], 400_000, nulls, bytes));
+  expect(batchRowsOf(members(399_000, 8000), 400_000, 64 * MIB)).toBeLessThan(40_000);
+  expect(() => batchRowsOf(members(0, 4 * MIB), 400_000, 64 * MIB)).toThrow("a row group that needs");
+});
+
+test("batches shrink with the memory limit", () => {
+  const rowsWith = (mib: number) => batchRowsOf([chunkOf(["message"], 1e6, 0, 60 * MIB)], 1e6, mib * MIB);
+  expect(rowsWith(64)).toBeLessThan(200_000);
+  expect(rowsWith(1024)).toBe(1e6);
 });

@@ -2,6 +2,7 @@
 
 import type { Derivation } from "../model/format.js";
 import { revised } from "../model/revised-steps.js";
+import { CLOUDFRONT_KEYS } from "./cloudfront-keys.js";
 import { COMMON_KEYS, COMMON_REQUEST_KEYS, listOf, PROFILES, type RequestKeys } from "./profiles.js";
 import type { SampledKeys } from "./sampled-keys.js";
 
@@ -21,6 +22,7 @@ const tokenOf = (part: string): string => `request's ${part} as text`;
 
 /** Returns the request keys of the profiles that the sample matches, or an empty list if it is not an access log. */
 function requestKeysOf(sampled: SampledKeys): readonly RequestKeys[] {
+  if (sampled.isCloudfront) return [CLOUDFRONT_KEYS];
   const matching = PROFILES.flatMap(
     ({ signature, request }) => (request && sampled.hasAll(listOf(signature)) && request) || [],
   );
@@ -103,7 +105,25 @@ export function requestFieldsOf(sampled: SampledKeys): RequestFields | undefined
     ...(["method", "protocol"] as const).filter((part) => has(part, "line")),
     ...(has("url", "path", "line") ? ["url", "path", "query"] : []),
   ];
-  return { derivations, names };
+  return { derivations: sampled.isCloudfront ? derivations.flatMap(asInCloudfront) : derivations, names };
+}
+
+/** CloudFront writes the status 000 if the client has disconnected, and `%20` for the spaces of a user agent. */
+function asInCloudfront(step: Derivation): readonly Derivation[] {
+  if (step.kind !== "convert" && step.kind !== "first") return [step];
+  const { field } = step;
+  const from = `${field} as written`;
+  if (field === requestValue("status"))
+    return [
+      { ...step, field: from },
+      { kind: "positive", from, field },
+    ];
+  return field === requestValue("user_agent")
+    ? [
+        { ...step, field: from },
+        { kind: "blanks", from, plus: false, field },
+      ]
+    : [step];
 }
 
 /** Converts a duration separately for each profile, because their units differ. */

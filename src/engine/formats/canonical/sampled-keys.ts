@@ -60,6 +60,10 @@ export class SampledKeys {
     return this.hasAny(["timeUnixNano", "observedTimeUnixNano"]) && [...this.types.keys()].some(isInMap);
   }
 
+  get isCloudfront(): boolean {
+    return this.roles.profile === "cloudfront";
+  }
+
   hasAll(keys: readonly string[]): boolean {
     return keys.every((key) => this.types.has(key));
   }

@@ -215,7 +215,9 @@ export function sourcesOf(format: Format): Sources {
       ...(role === "time" && sampled?.dateAndTime !== undefined ? [{ field: DATE_AND_TIME }] : []),
       ...(sampled === undefined ? [] : eventSources(role, sampled)),
       ...(sampled === undefined ? [] : keySources(role, sampled, own.length + outer.length === 0)),
-      ...(role === "level" && sampled !== undefined && hasFractions(sampled, "status") ? [WHOLE_STATUS] : []),
+      ...(role === "level" && sampled !== undefined && (sampled.isCloudfront || hasFractions(sampled, "status"))
+        ? [WHOLE_STATUS]
+        : []),
       ...(role === "message" && sampled?.hasMapBodies === true ? MAP_BODY_SOURCES : []),
       ...outer.map((field) => ({ field })),
       ...(role === "level" && ((own[0]?.field === "severity" && isSyslog) || sampled?.roles.levelWithin)

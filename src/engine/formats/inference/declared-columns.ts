@@ -1,7 +1,8 @@
 /** Applies the schema of a typed file, such as Parquet, to the format that was inferred from its rows as JSON lines. */
 
 import type { GuessedType } from "../../plan.js";
-import { recordSpecOf, withRecordSpec } from "../definitions/record-formats.js";
+import { areCloudfrontNames, isCloudfrontNumber } from "../canonical/cloudfront-keys.js";
+import { columnName, recordSpecOf, withRecordSpec } from "../definitions/record-formats.js";
 import type { RecordColumn } from "../model/record-spec.js";
 import { MAX_COLUMNS } from "./infer-records.js";
 
@@ -27,11 +28,17 @@ export function withDeclaredColumns(format: string, declared: readonly DeclaredC
   // The columns may be those of a record inside a wrapper, such as Docker's.
   if (spec?.kind !== "json" || !spec.columns.every(({ path }) => names.has(path[0]))) return format;
   const typed = spec.columns.filter(({ type }) => type !== "nothing");
+  const isCloudfront = declared.every(({ type }) => type === "string") && areCloudfrontNames(declared.map(columnName));
   const columns = listed.flatMap((column): readonly RecordColumn[] => {
+    if (isCloudfront && isCloudfrontNumber(columnName(column))) return [{ ...column, type: "numbers" }];
     const inferred = typed.filter(({ path }) => column.path.every((key, depth) => key === path[depth]));
     if (inferred.length === 0) return [column];
     if (column.type !== "string") return inferred;
     return inferred.map(({ path, type }) => ({ path, type: AS_TEXT[type] ?? type }));
   });
-  return withRecordSpec(format, { ...spec, columns });
+  return withRecordSpec(format, {
+    ...spec,
+    columns,
+    ...(isCloudfront && { roles: { ...spec.roles, profile: "cloudfront" } }),
+  });
 }

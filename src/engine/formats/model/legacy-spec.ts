@@ -1,4 +1,4 @@
-/** Rewrites format strings for version 0.3.0, which reads them in listings, manifests and segments. */
+/** Rewrites format strings for older versions, which read them in listings, manifests and segments. */
 
 import { isPairCleanup } from "./cleanup.js";
 import type { BaseSpec, FormatSpec, PlainSpec, Prefix } from "./format-spec.js";
@@ -47,4 +47,12 @@ function legacyBase(base: BaseSpec): BaseSpec {
   }
   const plain = base.kind === "named" ? AS_PLAIN.get(base.name) : undefined;
   return plain === undefined ? base : { kind: "plain", options: plain };
+}
+
+/** Returns the format string that version 0.4.0 understands, which lacks the role `profile`. Never throws. */
+export function withoutProfile(format: string): string {
+  const { prefixes, base } = parseSpec(format);
+  if (base.kind !== "records" || base.records.roles?.profile === undefined) return format;
+  const { profile: _, ...roles } = base.records.roles;
+  return printSpec({ prefixes, base: { kind: "records", records: { ...base.records, roles } } });
 }

@@ -20,6 +20,8 @@ export interface Roles extends Readonly<Partial<Record<Role, string>>> {
   readonly month?: string;
   /** For the values that `layout` does not fit. */
   readonly otherLayout?: string;
+  /** `cloudfront` if a Parquet schema has its fields. */
+  readonly profile?: string;
 }
 
 /** A key of a JSON, logfmt or CSV record. It is looked up in every record, whether or not the file's sample had it. */

@@ -50,7 +50,7 @@ export function parseRecordSpec(kind: RecordKind, json: string): RecordSpec {
 
 const isText = (value: unknown): value is string => typeof value === "string";
 
-const ROLE = /^_(time|level|message|levelWithin|(?:epoch|date|clock|zone)Key|layout|otherLayout|month)$/;
+const ROLE = /^_(time|level|message|levelWithin|(?:epoch|date|clock|zone)Key|layout|otherLayout|month|profile)$/;
 
 function keyedColumnsOf(value: unknown): Pick<RecordSpec, "columns" | "roles"> {
   const isRole = (entry: unknown): entry is readonly [string, string] =>

@@ -1,0 +1,40 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { parquetWriteBuffer } from "hyparquet-writer";
+import { afterAll, expect, test } from "vitest";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
+
+const directory = temporaryDirectory("cloudfront");
+afterAll(() => removeDirectory(directory));
+
+const FIELDS =
+  "date time x-edge-location sc-bytes c-ip cs-method cs(Host) cs-uri-stem sc-status cs(Referer) cs(User-Agent) cs-uri-query " +
+  "cs(Cookie) x-edge-result-type x-edge-request-id x-host-header cs-protocol cs-bytes time-taken x-forwarded-for";
+const ROWS = [
+  "2026-03-02 10:00:00 FRA 900 192.0.2.1 GET d.example /a 200 - Mozilla/5.0%20(X11) - - Hit A shop.example https 23 9.5 -",
+  "2026-03-02 10:00:01 FRA 10000 2001:db8::1 POST d.example /b 503 https://shop.example/ - q=1 - Error B shop.example https 23 10.25 -",
+  "2026-03-02 10:00:02 FRA 0 192.0.2.1 GET d.example /a 000 - curl/8 - - Error C shop.example https 23 0.001 -",
+].map((line) => line.split(" "));
+
+const [text, parquet] = [join(directory, "cf.log"), join(directory, "cf.parquet")];
+writeFileSync(text, `#Version: 1.0\n#Fields: ${FIELDS}\n${ROWS.map((row) => `${row.join("\t")}\n`).join("")}`);
+const columnData = FIELDS.split(" ").map((field, index) => ({
+  name: field.replace(")", "").replace(/\W/g, "_"),
+  data: ROWS.map((row) => row[index]),
+}));
+writeFileSync(parquet, Buffer.from(parquetWriteBuffer({ columnData })));
+
+const rowsOf = async (sql: string, file: string) =>
+  (await runLocalQuery({ sql, files: [file], threads: 1 })).table.rows;
+
+test("CloudFront's Parquet and text logs have the same standard columns", async () => {
+  const sql =
+    "SELECT _time, _level, status, bytes, method, url, path, query, client_addr, referer, user_agent, host, request_time, cache_status";
+  expect(await rowsOf(sql, parquet)).toEqual(await rowsOf(sql, text));
+});
+
+test("its own columns keep their text, and are ordered as numbers", async () => {
+  expect(await rowsOf("SELECT *", parquet)).toEqual(ROWS);
+  expect(await rowsOf("SELECT max(sc_bytes), max(time_taken)", parquet)).toEqual([[10_000, 10.25]]);
+});
