@@ -80,7 +80,10 @@ export interface CallExpression {
   readonly arguments: readonly Expression[];
   /** Only for strings, such as a column of a lookup table. */
   readonly holds?: TextContent;
-  /** The condition of `has_element`. Its key 0 is the text of an element of the first argument, and key N is argument N. */
+  /**
+   * The condition of `has_element`, or the value of `map_elements`. Its key 0 is the text of an element of the first argument,
+   * and key N is argument N.
+   */
   readonly test?: Expression;
 }
 
@@ -95,6 +98,7 @@ export interface KeyExpression {
 export interface AggregateExpression {
   readonly kind: "aggregate";
   readonly type: ValueType;
+  readonly holds?: TextContent;
   readonly index: number;
 }
 

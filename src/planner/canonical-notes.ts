@@ -16,7 +16,7 @@ import { type MissingTime, type Remedy, sentencesOf, type WordedCode } from "../
 import type { QueryState } from "./query-state.js";
 
 /** The part of a query's state that its notes depend on. */
-export type NotedState = Pick<QueryState, "request" | "formats" | "traitsOf" | "filesByFrom">;
+export type NotedState = Pick<QueryState, "request" | "formats" | "traitsOf" | "filesByFrom" | "lacking">;
 
 /** Returns the names of the files to which a condition applies. */
 type NamesWhere = (applies: (format: string, file: number) => boolean) => readonly string[];

@@ -96,7 +96,7 @@ function dialectNotes(state: NotedState, facts: QueryFacts, nameOf: NotedFiles["
   const reversed =
     "timestamps are instants, so AT TIME ZONE 'UTC' reverses the next conversion; remove it to get local time.";
   return [
-    ...(facts.measuresListAggregate
+    ...(facts.measuresListAggregate && state.lacking?.typedValues !== undefined
       ? [noteOf("array-as-text", "len(list(…)) counts characters. To count the elements, use array_length().")]
       : []),
     ...(facts.convertsFromUtc ? [noteOf("zone-reversed", reversed)] : []),

@@ -6,6 +6,7 @@
 import { assert } from "../../base/assert.js";
 import type { Value } from "../../job/result.js";
 import { scalarFunction } from "../functions/catalog.js";
+import { callTypesOf } from "../functions/element-function.js";
 import { literalValue } from "../functions/literal-value.js";
 import type { GroupReader, GroupRow } from "../partial/group-rows.js";
 import type { CallExpression, Expression } from "../plan.js";
@@ -35,24 +36,11 @@ export function exactReader(expression: Expression, rows: ValueReader): ExactRea
   }
 }
 
-function testReader(test: Expression): (keys: readonly Value[]) => Value {
-  let current: readonly Value[] = [];
-  const read = exactReader(test, { keyValue: (_, index) => current[index] ?? null, aggregateValue: () => null });
-  return (keys) => {
-    current = keys;
-    return read(0);
-  };
-}
-
 function callReader(expression: CallExpression, rows: ValueReader): ExactReader {
   const definition = scalarFunction(expression.function);
   assert(definition !== undefined, `the catalog has the function ${expression.function}`);
   const operands = expression.arguments.map((argument) => exactReader(argument, rows));
-  const types = {
-    arguments: expression.arguments.map((argument) => argument.type),
-    result: expression.type,
-    test: expression.test && testReader(expression.test),
-  };
+  const types = callTypesOf(expression);
   return (row) =>
     definition.evaluate(
       operands.map((operand) => operand(row)),

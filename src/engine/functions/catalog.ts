@@ -12,6 +12,7 @@ import { COMPARISONS } from "./scalar/comparison.js";
 import { COUNTRIES, COUNTRY_IN } from "./scalar/countries.js";
 import { DURATIONS } from "./scalar/durations.js";
 import { ENCODINGS } from "./scalar/encodings.js";
+import { LIST_VALUES } from "./scalar/list-values.js";
 import { LISTS } from "./scalar/lists.js";
 import { LOGIC } from "./scalar/logic.js";
 import { LOOKUPS } from "./scalar/lookup.js";
@@ -42,6 +43,7 @@ const LOGS = [...URLS, ...ADDRESSES, ...COUNTRIES, ...USER_AGENTS, ...MESSAGES, 
 const ALL: readonly ScalarFunction[] = [
   ...[COMPARISONS, LOGIC, ARITHMETIC, MATHEMATICS, TEXTS, TIMES, CASTS, [QUANTITY, WRITTEN_TIME]].flat(),
   ...[PATTERNS, PACKING, LOOKUPS, [COUNTRY_IN, PATTERN_OF], ENCODINGS, LOGS, LISTS, NESTED_VALUES, DURATIONS].flat(),
+  ...LIST_VALUES,
 ];
 const BY_NAME: ReadonlyMap<string, ScalarFunction> = new Map(ALL.map((entry) => [entry.name, entry]));
 

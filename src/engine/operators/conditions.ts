@@ -64,12 +64,12 @@ const SELECTING: ReadonlySet<string> = new Set(["json_leaves", "json_list", "jso
  * Returns the test of `has_element` with the list's source in place of the element. That is not equivalent, but the source must
  * contain the text that this test requires. Returns undefined for any other call.
  */
-export function testOfSource({ test, arguments: [list, ...others] }: CallExpression): Expression | undefined {
+export function testOfSource({ test, type, arguments: [list, ...others] }: CallExpression): Expression | undefined {
   let source = list;
   while (source?.kind === "call" && SELECTING.has(source.function)) [source] = source.arguments;
   const substituted = (part: Expression): Expression => {
     if (part.kind === "key") return [source, ...others][part.index] ?? part;
     return part.kind === "call" ? { ...part, arguments: part.arguments.map(substituted) } : part;
   };
-  return test && substituted(test);
+  return test && type === "bool" ? substituted(test) : undefined;
 }

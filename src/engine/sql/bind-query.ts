@@ -12,11 +12,13 @@ import { call, negated } from "./canonical.js";
 import { type CompileOptions, CUSTOM_COUNTRIES } from "./compile-options.js";
 import { ExpansionBudget } from "./expansion-budget.js";
 import { zoneOf } from "./expressions/bind-zone.js";
+import { hasFeature } from "./feature-gates.js";
 import { bindJoin, type JoinedTable, namedColumns, startOf, startOfGroups } from "./joins/bind-join.js";
 import { existsName, withCorrelatedExists } from "./joins/correlated-exists.js";
 import { withOwnQualifiers, withPrecedence } from "./joins/join-columns.js";
 import { foundValueName, semiJoinRelation } from "./joins/semi-join.js";
 import { functionTable, unnestJoin, withSelectedUnnests } from "./joins/unnest-relation.js";
+import { listOf } from "./json-values.js";
 import { literalOf } from "./literals.js";
 import type { SyntaxStatement } from "./parsing/parse-query.js";
 import type {
@@ -42,6 +44,7 @@ import { MISFIT_PART, NeedsScan, type Scan, ScannedTypes } from "./selects/eleme
 import { allOf, markedColumns, setOperationSelects } from "./selects/intersect-except.js";
 import { type BoundQuery, logsRelation, queryRelation, type Relation, withSelectedTime } from "./selects/relation.js";
 import { shownFields } from "./selects/select-items.js";
+import { holding, holdsList } from "./text-values.js";
 
 /** The right side of a JOIN is numbered by its position in the text, above the numbers of all subqueries. */
 const JOIN_PARTS = 2 ** 24;
@@ -109,7 +112,11 @@ export class QueryBinder implements Subqueries {
     const { column, values } = this.#valuesOf(query, this.#resultOf(query, outer));
     const type = column.type;
     if (values === undefined) return { kind: "field", type, name: innerName(`part ${query.id}`) };
-    if (values.length <= 1) return constantOf(column, values[0] ?? null);
+    if (values.length <= 1) {
+      const constant = constantOf(column, values[0] ?? null);
+      const isList = holdsList(definitionOf(column)) && hasFeature(this.#options, "typedValues");
+      return isList ? holding(listOf(constant), column.holds ?? "lists") : constant;
+    }
     const problem = `this subquery returns ${values.length} rows where one value is needed`;
     throw this.#failure("grouping", query.start, `${problem}; add LIMIT 1 or an aggregate, or write IN (SELECT …)`);
   }

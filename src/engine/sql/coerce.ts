@@ -106,7 +106,8 @@ export function unify(sql: string, operands: readonly Operand[]): readonly Expre
 export function converted(sql: string, operand: Operand, type: ValueType): Expression {
   const { expression } = operand;
   if (expression.type === type) return expression;
-  if (isLiteral(expression) && (adapts(operand) || type === "f64")) return convertedLiteral(sql, operand, type);
+  if (isLiteral(expression) && (adapts(operand) || (expression.type === "i64" && type === "f64")))
+    return convertedLiteral(sql, operand, type);
   if (expression.type === "i64" && type === "f64") return call("cast", "f64", expression);
   const values = textAs(expression, type);
   if (values !== undefined) return values;

@@ -1,5 +1,5 @@
 import { lowerCase } from "../functions/scalar/text.js";
-import { type Expression, type FieldExpression, innerName } from "../plan.js";
+import { type Expression, type FieldExpression, innerName, type ValueType } from "../plan.js";
 import { call } from "./canonical.js";
 import { literalOf } from "./literals.js";
 import { holding, holdsOf } from "./text-values.js";
@@ -36,7 +36,18 @@ export const jsonOf = (value: Expression): Expression | undefined =>
 export const ELEMENT: FieldExpression = { kind: "field", type: "string", name: innerName("element"), holds: "codes" };
 
 /** Whether a condition is true for any element of a list. It may also read other values of the row. */
-export function hasElement(list: Expression, condition: Expression): Expression {
+export const hasElement = (list: Expression, condition: Expression): Expression =>
+  overElements("has_element", "bool", list, condition);
+
+/** Computes a value for each element of a list. Like {@link memberOf}, it returns a list only for several values. */
+export const mapElements = (list: Expression, value: Expression): Expression =>
+  holding(overElements("map_elements", "string", list, value), "several");
+
+/** Such a result would be sorted as text. */
+export const hasSeveralNumbers = (value: Expression): boolean =>
+  value.kind === "call" && value.function === "map_elements" && value.test?.type !== "string";
+
+function overElements(name: string, type: ValueType, list: Expression, body: Expression): Expression {
   const operands = [list];
   const overKeys = (part: Expression): Expression => {
     if (part.kind === "literal") return part;
@@ -44,8 +55,8 @@ export function hasElement(list: Expression, condition: Expression): Expression 
     const isElement = part.kind === "field" && part.name === ELEMENT.name;
     return { kind: "key", type: part.type, index: isElement ? 0 : operands.push(part) - 1 };
   };
-  const test = overKeys(condition);
-  return { ...call("has_element", "bool", ...operands), test };
+  const test = overKeys(body);
+  return { ...call(name, type, ...operands), test };
 }
 
 /** Bounds the lookups for one name, and the recursion of the kernels. */

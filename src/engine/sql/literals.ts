@@ -81,3 +81,16 @@ export function parseInterval(text: string): bigint | undefined {
   }
   return BigInt.asIntN(I64_BITS, total) === total ? total : undefined;
 }
+
+/** Functions that can return a value when an argument is NULL. */
+export const NON_STRICT: ReadonlySet<string> = new Set([
+  "is_null",
+  "coalesce",
+  "case",
+  "in",
+  "greatest",
+  "least",
+  "concat",
+  "concat_ws",
+  "is_distinct",
+]);

@@ -140,8 +140,13 @@ export interface JoinedList {
 
 /** See selects/element-types.ts. */
 export interface ElementTypes {
-  /** Converts a value from inside JSON to the type that fits it in all rows. Returns any other expression unchanged. */
-  typed(expression: Expression): Expression;
+  /** Whether a type is still unknown. The SELECT is then bound again after a scan. */
+  readonly isPending: boolean;
+  /**
+   * Converts a value from inside JSON to the type that fits it in all rows. Returns any other expression unchanged. In
+   * `records()`, a name through arrays is converted only if `isOperand` is set.
+   */
+  typed(expression: Expression, isOperand?: boolean): Expression;
   /** Whether the first values of a string column are known to include no array or, given a path into them, no object either. */
   isFlat(column: Expression, path?: string): boolean;
 }

@@ -16,7 +16,10 @@ const MIN_LONG = 2 ** 53;
 
 /** Returns what a string is known to hold, including the contents that only the binder assigns. */
 export const holdsOf = (expression: Expression): TextContent | undefined =>
-  expression.kind === "field" || expression.kind === "call" ? expression.holds : undefined;
+  "holds" in expression ? expression.holds : undefined;
+
+/** Whether a string is known to be a list. A log's column is not, because other records may have text in its place. */
+export const holdsList = (expression: Expression): boolean => holdsOf(expression)?.endsWith("lists") === true;
 
 /** Returns what a text column was inferred to hold, or undefined for any other expression. */
 export function contentOf(expression: Expression): TextContent | undefined {

@@ -64,8 +64,13 @@ export const VERSIONED_NAMES: ReadonlySet<string> = new Set([
   RELEASE_0_5,
 ]);
 
-/** A name that was added after the baseline has revision 1, so it differs from a node that lacks it. */
+/** Internal functions that the binder calls only if a job has `RELEASE_0_5`, which therefore stands for them. */
+const IN_RELEASE = ["normal_list", "distinct_elements", "map_elements"].map((name) => FUNCTION_PREFIX + name);
+
+/** Any other name that was added after the baseline has revision 1, so it differs from a node that lacks it. */
 export const OWN_REVISIONS: Revisions = {
-  ...Object.fromEntries([...VERSIONED_NAMES].filter((name) => !BASELINE.has(name)).map((name) => [name, 1])),
+  ...Object.fromEntries(
+    [...VERSIONED_NAMES].filter((name) => !BASELINE.has(name) && !IN_RELEASE.includes(name)).map((name) => [name, 1]),
+  ),
   ...CHANGED,
 };

@@ -53,11 +53,16 @@ export const NESTED_VALUES: readonly Scenario[] = [
     rows: [{ n: "1" }],
   },
   {
-    name: "len of the list aggregate has a note",
+    name: "len of the list aggregate counts its elements",
     files,
     sql: "SELECT len(list(id)) AS n FROM '@/*'",
-    rows: [{ n: 5 }],
-    stderr: /use array_length/,
+    rows: [{ n: 2 }],
+  },
+  {
+    name: "an operator applies to each of several values",
+    files,
+    sql: "SELECT sum(items.n * id) AS n FROM '@/*' WHERE abs(items.n) > 1",
+    rows: [{ n: 13 }],
   },
   {
     name: "the hint for a joined column names it",

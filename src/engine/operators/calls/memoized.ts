@@ -12,6 +12,7 @@ import { PlanError } from "../../errors/plan-error.js";
 import { checkStringLength } from "../../errors/scalar-error.js";
 import { isPlaceholder } from "../../formats/inference/token-classes.js";
 import { scalarFunction } from "../../functions/catalog.js";
+import { callTypesOf } from "../../functions/element-function.js";
 import { literalValue } from "../../functions/literal-value.js";
 import type { CallTypes, ScalarFunction } from "../../functions/scalar-function.js";
 import { GroupTable } from "../../kernels/group-table.js";
@@ -99,7 +100,7 @@ class MemoizedResults {
     this.#table = table;
     this.#schema = schema;
     this.#definition = definition;
-    this.#types = { arguments: call.arguments.map((argument) => argument.type), result: call.type };
+    this.#types = callTypesOf(call);
     let key = -1;
     this.#arguments = call.arguments.map((argument) => {
       if (argument.kind === "literal") return { constant: literalValue(argument) };

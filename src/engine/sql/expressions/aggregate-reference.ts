@@ -2,8 +2,9 @@
 
 import { canonicalJson } from "../../../base/canonical-json.js";
 import type { AggregateFunction } from "../../functions/aggregate-catalog.js";
-import type { AggregateCall, Expression, ValueType } from "../../plan.js";
+import type { AggregateCall, Expression, TextContent } from "../../plan.js";
 import { hasFeature, tryFeature } from "../feature-gates.js";
+import { holdsList, holdsOf } from "../text-values.js";
 import type { Binder } from "./binder.js";
 
 /** An aggregate call without its filter. */
@@ -15,7 +16,12 @@ export interface AggregateTarget {
   readonly order?: Expression | undefined;
 }
 
-const reference = (type: ValueType, index: number): Expression => ({ kind: "aggregate", type, index });
+/** Returns whether an aggregate's result is a list, or has several values. `first` and its relatives pass that on. */
+function contentOfResult(name: string, argument: Expression | null): TextContent | undefined {
+  if (name === "list" || name === "list_distinct") return "lists";
+  const isPassed = argument !== null && (holdsList(argument) || holdsOf(argument) === "several");
+  return isPassed && ["first", "last", "any_value"].includes(name) ? holdsOf(argument) : undefined;
+}
 
 /**
  * Caches canonical JSON, because each new aggregate is compared with all earlier ones and a query can have thousands.
@@ -42,7 +48,8 @@ export function aggregateReference(
     canonicalTexts.set(aggregate, text);
   }
   const type = definition.resultType(argument?.type ?? "i64");
-  return reference(type, known < 0 ? aggregates.length - 1 : known);
+  const holds = hasFeature(binder.context, "typedValues") ? contentOfResult(definition.name, argument) : undefined;
+  return { kind: "aggregate", type, index: known < 0 ? aggregates.length - 1 : known, ...(holds && { holds }) };
 }
 
 /** Returns the sort key of `first`, `last`, `any_value` or `list` without an ORDER BY, or undefined for other aggregates. */

@@ -3,6 +3,7 @@
 import type { Expression, ValueType } from "../../plan.js";
 import { MICROS_PER_DAY } from "../../time/calendar.js";
 import { converted, type Operand, unify } from "../coerce.js";
+import { tryFeature } from "../feature-gates.js";
 import { isLiteral, isNull, literalOf, numberLiteral } from "../literals.js";
 import type { BinaryOperator, SyntaxNode } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
@@ -47,6 +48,7 @@ export function bindBinary(binder: Binder, node: SyntaxNode<"binary">, scope: Sc
     );
   }
   const [left, right] = [valueOperand(written[0]), valueOperand(written[1])];
+  if (node.operator === "/" && left.expression.type === "interval") return dividedInterval(binder, node, left, right);
   const hasDouble = left.expression.type === "f64" || right.expression.type === "f64";
   if (node.operator === "//" && !hasDouble) {
     return binder.invoke("int_div", "i64", [converted(sql, left, "i64"), converted(sql, right, "i64")], node);
@@ -70,6 +72,26 @@ export function bindBinary(binder: Binder, node: SyntaxNode<"binary">, scope: Sc
   const [first, second] = unify(sql, [numeric(binder, left, right), numeric(binder, right, left)]);
   if (first === undefined || second === undefined) throw binder.failure("syntax", node.start, "an operand is missing");
   return binder.invoke(name, first.type, [first, second], node);
+}
+
+/** An interval divided by a number is an interval, or NULL for zero. Divided by an interval, it is their ratio. */
+function dividedInterval(binder: Binder, node: SyntaxNode<"binary">, left: Operand, right: Operand): Expression {
+  const { context } = binder;
+  const cast = (type: ValueType, value: Expression): Expression => binder.compute("cast", type, [value], node);
+  const isRatio = right.expression.type === "interval";
+  const lacking = context.lacking?.typedValues;
+  // Older nodes divide only constant intervals.
+  if (lacking !== undefined && !(isLiteral(left.expression) && (!isRatio || isLiteral(right.expression))))
+    throw binder.failure("not-supported", node.start, `${lacking}. Until then, divide epoch(interval)`);
+  const micros = cast("i64", left.expression);
+  const divisor = isRatio ? cast("f64", cast("i64", right.expression)) : converted(context.sql, right, "f64");
+  const quotient = binder.invoke("div", "f64", [cast("f64", micros), divisor], node);
+  if (isRatio || !tryFeature(context, "typedValues")) return quotient;
+  const isWhole = right.expression.type === "i64";
+  return cast(
+    "interval",
+    isWhole ? binder.invoke("int_div", "i64", [micros, right.expression], node) : cast("i64", quotient),
+  );
 }
 
 /** Reads a text column of numbers or timestamps as those values. */

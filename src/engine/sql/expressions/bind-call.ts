@@ -10,17 +10,18 @@ import { WINDOW_ONLY } from "../../functions/windows/windows.js";
 import type { Expression, ValueType } from "../../plan.js";
 import { compilePattern, highestGroup } from "../../regex/compiled-pattern.js";
 import { converted, type Operand, quoteOperand, unify } from "../coerce.js";
-import { refuseOnOldNodes } from "../feature-gates.js";
+import { refuseOnOldNodes, tryFeature } from "../feature-gates.js";
 import { listOf } from "../json-values.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import { replacementFor } from "../parsing/other-dialects.js";
 import type { SyntaxExpression } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
-import { holding, holdsOf, valuesOf } from "../text-values.js";
+import { holding, holdsList, holdsOf, valuesOf } from "../text-values.js";
 import { formOf } from "../time-forms.js";
 import { bindAggregate } from "./bind-aggregate.js";
 import { constantArgument } from "./bind-constants.js";
 import {
+  asListLike,
   bindAnyElement,
   bindListValue,
   bindUnnested,
@@ -231,7 +232,8 @@ function bindScalar(binder: Binder, node: CallNode, name: string, scope: Scope):
     });
     const unified = unify(binder.context.sql, operands);
     checkOperandTypes(binder, name, operands, unified, rule.among);
-    return binder.invoke(name, definition.resultType(unified.map((entry) => entry.type)), unified, node);
+    const result = binder.invoke(name, definition.resultType(unified.map((entry) => entry.type)), unified, node);
+    return name === "coalesce" ? asListLike(binder, unified, result) : result;
   }
   expectCount(binder, node, name, rule.min ?? rule.types.length, rule.types.length);
   let original: Expression | undefined;
@@ -254,12 +256,12 @@ function bindScalar(binder: Binder, node: CallNode, name: string, scope: Scope):
   if (name === "list_distinct" && unit !== undefined) {
     refuseOnOldNodes(binder.context, node.start);
     return holding(
-      binder.invoke(name, "string", operands, node),
+      binder.invoke(tryFeature(binder.context, "typedValues") ? "distinct_elements" : name, "string", operands, node),
       holdsOf(unit) === "text-lists" ? "text-lists" : "lists",
     );
   }
   // On a column of a log, these two keep treating an array as text.
-  if (unit !== undefined && holdsOf(unit)?.endsWith("lists") === true) {
+  if (unit !== undefined && holdsList(unit)) {
     if (name === "length") return binder.invoke("json_array_length", "i64", [unit], node);
     if (name === "contains") return bindCall(binder, { ...node, call: { ...node.call, name: "list_contains" } }, scope);
   }

@@ -15,40 +15,29 @@ import { call, connected, negated, orderOperands } from "../canonical.js";
 import { converted, convertedLiteral, type Operand, OUT_OF_RANGE, unify } from "../coerce.js";
 import { type ColumnHint, columnHint, LISTED_HIDDEN_COLUMNS, suggestColumn } from "../column-hints.js";
 import { ELEMENT } from "../json-values.js";
-import { isLiteral, isNull, literalOf, numberLiteral } from "../literals.js";
+import { isLiteral, isNull, literalOf, NON_STRICT, numberLiteral } from "../literals.js";
 import type { SyntaxExpression, SyntaxNode, TextRange } from "../parsing/syntax.js";
 import type { BindingContext, Scope } from "../scope.js";
 import { formOf, withForm } from "../time-forms.js";
 import { bindBinary, bindNegation } from "./bind-arithmetic.js";
 import { bindCall } from "./bind-call.js";
 import { bindCast } from "./bind-cast.js";
-import { bindTestOfSeveral } from "./bind-lists.js";
+import { asListLike, bindTestOfSeveral } from "./bind-lists.js";
 import { bindMatch } from "./bind-pattern.js";
 import { bindComparison, bindIn, bindInQuery, bindIsBoolean, bindIsDistinct, bindLike } from "./bind-predicates.js";
 import { callInZone, typedTime } from "./bind-zone.js";
 import type { Binder } from "./binder.js";
 import { bindNestedName } from "./nested-names.js";
+import { anyIsTrue, SeveralValues } from "./several-values.js";
 
 /** Limit on a string that constant folding produces. It becomes part of the plan. */
 const MAX_CONSTANT_LENGTH = 4 * 2 ** 20;
-
-/** Functions that can return a value when an argument is NULL. */
-const NON_STRICT: ReadonlySet<string> = new Set([
-  "is_null",
-  "coalesce",
-  "case",
-  "in",
-  "greatest",
-  "least",
-  "concat",
-  "concat_ws",
-  "is_distinct",
-]);
 
 export class ExpressionBinder implements Binder {
   readonly context: BindingContext;
   /** The source position of each field and call, for errors about expressions that are already bound. */
   readonly #positions = new WeakMap<Expression, number>();
+  readonly #several = new SeveralValues(this);
 
   constructor(context: BindingContext) {
     this.context = context;
@@ -63,12 +52,15 @@ export class ExpressionBinder implements Binder {
   }
 
   bind(node: SyntaxExpression, scope: Scope): Expression {
-    const { budget } = this.context;
-    const expression = budget.nested(
+    const { budget, elementTypes } = this.context;
+    const bind = (): Expression => {
+      const expression = bindTestOfSeveral(this, node, scope) ?? this.#bindNode(node, scope);
+      return elementTypes?.typed(expression) ?? expression;
+    };
+    return budget.spend(
       node.start,
-      () => bindTestOfSeveral(this, node, scope) ?? this.#bindNode(node, scope),
+      budget.nested(node.start, () => this.#several.bind(node, scope, bind)),
     );
-    return budget.spend(node.start, this.context.elementTypes?.typed(expression) ?? expression);
   }
 
   #bindNode(node: SyntaxExpression, scope: Scope): Expression {
@@ -140,7 +132,9 @@ export class ExpressionBinder implements Binder {
   }
 
   predicate(node: SyntaxExpression, scope: Scope): Expression {
-    return converted(this.context.sql, this.operand(node, scope), "bool");
+    const convert = (expression: Expression): Expression =>
+      converted(this.context.sql, { ...node, expression }, "bool");
+    return anyIsTrue(this, this.bind(node, scope), convert);
   }
 
   /** Binds an operand as a timestamp. */
@@ -300,6 +294,6 @@ export class ExpressionBinder implements Binder {
       return value === undefined ? [] : [this.predicate(when, scope), value];
     });
     const last = values.at(-1) ?? otherwise.expression;
-    return this.invoke("case", last.type, [...operands, last], node);
+    return asListLike(this, values, this.invoke("case", last.type, [...operands, last], node));
   }
 }

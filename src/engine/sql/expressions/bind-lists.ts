@@ -7,7 +7,7 @@ import { type Expression, type FieldExpression, innerName, withFields } from "..
 import { call, connected } from "../canonical.js";
 import { converted, type Operand, quoteOperand } from "../coerce.js";
 import type { Binder } from "../expressions/binder.js";
-import { refuseOnOldNodes } from "../feature-gates.js";
+import { hasFeature, refuseOnOldNodes, tryFeature } from "../feature-gates.js";
 import {
   ELEMENT,
   elementOf,
@@ -24,7 +24,7 @@ import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxExpression, SyntaxNode, TextRange } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
 import { definitionOf } from "../scope.js";
-import { holding, holdsOf } from "../text-values.js";
+import { holding, holdsList, holdsOf } from "../text-values.js";
 
 type Bind = (binder: Binder, operands: readonly [Operand, Operand], range: TextRange) => Expression;
 
@@ -71,6 +71,7 @@ const bindContains: Bind = (binder, [list, operand], range) => {
     const isShort = binder.compute("lt", "bool", [binder.compute("abs", "f64", [number], range), MIN_LONG], range);
     test = connected("or", [equals(binder.asText(operand)), connected("and", [isShort, equals(number)])]);
   } else if (value.type === "bool") test = equals(binder.asText(operand));
+  else if (holdsList(value)) test = call("eq", "bool", ...comparableLists(binder, [ELEMENT, value], range));
   const found = hasElement(listOf(jsonOperand(binder, list)), test);
   if (isLiteral(value) && !isNull(value)) return found;
   return call("case", "bool", call("is_null", "bool", value), literalOf("bool", null), found);
@@ -157,8 +158,12 @@ function testedNames(node: SyntaxExpression): readonly SyntaxNode<"name">[] {
   return operands.filter((operand) => operand.kind === "name");
 }
 
-/** A comparison of a name that has several values in a row is true if it holds for any. Returns undefined for anything else. */
+/**
+ * Binds a comparison of a name with several values as release 0.4 does, while such a node is a member. Otherwise it returns
+ * undefined, and `SeveralValues` applies.
+ */
 export function bindTestOfSeveral(binder: Binder, node: SyntaxExpression, scope: Scope): Expression | undefined {
+  if (hasFeature(binder.context, "typedValues")) return undefined;
   for (const element of scope.element === undefined ? testedNames(node) : []) {
     const field = binder.context.fields.get(element.name);
     if (field === undefined ? !element.name.includes(".") : field.holds !== "several") continue;
@@ -212,4 +217,21 @@ export function bindUnnested(binder: Binder, node: SyntaxNode<"call">, scope: Sc
     node.start,
     `unnest() is not allowed in ${scope.clause}; write list_contains(list, value), or FROM logs, unnest(list) AS t(element)`,
   );
+}
+
+/** If an operand of an equality is a list, gives all of them one spelling, so that their elements are compared. */
+export function comparableLists(
+  binder: Binder,
+  operands: readonly Expression[],
+  range: TextRange,
+): readonly Expression[] {
+  if (!operands.some(holdsList) || !tryFeature(binder.context, "typedValues")) return operands;
+  return operands.map((operand) => binder.compute("normal_list", "string", [operand], range));
+}
+
+/** Marks the result of `coalesce` or CASE as a list if all its alternatives are lists. */
+export function asListLike({ context }: Binder, alternatives: readonly Expression[], result: Expression): Expression {
+  const areLists = alternatives.some(holdsList) && alternatives.every((value) => holdsList(value) || isNull(value));
+  if (!areLists || !hasFeature(context, "typedValues")) return result;
+  return holding(result, alternatives.some((value) => holdsOf(value) === "text-lists") ? "text-lists" : "lists");
 }

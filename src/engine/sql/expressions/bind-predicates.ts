@@ -12,11 +12,23 @@ import { type Expression, innerName } from "../../plan.js";
 import { parseTimestamp } from "../../time/calendar.js";
 import { call, connected, negated } from "../canonical.js";
 import { converted, type Operand, operandFacts, quoteOperand, refuseAmbiguous, unify } from "../coerce.js";
+import { tryFeature } from "../feature-gates.js";
+import { listOf } from "../json-values.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import type { BinaryOperator, SyntaxExpression, SyntaxNode, TextRange } from "../parsing/syntax.js";
 import { likeAlternative, rangeOfClass, textAlternative } from "../pattern-hints.js";
 import type { Scope } from "../scope.js";
-import { comparedExactly, comparedValues, contentOf, hasNumbers, isLongInteger, numberOfText } from "../text-values.js";
+import {
+  comparedExactly,
+  comparedValues,
+  contentOf,
+  hasNumbers,
+  holding,
+  holdsList,
+  isLongInteger,
+  numberOfText,
+} from "../text-values.js";
+import { comparableLists } from "./bind-lists.js";
 import { unifyTimeForms } from "./bind-zone.js";
 import type { Binder } from "./binder.js";
 import { refuseLevelLiterals } from "./level-literals.js";
@@ -61,7 +73,8 @@ export function compared(binder: Binder, name: string, operands: readonly Operan
   );
   if (exact?.kind === "call") return binder.invoke(exact.function, "bool", exact.arguments, range);
   if (!SWAPPED.has(name)) refuseText(binder, operands);
-  return binder.invoke(name, "bool", unify(binder.context.sql, operands), range);
+  const unified = unify(binder.context.sql, operands);
+  return binder.invoke(name, "bool", SWAPPED.has(name) ? unified : comparableLists(binder, unified, range), range);
 }
 
 /** Rejects a test of a column of numbers or booleans for equality with text, and shows the cast that makes it valid. */
@@ -166,7 +179,12 @@ export function bindInQuery(binder: Binder, node: SyntaxNode<"in-query">, scope:
     const expression = areNumbers && typeof value === "string" ? numberOfText(value) : literalOf(column.type, value);
     return { expression, start, end };
   });
-  return withoutLongList(bindMembership(binder, node, wanted, listed));
+  const areLists =
+    holdsList({ kind: "field", ...column }) &&
+    wanted.expression.type === "string" &&
+    tryFeature(binder.context, "typedValues");
+  const subject = areLists ? { ...wanted, expression: holding(listOf(wanted.expression), "lists") } : wanted;
+  return withoutLongList(bindMembership(binder, node, subject, listed));
 }
 
 /** A longer list becomes a lookup table, which is much smaller in a plan than an expression for each value. */
@@ -212,7 +230,8 @@ function bindList(binder: Binder, node: TextRange, wanted: Operand, all: readonl
   const possible = isIntegers(wanted) ? listed.filter((entry) => Number.isNaN(doubleOf(entry))) : listed;
   if (possible.length === 0) return binder.invoke("lt", "bool", [wanted.expression, MIN_I64], node);
   refuseText(binder, [wanted, ...possible]);
-  const [subject, ...candidates] = unify(binder.context.sql, unifyTimeForms(binder, [wanted, ...possible]));
+  const unified = unify(binder.context.sql, unifyTimeForms(binder, [wanted, ...possible]));
+  const [subject, ...candidates] = comparableLists(binder, unified, node);
   if (subject === undefined) throw binder.failure("syntax", node.start, "IN needs a left operand");
   const values = new Map<string, Expression>();
   for (const candidate of candidates.filter((entry) => isLiteral(entry) && !isNull(entry))) {

@@ -17,10 +17,11 @@ import {
 } from "../../plan.js";
 import { call } from "../canonical.js";
 import { converted, type Operand, quoteOperand, refuseAmbiguous } from "../coerce.js";
+import { hasFeature } from "../feature-gates.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxFrameBound, SyntaxNode, SyntaxWindow } from "../parsing/syntax.js";
 import type { BoundWindow, Scope } from "../scope.js";
-import { orderedValuesOf, sortedBy, valuesOf } from "../text-values.js";
+import { holdsOf, orderedValuesOf, sortedBy, valuesOf } from "../text-values.js";
 import type { Binder } from "./binder.js";
 
 const WINDOW_PREFIX = innerName("window ");
@@ -102,6 +103,16 @@ function operandsOf(binder: Binder, node: CallNode, name: string, scope: Scope):
   const operands: readonly Operand[] = isCount
     ? [{ expression: literalOf("i64", 1n), start: node.start, end: node.end }]
     : written.map((argument) => binder.operand(argument, scope));
+  const several = operands.find(({ expression }) => holdsOf(expression) === "several");
+  const combinesValues = !WINDOW_ONLY.has(SAME_AS.get(name) ?? name);
+  if (several !== undefined && combinesValues && hasFeature(binder.context, "typedValues")) {
+    const problem = `the argument of ${name}() OVER has several values in some records`;
+    throw binder.failure(
+      "type-mismatch",
+      several.start,
+      `${problem}; reduce them with list_sum() or array_length(), or unnest() them`,
+    );
+  }
   if (filter === null) return operands;
   if (WINDOW_ONLY.has(SAME_AS.get(name) ?? name)) {
     throw binder.failure("not-supported", node.start, `${name}() does not accept FILTER; filter in a subquery`);

@@ -4,6 +4,7 @@ import { type Expression, type FieldExpression, innerName, withFields } from "..
 import { flattened, isBool } from "../canonical.js";
 import { type Operand, unify } from "../coerce.js";
 import { ExpressionBinder } from "../expressions/bind-expression.js";
+import { comparableLists } from "../expressions/bind-lists.js";
 import type { SyntaxExpression, SyntaxJoin } from "../parsing/syntax.js";
 import { definitionOf, type FieldName, FieldNames, type Scope } from "../scope.js";
 import type { StatementContext } from "../selects/bind-select.js";
@@ -101,7 +102,10 @@ export function bindCondition(
     else others.push(...flattened("and", binder.predicate(node, ON)));
   }
   const keys = equal.flatMap((operands) => {
-    const [leftKey, rightKey] = unify(statement.sql, withIntegerKeys(operands));
+    const [leftKey, rightKey] = comparableLists(binder, unify(statement.sql, withIntegerKeys(operands)), {
+      start,
+      end: start,
+    });
     return leftKey === undefined || rightKey === undefined ? [] : { left: leftKey, right: rightKey };
   });
   return { keys, others: others.filter((condition) => !isBool(condition, true)) };

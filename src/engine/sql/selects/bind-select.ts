@@ -17,6 +17,7 @@ import { refuseAmbiguous } from "../coerce.js";
 import { ExpressionBinder } from "../expressions/bind-expression.js";
 import { isWindowValue } from "../expressions/bind-window.js";
 import { hasFeature } from "../feature-gates.js";
+import { hasSeveralNumbers } from "../json-values.js";
 import { isLiteral, isNull } from "../literals.js";
 import type { SyntaxExpression, SyntaxItem, SyntaxSelect, SyntaxSource, SyntaxWindow } from "../parsing/syntax.js";
 import { type BindingContext, type FieldName, FieldNames, type Scope } from "../scope.js";
@@ -130,6 +131,10 @@ function bindClauses(binder: ExpressionBinder, select: SyntaxSelect, relation: R
     const sorted =
       node === "all" ? items.map(({ expression }) => expression) : [bindSortKey(binder, items, keys, node)];
     if (node !== "all") for (const expression of sorted) refuseAmbiguous(binder.context.sql, { ...node, expression });
+    if (node !== "all" && sorted.some(hasSeveralNumbers)) {
+      const problem = "this sort key has several numbers in some records";
+      throw binder.failure("type-mismatch", node.start, `${problem}; add them with list_sum(), or unnest() them`);
+    }
     return sorted.flatMap(sortedBy).map((expression) => ({ ...direction, expression }));
   });
   return {

@@ -107,10 +107,14 @@ export class ScannedTypes implements ElementTypes {
     }
   }
 
-  typed(expression: Expression): Expression {
+  get isPending(): boolean {
+    return this.#wanted.size > 0;
+  }
+
+  typed(expression: Expression, isOperand = false): Expression {
     const json = jsonOf(expression);
     const isSeveral = holdsOf(expression) === "several";
-    if (json === undefined || (isSeveral && this.#showsRecords)) return expression;
+    if (json === undefined || (isSeveral && this.#showsRecords && !isOperand)) return expression;
     const kinds = this.#kindsOf(json, (sampled) =>
       isSeveral ? sampled[1] === JSON_KIND.array : typeOf(sampled) === "string",
     );
