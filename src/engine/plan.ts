@@ -151,6 +151,9 @@ export interface RecordKey {
   readonly aliases?: readonly string[];
   /** Where it is also looked up as a field inside text: in the formats that `mayEmbed` it, or in any that has free text. */
   readonly embedded?: "text" | "anywhere";
+  /** See `EmbeddedColumn` for these two. A plan for nodes of release 0.4 has neither. */
+  readonly isInferred?: boolean;
+  readonly typesOthers?: boolean;
 }
 
 /** A user's map and reduce functions. */

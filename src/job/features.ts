@@ -47,6 +47,7 @@ const FEATURES = {
     without:
       "until every node is upgraded, this query treats lists as JSON text, or a divided interval as microseconds",
   },
+  mixedTypes: { revision: RELEASE_0_5, without: "a field is NULL where another format writes it with another type" },
   cloudfrontParquet: { revision: RELEASE_0_5, without: "logs of CloudFront have no level and no access log columns" },
   ruleLabelSilences: { revision: RELEASE_0_5, without: "version 0.4 ignores a silence that names a label of the rule" },
 } as const satisfies Record<string, FeatureDefinition>;
@@ -71,6 +72,7 @@ const JOB_FEATURES: readonly Feature[] = [
   "nestedValues",
   "timeOrder",
   "typedValues",
+  "mixedTypes",
 ];
 
 const lacks = ({ state, revisions }: VersionedMember, feature: Feature): boolean =>

@@ -18,7 +18,7 @@ import {
 } from "../engine/front/formats.js";
 import { columnNamesOf, compileQuery, type FieldName, readsUnparsed } from "../engine/front/sql.js";
 import { literalOf } from "../engine/front/time.js";
-import type { QueryPlan } from "../engine/plan.js";
+import type { QueryPlan, RecordKey } from "../engine/plan.js";
 import { LABEL_PREFIX } from "../job/pods.js";
 import { filesOf, hasDeclaredColumns, type QueryState, replaceFormats } from "./query-state.js";
 
@@ -43,22 +43,29 @@ export function planEmbeddedSearch(state: QueryState, name: string): QueryPlan |
     const part = FIRST_ID - murmur3(name.toLowerCase(), 0) * clauses.length - index;
     const isKnown = [...filesOf(state, from)].some((file) => hasKey(state.formats[file] ?? "plain", name));
     if (!isKnown && !state.results.has(part) && mayHaveEmbeddedFields(state, from))
-      return { ...valueSearch(name), from, part };
+      return { ...valueSearch(state, name), from, part };
   }
   return undefined;
 }
+
+/** Returns the options that give a field inside text one type in all records, unless a member lacks them. */
+export const typingOf = (
+  { lacking }: QueryState,
+  isInferred: boolean,
+): Pick<RecordKey, "isInferred" | "typesOthers"> =>
+  lacking?.mixedTypes === undefined ? { isInferred, typesOthers: true } : {};
 
 const hasKey = (format: string, name: string): boolean =>
   embeddedKeysOf(format).some((key) => key.name.toLowerCase() === name.toLowerCase());
 
 /** The test of `_raw` lets the prefilter and the index skip most records. */
-function valueSearch(name: string): QueryPlan {
+function valueSearch(state: QueryState, name: string): QueryPlan {
   const field = { name, type: "string" } as const;
   const [word = ""] = /[A-Za-z\d]+(?=[^A-Za-z\d]*$)/.exec(name) ?? [];
   const condition = `_raw ILIKE '%${word}%' AND ${sqlName(name)} IS NOT NULL`;
   const sql = `SELECT left(${sqlName(name)}, 100) FROM records() WHERE ${condition} LIMIT ${SAMPLED_VALUES}`;
   const plan = compileQuery(sql, { nowMs: 0, fields: [...COMMON_FIELDS, field] });
-  return { ...plan, map: { ...plan.map, recordKeys: [{ ...field, embedded: "anywhere" }] } };
+  return { ...plan, map: { ...plan.map, recordKeys: [{ ...field, embedded: "anywhere", ...typingOf(state, false) }] } };
 }
 
 /** Adds a field with these sampled values to the formats of a FROM clause. */
@@ -70,9 +77,12 @@ export function formatsWithEmbeddedField(
 ): readonly string[] {
   return replaceFormats(state.formats, [...filesOf(state, from)], (distinct) => {
     const inferred = typeOfValues(name, values);
-    // The other formats of a mixed file cannot supply a boolean column.
+    // In release 0.4, the other formats of a mixed file cannot supply a boolean column.
     const isMixed = distinct.some((format) => (formatByName(format).others?.supply ?? "details") !== "details");
-    const key = { name, type: inferred === "bool" && isMixed ? "truths" : inferred } as const;
+    const key = {
+      name,
+      type: inferred === "bool" && isMixed && state.lacking?.mixedTypes !== undefined ? "truths" : inferred,
+    } as const;
     return distinct.map((format) =>
       isSearchable(format) ? withEmbeddedKeys(format, [...embeddedKeysOf(format), key]) : format,
     );

@@ -7,6 +7,7 @@ import {
   CANONICAL_FIELDS,
   COMMON_FIELDS,
   columnName,
+  embeddedKeysOf,
   formatByName,
   keyedSpecOf,
   mayEmbed,
@@ -16,8 +17,8 @@ import {
 import { columnNamesOf, FieldNames, fieldsOfMap } from "../engine/front/sql.js";
 import type { GuessedType, MapPlan, RecordKey } from "../engine/plan.js";
 import { fieldsOfFormats } from "../sources/model/format-fields.js";
-import { isPrefixed } from "./embedded-search.js";
-import type { QueryState } from "./query-state.js";
+import { isPrefixed, typingOf } from "./embedded-search.js";
+import { hasDeclaredColumns, type QueryState } from "./query-state.js";
 
 /** A pair of such a name in a message is about something else: another event, or the pod that a controller works on. */
 const NEVER_EMBEDDED =
@@ -44,6 +45,7 @@ export function withRecordKeys(
     ),
   );
   const inferred = inferredTypes(formats);
+  const foundInText = new Set(formats.flatMap(embeddedKeysOf).map(({ name }) => name));
   const written = [...new Set([sql, ...also].flatMap(columnNamesOf))].sort();
   const recordKeys = names.flatMap((name): readonly RecordKey[] => {
     const field = fields.get(name);
@@ -57,7 +59,9 @@ export function withRecordKeys(
     const isNamed = written.includes(name) || aliases.length > 0 || nested.some((key) => key.name === name);
     const embedded = isNamed && isInText(name) ? "text" : undefined;
     if (!isKeyed && embedded === undefined) return [];
-    return [{ name, type, ...(aliases.length > 0 && { aliases }), ...(embedded && { embedded }) }];
+    const isInferred = !hasDeclaredColumns(state.request) && (type === guessed || foundInText.has(name));
+    const typing = embedded && typingOf(state, isInferred);
+    return [{ name, type, ...(aliases.length > 0 && { aliases }), ...(embedded && { embedded }), ...typing }];
   });
   return recordKeys.length === 0 ? map : { ...map, recordKeys };
 }

@@ -142,7 +142,13 @@ export function columnKeys(
       supplied.length > 0,
       within.map((value) => value && parser.find(value) && main.describe(value).steps),
       parsers.map((other) =>
-        aliases.map((alias) => supplies(others, other.format, alias) && other.describe(alias).steps),
+        aliases.map(
+          (alias) =>
+            supplies(others, other.format, alias) && [
+              other.describe(alias).steps,
+              others.typed?.includes(alias) === true,
+            ],
+        ),
       ),
     ];
   };

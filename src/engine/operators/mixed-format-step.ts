@@ -3,7 +3,7 @@
  * then parses the rows that are still pending, and its values are copied into the main format's columns.
  */
 
-import type { Batch } from "../batches/batch.js";
+import type { Batch, Column } from "../batches/batch.js";
 import { canonicalValue } from "../formats/canonical/canonical-fields.js";
 import { supplies } from "../formats/interpreter/supplied-columns.js";
 import type { Format } from "../formats/model/format.js";
@@ -20,6 +20,14 @@ interface Scan {
   readonly ignored: Address;
   /** Whether the plan reads `records()`. */
   readonly readsAll: boolean;
+}
+
+/** Returns a function that copies the values of the live rows. */
+function liveCopy(batch: Batch, from: Column, to: Column): (rows: number) => void {
+  const { call } = batch.kernels;
+  if (to.type !== "bool") return (rows) => call.copyLiveValues(from.vector, batch.live, to.vector, rows);
+  const isLive = batch.newColumnOver("bool", batch.live);
+  return (rows) => call.chooseBools(isLive.vector, from.vector, to.vector, to.vector, rows);
 }
 
 /** Returns a step that replaces `main.run`, or undefined if the scan needs no other format. */
@@ -39,9 +47,8 @@ export function mixedFormatStep(
     const columns = new FieldColumns(batch, { ...other, ...(cleanup && { cleanup }), ...(zone && { zone }) }, supplied);
     const copies = [...supplied].flatMap((name) => {
       const [from, to] = [supplies(others, other, name) ? columns.find(name) : undefined, main.find(name)];
-      return from !== undefined && from.type === to?.type && to.type !== "bool" && to.isConstant !== true
-        ? { from, to }
-        : [];
+      if (from === undefined || from.type !== to?.type || to.isConstant === true) return [];
+      return to.type !== "bool" || others.typed?.includes(name) === true ? liveCopy(batch, from, to) : [];
     });
     return { columns, copies };
   });
@@ -49,7 +56,7 @@ export function mixedFormatStep(
     (name) => (name && main.find(name)) || undefined,
   );
   const level = main.find(canonicalValue("_level"));
-  const embedded = new Set(format.embedded?.map(({ name }) => name));
+  const embedded = new Set([...(format.embedded ?? []).map(({ name }) => name), ...(others.typed ?? [])]);
   const allocate = (rowBytes: number): Address => memory.allocate(BATCH_ROWS * rowBytes).address;
   const [savedLines, savedRecords] = [allocate(LINE_BYTES), allocate(LINE_BYTES)];
   const [pending, parsed] = [allocate(1), allocate(1)];
@@ -79,7 +86,7 @@ export function mixedFormatStep(
       failures.mismatches.push(...own.mismatches.filter(({ field }) => embedded.has(field)));
       const taken = call.takePendingRows(live, pending, parsed, lineCounts, rows);
       if (others.supply !== "details") failures.unparsed -= taken;
-      for (const { from, to } of copies) call.copyLiveValues(from.vector, live, to.vector, rows);
+      for (const copy of copies) copy(rows);
       if (!hasPending(rows)) break;
     }
     restore(rows);

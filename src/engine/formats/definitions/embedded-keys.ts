@@ -5,11 +5,13 @@
 
 import { withCanonicalFields } from "../canonical/canonical-fields.js";
 import { recordOperationOf } from "../canonical/sampled-keys.js";
-import type { Format } from "../model/format.js";
+import type { Format, KeyedField } from "../model/format.js";
 import type { EmbeddedColumn, EmbeddedKey } from "../model/format-spec.js";
+import { valueTypeOf } from "../model/guessed-types.js";
 import { parseSpec, printSpec } from "../model/spec-syntax.js";
 import { resolveField } from "../model/synonyms.js";
 import { supplyOf } from "./mixed-formats.js";
+import { conversionOf } from "./record-formats.js";
 
 export const embeddedKeysOf = (format: string): readonly EmbeddedKey[] =>
   parseSpec(format).prefixes.flatMap((prefix) => (prefix.kind === "embedded" ? prefix.keys : []));
@@ -41,6 +43,26 @@ export function mayEmbed(format: Format, name: string): boolean {
   return supplyingFormats(format).length > 0 || (recordOperationOf(format) === undefined && lacks(format, name));
 }
 
+/** Gives the key of a JSON or logfmt format the type of a column, whatever its few sampled records suggested. */
+function withKeyType(format: Format, { name, type, isInferred }: EmbeddedColumn): Format {
+  const record = recordOperationOf(format);
+  if (record === undefined || record.kind === "csv") return format;
+  const isRetyped = (key: KeyedField): boolean =>
+    key.field === name && key.guessed !== undefined && key.conversion.type !== valueTypeOf(type);
+  if (!record.fields.some(isRetyped)) return format;
+  const retyped = ({ guessed: _, ...key }: KeyedField): KeyedField => ({
+    ...key,
+    conversion: conversionOf(type),
+    ...(isInferred && { guessed: type }),
+  });
+  const keys = record.fields.map((key) => (isRetyped(key) ? retyped(key) : key));
+  return {
+    ...format,
+    required: format.required.with(-1, { ...record, fields: keys }),
+    fields: format.fields.map((field) => (field.name === name ? { ...field, type: valueTypeOf(type) } : field)),
+  };
+}
+
 /** Adds each of the columns that a format lacks. The other formats of a mixed file supply all of them. */
 export function embeddingFormat(format: Format, columns: readonly EmbeddedColumn[]): Format {
   if (columns.length === 0) return format;
@@ -49,9 +71,13 @@ export function embeddingFormat(format: Format, columns: readonly EmbeddedColumn
     embedded: [...(one.embedded ?? []), ...columns.filter(({ name }) => lacks(one, name))],
   });
   const { others } = format;
-  const formats = supplyingFormats(format).map(extended);
+  const typed = columns.filter(({ typesOthers }) => typesOthers);
+  const formats = supplyingFormats(format).map((other) => extended(typed.reduce(withKeyType, other)));
   if (others === undefined || formats.length === 0) return extended(format);
   const names = columns.map(({ name }) => name.replace(/\W/g, "\\$&")).join("|");
   const supplied = new RegExp(`${others.columns.source}|^(?:${names})$`);
-  return { ...extended(format), others: { ...others, formats, columns: supplied } };
+  return {
+    ...extended(format),
+    others: { ...others, formats, columns: supplied, typed: typed.map(({ name }) => name) },
+  };
 }

@@ -22,7 +22,7 @@ export function recordSpecOf(format: string): RecordSpec | undefined {
 export const withRecordSpec = (format: string, records: RecordSpec): string =>
   printSpec({ ...parseSpec(format), base: { kind: "records", records } });
 
-function conversionOf(guessed: GuessedType): Conversion {
+export function conversionOf(guessed: GuessedType): Conversion {
   const type = valueTypeOf(guessed);
   return type === "timestamp" ? { type, layout: "iso" } : { type };
 }

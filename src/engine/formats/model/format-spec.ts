@@ -65,6 +65,8 @@ export interface EmbeddedKey {
 export interface EmbeddedColumn extends EmbeddedKey {
   /** Whether a scan reports the values that need a wider type. Otherwise they are NULL, and counted as malformed. */
   readonly isInferred?: boolean;
+  /** Whether the other formats of a mixed file read it with this type, instead of supplying it only if theirs is the same. */
+  readonly typesOthers?: boolean;
 }
 
 export const COLUMN_FORMATS = ["w3c", "zeek", "vpcflow", "ltsv"] as const;

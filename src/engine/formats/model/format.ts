@@ -279,6 +279,8 @@ export interface OtherFormats {
   readonly supply: "rows" | "records" | "details";
   /** The columns that they supply. */
   readonly columns: RegExp;
+  /** Those that they read with the query's type. Only these can be booleans, or widen that type. */
+  readonly typed?: readonly string[];
   /** Set if they parse the main format's value `text` instead of the line. Its value `level` then wins over theirs. */
   readonly within?: { readonly text: string; readonly level: string };
 }
