@@ -6,6 +6,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { runLocalQuery } from "../../src/client/local/local-query.js";
+import { queryErrorOf } from "../../src/job/query-error-details.js";
 import { removeDirectory, temporaryDirectory } from "../support/directories.js";
 import { RandomStream } from "../support/random-stream.js";
 import { differenceOf } from "./compare-tables.js";
@@ -122,7 +123,7 @@ export class Differential {
   }
 }
 
-async function outcome<Result>(run: () => Promise<Result>): Promise<Result | Error> {
+export async function outcome<Result>(run: () => Promise<Result>): Promise<Result | Error> {
   try {
     return await run();
   } catch (error) {
@@ -132,10 +133,10 @@ async function outcome<Result>(run: () => Promise<Result>): Promise<Result | Err
 }
 
 /** DuckDB turns `NOT a >= b` into `a < b`, and then does not find it among the keys. */
-const isBeyondJudge = (error: Error): boolean => /must appear in the GROUP BY clause/.test(error.message);
+export const isBeyondJudge = (error: Error): boolean => /must appear in the GROUP BY clause/.test(error.message);
 
 /** A subquery's constant that cannot be cast to the target type. DuckDB runs TRY_CAST, which returns NULL. */
-const isBadConstant = (error: Error): boolean => "code" in error && error.code === "bad-literal";
+export const isBadConstant = (error: Error): boolean => queryErrorOf(error)?.code === "bad-literal";
 
-const isOverflow = (error: Error): boolean =>
+export const isOverflow = (error: Error): boolean =>
   /out of range|overflow|does not fit/i.test(error.message) || ("code" in error && error.code === "out-of-range");

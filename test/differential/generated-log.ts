@@ -18,6 +18,8 @@ export interface LogField {
   readonly isTame: boolean;
   /** Numbers mixed with text. logmr orders them numerically and DuckDB does not, so queries cast them to text. */
   readonly isMixed?: boolean;
+  /** logmr's expression for the field, if that is not its name. */
+  readonly sql?: string;
 }
 
 export interface GeneratedLog {

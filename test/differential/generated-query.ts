@@ -32,10 +32,8 @@ const isOfFields = (term: Term): boolean => term.theirs.includes('"');
 const quoteName = (name: string): string => (/^[a-z_]+$/.test(name) ? name : `"${name}"`);
 
 export const atomsOf = (log: GeneratedLog): readonly Term[] =>
-  log.fields.map(({ name, type, isTame, isMixed = false }) => {
-    const written = isMixed
-      ? ([`(${name} || '')`, `("${name}" || '')`] as const)
-      : ([quoteName(name), `"${name}"`] as const);
+  log.fields.map(({ name, type, isTame, isMixed = false, sql = quoteName(name) }) => {
+    const written = isMixed ? ([`(${name} || '')`, `("${name}" || '')`] as const) : ([sql, `"${name}"`] as const);
     return termOf(type, written, [], { isTame, bound: isTame ? 2e6 : Number.POSITIVE_INFINITY });
   });
 

@@ -1,0 +1,131 @@
+/**
+ * Checks that the same records give the same answers, however they are stored. DuckDB is the oracle. For each difference, prints
+ * a command to replay it and exits with code 1.
+ *
+ *     npm run tool -- invariance --comparisons 5000 --seed 7
+ */
+
+import { shellWord } from "../../src/base/shell-word.js";
+import { DuckDb, installDuckDb } from "../../test/differential/duckdb.js";
+import { drawChecks } from "../../test/differential/invariance/checks.js";
+import { Oracle } from "../../test/differential/invariance/oracle.js";
+import { type Case, type Comparison, runRound, STAGES } from "../../test/differential/invariance/round.js";
+import { drawScenario } from "../../test/differential/invariance/scenario.js";
+import { type Shrunk, shrink, simplified } from "../../test/differential/invariance/shrink.js";
+import { missingJournalTools } from "../../test/support/logs/journal-writer.js";
+import { readFlags, wholeNumber } from "../command-line.js";
+
+const HELP = `Usage: npm run tool -- invariance [options]
+
+  --comparisons N  run rounds until N answers are compared (default 500)
+  --seed S         seed for the records, their storage and the commands (default 1)
+  --build DIR      test the nodes of another built checkout
+  --shrink N       shrink the first N differences (default 1)
+  --only K,…       replay only these scenarios, counting from 0
+  --stages A,…     compare only at these of ${STAGES.join(", ")}
+  --check C        run only check C of each scenario
+  --simplify A,…   apply the simplifications that shrinking found
+  --end SECONDS    end the records at this Unix time (default: the current minute)
+  --keep DIR       save the logs in DIR
+`;
+
+const SCENARIOS_PER_ROUND = 14;
+
+const values = readFlags(HELP, {
+  comparisons: { type: "string", default: "500" },
+  seed: { type: "string", default: "1" },
+  build: { type: "string" },
+  shrink: { type: "string", default: "1" },
+  only: { type: "string" },
+  stages: { type: "string", default: STAGES.join() },
+  check: { type: "string" },
+  simplify: { type: "string" },
+  end: { type: "string" },
+  keep: { type: "string" },
+});
+
+const startMs = performance.now();
+const seed = wholeNumber("--seed", values.seed, 0);
+const wanted = wholeNumber("--comparisons", values.comparisons, 1);
+const only = values.only?.split(",").map((text) => wholeNumber("--only", text, 0));
+const onlyCheck = values.check === undefined ? undefined : wholeNumber("--check", values.check, 0);
+const given = values.simplify?.split(",") ?? [];
+const stages = STAGES.filter((stage) => values.stages.split(",").includes(stage));
+if (stages.length < values.stages.split(",").length) throw new Error(`--stages takes some of ${STAGES.join()}`);
+let shrinks = wholeNumber("--shrink", values.shrink, 0);
+
+function caseOf(number: number, endSeconds: number): Case {
+  const scenario = drawScenario(seed, number, endSeconds * 1000);
+  const checks = drawChecks(seed, number, scenario).filter((check) => check.number === (onlyCheck ?? check.number));
+  return simplified({ ...scenario, number, checks }, given);
+}
+
+function report({ failure, simplifications }: Shrunk, endSeconds: number): void {
+  const { subject, check, stage, problem } = failure;
+  const names = [...given, ...simplifications].join();
+  const flags = [
+    `--seed ${seed} --only ${subject.number} --end ${endSeconds} --shrink 0`,
+    `--stages ${stages.slice(0, stages.indexOf(stage) + 1).join()}`,
+    // Unless shrinking has shown otherwise, the failure may need what the other checks have cached.
+    ...(subject.checks.length === 1 ? [`--check ${check.number}`] : []),
+    ...(names === "" ? [] : [`--simplify ${names}`]),
+    ...(values.build === undefined ? [] : [`--build ${shellWord(values.build)}`]),
+  ];
+  console.log(`  ${subject.records.length} records: ${JSON.stringify(subject.storage)}`);
+  console.log(`  ${check.command}: ${check.ours} ${JSON.stringify("range" in check ? check.range : check.windowMs)}`);
+  console.log(`  check ${check.number} at the stage ${stage}: ${problem}`);
+  console.log(`  replay with: npm run tool -- invariance ${flags.join(" ")}`);
+}
+
+function tally(comparisons: readonly Comparison[], keyOf: (comparison: Comparison) => string): string {
+  const keys = comparisons.map(keyOf);
+  return [...new Set(keys)].map((key) => `${key} ${keys.filter((other) => other === key).length}`).join(", ");
+}
+
+const isDifference = ({ problem }: Comparison): boolean => problem !== undefined;
+const isCompared = ({ verdict }: Comparison): boolean => verdict !== "skipped";
+
+installDuckDb();
+const duckDb = await DuckDb.open();
+const options = { oracle: new Oracle(duckDb), stages, build: values.build, saveIn: values.keep };
+const hasJournal = missingJournalTools() === "";
+if (!hasJournal) console.log(`Scenarios with a journal${missingJournalTools()}`);
+const all: Comparison[] = [];
+let columnFiles = 0;
+for (
+  let first = 0;
+  only === undefined ? all.filter(isCompared).length < wanted : first === 0;
+  first += SCENARIOS_PER_ROUND
+) {
+  const endSeconds =
+    values.end === undefined ? Math.floor(Date.now() / 60_000) * 60 : wholeNumber("--end", values.end, 0);
+  const cases = (only ?? Array.from({ length: SCENARIOS_PER_ROUND }, (_, index) => first + index))
+    .map((number) => caseOf(number, endSeconds))
+    .filter(({ storage }) => hasJournal || storage.format !== "journal");
+  const round = await runRound(cases, options);
+  if (round.comparisons.length === 0) throw new Error("the options select no check");
+  all.push(...round.comparisons);
+  columnFiles += round.columnFiles;
+  for (const subject of cases) {
+    const failures = round.comparisons.filter(
+      (comparison) => comparison.subject === subject && isDifference(comparison),
+    );
+    const [failure] = failures.toSorted((left, right) => left.check.ours.length - right.check.ours.length);
+    if (failure === undefined) continue;
+    console.log(
+      `scenario ${subject.number} differs: ${failures.map(({ stage, check }) => `${stage} ${check.number}`).join(", ")}`,
+    );
+    report(shrinks > 0 ? await shrink(failure, options) : { failure, simplifications: [] }, endSeconds);
+    shrinks -= 1;
+  }
+  console.log(
+    `${all.filter(isCompared).length} comparisons after ${((performance.now() - startMs) / 1000).toFixed(0)} s`,
+  );
+}
+duckDb.close();
+const compared = all.filter(isCompared);
+console.log(`formats: ${tally(compared, ({ subject }) => subject.storage.format)}`);
+console.log(`stages: ${tally(compared, ({ stage }) => stage)}; ${columnFiles} files of stored columns`);
+console.log(`commands: ${tally(compared, ({ check }) => check.command)}`);
+console.log(`seed ${seed}: ${tally(all, ({ verdict }) => verdict)}`);
+process.exitCode = all.some(isDifference) ? 1 : 0;

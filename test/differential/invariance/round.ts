@@ -1,0 +1,212 @@
+/**
+ * The invariance test: the same records must give the same answer, however they are stored. A round serves several scenarios
+ * as the sources of one cluster, takes them through the life of a log, and compares their checks with DuckDB at each stage.
+ */
+
+import { cpSync } from "node:fs";
+import { join } from "node:path";
+import { openClient } from "../../../src/client/open-client.js";
+import type { ClientOptions } from "../../../src/client/query-client.js";
+import { withNode } from "../../../src/client/remote/connect.js";
+import { requestInZone } from "../../../src/engine/front/formats.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
+import { Processes } from "../../support/node-process.js";
+import { outcome } from "../differential.js";
+import { answerOf, rulesOf, type Target } from "./answers.js";
+import { type Check, runsOnNodes } from "./checks.js";
+import { NodePair } from "./node-pair.js";
+import type { Judgment, Oracle } from "./oracle.js";
+import { LAST_STEP, type Scenario, STEPS } from "./scenario.js";
+import { StoredLog } from "./stored-log.js";
+
+export interface Case extends Scenario {
+  readonly number: number;
+  readonly checks: readonly Check[];
+}
+
+/** See docs/testing.md#invariance. */
+const NODE_STAGES = ["cold", "grown", "regrown", "deleted", "columns", "down", "retired"] as const;
+export const STAGES = ["local", ...NODE_STAGES] as const;
+export type Stage = (typeof STAGES)[number];
+
+export interface Comparison extends Judgment {
+  readonly subject: Case;
+  readonly check: Check;
+  readonly stage: Stage;
+}
+
+export interface RoundOptions {
+  readonly oracle: Oracle;
+  /** The built checkout whose nodes are tested. The client is always this one, so another build has no local stage. */
+  readonly build?: string | undefined;
+  /** The stages at which checks run. The logs and the nodes go through the earlier ones regardless. */
+  readonly stages: readonly Stage[];
+  /** A directory that receives a copy of the logs of the local stage. */
+  readonly saveIn?: string | undefined;
+}
+
+export interface RoundResult {
+  readonly comparisons: readonly Comparison[];
+  /** The files of stored columns that the owner had at the end. */
+  readonly columnFiles: number;
+}
+
+interface Served {
+  readonly subject: Case;
+  readonly name: string;
+  readonly checks: readonly Check[];
+  readonly log: StoredLog;
+}
+
+const CONCURRENT_CLIENTS = 3;
+
+const stepOf = (stage: Stage): number => (stage === "cold" ? 0 : stage === "grown" ? 1 : LAST_STEP);
+
+function applies(stage: Stage, check: Check, { storage }: Case): boolean {
+  const onlyReads = check.command === "query" || check.command === "search";
+  if (stage === "local") return onlyReads;
+  if (stage === "deleted") return storage.isDeleted;
+  if (stage === "columns") return storage.isDeleted && storage.paddingBytes > 0 && onlyReads;
+  // A rule is unknown while a node is down (docs/alerts.md#missing-logs), and forget skips it (docs/keeping.md#removing-records).
+  if (stage === "down") return storage.isKept && onlyReads;
+  if (stage === "retired") return storage.isKept;
+  return check.command !== "forget" || (storage.isKept && stage === "regrown");
+}
+
+async function compare(
+  oracle: Oracle,
+  where: Omit<Comparison, keyof Judgment>,
+  target: Omit<Target, "seeks">,
+): Promise<Comparison> {
+  const { subject, stage, check: given } = where;
+  // Another range misses the cache, so the query reads the columns that the previous stage has stored.
+  const isShifted = stage === "columns" && "range" in given;
+  const check = isShifted ? { ...given, range: { ...given.range, sinceMs: (given.range.sinceMs ?? 0) + 1 } } : given;
+  // Seeking skips compressed files by the times of their successors (docs/search.md#seeking).
+  const seeks = subject.storage.rotation !== "gzip" || subject.records.every(({ id }, index) => id === index);
+  const ours = await outcome(() => answerOf(check, { ...target, seeks }));
+  const written = subject.records.filter(({ step }) => step <= stepOf(stage));
+  const isPruned = subject.storage.format === "journal" || STAGES.indexOf(stage) >= STAGES.indexOf("deleted");
+  return { ...where, ...(await oracle.judge(written, check, ours, isPruned)) };
+}
+
+async function runLocally(subject: Case, { oracle, saveIn }: RoundOptions): Promise<readonly Comparison[]> {
+  const [directory, name] = [temporaryDirectory("invariance"), `s${subject.number}`];
+  try {
+    const log = new StoredLog(subject, join(directory, name));
+    for (const step of STEPS) log.write(step);
+    if (saveIn !== undefined) cpSync(directory, saveIn, { recursive: true });
+    const { zone } = subject.storage;
+    const client = {
+      inputs: [log.input],
+      threads: 1,
+      format: requestInZone(undefined, zone === "UTC" ? undefined : zone),
+    };
+    const comparisons: Comparison[] = [];
+    await (await openClient(client)).snapshot(name, async (shared) => {
+      for (const check of subject.checks.filter((known) => applies("local", known, subject))) {
+        // Most queries share one detection of the files, as those of a report do.
+        const target = { client, name, changedMs: 0, snapshot: runsOnNodes(check) ? undefined : shared };
+        comparisons.push(await compare(oracle, { subject, check, stage: "local" }, target));
+      }
+    });
+    return comparisons;
+  } finally {
+    removeDirectory(directory);
+  }
+}
+
+async function enter(stage: Stage, served: readonly Served[], nodes: NodePair): Promise<void> {
+  if (stage === "cold") {
+    const rules = served.flatMap(({ name, checks }) => rulesOf(name, checks));
+    if (rules.length === 0) return;
+    await withNode(nodes.owner.grpc, (client) =>
+      client.alerts((alerts) => alerts.apply("rules.yaml", JSON.stringify({ rules }))),
+    );
+  } else if (stage === "grown" || stage === "regrown") {
+    for (const { log } of served) log.write(stepOf(stage));
+  } else if (stage === "deleted") {
+    for (const { name, subject, log } of served) {
+      if (subject.storage.isKept) await nodes.untilKept(name, subject.records);
+      if (subject.storage.isDeleted) log.delete();
+    }
+  } else if (stage === "down") await nodes.killOwner();
+  else if (stage === "retired") await nodes.retireOwner();
+}
+
+function clientOf(stage: Stage, { name, subject }: Served, { number }: Check, nodes: NodePair): ClientOptions {
+  const usesPeer = stage === "down" || stage === "retired" || (number + subject.number) % 2 === 0;
+  return {
+    inputs: [`${name}:`],
+    node: nodes[usesPeer ? "peer" : "owner"].grpc,
+    durability: 1,
+    allowIncomplete: stage === "down",
+  };
+}
+
+async function runStage(
+  stage: Stage,
+  served: readonly Served[],
+  nodes: NodePair,
+  oracle: Oracle,
+): Promise<readonly Comparison[]> {
+  const [changedMs, pending] = [Date.now(), [...served]];
+  const comparisons: Comparison[] = [];
+  const work = async (): Promise<void> => {
+    for (let next = pending.shift(); next !== undefined; next = pending.shift()) {
+      const { subject, name, checks } = next;
+      for (const check of checks.filter((known) => applies(stage, known, subject))) {
+        if (check.command === "forget") await nodes.untilKept(name, subject.records);
+        const client = clientOf(stage, next, check, nodes);
+        comparisons.push(await compare(oracle, { subject, check, stage }, { client, name, changedMs }));
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: CONCURRENT_CLIENTS }, work));
+  return comparisons;
+}
+
+async function runOnNodes(
+  cases: readonly Case[],
+  forRules: boolean,
+  { oracle, build, stages }: RoundOptions,
+): Promise<RoundResult> {
+  const isRun = (check: Check): boolean => runsOnNodes(check) && (check.command === "rule") === forRules;
+  const subjects = cases.filter(({ checks }) => checks.some(isRun));
+  const passed = NODE_STAGES.slice(0, NODE_STAGES.findLastIndex((stage) => stages.includes(stage)) + 1);
+  if (subjects.length === 0 || passed.length === 0) return { comparisons: [], columnFiles: 0 };
+  const processes = new Processes();
+  try {
+    const served = subjects.map((subject, index): Served => {
+      const name = `s${index}`;
+      return {
+        subject,
+        name,
+        checks: subject.checks.filter(isRun),
+        log: new StoredLog(subject, join(processes.directory, name)),
+      };
+    });
+    for (const { log } of served) log.write(0);
+    const sources = served.map(({ name, log, subject }) => ({ name, input: log.input, storage: subject.storage }));
+    const nodes = await NodePair.start(processes, sources, build);
+    const comparisons: Comparison[] = [];
+    for (const stage of passed) {
+      await enter(stage, served, nodes);
+      if (stages.includes(stage)) comparisons.push(...(await runStage(stage, served, nodes, oracle)));
+    }
+    return { comparisons, columnFiles: nodes.columnFiles };
+  } finally {
+    await processes.close();
+  }
+}
+
+/** Throws if a node does not start, or does not keep every record. */
+export async function runRound(cases: readonly Case[], options: RoundOptions): Promise<RoundResult> {
+  const local: Comparison[] = [];
+  if (options.stages.includes("local") && options.build === undefined)
+    for (const subject of cases) local.push(...(await runLocally(subject, options)));
+  // Rules get their own cluster. Otherwise they would tick throughout the other checks, and take most of the CPU time.
+  const others = await runOnNodes(cases, false, options);
+  const rules = await runOnNodes(cases, true, options);
+  return { ...others, comparisons: [...local, ...others.comparisons, ...rules.comparisons] };
+}
