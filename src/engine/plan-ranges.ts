@@ -25,6 +25,8 @@ export function matchingRanges(filter: Expression | null, origin: FileOrigin): r
   if (filter?.kind !== "call") return EVERYTHING;
   if (origin.bundled !== undefined) {
     const { bundled, nodeName } = origin;
+    // No file has this name, so a filter that it passes selects no files by name.
+    if (matchingRanges(filter, { fileName: "", nodeName }).length > 0) return EVERYTHING;
     const files = bundled.filter(({ fileName }) => matchingRanges(filter, { fileName, nodeName }).length > 0);
     return union(files.map(({ start, end }) => ({ start, end })));
   }

@@ -95,12 +95,12 @@ export class RangeScanner {
         reader.read(target.subarray(0, Math.max(0, own.scanSize - at)), file.start + at);
       const ownEvents = isEnough === undefined ? {} : { isEnough: (rows: number) => isEnough(answered + rows) };
       answered += this.#scanFile(program, { read, close: () => undefined }, own, ownEvents, file);
-      events.onProgress?.(end - range.start);
       if (isEnough?.(answered)) {
         this.#totals.addCounters(NO_COUNTERS, Math.min(range.end, range.scanSize) - end);
         break;
       }
     }
+    events.onProgress?.(Math.min(range.end, range.scanSize) - range.start);
     return answered;
   }
 

@@ -64,13 +64,16 @@ function framesWithMatches(
   absent: ReadonlyMap<KeptFrame, number>,
   { isSingleLine }: IndexNeedles,
 ): readonly PlacedFrame[] {
-  if (isSingleLine === true) return frames.filter((frame) => (absent.get(frame.original ?? frame) ?? 0) === 0);
+  const masks = frames.map((frame) => absent.get(frame.original ?? frame) ?? 0);
+  if (isSingleLine === true) return frames.filter((_, index) => masks[index] === 0);
   return frames.filter((frame, first) => {
     let clauses = -1;
     for (let next = first; clauses !== 0; next += 1) {
       const other = frames[next];
       if (other === undefined || other.offset > frame.offset + frame.bytes + RECORD_REACH_BYTES) return false;
-      clauses &= absent.get(other.original ?? other) ?? 0;
+      // A record ends with its file in a bundle.
+      if (other.stream !== frame.stream) return false;
+      clauses &= masks[next] ?? 0;
     }
     return true;
   });

@@ -79,7 +79,7 @@ function matching(
       (selects?.(state.stream) ?? [path, base, name].some(matches)) &&
       !excludes(path) &&
       !excludes(log);
-    return isMatch ? { ...state, kept, path: name } : [];
+    return isMatch ? { stream: state.stream, isGone: state.isGone, kept, path: name } : [];
   });
 }
 
@@ -127,7 +127,9 @@ export function selectStreams(
     inRange.length > 0 || live?.holders.size
       ? inRange
       : matching([...set.streams.values()].filter(isServed), set, stateOf, filter);
-  if (storedGlobOf(request.glob) !== undefined) return { streams: matches, replaced: [], notes: [] };
+  // The streams of a journal neither repeat nor replace each other.
+  if (storedGlobOf(request.glob) !== undefined || (filter.selects !== undefined && live === undefined))
+    return { streams: matches, replaced: [], notes: [] };
   const served = matches.map((match): Match & ReadStream => {
     const fileBytes = live?.holders.get(match.stream.id)?.bytes ?? 0;
     const [first, last] = [match.kept.frames[0], match.kept.frames.at(-1)];

@@ -43,14 +43,17 @@ export function framesIn(
   framesOf: (stream: string) => readonly KeptFrame[] | undefined,
 ): readonly PlacedFrame[] {
   if (!isBundle(id)) return framesOf(id) ?? [];
-  return membersOf(id).flatMap(({ id: stream, start, end }) =>
-    (framesOf(stream) ?? []).flatMap((original) => {
+  const frames: PlacedFrame[] = [];
+  for (const { id: stream, start, end } of membersOf(id)) {
+    for (const original of framesOf(stream) ?? []) {
+      const { at, storedBytes, crc32, lines, times, segment, holes } = original;
       const offset = start + original.offset;
-      return offset >= end || original.holes !== undefined
-        ? []
-        : { ...original, original, offset, bytes: Math.min(original.bytes, end - offset) };
-    }),
-  );
+      const bytes = Math.min(original.bytes, end - offset);
+      if (bytes > 0 && holes === undefined)
+        frames.push({ stream, offset, bytes, at, storedBytes, crc32, lines, times, segment, original });
+    }
+  }
+  return frames;
 }
 
 /** Returns undefined for a single stream, and `expired` if a stream of the bundle no longer exists. */
