@@ -111,6 +111,8 @@ export interface TimeChart {
   readonly series: readonly Series[];
   /** Values that are marked with a horizontal line. */
   readonly thresholds?: readonly number[] | undefined;
+  /** The interval to which the thresholds refer, such as `1m`. The default is one bucket. */
+  readonly per?: string | undefined;
   /** Applies only to lines, because a bar starts at 0. */
   readonly isLogarithmic?: boolean;
   /** The series after the top ones. The last series is their sum if `isSummed`, and otherwise they are not drawn. */

@@ -1,5 +1,7 @@
 /** Builds the series of a result that has a time column. */
 
+import { DAY_MS } from "../base/time-units.js";
+import { parseInterval } from "../engine/front/time.js";
 import {
   allOf,
   type ChartInput,
@@ -12,6 +14,7 @@ import {
 } from "./chart-model.js";
 import { colorsOf, type Group, groupsOf, type Labeler, numberIn, type Row } from "./groups.js";
 import { type TimeGrid, toleranceOf } from "./time-intervals.js";
+import { valueText } from "./units.js";
 
 /** A result, with what all of its charts share. */
 export interface TimedResult extends ChartInput {
@@ -67,8 +70,9 @@ function earlierPlaces({ time, grid, earlier }: TimedResult): ReadonlyMap<unknow
 function candidatesOf({ shape, groups, labeler }: TimedResult, measurements: readonly Measurement[]): Candidate[] {
   const all = shape.labels.length === 0 && groups.size === 0 ? new Map([["[]", { labels: [], rows: [] }]]) : groups;
   return [...all].flatMap(([key, group]) =>
-    measurements.map((measurement) => {
+    measurements.flatMap((measurement) => {
       const values = group.rows.flatMap((row: Row) => numberIn(row, measurement.index) ?? []);
+      if (values.length === 0 && shape.labels.length > 0) return [];
       const name = shape.labels.length === 0 ? measurement.title : labeler.nameOf(group.labels);
       const total = values.reduce((sum, value) => sum + value, 0);
       const peak = values.reduce((max, value) => Math.max(max, value), Number.NEGATIVE_INFINITY);
@@ -182,4 +186,19 @@ export function extremesOf(values: Values): Readonly<Record<"min" | "max", numbe
   const numbers = values.filter((value) => value !== null);
   if (numbers.length === 0) return { min: null, max: null };
   return { min: numbers.reduce((a, b) => Math.min(a, b)), max: numbers.reduce((a, b) => Math.max(a, b)) };
+}
+
+/** Returns the height and the label of each threshold. One with an interval is scaled to the width of the buckets. */
+export function thresholdLines({
+  thresholds = [],
+  per,
+  width,
+  unit,
+}: Pick<TimeChart, "thresholds" | "per" | "width" | "unit">) {
+  const widthMs = "ms" in width ? width.ms : (width.months * 365.25 * DAY_MS) / 12;
+  const factor = per === undefined ? 1 : (1000 * widthMs) / Number(parseInterval(per));
+  return thresholds.map((given) => ({
+    value: given * factor,
+    text: valueText(given, unit) + (per ? ` per ${per}` : ""),
+  }));
 }

@@ -24,6 +24,8 @@ export interface Panel {
   readonly unit?: (typeof PANEL_UNITS)[number];
   /** Values that a chart over time marks with a line, in the unit of its data. */
   readonly thresholds?: readonly number[];
+  /** The interval to which the thresholds of a count or a sum refer, such as `1m`. The default is one bucket. */
+  readonly per?: string;
   /** The scale of the value axis. `log` implies a line chart. */
   readonly scale?: (typeof PANEL_SCALES)[number];
   /** In twelfths of the page. The default is 6, or 3 for a stat. */

@@ -41,7 +41,7 @@ const MAX_THRESHOLDS = 5;
 const GRID_COLUMNS = 12;
 
 const DASHBOARD_KEYS = ["name", "panels", "title", "sources", "since", "variables", "markers"];
-const QUERY_KEYS = ["search", "by", "sql", "sources", "chart", "top", "unit", "thresholds", "scale"];
+const QUERY_KEYS = ["search", "by", "sql", "sources", "chart", "top", "unit", "thresholds", "per", "scale"];
 const PANEL_KEYS = ["title", ...QUERY_KEYS, "text", "width"];
 const VIEW_KEYS = ["name", "search", "title", "sources", "since", "until", "columns", "sort"];
 const SOURCE = /^[A-Za-z0-9][\w.-]{0,63}(?::.*)?$/;
@@ -147,7 +147,7 @@ function parsePanel(panel: Mapping, options: ParseOptions): Panel {
   };
 }
 
-function axisOf(panel: Mapping, chart: Panel["chart"]): Pick<Panel, "thresholds" | "scale"> {
+function axisOf(panel: Mapping, chart: Panel["chart"]): Pick<Panel, "thresholds" | "per" | "scale"> {
   const scale = choiceOf(panel, "scale", PANEL_SCALES);
   if (scale === "log" && chart !== undefined && chart !== "line")
     throw panel.mistake("scale", 'a logarithmic scale needs "chart: line"');
@@ -162,7 +162,11 @@ function axisOf(panel: Mapping, chart: Panel["chart"]): Pick<Panel, "thresholds"
   if (thresholds.length > MAX_THRESHOLDS) throw mistake(`a panel can have at most ${MAX_THRESHOLDS} thresholds`);
   if (thresholds.length > 0 && chart !== undefined && chart !== "line" && chart !== "bars")
     throw mistake('thresholds need "chart: line" or "chart: bars"');
-  return definedOnly({ thresholds: thresholds.length > 0 ? [...new Set(thresholds)] : undefined, scale });
+  const per = optionalText(panel, "per");
+  if (per !== undefined && thresholds.length === 0) throw panel.mistake("per", '"per" needs "thresholds"');
+  if (per !== undefined && !(/[a-z]$/i.test(per) && (parseInterval(per) ?? 0n) > 0n))
+    throw panel.mistake("per", `"per" is "${per}"; expected an interval such as 1s, 1m or 1h`);
+  return definedOnly({ thresholds: thresholds.length > 0 ? [...new Set(thresholds)] : undefined, per, scale });
 }
 
 const parseView = (view: Mapping, options: ParseOptions): View => ({

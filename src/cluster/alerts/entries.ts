@@ -59,6 +59,8 @@ export interface StoredItem {
   readonly definition: Dashboard | View;
   /** The complete panels, if `definition` omits anything. */
   readonly panels?: readonly Panel[];
+  /** Replaces `panels` if one of them has `per`, which version 0.4 rejects. */
+  readonly ratePanels?: readonly Panel[];
   /** The sources that it reads, as `NAME` or `NAME:glob`. */
   readonly sources: Sources;
   /** The user who created it. Like `changedBy`, it is absent for local access, and on nodes without credentials. */

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { sourcesOfItem } from "../../../src/analysis/dashboards/panel-sql.js";
+import { thresholdLines } from "../../../src/charts/time-chart.js";
 import { heightOn, logarithmicAxis } from "../../../src/charts/units.js";
 import { AlertTable } from "../../../src/cluster/alerts/alert-table.js";
 import { applyItems, visibleItems } from "../../../src/cluster/alerts/item-changes.js";
@@ -8,10 +9,10 @@ import { ADMIN } from "../../sim/alert-simulation.js";
 
 const PLAIN = { title: "Errors", search: "level:error", sources: ["web"] };
 
-test("New panel keys are stored beside a definition that version 0.3 accepts", () => {
+test("New panel keys are stored beside a definition that older versions accept", () => {
   const panels = [
     { title: "Runbook", text: "Call us." },
-    { ...PLAIN, thresholds: [0.5, 100], scale: "log" },
+    { ...PLAIN, thresholds: [0.5, 100], per: "1m", scale: "log" },
   ];
   const item = { kind: "dashboard", definition: definitionOf("dashboard", { name: "a", panels }, {}) } as const;
   const [table, sources] = [new AlertTable(), sourcesOfItem(item)];
@@ -19,6 +20,7 @@ test("New panel keys are stored beside a definition that version 0.3 accepts", (
   const planned = applyItems(table, { items: [{ ...item, sources }], version: undefined, node: "n" }, ADMIN, 0);
   table.merge("entries" in planned ? planned.entries : []);
   expect(table.get("dashboard", "a")?.value?.definition).toEqual({ name: "a", panels: [PLAIN] });
+  expect(table.get("dashboard", "a")?.value?.panels?.[1]).toEqual({ ...PLAIN, thresholds: [0.5, 100], scale: "log" });
   expect(visibleItems(table, ADMIN)[0]?.definition).toEqual({ name: "a", panels });
 });
 
@@ -27,6 +29,8 @@ test.each([
   [{ thresholds: ["1s"] }, '"1s" is not a number'],
   [{ thresholds: 0, scale: "log" }, "must be above 0"],
   [{ thresholds: 1, chart: "stat" }, "thresholds need"],
+  [{ per: "1m" }, 'needs "thresholds"'],
+  [{ thresholds: 1, per: "60" }, "expected an interval"],
   [{ scale: "log", chart: "bars" }, 'needs "chart: line"'],
 ])("A panel with %j is refused", (keys, message) => {
   expect(() => definitionOf("dashboard", { name: "a", panels: [{ ...PLAIN, ...keys }] }, {})).toThrow(message);
@@ -37,4 +41,10 @@ test("A logarithmic axis spans whole decades, and has no place for 0", () => {
   expect(axis.ticks.map(({ text }) => text)).toEqual(["1 ms", "10 ms", "100 ms", "1 s", "10 s"]);
   expect(heightOn(axis, 100)).toBeCloseTo(0.5);
   expect(heightOn(axis, 0)).toBeNull();
+});
+
+test("Only a threshold with an interval follows the width of the buckets", () => {
+  const chart = { thresholds: [10], width: { ms: 15 * 60_000 }, unit: "count" } as const;
+  expect(thresholdLines(chart)).toEqual([{ value: 10, text: "10" }]);
+  expect(thresholdLines({ ...chart, per: "1m" })).toEqual([{ value: 150, text: "10 per 1m" }]);
 });

@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { useEffect, useId, useMemo, useRef } from "preact/hooks";
 import type { Series, TimeChart } from "../../../charts/chart-model.js";
-import { extremesOf, stacked } from "../../../charts/time-chart.js";
+import { extremesOf, stacked, thresholdLines } from "../../../charts/time-chart.js";
 import { heightOn, logarithmicAxis, type ValueAxis, valueAxis, valueText } from "../../../charts/units.js";
 import { visible } from "../format.js";
 import { timeIn, zoneName } from "../times.js";
@@ -14,7 +14,7 @@ import { intervalText, Readings } from "./readings.js";
 import { readingOrder, useCursor } from "./use-cursor.js";
 
 const PIXELS_PER_CHARACTER = 6.6;
-/** A marker has no label if the next one is closer than this share of the width. */
+/** A label needs this share of the width. Newer markers take it first. */
 const MIN_LABELED_SHARE = 0.12;
 
 function axisOf({ kind, unit, isLogarithmic }: TimeChart, values: Series["values"], steps: number): ValueAxis {
@@ -37,7 +37,7 @@ function drawingOf(chart: TimeChart, hidden: ReadonlySet<string>, steps: number)
     ...(kind === "line" ? values : stacked(values).map(({ to }) => to)),
     ...earlier.map((one) => one.values),
   ];
-  const axis = axisOf(chart, [...drawn.flat(), ...(chart.thresholds ?? [])], steps);
+  const axis = axisOf(chart, [...drawn.flat(), ...thresholdLines(chart).map(({ value }) => value)], steps);
   // A point sits at the end of its interval, so that a rise never precedes its cause. An incomplete bar keeps its width.
   const positions = intervals.map(({ sinceMs, untilMs, isComplete }, place) => {
     if (kind === "line") return untilMs;
@@ -150,9 +150,9 @@ function topOf(axis: ValueAxis, value: number | null): string | undefined {
 }
 
 function Thresholds({ drawing: { chart, axis } }: { readonly drawing: Drawing }): JSX.Element {
-  const lines = (chart.thresholds ?? []).map((value) => (
+  const lines = thresholdLines(chart).map(({ value, text }) => (
     <p key={value} class="plot-threshold" style={{ top: topOf(axis, value) }}>
-      <span>{valueText(value, chart.unit)}</span>
+      <span>{text}</span>
     </p>
   ));
   return <>{lines}</>;
@@ -174,20 +174,23 @@ interface MarkersProps {
 
 function Markers({ drawing: { span }, context, shareOf }: MarkersProps): JSX.Element {
   const markers = context.markers.filter(({ timeMs }) => span.sinceMs <= timeMs && timeMs < span.untilMs);
-  const flags = markers.map(({ timeMs, value }, index) => {
-    const [share, next] = [shareOf(timeMs), markers[index + 1]];
-    const room = (next === undefined ? 1 : shareOf(next.timeMs)) - share;
-    const isBefore = next === undefined && room < MIN_LABELED_SHARE && shareOf(markers[index - 1]?.timeMs ?? 0) < 0.6;
-    const edges = isBefore
-      ? { right: `${100 * room}%`, width: "25%" }
-      : { left: `${100 * share}%`, width: `${100 * room}%` };
+  let free = 1;
+  const flags = markers.toReversed().map(({ timeMs, value }, index) => {
+    const share = shareOf(timeMs);
+    const isBefore = index === 0 && free - share < MIN_LABELED_SHARE;
+    const room = isBefore ? 2 * MIN_LABELED_SHARE : free - share < MIN_LABELED_SHARE ? 0 : free - share;
+    const edges = {
+      width: `${100 * room}%`,
+      ...(isBefore ? { right: `${100 * (1 - share)}%` } : { left: `${100 * share}%` }),
+    };
+    free = Math.min(free, isBefore ? share - room : share);
     return (
-      <p key={value} class={isBefore ? "plot-marker is-before" : "plot-marker"} style={edges}>
+      <p key={value} class={`plot-marker${isBefore ? " is-before" : room === 0 ? " is-unlabeled" : ""}`} style={edges}>
         <span class="clip" title={`${value} first appears at ${timeIn(span, timeMs)}`}>
           {visible(value)}
         </span>
       </p>
     );
   });
-  return <>{flags}</>;
+  return <>{flags.reverse()}</>;
 }

@@ -82,6 +82,7 @@ function panelOf(value: FormValues, kind: keyof typeof QUERY_KINDS): Panel {
       top: numberOf("top"),
       unit: PANEL_UNITS.find((unit) => unit === value("unit")),
       thresholds: thresholdsOf(value("thresholds")),
+      per: value("per"),
       scale: PANEL_SCALES.find((scale) => scale === value("scale")),
       width: numberOf("width"),
     }),
@@ -170,6 +171,7 @@ export function PanelDialog({ base, panel, onOutcome, onClose }: PanelDialogProp
         <Field label="Top" name="top" value={panel?.top} placeholder="automatic" max={1000} isNarrow />
         <Select label="Scale" name="scale" value={panel?.scale} options={Object.entries(SCALE_NAMES)} />
         <Field label="Thresholds" name="thresholds" value={panel?.thresholds?.join(", ")} isNarrow />
+        <Field label="Per" name="per" value={panel?.per} placeholder="such as 1m" isNarrow />
       </div>
       <Field label="Width, of 12" name="width" value={panel?.width} max={12} isNarrow />
     </FormDialog>

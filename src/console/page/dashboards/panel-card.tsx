@@ -48,14 +48,16 @@ const isCountTable = ({ chart, by }: Panel): boolean => chart === "table" && by 
 
 function chartsOf(panel: Panel, { event, frame }: PanelResult): Charts | undefined {
   if (event === undefined) return undefined;
-  const { top, unit, thresholds } = panel;
+  const { top, unit, thresholds, per } = panel;
   const isLogarithmic = panel.scale === "log";
   const kind: Panel["chart"] = isLogarithmic ? "line" : panel.chart;
   const options = isCountTable(panel)
     ? ({ kind: "bar", topBars: top ?? DEFAULT_ROWS, unit } as const)
     : { kind, top: top && Math.min(top, MAX_SERIES), topBars: top, topLines: TOP_LINES, unit };
   const built = buildCharts({ ...event, range: frame?.range }, options);
-  const charts = built.charts.map((chart) => (isTimeChart(chart) ? { ...chart, thresholds, isLogarithmic } : chart));
+  const charts = built.charts.map((chart) =>
+    isTimeChart(chart) ? { ...chart, thresholds, per, isLogarithmic } : chart,
+  );
   return { ...built, charts };
 }
 
