@@ -1,6 +1,6 @@
 /** What counts as an error or a warning, in every command, report and page. */
 
-const ERROR_WORDS = String.raw`(?i)(\b(err|errors|fatal|panic|critical|fail(ed|ure|ing)?|timeout|timed out|refused|denied|crashed|killed)|error|exception)\b`;
+export const ERROR_WORDS = String.raw`(?i)(\b(err|errors|fatal|panic|critical|fail(ed|ure|ing)?|timeout|timed out|refused|denied|crashed|killed)|error|exception)\b`;
 const WARNING_WORDS = String.raw`(?i)\b(warn|warning|retrying|deprecated)\b`;
 
 /** Returns a SQL condition for a level of `error` or `fatal`. */

@@ -3,6 +3,7 @@
 import { assert } from "../base/assert.js";
 import { definedOnly } from "../base/defined-only.js";
 import type { QueryAnswer, RunQuery } from "./run-query.js";
+import type { TimeWindow } from "./series/why-model.js";
 
 /** SQL by name, alone or in lists. An undefined query is not run. */
 export type Queries =
@@ -40,6 +41,30 @@ export async function runNamed<Given extends Queries>(run: RunQuery, queries: Gi
     assert(answer !== undefined, "the runner returns a result for each query");
     return answer;
   }) as Answers<Given>;
+}
+
+/** Answers aggregate queries. The scan covers at least the `window`, so the SQL must test the time too. */
+export type Ask = <Given extends Queries>(queries: Given, window?: TimeWindow) => Promise<Answers<Given>>;
+
+/** Returns a function whose concurrent calls share one scan. Each call rejects with the error of that scan. */
+export function sharedScans(run: RunQuery): Ask {
+  const waiting: { readonly queries: Queries; readonly window: TimeWindow | undefined }[] = [];
+  let answers: Promise<Readonly<Record<number, unknown>>>;
+  function scan(): typeof answers {
+    const calls = waiting.splice(0);
+    const windows = calls.flatMap(({ queries, window }) => (listQueries(queries).length > 0 ? [window] : []));
+    const range = windows.every((window) => window !== undefined) && {
+      sinceMs: Math.min(...windows.map(({ fromMs }) => fromMs)),
+      untilMs: Math.max(...windows.map(({ untilMs }) => untilMs)),
+    };
+    const named = Object.fromEntries(calls.map(({ queries }, index) => [index, queries]));
+    return runNamed((request) => run({ ...request, ...range }), named);
+  }
+  return async (queries, window) => {
+    const index = waiting.push({ queries, window }) - 1;
+    if (index === 0) answers = Promise.resolve().then(scan);
+    return (await answers)[index] as Answers<typeof queries>;
+  };
 }
 
 /** Returns the SQL of all queries, in order. */

@@ -138,7 +138,7 @@ async function runTail({ text, options }: TailMessage): Promise<never> {
   throw new Error("the tail ended unexpectedly");
 }
 
-async function runWhy({ options }: WhyMessage): Promise<WhyAnswer> {
+async function runWhy({ options }: WhyMessage): Promise<WhyAnswer<null>> {
   const names = [...COMMON_OPTIONS, "search", "slow", "from", "to", "baseline", "baselineInput", "seek"];
   const { settings, times } = settingsOf(options, names);
   const { slow, baseline, seek: seeks, from, to, tz } = options;

@@ -1,9 +1,12 @@
 /** Runs `logmr why` for the command, the library and the console. */
 
 import { LOOK_BACK_MS } from "../analysis/causes/compare-window.js";
-import { type HealthyLogs, MAX_HEALTHY_PATTERNS, readHealthyLogs } from "../analysis/failures/healthy-logs.js";
+import { type HealthyLogs, readHealthyLogs } from "../analysis/failures/healthy-logs.js";
+import { MAX_RUN_PATTERNS } from "../analysis/failures/run-lines.js";
+import type { DetectOptions } from "../analysis/incidents/detector.js";
 import type { WhyRequest, WhyResult } from "../analysis/series/why-model.js";
-import { explainWhy, WhyError } from "../analysis/why/explain-why.js";
+import { explainRun } from "../analysis/why/explain-run.js";
+import { explainWhy, WhyError, within } from "../analysis/why/explain-why.js";
 import { nameList } from "../base/name-list.js";
 import { HOUR_MS } from "../base/time-units.js";
 import { fieldTestsOf, type Search } from "../engine/front/search.js";
@@ -16,6 +19,7 @@ import type { ClientOptions, Snapshot } from "./query-client.js";
 import { parseTime, zoneNameOf } from "./time-range.js";
 
 export type WhyLogsRequest = Omit<WhyRequest, "condition" | "searchText" | "skipFields"> &
+  Pick<DetectOptions, "without"> &
   AnalysisOptions & {
     /** Healthy logs, which are read whole. Matches that they have about as often are normal, and all others are an incident. */
     readonly baselineLogs?: ClientOptions | undefined;
@@ -23,6 +27,8 @@ export type WhyLogsRequest = Omit<WhyRequest, "condition" | "searchText" | "skip
 
 /** The analysis finds the keys that `SELECT *` omits, folds the rows of one failure, and compares records of any format. */
 const HANDLED_NOTES: readonly NoteCode[] = ["sampled-columns", "repeated-header", "lines-split", "mixed-formats"];
+/** A comparison with a good run reads every line, with or without a time or a level. */
+const PLAIN_TEXT_NOTES: readonly NoteCode[] = ["no-time", "partial-time", "no-level", "read-as-plain", "lines-joined"];
 
 /** Larger inputs are read only from a start time, which is found in the last `END_BYTES` of each file. */
 const MAX_UNBOUNDED_BYTES = 1024 ** 3;
@@ -30,7 +36,13 @@ const END_BYTES = 64 * 1024;
 /** Two days show a daily cycle. */
 const LARGE_SPAN_MS = 48 * HOUR_MS;
 
-export async function whyLogs(options: ClientOptions, request: WhyLogsRequest): Promise<Analyzed<WhyResult>> {
+/** Only with `baselineLogs` can an incident lack times. */
+export function whyLogs(
+  options: ClientOptions,
+  request: WhyLogsRequest & { readonly baselineLogs?: undefined },
+): Promise<Analyzed<WhyResult>>;
+export function whyLogs(options: ClientOptions, request: WhyLogsRequest): Promise<Analyzed<WhyResult<null>>>;
+export async function whyLogs(options: ClientOptions, request: WhyLogsRequest): Promise<Analyzed<WhyResult<null>>> {
   const { window, untilMs, sinceMs = window && window.fromMs - LOOK_BACK_MS } = request;
   const extent = extentOf({ sinceMs, untilMs });
   const healthy = request.baselineLogs && (await healthyLogsOf(request.baselineLogs, request));
@@ -39,7 +51,9 @@ export async function whyLogs(options: ClientOptions, request: WhyLogsRequest): 
     { ...request, title: "why" },
     whyAnalysis(request, healthy),
   );
-  const notes = analyzed.notes.filter(({ code }) => !HANDLED_NOTES.includes(code));
+  const comparesLines = healthy !== undefined && (sinceMs ?? untilMs) === undefined;
+  const handled = comparesLines ? [...HANDLED_NOTES, ...PLAIN_TEXT_NOTES] : HANDLED_NOTES;
+  const notes = analyzed.notes.filter(({ code }) => !handled.includes(code));
   // Its later queries have time ranges of their own, which repeat a note as if the user had passed --since.
   const unranged = new Set(notes.flatMap((note) => (excludesByTime(note) ? [] : note.code)));
   const isRepeated = (note: Note): boolean =>
@@ -60,7 +74,7 @@ async function healthyLogsOf(options: ClientOptions, { search, slow, window }: W
   if (status.missing.length > 0) {
     throw usage(`the baseline input lacks ${nameList(status.missing)}; name only healthy logs that can be read`);
   }
-  if (value === undefined) throw usage(`the baseline input has over ${MAX_HEALTHY_PATTERNS} patterns; name fewer logs`);
+  if (value === undefined) throw usage(`the baseline input has over ${MAX_RUN_PATTERNS} patterns; name fewer logs`);
   if (value.records === 0) throw usage("the baseline input has no records; name the logs of a healthy run");
   return value;
 }
@@ -69,7 +83,7 @@ async function healthyLogsOf(options: ClientOptions, { search, slow, window }: W
 export const whyJson = ({
   value,
   status,
-}: Analyzed<WhyResult>): WhyResult & Record<"missing" | "missingNodes", readonly string[]> => ({
+}: Analyzed<WhyResult<null>>): WhyResult<null> & Record<"missing" | "missingNodes", readonly string[]> => ({
   ...value,
   missing: status.missing,
   missingNodes: [...new Set(status.absentHolders)],
@@ -79,16 +93,19 @@ export const whyJson = ({
 export function whyAnalysis(
   request: WhyLogsRequest,
   healthy?: HealthyLogs,
-): Parameters<typeof analyzeLogs<WhyResult>>[2] {
+): Parameters<typeof analyzeLogs<WhyResult<null>>>[2] {
   const { search } = request;
   return async (run, { condition, snapshot }) => {
-    if (snapshot.bytes > 0 && !snapshot.fields.has("_time")) {
-      throw usage("these logs have no timestamps, so no onset can be found; define them with --format 're:(?<time>…)'");
+    if (healthy === undefined && snapshot.bytes > 0 && !snapshot.fields.has("_time")) {
+      throw usage(
+        "these logs have no timestamps, so no onset can be found; define them with --format 're:(?<time>…)', or name a good run with --baseline-input",
+      );
     }
     const sinceMs = request.sinceMs ?? (await defaultStartMs(snapshot, request));
     try {
       const matches = { condition, searchText: search?.text, skipFields: skippedFields(search) };
-      return await explainWhy(run, { ...request, ...matches, sinceMs, healthy });
+      const timed = await explainWhy(run, { ...request, ...matches, sinceMs, healthy });
+      return healthy ? await explainRun(within(run, { ...request, sinceMs }), healthy, timed, condition) : timed;
     } catch (error) {
       throw error instanceof WhyError ? usage(error.message) : error;
     }

@@ -84,7 +84,7 @@ export const whyTool = tool({
 });
 
 /** Returns an incident, or the verdict if there is none, with at most `count` items of each list. */
-function describeExplanation(explanation: Incident | WhyResult, count: number, shorten: Shorten): object {
+function describeExplanation(explanation: Incident<null> | WhyResult<null>, count: number, shorten: Shorten): object {
   const { onset, end, window, summary, findings, patterns, justBefore } = explanation;
   const shares = ({ share, baselineShare }: Record<"share" | "baselineShare", number>): object => ({
     share: Number(share.toPrecision(3)),
@@ -93,6 +93,9 @@ function describeExplanation(explanation: Incident | WhyResult, count: number, s
   return {
     ...("kind" in explanation && {
       kind: explanation.kind,
+      context:
+        explanation.context &&
+        [explanation.context.before, explanation.context.line, explanation.context.after].flat().map(shorten),
       search: explanation.search ?? undefined,
       evidence: explanation.evidence ?? undefined,
       chain: explanation.chain

@@ -3,8 +3,9 @@
 import { compareWindows } from "../analysis/causes/compare-window.js";
 import type { IncidentOptions } from "../analysis/incidents/find-incidents.js";
 import type { RunQuery } from "../analysis/run-query.js";
+import { columnsOf } from "../analysis/series/fields.js";
 import type { WhyRequest, WhyResult } from "../analysis/series/why-model.js";
-import { columnsOf, explainWhy, filesOf, within } from "../analysis/why/explain-why.js";
+import { explainWhy, filesOf, within } from "../analysis/why/explain-why.js";
 import { analyzeLogs, analyzeSnapshot } from "../client/analyze-logs.js";
 import type { ClientOptions, QueryResult, Snapshot, TimeRange } from "../client/query-client.js";
 import { extentOf } from "../job/extent.js";

@@ -5,6 +5,7 @@ import { unrotatedPath } from "../../base/rotated-names.js";
 import { sqlString } from "../../base/sql-text.js";
 import { MINUTE_MS, msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
+import { groupBy } from "../failures/group-by.js";
 import type { Spread } from "../series/baseline.js";
 import { type Buckets, bucketsOf, columnOf, type LogSpan, perMinute, whereClause, widened } from "../series/buckets.js";
 import { MAX_PARTS, type SilenceScope } from "../series/origins-query.js";
@@ -44,11 +45,11 @@ interface Origin extends LogSpan, Pick<SilentOrigin, "field" | "value" | "machin
 }
 
 /** Buffered writers and copies of files can lag by this much. */
-const MIN_SILENCE_MS = 2 * MINUTE_MS;
+export const MIN_SILENCE_MS = 2 * MINUTE_MS;
 /** Buckets are widened until they usually have this many records, so that an empty one is significant. */
 const MIN_RECORDS = 20;
 /** An origin that starts within this time of another's end has replaced it, as a new pod does. */
-const HANDOVER_MS = 5 * MINUTE_MS;
+export const HANDOVER_MS = 5 * MINUTE_MS;
 const MAX_SUSPECTS = 12;
 
 /** The query for the past of the origins that ended early, and the function that reads its result. */
@@ -84,8 +85,6 @@ export function silenceCheck(origins: ResultTable, scope: SilenceScope): Silence
   const where = whereClause(scope.where, buckets.condition);
   return { sql: `SELECT ${buckets.sql}, count(*), ${aggregates} FROM logs ${where} GROUP BY 1`, silentIn };
 }
-
-const recordsIn = (parts: readonly Part[]): number => parts.reduce((sum, { records }) => sum + records, 0);
 
 function partsOf({ rows }: ResultTable): readonly Part[] {
   if (rows.length > MAX_PARTS) return [];
@@ -141,20 +140,16 @@ function suspectsOf(parts: readonly Part[], logs: SilenceScope): readonly Origin
 }
 
 function originsOf(parts: readonly Part[], field: Origin["field"], nameOf: (part: Part) => string | null): Origin[] {
-  const groups = new Map<string, Part[]>();
-  for (const part of parts) {
-    const name = nameOf(part);
-    if (name === null) continue;
-    const group = groups.get(name) ?? [];
-    groups.set(name, group);
-    group.push(part);
-  }
+  const groups = groupBy(
+    parts.filter((part) => nameOf(part) !== null),
+    (part) => nameOf(part) ?? "",
+  );
   return Array.from(groups, ([value, group]) => ({
     field,
     value,
     machine: undefined,
     parts: group,
-    records: recordsIn(group),
+    records: sum(group.map(({ records }) => records)),
     firstMs: group.reduce((first, part) => Math.min(first, part.firstMs), Number.POSITIVE_INFINITY),
     lastMs: group.reduce((last, part) => Math.max(last, part.lastMs), Number.NEGATIVE_INFINITY),
   }));

@@ -1,6 +1,7 @@
 /** Drops the values that stand out only because they accompany another, such as the region in which a failing node runs. */
 
-import type { ResultTable, Value } from "../../job/result.js";
+import type { Value } from "../../job/result.js";
+import type { Ask } from "../run-named.js";
 import { ADDRESS_FIELD, valueSql } from "../series/dimensions.js";
 import { type Proportion, sum } from "../series/statistics.js";
 import { windowSql } from "../series/time-windows.js";
@@ -12,36 +13,21 @@ const MAX_VALUES = 8;
 /** A value can explain another only if it occurs in this share of the other's matches. */
 const MIN_COVERAGE = 0.8;
 
-const comparedOf = (ranked: readonly RankedValue[]): readonly RankedValue[] =>
-  ranked.filter(({ baseline }) => baseline === "same-time").slice(0, MAX_VALUES);
-
 /** The machine and new values are always kept. */
 const isSuspect = ({ isNew, counts }: RankedValue): boolean => !isNew && counts.dimension.field !== "node";
 
-/** Returns the query that counts how the values occur together, or undefined if there is nothing to decide. */
-export function bystandersSql({ condition, window }: Selection, ranked: readonly RankedValue[]): string | undefined {
-  const values = comparedOf(ranked);
-  if (values.length < 2 || !values.some(isSuspect)) return undefined;
+/** Counts how the values occur together, unless there is nothing to decide. */
+export async function withoutBystanders(ask: Ask, { condition, window }: Selection, ranked: readonly RankedValue[]) {
+  const values = ranked.filter(({ baseline }) => baseline === "same-time").slice(0, MAX_VALUES);
+  if (values.length < 2 || !values.some(isSuspect)) return ranked;
   const tests = values.map(({ counts }) => valueSql(counts)).join(", ");
-  return `SELECT count(*), (${condition}) IS TRUE, ${tests} FROM logs WHERE ${windowSql(window)} GROUP BY ALL`;
-}
-
-/** `joint` is the result of {@link bystandersSql}. */
-export function withoutBystanders(
-  ranked: readonly RankedValue[],
-  joint: ResultTable | undefined,
-): readonly RankedValue[] {
-  if (joint === undefined) return ranked;
-  const [values, { rows }] = [comparedOf(ranked), joint];
+  const sql = `SELECT count(*), (${condition}) IS TRUE, ${tests} FROM logs WHERE ${windowSql(window)} GROUP BY ALL`;
+  const { rows } = (await ask(sql, window)).table;
   /** How many of the matches or other records with the value `given` also have `value`. */
   const within = (given: RankedValue, value: RankedValue, isMatch: boolean): Proportion => {
     const has = (row: readonly Value[], one: RankedValue): Value | undefined => row[2 + values.indexOf(one)];
-    const count = (answer: boolean): number =>
-      sum(
-        rows.map((row) =>
-          row[1] === isMatch && has(row, given) === true && has(row, value) === answer ? Number(row[0]) : 0,
-        ),
-      );
+    const own = rows.filter((row) => row[1] === isMatch && has(row, given) === true);
+    const count = (answer: boolean): number => sum(own.map((row) => (has(row, value) === answer ? Number(row[0]) : 0)));
     return [count(true), count(true) + count(false)];
   };
   const explains = (cause: RankedValue, suspect: RankedValue): boolean => {

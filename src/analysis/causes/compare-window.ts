@@ -1,25 +1,25 @@
 /** Compares the matches in some windows with the other records. The windows share scans of the hours around them. */
 
 import { HOUR_MS, MINUTE_MS } from "../../base/time-units.js";
-import { type ChainSearch, NO_CHAIN } from "../chain/chain-model.js";
-import { errorChainSearch, type Outbreak } from "../chain/error-chain.js";
-import { slowChainSearch } from "../chain/slow-chain.js";
-import { spanColumnsOf } from "../chain/spans.js";
+import { type Chain, NO_CHAIN } from "../chain/chain-model.js";
+import { errorChain, type Outbreak } from "../chain/error-chain.js";
+import { slowChain } from "../chain/slow-chain.js";
+import { type Reader, spanColumnsOf } from "../chain/spans.js";
 import type { HealthyLogs } from "../failures/healthy-logs.js";
 import { Services } from "../failures/services.js";
-import { runNamed } from "../run-named.js";
-import { machineOf, PATTERN } from "../series/dimensions.js";
+import { sharedScans } from "../run-named.js";
+import { machineOf, PATTERN, valueSql } from "../series/dimensions.js";
 import { serviceFieldOf } from "../series/fields.js";
 import { type Candidates, type Logs, SAMPLE_SIZE, sampleValues, unionOf } from "../series/sample-values.js";
 import { sum } from "../series/statistics.js";
-import { hullOf, rangeOf } from "../series/time-windows.js";
+import { windowSql } from "../series/time-windows.js";
 import { isoOf } from "../series/timeline.js";
-import type { Baseline, Finding, FirstRecord, PatternFinding, Story, TimeWindow } from "../series/why-model.js";
-import { bystandersSql, withoutBystanders } from "./bystanders.js";
+import type { Baseline, Finding, FirstRecord, PatternFinding, Story } from "../series/why-model.js";
+import { withoutBystanders } from "./bystanders.js";
 import { countingSql, type Selection, type ValueCounts, valueCountsOf } from "./count-values.js";
-import { firstRecordsOf, firstRecordsSql, type JustBefore } from "./just-before.js";
+import { firstRecordsOf, firstRecordsSql, type JustBefore, type Onset } from "./just-before.js";
 import { countOf, storyOf, writerCountsOf, writersSql } from "./origin.js";
-import { matchPatternsSql, risenPatterns, withoutOldPatterns } from "./patterns.js";
+import { matchPatternsSql, risenPatterns } from "./patterns.js";
 import { type RankedValue, rankValues } from "./rank-values.js";
 
 export const LOOK_BACK_MS = 6 * HOUR_MS;
@@ -37,8 +37,8 @@ export interface Target extends Selection {
   readonly matches: number;
   /** Set if the window is a rise. It is the window's start, or the first match. */
   readonly onsetMs?: number | undefined;
-  /** Whether the logs have records before the baseline period. */
-  readonly hasEarlier?: boolean | undefined;
+  /** The start of the logs. A value that occurs between then and the baseline period is not new. */
+  readonly startMs?: number | undefined;
   /** The frequent values of the matches, if they have been sampled already. */
   readonly candidates?: readonly Candidates[] | undefined;
   /** Values by which the matches were narrowed, so that all earlier matches have them too. */
@@ -50,11 +50,7 @@ export interface Target extends Selection {
 }
 
 /** The moment at which a machine fell silent. */
-export interface Moment {
-  readonly timeMs: number;
-  readonly baselineMs: number;
-  readonly node: string | undefined;
-}
+export type Moment = Pick<Onset, "timeMs" | "baselineMs" | "node">;
 
 export interface WindowComparison extends Story {
   readonly onsetMs: number;
@@ -74,7 +70,7 @@ export interface Comparisons {
   readonly moments: readonly JustBefore[];
 }
 
-/** Scans up to four times, however many targets there are: to sample, to count, for bystanders and traces, and for old patterns. */
+/** Scans up to four times, however many targets there are: to sample, to count, for bystanders and traces, and for old values. */
 export async function compareWindows(
   logs: Logs,
   targets: readonly Target[],
@@ -82,118 +78,89 @@ export async function compareWindows(
 ): Promise<Comparisons> {
   if (targets.length + moments.length === 0) return { windows: [], moments: [] };
   const services = new Services(logs.files, serviceFieldOf(logs.columns.map(({ name }) => name)));
-  const counted = await countValues(logs, services, targets, moments);
-  const queries = counted.targets.map(({ target, enriched, trail }) => ({
-    joint: bystandersSql(target, enriched),
-    traces: trail?.sql,
-  }));
-  const windows = counted.targets.flatMap(({ target, search, trail }, index) => [
-    ...(queries[index]?.joint === undefined ? [] : [target.window]),
-    ...(search === undefined || trail?.sql === undefined ? [] : [search.window]),
-  ]);
-  const answers = await runNamed(
-    (request) => logs.run({ ...request, ...rangeOf(hullOf(windows)) }),
-    Object.fromEntries(queries.entries()),
-  );
-  const patterns = await withoutOldPatterns(logs.run, counted.targets);
-  const compared = counted.targets.map((own, index): WindowComparison => {
-    const { target, counts, enriched, matches, firstMs, matchPatterns, writers } = own;
-    const ranked = withoutBystanders(enriched, answers[index]?.joint?.table);
-    const leading = ranked.filter(({ isMajor, share }) => isMajor && share >= LEADING_SHARE);
-    const fittedMs = onsetOf(target, leading);
-    const node = leading.find(({ counts: { dimension } }) => dimension.field === "node")?.counts.value;
-    const chain = own.trail?.chainOf(answers[index]?.traces?.table) ?? NO_CHAIN;
-    // The origin may have failed shortly before its callers made the errors frequent.
-    const onsetMs = Math.min(fittedMs, chain.newSinceMs ?? fittedMs);
-    const hasBaseline = firstMs < target.window.fromMs || target.healthy !== undefined;
-    const { justBefore, change } = firstRecordsOf(hasBaseline ? counted.firstRecords : { rows: [] }, {
-      // The onset may be the start of a bucket.
-      timeMs: Math.max(onsetMs, Math.min(onsetMs + MINUTE_MS, chain.steps[0]?.timeMs ?? own.firstMatchMs)),
-      baselineMs: firstMs,
-      node,
-      mayAffect: (machine) => services.roleOf(machine) !== services.roleOf(node ?? null),
-      matchPatterns,
-      healthy: target.healthy,
-    });
-    return {
-      onsetMs,
-      matches,
-      ...storyOf({ chain, change, findings: ranked.map(findingOf), writers }, services),
-      leading: leading.map(findingOf),
-      patterns: patterns[index] ?? [],
-      notDifferent: fieldsWithout(enriched, counts),
-      justBefore,
-    };
-  });
-  return { windows: compared, moments: moments.map((moment) => firstRecordsOf(counted.firstRecords, moment)) };
-}
-
-function chainSearchOf(
-  { outbreak, window, condition }: Target,
-  logs: Logs,
-  services: Services,
-): ChainSearch | undefined {
-  const columns = spanColumnsOf(logs.columns);
-  if (outbreak === "slow") return slowChainSearch(window, condition, columns, services);
-  return outbreak && errorChainSearch(outbreak, condition, columns, services);
-}
-
-async function countValues(logs: Logs, services: Services, targets: readonly Target[], moments: readonly Moment[]) {
-  const searches = new Map(targets.map((target) => [target, chainSearchOf(target, logs, services)]));
+  const reader = { ask: sharedScans(logs.run), services, spans: spanColumnsOf(logs.columns) };
   const unsampled = targets.filter(({ candidates }) => candidates === undefined);
-  const strata = unsampled.map(({ condition, window, matches }) => ({
-    condition,
-    window,
-    records: matches,
-    size: SAMPLE_SIZE,
-  }));
+  const strata = unsampled.map((target) => ({ ...target, records: target.matches, size: SAMPLE_SIZE }));
   const samples = await sampleValues(logs, strata);
   const sampleOf = (target: Target): readonly Candidates[] =>
     (target.candidates ?? samples[unsampled.indexOf(target)] ?? []).filter(({ dimension }) => dimension !== PATTERN);
-  const periodOf = ({ baselineMs, window }: Target): TimeWindow => ({ ...window, fromMs: baselineMs });
   const onsetsMs = [...targets.map(({ window }) => window.fromMs), ...moments.map(({ timeMs }) => timeMs)];
-  const lookBacks = moments.map(({ baselineMs, timeMs }) => ({ fromMs: baselineMs, untilMs: timeMs + MINUTE_MS }));
-  const range = rangeOf(hullOf([...targets.map(periodOf), ...lookBacks]));
-  const answers = await runNamed((request) => logs.run({ ...request, ...range }), {
-    firstRecords: firstRecordsSql(machineOf(logs.files)?.sql ?? "NULL", onsetsMs),
-    writers: targets.map((target) => writersSql(target, services)),
-    chains: new Map(targets.map((target) => [target, searches.get(target)?.queries ?? []])),
-    patterns: targets.map(matchPatternsSql),
-    values: new Map(
-      unionOf(targets.map(sampleOf))
-        .slice(0, MAX_QUERIES - QUERIES_PER_TARGET * targets.length)
-        .map((one) => [one.dimension.sql, countingSql(one, targets)]),
-    ),
+  const firstRecords = firstRecordsSql(machineOf(logs.files)?.sql ?? "NULL", onsetsMs);
+  const counted = unionOf(targets.map(sampleOf)).slice(0, MAX_QUERIES - QUERIES_PER_TARGET * targets.length);
+  const values = new Map(counted.map((one) => [one.dimension.sql, countingSql(one, targets)]));
+  const explained = targets.map(async (target, index) => {
+    const queries = { firstRecords, values, writers: writersSql(target, services), patterns: matchPatternsSql(target) };
+    const parts = [countValues(reader, target, index, sampleOf(target), queries), chainOf(reader, target)] as const;
+    return await comparisonOf(reader, target, ...(await Promise.all(parts)));
   });
-  const counted = targets.map((target, index) => {
-    const writers = writerCountsOf(answers.writers[index]?.table.rows ?? [], services);
-    const earliest = (some: typeof writers): number =>
-      some.reduce((ms, one) => Math.min(ms, one.firstMs), target.window.untilMs);
-    const [firstMs, matches] = [earliest(writers), countOf(writers, (one) => one.isMatch && one.isInWindow)];
-    const before = countOf(writers, (one) => one.isMatch && !one.isInWindow);
-    const counts = sampleOf(target).flatMap((candidates) => {
-      const answer = answers.values.get(candidates.dimension.sql);
-      return answer === undefined ? [] : valueCountsOf(candidates, answer.table, target, index);
-    });
-    const { window, baseline, narrowedTo = [] } = target;
-    const rows = answers.patterns[index]?.table.rows ?? [];
-    return {
-      target,
-      counts,
-      matches,
-      firstMs,
-      firstMatchMs: earliest(writers.filter((one) => one.isMatch && one.isInWindow)),
-      writers,
-      search: searches.get(target),
-      trail: searches.get(target)?.follow(answers.chains.get(target) ?? []),
-      kinds: target.outbreak === "slow" ? undefined : target.outbreak?.kinds,
-      matchPatterns: new Set(rows.map(([pattern]) => String(pattern))),
-      enriched: rankValues(counts, { fromMs: window.fromMs, firstMs, matches, baseline, narrowedTo }),
-      risen: risenPatterns(rows, window, firstMs, { now: matches, before }),
-      earlierMs: target.hasEarlier === true ? target.baselineMs : undefined,
-    };
+  const preceding = moments.map(async (moment) => {
+    const lookBack = { fromMs: moment.baselineMs, untilMs: moment.timeMs + MINUTE_MS };
+    return firstRecordsOf((await reader.ask(firstRecords, lookBack)).table, moment);
   });
-  return { targets: counted, firstRecords: answers.firstRecords.table };
+  const [windows, justBefore] = await Promise.all([Promise.all(explained), Promise.all(preceding)]);
+  return { windows, moments: justBefore };
+}
+
+async function chainOf(reader: Reader, { outbreak, window, condition }: Target): Promise<Chain> {
+  if (outbreak === undefined) return NO_CHAIN;
+  return await (outbreak === "slow" ? slowChain(reader, window, condition) : errorChain(reader, outbreak, condition));
+}
+
+type Queries = Record<"firstRecords" | "writers" | "patterns", string> & { values: Map<string, string> };
+type Counted = Awaited<ReturnType<typeof countValues>>;
+
+/** `index` is the position of the target in the queries for `values`, which all targets share. */
+async function countValues(reader: Reader, target: Target, index: number, sample: readonly Candidates[], sql: Queries) {
+  const { window, baseline, narrowedTo = [] } = target;
+  const answers = await reader.ask(sql, { ...window, fromMs: target.baselineMs });
+  const writers = writerCountsOf(answers.writers.table.rows, reader.services);
+  const earliest = (some: typeof writers) => some.reduce((ms, one) => Math.min(ms, one.firstMs), window.untilMs);
+  const [firstMs, matches] = [earliest(writers), countOf(writers, (one) => one.isMatch && one.isInWindow)];
+  const firstMatchMs = earliest(writers.filter((one) => one.isMatch && one.isInWindow));
+  const counts = sample.flatMap((candidates) => {
+    const answer = answers.values.get(candidates.dimension.sql);
+    return answer === undefined ? [] : valueCountsOf(candidates, answer.table, target, index);
+  });
+  const enriched = rankValues(counts, { fromMs: window.fromMs, firstMs, matches, baseline, narrowedTo });
+  const ranked = await withoutBystanders(reader.ask, target, enriched);
+  return { answers, writers, matches, firstMs, firstMatchMs, ranked, notDifferent: fieldsWithout(enriched, counts) };
+}
+
+async function comparisonOf(reader: Reader, target: Target, counted: Counted, chain: Chain): Promise<WindowComparison> {
+  const [{ services }, { answers, writers, matches, firstMs, notDifferent }] = [reader, counted];
+  const before = countOf(writers, (one) => one.isMatch && !one.isInWindow);
+  const risen = risenPatterns(answers.patterns.table.rows, target.window, firstMs, { now: matches, before });
+  const old = await occurringEarlier(reader, target, [
+    ...risen.flatMap(({ firstSeen, condition }) => (firstSeen === null ? [] : condition)),
+    ...counted.ranked.flatMap(({ isNew, counts }) => (isNew ? valueSql(counts) : [])),
+  ]);
+  const patterns = risen.map(({ condition, ...one }) => (old.has(condition) ? { ...one, firstSeen: null } : one));
+  const ranked = counted.ranked.map((one) => (old.has(valueSql(one.counts)) ? { ...one, isNew: false } : one));
+  const leading = ranked.filter(({ isMajor, share }) => isMajor && share >= LEADING_SHARE);
+  const node = leading.find(({ counts: { dimension } }) => dimension.field === "node")?.counts.value;
+  // The origin may have failed shortly before its callers made the errors frequent.
+  const onsetMs = Math.min(onsetOf(target, leading), chain.newSinceMs ?? Number.POSITIVE_INFINITY);
+  const hasBaseline = firstMs < target.window.fromMs || target.healthy !== undefined;
+  const { justBefore, change } = firstRecordsOf(hasBaseline ? answers.firstRecords.table : { rows: [] }, {
+    // The onset may be the start of a bucket.
+    timeMs: Math.max(onsetMs, Math.min(onsetMs + MINUTE_MS, chain.steps[0]?.timeMs ?? counted.firstMatchMs)),
+    baselineMs: firstMs,
+    node,
+    file: chain.steps[0]?.path,
+    mayAffect: (machine) => services.roleOf(machine) !== services.roleOf(node ?? null),
+    matchPatterns: new Set(answers.patterns.table.rows.map(([pattern]) => String(pattern))),
+    healthy: target.healthy,
+  });
+  const story = storyOf({ chain, change, findings: ranked.map(findingOf), writers }, services);
+  return { onsetMs, matches, ...story, leading: leading.map(findingOf), patterns, notDifferent, justBefore };
+}
+
+/** Returns the conditions that some record before the baseline period meets. */
+async function occurringEarlier({ ask }: Reader, { startMs, baselineMs }: Target, conditions: readonly string[]) {
+  const window = { fromMs: startMs ?? baselineMs, untilMs: baselineMs };
+  const sql = `SELECT ${conditions.map((one) => `count_if(${one})`).join(", ")} FROM logs WHERE ${windowSql(window)}`;
+  const answer = await ask(window.fromMs < baselineMs && conditions.length > 0 ? sql : undefined, window);
+  return new Set(conditions.filter((_, index) => Number(answer?.table.rows[0]?.[index]) > 0));
 }
 
 /** A rise that is fitted to noisy counts can start a little before the deployment that caused it. */

@@ -3,6 +3,7 @@
 import { sqlTime } from "../../base/sql-text.js";
 import { MINUTE_MS, msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
+import { MAX_MESSAGE_LENGTH } from "../chain/chain-model.js";
 import { ASSUMED_SKEW_MS } from "../chain/order-failures.js";
 import { isErrorLevel } from "../error-conditions.js";
 import { isRequestPattern } from "../failures/error-kinds.js";
@@ -13,11 +14,8 @@ import { isoOf, textOf } from "../series/timeline.js";
 import type { FirstRecord } from "../series/why-model.js";
 
 export const JUST_BEFORE_MS = 10 * MINUTE_MS;
-/** What a failure logs besides its error may follow the first match. */
-const JUST_AFTER_MS = 30_000;
 const MAX_ROWS = 2000;
 const MAX_FIRST_RECORDS = 6;
-const MAX_MESSAGE_LENGTH = 500;
 /** Where more messages than this are new, as in a program that has just started, none stands out as a change. */
 const MAX_NEW_PATTERNS = 40;
 /** The points for what a message says: that someone changed something, or that a process stopped or started. */
@@ -56,6 +54,8 @@ export interface Onset {
   readonly baselineMs: number;
   /** The failing machine, if there is one. */
   readonly node: string | undefined;
+  /** The file of the first error. Other files may have another clock. */
+  readonly file?: string | undefined;
   /** Whether the records of another machine may concern the failing one. By default, they do not. */
   readonly mayAffect?: (machine: string | null) => boolean;
   /** The patterns of the matches, which are not listed. */
@@ -79,7 +79,8 @@ export function firstRecordsOf({ rows }: Pick<ResultTable, "rows">, onset: Onset
     const isKnown = matchPatterns?.has(pattern) || healthy?.patterns.has(pattern) || DETAIL.test(pattern);
     // Such errors are part of the incident, like the lines of its stack traces.
     const isSymptom = matchPatterns !== undefined && isErrorLevel(level) && ownMs >= timeMs;
-    if (!isRelated || isKnown || isSymptom || ownMs < earliestMs || ownMs > timeMs + JUST_AFTER_MS) return [];
+    const latestMs = timeMs + (file === onset.file ? 0 : ASSUMED_SKEW_MS);
+    if (!isRelated || isKnown || isSymptom || ownMs < earliestMs || ownMs > latestMs) return [];
     const record: FirstRecord = {
       time: isoOf(ownMs),
       level: textOf(level),
@@ -88,7 +89,9 @@ export function firstRecordsOf({ rows }: Pick<ResultTable, "rows">, onset: Onset
       file: String(file),
       offset: Number(offset),
     };
-    const forWords = CHANGES.find(([words]) => words.test(pattern))?.[1] ?? 0;
+    // A keyword in a setting, or among the first messages of a run, does not report a change.
+    const isSetup = /^\W*[\w-]+ ?[:=] ?(?!\w+(?:ed|ing)$)\w+$/.test(pattern) || ownMs < (baselineMs + timeMs) / 2;
+    const forWords = isSetup ? 0 : (CHANGES.find(([words]) => words.test(pattern))?.[1] ?? 0);
     const own = isRequestPattern(pattern) ? 0 : forWords + (LEVEL_POINTS[String(level)] ?? 0);
     const points = own - Math.log2(1 + Math.abs(ownMs - timeMs) / NEAR_MS);
     // The chain decides whether an earlier error is related.

@@ -17,16 +17,10 @@ export const writersSql = ({ condition, window, baselineMs }: Selection, service
   `SELECT ${services.sql}, _time >= ${sqlTime(window.fromMs)}, (${condition}) IS TRUE, count(*), min(_time)
     FROM logs WHERE ${windowSql({ ...window, fromMs: baselineMs })} GROUP BY 1, 2, 3, 4, 5`;
 
-export interface WriterCount {
-  readonly service: string;
-  readonly isInWindow: boolean;
-  readonly isMatch: boolean;
-  readonly count: number;
-  readonly firstMs: number;
-}
+type WriterCount = ReturnType<typeof writerCountsOf>[number];
 
 /** Reads the result of {@link writersSql}. */
-export const writerCountsOf = (rows: ResultTable["rows"], services: Services): readonly WriterCount[] =>
+export const writerCountsOf = (rows: ResultTable["rows"], services: Services) =>
   rows.map((row) => ({
     service: services.writerOf(row).service,
     isInWindow: row[3] === true,
@@ -78,6 +72,7 @@ export function storyOf(
       node: step.machine,
       file: step.path,
       offset: step.offset,
+      ...(step.trace !== undefined && { trace: step.trace }),
     })),
     evidence,
     change,

@@ -3,7 +3,7 @@
 import { MINUTE_MS } from "../../base/time-units.js";
 import { ADDRESS_FIELD } from "../series/dimensions.js";
 import { fraction, type Proportion, proportionEvidence, sum } from "../series/statistics.js";
-import type { Baseline } from "../series/why-model.js";
+import type { Baseline, Finding } from "../series/why-model.js";
 import type { Counts, ValueCounts } from "./count-values.js";
 
 /** Half of the G statistic, which corresponds to about p = 0.0002. */
@@ -28,12 +28,8 @@ const PROCESS = /(?:^|[._])(?:pid|tid|thread(?:[._]?id)?|connection|session)$/i;
 const MAX_PER_FIELD = 3;
 const MAX_FINDINGS = 12;
 
-export interface RankedValue {
+export interface RankedValue extends Pick<Finding, "share" | "baselineShare" | "baseline" | "matches"> {
   readonly counts: ValueCounts;
-  readonly share: number;
-  readonly baselineShare: number;
-  readonly baseline: Baseline;
-  readonly matches: number;
   /** Whether the value is absent from the first half of the baseline period. */
   readonly isNew: boolean;
   /** True unless the value has the minor weight. */

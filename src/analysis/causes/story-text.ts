@@ -10,9 +10,9 @@ const PREAMBLE = /^(?:\[[^\]]*[\da-f]{12}\]|\d\d[\d:.,TZ -]{6}.{0,140}id[:=] ?[\
 /** The line of an access log says no more than the findings do. */
 const isRequest = (message: string): boolean => /\bHTTP\/\d[.\d]*" \d{3} /.test(message);
 
-export function quoted(message: string): string {
-  const characters = [...(message.length > MAX_QUOTED ? message.replace(PREAMBLE, "…") : message)];
-  return `"${characters.slice(0, MAX_QUOTED).join("")}${characters.length > MAX_QUOTED ? "…" : ""}"`;
+export function quoted(message: string, maxLength = MAX_QUOTED): string {
+  const characters = [...(message.length > maxLength ? message.replace(PREAMBLE, "…") : message)];
+  return `"${characters.slice(0, maxLength).join("")}${characters.length > maxLength ? "…" : ""}"`;
 }
 
 function serviceList(steps: Story["chain"]): string {
@@ -21,45 +21,33 @@ function serviceList(steps: Story["chain"]): string {
   return names.length === 0 ? `${last}` : `${names.join(", ")} and ${last}`;
 }
 
-function delayText(ms: number): string {
-  if (ms < 1000) return "just as";
-  return ms < 120_000 ? `${Math.round(ms / 1000)} s after` : `${Math.round(ms / 60_000)} minutes after`;
+/** Whether a value only names a service that the incident spread to, or a machine of that service. */
+export const isOfVictim = ({ value }: { readonly value: string }, { chain, evidence }: Story): boolean =>
+  Boolean(evidence) && chain.findIndex(({ service, node }) => value === service || value === node) > 0;
+
+/** Returns the sentence that leads a summary, if the origin is known. */
+export function originSentence({ chain: [first], evidence }: Story, kind: Incident["kind"]): readonly string[] {
+  if (first === undefined || evidence === null) return [];
+  const what = kind === "slow" ? `where ${first.message}` : `which logged ${quoted(first.message)}`;
+  return [`The origin is ${evidence === "weak" ? "possibly" : "likely"} ${first.service}, ${what}.`];
 }
 
-/** Returns the clauses that continue a headline, such as `starting in db with "disk full"`. */
-export function storyClauses({ chain, evidence, change }: Story, kind: Incident["kind"], onsetMs: number): string[] {
+/** Returns the sentences that follow the rise: the first error, the change before it, the affected services and doubts. */
+export function storySentences({ chain, evidence, change }: Story, kind: Incident["kind"], onsetMs: number): string[] {
   const [first, ...others] = chain;
-  const writer = change?.node ?? change?.file.replace(/^.*\//, "");
-  const after = change
-    ? [`${delayText(onsetMs - Date.parse(change.time))} ${writer} logged ${quoted(change.message)}`]
-    : [];
-  if (first === undefined || (evidence === null && others.length === 0)) {
-    return first && !isRequest(first.message) ? [`starting with ${quoted(first.message)}`, ...after] : after;
-  }
-  if (evidence === null) return [`in ${serviceList(chain)}`, ...after];
-  const start = `${evidence === "weak" ? "possibly " : ""}starting in ${first.service}`;
-  if (first.file === change?.file && first.offset === change.offset && others[0] !== undefined) {
-    return [
-      start,
-      `which logged ${quoted(first.message)}`,
-      `and reaching ${serviceList(others)} as ${quoted(others[0].message)}`,
-    ];
-  }
+  const seconds = Math.round((onsetMs - Date.parse(change?.time ?? "")) / 1000);
+  const delay = seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} minutes`;
+  const writer = `${seconds < 1 ? "At that time" : `${delay} earlier`}, ${change?.node ?? change?.file.replace(/^.*\//, "")}`;
+  const isOrigin = evidence !== null && first?.file === change?.file && first?.offset === change?.offset;
+  const symptom = isOrigin && others[0] ? ` as ${quoted(others[0].message)}` : "";
+  const doubt = kind === "slow" ? "few traces show it, or another service slowed too" : "no trace or clock confirms it";
   return [
-    kind === "slow" ? `${start}, where ${first.message}` : `${start} with ${quoted(first.message)}`,
-    ...after,
-    ...(others.length === 0 ? [] : [`and spreading to ${serviceList(others)}`]),
-  ];
-}
-
-/** Returns a sentence on why the origin is in doubt, if it is. */
-export function doubtSentence({ chain, evidence }: Story, kind: Incident["kind"]): string | undefined {
-  if (evidence === null && chain.length > 1)
-    return "The origin is unclear: the logs do not show which service failed first.";
-  if (evidence !== "weak") return undefined;
-  const reason =
-    kind === "slow"
-      ? "few traces show it, or another service slowed almost as much"
-      : "neither traces nor clocks confirm it";
-  return `The evidence for the origin is weak: ${reason}.`;
+    !evidence && first && !others[0] && !isRequest(first.message) && `The first was ${quoted(first.message)}.`,
+    change && !isOrigin && `${writer} logged ${quoted(change.message)}.`,
+    evidence && others[0] && `The incident spread to ${serviceList(others)}${symptom}.`,
+    !evidence &&
+      others[0] &&
+      `The origin is unclear: the logs do not show which of ${serviceList(chain)} failed first.`,
+    evidence === "weak" && `The evidence for the origin is weak: ${doubt}.`,
+  ].flatMap((sentence) => sentence || []);
 }

@@ -7,6 +7,7 @@ import { sum } from "../series/statistics.js";
 import type { Timeline } from "../series/timeline.js";
 import { type Finding, MAX_SPAN_DAYS, type Silence, type WhyRequest } from "../series/why-model.js";
 import type { WindowComparison } from "./compare-window.js";
+import { isOfVictim } from "./story-text.js";
 
 /** Formats a time as `14:02`, or with its date if that differs from the date of the last record. */
 export type Clock = (time: number | string, withSeconds?: boolean, withDate?: boolean) => string;
@@ -53,14 +54,7 @@ export const capitalized = (text: string): string => text.charAt(0).toUpperCase(
 /** A rise with fewer matches, or one that was over sooner, has a count instead of a rate. */
 export const MIN_RATED = { matches: 6, ms: MINUTE_MS };
 
-/** `clauses` continue the sentence. */
-export function riseSentence(
-  noun: string,
-  rise: Rise,
-  onsetMs: number,
-  clock: Clock,
-  clauses: readonly string[] = [],
-): string {
+export function riseSentence(noun: string, rise: Rise, onsetMs: number, clock: Clock): string {
   const { isOngoing, untilMs, matches, perMinute, usualPerMinute } = rise;
   const isBrief = !isOngoing && untilMs - onsetMs <= MIN_RATED.ms;
   const precise: Clock = (time, _, withDate) => clock(time, isBrief, withDate);
@@ -69,9 +63,9 @@ export function riseSentence(
   const end = isOngoing ? "" : ` and were back to normal by ${until}`;
   const figures =
     isBrief || matches < MIN_RATED.matches
-      ? `${countText(matches)} in all${usualPerMinute === 0 ? "" : `, up from ${rateText(usualPerMinute)} per minute`}`
+      ? `${countText(matches)} in all${usualPerMinute === 0 ? "" : `, where ${rateText((usualPerMinute * (untilMs - rise.fromMs)) / MINUTE_MS)} would be usual`}`
       : `${rateText(perMinute)} per minute, up from ${rateText(usualPerMinute)}`;
-  return `${capitalized(noun)} ${when}${end}: ${[figures, ...clauses].join(", ")}.`;
+  return `${capitalized(noun)} ${when}${end}: ${figures}.`;
 }
 
 /** Names the period that was requested, with its dates. */
@@ -124,10 +118,11 @@ const COMMON_FIELD = 0.9;
  * Names the values that most matches have, and their most frequent new pattern. The machine, and values that first appeared
  * before the onset, are named whatever their rank: together they usually identify a deployment.
  */
-export function causeSentence(
-  { leading, patterns, matches, onsetMs, evidence }: WindowComparison,
-  clock: Clock,
-): string | null {
+export function causeSentence(comparison: WindowComparison, clock: Clock): string | null {
+  const { patterns, matches, onsetMs, evidence } = comparison;
+  // The origin and the affected services have their own sentences.
+  const origin = evidence ? comparison.chain[0]?.service : undefined;
+  const leading = comparison.leading.filter((one) => one.value !== origin && !isOfVictim(one, comparison));
   const isEarlyChange = ({ firstSeen }: Finding): boolean => firstSeen !== null && Date.parse(firstSeen) < onsetMs;
   const machine = leading.find(({ field }) => field === "node");
   const named = leading.filter((finding, rank) => rank < TOP_NAMED || isEarlyChange(finding) || finding === machine);

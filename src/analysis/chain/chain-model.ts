@@ -1,17 +1,17 @@
 /** The chain of an incident leads from its likely origin to the services that it affected. */
 
-import type { ResultTable } from "../../job/result.js";
 import type { Writer } from "../failures/services.js";
-import type { QueryAnswer } from "../run-query.js";
-import type { Finding, OriginEvidence, TimeWindow } from "../series/why-model.js";
+import type { Finding, OriginEvidence } from "../series/why-model.js";
 
 export const MAX_STEPS = 8;
+export const MAX_MESSAGE_LENGTH = 500;
 
 /** The record with which an incident reached a service. */
 export interface Step extends Writer {
   readonly timeMs: number;
   readonly offset: number;
   readonly message: string;
+  readonly trace?: string | undefined;
 }
 
 export interface Chain {
@@ -27,15 +27,3 @@ export interface Chain {
 }
 
 export const NO_CHAIN: Chain = { steps: [], evidence: null };
-
-/** A search for a chain in two rounds of aggregate queries, which join the scans that an analysis runs anyway. */
-export interface ChainSearch {
-  /** Contains all records that the queries read. */
-  readonly window: TimeWindow;
-  readonly queries: readonly string[];
-  follow(answers: readonly QueryAnswer[]): {
-    /** Reads the traces that the first round chose. */
-    readonly sql: string | undefined;
-    chainOf(traces: ResultTable | undefined): Chain;
-  };
-}

@@ -13,9 +13,9 @@ import { binomialEvidence, sum } from "../series/statistics.js";
 import { windowSql } from "../series/time-windows.js";
 import { isoOf, type Measures, textOf } from "../series/timeline.js";
 import type { Finding, TimeWindow } from "../series/why-model.js";
-import { type ChainSearch, MAX_STEPS, NO_CHAIN } from "./chain-model.js";
+import { type Chain, MAX_MESSAGE_LENGTH, MAX_STEPS, NO_CHAIN } from "./chain-model.js";
 import { type Failure, isRelayed, orderFailures } from "./order-failures.js";
-import { type SpanColumns, spansOf, spansSql } from "./spans.js";
+import { hasSpans, type Reader, readSpans } from "./spans.js";
 
 const BASELINE_MS = 10 * MINUTE_MS;
 /** The first error of the origin may precede the rise by this much. */
@@ -30,7 +30,6 @@ const MAX_TRACES = 20;
 /** The spans of a larger trace would displace those of the others. */
 const MAX_FAILURES_PER_TRACE = 200;
 const MAX_SERVICES = 30;
-const MAX_MESSAGE_LENGTH = 500;
 /** A labeled ID in the text, including that of a W3C `traceparent`. */
 const TRACE_ID =
   /\b(?:traceparent\W{1,3}00-([\da-f]{32})|(?:trace(?:[._-]?id)?|(?:request|req|correlation)[._-]?id)["']?[=:] ?["']?([\w-]{6,64}))/i;
@@ -60,12 +59,8 @@ interface Risen extends Event {
 type Rows = readonly (readonly Value[])[];
 
 /** `scope` selects the errors of the incident, which may be only some of those at the time. */
-export function errorChainSearch(
-  outbreak: Outbreak,
-  scope: string,
-  columns: SpanColumns,
-  services: Services,
-): ChainSearch {
+export async function errorChain(reader: Reader, outbreak: Outbreak, scope: string): Promise<Chain> {
+  const { ask, services, spans: columns } = reader;
   const { fromMs, untilMs, where, condition, rowCondition = condition, skewMs } = outbreak;
   const window = { fromMs: Math.max(outbreak.calmSinceMs, fromMs - BASELINE_MS), untilMs };
   const sampled = { fromMs: Math.max(window.fromMs, fromMs - LEAD_MS), untilMs: outbreak.sampledUntilMs };
@@ -78,42 +73,31 @@ export function errorChainSearch(
     min(${columns.trace ?? "''"}), left(min(_raw), 1000), right(min(_raw), 1000)
     FROM logs ${whereClause(windowSql(sampled), where, `${rowCondition} OR ${isDetail}`)}
     GROUP BY 1, 2, 3, 4 ORDER BY 5, 4, 1 LIMIT ${MAX_LINES}`;
+  const { counts, sample } = await ask({ counts: tallies, sample: lines }, window);
+  const risen = relatedKinds(counts.table.rows, outbreak, window.fromMs, services);
+  const keys = new Set(risen.map(kindKey));
+  const failures = eventsOf(sample.table.rows, services, keys);
+  const firsts = [...groupBy(risen, ({ service }) => service).values()].slice(0, MAX_SERVICES).map(([first]) => ({
+    ...first,
+    ...failures.find(({ node, path, offset }) => offset === first.offset && path === first.path && node === first.node),
+  }));
+  const shared = [...groupBy(failures, ({ trace }) => trace)].flatMap(([trace, own]) =>
+    trace !== undefined && own.some(({ service }) => service !== own[0].service) ? { trace, size: own.length } : [],
+  );
+  const small = shared.filter(({ size }) => size <= MAX_FAILURES_PER_TRACE);
+  const ids = (small.length > 0 ? small : shared).slice(0, MAX_TRACES).map(({ trace }) => trace);
+  // IDs that were found in the text have only word characters and hyphens.
+  const trace = columns.trace ?? `regexp_extract(_raw, ${sqlString(`\\b(?:${ids.join("|")})\\b`)})`;
+  const spans = await readSpans({ ...reader, spans: { ...columns, trace } }, ids, sampled);
+  const { steps, evidence } = orderFailures(firsts, { failures, spans, skewMs });
+  const [origin] = steps;
+  if (origin === undefined) return NO_CHAIN;
   return {
-    window,
-    queries: [tallies, lines],
-    follow([counts, sample]) {
-      const risen = relatedKinds(counts?.table.rows ?? [], outbreak, window.fromMs, services);
-      const keys = new Set(risen.map(kindKey));
-      const failures = eventsOf(sample?.table.rows ?? [], services, keys);
-      const firsts = [...groupBy(risen, ({ service }) => service).values()].slice(0, MAX_SERVICES).map(([first]) => ({
-        ...first,
-        ...failures.find(
-          ({ node, path, offset }) => offset === first.offset && path === first.path && node === first.node,
-        ),
-      }));
-      const shared = [...groupBy(failures, ({ trace }) => trace)].flatMap(([trace, own]) =>
-        trace !== undefined && own.some(({ service }) => service !== own[0].service) ? { trace, size: own.length } : [],
-      );
-      const small = shared.filter(({ size }) => size <= MAX_FAILURES_PER_TRACE);
-      const ids = (small.length > 0 ? small : shared).slice(0, MAX_TRACES).map(({ trace }) => trace);
-      // IDs that were found in the text have only word characters and hyphens.
-      const trace = columns.trace ?? `regexp_extract(_raw, ${sqlString(`\\b(?:${ids.join("|")})\\b`)})`;
-      return {
-        sql: spansSql({ ...columns, trace }, services, ids, sampled),
-        chainOf(traces) {
-          const { steps, evidence } = orderFailures(firsts, { failures, spans: spansOf(traces, services), skewMs });
-          const [origin] = steps;
-          if (origin === undefined) return NO_CHAIN;
-          return {
-            steps: steps.slice(0, MAX_STEPS),
-            evidence: isRequestPattern(origin.pattern) ? null : evidence,
-            newSinceMs: origin.isNew ? origin.timeMs : undefined,
-            isRelayed: isRelayed(origin),
-            exception: exceptionFinding(origin, failures),
-          };
-        },
-      };
-    },
+    steps: steps.slice(0, MAX_STEPS).map((step) => (hasSpans(columns) ? step : { ...step, trace: undefined })),
+    evidence: isRequestPattern(origin.pattern) ? null : evidence,
+    newSinceMs: origin.isNew ? origin.timeMs : undefined,
+    isRelayed: isRelayed(origin),
+    exception: exceptionFinding(origin, failures),
   };
 }
 
@@ -137,12 +121,8 @@ function risenKinds(rows: Rows, outbreak: Outbreak, baselineMs: number, services
   const leadMs = fromMs - Math.min(LEAD_MS, (fromMs - startMs) / 4);
   const firstSeen = new Map(kinds.map((kind) => [kindKey(kind), kind.firstMs]));
   const newKindsPerMs = kinds.filter(({ firstMs }) => firstMs < leadMs).length / Math.max(1, leadMs - startMs);
-  const risen = [
-    ...groupBy(
-      tallies.sort((left, right) => left.timeMs - right.timeMs),
-      kindKey,
-    ),
-  ].flatMap(([key, own]) => {
+  tallies.sort((left, right) => left.timeMs - right.timeMs);
+  const risen = [...groupBy(tallies, kindKey)].flatMap(([key, own]) => {
     const hasBackground = own[0].timeMs < leadMs;
     const isNew = (firstSeen.get(key) ?? startMs - 1) >= leadMs;
     const later = isNew ? own : own.filter(({ isLater }) => isLater);
@@ -177,11 +157,7 @@ function eventsOf(rows: Rows, services: Services, kindKeys: ReadonlySet<string>)
       message: firstLine(String(message)),
       trace: /\w/.test(textOf(trace) ?? "") ? String(trace) : (labeled?.[1] ?? labeled?.[2]),
       // JSON escapes the line breaks of a stack trace.
-      rest: [...new Set([start, end])].flatMap((text) =>
-        String(text)
-          .split(/\n|\\n(?:\\t)?/)
-          .slice(1),
-      ),
+      rest: [...new Set([start, end])].flatMap((text) => `${text}`.split(/\n|\\n(?:\\t)?/).slice(1)),
     };
   });
   return foldLines(lines).flatMap((own) => {

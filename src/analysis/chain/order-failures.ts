@@ -5,7 +5,8 @@ import { groupBy } from "../failures/group-by.js";
 import { sum } from "../series/statistics.js";
 import type { OriginEvidence } from "../series/why-model.js";
 import type { Step } from "./chain-model.js";
-import { ancestorsOf, parentFinder, type Span } from "./spans.js";
+import { spanTree } from "./span-tree.js";
+import type { Span } from "./spans.js";
 
 /** The clocks of two machines are assumed to differ by up to this much, unless a cluster has measured more. */
 export const ASSUMED_SKEW_MS = 2000;
@@ -19,7 +20,6 @@ export interface Failure extends Step {
   readonly pattern: string;
   /** The first line, without the exception or the details. */
   readonly headline: string;
-  readonly trace?: string | undefined;
   /** Whether the service had such errors before, so that the time of the first says nothing. */
   readonly hasBackground?: boolean;
 }
@@ -53,21 +53,14 @@ const byClock = (skewMs: number): Test =>
 
 /** Each trace in which both services failed has a vote. Parents and durations do not depend on clocks. */
 function byTraces({ failures, spans, skewMs }: Clues): Test {
-  const parentOf = parentFinder(spans);
+  const { ancestorsOf } = spanTree(spans);
   const keyOf = ({ trace, service }: Failure | Span): string => `${trace} ${service}`;
   const parts = new Map(
     [...groupBy(spans, keyOf)].map(([key, own]) => {
-      const callers = new Set(own.flatMap((span) => ancestorsOf(span, parentOf).map(({ service }) => service)));
+      const callers = new Set(own.flatMap((span) => ancestorsOf(span).map(({ service }) => service)));
       const lengthsMs = own.map(({ durationMs = 0, timeMs }) => Math.max(durationMs, timeMs - own[0].timeMs));
-      return [
-        key,
-        {
-          callers,
-          startMs: own[0].timeMs,
-          lengthMs: Math.max(...lengthsMs),
-          isTimed: own.some(({ durationMs }) => durationMs),
-        },
-      ];
+      const isTimed = own.some(({ durationMs }) => durationMs);
+      return [key, { callers, startMs: own[0].timeMs, lengthMs: Math.max(...lengthsMs), isTimed }];
     }),
   );
   const byParents = either((one, other) => parts.get(keyOf(one))?.callers.has(other.service) === true);

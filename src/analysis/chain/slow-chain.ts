@@ -3,20 +3,17 @@
 import { sqlTime } from "../../base/sql-text.js";
 import { MINUTE_MS } from "../../base/time-units.js";
 import { groupBy } from "../failures/group-by.js";
-import type { Services } from "../failures/services.js";
 import { fraction, sum } from "../series/statistics.js";
 import type { TimeWindow } from "../series/why-model.js";
-import { type Chain, type ChainSearch, MAX_STEPS, NO_CHAIN } from "./chain-model.js";
-import { type Charge, chargesOf } from "./own-time.js";
+import { type Chain, MAX_STEPS, NO_CHAIN } from "./chain-model.js";
+import { spanTree } from "./span-tree.js";
 import {
-  ancestorsOf,
+  type Charge,
   hasSpans,
   MAX_SPANS,
-  parentFinder,
+  type Reader,
+  readSpans,
   type Span,
-  type SpanColumns,
-  spansOf,
-  spansSql,
   traceSampleSql,
   tracesIn,
 } from "./spans.js";
@@ -28,28 +25,15 @@ const MAX_TRACES = 300;
 const MIN_LEAD = 1.5;
 const MIN_SLOW_TRACES = 5;
 
-/** `isSlow` selects the slow records. Returns undefined unless the records are spans with parents and durations. */
-export function slowChainSearch(
-  rise: TimeWindow,
-  isSlow: string,
-  columns: SpanColumns,
-  services: Services,
-): ChainSearch | undefined {
-  if (!hasSpans(columns)) return undefined;
+/** `isSlow` selects the slow records. The chain is empty unless the records are spans with parents and durations. */
+export async function slowChain(reader: Reader, rise: TimeWindow, isSlow: string): Promise<Chain> {
+  if (!hasSpans(reader.spans)) return NO_CHAIN;
   const window = { fromMs: rise.fromMs - REACH_MS, untilMs: Math.min(rise.untilMs, rise.fromMs + REACH_MS) };
-  const sample = (test: string): string => traceSampleSql(columns, window, test, MAX_TRACES);
+  const sample = (test: string): string => traceSampleSql(reader.spans, window, test, MAX_TRACES);
   const onset = sqlTime(rise.fromMs);
-  return {
-    window,
-    queries: [sample(`max(_time) < ${onset}`), sample(`count_if(${isSlow} AND _time >= ${onset}) > 0`)],
-    follow(answers) {
-      const [before = [], slow = []] = answers.map(({ table }) => tracesIn(table, MAX_SPANS / 2));
-      return {
-        sql: spansSql(columns, services, [...before, ...slow], window),
-        chainOf: (table) => chainOfSpans(spansOf(table, services), new Set(slow)),
-      };
-    },
-  };
+  const samples = [`max(_time) < ${onset}`, `count_if(${isSlow} AND _time >= ${onset}) > 0`].map(sample);
+  const [before = [], slow = []] = (await reader.ask(samples, window)).map((one) => tracesIn(one, MAX_SPANS / 2));
+  return chainOfSpans(await readSpans(reader, [...before, ...slow], window), new Set(slow));
 }
 
 /** How the charges of one operation changed. The charge itself is the first that was typical of the slow traces. */
@@ -57,6 +41,7 @@ interface Growth extends Charge {
   readonly usualMs: number;
   readonly meanMs: number;
   readonly totalMs: number;
+  readonly now: readonly Charge[];
 }
 
 function growthsOf(charges: readonly Charge[], slow: ReadonlySet<string>): readonly Growth[] {
@@ -66,42 +51,61 @@ function growthsOf(charges: readonly Charge[], slow: ReadonlySet<string>): reado
     const now = own.filter(({ span }) => slow.has(span.trace));
     const [meanMs, usualMs] = [mean(now), mean(own.filter(({ span }) => !slow.has(span.trace)))];
     const typical = now.find(({ ms }) => ms >= meanMs / 2);
-    return typical && meanMs > usualMs ? { ...typical, usualMs, meanMs, totalMs: now.length * (meanMs - usualMs) } : [];
+    const totalMs = now.length * (meanMs - usualMs);
+    return typical && totalMs > 0 ? { ...typical, now, usualMs, meanMs, totalMs } : [];
   });
+}
+
+/** Sums the additional time without the two worst traces, so that one stall elsewhere cannot decide the origin. */
+function typicalTotal(growths: readonly Growth[], traces: number): number {
+  const delays = growths.flatMap(({ now, usualMs }) => now.map(({ span, ms }) => ({ span, ms: ms - usualMs })));
+  const totals = [...groupBy(delays, ({ span }) => span.trace).values()].map((own) => sum(own.map(({ ms }) => ms)));
+  return sum(totals.sort((left, right) => right - left).slice(Math.min(2, Math.floor(traces / 4))));
 }
 
 function chainOfSpans(records: readonly Span[], slow: ReadonlySet<string>): Chain {
   const spans = records.filter(({ durationMs }) => durationMs !== undefined);
   if (new Set(spans.map(({ service }) => service)).size < 2) return NO_CHAIN;
-  const parentOf = parentFinder(spans);
-  const growths = growthsOf(chargesOf(spans), slow).toSorted((left, right) => right.totalMs - left.totalMs);
+  const { ancestorsOf, chargeOf } = spanTree(spans);
+  const charges = spans.map(chargeOf);
+  const growths = growthsOf(charges, slow).toSorted((left, right) => right.totalMs - left.totalMs);
   const delayOf = ({ meanMs, usualMs }: Growth): number => meanMs - usualMs;
-  const callsTo = groupBy(growths, ({ callee }) => callee?.service);
-  // If the calls to a service are delayed as much as the calls from it, that service is what they have in common.
-  const payerOf = (growth: Growth): Span =>
-    growth.callee === undefined || callsTo.get(growth.span.service)?.some((call) => 3 * delayOf(call) > delayOf(growth))
-      ? growth.span
-      : growth.callee;
-  const [first, second] = [...groupBy(growths, (growth) => payerOf(growth).service).values()]
-    .map((own) => ({ largest: own[0], totalMs: sum(own.map(({ totalMs }) => totalMs)) }))
+  const distinctCalls = <Call extends Charge>(all: readonly Call[]): readonly Call[] => [
+    ...new Map(all.map((one) => [`${one.span.service}\n${one.callee?.service}`, one])).values(),
+  ];
+  const [edges, calls] = [distinctCalls(charges), distinctCalls(growths.toSorted((a, b) => delayOf(a) - delayOf(b)))];
+  const calleesOf = (some: readonly Charge[], { service }: Span): number =>
+    new Set(some.flatMap(({ span, callee }) => (callee && span.service === service ? callee.service : []))).size;
+  // The caller is what the delays have in common if the calls to it, or those to most of its callees, are delayed as much.
+  const payerOf = (growth: Growth): Span => {
+    const { span, callee } = growth;
+    if (callee === undefined) return span;
+    const alike = calls.filter((call) => 3 * delayOf(call) > delayOf(growth));
+    const isStarved = calleesOf(alike, span) > Math.max(1, calleesOf(edges, span) / 2);
+    return isStarved || alike.some((call) => call.callee?.service === span.service) ? span : callee;
+  };
+  const payers = [...groupBy(growths, (growth) => payerOf(growth).service).values()]
+    .map((own) => ({
+      largest: own[0],
+      allMs: sum(own.map((one) => one.totalMs)),
+      totalMs: typicalTotal(own, slow.size),
+    }))
     .sort((left, right) => right.totalMs - left.totalMs);
+  const [first, ...others] = payers;
   if (first === undefined) return NO_CHAIN;
+  const leads = others.every(({ totalMs, allMs }) => first.totalMs >= MIN_LEAD * totalMs && first.allMs >= allMs);
   const { callee, meanMs, usualMs } = first.largest;
   const origin = payerOf(first.largest);
-  const what =
-    callee === undefined
-      ? (origin.operation ?? "a span")
-      : callee === origin
-        ? `a call from ${first.largest.span.service}`
-        : `a call to ${callee.service}`;
+  const call = callee === origin ? `a call from ${first.largest.span.service}` : `a call to ${callee?.service}`;
+  const what = callee === undefined ? (origin.operation ?? "a span") : call;
   const message = `${what} spends ${msText(meanMs)} ${callee ? "in transit" : "of its own"}${usualMs > 0 ? ` instead of ${msText(usualMs)}` : ""}`;
-  const callers = [...groupBy(ancestorsOf(origin, parentOf), ({ service }) => service).values()]
+  const callers = [...groupBy(ancestorsOf(origin), ({ service }) => service).values()]
     .map((own) => own.at(-1) ?? own[0])
     .filter(({ service }) => service !== origin.service)
     .map((span) => ({ ...span, message: `${span.operation ?? "a span"} took ${msText(span.durationMs ?? 0)}` }));
   return {
     steps: [{ ...origin, message }, ...callers].slice(0, MAX_STEPS),
-    evidence: slow.size >= MIN_SLOW_TRACES && first.totalMs >= MIN_LEAD * (second?.totalMs ?? 0) ? "traces" : "weak",
+    evidence: slow.size >= MIN_SLOW_TRACES && leads ? "traces" : "weak",
   };
 }
 

@@ -1,54 +1,47 @@
 /** Reads the records of some traces. Their number is limited, so memory does not depend on the size of a trace. */
 
-import { sqlName, sqlString } from "../../base/sql-text.js";
+import { sqlString } from "../../base/sql-text.js";
 import { msOf } from "../../base/time-units.js";
-import type { ResultColumn, ResultTable } from "../../job/result.js";
+import type { ResultColumn } from "../../job/result.js";
 import { isExpressible } from "../failures/error-kinds.js";
 import type { Services, Writer } from "../failures/services.js";
-import { durationsOf, type IdKind, idFieldsOf } from "../series/fields.js";
+import type { Ask } from "../run-named.js";
+import type { QueryAnswer } from "../run-query.js";
+import { textSql } from "../series/dimensions.js";
+import { durationsOf, namesWithRole, type Role } from "../series/fields.js";
 import { windowSql } from "../series/time-windows.js";
 import { textOf } from "../series/timeline.js";
 import type { TimeWindow } from "../series/why-model.js";
+import type { spanTree, TreeSpan } from "./span-tree.js";
 
 export const MAX_SPANS = 30_000;
 const MAX_SPANS_PER_TRACE = 3000;
 const MAX_ID_LENGTH = 200;
-const OPERATION = /^(?:operation(?:_?name)?|(?:span[._]?)?name|route|endpoint)$/i;
 
 /** SQL for the parts of a span, as far as the logs have them. The duration is in milliseconds. */
 export type SpanColumns = Readonly<Record<"trace" | "span" | "parent" | "duration" | "operation", string | undefined>>;
 
+/** Runs queries in shared scans, and identifies the service and the span of each record. */
+export interface Reader {
+  readonly ask: Ask;
+  readonly services: Services;
+  readonly spans: SpanColumns;
+}
+
 /** A record of a trace. */
-export interface Span extends Writer {
-  readonly trace: string;
-  readonly id: string | null;
-  readonly parent: string | null;
+export interface Span extends Writer, TreeSpan {
   readonly operation: string | null;
-  readonly durationMs: number | undefined;
-  readonly timeMs: number;
   readonly offset: number;
 }
 
+export type Charge = ReturnType<ReturnType<typeof spanTree<Span>>["chargeOf"]>;
+
 export function spanColumnsOf(columns: readonly ResultColumn[]): SpanColumns {
-  const first = (all: readonly string[]): string | undefined =>
-    all.length > 1 ? `coalesce(${all.join(", ")})` : all[0];
-  const text = (name: string): string =>
-    columns.some((one) => one.name === name && one.type === "string")
-      ? sqlName(name)
-      : `CAST(${sqlName(name)} AS VARCHAR)`;
-  const ids = (...kinds: readonly IdKind[]): string | undefined =>
-    first(kinds.flatMap((kind) => idFieldsOf(columns, kind)).map(text));
-  return {
-    trace: ids("trace", "request"),
-    span: ids("span"),
-    parent: ids("parent"),
-    duration: first(
-      durationsOf(columns)
-        .slice(0, 3)
-        .map(({ sql }) => sql),
-    ),
-    operation: first(columns.flatMap(({ name }) => (OPERATION.test(name) ? text(name) : []))),
-  };
+  const [names, durations] = [columns.map(({ name }) => name), durationsOf(columns).map(({ sql }) => sql)];
+  const first = (all: readonly string[]) => (all.length > 1 ? `coalesce(${all.join(", ")})` : all[0]);
+  const text = (...roles: Role[]) => first(namesWithRole(names, ...roles).map((name) => textSql(name, columns)));
+  const ids = { trace: text("trace", "request"), span: text("span"), parent: text("parent") };
+  return { ...ids, duration: first(durations.slice(0, 3)), operation: text("operation", "route") };
 }
 
 /** Whether the records are spans with parents and durations. */
@@ -61,7 +54,7 @@ export const traceSampleSql = ({ trace }: SpanColumns, window: TimeWindow, test:
     HAVING count(*) <= ${MAX_SPANS_PER_TRACE} AND ${test} ORDER BY hash(${trace}) LIMIT ${size}`;
 
 /** Returns as many traces from the result of {@link traceSampleSql} as can be read whole. */
-export function tracesIn({ rows }: ResultTable, maxSpans: number): readonly string[] {
+export function tracesIn({ table: { rows } }: QueryAnswer, maxSpans: number): readonly string[] {
   let spans = 0;
   return rows.flatMap(([trace, count]) => {
     spans += Number(count);
@@ -69,22 +62,18 @@ export function tracesIn({ rows }: ResultTable, maxSpans: number): readonly stri
   });
 }
 
-/** The query is an aggregate, so that it can share a scan. Returns undefined if there is nothing to read. */
-export function spansSql(
-  { trace, span = "''", parent = "''", operation = "''", duration = "-1" }: SpanColumns,
-  services: Services,
+/** Returns the records of the traces, oldest first. */
+export async function readSpans(
+  { ask, services, spans }: Reader,
   traces: readonly string[],
   window: TimeWindow,
-): string | undefined {
-  if (trace === undefined || traces.length === 0) return undefined;
-  return `SELECT ${services.sql}, ${trace}, ${span}, ${parent}, ${operation}, _offset, min(_time), max(${duration}) FROM logs
+): Promise<readonly Span[]> {
+  const { trace, span = "''", parent = "''", operation = "''", duration = "-1" } = spans;
+  if (trace === undefined || traces.length === 0) return [];
+  const sql = `SELECT ${services.sql}, ${trace}, ${span}, ${parent}, ${operation}, _offset, min(_time), max(${duration}) FROM logs
     WHERE ${windowSql(window)} AND ${trace} IN (${traces.map((id) => sqlString(isExpressible(id) && id.length <= MAX_ID_LENGTH ? id : "?")).join(", ")})
     GROUP BY 1, 2, 3, 4, 5, 6, 7, 8 ORDER BY 9, 8, 1 LIMIT ${MAX_SPANS}`;
-}
-
-/** Reads the result of {@link spansSql}, oldest first. */
-export const spansOf = (table: ResultTable | undefined, services: Services): readonly Span[] =>
-  (table?.rows ?? []).map((row) => {
+  return (await ask(sql, window)).table.rows.map((row) => {
     const [trace, id, parent, operation, offset, time, duration] = row.slice(3);
     return {
       ...services.writerOf(row),
@@ -97,20 +86,4 @@ export const spansOf = (table: ResultTable | undefined, services: Services): rea
       offset: Number(offset),
     };
   });
-
-/** Returns a function that finds the parent of a span, unless that is missing. */
-export function parentFinder(spans: readonly Span[]): (span: Span) => Span | undefined {
-  const byId = new Map(spans.map((span) => [`${span.trace} ${span.id}`, span]));
-  return ({ trace, id, parent }) => (parent === null || parent === id ? undefined : byId.get(`${trace} ${parent}`));
-}
-
-/** Deeper spans are taken for a cycle. */
-const MAX_DEPTH = 200;
-
-/** Returns the ancestors of a span, nearest first. A span in or below a cycle has none. */
-export function ancestorsOf(span: Span, parentOf: ReturnType<typeof parentFinder>): readonly Span[] {
-  const found: Span[] = [];
-  for (let next = parentOf(span); next !== undefined; next = parentOf(next))
-    if (found.push(next) > MAX_DEPTH) return [];
-  return found;
 }

@@ -5,8 +5,8 @@ import type { RunQuery } from "../run-query.js";
 import { binomialEvidence, sum } from "../series/statistics.js";
 import type { Timeline } from "../series/timeline.js";
 import { groupBy } from "./group-by.js";
+import { MAX_RUN_PATTERNS, readRunLines } from "./run-lines.js";
 
-export const MAX_HEALTHY_PATTERNS = 50_000;
 /** An error that healthy logs have too must be this many times as frequent, with this much evidence. */
 const TOLERANCE = 2;
 const MIN_EVIDENCE = 5;
@@ -15,16 +15,19 @@ export interface HealthyLogs {
   readonly records: number;
   /** Every pattern, with the number of its records that match. */
   readonly patterns: ReadonlyMap<string, number>;
+  /** The keys of all lines, including those that continue a record. */
+  readonly lines: ReadonlySet<string>;
 }
 
-/** `condition` selects the matches. Scans once, and returns undefined if there are too many patterns. */
+/** `condition` selects the matches. Scans twice, and returns undefined if there are too many patterns. */
 export async function readHealthyLogs(run: RunQuery, condition = IS_ERROR_BY_WORDS): Promise<HealthyLogs | undefined> {
   const sql = `SELECT _pattern, count(*) FILTER (WHERE ${condition}), count(*) FROM logs GROUP BY 1
-    LIMIT ${MAX_HEALTHY_PATTERNS + 1}`;
+    LIMIT ${MAX_RUN_PATTERNS + 1}`;
   const { rows } = (await run({ sql })).table;
-  if (rows.length > MAX_HEALTHY_PATTERNS) return undefined;
+  if (rows.length > MAX_RUN_PATTERNS) return undefined;
   return {
     records: sum(rows.map(([, , count]) => Number(count))),
+    lines: new Set((await readRunLines(run)).map(({ key }) => key)),
     patterns: new Map(rows.map(([pattern, matches]) => [String(pattern), Number(matches)])),
   };
 }

@@ -2,16 +2,15 @@
 
 import type { WindowComparison } from "../causes/compare-window.js";
 import type { JustBefore } from "../causes/just-before.js";
-import { doubtSentence, storyClauses } from "../causes/story-text.js";
+import { isOfVictim, originSentence, quoted, storySentences } from "../causes/story-text.js";
 import { type Clock, causeSentence, riseSentence, silenceSentence } from "../causes/summary.js";
 import { type FieldValue, PATTERN } from "../series/dimensions.js";
 import type { Histogram } from "../series/find-onset.js";
 import { sum } from "../series/statistics.js";
 import { indexAt, isoOf, type Timeline } from "../series/timeline.js";
 import type { Explanation, Incident, Series, TimeWindow } from "../series/why-model.js";
-import { comparedWindow } from "./detect-incidents.js";
-import type { Outage } from "./outages.js";
-import type { Surge } from "./surges.js";
+import type { DetectOptions, Outage } from "./detector.js";
+import { comparedWindow, type Surge } from "./surges.js";
 import type { Timing } from "./timing.js";
 
 const MAX_BUCKETS = 60;
@@ -27,25 +26,25 @@ export interface MatchWords {
   readonly timing?: Timing | undefined;
 }
 
-interface Context extends MatchWords {
+interface Context extends MatchWords, Pick<DetectOptions, "healthy"> {
   readonly timeline: Timeline;
-  readonly hasHealthyLogs: boolean;
   readonly clock: Clock;
   /** Formats the times of a headline. */
   readonly headlineClock: Clock;
 }
 
 export const UNEXPLAINED = { cause: null, window: null, findings: [], patterns: [], notDifferent: [], justBefore: [] };
+export const NO_STORY = { chain: [], evidence: null, change: null };
 
 export const slowNoun = (timing: Timing | undefined, thresholdMs: number): string =>
   timing === undefined ? "slow requests" : `slow requests (${timing.describe(thresholdMs)})`;
 
 /** Returns text such as `errors with tenant acme`. */
 export function withScope(noun: string, values: readonly FieldValue[]): string {
-  const names = values.map(
-    ({ dimension, value }) => `${dimension.field} ${dimension.field === PATTERN.field ? `"${value}"` : value}`,
-  );
-  return names.length === 0 ? noun : `${noun} with ${names.join(" or ")}`;
+  const [field, texts] = [values[0]?.dimension.field, values.map(({ value }) => value)];
+  if (field === undefined) return noun;
+  if (field !== PATTERN.field) return `${noun} with ${field} ${texts.join(` or ${field} `)}`;
+  return `${noun} with ${texts.length === 1 ? `pattern ${quoted(texts.join())}` : `one of ${texts.length} patterns`}`;
 }
 
 export function surgeIncident(
@@ -57,15 +56,16 @@ export function surgeIncident(
   const onsetMs = comparison?.onsetMs ?? surge.onsetMs;
   const noun = thresholdMs === undefined ? words.noun : slowNoun(timing, thresholdMs);
   const kind = thresholdMs === undefined ? "errors" : "slow";
-  const { chain = [], evidence = null, change = null } = comparison ?? {};
+  const { chain, evidence, change } = comparison ?? NO_STORY;
   const story = { chain, evidence, change };
-  const clauses = storyClauses(story, kind, onsetMs);
-  // The story quotes a message, which makes a list of patterns redundant.
-  const named = values.filter(({ dimension }) => evidence === null || dimension.field !== PATTERN.field);
-  const headline = riseSentence(withScope(noun, named), rise, onsetMs, headlineClock, clauses);
-  const explanation = comparison && explanationOf(headline, comparison, comparedWindow(rise), clock);
-  const isFew = rise.matches < MIN_CONVINCING && !words.hasHealthyLogs;
-  const doubts = [doubtSentence(story, kind), isFew ? FEW_ERRORS : undefined].flatMap((sentence) => sentence ?? []);
+  // The origin's message makes a pattern redundant, and the chain names the affected services.
+  const named = values.filter(
+    (one) => evidence === null || (one.dimension.field !== PATTERN.field && !isOfVictim(one, story)),
+  );
+  const headline = riseSentence(withScope(noun, named), rise, onsetMs, headlineClock);
+  const opening = [...originSentence(story, kind), headline, ...storySentences(story, kind, onsetMs)];
+  const explanation = comparison && explanationOf(opening, comparison, comparedWindow(rise), clock);
+  const isFew = rise.matches < MIN_CONVINCING && words.healthy === undefined;
   const search = thresholdMs === undefined ? words.search : (timing?.search(thresholdMs) ?? null);
   const [own = [], others = []] = [values, excluded].map((list) => list.map((one) => one.dimension.search(one.value)));
   const terms = [search, own.length > 1 ? `(${own.join(" OR ")})` : own[0], ...others.map((term) => `-(${term})`)];
@@ -74,7 +74,7 @@ export function surgeIncident(
     onset: isoOf(onsetMs),
     end: rise.isOngoing ? null : isoOf(rise.untilMs),
     ...(explanation ?? UNEXPLAINED),
-    summary: [...(explanation?.summary ?? [headline]), ...doubts],
+    summary: [...(explanation?.summary ?? opening), ...(isFew ? [FEW_ERRORS] : [])],
     ...story,
     condition,
     perMinute: rise.perMinute,
@@ -85,11 +85,7 @@ export function surgeIncident(
   };
 }
 
-export function silenceIncident(
-  outage: Outage,
-  { justBefore, change }: JustBefore,
-  { headlineClock }: Context,
-): Incident {
+export function silenceIncident(outage: Outage, preceding: JustBefore | undefined, clock: Clock): Incident {
   const { field, value, share, search, condition } = outage;
   const [onset, end] = [isoOf(outage.fromMs), outage.isOngoing ? null : isoOf(outage.untilMs)];
   const shares = { share: 0, baselineShare: share, matches: 0, baseline: "before" } as const;
@@ -98,12 +94,10 @@ export function silenceIncident(
     onset,
     end,
     ...UNEXPLAINED,
-    justBefore,
-    chain: [],
-    evidence: null,
-    change,
+    ...NO_STORY,
+    ...preceding,
     condition,
-    summary: [silenceSentence({ field, value, since: onset, usualShare: share }, end, headlineClock)],
+    summary: [silenceSentence({ field, value, since: onset, usualShare: share }, end, clock)],
     findings: [{ field, value, ...shares, firstSeen: null, firstMatch: null, search }],
     perMinute: 0,
     usualPerMinute: outage.expected.typical,
@@ -114,18 +108,16 @@ export function silenceIncident(
 }
 
 export function explanationOf(
-  headline: string,
+  opening: readonly string[],
   comparison: WindowComparison,
   window: TimeWindow,
   clock: Clock,
 ): Omit<Explanation, "condition"> {
   const { matches, findings, patterns, notDifferent, justBefore } = comparison;
   const cause = causeSentence(comparison, clock);
+  const isComplete = matches === 0 || (cause === null && comparison.evidence !== null);
   return {
-    summary:
-      matches === 0 || (cause === null && comparison.evidence !== null)
-        ? [headline]
-        : [headline, cause ?? "No field value sets most of them apart."],
+    summary: isComplete ? opening : [...opening, cause ?? "No field value sets most of them apart."],
     window: { from: isoOf(window.fromMs), until: isoOf(window.untilMs), matches },
     cause,
     findings,

@@ -13,24 +13,18 @@ import {
   type WindowComparison,
 } from "../causes/compare-window.js";
 import { clockOf, withDates } from "../causes/summary.js";
-import { mostRelevant } from "../series/find-onset.js";
+import { DOMINANT, excessMatches, mostRelevant } from "../series/find-onset.js";
 import type { Logs } from "../series/sample-values.js";
 import { countIn, overlaps } from "../series/time-windows.js";
 import type { Measures, Timeline } from "../series/timeline.js";
 import type { Baseline, Finding, Incident } from "../series/why-model.js";
+import { weigh } from "./blips.js";
 import { type MatchWords, silenceIncident, surgeIncident } from "./describe-incident.js";
-import {
-  comparedWindow,
-  type Detection,
-  type DetectOptions,
-  detectIncidents,
-  slowCondition,
-} from "./detect-incidents.js";
-import { withoutGaps } from "./missing-lines.js";
-import { type Outage, outagesOf } from "./outages.js";
+import { detectIncidents } from "./detect-incidents.js";
+import type { DetectOptions, Outage, Survey } from "./detector.js";
 import { outbreakOf } from "./outbreaks.js";
 import type { SignalGroup } from "./signals.js";
-import { anyValueSql, type Surge, surgesOf } from "./surges.js";
+import { comparedWindow, conditionOf, type Surge, surgesOf } from "./surges.js";
 
 /** Faster requests are slow only if a user asks about slowness. Logs round such durations too coarsely. */
 export const MIN_SLOW_MS = 8;
@@ -61,65 +55,51 @@ export interface FoundIncident {
   readonly outage?: Outage;
 }
 
-/** Returns the incidents that last before those that are over, and errors before silence before slowness. */
-export async function findIncidents(
-  logs: Logs,
-  measures: Measures,
-  timeline: Timeline,
-  options: IncidentOptions,
-): Promise<readonly FoundIncident[]> {
-  const detection = await detectIncidents(logs, measures, timeline, options);
-  const outages = outagesOf(detection, logs.files, timeline).flatMap(
-    (one) => withoutGaps(one, timeline.gaps ?? []) ?? [],
-  );
+/** Ongoing incidents come first, and errors precede silence and slowness. `blips` are the rises that are not incidents. */
+export async function findIncidents(logs: Logs, measures: Measures, timeline: Timeline, options: IncidentOptions) {
+  const { outages, survey, samples, ...detection } = await detectIncidents(logs, measures, timeline, options);
+  const blips: Surge[] = [];
   const { endsAfterMs = Number.NEGATIVE_INFINITY } = options;
   const periods = [...outages, ...[...detection.errors, ...detection.slow].flat().map(({ rise }) => rise)];
   // No incident outlasts its signals, and explaining one takes several scans.
-  if (periods.every(({ isOngoing, untilMs }) => !isOngoing && untilMs <= endsAfterMs)) return [];
+  if (periods.every(({ isOngoing, untilMs }) => !isOngoing && untilMs <= endsAfterMs)) return { found: [], blips };
   const baselineOf = (timeMs: number): number => Math.max(timeline.startMs, timeMs - LOOK_BACK_MS);
-  const moments = outages.map(({ fromMs, node }) => ({ timeMs: fromMs, baselineMs: baselineOf(fromMs), node }));
+  const moments = outages.map(({ fromMs, field, value }) => {
+    return { timeMs: fromMs, baselineMs: baselineOf(fromMs), node: field === "node" ? value : undefined };
+  });
   const explain = async (kinds: readonly (readonly SignalGroup[])[]) => {
-    const surges = kinds.flatMap((groups) => byUrgency(surgesOf(groups, timeline)).slice(0, MAX_SURGES));
+    const surges = (await Promise.all(kinds.map((groups) => lastingSurges(groups, survey, blips)))).flat();
     const targets = surges.map((surge): Target => {
       const window = comparedWindow(surge.rise);
       const [baselineMs, matches] = [baselineOf(window.fromMs), countIn(surge.matches, timeline, window)];
+      // The sample of a total's rise serves the incident that has that total to itself.
+      const total = surge.group.find(({ value }) => !value && surge.values.length + surge.excluded.length === 0);
       return {
         condition: conditionOf(surge, measures),
         window,
         baselineMs,
         matches,
         onsetMs: surge.onsetMs,
-        hasEarlier: timeline.startMs < baselineMs,
+        startMs: timeline.startMs,
         baseline: options.baseline,
-        candidates: sampleOf(surge, detection),
+        candidates: total && samples?.get(total),
         narrowedTo: surge.values.map(({ value }) => value),
-        outbreak:
-          surge.thresholdMs === undefined ? outbreakOf(surge, surges, measures, timeline, detection.kinds) : "slow",
+        outbreak: surge.thresholdMs === undefined ? outbreakOf(surge, surges, survey) : "slow",
         healthy: options.healthy,
       };
     });
     const compared = await (options.compare?.(targets, moments) ?? compareWindows(logs, targets, moments));
-    const explained = surges.map((surge, index) => ({
-      surge,
-      target: targets[index],
-      comparison: compared.windows[index],
-    }));
+    const explained = surges.map((surge, index) => ({ surge, comparison: compared.windows[index] }));
     return { explained, justBefore: compared.moments };
   };
   const first = await explain([detection.errors, detection.slow]);
   const merged = withoutRepeats(first.explained);
   const { explained, justBefore } = merged.flat().length < first.explained.length ? await explain(merged) : first;
   const clock = clockOf(timeline.lastMs, options.timeZone);
-  const context = {
-    ...options,
-    timeline,
-    clock,
-    hasHealthyLogs: options.healthy !== undefined,
-    headlineClock: options.showsDates ? withDates(clock) : clock,
-  };
+  const context = { ...options, timeline, clock, headlineClock: options.showsDates ? withDates(clock) : clock };
   const silences = outages.map((outage, index) => ({
     outage,
-    incident: silenceIncident(outage, justBefore[index] ?? { justBefore: [], change: null }, context),
+    incident: silenceIncident(outage, justBefore[index], context.headlineClock),
   }));
   const surges = explained.map(({ surge, comparison }) => {
     const related = silences.filter(
@@ -133,9 +113,19 @@ export async function findIncidents(
     const findings = incident.findings.toSpliced(at, 0, ...related.flatMap((one) => one.incident.findings));
     return { surge, incident: { ...incident, findings } };
   });
-  return [...surges, ...silences]
+  const found: readonly FoundIncident[] = [...surges, ...silences]
     .filter(({ incident: { end } }) => end === null || Date.parse(end) > endsAfterMs)
     .sort((left, right) => rankOf(left) - rankOf(right));
+  return { found, blips };
+}
+
+/** Adds the other surges to `blips`. A blip must not narrow a concurrent surge, so the rest are then outlined again. */
+async function lastingSurges(groups: readonly SignalGroup[], survey: Survey, blips: Surge[]): Promise<Surge[]> {
+  const urgent = byUrgency(surgesOf(groups, survey.timeline)).slice(0, MAX_SURGES);
+  const surges = await Promise.all(urgent.map((surge) => weigh(surge, survey)));
+  blips.push(...surges.flatMap((surge) => (surge.blipMs === undefined ? [] : { ...surge, onsetMs: surge.blipMs })));
+  const rest = groups.filter((group) => !blips.some((blip) => blip.group === group));
+  return rest.length === groups.length ? surges : await lastingSurges(rest, survey, blips);
 }
 
 function rankOf({ incident: { kind, end }, outage }: FoundIncident): number {
@@ -147,24 +137,15 @@ function rankOf({ incident: { kind, end }, outage }: FoundIncident): number {
 function byUrgency(surges: readonly Surge[]): readonly Surge[] {
   const past = surges.filter(({ rise }) => !rise.isOngoing);
   const leading = mostRelevant(past, ({ rise }) => rise);
-  const rank = (surge: Surge): number => (surge.rise.isOngoing ? 0 : surge === leading ? 1 : 2);
+  // A few more of a recurring error do not outrank a far larger incident.
+  const isMinor = ({ rise: own }: Surge): boolean =>
+    own.usualPerMinute > 0 &&
+    surges.some(
+      ({ rise }) =>
+        rise.isOngoing && rise.perMinute > own.perMinute && excessMatches(rise) >= DOMINANT * excessMatches(own),
+    );
+  const rank = (surge: Surge): number => (surge.rise.isOngoing ? Number(isMinor(surge)) : surge === leading ? 2 : 3);
   return surges.toReversed().sort((left, right) => rank(left) - rank(right));
-}
-
-function conditionOf({ thresholdMs, values, excluded }: Surge, measures: Measures): string {
-  const conditions = [
-    ...(measures.where === undefined ? [] : [`(\n${measures.where}\n)`]),
-    thresholdMs === undefined ? measures.condition : slowCondition(measures, thresholdMs),
-    ...(values.length === 0 ? [] : [anyValueSql(values)]),
-    ...(excluded.length === 0 ? [] : [`${anyValueSql(excluded)} IS NOT TRUE`]),
-  ];
-  return conditions.length === 1 ? conditions.join() : `(${conditions.join(" AND ")})`;
-}
-
-/** The sample of a total's rise serves the incident that has that total to itself. */
-function sampleOf({ group, values, excluded }: Surge, { samples }: Detection): Target["candidates"] {
-  const total = group.find(({ value }) => value === undefined);
-  return total !== undefined && values.length + excluded.length === 0 ? samples.get(total) : undefined;
 }
 
 interface Explained {

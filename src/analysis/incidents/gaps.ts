@@ -2,7 +2,8 @@
 
 import { DAY_MS, MINUTE_MS, msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
-import { whereClause } from "../series/buckets.js";
+import { groupBy } from "../failures/group-by.js";
+import { type LogSpan, whereClause } from "../series/buckets.js";
 import type { Dimension, FieldValue } from "../series/dimensions.js";
 import { dispersionOf, fraction, rangeSums } from "../series/statistics.js";
 import { countIn } from "../series/time-windows.js";
@@ -34,28 +35,19 @@ export const activitySql = ({ sql }: Dimension, { stepMs }: Grid, where: string 
 
 /** Takes the result of {@link activitySql}. */
 export function findGaps(dimension: Dimension, { rows }: ResultTable, timeline: Timeline): readonly Gap[] {
-  const machines = new Map<string, Activity[]>();
-  for (const [name, bucket, count, first, last] of rows.length > MAX_ROWS ? [] : rows) {
-    const activity = {
-      index: indexAt(timeline, msOf(bucket)),
-      count: Number(count),
-      firstMs: msOf(first),
-      lastMs: msOf(last),
-    };
-    if (machines.get(String(name))?.push(activity) === undefined) machines.set(String(name), [activity]);
-  }
   const records = rangeSums(timeline.records);
-  return [...machines].flatMap(([value, buckets]) =>
-    gapsOf(buckets, records, timeline).map((gap) => ({ ...gap, dimension, value })),
-  );
+  return [...groupBy(rows.length > MAX_ROWS ? [] : rows, ([name]) => String(name))].flatMap(([value, own]) => {
+    const buckets = own.map(([, bucket, count, first, last]) => {
+      return { index: indexAt(timeline, msOf(bucket)), count: Number(count), firstMs: msOf(first), lastMs: msOf(last) };
+    });
+    return gapsOf(buckets, records, timeline).map((gap) => ({ ...gap, dimension, value }));
+  });
 }
 
 /** A machine's records in one bucket. */
-interface Activity {
+interface Activity extends LogSpan {
   readonly index: number;
   readonly count: number;
-  readonly firstMs: number;
-  readonly lastMs: number;
 }
 
 function gapsOf(

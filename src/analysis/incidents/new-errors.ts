@@ -5,11 +5,12 @@ import { mayFeignRise } from "../../job/gaps.js";
 import { type ErrorKind, isExpressible, isRequestPattern } from "../failures/error-kinds.js";
 import type { Services } from "../failures/services.js";
 import type { LogSpan } from "../series/buckets.js";
-import { type FieldValue, PATTERN, stemOf } from "../series/dimensions.js";
+import { type FieldValue, PATTERN, stemOf, valueSql } from "../series/dimensions.js";
 import { fraction, sum } from "../series/statistics.js";
-import { countIn } from "../series/time-windows.js";
+import { countIn, overlaps } from "../series/time-windows.js";
 import { endOf, indexAt, type Timeline } from "../series/timeline.js";
-import type { Signal } from "./signals.js";
+import { countSeries, type Detector, type Survey } from "./detector.js";
+import { groupSignals, haveSameOnset, type Signal, type SignalGroup } from "./signals.js";
 
 /** Logs up to this length cannot show which rare errors are normal. */
 const SHORT_LOG_MS = HOUR_MS;
@@ -43,12 +44,27 @@ const intervalOf = ({ firstMs, lastMs, count }: Errors): number => (lastMs - fir
 const isOngoing = (errors: Errors, { lastMs }: Timeline): boolean =>
   lastMs - errors.lastMs <= Math.max(MINUTE_MS / 2, STOPPED_INTERVALS * intervalOf(errors));
 
+export const newErrors: Detector = async (survey, earlier) => {
+  const { measures, timeline, errorRises, healthy } = survey;
+  const isCovered = (kind: ErrorKind, known: readonly SignalGroup[]): boolean => {
+    const own = signalFromZero(kind, [], timeline).rise;
+    return known.flat().some(({ rise, value }) => {
+      const isDuring = rise.fromMs <= kind.firstMs && (rise.isOngoing || kind.lastMs <= rise.untilMs);
+      return overlaps(rise, own) && (isDuring || value?.value === kind.pattern || haveSameOnset(rise, own, timeline));
+    });
+  };
+  const fresh = healthy ? [] : findNewErrors(survey).filter((kind) => !isCovered(kind, errorRises));
+  const signals = fresh.map(async (kind) => {
+    const matches = await countSeries(survey, measures.condition, valueSql(kind.value));
+    const isIncident = isSustained(kind, matches, timeline) && !isCovered(kind, (await earlier).errors);
+    return isIncident ? signalFromZero(kind, matches, timeline) : [];
+  });
+  const groups = groupSignals((await Promise.all(signals)).flat(), timeline);
+  return { errors: [...(await earlier).errors, ...groups] };
+};
+
 /** Returns the clearest first. */
-export function findNewErrors(
-  kinds: readonly ErrorKind[],
-  timeline: Timeline,
-  services: Services,
-): readonly NewError[] {
+function findNewErrors({ kinds, timeline, services }: Survey): readonly NewError[] {
   const spanMs = timeline.lastMs - timeline.startMs;
   const tested = kinds.filter(
     ({ count, pattern }) => count >= MIN_ERRORS && !isRequestPattern(pattern) && isExpressible(pattern),
@@ -82,7 +98,7 @@ export function findNewErrors(
 }
 
 /** Whether the errors, whose counts by bucket are `matches`, are more than a few bursts, such as one per deployment. */
-export function isSustained({ minCount }: NewError, matches: readonly number[], timeline: Timeline): boolean {
+function isSustained({ minCount }: NewError, matches: readonly number[], timeline: Timeline): boolean {
   const active = matches.flatMap((count, index) => (count > 0 ? index : []));
   const pausesMs = active.slice(1).map((index, at) => (index - (active[at] ?? 0)) * timeline.stepMs);
   const breaksMs = pausesMs.filter((ms) => ms > SETTLING_MS);

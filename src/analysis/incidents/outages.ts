@@ -1,75 +1,78 @@
-/** Gives one form to the machines and logs that are silent, and to those that were. */
+/** Detects the machines and logs that are silent, and those that were. */
 
+import { unrotatedPath } from "../../base/rotated-names.js";
+import { sqlTime } from "../../base/sql-text.js";
+import { MINUTE_MS } from "../../base/time-units.js";
 import { fieldTerm, visibleTerm } from "../../engine/front/search.js";
-import type { SilentOrigin } from "../anomaly/silence.js";
-import type { Spread } from "../series/baseline.js";
-import { type LogFile, machineOf, valueSql } from "../series/dimensions.js";
-import type { Histogram } from "../series/find-onset.js";
-import { endOf, type Timeline } from "../series/timeline.js";
-import type { TimeWindow } from "../series/why-model.js";
-import type { Detection } from "./detect-incidents.js";
+import { type LogGap, missingMs } from "../../job/gaps.js";
+import { HANDOVER_MS, MIN_SILENCE_MS, type SilentOrigin, silenceCheck } from "../anomaly/silence.js";
+import { groupBy } from "../failures/group-by.js";
+import { whereClause } from "../series/buckets.js";
+import { machineOf, valueSql } from "../series/dimensions.js";
+import { windowSql } from "../series/time-windows.js";
+import { bucketSql, endOf } from "../series/timeline.js";
+import { countSeries, type Detector, type Outage, type Survey } from "./detector.js";
+import { recursDaily } from "./gaps.js";
 
-export interface Outage extends TimeWindow, Pick<SilentOrigin, "share" | "condition"> {
-  readonly isOngoing: boolean;
-  /** `node`, `host`, `directory` or `file`. */
-  readonly field: string;
-  readonly value: string;
-  readonly isMachine: boolean;
-  /** The machine whose last records may show the cause, if it is known. */
-  readonly node: string | undefined;
-  /** Set while it is silent. */
-  readonly origin?: SilentOrigin;
-  /** Search text for its records. */
-  readonly search: string;
-  /** Records per minute. */
-  readonly expected: Spread;
-  readonly histogram: Histogram;
-}
-
-export function outagesOf(
-  { silent, gaps }: Detection,
-  files: readonly LogFile[],
-  timeline: Timeline,
-): readonly Outage[] {
+export const silences: Detector = async (survey) => {
+  const { ask, measures, timeline, files } = survey;
   const machine = machineOf(files);
-  const ongoing = silent.map((origin): Outage => {
-    const { lastMs: fromMs, share, condition, expected, histogram } = origin;
+  const scope = { ...measures, firstMs: timeline.startMs, lastMs: timeline.lastMs, machineOf: machine?.nameOf };
+  const check = silenceCheck(timeline.origins, scope);
+  const all = (check?.silentIn((await ask(check.sql)).table) ?? []).map((origin): Outage => {
     const node = origin.field === "node" ? origin.value : origin.machine;
     const { field, value } = node === undefined ? origin : { field: "node", value: node };
-    return {
-      ...{
-        fromMs,
-        untilMs: endOf(timeline),
-        isOngoing: true,
-        field,
-        value,
-        share,
-        condition,
-        expected,
-        histogram,
-        origin,
-      },
-      isMachine: field === "node" || field === "host",
-      node,
-      search: (node && machine?.search(node)) ?? searchOf(origin),
-    };
+    const period = { fromMs: origin.lastMs, untilMs: endOf(timeline), isOngoing: true };
+    const search = (node && machine?.search(node)) ?? searchOf(origin);
+    return { ...origin, ...period, field, value, origin, search, isMachine: field === "node" || field === "host" };
   });
-  const past = gaps.map(
-    ({ dimension, value, usualPerMinute: typical, records, ...gap }): Outage => ({
-      ...gap,
-      isOngoing: false,
-      field: dimension.field,
-      value,
-      isMachine: true,
-      node: dimension.field === "node" ? value : undefined,
-      search: dimension.search(value),
-      condition: valueSql({ dimension, value }),
-      expected: { low: typical, typical, high: typical },
-      histogram: { startMs: timeline.startMs, stepMs: timeline.stepMs, matches: records },
-    }),
-  );
-  const distinct = ongoing.filter(({ value }, index) => ongoing.findIndex((other) => other.value === value) === index);
-  return [...distinct, ...past.sort((left, right) => right.fromMs - left.fromMs)];
+  const distinct = [...groupBy(all, ({ value }) => value).values()];
+  return { outages: (await Promise.all(distinct.map(([first]) => unexplained(first, survey)))).flat() };
+};
+
+export const pauses: Detector = async (survey, earlier) => {
+  const checked = survey.gaps.map(async (gap) => {
+    const [{ dimension, value, usualPerMinute: typical }, condition] = [gap, valueSql(gap)];
+    const histogram = { ...survey.timeline, matches: await countSeries(survey, condition) };
+    if (recursDaily(gap, histogram.matches, histogram)) return [];
+    const machine = { field: dimension.field, isMachine: true, search: dimension.search(value), condition };
+    const expected = { low: typical, typical, high: typical };
+    return await unexplained({ ...gap, ...machine, isOngoing: false, expected, histogram }, survey);
+  });
+  const past = (await Promise.all(checked)).flat().sort((left, right) => right.fromMs - left.fromMs);
+  return { outages: [...(await earlier).outages, ...past] };
+};
+
+/** Drops an outage if its lines are only missing, or if the host was renamed: an idle name took over at the same rate. */
+async function unexplained(outage: Outage, { ask, measures: { host, where }, timeline }: Survey) {
+  const { field, fromMs, expected } = outage;
+  const around = { fromMs: fromMs - HANDOVER_MS, untilMs: Math.min(outage.untilMs, fromMs + HANDOVER_MS) };
+  const sql = `SELECT ${host} FROM logs ${whereClause(where, windowSql(around))} GROUP BY 1 HAVING min(_time) >= ${sqlTime(fromMs)}
+    AND count(DISTINCT ${bucketSql(MINUTE_MS)}) > 1 AND 2 * count(*) >= ${(expected.typical * (around.untilMs - fromMs)) / MINUTE_MS} LIMIT 1`;
+  const isRenamed = field === "host" && (await ask(sql, around)).table.rows.length > 0;
+  return isRenamed ? [] : (withoutGaps(outage, timeline.gaps ?? []) ?? []);
+}
+
+/** Whether the gap may have had records of the machine or the log that is silent. */
+function concerns({ node, file }: LogGap, outage: Outage): boolean {
+  const last = outage.origin?.lastFile;
+  if (outage.field === "node") return node === outage.value;
+  if (last === undefined) return true;
+  if (last.node !== null && node !== last.node) return false;
+  return file === undefined || outage.field !== "file" || unrotatedPath(file) === unrotatedPath(last.file);
+}
+
+/** Returns the part of an outage that gaps do not explain, if there is one. */
+function withoutGaps(outage: Outage, all: readonly LogGap[]): Outage | undefined {
+  const gaps = all.filter((gap) => concerns(gap, outage));
+  const { fromMs, untilMs, isOngoing } = outage;
+  const missing = missingMs(gaps, fromMs, untilMs);
+  if (missing < MINUTE_MS) return outage;
+  if (!isOngoing && 2 * missing >= untilMs - fromMs) return undefined;
+  // The machine may have logged until the end of the last gap.
+  const endMs = Math.max(fromMs, ...gaps.filter((gap) => gap.fromMs < untilMs).map(({ toMs }) => toMs));
+  if (!isOngoing) return outage;
+  return untilMs - endMs > MIN_SILENCE_MS + MINUTE_MS ? { ...outage, fromMs: endMs } : undefined;
 }
 
 /** A directory or a file is represented by the file with its last record. */

@@ -3,10 +3,9 @@
 import { MINUTE_MS } from "../../base/time-units.js";
 import type { Outbreak } from "../chain/error-chain.js";
 import { ASSUMED_SKEW_MS } from "../chain/order-failures.js";
-import type { ErrorKind } from "../failures/error-kinds.js";
-import { indexAt, type Measures, type Timeline } from "../series/timeline.js";
-import { comparedWindow } from "./detect-incidents.js";
-import type { Surge } from "./surges.js";
+import { indexAt } from "../series/timeline.js";
+import type { Survey } from "./detector.js";
+import { comparedWindow, type Surge } from "./surges.js";
 
 /** The period lasts for this time and this many errors, unless the incident ends or another begins. */
 const SPREAD_MS = 5 * MINUTE_MS;
@@ -14,13 +13,8 @@ const MIN_ERRORS = 30;
 /** Single records are read up to the bucket that has this error. */
 const SAMPLED_ERRORS = 100;
 
-export function outbreakOf(
-  { rise, matches }: Surge,
-  all: readonly Surge[],
-  { where, condition, rowCondition }: Measures,
-  timeline: Timeline,
-  kinds: readonly ErrorKind[],
-): Outbreak {
+export function outbreakOf({ rise, matches }: Surge, all: readonly Surge[], survey: Survey): Outbreak {
+  const { measures, timeline, kinds } = survey;
   const { startMs, stepMs, skewMs = 0 } = timeline;
   const { fromMs } = rise;
   const timeOf = (errors: number): number => {
@@ -36,9 +30,7 @@ export function outbreakOf(
   );
   const edgesMs = others.flatMap((other) => [other.fromMs, other.untilMs]).filter((ms) => ms < fromMs - stepMs);
   return {
-    where,
-    condition,
-    rowCondition,
+    ...measures,
     fromMs,
     untilMs,
     startMs,

@@ -16,6 +16,8 @@ export interface Signal {
   readonly rise: Rise;
   readonly matches: readonly number[];
   readonly firstMatchMs?: readonly number[] | undefined;
+  /** The matches of its whole group, if `matches` covers only the last hours. */
+  readonly history?: readonly number[];
   /** Set for slow requests. */
   readonly thresholdMs?: number | undefined;
   /** Whether its evidence suffices without other signals. */

@@ -5,18 +5,16 @@
 
 import { sqlString } from "../../base/sql-text.js";
 import { MINUTE_MS } from "../../base/time-units.js";
-import { type Charge, chargesOf } from "../chain/own-time.js";
-import { hasSpans, MAX_SPANS, spanColumnsOf, spansOf, spansSql, traceSampleSql, tracesIn } from "../chain/spans.js";
-import type { Counted } from "../failures/count-failures.js";
+import { spanTree } from "../chain/span-tree.js";
+import { type Charge, hasSpans, MAX_SPANS, readSpans, traceSampleSql, tracesIn } from "../chain/spans.js";
 import { groupBy } from "../failures/group-by.js";
-import type { Services } from "../failures/services.js";
 import { valueSql } from "../series/dimensions.js";
-import type { Logs } from "../series/sample-values.js";
 import { rangeSums } from "../series/statistics.js";
-import { countIn, overlaps } from "../series/time-windows.js";
-import { bucketQuery, countsOf, endOf, indexAt, rowsByBucket } from "../series/timeline.js";
+import { overlaps, ratesIn } from "../series/time-windows.js";
+import { endOf, indexAt } from "../series/timeline.js";
+import { countSeries, type Detector } from "./detector.js";
 import { isShort } from "./new-errors.js";
-import type { Signal, SignalGroup } from "./signals.js";
+import type { Signal } from "./signals.js";
 
 const MAX_TRACES = 1000;
 /** The traces that are needed on each side of a step. */
@@ -36,68 +34,35 @@ interface Shift {
 }
 
 /** Adds the clearest step to the groups of slow requests. Scans up to three times, and only short logs of spans. */
-export async function withSlowedSpans(
-  groups: readonly SignalGroup[],
-  { run, columns: all }: Logs,
-  { measures, timeline }: Counted,
-  services: Services,
-): Promise<readonly SignalGroup[]> {
-  const columns = spanColumnsOf(all);
+export const slowedSpans: Detector = async (survey, earlier) => {
+  const { ask, measures, timeline, services, spans: columns } = survey;
   // Longer logs have enough requests for the other tests, and cycles that this one would take for a step.
-  if (!hasSpans(columns) || measures.durationSql === undefined || !isShort(timeline)) return groups;
+  if (!hasSpans(columns) || measures.durationSql === undefined || !isShort(timeline)) return {};
   const whole = { fromMs: timeline.startMs, untilMs: endOf(timeline) };
-  const traces = tracesIn((await run({ sql: traceSampleSql(columns, whole, "true", MAX_TRACES) })).table, MAX_SPANS);
-  const sql = spansSql(columns, services, traces, whole);
-  const charges = chargesOf(sql === undefined ? [] : spansOf((await run({ sql })).table, services));
-  const [shift] = [
-    ...groupBy(charges, ({ span, callee }) => callee?.service ?? `${span.service}\n${span.operation}`).values(),
-  ]
+  const traces = tracesIn(await ask(traceSampleSql(columns, whole, "true", MAX_TRACES)), MAX_SPANS);
+  const spans = (await readSpans(survey, traces, whole)).filter(({ durationMs }) => durationMs !== undefined);
+  const operationOf = ({ span, callee }: Charge): string => callee?.service ?? `${span.service}\n${span.operation}`;
+  const [shift] = [...groupBy(spans.map(spanTree(spans).chargeOf), operationOf).values()]
     .flatMap((own) => clearestShift(own) ?? [])
     .sort((left, right) => right.sigmas - left.sigmas);
   const first = shift?.slow[0]?.span;
-  if (shift === undefined || first === undefined) return groups;
+  if (shift === undefined || first === undefined) return {};
   const { field, value: name, search } = services.describe(first);
-  const value = {
-    dimension: {
-      field,
-      sql: `CASE WHEN ${services.conditionOf(first)} THEN ${sqlString(name)} END`,
-      search: () => search,
-    },
-    value: name,
-  };
+  const sql = `CASE WHEN ${services.conditionOf(first)} THEN ${sqlString(name)} END`;
+  const value = { dimension: { field, sql, search: () => search }, value: name };
   const durationsMs = shift.slow.map(({ span }) => span.durationMs ?? 0).sort((left, right) => left - right);
   const thresholdMs = 2 ** Math.floor(Math.log2(durationsMs[Math.floor(durationsMs.length / 4)] ?? 1));
-  const counts = bucketQuery(
-    timeline.stepMs,
-    ["count(*)"],
-    measures.where,
-    valueSql(value),
-    `${measures.durationSql} >= ${thresholdMs}`,
-  );
-  const matches = countsOf(rowsByBucket((await run({ sql: counts })).table.rows, timeline), 1);
+  const matches = await countSeries(survey, valueSql(value), `${measures.durationSql} >= ${thresholdMs}`);
   const period = { ...whole, fromMs: timeline.startMs + indexAt(timeline, first.timeMs) * timeline.stepMs };
-  const [perMinute = 0, usualPerMinute = 0] = [period, { ...whole, untilMs: period.fromMs }].map(
-    (window) => (countIn(matches, timeline, window) * MINUTE_MS) / (window.untilMs - window.fromMs),
-  );
-  const rise = {
-    ...period,
-    isOngoing: true,
-    matches: countIn(matches, timeline, period),
-    perMinute,
-    usualPerMinute,
-    score: shift.sigmas ** 2 / 2,
-  };
-  const signal: Signal = { value, rise, matches, thresholdMs, isStrong: true };
-  // A rise of all requests describes the same incident better.
-  const isKnown = groups
-    .flat()
-    .some(
-      (one) => one.value === undefined && overlaps(one.rise, rise) && one.rise.fromMs <= rise.fromMs + MINUTE_MS / 2,
-    );
-  return !isKnown && perMinute > 1.5 * usualPerMinute
-    ? [...groups.filter(([one]) => !overlaps(one.rise, rise) || one.rise.fromMs < rise.fromMs - MINUTE_MS), [signal]]
-    : groups;
-}
+  const rise = { ...period, ...ratesIn(matches, timeline, period), isOngoing: true, score: shift.sigmas ** 2 / 2 };
+  const { slow } = await earlier;
+  // A lasting rise of all requests describes the same incident better.
+  const covers = ({ rise: { fromMs, untilMs } }: Signal): boolean =>
+    fromMs <= rise.fromMs + MINUTE_MS / 2 && 2 * (untilMs - Math.max(fromMs, rise.fromMs)) > rise.untilMs - rise.fromMs;
+  if (slow.flat().some((one) => !one.value && covers(one)) || rise.perMinute <= 1.5 * rise.usualPerMinute) return {};
+  const others = slow.filter(([one]) => !overlaps(one.rise, rise) || one.rise.fromMs < rise.fromMs - MINUTE_MS);
+  return { slow: [...others, [{ value, rise, matches, thresholdMs, isStrong: true }]] };
+};
 
 /** A two-sample t-test on the logarithms, at every split. The spans of one trace are not independent, so one counts. */
 function clearestShift(charges: readonly Charge[]): Shift | undefined {

@@ -3,8 +3,21 @@
  * test: the durations of these few values are then counted in full.
  */
 
+import { valueSql } from "../series/dimensions.js";
+import { MIN_MATCHES } from "../series/episodes.js";
+import { isUsualIn } from "../series/find-onset.js";
 import { fraction, RangeSums, sum } from "../series/statistics.js";
-import { CLASSES_PER_DOUBLING, type SizeClasses } from "../series/timeline.js";
+import {
+  bucketQuery,
+  CLASSES_PER_DOUBLING,
+  rowsByBucket,
+  type SizeClasses,
+  sizeClassesOf,
+  sizeClassesSql,
+} from "../series/timeline.js";
+import type { Detector } from "./detector.js";
+import { groupSignals } from "./signals.js";
+import { findSlowRises, requestsAbove } from "./slow-rises.js";
 import type { Tallies, ValueSeries } from "./value-series.js";
 
 /** In doublings: the rise of the value's mean, and by how much that must exceed the rise of the other values. */
@@ -12,18 +25,34 @@ const MIN_SHIFT = 0.9;
 const MIN_LEAD = 0.6;
 /** In standard errors. */
 const MIN_SIGMAS = 5;
-const MIN_REQUESTS = 6;
 const MIN_BASELINE_BUCKETS = 60;
 const MAX_VALUES = 6;
 /** Values that slowed within this many buckets of each other probably have the same requests. */
 const NEAR_BUCKETS = 3;
 const MAX_NEAR_VALUES = 2;
+/** The evidence that the slow requests of one value need, in addition to the logarithm of the number of buckets. */
+const MIN_EVIDENCE = 10;
+
+/** Groups the rises of all slow requests with those of single values. */
+export const slowRequests: Detector = async ({ ask, measures, timeline, recent, values, slowRises, minSlowMs }) => {
+  const { stepMs, durations, length } = timeline;
+  const signals = slowedValues(values, durations.slice(-recent.length)).map(async (value) => {
+    const sql = bucketQuery(stepMs, [sizeClassesSql(measures.durationSql ?? "NULL")], measures.where, valueSql(value));
+    const rows = rowsByBucket((await ask(sql)).table.rows, timeline);
+    return findSlowRises(timeline, sizeClassesOf(rows, 1), minSlowMs).flatMap((one) => {
+      const total = { ...timeline, matches: requestsAbove(durations, one.thresholdMs) };
+      if (one.rise.untilMs <= recent.startMs || isUsualIn(total, one.rise, one.matches)) return [];
+      return { ...one, value, isStrong: one.rise.score >= MIN_EVIDENCE + Math.log(length) };
+    });
+  });
+  return { slow: groupSignals([...slowRises, ...(await Promise.all(signals)).flat()], timeline) };
+};
 
 /** Returns the clearest first. `durations` are those of all requests, whose spread bounds that of a value. */
-export function slowedValues(all: readonly ValueSeries[], durations: readonly SizeClasses[]): readonly ValueSeries[] {
+function slowedValues(all: readonly ValueSeries[], durations: readonly SizeClasses[]): readonly ValueSeries[] {
   const spread = spreadOf(durations);
   const shifts = all.flatMap((series) => {
-    const shift = sum(series.timed) >= 2 * MIN_REQUESTS ? clearestShift(series, spread) : undefined;
+    const shift = sum(series.timed) >= 2 * MIN_MATCHES ? clearestShift(series, spread) : undefined;
     return shift === undefined ? [] : { ...shift, series };
   });
   const kept: typeof shifts = [];
@@ -57,7 +86,7 @@ function clearestShift(series: ValueSeries, spread: number): { from: number; sig
       const start = from - Math.max(MIN_BASELINE_BUCKETS, 3 * length);
       const now = own.count.of(from, until);
       const before = own.count.of(start, from);
-      if (Math.min(now, before) < MIN_REQUESTS) continue;
+      if (Math.min(now, before) < MIN_MATCHES) continue;
       const shift = own.total.of(from, until) / now - own.total.of(start, from) / before;
       const sigmas = shift / (spread * Math.sqrt(1 / now + 1 / before));
       if (shift < MIN_SHIFT || sigmas <= best.sigmas) continue;

@@ -1,16 +1,19 @@
 /** Decides which records and which period make up the incident that a group of signals shows. */
 
-import { MINUTE_MS } from "../../base/time-units.js";
+import { HOUR_MS, MINUTE_MS } from "../../base/time-units.js";
 import { type FieldValue, PATTERN, valueSql } from "../series/dimensions.js";
 import { excessMatches, type Rise } from "../series/find-onset.js";
 import { sum } from "../series/statistics.js";
-import { countIn, hullOf, overlaps } from "../series/time-windows.js";
-import { type Grid, indexAt } from "../series/timeline.js";
+import { countIn, hullOf, overlaps, ratesIn } from "../series/time-windows.js";
+import { type Grid, indexAt, type Measures } from "../series/timeline.js";
+import type { TimeWindow } from "../series/why-model.js";
 import { haveSameOnset, type Signal, type SignalGroup } from "./signals.js";
 
 /** A signal describes its incident only if it has this fraction of the matches of the largest. */
 const MIN_SHARE = 0.25;
 const MAX_VALUES = 4;
+/** Of a longer rise, only the beginning is sampled and compared. */
+const MAX_WINDOW_MS = 3 * HOUR_MS;
 /** The pattern of a request says less than a message. */
 const REQUEST_WEIGHT = 0.5;
 
@@ -48,14 +51,16 @@ export function surgesOf(groups: readonly SignalGroup[], grid: Grid): readonly S
     const lasting = isAlone ? group.filter(({ isStrong, rise }) => isStrong && rise.isOngoing) : [];
     const ends = [...(isAlone || leads.length === 0 ? sources : leads), ...lasting].map(({ rise }) => rise);
     const period = { fromMs: start.rise.fromMs, untilMs: hullOf(ends).untilMs };
-    const count = countIn(matches, grid, period);
+    // A quiet baseline does not mean that the matches never occurred. Those of the last minute may be the onset.
+    const past = (!isBroad && group[0].history) || matches;
+    const hasPast = countIn(past, grid, { fromMs: grid.startMs, untilMs: period.fromMs - MINUTE_MS }) > 0;
+    const usual = sum(sources.map((one) => one.rise.usualPerMinute));
     const rise = {
       ...period,
       isOngoing: ends.some(({ isOngoing }) => isOngoing),
-      matches: count,
+      ...ratesIn(matches, grid, period),
       score: group[0].rise.score,
-      perMinute: (count * MINUTE_MS) / (period.untilMs - period.fromMs),
-      usualPerMinute: sum(sources.map((one) => one.rise.usualPerMinute)),
+      usualPerMinute: usual === 0 && hasPast ? ratesIn(past, grid, period).usualPerMinute : usual,
     };
     const [values, thresholdMs] = [isBroad ? [] : valuesOf(leads), sources[0]?.thresholdMs];
     return { group, values, excluded: valuesOf(excluded), rise, onsetMs: onsetOf(start, grid), matches, thresholdMs };
@@ -106,3 +111,22 @@ function onsetOf({ rise: { fromMs, perMinute, usualPerMinute }, firstMatchMs }: 
 }
 
 export const anyValueSql = (values: readonly FieldValue[]): string => `(${values.map(valueSql).join(" OR ")})`;
+
+export const comparedWindow = ({ fromMs, untilMs }: TimeWindow): TimeWindow => ({
+  fromMs,
+  untilMs: Math.min(untilMs, fromMs + MAX_WINDOW_MS),
+});
+
+export const slowCondition = ({ durationSql }: Measures, thresholdMs: number): string =>
+  `${durationSql} >= ${thresholdMs}`;
+
+/** Returns the SQL that selects the records of a surge. */
+export function conditionOf({ thresholdMs, values, excluded }: Surge, measures: Measures): string {
+  const conditions = [
+    ...(measures.where === undefined ? [] : [`(\n${measures.where}\n)`]),
+    thresholdMs === undefined ? measures.condition : slowCondition(measures, thresholdMs),
+    ...(values.length === 0 ? [] : [anyValueSql(values)]),
+    ...(excluded.length === 0 ? [] : [`${anyValueSql(excluded)} IS NOT TRUE`]),
+  ];
+  return conditions.length === 1 ? conditions.join() : `(${conditions.join(" AND ")})`;
+}

@@ -32,7 +32,9 @@ export function timingOf(columns: readonly ResultColumn[], { field, condition }:
   const inUnit = (ms: number, { msPerUnit }: Duration): number => Number((ms / msPerUnit).toPrecision(3));
   return {
     sql: condition === undefined ? `(${duration})` : `CASE WHEN ${condition} THEN ${duration} END`,
-    describe: (ms) => fields.map((one) => `${one.name} ≥ ${inUnit(ms, one)}`).join(" or ") || `milliseconds ≥ ${ms}`,
+    describe: (ms) =>
+      fields.map((one) => `${one.name} ≥ ${one.isText ? `${ms} ms` : inUnit(ms, one)}`).join(" or ") ||
+      `milliseconds ≥ ${ms}`,
     search(ms) {
       if (fields.length === 0 || fields.some(({ isText }) => isText)) return null;
       const terms = fields.map((one) => `${fieldTerm(one.name, "x").slice(0, -1)}>=${inUnit(ms, one)}`);

@@ -1,14 +1,8 @@
 /** Recognizes a rise that consists of the brief bursts that a log always has. A burst is one event, whatever its size. */
 
 import { MINUTE_MS } from "../../base/time-units.js";
-import type { Histogram } from "./episodes.js";
+import type { Histogram, Period } from "./episodes.js";
 import { binomialEvidence, sum } from "./statistics.js";
-
-/** Bucket indexes. `until` is exclusive. */
-interface Period {
-  readonly from: number;
-  readonly until: number;
-}
 
 export interface Burst extends Period {
   /** The matches above the level around it. */

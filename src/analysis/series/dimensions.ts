@@ -1,8 +1,13 @@
 /** The expressions whose values are compared: columns, the machine, and what the text of the matches contains. */
 
 import { sqlName, sqlString } from "../../base/sql-text.js";
-import { EMBEDDED_PREFIX } from "../../engine/front/formats.js";
-import { embeddedSearchName, fieldTerm, literalRegex, visibleTerm } from "../../engine/front/search.js";
+import {
+  EMBEDDED_PREFIX,
+  embeddedSearchName,
+  fieldTerm,
+  literalRegex,
+  visibleTerm,
+} from "../../engine/front/search.js";
 import type { ResultColumn } from "../../job/result.js";
 import { dimensionsOf, isDimension, isRequestId } from "./fields.js";
 
@@ -132,6 +137,9 @@ export function machineOf(files: readonly LogFile[]): Machine | undefined {
 /** The server that was called. Of a URL, only the host and port are compared. */
 export const ADDRESS_FIELD = /(?:^|[._])(?:upstream|backend|target|peer)(?:[._]?(?:ur[li]|addr(?:ess)?))?$/i;
 
+export const textSql = (name: string, columns: readonly ResultColumn[]): string =>
+  columns.find((one) => one.name === name)?.type === "string" ? sqlName(name) : `CAST(${sqlName(name)} AS VARCHAR)`;
+
 /** Bounds the width of the sample. */
 const MAX_COLUMNS = 200;
 
@@ -141,20 +149,14 @@ export function columnDimensions(columns: readonly ResultColumn[], files: readon
     .filter((name) => !isRequestId(name))
     .slice(0, MAX_COLUMNS);
   const own = names.flatMap((name): readonly Dimension[] => {
-    const isText = columns.some((column) => column.name === name && column.type === "string");
-    const sql = isText ? sqlName(name) : `CAST(${sqlName(name)} AS VARCHAR)`;
+    const sql = textSql(name, columns);
     const plain = { field: name, sql, search: (value: string) => fieldTerm(name, value) };
     if (name === "url" && names.includes("path")) return [];
     if (ADDRESS_FIELD.test(name)) {
       const search = (host: string): string =>
         `${fieldTerm(name, "x").slice(0, -1)}/(^|:\\/\\/)${literalRegex(host)}(\\/|$)/`;
-      return [
-        {
-          field: name,
-          sql: `CASE WHEN contains(${sql}, '://') THEN split_part(${sql}, '/', 3) ELSE ${sql} END`,
-          search,
-        },
-      ];
+      const host = `CASE WHEN contains(${sql}, '://') THEN split_part(${sql}, '/', 3) ELSE ${sql} END`;
+      return [{ field: name, sql: host, search }];
     }
     if (/(?:^|[._])(?:path|url|uri)$/i.test(name)) {
       const search = (route: string): string =>

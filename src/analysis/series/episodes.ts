@@ -22,10 +22,10 @@ export interface Histogram {
   readonly gaps?: readonly GapTimes[] | undefined;
 }
 
-export interface Episode {
-  /** Bucket indexes. `until` is exclusive. */
-  readonly from: number;
-  readonly until: number;
+/** Bucket indexes. `until` is exclusive. */
+export type Period = Readonly<Record<"from" | "until", number>>;
+
+export interface Episode extends Period {
   readonly matches: number;
   /** The matches per bucket in the baseline. */
   readonly usual: number;
@@ -44,7 +44,8 @@ const TOLERANCE = { withTraffic: 1.5, short: 2.5, long: 6 };
 const MAX_SHORT_BUCKETS = 120;
 /** The evidence that is needed, in addition to the logarithm of the number of buckets. */
 const MIN_EVIDENCE = 4;
-const MIN_MATCHES = 6;
+/** Fewer matches are never a rise. */
+export const MIN_MATCHES = 6;
 /** Fewer matches in a single bucket are more likely one event than an incident. */
 const MIN_BURST_MATCHES = 20;
 const MAX_EPISODES = 12;
@@ -86,11 +87,6 @@ function episodesOutside(masked: readonly Period[], histogram: Histogram): reado
     episodes.push(episode);
   }
   return episodes.sort((left, right) => left.from - right.from);
-}
-
-interface Period {
-  readonly from: number;
-  readonly until: number;
 }
 
 /** Matches per unit of exposure. */
@@ -180,16 +176,18 @@ class Scan {
 
   /** Moves the edges of a period from the scan's coarse grid to their most likely buckets. */
   #fit(start: number, coarse: Period): Omit<Episode, "score"> {
+    // In a sparse log, hours without records have no evidence of calm, but they still separate two bursts.
+    const maxPause = BASELINE_PER_BUCKET * Math.max(MIN_BASELINE, coarse.until - coarse.from);
     let period = coarse;
     for (let round = 0; round < 2; round++) {
       const rates = this.#rates(start, period);
       const peak = this.#peak(period, rates);
-      period = { from: this.#edge(peak, -1, rates), until: this.#edge(peak, 1, rates) + 1 };
+      period = { from: this.#edge(peak, -1, rates, maxPause), until: this.#edge(peak, 1, rates, maxPause) + 1 };
     }
     const rates = this.#rates(start, period);
     const [from, { until }] = [this.#rampStart(period, rates), period];
     const usual = fraction(this.#matches.of(start, from), this.#buckets.of(start, from));
-    const isLast = this.#buckets.of(until, this.#length) === this.#length - until;
+    const isLast = this.#length - until <= maxPause && this.#buckets.of(until, this.#length) === this.#length - until;
     const isOngoing =
       isLast && (until + 1 >= this.#length || this.#gain(until, this.#length, rates) > -CALM_EVIDENCE / 2);
     return { from, until, matches: this.#matches.of(from, until), usual, isOngoing };
@@ -203,12 +201,12 @@ class Scan {
   }
 
   /** Walks away from the peak, and returns the bucket at which the cumulative gain is highest. */
-  #edge(peak: number, direction: -1 | 1, rates: Rates): number {
+  #edge(peak: number, direction: -1 | 1, rates: Rates, maxPause: number): number {
     let [edge, best, total] = [peak, 0, 0];
     for (let index = peak + direction; this.#buckets.of(index, index + 1) === 1; index += direction) {
       total += this.#gain(index, index + 1, rates);
       if (total > best) [edge, best] = [index, total];
-      else if (best - total > CALM_EVIDENCE && Math.abs(index - edge) > 2) break;
+      else if (Math.abs(index - edge) > (best - total > CALM_EVIDENCE ? 2 : maxPause)) break;
     }
     return edge;
   }

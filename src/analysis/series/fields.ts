@@ -1,7 +1,8 @@
-/** Classifies the columns of a log by their names and types. */
+/** The roles of a log's fields, and the units of its durations, for every command and page. This also runs in a browser. */
 
 import { sqlName } from "../../base/sql-text.js";
 import type { ResultColumn } from "../../job/result.js";
+import type { RunQuery } from "../run-query.js";
 
 /** Splits `http.responseTime` into `http response time`. */
 const wordsOf = (name: string): string =>
@@ -37,43 +38,71 @@ export const dimensionsOf = (columns: readonly ResultColumn[]): readonly string[
     .filter(({ name, type }) => type !== "timestamp" && isDimension(name, type !== "string"))
     .map(({ name }) => name);
 
-const IDS = {
+const ROLES = {
   trace: /\btrace ?id$|^trace$/,
-  request: /\b(?:request|req|correlation) ?id$|^rid$/,
+  request: /\b(?:request|req|correlation) ?id$|(?:^| )rid$/,
   span: /(?<!parent )\bspan ?id$/,
   parent: /\bparent(?: ?span)? ?id$|^parent(?: span)?$/,
+  service: /\bservice ?name$|^(?:(?:dd |fields |labels |resource )?service|svc|app|app ?name|application)$/,
+  operation: /^(?:operation(?: ?name)?|(?:span ?)?name)$/,
+  route: /^(?:route|endpoint)$/,
 };
-export type IdKind = keyof typeof IDS;
+export type Role = keyof typeof ROLES;
 
-export const idFieldsOf = (columns: readonly ResultColumn[], kind: IdKind): readonly string[] =>
-  columns.map(({ name }) => name).filter((name) => IDS[kind].test(wordsOf(name)));
+/** Returns the names that have one of the roles, in the order of the roles. */
+export const namesWithRole = (names: readonly string[], ...roles: readonly Role[]): readonly string[] =>
+  roles.flatMap((role) => names.filter((name) => ROLES[role].test(wordsOf(name))));
 
 /** Whether a field identifies one request. A request with many records is not a cause. */
-export const isRequestId = (name: string): boolean => Object.values(IDS).some((id) => id.test(wordsOf(name)));
+export const isRequestId = (name: string): boolean =>
+  namesWithRole([name], "trace", "request", "span", "parent").length > 0;
 
-/** Returns the field that names the service of a record, if there is one. */
-export const serviceFieldOf = (names: Iterable<string>): string | undefined =>
-  [...names].find((name) => /\bservice name$|^(?:service|svc|app|app ?name|application)$/.test(wordsOf(name)));
+export const serviceFieldOf = (names: Iterable<string>): string | undefined => namesWithRole([...names], "service")[0];
+
+/** A text column's `values` are a sample, which shows the unit of a duration. */
+export type Field = ResultColumn & { readonly values?: readonly string[] };
+
+/** Returns the columns of a table, and samples the durations that are text. `duration` names an additional one. */
+export async function columnsOf(run: RunQuery, table = "logs", duration?: unknown): Promise<readonly Field[]> {
+  const fields: Field[] = [...(await run({ sql: `SELECT * FROM ${table} LIMIT 0` })).table.columns];
+  for (const [index, { name, type }] of fields.entries()) {
+    if (type !== "string" || !(name === duration || DURATION.test(wordsOf(name)))) continue;
+    const sql = `SELECT ${sqlName(name)} FROM ${table} WHERE ${sqlName(name)} IS NOT NULL LIMIT 200`;
+    fields[index] = { name, type, values: (await run({ sql })).table.rows.map(String) };
+  }
+  return fields;
+}
 
 export interface Duration {
   readonly name: string;
-  /** Whether its values are text such as `9ms`, which is read as seconds. */
+  /** Whether its values are text, which may have a unit of its own, as in `9ms`. */
   readonly isText: boolean;
-  /** If the name has no unit, integers are taken as milliseconds, and fractions as seconds. */
+  /** For bare numbers. If the name has no unit, they are milliseconds, or seconds if any has a fraction. */
   readonly msPerUnit: number;
   /** SQL for the duration in milliseconds. */
   readonly sql: string;
 }
 
-export function durationOf({ name, type }: ResultColumn): Duration {
-  const unit = UNIT.exec(wordsOf(name))?.findIndex((group, index) => index > 0 && group !== undefined);
-  const value = type === "string" ? `CAST(${sqlName(name)} AS DOUBLE)` : sqlName(name);
-  const msPerUnit = MS_PER_UNIT[(unit ?? 0) - 1] ?? (type === "i64" ? 1 : 1000);
-  return { name, isText: type === "string", msPerUnit, sql: msPerUnit === 1 ? value : `${value} * ${msPerUnit}` };
+const msPerUnitIn = (words: string): number | undefined =>
+  MS_PER_UNIT[UNIT.exec(words)?.slice(1).findIndex(Boolean) ?? -1];
+
+export function durationOf({ name, type, values = [] }: Field): Duration {
+  const [column, isText] = [sqlName(name), type === "string"];
+  const hasFractions = type === "f64" || values.some((value) => /\.\d+$/.test(value));
+  const msPerUnit = msPerUnitIn(wordsOf(name)) ?? (hasFractions ? 1000 : 1);
+  // A cast converts text with a unit to seconds.
+  const ofText = `CAST(${column} AS DOUBLE) * CASE WHEN ${column} ~ '[A-Za-z]$' THEN 1000 ELSE ${msPerUnit} END`;
+  return { name, isText, msPerUnit, sql: isText ? ofText : msPerUnit === 1 ? column : `${column} * ${msPerUnit}` };
+}
+
+/** Converts one value of a duration field to milliseconds. Returns NaN unless it is a number, with or without a unit. */
+export function durationMsOf(value: string, { msPerUnit }: Duration): number {
+  const [, amount, unit] = /^(\d+(?:\.\d+)?(?:e[+-]?\d+)?) ?([nu\u00b5m]?s)?$/.exec(value) ?? [];
+  return Number(amount) * (msPerUnitIn(` ${unit?.replace("µ", "u")}`) ?? msPerUnit);
 }
 
 /** Returns the columns that hold how long a request took, the most likely first. */
-export function durationsOf(columns: readonly ResultColumn[]): readonly Duration[] {
+export function durationsOf(columns: readonly Field[]): readonly Duration[] {
   const measured = columns.filter(({ type }) => type !== "timestamp" && type !== "bool");
   const hasRequestTime = measured.some(({ name }) => name === "request_time");
   const named = measured.filter(({ name }) => DURATION.test(wordsOf(name)) && !(hasRequestTime && name === "rt"));

@@ -25,7 +25,7 @@ const JITTER_MS = 15 * MINUTE_MS;
 const USUAL_EPISODES = 3;
 const COMPARABLE = 4;
 /** An episode that is over gives way to an earlier one that is this many times larger. */
-const DOMINANT = 10;
+export const DOMINANT = 10;
 
 /** Returns the most relevant of the rises that {@link findRises} finds. */
 export const findOnset = (histogram: Histogram): Rise | undefined => mostRelevant(findRises(histogram), (rise) => rise);

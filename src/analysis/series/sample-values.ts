@@ -7,6 +7,8 @@ import { sqlString } from "../../base/sql-text.js";
 import { embeddedValuesOf } from "../../engine/front/search.js";
 import type { ResultColumn, Value } from "../../job/result.js";
 import { probingEmbeddedFields } from "../embedded-support.js";
+import { isExpressible } from "../failures/error-kinds.js";
+import { groupBy } from "../failures/group-by.js";
 import type { RunQuery } from "../run-query.js";
 import {
   columnDimensions,
@@ -155,30 +157,20 @@ function categoriesIn(occurrences: readonly FieldValue[], minCount: number): rea
 
 /** Returns the dimensions that have frequent values, with the most frequent first. */
 function frequent(occurrences: readonly FieldValue[], minCount: number, maxValues = MAX_VALUES): readonly Candidates[] {
-  const tallies = new Map<string, Map<string, FieldValue & { count: number }>>();
-  for (const { dimension, value } of occurrences) {
-    // SQL text cannot express invalid UTF-8, which a sample shows as U+FFFD.
-    if (value.trim() === "" || value.length > MAX_VALUE_LENGTH || /[\n\0\uFFFD]/.test(value)) continue;
-    const ofDimension = tallies.get(dimension.sql) ?? new Map<string, FieldValue & { count: number }>();
-    const tally = ofDimension.get(value) ?? { dimension, value, count: 0 };
-    tallies.set(dimension.sql, ofDimension.set(value, tally));
-    tally.count += 1;
-  }
-  const all = [...tallies.values()].flatMap((ofDimension) => [...ofDimension.values()]);
-  const kept = all.filter(({ count }) => count >= minCount).sort((left, right) => right.count - left.count);
-  return united(kept.map(({ dimension, value }) => ({ dimension, values: [value] }))).map(({ dimension, values }) => {
+  const usable = occurrences.filter(({ value }) => value.trim() !== "" && value.length <= MAX_VALUE_LENGTH);
+  const kept = [...groupBy(usable, ({ dimension }) => dimension.sql).values()]
+    .flatMap((own) => [...groupBy(own, ({ value }) => value).values()])
+    .filter((own) => own.length >= minCount && isExpressible(own[0].value) && !own[0].value.includes("\n"))
+    .sort((left, right) => right.length - left.length);
+  return united(kept.map(([{ dimension, value }]) => ({ dimension, values: [value] }))).map(({ dimension, values }) => {
     return { dimension, values: values.slice(0, maxValues) };
   });
 }
 
 /** Returns each dimension once, with all of its values, in the order of first occurrence. */
 function united(lists: readonly Candidates[]): readonly Candidates[] {
-  const found = new Map<string, Candidates>();
-  for (const { dimension, values } of lists) {
-    const known = found.get(dimension.sql) ?? { dimension, values: [] };
-    found.set(dimension.sql, { ...known, values: [...new Set([...known.values, ...values])] });
-  }
-  return [...found.values()];
+  const groups = [...groupBy(lists, ({ dimension }) => dimension.sql).values()];
+  return groups.map((own) => ({ ...own[0], values: [...new Set(own.flatMap(({ values }) => values))] }));
 }
 
 /** Unites the candidates of several samples, within the limits of one scan. Earlier samples take precedence. */

@@ -1,7 +1,8 @@
 /** Operations on periods of time. */
 
 import { sqlTime } from "../../base/sql-text.js";
-import { sum } from "./statistics.js";
+import { MINUTE_MS } from "../../base/time-units.js";
+import { fraction, sum } from "./statistics.js";
 import { type Grid, indexAt } from "./timeline.js";
 import type { TimeWindow } from "./why-model.js";
 
@@ -26,3 +27,10 @@ export const rangeOf = ({ fromMs, untilMs }: TimeWindow): { sinceMs: number; unt
 /** Sums the counts of the buckets that the window touches. */
 export const countIn = (counts: readonly number[], grid: Grid, { fromMs, untilMs }: TimeWindow): number =>
   sum(counts.slice(Math.max(0, indexAt(grid, fromMs)), Math.max(0, indexAt(grid, untilMs - 1) + 1)));
+
+/** Returns the count and the rate in a window, and the rate of all earlier buckets. */
+export function ratesIn(counts: readonly number[], grid: Grid, { fromMs, untilMs }: TimeWindow) {
+  const matches = countIn(counts, grid, { fromMs, untilMs });
+  const usualPerMinute = fraction(MINUTE_MS * sum(counts.slice(0, indexAt(grid, fromMs))), fromMs - grid.startMs);
+  return { matches, perMinute: (matches * MINUTE_MS) / (untilMs - fromMs), usualPerMinute };
+}

@@ -189,9 +189,8 @@ export const sizeClassSql = (durationSql: string): string =>
   `CAST(floor(${CLASSES_PER_DOUBLING} * log2(abs(${durationSql}) + 1e-6)) AS BIGINT)`;
 
 /** The aggregate that {@link sizeClassesOf} reads. */
-export const sizeClassesSql = (durationSql: string, condition = "true"): string =>
-  `histogram(${sizeClassSql(durationSql)})
-    FILTER (WHERE ${durationSql} IS NOT NULL AND ${condition})`;
+export const sizeClassesSql = (durationSql: string): string =>
+  `histogram(${sizeClassSql(durationSql)}) FILTER (WHERE ${durationSql} IS NOT NULL)`;
 
 export const sizeClassesOf = (rows: readonly Row[], column: number): readonly SizeClasses[] =>
   rows.map((row): SizeClasses => JSON.parse(String(row[column] ?? "{}")));

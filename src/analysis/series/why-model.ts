@@ -48,7 +48,7 @@ interface Difference {
 }
 
 export interface Finding extends Difference {
-  /** A column, a key in the text, `node`, `file`, `exception`, or `text` for a word in the message. */
+  /** A column, a key in the text, `node`, `file`, `exception`, `error` for the line of a failed job, or `text` for a word in the message. */
   readonly field: string;
   readonly value: string;
   readonly baseline: Baseline;
@@ -111,47 +111,56 @@ export interface Explanation {
 }
 
 /** The record with which an incident reached a service. */
-export interface ChainStep extends Omit<FirstRecord, "level"> {
+export interface ChainStep<Untimed = never> extends Omit<FirstRecord, "level" | "time"> {
+  readonly time: string | Untimed;
   readonly service: string;
+  /** The ID of its trace, if the logs have spans. */
+  readonly trace?: string;
 }
 
 /** What identifies an origin: the calls in traces, the order of the first errors, or errors that quote or name it. */
 export type OriginEvidence = "traces" | "order" | "messages" | "weak";
 
-export interface Story {
+export interface Story<Untimed = never> {
   /** From the likely origin to the services that it affected. */
-  readonly chain: readonly ChainStep[];
+  readonly chain: readonly ChainStep<Untimed>[];
   /** Null if the origin is unknown, or if the logs have only one service. Otherwise, the origin is the first finding. */
   readonly evidence: OriginEvidence | null;
   /** The record of `justBefore` that looks most like a cause, such as a deployment. */
   readonly change: FirstRecord | null;
 }
 
-export interface Incident extends Explanation, Story {
+/** A line and its neighbors in the file, without their timestamps. */
+export type Context = Readonly<Record<"file" | "line", string> & Record<"before" | "after", readonly string[]>>;
+
+/** `Untimed` is null in a comparison with healthy logs, which needs no timestamps. */
+export interface Incident<Untimed = never> extends Explanation, Story<Untimed> {
+  /** The first error that the healthy logs lack. */
+  readonly context?: Context;
   /** A rise of the matches of a search has the kind `errors` too. */
   readonly kind: "errors" | "slow" | "silent";
-  readonly onset: string;
+  readonly onset: string | Untimed;
   /** Null while it lasts. */
   readonly end: string | null;
   /** The errors or slow requests per minute, or the records of a silent machine. */
-  readonly perMinute: number;
-  readonly usualPerMinute: number;
+  readonly perMinute: number | Untimed;
+  readonly usualPerMinute: number | Untimed;
   /** The values to which the incident is limited. It is empty if the total rose. */
   readonly scope: readonly Pick<Finding, "field" | "value">[];
   /** Search text that selects its records within the request's search, or null if no search can. */
   readonly search: string | null;
   /** The count around the incident, in at most 60 buckets. */
-  readonly timeline: Series;
+  readonly timeline: Series | Untimed;
 }
 
 /** Apart from `summary`, the keys of the explanation describe the first incident, or the window that was given. */
-export interface WhyResult extends Explanation {
+export interface WhyResult<Untimed = never> extends Explanation {
   /** When the matches began to rise, or a machine fell silent. Null if neither happened, or if a window was given. */
   readonly onset: string | null;
   /** Null unless the incident is over. */
   readonly end: string | null;
   /** The most urgent first. It is empty if a window was given. */
-  readonly incidents: readonly Incident[];
+  readonly incidents: readonly Incident<Untimed>[];
   /** The machines and logs that are still silent. */
   readonly silent: readonly Silence[];
   /** The sentences of the summary about checks that were skipped, because the logs exceed a limit. */

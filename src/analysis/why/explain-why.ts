@@ -7,6 +7,7 @@ import { DAY_MS } from "../../base/time-units.js";
 import type { ResultColumn, ResultTable } from "../../job/result.js";
 import { compareWindows, LOOK_BACK_MS } from "../causes/compare-window.js";
 import {
+  type Clock,
   calmSentences,
   capitalized,
   clockOf,
@@ -19,23 +20,23 @@ import {
 } from "../causes/summary.js";
 import { IS_ERROR, IS_ERROR_BY_WORDS } from "../error-conditions.js";
 import { countFailures } from "../failures/count-failures.js";
-import type { HealthyLogs } from "../failures/healthy-logs.js";
 import { explanationOf, type MatchWords, seriesOf, slowNoun, UNEXPLAINED } from "../incidents/describe-incident.js";
-import { slowCondition } from "../incidents/detect-incidents.js";
+import type { DetectOptions } from "../incidents/detector.js";
 import { type FoundIncident, findIncidents, MIN_SLOW_MS } from "../incidents/find-incidents.js";
 import { findSlowRises, slowestRequests } from "../incidents/slow-rises.js";
+import { slowCondition } from "../incidents/surges.js";
 import { timingOf } from "../incidents/timing.js";
 import type { RunQuery } from "../run-query.js";
 import type { LogFile } from "../series/dimensions.js";
-import { serviceFieldOf } from "../series/fields.js";
+import { columnsOf, serviceFieldOf } from "../series/fields.js";
 import { findOnset } from "../series/find-onset.js";
 import { silenceLimitSentences } from "../series/origins-query.js";
 import type { Logs } from "../series/sample-values.js";
 import { sum } from "../series/statistics.js";
 import { countIn } from "../series/time-windows.js";
 import { kindsQuery, type Measures, readTimeline, type Timeline, textOf } from "../series/timeline.js";
-import type { TimeWindow, WhyRequest, WhyResult } from "../series/why-model.js";
-import { kindLimitSentences, undecidedSentences } from "./caveats.js";
+import type { Incident, TimeWindow, WhyRequest, WhyResult } from "../series/why-model.js";
+import { blipSentences, kindLimitSentences, lowerLevelSentences, undecidedSentences } from "./caveats.js";
 
 const MAX_TIMELINE_BUCKETS = 360;
 /** If fewer than this share of the records have a level, errors are always recognized by their words too. */
@@ -49,10 +50,7 @@ export class WhyError extends Error {}
 
 const NOTHING = { ...UNEXPLAINED, onset: null, end: null, incidents: [], silent: [], unchecked: [] };
 
-interface Request extends WhyRequest {
-  /** The baseline for the matches, instead of their own past. */
-  readonly healthy?: HealthyLogs | undefined;
-}
+type Request = WhyRequest & Pick<DetectOptions, "healthy" | "without">;
 
 /** What is counted, and how it developed. */
 interface Question extends MatchWords {
@@ -69,7 +67,7 @@ export const explainWhy = (unbounded: RunQuery, request: Request = {}): Promise<
 /** `isEarlier` is true if a later period has already been analyzed. */
 async function explainPeriod(unbounded: RunQuery, request: Request, isEarlier: boolean): Promise<WhyResult> {
   const run = within(unbounded, request);
-  const columns = await columnsOf(unbounded);
+  const columns = await columnsOf(unbounded, "logs", request.slow);
   const question = await (request.slow ? askAboutSlowness : askAboutMatches)(run, columns, request);
   if (question === undefined || question.timeline.lastMs < (request.window?.fromMs ?? Number.NEGATIVE_INFINITY)) {
     return { ...NOTHING, summary: [emptySentence(request)], condition: request.condition ?? IS_ERROR, timeline: null };
@@ -77,22 +75,16 @@ async function explainPeriod(unbounded: RunQuery, request: Request, isEarlier: b
   const { measures, timeline } = question;
   const logs = { run, columns, files: filesOf(timeline.origins), skipFields: request.skipFields };
   if (request.window !== undefined) return await explainWindow(logs, question, request, request.window);
-  const { baseline, timeZone, slow } = request;
   const showsDates = isEarlier || timeline.isTruncated === true || timeline.lastMs - timeline.startMs > DAY_MS;
-  const options = {
-    showsDates,
-    ...question,
-    baseline,
-    timeZone,
-    healthy: request.healthy,
-    minSlowMs: slow ? 0 : MIN_SLOW_MS,
-    examinesValues: "always" as const,
-  };
-  const result = resultOf(await findIncidents(logs, measures, timeline, options), question, request, showsDates);
+  const options = { ...request, ...question, showsDates, minSlowMs: request.slow ? 0 : MIN_SLOW_MS };
+  const { found, blips } = await findIncidents(logs, measures, timeline, { ...options, examinesValues: "always" });
+  const clock = clockOf(timeline.lastMs, request.timeZone);
+  const hasNoErrors = measures.condition === IS_ERROR && sum(timeline.matches) === 0 && !request.healthy;
+  const remarks = [...(hasNoErrors ? await lowerLevelSentences(run) : []), ...blipSentences(blips, question, clock)];
+  const result = resultOf(found, question, request, showsDates ? withDates(clock) : clock, remarks);
   const isRequested = request.sinceMs !== undefined;
   // Unless a longer period was requested, a recent incident is a complete answer.
   if (!timeline.isTruncated || (result.onset !== null && !isRequested)) return result;
-  const clock = clockOf(timeline.lastMs, timeZone);
   const searchesEarlier = request.searchesEarlier && isRequested && result.incidents.length === 0;
   const earlier = searchesEarlier ? await explainBefore(unbounded, request, timeline.startMs) : undefined;
   if (earlier === undefined) return { ...result, summary: [...result.summary, truncationSentence(timeline, clock)] };
@@ -108,9 +100,6 @@ const explainBefore = (run: RunQuery, request: Request, untilMs: number): Promis
     if (error instanceof WhyError) return undefined;
     throw error;
   });
-
-export const columnsOf = async (run: RunQuery): Promise<readonly ResultColumn[]> =>
-  (await run({ sql: "SELECT * FROM logs LIMIT 0" })).table.columns;
 
 /** Takes rows that start with `_file` and `_node`. */
 export const filesOf = ({ rows }: ResultTable): readonly LogFile[] =>
@@ -225,20 +214,27 @@ async function explainWindow(
   // The buckets at the ends of the window may also count matches outside it.
   const inner = { fromMs: fromMs + timeline.stepMs - 1, untilMs: window.untilMs - timeline.stepMs + 1 };
   const target = { condition, window, baselineMs, baseline, matches: countIn(matches, timeline, inner) };
-  const [comparison] = (await compareWindows(logs, [target])).windows;
+  const [comparison] = (await compareWindows(logs, [{ ...target, startMs: timeline.startMs }])).windows;
   assert(comparison !== undefined, "each target has a comparison");
   const clock = clockOf(timeline.lastMs, timeZone);
   const counted = comparison.matches === 1 ? noun.replace(/^(error|match|message|slow request)e?s\b/, "$1") : noun;
   const count = `${countText(comparison.matches)} ${counted} ${periodText(clock, window.fromMs, window.untilMs)}.`;
   const series = seriesOf({ ...timeline, matches }, MAX_TIMELINE_BUCKETS);
-  return { ...NOTHING, ...explanationOf(count, comparison, window, clock), condition, timeline: series };
+  return { ...NOTHING, ...explanationOf([count], comparison, window, clock), condition, timeline: series };
+}
+
+/** Returns the keys that a result takes from its first incident. */
+export function leadOf(incident: Incident<null> | undefined) {
+  const { onset, end, cause, window, findings, patterns, notDifferent, justBefore } = incident ?? NOTHING;
+  return { onset, end, cause, window, findings, patterns, notDifferent, justBefore };
 }
 
 function resultOf(
   found: readonly FoundIncident[],
   { measures, timeline, subject }: Question,
   request: Request,
-  showsDates: boolean,
+  clock: Clock,
+  remarks: readonly string[],
 ): WhyResult {
   const isDefault = request.condition === undefined && !request.slow;
   // A silent machine is not the answer to a question about particular records.
@@ -246,30 +242,22 @@ function resultOf(
   const incidents = [...(first ? [first] : []), ...found.filter((one) => one !== first)].map(
     ({ incident }) => incident,
   );
-  const clock = clockOf(timeline.lastMs, request.timeZone);
   const own = { ...timeline, matches: subject.matches };
   const hasRise = incidents.some(({ kind }) => kind === (request.slow ? "slow" : "errors"));
   const calm = hasRise
     ? []
     : [
-        ...calmSentences(subject.noun, own, showsDates ? withDates(clock) : clock, request.searchText),
+        ...calmSentences(subject.noun, own, clock, request.searchText),
         ...undecidedSentences({ measures, timeline }, filesOf(timeline.origins), clock),
       ];
   const sentences = incidents.flatMap(({ summary }) => summary);
   const unchecked = [...kindLimitSentences(timeline), ...silenceLimitSentences(timeline.origins)];
   const undated = `${capitalized(subject.noun)} without a timestamp were ignored: ${countText(timeline.undated)}.`;
-  const { onset, end, cause, window, findings, patterns, notDifferent, justBefore } = first?.incident ?? NOTHING;
   return {
-    onset,
-    end,
-    cause,
-    window,
-    findings,
-    patterns,
-    notDifferent,
-    justBefore,
+    ...leadOf(first?.incident),
     summary: [
       ...(first ? [...sentences, ...calm] : [...calm, ...sentences]),
+      ...remarks,
       ...(timeline.undated > 0 ? [undated] : []),
       ...unchecked,
     ],

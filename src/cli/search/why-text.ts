@@ -2,13 +2,16 @@
 
 import { basename } from "node:path";
 import { type Clock, clockOf, countText, endsOf, percentText, periodText } from "../../analysis/causes/summary.js";
-import type { Explanation, Incident, WhyResult } from "../../analysis/series/why-model.js";
+import type { Context, Explanation, WhyResult as Result } from "../../analysis/series/why-model.js";
 import { displayWidth, fitWidth, safeText } from "../../base/safe-text.js";
 import { printableCommand, shellWord } from "../../base/shell-word.js";
 import { MINUTE_MS } from "../../base/time-units.js";
 import { rowsOf, visibleWidth, wrapCommand, wrapWords } from "../../base/wrap-words.js";
 import { asciiText, type Paint, painter, type TerminalOptions } from "../../report/terminal/terminal-style.js";
 import { bar, leftAligned, sparkline } from "../../report/terminal/terminal-text.js";
+
+type WhyResult = Result<null>;
+type Incident = WhyResult["incidents"][number];
 
 export interface WhyTextOptions extends TerminalOptions {
   /** Only a terminal gets wrapped lines. */
@@ -45,19 +48,24 @@ export function whyText(result: WhyResult, options: WhyTextOptions): string {
     prose: (text: string) => (options.isTTY === true ? wrapWords(text, options.width, 2) : text),
     command: (line: string) => (options.isTTY === true ? wrapCommand(line, options.width) : line),
   };
-  const tone = onset !== null ? (end === null ? "failure" : "warning") : result.window === null ? "good" : "dim";
+  const context = incidents[0]?.context;
+  const hasLead = onset !== null || context !== undefined;
+  const tone = hasLead ? (end === null ? "failure" : "warning") : result.window === null ? "good" : "dim";
   // The first incident's details come first, unless it is only a remark on the answer.
-  const others = incidents.slice(onset === null ? 0 : 1);
+  const others = incidents.slice(hasLead ? 1 : 0);
   const verdict = summary.map((sentence, index) => {
     const incident = others.find((one) => one.summary[0] === sentence);
     const own = index === 0 ? tone : incident && toneOf(incident);
     return page.prose(`${own === undefined ? " " : page.paint(own, MARKS[own])} ${safeText(sentence)}`);
   });
+  // In the log of one job, the other errors mostly restate the failure.
+  const isJob = context !== undefined && incidents[0]?.evidence === null && incidents[0].chain.length === 1;
   const sections = [
     verdict,
-    chartLines(result, endMs, page),
+    contextLines(context, page),
+    isJob ? [] : chartLines(result, endMs, page),
     chainLines(onset === null ? undefined : incidents[0], page),
-    tableLines(result, page),
+    tableLines(isJob ? { ...result, patterns: [] } : result, page),
     firstRecordLines(result, page),
     nextLines(result, page),
     ...others.map((incident) => incidentLines(incident, page)),
@@ -81,8 +89,15 @@ function incidentLines(incident: Incident, page: Page): readonly string[] {
   const { kind, onset, scope, justBefore } = incident;
   const subject = { errors: "Rise", slow: "Slow requests", silent: `Silence of ${scope[0]?.value}` }[kind];
   const [, ...records] = firstRecordLines({ justBefore }, page);
-  const heading = `${safeText(subject)} at ${page.clock(onset)}${records.length === 0 ? ":" : ", first logged just before:"}`;
+  const heading = `${safeText(subject)}${onset === null ? "" : ` at ${page.clock(onset)}`}${records.length === 0 ? ":" : ", first logged just before:"}`;
   return [page.prose(heading), ...records, searchLine(incident, page)];
+}
+
+function contextLines(context: Context | undefined, { paint }: Page): readonly string[] {
+  if (context === undefined) return [];
+  const shown = (line: string): string => safeText(line.replaceAll("\t", "    "));
+  const [before = [], after = []] = [context.before, context.after].map((all) => all.map((line) => `  ${shown(line)}`));
+  return [`In ${safeText(context.file)}:`, ...before, paint("failure", `> ${shown(context.line)}`), ...after];
 }
 
 /** A single step is already in the verdict. */
@@ -90,7 +105,7 @@ function chainLines(incident: Incident | undefined, { width, clock, prose }: Pag
   if (incident === undefined || incident.chain.length < 2) return [];
   const serviceWidth = Math.max(...incident.chain.map(({ service }) => displayWidth(safeText(service))));
   const lines = incident.chain.map(({ time, service, message }) => {
-    const line = `${clock(time, true)} ${leftAligned(safeText(service), serviceWidth)}  ${safeText(message)}`;
+    const line = `${time === null ? "" : clock(time, true)} ${leftAligned(safeText(service), serviceWidth)}  ${safeText(message)}`;
     return prose(fitWidth(line, Math.max(width, 120)));
   });
   return [incident.evidence === null ? "Affected services:" : "From the likely origin:", ...lines];
@@ -170,7 +185,7 @@ function nextLines({ onset, incidents, window, timeline }: WhyResult, page: Page
         `A time without a date is its most recent occurrence. To give a date, write ${undatedFlag} 2024-01-31T12:00.`,
       ),
     ];
-  if (onset === null) {
+  if (onset === null && incidents[0]?.context === undefined) {
     if (window !== null || timeline === null || timeline.matches.every((count) => count === 0)) return [];
     const command = ["logmr why", ...matchWords, ...inputWords, "--from", timeline.start.replace(".000", "")].join(" ");
     return [page.command(`${paint("dim", "To compare them anyway:")} ${printableCommand(command, isAscii)}`)];
@@ -179,21 +194,17 @@ function nextLines({ onset, incidents, window, timeline }: WhyResult, page: Page
 }
 
 /** The command shows the minutes around the onset, and at least one match with the value that it searches for. */
-function searchLine({ onset, findings, evidence }: Incident, page: Page): string {
+function searchLine({ onset, findings, evidence, context }: Incident, page: Page): string {
   const { inputWords, paint, isAscii } = page;
   const { search = "", firstMatch = null } =
-    findings.find(({ field }) => evidence === null && field === "node") ?? findings[0] ?? {};
+    findings.find(({ field }) => evidence === null && !context && field === "node") ?? findings[0] ?? {};
   const at = (time: string, minutes: number): string =>
     `${new Date(Date.parse(time) + minutes * MINUTE_MS).toISOString().slice(0, 19)}Z`;
-  const command = [
-    "logmr search",
-    shellWord(search),
-    ...inputWords,
-    "--since",
-    at(onset, -1),
-    "--until",
-    at(firstMatch !== null && firstMatch > onset ? firstMatch : onset, 1),
-  ].join(" ");
+  const around =
+    onset === null || context !== undefined
+      ? ["-C", "20"]
+      : ["--since", at(onset, -1), "--until", at(firstMatch !== null && firstMatch > onset ? firstMatch : onset, 1)];
+  const command = ["logmr search", shellWord(search), ...inputWords, ...around].join(" ");
   const label = search === "" ? "To see all records around the onset:" : "Next:";
   return page.command(`${paint("dim", label)} ${printableCommand(command, isAscii)}`);
 }

@@ -47,7 +47,7 @@ export type Reply =
   | { readonly kind: "end"; readonly summary: Summary }
   | { readonly kind: "records"; readonly records: readonly LogRecord[] }
   | { readonly kind: "search-end"; readonly summary: SearchSummary }
-  | { readonly kind: "why-end"; readonly answer: WhyAnswer }
+  | { readonly kind: "why-end"; readonly answer: WhyAnswer<null> }
   | { readonly kind: "patterns"; readonly result: PatternResult }
   | { readonly kind: "tail-start" }
   | { readonly kind: "gap"; readonly gap: TailGap }

@@ -196,4 +196,7 @@ export interface WhyOptions extends Omit<SearchOptions, "limit" | "cursor" | "be
   readonly baselineInput?: string | readonly string[];
 }
 
-export interface WhyAnswer extends WhyResult, Pick<SearchSummary, "missing" | "missingNodes" | "notes"> {}
+/** `Untimed` is null with `baselineInput`, because the logs may then lack timestamps. */
+export interface WhyAnswer<Untimed = never>
+  extends WhyResult<Untimed>,
+    Pick<SearchSummary, "missing" | "missingNodes" | "notes"> {}

@@ -7,15 +7,18 @@ import type { WhyAnswer, WhyOptions } from "./types.js";
 
 /**
  * Finds when errors, or the records that match `options.search`, began to rise, and what sets them apart. Rejects with a
- * {@link LogmrError}.
+ * {@link LogmrError}. With `baselineInput`, the times and rates of an incident may be null; `why<null>(…)` has that type.
  */
-export async function why({ signal, ...options }: WhyOptions = {}): Promise<WhyAnswer> {
+export async function why<Untimed extends null = never>({
+  signal,
+  ...options
+}: WhyOptions = {}): Promise<WhyAnswer<Untimed>> {
   signal?.throwIfAborted();
   const child = new QueryProcess(signal);
   try {
     const reply = await child.send({ kind: "why", options });
     if (reply.kind !== "why-end") throw new LogmrError("internal", EXIT.internal, `unexpected reply: ${reply.kind}`);
-    return reply.answer;
+    return reply.answer as WhyAnswer<Untimed>;
   } finally {
     await child.end();
   }

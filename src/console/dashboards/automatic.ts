@@ -2,7 +2,7 @@
 
 import { IS_ERROR } from "../../analysis/error-conditions.js";
 import { machineOf } from "../../analysis/series/dimensions.js";
-import { durationsOf } from "../../analysis/series/fields.js";
+import { columnsOf, durationsOf } from "../../analysis/series/fields.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { sqlName } from "../../base/sql-text.js";
 import type { Snapshot } from "../../client/query-client.js";
@@ -21,7 +21,7 @@ const UNITS: Readonly<Record<number, Panel["unit"]>> = { 1: "ms", 1000: "s" };
 
 /** `source` is one of the console's inputs. Throws what a query throws. */
 export async function automaticDashboard(snapshot: Snapshot, source: string): Promise<Dashboard> {
-  const { columns } = (await snapshot.query({ sql: "SELECT * FROM logs LIMIT 0" })).table;
+  const columns = await columnsOf(snapshot.query);
   const named = (pattern: RegExp, type: ResultColumn["type"]): string | undefined =>
     columns.find((column) => column.type === type && pattern.test(column.name))?.name;
   const [status, route, version] = [named(STATUS, "i64"), named(ROUTE, "string"), named(VERSION, "string")];

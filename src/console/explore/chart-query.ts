@@ -23,6 +23,8 @@ interface ChartChoice {
   readonly field: string;
   /** Empty for one series. */
   readonly by: string;
+  /** The expression for `by`, if that is not a column. */
+  readonly bySql?: string | undefined;
 }
 
 /** Returns the fields that an aggregate accepts, the likeliest first. */
@@ -39,8 +41,15 @@ function measurementOf({ aggregate, field }: ChartChoice, { durations, numbers }
 
 /** `condition` is the SQL of the search. The query has `$time`, unless the logs have no times. */
 export function chartSql(choice: ChartChoice, columns: ColumnsEvent, condition: string, hasTimes: boolean): string {
-  const keys = [hasTimes ? "$time" : [], choice.by === "" ? [] : sqlName(choice.by)].flat();
-  const where = condition === "true" ? "" : `\nWHERE ${condition}`;
+  const { aggregate, field, by, bySql } = choice;
+  const label = bySql === undefined ? sqlName(by) : `${bySql} AS ${sqlName(by)}`;
+  const keys = [hasTimes ? "$time" : [], by === "" ? [] : label].flat();
+  // Lines without the field would only add empty series.
+  const tests = [
+    condition === "true" ? [] : condition,
+    aggregate === "count" ? [] : `${sqlName(field)} IS NOT NULL`,
+  ].flat();
+  const where = tests.length === 0 ? "" : `\nWHERE ${tests.length === 1 ? tests[0] : `(${tests[0]}) AND ${tests[1]}`}`;
   const groups = keys.length === 0 ? "" : "\nGROUP BY ALL";
   return `SELECT ${[...keys, measurementOf(choice, columns)].join(", ")}\nFROM records()${where}${groups}`;
 }

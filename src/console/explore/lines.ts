@@ -1,6 +1,7 @@
 /** Prepares records for the rows of a list, and reads them a page at a time. */
 
 import type { Match } from "../../analysis/search/matches.js";
+import { isRequestId } from "../../analysis/series/fields.js";
 import { msOf } from "../../base/time-units.js";
 import { noteLines } from "../../client/note-lines.js";
 import type { Snapshot } from "../../client/query-client.js";
@@ -25,6 +26,12 @@ const REQUEST = /^(\S+) [^"]*"([A-Z]+ \S+) HTTP\/[\d.]+" (\d{3}) (.*)/;
 const cut = (text: string): string => (text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}…` : text);
 const lineBreaks = (text: string): number => text.trimEnd().split("\n").length - 1;
 
+/** IDs are long, and would push the operation and the duration out of the row. */
+const idsLast = <Field extends { readonly name: string }>(fields: readonly Field[]): readonly Field[] => [
+  ...fields.filter(({ name }) => !isRequestId(name)),
+  ...fields.filter(({ name }) => isRequestId(name)),
+];
+
 function summaryOf(record: LogRecord): Pick<Line, "message" | "details" | "folded"> {
   const [message = ""] = record.message.split("\n", 1);
   const fields = fieldsOfRecord(record);
@@ -35,7 +42,9 @@ function summaryOf(record: LogRecord): Pick<Line, "message" | "details" | "folde
   return {
     // Without a message key, the message is the whole record.
     message: fields !== undefined && record.message === record.raw ? "" : message,
-    details: short.map(({ name, value }) => `${name}=${value}`).join(" "),
+    details: idsLast(short)
+      .map(({ name, value }) => `${name}=${value}`)
+      .join(" "),
     folded: Math.max(lineBreaks(record.raw), lineBreaks(record.message)) + inFields,
   };
 }
@@ -47,7 +56,7 @@ export const tableFields = ({ fields }: Snapshot): readonly string[] =>
 /** `columns` are the names of `record.values`. The keys of the record add those that the format's sample lacks. */
 function fieldsOf(record: LogRecord, columns: readonly string[]): Pick<Line, "fields" | "hasKeys"> {
   const keys = fieldsOfRecord(unwrappedRecord(record));
-  const fields = new Map(keys?.map(({ name, value }) => [name, value]));
+  const fields = new Map(idsLast(keys ?? []).map(({ name, value }) => [name, value]));
   for (const [index, name] of columns.entries()) {
     const value = record.values?.[index] ?? null;
     if (value !== null && value !== record.message && !fields.has(name)) fields.set(name, String(value));

@@ -1,3 +1,4 @@
+import { namesWithRole } from "../../analysis/series/fields.js";
 import { unwrappedRecord } from "../../client/search/container-line.js";
 import { fieldsOfRecord } from "../../client/search/record-fields.js";
 import { plainText } from "../../engine/front/display.js";
@@ -19,7 +20,6 @@ import type { LinesEvent, RecordEvent } from "./model.js";
 
 const RECORD_COLUMN_COUNT = RECORD_COLUMNS.split(",").length;
 const MAX_TERM_CHARACTERS = 1000;
-const TRACE_FIELDS = [/(?:^|\.)trace[._-]?id$/i, /(?:^|[._-])(?:(?:request|req|correlation)[._-]?id|rid)$/i];
 /** A W3C trace ID, an nginx request ID, or a UUID. */
 const TRACE_ID = /\b[\da-f]{8}(-?)(?:[\da-f]{4}\1){3}[\da-f]{12}\b/;
 
@@ -57,7 +57,12 @@ export const recordRoute = eventRoute({
         term: termOf(`_${name}`, value),
       }));
       const fields = [...own, ...unlisted, ...pod, ...origin].filter(({ value }) => value !== record.message);
-      const [traced] = TRACE_FIELDS.flatMap((known) => fields.filter(({ name }) => known.test(name)));
+      const [traceField] = namesWithRole(
+        fields.map(({ name }) => name),
+        "trace",
+        "request",
+      );
+      const traced = fields.find(({ name }) => name === traceField);
       const traceId = traced?.value || (TRACE_ID.exec(record.raw)?.[0] ?? null);
       const patternTerm = termOf("_pattern", String(row[RECORD_COLUMN_COUNT]));
       await emit({ type: "record", raw: record.raw, fields, patternTerm, traceId });

@@ -1,7 +1,7 @@
 /** Reads all matches of a search in the order of a column. */
 
 import { hasRange, orTimeless, rangeCondition } from "../../analysis/search/matches.js";
-import { durationsOf } from "../../analysis/series/fields.js";
+import { columnsOf, durationsOf, type Field } from "../../analysis/series/fields.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { fileCondition, sqlName, sqlString } from "../../base/sql-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
@@ -9,7 +9,6 @@ import type { Snapshot } from "../../client/query-client.js";
 import { placeTimeless } from "../../client/search/histogram.js";
 import type { MatchQuery, MatchSelection } from "../../client/search/match-query.js";
 import { fileOrderSql } from "../../engine/front/search.js";
-import type { ResultTable } from "../../job/result.js";
 import { coverageOf, lineMaker } from "./lines.js";
 import type { LinesEvent } from "./model.js";
 
@@ -17,8 +16,7 @@ export const NEWEST_FIRST = "-_time";
 const BY_SEVERITY = ["trace", "debug", "info", "warn", "error", "fatal"];
 const SEVERITY = `CASE _level ${BY_SEVERITY.map((level, rank) => `WHEN ${sqlString(level)} THEN ${rank}`).join(" ")} END`;
 
-export const columnsOfLogs = async ({ query }: Snapshot): Promise<ResultTable["columns"]> =>
-  (await query({ sql: "SELECT * FROM records() LIMIT 0" })).table.columns;
+export const columnsOfLogs = ({ query }: Snapshot): Promise<readonly Field[]> => columnsOf(query, "records()");
 
 export interface AllMatches extends Pick<MatchSelection, "condition" | "seek"> {
   readonly total: number;

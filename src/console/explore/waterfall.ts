@@ -1,97 +1,85 @@
 /** Arranges the spans among the lines of a trace as a tree on a time axis. It uses no recursion. */
 
-import { durationsOf } from "../../analysis/series/fields.js";
+import { spanTree, type TreeSpan } from "../../analysis/chain/span-tree.js";
+import { groupBy } from "../../analysis/failures/group-by.js";
+import { durationMsOf, durationsOf, type Field, namesWithRole, type Role } from "../../analysis/series/fields.js";
 import type { Line } from "./model.js";
 
-const SPAN_ID = /(?<!parent[._-]?)(?:^|\.)span[._-]?id$/i;
-const PARENT_ID = /(?:^|\.)parent[._-]?(?:span[._-]?)?id$/i;
-const OPERATION = /^(?:operation(?:[._]?name)?|(?:span[._]?)?name)$/i;
-const SERVICE = /(?:^|\.)service(?:[._]?name)?$/i;
 /** A root's parent is empty or all zeros. */
 const NO_ID = /^(?:0*|null|root|-)$/;
-const AMOUNT = /^(\d+(?:\.\d+)?(?:e[+-]?\d+)?) ?(ns|us|µs|ms|s)?$/;
-const MS_PER_SUFFIX: Readonly<Record<string, number>> = { ns: 1e-6, us: 1e-3, µs: 1e-3, ms: 1, s: 1000 };
 
-interface Span {
+interface Span extends TreeSpan {
   readonly line: Line;
-  readonly id: string;
-  readonly parent: string | undefined;
-  readonly timeMs: number;
+  readonly name: string;
   readonly durationMs: number;
 }
 
-export interface SpanRow extends Pick<Span, "line" | "durationMs"> {
-  readonly name: string;
-  readonly service: string | undefined;
+export interface SpanRow extends Pick<Span, "line" | "name" | "service" | "durationMs"> {
   /** From the start of the trace. */
   readonly startMs: number;
+  /** The part of the duration that its children do not account for. */
+  readonly ownMs: number;
   readonly depth: number;
   /** Whether it is drawn as a root because its parent is missing, or to break a cycle. */
   readonly isDetached: boolean;
 }
 
-const fieldOf = ({ fields }: Line, name: RegExp): string | undefined => fields?.find(([key]) => name.test(key))?.[1];
-
-function idOf(line: Line, name: RegExp): string | undefined {
-  const id = fieldOf(line, name) ?? "";
-  return NO_ID.test(id) ? undefined : id;
+function fieldsOf(lines: readonly Line[]): readonly Field[] {
+  const pairs = lines.flatMap(({ fields = [] }) => fields);
+  return [...groupBy(pairs, ([name]) => name)].map(([name, own]) => {
+    const values = own.map(([, value]) => value);
+    return { name, values, type: values.some((value) => /^\d/.test(value)) ? "i64" : "string" };
+  });
 }
 
 /** Of several lines with one span ID, the one with the longest duration stands for the span. */
-function spansOf(lines: readonly Line[]): ReadonlyMap<string, Span> {
-  const types = new Map<string, "i64" | "f64">();
-  for (const [name, value] of lines.flatMap(({ fields = [] }) => fields)) {
-    if (AMOUNT.test(value) && types.get(name) !== "f64") types.set(name, value.includes(".") ? "f64" : "i64");
-  }
-  const durations = durationsOf([...types].map(([name, type]) => ({ name, type })));
+function spansOf(lines: readonly Line[], serviceOf: (line: Line) => string): readonly Span[] {
+  const durations = durationsOf(fieldsOf(lines));
   const spans = new Map<string, Span>();
   for (const line of lines) {
-    const [id, timeMs, fields] = [idOf(line, SPAN_ID), line.timeMs, new Map(line.fields)];
-    const [durationMs] = durations.flatMap(({ name, msPerUnit }) => {
-      const [, amount, suffix = ""] = AMOUNT.exec(fields.get(name) ?? "") ?? [];
-      const ms = Number(amount) * (MS_PER_SUFFIX[suffix] ?? msPerUnit);
-      return Number.isFinite(ms) ? [ms] : [];
+    const [{ timeMs }, fields] = [line, new Map(line.fields)];
+    const text = (role: Role): string => fields.get(namesWithRole([...fields.keys()], role)[0] ?? "") ?? "";
+    const [id = null, parent = null] = [text("span"), text("parent")].map((one) => (NO_ID.test(one) ? null : one));
+    const durationMs =
+      durations.map((one) => durationMsOf(fields.get(one.name) ?? "", one)).find(Number.isFinite) ?? -1;
+    if (id === null || timeMs === null || durationMs <= (spans.get(id)?.durationMs ?? -1)) continue;
+    const name = text("operation") || line.message || text("route") || id;
+    spans.set(id, {
+      line,
+      trace: "",
+      id,
+      parent,
+      name,
+      service: text("service") || serviceOf(line),
+      timeMs,
+      durationMs,
     });
-    if (id === undefined || timeMs === null || durationMs === undefined) continue;
-    if (durationMs > (spans.get(id)?.durationMs ?? -1))
-      spans.set(id, { line, id, parent: idOf(line, PARENT_ID), timeMs, durationMs });
   }
-  return spans;
+  return [...spans.values()];
 }
 
-/** Exporters stamp a span with its start, and loggers with its end. In that case, children precede their parents. */
-function isStampedAtEnd(spans: ReadonlyMap<string, Span>): boolean {
-  const leads = [...spans.values()].map(({ parent = "", timeMs }) => (spans.get(parent)?.timeMs ?? timeMs) - timeMs);
-  return leads.reduce((votes, leadMs) => votes + Math.sign(leadMs), 0) > 0;
-}
-
-/** Returns each span once, depth first, with siblings by start. A span is a line with a span ID, time and duration. */
-export function waterfallOf(lines: readonly Line[]): readonly SpanRow[] {
-  const spans = spansOf(lines);
-  const isAtEnd = isStampedAtEnd(spans);
+/**
+ * Returns each span once, depth first, with siblings by start. A span is a line with a span ID, time and duration.
+ * `serviceOf` names the service of a line that has no such field.
+ */
+export function waterfallOf(lines: readonly Line[], serviceOf = (line: Line) => line.file): readonly SpanRow[] {
+  const spans = spansOf(lines, serviceOf);
+  const { parentOf, childrenOf, chargeOf } = spanTree(spans);
+  // Exporters stamp a span with its start, and loggers with its end. In that case, children precede their parents.
+  const isAtEnd =
+    spans.reduce((votes, span) => votes + Math.sign((parentOf(span) ?? span).timeMs - span.timeMs), 0) > 0;
   const startOf = ({ timeMs, durationMs }: Span): number => (isAtEnd ? timeMs - durationMs : timeMs);
-  const sorted = [...spans.values()].sort((left, right) => startOf(left) - startOf(right));
-  const originMs = sorted[0] === undefined ? 0 : startOf(sorted[0]);
-  const children = new Map(sorted.map(({ id }): [string, Span[]] => [id, []]));
-  for (const span of sorted.toReversed()) children.get(span.parent ?? "")?.push(span);
-  const roots = sorted.filter(({ parent = "" }) => !spans.has(parent));
+  const latestFirst = (some: readonly Span[]): Span[] => some.toSorted((a, b) => startOf(a) - startOf(b)).reverse();
+  const originMs = spans.reduce((ms, span) => Math.min(ms, startOf(span)), Number.POSITIVE_INFINITY);
   // What no root reaches hangs from a cycle.
-  const stack = [...roots, ...sorted].reverse().map((span) => ({ span, depth: 0 }));
-  const rows = new Map<string, SpanRow>();
+  const stack = [spans, childrenOf(undefined)].flatMap(latestFirst).map((span) => ({ span, depth: 0 }));
+  const rows = new Map<Span, SpanRow>();
   for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
     const { span, depth } = next;
-    const { id, line, parent, durationMs } = span;
-    if (rows.has(id)) continue;
-    rows.set(id, {
-      line,
-      name: fieldOf(line, OPERATION) || line.message || id,
-      service: fieldOf(line, SERVICE),
-      startMs: startOf(span) - originMs,
-      durationMs,
-      depth,
-      isDetached: depth === 0 && parent !== undefined,
-    });
-    for (const child of children.get(id) ?? []) stack.push({ span: child, depth: depth + 1 });
+    if (rows.has(span)) continue;
+    const isDetached = depth === 0 && span.parent !== null;
+    rows.set(span, { ...span, startMs: startOf(span) - originMs, ownMs: chargeOf(span).ms, depth, isDetached });
+    for (const child of latestFirst(childrenOf(span))) stack.push({ span: child, depth: depth + 1 });
   }
   return [...rows.values()];
 }

@@ -47,6 +47,7 @@ export { FormatError } from "../formats/model/format-error.js";
 export { type FieldSource, isTimeUnit, TIME_UNITS } from "../formats/model/format-spec.js";
 export { valueTypeOf } from "../formats/model/guessed-types.js";
 export { legacyFormatString, withoutProfile } from "../formats/model/legacy-spec.js";
+export { withoutColors } from "../formats/model/levels.js";
 export {
   CONTAINER_TEXT,
   EMBEDDED_NAMES,
@@ -56,3 +57,4 @@ export {
   TEMPLATE_KEYS,
 } from "../formats/model/pick.js";
 export { parseSpec, splitPrefix, withPrefix } from "../formats/model/spec-syntax.js";
+export { maskMessage } from "../functions/scalar/pattern-of.js";

@@ -1,5 +1,6 @@
 /** The search syntax, and its translation to SQL. */
 
+export { EMBEDDED_PREFIX } from "../formats/model/pick.js";
 export { checkSearch, SearchCompiler, testsNode } from "../search/compile-search.js";
 export {
   type FieldFilter,

@@ -12,16 +12,17 @@ import {
   trustedSpan,
 } from "../../analysis/anomaly/log-anomalies.js";
 import { LOOK_BACK_MS } from "../../analysis/causes/compare-window.js";
-import { doubtSentence, storyClauses } from "../../analysis/causes/story-text.js";
+import { originSentence, storySentences } from "../../analysis/causes/story-text.js";
 import { countFailures } from "../../analysis/failures/count-failures.js";
 import { withScope } from "../../analysis/incidents/describe-incident.js";
+import type { Outage } from "../../analysis/incidents/detector.js";
 import { type FoundIncident, findIncidents, MIN_SLOW_MS } from "../../analysis/incidents/find-incidents.js";
-import type { Outage } from "../../analysis/incidents/outages.js";
 import type { Surge } from "../../analysis/incidents/surges.js";
 import type { Answers } from "../../analysis/run-named.js";
 import type { RunQuery } from "../../analysis/run-query.js";
 import type { Spread } from "../../analysis/series/baseline.js";
 import type { LogSpan } from "../../analysis/series/buckets.js";
+import { columnsOf } from "../../analysis/series/fields.js";
 import { silenceLimitSentences } from "../../analysis/series/origins-query.js";
 import { countIn } from "../../analysis/series/time-windows.js";
 import {
@@ -32,7 +33,7 @@ import {
   timelineQueries,
 } from "../../analysis/series/timeline.js";
 import type { Explanation, Incident, TimeWindow, WhyRequest } from "../../analysis/series/why-model.js";
-import { columnsOf, filesOf } from "../../analysis/why/explain-why.js";
+import { filesOf } from "../../analysis/why/explain-why.js";
 import { mayFeignDeviation } from "../../job/gaps.js";
 import type { ReportOptions } from "../access-report.js";
 import { formatCount, formatSeconds } from "../figures.js";
@@ -183,7 +184,7 @@ async function incidentsOf(
     columns: analysis ? await columnsOf(analysis.run) : [],
     files: filesOf(timeline.origins),
   };
-  return await findIncidents(logs, measures, timeline, {
+  const { found } = await findIncidents(logs, measures, timeline, {
     noun: "errors",
     search: null,
     timeZone,
@@ -192,6 +193,7 @@ async function incidentsOf(
     examinesValues: analysis === undefined ? "never" : recent <= MAX_EXAMINED_RECORDS ? "always" : "after-rise",
     compare: analysis === undefined ? async () => ({ windows: [], moments: [] }) : analysis.compare,
   });
+  return found;
 }
 
 /** A measure that left its normal range. */
@@ -242,10 +244,9 @@ const whyRequestOf = (
 /** Puts the origin and the change before the values that stand out. */
 function withStory(incident: Incident): Explanation {
   const { kind, onset, evidence, cause } = incident;
-  const clauses = storyClauses(incident, kind, Date.parse(onset));
-  if (evidence === null || clauses.length === 0) return incident;
-  const story = `The logs show it ${clauses.join(", ")}.`;
-  return { ...incident, cause: [story, doubtSentence(incident, kind), cause].filter(Boolean).join(" ") };
+  if (evidence === null) return incident;
+  const story = [...originSentence(incident, kind), ...storySentences(incident, kind, Date.parse(onset))];
+  return { ...incident, cause: [...story, cause].filter(Boolean).join(" ") };
 }
 
 function withCause(finding: Finding, { cause, findings }: Explanation, earlier: readonly Finding[]): Finding {

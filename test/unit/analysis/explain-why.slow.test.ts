@@ -122,8 +122,8 @@ test("A value whose errors the total hides is found", async () => {
     ];
   });
   const result = await why(directory);
-  expect(result.summary[0]).toBe(
-    'Errors with tenant acme began at 10:40: 3 per minute, up from 0, starting with "broke".',
+  expect(result.summary.slice(0, 2).join(" ")).toBe(
+    'Errors with tenant acme began at 10:40: 3 per minute, up from 0. The first was "broke".',
   );
   expect(pairsOf(result)).toEqual(["tenant=acme"]);
 });

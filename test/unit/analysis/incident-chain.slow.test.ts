@@ -1,47 +1,14 @@
-import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { afterAll, expect, test } from "vitest";
-import type { WhyResult } from "../../../src/analysis/series/why-model.js";
+import { expect, test } from "vitest";
 import { SeededRandom } from "../../../src/base/seeded-random.js";
 import { searchLogs } from "../../../src/client/search/search-logs.js";
-import { type WhyLogsRequest, whyLogs } from "../../../src/client/why-logs.js";
+import { whyLogs } from "../../../src/client/why-logs.js";
 import { parseSearch } from "../../../src/engine/front/search.js";
-import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
+import { json, type Line, type Logs, logsOf, servicesOf, timeOf, why } from "./scripted-logs.js";
 
-const root = temporaryDirectory("chain");
-afterAll(() => removeDirectory(root));
-
-type Line = readonly [file: string, text: string];
-type Logs = { readonly inputs: readonly string[]; readonly threads: number };
-
-const timeOf = (second: number): string => new Date(Date.UTC(2026, 2, 2, 10) + second * 1000).toISOString();
-
-const json = (service: string, second: number, level: string, msg: string, fields: object = {}): Line => [
-  `${service}/out.log`,
-  JSON.stringify({ time: timeOf(second), level, msg, ...fields }),
-];
-
-function logsOf(seconds: number, linesAt: (second: number) => readonly (Line | false)[]): Logs {
-  const directory = mkdtempSync(join(root, "case-"));
-  const files = new Map<string, string>();
-  for (let second = 0; second < seconds; second++) {
-    for (const line of linesAt(second)) if (line) files.set(line[0], `${files.get(line[0]) ?? ""}${line[1]}\n`);
-  }
-  for (const [file, text] of files) {
-    mkdirSync(dirname(join(directory, file)), { recursive: true });
-    writeFileSync(join(directory, file), text);
-  }
-  return { inputs: [directory], threads: 1 };
-}
-
-const why = async (logs: Logs, request: WhyLogsRequest = {}): Promise<WhyResult> =>
-  (await whyLogs(logs, request)).value;
-const servicesOf = ({ incidents }: WhyResult): readonly string[] =>
-  incidents[0]?.chain.map(({ service }) => service) ?? [];
 const routine = (at: number): readonly Line[] =>
   ["api", "store", "broker"].map((name) => json(name, at, "info", "done"));
 
-test("The first sentence has the origin, its error, a change in another service, and the noisier caller", async () => {
+test("The summary has the origin, its error, a change in another service, and the noisier caller", async () => {
   const result = await why(
     logsOf(1800, (at) => [
       ...routine(at),
@@ -50,9 +17,12 @@ test("The first sentence has the origin, its error, a change in another service,
       at >= 1505 && json("api", at, "error", "order was lost"),
     ]),
   );
-  expect(result.summary[0]).toBe(
-    'Errors began at 10:25: 65 per minute, up from 0, starting in store with "cannot append", 2 s after broker logged "queue is paused", and spreading to api.',
-  );
+  expect(result.summary).toEqual([
+    'The origin is likely store, which logged "cannot append".',
+    "Errors began at 10:25: 65 per minute, up from 0.",
+    '2 s earlier, broker logged "queue is paused".',
+    "The incident spread to api.",
+  ]);
   expect(result.findings[0]).toMatchObject({ field: "node", value: "store", matches: 30 });
   expect(result.incidents).toMatchObject([
     { evidence: "order", chain: [{ time: timeOf(1500) }, { time: timeOf(1505) }] },
@@ -66,7 +36,7 @@ test("An order within the skew of two clocks names no origin", async () => {
   ];
   const result = await why(logsOf(1800, (at) => [...routine(at), ...(at >= 1500 ? failures(at) : [])]));
   expect(result.incidents).toMatchObject([{ evidence: null }]);
-  expect(result.summary.at(-1)).toMatch(/^The origin is unclear/);
+  expect(result.summary[1]).toMatch(/^The origin is unclear/);
 });
 
 test.each([1, 2, 3, 4, 5, 6])("Traces lead to the planted service, whatever the clocks say (seed %i)", async (seed) => {
@@ -139,7 +109,7 @@ test.each(Object.entries(TRACES))("A trace of %s with a header on each line is o
     window: { matches: 1 },
     findings: [{ field: "exception", value: type }],
   });
-  expect(once.summary[0]).toContain(`1 in all, starting with "import broke; ${type}: `);
+  expect(once.summary.join(" ")).toContain(`1 in all. The first was "import broke; ${type}: `);
   const often = await why(
     logsOf(1800, (at) => (at >= 1500 && at % 5 === 0 ? failure(at) : [text(at, "INFO", "step done")])),
   );
@@ -243,7 +213,7 @@ test.each(["KeyError: 'id'", "ValueError: empty row"])(
       ),
     );
     expect(incidents).toMatchObject([{ window: { matches: 60 } }]);
-    expect(summary[0]).toContain(`starting with "${exception}"`);
+    expect(summary[1]).toContain(`The first was "${exception}"`);
   },
 );
 

@@ -65,7 +65,7 @@ describe("the verdict", () => {
       { service: "store", ...(second >= 3300 && second % 10 === 0 && { level: "error", msg: "cannot append" }) },
       { service: "api", ...(second >= 3305 && { level: "error", msg: "order was lost" }) },
     ]);
-    expect(finding.text).toMatch(/starting in store with "cannot append", and spreading to api/i);
+    expect(finding.text).toMatch(/origin is likely store, which logged "cannot append". The incident spread to api/i);
   });
 
   it("says that there are too many hosts to check for silence", async () => {

@@ -1,0 +1,60 @@
+/** The interface of all detectors: each sends named queries through `ask`, and returns signals. */
+
+import type { SilentOrigin } from "../anomaly/silence.js";
+import type { Reader } from "../chain/spans.js";
+import type { Counted } from "../failures/count-failures.js";
+import type { ErrorKind } from "../failures/error-kinds.js";
+import type { HealthyLogs } from "../failures/healthy-logs.js";
+import type { Logs } from "../series/sample-values.js";
+import { bucketQuery, countsOf, type Grid, rowsByBucket } from "../series/timeline.js";
+import type { TimeWindow } from "../series/why-model.js";
+import type { Gap } from "./gaps.js";
+import type { Signal, SignalGroup } from "./signals.js";
+import type { ValueSeries } from "./value-series.js";
+
+export interface DetectOptions {
+  /** Requests that are faster than this are never slow. */
+  readonly minSlowMs: number;
+  /** When to spend two scans on single values and on machines that resumed. `after-rise` needs a rise of a total. */
+  readonly examinesValues: "always" | "after-rise" | "never";
+  /** If given, the timeline has only the errors that these logs lack, and all of them are an incident. */
+  readonly healthy?: HealthyLogs | undefined;
+  /** The name of a detector to skip, for measuring what it contributes. */
+  readonly without?: string | undefined;
+}
+
+/** What the first scans have shown. */
+export interface Survey extends Counted, Reader, Logs, DetectOptions {
+  readonly kinds: readonly ErrorKind[];
+  /** The last buckets of the timeline, in which `values` and `gaps` were sought. */
+  readonly recent: Grid;
+  readonly values: readonly ValueSeries[];
+  readonly gaps: readonly Gap[];
+  readonly errorRises: readonly SignalGroup[];
+  readonly slowRises: readonly Signal[];
+}
+
+/** A machine or log that is silent, or was. */
+export interface Outage
+  extends TimeWindow,
+    Pick<SilentOrigin, "value" | "share" | "condition" | "expected" | "histogram"> {
+  readonly isOngoing: boolean;
+  /** `node`, `host`, `directory` or `file`. */
+  readonly field: string;
+  readonly isMachine: boolean;
+  /** Set while it is silent. */
+  readonly origin?: SilentOrigin;
+  /** Search text for its records. */
+  readonly search: string;
+}
+
+export type Signals = Readonly<Record<"errors" | "slow", readonly SignalGroup[]> & { outages: readonly Outage[] }>;
+
+/** Returns the lists that it changes. The queries that detectors send before they await `earlier` share one scan. */
+export type Detector = (survey: Survey, earlier: Promise<Signals>) => Promise<Partial<Signals>>;
+
+/** Counts the records that meet all conditions, in each bucket of the timeline. */
+export async function countSeries({ ask, timeline, measures }: Survey, ...conditions: string[]): Promise<number[]> {
+  const { table } = await ask(bucketQuery(timeline.stepMs, ["count(*)"], measures.where, ...conditions));
+  return countsOf(rowsByBucket(table.rows, timeline), 1);
+}
