@@ -2,6 +2,8 @@
 
 import type { JSX } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { Services } from "../../../analysis/failures/services.js";
+import type { LogFile } from "../../../analysis/series/dimensions.js";
 import { nameList } from "../../../base/name-list.js";
 import { phraseTerm } from "../../../engine/front/search.js";
 import type { Line, LinesEvent } from "../../explore/model.js";
@@ -24,6 +26,15 @@ const MAX_COUNT = 1600;
 const TRACE_PAGE = { limit: 2000, withFields: true };
 const FORMS = { spans: "Waterfall", lines: "Lines" } as const;
 
+/** Names the services as `why` does. */
+function spansOf(lines: readonly Line[], paths: readonly string[]): readonly SpanRow[] {
+  const fileOf = ({ node, file }: Line): LogFile => ({ node, path: file });
+  const files = new Map(lines.map((line) => [`${line.node} ${line.file}`, fileOf(line)]));
+  for (const path of lines[0]?.node === null ? paths : []) files.set(`null ${path}`, { node: null, path });
+  const services = new Services([...files.values()], undefined);
+  return waterfallOf(lines, (line) => services.nameOf(fileOf(line)));
+}
+
 function traceSummary(lines: readonly Line[], spans: readonly SpanRow[], isCut: boolean): string {
   const nodes = [...new Set(lines.flatMap(({ node }) => node ?? []))];
   const elapsedMs = Math.max(lengthOf(spans), (lines.at(-1)?.timeMs ?? 0) - (lines[0]?.timeMs ?? 0));
@@ -31,7 +42,14 @@ function traceSummary(lines: readonly Line[], spans: readonly SpanRow[], isCut: 
   return `${isCut ? "The newest " : ""}${counted(lines.length, "line")}${where} in ${numberOf(elapsedMs)} ms.`;
 }
 
-export function Around({ anchor, style }: { readonly anchor: Anchor; readonly style: RowStyle }): JSX.Element {
+interface AroundProps {
+  readonly anchor: Anchor;
+  readonly style: RowStyle;
+  /** All local files, from whose paths the names of services are derived. */
+  readonly paths: readonly string[];
+}
+
+export function Around({ anchor, style, paths }: AroundProps): JSX.Element {
   const { scope, trace, traceRange } = view.value;
   const { inputs } = status.value;
   const [count, setCount] = useState(FIRST_COUNT);
@@ -44,7 +62,7 @@ export function Around({ anchor, style }: { readonly anchor: Anchor; readonly st
   useEffect(() => back.current?.focus(), []);
   const { answer } = request;
   const lines = (trace === undefined ? answer?.lines : answer?.lines.toReversed()) ?? [];
-  const spans = useMemo(() => (trace === undefined ? [] : waterfallOf(lines)), [answer]);
+  const spans = useMemo(() => (trace === undefined ? [] : spansOf(lines, paths)), [answer]);
   const [form, setForm] = useState<keyof typeof FORMS>("spans");
   const anchorIndex = lines.findIndex((line) => keysOf(anchor).includes(keyOf(line)));
   const anchorMs = lines[anchorIndex]?.timeMs ?? undefined;
@@ -86,7 +104,7 @@ export function Around({ anchor, style }: { readonly anchor: Anchor; readonly st
       {answer === undefined ? (
         <Pending request={request} doing="Reading" />
       ) : spans.length > 0 && form === "spans" ? (
-        <Waterfall spans={spans} nameOfFile={style.nameOfFile} />
+        <Waterfall spans={spans} anchor={lines[anchorIndex]} />
       ) : (
         <LineList
           count={lines.length}

@@ -1,10 +1,10 @@
-/** The chain of an incident, from its likely origin. Each step opens the lines around its record. */
+/** The chain of an incident, from its likely origin. Each step opens its trace, or the lines around its record. */
 
 import type { JSX } from "preact";
 import type { Incident, OriginEvidence } from "../../../analysis/series/why-model.js";
 import { visible } from "../format.js";
 import { clockOf } from "../times.js";
-import { openAround } from "./view.js";
+import { openStep } from "./view.js";
 
 const REASONS: Readonly<Record<OriginEvidence, string>> = {
   traces: "according to the traces",
@@ -26,8 +26,8 @@ export function ChainSteps({ incident: { chain, evidence } }: { readonly inciden
           <li key={step.service}>
             <button
               type="button"
-              title="Show these lines"
-              onClick={() => openAround({ ...step, timeMs: Date.parse(step.time) })}
+              title={step.trace === undefined ? "Show these lines" : "Show this trace"}
+              onClick={() => openStep(step)}
             >
               <b class="clip">{visible(step.service)}</b>
               <time class="mono muted">{clockOf(Date.parse(step.time))}</time>

@@ -2,6 +2,7 @@
 
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
+import { machineOf } from "../../../analysis/series/dimensions.js";
 import { buildCharts, TOP_LINES } from "../../../charts/build-charts.js";
 import type { Charts } from "../../../charts/chart-model.js";
 import type { QueryEvent, QueryOutcome } from "../../../service/operations/query.js";
@@ -51,8 +52,20 @@ function chartQueryOf({ columns, counts, start, isCounted }: SearchResult) {
   const by = url.get("by") ?? "";
   const isReady = aggregate === "count" || field !== "";
   const hasTimes = start?.hasTimes === true;
-  const sql = isReady ? chartSql({ aggregate, field, by }, columns, counts.condition, hasTimes) : undefined;
-  return { aggregate, field, by, fields, groupings: ["", ...origins, ...columns.names, by], sql };
+  // As in `why`, the machine of a local file is its directory.
+  const machine = columns.names.includes("node")
+    ? undefined
+    : machineOf((start?.paths ?? []).map((path) => ({ path, node: null })));
+  const bySql = by === "node" ? machine?.sql : undefined;
+  const sql = isReady ? chartSql({ aggregate, field, by, bySql }, columns, counts.condition, hasTimes) : undefined;
+  return {
+    aggregate,
+    field,
+    by,
+    fields,
+    groupings: ["", ...(machine ? ["node"] : []), ...origins, ...columns.names, by],
+    sql,
+  };
 }
 
 export function ChartTab({ result }: { readonly result: SearchResult }): JSX.Element {

@@ -127,7 +127,7 @@ function Panes({ result, spikes, question, table, nameOfFile }: PanesProps): JSX
       <div class={`pane${result.isCurrent ? "" : " is-stale"}`} inert={anchor !== undefined} onFocusIn={onFocusIn}>
         {content()}
       </div>
-      {anchor !== undefined && <Around key={keyOf(anchor) + trace} anchor={anchor} style={style} />}
+      {anchor !== undefined && <Around key={keyOf(anchor) + trace} {...{ anchor, style }} paths={start?.paths ?? []} />}
     </div>
   );
 }

@@ -2,7 +2,6 @@
 
 import { signal } from "@preact/signals";
 import type { ComponentChildren, JSX } from "preact";
-import { HOUR_MS } from "../../../base/time-units.js";
 import { type PodPath, parsePodPath, podColor } from "../../../job/pods.js";
 import type { Line, LinePosition, RecordEvent } from "../../explore/model.js";
 import { counted, visible } from "../format.js";
@@ -12,7 +11,7 @@ import { copy } from "../toast.js";
 import { useAnswer } from "../use-stream.js";
 import { type Column, FILE, valueIn } from "./columns.js";
 import { FilterButtons, Level, Marked } from "./parts.js";
-import { go, intervalText, narrowed, openAround, view } from "./view.js";
+import { go, narrowed, openAround, openTrace, view } from "./view.js";
 
 export const keyOf = ({ node, file, offset }: LinePosition): string => JSON.stringify([node, file, offset]);
 
@@ -139,7 +138,6 @@ export function LineDetail({ line }: { readonly line: Line }): JSX.Element {
   // After a rotation, another record is at this offset.
   const record = answer?.raw.startsWith(line.raw.replace(/…$/, "")) ? answer : undefined;
   const { raw = line.raw, fields = [], traceId = null, patternTerm = null } = record ?? {};
-  const during = timeMs === null ? undefined : intervalText({ sinceMs: timeMs - HOUR_MS, untilMs: timeMs + HOUR_MS });
   const isBlock = ({ value }: (typeof fields)[number]): boolean => value.includes("\n");
   const action = (label: string, onClick: () => void, style = "btn"): JSX.Element => (
     <button type="button" class={style} onClick={onClick}>
@@ -151,7 +149,7 @@ export function LineDetail({ line }: { readonly line: Line }): JSX.Element {
     <div class="detail">
       <div class="actions">
         {action("Lines around this", () => openAround(line))}
-        {traceId !== null && action(`This trace ${everywhere}`, () => openAround(line, { trace: traceId, during }))}
+        {traceId !== null && action(`This trace ${everywhere}`, () => openTrace(line, traceId))}
         {patternTerm !== null && action("Lines like this", () => go({ q: narrowed(patternTerm), tab: undefined }))}
         {action("Copy line", () => copy(raw, "Line"), "btn quiet")}
       </div>

@@ -1,6 +1,8 @@
 /** The view of the Explore page. The URL holds all of it, so links and the Back button work. */
 
 import { computed } from "@preact/signals";
+import type { ChainStep } from "../../../analysis/series/why-model.js";
+import { HOUR_MS } from "../../../base/time-units.js";
 import { parseSearch, type Search, withTerm, withValue } from "../../../engine/front/search.js";
 import type { ListedMember } from "../../../wire/wire-cluster.js";
 import type { Interval, Line, LinePosition } from "../../explore/model.js";
@@ -121,6 +123,20 @@ export function toggleLive(): void {
 
 export const openAround = ({ node, file, offset, timeMs }: Anchor, changes: Changes = {}): void =>
   go({ node: node ?? undefined, file, offset: String(offset), at: timeMs ? isoOf(timeMs) : undefined, ...changes });
+
+/** Opens the trace of a record, as a waterfall if it has spans. */
+export function openTrace(anchor: Anchor, trace: string): void {
+  const { timeMs } = anchor;
+  const during = timeMs === null ? undefined : intervalText({ sinceMs: timeMs - HOUR_MS, untilMs: timeMs + HOUR_MS });
+  openAround(anchor, { trace, during });
+}
+
+/** Opens a record that `why` found: in its trace if it has one, and otherwise among the lines around it. */
+export function openStep({ time, trace, ...position }: LinePosition & Pick<ChainStep, "time" | "trace">): void {
+  const anchor = { ...position, timeMs: Date.parse(time) };
+  if (trace === undefined) openAround(anchor);
+  else openTrace(anchor, trace);
+}
 
 /** Returns the search of the view, or an empty one if its text has a mistake. */
 export function currentSearch(): Search {

@@ -2,9 +2,17 @@
 
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
+import { isOfVictim } from "../../../analysis/causes/story-text.js";
 import { percentText } from "../../../analysis/causes/summary.js";
 import { IS_ERROR } from "../../../analysis/error-conditions.js";
-import type { Baseline, Explanation, Finding, Incident, PatternFinding } from "../../../analysis/series/why-model.js";
+import type {
+  Baseline,
+  Explanation,
+  Finding,
+  Incident,
+  PatternFinding,
+  Story,
+} from "../../../analysis/series/why-model.js";
 import { HOUR_MS, MINUTE_MS } from "../../../base/time-units.js";
 import { parseSearch } from "../../../engine/front/search.js";
 import type { WhyEvent } from "../../explore/analysis-routes.js";
@@ -18,7 +26,18 @@ import { keysOf, LineRow, newLines, type RowStyle } from "./line-row.js";
 import { Choice, FilterButtons, Gap, Mark, Marked, Pending, Template } from "./parts.js";
 import type { FixedSearch } from "./use-search.js";
 import type { Spike } from "./verdict.js";
-import { BASELINES, FOCUSES, type Focus, go, intervalText, narrowed, openAround, view, zoom } from "./view.js";
+import {
+  BASELINES,
+  FOCUSES,
+  type Focus,
+  go,
+  intervalText,
+  narrowed,
+  openAround,
+  openStep,
+  view,
+  zoom,
+} from "./view.js";
 
 const FOCUS_TERMS = { error: ["level:>=error"], warn: ["level:warn"], all: [] } as const;
 const NOUNS = { error: "error", warn: "warning", all: "line" } as const;
@@ -68,7 +87,34 @@ export function incidentQuestion({ inputs, until }: FixedSearch, incident: Incid
 
 const minuteOf = (time: string): string => clockOf(Date.parse(time)).slice(0, 5);
 
-function Difference({ finding }: { readonly finding: Finding | PatternFinding }): JSX.Element {
+type Result = Explanation & Partial<Story>;
+
+/** Omits the values that only name a service to which the incident spread. */
+const ownFindings = ({ findings, chain = [], evidence = null }: Result): readonly Finding[] =>
+  findings.filter((finding) => !isOfVictim(finding, { chain, evidence, change: null }));
+
+/** Emphasizes the origin and the values that set the incident apart. The first sentence has a line of its own. */
+function Summary({ result }: { readonly result: Result }): JSX.Element {
+  const [first = "", ...others] = result.summary;
+  const values = ownFindings(result).map(({ field, value }) => `${field} ${value}`);
+  const origin = result.evidence ? result.chain?.[0]?.service : undefined;
+  return (
+    <>
+      <Marked text={first} marks={origin === undefined ? values : [` ${origin},`]} />{" "}
+      <small>
+        <Marked text={others.join(" ")} marks={values} />
+      </small>
+    </>
+  );
+}
+
+function Difference({
+  finding,
+  isOrigin,
+}: {
+  readonly finding: Finding | PatternFinding;
+  readonly isOrigin: boolean;
+}): JSX.Element {
   const { share, baselineShare, firstSeen } = finding;
   const isField = "field" in finding;
   const against = isField ? BASELINES[finding.baseline] : BASELINES.before;
@@ -77,28 +123,36 @@ function Difference({ finding }: { readonly finding: Finding | PatternFinding })
       <span class="muted clip">{isField ? visible(finding.field) : "pattern"}</span>
       <span class="what">
         <span class="mono">{isField ? visible(finding.value) : <Template pattern={finding.pattern} />}</span>
+        {isOrigin && <span class="pill">origin</span>}
         {firstSeen !== null && <span class="pill">new since {minuteOf(firstSeen)}</span>}
       </span>
-      <span class="pair">
-        <i class="selected" style={{ width: `${100 * share}%` }} />
-        <b>{percentText(share)}</b>
-        <i style={{ width: `${100 * baselineShare}%` }} />
-        <span class="muted" title={`Baseline: ${against}`}>
-          <span class="sr">{against}: </span>
-          {percentText(baselineShare)}
+      {isOrigin && share <= baselineShare ? (
+        <span class="muted">visible only in its callers</span>
+      ) : (
+        <span class="pair">
+          <i class="selected" style={{ width: `${100 * share}%` }} />
+          <b>{percentText(share)}</b>
+          <i style={{ width: `${100 * baselineShare}%` }} />
+          <span class="muted" title={`Baseline: ${against}`}>
+            <span class="sr">{against}: </span>
+            {percentText(baselineShare)}
+          </span>
         </span>
-      </span>
+      )}
       {isField && <FilterButtons term={finding.search} label={visible(`${finding.field} ${finding.value}`)} />}
     </li>
   );
 }
 
-function Differences({ result, focus }: { readonly result: Explanation; readonly focus: Focus }): JSX.Element | null {
+function Differences({ result, focus }: { readonly result: Result; readonly focus: Focus }): JSX.Element | null {
   const [showsAll, setShowsAll] = useState(false);
   const { window, findings, patterns, notDifferent } = result;
   if (window === null) return null;
   const gapOf = ({ share, baselineShare }: Finding | PatternFinding): number => share - baselineShare;
-  const all = [...findings, ...patterns].sort((left, right) => gapOf(right) - gapOf(left));
+  const origin = result.evidence ? findings[0] : undefined;
+  const all = [...findings, ...patterns.filter((one) => gapOf(one) > 0)].sort(
+    (left, right) => Number(right === origin) - Number(left === origin) || gapOf(right) - gapOf(left),
+  );
   const shown = showsAll ? all : all.slice(0, SHOWN_DIFFERENCES);
   const span = spanOf({ sinceMs: Date.parse(window.from), untilMs: Date.parse(window.until) });
   return (
@@ -114,7 +168,7 @@ function Differences({ result, focus }: { readonly result: Explanation; readonly
       </h3>
       <ul>
         {shown.map((finding, index) => (
-          <Difference key={index} finding={finding} />
+          <Difference key={index} finding={finding} isOrigin={finding === origin} />
         ))}
       </ul>
       <p class="remarks">
@@ -167,13 +221,7 @@ function linesOf(incident: Incident | undefined, focus: Focus | undefined): Line
 }
 
 /** The buttons for the next step: the likeliest cause of the spike, and its lines. */
-function NextSteps({
-  result,
-  lines,
-}: {
-  readonly result: Explanation & Partial<Pick<Incident, "change" | "chain">>;
-  readonly lines: Lines | undefined;
-}): JSX.Element {
+function NextSteps({ result, lines }: { readonly result: Result; readonly lines: Lines | undefined }): JSX.Element {
   const severity = (level: string | null): number => Math.min(LEVELS.indexOf(level ?? "none"), LEVELS.indexOf("info"));
   const [severest] = result.justBefore.toSorted((left, right) => severity(left.level) - severity(right.level));
   const clue = result.change ?? result.chain?.[0] ?? severest;
@@ -186,11 +234,7 @@ function NextSteps({
   return (
     <>
       {clue !== undefined && (
-        <button
-          type="button"
-          class="btn primary"
-          onClick={() => openAround({ ...clue, timeMs: Date.parse(clue.time) })}
-        >
+        <button type="button" class="btn primary" onClick={() => openStep(clue)}>
           Show {clue.node ?? "the lines"} at {minuteOf(clue.time)}
         </button>
       )}
@@ -237,12 +281,7 @@ export function WhyTab({ question: { focus, interval, incident, body }, spikes, 
           <Mark tone="warn" /> No rise was found from {spanOf(range)}. The one below ended before this time range.
         </p>
       )}
-      <h2>
-        <Marked
-          text={result?.summary.join(" ") ?? "Comparing…"}
-          marks={result?.findings.map(({ field, value }) => `${field} ${value}`) ?? []}
-        />
-      </h2>
+      <h2>{result === undefined ? "Comparing…" : <Summary result={result} />}</h2>
       <div class="actions">
         {result && <NextSteps result={result} lines={linesOf(incident, isSearchable ? focus : undefined)} />}
         <span class="grow" />
