@@ -13,6 +13,7 @@ export const demoIncident = (nowMs: number): Incident =>
     scenario: "deploy",
     seed: 63,
     hours: DEMO_HOURS,
+    formats: ["access", "traced", "spans", "syslog"],
     plan: { burst: undefined, failuresWait: true },
     endMs: Math.floor(nowMs / MINUTE_MS) * MINUTE_MS,
     simulatedEndMs: DEFAULT_INCIDENT.endMs,

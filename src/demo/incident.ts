@@ -16,7 +16,7 @@ export interface IncidentOptions {
   readonly hours?: number;
   /** The daily mean over all machines. The rate is 60% higher at 14:00 UTC, and 60% lower at night. */
   readonly requestsPerMinute?: number;
-  /** At most one of `json`, `logfmt` and `text`. */
+  /** At most one of `json`, `traced`, `logfmt` and `text`. */
   readonly formats?: readonly FormatName[];
   /** Replaces these parts of the scenario's plan. */
   readonly plan?: Partial<Pick<Plan, "burst" | "failuresWait">>;

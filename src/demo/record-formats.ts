@@ -1,27 +1,8 @@
 /** Writes the events of the shop in several log formats. */
 
 import { MONTH_ABBREVIATIONS } from "../base/time-units.js";
-import type { Attributes } from "./scenarios.js";
-
-export interface Request {
-  readonly attributes: Attributes;
-  readonly id: string;
-  readonly client: string;
-  readonly url: string;
-  readonly status: number;
-  readonly durationMs: number;
-}
-
-export interface LogEvent {
-  readonly timeMs: number;
-  readonly node: string;
-  readonly level: "info" | "warn" | "error";
-  readonly message: string;
-  readonly version: string;
-  readonly request?: Request;
-  /** Set for an event of the system, which only syslog records. */
-  readonly program?: string;
-}
+import { spanIds, spanLines } from "./checkout-spans.js";
+import type { LogEvent } from "./log-event.js";
 
 export interface RecordFormat {
   readonly file: string;
@@ -57,11 +38,14 @@ function accessLine({ timeMs, request }: LogEvent): string | undefined {
   return `${client} - - [${date}] "GET ${url} HTTP/1.1" ${status} ${bytes} "-" "${attributes.user_agent}" rt=${(durationMs / 1000).toFixed(3)}`;
 }
 
+const jsonLine = (event: LogEvent, ids?: object): string =>
+  JSON.stringify({ time: iso(event.timeMs), level: event.level, message: event.message, ...fieldsOf(event), ...ids });
+
 export const RECORD_FORMATS = {
   access: { file: "access.log", line: accessLine },
-  json: applicationLog((event) =>
-    JSON.stringify({ time: iso(event.timeMs), level: event.level, message: event.message, ...fieldsOf(event) }),
-  ),
+  json: applicationLog(jsonLine),
+  traced: applicationLog((event) => jsonLine(event, spanIds(event.request))),
+  spans: { file: "spans.log", line: spanLines },
   logfmt: applicationLog(
     (event) => `time=${iso(event.timeMs)} level=${event.level} msg="${event.message}" ${pairsOf(event)}`,
   ),

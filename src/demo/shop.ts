@@ -2,7 +2,7 @@
 
 import type { SeededRandom } from "../base/seeded-random.js";
 import { HOUR_MS, MINUTE_MS } from "../base/time-units.js";
-import type { LogEvent } from "./record-formats.js";
+import type { LogEvent } from "./log-event.js";
 import { ATTRIBUTES, type Attributes, type Fault, NODES, type Plan, pick } from "./scenarios.js";
 
 const BACKGROUND: readonly Fault[] = [
@@ -100,12 +100,12 @@ export class Shop {
     };
     const fill = (text: string): string => text.replace("#", String(random.between(100, 9999)));
     const number = fault === undefined ? 0 : random.between(100, 9999);
-    if (this.#plan.failuresWait === true && fault === this.#plan.fault) request.durationMs += number;
+    const waitedMs = this.#plan.failuresWait === true && fault === this.#plan.fault ? number : 0;
     const event = { timeMs, node, version, level: "info" } as const;
     return [
       {
         ...event,
-        request,
+        request: { ...request, waitedMs, durationMs: request.durationMs + waitedMs },
         ...(fault
           ? { level: "error", message: fault.message.replace("#", String(number)) }
           : { message: "request served" }),
