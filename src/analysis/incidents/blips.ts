@@ -42,10 +42,13 @@ export async function weigh(surge: Surge, survey: Survey): Promise<Surge & { rea
   const [stalled = 0, all = 0] = [2, 3].map((column) => sum(series(column, rise.fromMs, 1000, during.length)));
   // The requests that waited through a long stall are all logged when it ends.
   if (stalled >= Math.max(MIN_MATCHES, sum(during) / 4)) return counted;
+  // Latency drifts by itself, and a few seconds of baseline do not show how far.
+  const hasBaseline = !isSlow || before.length >= 2 * BURSTS * BURST_SECONDS || during.length >= 60;
   // A rarely called service has few slow requests even if most of them are slow.
   const isMost = isSlow && surge.values.length > 0 && 2 * sum(during) >= all;
-  if (isMost && during.findLastIndex(Boolean) - during.findIndex(Boolean) >= 2 * BURSTS * BURST_SECONDS) return counted;
-  if (isLasting(during, before, counted.rise.usualPerMinute / 60, isSlow ? BURSTS : 1)) return counted;
+  if (hasBaseline && isMost && during.findLastIndex(Boolean) - during.findIndex(Boolean) >= 2 * BURSTS * BURST_SECONDS)
+    return counted;
+  if (hasBaseline && isLasting(during, before, counted.rise.usualPerMinute / 60, isSlow ? BURSTS : 1)) return counted;
   return { ...counted, blipMs: rise.fromMs + 1000 * during.indexOf(Math.max(...during)) };
 }
 

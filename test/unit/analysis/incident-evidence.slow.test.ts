@@ -8,6 +8,7 @@ test.each([
   [1, 90, 0],
   [4, 90, 0],
   [2, 1500, 0],
+  [25, 70, 0],
   [25, 90, 1],
   [25, 1500, 1],
 ])("%i slow seconds of %i are %i incidents", async (length, seconds, count) => {
