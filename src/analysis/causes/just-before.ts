@@ -3,13 +3,12 @@
 import { sqlTime } from "../../base/sql-text.js";
 import { MINUTE_MS, msOf } from "../../base/time-units.js";
 import type { ResultTable } from "../../job/result.js";
-import { MAX_MESSAGE_LENGTH } from "../chain/chain-model.js";
 import { ASSUMED_SKEW_MS } from "../chain/order-failures.js";
 import { isErrorLevel } from "../error-conditions.js";
 import { isRequestPattern } from "../failures/error-kinds.js";
-import { DETAIL } from "../failures/fold-lines.js";
-import { groupBy } from "../failures/group-by.js";
+import { DETAIL, MAX_MESSAGE_LENGTH } from "../failures/fold-lines.js";
 import type { HealthyLogs } from "../failures/healthy-logs.js";
+import { groupBy } from "../series/group-by.js";
 import { isoOf, textOf } from "../series/timeline.js";
 import type { FirstRecord } from "../series/why-model.js";
 

@@ -4,7 +4,6 @@ import type { Writer } from "../failures/services.js";
 import type { Finding, OriginEvidence } from "../series/why-model.js";
 
 export const MAX_STEPS = 8;
-export const MAX_MESSAGE_LENGTH = 500;
 
 /** The record with which an incident reached a service. */
 export interface Step extends Writer {

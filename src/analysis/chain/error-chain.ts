@@ -5,15 +5,15 @@ import { MINUTE_MS, msOf } from "../../base/time-units.js";
 import { visibleTerm } from "../../engine/front/search.js";
 import type { Value } from "../../job/result.js";
 import { type ErrorKind, isRequestPattern, kindKey } from "../failures/error-kinds.js";
-import { DETAIL, exceptionIn, foldLines, TITLE } from "../failures/fold-lines.js";
-import { groupBy } from "../failures/group-by.js";
+import { DETAIL, exceptionIn, foldLines, MAX_MESSAGE_LENGTH, TITLE } from "../failures/fold-lines.js";
 import type { Services } from "../failures/services.js";
 import { whereClause } from "../series/buckets.js";
+import { groupBy } from "../series/group-by.js";
 import { binomialEvidence, sum } from "../series/statistics.js";
 import { windowSql } from "../series/time-windows.js";
 import { isoOf, type Measures, textOf } from "../series/timeline.js";
 import type { Finding, TimeWindow } from "../series/why-model.js";
-import { type Chain, MAX_MESSAGE_LENGTH, MAX_STEPS, NO_CHAIN } from "./chain-model.js";
+import { type Chain, MAX_STEPS, NO_CHAIN } from "./chain-model.js";
 import { type Failure, isRelayed, orderFailures } from "./order-failures.js";
 import { hasSpans, type Reader, readSpans } from "./spans.js";
 

@@ -2,7 +2,7 @@
 
 import { sqlTime } from "../../base/sql-text.js";
 import { MINUTE_MS } from "../../base/time-units.js";
-import { groupBy } from "../failures/group-by.js";
+import { groupBy } from "../series/group-by.js";
 import { fraction, sum } from "../series/statistics.js";
 import type { TimeWindow } from "../series/why-model.js";
 import { type Chain, MAX_STEPS, NO_CHAIN } from "./chain-model.js";

@@ -3,9 +3,9 @@
 import { sqlString } from "../../base/sql-text.js";
 import { msOf } from "../../base/time-units.js";
 import type { LogSpan } from "../series/buckets.js";
+import { groupBy } from "../series/group-by.js";
 import { sum } from "../series/statistics.js";
 import type { Timeline } from "../series/timeline.js";
-import { groupBy } from "./group-by.js";
 import type { Services, Writer } from "./services.js";
 
 /** The writer is that of the first error. */

@@ -2,7 +2,7 @@
 
 import { isFrameWithHeader } from "../../engine/front/formats.js";
 import type { LogFile } from "../series/dimensions.js";
-import { groupBy } from "./group-by.js";
+import { groupBy } from "../series/group-by.js";
 
 export interface Line extends LogFile {
   readonly timeMs: number;
@@ -11,6 +11,7 @@ export interface Line extends LogFile {
   readonly message: string;
 }
 
+export const MAX_MESSAGE_LENGTH = 500;
 /** A labeled row that adds to the previous one, such as `STATEMENT:  SELECT 1`. */
 export const DETAIL = /^(?:DETAIL|HINT|CONTEXT|STATEMENT|QUERY|LOCATION): /;
 const TAGS = /^\s*(?:\[[^\]]*\]\s*)*/;

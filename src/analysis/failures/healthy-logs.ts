@@ -2,9 +2,9 @@
 
 import { IS_ERROR_BY_WORDS } from "../error-conditions.js";
 import type { RunQuery } from "../run-query.js";
+import { groupBy } from "../series/group-by.js";
 import { binomialEvidence, sum } from "../series/statistics.js";
 import type { Timeline } from "../series/timeline.js";
-import { groupBy } from "./group-by.js";
 import { MAX_RUN_PATTERNS, readRunLines } from "./run-lines.js";
 
 /** An error that healthy logs have too must be this many times as frequent, with this much evidence. */

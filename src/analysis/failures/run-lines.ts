@@ -2,11 +2,10 @@
 
 import { maskMessage, withoutColors } from "../../engine/front/formats.js";
 import type { Value } from "../../job/result.js";
-import { MAX_MESSAGE_LENGTH } from "../chain/chain-model.js";
 import { isErrorLevel } from "../error-conditions.js";
 import type { RunQuery } from "../run-query.js";
 import { textOf } from "../series/timeline.js";
-import { isFrame } from "./fold-lines.js";
+import { isFrame, MAX_MESSAGE_LENGTH } from "./fold-lines.js";
 
 export const MAX_RUN_PATTERNS = 50_000;
 /** A job tolerated an error if this many of its usual lines follow before it reports a failure. */

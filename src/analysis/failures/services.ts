@@ -5,8 +5,8 @@ import { fieldTerm, literalRegex } from "../../engine/front/search.js";
 import { parsePodPath, workloadOfName } from "../../job/pods.js";
 import type { Value } from "../../job/result.js";
 import { KINDS_OF_LOG, type LogFile, type Machine, machineOf, stemOf } from "../series/dimensions.js";
+import { groupBy } from "../series/group-by.js";
 import { textOf } from "../series/timeline.js";
-import { groupBy } from "./group-by.js";
 
 /** Where a record was written. */
 export interface Writer extends LogFile {

@@ -4,8 +4,8 @@
  */
 
 import { MINUTE_MS } from "../../base/time-units.js";
-import { groupBy } from "../failures/group-by.js";
 import { MIN_MATCHES } from "../series/episodes.js";
+import { groupBy } from "../series/group-by.js";
 import { fraction, sum } from "../series/statistics.js";
 import { ratesIn } from "../series/time-windows.js";
 import { countsOf, indexAt } from "../series/timeline.js";

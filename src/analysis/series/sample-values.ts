@@ -7,8 +7,6 @@ import { sqlString } from "../../base/sql-text.js";
 import { embeddedValuesOf } from "../../engine/front/search.js";
 import type { ResultColumn, Value } from "../../job/result.js";
 import { probingEmbeddedFields } from "../embedded-support.js";
-import { isExpressible } from "../failures/error-kinds.js";
-import { groupBy } from "../failures/group-by.js";
 import type { RunQuery } from "../run-query.js";
 import {
   columnDimensions,
@@ -18,6 +16,7 @@ import {
   PATTERN,
   textValuesOf,
 } from "./dimensions.js";
+import { groupBy } from "./group-by.js";
 import { sum } from "./statistics.js";
 import { hullOf, rangeOf, windowSql } from "./time-windows.js";
 import { textOf } from "./timeline.js";
@@ -158,9 +157,10 @@ function categoriesIn(occurrences: readonly FieldValue[], minCount: number): rea
 /** Returns the dimensions that have frequent values, with the most frequent first. */
 function frequent(occurrences: readonly FieldValue[], minCount: number, maxValues = MAX_VALUES): readonly Candidates[] {
   const usable = occurrences.filter(({ value }) => value.trim() !== "" && value.length <= MAX_VALUE_LENGTH);
+  // SQL text cannot express invalid UTF-8, which a sample shows as U+FFFD.
   const kept = [...groupBy(usable, ({ dimension }) => dimension.sql).values()]
     .flatMap((own) => [...groupBy(own, ({ value }) => value).values()])
-    .filter((own) => own.length >= minCount && isExpressible(own[0].value) && !own[0].value.includes("\n"))
+    .filter((own) => own.length >= minCount && !/[\n\0\uFFFD]/.test(own[0].value))
     .sort((left, right) => right.length - left.length);
   return united(kept.map(([{ dimension, value }]) => ({ dimension, values: [value] }))).map(({ dimension, values }) => {
     return { dimension, values: values.slice(0, maxValues) };

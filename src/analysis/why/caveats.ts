@@ -5,13 +5,13 @@ import { type Clock, countText } from "../causes/summary.js";
 import { ERROR_WORDS } from "../error-conditions.js";
 import type { Counted } from "../failures/count-failures.js";
 import { errorKindsOf } from "../failures/error-kinds.js";
-import { groupBy } from "../failures/group-by.js";
 import { Services } from "../failures/services.js";
 import { type MatchWords, slowNoun } from "../incidents/describe-incident.js";
 import { undecidedErrors } from "../incidents/new-errors.js";
 import type { Surge } from "../incidents/surges.js";
 import type { RunQuery } from "../run-query.js";
 import type { LogFile } from "../series/dimensions.js";
+import { groupBy } from "../series/group-by.js";
 import { MAX_KINDS, type Timeline } from "../series/timeline.js";
 
 const MAX_LISTED = 5;

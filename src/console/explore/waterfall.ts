@@ -1,8 +1,8 @@
 /** Arranges the spans among the lines of a trace as a tree on a time axis. It uses no recursion. */
 
 import { spanTree, type TreeSpan } from "../../analysis/chain/span-tree.js";
-import { groupBy } from "../../analysis/failures/group-by.js";
 import { durationMsOf, durationsOf, type Field, namesWithRole, type Role } from "../../analysis/series/fields.js";
+import { groupBy } from "../../analysis/series/group-by.js";
 import type { Line } from "./model.js";
 
 /** A root's parent is empty or all zeros. */
