@@ -12,6 +12,7 @@ import { type EncodedFrame, encodeFrame, type WrittenSegment, writeSegment } fro
 const LONG_FRAME_BYTES = FRAME_BYTES / 2;
 /** Eight digits of an ID set three bits, so about 3% of the filters match by chance. */
 const INDEX_FILL = 0.3;
+const READ_AHEAD_BYTES = 16 * 1024;
 
 export interface MergedFrame extends EncodedFrame {
   readonly text: Buffer;
@@ -86,12 +87,26 @@ export async function mergeSegments(
   );
 }
 
+/** Returns a function like `readStored`, which reads consecutive tiny frames together. */
+function readingAhead(): typeof readStored {
+  let window: (Pick<KeptFrame, "segment" | "at"> & { readonly bytes: Buffer }) | undefined;
+  return async (frame) => {
+    const { segment, at, storedBytes } = frame;
+    if (window?.segment !== segment || at < window.at || at + storedBytes > window.at + window.bytes.length) {
+      const length = Math.max(storedBytes, Math.min(READ_AHEAD_BYTES, segment.storedBytes - at));
+      window = { segment, at, bytes: await readStored({ ...frame, storedBytes: length }) };
+    }
+    return window.bytes.subarray(at - window.at, at - window.at + storedBytes);
+  };
+}
+
 async function* joinedFrames(frames: readonly KeptFrame[], pause: () => Promise<void>): AsyncGenerator<MergedFrame> {
+  const readAhead = readingAhead();
   for (const run of runsOf(frames)) {
     const parts: MergedFrame[] = [];
     for (const frame of run) {
       const { segment: _segment, at: _at, ...rest } = frame;
-      const stored = await readStored(frame);
+      const stored = await (run.length === 1 ? readAhead : readStored)(frame);
       parts.push({ ...rest, stored, text: verifiedText(frame, stored) });
     }
     const [first] = parts;

@@ -97,7 +97,7 @@ export class DirectoryStore implements SegmentStore {
     try {
       const appender = key === undefined ? undefined : new FileAppender(file.fd, key);
       let bytes = 0;
-      for await (const part of content) {
+      for await (const part of inBlocks(content)) {
         if (appender === undefined) await file.appendFile(part);
         else appender.write(part);
         bytes += part.length;
@@ -133,6 +133,21 @@ export class DirectoryStore implements SegmentStore {
       if (disk !== undefined) return disk.blocks === 0 ? 1 : disk.bavail / (disk.blocks - disk.bfree + disk.bavail);
     }
   }
+}
+
+const MIN_WRITE_BYTES = 16 * 1024;
+
+/** Joins short parts, because a segment can have thousands of tiny frames. */
+async function* inBlocks(content: Parameters<SegmentStore["put"]>[1]): AsyncGenerator<Uint8Array> {
+  let [parts, bytes]: [Uint8Array[], number] = [[], 0];
+  for await (const part of content) {
+    parts.push(part);
+    bytes += part.length;
+    if (bytes < MIN_WRITE_BYTES) continue;
+    yield parts.length === 1 ? part : Buffer.concat(parts);
+    [parts, bytes] = [[], 0];
+  }
+  if (bytes > 0) yield Buffer.concat(parts);
 }
 
 const ifNotFound =
