@@ -6,7 +6,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { runLocalQuery } from "../../src/client/local/local-query.js";
-import { queryErrorOf } from "../../src/job/query-error-details.js";
+import { type QueryErrorDetails, queryErrorOf } from "../../src/job/query-error-details.js";
 import { removeDirectory, temporaryDirectory } from "../support/directories.js";
 import { RandomStream } from "../support/random-stream.js";
 import { differenceOf } from "./compare-tables.js";
@@ -135,8 +135,12 @@ export async function outcome<Result>(run: () => Promise<Result>): Promise<Resul
 /** DuckDB turns `NOT a >= b` into `a < b`, and then does not find it among the keys. */
 export const isBeyondJudge = (error: Error): boolean => /must appear in the GROUP BY clause/.test(error.message);
 
+/** The client wraps the error of a node. */
+export const mistakeOf = (error: Error): QueryErrorDetails | undefined =>
+  queryErrorOf(error) ?? queryErrorOf(error.cause);
+
 /** A subquery's constant that cannot be cast to the target type. DuckDB runs TRY_CAST, which returns NULL. */
-export const isBadConstant = (error: Error): boolean => queryErrorOf(error)?.code === "bad-literal";
+export const isBadConstant = (error: Error): boolean => mistakeOf(error)?.code === "bad-literal";
 
 export const isOverflow = (error: Error): boolean =>
   /out of range|overflow|does not fit/i.test(error.message) || ("code" in error && error.code === "out-of-range");

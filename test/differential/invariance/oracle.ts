@@ -1,8 +1,7 @@
 /** Judges an answer by what DuckDB computes from the records that have been written so far. */
 
-import { queryErrorOf } from "../../../src/job/query-error-details.js";
 import { differenceOf } from "../compare-tables.js";
-import { isBadConstant, isBeyondJudge, isOverflow, outcome } from "../differential.js";
+import { isBadConstant, isBeyondJudge, isOverflow, mistakeOf, outcome } from "../differential.js";
 import type { DuckDb } from "../duckdb.js";
 import type { Answer, Rows } from "./answers.js";
 import type { Check, Range } from "./checks.js";
@@ -35,7 +34,7 @@ export class Oracle {
     const { sinceMs = 0, untilMs = Infinity }: Range = range;
     const records = written.filter(({ timeMs }) => timeMs >= sinceMs && timeMs < untilMs);
     // In kept logs and the journal, so is a key that no record of the time range has (docs/formats.md#structured-logs).
-    const unknown = queryErrorOf(ours)?.column;
+    const unknown = ours instanceof Error ? mistakeOf(ours)?.column : undefined;
     if (isPruned && unknown !== undefined && records.every(({ values }) => values[unknown] === null))
       return { verdict: "skipped" };
     this.#latest = this.#latest.then(() => this.#query(records, check.theirs));
