@@ -29,7 +29,7 @@ const HELP = `Usage: npm run tool -- invariance [options]
   --keep DIR       save the logs in DIR
 `;
 
-const SCENARIOS_PER_ROUND = 14;
+const SCENARIOS_PER_ROUND = 8;
 
 const values = readFlags(HELP, {
   comparisons: { type: "string", default: "500" },

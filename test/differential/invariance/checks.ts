@@ -2,7 +2,9 @@
 
 import { RandomStream } from "../../support/random-stream.js";
 import { nestedQuery } from "../generated-nesting.js";
-import { type GeneratedQuery, generateQuery } from "../generated-query.js";
+import { atomsOf, type GeneratedQuery, generateQuery } from "../generated-query.js";
+import { Grammar } from "../grammar.js";
+import { randomAggregate } from "../grammar-aggregates.js";
 import type { TermParts } from "../term.js";
 import { EVENTS, LEVELS, NEW_KEY, type Scenario, tableOf, USERS } from "./scenario.js";
 
@@ -28,7 +30,7 @@ export const runsOnNodes = ({ number }: Check): boolean => number < NODE_COMMAND
 const HARMLESS_POSITIONS = /time NULLS \w+, rownum|\d NULLS LAST, rownum(?= LIMIT|$)|time, rownum FROM|AS rownum/g;
 
 /** Rows that ORDER BY leaves tied are in the order of their files (docs/sql.md#ordering-and-limit), which is what a scenario varies. */
-function dependsOnLayout({ ours, theirs }: GeneratedQuery): boolean {
+function dependsOnLayout({ ours, theirs }: Pick<GeneratedQuery, "ours" | "theirs">): boolean {
   const numbersGroups = theirs.includes("AS rownum") && !/max_by|min_by|string_agg/.test(ours);
   return !numbersGroups && theirs.replace(HARMLESS_POSITIONS, "").includes("rownum");
 }
@@ -38,6 +40,24 @@ function drawQuery(random: RandomStream): GeneratedQuery {
     const query = (random.chance(0.15) ? nestedQuery : generateQuery)(tableOf([]), random);
     if (!dependsOnLayout(query)) return query;
   }
+}
+
+const WIDE_AGGREGATES = 12;
+
+/** Draws many aggregates of all records, so that one job on the nodes notices most changes to any record. */
+function drawWideQuery(random: RandomStream): GeneratedQuery {
+  const atoms = atomsOf(tableOf([])).filter(({ ours }) => ours !== NEW_KEY);
+  const grammar = new Grammar(random, atoms);
+  const aggregates = Array.from({ length: WIDE_AGGREGATES }, () => randomAggregate(grammar)).filter(
+    ({ term }) => !dependsOnLayout(term),
+  );
+  const listed = (side: "ours" | "theirs"): string =>
+    ["count(*)", ...aggregates.map(({ term }) => term[side])].join(", ");
+  return {
+    ours: `SELECT _level, ${listed("ours")} FROM logs GROUP BY 1`,
+    theirs: `SELECT level, ${listed("theirs")} FROM logs GROUP BY 1 ORDER BY 1`,
+    tolerances: [0, 0, ...aggregates.map(({ tolerance }) => tolerance)],
+  };
 }
 
 function drawTerm(random: RandomStream): TermParts {
@@ -80,6 +100,7 @@ export function drawChecks(seed: number, scenarioNumber: number, scenario: Scena
   const checks = COMMANDS.map((command, number): Check => {
     const random = new RandomStream(seed, `check ${scenarioNumber} ${number}`);
     const range = drawRange(random, scenario);
+    if (command === "query" && number === 0) return { ...drawWideQuery(random), number, command, range: {} };
     if (command === "query") return { ...drawQuery(random), number, command, range };
     const [drawn, condition] = drawSearch(random);
     // A search also finds lines that are not rows, such as a header (docs/search.md#syntax). Only records have this word.

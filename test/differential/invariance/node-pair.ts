@@ -1,4 +1,4 @@
-/** Two nodes that keep the same sources in one directory. The owner has all the logs, and the peer has other settings. */
+/** Two nodes that keep the same sources in one directory. The owner has all the logs, and the peer may have other settings. */
 
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync } from "node:fs";
@@ -75,7 +75,9 @@ export class NodePair {
       "owner",
       sources.flatMap(({ name, input, storage }) => offer(name, input, storage.zone)),
     );
-    const empty = sources.flatMap(({ name }) => offer(name, created(`empty-${name}`), "Europe/Berlin"));
+    const empty = sources.flatMap(({ name, storage }) =>
+      offer(name, created(`empty-${name}`), storage.sharesZone ? storage.zone : "Europe/Berlin"),
+    );
     const peer = await start("peer", ["--join", owner.listen, ...empty]);
     await Promise.all([untilState(owner, peer, "alive"), untilState(peer, owner, "alive")]);
     return new NodePair(processes.directory, owner, peer);

@@ -124,7 +124,12 @@ async function enter(stage: Stage, served: readonly Served[], nodes: NodePair): 
       client.alerts((alerts) => alerts.apply("rules.yaml", JSON.stringify({ rules }))),
     );
   } else if (stage === "grown" || stage === "regrown") {
-    for (const { log } of served) log.write(stepOf(stage));
+    for (const { name, subject, log } of served) {
+      // The keeper must see the log grow, instead of finding it whole.
+      const written = subject.records.filter(({ step }) => step < stepOf(stage));
+      if (subject.storage.isKept) await nodes.untilKept(name, written);
+      log.write(stepOf(stage));
+    }
   } else if (stage === "deleted") {
     for (const { name, subject, log } of served) {
       if (subject.storage.isKept) await nodes.untilKept(name, subject.records);

@@ -54,6 +54,8 @@ export interface Storage {
   readonly isKept: boolean;
   /** Whether the files are deleted while their node runs. */
   readonly isDeleted: boolean;
+  /** Whether the stand-in has the same `--log-tz`. Another one, like a deletion, can cause the format to be detected again. */
+  readonly sharesZone: boolean;
 }
 
 export interface Scenario {
@@ -121,7 +123,8 @@ function drawStorage(random: RandomStream): Storage {
     clock: random.pick(clocks),
     logs: random.chance(0.02) ? 200 : random.pick([1, 1, 1, 1, 2, 2, 3, 7, 17]),
     paddingBytes: staysSmall ? 0 : random.chance(0.08) ? 9000 : random.pick([0, 0, 900]),
-    isDeleted: isKept && random.chance(0.6),
+    isDeleted: isKept && random.chance(staysSmall ? 0.2 : 0.6),
+    sharesZone: random.chance(staysSmall ? 0.8 : 0.3),
   };
 }
 

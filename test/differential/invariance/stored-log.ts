@@ -138,8 +138,9 @@ export class StoredLog {
     }
   }
 
+  /** Like vacuuming, it leaves the active file of a journal. */
   delete(): void {
-    for (const name of readdirSync(this.#directory)) rmSync(join(this.#directory, name));
+    for (const name of readdirSync(this.#directory)) if (name !== "system.journal") rmSync(join(this.#directory, name));
   }
 
   #writeJournal(journal: JournalWriter, records: readonly LogRecord[], step: number): void {
