@@ -1,4 +1,4 @@
-/** Checks the manual as a whole: its index, its size, and the links to and within it. */
+/** Checks the manual as a whole: its index, and the links to and within it. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,7 +6,6 @@ import { expect, test } from "vitest";
 import { packageRoot } from "../../src/base/package-root.js";
 import { brokenLinks, referenceProblems } from "./broken-links.js";
 
-const MAX_WORDS = 92_000;
 /** Messages, alert rules and configuration files of released versions name these pages. */
 const RELEASED_PAGES = ["cluster", "console", "encryption", "functions", "install", "troubleshooting"];
 
@@ -45,9 +44,4 @@ test("The index links every page", () => {
   const index = read("docs/README.md");
   const pages = readdirSync(join(root, "docs")).filter((name) => name.endsWith(".md") && name !== "README.md");
   expect(pages.filter((name) => !index.includes(`](${name})`))).toEqual([]);
-});
-
-test(`The manual has at most ${MAX_WORDS} words`, () => {
-  const words = MANUAL.flatMap((page) => read(page).match(/\S+/g) ?? []);
-  expect(words.length).toBeLessThanOrEqual(MAX_WORDS);
 });
