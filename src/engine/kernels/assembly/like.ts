@@ -85,11 +85,26 @@ function nextCharacter(at: usize, end: usize): usize {
 
 function matchFirst(from: usize, end: usize, segment: u64, pattern: LikePattern): usize {
   const length = spanLength(segment);
+  if (end - from < length) return 0;
   if (pattern.isPlain != 0) {
     const cursor = findBytes(from, end, spanAddress(segment), length);
     return cursor == 0 ? 0 : cursor + length;
   }
   let at = from;
+  if (length > 1 && (load<u16>(spanAddress(segment)) & 0x8080) == 0) {
+    // The segment starts with two ASCII characters. Setting the case bit of every byte yields a superset of their positions.
+    const caseBit = i8x16.splat(0x20);
+    const first = v128.or(v128.load8_splat(spanAddress(segment)), caseBit);
+    const second = v128.or(v128.load8_splat(spanAddress(segment) + 1), caseBit);
+    for (; at + 16 < end; at += 16) {
+      const firsts = i8x16.eq(v128.or(v128.load(at), caseBit), first);
+      const seconds = i8x16.eq(v128.or(v128.load(at + 1), caseBit), second);
+      for (let found = i8x16.bitmask(v128.and(firsts, seconds)); found != 0; found &= found - 1) {
+        const matchEnd = matchAt(at + ctz(found), end, segment, pattern);
+        if (matchEnd != 0) return matchEnd;
+      }
+    }
+  }
   while (at <= end) {
     const matchEnd = matchAt(at, end, segment, pattern);
     if (matchEnd != 0) return matchEnd;
