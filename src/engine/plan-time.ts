@@ -3,14 +3,18 @@
  * counters.
  */
 
-import { isTimeCanonical } from "./formats/canonical/canonical-fields.js";
+import { isTimeCanonical, RECORD_TIME } from "./formats/canonical/canonical-fields.js";
 import { formatByName } from "./formats/definitions/formats.js";
 import { conjunctsOf, mayFail } from "./operators/conditions.js";
 import { fieldsOfMap } from "./operators/expressions.js";
+import { prefilterOf } from "./operators/line-prefilter.js";
 import type { Expression, MapPlan } from "./plan.js";
 
 /** Returns the column that a scan's zone map describes, given the fields that the scan reads. */
-export const timeFieldOf = (fields: Iterable<string>): string => ([...fields].includes("_time") ? "_time" : "time");
+export function timeFieldOf(fields: Iterable<string>): string {
+  const names = [...fields];
+  return ["_time", RECORD_TIME].find((name) => names.includes(name)) ?? "time";
+}
 
 /** An inclusive range of Unix microseconds. */
 export interface TimeSpan {
@@ -61,6 +65,10 @@ function ownLimitsOf({ filter, ofUnparsed }: MapPlan, time: string): TimeSpan | 
   }
   return min === ANY_TIME.min && max === ANY_TIME.max ? undefined : { min, max };
 }
+
+/** A scan that searches for needles parses few lines, and therefore builds no zone map. */
+export const parsesAllLines = (map: MapPlan, format: string): boolean =>
+  map.also !== undefined || prefilterOf(map, formatByName(format)) === undefined;
 
 /** Tests whether no row in `times` can be within the limits. */
 export const isOutside = (times: TimeSpan | null, limits: TimeSpan): boolean =>

@@ -43,6 +43,8 @@ export type ThreadRequest =
   /** Scan all chunks in the list into one sealed partial. `work` identifies the task: see `pieceOf`. */
   | {
       readonly kind: "scan";
+      /** Whether LIMIT without ORDER BY ends the scan. The counters then cover only the lines that were read. */
+      readonly stopsEarly?: boolean;
       readonly work: string;
       readonly map: MapPlan;
       readonly chunks: readonly ScanRange[];

@@ -84,12 +84,22 @@ export class SpanScan {
   }
 
   async #scan(chunks: readonly ScanRange[], draft: ScanTask["draft"]): Promise<void> {
-    const { work, map, passedOver } = this.#task;
+    const { work, map, passedOver, urgency = "bulk" } = this.#task;
     if (chunks.length === 0 && passedOver === undefined) return;
     const ledger = newLedger(chunks.length, 1);
     const outcome = await new Promise<ThreadReply | Error>((resolve) => {
       const forget = this.#context.threads.run({
-        request: { kind: "scan", work, map, chunks, ledger: ledger.shared, passedOver, draft },
+        request: {
+          kind: "scan",
+          work,
+          map,
+          chunks,
+          ledger: ledger.shared,
+          passedOver,
+          draft,
+          stopsEarly: urgency !== "bulk",
+        },
+        urgency,
         steps: () => ledger.stepsOf(0),
         onReply: (reply) => (reply.kind === "progress" ? this.#events.onProgress?.(reply.doneBytes) : resolve(reply)),
         onDied: resolve,

@@ -7,6 +7,7 @@ import { decodeResult } from "../cluster/job/result-codec.js";
 import type { GroupBucket } from "../engine/front/partials.js";
 import type { MapPlan, QueryPlan } from "../engine/plan.js";
 import type { LazyResultTable } from "../job/result.js";
+import type { Urgency } from "../job/urgency.js";
 import type { Cancel } from "../ports/clock.js";
 import type { Executor, MergeOptions, PartialHandle, ScanTask, TaskEvents } from "../ports/executor.js";
 import type { PartialSource } from "../ports/stored-partial.js";
@@ -25,6 +26,9 @@ import { ThreadSet } from "./thread-set.js";
 
 /** Bytes of partials that can be merged or finished well within one stall timeout. */
 const BYTES_PER_STALL_TIMEOUT = 64 * 1024 * 1024;
+
+/** Merging or finishing more than this is a bulk task, whatever its job. */
+const SMALL_PARTIAL_BYTES = 4 * 1024 * 1024;
 
 export interface ThreadPoolOptions {
   readonly program?: ThreadProgram;
@@ -73,10 +77,10 @@ export class ThreadPool implements Executor {
     map: MapPlan,
     partials: readonly PartialSource[],
     events: TaskEvents<PartialHandle>,
-    options: MergeOptions = {},
+    { urgency, ...options }: MergeOptions = {},
   ): Cancel {
     const request: ThreadRequest = { kind: "merge", map, partials, ...options };
-    return this.#run(request, bytesOf(partials), events.onFailed, (reply) => {
+    return this.#run(request, { bytes: bytesOf(partials), urgency }, events.onFailed, (reply) => {
       if (reply.kind === "partial") events.onDone(handleOf(reply.partial));
     });
   }
@@ -86,15 +90,17 @@ export class ThreadPool implements Executor {
     root: PartialHandle | readonly PartialSource[],
     events: TaskEvents<LazyResultTable>,
     maxBytes = Number.POSITIVE_INFINITY,
+    urgency: Urgency = "bulk",
   ): Cancel {
     const partials = "encoded" in root ? [root.encoded()] : root;
-    const finish = (all: readonly PartialSource[] = partials): Cancel => this.#finish(plan, all, events, maxBytes);
+    const finish = (all: readonly PartialSource[] = partials): Cancel =>
+      this.#finish(plan, all, events, maxBytes, urgency);
     if (this.threads === 1 || !canFinishInParallel(plan.map, partials)) return finish();
     const shares = bucketCountFor(this.threads, partials, this.#memory.bytes);
     const bucketBytes = (this.#memory.outputBytes ?? Number.POSITIVE_INFINITY) / shares;
     const merge = (share: GroupBucket, ended: TaskEvents<Uint8Array>): Cancel => {
       const request = { kind: "merge", map: plan.map, partials, share, first: plan } as const;
-      return this.#run({ ...request, maxBytes: bucketBytes }, bytesOf(partials), ended.onFailed, (reply) => {
+      return this.#run({ ...request, maxBytes: bucketBytes }, { bytes: bytesOf(partials) }, ended.onFailed, (reply) => {
         if (reply.kind === "partial") ended.onDone(handleOf(reply.partial).encoded());
       });
     };
@@ -106,13 +112,16 @@ export class ThreadPool implements Executor {
     partials: readonly PartialSource[],
     events: TaskEvents<LazyResultTable>,
     maxBytes: number,
+    urgency: Urgency,
   ): Cancel {
     const ledger = newLedger(0, 1);
     const request: ThreadRequest = { kind: "finish", plan, partials, maxBytes, ledger: ledger.shared };
     const onReply = (reply: ThreadReply): void => {
       if (reply.kind === "answer") events.onDone(decodeResult(reply.answer));
     };
-    const forget = this.#run(request, bytesOf(partials), events.onFailed, onReply, () => ledger.stepsOf(0));
+    const forget = this.#run(request, { bytes: bytesOf(partials), urgency }, events.onFailed, onReply, () =>
+      ledger.stepsOf(0),
+    );
     return () => {
       ledger.cancel();
       forget();
@@ -132,7 +141,7 @@ export class ThreadPool implements Executor {
    */
   #run(
     request: ThreadRequest,
-    bytes: number,
+    { bytes, urgency = "bulk" }: { readonly bytes: number; readonly urgency?: Urgency | undefined },
     onFailed: (error: Error) => void,
     onReply: (reply: ThreadReply) => void,
     steps = (): number => 0,
@@ -142,6 +151,7 @@ export class ThreadPool implements Executor {
       cancel = this.#set.run({
         request,
         steps,
+        urgency: bytes <= SMALL_PARTIAL_BYTES ? urgency : "bulk",
         timeoutFactor: 1 + bytes / BYTES_PER_STALL_TIMEOUT,
         onReply: (reply) => {
           if (reply.kind === "failed") onFailed(receiveError(reply.error));

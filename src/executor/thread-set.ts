@@ -1,11 +1,13 @@
 /**
- * A node's worker threads. Each runs one task at a time from a FIFO queue. A thread that dies, or is terminated after
- * stalling, is replaced. The task's submitter decides whether to retry.
+ * A node's worker threads. Each runs one task at a time. Threads start on demand and end when they are idle, because each
+ * holds about 20 MB. If a thread dies, or is terminated after stalling, the task's submitter decides whether to retry.
  */
 
 import type { Worker } from "node:worker_threads";
 import { compileKernels } from "../engine/front/bytes.js";
+import type { Urgency } from "../job/urgency.js";
 import type { Cancel } from "../ports/clock.js";
+import { IdleTimeout } from "../runtime/idle-timeout.js";
 import { removeFile } from "../runtime/replace-file.js";
 import type { AttemptNotes } from "./isolation/attempt-notes.js";
 import { ThreadDied } from "./isolation/thread-died.js";
@@ -14,12 +16,18 @@ import { startThread, type ThreadProgram } from "./thread-program.js";
 
 export interface ThreadTask {
   readonly request: ThreadRequest;
+  readonly urgency: Urgency;
   onReply(reply: ThreadReply): void;
   onDied(error: ThreadDied): void;
   /** Returns a counter that increases while the thread makes progress. */
   readonly steps?: () => number;
   /** Multiplier for the stall timeout, for tasks that report no progress. */
   readonly timeoutFactor?: number;
+}
+
+interface QueuedTask extends ThreadTask {
+  /** Monotonic time. */
+  readonly queuedAtMs: number;
 }
 
 interface Thread {
@@ -29,24 +37,42 @@ interface Thread {
   /** Monotonic time at which the task started or last made progress. */
   advancedAtMs: number;
   hasHung: boolean;
-  /** Replaces the thread if it stays idle. */
+  /** Whether a task has made its memory large. */
+  isLarge: boolean;
+  usedBytes: number;
+  /** Ends the thread if it stays idle. */
   recycleTimer?: NodeJS.Timeout;
 }
 
-/** WebAssembly memory never shrinks, so a thread that has used more than this is replaced once it is idle. */
+/** The threads beyond `--threads`. They take urgent tasks while all others run bulk tasks. */
+export const SPARE_THREADS = 1;
+/** A spare thread spills groups beyond this size. */
+const SPARE_BYTES = 32 * 1024 * 1024;
+
+/** WebAssembly memory never shrinks, so a thread that has used more than this for a bulk task ends soon afterward. */
 const RECYCLE_BYTES = 32 * 1024 * 1024;
 /** Long enough that the tasks of one job, or a quick series of jobs, reuse the memory. */
 const RECYCLE_IDLE_MS = 3000;
+/** The buffers of a scan count as used memory, but a small task touches few of their pages. */
+const SMALL_RECYCLE_BYTES = 128 * 1024 * 1024;
+/** How long small tasks wait for each other before another thread starts. */
+const SMALL_WAIT_MS = 3000;
 
 /** Number of progress checks per stall timeout. */
 const CHECKS = 8;
 
 export class ThreadSet {
   readonly #program: ThreadProgram;
-  readonly #threadStart: Pick<ThreadStart, "kernels" | "memory">;
+  readonly #size: number;
+  readonly #memory: ThreadMemory;
   readonly #notes: AttemptNotes | undefined;
-  readonly #threads: Thread[] = [];
-  readonly #queue: ThreadTask[] = [];
+  /** By slot. The spare thread is last. */
+  readonly #threads: (Thread | undefined)[];
+  /** Urgent tasks first, and otherwise in order of arrival. */
+  readonly #queue: QueuedTask[] = [];
+  /** Outlives the threads, so that a new thread has optimized code. */
+  #kernels: ThreadStart["kernels"] | undefined;
+  readonly #idle = new IdleTimeout();
   #watch: NodeJS.Timeout | undefined;
   #isClosed = false;
 
@@ -54,15 +80,17 @@ export class ThreadSet {
   constructor(threads: number, program: ThreadProgram, memory: ThreadMemory, notes: AttemptNotes | undefined) {
     this.#program = program;
     this.#notes = notes;
-    this.#threadStart = { kernels: compileKernels(), memory };
-    for (let slot = 0; slot < threads; slot += 1) this.#threads.push(this.#start(slot));
+    this.#size = threads;
+    this.#memory = memory;
+    this.#threads = new Array(threads + SPARE_THREADS).fill(undefined);
   }
 
   /** Queues a task. The returned function suppresses its callbacks, and dequeues it if it has not started. */
   run(task: ThreadTask): Cancel {
     let isWanted = true;
-    const watched: ThreadTask = {
+    const watched: QueuedTask = {
       ...task,
+      queuedAtMs: performance.now(),
       onReply: (reply) => {
         if (isWanted) task.onReply(reply);
         else if (reply.kind !== "progress") removeDraft(task.request);
@@ -72,7 +100,8 @@ export class ThreadSet {
         if (isWanted) task.onDied(error);
       },
     };
-    this.#queue.push(watched);
+    const firstBulk = task.urgency === "bulk" ? -1 : this.#queue.findIndex(({ urgency }) => urgency === "bulk");
+    this.#queue.splice(firstBulk < 0 ? this.#queue.length : firstBulk, 0, watched);
     this.#dispatch();
     return () => {
       isWanted = false;
@@ -86,15 +115,17 @@ export class ThreadSet {
     this.#isClosed = true;
     this.#queue.length = 0;
     clearTimeout(this.#watch);
-    await Promise.all(this.#threads.map((thread) => thread.worker.terminate()));
+    await Promise.all(this.#threads.map((thread) => thread?.worker.terminate()));
   }
 
   #dispatch(): void {
     if (this.#isClosed) return;
-    for (const thread of this.#threads) {
-      if (thread.task !== undefined) continue;
-      const task = this.#queue.shift();
-      if (task === undefined) break;
+    for (const task of [...this.#queue]) {
+      const slot = this.#slotFor(task);
+      if (slot === undefined) continue;
+      this.#queue.splice(this.#queue.indexOf(task), 1);
+      const thread = this.#threads[slot] ?? this.#start(slot);
+      this.#threads[slot] = thread;
       clearTimeout(thread.recycleTimer);
       thread.task = task;
       thread.steps = 0;
@@ -104,17 +135,42 @@ export class ThreadSet {
     this.#setWatch();
   }
 
+  /** Returns undefined if the task must wait. Low slots are preferred, so that the other threads become idle. */
+  #slotFor(task: QueuedTask): number | undefined {
+    const running = this.#threads.flatMap((thread) => thread?.task ?? []);
+    if (needsOutputMemory(task) && running.some(needsOutputMemory)) return undefined;
+    const regular = this.#threads.slice(0, this.#size);
+    const idle = regular.findIndex((thread) => thread !== undefined && thread.task === undefined);
+    const waitsForSmall = task.urgency === "small" && running.some(({ urgency }) => urgency === "small");
+    if (waitsForSmall && performance.now() - task.queuedAtMs < SMALL_WAIT_MS) return undefined;
+    const free = idle < 0 ? regular.indexOf(undefined) : idle;
+    if (free >= 0) return free;
+    const mayOvertake = task.urgency !== "bulk" && running.every(({ urgency }) => urgency === "bulk");
+    return mayOvertake ? this.#size : undefined;
+  }
+
   #start(slot: number): Thread {
     const notes = this.#notes?.slot(slot);
-    const worker = startThread(this.#program, { ...this.#threadStart, ...(notes === undefined ? {} : { notes }) });
-    const thread: Thread = { worker, task: undefined, steps: 0, advancedAtMs: 0, hasHung: false };
+    const bytes = slot < this.#size ? this.#memory.bytes : Math.min(this.#memory.bytes, SPARE_BYTES);
+    this.#kernels ??= compileKernels();
+    const start = { kernels: this.#kernels, memory: { ...this.#memory, bytes } };
+    const worker = startThread(this.#program, { ...start, ...(notes === undefined ? {} : { notes }) });
+    const thread: Thread = {
+      worker,
+      task: undefined,
+      steps: 0,
+      advancedAtMs: 0,
+      hasHung: false,
+      isLarge: false,
+      usedBytes: 0,
+    };
     let cause: unknown;
     worker.on("message", (reply: ThreadReply & { readonly usedBytes: number }) => {
       const { task } = thread;
       if (task === undefined) return;
       if (reply.kind !== "progress") {
         thread.task = undefined;
-        this.#planRecycling(slot, thread, reply.usedBytes);
+        this.#planRecycling(slot, thread, task, reply.usedBytes);
       }
       task.onReply(reply);
       this.#dispatch();
@@ -128,20 +184,24 @@ export class ThreadSet {
     return thread;
   }
 
-  /** A thread that has outgrown its share of the budget is replaced immediately. */
-  #planRecycling(slot: number, thread: Thread, usedBytes: number): void {
+  /** A thread that has outgrown its share of the budget ends immediately. */
+  #planRecycling(slot: number, thread: Thread, { urgency }: ThreadTask, usedBytes: number): void {
     const recycle = (): void => {
       if (this.#isClosed || this.#threads[slot] !== thread) return;
-      this.#threads[slot] = this.#start(slot);
+      this.#threads[slot] = undefined;
       void thread.worker.terminate();
     };
-    if (usedBytes > this.#threadStart.memory.bytes + RECYCLE_BYTES) recycle();
-    else if (usedBytes > RECYCLE_BYTES) thread.recycleTimer = setTimeout(recycle, RECYCLE_IDLE_MS).unref();
+    const idleMs = this.#idle.afterUse();
+    const hasGrown = usedBytes > thread.usedBytes;
+    thread.usedBytes = usedBytes;
+    thread.isLarge ||= hasGrown && usedBytes > (urgency === "small" ? SMALL_RECYCLE_BYTES : RECYCLE_BYTES);
+    if (usedBytes > this.#memory.bytes + RECYCLE_BYTES) recycle();
+    else thread.recycleTimer = setTimeout(recycle, thread.isLarge ? RECYCLE_IDLE_MS : idleMs).unref();
   }
 
   #replace(slot: number, thread: Thread, error: ThreadDied): void {
     if (this.#isClosed || this.#threads[slot] !== thread) return;
-    this.#threads[slot] = this.#start(slot);
+    this.#threads[slot] = undefined;
     thread.task?.onDied(error);
     this.#dispatch();
   }
@@ -149,12 +209,15 @@ export class ThreadSet {
   /** Checks the threads periodically while any of them is busy. */
   #setWatch(): void {
     if (this.#watch !== undefined || this.#isClosed) return;
-    if (this.#threads.every((thread) => thread.task === undefined)) return;
-    this.#watch = setTimeout(() => {
-      this.#watch = undefined;
-      for (const thread of this.#threads) this.#check(thread);
-      this.#setWatch();
-    }, this.#program.stallTimeoutMs / CHECKS);
+    if (this.#threads.every((thread) => thread?.task === undefined)) return;
+    this.#watch = setTimeout(
+      () => {
+        this.#watch = undefined;
+        for (const thread of this.#threads) if (thread !== undefined) this.#check(thread);
+        this.#dispatch();
+      },
+      Math.min(SMALL_WAIT_MS / 2, this.#program.stallTimeoutMs / CHECKS),
+    );
     this.#watch.unref();
   }
 
@@ -172,6 +235,10 @@ export class ThreadSet {
     void thread.worker.terminate();
   }
 }
+
+/** The stages and the result of a large finish use `ThreadMemory.outputBytes`, which all threads share. */
+const needsOutputMemory = ({ request, urgency }: ThreadTask): boolean =>
+  request.kind === "finish" && urgency === "bulk";
 
 /** Deletes any draft file of a task whose result will not be delivered. */
 function removeDraft(request: ThreadRequest): void {

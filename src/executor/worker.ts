@@ -8,7 +8,8 @@ import { closeCodeProcess } from "../engine/front/code.js";
 import { type Accumulator, runFinishTask, sealFirstRows } from "../engine/front/execution.js";
 import { coversResult, type PendingPartial } from "../engine/front/partials.js";
 import type { MapPlan } from "../engine/plan.js";
-import { RESULT_TOO_LARGE, WARM_UP_WORK, type ZoneStats } from "../ports/executor.js";
+import { NO_COUNTERS } from "../job/result.js";
+import { RESULT_TOO_LARGE, type ZoneStats } from "../ports/executor.js";
 import type { PartialDraft } from "../ports/stored-partial.js";
 import { monotonicMs } from "../runtime/clock.js";
 import { resultMemoryBytes } from "../runtime/memory-size.js";
@@ -29,7 +30,7 @@ import {
   threadRowsOf,
   transferError,
 } from "./protocol.js";
-import { quotaOf } from "./row-quota.js";
+import { makeQuota, quotaOf } from "./row-quota.js";
 import { ChunkScanner, reportStep, ThreadAccumulator } from "./scanning.js";
 import { ThreadStageWorkspaces } from "./stage-workspaces.js";
 import { absorbAll, absorbBucket, writePartial } from "./stored-partials.js";
@@ -81,16 +82,18 @@ class RequestHandler {
     }
   }
 
-  #scan({ work, map, chunks, ledger, passedOver, draft }: RequestOf<"scan">): void {
+  #scan({ work, map, chunks, ledger, passedOver, draft, stopsEarly }: RequestOf<"scan">): void {
     const accumulator = this.#accumulators.begin(map);
     if (passedOver !== undefined) accumulator.addCounters(passedOver.counters, passedOver.coverageBytes);
-    const notes = work === WARM_UP_WORK ? undefined : this.#notes;
+    const notes = this.#notes;
     const seen: ZoneStats[] = [];
     const scanner = new ChunkScanner(accumulator, new ChunkLedger(ledger), 0);
+    const mayStop = stopsEarly === true && chunks.every(({ encoding }) => encoding === undefined);
+    const quota = mayStop ? quotaOf(map, makeQuota(chunks.length)) : undefined;
     let finishedBytes = 0;
     let reportedAtMs = monotonicMs();
     try {
-      scanner.scan(chunks, undefined, {
+      scanner.scan(chunks, quota, {
         onBegin: (chunk) => notes?.begin(pieceOf(work, chunk)),
         onProgress: (_chunk, doneBytes) => {
           if (monotonicMs() - reportedAtMs < PROGRESS_MS) return;
@@ -106,6 +109,11 @@ class RequestHandler {
       scanner.close();
       notes?.end();
     }
+    if (quota !== undefined)
+      accumulator.addCounters(
+        NO_COUNTERS,
+        chunks.reduce((sum, chunk) => sum + bytesOf(chunk), -finishedBytes),
+      );
     this.#replySealed(accumulator, map, draft, seen);
   }
 

@@ -67,7 +67,6 @@ import { advertised, type Listeners } from "./settings/listeners.js";
 import { partLimits } from "./settings/part-size.js";
 import { resultLimit, retentionLimits } from "./settings/result-cap.js";
 import { withHandlers } from "./side-channel.js";
-import { warmThreads } from "./warm-threads.js";
 import { watchedExchange } from "./watched-exchange.js";
 
 /** Enough for about 100 GiB of text. */
@@ -146,7 +145,6 @@ async function assemble(
   closers.push(() => executor.close());
   const { files, kept, catalog: sources, kubernetes } = await openCatalogs(config, opened, closers);
   const self = { ...(await describeSelf(config, opened, bound, executor.threads)), ...kubernetes?.description };
-  await warmThreads(executor, config.dataDir);
   const metrics = new NodeMetrics(packageVersion(), () => store.diskUse(), kept);
   const discovery = new Seeds(config, log);
   await discovery.register(self, formerMembers(store, identity));

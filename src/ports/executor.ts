@@ -7,6 +7,7 @@ import type { HashBucket, PartialSize, TopKCandidates, TopKOrder } from "../job/
 import type { Encoding } from "../job/manifest.js";
 import type { LazyResultTable, ScanCounters } from "../job/result.js";
 import type { SkippedRange } from "../job/skipped.js";
+import type { Urgency } from "../job/urgency.js";
 import type { Cancel } from "./clock.js";
 import type { PartialDraft, PartialSource, WrittenPartial } from "./stored-partial.js";
 
@@ -96,10 +97,9 @@ export interface PrunedCounters {
   readonly coverageBytes: number;
 }
 
-/** The `work` of a warm-up task. It reads no real log, so a crash during it implicates no chunk. */
-export const WARM_UP_WORK = "rehearsal";
-
 export interface ScanTask {
+  /** The default is `bulk`. */
+  readonly urgency?: Urgency;
   /** Identifies the computation by content and plan, so that its chunks are recognized after a restart. */
   readonly work: string;
   readonly map: MapPlan;
@@ -149,7 +149,7 @@ export interface PartialSlices {
   minResultBytes(plan: QueryPlan, partial: PartialSource): number;
 }
 
-export interface MergeOptions {
+export interface MergeOptions extends Pick<ScanTask, "urgency"> {
   /** If set, merge only this hash bucket. */
   readonly part?: HashBucket;
   /** If set, keep only the groups of the bucket that can be in this query's result. */
@@ -180,6 +180,7 @@ export interface Executor {
     root: PartialHandle | readonly PartialSource[],
     events: TaskEvents<LazyResultTable>,
     maxBytes?: number,
+    urgency?: Urgency,
   ): Cancel;
   readonly slices: PartialSlices;
 }

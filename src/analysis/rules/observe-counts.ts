@@ -1,7 +1,7 @@
 /**
  * Observes the rules that count matches. One query counts the matches of many searches per time bucket, and a window is
  * a sum of buckets. The query's lower bound changes rarely and it has no upper bound, so a node reuses its cached
- * partials and reads only the bytes that were appended since the previous tick.
+ * partials of large logs. Zone maps skip what precedes the bound.
  *
  * Counting only the newest interval and adding up earlier counts would be simpler, but would miss lines that are written
  * late.
@@ -34,7 +34,7 @@ import {
 export type CountRule = AlertRule & { readonly condition: ThresholdCondition | AnomalyCondition };
 
 /** The lower bound of a query stays the same for at least this many ticks. */
-const MIN_STABLE_TICKS = 60;
+const MIN_STABLE_TICKS = 10;
 /** Longer windows get their own scan, so that they do not make every rule read far back. */
 const LONG_WINDOW_MS = 3_600_000;
 /** Three weeks of five-minute windows. Shorter windows have a shorter history. */

@@ -128,9 +128,10 @@ export class BatchProgram {
     const readsTimes =
       plan.input?.files === undefined &&
       names.has(time) &&
-      fieldOf(withCanonicalFields(format), time)?.type === "timestamp";
+      (time === RECORD_TIME ? this.#fields.find(time) : fieldOf(withCanonicalFields(format), time))?.type ===
+        "timestamp";
     this.zoneMap =
-      readsTimes && this.needle === undefined && !this.#selectsUnparsed && plan.withUnparsed !== true
+      readsTimes && this.needle === undefined && !this.#selectsUnparsed
         ? new ZoneMapBuilder(batch, this.#fields.column(time, "timestamp"))
         : undefined;
     this.#steps = new SharedSteps(batch, groupings, this.#fields);

@@ -3,6 +3,7 @@
 import type { VertexKey } from "../../base/ids.js";
 import type { Manifest } from "../../job/manifest.js";
 import type { Vertex } from "../../job/tree.js";
+import { SMALL_JOB_BYTES, urgencyOf } from "../../job/urgency.js";
 import type { ScanRange, ScanTask } from "../../ports/executor.js";
 import type { OpenedFile } from "../../ports/source-catalog.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
@@ -64,15 +65,19 @@ export class VertexScanner {
       // Pruning by zone maps needs every range of the vertex.
       const zoneMaps = excludedBytes === undefined ? this.#zoneMaps : undefined;
       const all = { ranges: opened, passedOver: undefined };
-      const needed = neededRanges(manifest, map, opened) ?? zoneMaps?.prune(manifest, map, vertex, opened) ?? all;
+      const narrowed = neededRanges(manifest, map, opened);
+      const isWhole = narrowed === undefined || bytesIn(narrowed.ranges) === bytesIn(opened);
+      const needed = (isWhole ? zoneMaps?.prune(manifest, map, vertex, opened) : undefined) ?? narrowed ?? all;
       const { ranges, passedOver } = withExcluded(withinParts(needed, parts), excludedBytes);
       // With many files the ranges are large, so the callbacks must not capture them.
       const scannedBytes = bytesIn(ranges);
+      const urgency = urgencyOf(manifest);
       const name = onlyFileOf(opened);
       const numbering = new FileNumbering(manifest, vertex);
       run.cancel = this.#ports.executor.scan(
         {
           work: key,
+          urgency: urgency === "small" && scannedBytes > SMALL_JOB_BYTES ? "interactive" : urgency,
           map,
           ranges: numbering.toJob(ranges),
           ...(passedOver === undefined ? {} : { passedOver }),

@@ -6,6 +6,7 @@ import type { Manifest } from "../../job/manifest.js";
 import type { LazyResultTable } from "../../job/result.js";
 import { joinSkipped, type SkippedRange } from "../../job/skipped.js";
 import type { Vertex } from "../../job/tree.js";
+import { urgencyOf } from "../../job/urgency.js";
 import type { PartialHandle, TaskEvents } from "../../ports/executor.js";
 import { lostKeysOf, type PartialDraft, type PartialSource } from "../../ports/stored-partial.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
@@ -145,7 +146,10 @@ export class VertexWorker {
       onLost: () => events.onLost(),
     };
     this.#borrow(keys, cut, (sources, ended) => {
-      this.#ports.executor.merge(this.plans.planOf(manifest).map, sources, ended, { part });
+      this.#ports.executor.merge(this.plans.planOf(manifest).map, sources, ended, {
+        part,
+        urgency: urgencyOf(manifest),
+      });
     });
   }
 
@@ -243,7 +247,10 @@ export class VertexWorker {
         : "slice" in how
           ? { part: how.slice }
           : { first: plan, part: how };
-    run.cancel = this.#ports.executor.merge(plan.map, loan.sources, ended, options);
+    run.cancel = this.#ports.executor.merge(plan.map, loan.sources, ended, {
+      ...options,
+      urgency: urgencyOf(manifest),
+    });
   }
 
   /** Merges the deferred children in parallel, and then defers the vertex itself. */
@@ -293,6 +300,7 @@ export class VertexWorker {
         handle ?? sources,
         watched,
         maxResultBytes,
+        urgencyOf(manifest),
       );
     });
   }

@@ -2,8 +2,8 @@
  * Zone maps: the time range and counters of scanned ranges, stored under plan-independent keys. A later scan skips the
  * zones outside its time limits and adds their stored counters.
  *
- * Zone maps are as trustworthy as cached vertices: they are keyed by content digest, and a range that is growing
- * has none.
+ * Zone maps are as trustworthy as cached vertices: they are keyed by content digest. For a range that is still
+ * growing, see `growing-zones.ts`.
  *
  * A zone map belongs to a range of the job's span size, so it is rebuilt if that size changes. The key of a compressed
  * file omits its name, and therefore survives rotation.
@@ -12,13 +12,15 @@
 import { digestOf } from "../../base/digest.js";
 import type { VertexKey } from "../../base/ids.js";
 import type { MapPlan } from "../../engine/plan.js";
-import { fieldsReadBy, isOutside, timeFieldOf, timeLimitsOf } from "../../engine/plan-time.js";
+import { fieldsReadBy, isOutside, parsesAllLines, timeFieldOf, timeLimitsOf } from "../../engine/plan-time.js";
 import { type Manifest, treeShapeOf } from "../../job/manifest.js";
 import { addCounters, NO_COUNTERS } from "../../job/result.js";
+import type { ByteRange } from "../../job/tree.js";
 import { type RangeVertex, scanRangesOf, topLevelOf, type Vertex } from "../../job/tree.js";
 import { vertexKeysOf } from "../../job/vertex-key.js";
 import type { PrunedCounters, ScanRange, ZoneStats } from "../../ports/executor.js";
 import type { Store } from "../../ports/store.js";
+import { GrowingZones } from "./growing-zones.js";
 import { decodeZoneMap, encodeZoneMap, type ZoneMap } from "./zone-map-codec.js";
 
 /** The ranges that must still be read, and the counters of those that were skipped. */
@@ -29,25 +31,36 @@ export interface Remaining {
 
 export class ZoneMaps {
   readonly #store: Pick<Store, "getVertex" | "putVertex">;
+  readonly #growing = new GrowingZones();
 
   constructor(store: Pick<Store, "getVertex" | "putVertex">) {
     this.#store = store;
   }
 
-  /** Removes the zones that cannot match from the ranges of a span. `ranges` must be in file order. */
-  prune(manifest: Manifest, map: MapPlan, span: Vertex, ranges: readonly ScanRange[]): Remaining {
+  /** Removes the zones that cannot match from the ranges of a span. `ranges` must be in file order. Returns undefined if the plan has no time limits. */
+  prune(manifest: Manifest, map: MapPlan, span: Vertex, ranges: readonly ScanRange[]): Remaining | undefined {
     const limits = timeLimitsOf(map);
-    if (limits === undefined) return { ranges, passedOver: undefined };
+    if (limits === undefined) return undefined;
     let passedOver: PrunedCounters | undefined;
     const contents = this.#contentsOf(manifest, span);
+    const parsed = new Set([...new Set(ranges.map(({ format }) => format))].filter((one) => parsesAllLines(map, one)));
     const left = ranges.flatMap((range, index) => {
-      const known = this.#zoneMapOf(contents[index], fieldsIn(manifest, map, range.fileIndex));
-      if (known === undefined) return [range];
+      const fields = fieldsIn(manifest, map, range.fileIndex);
+      const growing =
+        parsed.has(range.format) && contents[index]?.key === undefined
+          ? this.#growing.find(manifest, range, fields)
+          : undefined;
+      const zones = growing?.zones ?? this.#zoneMapOf(contents[index], fields)?.pieces;
+      if (zones === undefined) return [range];
       const rest: ScanRange[] = [];
-      for (const zone of known.pieces) {
+      for (const zone of zones) {
         if (isOutside(zone.times, limits)) passedOver = withZone(passedOver, zone);
         else addZone(rest, range, zone);
       }
+      for (const part of growing?.newZones ?? []) rest.push({ ...range, ...part });
+      if (growing === undefined || growing.tail.start === range.end) return rest;
+      if (growing.newZones.length > 0) rest.push({ ...range, ...growing.tail });
+      else addZone(rest, range, growing.tail);
       return rest;
     });
     return { ranges: left, passedOver };
@@ -55,12 +68,15 @@ export class ZoneMaps {
 
   /** Stores a zone map for each range that a scan read completely. */
   record(manifest: Manifest, map: MapPlan, span: Vertex, seen: readonly ZoneStats[]): void {
+    if (seen.length === 0) return;
     const byFile = new Map<number, ZoneStats[]>();
     for (const zone of seen) byFile.set(zone.fileIndex, [...(byFile.get(zone.fileIndex) ?? []), zone]);
     for (const { key, fileIndex, start, end } of this.#contentsOf(manifest, span)) {
       const pieces = (byFile.get(fileIndex) ?? []).sort((left, right) => left.start - right.start);
-      if (key === undefined || !isTiledBy(start, end, pieces)) continue;
+      if (pieces.length === 0) continue;
       const fields = fieldsIn(manifest, map, fileIndex);
+      if (key === undefined) this.#growing.extend(manifest, { fileIndex, start, end }, fields, pieces);
+      if (key === undefined || !isTiledBy(start, end, pieces)) continue;
       const ownKey = zoneMapKey(
         key,
         fields,
@@ -96,8 +112,19 @@ export class ZoneMaps {
   }
 }
 
-const fieldsIn = ({ files }: Manifest, map: MapPlan, fileIndex: number): readonly string[] =>
-  fieldsReadBy(map, files[fileIndex]?.format ?? "plain");
+/** Stands among the fields of a scan of `records()`, which has other rows and counters, and thus zone maps of its own. */
+const ALL_RECORDS = "\0records";
+
+/** By plan and format. */
+const knownFields = new WeakMap<MapPlan, Map<string, readonly string[]>>();
+
+function fieldsIn({ files }: Manifest, map: MapPlan, fileIndex: number): readonly string[] {
+  const format = files[fileIndex]?.format ?? "plain";
+  const byFormat = knownFields.get(map) ?? new Map<string, readonly string[]>();
+  const fields = byFormat.get(format) ?? [...(map.withUnparsed ? [ALL_RECORDS] : []), ...fieldsReadBy(map, format)];
+  knownFields.set(map, byFormat.set(format, fields));
+  return fields;
+}
 
 interface Content {
   readonly key: VertexKey | undefined;
@@ -110,8 +137,11 @@ interface Content {
  * For each time column, one clean zone map covers all fields that are known to have no malformed values. A count of
  * malformed values is valid only for the fields that were read together, so each such set has a zone map of its own.
  */
-const zoneMapKey = (content: VertexKey, fields: readonly string[], isClean: boolean): VertexKey =>
-  digestOf(content, isClean ? timeFieldOf(fields) : JSON.stringify(fields)) as string as VertexKey;
+function zoneMapKey(content: VertexKey, fields: readonly string[], isClean: boolean): VertexKey {
+  const time = timeFieldOf(fields);
+  if (isClean && !fields.includes(ALL_RECORDS)) return digestOf(content, time) as string as VertexKey;
+  return digestOf(content, JSON.stringify(fields), time) as string as VertexKey;
+}
 
 /** Tests whether the zones cover the range in order and without gaps. */
 function isTiledBy(start: number, end: number, pieces: ZoneMap["pieces"]): boolean {
@@ -132,7 +162,7 @@ function withZone(before: PrunedCounters | undefined, zone: ZoneMap["pieces"][nu
 }
 
 /** Appends a zone to the ranges to read, coalescing it with an adjacent one. */
-function addZone(rest: ScanRange[], range: ScanRange, { start, end }: ZoneMap["pieces"][number]): void {
+function addZone(rest: ScanRange[], range: ScanRange, { start, end }: ByteRange): void {
   const last = rest.at(-1);
   if (last?.end === start) rest[rest.length - 1] = { ...last, end };
   else rest.push({ ...range, start, end });

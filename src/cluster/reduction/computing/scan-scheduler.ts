@@ -7,6 +7,7 @@
 
 import type { JobId } from "../../../base/ids.js";
 import type { JobPriority, JobRequest } from "../../../job/request.js";
+import { urgencyOf } from "../../../job/urgency.js";
 import type { VertexTask } from "./vertex-task.js";
 
 /** Relative shares of the scanned bytes while several jobs are waiting. */
@@ -46,6 +47,17 @@ export class ScanScheduler {
     for (const id of this.#passes.keys()) if (!present.has(id)) this.#passes.delete(id);
     for (const id of present.keys()) if (!this.#passes.has(id)) this.#passes.set(id, this.#previousGlobalPass);
   }
+}
+
+/** Returns a queued span of an urgent job, if only bulk jobs are being scanned. */
+export function overtakingSpan(tasks: Iterable<VertexTask>): VertexTask | undefined {
+  let found: VertexTask | undefined;
+  for (const task of tasks) {
+    if (!task.isSpan || urgencyOf(task.context.manifest) === "bulk") continue;
+    if (task.state === "working") return undefined;
+    if (task.state === "queued" && task.isWanted) found ??= task;
+  }
+  return found;
 }
 
 function comesBefore(task: VertexTask, other: VertexTask, passOf: (task: VertexTask) => number): boolean {

@@ -18,7 +18,7 @@ import { queuedBytesOf } from "../root-progress.js";
 import { isBucket, isWhole, keyOfWant, type VertexWant, WHOLE } from "../vertex-want.js";
 import { expansionOf } from "./expansion.js";
 import { listed } from "./piece-list.js";
-import { ScanScheduler } from "./scan-scheduler.js";
+import { overtakingSpan, ScanScheduler } from "./scan-scheduler.js";
 import { VertexTask, type Waiter } from "./vertex-task.js";
 
 /** A scan that loses its last requester is canceled only if it has read less than this fraction. */
@@ -129,10 +129,12 @@ export class VertexTasks {
     task.isRequesting = false;
   }
 
-  /** Starts queued scans while there are free slots. */
+  /** Starts queued scans while there are free slots. One more slot lets urgent jobs overtake bulk jobs. */
   startScans(): void {
-    while (this.#scanning < this.#state.options.scanSlots) {
-      const task = this.#scheduler.next(this.#state.tasks.values());
+    const { tasks, options } = this.#state;
+    while (this.#scanning <= options.scanSlots) {
+      const isFull = this.#scanning === options.scanSlots;
+      const task = isFull ? overtakingSpan(tasks.values()) : this.#scheduler.next(tasks.values());
       if (task === undefined) return;
       task.state = "working";
       task.startedAtMs = this.#state.nowMs;

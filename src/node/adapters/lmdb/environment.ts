@@ -7,6 +7,7 @@ import { existsSync, renameSync } from "node:fs";
 import { type Database, open, type RootDatabase } from "lmdb";
 import { safeText } from "../../../base/safe-text.js";
 import { openValue, sealValue } from "../../../base/sealed-value.js";
+import { addressSpaceLimitBytes } from "../../../runtime/address-space.js";
 import { decryptValue, encryptValue, type Key } from "../../../runtime/encryption.js";
 import { replaceFile } from "../../../runtime/replace-file.js";
 import { Preallocator } from "./preallocator.js";
@@ -25,6 +26,11 @@ const LOCK_FILE_BYTES = 16 * 1024;
  * same pages would count several times toward the resident memory.
  */
 const MAP_BYTES = 32 * 1024 ** 3;
+
+/** Under a limit, the address space is needed for WebAssembly, and lmdb crashes if it cannot map a file. */
+const LIMITED_MAP_BYTES = 256 * 1024 ** 2;
+
+const mapBytes = (): number => (Number.isFinite(addressSpaceLimitBytes()) ? LIMITED_MAP_BYTES : MAP_BYTES);
 
 /** An open LMDB file. Writers must reserve space through `preallocator` first. */
 export interface Environment {
@@ -80,7 +86,7 @@ export function openEnvironment(path: string, isCache: boolean): Environment {
     noSubdir: true,
     encoding: "binary",
     maxDbs: 8,
-    ...(process.platform === "linux" && { mapSize: MAP_BYTES }),
+    ...(process.platform === "linux" && { mapSize: mapBytes() }),
     // With overlapping sync, the flush continues after the commit resolves, and its errors are lost.
     overlappingSync: false,
     noSync: isCache,

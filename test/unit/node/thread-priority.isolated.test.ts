@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { getPriority } from "node:os";
 import { afterAll, expect, test } from "vitest";
+import { compileQuery } from "../../../src/engine/front/sql.js";
 import { ThreadPool } from "../../../src/executor/thread-pool.js";
-import { warmThreads } from "../../../src/node/warm-threads.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const directory = temporaryDirectory("priority");
@@ -18,7 +18,9 @@ const nicenesses = (): readonly number[] =>
 test.skipIf(process.platform !== "linux")("only a node's scan threads get a lower priority", async () => {
   const before = getPriority();
   const pool = new ThreadPool(2, { bytes: 2 ** 28, directory, wayOut: "" });
-  await warmThreads(pool, directory);
+  const { map } = compileQuery("SELECT count(*)", { nowMs: 0, fields: [] });
+  await Promise.all([1, 2].map(() => new Promise((onDone, onFailed) => pool.merge(map, [], { onDone, onFailed }))));
   expect(nicenesses().filter((niceness) => niceness > before)).toEqual([10, 10]);
   expect(getPriority()).toBe(before);
+  await pool.close();
 });

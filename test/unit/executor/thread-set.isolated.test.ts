@@ -1,0 +1,88 @@
+import { EventEmitter } from "node:events";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { THREAD_PROGRAM } from "../../../src/executor/thread-program.js";
+import { ThreadSet } from "../../../src/executor/thread-set.js";
+
+const workers = new Set<FakeWorker>();
+
+class FakeWorker extends EventEmitter {
+  request;
+  postMessage(request) {
+    this.request = request;
+  }
+  terminate() {
+    workers.delete(this);
+  }
+}
+
+vi.mock("../../../src/executor/thread-program.js", async (original) => ({
+  ...(await original()),
+  startThread: () => [...workers.add(new FakeWorker())].at(-1),
+}));
+
+beforeEach(() => {
+  workers.clear();
+  vi.useFakeTimers();
+});
+afterEach(() => vi.useRealTimers());
+
+function setOf(threads: number) {
+  const set = new ThreadSet(threads, THREAD_PROGRAM, { bytes: 2 ** 28, directory: "", wayOut: "" }, undefined);
+  return (work, urgency, kind = "scan") => set.run({ request: { kind, work }, urgency, onReply() {}, onDied() {} });
+}
+
+const running = () => [...workers].flatMap(({ request }) => request?.work ?? []);
+
+function finish(work: string, usedBytes = 0) {
+  const worker = [...workers].find(({ request }) => request?.work === work);
+  worker.request = undefined;
+  worker.emit("message", { kind: "partial", usedBytes });
+}
+
+test("an idle node has no thread, and small tasks share one", () => {
+  const run = setOf(32);
+  expect(workers.size).toBe(0);
+  for (const work of "abc") run(work, "small");
+  for (const work of "abc") finish(work);
+  expect(workers.size).toBe(1);
+  vi.advanceTimersByTime(41_000);
+  expect(workers.size).toBe(0);
+});
+
+test("a task that recurs every minute keeps its thread", () => {
+  const run = setOf(2);
+  const counts = [..."abc"].map((work) => {
+    run(work, "small");
+    finish(work);
+    vi.advanceTimersByTime(60_000);
+    return workers.size;
+  });
+  expect(counts).toEqual([0, 1, 1]);
+});
+
+test.each(["bulk", "interactive"])("a large %s job uses all threads, and they end soon afterward", (urgency) => {
+  const run = setOf(3);
+  for (const work of "abcd") run(work, urgency);
+  expect(running()).toEqual([..."abc"]);
+  for (const work of "abcd") finish(work, 2 ** 27);
+  vi.advanceTimersByTime(4000);
+  expect(workers.size).toBe(0);
+});
+
+test("a small task does not wait for bulk tasks", () => {
+  const run = setOf(1);
+  for (const work of "ab") run(work, "bulk", "merge");
+  run("search", "small");
+  expect(running()).toEqual(["a", "search"]);
+  finish("search");
+  expect(running()).toEqual(["a"]);
+});
+
+test("large finishes take turns, because they share the memory for results", () => {
+  const run = setOf(4);
+  for (const work of "ab") run(work, "bulk", "finish");
+  run("scan", "bulk");
+  expect(running()).toEqual(["a", "scan"]);
+  finish("a");
+  expect(running()).toEqual(["b", "scan"]);
+});
