@@ -38,6 +38,8 @@ const FEATURES = {
     revision: SCOPED_SILENCES,
     without: "version 0.3 and earlier ignore a silence with labels or a start",
   },
+  bundledLogs: { revision: RELEASE_0_5, without: "a search lists each kept log" },
+  sharedRuleScans: { revision: RELEASE_0_5, without: "each SQL rule has a scan of its own" },
   timeOrder: {
     revision: RELEASE_0_5,
     without: 'until every node is upgraded, first, last, list and string_agg order rows by "time" instead of _time',

@@ -7,8 +7,9 @@ import type { LogGap } from "../../job/gaps.js";
 import { allowingMissing, namingAbsent } from "./allow-missing.js";
 import { type CountRule, observeCounts, scanKeyOf } from "./observe-counts.js";
 import { observePatterns } from "./observe-patterns.js";
-import { MAX_QUERIES, observeSql } from "./observe-sql.js";
+import { MAX_QUERIES, mayShareScan, observeSql } from "./observe-sql.js";
 import { type Observer, type RunRuleQuery, reasonOf, type TickSpan } from "./rule-query.js";
+import { sharingScans } from "./shared-scans.js";
 import { collectingGaps, withGaps } from "./window-gaps.js";
 
 export type { RunRuleQuery } from "./rule-query.js";
@@ -19,8 +20,13 @@ export async function evaluateRules(
   tickMs: number,
   run: RunRuleQuery,
 ): Promise<readonly Observation[]> {
-  const observers = await observeRules(rules, () => ({ firstMs: tickMs, lastMs: tickMs }), run);
-  return observers.map((observer) => observationAt(observer, tickMs));
+  const shared = sharingScans(run);
+  const observe = async (some: readonly AlertRule[], runQuery: RunRuleQuery): Promise<readonly Observation[]> => {
+    const observers = await observeRules(some, () => ({ firstMs: tickMs, lastMs: tickMs }), runQuery);
+    return observers.map((observer) => observationAt(observer, tickMs));
+  };
+  if (rules.some(({ condition }) => condition.kind !== "sql")) return await observe(rules, run);
+  return (await Promise.all(rules.map((rule) => observe([rule], mayShareScan(rule) ? shared : run)))).flat();
 }
 
 /**

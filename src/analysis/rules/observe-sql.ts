@@ -50,6 +50,16 @@ export async function observeSql(
   return (span.lastMs > span.firstMs && (await query.allWindows(span))) || (await query.eachWindow(span));
 }
 
+/** Whether a rule is a plain aggregate query, which a job can compute together with others. */
+export function mayShareScan({ condition }: AlertRule): boolean {
+  try {
+    return condition.kind === "sql" && windowedSql(withoutSource(condition.sql)) !== undefined;
+  } catch {
+    // The rule's own evaluation reports the error.
+    return false;
+  }
+}
+
 class SqlRule {
   readonly #rule: AlertRule;
   readonly #condition: SqlCondition;

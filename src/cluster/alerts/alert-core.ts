@@ -4,9 +4,7 @@
  * same jobs and the same episode IDs from the same ticks.
  */
 
-import { digestOf } from "../../base/digest.js";
 import { shortDuration } from "../../base/duration.js";
-import type { JobId } from "../../base/ids.js";
 import { rootRanks } from "../placement/successors.js";
 import type { Protocol } from "../protocol.js";
 import { type AlertContext, type AlertEffect, type AlertInput, nodeNameOf } from "./alert-events.js";
@@ -15,25 +13,13 @@ import { AlertReplication } from "./alert-replication.js";
 import { AlertTable, type LiveRule } from "./alert-table.js";
 import { type Entry, type Evaluation, mergeEntries, notificationsEntry, versionAfter } from "./entries.js";
 import { notificationsOf, reconcile } from "./notifications.js";
+import { groupOf } from "./rule-groups.js";
 import { type Observed, RuleProgress } from "./rule-progress.js";
 
 /** When a group's incomplete tick is evaluated again, in monotonic milliseconds. */
 interface Retry {
   readonly atMs: number;
   readonly delayMs: number;
-}
-
-const groups = new WeakMap<LiveRule, JobId>();
-
-/** Returns a rule's position on the ring. Threshold rules that can share a scan have the same position. */
-function groupOf(entry: LiveRule): JobId {
-  const known = groups.get(entry);
-  if (known !== undefined) return known;
-  const { rule, applier } = entry.value;
-  const shared = rule.condition.kind === "threshold" ? [rule.sources, rule.everyMs, applier] : rule.name;
-  const group = digestOf(JSON.stringify(shared)) as string as JobId;
-  groups.set(entry, group);
-  return group;
 }
 
 export class AlertCore {
@@ -120,7 +106,9 @@ export class AlertCore {
   }
 
   #owns({ view }: AlertContext, rule: LiveRule): boolean {
-    const owner = rootRanks(groupOf(rule), view).find((id) => id === view.self || this.#replication.isReplica(id));
+    const owner = rootRanks(groupOf(rule, view), view).find(
+      (id) => id === view.self || this.#replication.isReplica(id),
+    );
     return owner === view.self;
   }
 
@@ -132,9 +120,9 @@ export class AlertCore {
   }
 
   /** Returns the groups whose incomplete ticks are due for another attempt. The delay doubles after each attempt. */
-  #dueRetries({ nowMs, wallMs }: AlertContext, own: readonly LiveRule[]): ReadonlySet<string> {
+  #dueRetries({ view, nowMs, wallMs }: AlertContext, own: readonly LiveRule[]): ReadonlySet<string> {
     const isIncomplete = (rule: LiveRule): boolean => this.#progressOf(wallMs, rule).incompleteTickMs !== undefined;
-    const incomplete = new Set<string>(own.filter(isIncomplete).map(groupOf));
+    const incomplete = new Set<string>(own.filter(isIncomplete).map((rule) => groupOf(rule, view)));
     for (const group of this.#retries.keys()) if (!incomplete.has(group)) this.#retries.delete(group);
     const due = new Set<string>();
     for (const group of incomplete) {
@@ -153,7 +141,7 @@ export class AlertCore {
     const retries = this.#dueRetries(context, own);
     const due = new Map<string, { readonly tickMs: number; readonly rules: LiveRule[] }>();
     for (const rule of own) {
-      const group = groupOf(rule);
+      const group = groupOf(rule, context.view);
       if (this.#evaluating.has(group)) continue;
       const progress = this.#progressOf(wallMs, rule);
       const tickMs = progress.dueTick(wallMs) ?? (retries.has(group) ? progress.incompleteTickMs : undefined);

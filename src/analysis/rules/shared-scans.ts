@@ -1,0 +1,47 @@
+/** Runs the queries of several SQL rules as one job, if they read the same window of the same logs. */
+
+import type { RuleRequest, RuleResult, RunRuleQuery } from "./rule-query.js";
+
+const MAX_QUERIES_PER_SCAN = 32;
+/** These notes depend on the SQL, and a job does not say which of its queries caused them. */
+const QUERY_NOTES: ReadonlySet<string> = new Set(["pod-labels-unknown", "no-such-label"]);
+
+interface Batch {
+  readonly queries: string[];
+  /** Undefined if each query must run alone. */
+  readonly result: Promise<RuleResult | undefined>;
+}
+
+/** Returns a function like `run`, which combines the queries that it receives at the same moment. */
+export function sharingScans(run: RunRuleQuery): RunRuleQuery {
+  const batches = new Map<string, Batch>();
+  const open = (key: string, request: RuleRequest): Batch => {
+    const queries: string[] = [];
+    const result = Promise.resolve().then(() => {
+      batches.delete(key);
+      return queries.length > 1 ? runTogether(run, { ...request, also: queries.slice(1) }) : undefined;
+    });
+    return { queries, result };
+  };
+  const share = async (request: RuleRequest): Promise<RuleResult> => {
+    if (request.also !== undefined || request.inputs.length === 0) return await run(request);
+    // A job notes missing levels only if its first query reads them.
+    const key = JSON.stringify({ ...request, sql: /_level/i.test(request.sql) });
+    const batch = batches.get(key) ?? open(key, request);
+    const index = batch.queries.push(request.sql) - 1;
+    if (batch.queries.length < MAX_QUERIES_PER_SCAN) batches.set(key, batch);
+    else batches.delete(key);
+    const result = await batch.result;
+    const own = index === 0 ? result : result?.also[index - 1];
+    return result === undefined || own === undefined ? await run(request) : { ...result, table: own.table, also: [] };
+  };
+  return Object.assign(share, { scope: run.scope });
+}
+
+/** One rule's error must not affect the others, and a rule with a filter may not need the logs that are missing. */
+async function runTogether(run: RunRuleQuery, request: RuleRequest): Promise<RuleResult | undefined> {
+  const result = await run(request).catch(() => undefined);
+  const isShared =
+    result?.status.state === "COMPLETED" && !result.status.typedNotes?.some(({ code }) => QUERY_NOTES.has(code));
+  return isShared ? result : undefined;
+}
