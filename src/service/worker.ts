@@ -3,7 +3,7 @@
 import { assert } from "../base/assert.js";
 import { useCountriesOf } from "../client/local/own-countries.js";
 import { actAs } from "../client/remote/acting.js";
-import { holdsTemporaryFiles } from "../sources/local/file-source.js";
+import { holdsTemporaryFiles, rememberFormats } from "../sources/local/file-source.js";
 import { confine } from "../sources/model/confinement.js";
 import { failureOf } from "./failure.js";
 import type { Reply, Route } from "./route.js";
@@ -17,6 +17,7 @@ const send = (message: FromWorker): void => void process.send?.(message, undefin
 
 /** Serves requests until the server exits or interrupts this process. */
 export async function serveRequests(routes: readonly Route[]): Promise<void> {
+  rememberFormats();
   // SIGINT lets a running query cancel its job.
   process.once("disconnect", () => process.kill(process.pid, "SIGINT"));
   const unacknowledged: (() => void)[] = [];

@@ -26,6 +26,7 @@ export { detectionRequest, isDetected, requestInZone } from "../formats/detectio
 export { type FormatSample, resolveFormat, sampleLines } from "../formats/detection/detect-format.js";
 export { arrayDoubt, arrayDoubts } from "../formats/doubts/array-keys.js";
 export { type Doubt, doubtsOf } from "../formats/doubts/doubts.js";
+export { type Census, SampleCensus } from "../formats/doubts/sample-census.js";
 export { typeOfValues } from "../formats/inference/column-types.js";
 export { type DeclaredColumn, withDeclaredColumns } from "../formats/inference/declared-columns.js";
 export { suggestedOffset } from "../formats/inference/file-times.js";

@@ -2,7 +2,7 @@
 
 import type { FileDescription } from "../../ports/source-catalog.js";
 import type { ExactStats } from "../model/file-state.js";
-import { recentFormats } from "./recent-formats.js";
+import { knownFormats, newKnownFiles } from "../sampling/known-formats.js";
 
 /** The metadata that changes when a file does. */
 type Fingerprint = Pick<ExactStats, "size" | "mtimeMs" | "ctimeMs" | "ino">;
@@ -17,6 +17,8 @@ const MIN_AGE_MS = 10_000;
 const DIGEST_BYTES = 60;
 /** Maximum number of cached digests. That covers 1 TiB of logs. */
 const MAX_DIGESTS = 1024 ** 2;
+/** About 4 GiB of logs, or 400 short files. */
+const SMALL_DIGESTS = 4096;
 /** The fixed cost of an entry, in digests. */
 const ENTRY_DIGESTS = 8;
 
@@ -26,11 +28,17 @@ interface Entry {
 }
 
 export class DescriptionCache {
+  readonly knownFiles = newKnownFiles();
   /** Detects the format of a file whose description is not cached. */
-  readonly formatOf = recentFormats();
+  readonly formatOf = knownFormats(undefined, this.knownFiles);
   /** Least recently used first. */
   readonly #entries = new Map<string, Entry>();
   #digests = 0;
+
+  /** Whether describing all files again would take only a moment, given their formats. */
+  get isSmall(): boolean {
+    return this.#digests <= SMALL_DIGESTS;
+  }
 
   get(key: string, now: Fingerprint): FileDescription | undefined {
     const entry = this.#entries.get(key);

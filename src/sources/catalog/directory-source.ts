@@ -4,10 +4,12 @@ import { closeSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
 import { definedOnly } from "../../base/defined-only.js";
 import { messageOf } from "../../base/message-of.js";
+import { rotationOf } from "../../base/rotated-names.js";
 import { FormatError } from "../../engine/front/formats.js";
 import type { IndexNeedles } from "../../job/needles.js";
 import type { Locator } from "../../ports/executor.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
+import { BufferPool } from "../../runtime/buffer-pool.js";
 import { type Discovery, MovedFileError } from "../discover.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
 import { exactFstat, identityOf } from "../files/file-identity.js";
@@ -20,9 +22,10 @@ import { isBeingWritten } from "../model/quiet-time.js";
 import type { DescribedFile, Listing, Source } from "../model/source.js";
 import { unreadableFile } from "../model/unreadable-file.js";
 import { fileLocator } from "../reading/open-reader.js";
+import { SAMPLE_BYTES } from "../reading/sample.js";
 import { describeFile } from "../sampling/describe-file.js";
 import { KEY_SAMPLE_BYTES } from "../sampling/sample-keys.js";
-import { seekTime } from "../sampling/seek-time.js";
+import { MARGIN_BYTES, seekTime } from "../sampling/seek-time.js";
 import { timeSpanOf } from "../sampling/time-span.js";
 import type { DescriptionCache } from "./description-cache.js";
 import type { FileGenerations } from "./file-generations.js";
@@ -76,6 +79,8 @@ export async function describeDirectory(request: DirectoryRequest, state: Inspec
   return { files: [...readable, ...unreadable], ...(duplicates.length > 0 && { duplicates }), pinned: source.pinned };
 }
 
+const heads = new BufferPool(SAMPLE_BYTES);
+
 interface DirectoryFile extends DescribedFile {
   readonly description: FileDescription;
   readonly identity: string;
@@ -88,6 +93,7 @@ class DirectorySource implements Source<DirectoryFile> {
   readonly #request: DirectoryRequest;
   readonly #state: InspectorState;
   #newestPaths: ReadonlySet<string> = new Set();
+  readonly #rotatedLogs = new Set<string>();
 
   constructor(request: DirectoryRequest, state: InspectorState) {
     this.#directory = new ConfinedDirectory(request);
@@ -98,6 +104,10 @@ class DirectorySource implements Source<DirectoryFile> {
   async list(glob: string): Promise<Listing> {
     const listing = await this.#directory.list(glob);
     if (this.#request.detail === "versions" && canReopen) this.#newestPaths = newestOf(listing.files);
+    for (const path of this.#request.seekMs === undefined ? [] : listing.files.keys()) {
+      const { log } = rotationOf(path);
+      if (log !== path) this.#rotatedLogs.add(log);
+    }
     return listing;
   }
 
@@ -167,7 +177,9 @@ class DirectorySource implements Source<DirectoryFile> {
   readonly #findTimes = (file: FileDescription, locator: Locator): Partial<FileDescription> => {
     const { seekMs, detail } = this.#request;
     if (detail === "names") return timeSpanOf({ ...file, locator, size: file.scanSize });
-    return seekMs === undefined ? {} : seekTime({ ...file, locator, size: file.scanSize }, seekMs);
+    // A small file is read whole. Its start matters only for the archives of its log.
+    const isNeeded = file.scanSize > MARGIN_BYTES || this.#rotatedLogs.has(rotationOf(file.path).log);
+    return seekMs === undefined || !isNeeded ? {} : seekTime({ ...file, locator, size: file.scanSize }, seekMs);
   };
 
   /** `fileCount` files share the sample of keys. */
@@ -185,13 +197,16 @@ class DirectorySource implements Source<DirectoryFile> {
     const cached = descriptions.get(key, stats);
     if (cached !== undefined) return [cached];
     try {
-      const found = await describeFile(path, descriptor, {
-        format,
-        realPath: pathOfOpen(descriptor, location),
-        formatOf: descriptions.formatOf,
-        excludesPartialLine: isBeingWritten(stats.mtimeMs, wallMs),
-        openArchive: () => archives.open(path, location, descriptor, wallMs),
-      });
+      const found = await heads.lend((headBuffer) =>
+        describeFile(path, descriptor, {
+          headBuffer,
+          format,
+          realPath: pathOfOpen(descriptor, location),
+          formatOf: descriptions.formatOf,
+          excludesPartialLine: isBeingWritten(stats.mtimeMs, wallMs),
+          openArchive: () => archives.open(path, location, descriptor, wallMs),
+        }),
+      );
       return found.map((input) => {
         if (input instanceof InputError) return input;
         const description = descriptionOf(input, detail, keySampleBytes / found.length);

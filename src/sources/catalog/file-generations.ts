@@ -41,18 +41,17 @@ export class FileGenerations {
   generationOf(path: string, descriptor: number): string {
     const now = exactFstat(descriptor);
     const { ino, birthtimeMs, size, mtimeMs, ctimeMs } = now;
-    const fresh = digestOf(`${ino} ${size} ${mtimeMs} ${ctimeMs}`);
-    // A file of one leaf has no sealed range, so nothing cached of it survives an append anyway.
-    if (size <= LEAF_BYTES && !this.#files.has(path)) return fresh;
     const before = this.#files.get(path);
     const isSameFile = before !== undefined && isSameInode(before, now);
     if (isSameFile && size === before.size && mtimeMs === before.mtimeMs && ctimeMs === before.ctimeMs) {
       return before.generation;
     }
     const isAppended = isSameFile && size > before.size && tailOf(descriptor, before.size) === before.tail;
-    const generation = isAppended ? before.generation : fresh;
+    const generation = isAppended ? before.generation : digestOf(`${ino} ${size} ${mtimeMs} ${ctimeMs}`);
     this.#files.set(path, { ino, birthtimeMs, size, mtimeMs, ctimeMs, tail: tailOf(descriptor, size), generation });
-    this.#isDirty = true;
+    // Only whole leaves outlive an append in the stored cache, so the saved page need only follow the last of them.
+    const [was, is] = [leavesIn(before?.size ?? 0), leavesIn(size)];
+    this.#isDirty ||= (isAppended ? is !== was : is + was > 0) || this.#files.size > 2 * MAX_FILES;
     return generation;
   }
 
@@ -60,10 +59,15 @@ export class FileGenerations {
   save(): void {
     if (!this.#isDirty) return;
     this.#isDirty = false;
-    const newest = [...this.#files].sort(([, left], [, right]) => right.mtimeMs - left.mtimeMs).slice(0, MAX_FILES);
+    const newest = [...this.#files]
+      .sort(
+        ([, left], [, right]) =>
+          Math.sign(leavesIn(right.size)) - Math.sign(leavesIn(left.size)) || right.mtimeMs - left.mtimeMs,
+      )
+      .slice(0, MAX_FILES);
     this.#files = new Map(newest);
     try {
-      writePrivateText(this.#statePath, JSON.stringify(newest));
+      writePrivateText(this.#statePath, JSON.stringify(newest.filter(([, { size }]) => leavesIn(size) > 0)));
     } catch {
       this.#discardSaved();
     }
@@ -78,6 +82,9 @@ export class FileGenerations {
     }
   }
 }
+
+/** Returns the number of leaves that are followed by more text. */
+const leavesIn = (size: number): number => Math.max(0, Math.ceil(size / LEAF_BYTES) - 1);
 
 function load(path: string): Map<string, Observation> {
   try {

@@ -181,7 +181,7 @@ export class HeldFiles {
     const version = versionOf(file);
     const waiting = [done];
     this.#verifying.set(version, waiting);
-    this.#inspector.call("digests", { descriptor, start: file.holeSize ?? 0, fileBytes: file.scanSize }, (digests) => {
+    this.#inspector.digests({ descriptor, start: file.holeSize ?? 0, fileBytes: file.scanSize }, (digests) => {
       this.#verifying.delete(version);
       const outcome = conclude(digests !== undefined && isContentOf(file, digests));
       for (const notify of waiting) notify(outcome);

@@ -8,6 +8,7 @@ import { workerData } from "node:worker_threads";
 import type { Digest } from "../../base/ids.js";
 import type { Locator } from "../../ports/executor.js";
 import type { Listing } from "../../ports/source-catalog.js";
+import { returnMemoryWhenIdle } from "../../runtime/return-memory.js";
 import { serveCalls } from "../../runtime/service-thread.js";
 import { memberLocator } from "../archives/open-archive.js";
 import type { TarMember } from "../decoding/tar.js";
@@ -18,6 +19,7 @@ import type { WatchedSource } from "../gaps/gap-watcher.js";
 import { GapWatchers } from "../gaps/gap-watchers.js";
 import { nodeIndexDirectory } from "../index/index-directories.js";
 import { InputError } from "../model/input-error.js";
+import type { KnownFiles } from "../sampling/known-formats.js";
 import { DescriptionCache } from "./description-cache.js";
 import { type DescribedDirectory, type DirectoryRequest, describeDirectory } from "./directory-source.js";
 import { FileGenerations } from "./file-generations.js";
@@ -33,7 +35,16 @@ export interface MemberRequest extends SourceScope {
   readonly wallMs: number;
 }
 
-const dataDir = String(workerData);
+/** The `fileBytes` that follow `start` in an open file. */
+export type DigestRequest = Readonly<Record<"descriptor" | "start" | "fileBytes", number>>;
+
+export interface InspectorStart {
+  readonly dataDir: string;
+  /** What the previous thread has handed over. */
+  readonly knownFiles: KnownFiles | undefined;
+}
+
+const { dataDir, knownFiles } = workerData as InspectorStart;
 const state = {
   discovery: new Discovery(),
   descriptions: new DescriptionCache(),
@@ -41,6 +52,8 @@ const state = {
   generations: new FileGenerations(dataDir),
   indexDirectory: nodeIndexDirectory(dataDir),
 };
+
+for (const [key, file] of knownFiles ?? []) state.descriptions.knownFiles.set(key, file);
 
 const gapWatchers = new GapWatchers(dataDir);
 const objects = new ObjectInspector(state.archives);
@@ -53,6 +66,12 @@ const operations = {
   objectMember: (request: ObjectMemberRequest) => objects.openMember(request),
 
   watchGaps: async (sources: readonly WatchedSource[]) => gapWatchers.watch(sources),
+
+  /** Returns what the next thread needs, or undefined if this one holds something that would be costly to lose. */
+  async handOver(_: undefined): Promise<KnownFiles | undefined> {
+    const { archives, descriptions } = state;
+    return archives.isEmpty && descriptions.isSmall ? descriptions.knownFiles : undefined;
+  },
 
   /** Describes the files that match a glob, and the gaps among them. */
   async describe(
@@ -67,9 +86,15 @@ const operations = {
     return { files, pinned, gaps: gaps ?? [] };
   },
 
-  /** Computes the digests of the `fileBytes` that follow `start` in an open file. */
-  digests: async ({ descriptor, start, fileBytes }: Readonly<Record<"descriptor" | "start" | "fileBytes", number>>) =>
-    digestsOf(readerAt(descriptor, start), fileBytes),
+  /** Computes the digests of each range. They are undefined for a file that is shorter or unreadable. */
+  digests: async (ranges: readonly DigestRequest[]) =>
+    ranges.map(({ descriptor, start, fileBytes }) => {
+      try {
+        return digestsOf(readerAt(descriptor, start), fileBytes);
+      } catch {
+        return undefined;
+      }
+    }),
 
   /** Locates a member of an archive, and computes the digests of its first `fileBytes`. */
   async member(request: MemberRequest): Promise<{ locator: Locator; digests: readonly Digest[] } | undefined> {
@@ -96,4 +121,5 @@ const operations = {
 
 export type InspectorOperations = typeof operations;
 
+returnMemoryWhenIdle();
 serveCalls(operations);

@@ -22,6 +22,10 @@ export class OpenArchives {
     this.#directory = directory;
   }
 
+  get isEmpty(): boolean {
+    return this.#archives.size === 0;
+  }
+
   /** `path` appears in errors, and `location` is absolute. The caller keeps `descriptor`. Throws an InputError. */
   open(path: string, location: string, descriptor: number, wallMs: number): Promise<OpenArchive> {
     const { ino, size, mtimeMs, ctimeMs } = exactFstat(descriptor);

@@ -56,14 +56,14 @@ export class ConfinedDirectory {
   readonly #isLimited: boolean;
   /** The root as it was configured, which may be a symlink. */
   readonly #declaredRoot: string;
-  /** Each glob with its literal directory prefix, which rules out most paths cheaply. */
+  /** Each glob with its literal prefix, which rules out most paths cheaply. */
   readonly #excluded: readonly { readonly prefix: string; readonly glob: Glob }[];
 
   constructor({ directory, linkTargets, excluded = [], permitted }: SourceScope) {
     this.#declaredRoot = directory;
     this.#excluded = excluded
       .map((glob) => normalize(glob).replace(/\/$/, ""))
-      .map((glob) => ({ prefix: splitGlob(glob).directory, glob: compileGlob(glob) }));
+      .map((glob) => ({ prefix: /[*?[{\\]/.test(glob) ? splitGlob(glob).directory : glob, glob: compileGlob(glob) }));
     this.#root = resolvedOr(directory);
     this.#linkTargets = linkTargets.map((target) => ({ ...target, files: compilePermitted(target.permitted) }));
     this.#permitted = compilePermitted(permitted);
@@ -163,7 +163,7 @@ export class ConfinedDirectory {
   #resolve(path: string, kind: Kind): string | InputError | undefined {
     if (!isRelative(path) || !this.#exists(path, kind)) return undefined;
     try {
-      const resolved = realpathSync(join(this.#root, path));
+      const resolved = realpathSync.native(join(this.#root, path));
       if (this.#isExcluded(resolved)) return skipped(path, "to an excluded path");
       const owner = this.#ownerOf(resolved, kind);
       if (owner === "hidden") return undefined;
@@ -240,7 +240,7 @@ const skipped = (path: string, reason: string): InputError =>
 
 function resolvedOr(directory: string): string {
   try {
-    return realpathSync(directory);
+    return realpathSync.native(directory);
   } catch {
     return directory;
   }

@@ -6,6 +6,8 @@ import { contentReader } from "../../runtime/private-file.js";
 /** Reads into `target` from an offset. Returns the number of bytes read, which is 0 at the end. */
 export type ReadAt = (target: Uint8Array, position: number) => number;
 
+/** Most lines end within this distance, so it is searched first. */
+const NEAR_BYTES = 1024;
 const BLOCK_BYTES = 64 * 1024;
 const NEWLINE = 0x0a;
 
@@ -16,8 +18,12 @@ export function readerAt(descriptor: number, start = 0, key?: Key): ReadAt {
 }
 
 /** Returns fewer than `length` bytes only if the file ends first. */
-export function readRange(read: ReadAt, position: number, length: number): Buffer {
-  const bytes = Buffer.allocUnsafeSlow(length);
+export const readRange = (read: ReadAt, position: number, length: number): Buffer =>
+  readInto(read, position, Buffer.allocUnsafeSlow(length));
+
+/** Like {@link readRange}, but returns the start of `bytes`. */
+export function readInto(read: ReadAt, position: number, bytes: Buffer): Buffer {
+  const { length } = bytes;
   let filled = 0;
   for (let count = -1; count !== 0 && filled < length; filled += count)
     count = read(bytes.subarray(filled), position + filled);
@@ -26,8 +32,8 @@ export function readRange(read: ReadAt, position: number, length: number): Buffe
 
 /** Returns the offset after the last newline in the first `size` bytes, or 0 if there is none. */
 export function endOfLastLine(read: ReadAt, size: number): number {
-  for (let end = size; end > 0; end -= BLOCK_BYTES) {
-    const start = Math.max(0, end - BLOCK_BYTES);
+  for (let end = size, length = NEAR_BYTES; end > 0; end -= length, length = BLOCK_BYTES) {
+    const start = Math.max(0, end - length);
     const newline = readRange(read, start, end - start).lastIndexOf(NEWLINE);
     if (newline >= 0) return start + newline + 1;
   }

@@ -1,12 +1,13 @@
 /** Expands a glob below a directory. */
 
-import { readdir, realpath, stat } from "node:fs/promises";
+import { realpath, stat } from "node:fs/promises";
 import { join, sep } from "node:path";
 import { compileGlob } from "../../base/glob.js";
 import { originalOfLeftover } from "../../base/rotated-names.js";
 import { InputError } from "../model/input-error.js";
-import { isBeingWritten } from "../model/quiet-time.js";
-import { exactStat } from "./file-identity.js";
+import type { IsQuiet } from "../model/source.js";
+import { directoryState, entriesOf } from "./directory-state.js";
+import { exactStat, identityOf } from "./file-identity.js";
 
 /** All paths are relative to the root of the walk. */
 export interface Walk {
@@ -20,7 +21,7 @@ export interface Walk {
    * Returns true if every path certainly still refers to the same file. Adding, renaming or removing a file changes the time of
    * its directory, so one `stat` per directory replaces one per file.
    */
-  readonly isCurrent: () => boolean;
+  readonly isCurrent: (isQuiet?: IsQuiet) => boolean;
 }
 
 /**
@@ -38,10 +39,10 @@ export async function walkFiles(
   const skippedLinks: string[] = [];
   const problems: { path: string; problem: string }[] = [];
   const directoryStates = new Map<string, string | undefined>();
-  let hasLinks = false;
+  const linkTargets = new Map<string, string>();
   const visitLink = async (path: string): Promise<void> => {
-    hasLinks = true;
     if (!matches(path) && !reachesInto(path)) return;
+    linkTargets.set(join(root, path), targetOf(join(root, path)));
     const target = await targetKindOf(join(root, path));
     if (matches(path) && target !== "directory") {
       if (target !== "other") paths.push(path);
@@ -53,8 +54,10 @@ export async function walkFiles(
     }
   };
   const walk = async (relative: string): Promise<void> => {
-    directoryStates.set(join(root, relative), stateOf(join(root, relative)));
-    const entries = await readdir(join(root, relative), { withFileTypes: true }).catch((error: unknown) => {
+    const location = join(root, relative);
+    const directory = directoryState(location);
+    directoryStates.set(location, directory.state);
+    const entries = await entriesOf(location, directory).catch((error: unknown) => {
       if (!isNotFound(error)) problems.push({ path: relative, problem: `cannot be listed: ${codeOf(error)}` });
       return [];
     });
@@ -67,19 +70,22 @@ export async function walkFiles(
     }
   };
   await walk("");
-  const isCurrent = (): boolean =>
-    !hasLinks && [...directoryStates].every(([path, state]) => state !== undefined && state === stateOf(path));
+  const isCurrent = (isQuiet?: IsQuiet): boolean => {
+    for (const [path, state] of directoryStates)
+      if (state === undefined || !(isQuiet?.(path, state) || state === directoryState(path).state)) return false;
+    return [...linkTargets].every(([link, target]) => target === targetOf(link));
+  };
   const logs = glob.endsWith(".tmp") ? paths : paths.filter((path) => originalOfLeftover(path) === undefined);
   return { paths: logs.sort(), problems, skippedLinks, isCurrent };
 }
 
-/** Returns undefined for a directory that changed recently: its next change could have the same timestamp. */
-function stateOf(directory: string): string | undefined {
+/** Identifies what a symlink leads to, or why it leads nowhere. */
+function targetOf(link: string): string {
   try {
-    const { dev, ino, mtimeMs, ctimeMs } = exactStat(directory);
-    return isBeingWritten(Math.max(mtimeMs, ctimeMs), Date.now()) ? undefined : `${dev} ${ino} ${mtimeMs} ${ctimeMs}`;
-  } catch {
-    return undefined;
+    const stats = exactStat(link);
+    return `${identityOf(stats)} ${stats.birthtimeMs}`;
+  } catch (error) {
+    return codeOf(error);
   }
 }
 

@@ -18,6 +18,7 @@ import { fileLocator } from "../reading/open-reader.js";
 import { formatOf } from "../reading/sample.js";
 import { describeFile } from "../sampling/describe-file.js";
 import { readHeads, sendToHelper } from "../sampling/file-heads.js";
+import { knownFormats } from "../sampling/known-formats.js";
 
 /** With more files than this, the small ones are described in a batch. */
 const MANY_FILES = 100;
@@ -41,6 +42,13 @@ export interface SamplingOptions {
   /** See `DescribeOptions`. */
   readonly findsDoubts?: boolean;
   readonly defersDetection?: boolean;
+}
+
+let detect = formatOf;
+
+/** Makes a process that serves many requests reuse the formats of files, also while they grow. */
+export function rememberFormats(): void {
+  detect = knownFormats();
 }
 
 export class FileSource implements Source<InputFile> {
@@ -80,6 +88,7 @@ export class FileSource implements Source<InputFile> {
         format,
         findsDoubts,
         defersDetection,
+        formatOf: detect,
         realPath: path,
         openArchive: open,
       });

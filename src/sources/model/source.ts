@@ -30,8 +30,14 @@ export interface Listing {
   /** Anything that may hide more files, such as a directory that cannot be listed. */
   readonly problems: readonly InputError[];
   /** Returns true if listing again would certainly find the same files. */
-  readonly isCurrent?: () => boolean;
+  readonly isCurrent?: (isQuiet?: IsQuiet) => boolean;
 }
+
+/**
+ * Returns true if a file or directory has certainly not changed since the last call that returned false. `version` must differ
+ * whenever the path refers to another inode.
+ */
+export type IsQuiet = (path: string, version: string) => boolean;
 
 /** What discovery needs to know about a described file. */
 export interface DescribedFile {

@@ -7,7 +7,7 @@ import { memberLocator, type OpenArchive } from "../archives/open-archive.js";
 import { exactFstat } from "../files/file-identity.js";
 import { versionOf } from "../files/file-version.js";
 import { diskBytesOf, endOfHole } from "../files/leading-hole.js";
-import { endOfLastLine, type ReadAt, readerAt } from "../files/read-at.js";
+import { endOfLastLine, type ReadAt, readerAt, readInto } from "../files/read-at.js";
 import { InputError } from "../model/input-error.js";
 import type { DeferredDetection, InputFile } from "../model/source.js";
 import { headOf, type OpenFile, sampleText } from "../reading/encodings.js";
@@ -28,6 +28,8 @@ export interface DescribeOptions {
   readonly excludesPartialLine?: boolean;
   /** Replaces {@link formatOf}, for example with a cache. */
   readonly formatOf?: typeof formatOf;
+  /** Receives the start of the file, and must have `SAMPLE_BYTES`. Only a deferred detection refers to it afterward. */
+  readonly headBuffer?: Buffer;
   /** Called if the file is an archive. The archive must stay open while its members are read. */
   readonly openArchive: () => Promise<OpenArchive>;
 }
@@ -58,7 +60,8 @@ export async function describeFile(
 ): Promise<readonly (InputFile | InputError)[]> {
   const stats = exactFstat(descriptor);
   const whole = { path, read: readerAt(descriptor), size: stats.size, mtimeMs: stats.mtimeMs };
-  const head = headOf(whole);
+  const { headBuffer } = options;
+  const head = headBuffer === undefined ? headOf(whole) : readInto(whole.read, 0, headBuffer.subarray(0, stats.size));
   const place = { locator: fileLocator(options.realPath), diskBytes: diskBytesOf(stats), createdMs: stats.birthtimeMs };
   return await describeStored({ ...whole, ...place, version: versionOf(stats, head) }, options, head);
 }

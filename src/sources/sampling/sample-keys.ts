@@ -1,7 +1,7 @@
 /** Samples more of a JSON or logfmt file than format detection does, so that `SELECT *` also shows rare keys. */
 
 import { columnsInLines, keyedSpecOf, MAX_COLUMNS, splitLines, withColumns } from "../../engine/front/formats.js";
-import { type ReadAt, readRange } from "../files/read-at.js";
+import { type ReadAt, readInto, readRange } from "../files/read-at.js";
 import type { InputFile, SampledFormat } from "../model/source.js";
 import { isOneShot, withReader } from "../reading/open-reader.js";
 import { SAMPLE_BYTES } from "../reading/sample.js";
@@ -17,6 +17,8 @@ const NEW_KEY = {
   json: (known: string) => String.raw`"(?!(?:${known})")[^"\\\n]*"[ \t]*:`,
   logfmt: (known: string) => String.raw`(?:^|\s)(?!(?:${known})=)[^\s="]+=`,
 } as const;
+
+let blockBuffer: Buffer | undefined;
 
 type KeySample = Pick<SampledFormat, "format" | "isFullySampled">;
 
@@ -38,7 +40,10 @@ function readKeys(read: ReadAt, size: number | undefined, format: string, maxByt
   const patterns = new Map<string, RegExp | undefined>();
   for (let block = 0; block < blocks && (keyedSpecOf(sampled)?.columns.length ?? 0) <= MAX_COLUMNS; block += 1) {
     const start = isSequential ? 0 : Math.floor((block * (size - BLOCK_BYTES)) / (blocks - 1));
-    const text = readRange(read, start, length);
+    // Detection has already found the keys of this block.
+    if (!isSequential && start + length < SAMPLE_BYTES) continue;
+    blockBuffer ??= Buffer.allocUnsafeSlow(BLOCK_BYTES);
+    const text = isSequential ? readRange(read, start, length) : readInto(read, start, blockBuffer);
     if (text.length === size || (size === undefined && text.length < length)) {
       return {
         format: withColumns(format, columnsInLines(format, splitLines(text), 2 * MAX_COLUMNS)),

@@ -131,6 +131,7 @@ const MAX_DOTS = 6;
 
 /** Returns the JSON paths that a dotted name can denote: `a.b` is `{"a.b":1}` or `{"a":{"b":1}}`. */
 export function pathsOf(name: string): readonly (readonly string[])[] {
+  if (!name.includes(".")) return [[name]];
   const parts = name.split(".");
   if (parts.length - 1 > MAX_DOTS) return [[name], parts];
   return parts.flatMap((_, index) => {

@@ -1,0 +1,146 @@
+/**
+ * Counts the kinds of lines in the parts of a sample that change as a file grows. A line's kind says how the file's format reads
+ * it, and how it starts. Detection and doubts depend on those parts through such counts, which cost far less to compute.
+ */
+
+import { BoundedMap } from "../../../base/bounded-map.js";
+import { DAY_MS } from "../../../base/time-units.js";
+import { canonicalValue, RECORD_TIME } from "../canonical/canonical-fields.js";
+import { hasMessageCode } from "../canonical/message-codes.js";
+import { directiveOf } from "../definitions/changing-format.js";
+import { formatByName } from "../definitions/formats.js";
+import { edgeTimeMs } from "../inference/file-times.js";
+import { columnsInLines, keyedSpecOf } from "../inference/record-keys.js";
+import { isInferred } from "../inference/unify-types.js";
+import { runFieldProgram } from "../interpreter/field-program.js";
+import { splitLines } from "../lines/lines.js";
+import { type FormatSample, linesOf, PART_LINES, partsOf, withoutComments } from "../lines/sample-lines.js";
+import { cleanupOf } from "../model/cleanup.js";
+import type { Format } from "../model/format.js";
+import { latin1Of } from "../model/latin1.js";
+import { excerptKindsOf } from "./excerpts.js";
+
+const [LEVEL, MESSAGE] = [canonicalValue("_level"), canonicalValue("_message")];
+const NAMES: ReadonlySet<string> = new Set([RECORD_TIME, LEVEL, MESSAGE]);
+const MAX_TEMPLATES = 16_384;
+const FNV_PRIME = 0x01000193;
+const NEWLINE = 0x0a;
+const HEADER_BYTES = 120;
+const SHAPE_SYMBOLS = { parsed: 3, other: 12 };
+/** A time of day, and the zone that may follow it. */
+const CLOCK = /\d:\d\d:\d\d[\d.,]*(Z| ?[+-]\d\d:?\d\d| [A-Z]{1,4}[TM]\b| UTC| \w+\/\w+)?/g;
+/** Inference chooses these types by the values of all lines together. */
+const COLLECTIVE_TYPES: ReadonlySet<string> = new Set(["f64", "numbers", "decimals", "codes"]);
+
+/** The number of lines of each kind. Other properties of the sample have a count of 1. */
+export type Census = ReadonlyMap<string, number>;
+
+/** Turns `[main] 2026-03-02 up` into `[a] 0-0-0 a`. A run of words is one symbol. */
+const shapeOf = (text: string, symbols: number): string =>
+  text
+    .replace(/[A-Za-z\x80-\xff][\w\x80-\xff]*(?: [A-Za-z]\w*)*/g, "a")
+    .replace(/\d+/g, "0")
+    .slice(0, symbols);
+
+/** By the hash of a format and a line's template. Parsing a line takes a hundred times as long as hashing it. */
+const knownKinds = new BoundedMap<number, string>(MAX_TEMPLATES);
+/** Lets equal kinds share one string. */
+const kindNames = new BoundedMap<string, string>(MAX_TEMPLATES);
+
+/** FNV-1a, except that all words with a digit are alike. */
+function templateHash(line: Uint8Array, seed: number): number {
+  let hash = seed;
+  let beforeWord = seed;
+  let hasDigit = false;
+  for (let at = 0; at < line.length; at += 1) {
+    const byte = line[at] ?? 0;
+    const isDigit = byte >= 0x30 && byte <= 0x39;
+    const isWord = isDigit || ((byte | 0x20) >= 0x61 && (byte | 0x20) <= 0x7a);
+    hasDigit = isWord && (hasDigit || isDigit);
+    hash = Math.imul(hasDigit ? beforeWord ^ 0x30 : hash ^ byte, FNV_PRIME);
+    if (!isWord) beforeWord = hash;
+  }
+  return hash;
+}
+
+const zonesIn = (line: Uint8Array = new Uint8Array()): string =>
+  Array.from(latin1Of(line.subarray(0, HEADER_BYTES)).matchAll(CLOCK), ([, zone = "local"]) => zone).join();
+
+/** Takes the census of the samples of files with one format. */
+export class SampleCensus {
+  readonly #text: string;
+  readonly #format: Format;
+  readonly #isKeyed: boolean;
+  readonly #seed: number;
+
+  constructor(format: string) {
+    this.#text = format;
+    this.#format = formatByName(format);
+    this.#isKeyed = keyedSpecOf(format) !== undefined;
+    this.#seed = [...format].reduce((hash, character) => Math.imul(hash ^ character.charCodeAt(0), FNV_PRIME), 1);
+  }
+
+  take(sample: FormatSample): Census {
+    const [head = sample.bytes, ...later] = partsOf(sample);
+    const [middle = [], end = []] = later.map((part) => withoutComments(splitLines(part)));
+    const lines =
+      later.length === 0 ? linesOf(sample).sampled : [...middle.slice(0, PART_LINES), ...end.slice(-PART_LINES)];
+    const census = new Map<string, number>();
+    for (const kind of lines.map((line) => this.#kindOf(line))) census.set(kind, (census.get(kind) ?? 0) + 1);
+    for (const part of later.length === 0 ? [head] : later)
+      for (const kind of excerptKindsOf(latin1Of(part))) census.set(`start ${kind}`, 1);
+    // A template hides the date and the offset. They decide the year, the order of day and month, and the zone.
+    const days = [sample.referenceMs, edgeTimeMs(this.#format, sample, "last") ?? 0].map((ms) =>
+      Math.floor(ms / DAY_MS),
+    );
+    const cleanup = cleanupOf(later.length === 0 ? [head] : [head.subarray(0, head.indexOf(NEWLINE) + 1), ...later]);
+    return census.set(`days ${days}, zones ${zonesIn(lines.at(-1))}, cleanup ${cleanup}`, 1);
+  }
+
+  /** Whether the lines of a whole sample from `offset` on leave its columns as they are, and are all of `known` kinds. */
+  isOrdinaryAppend({ bytes }: FormatSample, offset: number, known: Pick<Census, "has">): boolean {
+    if (directiveOf(this.#text) !== undefined || (isInferred(this.#text) && !this.#isKeyed)) return false;
+    // The other formats of a mixed file are inferred from single lines of its start.
+    if (this.#format.others !== undefined) return false;
+    const appended = splitLines(bytes.subarray(offset));
+    if (!appended.every((line) => line.length === 0 || known.has(this.#kindOf(line)))) return false;
+    const columns = keyedSpecOf(this.#text)?.columns ?? [];
+    const types = new Map(columns.map(({ path, type }) => [JSON.stringify(path), type]));
+    const haveKnownTypes = (lines: readonly Uint8Array[]): boolean =>
+      columnsInLines(this.#text, lines).every(({ path, type }) => types.get(JSON.stringify(path)) === type);
+    const isLocal = !columns.some(({ type }) => COLLECTIVE_TYPES.has(type));
+    return (isLocal && haveKnownTypes(appended)) || haveKnownTypes(splitLines(bytes));
+  }
+
+  #kindOf(line: Uint8Array): string {
+    const template = templateHash(line, this.#seed);
+    const known = knownKinds.get(template);
+    if (known !== undefined) return known;
+    const found = this.#classify(line);
+    const kind = kindNames.get(found) ?? found;
+    kindNames.set(kind, kind);
+    knownKinds.set(template, kind);
+    return kind;
+  }
+
+  #classify(line: Uint8Array): string {
+    const parsed = runFieldProgram(this.#format, line, NAMES);
+    const header = latin1Of(line.subarray(0, HEADER_BYTES));
+    const [time, level, message] = [RECORD_TIME, LEVEL, MESSAGE].map((name) => parsed?.values.get(name));
+    const hasTime = typeof time === "bigint";
+    const hasLevel = level instanceof Uint8Array && level.length > 0;
+    // Another format may be inside the message of a general one.
+    const isOpen = message instanceof Uint8Array && (this.#format.isPlain || this.#format.isGeneral) && !this.#isKeyed;
+    return [
+      parsed?.isWhole,
+      parsed?.malformed,
+      parsed?.values.size,
+      hasTime,
+      hasLevel,
+      shapeOf(header.slice(0, 32), !hasTime && !this.#isKeyed ? SHAPE_SYMBOLS.other : 1),
+      isOpen ? shapeOf(latin1Of(message.subarray(0, 32)), SHAPE_SYMBOLS.parsed) : "",
+      zonesIn(line),
+      hasMessageCode(line),
+    ].join();
+  }
+}

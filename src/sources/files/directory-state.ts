@@ -1,0 +1,58 @@
+/** Detects changes to directories by their times, so that an unchanged directory is not read again. */
+
+import { type Dirent, statfsSync } from "node:fs";
+import { readdir } from "node:fs/promises";
+import { BoundedMap } from "../../base/bounded-map.js";
+import { isBeingWritten } from "../model/quiet-time.js";
+import { exactStat } from "./file-identity.js";
+
+/** ext4, XFS, Btrfs, tmpfs, overlayfs and F2FS from statfs(2), and OpenZFS. */
+const LOCAL_TYPES: ReadonlySet<number> = new Set([
+  0xef53, 0x58465342, 0x9123683e, 0x01021994, 0x794c7630, 0xf2f52010, 0x2fc12fc1,
+]);
+/** Linux takes file times from a clock that ticks at least 100 times per second. */
+const CLOCK_TICK_MS = 50;
+const MAX_DIRECTORIES = 8192;
+/** Reading a larger directory costs little compared with examining its files. */
+const MAX_CACHED_ENTRIES = 32;
+
+const localDevices = new BoundedMap<number, boolean>(256);
+const cache = new BoundedMap<string, { readonly state: string; readonly entries: readonly Dirent[] }>(MAX_DIRECTORIES);
+
+/** Whether only this kernel changes the file system, so that its times are never stale, and watchers get every event. */
+export function isLocalFileSystem(path: string): boolean {
+  try {
+    return process.platform === "linux" && LOCAL_TYPES.has(statfsSync(path).type);
+  } catch {
+    return false;
+  }
+}
+
+export interface DirectoryState {
+  /** Changes with every entry. Undefined if the directory changed so recently that its next change could have the same time. */
+  readonly state: string | undefined;
+  readonly isLocal: boolean;
+}
+
+export function directoryState(path: string): DirectoryState {
+  try {
+    const { dev, ino, mtimeMs, ctimeMs } = exactStat(path);
+    if (!localDevices.has(dev)) localDevices.set(dev, isLocalFileSystem(path));
+    const isLocal = localDevices.get(dev) === true;
+    const changedMs = Math.max(mtimeMs, ctimeMs);
+    const isRecent =
+      isLocal && ctimeMs % 1000 !== 0 ? Date.now() - changedMs < CLOCK_TICK_MS : isBeingWritten(changedMs, Date.now());
+    return { state: isRecent ? undefined : `${dev} ${ino} ${mtimeMs} ${ctimeMs}`, isLocal };
+  } catch {
+    return { state: undefined, isLocal: false };
+  }
+}
+
+/** Lists a directory whose state has just been taken. Rejects like `readdir`. */
+export async function entriesOf(path: string, { state, isLocal }: DirectoryState): Promise<readonly Dirent[]> {
+  const known = cache.get(path);
+  if (known !== undefined && known.state === state) return known.entries;
+  const entries = await readdir(path, { withFileTypes: true });
+  if (isLocal && state !== undefined && entries.length <= MAX_CACHED_ENTRIES) cache.set(path, { state, entries });
+  return entries;
+}

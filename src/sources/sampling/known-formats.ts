@@ -1,0 +1,118 @@
+/**
+ * Remembers the formats of files, so that an ordinary append costs no detection. A file is recognized by its text, so its format
+ * survives rotation.
+ *
+ * A format is reused only if detection has already returned it for samples like the current one: the start of the file is the
+ * same, and each count of its {@link Census} is between the counts of those samples. A new kind of line, or a share that keeps
+ * rising, therefore causes a detection, which either confirms the format and widens the bounds, or replaces it.
+ */
+
+import { isUtf8 } from "node:buffer";
+import { crc32 } from "node:zlib";
+import { BoundedMap } from "../../base/bounded-map.js";
+import { definedOnly } from "../../base/defined-only.js";
+import { digestOf } from "../../base/digest.js";
+import {
+  arrayDoubts,
+  type Census,
+  type FormatSample,
+  SampleCensus,
+  suggestedOffset,
+} from "../../engine/front/formats.js";
+import type { SampledFormat } from "../model/source.js";
+import { formatOf } from "../reading/sample.js";
+
+const MAX_FILES = 4096;
+const MAX_KINDS = 256;
+const KEY_BYTES = 1024;
+/** A file that has been idle for longer gets a census only once it changes. */
+const ACTIVE_MS = 10 * 60_000;
+const NEWLINE = 0x0a;
+
+/** The least and the greatest count of each kind. */
+type Bounds = ReadonlyMap<string, readonly [number, number]>;
+
+interface KnownFile {
+  readonly sampled: SampledFormat;
+  readonly headBytes: number;
+  readonly headCrc32: number;
+  /** Identifies everything else in the last sample. */
+  readonly rest: string;
+  readonly bounds: Bounds | undefined;
+}
+
+/** Its entries can be sent to another thread. */
+export type KnownFiles = Map<string, KnownFile>;
+
+export const newKnownFiles = (): KnownFiles => new BoundedMap(MAX_FILES);
+
+/** Returns a function like `detect`, which remembers its results in `files`. */
+export function knownFormats(detect = formatOf, files = newKnownFiles()): typeof formatOf {
+  return (sample, requested, findsDoubts = true) => {
+    const { bytes, middle = "", end = "", isWhole, createdMs, referenceMs } = sample;
+    const key = digestOf(JSON.stringify([requested, findsDoubts, isWhole, createdMs]), bytes.subarray(0, KEY_BYTES));
+    const seen = {
+      headBytes: bytes.length,
+      headCrc32: crc32(bytes),
+      rest: `${crc32(middle)} ${crc32(end)} ${referenceMs}`,
+    };
+    const last = files.get(key);
+    const isSameHead = last?.headBytes === seen.headBytes && last.headCrc32 === seen.headCrc32;
+    const known = isSameHead || (last !== undefined && isAppendedTo(last, bytes)) ? last : undefined;
+    const next =
+      known !== undefined && isSameHead && known.rest === seen.rest
+        ? known
+        : update(known, sample, () => detect(sample, requested, findsDoubts));
+    files.set(key, { ...next, ...seen });
+    return next.sampled;
+  };
+}
+
+const isAppendedTo = ({ headBytes, headCrc32 }: KnownFile, bytes: Uint8Array): boolean =>
+  bytes[headBytes - 1] === NEWLINE && crc32(bytes.subarray(0, headBytes)) === headCrc32;
+
+function update(
+  known: KnownFile | undefined,
+  sample: FormatSample,
+  detect: () => SampledFormat,
+): Pick<KnownFile, "sampled" | "bounds"> {
+  const startFrom = (sampled: SampledFormat): Pick<KnownFile, "sampled" | "bounds"> => {
+    const isActive = known !== undefined || Date.now() - sample.referenceMs < ACTIVE_MS;
+    const counts = isActive ? [...new SampleCensus(sampled.format).take(sample)] : undefined;
+    return { sampled, bounds: counts && new Map(counts.map(([kind, count]) => [kind, [count, count]])) };
+  };
+  if (known?.bounds === undefined) return startFrom(detect());
+  const { bounds, headBytes } = known;
+  const { offsetMinutes: _, ...lasting } = known.sampled;
+  const { format, doubts } = lasting;
+  const census = new SampleCensus(format);
+  const counts = census.take(sample);
+  // Columns are inferred from the start of a file, which still grows while the file is short.
+  const hasSameColumns = (): boolean =>
+    isUtf8(sample.bytes.subarray(headBytes)) &&
+    arrayDoubts(format, sample.bytes).every((doubt) => doubts?.includes(doubt)) &&
+    census.isOrdinaryAppend(sample, headBytes, bounds);
+  if (isWithin(counts, bounds) && (sample.bytes.length === headBytes || hasSameColumns()))
+    return { sampled: { ...lasting, ...definedOnly({ offsetMinutes: suggestedOffset(format, sample) }) }, bounds };
+  const sampled = detect();
+  const isConfirmed = sampled.format === format && String(sampled.doubts) === String(doubts);
+  return isConfirmed && bounds.size < MAX_KINDS ? { sampled, bounds: widened(bounds, counts) } : startFrom(sampled);
+}
+
+function isWithin(counts: Census, bounds: Bounds): boolean {
+  for (const kind of counts.keys()) if (!bounds.has(kind)) return false;
+  for (const [kind, [min, max]] of bounds) {
+    const count = counts.get(kind) ?? 0;
+    if (count < min || count > max) return false;
+  }
+  return true;
+}
+
+function widened(bounds: Bounds, counts: Census): Bounds {
+  return new Map(
+    [...bounds.keys(), ...counts.keys()].map((kind) => {
+      const [[min, max], count] = [bounds.get(kind) ?? [0, 0], counts.get(kind) ?? 0];
+      return [kind, [Math.min(min, count), Math.max(max, count)]];
+    }),
+  );
+}

@@ -1,0 +1,15 @@
+import { expect, test } from "vitest";
+import { CollectionPolicy } from "../../../src/runtime/return-memory.js";
+
+const MIB = 2 ** 20;
+
+test("garbage is collected after growth, and ever more rarely if the memory is in use", () => {
+  const policy = new CollectionPolicy(30 * MIB);
+  expect(policy.isDue(38 * MIB, 1e9)).toBe(false);
+  const minutes = Array.from({ length: 20 }, (_, minute) => minute).filter((minute) => {
+    const isDue = policy.isDue(200 * MIB, minute * 60_000);
+    if (isDue) policy.noteCollection(200 * MIB, minute * 60_000);
+    return isDue;
+  });
+  expect(minutes).toEqual([0, 1, 3, 7, 15]);
+});
