@@ -24,7 +24,9 @@ async function main(): Promise<void> {
   await loadZstd(async () => ({ compress: copy, decompress: copy }));
   let failed = 0;
   for (let count = 1; count <= seeds; count += 1) {
-    const violation = await simulateKeeper(first + count - 1);
+    const seed = first + count - 1;
+    const violation =
+      (await simulateKeeper(seed)) ?? (await simulateKeeper(seed, true))?.concat("\n  with quick polls");
     if (violation !== undefined) console.log(violation);
     failed += Number(violation !== undefined);
     if (count === seeds || count % REPORT_EVERY === 0) console.log(`${failed} of ${count} seeds failed`);

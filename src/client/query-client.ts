@@ -80,6 +80,10 @@ export interface ClientOptions {
   readonly observer?: QueryObserver | undefined;
   /** The times that the queries of a snapshot need. A single query needs only its own time range. */
   readonly extent?: Extent | undefined;
+  /** The time to which most queries of a snapshot seek, in Unix milliseconds. A cluster then lists the files only once. */
+  readonly seekMs?: number | undefined;
+  /** No query names a field, so a cluster need not search the files for rare keys. */
+  readonly needsNoKeys?: boolean | undefined;
   /** Later snapshots will run the same queries, which should then read only the appended lines. */
   readonly repeats?: boolean | undefined;
   /** With `allowIncomplete`, answers without a node that fails during a query, instead of waiting until the deadline. */
@@ -231,6 +235,8 @@ export interface Snapshot {
   readonly fields: ReadonlySet<string>;
   readonly traits: SnapshotTraits;
   readonly bytes: number;
+  /** The number of listings that a cluster makes of the files: one per node for a private source. */
+  readonly holders?: number;
   /** What was read to find the files that satisfy `InputScreen.lineCondition`, if the others are omitted. */
   readonly screened?: { readonly lines: number; readonly bytes: number; readonly ruledOutBytes: number } | undefined;
   /** The stored size of the files that were omitted because of `InputScreen.sinceMs`. */

@@ -6,3 +6,6 @@ import type { ByteRange } from "./tree.js";
 export interface BundledFile extends ByteRange {
   readonly fileName: string;
 }
+
+/** A holder lists at least this many of its newest removed logs singly, so a shorter listing has no bundles of logs. */
+export const MIN_UNBUNDLED_LOGS = 1024;

@@ -55,9 +55,10 @@ export class Commits {
     return Math.max(this.#options.delayMs, Math.min(HEARTBEAT_MS, this.#retention.ageMs / 2));
   }
 
-  get #hasNews(): boolean {
+  /** Whether the next commit follows the last one by `--keep-delay`. */
+  get hasNews(): boolean {
     // One more commit after the last lines moves the watermark past them.
-    const hadFrames = (this.#options.archive.set.segments.at(-1)?.frames.length ?? 0) > 0;
+    const hadFrames = (this.#options.archive.set.segments.at(-1)?.textBytes ?? 0) > 0;
     return hadFrames || this.#table.hasChanges;
   }
 
@@ -80,7 +81,7 @@ export class Commits {
   dueInMs(isPaused: boolean): number {
     return (
       this.#committedAtMs +
-      (this.#hasNews && !isPaused ? this.#options.delayMs : this.#heartbeatMs) -
+      (this.hasNews && !isPaused ? this.#options.delayMs : this.#heartbeatMs) -
       this.#clock.nowMs()
     );
   }

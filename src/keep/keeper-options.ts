@@ -17,7 +17,7 @@ export interface KeeperOptions<Input extends Copier = Copier>
   readonly zone: string;
   readonly owner?: OwnerSettings;
   readonly clock: KeeperClock;
-  readonly files: Pick<SourceFiles, "lastChangeMs" | "watch">;
+  readonly files: Pick<SourceFiles, "lastChangeMs" | "watch" | "changes">;
   readonly parser: TextParser;
   openCopier(context: CopierContext): Input;
   newStreamId(): string;

@@ -3,6 +3,7 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { assert } from "../base/assert.js";
 import type { Log } from "../ports/log.js";
+import { returnMemoryWhenIdle } from "../runtime/return-memory.js";
 import { serveCalls } from "../runtime/service-thread.js";
 import { loadZstd } from "../sources/kept/zstd-codec.js";
 import { type KeeperOperations, KeptSources } from "./kept-sources.js";
@@ -35,4 +36,5 @@ const sources: Promise<KeptSources> = loadZstd().then(() => {
   return kept;
 });
 
+returnMemoryWhenIdle();
 serveCalls<KeeperOperations>(sources);

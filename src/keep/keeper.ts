@@ -27,6 +27,12 @@ const POLLS: PollPolicy = {
   idleAfterMs: 12_000,
   idle: { intervalMs: 2_000, share: 0.003, maxMs: 10_000 },
 };
+/** A thorough poll precedes that of a commit by up to this long, to show which last records are final. */
+const LEAD_MS = 400;
+/** The longest time between thorough polls. */
+const THOROUGH_MS = 10_000;
+/** How often quick rounds check the disk and start the upkeep. */
+const UPKEEP_MS = 4_000;
 /** Queries wait for a round to end. */
 const ROUND_MS = 200;
 /** How long a query waits for the keeper. */
@@ -56,6 +62,10 @@ export class Keeper<Input extends Copier = Copier> {
   /** Whether all segments are known, and have their final numbers. */
   #isConnected = false;
   #hasBacklog = false;
+  /** Whether the last poll was quick. See `Copier.poll`. */
+  #wasQuick = false;
+  #thoroughAtMs = Number.NEGATIVE_INFINITY;
+  #upkeepAtMs = Number.NEGATIVE_INFINITY;
   /** The number of unreadable segments. It falls when one is restored. */
   #unreadable = 0;
   #pause: KeeperStatus["pause"] = "starting";
@@ -134,7 +144,7 @@ export class Keeper<Input extends Copier = Copier> {
         const copier = this.#copier ?? this.#begin();
         if (copier === undefined || this.#isStopped)
           throw new Error(this.#problems.get("start") ?? "the keeper has stopped");
-        if (!this.#schedule.hasPolledSince(askedAtMs)) await this.#poll(copier);
+        if (this.#wasQuick || !this.#schedule.hasPolledSince(askedAtMs)) await this.#poll(copier);
         if (this.#pause === "starting" || this.#commits.isFull) await this.#updatePause();
         if (this.#commits.isFull) await this.#commit(copier);
         await this.#copy(copier, true);
@@ -248,8 +258,23 @@ export class Keeper<Input extends Copier = Copier> {
     await this.#attempt("copy", async () => {
       this.#hasBacklog = await this.#exclusively(() => this.#round(false));
     });
+    if (!this.#isUpkeepDue) return;
+    this.#upkeepAtMs = this.#clock.nowMs();
     if (this.#isConnected) await this.#attempt("delete", () => this.#upkeep.run());
     this.options.onStatus();
+  }
+
+  get #isUpkeepDue(): boolean {
+    return !this.#wasQuick || this.#clock.nowMs() - this.#upkeepAtMs >= UPKEEP_MS;
+  }
+
+  /** Whether a commit is scheduled, and is not imminent. */
+  get #mayPollQuickly(): boolean {
+    const commits = this.#commits;
+    if (this.options.files.changes === undefined || this.#pause !== undefined || this.#schedule.isWatching)
+      return false;
+    if (!commits.hasNews || commits.isDue || this.#hasBacklog) return false;
+    return this.#clock.nowMs() - this.#thoroughAtMs < (commits.dueInMs(false) > LEAD_MS ? THOROUGH_MS : LEAD_MS);
   }
 
   /** Resumes from the newest segment. Returns undefined if that is not known. */
@@ -275,9 +300,10 @@ export class Keeper<Input extends Copier = Copier> {
     const copier = this.#copier ?? this.#begin();
     if (copier === undefined || (this.#isStopped && !isLast)) return false;
     // A backlog is copied in many rounds, between which a large source is not listed each time.
-    if (!this.#hasBacklog || isLast || this.#schedule.isDue) await this.#poll(copier);
+    if (!this.#hasBacklog || isLast || this.#wasQuick || this.#schedule.isDue)
+      await this.#poll(copier, !isLast && this.#mayPollQuickly);
     const wasPaused = this.#pause !== undefined;
-    await this.#updatePause();
+    if (this.#isUpkeepDue) await this.#updatePause();
     if (this.#unreadable > this.options.archive.set.unreadable.size) copier.reconcile();
     this.#unreadable = this.options.archive.set.unreadable.size;
     const hasMore = await this.#copy(copier, false);
@@ -285,6 +311,7 @@ export class Keeper<Input extends Copier = Copier> {
       if (!wasPaused) await this.#commit(copier);
       return false;
     }
+    if (this.#wasQuick) return hasMore || this.#commits.isDue;
     if (isLast || this.#commits.isDue) await this.#commit(copier);
     return hasMore;
   }
@@ -299,15 +326,18 @@ export class Keeper<Input extends Copier = Copier> {
     return !hasRoom();
   }
 
-  async #poll(copier: Input): Promise<void> {
+  async #poll(copier: Input, isQuick = false): Promise<void> {
+    this.#wasQuick = isQuick;
+    if (!isQuick) this.#thoroughAtMs = this.#clock.nowMs();
     const newest = this.options.archive.set.segments.at(-1);
     const gap = this.#downtime.beginPoll(this.#schedule.isWatching, newest);
     if (gap !== undefined) this.#table.gaps.push(gap);
-    await this.#schedule.run(() => copier.poll());
+    await this.#schedule.run(() => copier.poll(isQuick));
     this.#downtime.endPoll();
   }
 
   #commit(copier: Input): Promise<void> {
+    this.#upkeepAtMs = Number.NEGATIVE_INFINITY;
     return this.#commits.write(copier, this.#isConnected);
   }
 

@@ -37,7 +37,7 @@ import { contentOf, parseGeneration } from "./serving/kept-version.js";
 import { narrowKept } from "./serving/narrow-kept.js";
 import { openKept } from "./serving/open-kept.js";
 import { commitStream, planSource, type SourcePlan } from "./serving/plan-source.js";
-import { type StreamFilter, selectStreams, unreadableSegments } from "./serving/select-streams.js";
+import { type StreamFilter, selectStreams, unpackStreams, unreadableSegments } from "./serving/select-streams.js";
 import { StandIn, type StandInOptions } from "./serving/stand-in.js";
 import { openDestination } from "./stores/destination.js";
 import { DirectoryStore } from "./stores/directory-store.js";
@@ -84,6 +84,7 @@ export class KeptSources {
       minFreeShare,
       maxBytes: start.maxColumnBytes,
       log,
+      uploads: remote !== undefined,
       standIns: this.#standIns,
       onResized: onStatus,
     });
@@ -156,6 +157,7 @@ export class KeptSources {
     const keeper = keeperIn(this.#directories, request.source);
     const { archive } = keeper.options;
     await archive.noticeRestores();
+    await unpackStreams(archive.set, this.#filterOf(request), CLOCK.pause);
     const { streams, replaced, recovered, streamIds, notes, unfinished } = await planSource(
       keeper,
       this.#filterOf(request),

@@ -1,7 +1,7 @@
 /** Decides which segments to merge, and which to delete. */
 
 import { HOUR_MS } from "../base/time-units.js";
-import type { KeeperState, Retention } from "./segments/segment-format.js";
+import type { Frame, KeeperState, Retention } from "./segments/segment-format.js";
 import type { Segment } from "./segments/segment-set.js";
 import type { SteadyTime } from "./steady-time.js";
 
@@ -58,7 +58,9 @@ export function retainedSegment(
   // The newest segment may have been spared only for being the newest.
   if (segment === undefined || (expired === segments.length - 1 && segment.storedBytes > retainedBytesOf(tighter)))
     return undefined;
-  const fromMs = segment.frames.reduce((min, { times }) => Math.min(min, times?.[0] ?? min), segment.startMs);
+  const timed: readonly Pick<Frame, "times">[] =
+    segment.times[0] > Number.NEGATIVE_INFINITY ? [segment] : segment.frames;
+  const fromMs = timed.reduce((min, { times }) => Math.min(min, times?.[0] ?? min), segment.startMs);
   return { first: segment.first, fromMs, endMs: segment.endMs };
 }
 

@@ -12,12 +12,13 @@ import { loadNotes, storeNotes } from "../job/stored-notes.js";
 import { storedGlobOf } from "../job/stored-view.js";
 import type { PlanJob } from "../ports/planner.js";
 import { noteOnSkipped, selectAccessLogs } from "./access-logs.js";
+import { chooseSpans, isRepeated } from "./choose-spans.js";
 import { kindsOf, notedFilesOf } from "./file-kinds.js";
 import { fileNotes } from "./file-notes.js";
 import { formatNotes, queryNotes } from "./format-notes.js";
 import { jobZonesOf } from "./job-zones.js";
 import { joinedTables } from "./joined-tables.js";
-import { compareDescribed, describedKeyOf, isRepeated, manifestFiles, spanLevelOf } from "./manifest-files.js";
+import { compareDescribed, describedKeyOf, manifestFiles } from "./manifest-files.js";
 import { type ManifestDraft, stateOf, withFormats } from "./manifest-state.js";
 import { type FoundInput, isReadable, missingFilesRefusal, missingInputOf, versionNotes } from "./missing-files.js";
 import { formatsToScan, mergeSelections, unifyFormats } from "./query-state.js";
@@ -58,12 +59,14 @@ export function draftManifest(
     compareDescribed,
   );
   const explicit = found.filter(({ description }) => description.summary === undefined);
-  const spanLevel = spanLevelOf(
-    explicit,
-    threadsOf(explicit),
-    isRepeated(request) ? undefined : request.seek,
-    request.extent,
-  );
+  const { spanLevel, dividesTails } = chooseSpans(explicit, {
+    ...request,
+    threads: threadsOf(explicit),
+    seek: request.seek,
+    extent: listedExtentOf(request),
+    repeats: isRepeated(request),
+    nowMs: header.nowMs,
+  });
   const described = found.map(({ format }) => format);
   const readsMessages = header.revisions?.[EMBEDDED_FIELDS] !== undefined;
   const scanned = readsMessages ? formatsToScan(described, request.format) : described;
@@ -75,7 +78,7 @@ export function draftManifest(
     formats,
     tables,
     seek: request.seek,
-    repeats: isRepeated(request),
+    dividesTails,
     nowMs: header.nowMs,
   });
   const lacking = missingInputOf(inputs, request);

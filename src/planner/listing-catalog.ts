@@ -15,9 +15,10 @@ import type {
   StandInRequest,
 } from "../ports/source-catalog.js";
 import { callCatalog, EMPTY_LISTING } from "../sources/model/listing.js";
+import { chooseSpans } from "./choose-spans.js";
 import { kindsOf } from "./file-kinds.js";
 import type { ListingStore } from "./listing-store.js";
-import { compareDescribed, manifestFiles, spanLevelOf } from "./manifest-files.js";
+import { compareDescribed, manifestFiles } from "./manifest-files.js";
 import { withoutRuledOut } from "./manifest-state.js";
 import { formatsToScan } from "./query-state.js";
 import { ruleOutFiles } from "./search-indexes.js";
@@ -84,8 +85,15 @@ export class ListingCatalog implements SourceCatalog {
       request.format,
     );
     const seek = (sinceMs ?? newestBytes) === undefined ? undefined : definedOnly({ sinceMs, newestBytes });
-    const spanLevel = spanLevelOf(found, this.#self.threads, repeats ? undefined : seek, request.extent);
-    const files = manifestFiles(found, { spanLevel, formats, seek, repeats, nowMs: this.#clock.wallMs() });
+    const nowMs = this.#clock.wallMs();
+    const { spanLevel, dividesTails } = chooseSpans(found, {
+      ...request,
+      threads: this.#self.threads,
+      seek,
+      repeats,
+      nowMs,
+    });
+    const files = manifestFiles(found, { spanLevel, formats, seek, dividesTails, nowMs });
     const kinds = kindsOf(found, files);
     if (JSON.stringify(kinds).length > MAX_KIND_CHARACTERS) return all;
 

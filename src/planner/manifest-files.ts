@@ -4,12 +4,10 @@ import { compare } from "../base/compare.js";
 import { definedOnly } from "../base/defined-only.js";
 import type { Member } from "../cluster/member.js";
 import { hasUnlistedKeys, reachOf } from "../engine/front/formats.js";
-import type { Extent } from "../job/extent.js";
 import { NOT_A_FILE } from "../job/listed-files.js";
 import { compareFiles, type ManifestFile } from "../job/manifest.js";
-import type { JobRequest, Seek } from "../job/request.js";
-import { isEvaluation } from "../job/submitter.js";
-import { chooseSpanLevel, type SpanLevel } from "../job/tree.js";
+import type { Seek } from "../job/request.js";
+import type { SpanLevel } from "../job/tree.js";
 import { foldDigests, IDLE_FILE_MS, spanRangeLevelOf, tailDigestsOf } from "../job/vertex-key.js";
 import { type SeekableFile, seekOffsets } from "./seek-offsets.js";
 import type { SourceFile } from "./source-files.js";
@@ -18,41 +16,27 @@ export interface DescribedFile extends Pick<SourceFile, "source" | "node" | "des
   readonly holders: readonly Pick<Member, "id" | "zone">[];
 }
 
-interface Reading {
+export interface SpanChoice {
   readonly spanLevel: SpanLevel;
+  /** Whether the last span of a growing file is divided into leaves, which a repeated query then finds in the cache. */
+  readonly dividesTails: boolean;
+}
+
+interface Reading extends SpanChoice {
   /** The format of each file. */
   readonly formats: readonly string[];
   readonly seek: Seek | undefined;
   /** The indexes of the files to which seeking does not apply. */
   readonly tables?: ReadonlySet<number>;
-  /** A rule or a dashboard repeats its query, so it gains from caching the parts of a span that is still growing. */
-  readonly repeats: boolean;
   readonly nowMs: number;
 }
 
-/** One thread reads this much of a kept log in a tenth of a second. */
-const SMALL_READ_BYTES = 16 * 2 ** 20;
-
-export const isRepeated = (request: JobRequest): boolean => isEvaluation(request) || request.repeats === true;
-
-/**
- * If `seek` leaves little of kept logs, the spans are as large as possible, since most are empty. Omit it if the query repeats.
- * A search without a start time may go on to scan everything with the same spans, so that does not apply to it.
- */
-export function spanLevelOf(found: readonly DescribedFile[], threads: number, seek?: Seek, extent?: Extent): SpanLevel {
-  const sizes = found.map(({ description }) => description.scanSize);
-  const keptBytes = found.reduce((sum, { description }) => sum + (description.isKept ? description.scanSize : 0), 0);
-  const offsets =
-    seek === undefined || (seek.sinceMs ?? extent?.sinceMs) === undefined || keptBytes <= SMALL_READ_BYTES
-      ? undefined
-      : seekOffsets(found.map(seekableFile), seek);
-  const isSmall = offsets && sizes.reduce((sum, size, at) => sum + size - (offsets[at] ?? 0), 0) <= SMALL_READ_BYTES;
-  return chooseSpanLevel(sizes, isSmall ? 0 : threads, keptBytes);
-}
+export const isGrowing = (file: Pick<ManifestFile, "encoding" | "mtimeMs">, nowMs: number): boolean =>
+  file.encoding === undefined && nowMs - file.mtimeMs < IDLE_FILE_MS;
 
 export function manifestFiles(
   found: readonly DescribedFile[],
-  { spanLevel, formats, seek, tables, repeats, nowMs }: Reading,
+  { spanLevel, formats, seek, tables, dividesTails, nowMs }: Reading,
 ): readonly ManifestFile[] {
   const offsets = seek === undefined ? [] : seekOffsets(found.map(seekableFile), seek);
   return found.map((source, index) => {
@@ -60,7 +44,7 @@ export function manifestFiles(
     const file = manifestFile(source, spanLevel, formats[index] ?? "plain");
     if (summary !== undefined)
       return { ...file, ...NOT_A_FILE, listed: summary.fileCount, ...(seekOffset && { seekOffset }) };
-    const isDivided = repeats && file.encoding === undefined && nowMs - file.mtimeMs < IDLE_FILE_MS;
+    const isDivided = dividesTails && isGrowing(file, nowMs);
     const tailDigests = isDivided ? tailDigestsOf(file, leafDigests, spanLevel) : undefined;
     return { ...file, ...definedOnly({ seekOffset: tables?.has(index) ? undefined : offsets[index], tailDigests }) };
   });
@@ -84,7 +68,7 @@ const identityOf = ({ source, node, description: { path } }: DescribedFile): Par
   path,
 });
 
-const seekableFile = ({ source, node, description }: DescribedFile): SeekableFile => ({
+export const seekableFile = ({ source, node, description }: DescribedFile): SeekableFile => ({
   ...description,
   path: [source, description.keptNode ?? node, description.path].join("\0"),
   size: description.scanSize,

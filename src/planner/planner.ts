@@ -40,6 +40,7 @@ import { forbiddenMessage } from "../job/submitter.js";
 import type { Clock } from "../ports/clock.js";
 import type { PlanJob, Planner } from "../ports/planner.js";
 import type { DescribeRequest } from "../ports/source-catalog.js";
+import { mayBundleLogs, needsUnbundledLogs } from "./bundled-logs.js";
 import { compileStage, resumeAfter, type Stage, tooLarge } from "./compile-stage.js";
 import { continueManifest, draftManifest } from "./draft-manifest.js";
 import { plannedFilesOf } from "./file-kinds.js";
@@ -206,7 +207,11 @@ export class SourcePlanner implements Planner {
     let pending = globs.length;
     for (const [index, input] of globs.entries()) {
       const summary = allowsSummaries && summaryRequestOf(job, globs, input);
-      const question = { ...questionOf(job, input, listedExtentOf(job.request)), ...(summary && { summary }) };
+      const question = {
+        ...questionOf(job, input, listedExtentOf(job.request)),
+        ...(summary && { summary }),
+        ...(mayBundleLogs(job) && { bundlesLogs: true }),
+      };
       const collect = (found: FoundInput["found"]): void => {
         inputs[index] = { ...input, found };
         pending -= 1;
@@ -317,7 +322,7 @@ function planContinuation(job: PlanJob, header: Header, earlier: Manifest, submi
 /** Whether a job can reuse the files of an earlier one: it reads the same inputs the same way, and needs no more holders. */
 function canContinue({ request }: PlanJob, earlier: Manifest): boolean {
   const { request: before, lacking, seek } = earlier;
-  if (earlier.omitsHolders === true) return false;
+  if (earlier.omitsHolders === true || needsUnbundledLogs(request, earlier)) return false;
 
   if (!haveSameLimits(request.submitter?.sources, before.submitter?.sources)) return false;
   if (request.seek !== undefined && canonicalJson(request.seek) !== canonicalJson(seek ?? null)) return false;

@@ -147,6 +147,8 @@ export interface DescribeRequest {
   readonly format?: string;
   /** Whether to sample more of each JSON or logfmt file, for `SELECT *`. */
   readonly samplesKeys?: boolean;
+  /** Whether old kept logs may be listed in bundles, which have no pod metadata. */
+  readonly bundlesLogs?: boolean;
   /** Absent under the same conditions as in `JobRequest`. */
   readonly submitter?: Submitter;
   /** The entries of a journal to omit, because its segments have them. It does not leave the holder. */

@@ -10,8 +10,8 @@ export const CONTINUATION_MS = 150;
 /** How long the rest of a line that a container runtime split is awaited. */
 const PARTIAL_LINE_MS = 10_000;
 
-/** How far before the end of some lines the start of their last record is searched first. */
-const RECORD_SEARCH_BYTES = 8 * 1024;
+/** How far before the end of some lines the start of their last record is searched, in turn. */
+const RECORD_SEARCH_BYTES = [1024, 8 * 1024];
 /** More than a CSV record with line breaks can have. */
 const QUOTED_SEARCH_BYTES = 65 * 1024;
 const NEWLINE = 0x0a;
@@ -37,8 +37,11 @@ function startOfOpenRecord(lines: Buffer, name: string): number {
   if (!isMultiline) return lines.length;
   // Parsing all lines would cost more than compressing them. As in a scan, the number of columns shows where a CSV record starts.
   const isQuoted = format.required[0]?.kind === "csv" && lines.includes('"');
-  const from = lines.length - (isQuoted ? QUOTED_SEARCH_BYTES : RECORD_SEARCH_BYTES);
-  const near = from <= 0 ? [] : recordsOf(format, lines.subarray(lines.lastIndexOf(NEWLINE, from) + 1));
+  let near: ReturnType<typeof recordsOf> = [];
+  for (const distance of isQuoted ? [QUOTED_SEARCH_BYTES] : RECORD_SEARCH_BYTES) {
+    const from = lines.length - distance;
+    if (from > 0 && near.length <= 2) near = recordsOf(format, lines.subarray(lines.lastIndexOf(NEWLINE, from) + 1));
+  }
   const last = (near.length > 2 ? near : recordsOf(format, lines)).at(-1);
   return last === undefined ? lines.length : last.first.byteOffset - (last.nuls ?? 0) - lines.byteOffset;
 }
@@ -50,6 +53,7 @@ const SPLIT_SEARCH_LINES = 64;
 function startOfSplitLine(bytes: Buffer, format: string): number {
   const { joins } = formatByName(format);
   if (joins?.part === undefined) return bytes.length;
+  if (joins.part.kind === "tag" && !bytes.includes("out P") && !bytes.includes("err P")) return bytes.length;
   const unwrap = wrapperReader(joins);
   const finished = new Set<string>();
   let found = bytes.length;

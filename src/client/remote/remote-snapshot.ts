@@ -48,11 +48,17 @@ export async function remoteSnapshot(client: RoamingClient, options: ClientOptio
     if ((job.table.also?.length ?? 0) === (request.also?.length ?? 0)) return job;
     throw await olderNodeError(client, "combine queries in one job");
   };
-  const { table, status } = await run({ sql: `SELECT "${SUPPLIED_FIELDS}", * FROM logs LIMIT 1` }).catch(
-    async (error: unknown) => {
+  const firstRow = (showsAll: boolean, sinceMs?: number): Promise<ResultOfJob> =>
+    run({
+      sql: `SELECT "${SUPPLIED_FIELDS}"${showsAll ? ", *" : ""} FROM logs LIMIT 1`,
+      ...(sinceMs !== undefined && { seek: { sinceMs } }),
+    }).catch(async (error: unknown) => {
       throw queryErrorOf(error)?.column === SUPPLIED_FIELDS ? await olderNodeError(client, "run this command") : error;
-    },
-  );
+    });
+  const { needsNoKeys = false, seekMs } = options;
+  const first = await firstRow(!needsNoKeys, seekMs);
+  const { table, status } =
+    first.table.rows.length === 0 && (needsNoKeys || seekMs !== undefined) ? await firstRow(true) : first;
   const empty = emptySourceNotes(options, status);
   const query: BufferedQuery = async (request) => {
     const result = await queryResultOf(await run(request), options.inputs);
@@ -70,6 +76,7 @@ export async function remoteSnapshot(client: RoamingClient, options: ClientOptio
     fields,
     traits: { ...traits, ...clusterScope(await client.members()) },
     bytes: status.bytesTotal,
+    holders: status.holdersTotal,
     query,
     stream: async (request, consume) => await consume(await query(request)),
     peek: query,

@@ -30,6 +30,8 @@ import { RecordReader } from "./record-batches.js";
 import type { SearchRequest } from "./search-request.js";
 
 const FIRST_ROUND_BYTES = 256 * 1024;
+/** Searching this much costs a holder about as much as listing its files twice more. */
+const SMALL_LISTING_BYTES = 64 * 2 ** 20;
 const MAX_GROWTH = 32;
 /** A round is worthwhile only if the input is this many times larger than the round. */
 const MIN_SAVING = 4;
@@ -78,7 +80,8 @@ const newestOf = (matches: Match[], count: number): Match[] => matches.sort(comp
 /** Returns `count` matches from the ends of the files, newest first, or none if reading the rest is as cheap. */
 async function searchEnds(query: MatchQuery, count: number): Promise<readonly LogRecord[]> {
   const { request, snapshot } = query;
-  if (request.seeks === false) return [];
+  // On a cluster, each round lists the files again.
+  if (request.seeks === false || snapshot.bytes < (snapshot.holders ?? 0) * SMALL_LISTING_BYTES) return [];
   const condition = allOf(rangeCondition(request), cursorCondition(request.cursor));
   let found = 0;
   for (let newestBytes = FIRST_ROUND_BYTES; newestBytes * MIN_SAVING < snapshot.bytes; ) {

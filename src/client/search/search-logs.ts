@@ -93,7 +93,9 @@ async function runSearch(options: ClientOptions, request: SearchRequest, events:
   };
   // Records without a timestamp are placed by further queries while the result of the first one is still open.
   const memoryBytes = options.memoryBytes && halfOfMemory(options.memoryBytes);
-  const needs = { memoryBytes, findsDoubts: false, screen: screenFor(request) };
+  const seekMs = request.seeks === false ? undefined : request.sinceMs;
+  const needsNoKeys = request.isRawOnly === true && !/[:<>=]/.test(request.search.text);
+  const needs = { memoryBytes, seekMs, needsNoKeys, findsDoubts: false, screen: screenFor(request) };
   for (let retries = 0; ; retries += 1) {
     try {
       return await withReachableLogs(

@@ -1,5 +1,6 @@
 /** Sends finished blocks to the builder thread, newest first. It never downloads a segment. */
 
+import { BoundedMap } from "../../base/bounded-map.js";
 import { BLOCK_REACH_BYTES } from "../../engine/front/bytes.js";
 import type { Log } from "../../ports/log.js";
 import { ServiceThread } from "../../runtime/service-thread.js";
@@ -13,10 +14,12 @@ import { BLOCK_BYTES, blocksOf } from "./stream-blocks.js";
 
 /** Streams take turns after this many blocks. */
 const TASK_BLOCKS = 32;
+/** Only the newest streams get columns ahead of a query. */
+const MAX_STREAMS = 8192;
 /** The rest of the space is for the columns that queries add. */
 const BUILT_SHARE = 0.7;
 /** Starting the thread costs as much as building several blocks. */
-const IDLE_THREAD_MS = 20_000;
+const IDLE_THREAD_MS = 5_000;
 /** Temporary buffers are freed by collections of the young generation, which a small one makes frequent. */
 const THREAD_LIMITS = { maxOldGenerationSizeMb: 256, maxYoungGenerationSizeMb: 2 };
 
@@ -35,13 +38,15 @@ export class BuildSchedule {
   readonly #store: ColumnStore;
   readonly #maxTextBytes: number;
   readonly #log: Log;
+  readonly #uploads: boolean;
   readonly #thread: ServiceThread<BuilderOperations>;
-  /** The offsets of the blocks that need no building. Evicted blocks remain here. */
-  #done = new WeakMap<Readonly<KeptStream>, Set<number>>();
+  /** The offsets of the blocks that need no building, by the ID of their stream. Evicted blocks remain here. */
+  readonly #done = new BoundedMap<string, Set<number>>(MAX_STREAMS);
   #idleTimer: NodeJS.Timeout | undefined;
   #isStopped = false;
 
-  constructor(store: ColumnStore, maxBytes: number, log: Log) {
+  constructor(store: ColumnStore, maxBytes: number, log: Log, uploads: boolean) {
+    this.#uploads = uploads;
     this.#store = store;
     this.#log = log;
     this.#maxTextBytes = (maxBytes * BUILT_SHARE) / COLUMN_LIMITS.builtShare;
@@ -52,20 +57,22 @@ export class BuildSchedule {
     });
   }
 
-  markDone(kept: Readonly<KeptStream>, start: number): void {
-    this.#done.set(kept, (this.#done.get(kept) ?? new Set<number>()).add(start));
+  markDone(stream: string, start: number): void {
+    this.#done.set(stream, (this.#done.get(stream) ?? new Set<number>()).add(start));
   }
 
   /** Makes all blocks pending again. */
   reset(): void {
-    this.#done = new WeakMap();
+    this.#done.clear();
   }
 
   /** Returns the offsets of the blocks to build among the last `maxBytes` of a stream. */
   pendingIn(kept: Readonly<KeptStream>, maxBytes = this.#maxTextBytes): readonly number[] {
     const { frames, stream } = kept;
     if (stream.format === undefined || stream.format.encoding !== undefined) return [];
-    const [size, done] = [endOf(frames), this.#done.get(kept)];
+    // Queries read a live file itself. But once its segments have been uploaded, their text is no longer at hand.
+    if (!stream.isGone && stream.units === undefined && !this.#uploads) return [];
+    const [size, done] = [endOf(frames), this.#done.get(stream.id)];
     const last = stream.isGone ? size : size - BLOCK_BYTES - BLOCK_REACH_BYTES;
     const starts: number[] = [];
     for (const range of blocksOf(frames))
@@ -77,7 +84,8 @@ export class BuildSchedule {
   /** Builds one task of each stream that needs it. Returns false if there was nothing to build, or no space. */
   async runPass(streams: NamedStreams): Promise<boolean> {
     let [leftBytes, hasBuilt] = [this.#maxTextBytes, false];
-    for (const [name, kept] of [...streams].sort(([, one], [, other]) => other.stream.mtimeMs - one.stream.mtimeMs)) {
+    const newest = [...streams].sort(([, one], [, other]) => other.stream.mtimeMs - one.stream.mtimeMs);
+    for (const [name, kept] of newest.slice(0, MAX_STREAMS / 2)) {
       if (leftBytes <= 0 || this.#isStopped) break;
       const starts = this.pendingIn(kept, leftBytes).slice(-TASK_BLOCKS);
       leftBytes -= blocksOf(kept.frames).reduce((sum, { start, end }) => sum + end - start, 0);
@@ -113,7 +121,7 @@ export class BuildSchedule {
     const current = new Set(starts.flatMap((start) => framesAround(kept.frames, start)));
     const wasMerged = frames.some((frame) => !current.has(frame));
     for (const start of built instanceof Error ? starts : starts.slice(0, wasMerged ? built : built + 1))
-      this.markDone(kept, start);
+      this.markDone(kept.stream.id, start);
     return true;
   }
 }

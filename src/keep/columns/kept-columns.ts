@@ -25,16 +25,19 @@ const STAND_IN_MS = 60_000;
 
 interface KeptColumnsOptions extends ColumnStoreOptions {
   readonly log: Log;
+  /** Whether segments go to a destination. */
+  readonly uploads: boolean;
   /** By source. */
   readonly standIns: ReadonlyMap<string, StandIn>;
   /** Called when `usedBytes` has changed. */
   onResized(): void;
 }
 
-/** A stream of a node for which this one stands in. */
-interface ForeignStream {
-  readonly kept: Readonly<KeptStream>;
-  readonly listing: SharedListing;
+/** What the name of a stream's columns is derived from. `node` is the node for which this one stands in. */
+interface StreamPlace {
+  readonly source: string;
+  readonly id: string;
+  readonly node?: string | undefined;
 }
 
 export class KeptColumns {
@@ -44,6 +47,8 @@ export class KeptColumns {
   readonly #names = new WeakMap<Readonly<KeptStream>, string>();
   readonly #heldSinceMs = new WeakMap<Segment, number>();
   #archives: ReadonlyMap<string, SegmentArchive> = new Map();
+  /** The streams that had columns at the last sweep, or may have got some since. */
+  #places = new Map<string, StreamPlace>();
   #reportedBytes = 0;
   #checkedAtMs = Number.NEGATIVE_INFINITY;
   #sweptAtMs = Number.NEGATIVE_INFINITY;
@@ -56,7 +61,7 @@ export class KeptColumns {
   constructor(options: KeptColumnsOptions) {
     this.#options = options;
     this.#store = new ColumnStore(options);
-    this.#schedule = new BuildSchedule(this.#store, options.maxBytes, options.log);
+    this.#schedule = new BuildSchedule(this.#store, options.maxBytes, options.log, options.uploads);
   }
 
   get usedBytes(): number {
@@ -128,24 +133,21 @@ export class KeptColumns {
   /** A full check deletes all columns of other nodes, so that they expire even if the destination cannot be listed. */
   async #deleteOrphans(isFullCheck: boolean): Promise<void> {
     this.#sweptAtMs = performance.now();
-    let streams: NamedStreams | undefined;
-    let foreign: ReadonlyMap<string, ForeignStream> | undefined;
+    const find = this.#finder();
+    const listings = new Set<SharedListing | undefined>();
     const remaining = await this.#store.retain(({ stream, start }) => {
-      streams ??= this.#streams();
-      if (stream.startsWith(STAND_IN_PREFIX) && !isFullCheck) foreign ??= this.#foreignStreams();
-      const kept = streams.get(stream) ?? foreign?.get(stream)?.kept;
-      return hasBlock(blocksOf(kept?.frames ?? []), start);
+      const place = stream.startsWith(STAND_IN_PREFIX) && isFullCheck ? undefined : find(stream);
+      const found = place && this.#locate(place);
+      listings.add(found?.listing);
+      return hasBlock(blocksOf(found?.kept?.frames ?? []), start);
     });
-    for (const listing of new Set(remaining.map(({ stream }) => foreign?.get(stream)?.listing)))
-      void listing?.refresh(STAND_IN_MS / 2);
+    for (const listing of listings) void listing?.refresh(STAND_IN_MS / 2);
     if (Number.isFinite(this.#checkedAtMs)) return;
-    for (const { stream, start } of remaining) {
-      const kept = streams?.get(stream);
-      if (kept !== undefined) this.#schedule.markDone(kept, start);
-    }
+    for (const { stream, start } of remaining) this.#schedule.markDone(find(stream)?.id ?? "", start);
   }
 
   #isPassDue(): boolean {
+    if (performance.now() - this.#pass.atMs >= PASS_MS) return true;
     let newBytes = 0;
     for (const archive of this.#archives.values()) {
       const { segments, streams } = archive.set;
@@ -155,7 +157,7 @@ export class KeptColumns {
         if (streamIds.some((id) => streams.get(id)?.stream.isGone)) return true;
       }
     }
-    return newBytes >= PASS_BYTES || performance.now() - this.#pass.atMs >= PASS_MS;
+    return newBytes >= PASS_BYTES;
   }
 
   async #build(): Promise<void> {
@@ -183,21 +185,52 @@ export class KeptColumns {
   #streams(): NamedStreams {
     const streams = new Map<string, Readonly<KeptStream>>();
     for (const [source, { set }] of this.#archives)
-      for (const [id, kept] of set.streams) streams.set(this.#nameOf(kept, source, id), kept);
+      for (const kept of set.streams.unpacked)
+        if (blocksOf(kept.frames).length > 0) streams.set(this.#nameOf(kept, source, kept.stream.id), kept);
     return streams;
   }
 
-  #foreignStreams(): ReadonlyMap<string, ForeignStream> {
-    const streams = new Map<string, ForeignStream>();
+  /** Returns a function that finds a stream by the name of its columns, even a packed one. */
+  #finder(): (name: string) => StreamPlace | undefined {
+    let all: Map<string, StreamPlace> | undefined;
+    const before = this.#places;
+    this.#places = new Map();
+    return (name) => {
+      let place = before.get(name);
+      if (place === undefined) {
+        all ??= this.#allPlaces();
+        place = all.get(name);
+      }
+      if (place !== undefined) this.#places.set(name, place);
+      return place;
+    };
+  }
+
+  #allPlaces(): Map<string, StreamPlace> {
+    const places = new Map<string, StreamPlace>();
+    const add = (source: string, archive: SegmentArchive, node?: string): void => {
+      for (const id of new Set(archive.set.segments.flatMap(({ streamIds }) => streamIds)))
+        places.set(streamName(source, id, node), { source, id, node });
+    };
+    for (const [source, archive] of this.#archives) add(source, archive);
     for (const [source, { absentNodes }] of this.#options.standIns)
-      for (const [node, { archive, listing }] of absentNodes)
-        for (const [id, kept] of archive.set.streams)
-          streams.set(this.#nameOf(kept, source, id, node), { kept, listing });
-    return streams;
+      for (const [node, { archive }] of absentNodes) add(source, archive, node);
+    return places;
   }
 
-  #nameOf(kept: Readonly<KeptStream>, source: string, id: string, node?: string): string {
-    const name = this.#names.get(kept) ?? streamName(source, id, node);
+  /** Looks up a stream of this node, or of one for which it stands in. */
+  #locate({ source, id, node }: StreamPlace): {
+    kept: Readonly<KeptStream> | undefined;
+    listing: SharedListing | undefined;
+  } {
+    const absent = node === undefined ? undefined : this.#options.standIns.get(source)?.absentNodes.get(node);
+    const archive = node === undefined ? this.#archives.get(source) : absent?.archive;
+    return { kept: archive?.set.streams.get(id), listing: absent?.listing };
+  }
+
+  #nameOf(kept: Readonly<KeptStream>, source: string, id: string): string {
+    const name = this.#names.get(kept) ?? streamName(source, id);
+    this.#places.set(name, { source, id });
     this.#names.set(kept, name);
     return name;
   }

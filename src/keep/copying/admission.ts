@@ -3,7 +3,7 @@
 import { uncompressedPath } from "../../base/rotated-names.js";
 import { fingerprintAt } from "../../sources/follow/fingerprint.js";
 import { isBeingWritten } from "../../sources/model/quiet-time.js";
-import { startHashOf, startsLike } from "../sameness/nominate.js";
+import { startHashOf, startKeys, startsLike } from "../sameness/nominate.js";
 import {
   type Compared,
   isLive,
@@ -149,7 +149,8 @@ async function examine(file: TrackedFile, { table, clock }: CopierContext): Prom
       file.isListed &&
       isBeingWritten(file.changedAtMs, clock.nowMs()) &&
       isBeingWritten(file.stat.mtimeMs, clock.wallMs()),
-    isKeptVerbatim: (head) => table.filter(startsLike(head, "")).some(({ format }) => format?.encoding !== undefined),
+    isKeptVerbatim: (head) =>
+      table.filter(startsLike(head, ""), startKeys(head, "")).some(({ format }) => format?.encoding !== undefined),
   });
   if (examined === "too-short") return "waiting";
   if (typeof examined === "object") return examined;

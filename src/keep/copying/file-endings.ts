@@ -95,7 +95,7 @@ export class FileEndings {
       if (file.isPending && file.text !== undefined) pendingSinceMs = Math.min(pendingSinceMs, file.seenAtMs);
       if (copy !== undefined) paths.set(copy, isListed ? path : paths.get(copy));
       if (isListed && file.loss !== undefined) [file.loss, file.isSettled] = [undefined, false];
-      if (hasRead && (isListed || file.text !== undefined)) this.#settle(file, nowMs);
+      if (hasRead && !file.isPostponed && (isListed || file.text !== undefined)) this.#settle(file, nowMs);
       if (!isListed) await this.#end(file, isPaused);
     }
     for (const [copy, path] of paths) {

@@ -7,6 +7,7 @@ import type { OpenText, TextStat } from "../../sources/follow/file-text.js";
 import { fingerprintAt } from "../../sources/follow/fingerprint.js";
 import type { CopierContext } from "../streams/copier.js";
 import type { ListedLog, SourceFiles } from "../streams/keeper-ports.js";
+import { QuickPolls } from "./quick-polls.js";
 import { exactIdentities } from "./rounded-inodes.js";
 import { TrackedFile } from "./tracked-file.js";
 
@@ -38,11 +39,14 @@ export class FileTracker {
   /** When each problem appeared, or Infinity once it has been reported. */
   #problems = new Map<string, number>();
   readonly #found = new Set<string>();
+  readonly #quick: QuickPolls | undefined;
+  #listing: Awaited<ReturnType<SourceFiles["list"]>> | undefined;
 
   constructor(source: SourceFiles, context: CopierContext, events: FileEvents) {
     this.#source = source;
     this.#context = context;
     this.#events = events;
+    this.#quick = source.changes && new QuickPolls(source.changes);
   }
 
   withIdentity(identity: string): TrackedFile | undefined {
@@ -62,26 +66,37 @@ export class FileTracker {
     if (this.#byIdentity.get(file.identity) === file) this.#byIdentity.delete(file.identity);
   }
 
-  async poll(): Promise<void> {
+  /** A quick poll lists the source only if a directory has changed, and postpones the files whose text is not at risk. */
+  async poll(isQuick = false): Promise<void> {
     const { clock, horizonMs } = this.#context;
     const [nowMs, wallMs] = [clock.nowMs(), clock.wallMs()];
-    const { files: listed, problems } = await this.#source.list();
+    const reused = isQuick && this.#source.changes?.hasSameFiles() ? this.#listing : undefined;
+    this.#listing = reused ?? (await this.#source.list());
+    const { files: listed, problems } = this.#listing;
+    // A new file may be compared with any other.
+    const isSteady = reused !== undefined && ![...this.files].some((file) => file.text !== undefined && file.isPending);
+    const postpones = isSteady ? this.#quick?.postponesAt(nowMs) : undefined;
     this.isMounted = listed.size > 0 || problems.length === 0;
     if (this.#rounded.size > 0 && this.isMounted) this.#resolveRounded(listed);
     for (const file of this.#byIdentity.values()) {
       const entry = listed.get(file.identity);
       const path = file.path;
+      file.isPostponed = entry?.path === path && file.isListed && postpones?.(file) === true;
+      if (file.isPostponed) continue;
       file.path = entry?.path ?? path;
       file.missingSinceMs = entry === undefined ? (file.missingSinceMs ?? nowMs) : undefined;
-      const how = this.#examine(file, entry, nowMs);
+      const how = this.#examine(file, reused && !file.text ? this.#refreshed(entry) : entry, nowMs);
       if (how === undefined) continue;
+      if (how === "truncated") this.#quick?.noteTruncated(file);
       file.path = path;
       file.missingSinceMs ??= nowMs;
       this.#byIdentity.delete(file.identity);
       this.#events.onReplaced(file, how);
     }
-    for (const [identity, entry] of listed) {
+    for (const [identity, found] of listed) {
       if (this.#byIdentity.has(identity)) continue;
+      const entry = reused ? this.#refreshed(found) : found;
+      if (entry === undefined) continue;
       // The lines of a file that was not just written may have any age.
       const { polledWallMs = Number.POSITIVE_INFINITY } = this;
       const isNew = entry.stat.mtimeMs >= polledWallMs && !isRotatedPath(entry.path);
@@ -120,6 +135,12 @@ export class FileTracker {
     const text = this.#openAs(path, identity);
     text?.close();
     return text !== undefined;
+  }
+
+  /** Updates an entry of an earlier listing. Returns undefined if its path no longer has that file. */
+  #refreshed(entry: ListedLog | undefined): ListedLog | undefined {
+    const stat = entry && this.#source.changes?.stat(entry.path);
+    return stat && identityOf(stat) === identityOf(entry.stat) ? { ...entry, stat } : undefined;
   }
 
   #resolveRounded(listed: ReadonlyMap<string, ListedLog>): void {

@@ -6,6 +6,7 @@ import { identityOf } from "../../sources/files/file-identity.js";
 import { snapshotOf } from "../../sources/files/snapshot.js";
 import { FileText } from "../../sources/follow/file-text.js";
 import { type LogPlace, sourcePlace } from "../../sources/follow/log-place.js";
+import { QuietPaths } from "../../sources/follow/quiet-paths.js";
 import { lastChangeMs, watchOnce } from "../../sources/follow/source-watch.js";
 import type { Snapshot } from "../../sources/model/file-state.js";
 import type { Listing } from "../../sources/model/source.js";
@@ -13,13 +14,34 @@ import type { ListedLog, SourceFiles } from "../streams/keeper-ports.js";
 
 /** Permissions and the targets of symlinks can change without a change to a directory. */
 const MAX_LISTING_AGE_MS = 300_000;
+const SWEEP_MS = 15_000;
 
 export function keptFiles(scope: SourceScope): SourceFiles {
   const place = keptPlace(scope);
   const { directory, excluded = [] } = scope;
+  const quiet = new QuietPaths();
+  const locations = new Map<string, string>();
+  const locate = (path: string): string => {
+    const location = locations.get(path) ?? place.locate(path);
+    locations.set(path, location);
+    return location;
+  };
+  let isCurrent: Listing["isCurrent"];
+  let sweptAtMs = performance.now();
   return {
+    changes: {
+      hasSameFiles: () => isCurrent?.(quiet.isQuiet) === true,
+      isQuiet: (path, identity) => quiet.isQuiet(locate(path), identity),
+      stat: (path) => snapshotOf([path], locate).get(path),
+    },
     async list() {
+      if (performance.now() - sweptAtMs > SWEEP_MS) {
+        sweptAtMs = performance.now();
+        quiet.sweep();
+        locations.clear();
+      }
       const [listing] = await place.list();
+      isCurrent = listing?.isCurrent;
       const files = new Map<string, ListedLog>();
       for (const [path, stat] of listing?.files ?? []) {
         if (stat?.isRegular && !files.has(identityOf(stat))) files.set(identityOf(stat), { path, stat });
@@ -48,7 +70,7 @@ function keptPlace(scope: SourceScope): LogPlace {
       last.listing.isCurrent?.() === true
     ) {
       const files = snapshotOf([...last.listing.files.keys()], place.locate);
-      if (![...files.values()].includes(undefined)) return [{ files, problems: [] }];
+      if (![...files.values()].includes(undefined)) return [{ ...last.listing, files }];
     }
     const [found = { files: new Map(), problems: [] }] = await place.list();
     // Symlinks into other sources are left to those sources, whose readers may differ.

@@ -2,7 +2,7 @@
 
 import { crc32 } from "node:zlib";
 import { type CheckedRead, readAfter } from "../../sources/follow/fingerprint.js";
-import { lineEndOf, NEWLINE, withNewlines } from "../../sources/follow/line-ends.js";
+import { type LineEnd, lineEndOf, NEWLINE, withNewlines } from "../../sources/follow/line-ends.js";
 import { isBeingWritten } from "../../sources/model/quiet-time.js";
 import { SAMPLE_BYTES } from "../../sources/reading/sample.js";
 import { CONTINUATION_MS, FinalRecords, type Outlook } from "../../tail/complete-records.js";
@@ -28,6 +28,10 @@ export class PlainReader extends FileReader<TrackedFile> {
   #unproven: AnyFrame[] = [];
   /** Text whose record may continue. A query may have counted its lines, so they are kept if the file is truncated. */
   #held: CheckedRead | undefined;
+  /** Set once the text that decides it has been read. */
+  #lineEnd: LineEnd | undefined;
+  /** The poll whose text has been examined up to its last record, which may continue. */
+  #examined: TrackedFile["stat"] | undefined;
 
   get canGrow(): boolean {
     return !this.isShorter;
@@ -54,6 +58,7 @@ export class PlainReader extends FileReader<TrackedFile> {
     if (this.#unproven.length > 0) return this.#proveSome();
     // The first lines may not be typical, so the format is detected again whenever the file has doubled.
     if (this.#isFormatOld || file.stat.size >= 2 * (copy.stream.format?.sampledBytes ?? 0)) await this.#detect();
+    if (this.#examined === file.stat && this.#outlookWith(given) === "more") return false;
     for (;;) {
       const { text, fingerprint, stat } = file;
       const unreadBytes = stat.size - fingerprint.offset;
@@ -61,7 +66,9 @@ export class PlainReader extends FileReader<TrackedFile> {
       if (text === undefined || read === undefined) return false;
       const isAtEnd = unreadBytes <= copy.roomBytes;
       const outlook = !isAtEnd ? "more" : this.#outlookWith(given);
-      const bytes = withNewlines(read.bytes, lineEndOf(text, outlook !== "more"));
+      const lineEnd = this.#lineEnd ?? lineEndOf(text, outlook !== "more");
+      if (fingerprint.offset >= SAMPLE_BYTES) this.#lineEnd = lineEnd;
+      const bytes = withNewlines(read.bytes, lineEnd);
       const unread = {
         bytes,
         offset: fingerprint.offset,
@@ -76,7 +83,9 @@ export class PlainReader extends FileReader<TrackedFile> {
         mayWait || outlook !== "idle"
           ? this.#ends.countIn(unread, context.clock.nowMs())
           : bytes.lastIndexOf(NEWLINE) + 1;
-      this.#held = count === 0 ? read : undefined;
+      this.#examined = isAtEnd && outlook === "more" ? stat : undefined;
+      const rest = { bytes: read.bytes.subarray(count), after: (more: number) => read.after(count + more) };
+      this.#held = count === 0 || (this.#examined !== undefined && rest.bytes.length > 0) ? rest : undefined;
       if (count > 0) this.#take(read, count);
       if (count > 0 || isAtEnd || copy.roomBytes === FRAME_BYTES) return count > 0;
       copy.seal();

@@ -6,6 +6,7 @@
 import type { ComparedText } from "../sameness/rewritten-range.js";
 import { isLive, isUnfinished, looksRelated, verdictOn } from "../sameness/verdict.js";
 import { FRAME_BYTES } from "../segments/segment-format.js";
+import { lookupKey } from "../segments/stream-pack.js";
 import type { CopierContext } from "../streams/copier.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import { PostponedReviews } from "./postponed-reviews.js";
@@ -110,9 +111,10 @@ export class Reviews {
   async *#compare(copy: StreamCopy, review: Review, { size, read }: ComparedText): AsyncGenerator<void> {
     const { id, path, log, origin = "", mtimeMs, startHash } = copy.stream;
     const subject = { path, log, origin, mtimeMs, ctimeMs: review.file?.stat.ctimeMs ?? mtimeMs, isDecoded: false };
+    const keys = startHash === undefined ? [] : [lookupKey("startHash", startHash)];
     const isAlone =
-      this.#context.table.filter((other) => other.id !== id && (other.startHash ?? startHash) === startHash).length ===
-      0;
+      this.#context.table.filter((other) => other.id !== id && (other.startHash ?? startHash) === startHash, keys)
+        .length === 0;
     const nominees = isAlone ? [] : this.#matcher.nominate(subject, await read(0, HEAD_BYTES), review.file);
     // A stream that ended later has coexisted with this one.
     const earlier = nominees.filter((one) => {

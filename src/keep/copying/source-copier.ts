@@ -4,6 +4,7 @@ import { messageOf } from "../../base/message-of.js";
 import { isCompressedPath, isRotatedPath, uncompressedPath } from "../../base/rotated-names.js";
 import type { Gap } from "../../job/gaps.js";
 import { isUnfinished } from "../sameness/verdict.js";
+import { lookupKey } from "../segments/stream-pack.js";
 import type { Copier, CopierContext, Round } from "../streams/copier.js";
 import type { SourceFiles } from "../streams/keeper-ports.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
@@ -125,6 +126,7 @@ export class SourceCopier implements Copier {
 
   /** Whether a bound file has records that are about to be copied. */
   hasBacklog(file: TrackedFile): boolean {
+    if (file.isPostponed) return false;
     const isReadable = !this.#isPaused && !this.#stalled.has(file) && (file.isListed || file.text !== undefined);
     return file.reader?.hasUnread === true && isReadable && !this.#isSkipped(file);
   }
@@ -145,17 +147,18 @@ export class SourceCopier implements Copier {
     const files = new Map([...this.tracker.files].map((file) => [file.copy?.stream.id, file]));
     const orphans = table.filter(({ id, isGone }) => !isGone && !files.has(id));
     const starts = new Set(orphans.flatMap<number | string>(({ startHash, log, path }) => startHash ?? [log, path]));
+    const keys = [...starts].map((start) => lookupKey(typeof start === "number" ? "startHash" : "log", start));
     for (const { id } of orphans) this.#matcher.orphaned.add(id);
-    for (const stream of table.filter(({ startHash = "", log }) => starts.has(startHash) || starts.has(log))) {
+    for (const stream of table.filter(({ startHash = "", log }) => starts.has(startHash) || starts.has(log), keys)) {
       if (!this.#matcher.orphaned.has(stream.id))
         this.#reviews.add(table.open(stream), { file: files.get(stream.id), predecessors: [], comparedBytes: 0 });
     }
   }
 
-  async poll(): Promise<boolean> {
+  async poll(isQuick = false): Promise<boolean> {
     const startMs = this.context.clock.nowMs();
     this.#reviews.postponed.probe();
-    await this.tracker.poll();
+    await this.tracker.poll(isQuick);
     this.#stalled.clear();
     await this.#endings.review(false);
     return [...this.tracker.files].some(
@@ -184,6 +187,7 @@ export class SourceCopier implements Copier {
     // The watermark must not pass a gap that is not recorded yet.
     const isBehind = (file: TrackedFile): boolean =>
       file.loss !== undefined ||
+      file.isPostponed ||
       ((file.stat.mtimeMs >= this.context.state.sinceMs || !isArchive(file)) &&
         (this.hasBacklog(file) || (file.isPending && file.text !== undefined)));
     if (round.isPaused || files.some(isBehind)) return undefined;

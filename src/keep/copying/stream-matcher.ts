@@ -5,7 +5,7 @@ import { crc32 } from "node:zlib";
 import { isRotatedPath } from "../../base/rotated-names.js";
 import { CHECKED_BYTES } from "../../sources/follow/fingerprint.js";
 import { Comparison } from "../sameness/comparison.js";
-import { startsLike } from "../sameness/nominate.js";
+import { startKeys, startsLike } from "../sameness/nominate.js";
 import { type ComparedText, type OldText, rewrittenRange } from "../sameness/rewritten-range.js";
 import { type Compared, type Nominee, requirementOf, type Subject, withKnownEnd } from "../sameness/verdict.js";
 import { FRAME_BYTES, type Repeat, type Stream, type TimeBounds } from "../segments/segment-format.js";
@@ -42,7 +42,7 @@ export class StreamMatcher {
 
   /** `file` is the subject's file, if it still has one. */
   nominate(subject: Subject, head: Buffer, file: TrackedFile | undefined): readonly Candidate[] {
-    const alike = this.#table.filter(startsLike(head, subject.log));
+    const alike = this.#table.filter(startsLike(head, subject.log), startKeys(head, subject.log));
     // Thousands of files can share a header. Among so many, a copy has a similar name.
     const name = basename(subject.log);
     const isNear = ({ isGone, log, path }: Stream): boolean =>

@@ -46,6 +46,8 @@ export class TrackedFile {
   readAtMs: number;
   /** Its removal loses nothing: it has been rotated, copied and idle, or its loss is recorded. */
   isSettled = false;
+  /** The last poll did not examine it, so it may have more text than `stat` says. */
+  isPostponed = false;
   /** The gap that is recorded unless another file has its text. */
   loss: Gap | undefined;
   #named: { readonly path: string; readonly isRotated: boolean } | undefined;

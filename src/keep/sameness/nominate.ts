@@ -5,6 +5,7 @@ import { crc32 } from "node:zlib";
 import { unrotatedPath } from "../../base/rotated-names.js";
 import { NEWLINE } from "../../sources/follow/line-ends.js";
 import type { Stream } from "../segments/segment-format.js";
+import { lookupKey } from "../segments/stream-pack.js";
 
 const MAX_HASHED_BYTES = 256;
 
@@ -12,6 +13,12 @@ const MAX_HASHED_BYTES = 256;
 export function startHashOf(head: Buffer): number | undefined {
   const bytes = head.subarray(0, MAX_HASHED_BYTES).indexOf("\n") + 1 || MAX_HASHED_BYTES;
   return bytes > head.length ? undefined : crc32(head.subarray(0, bytes)) & 0xffff;
+}
+
+/** Returns the keys of the packed streams that {@link startsLike} must test. A file with half a line is compared again later. */
+export function startKeys(head: Buffer, path: string): readonly number[] {
+  const hash = startHashOf(head);
+  return [hash === undefined ? lookupKey("log", unrotatedPath(path)) : lookupKey("startHash", hash)];
 }
 
 /** Returns a test of whether a stream may start like the file with this path and these first bytes. */

@@ -50,7 +50,14 @@ export function summaryOf(
   const requested = requestInZone(undefined, logZone);
   const before = set.state?.owner?.logZone === logZone ? set.state?.summary : undefined;
   if (before !== undefined) return extended(before, [next], next.streams, requested);
-  if (!mayRescan) return undefined;
-  const streams = [...set.streams.values()].map(({ stream }) => stream);
-  return extended(undefined, [...set.segments, next], [...streams, ...next.streams], requested);
+  if (!mayRescan || set.streams.packs.some((pack) => pack.requested !== requested)) return undefined;
+  const streams = [...set.streams.unpacked].map(({ stream }) => stream);
+  const segments = set.segments.map(({ startMs, endMs, watermarkMs, gaps, times }) => ({
+    startMs,
+    endMs,
+    watermarkMs,
+    gaps,
+    frames: [{ times }],
+  }));
+  return extended(undefined, [...segments, next], [...streams, ...next.streams], requested);
 }

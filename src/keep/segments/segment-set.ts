@@ -4,83 +4,32 @@ import { assert } from "../../base/assert.js";
 import type { Gap } from "../../job/gaps.js";
 import type { Clock } from "../../ports/clock.js";
 import { damagedSegment, textOfFrame } from "../../sources/kept/frame-reader.js";
-import type { SegmentStore, StoredObject } from "../stores/segment-store.js";
+import { ALL_TIMES, type KeptFrame, type Segment, type SegmentCopy } from "./kept-stream.js";
+import { KeptStreams } from "./kept-streams.js";
 import {
   type Footer,
   type FooterProblem,
-  type Frame,
   type KeeperState,
   type SegmentNumbers,
-  type Stream,
   supersedes,
   type TimeBounds,
 } from "./segment-format.js";
 import { countBefore } from "./stream-ranges.js";
 
-export interface SegmentCopy {
-  readonly store: SegmentStore;
-  readonly object: StoredObject;
-}
-
-export interface Segment extends Omit<Footer, "frames" | "streams" | "state"> {
-  readonly name: string;
-  readonly storedBytes: number;
-  readonly textBytes: number;
-  readonly frames: readonly KeptFrame[];
-  readonly streamIds: readonly string[];
-  /** The copy in the data directory, and the one at the destination. At least one is set. */
-  local: SegmentCopy | undefined;
-  remote: SegmentCopy | undefined;
-}
-
-export interface KeptFrame extends Frame {
-  readonly segment: Segment;
-}
-
-/** A stream and its retained frames. They are sorted when they are read, so that loading takes O(n log n). */
-export class KeptStream {
-  stream: Stream;
-  /** The last commit of the segment that `stream` is from. */
-  commit = 0;
-  /** The number of segments that have an entry for it. */
-  entries = 0;
-  readonly #all = new Set<KeptFrame>();
-  #summary: { readonly frames: readonly KeptFrame[]; readonly times: TimeBounds } | undefined;
-
-  constructor(stream: Stream) {
-    this.stream = stream;
-  }
-
-  /** Their starts and their ends ascend, so a restored segment adds only what is missing. Empty if nothing is retained. */
-  get frames(): readonly KeptFrame[] {
-    this.#summary ??= summarize(this.#all);
-    return this.#summary.frames;
-  }
-
-  /** The union of the frames' bounds, which is unlimited if one has none. */
-  get times(): TimeBounds {
-    this.#summary ??= summarize(this.#all);
-    return this.#summary.times;
-  }
-
-  add(frame: KeptFrame): void {
-    this.#all.add(frame);
-    this.#summary = undefined;
-  }
-
-  delete(frame: KeptFrame): void {
-    this.#all.delete(frame);
-    this.#summary = undefined;
-  }
-}
+export {
+  ALL_TIMES,
+  type KeptFrame,
+  KeptStream,
+  type Segment,
+  type SegmentCopy,
+  summarize,
+} from "./kept-stream.js";
 
 export interface UnreadableSegment extends SegmentNumbers {
   readonly location: string;
   readonly problem: FooterProblem;
   readonly copy: SegmentCopy;
 }
-
-export const ALL_TIMES: TimeBounds = [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
 
 export function copyOf({ local, remote }: Segment): SegmentCopy {
   const copy = local ?? remote;
@@ -108,7 +57,7 @@ export class SegmentSet {
   readonly unreadable = new Map<string, UnreadableSegment>();
   /** In order, without superseded ones. */
   #segments: Segment[] = [];
-  readonly #streams = new Map<string, KeptStream>();
+  readonly streams: KeptStreams;
   #state: KeeperState | undefined;
   /** Cached, because every poll of the keeper reports it. */
   #oldestMs: number | undefined;
@@ -117,14 +66,11 @@ export class SegmentSet {
 
   constructor(clock: Pick<Clock, "wallMs">) {
     this.#clock = clock;
+    this.streams = new KeptStreams(clock);
   }
 
   get segments(): readonly Segment[] {
     return this.#segments;
-  }
-
-  get streams(): ReadonlyMap<string, Readonly<KeptStream>> {
-    return this.#streams;
   }
 
   /** The state in the newest segment. */
@@ -139,10 +85,10 @@ export class SegmentSet {
 
   /** The earliest time in any stream, or infinity. A stream without times counts with its last write. */
   get oldestMs(): number {
-    this.#oldestMs ??= [...this.#streams.values()].reduce(
+    this.#oldestMs ??= [...this.streams.unpacked].reduce(
       (min, { times, stream, frames }) =>
         frames.length === 0 ? min : Math.min(min, Number.isFinite(times[0]) ? times[0] : stream.mtimeMs),
-      Number.POSITIVE_INFINITY,
+      this.streams.packs.reduce((min, { times }) => Math.min(min, times[0]), Number.POSITIVE_INFINITY),
     );
     return this.#oldestMs;
   }
@@ -158,47 +104,9 @@ export class SegmentSet {
 
   /** Adds a segment that is not superseded. Returns those that it supersedes, which are removed. */
   add(footer: Footer, copies: Pick<Segment, "local" | "remote">): readonly Segment[] {
-    const { frames: listed, streams, state, ...rest } = footer;
-    const { name = "", bytes = 0 } = (copies.local ?? copies.remote)?.object ?? {};
+    const segment = this.streams.addSegment(footer, copies);
     this.#oldestMs = undefined;
-    const frames: KeptFrame[] = [];
-    const textBytes = listed.reduce((sum, frame) => sum + frame.bytes, 0);
-    const segment: Segment = {
-      ...rest,
-      ...copies,
-      name,
-      storedBytes: bytes,
-      textBytes,
-      frames,
-      streamIds: streams.map(({ id }) => id),
-    };
-    for (const stream of streams) {
-      const kept = this.#streams.get(stream.id) ?? new KeptStream(stream);
-      this.#streams.set(stream.id, kept);
-      kept.entries += 1;
-      // The number of a provisional segment must not outrank those that replace it.
-      if (kept.commit <= footer.last) Object.assign(kept, { stream, commit: footer.isProvisional ? 0 : footer.last });
-    }
-    for (const { stream: id, offset, bytes, at, storedBytes, crc32, textCrc32, holes, lines, times } of listed) {
-      const kept = this.#streams.get(id);
-      if (kept === undefined) continue;
-      const frame = {
-        stream: kept.stream.id,
-        offset,
-        bytes,
-        at,
-        storedBytes,
-        crc32,
-        textCrc32,
-        holes,
-        lines,
-        times,
-        segment,
-      };
-      frames.push(frame);
-      kept.add(frame);
-    }
-    if (footer.last >= (this.#segments.at(-1)?.last ?? 0)) this.#state = state;
+    if (footer.last >= (this.#segments.at(-1)?.last ?? 0)) this.#state = footer.state;
     const from = countBefore(this.#segments, ({ first }) => first < segment.first);
     const within = this.#segments.slice(
       from,
@@ -207,6 +115,7 @@ export class SegmentSet {
     const superseded = within.filter((other) => supersedes(segment, other));
     this.#segments.splice(from, 0, segment);
     this.remove(superseded);
+    this.streams.packOld();
     return superseded;
   }
 
@@ -214,13 +123,7 @@ export class SegmentSet {
     if (segments.length === 0) return;
     this.#oldestMs = undefined;
     const removed = new Set(segments);
-    for (const { frames, streamIds } of this.#segments.filter((segment) => removed.has(segment))) {
-      for (const frame of frames) this.#streams.get(frame.stream)?.delete(frame);
-      for (const kept of streamIds.flatMap((id) => this.#streams.get(id) ?? [])) {
-        kept.entries -= 1;
-        if (kept.entries === 0) this.#streams.delete(kept.stream.id);
-      }
-    }
+    for (const segment of this.#segments) if (removed.has(segment)) this.streams.removeSegment(segment);
     this.#segments = this.#segments.filter((segment) => !removed.has(segment));
   }
 
@@ -257,20 +160,6 @@ export class SegmentSet {
     const after = this.#segments.find((segment) => segment.first > last);
     return [before?.watermarkMs ?? ALL_TIMES[0], after?.startMs ?? ALL_TIMES[1]];
   }
-}
-
-/** Sorts the frames of a stream, and omits those that add no text. */
-export function summarize(all: Iterable<KeptFrame>): Pick<KeptStream, "frames" | "times"> {
-  const frames: KeptFrame[] = [];
-  let [max, min] = ALL_TIMES;
-  let end = 0;
-  for (const frame of [...all].sort((left, right) => left.offset - right.offset || right.bytes - left.bytes)) {
-    const { offset, bytes, times = ALL_TIMES } = frame;
-    if (offset + bytes <= end) continue;
-    frames.push(frame);
-    [min, max, end] = [Math.min(min, times[0]), Math.max(max, times[1]), offset + bytes];
-  }
-  return { frames, times: [min, max] };
 }
 
 /** Returns the last segments that end at the Unix time `sinceMs` or later, with a stored size of at most `maxBytes` in all. */

@@ -7,6 +7,7 @@ import { definedOnly } from "../../base/defined-only.js";
 import { digestOf } from "../../base/digest.js";
 import { messageOf } from "../../base/message-of.js";
 import { FormatError, isDetected } from "../../engine/front/formats.js";
+import { MIN_UNBUNDLED_LOGS } from "../../job/bundled-files.js";
 import type { Extent } from "../../job/extent.js";
 import { storedGlobOf } from "../../job/stored-view.js";
 import { type ByteRange, LEAF_BYTES } from "../../job/tree.js";
@@ -55,10 +56,13 @@ export async function describeKept(
   // `forget` identifies each stream by its entry in the manifest.
   const mayBundle =
     request.detail === "versions" && storedGlobOf(request.glob) === undefined && isDetected(request.format);
-  for (const stream of mayBundle ? inBundles(inRange) : inRange) {
+  for (const stream of mayBundle ? inBundles(inRange, request.bundlesLogs) : inRange) {
     const file = await describeStream(stream, request, node, false);
     if (file !== undefined) files.push(file);
   }
+  // The time range can leave nothing of a stream, but a planner relies on the count.
+  if (request.bundlesLogs && inRange.length > MIN_UNBUNDLED_LOGS && files.length < MIN_UNBUNDLED_LOGS)
+    return await describeKept(streams, { ...request, bundlesLogs: false }, { needsColumns, ...definedOnly({ node }) });
   if (files.length > 0 || !needsColumns || streams.length === 0) return files;
   const newest = streams.reduce((left, right) => (right.kept.stream.mtimeMs > left.kept.stream.mtimeMs ? right : left));
   return [(await describeStream(newest, request, node, true)) ?? []].flat();

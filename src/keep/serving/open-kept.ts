@@ -9,6 +9,7 @@ import { keptLocator } from "../../sources/kept/frame-reader.js";
 import type { SegmentArchive } from "../segments/segment-archive.js";
 import { copyOf, type KeptFrame, type Segment } from "../segments/segment-set.js";
 import { coverageOf, intersect } from "../segments/stream-ranges.js";
+import { keptName } from "./kept-names.js";
 import { contentOf, type KeptVersion } from "./kept-version.js";
 import { bundledFilesOf, framesIn } from "./stream-bundles.js";
 
@@ -30,7 +31,10 @@ export function openKept(
       version,
       framesIn(version.stream, (id) => archive.framesWithExpired(id)),
     );
-  const bundled = bundledFilesOf(version.stream, file.source ?? "", (id) => archive.pathOf(id));
+  const bundled = bundledFilesOf(version.stream, file.source ?? "", (id) => {
+    const stream = archive.set.streams.get(id)?.stream;
+    return stream !== undefined && stream.units === undefined ? keptName(stream) : archive.pathOf(id);
+  });
   if (found === undefined || bundled === "expired") return "input-changed";
   const { frames, runs } = found;
   archive.usedAtMs = archive.clock.nowMs();

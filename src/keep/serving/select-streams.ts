@@ -1,7 +1,7 @@
 /** Decides which streams a query reads from segments, and under which names. It reads the others from their files. */
 
+import { BoundedMap } from "../../base/bounded-map.js";
 import { compileGlob } from "../../base/glob.js";
-import { uncompressedPath } from "../../base/rotated-names.js";
 import type { Extent } from "../../job/extent.js";
 import { storedGlobOf } from "../../job/stored-view.js";
 import type { DescribeRequest, Listing } from "../../ports/source-catalog.js";
@@ -9,26 +9,15 @@ import { readsJson } from "../../sources/reading/encodings.js";
 import { forgottenRanges } from "../sameness/forgotten-text.js";
 import type { Stream } from "../segments/segment-format.js";
 import type { KeptStream, SegmentSet } from "../segments/segment-set.js";
-import { coverageOf } from "../segments/stream-ranges.js";
+import type { StreamPack } from "../segments/stream-pack.js";
+import { countBefore, coverageOf } from "../segments/stream-ranges.js";
 import type { StreamTable } from "../streams/stream-table.js";
 import { mayBeInRange, type NamedStream, overlaps, SEGMENT_PROBLEMS } from "./describe-kept.js";
 import { DistinctRanges, type ReadStream } from "./distinct-ranges.js";
 import type { FileSnapshot } from "./file-snapshot.js";
+import { keptName } from "./kept-names.js";
 
-/** Matches the suffix of `app.log.1` and `0.log.20260302-101010`. The digits in `worker.1.log` may be part of its name. */
-const ROTATION_SUFFIX = /(?<=[.][a-z]+)[._-]\d[\d._T:-]*$/i;
-
-const names = new WeakMap<Stream, string>();
-
-/** Returns the name of a log without a file, such as `app.log-20260302T101500Z`. The time is that of its last write. */
-export const keptNameAt = (log: string, mtimeMs: number): string =>
-  `${uncompressedPath(log).replace(ROTATION_SUFFIX, "")}-${new Date(mtimeMs).toISOString().replace(/[-:]|\.\d+/g, "")}`;
-
-function keptName(stream: Stream): string {
-  const name = names.get(stream) ?? keptNameAt(stream.log, stream.mtimeMs);
-  names.set(stream, name);
-  return name;
-}
+export { keptNameAt } from "./kept-names.js";
 
 export interface StreamFilter {
   readonly request: DescribeRequest;
@@ -60,8 +49,11 @@ function matching(
   { request, excludes, selects }: StreamFilter,
 ): readonly Match[] {
   const seconds = new Set(candidates.map((kept) => secondOf(stateOf(kept).stream)));
+  const sorted = [...seconds].sort((one, other) => one - other);
+  const countUpTo = (ms: number): number => countBefore(sorted, (second) => second * 1000 <= ms);
+  set.streams.unpack(({ mtimes }) => countUpTo(mtimes[1]) > countUpTo(mtimes[0] - 1000));
   const counts = new Map<string, number>();
-  for (const kept of set.streams.values()) {
+  for (const kept of set.streams.unpacked) {
     const state = stateOf(kept);
     // Names from different seconds differ, so most streams need not be named.
     if (kept.frames.length === 0 || (state.isGone && !seconds.has(secondOf(state.stream)))) continue;
@@ -83,11 +75,44 @@ function matching(
   });
 }
 
+/** By glob and rights. A rule repeats its query, and reading all packs takes a second. */
+const packMatches = new WeakMap<StreamPack, BoundedMap<string, boolean>>();
+const MAX_FILTERS = 32;
+
+/** Returns a test of whether {@link matching} may accept a stream of a pack. */
+function packFilter({ request, excludes, selects }: StreamFilter): (pack: StreamPack) => boolean {
+  const rights = request.submitter?.sources ?? "all";
+  if (selects !== undefined || (request.glob === "**" && rights === "all")) return () => true;
+  const key = JSON.stringify([request.glob, rights]);
+  const { matches } = compileGlob(storedGlobOf(request.glob) ?? request.glob);
+  const mayMatch = (stream: Stream): boolean =>
+    [stream.path, keptName(stream), `${keptName(stream)}-${stream.id.slice(0, 8)}`].some(matches) &&
+    !excludes(stream.path);
+  return (pack) => {
+    const known = packMatches.get(pack) ?? new BoundedMap<string, boolean>(MAX_FILTERS);
+    const isMatch = known.get(key) ?? pack.read().some(({ stream }) => mayMatch(stream));
+    packMatches.set(pack, known.set(key, isMatch));
+    return isMatch;
+  };
+}
+
+const isInRange = (pack: StreamPack, { format, extent }: DescribeRequest): boolean =>
+  pack.requested !== format || overlaps(pack.times, extent);
+
+/** Unpacks what {@link selectStreams} will need. That can take seconds, so it lets other work run after each pack. */
+export async function unpackStreams(set: SegmentSet, filter: StreamFilter, pause: () => Promise<void>): Promise<void> {
+  const mayMatch = packFilter(filter);
+  for (const pack of set.streams.packs.filter((one) => isInRange(one, filter.request))) {
+    if (mayMatch(pack)) set.streams.unpack((one) => one === pack);
+    await pause();
+  }
+}
+
 /** Returns the streams in the time range, and the newest, which has the columns of an empty result. */
 function candidatesOf(set: SegmentSet, request: DescribeRequest): readonly Readonly<KeptStream>[] {
   const candidates: Readonly<KeptStream>[] = [];
   let newest: Readonly<KeptStream> | undefined;
-  for (const kept of set.streams.values()) {
+  for (const kept of set.streams.unpacked) {
     if (kept.frames.length === 0) continue;
     if (mayBeInRange(kept, request)) candidates.push(kept);
     else if (newest === undefined || kept.stream.mtimeMs > newest.stream.mtimeMs) newest = kept;
@@ -122,11 +147,19 @@ export function selectStreams(
   };
   const isServed = ({ stream: { id } }: Readonly<KeptStream>): boolean =>
     !live?.unlisted.has(id) && live?.holders.get(id)?.hasRest !== false;
+  const mayMatch = packFilter(filter);
+  set.streams.unpack((pack) => isInRange(pack, request) && mayMatch(pack));
+  const outOfRange = (): readonly Match[] => {
+    for (const pack of set.streams.packs.toSorted((one, other) => other.mtimes[1] - one.mtimes[1])) {
+      if (!mayMatch(pack)) continue;
+      const found = matching([...set.streams.unpacked].filter(isServed), set, stateOf, filter);
+      if (found.some(({ stream }) => stream.mtimeMs >= pack.mtimes[1])) return found;
+      set.streams.unpack((other) => other === pack);
+    }
+    return matching([...set.streams.unpacked].filter(isServed), set, stateOf, filter);
+  };
   const inRange = matching(candidatesOf(set, request).filter(isServed), set, stateOf, filter);
-  const matches =
-    inRange.length > 0 || live?.holders.size
-      ? inRange
-      : matching([...set.streams.values()].filter(isServed), set, stateOf, filter);
+  const matches = inRange.length > 0 || live?.holders.size ? inRange : outOfRange();
   // The streams of a journal neither repeat nor replace each other.
   if (storedGlobOf(request.glob) !== undefined || (filter.selects !== undefined && live === undefined))
     return { streams: matches, replaced: [], notes: [] };
@@ -143,7 +176,7 @@ export function selectStreams(
     const stream = live?.copies.get(id)?.stream;
     return stream === undefined ? [] : { ...holder, stream, fileBytes: holder.bytes, offered: undefined };
   });
-  const repeating = [...set.streams.values(), ...(live?.copies.values() ?? [])].filter(
+  const repeating = [...set.streams.unpacked, ...(live?.copies.values() ?? [])].filter(
     ({ stream }) => stream.repeats !== undefined,
   );
   const distinct = new DistinctRanges(

@@ -1,15 +1,18 @@
 /**
- * systemd creates a unit for each login, container and connection, so a journal can have thousands of tiny streams. A job reads
+ * systemd creates a unit for each login, container and connection, so a journal can have thousands of tiny streams. So can a month of pods.
+ * A job reads
  * them in bundles (see `job/bundled-files.ts`), because each file of a manifest has a cost of its own. Bundles are formed after
  * globs and rights have selected the streams, and are never stored. The ID of a bundle lists its streams and their sizes.
  */
 
 import { digestOf } from "../../base/digest.js";
 import { DAY_MS } from "../../base/time-units.js";
-import type { BundledFile } from "../../job/bundled-files.js";
+import { type BundledFile, MIN_UNBUNDLED_LOGS } from "../../job/bundled-files.js";
 import type { ByteRange } from "../../job/tree.js";
+import type { Stream } from "../segments/segment-format.js";
 import { type KeptFrame, KeptStream } from "../segments/segment-set.js";
 import { coverageOf } from "../segments/stream-ranges.js";
+import { keptName } from "./kept-names.js";
 
 /** A stream, and the path under which a query sees it. */
 export interface NamedStream {
@@ -24,7 +27,8 @@ export type PlacedFrame = KeptFrame & { readonly original?: KeptFrame };
 
 /** The most streams in a bundle. A query with fewer short streams has no bundles. */
 const BUNDLE_STREAMS = 256;
-const MAX_STREAM_BYTES = 64 * 1024;
+/** The kubelet rotates a log at 10 MiB. */
+const MAX_STREAM_BYTES = { journal: 64 * 1024, file: 16 * 1024 * 1024 };
 
 const isBundle = (id: string): boolean => id.includes(":");
 
@@ -72,17 +76,24 @@ export function bundledFilesOf(
   return files;
 }
 
-/** Returns its size if it is a short stream of a journal that the query reads whole, and otherwise 0. */
+const isPlainRemoved = ({ isGone, format, directives, forgotten }: Stream): boolean =>
+  isGone && format?.timedFrom === 0 && (directives ?? forgotten) === undefined;
+
+/** Returns its size if it is a short stream of a journal or of a removed file that the query reads whole, and otherwise 0. */
 function bundledBytes({ path, kept: { stream, frames }, ranges }: NamedStream): number {
   if (
-    stream.units === undefined ||
-    path !== stream.path ||
+    (stream.units === undefined ? !isPlainRemoved(stream) || path !== keptName(stream) : path !== stream.path) ||
     stream.format === undefined ||
     stream.format.encoding !== undefined
   )
     return 0;
   const [only, second] = coverageOf(frames);
-  if (only?.start !== 0 || second !== undefined || only.end > MAX_STREAM_BYTES) return 0;
+  if (
+    only?.start !== 0 ||
+    second !== undefined ||
+    only.end > MAX_STREAM_BYTES[stream.units === undefined ? "file" : "journal"]
+  )
+    return 0;
   return ranges === undefined || (ranges[0]?.start === 0 && ranges[0].end >= only.end) ? only.end : 0;
 }
 
@@ -90,18 +101,31 @@ function bundleOf(members: readonly NamedStream[]): readonly NamedStream[] {
   const last = members.at(-1);
   if (members.length < 2 || last?.kept.stream.format === undefined) return members;
   const id = members.map((one) => `${one.kept.stream.id}:${bundledBytes(one)}`).join();
-  const isSampled = members.every((one) => (one.kept.stream.format?.sampledBytes ?? 0) >= bundledBytes(one));
+  const isSampled = members.every(
+    (one) => one.kept.stream.format?.isFullySampled && one.kept.stream.format.sampledBytes >= bundledBytes(one),
+  );
   const format = { ...last.kept.stream.format, sampledBytes: isSampled ? Number.POSITIVE_INFINITY : 0 };
-  const kept = new KeptStream({ ...last.kept.stream, id, format });
+  const kept = new KeptStream({ ...last.kept.stream, id, format, pod: undefined });
   const frames = new Map(members.map((one) => [one.kept.stream.id, one.kept.frames]));
   for (const frame of framesIn(id, (stream) => frames.get(stream))) kept.add(frame);
   // The sides of a join may select other streams, and tell their files apart by name.
-  return [{ path: `${last.path} and ${members.length - 1} more (${digestOf(id).slice(0, 8)})`, kept }];
+  // A filter on pods must not judge a bundle by the path of one member.
+  const name =
+    last.kept.stream.units === undefined
+      ? `${members.length} removed logs`
+      : `${last.path} and ${members.length - 1} more`;
+  return [{ path: `${name} (${digestOf(id).slice(0, 8)})`, kept }];
 }
 
 /** Replaces the short streams of each day and format with bundles, in the order of time, so that old bundles stay cached. */
-export function inBundles(streams: readonly NamedStream[]): readonly NamedStream[] {
-  const short = new Set(streams.filter((one) => bundledBytes(one) > 0));
+export function inBundles(streams: readonly NamedStream[], bundlesLogs = false): readonly NamedStream[] {
+  const isEntries = ({ kept }: NamedStream): boolean => kept.stream.units !== undefined;
+  const logs = bundlesLogs ? streams.filter((one) => !isEntries(one) && bundledBytes(one) > 0) : [];
+  logs.sort((left, right) => right.kept.stream.mtimeMs - left.kept.stream.mtimeMs);
+  const short = new Set([
+    ...streams.filter((one) => isEntries(one) && bundledBytes(one) > 0),
+    ...logs.slice(MIN_UNBUNDLED_LOGS),
+  ]);
   if (short.size < BUNDLE_STREAMS) return streams;
   const bundles: NamedStream[][] = [];
   const open = new Map<string | undefined, Map<string, NamedStream[]>>();

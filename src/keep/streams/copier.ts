@@ -43,8 +43,8 @@ export interface Copier {
   readonly streamsInUse: ReadonlySet<StreamCopy>;
   /** The gaps that will be recorded in a moment, unless their text turns up. */
   readonly likelyGaps: readonly Gap[];
-  /** Looks for changes. Returns whether there were any. */
-  poll(): Promise<boolean>;
+  /** Looks for changes. Returns whether there were any. A quick poll finds only the text that could be lost before the next commit. */
+  poll(isQuick?: boolean): Promise<boolean>;
   /** Returns the Unix time before which everything has been read, if all that the last poll found has been. */
   copy(round: Round): Promise<number | undefined>;
   /** Brings the entries of the streams up to date. Never rejects. */

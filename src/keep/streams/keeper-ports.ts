@@ -15,10 +15,22 @@ export interface ListedLog {
   readonly stat: TextStat;
 }
 
+/** Cheap checks for changes since the last listing. They may miss a change, which the next listing then finds. */
+export interface SourceChanges {
+  /** Whether no file has been created, renamed or removed. */
+  hasSameFiles(): boolean;
+  /** Whether a file has not been written since the last call that returned false. */
+  isQuiet(path: string, identity: string): boolean;
+  /** Returns undefined if there is no such file. */
+  stat(path: string): TextStat | undefined;
+}
+
 /** The files of a source. Paths are relative to it. */
 export interface SourceFiles {
   /** Returns the files by device and inode. It can miss one that is renamed meanwhile. `problems` are sentences. */
   list(): Promise<{ readonly files: Map<string, ListedLog>; readonly problems: readonly string[] }>;
+  /** Without it, every poll lists the source and reads all files. */
+  readonly changes?: SourceChanges;
   /** Returns undefined if the file is gone. Throws if it cannot be read. */
   open(path: string): OpenText | undefined;
   /** Returns when a file was last created, renamed or removed, in Unix milliseconds. */

@@ -4,7 +4,8 @@ import { directiveOf, FormatError } from "../../engine/front/formats.js";
 import { type ReadAt, readRange } from "../../sources/files/read-at.js";
 import { InputError } from "../../sources/model/input-error.js";
 import { headOf, sampleText } from "../../sources/reading/encodings.js";
-import { formatOf, sampleOf } from "../../sources/reading/sample.js";
+import { sampleOf } from "../../sources/reading/sample.js";
+import { knownFormats } from "../../sources/sampling/known-formats.js";
 import type { StreamFormat, TimeBounds } from "../segments/segment-format.js";
 import type { StreamText, TextParser } from "./keeper-ports.js";
 import { timeBoundsOf } from "./time-bounds.js";
@@ -12,6 +13,8 @@ import { timeBoundsOf } from "./time-bounds.js";
 /** How much text shows whether two formats read the same times. */
 const COMPARED_BYTES = 16 * 1024;
 const NEWLINE = 0x0a;
+
+const knownFormatOf = knownFormats();
 
 export const textInMemory = (bytes: Buffer): Pick<StreamText, "read" | "size"> => ({
   read: (target, position) => bytes.copy(target, 0, Math.min(position, bytes.length)),
@@ -26,7 +29,7 @@ export async function detectFormat(text: StreamText, requested: string | undefin
   const { encoding, bytes, isWhole } = await sampleText({ ...text, read }, head, requested);
   const sample =
     encoding === undefined ? sampleOf(read, size, mtimeMs, head) : { bytes, isWhole, referenceMs: mtimeMs };
-  const { isEmpty: _isEmpty, ...format } = formatOf(sample, requested);
+  const { isEmpty: _isEmpty, ...format } = knownFormatOf(sample, requested);
   return { ...format, encoding, requested, sampledBytes: size, timedFrom: 0 };
 }
 

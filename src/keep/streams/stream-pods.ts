@@ -4,14 +4,20 @@ import { isDeepStrictEqual } from "node:util";
 import type { PodMetadata } from "../../job/pods.js";
 import type { PodTable } from "../../sources/model/pod-table.js";
 import type { Stream } from "../segments/segment-format.js";
+import { lookupKey } from "../segments/stream-pack.js";
 import type { StreamTable } from "./stream-table.js";
 
 export class StreamPods {
   #pods: PodTable | undefined;
   #hasChanged = false;
+  /** Finds the packed streams of the pods that have changed. */
+  readonly #changedKeys: number[] = [];
 
   /** Takes effect with the next {@link applyTo}. A stream whose pod is not in the table keeps what it has. */
   replace(pods: PodTable): void {
+    for (const { uid, name, metadata } of pods.entries())
+      if (!isDeepStrictEqual(metadata, this.#pods?.get(uid)?.metadata))
+        this.#changedKeys.push(lookupKey("pod", uid), lookupKey("pod", name));
     [this.#pods, this.#hasChanged] = [pods, true];
   }
 
@@ -19,7 +25,7 @@ export class StreamPods {
   applyTo(table: StreamTable): void {
     if (this.#pods === undefined) return;
     const streams = this.#hasChanged
-      ? table.filter(() => true)
+      ? table.filter(() => true, this.#changedKeys.splice(0))
       : [...table.copies.values()].flatMap(({ isChanged, stream }) => (isChanged && !stream.pod ? stream : []));
     this.#hasChanged = false;
     for (const stream of streams) {

@@ -36,7 +36,8 @@ export class StreamTable {
   }
 
   get hasChanges(): boolean {
-    return this.gaps.length > 0 || [...this.#copies.values()].some(({ isChanged }) => isChanged);
+    for (const { isChanged } of this.#copies.values()) if (isChanged) return true;
+    return this.gaps.length > 0;
   }
 
   /** Whether a crash would show the text again that an edit has replaced. */
@@ -51,11 +52,11 @@ export class StreamTable {
     return false;
   }
 
-  /** Returns the latest entries, committed or not, that satisfy a test. */
-  filter(isWanted: (stream: Stream) => boolean): readonly Stream[] {
+  /** Returns the latest entries, committed or not, that satisfy a test. Of packed streams, it tests at least those with one of the `keys`. */
+  filter(isWanted: (stream: Stream) => boolean, keys: readonly number[] = []): readonly Stream[] {
     const found: Stream[] = [];
     for (const { stream } of this.#copies.values()) if (isWanted(stream)) found.push(stream);
-    for (const { stream } of this.#context.segments.streams.values()) {
+    for (const stream of this.#context.segments.streams.entries(keys)) {
       if (isWanted(stream) && !this.#copies.has(stream.id)) found.push(stream);
     }
     return found;

@@ -27,10 +27,10 @@ const FAULTS = [
 let parser: TextParser | undefined;
 
 /** Returns the violation, followed by the history, or undefined if there is none. */
-export async function simulateKeeper(seed: number): Promise<string | undefined> {
+export async function simulateKeeper(seed: number, pollsQuickly = false): Promise<string | undefined> {
   await loadZstd();
   parser ??= await toyParser();
-  const simulation = new KeeperSimulation(seed, parser);
+  const simulation = new KeeperSimulation(seed, parser, pollsQuickly);
   return await simulation.run().then(
     () => undefined,
     (error: Error) => `seed ${seed}: ${error.message}\n  ${simulation.trace.join("; ")}`,
@@ -51,9 +51,10 @@ class KeeperSimulation {
   #forgotten: Entry[] = [];
   #hasFaults = false;
 
-  constructor(seed: number, toy: TextParser) {
+  constructor(seed: number, toy: TextParser, pollsQuickly: boolean) {
     this.#random = new RandomStream(seed, "schedule");
     this.#node = new SimulatedKeeper(toy, this.#random.chance(0.4));
+    if (pollsQuickly) this.#node.disk.reportChanges();
     this.#logs = ["a", "b"].map(
       (team) => new LogHistory(team, this.#node.disk, this.#ledger, new RandomStream(seed, team)),
     );

@@ -1,7 +1,7 @@
 /** A file system in memory, with reused inodes, open deleted files, coarse times, holes, and listings that are not atomic. */
 
 import { originalOfLeftover } from "../../../src/base/rotated-names.js";
-import type { ListedLog, SourceFiles } from "../../../src/keep/streams/keeper-ports.js";
+import type { ListedLog, SourceChanges, SourceFiles } from "../../../src/keep/streams/keeper-ports.js";
 import { DecodingError } from "../../../src/sources/decoding/decoding-error.js";
 import { UNEXPECTED_END } from "../../../src/sources/decoding/parts.js";
 import { identityOf } from "../../../src/sources/files/file-identity.js";
@@ -44,10 +44,29 @@ export class SimulatedDisk implements Disk, SourceFiles {
   readonly wallMs: () => number;
   /** Whether a listed file was gone before the keeper could open it. */
   hasMissedFile = false;
+  /** Set by {@link reportChanges}. */
+  changes?: SourceChanges;
   #changedAtMs = 0;
+  #listed = "";
 
   constructor(wallMs: () => number) {
     this.wallMs = wallMs;
+  }
+
+  /** Lets the keeper poll quickly. */
+  reportChanges(): void {
+    const seen = new Map<string, string>();
+    const stat = (path: string) => (this.names.has(path) ? statOf(this.#inode(path)) : undefined);
+    const isQuiet = (path: string): boolean => {
+      const [before, now] = [seen.get(path), JSON.stringify(stat(path))];
+      seen.set(path, now);
+      return before === now;
+    };
+    this.changes = { hasSameFiles: () => this.#listed === this.#entries, isQuiet, stat };
+  }
+
+  get #entries(): string {
+    return `${this.#changedAtMs} ${[...this.names].map(([path, { ino }]) => [path, ino])}`;
   }
 
   read(path: string): Buffer {
@@ -85,6 +104,7 @@ export class SimulatedDisk implements Disk, SourceFiles {
   }
 
   async list(): ReturnType<SourceFiles["list"]> {
+    this.#listed = this.#entries;
     const files = new Map<string, ListedLog>();
     for (const path of [...this.names.keys()].sort()) {
       this.onCall();

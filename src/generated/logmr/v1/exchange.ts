@@ -327,6 +327,8 @@ export interface DescribeRequest {
     | undefined;
   /** Applies the needles to the stored list with this digest. The response has at most one entry, for what remains of the list. */
   listing: string;
+  /** Old kept logs may be listed in bundles, which have no pod metadata. */
+  bundlesLogs: boolean;
 }
 
 export interface SummaryRequest {
@@ -2252,6 +2254,7 @@ function createBaseDescribeRequest(): DescribeRequest {
     keptGenerations: [],
     summary: undefined,
     listing: "",
+    bundlesLogs: false,
   };
 }
 
@@ -2307,6 +2310,9 @@ export const DescribeRequest: MessageFns<DescribeRequest> = {
     }
     if (message.listing !== "") {
       writer.uint32(570).string(message.listing);
+    }
+    if (message.bundlesLogs !== false) {
+      writer.uint32(640).bool(message.bundlesLogs);
     }
     return writer;
   },
@@ -2434,6 +2440,14 @@ export const DescribeRequest: MessageFns<DescribeRequest> = {
             }
 
             message.listing = reader.string();
+            continue;
+          }
+          case 80: {
+            if (tag !== 640) {
+              break;
+            }
+
+            message.bundlesLogs = reader.bool();
             continue;
           }
         }

@@ -107,6 +107,7 @@ function describeRequestOf(wire: DescribeRequest): CatalogRequest {
   const sampling = {
     ...(format !== "" && { format }),
     ...(samplesKeys && { samplesKeys }),
+    ...(wire.bundlesLogs && { bundlesLogs: true }),
     ...(seekMs !== undefined && { seekMs: Number(seekMs) }),
     ...extentFromWire(wire),
     ...(wire.keptGenerations.length > 0 && { keptGenerations: wire.keptGenerations }),

@@ -120,6 +120,7 @@ export class GrpcExchange implements Exchange {
       glob,
       format,
       samplesKeys,
+      bundlesLogs: request.bundlesLogs === true,
       seekMs: seekMs === undefined ? undefined : BigInt(seekMs),
       ...extentToWire(extent),
       needles: needles && { ...needles, clauses: needles.clauses.map((clause) => ({ needles: [...clause] })) },

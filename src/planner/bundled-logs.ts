@@ -1,0 +1,24 @@
+/** Decides which jobs read old kept logs in bundles. Otherwise, a search of 100,000 former pods would have as many files. */
+
+import { MIN_UNBUNDLED_LOGS } from "../job/bundled-files.js";
+import { supports } from "../job/features.js";
+import { allFilesOf, type Manifest } from "../job/manifest.js";
+import type { JobRequest } from "../job/request.js";
+import { isLimited } from "../job/source-rights.js";
+import type { PlanJob } from "../ports/planner.js";
+import { labelColumnsOf } from "./query-pods.js";
+
+/** Workloads, labels and limited rights need the path of each file in the manifest. A plain query keeps its order of files. */
+export const mayBundleLogs = ({ request, view }: PlanJob): boolean =>
+  request.dropsHolders === true &&
+  labelColumnsOf(request) === undefined &&
+  !isLimited(request.submitter?.sources) &&
+  supports(view.members, "bundledLogs");
+
+/** Whether a request needs the pods of logs that an earlier job may have bundled. */
+export function needsUnbundledLogs(request: JobRequest, earlier: Manifest): boolean {
+  if (labelColumnsOf(request) === undefined || labelColumnsOf(earlier.request) !== undefined) return false;
+  const counts = new Map<string | null, number>();
+  for (const { node, listed = 1 } of allFilesOf(earlier)) counts.set(node, (counts.get(node) ?? 0) + listed);
+  return [...counts.values()].some((count) => count >= MIN_UNBUNDLED_LOGS);
+}

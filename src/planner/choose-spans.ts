@@ -1,0 +1,53 @@
+/** Chooses how finely a job is divided. Every span costs a task and a cache entry, so a job that reads little gets few. */
+
+import type { Extent } from "../job/extent.js";
+import type { JobRequest, Seek } from "../job/request.js";
+import { isEvaluation } from "../job/submitter.js";
+import { chooseSpanLevel, LEAF_BYTES } from "../job/tree.js";
+import { SMALL_JOB_BYTES } from "../job/urgency.js";
+import { type DescribedFile, isGrowing, type SpanChoice, seekableFile } from "./manifest-files.js";
+import { seekOffsets } from "./seek-offsets.js";
+
+/** The cost of a stored byte, relative to that of a plain file. */
+const BYTE_COST = { kept: 4, encoded: 40 };
+/** Zone maps leave little for a rule that looks back less than this. */
+const SHORT_WINDOW_MS = 30 * 60_000;
+/** The last leaf or two of a growing file are read again in any case, so caching those of a smaller file saves nothing. */
+const MIN_DIVIDED_BYTES = 2 * LEAF_BYTES;
+
+export interface SpanRequest extends Pick<JobRequest, "submitter"> {
+  /** The number of threads that can read the files. */
+  readonly threads: number;
+  readonly seek: Seek | undefined;
+  readonly extent?: Extent | undefined;
+  readonly repeats: boolean;
+  readonly nowMs: number;
+}
+
+/** Whether later jobs will have the same plan. A rule with an upper bound has a new one at every tick. */
+export const isRepeated = (request: JobRequest): boolean =>
+  (isEvaluation(request) && request.untilMs === undefined) || request.repeats === true;
+
+export function chooseSpans(found: readonly DescribedFile[], request: SpanRequest): SpanChoice {
+  const { threads, extent, repeats, nowMs } = request;
+  const files = found.map(({ description }) => description);
+  const bytesIn = (some: typeof files): number => some.reduce((sum, { scanSize }) => sum + scanSize, 0);
+  const growing = files.filter((file) => isGrowing(file, nowMs) && !file.isKept && file.summary === undefined);
+  const large = growing.filter(({ scanSize }) => scanSize > MIN_DIVIDED_BYTES);
+  const isShortRule = isEvaluation(request) && nowMs - (extent?.sinceMs ?? 0) <= SHORT_WINDOW_MS;
+  const dividesTails = repeats && (!isShortRule || bytesIn(large) > growing.length * MIN_DIVIDED_BYTES);
+  const isSmall = !dividesTails && (isShortRule || costAfterSeeking(found, request) <= SMALL_JOB_BYTES);
+  const sizes = files.map(({ scanSize }) => scanSize);
+  const keptBytes = bytesIn(files.filter(({ isKept }) => isKept));
+  return { spanLevel: chooseSpanLevel(sizes, isSmall ? 0 : threads, keptBytes), dividesTails };
+}
+
+/** A search without a start time may go on to scan everything with the same spans, so its cost is unlimited. */
+function costAfterSeeking(found: readonly DescribedFile[], { seek, extent }: SpanRequest): number {
+  if (seek === undefined || (seek.sinceMs ?? extent?.sinceMs) === undefined) return Number.POSITIVE_INFINITY;
+  const offsets = seekOffsets(found.map(seekableFile), seek);
+  return found.reduce((sum, { description: { scanSize, isKept, encoding } }, index) => {
+    const cost = encoding !== undefined ? BYTE_COST.encoded : isKept ? BYTE_COST.kept : 1;
+    return sum + cost * (scanSize - (offsets[index] ?? 0));
+  }, 0);
+}
