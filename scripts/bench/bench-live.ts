@@ -1,0 +1,182 @@
+/** Measures the CPU time and memory of nodes whose logs grow. Exits with code 1 if an answer is wrong. Needs Linux. */
+
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { packageRoot } from "../../src/base/package-root.js";
+import { MINUTE_MS } from "../../src/base/time-units.js";
+import { keptDirectory } from "../../src/keep/keep-settings.js";
+import { nodeDirectory } from "../../src/keep/stores/segment-store.js";
+import { podHistory, requestIdOf } from "../../test/sim/keeper/pod-history.js";
+import { onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
+import { LiveCluster, type Usage } from "./live/live-cluster.js";
+import { ACTIONS, LiveLogs, type LiveRecord } from "./live/live-logs.js";
+
+const HELP = `Usage: npm run tool -- bench-live [options]
+
+  --only LIST      the phases after "idle" and "keeping" (default rules,search,jobs)
+  --nodes N        the size of the cluster (default 3)
+  --rate N         lines per second and node, in 50 logs (default 200)
+  --idle-files N   further logs that do not grow (default 0)
+  --old-pods N     pods that came and went in the last 30 days (default 0)
+  --memory SIZE    the nodes' --memory (default 512MB)
+  --build DIR      another built checkout to measure
+`;
+
+const TICK_MS = 30_000;
+const WINDOW_MS = 5 * MINUTE_MS;
+const SEARCHES = 12;
+
+function print(phase: string, { seconds, cpuSeconds, mebibytes, peakMebibytes }: Usage, more = ""): void {
+  const share = ((100 * cpuSeconds) / seconds).toFixed(1);
+  console.log(
+    `${phase}: ${share}% of a core for ${seconds.toFixed(0)} s, ${mebibytes.toFixed(0)} MiB (peak ${peakMebibytes.toFixed(0)})${more}`,
+  );
+}
+
+function check(what: string, actual: number, expected: number): void {
+  if (actual !== expected) throw new ScriptError(`${what}: got ${actual}, but expected ${expected}`);
+}
+
+const countOf = ({ machines }: LiveCluster, matches: (record: LiveRecord) => boolean): number =>
+  machines.reduce((sum, { records }) => sum + records.filter(matches).length, 0);
+
+/** Sixteen searches and four SQL rules, over two ticks. */
+async function rulesPhase(cluster: LiveCluster): Promise<void> {
+  const searches = ["pods", "system"].flatMap((source) => ACTIONS.map((action) => ({ source, action })));
+  const rules = [
+    ...searches.map(({ source, action }) => ({ sources: [source], search: `${action} level:error` })),
+    ...["avg", "max", "min", "p99"].map((name) => ({
+      sources: ["pods"],
+      sql: `SELECT action, ${name}(took) GROUP BY action`,
+    })),
+  ].map((rule, index) => ({ ...rule, name: `rule${index}`, every: "30s", window: "5m", above: 1e9 }));
+  const path = join(cluster.processes.directory, "rules.yaml");
+  writeFileSync(path, JSON.stringify({ rules }));
+  await cluster.logmr(["alerts", "apply", path]);
+  await sleep(1.5 * TICK_MS - (Date.now() % TICK_MS));
+  print("20 rules", await cluster.measure(() => sleep(2 * TICK_MS)));
+  const tickMs = Date.now() - (Date.now() % TICK_MS);
+  const listed: { name: string; state: string; recent: { time: string; value: number }[] }[] = JSON.parse(
+    await cluster.logmr(["alerts", "list", "--output", "json"]),
+  );
+  check("healthy rules", listed.filter(({ state }) => state === "ok").length, rules.length);
+  for (const [index, { source, action }] of searches.entries()) {
+    const { recent = [] } = listed.find(({ name }) => name === `rule${index}`) ?? {};
+    const isCounted = (record: LiveRecord): boolean =>
+      record.timeMs >= tickMs - WINDOW_MS &&
+      record.timeMs < tickMs &&
+      record.source === source &&
+      record.action === action &&
+      record.level === "error";
+    check(
+      `rule${index}`,
+      recent.find(({ time }) => Date.parse(time) === tickMs)?.value ?? -1,
+      countOf(cluster, isCounted),
+    );
+  }
+  for (const { name } of rules) await cluster.logmr(["alerts", "delete", name]);
+}
+
+async function findOnce(cluster: LiveCluster, id: string, flags: readonly string[], turn = 0): Promise<number> {
+  const output = await cluster.logmr(["search", id, "--lines", "50", ...flags], turn);
+  return output.split("\n").filter((line) => line.includes(id)).length;
+}
+
+async function findNewest(cluster: LiveCluster, turn = 0): Promise<void> {
+  const id = cluster.machines[0]?.records.at(-1)?.id ?? "";
+  check(`lines with ${id}`, await findOnce(cluster, id, ["--since", "15m"], turn), 1);
+}
+
+async function searchPhase(cluster: LiveCluster, keeping: Usage, oldPods: number): Promise<void> {
+  await findNewest(cluster);
+  const usage = await cluster.measure(async () => {
+    for (let turn = 0; turn < SEARCHES; turn += 1) await Promise.all([findNewest(cluster, turn), sleep(2000)]);
+  });
+  const cpuSeconds = usage.cpuSeconds - (keeping.cpuSeconds * usage.seconds) / keeping.seconds;
+  print("searches", usage, `, ${((1000 * cpuSeconds) / SEARCHES).toFixed(0)} ms of CPU time each`);
+  if (oldPods === 0) return;
+  const findOld = async (): Promise<void> =>
+    check("old lines", await findOnce(cluster, requestIdOf(oldPods >> 3, 1), []), cluster.machines.length);
+  print("a search without a time range", await cluster.measure(findOld));
+}
+
+/** Four GROUP BYs with one group per line, a report and a search, all at once. */
+async function jobsPhase(cluster: LiveCluster, sinceMs: number): Promise<void> {
+  const untilMs = Date.now();
+  const range = ["--since", new Date(sinceMs).toISOString(), "--until", new Date(untilMs).toISOString()];
+  const group = async (column: string): Promise<void> => {
+    const sql = `SELECT count(v) AS n FROM (SELECT request_id, max(${column}) AS v FROM 'pods:shop*/**' GROUP BY 1)`;
+    const [{ n }] = JSON.parse(await cluster.logmr(["query", sql, ...range, "--output", "json"]));
+    check(
+      sql,
+      n,
+      countOf(cluster, ({ source, timeMs }) => source === "pods" && timeMs < untilMs),
+    );
+  };
+  let search: Usage | undefined;
+  const searchMeanwhile = async (): Promise<void> => {
+    await sleep(3000);
+    search = await cluster.measure(() => findNewest(cluster));
+  };
+  const usage = await cluster.measure(() =>
+    Promise.all([
+      ...["_raw", "peer", "took", "action"].map(group),
+      cluster.logmr(["report", "pods:", ...range]),
+      searchMeanwhile(),
+    ]),
+  );
+  print("large jobs", usage, `; a search among them took ${search?.seconds.toFixed(1)} s`);
+  print("the next minute", await cluster.measure(() => sleep(MINUTE_MS)));
+}
+
+async function writeOldPods(dataDir: string, node: string, pods: number): Promise<void> {
+  const directory = join(keptDirectory(dataDir), "pods", nodeDirectory(node));
+  for (const [name, bytes] of await podHistory({ source: "pods", node, pods, days: 30, endMs: Date.now() })) {
+    mkdirSync(dirname(join(directory, name)), { recursive: true, mode: 0o700 });
+    writeFileSync(join(directory, name), bytes);
+  }
+}
+
+await run("bench-live", async () => {
+  const flags = readFlags(HELP, {
+    only: { type: "string", default: "rules,search,jobs" },
+    nodes: { type: "string", default: "3" },
+    rate: { type: "string", default: "200" },
+    "idle-files": { type: "string", default: "0" },
+    "old-pods": { type: "string", default: "0" },
+    memory: { type: "string", default: "512MB" },
+    build: { type: "string", default: packageRoot() },
+  });
+  const size = {
+    rate: wholeNumber("--rate", flags.rate, 20),
+    idleFiles: wholeNumber("--idle-files", flags["idle-files"], 0),
+    historyMs: 20 * MINUTE_MS,
+  };
+  const [phases, oldPods, sinceMs] = [
+    flags.only.split(","),
+    wholeNumber("--old-pods", flags["old-pods"], 0),
+    Date.now() - size.historyMs,
+  ];
+  const cluster = new LiveCluster(flags.build);
+  const { directory } = cluster.processes;
+  onSignals((code) => void cluster.close().then(() => process.exit(code)));
+  try {
+    for (let index = 1; index <= wholeNumber("--nodes", flags.nodes, 1); index += 1) {
+      const name = `node${index}`;
+      if (oldPods > 0) await writeOldPods(join(directory, name), name, oldPods);
+      await cluster.add(name, new LiveLogs(join(directory, `${name}-logs`), index, size), ["--memory", flags.memory]);
+    }
+    await cluster.settle();
+    print("idle", await cluster.measure(() => sleep(20_000)));
+    for (const logs of cluster.machines) logs.start();
+    await sleep(5000);
+    const keeping = await cluster.measure(() => sleep(40_000));
+    print("keeping", keeping);
+    if (phases.includes("rules")) await rulesPhase(cluster);
+    if (phases.includes("search")) await searchPhase(cluster, keeping, oldPods);
+    if (phases.includes("jobs")) await jobsPhase(cluster, sinceMs);
+  } finally {
+    await cluster.close();
+  }
+});
