@@ -34,6 +34,24 @@ test("CloudFront's Parquet and text logs have the same standard columns", async 
   expect(await rowsOf(sql, parquet)).toEqual(await rowsOf(sql, text));
 });
 
+test.each([12, 13, 14, 15, 16, 17, 18, 19, 20, 21])("a text log with %i fields has the last one", async (count) => {
+  const names = `${FIELDS} ssl-protocol`.split(" ").slice(0, count);
+  const values = [...(ROWS[1] ?? []), "TLSv1.3"].slice(0, count);
+  const path = join(directory, `short-${count}.log`);
+  writeFileSync(path, `#Version: 1.0\n#Fields: ${names.join(" ")}\n${values.join("\t")}\n`);
+  const ifListed = (name: string, value: unknown) => (names.includes(name) ? value : null);
+  expect(await rowsOf("SELECT url, cache_status, host, request_time, tls_protocol, protocol", path)).toEqual([
+    [
+      "/b?q=1",
+      ifListed("x-edge-result-type", "Error"),
+      ifListed("x-host-header", "shop.example"),
+      ifListed("time-taken", 10.25),
+      ifListed("ssl-protocol", "TLSv1.3"),
+      null,
+    ],
+  ]);
+});
+
 test("its own columns keep their text, and are ordered as numbers", async () => {
   expect(await rowsOf("SELECT *", parquet)).toEqual(ROWS);
   expect(await rowsOf("SELECT max(sc_bytes), max(time_taken)", parquet)).toEqual([[10_000, 10.25]]);

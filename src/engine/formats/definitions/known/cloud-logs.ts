@@ -181,7 +181,7 @@ export const AWS_S3: Format = {
 };
 
 const tab = (field: string | null): FieldOperation => ({ kind: "until", delimiter: "\t", field });
-const lastTab = (field: string): FieldOperation => ({ kind: "until", delimiter: "\t", mayEnd: true, field });
+const lastTab = (field: string | null): FieldOperation => ({ kind: "until", delimiter: "\t", mayEnd: true, field });
 
 /** The columns of CloudFront's standard log. Old logs lack the last ones. */
 const CLOUDFRONT_COLUMNS = [
@@ -213,9 +213,10 @@ export const CLOUDFRONT: Format = {
     { kind: "integer", delimiter: "\t", mayEnd: true, field: "answer" },
   ],
   optional: [
-    ...[tab("referer"), tab("encoded agent"), tab("query"), tab(null), tab("cache_status"), tab(null), tab("host")],
-    ...[tab(null), tab(null), tab("seconds"), tab(null), tab("tls_protocol"), tab(null), tab(null)],
-    lastTab("protocol"),
+    ...["referer", "encoded agent"].map(tab),
+    // The list of fields can end with any of these.
+    ...["query", null, "cache_status", null, "host", null, null, "seconds"].map(lastTab),
+    ...[null, "tls_protocol", null, null, "protocol"].map(lastTab),
   ],
   derivations: [
     { kind: "join-url", from: "path", query: "query", url: "url" },
