@@ -45,6 +45,8 @@ test.each([
   ["list_contains(grid, [1, 2])", [2]],
   ["len(list_distinct(tags)) = 1", [3]],
   ["len(tags) = 10", [1]],
+  ["[9, 10][id] > 9", [2]],
+  ["string_split('a,b', ',')[id] > 'a'", [2]],
 ])("WHERE %s selects the records %j", async (condition, ids) => {
   for (const from of ["logs", "records()"])
     expect((await run(`SELECT id FROM ${from} WHERE ${condition}`)).table.rows.flat().map(Number), from).toEqual(ids);
@@ -82,6 +84,9 @@ test.each([
   ["SELECT sum(items.n) OVER ()", "list_sum()"],
   ["SELECT id ORDER BY items.n * 2", "list_sum()"],
   ["SELECT max(items.n * 2)", "unnest(items.n * 2)"],
+  ["SELECT [10] > [9]", "tested for equality"],
+  ["SELECT id WHERE tags <= ['a']", "tested for equality"],
+  ["SELECT list(id) BETWEEN [1] AND [10]", "tested for equality"],
   ["SELECT sqrt(INTERVAL '1 hour')", "is an interval"],
   ["SELECT TIMESTAMP '2026-03-02' / 2", "is a timestamp"],
 ])("%s is refused", async (sql, message) => {

@@ -51,6 +51,7 @@ export function bindComparison(
 ): Expression {
   const written = [binder.operand(left, scope), binder.operand(right, scope)] as const;
   refuseWithoutOrder(binder.context.sql, name, written);
+  if (SWAPPED.has(name)) refuseListOrder(binder, written);
   refuseLevelLiterals(binder, written, SWAPPED.has(name));
   const values = comparedValues(name, written[0].expression, written[1].expression);
   const operands = written
@@ -103,6 +104,15 @@ function refuseWithoutOrder(sql: string, name: string, operands: readonly Operan
     const isDate = contentOf(operand.expression) === "dates";
     if (isOrdered || (isDate && operands.some(isTime))) refuseAmbiguous(sql, operand);
   }
+}
+
+/** Rejects `<` and its relatives on a list, because `[10]` sorts before `[9]` as text. */
+function refuseListOrder(binder: Binder, operands: readonly Operand[]): void {
+  const list = operands.find(({ expression }) => holdsList(expression));
+  if (list === undefined || !tryFeature(binder.context, "typedValues")) return;
+  const quoted = quoteOperand(binder.context.sql, list);
+  const problem = `${quoted} is a list, and lists can only be tested for equality; compare an element, as in x[1] > 9`;
+  throw binder.failure("not-supported", list.start, problem);
 }
 
 const SWAPPED: ReadonlyMap<string, string> = new Map([
