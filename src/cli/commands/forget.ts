@@ -102,10 +102,14 @@ const plural = (count: number): string => `${count.toLocaleString("en-US")} ${co
 
 const countText = (response: ForgetResponse): string => `${plural(recordsOf(response))} from the kept logs`;
 
-function previewText({ logs }: ForgetResponse): string {
+function previewText({ logs, failures }: ForgetResponse): string {
   const matching = logs.filter(({ records }) => records > 0n);
   matching.sort((left, right) => compare(left.source, right.source) || compare(left.node, right.node));
-  if (matching.length === 0) return "No kept records match.\n";
+  if (matching.length === 0) {
+    return failures.length === 0
+      ? "No kept records match.\n"
+      : "No matches were found, but the search was incomplete.\n";
+  }
   const counts = matching.map(
     ({ source, node, records, bytes }) =>
       `${safeText(`${source} on ${node}`)}: ${plural(Number(records))}, ${formatByteSize(Number(bytes))}\n`,

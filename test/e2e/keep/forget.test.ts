@@ -108,6 +108,10 @@ test("forget removes the matching records of live and former nodes from every co
     code: 4,
     stderr: expect.stringContaining("b: is "),
   });
+  expect(await run("forget", `${NAME} node:b`, "web:", "--dry-run")).toMatchObject({
+    code: 4,
+    stdout: "No matches were found, but the search was incomplete.\n",
+  });
   expect((await run("members", "retire", "b", "--yes")).code).toBe(0);
   expect(await run("forget", NAME, "web:", "--yes")).toMatchObject({
     code: 0,
