@@ -127,7 +127,7 @@ async function countValues(reader: Reader, target: Target, index: number, sample
 }
 
 async function comparisonOf(reader: Reader, target: Target, counted: Counted, chain: Chain): Promise<WindowComparison> {
-  const [{ services }, { answers, writers, matches, firstMs, notDifferent }] = [reader, counted];
+  const [{ services }, { answers, writers, matches, firstMs }] = [reader, counted];
   const before = countOf(writers, (one) => one.isMatch && !one.isInWindow);
   const risen = risenPatterns(answers.patterns.table.rows, target.window, firstMs, { now: matches, before });
   const old = await occurringEarlier(reader, target, [
@@ -152,6 +152,7 @@ async function comparisonOf(reader: Reader, target: Target, counted: Counted, ch
     healthy: target.healthy,
   });
   const story = storyOf({ chain, change, findings: ranked.map(findingOf), writers }, services);
+  const notDifferent = counted.notDifferent.filter((field) => field !== story.findings[0]?.field);
   return { onsetMs, matches, ...story, leading: leading.map(findingOf), patterns, notDifferent, justBefore };
 }
 

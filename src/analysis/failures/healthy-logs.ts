@@ -1,5 +1,6 @@
 /** The logs of a healthy run, as a baseline for logs that are too short to have their own. */
 
+import { withoutColors } from "../../engine/front/formats.js";
 import { IS_ERROR_BY_WORDS } from "../error-conditions.js";
 import type { RunQuery } from "../run-query.js";
 import { groupBy } from "../series/group-by.js";
@@ -10,9 +11,14 @@ import { MAX_RUN_PATTERNS, readRunLines } from "./run-lines.js";
 /** An error that healthy logs have too must be this many times as frequent, with this much evidence. */
 const TOLERANCE = 2;
 const MIN_EVIDENCE = 5;
+/** A test that starts or passes, or an echoed command. It is case-sensitive, because "the deadline has passed" is an error. */
+const HARMLESS =
+  /^\s*(?:\++|[\u2713\u2714\u221a]|ok \d+|# Subtest:|=== RUN|--- PASS:|PASS) |^(?:\S+::.* )?PASSED\b|\.\.\. ok$/;
 
 export interface HealthyLogs {
   readonly records: number;
+  /** False if the matches are those of a search. */
+  readonly countsErrors: boolean;
   /** Every pattern, with the number of its records that match. */
   readonly patterns: ReadonlyMap<string, number>;
   /** The keys of all lines, including those that continue a record. */
@@ -27,15 +33,17 @@ export async function readHealthyLogs(run: RunQuery, condition = IS_ERROR_BY_WOR
   if (rows.length > MAX_RUN_PATTERNS) return undefined;
   return {
     records: sum(rows.map(([, , count]) => Number(count))),
+    countsErrors: condition === IS_ERROR_BY_WORDS,
     lines: new Set((await readRunLines(run)).map(({ key }) => key)),
     patterns: new Map(rows.map(([pattern, matches]) => [String(pattern), Number(matches)])),
   };
 }
 
-/** Returns the patterns of the matches that the healthy logs have about as often. */
+/** Returns the patterns of the matches that the healthy logs have about as often, or that only mention an error. */
 export function usualPatterns({ kinds = [], records }: Timeline, healthy: HealthyLogs): readonly string[] {
   const odds = (TOLERANCE * sum(records)) / healthy.records;
   return [...groupBy(kinds, (row) => String(row[3]))].flatMap(([pattern, rows]) => {
+    if (healthy.countsErrors && rows.every((row) => HARMLESS.test(withoutColors(String(row[7]))))) return pattern;
     const [count, usual] = [sum(rows.map((row) => Number(row[4]))), healthy.patterns.get(pattern) ?? 0];
     // A run that was cut short has the same start-up errors in far fewer records.
     const isMore = count > usual && binomialEvidence(count, count + usual, odds / (1 + odds)) >= MIN_EVIDENCE;

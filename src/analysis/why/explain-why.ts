@@ -258,7 +258,7 @@ function resultOf(
     summary: [
       ...(first ? [...sentences, ...calm] : [...calm, ...sentences]),
       ...remarks,
-      ...(timeline.undated > 0 ? [undated] : []),
+      ...(timeline.undated > 0 && !request.healthy ? [undated] : []),
       ...unchecked,
     ],
     unchecked,

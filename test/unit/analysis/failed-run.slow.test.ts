@@ -49,3 +49,21 @@ test("Another good run has no incident, although some of its lines are new", asy
     summary: ["There are no errors beyond the baseline."],
   });
 });
+
+test.each([
+  ["\u2714 throws an error when payment failed (24.6ms)", 0],
+  ["test_a.py::test_login[error] PASSED     [ 66%]", 0],
+  ["test rejects_error ... ok", 0],
+  ["ok 3 - reports a timeout", 0],
+  ["+ grep -c error build.txt", 0],
+  ["ERROR the deadline has passed", 1],
+  ["ERROR health check NOT PASSED", 1],
+])("With timestamps, the new line %j causes %i incidents", async (line, count) => {
+  const { incidents } = await why(runOf([...STEPS, line], true), { baselineLogs: runOf(STEPS, true) });
+  expect(incidents).toHaveLength(count);
+});
+
+test("Lines without a timestamp are compared, so they are not reported as ignored", async () => {
+  const logs = runOf([...SETUP, ...STEPS.map((step, at) => `${timeOf(at)} ${step}`)], false);
+  expect((await why(logs, { baselineLogs: logs })).summary).toEqual([expect.stringMatching(/^There are no /)]);
+});

@@ -255,3 +255,16 @@ test("Long tracebacks cause no notes, wherever the sample of their file is cut",
     expect((await whyLogs(logs, {})).notes).toEqual([]);
   }
 });
+
+test("The field of the origin is not also listed as not different", async () => {
+  const logs = logsOf(1800, (at) =>
+    ["store", "api"].map((service, index) =>
+      at >= 1500 + 6 * index && at % 2 === 0
+        ? json(service, at, "error", index === 0 ? "cannot append" : "order was lost", { service })
+        : json(service, at, "info", "done", { service }),
+    ),
+  );
+  const { findings, notDifferent } = await why(logs);
+  expect(findings[0]).toMatchObject({ field: "service", value: "store" });
+  expect(notDifferent).not.toContain("service");
+});
