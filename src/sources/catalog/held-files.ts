@@ -99,7 +99,6 @@ export class HeldFiles {
       return;
     }
     this.#verify(file, descriptor, done, (isSame) => {
-      this.closeIdle(nowMs);
       this.#makeRoom(nowMs);
       const hasMoved = !refersTo(fallbackPath, identityOf(now));
       const held = isSame ? this.#retain(identityOf(now), descriptor, hasMoved) : undefined;

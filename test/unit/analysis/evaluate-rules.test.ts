@@ -35,8 +35,8 @@ describe("evaluateRules", () => {
   test("100 rules share one query, which is the same at the next tick", async () => {
     const rules = Array.from({ length: 100 }, (_, index) => ruleOf({ search: `"after ${3901 + index} ms"`, above: 0 }));
     requests.length = 0;
+    await evaluateRules(rules, minute(33), run);
     const observations = await evaluateRules(rules, minute(34), run);
-    await evaluateRules(rules, minute(35), run);
     expect(observations.map(({ value }) => value)).toEqual(rules.map((_, index) => Number(index % 3 === 0)));
     expect(requests).toEqual([requests[0], requests[0]]);
   });

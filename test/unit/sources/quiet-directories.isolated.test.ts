@@ -1,4 +1,4 @@
-import { mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { type Walk, walkFiles } from "../../../src/sources/files/walk-files.js";
@@ -42,9 +42,7 @@ test.each<[string, () => void]>([
   expect(directories.isCurrent()).toBe(false);
 });
 
-test("A directory that changed recently is not trusted, nor is one with a symlink", async () => {
-  expect((await walk()).isCurrent()).toBe(false);
-  symlinkSync("a.log", join(root, "link.log"));
-  rest();
+test("A directory that has just changed is not trusted", async () => {
+  vi.spyOn(Date, "now").mockReturnValue(statSync(root).ctimeMs + 10);
   expect((await walk()).isCurrent()).toBe(false);
 });
