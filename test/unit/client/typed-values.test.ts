@@ -80,6 +80,7 @@ test.each([
 
 test.each([
   ["SELECT sum(items.n * to.n)", "not keys of the same objects"],
+  ["SELECT string_agg(items.sku)", "unnest(items.sku)"],
   ["SELECT len(items.sku)", "array_length()"],
   ["SELECT sum(items.n) OVER ()", "list_sum()"],
   ["SELECT id ORDER BY items.n * 2", "list_sum()"],

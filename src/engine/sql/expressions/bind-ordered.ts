@@ -7,10 +7,11 @@ import { aggregateFunction } from "../../functions/aggregate-catalog.js";
 import type { AggregateCall, Expression } from "../../plan.js";
 import { asFilter, connected, negated, TRUE } from "../canonical.js";
 import { type Operand, quoteOperand } from "../coerce.js";
+import { tryFeature } from "../feature-gates.js";
 import { isLiteral, literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxNode, SyntaxSortKey } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
-import { orderedValuesOf } from "../text-values.js";
+import { holdsOf, orderedValuesOf } from "../text-values.js";
 import { aggregateReference, defaultOrderOf } from "./aggregate-reference.js";
 import type { Binder } from "./binder.js";
 
@@ -61,6 +62,11 @@ export function bindOrdered(
       second?.start ?? node.start,
       "the separator of string_agg() must be a string constant",
     );
+  }
+  if (holdsOf(first.expression) === "several" && tryFeature(binder.context, "typedValues")) {
+    const quoted = quoteOperand(binder.context.sql, first);
+    const problem = `${quoted} has several values in some records; write string_agg(x) FROM logs, unnest(${quoted}) AS t(x)`;
+    throw binder.failure("type-mismatch", first.start, problem);
   }
   const text = binder.asText(first);
   const list = listOf(binder, node, text, withoutNulls(binder, filter, [text], node), scope);
