@@ -283,7 +283,8 @@ describeInChromium("Explore", ({ visit }) => {
       expect(summary).toContain(values.node);
       expect(summary).toContain(values.version);
       const printed = JSON.parse(await runCopied(page, ui, "--output json"));
-      expect(summary).toBe(printed.incidents[0].summary.join(" "));
+      const [lead, ...others] = printed.incidents[0].summary;
+      expect(summary).toBe(`${lead}\n${others.join(" ")}`);
       expect(numberIn(await textOf(page, ".why h3 small"))).toBe(printed.window.matches);
       await checkLooks(page, "explore-why");
       await button(page, `Show ${values.node} at`).click();
