@@ -151,7 +151,7 @@ export class ThreadPool implements Executor {
       cancel = this.#set.run({
         request,
         steps,
-        urgency: bytes <= SMALL_PARTIAL_BYTES ? urgency : "bulk",
+        urgency: bytes <= SMALL_PARTIAL_BYTES && urgency !== "bulk" ? "small" : "bulk",
         timeoutFactor: 1 + bytes / BYTES_PER_STALL_TIMEOUT,
         onReply: (reply) => {
           if (reply.kind === "failed") onFailed(receiveError(reply.error));

@@ -8,7 +8,7 @@ import { getHeapStatistics } from "node:v8";
 
 const CHECK_MS = 5_000;
 /** A collection takes about a tenth of a second, so it must be able to free this much. */
-const MIN_GARBAGE_BYTES = 12 * 2 ** 20;
+const MIN_GARBAGE_BYTES = 16 * 2 ** 20;
 /** A thread is idle if its event loop was busy for less than this share of the last interval. */
 const IDLE_UTILIZATION = 0.05;
 /** Data that survives a collection may become garbage later. The pause between such attempts doubles. */

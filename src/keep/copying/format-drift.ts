@@ -8,6 +8,7 @@ import { laterSamplesOf, SAMPLE_BYTES } from "../../sources/reading/sample.js";
 
 /** A key of JSON or logfmt, and the start of its value. */
 const KEY = /(?:"([^"\\\n]{1,64})\\?": ?|(?:^| )([\w.@-]{1,64})=)(?:(-?\d+\.)|(-?\d)|([[{]))?/gm;
+const START_CHARACTERS = 40;
 const MAX_KEYS = 512;
 /** A few unusual lines do not change a format, so detection is repeated whenever their text has grown by this factor. */
 const GROWTH = 1.5;
@@ -27,6 +28,8 @@ export class FormatDrift {
   /** The first of the consecutive unusual commits. A format often changes when the middle of the log reaches it. */
   #change: { readonly start: number; readonly end: number; isSampled: boolean } | undefined;
   #newBytes = 0;
+  /** The start of the last line that had its time there, without its numbers. */
+  #timedStart: string | undefined;
   #isDue = false;
 
   /** `hasTime` tests a line with the current format. */
@@ -46,6 +49,7 @@ export class FormatDrift {
 
   /** Call it after each detection, with the start of the log. */
   reset(head: Buffer): void {
+    this.#timedStart = undefined;
     this.#usualKind = this.#kindOf(lastLineOf(head.subarray(0, head.lastIndexOf(NEWLINE) + 1)));
     [this.#lastLine, this.#isDue] = [undefined, false];
   }
@@ -81,6 +85,10 @@ export class FormatDrift {
   #kindOf(line: Buffer): string {
     const text = line.toString("latin1");
     const syntaxes = [/^\d/, /^\[/, /^\{/, /.\{\\?"/, /\b(?:level|lvl|msg)=/];
-    return [this.#hasTime(line), ...syntaxes.map((syntax) => syntax.test(text))].join();
+    const start = text.slice(0, START_CHARACTERS).replace(/\d+/g, "0");
+    // Parsing one line costs as much as compressing a short frame.
+    const hasTime = start === this.#timedStart || this.#hasTime(line);
+    if (hasTime && /0:0:0/.test(start)) this.#timedStart = start;
+    return [hasTime, ...syntaxes.map((syntax) => syntax.test(text))].join();
   }
 }

@@ -56,6 +56,8 @@ export class SourceCopier implements Copier {
   readonly #stalled = new Map<TrackedFile, Delay>();
   #import: TrackedFile | undefined;
   #isPaused = false;
+  /** Whether the last poll has postponed every file. */
+  #hasNoWork = false;
 
   /** `nextChange` returns the next value of a counter, by which queries date their listings. */
   constructor(context: CopierContext, source: SourceFiles, nextChange: () => number) {
@@ -159,6 +161,9 @@ export class SourceCopier implements Copier {
     const startMs = this.context.clock.nowMs();
     this.#reviews.postponed.probe();
     await this.tracker.poll(isQuick);
+    this.#hasNoWork =
+      isQuick && this.#tasks.size === 0 && [...this.tracker.files].every(({ isPostponed }) => isPostponed);
+    if (this.#hasNoWork) return false;
     this.#stalled.clear();
     await this.#endings.review(false);
     return [...this.tracker.files].some(
@@ -168,6 +173,7 @@ export class SourceCopier implements Copier {
 
   async copy(round: Round): Promise<number | undefined> {
     this.#isPaused = round.isPaused;
+    if (this.#hasNoWork) return undefined;
     if (round.isUrgent) this.#stalled.clear();
     this.#reviews.resume((copy) => this.#abandon(copy));
     for (let hasWorked = true; hasWorked && round.hasRoom(); ) {

@@ -3,6 +3,7 @@
 import { type Dirent, statfsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { BoundedMap } from "../../base/bounded-map.js";
+import type { ExactStats } from "../model/file-state.js";
 import { isBeingWritten } from "../model/quiet-time.js";
 import { exactStat } from "./file-identity.js";
 
@@ -32,6 +33,7 @@ export interface DirectoryState {
   /** Changes with every entry. Undefined if the directory changed so recently that its next change could have the same time. */
   readonly state: string | undefined;
   readonly isLocal: boolean;
+  readonly stats?: Pick<ExactStats, "dev" | "ino" | "mtimeMs" | "ctimeMs">;
 }
 
 export function directoryState(path: string): DirectoryState {
@@ -42,9 +44,23 @@ export function directoryState(path: string): DirectoryState {
     const changedMs = Math.max(mtimeMs, ctimeMs);
     const isRecent =
       isLocal && ctimeMs % 1000 !== 0 ? Date.now() - changedMs < CLOCK_TICK_MS : isBeingWritten(changedMs, Date.now());
-    return { state: isRecent ? undefined : `${dev} ${ino} ${mtimeMs} ${ctimeMs}`, isLocal };
+    return {
+      state: isRecent ? undefined : `${dev} ${ino} ${mtimeMs} ${ctimeMs}`,
+      isLocal,
+      stats: { dev, ino, mtimeMs, ctimeMs },
+    };
   } catch {
     return { state: undefined, isLocal: false };
+  }
+}
+
+/** Whether a directory still has a state. A keeper tests this hundreds of times per second, so it formats no numbers. */
+export function hasState(path: string, { stats }: DirectoryState): boolean {
+  try {
+    const { dev, ino, mtimeMs, ctimeMs } = exactStat(path);
+    return stats?.ctimeMs === ctimeMs && stats.mtimeMs === mtimeMs && stats.ino === ino && stats.dev === dev;
+  } catch {
+    return false;
   }
 }
 

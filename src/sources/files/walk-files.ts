@@ -6,7 +6,7 @@ import { compileGlob } from "../../base/glob.js";
 import { originalOfLeftover } from "../../base/rotated-names.js";
 import { InputError } from "../model/input-error.js";
 import type { IsQuiet } from "../model/source.js";
-import { directoryState, entriesOf } from "./directory-state.js";
+import { type DirectoryState, directoryState, entriesOf, hasState } from "./directory-state.js";
 import { exactStat, identityOf } from "./file-identity.js";
 
 /** All paths are relative to the root of the walk. */
@@ -38,7 +38,7 @@ export async function walkFiles(
   const paths: string[] = [];
   const skippedLinks: string[] = [];
   const problems: { path: string; problem: string }[] = [];
-  const directoryStates = new Map<string, string | undefined>();
+  const directories: (DirectoryState & { readonly path: string })[] = [];
   const linkTargets = new Map<string, string>();
   const visitLink = async (path: string): Promise<void> => {
     if (!matches(path) && !reachesInto(path)) return;
@@ -56,7 +56,7 @@ export async function walkFiles(
   const walk = async (relative: string): Promise<void> => {
     const location = join(root, relative);
     const directory = directoryState(location);
-    directoryStates.set(location, directory.state);
+    directories.push({ ...directory, path: location });
     const entries = await entriesOf(location, directory).catch((error: unknown) => {
       if (!isNotFound(error)) problems.push({ path: relative, problem: `cannot be listed: ${codeOf(error)}` });
       return [];
@@ -70,11 +70,10 @@ export async function walkFiles(
     }
   };
   await walk("");
-  const isCurrent = (isQuiet?: IsQuiet): boolean => {
-    for (const [path, state] of directoryStates)
-      if (state === undefined || !(isQuiet?.(path, state) || state === directoryState(path).state)) return false;
-    return [...linkTargets].every(([link, target]) => target === targetOf(link));
-  };
+  const isCurrent = (isQuiet?: IsQuiet): boolean =>
+    directories.every(
+      (one) => one.state !== undefined && (isQuiet?.(one.path, one.state) || hasState(one.path, one)),
+    ) && [...linkTargets].every(([link, target]) => target === targetOf(link));
   const logs = glob.endsWith(".tmp") ? paths : paths.filter((path) => originalOfLeftover(path) === undefined);
   return { paths: logs.sort(), problems, skippedLinks, isCurrent };
 }
