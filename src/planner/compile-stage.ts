@@ -161,7 +161,10 @@ function compileQueries(state: QueryState, onFallback: CompileOptions["onFallbac
     lacking: state.lacking,
     onFallback,
     ...(state.maxListValues !== undefined && { maxListValues: state.maxListValues }),
-    mayBeColumn: (name) => planKeySearch(state, name) !== undefined,
+    mayBeColumn: (name, searchesText) =>
+      searchesText
+        ? state.lacking?.mixedTypes === undefined && planEmbeddedSearch(state, name) !== undefined
+        : planKeySearch(state, name) !== undefined,
     ...fieldsOf(state, null),
     ...(filesByFrom && { fieldsOf: new Map([...filesByFrom.keys()].map((from) => [from, fieldsOf(state, from)])) }),
     ...exactRangeOf(request),

@@ -39,7 +39,7 @@ export interface CompileOptions extends FeatureGates {
    * Whether the files may have a column of this name that is not in `fields`. In a clause that reads rows, such a name is
    * reported as unknown instead of being resolved as an alias, because the column would take precedence.
    */
-  readonly mayBeColumn?: (name: string) => boolean;
+  readonly mayBeColumn?: (name: string, searchesText?: boolean) => boolean;
   /** Called for each name that any other clause resolves as an alias, although a column would take precedence. */
   readonly onAlias?: (alias: FieldName) => void;
   /** Whether the format of any file has a source for `_time`. Default: true. */

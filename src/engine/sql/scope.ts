@@ -191,6 +191,6 @@ export interface BindingContext extends FeatureGates {
   /** Absent where no rows can be scanned for the types of elements, which are then text. */
   readonly elementTypes?: ElementTypes;
   /** See `CompileOptions`. */
-  readonly mayBeColumn: ((name: string) => boolean) | undefined;
+  readonly mayBeColumn: ((name: string, searchesText?: boolean) => boolean) | undefined;
   readonly onAlias: ((alias: FieldName) => void) | undefined;
 }

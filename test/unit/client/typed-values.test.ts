@@ -93,3 +93,12 @@ test.each([
 ])("%s is refused", async (sql, message) => {
   await expect(run(sql)).rejects.toThrow(message);
 });
+
+test("a field inside text wins over the alias of an aggregate", async () => {
+  const log = join(directory, "text.log");
+  writeFileSync(log, [1, 7, 9].map((n) => `2026-03-02T10:00:0${n}Z INFO paid for the order with n=${n}\n`).join(""));
+  const count = (alias: string) =>
+    runLocalQuery({ sql: `SELECT count(*) AS ${alias} WHERE ${alias} > 5`, files: [log], threads: 1 });
+  expect([...(await count("n")).table.rows].map(String)).toEqual(["2"]);
+  await expect(count("total")).rejects.toThrow("use HAVING");
+});

@@ -228,7 +228,11 @@ export class ExpressionBinder implements Binder {
     const yields = scope.clause === "GROUP BY" && named?.isHidden === true && named.definition !== undefined;
     if (isAlias && (scope.aliases === "first" || named === undefined || yields)) {
       if (readsRows && this.context.mayBeColumn?.(node.name)) throw this.#unknownColumn(node);
-      const aliased = this.bind(item.expression, { ...scope, aliases: "last", within: [...scope.within, item] });
+      const aliased = this.#bindAlias(node, item.expression, {
+        ...scope,
+        aliases: "last",
+        within: [...scope.within, item],
+      });
       if (scope.aliases === "last") this.context.onAlias?.({ name: node.name, type: aliased.type });
       return aliased;
     }
@@ -243,6 +247,16 @@ export class ExpressionBinder implements Binder {
     if (member !== undefined) return member;
     if (isKnownQualifier && fields.areOpen) return this.#withPosition(literalOf("string", null), node);
     throw this.#unknownColumn(node);
+  }
+
+  /** If an alias is an aggregate where none is allowed, the name may mean a field inside the text of the records. */
+  #bindAlias(node: SyntaxNode<"name">, aliased: SyntaxExpression, scope: Scope): Expression {
+    try {
+      return this.bind(aliased, scope);
+    } catch (error) {
+      const isMisplaced = error instanceof QueryError && error.code === "grouping" && !scope.aggregates;
+      throw isMisplaced && this.context.mayBeColumn?.(node.name, true) ? this.#unknownColumn(node) : error;
+    }
   }
 
   #refuseAmbiguousName({ name, qualifier, start }: SyntaxNode<"name">): void {
