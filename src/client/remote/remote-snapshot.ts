@@ -57,8 +57,12 @@ export async function remoteSnapshot(client: RoamingClient, options: ClientOptio
     });
   const { needsNoKeys = false, seekMs } = options;
   const first = await firstRow(!needsNoKeys, seekMs);
-  const { table, status } =
-    first.table.rows.length === 0 && (needsNoKeys || seekMs !== undefined) ? await firstRow(true) : first;
+  const { status } = first;
+  let { table } = first;
+  // The time range may leave no row. This aggregate has one, and reads nothing.
+  if (table.rows.length === 0 && status.bytesTotal > 0)
+    ({ table } = await run({ sql: `SELECT "${SUPPLIED_FIELDS}", count(*) FROM records() WHERE _offset < 0` }));
+  else if (table.rows.length === 0 && needsNoKeys) ({ table } = await firstRow(true));
   const empty = emptySourceNotes(options, status);
   const query: BufferedQuery = async (request) => {
     const result = await queryResultOf(await run(request), options.inputs);

@@ -80,8 +80,9 @@ const newestOf = (matches: Match[], count: number): Match[] => matches.sort(comp
 /** Returns `count` matches from the ends of the files, newest first, or none if reading the rest is as cheap. */
 async function searchEnds(query: MatchQuery, count: number): Promise<readonly LogRecord[]> {
   const { request, snapshot } = query;
-  // On a cluster, each round lists the files again.
-  if (request.seeks === false || snapshot.bytes < (snapshot.holders ?? 0) * SMALL_LISTING_BYTES) return [];
+  // On a cluster, each round lists the files again, whereas the snapshot has already sought the start of the range.
+  const isSmall = request.sinceMs !== undefined && snapshot.bytes < (snapshot.holders ?? 0) * SMALL_LISTING_BYTES;
+  if (request.seeks === false || isSmall) return [];
   const condition = allOf(rangeCondition(request), cursorCondition(request.cursor));
   let found = 0;
   for (let newestBytes = FIRST_ROUND_BYTES; newestBytes * MIN_SAVING < snapshot.bytes; ) {

@@ -39,3 +39,8 @@ test.each([
 ])("a search for %s counts the lines of %d pods", async (text, pods) => {
   expect(await search("-c", text)).toEqual([String(pods * LINES_PER_POD)]);
 });
+
+test("a time range without any kept line has no matches, and is no error", async () => {
+  const { stdout, stderr } = await cluster.run("b", ["search", "-c", "level:info", "--since", "9d", "--until", "8d"]);
+  expect(stdout, stderr).toBe("0\n");
+});
