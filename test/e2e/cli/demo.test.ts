@@ -59,7 +59,7 @@ test("A file or a link that took the place of a demo log is kept", async () => {
   rmSync(path);
   symlinkSync("app.log", path);
   expect(await writeLogs()).toMatchObject(refusal);
-  expect(readdirSync(join(directory, "web-1"))).toHaveLength(3);
+  expect(readdirSync(join(directory, "web-1")).sort()).toEqual(["access.log", "app.log", "spans.log", "syslog"]);
 });
 
 test("A directory that cannot be created is an error with a way out", async () => {
