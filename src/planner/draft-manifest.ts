@@ -2,7 +2,7 @@
 
 import { definedOnly } from "../base/defined-only.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
-import { formatByName, hasRevisedSteps, isInferred, shortName } from "../engine/front/formats.js";
+import { formatByName, hasRevisedSteps, isInferred, shortName, withTextForBlanks } from "../engine/front/formats.js";
 import type { FileKind } from "../job/manifest.js";
 import { fileName } from "../job/missing-input.js";
 import { distinctNotes, type Note, noMatchNote, noteOf, noteTexts } from "../job/note.js";
@@ -71,7 +71,8 @@ export function draftManifest(
   const readsMessages = header.revisions?.[EMBEDDED_FIELDS] !== undefined;
   const scanned = readsMessages ? formatsToScan(described, request.format) : described;
   const isListed = explicit.length < found.length;
-  const formats = isListed ? scanned : unifyFormats({ formats: scanned, filesByFrom });
+  const withText = withTextForBlanks(scanned, (file) => found[file]?.description.doubts);
+  const formats = isListed ? scanned : unifyFormats({ formats: withText, filesByFrom });
   const tables = joinedTables(request.sql, filesByFrom, (file) => (found[file]?.isEmpty ? undefined : formats[file]));
   const files = manifestFiles(found, {
     spanLevel,
@@ -112,7 +113,9 @@ export function draftManifest(
 
 function withKinds(draft: ManifestDraft, kinds: readonly FileKind[]): ManifestDraft {
   const listed = { ...draft, kinds };
-  return withFormats(listed, unifyFormats(stateOf(listed)));
+  const state = stateOf(listed);
+  const formats = withTextForBlanks(state.formats, (file) => state.traitsOf(file).doubts);
+  return withFormats(listed, unifyFormats({ ...state, formats }));
 }
 
 /** Builds the manifest of a job that reads the same files as an earlier one. */

@@ -27,12 +27,20 @@ export { type FormatSample, resolveFormat, sampleLines } from "../formats/detect
 export { arrayDoubt, arrayDoubts } from "../formats/doubts/array-keys.js";
 export { type Doubt, doubtsOf } from "../formats/doubts/doubts.js";
 export { type Census, SampleCensus } from "../formats/doubts/sample-census.js";
+export { findingBlanks } from "../formats/inference/blank-columns.js";
 export { typeOfValues } from "../formats/inference/column-types.js";
 export { type DeclaredColumn, withDeclaredColumns } from "../formats/inference/declared-columns.js";
 export { suggestedOffset } from "../formats/inference/file-times.js";
 export { MAX_COLUMNS } from "../formats/inference/infer-records.js";
 export { columnsInLines, hasUnlistedKeys, keyedSpecOf, withColumns } from "../formats/inference/record-keys.js";
-export { isInferred, mayWiden, unifyTypes, widenTypes } from "../formats/inference/unify-types.js";
+export {
+  blankDoubtsOf,
+  isInferred,
+  mayWiden,
+  unifyTypes,
+  widenTypes,
+  withTextForBlanks,
+} from "../formats/inference/unify-types.js";
 export { hasVerbatimLines } from "../formats/inference/verbatim-lines.js";
 export { type FieldExample, fieldExamples } from "../formats/interpreter/field-examples.js";
 export { runFieldProgram } from "../formats/interpreter/field-program.js";

@@ -7,7 +7,7 @@ import { digestOf } from "../../base/digest.js";
 import type { NodeId } from "../../base/ids.js";
 import type { PlanRefusal } from "../../cluster/job/job-events.js";
 import type { UnparsedLine } from "../../engine/front/execution.js";
-import { directiveOf, hasUnlistedKeys, isInferred, mayWiden } from "../../engine/front/formats.js";
+import { directiveOf, hasUnlistedKeys, isInferred, mayWiden, withTextForBlanks } from "../../engine/front/formats.js";
 import {
   assumesTypes,
   fieldsOfMap,
@@ -113,7 +113,7 @@ export class LocalPlanner implements Planner {
     this.#state = {
       request: { sql: "", also, ...(format !== undefined && { format }) },
       nowMs,
-      formats: unifyFormats({ formats: detected, filesByFrom }),
+      formats: unifyFormats({ formats: withTextForBlanks(detected, (file) => inputs[file]?.doubts), filesByFrom }),
       traitsOf,
       filesByFrom,
       lookups,

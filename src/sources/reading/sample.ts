@@ -3,8 +3,10 @@
 import { isUtf8 } from "node:buffer";
 import {
   arrayDoubts,
+  blankDoubtsOf,
   doubtsOf,
   type FormatSample,
+  findingBlanks,
   isInferred,
   parseSpec,
   resolveFormat,
@@ -35,14 +37,18 @@ export const laterSamplesOf = (size: number): readonly ByteWindow[] =>
 /** `requested` is the value of `--format`. Throws a FormatError if it is unknown or does not fit the sample. */
 export function formatOf(sample: FormatSample, requested: string | undefined, findsDoubts = true): SampledFormat {
   const { bytes, isWhole = false } = sample;
-  const { format } = resolveFormat(requested, sample);
+  const { result: format, blanks } = findingBlanks(() => resolveFormat(requested, sample).format);
   // The last line of a partial sample can end within a character.
   const hasInvalidUtf8 =
     isInferred(format) &&
     !parseSpec(format).prefixes.some((prefix) => prefix.kind === "cleanup" && prefix.cleanup === "windows-1252") &&
     !isUtf8(isWhole ? bytes : bytes.subarray(0, bytes.lastIndexOf(NEWLINE) + 1));
   const offsetMinutes = suggestedOffset(format, sample);
-  const doubts = [...(findsDoubts ? doubtsOf(format, sample) : []), ...arrayDoubts(format, bytes)];
+  const doubts = [
+    ...(findsDoubts ? doubtsOf(format, sample) : []),
+    ...arrayDoubts(format, bytes),
+    ...blankDoubtsOf(format, blanks),
+  ];
   return {
     format,
     ...(doubts.length > 0 && { doubts }),

@@ -6,6 +6,7 @@ import { closeSync, openSync, readSync } from "node:fs";
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
 import { crc32 } from "node:zlib";
 import { builtFile } from "../../base/package-root.js";
+import { blankDoubtsOf } from "../../engine/front/formats.js";
 import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { HELPER_OPTIONS, registerPrestarted, takePrestarted } from "../../runtime/prestarted-threads.js";
 import { hasCarriageReturns } from "../decoding/carriage-returns.js";
@@ -149,13 +150,13 @@ function headOf({ path, size, mtimeMs }: ListedFile, buffer: Buffer): FileHead |
     if (readSync(descriptor, buffer, 0, size, 0) < size) return undefined;
     const text = buffer.subarray(0, size);
     if (!isPlainText(path, text)) return undefined;
-    const { format, hasInvalidUtf8, offsetMinutes } = formatOf(
+    const { format, hasInvalidUtf8, offsetMinutes, doubts } = formatOf(
       { bytes: text, isWhole: true, referenceMs: mtimeMs },
       undefined,
       // With this many files, checking their canonical columns would take longer than the query.
       false,
     );
-    return hasInvalidUtf8 || offsetMinutes !== undefined
+    return hasInvalidUtf8 || offsetMinutes !== undefined || blankDoubtsOf(format, doubts).length > 0
       ? undefined
       : { format, crc32: crc32(text.subarray(0, HEAD_BYTES)) };
   } catch {

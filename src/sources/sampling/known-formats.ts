@@ -14,8 +14,10 @@ import { definedOnly } from "../../base/defined-only.js";
 import { digestOf } from "../../base/digest.js";
 import {
   arrayDoubts,
+  blankDoubtsOf,
   type Census,
   type FormatSample,
+  findingBlanks,
   SampleCensus,
   suggestedOffset,
 } from "../../engine/front/formats.js";
@@ -87,11 +89,15 @@ function update(
   const { format, doubts } = lasting;
   const census = new SampleCensus(format);
   const counts = census.take(sample);
+  const isOrdinaryAppend = (): boolean => {
+    const { result, blanks } = findingBlanks(() => census.isOrdinaryAppend(sample, headBytes, bounds));
+    return result && String(blankDoubtsOf(format, blanks)) === String(blankDoubtsOf(format, doubts));
+  };
   // Columns are inferred from the start of a file, which still grows while the file is short.
   const hasSameColumns = (): boolean =>
     isUtf8(sample.bytes.subarray(headBytes)) &&
     arrayDoubts(format, sample.bytes).every((doubt) => doubts?.includes(doubt)) &&
-    census.isOrdinaryAppend(sample, headBytes, bounds);
+    isOrdinaryAppend();
   if (isWithin(counts, bounds) && (sample.bytes.length === headBytes || hasSameColumns()))
     return { sampled: { ...lasting, ...definedOnly({ offsetMinutes: suggestedOffset(format, sample) }) }, bounds };
   const sampled = detect();

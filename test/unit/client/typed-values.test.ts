@@ -102,3 +102,17 @@ test("a field inside text wins over the alias of an aggregate", async () => {
   expect([...(await count("n")).table.rows].map(String)).toEqual(["2"]);
   await expect(count("total")).rejects.toThrow("use HAVING");
 });
+
+test.each([
+  [["", "denied", "timeout"], "max(result)", "timeout"],
+  [["-", "900ms", "2s", "cached"], "max_by(result, result)", "2s"],
+])("the files with the values %j have the same maximum as one file", async (values, largest, expected) => {
+  const lines = values.map((result, id) => `${JSON.stringify({ id, result })}\n`);
+  const [whole, ...parts] = [lines.join(""), ...lines].map((text, index) => {
+    writeFileSync(join(directory, `part${index}.json`), text);
+    return join(directory, `part${index}.json`);
+  });
+  const rowsOf = async (files, sql) => [...(await runLocalQuery({ sql, files, threads: 1 })).table.rows];
+  expect(await rowsOf(parts, "SELECT max(result)")).toEqual(await rowsOf([whole], "SELECT max(result)"));
+  expect(await rowsOf(parts, `SELECT ${largest}`)).toEqual([[expected]]);
+});

@@ -8,6 +8,7 @@ import type { RecordToken } from "../interpreter/records.js";
 import { TOKEN_CLASS, typeOfClasses } from "../model/guessed-types.js";
 import { unicodeOf } from "../model/latin1.js";
 import type { RecordColumn, RecordKind } from "../model/record-spec.js";
+import { noteColumn } from "./blank-columns.js";
 import { refinedType } from "./identifiers.js";
 import { classOfToken } from "./token-classes.js";
 
@@ -85,6 +86,7 @@ export class ColumnTypes {
     return columns.map(({ path }) => {
       const namesakes = byName.get(path.join(".")) ?? [];
       const classes = namesakes.reduce((union, column) => union | column.classes, 0);
+      noteColumn(path.join("."), classes === TOKEN_CLASS.placeholder);
       const sampleTokens = (): readonly RecordToken[] => namesakes.flatMap(({ key }) => tokensOf(key));
       return { path, type: refinedType(kind, { path, type: typeOfClasses(classes) }, classes, sampleTokens) };
     });

@@ -13,6 +13,7 @@ import { columnName, recordSpecOf, withRecordSpec } from "../definitions/record-
 import { FINAL_TYPES, widened, widerType } from "../model/guessed-types.js";
 import type { RecordColumn, RecordKind } from "../model/record-spec.js";
 import { synonymsOf } from "../model/synonyms.js";
+import { blankDoubt } from "./blank-columns.js";
 import { typeForName } from "./identifiers.js";
 
 /** Whether a format's fields and types were inferred from a sample. */
@@ -50,6 +51,34 @@ function typesOf(text: string): ReadonlyMap<string, GuessedType> {
   for (const column of recordSpecOf(text)?.columns ?? []) own.set(columnName(column), column.type);
   const others = [...own].flatMap(([name, type]) => synonymsOf(name).map((other) => [other, type] as const));
   return new Map([...others, ...own]);
+}
+
+/** Returns those of `doubts` that mark a column of the format as blank. */
+export const blankDoubtsOf = (text: string, doubts: readonly string[] = []): readonly string[] =>
+  doubts.length === 0
+    ? []
+    : (recordSpecOf(text)?.columns ?? []).flatMap((column) => {
+        const doubt = blankDoubt(columnName(column));
+        return column.type === "numbers" && doubts.includes(doubt) ? doubt : [];
+      });
+
+/** Makes the blank columns of each file strings, if they are strings in another file. See `blank-columns.ts`. */
+export function withTextForBlanks(
+  texts: readonly string[],
+  doubtsOf: (index: number) => readonly string[] | undefined,
+): readonly string[] {
+  const distinct = [...new Set(texts)];
+  if (distinct.length < 2) return texts;
+  const columns = distinct.flatMap((text) => recordSpecOf(text)?.columns ?? []);
+  const strings = new Set(
+    columns.filter(({ type }) => type === "string").map((column) => blankDoubt(columnName(column))),
+  );
+  return texts.map((text, index) => {
+    const blanks = strings.size === 0 ? [] : (doubtsOf(index) ?? []).filter((doubt) => strings.has(doubt));
+    const isBlank = (column: RecordColumn): boolean =>
+      column.type === "numbers" && blanks.includes(blankDoubt(columnName(column)));
+    return blanks.length === 0 ? text : retyped(text, (column) => (isBlank(column) ? "string" : column.type));
+  });
 }
 
 /** Rewrites format strings so that their types agree, preserving their order. */
