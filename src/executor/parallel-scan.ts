@@ -3,6 +3,7 @@
  * and a new thread rescans its chunks. The chunk that it was scanning runs separately, in a child process.
  */
 
+import { setImmediate } from "node:timers/promises";
 import type { ByteReader } from "../engine/front/bytes.js";
 import type { ScanRange, ScanTask } from "../ports/executor.js";
 import { monotonicMs } from "../runtime/clock.js";
@@ -94,8 +95,9 @@ export class ParallelScan {
 
   /** Scans with the given number of threads, including the calling thread. Propagates scan errors. */
   async run(threads: number): Promise<ThreadGroups> {
-    // Yield so that the callers return and release their references to the task's ranges.
-    await undefined;
+    // Yield so that the callers return and release their references to the task's ranges. A small query waits for
+    // nothing else, so a loop of them would also starve the caller's timers and sockets.
+    await setImmediate();
     const chunks = this.#chunks;
     const quota = this.#begin(chunks, threads);
     const helpers = Array.from({ length: threads - 1 }, () => this.#context.takeHelper());
