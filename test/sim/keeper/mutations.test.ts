@@ -7,7 +7,8 @@ import { beforeAll, expect, test } from "vitest";
 import { packageRoot } from "../../../src/base/package-root.js";
 import type { simulateKeeper } from "./keeper-simulation.js";
 
-const MAX_SEEDS = 600;
+/** Only about one history in 500 queries a restored file that is shorter than its stream. */
+const MAX_SEEDS = 2000;
 
 /** The rule, the file and the expression that implement it, and what replaces that expression. */
 const RULES: readonly (readonly [rule: string, file: string, expression: string, replacement: string])[] = [
