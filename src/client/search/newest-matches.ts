@@ -16,6 +16,7 @@ import {
 import { withNeighborTimes } from "../../analysis/search/neighbor-times.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { sqlString } from "../../base/sql-text.js";
+import { DAY_MS } from "../../base/time-units.js";
 import {
   compareRecords,
   fileOrderSql,
@@ -80,8 +81,9 @@ const newestOf = (matches: Match[], count: number): Match[] => matches.sort(comp
 /** Returns `count` matches from the ends of the files, newest first, or none if reading the rest is as cheap. */
 async function searchEnds(query: MatchQuery, count: number): Promise<readonly LogRecord[]> {
   const { request, snapshot } = query;
-  // On a cluster, each round lists the files again, whereas the snapshot has already sought the start of the range.
-  const isSmall = request.sinceMs !== undefined && snapshot.bytes < (snapshot.holders ?? 0) * SMALL_LISTING_BYTES;
+  // On a cluster, each round lists the files again, whereas the snapshot has already sought the start of a recent range.
+  const isRecent = request.sinceMs !== undefined && Date.now() - request.sinceMs < DAY_MS;
+  const isSmall = isRecent && snapshot.bytes < (snapshot.holders ?? 0) * SMALL_LISTING_BYTES;
   if (request.seeks === false || isSmall) return [];
   const condition = allOf(rangeCondition(request), cursorCondition(request.cursor));
   let found = 0;
