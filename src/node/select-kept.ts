@@ -197,11 +197,11 @@ export async function checkUncopied(
     );
     return files === undefined
       ? []
-      : [`keeping is paused or behind, and will still copy matches in ${files}; see logmr sources`];
+      : [`keeping is paused or delayed, and will still copy matches in ${files}; see logmr sources`];
   } catch (error) {
     if (error instanceof JobError && error.code === "no-files") return [];
     return [
-      `keeping is paused or behind, and the lines that it will still copy could not be searched: ${messageOf(error)}`,
+      `keeping is paused or delayed, and the lines that it will still copy could not be searched: ${messageOf(error)}`,
     ];
   }
 }
