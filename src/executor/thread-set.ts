@@ -54,7 +54,7 @@ const SPARE_BYTES = 32 * 1024 * 1024;
 const RECYCLE_BYTES = 32 * 1024 * 1024;
 /** Long enough that the tasks of one job, or a quick series of jobs, reuse the memory. */
 const RECYCLE_IDLE_MS = 3000;
-/** The buffers of a scan count as used memory, but a small task touches few of their pages. */
+/** The buffers of a scan count as used memory, but a small or brief task touches few of their pages. */
 const SMALL_RECYCLE_BYTES = 128 * 1024 * 1024;
 /** How long small tasks wait for each other before another thread starts. */
 const SMALL_WAIT_MS = 3000;
@@ -188,7 +188,7 @@ export class ThreadSet {
   }
 
   /** A thread that has outgrown its share of the budget ends immediately. */
-  #planRecycling(slot: number, thread: Thread, { urgency }: ThreadTask, usedBytes: number): void {
+  #planRecycling(slot: number, thread: Thread, { urgency, request }: ThreadTask, usedBytes: number): void {
     const recycle = (): void => {
       if (this.#isClosed || this.#threads[slot] !== thread) return;
       this.#threads[slot] = undefined;
@@ -197,7 +197,8 @@ export class ThreadSet {
     const idleMs = this.#idle.afterUse();
     const hasGrown = usedBytes > thread.usedBytes;
     thread.usedBytes = usedBytes;
-    thread.isLarge ||= hasGrown && usedBytes > (urgency === "small" ? SMALL_RECYCLE_BYTES : RECYCLE_BYTES);
+    const isSmall = urgency === "small" || isBrief(request);
+    thread.isLarge ||= hasGrown && usedBytes > (isSmall ? SMALL_RECYCLE_BYTES : RECYCLE_BYTES);
     if (usedBytes > this.#memory.bytes + RECYCLE_BYTES) recycle();
     else thread.recycleTimer = setTimeout(recycle, thread.isLarge ? RECYCLE_IDLE_MS : idleMs).unref();
   }

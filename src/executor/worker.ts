@@ -50,8 +50,10 @@ class RequestHandler {
   readonly #accumulators: ThreadAccumulator;
   readonly #notes: NoteWriter | undefined;
   readonly #outputBytes: number;
-  /** Memory of later stages and results, which stays allocated until a garbage collection that may never come. */
-  #transientBytes = 0;
+  /** Memory of later stages, which stays allocated until a garbage collection that may never come. */
+  #stageBytes = 0;
+  /** The same for results. Only the largest counts, because V8 does collect once buffers accumulate. */
+  #resultBytes = 0;
 
   constructor(start: ThreadStart, replies: MessagePort) {
     const { kernels, memory, notes } = start;
@@ -168,7 +170,8 @@ class RequestHandler {
     try {
       const limitBytes = Math.min(maxBytes, resultMemoryBytes(this.#outputBytes));
       const answer = encodeResults(plan, accumulator, () => workspaces, limitBytes);
-      this.#transientBytes += workspaces.usedBytes + (answer?.length ?? limitBytes);
+      this.#stageBytes += workspaces.usedBytes;
+      this.#resultBytes = Math.max(this.#resultBytes, answer?.length ?? limitBytes);
       if (answer !== undefined) this.#reply({ kind: "answer", answer }, answer);
       else if (limitBytes < maxBytes) throw outputTooLarge("the result", limitBytes);
       else {
@@ -176,7 +179,7 @@ class RequestHandler {
         this.#reply({ kind: "failed", error });
       }
     } finally {
-      if (progress.isCancelled) this.#transientBytes += workspaces.usedBytes;
+      if (progress.isCancelled) this.#stageBytes += workspaces.usedBytes;
       workspaces.close();
     }
   }
@@ -219,7 +222,7 @@ class RequestHandler {
 
   /** The buffer of `transferred` is moved instead of copied. */
   #reply(message: ThreadReply, transferred?: Uint8Array): void {
-    const usedBytes = this.#accumulators.memoryBytes + this.#transientBytes;
+    const usedBytes = this.#accumulators.memoryBytes + this.#stageBytes + this.#resultBytes;
     // The pool may replace this thread as soon as it has the reply.
     if (message.kind !== "progress" && usedBytes > this.#start.memory.bytes) closeCodeProcess();
     const buffer = transferred?.buffer;

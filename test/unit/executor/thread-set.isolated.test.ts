@@ -75,6 +75,13 @@ test.each(["bulk", "interactive"])("a large %s job uses all threads, and they en
   expect(workers.size).toBe(0);
 });
 
+test("a brief bulk task does not make its thread end early", () => {
+  setOf(1)("a", "bulk", "scan", 2 ** 20);
+  finish("a", 40 * 2 ** 20);
+  vi.advanceTimersByTime(30_000);
+  expect(workers.size).toBe(1);
+});
+
 test("a small task does not wait for bulk tasks", () => {
   const run = setOf(1);
   for (const work of "ab") run(work, "bulk", "merge");
