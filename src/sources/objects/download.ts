@@ -1,7 +1,8 @@
-/** Each thread that reads objects starts one `fetch-thread.ts`, so that HTTP and TLS overlap with its own work. */
+/** Each thread that reads objects starts one `fetch-thread.ts`, so that HTTP and TLS overlap with its own work. It ends when idle. */
 
 import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_threads";
 import { builtFile } from "../../base/package-root.js";
+import { IdleTimeout } from "../../runtime/idle-timeout.js";
 import type { RemoteObject } from "../model/object-url.js";
 import { FetchError } from "./fetch-error.js";
 import type { FetchOrder, FetchReply, FetchThreadStart } from "./fetch-thread.js";
@@ -18,15 +19,21 @@ let windowBytes = MIN_WINDOW_BYTES;
 /** Returns how many bytes this thread may request before it needs them. */
 export const readAheadBytes = (): number => windowBytes;
 
+interface FetchChannel extends FetchThreadStart {
+  readonly thread: Worker;
+}
+
 const spareBuffers: ArrayBuffer[] = [];
-let channel: FetchThreadStart | undefined;
+let channel: FetchChannel | undefined;
+const idle = new IdleTimeout();
+let idleTimer: NodeJS.Timeout | undefined;
 let nextId = 0;
 /** The downloads that are not canceled, by ID, with their replies once those arrive. */
 const replies = new Map<number, FetchReply | undefined>();
 /** The callers of {@link Download.arrival}, by ID. They keep the process alive. */
 const waiters = new Map<number, () => void>();
 
-function startThread(): FetchThreadStart {
+function startThread(): FetchChannel {
   const { port1, port2 } = new MessageChannel();
   const progress = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   const workerData: FetchThreadStart = { port: port2, progress };
@@ -38,7 +45,14 @@ function startThread(): FetchThreadStart {
     channel = undefined;
     for (const [id, reply] of replies) if (reply === undefined) receive({ id, fault: "refused", message });
   });
-  return { port: port1, progress };
+  return { port: port1, progress, thread };
+}
+
+function endIdleThread(): void {
+  if (replies.size > 0) return;
+  void channel?.thread.terminate();
+  channel = undefined;
+  spareBuffers.length = 0;
 }
 
 function receive(reply: FetchReply): void {
@@ -106,5 +120,7 @@ export class Download {
       spareBuffers.push(reply.bytes.buffer as ArrayBuffer);
     }
     replies.delete(this.#id);
+    clearTimeout(idleTimer);
+    idleTimer = setTimeout(endIdleThread, idle.afterUse()).unref();
   }
 }
