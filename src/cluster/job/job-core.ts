@@ -23,6 +23,7 @@ import { failedRecord, type JobRecord, recordVersion } from "./job-record.js";
 import { type JobEnvironment, JobTable } from "./job-table.js";
 import { Lookups } from "./lookups.js";
 import { ReplicaHandler } from "./replica-handler.js";
+import { EARLIER_PLACEMENT } from "./replica-placement-key.js";
 import { endedRecord } from "./skipped-record.js";
 import { SubmitHandler } from "./submit-handler.js";
 
@@ -225,9 +226,12 @@ export class JobCore {
 
   #onLoaded(nowMs: number, { records, memory }: Input<"loaded">): void {
     if (memory !== undefined) this.#table.restore(memory);
+    // The node cannot know yet whether the cluster is busy.
+    this.#table.pace.noteWork(nowMs);
     for (const record of records) {
       const entry = this.#table.adopt(nowMs, record);
       entry.kept = true;
+      entry.settledIn = EARLIER_PLACEMENT;
       if (record.state !== "RUNNING") entry.endedWallMs = null;
       entry.agedMs = memory?.ages.get(entry.id) ?? 0;
       entry.copies.set(this.#table.view.self, { version: recordVersion(record), incarnation: 0 });

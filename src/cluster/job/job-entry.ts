@@ -1,6 +1,7 @@
 /** One node's state for one job. */
 
 import type { Digest, JobId, NodeId } from "../../base/ids.js";
+import { mayDropHolders } from "../../job/dropped-holders.js";
 import { isTerminal, type JobActivity } from "../../job/status.js";
 import { isEvaluation } from "../../job/submitter.js";
 import { generationOf, isRetired, type Member, type View } from "../member.js";
@@ -39,6 +40,8 @@ export interface JobEntry {
   readonly isOfRule: boolean;
   /** See `Manifest.isFollowUp`. */
   readonly isFollowUp: boolean;
+  /** The job is part of a search, a page or a rule, whose client reads the result at once. */
+  readonly isReadAtOnce: boolean;
   /** The lattice join of all versions seen. */
   record: JobRecord;
   /** When this version was created or received. */
@@ -105,6 +108,8 @@ export function createEntry(record: JobRecord, nowMs: number): JobEntry {
     id: jobIdOfRecord(record),
     isFollowUp: record.manifest.isFollowUp === true,
     isOfRule: isEvaluation(record.manifest.request),
+    isReadAtOnce:
+      durabilityOf(record) === 0 && (mayDropHolders(record.manifest) || isEvaluation(record.manifest.request)),
     record,
     changedAtMs: nowMs,
     durability: durabilityOf(record),
@@ -214,6 +219,12 @@ export const isRunning = (entry: JobEntry): boolean => !isTerminal(entry.record.
 export const isTimeDependent = (entry: JobEntry): boolean =>
   isRunning(entry) || entry.shown !== entry.record || entry.submits.length > 0;
 
-/** Tests whether any successor has not confirmed the current version. */
-export const isUnderReplicated = (entry: JobEntry, view: View): boolean =>
-  entry.kept && !entry.isTransient && entry.settledIn !== replicaPlacementKey(view);
+/**
+ * Tests whether any successor has not confirmed the current version. A finished job that is read at once is replicated only
+ * once. Such jobs fill most of the table, so repairing them would slow down queries after every failure and restart.
+ */
+export function isUnderReplicated(entry: JobEntry, view: View): boolean {
+  if (!entry.kept || entry.isTransient) return false;
+  if (entry.isReadAtOnce && !isTimeDependent(entry)) return entry.settledIn === undefined;
+  return entry.settledIn !== replicaPlacementKey(view);
+}

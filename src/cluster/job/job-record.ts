@@ -135,7 +135,7 @@ const missingFileSets = (record: JobRecord): number => record.manifest.lacking?.
 
 const widenings = (record: JobRecord): number => record.manifest.widenings ?? 0;
 
-const contentDigests = new WeakMap<JobRecord, Digest>();
+const contentDigests = new WeakMap<JobRecord, Digest | "">();
 
 /**
  * Returns the digest of a job's outcome, or "" while it runs. A result that is never encoded is never compared with
@@ -150,6 +150,12 @@ function contentDigest(record: JobRecord): Digest | "" {
   const digest = digestOf(JSON.stringify([failure, coverage, missing, skipped]), "\0", answer);
   contentDigests.set(record, digest);
   return digest;
+}
+
+/** Returns `copy`, which must have the content of `original`. Its version is then known without reading it. */
+export function withVersionOf(original: JobRecord, copy: JobRecord): JobRecord {
+  contentDigests.set(copy, contentDigest(original));
+  return copy;
 }
 
 /** Returns a string that identifies a record exactly, so that replicas can be compared without their bytes. */

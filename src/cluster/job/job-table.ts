@@ -28,6 +28,7 @@ import { JobIndex } from "./job-index.js";
 import type { JobAnnouncement, Retirement } from "./job-messages.js";
 import { type JobRecord, jobIdOfRecord, mergeRecords, recordVersion, runningRecord } from "./job-record.js";
 import { type DoneByNode, statusOf } from "./job-status.js";
+import type { RepairPace } from "./repair-pace.js";
 import { ReplicaFlowControl } from "./replica-flow-control.js";
 import { replicaPlacementKey } from "./replica-placement-key.js";
 import type { RetentionState } from "./retention-state.js";
@@ -92,6 +93,10 @@ export class JobTable {
     this.#endedEvaluations = new EndedJobs({ ...protocol, endedJobs, endedResultBytes });
     this.#flowControl = new ReplicaFlowControl(protocol);
     this.#corrections = new Corrections(protocol);
+  }
+
+  get pace(): RepairPace {
+    return this.#flowControl.pace;
   }
 
   get(id: JobId): JobEntry | undefined {
@@ -401,7 +406,7 @@ export class JobTable {
   /** Checks the next batch of records that may be under-replicated. */
   checkReplicas(nowMs: number, limit = this.#protocol.recordsCheckedPerTick): void {
     for (const entry of this.#index.underReplicated(limit))
-      if (this.isLeaving || this.#flowControl.pace.allows(nowMs)) this.#settle(nowMs, entry);
+      if (this.isLeaving || this.pace.allows(nowMs)) this.#settle(nowMs, entry);
   }
 
   /** Handles a reply or failed call for a replica, which may free capacity for the next one. */

@@ -19,7 +19,7 @@ import { decodeEntry, encodeEntry, encodeListing, isListing, type ManifestEntry 
 import type { ScanCounters } from "../../job/result.js";
 import { NOTHING_SKIPPED, type SkippedRange } from "../../job/skipped.js";
 import { JOB_STATES, type JobState } from "../../job/status.js";
-import type { JobFailure, JobRecord, JobResult } from "./job-record.js";
+import { type JobFailure, type JobRecord, type JobResult, withVersionOf } from "./job-record.js";
 
 const MAGIC = 0x32524a4c;
 const DEFLATED_MAGIC = 0x325a4a4c;
@@ -180,7 +180,8 @@ class CompactRecord implements JobRecord {
 }
 
 /** Compacts a record. `bytes` must be its encoding. */
-export const compactRecord = (record: JobRecord, bytes: Uint8Array): JobRecord => new CompactRecord(record, bytes);
+export const compactRecord = (record: JobRecord, bytes: Uint8Array): JobRecord =>
+  withVersionOf(record, new CompactRecord(record, bytes));
 
 /** Returns the size of the result, plus the memory that the rest of a compact record takes, which is mostly its manifest. */
 export const retainedBytesOf = (record: JobRecord): number =>

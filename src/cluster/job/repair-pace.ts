@@ -3,7 +3,7 @@
  * thousands of records, which would otherwise delay queries just when they are needed. An idle node is not paced.
  */
 
-/** A node counts as idle this long after its last urgent replica. */
+/** A node counts as idle this long after it last sent or received the record of a running job. */
 const BUSY_MS = 10_000;
 /** At this rate, a full table of finished jobs takes about eight minutes. */
 const INTERVAL_MS = 250;
@@ -13,9 +13,14 @@ export class RepairPace {
   #busyUntilMs = Number.NEGATIVE_INFINITY;
   #nextAtMs = Number.NEGATIVE_INFINITY;
 
+  /** Records that clients may be waiting for jobs. */
+  noteWork(nowMs: number): void {
+    this.#busyUntilMs = nowMs + BUSY_MS;
+  }
+
   /** Records a replica. It `isUrgent` if a client waits for it. */
   sent(nowMs: number, isUrgent: boolean): void {
-    if (isUrgent) this.#busyUntilMs = nowMs + BUSY_MS;
+    if (isUrgent) this.noteWork(nowMs);
     else if (nowMs < this.#busyUntilMs)
       this.#nextAtMs = Math.max(this.#nextAtMs, nowMs - BURST * INTERVAL_MS) + INTERVAL_MS;
   }

@@ -3,6 +3,9 @@
 import { generationOf, type View } from "../member.js";
 import { isPlaced, weightOf } from "../placement/ring.js";
 
+/** The key for a record that was loaded at startup. No view has it. */
+export const EARLIER_PLACEMENT = "earlier";
+
 const keys = new WeakMap<View, string>();
 
 /**

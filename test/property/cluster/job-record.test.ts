@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { nodeId } from "../../../src/base/ids.js";
-import { type JobRecord, mergeRecords, runningRecord } from "../../../src/cluster/job/job-record.js";
+import { type JobRecord, mergeRecords, recordVersion, runningRecord } from "../../../src/cluster/job/job-record.js";
 import { compactRecord, decodeRecord, encodeRecord, expandRecord } from "../../../src/cluster/job/record-codec.js";
 import { decodeResult, encodeResult } from "../../../src/cluster/job/result-codec.js";
 import { DEFAULT_MAX_RESULT_BYTES, jobIdOf } from "../../../src/job/request.js";
@@ -61,6 +61,7 @@ describe("A compact record", () => {
           expect(view.result?.sizeBytes).toBe(result?.sizeBytes);
         }
         expect(bytesOf(small)).toBe(bytesOf(record));
+        expect(recordVersion(small)).toBe(recordVersion(expandRecord(small)));
         expect(bytesOf(mergeRecords(small, other))).toBe(bytesOf(mergeRecords(record, other)));
       }),
     );

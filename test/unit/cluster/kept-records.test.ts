@@ -7,13 +7,15 @@ import { ReplicaFlowControl } from "../../../src/cluster/job/replica-flow-contro
 import { INCARNATIONS_PER_GENERATION, type View } from "../../../src/cluster/member.js";
 import { type Protocol, protocolWith } from "../../../src/cluster/protocol.js";
 import { jobIdOf } from "../../../src/job/request.js";
+import { DROPPED_HOLDERS } from "../../../src/job/revisions.js";
+import { RULES_SUBMITTER } from "../../../src/job/submitter.js";
 import { manifestOf, memberOf, viewOf } from "./cluster-cores.js";
 import { PROTOCOL } from "./job-node.js";
 
 type Replicate = Extract<JobEffect, { kind: "replicate" }>;
 
-const ended = (key: string): JobRecord => ({
-  ...runningRecord(manifestOf([2], { key })),
+const ended = (key: string, changes = {}): JobRecord => ({
+  ...runningRecord({ ...manifestOf([2], { key }), ...changes }),
   state: "CANCELLED",
   failure: { code: "CANCELLED", message: "the job was cancelled" },
 });
@@ -41,10 +43,61 @@ function nodeWith(jobs: number, changes: Partial<Protocol> = {}) {
       copies(core.step(nowMs, { kind: "replicated", jobId, version, to, incarnation, durable })),
   };
   const records = Array.from({ length: jobs }, (_, index) => ended(`job ${index}`));
-  core.step(0, { kind: "loaded", records, memory: undefined });
+  core.step(-10_000, { kind: "loaded", records, memory: undefined });
   for (let copied = node.at(2000); copied.length > 0; copied = copied.flatMap((copy) => node.answers(copy)));
   return node;
 }
+
+/** Ticks, confirms every replica, and returns their number. */
+function sentBetween(node, fromMs: number, toMs: number): number {
+  let sent = 0;
+  for (let ms = fromMs; ms <= toMs; ms += 100)
+    for (let copied = node.at(ms); copied.length > 0; copied = copied.flatMap((copy) => node.answers(copy)))
+      sent += copied.length;
+  return sent;
+}
+
+describe.each([
+  ["a search", { revisions: { [DROPPED_HOLDERS]: 1 } }],
+  ["a rule", { request: { ...manifestOf([2]).request, submitter: { name: RULES_SUBMITTER, sources: "all" } } }],
+])("The job of %s", (_, changes) => {
+  function nodeThatReceived(record: JobRecord) {
+    const node = nodeWith(0);
+    const effects = node.core.step(2000, { kind: "replicate", caller: 1, record });
+    const { jobId, version } = effects.find(({ kind }) => kind === "store");
+    node.core.step(2000, { kind: "stored", jobId, version, durable: true });
+    expect(sentBetween(node, 2000, 5000)).toBe(1);
+    return node;
+  }
+
+  it("is replicated once it has finished, but not again when a member returns", () => {
+    const node = nodeThatReceived(ended("job", changes));
+    expect(node.sees(back).length + sentBetween(node, 5000, 10_000)).toBe(0);
+    expect(node.core.backlog().underReplicatedJobs).toBe(0);
+  });
+
+  it("is replicated again while it runs", () => {
+    const node = nodeThatReceived(runningRecord(ended("job", changes).manifest));
+    expect(node.sees(back).length + sentBetween(node, 5000, 10_000)).toBe(1);
+  });
+
+  it("is replicated again if it has a durability", () => {
+    const { request } = ended("job", changes).manifest;
+    const node = nodeThatReceived(ended("job", { ...changes, request: { ...request, durability: 2 } }));
+    expect(node.sees(back).length + sentBetween(node, 5000, 10_000)).toBe(1);
+  });
+
+  it("is not replicated after a restart", () => {
+    const core = new JobCore(viewOf("a", "a"), true, protocolWith());
+    core.step(0, { kind: "loaded", records: [ended("job", changes), ended("query")], memory: undefined });
+    const effects = [
+      ...core.step(0, { kind: "view", view: together, joined: true }),
+      ...core.step(2000, { kind: "tick" }),
+    ];
+    expect(effects.filter(({ kind }) => kind === "replicate")).toMatchObject([{ jobId: jobIdOf("query") }]);
+    expect(core.shownRecord(jobIdOf("job"))?.state).toBe("CANCELLED");
+  });
+});
 
 describe("A node with many finished jobs", () => {
   it("sends nothing when a member updates its record within one generation", () => {
@@ -148,6 +201,27 @@ describe("A node with many finished jobs", () => {
     expect(sent).toBeLessThan(90);
     for (let ms = 15_000; ms <= 20_000; ms += 100) confirm(node.at(ms));
     expect(sent).toBe(300);
+  });
+
+  it("resends slowly while it stores the running jobs of others", () => {
+    const node = nodeWith(300);
+    node.sees(back);
+    node.core.step(5000, { kind: "replicate", caller: 7, record: runningRecord(manifestOf([2], { key: "new" })) });
+    node.core.step(5000, { kind: "replicate", caller: 8, record: ended("new") });
+    expect(sentBetween(node, 5000, 10_000)).toBeLessThan(90);
+    expect(sentBetween(node, 15_000, 20_000)).toBeGreaterThan(210);
+  });
+
+  it("resends slowly after it starts", () => {
+    const node = nodeWith(0);
+    const records = Array.from({ length: 300 }, (_, index) => ended(`job ${index}`));
+    node.sees(viewOf("a", "a"));
+    node.core.step(3000, { kind: "loaded", records, memory: undefined });
+    node.at(3000);
+    node.sees(together);
+    const first = sentBetween(node, 5000, 10_000);
+    expect(first).toBeLessThan(90);
+    expect(first + sentBetween(node, 15_000, 20_000)).toBe(300);
   });
 
   it("still sends awaited records", () => {
