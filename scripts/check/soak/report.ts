@@ -4,6 +4,7 @@ import { MINUTE_MS } from "../../../src/base/time-units.js";
 import { median } from "../../bench/local/measure.js";
 import { textTable } from "../../bench/local/text-table.js";
 import { percentilesOf } from "../load/tally.js";
+import { fixedTaskText } from "./machine-speed.js";
 import { type Finding, VIOLATION_KINDS } from "./model.js";
 import { type Plan, STEADY_NODE } from "./plan.js";
 import { type Attempt, MAX_SEARCH_MS, type Recorder } from "./recorder.js";
@@ -183,6 +184,7 @@ export function reportOf(outcome: Outcome): string {
     ["alert delay: p50, p99, max", secondsText(alerts.delaysMs)],
     [`peak memory of ${STEADY_NODE} with mapped files`, megabytes(usage.at(-1)?.peakBytes ?? Number.NaN)],
     [`CPU time of ${STEADY_NODE}`, cpuText(usage)],
+    ["a fixed task: fastest, slowest five minutes", fixedTaskText(usage, outcome.startMs)],
     ["first third: cache size, limit", `${megabytes(firstPeak("cacheBytes"))}, ${megabytes(plan.cacheBytes)}`],
     [
       "first third: oldest kept line, retention",

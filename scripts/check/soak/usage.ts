@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import type { Credential } from "../../../src/credentials/certificates.js";
 import { cpuSecondsOf, memoryBytesOf } from "../../../test/support/process-usage.js";
+import { timeFixedTask } from "./machine-speed.js";
 
 export interface Usage {
   readonly atMs: number;
@@ -26,6 +27,8 @@ export interface Usage {
   readonly youngBytes: number;
   /** The age of the oldest kept line of the source `web`. */
   readonly keptMs: number;
+  /** Shows how fast the machine was. */
+  readonly fixedTaskMs: number;
 }
 
 /** Counts allocated blocks, because LMDB's files are sparse. */
@@ -79,5 +82,6 @@ export async function usageOf(
     heapBytes: metric("nodejs_heap_size_used_bytes"),
     youngBytes: metric('nodejs_heap_space_size_total_bytes{space="new"}'),
     keptMs: metric('logmr_keep_oldest_age_seconds{source="web"}') * 1000,
+    fixedTaskMs: timeFixedTask(),
   };
 }
