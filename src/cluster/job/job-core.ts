@@ -227,7 +227,7 @@ export class JobCore {
   #onLoaded(nowMs: number, { records, memory }: Input<"loaded">): void {
     if (memory !== undefined) this.#table.restore(memory);
     // The node cannot know yet whether the cluster is busy.
-    this.#table.pace.noteWork(nowMs);
+    this.#table.flowControl.pace.noteWork(nowMs);
     for (const record of records) {
       const entry = this.#table.adopt(nowMs, record);
       entry.kept = true;

@@ -40,8 +40,8 @@ export interface JobEntry {
   readonly isOfRule: boolean;
   /** See `Manifest.isFollowUp`. */
   readonly isFollowUp: boolean;
-  /** The job is part of a search, a page or a rule, whose client reads the result at once. */
-  readonly isReadAtOnce: boolean;
+  /** The job is part of a search, a page or a rule, whose client reads the result immediately. */
+  readonly isReadImmediately: boolean;
   /** The lattice join of all versions seen. */
   record: JobRecord;
   /** When this version was created or received. */
@@ -104,15 +104,15 @@ export interface JobEntry {
 export const durabilityOf = (record: JobRecord): number => record.manifest.request.durability ?? 0;
 
 export function createEntry(record: JobRecord, nowMs: number): JobEntry {
+  const [isOfRule, durability] = [isEvaluation(record.manifest.request), durabilityOf(record)];
   return {
     id: jobIdOfRecord(record),
     isFollowUp: record.manifest.isFollowUp === true,
-    isOfRule: isEvaluation(record.manifest.request),
-    isReadAtOnce:
-      durabilityOf(record) === 0 && (mayDropHolders(record.manifest) || isEvaluation(record.manifest.request)),
+    isOfRule,
+    isReadImmediately: durability === 0 && (isOfRule || mayDropHolders(record.manifest)),
     record,
     changedAtMs: nowMs,
-    durability: durabilityOf(record),
+    durability,
     isTransient: record.manifest.isTransient === true,
     shown: record,
     kept: false,
@@ -220,11 +220,11 @@ export const isTimeDependent = (entry: JobEntry): boolean =>
   isRunning(entry) || entry.shown !== entry.record || entry.submits.length > 0;
 
 /**
- * Tests whether any successor has not confirmed the current version. A finished job that is read at once is replicated only
- * once. Such jobs fill most of the table, so repairing them would slow down queries after every failure and restart.
+ * Tests whether any successor has not confirmed the current version. A finished job that is read immediately is replicated
+ * only once. Such jobs fill most of the table, so repairing them would slow down queries after every failure and restart.
  */
 export function isUnderReplicated(entry: JobEntry, view: View): boolean {
   if (!entry.kept || entry.isTransient) return false;
-  if (entry.isReadAtOnce && !isTimeDependent(entry)) return entry.settledIn === undefined;
+  if (entry.isReadImmediately && !isTimeDependent(entry)) return entry.settledIn === undefined;
   return entry.settledIn !== replicaPlacementKey(view);
 }

@@ -28,7 +28,6 @@ import { JobIndex } from "./job-index.js";
 import type { JobAnnouncement, Retirement } from "./job-messages.js";
 import { type JobRecord, jobIdOfRecord, mergeRecords, recordVersion, runningRecord } from "./job-record.js";
 import { type DoneByNode, statusOf } from "./job-status.js";
-import type { RepairPace } from "./repair-pace.js";
 import { ReplicaFlowControl } from "./replica-flow-control.js";
 import { replicaPlacementKey } from "./replica-placement-key.js";
 import type { RetentionState } from "./retention-state.js";
@@ -62,7 +61,7 @@ export class JobTable {
   readonly #doneByNode: DoneByNode;
   readonly #compact: (record: JobRecord) => JobRecord;
   readonly #wallMsAt: JobEnvironment["wallMsAt"];
-  readonly #flowControl: ReplicaFlowControl;
+  readonly flowControl: ReplicaFlowControl;
   readonly #records = new DecodedRecords();
   readonly #corrections: Corrections;
   readonly announced = new AnnouncedJobs();
@@ -91,12 +90,8 @@ export class JobTable {
     this.#ended = new EndedJobs(protocol);
     const { endedEvaluations: endedJobs, endedEvaluationBytes: endedResultBytes } = protocol;
     this.#endedEvaluations = new EndedJobs({ ...protocol, endedJobs, endedResultBytes });
-    this.#flowControl = new ReplicaFlowControl(protocol);
+    this.flowControl = new ReplicaFlowControl(protocol);
     this.#corrections = new Corrections(protocol);
-  }
-
-  get pace(): RepairPace {
-    return this.#flowControl.pace;
   }
 
   get(id: JobId): JobEntry | undefined {
@@ -376,7 +371,7 @@ export class JobTable {
   }
 
   #settle(nowMs: number, entry: JobEntry): void {
-    const surroundings = { view: this.view, protocol: this.#protocol, flowControl: this.#flowControl };
+    const surroundings = { view: this.view, protocol: this.#protocol, flowControl: this.flowControl };
     this.effects.push(...settle(entry, surroundings, nowMs, (settled) => this.statusOf(settled)));
     this.#index.reindex(entry, this.view);
   }
@@ -387,7 +382,7 @@ export class JobTable {
     this.view = view;
     for (const entry of this.awake()) this.#settle(nowMs, entry);
     if (!isMoved) return;
-    this.#flowControl.resetBackoff();
+    this.flowControl.resetBackoff();
     this.#corrections.resetBackoff(nowMs);
     this.#index.findUnderReplicated(view);
     this.checkReplicas(nowMs);
@@ -406,11 +401,11 @@ export class JobTable {
   /** Checks the next batch of records that may be under-replicated. */
   checkReplicas(nowMs: number, limit = this.#protocol.recordsCheckedPerTick): void {
     for (const entry of this.#index.underReplicated(limit))
-      if (this.isLeaving || this.pace.allows(nowMs)) this.#settle(nowMs, entry);
+      if (this.isLeaving || this.flowControl.pace.allows(nowMs)) this.#settle(nowMs, entry);
   }
 
   /** Handles a reply or failed call for a replica, which may free capacity for the next one. */
   answered(nowMs: number, by: NodeId, id: JobId, isAccepted: boolean): void {
-    if (this.#flowControl.end(by, id, isAccepted, nowMs)) this.checkReplicas(nowMs, CHECKED_PER_REPLY);
+    if (this.flowControl.end(by, id, isAccepted, nowMs)) this.checkReplicas(nowMs, CHECKED_PER_REPLY);
   }
 }

@@ -3,7 +3,7 @@
  * thousands of records, which would otherwise delay queries just when they are needed. An idle node is not paced.
  */
 
-/** A node counts as idle this long after it last sent or received the record of a running job. */
+/** A node counts as idle this long after it started, sent an urgent replica, or received a running job. */
 const BUSY_MS = 10_000;
 /** At this rate, a full table of finished jobs takes about eight minutes. */
 const INTERVAL_MS = 250;

@@ -21,7 +21,7 @@ export class ReplicaHandler {
     if (this.#table.refusesRetired(caller, record)) return;
     const entry = this.#table.adopt(nowMs, record);
     entry.kept = true;
-    if (!isTerminal(record.state)) this.#table.pace.noteWork(nowMs);
+    if (!isTerminal(record.state)) this.#table.flowControl.pace.noteWork(nowMs);
     if (!isSubsumedBy(entry.record, record)) {
       // The local record has a different plan or outcome and wins the merge. Notify the sender before it counts its
       // replicas.

@@ -1,4 +1,7 @@
-/** Each thread that reads objects starts one `fetch-thread.ts`, so that HTTP and TLS overlap with its own work. It ends when idle. */
+/**
+ * Each thread that reads objects starts one `fetch-thread.ts`, so that HTTP and TLS overlap with its own work. An idle
+ * fetching thread is ended.
+ */
 
 import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_threads";
 import { builtFile } from "../../base/package-root.js";
