@@ -99,6 +99,12 @@ export function threadRowsOf(accumulator: MergeAccumulator): ThreadRows {
   return { blocks: [...accumulator.rowBlocks()], ...(spilled === undefined ? {} : { spilled }) };
 }
 
+/** Accompanies every reply. A thread can neither shrink its memory nor raise its priority, so it must be replaced. */
+export interface ThreadState {
+  readonly usedBytes: number;
+  readonly hasLowPriority: boolean;
+}
+
 export type ThreadReply =
   | { readonly kind: "progress"; readonly doneBytes: number }
   /** `seen` is set only for scans. */

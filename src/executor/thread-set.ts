@@ -12,7 +12,7 @@ import { removeFile } from "../runtime/replace-file.js";
 import { isBrief } from "./is-brief.js";
 import type { AttemptNotes } from "./isolation/attempt-notes.js";
 import { ThreadDied } from "./isolation/thread-died.js";
-import type { ThreadMemory, ThreadReply, ThreadRequest, ThreadStart } from "./protocol.js";
+import type { ThreadMemory, ThreadReply, ThreadRequest, ThreadStart, ThreadState } from "./protocol.js";
 import { startThread, type ThreadProgram } from "./thread-program.js";
 
 export interface ThreadTask {
@@ -38,8 +38,10 @@ interface Thread {
   /** Monotonic time at which the task started or last made progress. */
   advancedAtMs: number;
   hasHung: boolean;
-  /** Whether a task has made its memory large. */
+  /** Whether a task has made its memory large, or its priority low. */
   isLarge: boolean;
+  /** Monotonic time. */
+  largeTaskEndedAtMs: number;
   usedBytes: number;
   /** Ends the thread if it stays idle. */
   recycleTimer?: NodeJS.Timeout;
@@ -165,15 +167,16 @@ export class ThreadSet {
       advancedAtMs: 0,
       hasHung: false,
       isLarge: false,
+      largeTaskEndedAtMs: performance.now(),
       usedBytes: 0,
     };
     let cause: unknown;
-    worker.on("message", (reply: ThreadReply & { readonly usedBytes: number }) => {
+    worker.on("message", (reply: ThreadReply & ThreadState) => {
       const { task } = thread;
       if (task === undefined) return;
       if (reply.kind !== "progress") {
         thread.task = undefined;
-        this.#planRecycling(slot, thread, task, reply.usedBytes);
+        this.#planRecycling(slot, thread, task, reply);
       }
       task.onReply(reply);
       this.#dispatch();
@@ -187,8 +190,12 @@ export class ThreadSet {
     return thread;
   }
 
-  /** A thread that has outgrown its share of the budget ends immediately. */
-  #planRecycling(slot: number, thread: Thread, { urgency, request }: ThreadTask, usedBytes: number): void {
+  /**
+   * A thread ends immediately if it has outgrown its share of the budget, or if only small tasks have kept it busy since a
+   * large job lowered its priority.
+   */
+  #planRecycling(slot: number, thread: Thread, { urgency, request }: ThreadTask, state: ThreadState): void {
+    const { usedBytes, hasLowPriority } = state;
     const recycle = (): void => {
       if (this.#isClosed || this.#threads[slot] !== thread) return;
       this.#threads[slot] = undefined;
@@ -198,8 +205,10 @@ export class ThreadSet {
     const hasGrown = usedBytes > thread.usedBytes;
     thread.usedBytes = usedBytes;
     const isSmall = urgency === "small" || isBrief(request);
-    thread.isLarge ||= hasGrown && usedBytes > (isSmall ? SMALL_RECYCLE_BYTES : RECYCLE_BYTES);
-    if (usedBytes > this.#memory.bytes + RECYCLE_BYTES) recycle();
+    thread.isLarge ||= hasLowPriority || (hasGrown && usedBytes > (isSmall ? SMALL_RECYCLE_BYTES : RECYCLE_BYTES));
+    if (!isSmall) thread.largeTaskEndedAtMs = performance.now();
+    const isNeedlesslySlow = hasLowPriority && performance.now() - thread.largeTaskEndedAtMs > RECYCLE_IDLE_MS;
+    if (isNeedlesslySlow || usedBytes > this.#memory.bytes + RECYCLE_BYTES) recycle();
     else thread.recycleTimer = setTimeout(recycle, thread.isLarge ? RECYCLE_IDLE_MS : idleMs).unref();
   }
 

@@ -29,6 +29,7 @@ import {
   type ThreadReply,
   type ThreadRequest,
   type ThreadStart,
+  type ThreadState,
   threadRowsOf,
   transferError,
 } from "./protocol.js";
@@ -54,6 +55,7 @@ class RequestHandler {
   #stageBytes = 0;
   /** The same for results. Only the largest counts, because V8 does collect once buffers accumulate. */
   #resultBytes = 0;
+  #hasLowPriority = false;
 
   constructor(start: ThreadStart, replies: MessagePort) {
     const { kernels, memory, notes } = start;
@@ -66,6 +68,11 @@ class RequestHandler {
     });
     this.#notes = notes === undefined ? undefined : new NoteWriter(notes);
     this.#outputBytes = memory.outputBytes ?? Number.POSITIVE_INFINITY;
+  }
+
+  lowerPriority(): void {
+    lowerThreadPriority();
+    this.#hasLowPriority = true;
   }
 
   handle(request: ThreadRequest): void {
@@ -226,7 +233,8 @@ class RequestHandler {
     // The pool may replace this thread as soon as it has the reply.
     if (message.kind !== "progress" && usedBytes > this.#start.memory.bytes) closeCodeProcess();
     const buffer = transferred?.buffer;
-    this.#replies.postMessage({ ...message, usedBytes }, buffer instanceof ArrayBuffer ? [buffer] : []);
+    const state: ThreadState = { usedBytes, hasLowPriority: this.#hasLowPriority };
+    this.#replies.postMessage({ ...message, ...state }, buffer instanceof ArrayBuffer ? [buffer] : []);
   }
 }
 
@@ -251,7 +259,7 @@ export function serveThread(port: MessagePort): void {
       // On a busy machine, a low priority makes each brief task wait far longer than it runs.
       // It cannot be raised again, so an occasional larger task must not lower it.
       if (request.kind === "scan") largeBytes = isBrief(request) ? 0 : largeBytes + inputBytesOf(request);
-      if (message.yields === true && largeBytes > SMALL_JOB_BYTES) lowerThreadPriority();
+      if (message.yields === true && largeBytes > SMALL_JOB_BYTES) handler.lowerPriority();
       const readsSegments =
         request.kind === "scan" && request.chunks.some(({ locator }) => locator.frames !== undefined);
       // The pool sends no other request until this one is answered.

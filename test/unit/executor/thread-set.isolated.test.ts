@@ -39,10 +39,10 @@ function setOf(threads: number) {
 
 const running = () => [...workers].flatMap(({ request }) => request?.work ?? []);
 
-function finish(work: string, usedBytes = 0) {
+function finish(work: string, usedBytes = 0, hasLowPriority = false) {
   const worker = [...workers].find(({ request }) => request?.work === work);
   worker.request = undefined;
-  worker.emit("message", { kind: "partial", usedBytes });
+  worker.emit("message", { kind: "partial", usedBytes, hasLowPriority });
 }
 
 test("an idle node has no thread, and small tasks share one", () => {
@@ -80,6 +80,29 @@ test("a brief bulk task does not make its thread end early", () => {
   finish("a", 40 * 2 ** 20);
   vi.advanceTimersByTime(30_000);
   expect(workers.size).toBe(1);
+});
+
+test("a thread with a low priority ends soon after its job, even if its memory did not grow", () => {
+  setOf(1)("a", "bulk");
+  finish("a", 0, true);
+  vi.advanceTimersByTime(4000);
+  expect(workers.size).toBe(0);
+});
+
+test.each([
+  ["small", [1, 1, 1, 0]],
+  ["bulk", [1, 1, 1, 1]],
+])("steady %s tasks leave %j threads with a low priority", (urgency, expected) => {
+  const run = setOf(1);
+  run("large", "bulk");
+  finish("large", 0, true);
+  const counts = [..."abcd"].map((work) => {
+    vi.advanceTimersByTime(900);
+    run(work, urgency);
+    finish(work, 0, true);
+    return workers.size;
+  });
+  expect(counts).toEqual(expected);
 });
 
 test("a small task does not wait for bulk tasks", () => {
