@@ -9,6 +9,7 @@ import { keptDirectory } from "../../src/keep/keep-settings.js";
 import { nodeDirectory } from "../../src/keep/stores/segment-store.js";
 import { podHistory, requestIdOf } from "../../test/sim/keeper/pod-history.js";
 import { onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
+import { Figures } from "./live/figures.js";
 import { LiveCluster, type Usage } from "./live/live-cluster.js";
 import { ACTIONS, LiveLogs, type LiveRecord } from "./live/live-logs.js";
 
@@ -20,6 +21,7 @@ const HELP = `Usage: npm run tool -- bench-live [options]
   --idle-files N   further logs that do not grow (default 0)
   --old-pods N     pods that came and went in the last 30 days (default 0)
   --memory SIZE    the nodes' --memory (default 512MB)
+  --runs N         runs, each with new nodes; the medians follow (default 1)
   --build DIR      another built checkout to measure
 `;
 
@@ -27,12 +29,7 @@ const TICK_MS = 30_000;
 const WINDOW_MS = 5 * MINUTE_MS;
 const SEARCHES = 12;
 
-function print(phase: string, { seconds, cpuSeconds, mebibytes, peakMebibytes }: Usage, more = ""): void {
-  const share = ((100 * cpuSeconds) / seconds).toFixed(1);
-  console.log(
-    `${phase}: ${share}% of a core for ${seconds.toFixed(0)} s, ${mebibytes.toFixed(0)} MiB (peak ${peakMebibytes.toFixed(0)})${more}`,
-  );
-}
+const figures = new Figures();
 
 function check(what: string, actual: number, expected: number): void {
   if (actual !== expected) throw new ScriptError(`${what}: got ${actual}, but expected ${expected}`);
@@ -55,7 +52,7 @@ async function rulesPhase(cluster: LiveCluster): Promise<void> {
   writeFileSync(path, JSON.stringify({ rules }));
   await cluster.logmr(["alerts", "apply", path]);
   await sleep(1.5 * TICK_MS - (Date.now() % TICK_MS));
-  print("20 rules", await cluster.measure(() => sleep(2 * TICK_MS)));
+  figures.add("20 rules", await cluster.measure(() => sleep(2 * TICK_MS)));
   const tickMs = Date.now() - (Date.now() % TICK_MS);
   const listed: { name: string; state: string; recent: { time: string; value: number }[] }[] = JSON.parse(
     await cluster.logmr(["alerts", "list", "--output", "json"]),
@@ -94,11 +91,11 @@ async function searchPhase(cluster: LiveCluster, keeping: Usage, oldPods: number
     for (let turn = 0; turn < SEARCHES; turn += 1) await Promise.all([findNewest(cluster, turn), sleep(2000)]);
   });
   const cpuSeconds = usage.cpuSeconds - (keeping.cpuSeconds * usage.seconds) / keeping.seconds;
-  print("searches", usage, `, ${((1000 * cpuSeconds) / SEARCHES).toFixed(0)} ms of CPU time each`);
+  figures.add("searches", usage, { "ms of CPU time each": (1000 * cpuSeconds) / SEARCHES });
   if (oldPods === 0) return;
   const findOld = async (): Promise<void> =>
     check("old lines", await findOnce(cluster, requestIdOf(oldPods >> 3, 1), []), cluster.machines.length);
-  print("a search without a time range", await cluster.measure(findOld));
+  figures.add("a search without a time range", await cluster.measure(findOld));
 }
 
 /** Four GROUP BYs with one group per line, a report and a search, all at once. */
@@ -126,8 +123,8 @@ async function jobsPhase(cluster: LiveCluster, sinceMs: number): Promise<void> {
       searchMeanwhile(),
     ]),
   );
-  print("large jobs", usage, `; a search among them took ${search?.seconds.toFixed(1)} s`);
-  print("the next minute", await cluster.measure(() => sleep(MINUTE_MS)));
+  figures.add("large jobs", usage, { "s for a search among them": search?.seconds ?? Number.NaN });
+  figures.add("the next minute", await cluster.measure(() => sleep(MINUTE_MS)));
 }
 
 async function writeOldPods(dataDir: string, node: string, pods: number): Promise<void> {
@@ -138,6 +135,33 @@ async function writeOldPods(dataDir: string, node: string, pods: number): Promis
   }
 }
 
+interface Settings {
+  readonly phases: readonly string[];
+  readonly nodes: number;
+  readonly oldPods: number;
+  readonly memory: string;
+  readonly size: ConstructorParameters<typeof LiveLogs>[2];
+}
+
+async function measureOnce(cluster: LiveCluster, { phases, nodes, oldPods, memory, size }: Settings): Promise<void> {
+  const { directory } = cluster.processes;
+  const sinceMs = Date.now() - size.historyMs;
+  for (let index = 1; index <= nodes; index += 1) {
+    const name = `node${index}`;
+    if (oldPods > 0) await writeOldPods(join(directory, name), name, oldPods);
+    await cluster.add(name, new LiveLogs(join(directory, `${name}-logs`), index, size), ["--memory", memory]);
+  }
+  await cluster.settle();
+  figures.add("idle", await cluster.measure(() => sleep(20_000)));
+  for (const logs of cluster.machines) logs.start();
+  await sleep(5000);
+  const keeping = await cluster.measure(() => sleep(40_000));
+  figures.add("keeping", keeping);
+  if (phases.includes("rules")) await rulesPhase(cluster);
+  if (phases.includes("search")) await searchPhase(cluster, keeping, oldPods);
+  if (phases.includes("jobs")) await jobsPhase(cluster, sinceMs);
+}
+
 await run("bench-live", async () => {
   const flags = readFlags(HELP, {
     only: { type: "string", default: "rules,search,jobs" },
@@ -146,37 +170,30 @@ await run("bench-live", async () => {
     "idle-files": { type: "string", default: "0" },
     "old-pods": { type: "string", default: "0" },
     memory: { type: "string", default: "512MB" },
+    runs: { type: "string", default: "1" },
     build: { type: "string", default: packageRoot() },
   });
-  const size = {
-    rate: wholeNumber("--rate", flags.rate, 20),
-    idleFiles: wholeNumber("--idle-files", flags["idle-files"], 0),
-    historyMs: 20 * MINUTE_MS,
+  const settings: Settings = {
+    phases: flags.only.split(","),
+    nodes: wholeNumber("--nodes", flags.nodes, 1),
+    oldPods: wholeNumber("--old-pods", flags["old-pods"], 0),
+    memory: flags.memory,
+    size: {
+      rate: wholeNumber("--rate", flags.rate, 20),
+      idleFiles: wholeNumber("--idle-files", flags["idle-files"], 0),
+      historyMs: 20 * MINUTE_MS,
+    },
   };
-  const [phases, oldPods, sinceMs] = [
-    flags.only.split(","),
-    wholeNumber("--old-pods", flags["old-pods"], 0),
-    Date.now() - size.historyMs,
-  ];
-  const cluster = new LiveCluster(flags.build);
-  const { directory } = cluster.processes;
-  onSignals((code) => void cluster.close().then(() => process.exit(code)));
-  try {
-    for (let index = 1; index <= wholeNumber("--nodes", flags.nodes, 1); index += 1) {
-      const name = `node${index}`;
-      if (oldPods > 0) await writeOldPods(join(directory, name), name, oldPods);
-      await cluster.add(name, new LiveLogs(join(directory, `${name}-logs`), index, size), ["--memory", flags.memory]);
+  const runs = wholeNumber("--runs", flags.runs, 1);
+  let cluster: LiveCluster | undefined;
+  onSignals((code) => void Promise.resolve(cluster?.close()).then(() => process.exit(code)));
+  for (let turn = 0; turn < runs; turn += 1) {
+    cluster = new LiveCluster(flags.build);
+    try {
+      await measureOnce(cluster, settings);
+    } finally {
+      await cluster.close();
     }
-    await cluster.settle();
-    print("idle", await cluster.measure(() => sleep(20_000)));
-    for (const logs of cluster.machines) logs.start();
-    await sleep(5000);
-    const keeping = await cluster.measure(() => sleep(40_000));
-    print("keeping", keeping);
-    if (phases.includes("rules")) await rulesPhase(cluster);
-    if (phases.includes("search")) await searchPhase(cluster, keeping, oldPods);
-    if (phases.includes("jobs")) await jobsPhase(cluster, sinceMs);
-  } finally {
-    await cluster.close();
   }
+  if (runs > 1) figures.printMedians();
 });
