@@ -110,7 +110,9 @@ export class Keeper<Input extends Copier = Copier> {
 
   /** Why the segments at the destination are not known, if they are not. */
   get unlistedReason(): string | undefined {
-    return this.#isConnected ? undefined : (this.#problems.get("list") ?? "the destination does not respond");
+    return this.#isConnected
+      ? undefined
+      : (this.#problems.get("list") ?? "the destination of --keep-in is not responding");
   }
 
   get hasPositions(): boolean {

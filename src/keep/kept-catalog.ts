@@ -33,7 +33,7 @@ import { deleteColumns } from "./columns/column-directory.js";
 import type { ForgetRequest, Forgotten } from "./forgetting/forget.js";
 import type { KeepSettings } from "./keep-settings.js";
 import type { KeeperStatus } from "./keeper-status.js";
-import type { KeeperOperations } from "./kept-sources.js";
+import type { KeeperOperations, OwnRequest } from "./kept-sources.js";
 import {
   COUNTERS,
   type KeptSource,
@@ -75,6 +75,8 @@ const orFailure = (outcome: Listing | Error): Listing =>
   outcome instanceof Error ? keptFailure(outcome.message) : outcome;
 
 export class KeptCatalog implements SourceCatalog {
+  /** Returns whether the cluster had an earlier member with this node's name. Set once the node has its member list. */
+  hasPredecessor: () => boolean = () => false;
   readonly #inner: Inner;
   readonly #options: KeptCatalogOptions;
   readonly #counters = new Int32Array(new SharedArrayBuffer(8));
@@ -291,6 +293,10 @@ export class KeptCatalog implements SourceCatalog {
     return { ...request, ...(format !== undefined && { format }) };
   }
 
+  #ownRequest(request: DescribeRequest): OwnRequest {
+    return { request: this.#inZone(request), hasPredecessor: this.hasPredecessor() };
+  }
+
   async #describeOwn(request: DescribeRequest, attempt = 1): Promise<Listing> {
     if (storedGlobOf(request.glob) !== undefined)
       return orFailure(await this.#call("describeStored", this.#inZone(request)));
@@ -311,7 +317,7 @@ export class KeptCatalog implements SourceCatalog {
         ...(identity && { identity }),
       }));
     const listing = { files, seenChange, startedMs, moved, duplicates: own.duplicates ?? [] };
-    const kept = await this.#call("describe", { request: this.#inZone(request), ...listing });
+    const kept = await this.#call("describe", { ...this.#ownRequest(request), ...listing });
     if (kept instanceof Error) return joinListings([own, keptFailure(kept.message)]);
     if (kept.isStale && attempt < MAX_LISTINGS) return await this.#describeOwn(request, attempt + 1);
     for (const file of own.files) this.#remember(versionOf(request.source, file), kept.streamIds.get(file.path));
@@ -340,7 +346,7 @@ export class KeptCatalog implements SourceCatalog {
   }
 
   async #describeJournal(request: DescribeRequest): Promise<Listing> {
-    const kept = await this.#call("describeJournal", this.#inZone(request));
+    const kept = await this.#call("describeJournal", this.#ownRequest(request));
     const keptEntries = kept instanceof Error ? undefined : kept.keptEntries;
     const rest = { ...request, ...(keptEntries && { keptEntries }) };
     return joinListings([

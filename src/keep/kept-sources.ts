@@ -45,6 +45,7 @@ import { openKept } from "./serving/open-kept.js";
 import { commitStream, planSource, type SourcePlan } from "./serving/plan-source.js";
 import { type StreamFilter, selectStreams, unpackStreams, unreadableSegments } from "./serving/select-streams.js";
 import { StandIn, type StandInOptions } from "./serving/stand-in.js";
+import { describeUnlisted, type UnlistedSegments } from "./serving/unlisted-segments.js";
 import { openDestination } from "./stores/destination.js";
 import { DirectoryStore } from "./stores/directory-store.js";
 import { nodeDirectory } from "./stores/segment-store.js";
@@ -53,10 +54,12 @@ import type { KeeperClock } from "./streams/keeper-ports.js";
 import { engineParser } from "./streams/stream-format.js";
 import { COUNTERS, type RetentionDuty, type ThreadStart } from "./thread-protocol.js";
 
-/** A request for which the source's directory has just been listed. */
-export interface ListedRequest extends DirectoryListing {
+export interface OwnRequest extends Pick<UnlistedSegments, "hasPredecessor"> {
   readonly request: DescribeRequest;
 }
+
+/** A request for which the source's directory has just been listed. */
+export interface ListedRequest extends DirectoryListing, OwnRequest {}
 
 const CLOCK: KeeperClock = { ...processClock, pause: () => setImmediate() };
 
@@ -173,6 +176,7 @@ export class KeptSources {
   /** Returns what the segments add to a listing of the source's directory. */
   async describe({
     request,
+    hasPredecessor,
     ...listing
   }: ListedRequest): Promise<Pick<SourcePlan, "replaced" | "recovered" | "streamIds" | "isStale"> & Listing> {
     const keeper = keeperIn(this.#directories, request.source);
@@ -195,17 +199,19 @@ export class KeptSources {
       })),
     };
     const paths = [...listing.files, ...streams].map(({ path }) => path);
-    return { ...joinListings([kept, omissionsOf(keeper, request, paths)]), replaced, recovered, streamIds, isStale };
+    const omissions = omissionsOf(keeper, { request, hasPredecessor }, paths);
+    return { ...joinListings([kept, omissions]), replaced, recovered, streamIds, isStale };
   }
 
   /** Returns what the segments have of a journal, and which of its entries those are. */
-  async describeJournal(request: DescribeRequest): Promise<Pick<JournalPlan, "keptEntries"> & Listing> {
+  async describeJournal(own: OwnRequest): Promise<Pick<JournalPlan, "keptEntries"> & Listing> {
+    const { request } = own;
     const keeper = keeperIn(this.#journals, request.source);
     await keeper.options.archive.noticeRestores();
     const { streams, keptEntries, warnings = [] } = await planJournal(keeper, this.#filterOf(request));
     const files = await describeKept(streams, request, { needsColumns: true });
     const notes = warnings.map((text) => ({ text }));
-    return { ...joinListings([{ files, notes }, omissionsOf(keeper, request, [])]), keptEntries };
+    return { ...joinListings([{ files, notes }, omissionsOf(keeper, own, [])]), keptEntries };
   }
 
   /** Opens the start of a stream in place of a file that has changed since a job was planned. */
@@ -314,19 +320,23 @@ function keeperIn<One>(keepers: ReadonlyMap<string, One>, source: string): One {
 }
 
 /** Reports what the segments may lack. `paths` are the files and streams that the request reads. */
-const omissionsOf = (
-  { unlistedReason, gaps, evictions, pods, options }: Keeper,
-  request: DescribeRequest,
+function omissionsOf(
+  { unlistedReason: problem, gaps, evictions, pods, options: { node, archive } }: Keeper,
+  { request, hasPredecessor }: OwnRequest,
   paths: readonly string[],
-): Omit<Listing, "files"> => ({
-  notes:
-    unlistedReason === undefined ? [] : [{ text: `Logs that were kept earlier may be missing: ${unlistedReason}` }],
-  unreadable: unreadableSegments(options.archive.set, request.extent),
-  gaps: describeKeptGaps(
-    { set: options.archive.set, gaps, evictions: evictions.filter(({ stream }) => stream === undefined), pods },
-    request,
-    paths,
-  ),
-});
+): Omit<Listing, "files"> {
+  const { set } = archive;
+  const losses = {
+    set,
+    // Until the destination is listed, a segment that is not on this machine may well be there.
+    gaps: problem === undefined ? gaps : gaps.filter(({ kind }) => kind !== "segment-missing"),
+    evictions: evictions.filter(({ stream }) => stream === undefined),
+    pods,
+  };
+  return joinListings([
+    { unreadable: unreadableSegments(set, request.extent), gaps: describeKeptGaps(losses, request, paths) },
+    problem === undefined ? {} : describeUnlisted({ node, set, problem, hasPredecessor }, request.extent),
+  ]);
+}
 
 export type KeeperOperations = Omit<KeptSources, "statuses" | "columns">;

@@ -13,6 +13,7 @@ import {
   type SourceOffer,
   type View,
 } from "../cluster/member.js";
+import { hasPredecessor } from "../cluster/membership/replacements.js";
 import { decodeMembers, MEMBERS_STATE_KEY } from "../cluster/membership/stored-members.js";
 import { type Protocol, protocolWith } from "../cluster/protocol.js";
 import { epochOf } from "../credentials/cluster-file.js";
@@ -196,6 +197,7 @@ async function assemble(
   alerts.start();
   closers.push(() => alerts.stop(), watchSharedSources(driver, files, watched, processClock));
   kept.expireAbsentNodes(() => (driver.isReady() ? standInDuty(driver.view()) : undefined));
+  kept.hasPredecessor = () => hasPredecessor(self, driver.view().members);
   kubernetes?.retireDeletedNodes(driver);
   const diskUse = (): ReturnType<typeof store.diskUse> => store.diskUse();
   closers.push(startJournal(journal, driver, diskUse));

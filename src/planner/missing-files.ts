@@ -133,7 +133,8 @@ function missingMessage({ source, found }: FoundInput, unknown: number, allowInc
     (silent.length > 0 || unknown > 0) &&
       (silent.length === 1 && problems.length === 1 ? "start it" : "start the missing nodes"),
     unreadable.length > 0 && remedyForUnreadable(found.files),
-    found.unreachable.some(({ watermarkMs = 0 }) => watermarkMs > 0) && "pass --until with that time",
+    found.unreachable.some(({ watermarkMs = 0 }) => watermarkMs > 0) &&
+      "pass --until with the time up to which the logs are kept",
     !allowIncomplete && "pass --allow-incomplete",
     absent.length > 0 && `run: ${retireCommandFor(absent)}`,
   ].filter((remedy) => remedy !== false);

@@ -26,7 +26,7 @@ export function verdictText({ problems, nodes }: Diagnosis): string {
     const { length } = problems.filter(({ severity }) => severity === kind);
     return length === 0 ? [] : counted(length, kind);
   });
-  const healthy = `${nodes.healthy} of ${counted(nodes.total, "node")} ${nodes.healthy === 1 ? "is" : "are"} healthy.`;
+  const healthy = `${nodes.healthy} of ${counted(nodes.total, "node")} ${nodes.healthy === 1 || nodes.total === 1 ? "is" : "are"} healthy.`;
   return `${counts.join(" and ") || "No problems found"}. ${healthy}`;
 }
 

@@ -33,7 +33,7 @@ function absenceProblem(member: ListedMember, members: readonly ListedMember[]):
     return problemOf("node-restarting", { node }, [
       `${node} is restarting.`,
       detail,
-      "Start it if it does not return.",
+      "If it does not restart automatically, start it.",
     ]);
   }
   const remedy = `Start it with the same data directory. If it is gone for good, run: logmr members retire ${shellWord(node)}`;

@@ -33,3 +33,7 @@ export function replacementsOf(self: NodeId, members: readonly Member[]): readon
     return [{ successor: successor.id, tombstone }];
   });
 }
+
+/** Whether a member that is no longer running had the same name, as when a machine has lost its data directory. */
+export const hasPredecessor = (self: Pick<Member, "id" | "name">, members: readonly Member[]): boolean =>
+  members.some((other) => other.name === self.name && other.id !== self.id && !isPlaced(other) && !other.ephemeral);

@@ -319,7 +319,7 @@ async function catchUpOrFail(listing: SharedListing, sinceMs: number, timeoutMs:
 
 function withTimeout(problem: Promise<string | undefined>, timeoutMs: number): Promise<string | undefined> {
   return new Promise((resolve) => {
-    const timer = setTimeout(() => resolve("the destination of --keep-in does not respond"), timeoutMs);
+    const timer = setTimeout(() => resolve("the destination of --keep-in is not responding"), timeoutMs);
     void problem.then(resolve).finally(() => clearTimeout(timer));
   });
 }

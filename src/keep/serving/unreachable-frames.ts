@@ -6,6 +6,12 @@ import { unreadableFile } from "../../sources/model/unreadable-file.js";
 import { copyOf, type KeptFrame } from "../segments/segment-set.js";
 import { framesNear } from "./open-kept.js";
 
+/** Names the lines that a node has kept up to a Unix time, for the list of what a result lacks. */
+export function unavailablePart(node: string, untilMs: number): string {
+  const until = new Date(Math.ceil(untilMs / 1000) * 1000).toISOString().replace(".000", "");
+  return `kept by ${node} up to ${until}, in an unavailable bucket`;
+}
+
 export class UnreachableFrames {
   /** The bucket is checked at most once, and only if it is needed. */
   #outage: Promise<string | undefined> | undefined;
@@ -32,10 +38,9 @@ export class UnreachableFrames {
   describe(keptNode: string | undefined): readonly FileDescription[] {
     if (this.#omitted === undefined) return [];
     const { node, problem, untilMs } = this.#omitted;
-    const until = new Date(Math.ceil(untilMs / 1000) * 1000).toISOString().replace(".000", "");
     return [
       {
-        ...unreadableFile(`(kept by ${node} up to ${until}, in an unavailable bucket)`, problem),
+        ...unreadableFile(`(${unavailablePart(node, untilMs)})`, problem),
         isKept: true,
         ...(keptNode !== undefined && { keptNode }),
       },

@@ -32,5 +32,9 @@ export const keptFailure = (problem: string): Listing => ({ files: [], unreadabl
 /** Returns the files, and one unreadable file for each unreadable part, since a result reports both alike. */
 export const filesOf = ({ files, unreadable = [] }: Listing): Listing["files"] => [
   ...files,
-  ...unreadable.map(({ part, problem, ...node }) => ({ ...unreadableFile(`(${part})`, problem), ...node })),
+  ...unreadable.map(({ part, problem, ...node }) => ({
+    ...unreadableFile(`(${part})`, problem),
+    isKept: true,
+    ...node,
+  })),
 ];

@@ -212,3 +212,47 @@ test("During an outage, a search answers from the local segments and names the r
   site.server.reset();
   await site.until("a", COUNT, [{ n: 200 }]);
 });
+
+const UNAVAILABLE = expect.stringMatching(/web:\(kept by a up to \S+, in an unavailable bucket\)/);
+
+/** The bucket has 100 lines of a removed file from the node's predecessor, and a file has 100 more. */
+async function expectToLackPredecessor(site: Site): Promise<void> {
+  const search = (...flags: string[]) => site.run("a", ["search", "-c", "order", "web:", ...flags]);
+  const searched = await search();
+  expect(searched).toMatchObject({ code: 4, stdout: "100\n", stderr: UNAVAILABLE });
+  expect(searched.stderr).not.toContain("a segment is missing");
+  const refused = await site.run("a", ["query", COUNT]);
+  expect(refused).toMatchObject({ code: 5, stdout: "", stderr: UNAVAILABLE });
+  expect(refused.stderr).toContain("Check the storage of the kept logs");
+  expect(await search("--since", new Date(Date.now() + 1000).toISOString())).toMatchObject({ stdout: "0\n", code: 0 });
+  site.server.reset();
+  await site.until("a", COUNT, [{ n: 200 }]);
+}
+
+test("A replacement that restarts during an outage names its predecessor's segments", async ({ site }) => {
+  await site.begin();
+  await site.poll("a");
+  await site.loseDataDirectory();
+  rmSync(join(site.logs("a"), "app.log"));
+  site.write("next.log");
+  await site.begin();
+  await site.until("a", COUNT, [{ n: 200 }]);
+  await until(() => segmentsIn(site.keptIn("a")).length > 0, site.node("a").log);
+  await site.kill("a");
+  site.server.intercept = (_request, response) => sendError(response, 503, "ServiceUnavailable");
+  await site.begin();
+  await expectToLackPredecessor(site);
+});
+
+test("A replacement that first starts during an outage names its predecessor's segments", async ({ site }) => {
+  await site.start("b", FLAGS, site.server.environment);
+  await site.begin();
+  await site.poll("a");
+  await site.loseDataDirectory();
+  rmSync(join(site.logs("a"), "app.log"));
+  site.write("next.log");
+  site.server.intercept = (_request, response) => sendError(response, 503, "ServiceUnavailable");
+  await site.begin("--replace-dead");
+  await site.converge();
+  await expectToLackPredecessor(site);
+});
