@@ -25,7 +25,7 @@ export class Figures {
   printMedians(): void {
     console.log("\nMedians");
     for (const [phase, units] of this.#phases) {
-      const texts = [...units].map(([unit, values]) => `${median(values).toFixed(1)} ${unit} ${spreadText(values)}`);
+      const texts = [...units].map(([unit, values]) => `${median(values).toFixed(1)} ${unit}${spreadText(values)}`);
       console.log(`${phase}: ${texts.join(", ")}`);
     }
   }
