@@ -14,6 +14,7 @@ import {
   LISTINGS,
   NESTED_VALUES,
   RELEASE_0_5,
+  RELEASE_0_6,
   REVISED_READERS,
   type Revisions,
   SCOPED_SILENCES,
@@ -83,6 +84,10 @@ const FEATURES = {
   },
   cloudfrontParquet: { revision: RELEASE_0_5, without: "logs of CloudFront have no level and no access log columns" },
   ruleLabelSilences: { revision: RELEASE_0_5, without: "version 0.4 ignores a silence that names a label of the rule" },
+  checkedSamples: {
+    revision: RELEASE_0_6,
+    without: "logs are read as in version 0.5, which misses or misreads some values",
+  },
 } as const satisfies Record<string, FeatureDefinition>;
 
 export type Feature = keyof typeof FEATURES;
@@ -112,6 +117,7 @@ const JOB_FEATURES: readonly Feature[] = [
   "clauseLabels",
   "actorColumns",
   "addressPorts",
+  "checkedSamples",
 ];
 
 /** Whether a member advertises a feature, or a job was planned with it. */

@@ -48,13 +48,14 @@ export const DROPPED_HOLDERS = "feature:dropped-holders";
 export const REVISED_READERS = "format:revised-readers";
 
 /** A release that reads some logs differently. */
-export type OlderRelease = "0.3" | "0.4";
+export type OlderRelease = "0.3" | "0.4" | "0.5";
 
 /** Returns the release whose readers a job uses, or undefined for the current ones. A local query has no revisions. */
 export function olderReleaseOf({ revisions }: Pick<Semantics, "revisions">): OlderRelease | undefined {
   if (revisions === undefined) return undefined;
   if (revisions[REVISED_READERS] === undefined) return "0.3";
-  return revisions[RELEASE_0_5] === undefined ? "0.4" : undefined;
+  if (revisions[RELEASE_0_5] === undefined) return "0.4";
+  return revisions[RELEASE_0_6] === undefined ? "0.5" : undefined;
 }
 
 /** A job has this revision if holders keep the lists of some of its files. See `listed-files.ts`. */
@@ -72,6 +73,9 @@ export const HEALTH_UPDATES = "feature:health-updates";
 
 /** Stands for all changes of release 0.5. See `features.ts`. */
 export const RELEASE_0_5 = "release:0.5";
+
+/** Stands for all changes of release 0.6. */
+export const RELEASE_0_6 = "release:0.6";
 
 /** What a node computes, or what a job requires. */
 export interface Semantics {

@@ -15,7 +15,7 @@ import type { Digest, VertexKey } from "../base/ids.js";
 import { formatWithin } from "./format-segments.js";
 import { type Manifest, type ManifestFile, manifestDigest, treeShapeOf } from "./manifest.js";
 import { encodeEntry } from "./manifest-entry.js";
-import { FORMAT_PREFIX, nonzeroRevisions, RELEASE_0_5, type Revisions } from "./revisions.js";
+import { FORMAT_PREFIX, nonzeroRevisions, RELEASE_0_5, RELEASE_0_6, type Revisions } from "./revisions.js";
 import {
   type ByteRange,
   childrenOf,
@@ -96,7 +96,7 @@ export class VertexKeys {
 
   constructor(manifest: Manifest) {
     this.#revisions = nonzeroRevisions(manifest);
-    this.#formatRevisions = nonzeroRevisions(manifest, [FORMAT_PREFIX, RELEASE_0_5]);
+    this.#formatRevisions = nonzeroRevisions(manifest, [FORMAT_PREFIX, RELEASE_0_5, RELEASE_0_6]);
     this.#manifest = manifest;
     this.#shape = treeShapeOf(manifest);
   }

@@ -314,9 +314,9 @@ function planContinuation(job: PlanJob, header: Header, earlier: Manifest, submi
   const features = jobFeaturesOf(job.view.members);
   const revisions = { ...requestRevisions(job.request, formats, job.view.members), ...features.revisions };
   // The formats and the listings of the earlier job may depend on these features.
-  const changed = (["revisedReaders", "textReaders", "embeddedFields", "listedSelections"] as const).some(
-    (feature) => hasFeature({ revisions }, feature) !== hasFeature(earlier, feature),
-  );
+  const changed = (
+    ["revisedReaders", "textReaders", "checkedSamples", "embeddedFields", "listedSelections"] as const
+  ).some((feature) => hasFeature({ revisions }, feature) !== hasFeature(earlier, feature));
   if (changed) return undefined;
   if (earlier.dropped !== undefined && !mayDropHolders({ revisions })) return undefined;
   const manifest = planNextScan(continueManifest(earlier, { ...header, ...features, revisions, submittedMs }));

@@ -69,8 +69,11 @@ export const uses = ({ lacking }: Pick<QueryState, "lacking">, feature: Feature)
   lacking?.[feature] === undefined;
 
 /** Returns the release whose readers the query uses, or undefined for the current ones. */
-export const readersOf = (state: Pick<QueryState, "lacking">): OlderRelease | undefined =>
-  uses(state, "revisedReaders") ? (uses(state, "textReaders") ? undefined : "0.4") : "0.3";
+export function readersOf(state: Pick<QueryState, "lacking">): OlderRelease | undefined {
+  if (!uses(state, "revisedReaders")) return "0.3";
+  if (!uses(state, "textReaders")) return "0.4";
+  return uses(state, "checkedSamples") ? undefined : "0.5";
+}
 
 type Files = Pick<QueryState, "formats" | "filesByFrom">;
 

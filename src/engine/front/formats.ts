@@ -9,6 +9,7 @@ export {
   withCanonicalFields,
 } from "../formats/canonical/canonical-fields.js";
 export { hasRevisedSteps, legacyFields } from "../formats/canonical/legacy-format.js";
+export { previousFormat } from "../formats/canonical/previous-format.js";
 export { type CanonicalOrigins, canonicalOrigins, legacyOrigins } from "../formats/canonical/sources.js";
 export { type DirectiveLine, directiveOf, formatFrom } from "../formats/definitions/changing-format.js";
 export { CUSTOM_NAME, customFormatString } from "../formats/definitions/custom-formats.js";
@@ -67,5 +68,6 @@ export {
   isOptionalColumn,
   TEMPLATE_KEYS,
 } from "../formats/model/pick.js";
+export { previousFormatString } from "../formats/model/previous-spec.js";
 export { parseSpec, splitPrefix, withPrefix } from "../formats/model/spec-syntax.js";
 export { maskMessage } from "../functions/scalar/pattern-of.js";

@@ -5,6 +5,7 @@ import {
   hasRevisedLayout,
   isDetected,
   legacyFormatString,
+  previousFormatString,
   shortName,
   withoutProfile,
 } from "../../engine/front/formats.js";
@@ -17,6 +18,7 @@ export const olderReadingText = (formats: string, lacking: string): string =>
 
 /** Each feature with the rewrite that removes it from a format string, newest first. */
 const REWRITES = [
+  ["checkedSamples", previousFormatString],
   ["cloudfrontParquet", withoutProfile],
   ["textReaders", (format: string) => legacyFormatString(format, "0.4")],
   ["revisedReaders", legacyFormatString],

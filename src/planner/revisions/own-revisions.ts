@@ -14,6 +14,7 @@ import {
   MICROSECOND_RANGE,
   NESTED_VALUES,
   RELEASE_0_5,
+  RELEASE_0_6,
   REVISED_READERS,
   type Revisions,
   SQL_SYNTAX,
@@ -62,6 +63,7 @@ export const VERSIONED_NAMES: ReadonlySet<string> = new Set([
   NESTED_VALUES,
   REVISED_READERS,
   RELEASE_0_5,
+  RELEASE_0_6,
 ]);
 
 /** The formats and internal functions that a job uses only if it has `RELEASE_0_5`, which therefore stands for them. */

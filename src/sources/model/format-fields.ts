@@ -12,6 +12,7 @@ import {
   legacyFields,
   legacyFormatString,
   legacyOrigins,
+  previousFormat,
   recordSpecOf,
   shadowsCanonical,
   withCanonicalFields,
@@ -48,7 +49,9 @@ export function fieldsOfFiles(formats: readonly string[], pods?: QueryPods, rele
 }
 
 const originsOf = (format: string, release?: OlderRelease): CanonicalOrigins =>
-  (release === "0.3" ? legacyOrigins : canonicalOrigins)(formatByName(format));
+  (release === "0.3" ? legacyOrigins : canonicalOrigins)(
+    release === undefined ? formatByName(format) : previousFormat(formatByName(format)),
+  );
 
 /**
  * Tells logs from tables of reference data. A table can have a timestamp too, such as a list of deployments, so a log also

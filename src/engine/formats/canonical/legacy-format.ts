@@ -10,21 +10,23 @@ import type { Source } from "../model/pick.js";
 import { isRevised, legacySteps } from "../model/revised-steps.js";
 import { ACTOR_FIELDS } from "./actor-columns.js";
 import { markExtended, withCanonicalFields } from "./canonical-fields.js";
+import { previousFormat } from "./previous-format.js";
 
 /** Removes the fields that version 0.3.0 lacks, before canonical columns are derived from them. */
 const withLegacyFields = (format: Format): Format =>
   format.fields.some(isRevised) ? { ...format, fields: format.fields.filter((field) => !isRevised(field)) } : format;
 
 const extendedIn = (base: Format, release: OlderRelease): Format =>
-  withCanonicalFields(release === "0.3" ? withLegacyFields(base) : base);
+  withCanonicalFields(release === "0.3" ? withLegacyFields(previousFormat(base)) : previousFormat(base));
 
 /** Returns the columns that a format has in an older release, including the canonical ones. */
 export const legacyFields = (base: Format, release: OlderRelease): readonly FieldSpec[] =>
-  extendedIn(base, release).fields.filter((field) => !ACTOR_FIELDS.includes(field));
+  extendedIn(base, release).fields.filter((field) => release === "0.5" || !ACTOR_FIELDS.includes(field));
 
 /** The result includes the canonical columns. */
 export function legacyFormat(base: Format, release: OlderRelease): Format {
   const current = extendedIn(base, release);
+  if (release === "0.5") return current;
   const { required, derivations, joins, others } = current;
   const format: Format = {
     ...current,

@@ -4,6 +4,7 @@ import type { OlderRelease } from "../../../job/revisions.js";
 import { isDetachedLayout } from "../../time/date-layouts.js";
 import { isPairCleanup } from "./cleanup.js";
 import { type BaseSpec, type FormatSpec, mapBases, type PlainSpec, type Prefix } from "./format-spec.js";
+import { previousFormatString } from "./previous-spec.js";
 import { parseSpec, printSpec } from "./spec-syntax.js";
 
 const TEXT: PlainSpec = { level: "marked", begins: ["<text>"] };
@@ -16,7 +17,9 @@ const AS_PLAIN = new Map<string, PlainSpec>([
 ]);
 
 /** Returns the nearest format string that an older release understands, which is usually `format` itself. Never throws. */
-export function legacyFormatString(format: string, release: OlderRelease = "0.3"): string {
+export function legacyFormatString(given: string, release: OlderRelease = "0.3"): string {
+  const format = previousFormatString(given);
+  if (release === "0.5") return format;
   const current = parseSpec(format);
   const hasNewBase = basesOf(current).some((base) => baseIn04(base) !== base);
   const spec = hasNewBase ? mapBases(current, baseIn04) : current;
