@@ -1,7 +1,7 @@
-import { copyFileSync, readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { open } from "lmdb";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { JobId, VertexKey } from "../../../src/base/ids.js";
 import { ForeignStoreError } from "../../../src/node/adapters/lmdb/environment.js";
 import { openLmdbStore } from "../../../src/node/adapters/lmdb/store.js";
@@ -21,7 +21,10 @@ const verticesPath = (): string => join(dataDir, "vertices.lmdb");
 beforeEach(() => {
   dataDir = temporaryDirectory("store");
 });
-afterEach(() => removeDirectory(dataDir));
+afterEach(() => {
+  vi.unstubAllEnvs();
+  removeDirectory(dataDir);
+});
 
 async function withStore<Result>(
   use: (opened: Awaited<ReturnType<typeof openLmdbStore>>) => Promise<Result>,
@@ -182,6 +185,40 @@ test("Another program's file is rejected by name, and left untouched", async () 
     /store\.lmdb is an LMDB file but not a logmr store .*hello.*--data-dir/,
   );
   expect(Buffer.compare(readFileSync(storePath()), before)).toBe(0);
+});
+
+test("A module that the node preloads does not affect the check", async () => {
+  await fill();
+  vi.stubEnv("NODE_OPTIONS", "--require ./not-in-the-package.cjs");
+  await withStore(async ({ store }) => expect(Object.keys(recordsOf(store))).toHaveLength(50));
+});
+
+test.skipIf(process.platform === "win32").each([
+  ["is killed from outside", "kill -KILL $$"],
+  ["crashes with any file", "kill -SEGV $$"],
+  ["fails with any file", "echo 'Error: cannot load the addon' >&2; exit 1"],
+  ["cannot start", undefined],
+])("If the check %s, the store stays in place and the error names it", async (_how, script) => {
+  await fill();
+  const [before, program] = [readFileSync(storePath()), join(dataDir, "program")];
+  if (script !== undefined) writeFileSync(program, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  const { execPath } = process;
+  process.execPath = program;
+  try {
+    await expect(openLmdbStore(dataDir)).rejects.toThrow(/^cannot check .*\.lmdb: .*The file was not changed/);
+  } finally {
+    process.execPath = execPath;
+  }
+  expect(readdirSync(dataDir).filter((name) => name.includes("damaged"))).toEqual([]);
+  expect(Buffer.compare(readFileSync(storePath()), before)).toBe(0);
+});
+
+test("A store whose lock file cannot be opened stays in place", async () => {
+  await fill();
+  rmSync(`${storePath()}-lock`);
+  mkdirSync(`${storePath()}-lock`);
+  await expect(openLmdbStore(dataDir)).rejects.toThrow(/^cannot check .*store\.lmdb: EISDIR/);
+  expect(readdirSync(dataDir).filter((name) => name.includes("damaged"))).toEqual([]);
 });
 
 test("A store that was opened but never written is recognized as ours", async () => {

@@ -1,5 +1,5 @@
 /**
- * Opens the LMDB files in a data directory. A file that cannot be opened or read is moved aside, and the node starts
+ * Opens the LMDB files in a data directory. A file with proven damage is moved aside, and the node starts
  * without it, because its content can be recovered or recomputed.
  */
 
@@ -55,9 +55,22 @@ export class ForeignStoreError extends Error {
   }
 }
 
+/** The check failed for a reason outside the file, so the file is left untouched. */
+export class UncheckedStoreError extends Error {
+  readonly code = "store-unchecked";
+
+  constructor(path: string, reason: string) {
+    super(
+      `cannot check ${path}: ${reason}. The file was not changed. Make sure that the node's user can read and write everything ` +
+        "in the data directory, and that memory and disk space are free. To start without the file's content, move it away",
+    );
+    this.name = "UncheckedStoreError";
+  }
+}
+
 /**
  * Moves the file at `path` aside if it is damaged. The caller must hold the data directory lock. Throws a {@link
- * ForeignStoreError}, or an I/O error if the disk is full and there is no lock file yet.
+ * ForeignStoreError}, an {@link UncheckedStoreError}, or an I/O error if the disk is full and there is no lock file yet.
  */
 export async function clearDamaged(path: string, tables: readonly string[]): Promise<Damaged | null> {
   createLockFile(path);
@@ -65,6 +78,7 @@ export async function clearDamaged(path: string, tables: readonly string[]): Pro
   if (problem === null) return null;
   const { kind, reason } = problem;
   if (kind === "foreign") throw new ForeignStoreError(path, safeText(reason));
+  if (kind === "unchecked") throw new UncheckedStoreError(path, safeText(reason));
   const movedTo = freeName(`${path}.damaged`);
   renameSync(path, movedTo);
   return { movedTo, reason };

@@ -1,9 +1,12 @@
 /** Checks an LMDB file in a child process, because mapping a damaged file can crash the process (SIGBUS or abort). */
 
 import { spawn } from "node:child_process";
+import { closeSync, openSync, statSync } from "node:fs";
+import { messageOf } from "../../../base/message-of.js";
 import { packageRoot } from "../../../base/package-root.js";
+import { removeFile } from "../../../runtime/replace-file.js";
 
-/** Far longer than a healthy check takes. A child that hangs also indicates a damaged file. */
+/** Far longer than a healthy check takes. */
 const PROBE_TIMEOUT_MS = 60_000;
 
 /** Time limit for reading values, so that a large cache on a slow disk does not delay startup. */
@@ -15,6 +18,12 @@ const TEST_WRITE_BYTES = 4 * 1024 ** 2;
 /** The child's exit code for an intact file that is not a logmr store. */
 const FOREIGN = 3;
 
+/** The child's exit code for a lack of permission or resources, or an I/O error. */
+const SYSTEM_FAILURE = 20;
+
+/** Any other signal comes from outside, such as from the timeout or the kernel's out-of-memory killer. */
+const CRASHES: ReadonlySet<string> = new Set(["SIGBUS", "SIGSEGV", "SIGABRT", "SIGILL", "SIGFPE", "SIGTRAP"]);
+
 /**
  * The child's script. It compares the file's size with the latest transaction, and reads all keys and values, because a
  * corrupt length causes reads outside the file. It then aborts a large test write, which makes LMDB walk the free list:
@@ -22,8 +31,14 @@ const FOREIGN = 3;
  * in the transaction does.
  */
 const PROBE = `
-import { statSync } from "node:fs";
+import { statSync, writeSync } from "node:fs";
+import { constants } from "node:os";
 import lmdb from "./dist/lmdb/index.js";
+process.on("uncaughtException", (error) => {
+  writeSync(2, String(error));
+  const names = ["EACCES", "EPERM", "EROFS", "EIO", "ENOSPC", "EDQUOT", "EMFILE", "ENFILE", "ENOLCK", "EAGAIN", "EBUSY"];
+  process.exit(names.some((name) => [name, constants.errno[name]].includes(error.code)) ? ${SYSTEM_FAILURE} : 1);
+});
 const { ABORT, open } = lmdb;
 const [, path, ...tables] = process.argv;
 const environment = open({ path, noSubdir: true, readOnly: true, encoding: "binary", maxDbs: 8 });
@@ -54,34 +69,74 @@ if (names.length > 0) {
 process.exit(0);
 `;
 
-/** `foreign` means that another program wrote the file. `reason` describes its content or the damage. */
+/** Creates and writes a file with a map of the given size. */
+const CONTROL = `
+import lmdb from "./dist/lmdb/index.js";
+const [, path, bytes] = process.argv;
+lmdb.open({ path, noSubdir: true, mapSize: Math.max(Number(bytes), 2 ** 20), noSync: true }).putSync("probe", "");
+process.exit(0);
+`;
+
+/**
+ * `foreign` means that another program wrote the file, and `unchecked` that the check failed for a reason outside the file.
+ * `reason` describes the content, the damage or the failure.
+ */
 export interface StoreProblem {
-  readonly kind: "damaged" | "foreign";
+  readonly kind: "damaged" | "foreign" | "unchecked";
   readonly reason: string;
 }
 
 /** Resolves with null if the file is readable, and is empty or contains one of `tables`. */
-export function probeStore(path: string, tables: readonly string[]): Promise<StoreProblem | null> {
+export async function probeStore(path: string, tables: readonly string[]): Promise<StoreProblem | null> {
+  try {
+    for (const file of [path, `${path}-lock`]) closeSync(openSync(file, "r+"));
+  } catch (error) {
+    return { kind: "unchecked", reason: messageOf(error) };
+  }
+  const { code, signal, stderr } = await runScript(PROBE, [path, ...tables]);
+  if (code === 0) return null;
+  if (code === FOREIGN) return { kind: "foreign", reason: stderr };
+  const reason = signal === null ? lastLine(stderr) : `the check was killed by ${signal}`;
+  const suggestsDamage = signal === null ? code !== SYSTEM_FAILURE : CRASHES.has(signal);
+  return { kind: suggestsDamage && (await opensNewFile(path)) ? "damaged" : "unchecked", reason };
+}
+
+/** Whether a child can use a new file of the same size in the same directory. If not, its failure proves nothing. */
+async function opensNewFile(path: string): Promise<boolean> {
+  const control = `${path}.check`;
+  const remove = (): void => [control, `${control}-lock`].forEach(removeFile);
+  remove();
+  const { code } = await runScript(CONTROL, [control, String(statSync(path).size)]);
+  remove();
+  return code === 0;
+}
+
+interface Ending {
+  readonly code: number | null;
+  readonly signal: NodeJS.Signals | null;
+  readonly stderr: string;
+}
+
+function runScript(script: string, parameters: readonly string[]): Promise<Ending> {
+  // A preloaded module or a debugger's port belongs to the node's own process.
+  const { NODE_OPTIONS: _, ...env } = process.env;
   return new Promise((resolve) => {
-    const child = spawn(process.execPath, ["--input-type=module", "--eval", PROBE, path, ...tables], {
+    const child = spawn(process.execPath, ["--input-type=module", "--eval", script, ...parameters], {
       cwd: packageRoot(),
+      env,
       stdio: ["ignore", "ignore", "pipe"],
       timeout: PROBE_TIMEOUT_MS,
       killSignal: "SIGKILL",
     });
     let stderr = "";
-    child.stderr.setEncoding("utf8").on("data", (text: string) => {
+    child.on("error", (error) => resolve({ code: 1, signal: null, stderr: error.message }));
+    child.on("close", (code, signal) => resolve({ code, signal, stderr }));
+    // There is no pipe if the process is out of descriptors.
+    child.stderr?.setEncoding("utf8").on("data", (text: string) => {
       stderr = (stderr + text).slice(-2_000);
-    });
-    child.on("error", (error) => resolve({ kind: "damaged", reason: error.message }));
-    child.on("close", (code, signal) => {
-      if (code === 0) resolve(null);
-      else if (code === FOREIGN) resolve({ kind: "foreign", reason: stderr });
-      else
-        resolve({ kind: "damaged", reason: signal === null ? lastLine(stderr) : `the probe was killed by ${signal}` });
     });
   });
 }
 
 const lastLine = (text: string): string =>
-  /^\w*Error: .*$/m.exec(text)?.[0] ?? text.trim().split("\n").at(-1) ?? "the probe failed";
+  /^\w*Error: .*$/m.exec(text)?.[0] ?? text.trim().split("\n").at(-1) ?? "the check failed";

@@ -25,6 +25,7 @@ import {
   readSealed,
   storedValue,
   type Table,
+  UncheckedStoreError,
 } from "./environment.js";
 import { isErasureRequested, requestErasure, withoutFreePages } from "./free-pages.js";
 import type { Preallocator } from "./preallocator.js";
@@ -59,8 +60,8 @@ export interface StoreOptions extends Partial<VertexCacheOptions> {
 
 /**
  * Opens or creates the store, and converts the data directory to the process's data key if necessary. The caller must
- * hold the data directory lock. Throws a `ForeignStoreError`, an {@link UnusableDataDirError}, or a {@link ConfigError}
- * for a wrong or missing key.
+ * hold the data directory lock. Throws a `ForeignStoreError`, an `UncheckedStoreError`, an
+ * {@link UnusableDataDirError}, or a {@link ConfigError} for a wrong or missing key.
  */
 export async function openLmdbStore(dataDir: string, options: StoreOptions = {}): Promise<OpenedStore> {
   const records = join(dataDir, RECORDS_FILE);
@@ -88,7 +89,7 @@ export async function openLmdbStore(dataDir: string, options: StoreOptions = {})
       unconverted: keys.key && movedAside,
     };
   } catch (error) {
-    if (error instanceof ForeignStoreError || error instanceof ConfigError) throw error;
+    if ([ForeignStoreError, UncheckedStoreError, ConfigError].some((known) => error instanceof known)) throw error;
     throw new UnusableDataDirError(dataDir, error);
   }
 }
