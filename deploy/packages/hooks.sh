@@ -3,7 +3,7 @@
 
 has_systemd() { [ -d /run/systemd/system ]; }
 
-delete_code_cache() { rm -f /usr/lib/logmr/dist/bin/*.cache; }
+delete_code_cache() { rm -f /usr/lib/logmr/dist/bin/*.cache /usr/lib/logmr/dist/bin/warm-up.lock; }
 
 # A node loads some of its code on demand, so it must not run while its files are replaced.
 before_upgrade() {

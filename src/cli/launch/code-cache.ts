@@ -10,7 +10,7 @@
  * is executable code: it is stored next to its bundle, and never in a shared temporary directory.
  */
 
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Script } from "node:vm";
 import type * as scan from "../../executor/worker.js";
@@ -36,10 +36,21 @@ const fileOf = (name: keyof Bundles): string => join(__dirname, `${name}.js`);
 export const codeCacheOf = (name: keyof Bundles): string =>
   join(__dirname, `${name}-${BUNDLE_DIGEST}-${process.version}-${process.platform}-${process.arch}.cache`);
 
+/** Exists while a command creates the caches. */
+export const WARM_UP_LOCK = join(__dirname, "warm-up.lock");
+
+/** A cache that is missing or unreadable only makes the command slower. */
+function readCache(name: keyof Bundles): { readonly cachedData?: Buffer } {
+  try {
+    return { cachedData: readFileSync(codeCacheOf(name)) };
+  } catch {
+    return {};
+  }
+}
+
 /** Compiles a bundle without running it. The build has wrapped the bundle in a function. */
 export function compileBundle(name: keyof Bundles): Script {
-  const cache = existsSync(codeCacheOf(name)) ? { cachedData: readFileSync(codeCacheOf(name)) } : {};
-  return new Script(readFileSync(fileOf(name), "latin1"), { filename: fileOf(name), ...cache });
+  return new Script(readFileSync(fileOf(name), "latin1"), { filename: fileOf(name), ...readCache(name) });
 }
 
 /** Runs a bundle as a CommonJS module and returns its exports. It shares the launcher's directory and `require`. */

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { MessageChannel } from "node:worker_threads";
 import { replaceFile } from "../../runtime/replace-file.js";
-import { codeCacheOf, compileBundle, loadBundle } from "./code-cache.js";
+import { codeCacheOf, compileBundle, loadBundle, WARM_UP_LOCK } from "./code-cache.js";
 
 /** The line that each log repeats. The number 7 varies, so that there are groups to sort. */
 const LOGS = {
@@ -88,6 +88,8 @@ async function warmScanThread(directory: string): Promise<void> {
 }
 
 async function main(): Promise<void> {
+  // All users of the package read the caches.
+  process.umask(0o022);
   const directory = mkdtempSync(join(tmpdir(), "logmr-warm-up-"));
   try {
     for (const [name, line] of Object.entries(LOGS)) {
@@ -97,6 +99,7 @@ async function main(): Promise<void> {
     await warmCommands("query", [...QUERY_COMMANDS, ...SEARCH_COMMANDS], directory);
     await warmCommands("client", [...QUERY_COMMANDS, ...SEARCH_COMMANDS], directory);
     await warmScanThread(directory);
+    rmSync(WARM_UP_LOCK, { force: true });
   } finally {
     rmSync(directory, { recursive: true });
   }

@@ -5,7 +5,16 @@
 
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
@@ -342,6 +351,8 @@ describe("The installed package", () => {
   test("creates a missing code cache after the first command", async () => {
     expect(codeCaches()).toEqual([]);
     renameSync(join(directory, "warm-up.js"), join(bundles, "warm-up.js"));
+    // The failed attempt postpones the next one.
+    utimesSync(join(bundles, "warm-up.lock"), 0, 0);
     await logmr("formats");
     await eventually(async () =>
       codeCaches().length === 3 ? { found: true, seen: [] } : { seen: readdirSync(bundles) },
