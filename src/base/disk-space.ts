@@ -1,7 +1,7 @@
 /** The one definition of free disk space. As in `df`, the blocks that are reserved for root count as neither free nor used. */
 
-/** The result of `statfs`. */
-type StatsFs = Readonly<Record<"bavail" | "bfree" | "blocks" | "bsize", number>>;
+/** The result of `statfs`. Older versions of Node lack `frsize`. */
+type StatsFs = Readonly<Record<"bavail" | "bfree" | "blocks" | "bsize", number> & { frsize?: number }>;
 
 export interface DiskSpace {
   /** What an unprivileged user can still write. */
@@ -11,11 +11,15 @@ export interface DiskSpace {
   readonly reservedBytes?: number;
 }
 
-export const diskSpaceOf = ({ bavail, bfree, blocks, bsize }: StatsFs): DiskSpace => ({
-  freeBytes: bavail * bsize,
-  totalBytes: blocks * bsize,
-  reservedBytes: (bfree - bavail) * bsize,
-});
+/** Blocks are counted in units of `frsize`. `bsize` is the size of a transfer, which is 256 times larger on virtiofs. */
+export function diskSpaceOf({ bavail, bfree, blocks, bsize, frsize }: StatsFs): DiskSpace {
+  const blockBytes = frsize || bsize;
+  return {
+    freeBytes: bavail * blockBytes,
+    totalBytes: blocks * blockBytes,
+    reservedBytes: (bfree - bavail) * blockBytes,
+  };
+}
 
 /** The size that shares of a disk refer to. */
 export const usableBytesOf = ({ totalBytes, reservedBytes = 0 }: DiskSpace): number => totalBytes - reservedBytes;

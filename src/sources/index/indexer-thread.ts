@@ -2,6 +2,7 @@
 
 import { closeSync, fstatSync, statfsSync } from "node:fs";
 import { parentPort, workerData } from "node:worker_threads";
+import { diskSpaceOf } from "../../base/disk-space.js";
 import { messageOf } from "../../base/message-of.js";
 import { IndexBuilder } from "../../engine/front/text-index.js";
 import { lowerThreadPriority } from "../../runtime/thread-priority.js";
@@ -105,8 +106,7 @@ class Indexer {
   /** Returns the name of the new index or mark, if one was stored. */
   async #build(file: StoredFile & Parameters<typeof headOf>[0], content: string): Promise<string | undefined> {
     if (this.#report.problem !== undefined) return undefined;
-    const { bavail, bsize } = statfsSync(this.#pass.dataDir);
-    if (bavail * bsize < MIN_FREE_BYTES) {
+    if (diskSpaceOf(statfsSync(this.#pass.dataDir)).freeBytes < MIN_FREE_BYTES) {
       this.#report = { ...this.#report, problem: "the data directory has less than 1 GiB of free space" };
       return undefined;
     }

@@ -5,6 +5,7 @@
 
 import { statfsSync } from "node:fs";
 import { formatByteSize } from "../../base/byte-size.js";
+import { diskSpaceOf } from "../../base/disk-space.js";
 import { messageOf } from "../../base/message-of.js";
 import { DAY_MS } from "../../base/time-units.js";
 import type { Extent } from "../../job/extent.js";
@@ -162,8 +163,7 @@ export class JournalCopies {
   }
 
   #hasRoom(): boolean {
-    const { bavail, bsize } = statfsSync(this.#directory);
-    return this.#usedBytes < bavail * bsize;
+    return this.#usedBytes < diskSpaceOf(statfsSync(this.#directory)).freeBytes;
   }
 
   get #usedBytes(): number {

@@ -5,6 +5,7 @@
 
 import { futimesSync, statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
+import { diskSpaceOf } from "../../base/disk-space.js";
 import type { Locator } from "../../ports/executor.js";
 import { openTemporaryFile, type TemporaryFile, writeAt } from "../../runtime/private-file.js";
 import { readerAt } from "../files/read-at.js";
@@ -67,8 +68,7 @@ function write({ descriptor }: TemporaryFile, bytes: Uint8Array, offset: number)
 
 function freeBytes(): number {
   try {
-    const { bavail, bsize } = statfsSync(tmpdir());
-    return bavail * bsize;
+    return diskSpaceOf(statfsSync(tmpdir())).freeBytes;
   } catch {
     return 0;
   }

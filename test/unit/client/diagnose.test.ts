@@ -59,6 +59,11 @@ test("Blocks that are reserved for root are neither free nor used", () => {
   expect(freeShareOf(diskSpaceOf({ blocks: 100, bfree: 90, bavail: 30, bsize: 4096 }))).toBe(0.75);
 });
 
+test("Blocks are counted in units of the fragment size, where Node reports it", () => {
+  const virtiofs = { blocks: 100, bfree: 50, bavail: 50, bsize: 2 ** 20, frsize: 4096 };
+  expect(diskSpaceOf(virtiofs)).toEqual({ freeBytes: 204_800, totalBytes: 409_600, reservedBytes: 0 });
+});
+
 test("The manual lists each problem with its severity", () => {
   const page = readFileSync("docs/operations.md", "utf8");
   for (const [code, severity] of Object.entries(SEVERITIES))
