@@ -71,6 +71,11 @@ nodes:
   followLinks: []
   # The groups that can read the logs. The kubelet gives them to group 0.
   supplementalGroups: [0]
+  # Each key replaces that of the default, which runs as user and group 65532 with the runtime's seccomp profile.
+  # If only root can read the logs: {runAsUser: 0}. Under enforcing SELinux: {seLinuxOptions: {type: spc_t}}
+  podSecurityContext: {}
+  # The same for the container, which by default has no capabilities and a read-only root file system.
+  securityContext: {}
   serviceAccount:
     # For example, a role for keep.bucket: {eks.amazonaws.com/role-arn: "arn:aws:iam::111122223333:role/log-keeper"}
     annotations: {}
@@ -118,6 +123,9 @@ workers:
     # For example: {eks.amazonaws.com/role-arn: "arn:aws:iam::111122223333:role/log-reader"}
     annotations: {}
   supplementalGroups: []
+  # As for the nodes.
+  podSecurityContext: {}
+  securityContext: {}
   cacheSize: 2GiB
   resources:
     requests: { cpu: 500m, memory: 256Mi }
@@ -155,6 +163,9 @@ console:
   # A Secret of type kubernetes.io/tls. Without it, the console serves plain HTTP.
   tlsSecret: ""
   replicas: 1
+  # As for the nodes.
+  podSecurityContext: {}
+  securityContext: {}
   # Each running request is a process of about 80 MiB.
   resources:
     requests: { cpu: 50m, memory: 256Mi }

@@ -1,8 +1,11 @@
 /** The pods that the Helm chart renders. */
 
 import { execFileSync, spawnSync } from "node:child_process";
-import { describe, expect, test } from "vitest";
-import { parseAllDocuments } from "yaml";
+import { cpSync, renameSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { parse, parseAllDocuments } from "yaml";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const hasHelm = spawnSync("helm", ["version"]).status === 0;
 
@@ -17,6 +20,25 @@ describe.skipIf(!hasHelm)(`The nodes, the workers and the console${hasHelm ? "" 
   test("have a priority class", () => {
     const pod = { priorityClassName: expect.stringContaining("logmr") };
     expect(podsWith({})).toMatchObject([pod, pod, pod]);
+  });
+
+  test("run as an unprivileged user by default", () => {
+    const container = { securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } } };
+    const pod = { securityContext: { runAsNonRoot: true, runAsUser: 65532, fsGroup: 65532 }, containers: [container] };
+    expect(podsWith({})).toMatchObject([pod, pod, pod]);
+  });
+
+  test("take their security contexts from values, including zero and false", () => {
+    const podSecurityContext = { runAsUser: 0, runAsGroup: 1000680000, seLinuxOptions: { type: "spc_t" } };
+    const own = { enabled: true, podSecurityContext, securityContext: { readOnlyRootFilesystem: false } };
+    const { enabled: _, ...nodes } = own;
+    const pods = podsWith({ nodes, workers: own, console: own });
+    const pod = {
+      securityContext: { ...podSecurityContext, runAsNonRoot: false, seccompProfile: { type: "RuntimeDefault" } },
+      containers: [{ securityContext: { readOnlyRootFilesystem: false, allowPrivilegeEscalation: false } }],
+    };
+    expect(pods).toMatchObject([pod, pod, pod]);
+    expect(JSON.stringify(pods)).toContain("fs.chownSync(data, 0, 1000680000)");
   });
 
   test("get the extra variables and volumes", () => {
@@ -42,12 +64,15 @@ test.skipIf(!hasHelm)("Namespaces get their own rules, and a name precedes a pat
   ]);
 });
 
-// Helm 3 needs a cluster even for a dry run.
-const rendersNotes = hasHelm && !execFileSync("helm", ["version", "--short"], { encoding: "utf8" }).startsWith("v3");
-
-test.skipIf(!rendersNotes)("The chart's notes run commands on a terminal, where they print tables", () => {
-  const flags = ["install", "logmr", "deploy/helm/logmr", "--dry-run=client"];
-  const notes = execFileSync("helm", flags, { encoding: "utf8" }).split("NOTES:")[1];
+test.skipIf(!hasHelm)("The chart's notes run commands on a terminal, where they print tables", () => {
+  // Helm 3 needs a cluster to print notes, even in a dry run, so a copy of the chart renders them into a manifest.
+  const chart = temporaryDirectory("chart");
+  onTestFinished(() => removeDirectory(chart));
+  cpSync("deploy/helm/logmr", chart, { recursive: true });
+  renameSync(join(chart, "templates/NOTES.txt"), join(chart, "notes.txt"));
+  writeFileSync(join(chart, "templates/notes.yaml"), 'notes: {{ tpl (.Files.Get "notes.txt") . | toJson }}');
+  const flags = ["template", "logmr", chart, "--kube-version=1.30.0", "--show-only=templates/notes.yaml"];
+  const { notes } = parse(execFileSync("helm", flags, { encoding: "utf8" }));
   expect(notes).toContain("logmr cluster init");
   expect(notes).toMatch(/kubectl exec -it .* logmr members/);
 });

@@ -47,6 +47,23 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end -}}
 {{- end -}}
 
+{{/*
+The security contexts as JSON. The argument is .Values.nodes, .Values.workers or .Values.console. The defaults are here, because
+an upgrade with --reuse-values lacks new values.
+*/}}
+{{- define "logmr.podSecurity" -}}
+{{- $context := dict "runAsUser" 65532 "runAsGroup" 65532 "fsGroup" 65532 "seccompProfile" (dict "type" "RuntimeDefault") -}}
+{{- range $key, $value := .podSecurityContext }}{{ $_ := set $context $key $value }}{{ end -}}
+{{- if not (hasKey $context "runAsNonRoot") }}{{ $_ := set $context "runAsNonRoot" (ne (int64 $context.runAsUser) 0) }}{{ end -}}
+{{- toJson $context -}}
+{{- end -}}
+
+{{- define "logmr.containerSecurity" -}}
+{{- $context := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) -}}
+{{- range $key, $value := .securityContext }}{{ $_ := set $context $key $value }}{{ end -}}
+{{- toJson $context -}}
+{{- end -}}
+
 {{/* Takes the same argument as logmr.pod. */}}
 {{- define "logmr.image" -}}
 {{- $image := .root.Values.image -}}
@@ -88,13 +105,8 @@ spec:
   nodeSelector: {{ toJson .values.nodeSelector }}
   tolerations: {{ toJson .values.tolerations }}
   affinity: {{ toJson .values.affinity }}
-  securityContext:
-    runAsNonRoot: true
-    runAsUser: 65532
-    runAsGroup: 65532
-    fsGroup: 65532
-    supplementalGroups: {{ toJson .values.supplementalGroups }}
-    seccompProfile: { type: RuntimeDefault }
+  {{- $security := include "logmr.podSecurity" .values | fromJson }}
+  securityContext: {{ toJson (merge $security (dict "supplementalGroups" .values.supplementalGroups)) }}
   {{- if .dataPath }}
   initContainers:
     # The kubelet creates a hostPath as root, and ignores fsGroup for it.
@@ -106,7 +118,7 @@ spec:
         - |
           const data = "/var/lib/logmr";
           if (fs.statSync(data).uid === 0) fs.chmodSync(data, 0o700);
-          fs.chownSync(data, 65532, 65532);
+          fs.chownSync(data, {{ int64 $security.runAsUser }}, {{ int64 $security.runAsGroup }});
       resources: {{ toJson .values.resources }}
       securityContext:
         runAsNonRoot: false
@@ -196,10 +208,7 @@ spec:
         preStop:
           sleep: { seconds: 3 }
       resources: {{ toJson .values.resources }}
-      securityContext:
-        allowPrivilegeEscalation: false
-        readOnlyRootFilesystem: true
-        capabilities: { drop: [ALL] }
+      securityContext: {{ include "logmr.containerSecurity" .values }}
       volumeMounts:
         - { name: data, mountPath: /var/lib/logmr }
         - { name: tmp, mountPath: /tmp }

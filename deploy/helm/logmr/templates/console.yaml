@@ -35,12 +35,7 @@ spec:
       imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
       nodeSelector: {{ toJson $console.nodeSelector }}
       tolerations: {{ toJson $console.tolerations }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
-        seccompProfile: { type: RuntimeDefault }
+      securityContext: {{ include "logmr.podSecurity" $console }}
       containers:
         - name: console
           {{- include "logmr.image" (dict "root" . "values" $console) | nindent 10 }}
@@ -76,10 +71,7 @@ spec:
             tcpSocket: { port: console }
             periodSeconds: 5
           resources: {{ toJson $console.resources }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL] }
+          securityContext: {{ include "logmr.containerSecurity" $console }}
           volumeMounts:
             {{- if $hasToken }}
             - { name: credentials, mountPath: /etc/logmr-console, readOnly: true }
