@@ -2,6 +2,7 @@
 
 import { compileGlob } from "../base/glob.js";
 import type { NodeId } from "../base/ids.js";
+import type { Member } from "../cluster/member.js";
 import { covers, type Extent } from "../job/extent.js";
 import { limitsKeyOf } from "../job/source-rights.js";
 import type { Sources } from "../job/submitter.js";
@@ -30,11 +31,15 @@ interface Listing {
 const MAX_CACHED_FILES = 10_000;
 const MAX_CACHED_GLOBS = 100;
 
-const holderKeyOf = (source: string, node: NodeId | null): string => `${source}\0${node ?? ""}`;
-
 export class LastListings {
-  /** By holder, and then by rights. */
-  readonly #holders = new Map<string, Map<string, Listing>>();
+  /** By node, which is null for a shared source, then by source, and then by rights. */
+  readonly #holders = new Map<NodeId | null, Map<string, Map<string, Listing>>>();
+
+  /** Drops the listings of the nodes that have left or are forgotten. */
+  retain(members: readonly Pick<Member, "id" | "state">[]): void {
+    const present = new Set(members.flatMap(({ id, state }) => (state === "left" ? [] : id)));
+    for (const node of this.#holders.keys()) if (node !== null && !present.has(node)) this.#holders.delete(node);
+  }
 
   /** Drops the files that no longer exist. If all are gone, keeps them, so that a note can report how many there were. */
   record(part: ListedPart, glob: string, listed: readonly FileDescription[], extent?: Extent): void {
@@ -50,14 +55,15 @@ export class LastListings {
     const isKnown = globs.has(glob) && covers(globs.get(glob), extent);
     if (descriptions.length < fileCount) globs.clear();
     else if (!isKnown && globs.size < MAX_CACHED_GLOBS) globs.set(glob, extent);
-    const key = holderKeyOf(part.source, part.node);
-    const listings = this.#holders.get(key) ?? new Map<string, Listing>();
-    this.#holders.set(key, listings.set(limitsKeyOf(part.permitted), { files, globs }));
+    const sources = this.#holders.get(part.node) ?? new Map<string, Map<string, Listing>>();
+    const listings = sources.get(part.source) ?? new Map<string, Listing>();
+    sources.set(part.source, listings.set(limitsKeyOf(part.permitted), { files, globs }));
+    this.#holders.set(part.node, sources);
   }
 
   /** Whether the holder has responded to any user. */
   hasListed(source: string, node: NodeId): boolean {
-    return this.#holders.has(holderKeyOf(source, node));
+    return this.#holders.get(node)?.has(source) === true;
   }
 
   /** Whether an earlier listing included every file that matches the glob. */
@@ -85,6 +91,6 @@ export class LastListings {
   }
 
   #listingOf({ source, node, permitted }: ListedPart): Listing | undefined {
-    return this.#holders.get(holderKeyOf(source, node))?.get(limitsKeyOf(permitted));
+    return this.#holders.get(node)?.get(source)?.get(limitsKeyOf(permitted));
   }
 }

@@ -156,6 +156,7 @@ export class SourceFinder {
     const { source, glob } = request;
     const permitted = request.submitter?.sources;
     const ignoresLimits = (holder: Member): boolean => isLimited(permitted) && !hasFeature(holder, "limitedRights");
+    this.#listings.retain(view.members);
     const offers = offersOf(view, source);
     const privateListings = offers.private.map((member) => ({ node: member.id, holders: [member] }));
     const listings = [
