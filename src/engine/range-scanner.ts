@@ -16,6 +16,7 @@ import { PlanColumns } from "./columns/plan-columns.js";
 import { legacyFormat } from "./formats/canonical/legacy-format.js";
 import { directiveOf } from "./formats/definitions/changing-format.js";
 import { formatWithKeys } from "./formats/inference/record-keys.js";
+import { unescapedName } from "./formats/model/escaped-names.js";
 import type { Format } from "./formats/model/format.js";
 import type { Address } from "./kernels/kernel-exports.js";
 import { filePositionOf } from "./operators/file-position.js";
@@ -186,12 +187,14 @@ export class RangeScanner {
   keysReadIn(range: VertexRange): readonly string[] | undefined {
     // A partial counts the bytes of the text, and must equal one that an older node or a zone map yields.
     if (
-      range.olderRelease !== undefined ||
+      (range.olderRelease !== undefined && range.olderRelease !== "0.5") ||
       (range.hasZoneMaps === true && this.#programFor(range).zoneMap !== undefined)
     )
       return undefined;
     const plans = this.#readersOf(range).map(({ plan }) => plan);
-    return keysReadBy(plans, formatFor(range.format, plans));
+    const keys = keysReadBy(plans, formatFor(range.format, plans));
+    // Version 0.5 does not find the column of a key with escapes.
+    return range.olderRelease === undefined ? keys?.map(unescapedName) : keys;
   }
 
   /** See `VertexAccumulator.scanFiles`. */

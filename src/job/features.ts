@@ -88,6 +88,18 @@ const FEATURES = {
     revision: RELEASE_0_6,
     without: "logs are read as in version 0.5, which misses or misreads some values",
   },
+  perElement: {
+    revision: RELEASE_0_6,
+    without: "until every node is upgraded, this query can skip elements of an array, or mix up their values",
+  },
+  untimedRowsFirst: {
+    revision: RELEASE_0_6,
+    without: "until every node is upgraded, list and string_agg put rows without a timestamp last",
+  },
+  escapedKeys: {
+    revision: RELEASE_0_6,
+    without: "until every node is upgraded, a key that some records write with escapes is NULL in those",
+  },
 } as const satisfies Record<string, FeatureDefinition>;
 
 export type Feature = keyof typeof FEATURES;
@@ -118,6 +130,9 @@ const JOB_FEATURES: readonly Feature[] = [
   "actorColumns",
   "addressPorts",
   "checkedSamples",
+  "perElement",
+  "untimedRowsFirst",
+  "escapedKeys",
 ];
 
 /** Whether a member advertises a feature, or a job was planned with it. */

@@ -43,9 +43,11 @@ export const hasElement = (list: Expression, condition: Expression): Expression 
 export const mapElements = (list: Expression, value: Expression): Expression =>
   holding(overElements("map_elements", "string", list, value), "several");
 
-/** Such a result would be sorted as text. */
-export const hasSeveralNumbers = (value: Expression): boolean =>
-  value.kind === "call" && value.function === "map_elements" && value.test?.type !== "string";
+/** Returns the type of the numbers in a result of {@link mapElements}, or undefined for any other expression. */
+export function numberTypeOf(value: Expression): ValueType | undefined {
+  const type = value.kind === "call" && value.function === "map_elements" ? value.test?.type : undefined;
+  return type === "string" ? undefined : type;
+}
 
 function overElements(name: string, type: ValueType, list: Expression, body: Expression): Expression {
   const operands = [list];

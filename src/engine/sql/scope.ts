@@ -3,6 +3,7 @@
 import type { Value } from "../../job/result.js";
 import { ACTOR_FIELDS } from "../formats/canonical/actor-columns.js";
 import { CANONICAL_FIELDS } from "../formats/canonical/canonical-fields.js";
+import { unescapedName } from "../formats/model/escaped-names.js";
 import { synonymsOf } from "../formats/model/synonyms.js";
 import type { AggregateCall, Expression, SortKey, TextContent, ValueType, WindowFrame } from "../plan.js";
 import type { TimeZone } from "../time/time-zone.js";
@@ -43,6 +44,7 @@ export const definitionOf = ({ name, type, holds, definition }: FieldName): Expr
 export class FieldNames {
   readonly #byName: ReadonlyMap<string, FieldName>;
   readonly #byLowerCase: ReadonlyMap<string, FieldName>;
+  readonly #escaped: readonly FieldName[];
   /** Whether unknown names are NULL columns. */
   readonly areOpen: boolean;
   readonly #tables: ReadonlyMap<string, FieldNames>;
@@ -52,6 +54,7 @@ export class FieldNames {
     this.areOpen = areOpen;
     this.#tables = new Map([...(tables ?? [])].map(([table, columns]) => [table, new FieldNames(columns, areOpen)]));
     this.#byName = new Map(fields.map((field) => [field.name, field]));
+    this.#escaped = fields.filter(({ name }) => name.includes("\\"));
     // Reversed, because a Map keeps the last of equal keys.
     this.#byLowerCase = new Map(fields.toReversed().map((field) => [field.name.toLowerCase(), field]));
   }
@@ -84,11 +87,16 @@ export class FieldNames {
     return tables.size < 2 ? [] : [...tables.values()];
   }
 
-  /** Returns the field that is a synonym of `name`, such as `severity` for `level`. */
+  /** Returns the field that is a synonym of `name`, such as `severity` for `level`, or `caf\u00e9` for `café`. */
   synonym(name: string): FieldName | undefined {
-    return synonymsOf(name)
-      .map((other) => this.get(other))
-      .find((field) => field !== undefined);
+    return [...synonymsOf(name).map((other) => this.get(other)), ...this.escapedSpellings(name)].find(
+      (field) => field !== undefined,
+    );
+  }
+
+  /** Returns the fields whose names are `name` with JSON escapes. */
+  escapedSpellings(name: string): readonly FieldName[] {
+    return this.#escaped.filter((field) => field.name !== name && unescapedName(field.name) === name);
   }
 
   /** Includes hidden fields. */
@@ -153,6 +161,8 @@ export interface ElementTypes {
   typed(expression: Expression, isOperand?: boolean): Expression;
   /** Whether the first values of a string column are known to include no array or, given a path into them, no object either. */
   isFlat(column: Expression, path?: string): boolean;
+  /** Whether any row meets a condition. Returns undefined if that is still pending, or if no scan can find out. */
+  occurs(condition: Expression): boolean | undefined;
 }
 
 /** The names of the query that encloses a subquery. */
@@ -194,6 +204,8 @@ export interface BindingContext extends FeatureGates {
   readonly countries: string | undefined;
   /** Absent where no rows can be scanned for the types of elements, which are then text. */
   readonly elementTypes?: ElementTypes;
+  /** Set if a group has only the values of a name such as `items.sku`, and not the elements that they come from. */
+  readonly groupsByNames?: boolean;
   /** See `CompileOptions`. */
   readonly mayBeColumn: ((name: string, searchesText?: boolean) => boolean) | undefined;
   readonly onAlias: ((alias: FieldName) => void) | undefined;

@@ -66,9 +66,10 @@ export const VERSIONED_NAMES: ReadonlySet<string> = new Set([
   RELEASE_0_6,
 ]);
 
-/** The formats and internal functions that a job uses only if it has `RELEASE_0_5`, which therefore stands for them. */
+/** The formats and internal functions that a job uses only with their release's revision, which therefore stands for them. */
 const IN_RELEASE = [
   ...["normal_list", "distinct_elements", "map_elements", "without_port"].map((name) => FUNCTION_PREFIX + name),
+  ...["sum_quantities", "count_quantities", "min_element", "max_element"].map((name) => FUNCTION_PREFIX + name),
   ...["xml", "pid-level", "level-thread", "comma-level"].map((name) => FORMAT_PREFIX + name),
 ];
 

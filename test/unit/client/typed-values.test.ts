@@ -84,7 +84,7 @@ test.each([
   ["SELECT len(items.sku)", "array_length()"],
   ["SELECT sum(items.n) OVER ()", "list_sum()"],
   ["SELECT id ORDER BY items.n * 2", "list_sum()"],
-  ["SELECT max(items.n * 2)", "unnest(items.n * 2)"],
+  ["SELECT median(items.n * 2)", "unnest(items.n * 2)"],
   ["SELECT [10] > [9]", "tested for equality"],
   ["SELECT id WHERE tags <= ['a']", "tested for equality"],
   ["SELECT list(id) BETWEEN [1] AND [10]", "tested for equality"],
@@ -115,4 +115,12 @@ test.each([
   const rowsOf = async (files, sql) => [...(await runLocalQuery({ sql, files, threads: 1 })).table.rows];
   expect(await rowsOf(parts, "SELECT max(result)")).toEqual(await rowsOf([whole], "SELECT max(result)"));
   expect(await rowsOf(parts, `SELECT ${largest}`)).toEqual([[expected]]);
+});
+
+test("a row without a timestamp is the earliest for every ordered aggregate", async () => {
+  const log = join(directory, "untimed.json");
+  writeFileSync(log, '{"time":"2026-03-02T10:00:02Z","v":"c"}\n{"v":"a"}\n{"time":"2026-03-02T10:00:01Z","v":"b"}\n');
+  const sql = "SELECT first(v), last(v), list(v), string_agg(v), string_agg(v ORDER BY _time)";
+  const { table } = await runLocalQuery({ sql, files: [log], threads: 1 });
+  expect(table.rows.flat()).toEqual(["a", "c", '["a","b","c"]', "a,b,c", "b,c,a"]);
 });

@@ -3,6 +3,7 @@
 import type { GuessedType } from "../../plan.js";
 import { areCloudfrontNames, isCloudfrontNumber } from "../canonical/cloudfront-keys.js";
 import { columnName, recordSpecOf, withRecordSpec } from "../definitions/record-formats.js";
+import { escapedName } from "../model/escaped-names.js";
 import type { RecordColumn } from "../model/record-spec.js";
 import { MAX_COLUMNS } from "./infer-records.js";
 
@@ -20,7 +21,8 @@ const AS_TEXT: Readonly<Partial<Record<GuessedType, GuessedType>>> = {
 };
 
 /** Returns a format string with the declared columns, in their order. `isEmpty`: the file has no rows. */
-export function withDeclaredColumns(format: string, declared: readonly DeclaredColumn[], isEmpty: boolean): string {
+export function withDeclaredColumns(format: string, schema: readonly DeclaredColumn[], isEmpty: boolean): string {
+  const declared = schema.map((column) => ({ ...column, path: column.path.map(escapedName) }));
   const listed = declared.slice(0, MAX_COLUMNS);
   if (isEmpty && listed.length > 0) return withRecordSpec(format, { kind: "json", columns: listed });
   const spec = recordSpecOf(format);

@@ -2,9 +2,13 @@
 
 import type { Value } from "../../../job/result.js";
 import type { ScalarFunction } from "../scalar-function.js";
+import { castValue } from "./cast.js";
+import { compareValues } from "./compare-values.js";
 import { stringFunction } from "./define-function.js";
 import { TOKEN } from "./json.js";
+import { elementTexts } from "./lists.js";
 import { asList, itemsOf, textOfJson } from "./nested-values.js";
+import { quantityOf } from "./quantity.js";
 
 function normalToken(token: string): string {
   const text = textOfJson(token);
@@ -46,8 +50,31 @@ const MAP_ELEMENTS: ScalarFunction = {
   },
 };
 
+/** The elements that are numbers, durations or sizes. */
+const quantitiesOf = (list: string): readonly number[] => elementTexts(list).flatMap((text) => quantityOf(text) ?? []);
+
+function sumOfQuantities(list: string): number | null {
+  const numbers = quantitiesOf(list);
+  return numbers.length === 0 ? null : numbers.reduce((sum, number) => sum + number);
+}
+
+/** Returns the lowest or highest element, after converting all to the call's type. */
+const extremeElement = (name: string, sign: 1 | -1): ScalarFunction => ({
+  ...stringFunction(name, "f64", () => null),
+  evaluate: ([list = null], { result }) => {
+    const values = elementTexts(String(list ?? "[]")).flatMap((text) => castValue(text, "string", result) ?? []);
+    return values.length === 0
+      ? null
+      : values.reduce((best, value) => (sign * compareValues(value, best) > 0 ? value : best));
+  },
+});
+
 export const LIST_VALUES: readonly ScalarFunction[] = [
   stringFunction("normal_list", "string", (list) => normalJson(asList(list))),
   stringFunction("distinct_elements", "string", distinctElements),
   MAP_ELEMENTS,
+  stringFunction("sum_quantities", "f64", sumOfQuantities),
+  stringFunction("count_quantities", "i64", (list) => BigInt(quantitiesOf(list).length)),
+  extremeElement("min_element", -1),
+  extremeElement("max_element", 1),
 ];

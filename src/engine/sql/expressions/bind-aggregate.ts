@@ -9,8 +9,8 @@ import {
 import type { Expression, ValueType } from "../../plan.js";
 import { asFilter, call } from "../canonical.js";
 import { type Operand, quoteOperand, refuseAmbiguous } from "../coerce.js";
-import { refuseOnOldNodes } from "../feature-gates.js";
-import { leavesOf, listOf } from "../json-values.js";
+import { refuseOnOldNodes, tryFeature } from "../feature-gates.js";
+import { leavesOf, listOf, numberTypeOf } from "../json-values.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxExpression, SyntaxNode } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
@@ -72,9 +72,13 @@ function overSeveral(
   operand: Operand,
   filter: Expression | null,
 ): Expression {
-  const definition = aggregateFunction("sum");
-  if (definition === undefined || node.call.distinct || !["sum", "count", "avg"].includes(name)) {
-    const quoted = quoteOperand(binder.context.sql, operand);
+  const { context } = binder;
+  const numberType = numberTypeOf(operand.expression);
+  const isExtreme = (name === "min" || name === "max") && numberType !== undefined;
+  const definition = aggregateFunction(isExtreme ? name : "sum");
+  const isSupported = isExtreme ? tryFeature(context, "perElement") : ["sum", "count", "avg"].includes(name);
+  if (definition === undefined || node.call.distinct || !isSupported) {
+    const quoted = quoteOperand(context.sql, operand);
     const rewrite = `${name}(${node.call.distinct ? "DISTINCT " : ""}x) FROM logs, unnest(${quoted}) AS t(x)`;
     throw binder.failure(
       "type-mismatch",
@@ -88,9 +92,15 @@ function overSeveral(
       { definition, argument: call(ofList, type, leavesOf(listOf(operand.expression))), parameters: [] },
       filter,
     );
-  if (name === "sum") return total("list_sum", "f64");
-  const count = call("coalesce", "i64", total("json_array_length", "i64"), literalOf("i64", 0n));
-  return name === "count" ? count : call("div", "f64", total("list_sum", "f64"), call("cast", "f64", count));
+  const countOf = (ofList: string): Expression => call("coalesce", "i64", total(ofList, "i64"), literalOf("i64", 0n));
+  if (isExtreme) return total(`${name}_element`, numberType);
+  if (name === "count") return countOf("json_array_length");
+  const [sums, counts] = tryFeature(context, "perElement")
+    ? ["sum_quantities", "count_quantities"]
+    : ["list_sum", "json_array_length"];
+  if (name === "sum") return total(sums, "f64");
+  const count = countOf(counts);
+  return call("div", "f64", total(sums, "f64"), call("cast", "f64", count));
 }
 
 /** `avg` uses the definition of `sum`, which takes the same arguments. */

@@ -25,6 +25,7 @@ import {
   bindAnyElement,
   bindListValue,
   bindUnnested,
+  isTypedElement,
   jsonOperand,
   jsonPathOperands,
   LIST_BINDERS,
@@ -240,6 +241,7 @@ function bindScalar(binder: Binder, node: CallNode, name: string, scope: Scope):
   const operands = node.call.arguments.map((argument, index): Expression => {
     const operand = binder.operand(argument, scope);
     original ??= operand.expression;
+    if (index === 0 && TAKES_LIST.has(name) && isTypedElement(operand.expression)) return jsonOperand(binder, operand);
     const expression = converted(
       binder.context.sql,
       withEpochOfInterval(binder, name, original, operand),
@@ -278,6 +280,8 @@ function bindScalar(binder: Binder, node: CallNode, name: string, scope: Scope):
   return binder.invoke(name, definition.resultType(rule.types), operands, node);
 }
 
+const TAKES_LIST: ReadonlySet<string> = new Set(["list_sum", "list_distinct", "array_to_string"]);
+
 const TAKES_ADDRESS: ReadonlySet<string> = new Set(["country", "ip_in_network", "ip_prefix"]);
 
 function withoutPort(binder: Binder, address: Expression, node: CallNode): Expression {
@@ -311,7 +315,8 @@ function bindArrayLength(binder: Binder, node: CallNode, scope: Scope): Expressi
 function bindBoolAggregate(binder: Binder, node: CallNode, scope: Scope): Expression {
   const { name, arguments: operands } = node.call;
   expectCount(binder, node, name, 1, 1);
-  const condition: SyntaxExpression = { kind: "and", operands, start: node.start, end: node.end };
+  const holdsFor = name === "bool_or" ? "any" : "all";
+  const condition: SyntaxExpression = { kind: "and", operands, holdsFor, start: node.start, end: node.end };
   return bindCall(
     binder,
     { ...node, call: { ...node.call, name: name === "bool_or" ? "max" : "min", arguments: [condition] } },

@@ -15,10 +15,11 @@ import type { Expression, ValueType } from "../../plan.js";
 import { call, connected, negated, orderOperands } from "../canonical.js";
 import { converted, convertedLiteral, type Operand, OUT_OF_RANGE, unify } from "../coerce.js";
 import { type ColumnHint, columnHint, LISTED_HIDDEN_COLUMNS, suggestColumn } from "../column-hints.js";
+import { tryFeature } from "../feature-gates.js";
 import { ELEMENT } from "../json-values.js";
 import { isLiteral, isNull, literalOf, NON_STRICT, numberLiteral } from "../literals.js";
 import type { SyntaxExpression, SyntaxNode, TextRange } from "../parsing/syntax.js";
-import type { BindingContext, Scope } from "../scope.js";
+import { type BindingContext, definitionOf, type FieldName, type Scope } from "../scope.js";
 import { formOf, withForm } from "../time-forms.js";
 import { bindBinary, bindNegation } from "./bind-arithmetic.js";
 import { bindCall } from "./bind-call.js";
@@ -29,6 +30,7 @@ import { bindComparison, bindIn, bindInQuery, bindIsBoolean, bindIsDistinct, bin
 import { callInZone, typedTime } from "./bind-zone.js";
 import type { Binder } from "./binder.js";
 import { bindNestedName } from "./nested-names.js";
+import { PerElement } from "./per-element.js";
 import { anyIsTrue, SeveralValues } from "./several-values.js";
 
 /** Limit on a string that constant folding produces. It becomes part of the plan. */
@@ -39,6 +41,7 @@ export class ExpressionBinder implements Binder {
   /** The source position of each field and call, for errors about expressions that are already bound. */
   readonly #positions = new WeakMap<Expression, number>();
   readonly #several = new SeveralValues(this);
+  readonly #perElement = new PerElement(this);
 
   constructor(context: BindingContext) {
     this.context = context;
@@ -54,13 +57,15 @@ export class ExpressionBinder implements Binder {
 
   bind(node: SyntaxExpression, scope: Scope): Expression {
     const { budget, elementTypes } = this.context;
-    const bind = (): Expression => {
-      const expression = bindTestOfSeveral(this, node, scope) ?? this.#bindNode(node, scope);
+    const bindNode = (): Expression => bindTestOfSeveral(this, node, scope) ?? this.#bindNode(node, scope);
+    const bindTyped = (): Expression => {
+      const expression = this.#perElement.resolved(node, bindNode);
       return elementTypes?.typed(expression) ?? expression;
     };
+    const bindSeveral = (): Expression => this.#several.bind(node, scope, bindTyped);
     return budget.spend(
       node.start,
-      budget.nested(node.start, () => this.#several.bind(node, scope, bind)),
+      budget.nested(node.start, () => this.#perElement.bind(node, scope, bindSeveral)),
     );
   }
 
@@ -238,6 +243,9 @@ export class ExpressionBinder implements Binder {
       return aliased;
     }
     const field = named ?? (isKnownQualifier ? fields.synonym(node.name) : undefined);
+    const spellings = field === undefined ? [] : fields.escapedSpellings(node.name).filter((other) => other !== field);
+    if (field !== undefined && spellings.length > 0 && tryFeature(this.context, "escapedKeys"))
+      return this.#firstOf([field, ...spellings], node);
     if (field !== undefined) {
       const { name, type, holds, definition, form } = field;
       if (definition !== undefined) return this.#withPosition(withForm({ ...definition }, form), node);
@@ -248,6 +256,13 @@ export class ExpressionBinder implements Binder {
     if (member !== undefined) return member;
     if (isKnownQualifier && fields.areOpen) return this.#withPosition(literalOf("string", null), node);
     throw this.#unknownColumn(node);
+  }
+
+  /** Combines the columns of one key that different records spell differently. */
+  #firstOf(spellings: readonly FieldName[], range: TextRange): Expression {
+    const operands = spellings.map((field) => ({ ...range, expression: definitionOf(field) }));
+    const values = unify(this.context.sql, operands);
+    return this.invoke("coalesce", values[0]?.type ?? "string", values, range);
   }
 
   /** If an alias is an aggregate where none is allowed, the name may mean a field inside the text of the records. */

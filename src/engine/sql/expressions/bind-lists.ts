@@ -28,13 +28,21 @@ import { holding, holdsList, holdsOf } from "../text-values.js";
 
 type Bind = (binder: Binder, operands: readonly [Operand, Operand], range: TextRange) => Expression;
 
+/** Returns the text of an element that was converted, because it is a number or a boolean in all rows. */
+function textOfTyped(value: Expression): Expression | undefined {
+  const [text] = value.kind === "call" && value.function === "cast" ? value.arguments : [];
+  return text?.kind === "call" && text.function === "json_text" ? text : undefined;
+}
+
+export const isTypedElement = (value: Expression): boolean => textOfTyped(value) !== undefined;
+
 /** Returns an operand that holds JSON. Throws a QueryError for any other type. */
 export function jsonOperand(binder: Binder, operand: Operand): Expression {
   const { expression } = operand;
   if (expression.type === "string") return expression;
   // An element that has turned out to be a number in all rows is still a list of one value.
-  const [text] = expression.kind === "call" && expression.function === "cast" ? expression.arguments : [];
-  if (text?.kind === "call" && text.function === "json_text") return text;
+  const text = textOfTyped(expression);
+  if (text !== undefined) return text;
   const problem = `${quoteOperand(binder.context.sql, operand)} is ${TYPE_NAMES[expression.type]}, not a list or an object`;
   throw binder.failure("type-mismatch", operand.start, problem);
 }

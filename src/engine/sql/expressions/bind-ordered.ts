@@ -5,7 +5,7 @@
 import { canonicalJson } from "../../../base/canonical-json.js";
 import { aggregateFunction } from "../../functions/aggregate-catalog.js";
 import type { AggregateCall, Expression } from "../../plan.js";
-import { asFilter, connected, negated, TRUE } from "../canonical.js";
+import { asFilter, call, connected, negated, TRUE } from "../canonical.js";
 import { type Operand, quoteOperand } from "../coerce.js";
 import { tryFeature } from "../feature-gates.js";
 import { isLiteral, literalOf, TYPE_NAMES } from "../literals.js";
@@ -108,9 +108,18 @@ function listOf(
     const byValue = [key?.descending === true ? 1 : 0, 1];
     return aggregateReference(binder, { definition: definitionOf("list"), argument, parameters: byValue }, filter);
   }
-  const order = sorted === undefined ? defaultOrderOf(binder, "list") : sortable(binder, "ORDER BY", sorted);
+  const order = sorted === undefined ? listOrderOf(binder) : sortable(binder, "ORDER BY", sorted);
   const target = { definition: definitionOf("list"), argument, parameters, order };
   return aggregateReference(binder, target, filter);
+}
+
+/** Precedes every timestamp that a log can have. */
+const EARLIEST = literalOf("timestamp", -(2n ** 62n));
+
+/** A row without a timestamp is the earliest, as it is for `first` and `last`. */
+function listOrderOf(binder: Binder): Expression | undefined {
+  const time = defaultOrderOf(binder, "list");
+  return time && tryFeature(binder.context, "untimedRowsFirst") ? call("coalesce", "timestamp", time, EARLIEST) : time;
 }
 
 function operandOf(binder: Binder, { expression }: SyntaxSortKey, scope: Scope): Operand {

@@ -28,7 +28,8 @@ const isCondition = (node: SyntaxExpression): boolean =>
 
 const isBracketed = (node: SyntaxExpression): boolean => node.kind === "call" && node.call.name === "list_value";
 
-function takesSingleValues(node: SyntaxExpression): boolean {
+/** Whether a node is applied to each value of a name that has several. */
+export function takesSingleValues(node: SyntaxExpression): boolean {
   if (node.kind === "cast") return !WHOLE_VALUE_CASTS.test(node.typeName);
   if (node.kind === "binary") return !isBracketed(node.left) && !isBracketed(node.right);
   if (node.kind !== "call") return isCondition(node) || ["negate", "case", "is-distinct"].includes(node.kind);
@@ -63,6 +64,30 @@ function overOneObject(expression: Expression, objects: Expression, keys: Set<st
 const acceptsNull = (expression: Expression): boolean =>
   expression.kind === "call" &&
   ((NON_STRICT.has(expression.function) && expression.function !== "in") || expression.arguments.some(acceptsNull));
+
+const PLACEHOLDER = innerName("one of ");
+
+export const isPlaceholder = (value: Expression): boolean =>
+  value.kind === "field" && value.name.startsWith(PLACEHOLDER);
+
+/** Applies `body`, which is `node` as an expression of `ELEMENT`, to a list. A condition holds if any element passes. */
+export function overList(binder: Binder, node: SyntaxExpression, list: Expression, body: Expression): Expression {
+  if (body.type === "bool") {
+    // A row without values is tested once, with NULL.
+    const isEmpty = call(
+      "eq",
+      "bool",
+      call("coalesce", "string", list, literalOf("string", "[]")),
+      literalOf("string", "[]"),
+    );
+    const ofNull = withFields(body, (field) => (field.name === ELEMENT.name ? literalOf("string", null) : field));
+    // IS NOT DISTINCT FROM is parsed as a negation, and must agree with `=`.
+    const test = node.kind === "is-distinct" ? negated(hasElement(list, negated(body))) : hasElement(list, body);
+    return acceptsNull(body) ? call("case", "bool", isEmpty, ofNull, test) : test;
+  }
+  const isTime = body.type === "timestamp" || body.type === "interval";
+  return mapElements(list, isTime ? binder.asText({ ...node, expression: body }) : body);
+}
 
 interface Operation {
   readonly node: SyntaxExpression;
@@ -116,7 +141,7 @@ export class SeveralValues {
       );
     }
     operation.hasPlaceholders = true;
-    const name = innerName(`one of ${expressionText(values)}`);
+    const name = PLACEHOLDER + expressionText(values);
     this.#sources.set(name, values);
     return this.#singles.get(values) ?? { ...ELEMENT, name };
   }
@@ -125,23 +150,9 @@ export class SeveralValues {
     const iteration = this.#iterationOf(node, single);
     if (iteration === undefined) return single;
     const { list, body } = iteration;
-    if (single.type === "bool") {
-      // A row without values is tested once, with NULL.
-      const isEmpty = call(
-        "eq",
-        "bool",
-        call("coalesce", "string", list, literalOf("string", "[]")),
-        literalOf("string", "[]"),
-      );
-      const ofNull = withFields(body, (field) => (field.name === ELEMENT.name ? literalOf("string", null) : field));
-      // IS NOT DISTINCT FROM is parsed as a negation, and must agree with `=`.
-      const test = node.kind === "is-distinct" ? negated(hasElement(list, negated(body))) : hasElement(list, body);
-      return acceptsNull(body) ? call("case", "bool", isEmpty, ofNull, test) : test;
-    }
-    const isTime = body.type === "timestamp" || body.type === "interval";
-    const mapped = mapElements(list, isTime ? this.#binder.asText({ ...node, expression: body }) : body);
-    this.#singles.set(mapped, single);
-    return mapped;
+    const whole = overList(this.#binder, node, list, body);
+    this.#singles.set(whole, single);
+    return whole;
   }
 
   /** Returns the list to iterate over, and `single` as an expression of its element. Undefined if it has become a constant. */

@@ -30,7 +30,12 @@ export type SyntaxExpression = TextRange &
         readonly right: SyntaxExpression;
       }
     /** Flat, so that a long chain does not become a deep tree. */
-    | { readonly kind: "and" | "or"; readonly operands: readonly SyntaxExpression[] }
+    | {
+        readonly kind: "and" | "or";
+        readonly operands: readonly SyntaxExpression[];
+        /** Set on the argument of `bool_and` and `bool_or`: the elements of an array that must pass. */
+        readonly holdsFor?: "all" | "any";
+      }
     | {
         readonly kind: "between";
         readonly operand: SyntaxExpression;

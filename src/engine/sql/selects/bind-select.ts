@@ -17,7 +17,7 @@ import { refuseAmbiguous } from "../coerce.js";
 import { ExpressionBinder } from "../expressions/bind-expression.js";
 import { isWindowValue } from "../expressions/bind-window.js";
 import { hasFeature } from "../feature-gates.js";
-import { hasSeveralNumbers } from "../json-values.js";
+import { numberTypeOf } from "../json-values.js";
 import { isLiteral, isNull } from "../literals.js";
 import type { SyntaxExpression, SyntaxItem, SyntaxSelect, SyntaxSource, SyntaxWindow } from "../parsing/syntax.js";
 import { type BindingContext, type FieldName, FieldNames, type Scope } from "../scope.js";
@@ -64,10 +64,21 @@ export type StatementContext = Pick<
   | "lacking"
   | "onFallback"
   | "elementTypes"
+  | "groupsByNames"
 >;
 
 /** Throws a QueryError. */
 export function bindSelect(statement: StatementContext, select: SyntaxSelect, relation: Relation): BoundQuery {
+  try {
+    return bindOnce(statement, select, relation);
+  } catch (error) {
+    // `SELECT coalesce(items.sku, '-') … GROUP BY items.sku` cannot be computed from the elements of `items`.
+    if (!(error instanceof QueryError) || select.groupBy.length === 0) throw error;
+    return bindOnce({ ...statement, groupsByNames: true }, select, relation);
+  }
+}
+
+function bindOnce(statement: StatementContext, select: SyntaxSelect, relation: Relation): BoundQuery {
   const binder = new ExpressionBinder(contextOf(statement, select, relation));
   const clauses = bindClauses(binder, select, relation);
   const isGrouped = clauses.keys.length > 0 || binder.context.aggregates.length > 0;
@@ -131,7 +142,7 @@ function bindClauses(binder: ExpressionBinder, select: SyntaxSelect, relation: R
     const sorted =
       node === "all" ? items.map(({ expression }) => expression) : [bindSortKey(binder, items, keys, node)];
     if (node !== "all") for (const expression of sorted) refuseAmbiguous(binder.context.sql, { ...node, expression });
-    if (node !== "all" && sorted.some(hasSeveralNumbers)) {
+    if (node !== "all" && sorted.some((key) => numberTypeOf(key) !== undefined)) {
       const problem = "this sort key has several numbers in some records";
       throw binder.failure("type-mismatch", node.start, `${problem}; add them with list_sum(), or unnest() them`);
     }

@@ -141,6 +141,12 @@ export class ScannedTypes implements ElementTypes {
     return this.#kindsOf(call("coalesce", "string", leavesOf(column, path), other), () => true)?.[1] === JSON_KIND.text;
   }
 
+  occurs(condition: Expression): boolean | undefined {
+    const marker = call("case", "string", condition, literalOf("string", "true"), literalOf("string", null));
+    const kinds = this.#kindsOf(marker, () => true);
+    return kinds && kinds[0] !== null;
+  }
+
   #kindsOf(json: Expression, isSettled: IsSettled): Kinds | undefined {
     const [text, kind, inputs] = [expressionText(json), call("json_kind", "i64", json), inputsOf(json)];
     if (inputs.length === 0)

@@ -75,6 +75,7 @@ function columnName(binder: ExpressionBinder, item: SyntaxItem, expression: Expr
     const { fields } = binder.context;
     const column = (qualifier === null ? fields : fields.ofTable(qualifier)).get(written);
     if (column?.definition !== undefined) return column.name;
+    if (fields.escapedSpellings(written).length > 0) return written;
     if (expression.kind === "field") {
       return synonymsOf(written).includes(expression.name.toLowerCase()) ? written : expression.name;
     }

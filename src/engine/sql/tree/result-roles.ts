@@ -39,6 +39,21 @@ export function measurementTest(sql: string): (column: string) => boolean {
   return (column) => names.has(column.toLowerCase());
 }
 
+/**
+ * Returns a condition that holds if a label shows the value of `key`. A label differs from a cast to text: it has `2` for the
+ * double 2.0, ISO 8601 for a timestamp, no text for NULL, and a digest instead of the end of a long value.
+ */
+function hasLabel(key: string, label: string): string {
+  const [text, value] = [`CAST(${key} AS VARCHAR)`, sqlString(label)];
+  const [, start] = /^(.{100,})\u2026[0-9a-f]{8}$/s.exec(label) ?? [];
+  if (start !== undefined) return `starts_with(${text}, ${sqlString(start)})`;
+  const type = /^\d{4}-\d\d-\d\dT/.test(label) ? "TIMESTAMP" : /^-?\d/.test(label) ? "DOUBLE" : undefined;
+  const isSame = `coalesce(${text}, '') = ${value}`;
+  if (type === undefined) return isSame;
+  const types = type === "DOUBLE" ? "'DOUBLE'" : "'TIMESTAMP', 'DATE'";
+  return `(${isSame} OR typeof(${key}) IN (${types}) AND TRY_CAST(${text} AS ${type}) = TRY_CAST(${value} AS ${type}))`;
+}
+
 /** Returns a condition for the records that make up the row with these labels, or undefined if the query reads no logs directly. */
 export function recordsOfRow(sql: string, labels: Readonly<Record<string, string>>): string | undefined {
   let { query } = parseStatement(sql);
@@ -46,12 +61,11 @@ export function recordsOfRow(sql: string, labels: Readonly<Record<string, string
   if (!isWrittenSelect(query) || query.source.kind !== "logs") return undefined;
   const keys = query.items.flatMap((item) => {
     const label = Object.entries(labels).find(([name]) => name.toLowerCase() === itemName(sql, item).toLowerCase());
-    // A label shows a timestamp in ISO 8601, and NULL as empty text.
-    if (label === undefined || /^\d{4}-\d\d-\d\dT/.test(label[1])) return [];
+    if (label === undefined) return [];
     const [list] =
       item.expression.kind === "call" && item.expression.call.name === "unnest" ? item.expression.call.arguments : [];
     if (list !== undefined) return `list_contains(${textOf(sql, list)}, ${sqlString(label[1])})`;
-    return `coalesce(CAST(${textOf(sql, item)} AS VARCHAR), '') = ${sqlString(label[1])}`;
+    return hasLabel(textOf(sql, item), label[1]);
   });
   return [`(${textOf(sql, query.places.where) || "true"})`, ...keys].join(" AND ");
 }
