@@ -1,20 +1,30 @@
 /** Generates the library's type declarations in `dist/library/`. */
 
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { basename, join } from "node:path";
-import typescript from "typescript";
-import { root } from "./setup.mjs";
+import { fingerprintOf, once, root } from "./setup.mjs";
 
 /** The files in `src/client/library/` with public types. Their declarations may import only each other and the model. */
 const PUBLIC = ["query", "search", "tail", "run", "define-job", "patterns", "why", "types", "logmr-error"];
 /** Relative to that directory. */
 const WHY_MODEL = "../../analysis/series/why-model";
 
+const NAMES = [...PUBLIC, WHY_MODEL];
+const pathOf = (name) => `src/client/library/${name}.ts`;
+
+/** Does nothing if the sources are unchanged, because loading the compiler takes a second. */
 export function writeLibraryTypes() {
+  const inputs = [...NAMES.map(pathOf), "scripts/build/library.mjs", "package-lock.json"];
+  once(join(root, "dist/.declarations-built"), fingerprintOf(inputs), writeDeclarations);
+}
+
+function writeDeclarations() {
+  const typescript = createRequire(import.meta.url)("typescript");
   mkdirSync(join(root, "dist/library"), { recursive: true });
   writeFileSync(join(root, "dist/library/package.json"), '{ "type": "commonjs" }\n');
-  for (const name of [...PUBLIC, WHY_MODEL]) {
-    const fileName = join(root, `src/client/library/${name}.ts`);
+  for (const name of NAMES) {
+    const fileName = join(root, pathOf(name));
     const { outputText, diagnostics = [] } = typescript.transpileDeclaration(readFileSync(fileName, "utf8"), {
       fileName,
       reportDiagnostics: true,

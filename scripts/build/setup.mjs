@@ -5,7 +5,7 @@
 
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -38,6 +38,8 @@ function requireNode() {
 /** Calls `work` unless `stampFile` already contains `fingerprint`. */
 export function once(stampFile, fingerprint, work) {
   if (existsSync(stampFile) && readFileSync(stampFile, "utf8") === fingerprint) return;
+  // If the work fails halfway and its inputs are then restored, it must run again.
+  rmSync(stampFile, { force: true });
   work();
   mkdirSync(dirname(stampFile), { recursive: true });
   writeFileSync(stampFile, fingerprint);

@@ -1,0 +1,170 @@
+/** Bundles the sources into `dist/`, and creates the code caches. Bundling matters because a short query is mostly startup time. */
+
+import { spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { chmodSync, copyFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { build } from "esbuild";
+import { lazyBuiltins } from "./lazy-builtins.mjs";
+import { writeLicenses } from "./licenses.mjs";
+import { root } from "./setup.mjs";
+import {
+  copyProtos,
+  LMDB,
+  loadRedeeming,
+  loadSplitBundles,
+  MCP_SDK,
+  NATS,
+  onlyQueryCommands,
+  prepareLmdb,
+  RARELY_USED,
+  REDEEMING,
+} from "./split-bundles.mjs";
+
+const shared = {
+  absWorkingDir: root,
+  bundle: true,
+  platform: "node",
+  target: "node20",
+  logLevel: "warning",
+  metafile: true,
+};
+/**
+ * Self-contained CommonJS bundles, which Node starts 5 ms faster than ES modules. Minification saves another 5 ms. To
+ * decode a user's stack trace, build the same commit with `sourcemap: true`.
+ */
+const commonJs = {
+  ...shared,
+  format: "cjs",
+  plugins: [lazyBuiltins, loadSplitBundles],
+  minify: true,
+  // See src/cli/launch/code-cache.ts.
+  supported: { "dynamic-import": false },
+  define: { "import.meta.url": "__moduleUrl" },
+  banner: { js: 'const __moduleUrl=require("node:url").pathToFileURL(__filename).href;' },
+};
+/**
+ * With a fixed threshold, glibc returns large blocks to the system as soon as they are freed; see mallopt(3). It reads the
+ * variable only at startup, so `logmr-node` starts as a shell script. `exec` keeps the process ID, and thus signals and exit
+ * codes. In JavaScript, the second line is a string and a comment. `env -S` would override the user's value, and BusyBox lacks it.
+ * docs/decisions/0051 explains the flag.
+ */
+const nodeBanner = {
+  js: `#!/bin/sh
+":" //; export MALLOC_MMAP_THRESHOLD_="\${MALLOC_MMAP_THRESHOLD_-32768}" MALLOC_ARENA_MAX="\${MALLOC_ARENA_MAX-1}"; exec node --max-semi-space-size=2 "$0" "$@"
+${commonJs.banner.js}`,
+};
+/** Small entry points that load a cached bundle at run time. */
+const launchers = {
+  logmr: "src/cli/launch/logmr.ts",
+  answer: "src/cli/launch/answer.ts",
+  "console-worker": "src/cli/launch/console-worker.ts",
+  worker: "src/cli/launch/worker.ts",
+  "warm-up": "src/cli/launch/warm-up.ts",
+};
+/** Bundles with a code cache. Each is a function expression, which saves the launcher a copy of the text. */
+const cached = {
+  ...commonJs,
+  plugins: [...commonJs.plugins, loadRedeeming],
+  banner: { js: `(function(require,module,__filename,__dirname){${commonJs.banner.js}` },
+  footer: { js: "})" },
+  entryPoints: { client: "src/cli/launch/client.ts", scan: "src/executor/worker.ts" },
+};
+const product = {
+  decoder: "src/sources/reading/decoder.ts",
+  fetcher: "src/sources/objects/fetch-thread.ts",
+  unxz: "src/sources/decoding/unxz-thread.ts",
+  indexer: "src/sources/index/indexer-thread.ts",
+  inspector: "src/sources/catalog/inspector.ts",
+  feeds: "src/tail/feed-thread.ts",
+  keeper: "src/keep/keeper-thread.ts",
+  "column-builder": "src/keep/columns/builder-thread.ts",
+  relay: "src/engine/code/relay-thread.ts",
+  solo: "src/executor/isolation/solo.ts",
+};
+/**
+ * The node is bundled because resolving libp2p's thousand modules takes almost a second. Names are preserved, and lines
+ * are short, for the stack traces in its log.
+ */
+const node = {
+  ...commonJs,
+  plugins: [loadSplitBundles, copyProtos],
+  minify: false,
+  minifySyntax: true,
+  minifyWhitespace: true,
+  lineLimit: 120,
+};
+/** The script and styles that are embedded in HTML reports. See src/report/page. */
+const page = {
+  absWorkingDir: root,
+  bundle: true,
+  minify: true,
+  target: "es2022",
+  format: "esm",
+  logLevel: "warning",
+  outdir: "dist/bin",
+};
+/** The web console's page. The SQL editor is a separate chunk, which only the Query page loads. */
+const consolePage = {
+  ...page,
+  splitting: true,
+  metafile: true,
+  outdir: "dist/console",
+  entryPoints: { main: "src/console/page/main.tsx", style: "src/console/page/console.css" },
+};
+
+for (const folder of ["bin", "console", "lmdb"]) rmSync(join(root, "dist", folder), { recursive: true, force: true });
+const whole = { ...commonJs, plugins: [] };
+const { zstd, ...rarelyUsed } = RARELY_USED;
+const built = await Promise.all([
+  build({ ...cached, outdir: "dist/bin" }),
+  build({
+    ...cached,
+    plugins: [onlyQueryCommands, ...cached.plugins],
+    outdir: "dist/bin",
+    entryPoints: { query: "src/cli/launch/command.ts" },
+  }),
+  build({ ...commonJs, plugins: [...commonJs.plugins, loadRedeeming], outdir: "dist/bin", entryPoints: product }),
+  build({ ...node, outdir: "dist/bin", entryPoints: { redeeming: REDEEMING } }),
+  build({ ...node, banner: nodeBanner, outdir: "dist/bin", entryPoints: { "logmr-node": "src/cli/logmr-node.ts" } }),
+  build({ ...commonJs, outdir: "dist/library", entryPoints: { query: "src/client/library/query.ts" } }),
+  build({ ...whole, outdir: "dist/bin", entryPoints: { ...rarelyUsed, nats: NATS, "mcp-sdk": MCP_SDK } }),
+  // Where there is `fetch`, the zstd package loads its embedded module through it, which costs each thread 40 ms.
+  build({ ...whole, define: { ...whole.define, fetch: "undefined" }, outdir: "dist/bin", entryPoints: { zstd } }),
+  // It is read from standard input, where it has no file name.
+  build({ ...whole, banner: {}, outdir: "dist/bin", entryPoints: { "user-code": "src/engine/code/child/main.ts" } }),
+  build({ ...whole, outdir: "dist/lmdb", entryPoints: { index: LMDB } }),
+  build(consolePage),
+]);
+for (const [name, file] of [
+  ["report-page", "main.ts"],
+  ["report-page", "page.css"],
+  ["log-page", "log-page.ts"],
+]) {
+  await build({ ...page, entryPoints: { [name]: `src/report/page/${file}` } });
+}
+copyFileSync(join(root, "src/engine/countries/countries.bin"), join(root, "dist/countries.bin"));
+// The package reads its module from the directory of its bundle.
+copyFileSync(join(root, "node_modules/@bokuweb/zstd-wasm/dist/common/zstd.wasm"), join(root, "dist/bin/zstd.wasm"));
+writeLicenses(built.map(({ metafile }) => metafile));
+prepareLmdb();
+if (Object.keys(built[0].metafile.inputs).some((path) => path.startsWith("node_modules/libp2p/"))) {
+  throw new Error("dist/bin/client.js includes libp2p, which slows down every command: see loadRedeeming");
+}
+const digest = createHash("sha256");
+for (const name of [...Object.keys(cached.entryPoints), "query"]) {
+  const text = readFileSync(join(root, `dist/bin/${name}.js`), "utf8");
+  // The launchers read the bundle as Latin-1.
+  const [nonAscii] = /[^\0-\x7f]+/.exec(text) ?? [];
+  if (nonAscii !== undefined) throw new Error(`dist/bin/${name}.js contains "${nonAscii}": write it as an escape`);
+  digest.update(text);
+}
+const BUNDLE_DIGEST = JSON.stringify(digest.digest("hex").slice(0, 12));
+await build({ ...commonJs, define: { ...commonJs.define, BUNDLE_DIGEST }, outdir: "dist/bin", entryPoints: launchers });
+writeFileSync(join(root, "dist/bin/package.json"), '{ "type": "commonjs" }\n');
+for (const bin of ["logmr", "logmr-node"]) chmodSync(join(root, `dist/bin/${bin}.js`), 0o755);
+
+const warmUp = spawnSync(process.execPath, [join(root, "dist/bin/warm-up.js")], {
+  stdio: ["ignore", "ignore", "inherit"],
+});
+if (warmUp.status !== 0) process.exit(1);
