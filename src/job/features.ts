@@ -3,7 +3,7 @@
  * member that is down keeps it off until that member is upgraded or retired.
  */
 
-import { nameList } from "../base/name-list.js";
+import { remedyFor, type VersionedMember } from "./releases.js";
 import {
   DROPPED_HOLDERS,
   EMBEDDED_FIELDS,
@@ -104,12 +104,6 @@ const FEATURES = {
 
 export type Feature = keyof typeof FEATURES;
 
-export interface VersionedMember {
-  readonly name: string;
-  readonly state: string;
-  readonly revisions?: Revisions | undefined;
-}
-
 /** The features that are off, each with a message that names the effect, the outdated members and the remedy. */
 export type LackingFeatures = Readonly<Partial<Record<Feature, string>>>;
 
@@ -140,16 +134,7 @@ export const hasFeature = (holder: Pick<VersionedMember, "revisions"> | undefine
   Boolean(holder?.revisions?.[FEATURES[feature].revision]);
 
 const lacks = (member: VersionedMember, feature: Feature): boolean =>
-  member.state !== "left" && !hasFeature(member, feature);
-
-function remedyFor(outdated: readonly VersionedMember[]): string {
-  const upgrade = `upgrade ${nameList(outdated.map(({ name }) => name))}`;
-  const down = outdated.filter(({ state }) => state === "dead").map(({ name }) => name);
-  if (down.length === 0) return upgrade;
-  return down.length === 1
-    ? `${upgrade}, or if ${down[0]} will not return, run "logmr members retire ${down[0]}"`
-    : `${upgrade}, or if ${nameList(down)} will not return, run "logmr members retire NAME" for each`;
-}
+  member.state !== "left" && FEATURES[feature].revision === RELEASE_0_6 && !hasFeature(member, feature);
 
 /** Returns those of `features` that a cluster with these members lacks. */
 export function lackingFeatures(members: readonly VersionedMember[], features = ALL_FEATURES): LackingFeatures {

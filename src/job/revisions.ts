@@ -4,6 +4,8 @@
  * share every job on which they agree.
  */
 
+import { isOutdatedFor } from "./releases.js";
+
 /** Revisions by name, such as `{ "function:lower": 2, "format:combined": 0 }`. A name that is absent has revision 0. */
 export type Revisions = Readonly<Record<string, number>>;
 
@@ -92,7 +94,9 @@ export const disagreements = ({ revisions = {} }: Semantics, node: Semantics): r
 export const computes =
   (job: Semantics): ((node: Semantics) => boolean) =>
   (node) =>
-    node.semanticsVersion === job.semanticsVersion && disagreements(job, node).length === 0;
+    node.semanticsVersion === job.semanticsVersion &&
+    disagreements(job, node).length === 0 &&
+    !isOutdatedFor(job, node);
 
 /** Returns the nonzero revisions whose names start with one of `prefixes`, or undefined if there are none. */
 export function nonzeroRevisions({ revisions = {} }: Semantics, prefixes = [""]): Revisions | undefined {

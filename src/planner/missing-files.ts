@@ -7,8 +7,9 @@ import type { PlanRefusal } from "../cluster/job/job-events.js";
 import type { Member } from "../cluster/member.js";
 import { type MissingFileSet, type MissingInput, SEMANTICS_VERSION } from "../job/manifest.js";
 import { type Note, noteOf } from "../job/note.js";
+import { isOutdated, PREVIOUS_RELEASE, RELEASE } from "../job/releases.js";
 import type { JobRequest } from "../job/request.js";
-import { LIMITED_RIGHTS, USER_CODE } from "../job/revisions.js";
+import { USER_CODE } from "../job/revisions.js";
 import type { PlanJob } from "../ports/planner.js";
 import { watermarkText } from "./kept-notes.js";
 import type { FoundFiles, SourceFile, UnreachableHolder } from "./source-files.js";
@@ -50,12 +51,12 @@ export function missingInputOf(inputs: readonly FoundInput[], request: JobReques
 }
 
 /** Says why running holders are missing from an incomplete result, if upgrading would include them. */
-export function versionNotes(inputs: readonly FoundInput[]): readonly Note[] {
+export function versionNotes(inputs: readonly Pick<FoundInput, "found">[]): readonly Note[] {
   const holders = inputs
     .flatMap(({ found }) => found.unreachable)
     .filter(({ why, disagreements = [] }) => why === "version" && !disagreements.includes(USER_CODE));
   const names = new Set(
-    holders.flatMap(({ members }) => members.map(({ name, version }) => `${name} (version ${version})`)),
+    holders.flatMap(({ members }) => members.map(({ name, version = "0.1" }) => `${name} (version ${version})`)),
   );
   const text = `${nameList([...names])} cannot take part in this query; upgrade all nodes to the same version`;
   return names.size === 0 ? [] : [noteOf("node-skipped", text)];
@@ -113,11 +114,12 @@ function missingMessage({ source, found }: FoundInput, unknown: number, allowInc
       ? `${holders[0]} ${singular}, so its "${source}" logs are unavailable`
       : `${nameList(holders)} ${plural}, so their "${source}" logs are unavailable`;
   const differences = new Set(found.unreachable.flatMap(({ disagreements = [] }) => disagreements));
+  const outdated = found.unreachable.flatMap(({ members }) => members.filter(isOutdated));
   const refusesCode = differences.has(USER_CODE);
   const version = refusesCode
     ? "user code"
-    : differences.has(LIMITED_RIGHTS)
-      ? "rights on part of a source"
+    : outdated.length > 0
+      ? `sharing work with version ${RELEASE}`
       : differences.size === 0
         ? `semantics version ${SEMANTICS_VERSION}`
         : `this node's revision of ${nameList([...differences].map((name) => name.replace(":", " ")))}`;
@@ -128,9 +130,10 @@ function missingMessage({ source, found }: FoundInput, unknown: number, allowInc
     unknown > 0 && `expected ${found.holders + unknown} holders of "${source}", but found ${found.holders}`,
   ].filter((problem) => problem !== false);
   const remedies = [
-    incompatible.length > 0 &&
-      (refusesCode ? "start every node with --allow-code" : "run the same version of logmr on all nodes"),
-    (silent.length > 0 || unknown > 0) &&
+    outdated.length > 0 && `upgrade ${nameList(outdated.map(({ name }) => name))} to ${PREVIOUS_RELEASE} or later`,
+    refusesCode && "start every node with --allow-code",
+    incompatible.length > 0 && !refusesCode && outdated.length === 0 && "run the same version of logmr on all nodes",
+    (absent.some((member) => !isOutdated(member)) || unknown > 0) &&
       (silent.length === 1 && problems.length === 1 ? "start it" : "start the missing nodes"),
     unreadable.length > 0 && remedyForUnreadable(found.files),
     found.unreachable.some(({ watermarkMs = 0 }) => watermarkMs > 0) &&
@@ -153,8 +156,10 @@ function retireCommandFor(members: readonly Member[]): string {
 function describeHolder(source: string, holder: UnreachableHolder): readonly string[] {
   const { members, remembered = [], why, disagreements } = holder;
   const files = nameList(remembered.map((file) => `${source}:${file.path}`));
-  return members.map(({ name, grpc, semanticsVersion, version: release, blocked = [] }) => {
-    if (disagreements !== undefined) return `${name} (${grpc}, version ${release})`;
+  return members.map((member) => {
+    const { name, grpc, semanticsVersion, version: release = "0.1", blocked = [] } = member;
+    if (disagreements !== undefined || (why === "version" && isOutdated(member)))
+      return `${name} (${grpc}, version ${release})`;
     const version = why === "version" ? `, semantics version ${semanticsVersion}` : "";
     const ports = blocked.map((port) => `, its ${port.port} port is blocked: ${port.why}`).join("");
     const kept = holder.watermarkMs ? `, kept up to ${watermarkText(holder.watermarkMs)}` : "";

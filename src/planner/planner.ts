@@ -24,6 +24,7 @@ import { hasElementMisfit } from "../job/findings.js";
 import { type Manifest, SEMANTICS_VERSION } from "../job/manifest.js";
 import { isListing } from "../job/manifest-entry.js";
 import { queryErrorOf } from "../job/query-error-details.js";
+import { isOutdated } from "../job/releases.js";
 import { listedExtentOf } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
 import { NO_COUNTERS } from "../job/result.js";
@@ -215,7 +216,12 @@ export class SourcePlanner implements Planner {
         pending -= group.length;
         if (pending === 0) done(inputs);
       };
-      this.#finder.find(viewForListing(job), question, collect, computes({ semanticsVersion: SEMANTICS_VERSION }));
+      this.#finder.find(
+        viewForListing(job),
+        question,
+        collect,
+        ({ semanticsVersion }) => semanticsVersion === SEMANTICS_VERSION,
+      );
     }
   }
 }
@@ -285,7 +291,9 @@ function permittedGlobs({ request, view }: PlanJob): readonly SourceGlob[] | Pla
 type Header = Pick<Manifest, "jobId" | "clientKey" | "request" | "semanticsVersion" | "planner">;
 
 const isAgreed = (manifest: Manifest, { view }: PlanJob): boolean =>
-  view.members.every((member) => member.state === "left" || disagreements(manifest, member).length === 0);
+  view.members.every(
+    (member) => member.state === "left" || isOutdated(member) || disagreements(manifest, member).length === 0,
+  );
 
 function planInputs(
   job: PlanJob,

@@ -8,11 +8,9 @@ import { preferExactMatch } from "../base/glob.js";
 import type { NodeId } from "../base/ids.js";
 import { nameList } from "../base/name-list.js";
 import type { Member, View } from "../cluster/member.js";
-import { hasFeature } from "../job/features.js";
 import type { SourceGaps } from "../job/gap-summaries.js";
 import { type Note, noteOf } from "../job/note.js";
-import { LIMITED_RIGHTS } from "../job/revisions.js";
-import { isLimited } from "../job/source-rights.js";
+import { isOutdated } from "../job/releases.js";
 import { storedGlobOf } from "../job/stored-view.js";
 import { isEvaluation, type Sources } from "../job/submitter.js";
 import type { Clock } from "../ports/clock.js";
@@ -64,7 +62,7 @@ export interface UnreachableHolder {
   readonly remembered: readonly CachedFile[] | undefined;
   /** Set if the holder may have more matching files than `remembered`, because only other globs were listed. */
   readonly mayHaveMore?: boolean;
-  /** `version` means that the running holders have another semantics version and would decline the job. */
+  /** `version` means that the running holders are outdated or have another semantics version, and would decline the job. */
   readonly why: "silent" | "version";
   /** The functions and formats on which they differ from this node. Absent if the semantics version differs. */
   readonly disagreements?: readonly string[];
@@ -144,8 +142,8 @@ export class SourceFinder {
   }
 
   /**
-   * Finds the files of a source that match the glob, in unspecified order. Calls `done` once. Skips the holders that
-   * `computes` rejects; a plain listing queries them all.
+   * Finds the files of a source that match the glob, in unspecified order. Calls `done` once. Skips outdated holders,
+   * and those that `computes` rejects.
    */
   find(
     view: View,
@@ -155,7 +153,6 @@ export class SourceFinder {
   ): void {
     const { source, glob } = request;
     const permitted = request.submitter?.sources;
-    const ignoresLimits = (holder: Member): boolean => isLimited(permitted) && !hasFeature(holder, "limitedRights");
     this.#listings.retain(view.members);
     const offers = offersOf(view, source);
     const privateListings = offers.private.map((member) => ({ node: member.id, holders: [member] }));
@@ -179,7 +176,7 @@ export class SourceFinder {
     let waiting = listings.length;
     if (waiting === 0) finish();
     for (const { node, holders: offering } of listings) {
-      const holders = offering.filter((holder) => computes(holder) && !ignoresLimits(holder));
+      const holders = offering.filter((holder) => computes(holder) && !isOutdated(holder));
       const part = { source, node, permitted };
       this.#describe(view, node, holders, request, (described) => {
         // Nobody reads the notes of a rule's job, so it requires every holder.
@@ -190,14 +187,15 @@ export class SourceFinder {
           const text = `${untried.name} is new, and no member has reached ${untried.grpc} yet: its "${source}" logs were skipped`;
           notes.push(noteOf("node-skipped", text));
         } else if (described === "unreachable") {
-          const why = holders.length === 0 && offering.some(isRunning) ? "version" : "silent";
+          // After a restart of the whole cluster, an awaited member's stored record may predate its upgrade.
+          const isSeen = (holder: Member): boolean => isRunning(holder) && view.awaited?.has(holder.id) !== true;
+          const why = holders.length === 0 && offering.some(isSeen) ? "version" : "silent";
           unreachable.push({
             members: offering,
             node,
             remembered: this.#listings.filesOf(part, glob),
             mayHaveMore: !this.#listings.includes(part, glob, request.extent),
             why,
-            ...(why === "version" && offering.every(ignoresLimits) && { disagreements: [LIMITED_RIGHTS] }),
           });
         } else {
           const listed = described.files;

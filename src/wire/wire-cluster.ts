@@ -9,7 +9,6 @@ import {
   type SourceFile as WireSourceFile,
   MemberState as WireState,
 } from "../generated/logmr/v1/cluster.js";
-import { supports } from "../job/features.js";
 import type { SourceFile } from "../planner/source-files.js";
 import { lastTimeOf } from "../sources/sampling/time-span.js";
 
@@ -122,7 +121,6 @@ const blockedFromWire = ({ port, address, why, from, cameFrom }: WireBlockedPort
 export function sourceFileToWire(file: SourceFile): WireSourceFile {
   const { keptNode, isKept = false, firstMs } = file.description;
   const running = file.holders.filter(({ state }) => state !== "dead");
-  const mayHideTimes = !supports(file.holders, "fileTimes");
   return {
     name: file.source,
     path: file.description.path,
@@ -132,7 +130,7 @@ export function sourceFileToWire(file: SourceFile): WireSourceFile {
     shared: file.node === null,
     tailBytes: BigInt(file.description.size - (file.description.holeSize ?? 0) - file.description.scanSize),
     firstMs,
-    lastMs: mayHideTimes ? file.description.lastMs : lastTimeOf(file.description),
+    lastMs: lastTimeOf(file.description),
     kept: isKept,
     keeping: file.description.isBeingKept,
   };

@@ -2,7 +2,7 @@
 
 import { nameList } from "../../base/name-list.js";
 import type { GetHealthResponse } from "../../generated/logmr/v1/cluster.js";
-import { hasFeature } from "../../job/features.js";
+import { isOutdated } from "../../job/releases.js";
 import { includesPartOf } from "../../job/source-rights.js";
 import type { ListedMember } from "../../wire/wire-cluster.js";
 import { CommandError, EXIT } from "../exit-codes.js";
@@ -18,7 +18,7 @@ export async function clusterFacts(
 ): Promise<Omit<ClusterFacts, "rules">> {
   const { self, members } = await client.cluster();
   const running = members.filter(({ state }) => state === "alive");
-  const capable = running.filter((member) => hasFeature(member, "health"));
+  const capable = running.filter((member) => !isOutdated(member));
   const collect = async (): Promise<GetHealthResponse> => {
     if (capable.some(({ id }) => id === self)) return await requestHealth(client, within);
     if (capable.length === 0) return { nodes: [], outdated: running.map(({ id }) => id), nowMs: Date.now() };

@@ -2,8 +2,22 @@
 
 import { packageVersion } from "../../base/package-root.js";
 import { safeText } from "../../base/safe-text.js";
+import { isCurrent, outdatedMembers, PREVIOUS_RELEASE, remedyFor, type VersionedMember } from "../../job/releases.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import type { RoamingClient } from "./roaming-client.js";
+
+/**
+ * Throws if an outdated member makes the node plan for that member's release, which may misread the SQL of this client. A node
+ * of this release leaves such members out instead.
+ */
+export async function refuseOutdatedPlanner(client: RoamingClient, members: readonly VersionedMember[]): Promise<void> {
+  const outdated = outdatedMembers(members);
+  if (outdated.length === 0) return;
+  const cluster = await client.cluster();
+  if (cluster.members.some((member) => member.id === cluster.self && isCurrent(member))) return;
+  const problem = `the node at ${client.address} plans for a version older than ${PREVIOUS_RELEASE}, which this client does not support`;
+  throw new CommandError(EXIT.failed, `${problem}; ${safeText(remedyFor(outdated))}`);
+}
 
 /** Names the versions of the node and of this client. `action` completes "which cannot …". */
 export async function olderNodeError(client: RoamingClient, action: string): Promise<CommandError> {

@@ -11,7 +11,7 @@ import type { BufferedQuery, ClientOptions, Snapshot } from "../query-client.js"
 import { queryResultOf } from "./job-result.js";
 import { type JobQuery, runJob } from "./jobs.js";
 import type { ResultOfJob } from "./node-client.js";
-import { olderNodeError } from "./older-node.js";
+import { olderNodeError, refuseOutdatedPlanner } from "./older-node.js";
 import type { RoamingClient } from "./roaming-client.js";
 
 /** Nodes refuse longer titles. */
@@ -64,9 +64,13 @@ export async function remoteSnapshot(client: RoamingClient, options: ClientOptio
   if (table.rows.length === 0 && status.bytesTotal > 0)
     ({ table } = await run({ sql: `SELECT "${SUPPLIED_FIELDS}", count(*) FROM records() WHERE _offset < 0` }));
   else if (table.rows.length === 0 && needsNoKeys) ({ table } = await firstRow(true));
+  const members = await client.membersSince(startedMs);
+  await refuseOutdatedPlanner(client, members);
   const empty = emptySourceNotes(options, status);
   const query: BufferedQuery = async (request) => {
     const result = await queryResultOf(await run(request), options.inputs);
+    // The client may have moved to another node.
+    await refuseOutdatedPlanner(client, members);
     return { ...result, notes: [...empty, ...result.notes] };
   };
   const [[listed] = []] = table.rows;
@@ -79,7 +83,7 @@ export async function remoteSnapshot(client: RoamingClient, options: ClientOptio
     paths: [],
     equivalent: options,
     fields,
-    traits: { ...traits, ...clusterScope(await client.membersSince(startedMs)) },
+    traits: { ...traits, ...clusterScope(members) },
     bytes: status.bytesTotal,
     holders: status.holdersTotal,
     query,

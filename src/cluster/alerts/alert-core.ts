@@ -5,6 +5,9 @@
  */
 
 import { shortDuration } from "../../base/duration.js";
+import type { NodeId } from "../../base/ids.js";
+import { isCurrent, isOutdated, outdatedMembers } from "../../job/releases.js";
+import type { View } from "../member.js";
 import { rootRanks } from "../placement/successors.js";
 import type { Protocol } from "../protocol.js";
 import { type AlertContext, type AlertEffect, type AlertInput, nodeNameOf } from "./alert-events.js";
@@ -21,6 +24,12 @@ interface Retry {
   readonly atMs: number;
   readonly delayMs: number;
 }
+
+/** Beside an outdated member, nodes of the previous release place rules as that member does, so they may not own the same ones. */
+const unreliableOwners = ({ members }: View): ReadonlySet<NodeId> =>
+  new Set(
+    outdatedMembers(members).length === 0 ? [] : members.flatMap((member) => (isCurrent(member) ? [] : member.id)),
+  );
 
 export class AlertCore {
   readonly table = new AlertTable();
@@ -54,7 +63,8 @@ export class AlertCore {
     this.#handle(context, input);
     this.#replication.settle(context);
     if (input.kind !== "message" && this.#isCaughtUp(context)) {
-      const own = this.table.rules().filter((rule) => this.#owns(context, rule));
+      const unreliable = unreliableOwners(context.view);
+      const own = this.table.rules().filter((rule) => this.#owns(context, rule, unreliable));
       this.#evaluate(context, own);
       this.#outbox.deliver(context, own, new Set([...this.#committing].flat()));
     }
@@ -73,6 +83,7 @@ export class AlertCore {
         this.#replication.flush();
         return;
       case "message":
+        if (context.view.members.some((member) => member.id === input.from && isOutdated(member))) return;
         this.#replication.receive(nowMs, input.from, input.message);
         return;
       case "stored":
@@ -105,9 +116,9 @@ export class AlertCore {
     return isReady && nowMs - this.#awakeSinceMs >= waitMs;
   }
 
-  #owns({ view }: AlertContext, rule: LiveRule): boolean {
+  #owns({ view }: AlertContext, rule: LiveRule, unreliable: ReadonlySet<NodeId>): boolean {
     const owner = rootRanks(groupOf(rule, view), view).find(
-      (id) => id === view.self || this.#replication.isReplica(id),
+      (id) => id === view.self || (this.#replication.isReplica(id) && !unreliable.has(id)),
     );
     return owner === view.self;
   }

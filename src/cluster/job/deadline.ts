@@ -2,6 +2,7 @@
 
 import { isDropped, type Manifest, treeShapeOf } from "../../job/manifest.js";
 import { fileName, plannedFraction } from "../../job/missing-input.js";
+import { isOutdatedFor } from "../../job/releases.js";
 import { computes } from "../../job/revisions.js";
 import { NOTHING_SKIPPED, skippedBytes } from "../../job/skipped.js";
 import { bytesOf, rootOf } from "../../job/tree.js";
@@ -38,6 +39,10 @@ export function coveredRecord(record: JobRecord, { answer, missing }: Covered, v
 /** Tests whether any member can run the job. A rolling upgrade may remove the last one. */
 export const isComputable = (manifest: Manifest, view: View): boolean =>
   view.members.some((member) => isPlaced(member) && computes(manifest)(member));
+
+/** Tests whether a job was planned for outdated nodes, of which none is running. It need not wait for its deadline. */
+export const isStranded = (manifest: Manifest, view: View): boolean =>
+  view.members.some((member) => isOutdatedFor(manifest, member)) && !isComputable(manifest, view);
 
 /** Returns the indexes of the files that no live member can read. */
 export const unreadableFiles = (manifest: Manifest, view: View): readonly number[] =>

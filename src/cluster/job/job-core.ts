@@ -9,12 +9,13 @@
 import type { JobId } from "../../base/ids.js";
 import { usesExcerpts } from "../../job/excerpt.js";
 import { type Manifest, submittedMsOf } from "../../job/manifest.js";
+import { outdatedJobMessage } from "../../job/releases.js";
 import type { JobState, JobStatus } from "../../job/status.js";
 import { RULES_SUBMITTER } from "../../job/submitter.js";
 import type { View } from "../member.js";
 import type { Protocol } from "../protocol.js";
 import { ClientHandler } from "./client-handler.js";
-import { coveredRecord, isComputable, retiredFiles, unreadableFiles } from "./deadline.js";
+import { coveredRecord, isComputable, isStranded, retiredFiles, unreadableFiles } from "./deadline.js";
 import { FailedHolders } from "./failed-holders.js";
 import { announcementOf, isRunning, isUnderReplicated, type JobEntry } from "./job-entry.js";
 import type { JobEffect, JobInput } from "./job-events.js";
@@ -333,6 +334,11 @@ export class JobCore {
   #expire(nowMs: number, entry: JobEntry): void {
     if (!isRunning(entry)) return;
     const { manifest } = entry.record;
+    if (isStranded(manifest, this.#table.view)) {
+      const failure = { code: "SCAN_FAILED", message: outdatedJobMessage(this.#table.view.members) } as const;
+      this.#table.originate(nowMs, entry, failedRecord(entry.record, failure));
+      return;
+    }
     const { deadlineMs, allowIncomplete } = manifest.request;
     // Files of a retired member never return, so wait only for work that is in progress.
     const isShort = entry.isOverdue || retiredFiles(manifest, this.#table.view).length > 0;

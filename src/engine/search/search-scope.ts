@@ -1,6 +1,7 @@
 /** What the meaning of a search depends on, apart from its text and the fields of the logs. */
 
-import { type LackingFeatures, lackingFeatures, type VersionedMember } from "../../job/features.js";
+import { type LackingFeatures, lackingFeatures } from "../../job/features.js";
+import type { VersionedMember } from "../../job/releases.js";
 import type { FieldTest } from "./parse-search.js";
 
 export interface SearchScope {

@@ -17,8 +17,6 @@ export interface ForgetRequest {
   readonly source: string;
   /** The ascending offsets of the records, by the ID of their stream. */
   readonly records: ReadonlyMap<string, readonly number[]>;
-  /** Whether every member can read version 2 of the segment format. */
-  readonly allowsHoles: boolean;
   /** False to only count the records. */
   readonly removes: boolean;
   /** If set, the segments at the destination of all nodes that have none of these names are included. */
@@ -61,11 +59,7 @@ export async function forgetRecords(target: ForgetTarget, request: ForgetRequest
       await target.keeper?.markForgotten(spans);
       const samples = new ErasedSamples(target.archive.set, removals, spans);
       problems.push(
-        ...(await removeAll(
-          target.archive,
-          { removals, allowsHoles: request.allowsHoles, revise: (footer) => samples.revise(footer) },
-          samples,
-        )),
+        ...(await removeAll(target.archive, { removals, revise: (footer) => samples.revise(footer) }, samples)),
       );
       await deleteOldCopies(target.archive);
     } catch (error) {

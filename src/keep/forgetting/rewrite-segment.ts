@@ -15,8 +15,6 @@ export type Removals = ReadonlyMap<string, readonly ByteRange[]>;
 
 export interface Revision {
   readonly removals: Removals;
-  /** Without it, the result has version 1. */
-  readonly allowsHoles: boolean;
   revise(footer: Footer): Footer;
 }
 
@@ -37,7 +35,7 @@ export function removalsIn(frame: KeptFrame, removals: Removals): readonly ByteR
 /** Throws if the segment is damaged, or if the store fails. */
 export async function rewriteSegment(
   segment: Segment,
-  { removals, allowsHoles, revise }: Revision,
+  { removals, revise }: Revision,
   store: SegmentStore,
 ): Promise<WrittenSegment> {
   const { frames: _frames, index: _index, ...footer } = revise(await footerOf(segment));
@@ -51,7 +49,7 @@ export async function rewriteSegment(
       const text = verifiedText(frame, stored);
       const removed = removalsIn(frame, removals);
       if (removed.length === 0) yield { ...rest, stored, text };
-      else yield* remainderOf(frame, text, subtract(coverageOf([frame]), removed), allowsHoles);
+      else yield* remainderOf(frame, text, subtract(coverageOf([frame]), removed));
     }
   }
   async function* withoutTexts(): AsyncGenerator<Omit<MergedFrame, "text">> {
@@ -66,9 +64,8 @@ function* remainderOf(
   { stream, offset, times, rule }: KeptFrame,
   text: Buffer,
   ranges: readonly ByteRange[],
-  allowsHoles: boolean,
 ): Generator<MergedFrame> {
-  if (ranges.length <= MAX_SPLITS + 1 || !allowsHoles) {
+  if (ranges.length <= MAX_SPLITS + 1) {
     for (const { start, end } of ranges) {
       const part = text.subarray(start - offset, end - offset);
       yield { ...encodeFrame(part, { stream, offset: start, times, rule }), text: part };

@@ -9,6 +9,7 @@ import { NodeClient } from "../../../src/client/remote/node-client.js";
 import { runningRecord } from "../../../src/cluster/job/job-record.js";
 import { encodeRecord } from "../../../src/cluster/job/record-codec.js";
 import { manifestDigest } from "../../../src/job/manifest.js";
+import { PREVIOUS_REVISION } from "../../../src/job/releases.js";
 import { GrpcExchange } from "../../../src/node/adapters/grpc/peers/exchange.js";
 import { type NodeProcess, Processes, runClient, runNode } from "../../support/node-process.js";
 import { freeListeners } from "../../support/spawn-node.js";
@@ -129,7 +130,11 @@ describe("A node rejects, and survives,", () => {
   test("a pull for a manifest with another semantics version", async () => {
     const exchange = new GrpcExchange();
     const member = { ...memberOf("it"), grpc: node.grpc };
-    const manifest = { ...manifestOf([1], { key: "of the future" }), semanticsVersion: 99 };
+    const manifest = {
+      ...manifestOf([1], { key: "of the future" }),
+      semanticsVersion: 99,
+      revisions: { [PREVIOUS_REVISION]: 1 },
+    };
     const record = encodeRecord(runningRecord(manifest));
     const durable = await new Promise((resolve) => exchange.replicate(member, record, resolve));
     expect(durable).toBe(true);

@@ -80,7 +80,6 @@ test("A scan locates its frames again if their segment is replaced", async () =>
     source: "web",
     records: new Map([[stream, [0]]]),
     removes: true,
-    allowsHoles: true,
     members: undefined,
   };
   expect(await scansOf("removed.log", () => catalog.forget(request))).toEqual([true, true]);

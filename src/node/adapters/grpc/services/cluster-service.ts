@@ -9,7 +9,7 @@ import type { ClusterServer } from "../../../../generated/logmr/v1/cluster.js";
 import { compareFiles } from "../../../../job/manifest.js";
 import { noteTexts } from "../../../../job/note.js";
 import { fileNotes } from "../../../../planner/file-notes.js";
-import { noteOnUnreadable } from "../../../../planner/missing-files.js";
+import { noteOnUnreadable, versionNotes } from "../../../../planner/missing-files.js";
 import { type FoundFiles, type SourceFile, type SourceFinder, sourceNames } from "../../../../planner/source-files.js";
 import { refusal } from "../../../../wire/error-details.js";
 import { type MemberNotes, memberToWire, sourceFileToWire } from "../../../../wire/wire-cluster.js";
@@ -138,6 +138,7 @@ function sourcesHandler(
       const notes = [
         ...found.flatMap((answer) => [...noteTexts(answer.notes), ...noteOnUnreadable(answer.files)]),
         ...noteTexts(fileNotes(all)),
+        ...noteTexts(versionNotes(found.map((answer) => ({ found: answer })))),
       ];
       const unreachable = names.filter((_, index) => (found[index]?.unreachable.length ?? 0) > 0);
       callback(null, { ...pages.first(listed.map(sourceFileToWire), submitter?.name), unreachable, notes });

@@ -9,7 +9,7 @@ import {
   type GetHealthResponse,
   type NodeHealth,
 } from "../../../../generated/logmr/v1/cluster.js";
-import { hasFeature } from "../../../../job/features.js";
+import { isOutdated } from "../../../../job/releases.js";
 import { isWithinRights } from "../../../../job/source-rights.js";
 import type { Sources } from "../../../../job/submitter.js";
 import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
@@ -41,7 +41,7 @@ export const healthCollector =
       ({ id, state }) => id !== self && !thisNodeOnly && (state === "alive" || state === "suspect"),
     );
     const forwarded = others
-      .filter((member) => hasFeature(member, "health"))
+      .filter((member) => !isOutdated(member))
       .map((member, index) => sleep(index * CALL_SPACING_MS).then(() => forward(member, rights, parts)));
     const outcomes = await Promise.allSettled([ownHealth(parts, rights), ...forwarded]);
     const isShown = ([user]: readonly [string, number]): boolean =>
@@ -53,7 +53,7 @@ export const healthCollector =
           ...node,
           certificates: Object.fromEntries(Object.entries(node.certificates).filter(isShown)),
         })),
-      outdated: others.flatMap((member) => (hasFeature(member, "health") ? [] : member.id)),
+      outdated: others.filter(isOutdated).map(({ id }) => id),
       nowMs: Date.now(),
     };
   };

@@ -5,8 +5,8 @@ import type { NodeId } from "../../../../base/ids.js";
 import { messageOf } from "../../../../base/message-of.js";
 import type { ListedRule } from "../../../../cluster/alerts/listed-rule.js";
 import { sourcesOfRule } from "../../../../cluster/alerts/rule-changes.js";
-import { isRetired, type Member, type View } from "../../../../cluster/member.js";
-import { checkSearch, fieldNamesOf, parseSearch } from "../../../../engine/front/search.js";
+import type { Member, View } from "../../../../cluster/member.js";
+import { checkSearch, parseSearch } from "../../../../engine/front/search.js";
 import {
   ClusterClient,
   type ClusterServer,
@@ -16,8 +16,7 @@ import {
   type ForgetSelection,
 } from "../../../../generated/logmr/v1/cluster.js";
 import { type Extent, extentOf } from "../../../../job/extent.js";
-import { hasFeature, lackingFeatures } from "../../../../job/features.js";
-import { LABEL_PREFIX } from "../../../../job/pods.js";
+import { isOutdated, TOO_OLD } from "../../../../job/releases.js";
 import type { KeptCatalog } from "../../../../keep/kept-catalog.js";
 import { sourceNames } from "../../../../planner/source-files.js";
 import { type SourceGlob, sourceGlobsOf } from "../../../../planner/source-glob.js";
@@ -81,13 +80,14 @@ async function forget(parts: ForgetParts, request: ForgetRequest): Promise<Forge
         selection: selectionFor(holder.id, streams),
         thisNodeOnly: true,
         members: members.map(({ name }) => name),
-        standsInFor: standInSources(holder, holders),
+        standsInFor: standInSources(
+          holder,
+          holders.filter((other) => !isOutdated(other)),
+        ),
       };
       try {
         if (holder.state === "dead") throw new Error("is down; start it or retire it");
-        // Release 0.3 runs the search by itself, without the labels of pods.
-        const { storedView } = lackingFeatures([holder], ["storedView"]);
-        if (storedView !== undefined && fieldNamesOf(search).some(needsPodMetadata)) throw new Error(storedView);
+        if (isOutdated(holder)) throw new Error(TOO_OLD);
         return await (holder.id === view.self ? forgetOwn(parts, globs, own) : forward(holder, own, parts.trust));
       } catch (error) {
         return { logs: [], failures: [{ name: holder.name, reason: messageOf(error) }] };
@@ -107,8 +107,6 @@ const timeOf = (ms: bigint | undefined): number | undefined => (ms === undefined
 
 const extentOfQuery = (query: ForgetQuery | undefined): Extent | undefined =>
   extentOf({ sinceMs: timeOf(query?.sinceMs), untilMs: timeOf(query?.untilMs) });
-
-const needsPodMetadata = (field: string): boolean => field.startsWith(LABEL_PREFIX) || field === "workload";
 
 /** A value may be computed from a record, so it cannot be compared with the removed text. */
 function hasValuesFrom({ rule, alerts, history }: ListedRule, globs: readonly SourceGlob[]): boolean {
@@ -158,7 +156,7 @@ async function forgetOwn(
   globs: readonly SourceGlob[],
   { query, members, standsInFor, selection }: ForgetRequest,
 ): Promise<Outcome> {
-  const { catalog, log, node: self } = parts;
+  const { catalog, log } = parts;
   const search = parseSearch(query?.search ?? "");
   const removes = query?.dryRun === false;
   const records = new Map(selection?.streams.map(({ stream, offsetDeltas }) => [stream, offsetsOf(offsetDeltas)]));
@@ -168,7 +166,6 @@ async function forgetOwn(
     const forgotten = await catalog.forget({
       records,
       removes,
-      allowsHoles: self.view().members.every((member) => isRetired(member) || hasFeature(member, "storedView")),
       source,
       members: standsInFor.includes(source) ? members : undefined,
     });
@@ -197,7 +194,7 @@ function forward(member: Member, request: ForgetRequest, trust: Trust | undefine
     client.forget(request, new Metadata(), (error, response) => {
       client.close();
       if (error === null) resolve(response);
-      else if (error.code === status.UNIMPLEMENTED) reject(new Error("is starting, or runs an older version of logmr"));
+      else if (error.code === status.UNIMPLEMENTED) reject(new Error("is starting"));
       else
         reject(
           new Error(error.code === status.INVALID_ARGUMENT ? error.details : `is not responding at ${member.grpc}`),

@@ -233,8 +233,7 @@ async function* followAt(
     for await (const { batch } of call) yield batch;
   } catch (error) {
     const { code, details } = error as Partial<ServiceError>;
-    if (code === status.UNIMPLEMENTED) throw new FeedError("is starting, or runs a version without tail");
-    if (code === status.PERMISSION_DENIED) throw new FeedError("does not support rights on part of a source");
+    if (code === status.UNIMPLEMENTED) throw new FeedError("is starting");
     throw new FeedError(code === status.ABORTED ? details : NO_RESPONSE);
   } finally {
     clearTimeout(timeout);
