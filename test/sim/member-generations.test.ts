@@ -1,6 +1,5 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { isRetired } from "../../src/cluster/member.js";
-import { Absences } from "../../src/cluster/membership/absences.js";
 import { Dialer } from "../../src/cluster/membership/dialer.js";
 import { MemberTable } from "../../src/cluster/membership/member-table.js";
 import { MemberLifecycle } from "./member-generations.js";
@@ -28,7 +27,6 @@ const MUTATIONS: readonly [string, RegExp, () => (() => void)[]][] = [
     "a stopping node announces that it left",
     /excludes n\d, which was never retired/,
     () => [
-      replaceMethod(Absences, "translateLegacyLeave", () => (record) => record),
       replaceMethod(
         MemberTable,
         "merge",

@@ -1,14 +1,9 @@
 /** Injected bugs in failure detection, and in how a node reacts to it. */
 
-import type { NodeId } from "../../src/base/ids.js";
 import { JobCore } from "../../src/cluster/job/job-core.js";
-import type { Member } from "../../src/cluster/member.js";
-import { Absences } from "../../src/cluster/membership/absences.js";
 import { Membership } from "../../src/cluster/membership/membership.js";
 import type { MembershipInput } from "../../src/cluster/membership/membership-events.js";
 import type { MembershipMessage } from "../../src/cluster/membership/messages.js";
-import type { DriverPorts } from "../../src/node/driver/driver-config.js";
-import { decodeControl, encodeControl } from "../../src/node/driver/wire.js";
 import { type NamedMutation, replaceMethod, replacing } from "./mutation.js";
 import { CALM } from "./sim-options.js";
 
@@ -64,13 +59,6 @@ export const MEMBERSHIP_MUTATIONS: { readonly [name: string]: NamedMutation } = 
     found: /saw n\d at \d+ and then at \d+|views disagree/,
     withinSeeds: 50,
   },
-  "an older node's shutdown that is not translated": {
-    decorate: sayingLeft,
-    patch: () => replaceMethod(Absences, "translateLegacyLeave", () => (record) => record),
-    options: { ...CALM, nodes: 5, leaves: 2 },
-    found: /excludes n\d, which was never retired/,
-    withinSeeds: 20,
-  },
   "a timer that is not stopped": {
     decorate: (ports) => ({
       ...ports,
@@ -89,29 +77,6 @@ export const MEMBERSHIP_MUTATIONS: { readonly [name: string]: NamedMutation } = 
     withinSeeds: 20,
   },
 };
-
-/** Nodes announce their shutdown as they did before protocol version 3. */
-export function sayingLeft(ports: DriverPorts, self: NodeId): DriverPorts {
-  const { peerNetwork } = ports;
-  if (peerNetwork === null) return ports;
-  const asBefore = (bytes: Uint8Array): Uint8Array => {
-    const control = decodeControl(bytes);
-    if (control?.core !== "membership" || control.message.kind !== "news") return bytes;
-    const members = control.message.members.map((member): Member => {
-      if (member.id !== self || member.away === undefined) return member;
-      const { away: _away, ...record } = member;
-      return { ...record, state: "left", incarnation: member.incarnation - 1 };
-    });
-    return encodeControl({ core: "membership", message: { kind: "news", members } });
-  };
-  return {
-    ...ports,
-    peerNetwork: replacing(peerNetwork, {
-      send: (to, bytes) => peerNetwork.send(to, asBefore(bytes)),
-      publish: (bytes) => peerNetwork.publish(asBefore(bytes)),
-    }),
-  };
-}
 
 /** Returns the same input without anything about the node itself. */
 function withoutRecordOf(self: string, input: MembershipInput): MembershipInput {

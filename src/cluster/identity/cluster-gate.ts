@@ -1,15 +1,11 @@
 /**
  * Filters the input of {@link Membership}, admitting only nodes of this cluster. Two clusters that meet disconnect
  * before they exchange member records, so a wrong `--join` cannot merge them.
- *
- * Legacy nodes (protocol version 2) send no hello. A legacy node is admitted if it is already a member, if this node is
- * new and was configured to join it, or if it has no other members.
  */
 
 import type { NodeId } from "../../base/ids.js";
 import { isRetired, type Member, type View } from "../member.js";
 import type { Hello } from "../membership/hello.js";
-import { MemberTable } from "../membership/member-table.js";
 import type { MembershipInput } from "../membership/membership-events.js";
 import type { MembershipMessage } from "../membership/messages.js";
 import type { Protocol } from "../protocol.js";
@@ -21,7 +17,6 @@ export type GateEffect =
   /** Forward this input to the membership core, preserving order. */
   | { readonly kind: "pass"; readonly input: MembershipInput }
   | { readonly kind: "hello"; readonly to: NodeId; readonly hello: Hello }
-  | { readonly kind: "send"; readonly to: NodeId; readonly message: MembershipMessage }
   | { readonly kind: "hang-up"; readonly peer: NodeId }
   | { readonly kind: "persist"; readonly cluster: Uint8Array }
   /** The seed at `address` belongs to another cluster. */
@@ -43,7 +38,6 @@ interface Peer {
 
 /** Maximum buffered inputs per peer. Dropping more is safe because peers retransmit. */
 const MAX_BUFFERED = 64;
-const PING_NUMBER = 0;
 
 export class ClusterGate {
   readonly #protocol: Protocol;
@@ -168,8 +162,7 @@ export class ClusterGate {
   #onMessage(id: NodeId, input: MembershipInput & { readonly kind: "message" }): void {
     const peer = this.#peers.get(id);
     if (peer === undefined ? this.#isMember(id) : peer.isAdmitted) {
-      const isLegacy = peer?.hello === undefined;
-      this.#pass(isLegacy ? { ...input, message: this.#withoutForeignMembers(input.message) } : input);
+      this.#pass(peer === undefined ? { ...input, message: this.#withoutForeignMembers(input.message) } : input);
       return;
     }
     if (peer !== undefined && peer.buffered.length < MAX_BUFFERED) peer.buffered.push(input);
@@ -222,22 +215,10 @@ export class ClusterGate {
     for (const [id, peer] of this.#peers) {
       if (peer.isAdmitted) continue;
       const isLate = nowMs - peer.sinceMs >= helloMs;
-      if (peer.hello === undefined && isLate && this.#mayAdmitLegacy(id, peer)) this.#admit(peer);
-      else if (isLate && (peer.hello !== undefined || nowMs - peer.sinceMs >= NO_HELLO_TIMEOUT_FACTOR * helloMs))
+      if (isLate && (peer.hello !== undefined || nowMs - peer.sinceMs >= NO_HELLO_TIMEOUT_FACTOR * helloMs))
         this.#reject(nowMs, id, peer);
-      else if (nowMs - peer.helloSentAtMs >= helloRetryMs) {
-        this.#sendHello(nowMs, id, peer);
-        // A legacy node answers a ping with its own member record, and the ping reveals nothing about this cluster.
-        if (peer.hello === undefined && isLate) {
-          this.#effects.push({ kind: "send", to: id, message: { kind: "ping", number: PING_NUMBER, about: null } });
-        }
-      }
+      else if (nowMs - peer.helloSentAtMs >= helloRetryMs) this.#sendHello(nowMs, id, peer);
     }
-  }
-
-  #mayAdmitLegacy(id: NodeId, peer: Peer): boolean {
-    const { isFresh, sought } = this.#helloTo(id, peer);
-    return this.#isMember(id) || (isFresh && sought === "join") || isAlone(peer.buffered);
   }
 
   #reject(nowMs: number, id: NodeId, peer: Peer): void {
@@ -250,36 +231,21 @@ export class ClusterGate {
     if (address === undefined) return;
     this.#foreignAddresses.set(address, nowMs + this.#protocol.foreignRedialMs);
     if (!this.#seeds.includes(address)) return;
-    const clusters = { theirs: hello?.cluster ?? "(a released version)", ours: this.cluster };
+    const clusters = { theirs: hello?.cluster ?? "(unknown)", ours: this.cluster };
     this.#effects.push({ kind: "foreign-cluster", address, clusters });
   }
 
   /**
    * Drops the records of unknown nodes from other clusters, which gossip can deliver before the two clusters
-   * disconnect. A cluster with legacy members is exempt: it has no common ID yet, and its upgraded nodes discover each
-   * other only through legacy nodes.
+   * disconnect.
    */
   #withoutForeignMembers(message: MembershipMessage): MembershipMessage {
     if (message.kind !== "news" && message.kind !== "sync") return message;
     const isOurs = ({ id, cluster }: Member): boolean =>
       cluster === undefined || cluster === this.cluster || this.#isMember(id);
-    const isWhole = message.members.every(isOurs) || this.#view().members.some(isLegacy);
-    return isWhole ? message : { ...message, members: message.members.filter(isOurs) };
+    return message.members.every(isOurs) ? message : { ...message, members: message.members.filter(isOurs) };
   }
 }
 
-const isLegacy = ({ cluster, state }: Member): boolean => cluster === undefined && state !== "left";
-
 /** Timeout for a peer that sends no hello, as a multiple of `helloMs`. */
 const NO_HELLO_TIMEOUT_FACTOR = 5;
-
-/** Tests whether a legacy node has no other members: the digest of its table then equals that of its own record. */
-function isAlone(buffered: readonly MembershipInput[]): boolean {
-  const messages = buffered.flatMap((input) => (input.kind === "message" ? input.message : []));
-  const record = messages.flatMap((message) => (message.kind === "ack" ? (message.from ?? []) : [])).at(-1);
-  const digests = messages.flatMap((message) => (message.kind === "compare" ? message.digests : [])).at(-1);
-  if (record === undefined || digests === undefined) return false;
-  const table = new MemberTable();
-  table.merge(record, 0);
-  return table.digests(1).join("") === digests;
-}

@@ -4,7 +4,7 @@
  */
 
 import type { NodeId } from "../../base/ids.js";
-import { goneRecord, isRetired, type Member, type View } from "../member.js";
+import { goneRecord, type Member, type View } from "../member.js";
 import { isPlaced } from "../placement/ring.js";
 import type { Protocol } from "../protocol.js";
 import type { MemberTable } from "./member-table.js";
@@ -45,21 +45,6 @@ export class Absences {
     if (member.ephemeral === true) return goneRecord(member);
     const dead = { ...member, state: "dead" as const };
     return isExpected ? { ...dead, away: { returnMs: this.#protocol.returnMs } } : dead;
-  }
-
-  /**
-   * Before protocol version 3, a node announces `left` on a graceful shutdown, which would drop its files from every
-   * result. A node that saw it running overrides that record with `away` at a higher incarnation.
-   */
-  translateLegacyLeave(record: Member, known: Member | undefined): Member {
-    const isLegacyLeave =
-      record.state === "left" &&
-      record.gone !== true &&
-      !isRetired(record) &&
-      record.incarnation >= (known?.incarnation ?? 0);
-    if (!isLegacyLeave || known === undefined || known.state === "left") return record;
-    const away = { returnMs: this.#protocol.returnMs };
-    return { ...record, state: "dead", incarnation: record.incarnation + 1, away };
   }
 
   /** Tests whether this node is still looking for its seeds or for its previous members. */

@@ -75,11 +75,8 @@ export class MemberRecords {
   }
 
   /** Merges a peer's record of another member. Returns true if it superseded the known record. */
-  receive(nowMs: number, from: NodeId, received: Member): boolean {
-    const known = this.#table.get(received.id);
-    if (received.gone === true && known === undefined) return false;
-    const member = this.#absences.translateLegacyLeave(received, known);
-    if (member !== received) this.#updates.add(member.id);
+  receive(nowMs: number, from: NodeId, member: Member): boolean {
+    if (member.gone === true && this.#table.get(member.id) === undefined) return false;
     this.#detector.reported(nowMs, from, member);
     if (!this.#table.merge(member, nowMs)) return false;
     if (member.state !== "suspect") {

@@ -11,8 +11,6 @@ import type { MemberTable } from "./member-table.js";
 import type { MembershipEffect, RetireInput } from "./membership-events.js";
 import type { Outgoing } from "./prober.js";
 
-/** Older protocol versions neither retire on request nor confirm writes. */
-const CONFIRMING_VERSION = 3;
 /** Replicas in addition to this node, enough to survive the loss of two disks. */
 const OTHER_COPIES = 2;
 /** Maximum number of members asked for a replica. Some may not answer. */
@@ -80,7 +78,7 @@ export class Retirements {
       const member = this.#table.get(input.member);
       if (member === undefined) return this.#end(retirement);
       if (!isRetired(member)) {
-        const mayGo = isPlaced(member) && connected.has(member.id) && member.protocolVersion >= CONFIRMING_VERSION;
+        const mayGo = isPlaced(member) && connected.has(member.id);
         if (mayGo && nowMs - sinceMs < this.#protocol.drainMs + this.#protocol.acknowledgeMs) {
           if (retirement.isRequested) return [];
           retirement.isRequested = true;
@@ -97,8 +95,7 @@ export class Retirements {
     const record = this.#table.get(input.member);
     const others = [...connected].filter((id) => {
       const other = this.#table.get(id);
-      if (other === undefined || other.ephemeral === true) return false;
-      return isPlaced(other) && other.protocolVersion >= CONFIRMING_VERSION;
+      return other !== undefined && other.ephemeral !== true && isPlaced(other);
     });
     const isNew = retirement.retiredAtMs === undefined;
     retirement.retiredAtMs ??= nowMs;

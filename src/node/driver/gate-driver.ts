@@ -46,9 +46,6 @@ export class GateDriver {
         case "hello":
           peerNetwork?.send(effect.to, encodeControl({ core: "hello", message: effect.hello }));
           break;
-        case "send":
-          peerNetwork?.send(effect.to, encodeControl({ core: "membership", message: effect.message }));
-          break;
         case "hang-up":
           peerNetwork?.hangUp(effect.peer);
           break;
