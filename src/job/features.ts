@@ -6,11 +6,7 @@
 import { remedyFor, type VersionedMember } from "./releases.js";
 import {
   DROPPED_HOLDERS,
-  EMBEDDED_FIELDS,
-  FUNCTION_PREFIX,
   HEALTH_UPDATES,
-  INDEXES,
-  LIMITED_RIGHTS,
   LISTINGS,
   NESTED_VALUES,
   RELEASE_0_5,
@@ -18,6 +14,7 @@ import {
   REVISED_READERS,
   type Revisions,
   SCOPED_SILENCES,
+  SETTLED_IN_JOBS,
 } from "./revisions.js";
 import { STORED_VIEW_FEATURE } from "./stored-view.js";
 
@@ -29,11 +26,6 @@ interface FeatureDefinition {
 }
 
 const FEATURES = {
-  decodedEscapes: { revision: `${FUNCTION_PREFIX}decode_escapes`, without: "a search decodes fewer escapes" },
-  embeddedFields: { revision: EMBEDDED_FIELDS, without: "the fields inside messages are not columns" },
-  indexes: { revision: INDEXES, without: "a search uses no substring index" },
-  limitedRights: { revision: LIMITED_RIGHTS, without: "rights on part of a source cannot be enforced" },
-  fileTimes: { revision: LIMITED_RIGHTS, without: "the times of a log's first and last line are unknown" },
   healthUpdates: { revision: HEALTH_UPDATES, without: "every change of a member's health is gossiped" },
   storedView: {
     revision: STORED_VIEW_FEATURE,
@@ -111,7 +103,6 @@ const ALL_FEATURES = Object.keys(FEATURES) as readonly Feature[];
 
 /** The features that change how a query is planned. A job records each one that is on among its revisions. */
 const JOB_FEATURES: readonly Feature[] = [
-  "embeddedFields",
   "revisedReaders",
   "nestedValues",
   "podFields",
@@ -161,7 +152,10 @@ export function jobFeaturesOf(members: readonly VersionedMember[]): JobFeatures 
   const lacking = lackingFeatures(members, JOB_FEATURES);
   const supported = JOB_FEATURES.filter((feature) => lacking[feature] === undefined);
   return {
-    revisions: Object.fromEntries(supported.map((feature) => [FEATURES[feature].revision, 1])),
+    revisions: {
+      ...SETTLED_IN_JOBS,
+      ...Object.fromEntries(supported.map((feature) => [FEATURES[feature].revision, 1])),
+    },
     ...(supported.length < JOB_FEATURES.length && { lackingFeatures: lacking }),
   };
 }

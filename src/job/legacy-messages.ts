@@ -80,6 +80,3 @@ export function parseLegacyRefusal(message: string): string | undefined {
   if (message.includes("request.sql is empty")) return "NO_USER_CODE";
   return message.includes("of this JOIN did not come with the query") ? "NO_JOINED_SOURCES" : undefined;
 }
-
-/** Whether the detail of a failed pull says that the job's own code is at fault. */
-export const isLegacyCodeFailure = (detail: string): boolean => detail.includes("the job's code failed");

@@ -23,12 +23,6 @@ export const USER_CODE_REVISIONS: Revisions = { [USER_CODE]: 1 };
 export const MICROSECOND_RANGE = "feature:microsecond-range";
 
 /**
- * A job with this revision reads the fields inside text, and the messages inside journal entries. While any member lacks it,
- * jobs are planned without both, so that a cluster keeps answering during an upgrade.
- */
-export const EMBEDDED_FIELDS = "feature:embedded-fields";
-
-/**
  * A job with this revision sees the elements of arrays, and may use the SQL that came with them. While any member lacks it, jobs
  * are planned as in version 0.3.0.
  */
@@ -78,6 +72,14 @@ export const RELEASE_0_5 = "release:0.5";
 
 /** Stands for all changes of release 0.6. */
 export const RELEASE_0_6 = "release:0.6";
+
+/**
+ * The features of earlier releases, which are now always on. Every job still records them, because a node of 0.5 would otherwise
+ * compile it as one of those releases does. Never remove a name.
+ */
+export const SETTLED_IN_JOBS: Revisions = {
+  "feature:embedded-fields": 1,
+};
 
 /** What a node computes, or what a job requires. */
 export interface Semantics {

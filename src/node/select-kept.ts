@@ -153,12 +153,7 @@ async function leftoversOf(logs: SearchedLogs, search: Search, range: Extent): P
     ...wider,
     root: { kind: "and", operands: [wider.root, { kind: "not", operand: search.root }] },
   });
-  const scope = {
-    hasNodes: true,
-    decodesEscapes: logs.traits.decodesEscapes,
-    hasContainerText: false,
-    hasTemplates: false,
-  };
+  const scope = { hasNodes: true, hasContainerText: false, hasTemplates: false };
   const sql = `SELECT NULL, _node, _file, _offset FROM unparsed() WHERE ${new SearchCompiler([values], scope).predicate(values)} LIMIT ${PAGE_ROWS}`;
   const unparsed = await logs.stream(
     { sql },

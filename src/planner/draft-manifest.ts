@@ -3,7 +3,6 @@
 import { definedOnly } from "../base/defined-only.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
 import { formatByName, hasRevisedSteps, isInferred, shortName, withTextForBlanks } from "../engine/front/formats.js";
-import { hasFeature } from "../job/features.js";
 import type { FileKind } from "../job/manifest.js";
 import type { ManifestEntry } from "../job/manifest-entry.js";
 import { fileName } from "../job/missing-input.js";
@@ -70,8 +69,7 @@ export function draftManifest(
     nowMs: header.nowMs,
   });
   const described = found.map(({ format }) => format);
-  const readsMessages = hasFeature(header, "embeddedFields");
-  const scanned = readsMessages ? formatsToScan(described, request.format) : described;
+  const scanned = formatsToScan(described, request.format);
   const isListed = explicit.length < found.length;
   const withText = withTextForBlanks(scanned, (file) => found[file]?.description.doubts);
   const formats = isListed ? scanned : unifyFormats({ formats: withText, filesByFrom });

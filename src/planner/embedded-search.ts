@@ -25,7 +25,6 @@ const isSearchable = (format: string): boolean => hasFreeText(formatByName(forma
 
 /** Whether the records of some files may have a field in their text that no search has found yet. */
 export const mayHaveEmbeddedFields = (state: QueryState, from: string | null): boolean =>
-  uses(state, "embeddedFields") &&
   !hasDeclaredColumns(state.request) &&
   [...new Set(Array.from(filesOf(state, from), (file) => state.formats[file] ?? "plain"))].some(isSearchable);
 
@@ -73,7 +72,6 @@ export function formatsWithEmbeddedField({ state, from, name }: Lookup, values: 
 
 /** Returns {@link EMBEDDED_NAMES}, and the columns with {@link EMBEDDED_PREFIX} that the query names. They need no search. */
 export function embeddedFieldColumns(state: QueryState, formats: readonly string[]): readonly FieldName[] {
-  if (!uses(state, "embeddedFields")) return [];
   const found = new Set(formats.flatMap(embeddedKeysOf).map(({ name }) => name.toLowerCase()));
   const definition = literalOf("string", JSON.stringify([...found].sort()));
   const queries = [state.request.sql, ...(state.request.also ?? [])].filter((sql) => sql.includes(EMBEDDED_PREFIX));

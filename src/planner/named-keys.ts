@@ -19,7 +19,7 @@ import { columnNamesOf, FieldNames, fieldsOfMap } from "../engine/front/sql.js";
 import type { GuessedType, MapPlan, RecordKey } from "../engine/plan.js";
 import { fieldsOfFormats } from "../sources/model/format-fields.js";
 import { isPrefixed, typingOf } from "./embedded-search.js";
-import { hasDeclaredColumns, type QueryState, readersOf, uses } from "./query-state.js";
+import { hasDeclaredColumns, type QueryState, readersOf } from "./query-state.js";
 
 /** A pair of such a name in a message is about something else: another event, or the pod that a controller works on. */
 const NEVER_EMBEDDED =
@@ -36,9 +36,7 @@ export function withRecordKeys(
   const names = [...fieldsOfMap(map)].sort();
   const isKeyed = formats.some((format) => keyedSpecOf(format) !== undefined);
   const isInText = (name: string): boolean =>
-    uses(state, "embeddedFields") &&
-    !NEVER_EMBEDDED.test(name) &&
-    formats.some((format) => mayEmbed(formatByName(format), name));
+    !NEVER_EMBEDDED.test(name) && formats.some((format) => mayEmbed(formatByName(format), name));
   if (!isKeyed && !names.some((name) => isPrefixed(name) || isInText(name))) return map;
   const fields = new FieldNames(
     fieldsOfFormats(formats, readersOf(state)).filter(

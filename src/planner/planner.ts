@@ -175,7 +175,7 @@ export class SourcePlanner implements Planner {
     planned: Manifest | PlanRefusal,
     done: (outcome: Manifest | PlanRefusal) => void,
   ): void {
-    if ("code" in planned || !mayUseIndexes(planned, job.view)) {
+    if ("code" in planned || !mayUseIndexes(planned)) {
       done(planned);
       return;
     }
@@ -322,9 +322,9 @@ function planContinuation(job: PlanJob, header: Header, earlier: Manifest, submi
   const features = jobFeaturesOf(job.view.members);
   const revisions = { ...requestRevisions(job.request, formats, job.view.members), ...features.revisions };
   // The formats and the listings of the earlier job may depend on these features.
-  const changed = (
-    ["revisedReaders", "textReaders", "checkedSamples", "embeddedFields", "listedSelections"] as const
-  ).some((feature) => hasFeature({ revisions }, feature) !== hasFeature(earlier, feature));
+  const changed = (["revisedReaders", "textReaders", "checkedSamples", "listedSelections"] as const).some(
+    (feature) => hasFeature({ revisions }, feature) !== hasFeature(earlier, feature),
+  );
   if (changed) return undefined;
   if (earlier.dropped !== undefined && !mayDropHolders({ revisions })) return undefined;
   const manifest = planNextScan(continueManifest(earlier, { ...header, ...features, revisions, submittedMs }));

@@ -6,7 +6,6 @@
 import { groupsOf } from "../base/group-by.js";
 import type { Member, View } from "../cluster/member.js";
 import { needlesFor } from "../engine/front/text-index.js";
-import { supports } from "../job/features.js";
 import {
   holderOf,
   type IndexedFiles,
@@ -47,12 +46,11 @@ const searchedJobOf = (manifest: Manifest, questions: IndexSearch["questions"]):
   isOldSkipped: manifest.request.seek?.sinceMs !== undefined,
 });
 
-/** Every member must support indexes, because any of them may merge or continue the job. */
-export function mayUseIndexes(manifest: Manifest, { members }: View): boolean {
+export function mayUseIndexes(manifest: Manifest): boolean {
   const { request, inputs, indexed } = manifest;
   if (request.ignoresIndexes === true || inputs !== undefined || indexed !== undefined) return false;
   const job = searchedJobOf(manifest, []);
-  return supports(members, "indexes") && job.files.some((file) => isCandidate(job, file));
+  return job.files.some((file) => isCandidate(job, file));
 }
 
 /** A search for the newest matches skips old files only for now, so it gains from knowing that they have none. */

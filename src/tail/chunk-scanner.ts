@@ -114,7 +114,6 @@ export class ChunkScanner {
     const compiler = new SearchCompiler([this.#search], {
       hasNodes: false,
       ...chunk.scope,
-      decodesEscapes: true,
       readsArrays: true,
     });
     this.compiler = compiler;

@@ -30,11 +30,11 @@ export interface RuleResult extends AnalysisResult {
 export interface RunRuleQuery {
   /** Runs a query, allowing an incomplete result. */
   (request: RuleRequest): Promise<RuleResult>;
-  /** Describes the logs that the queries read. The default is a cluster that may have nodes of release 0.2. */
+  /** Describes the logs that the queries read. The default is a cluster. */
   readonly scope?: SearchScope | undefined;
 }
 
-export const scopeOf = (run: RunRuleQuery): SearchScope => run.scope ?? { hasNodes: true, decodesEscapes: false };
+export const scopeOf = (run: RunRuleQuery): SearchScope => run.scope ?? { hasNodes: true };
 
 /** The first and the last tick to observe. They are equal in a live evaluation. */
 export interface TickSpan {

@@ -13,7 +13,7 @@ export interface SearchedLogs {
   readonly fields: ReadonlySet<string>;
   readonly traits: Pick<
     SearchScope,
-    "hasNodes" | "hasContainerText" | "hasTemplates" | "decodesEscapes" | "readsArrays" | "hasStructuredLog" | "lacking"
+    "hasNodes" | "hasContainerText" | "hasTemplates" | "readsArrays" | "hasStructuredLog" | "lacking"
   >;
   /** The local files. Empty on a cluster. */
   readonly paths: readonly string[];

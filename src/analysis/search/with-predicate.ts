@@ -11,13 +11,12 @@ export async function searchScopeOf(
   { fields, traits, paths }: Logs,
   searches: readonly Search[],
 ): Promise<SearchScope> {
-  const { hasNodes, hasContainerText, hasTemplates, hasStructuredLog, decodesEscapes, readsArrays } = traits;
+  const { hasNodes, hasContainerText, hasTemplates, hasStructuredLog, readsArrays } = traits;
   const scope = {
     hasNodes,
     hasContainerText,
     hasTemplates,
     hasStructuredLog,
-    decodesEscapes,
     readsArrays,
     lacking: traits.lacking,
     columns: fields,

@@ -7,7 +7,6 @@ import { groupBy } from "../../base/group-by.js";
 import { sqlString } from "../../base/sql-text.js";
 import { embeddedValuesOf } from "../../engine/front/search.js";
 import type { ResultColumn, Value } from "../../job/result.js";
-import { probingEmbeddedFields } from "../embedded-support.js";
 import type { RunQuery } from "../run-query.js";
 import {
   columnDimensions,
@@ -84,16 +83,13 @@ export async function sampleValues(
   const clauses = `FROM logs WHERE ${chosen.join(" OR ")}
     ORDER BY CASE ${ranks.join(" ")} END LIMIT ${sum(strata.map(({ size }) => size))}`;
   const range = rangeOf(hullOf(strata.map(({ window }) => window)));
-  const { result, readsEmbeddedFields } = await probingEmbeddedFields((probe) =>
-    run({ sql: `SELECT ${select.join(", ")}, ${probe} ${clauses}`, ...range }),
-  );
-  const { rows } = result.table;
+  const { rows } = (await run({ sql: `SELECT ${select.join(", ")} ${clauses}`, ...range })).table;
   const names = new Set(columns.flatMap(({ name }) => [name, name.slice(name.lastIndexOf(".") + 1)]));
   const embedded = rows.map((row) =>
     embeddedValuesOf({ raw: String(row[strata.length]), message: String(row[strata.length + 1]) }),
   );
   const hasFields = embedded.some((fields) => [...fields.keys()].some((name) => !names.has(name)));
-  const usable = hasFields && readsEmbeddedFields ? embedded : [];
+  const usable = hasFields ? embedded : [];
   const records = rows.map((row, index) => ({
     row,
     ...valuesOf(row.slice(strata.length), dimensions, names, usable[index]),

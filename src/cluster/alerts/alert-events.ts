@@ -28,13 +28,13 @@ export type AttemptResult =
   | { readonly outcome: "pending" | "failed"; readonly error: string };
 
 export type AlertMessage = SyncMessage & {
-  /** Absent from nodes of version 0.2, which ignore dashboards and views. */
+  /** A node of 0.5 sends no dashboards or views to a peer that omits this. */
   readonly keepsSaved?: true;
 };
 
 type SyncMessage =
   /** Starts a sync. A peer with a different digest replies with its index. `savedDigest` covers the dashboards and views. */
-  | { readonly kind: "digest"; readonly digest: string; readonly savedDigest?: string }
+  | { readonly kind: "digest"; readonly digest: string; readonly savedDigest: string }
   /** The digest of each entry, by key. */
   | { readonly kind: "index"; readonly digests: readonly (readonly [string, string])[] }
   | {

@@ -17,8 +17,6 @@ const MAX_SYNC_CHARACTERS = 1024 * 1024;
 interface Commit {
   readonly deadlineMs: number;
   readonly stored: Set<NodeId>;
-  /** Set if it has dashboards or views: the older nodes that have acknowledged it, although they ignore those. */
-  readonly ignoredBy: Set<NodeId> | undefined;
   isWrittenHere: boolean;
   readonly done: (outcome: Replicated) => void;
 }
@@ -73,8 +71,7 @@ export class AlertReplication {
     this.#merge(nowMs, entries);
     this.#lastCommit += 1;
     const deadlineMs = nowMs + this.#protocol.alertCommitMs;
-    const ignoredBy = entries.some(isSaved) ? new Set<NodeId>() : undefined;
-    const commit: Commit = { deadlineMs, stored: new Set(), ignoredBy, isWrittenHere: false, done };
+    const commit: Commit = { deadlineMs, stored: new Set(), isWrittenHere: false, done };
     this.#commits.set(this.#lastCommit, commit);
     this.#afterNextWrite.push((isDurable) => {
       commit.isWrittenHere = true;
@@ -87,17 +84,15 @@ export class AlertReplication {
     const peer = this.#peers.get(from);
     if (peer !== undefined) peer.hasResponded = true;
     const reply = (answer: AlertMessage): void => this.#send(from, answer);
-    // An older node would otherwise be sent the same dashboards in every sync, ahead of the rules that it lacks.
-    const isShared = (entry: Entry): boolean => message.keepsSaved === true || !isSaved(entry);
     switch (message.kind) {
       case "digest": {
         const { digest, savedDigest } = this.#digests();
-        const isSame = message.digest === digest && (message.savedDigest ?? savedDigest) === savedDigest;
-        reply(isSame ? { kind: "entries", entries: [] } : { kind: "index", digests: this.#index(isShared) });
+        const isSame = message.digest === digest && message.savedDigest === savedDigest;
+        reply(isSame ? { kind: "entries", entries: [] } : { kind: "index", digests: this.#index() });
         return;
       }
       case "index": {
-        const [own, other] = [new Map(this.#index(isShared)), new Map(message.digests)];
+        const [own, other] = [new Map(this.#index()), new Map(message.digests)];
         const differs = (key: string): boolean => own.get(key) !== other.get(key);
         reply({ ...this.#batchOf([...own.keys()].filter(differs)), wants: [...other.keys()].filter(differs) });
         return;
@@ -111,11 +106,9 @@ export class AlertReplication {
         this.#afterNextWrite.push((isDurable) => isDurable && reply({ kind: "stored", commit }));
         return;
       }
-      case "stored": {
-        const { stored, ignoredBy = stored } = this.#commits.get(message.commit) ?? {};
-        (message.keepsSaved === true ? stored : ignoredBy)?.add(from);
+      case "stored":
+        this.#commits.get(message.commit)?.stored.add(from);
         return;
-      }
     }
   }
 
@@ -157,9 +150,8 @@ export class AlertReplication {
 
   /** Ends the commits that are complete or overdue, and starts a write if one is due. A first copy may take longer. */
   settle({ nowMs, view }: AlertContext): void {
-    for (const [number, { deadlineMs, stored, ignoredBy, isWrittenHere, done }] of this.#commits) {
-      const isAwaited = ({ id }: Member): boolean =>
-        this.#mayRespond(nowMs, id) && !stored.has(id) && !ignoredBy?.has(id);
+    for (const [number, { deadlineMs, stored, isWrittenHere, done }] of this.#commits) {
+      const isAwaited = ({ id }: Member): boolean => this.#mayRespond(nowMs, id) && !stored.has(id);
       const graceMs = stored.size === 0 && !isWrittenHere ? this.#protocol.durabilityMs : 0;
       if (nowMs < deadlineMs + graceMs && (!isWrittenHere || view.members.some(isAwaited))) continue;
       this.#commits.delete(number);
@@ -210,7 +202,7 @@ export class AlertReplication {
   }
 
   /** In insertion order, in which a rule precedes its parts. */
-  #index(includes: (entry: Entry) => boolean): readonly (readonly [string, string])[] {
+  #index(includes: (entry: Entry) => boolean = () => true): readonly (readonly [string, string])[] {
     return this.#table
       .all()
       .filter(includes)

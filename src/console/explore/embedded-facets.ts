@@ -19,7 +19,7 @@ export const facetName = (column: string): string =>
 
 /** Returns the query for a sample, or undefined if the logs have no such fields. It is an aggregate, so that it can share a scan. */
 export function embeddedSampleSql({ fields, traits }: Snapshot): string | undefined {
-  if (!traits.decodesEscapes || (traits.hasAccessLog && !fields.has("_message"))) return undefined;
+  if (traits.hasAccessLog && !fields.has("_message")) return undefined;
   const texts = ["_raw", "coalesce(_message, _raw)"].map(
     (text) => `min_by(left(${text}, ${MAX_CHARACTERS}), _offset % 997)`,
   );

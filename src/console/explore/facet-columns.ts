@@ -1,6 +1,5 @@
 /** Chooses the columns whose values are worth counting, from a sample of the newest records. */
 
-import { probingEmbeddedFields } from "../../analysis/embedded-support.js";
 import { dimensionsOf } from "../../analysis/series/fields.js";
 import { sqlName } from "../../base/sql-text.js";
 import type { Snapshot } from "../../client/query-client.js";
@@ -92,9 +91,7 @@ export async function facetColumns(
     .sort((left, right) => left.rank - right.rank);
   const chosen = ranked.slice(0, MAX_FIELDS).map(({ name }) => name);
   const node = snapshot.traits.hasNodes ? ["_node"] : [];
-  // Nodes of release 0.2 lack `_workload`, as they do `decode_escapes`.
-  const supported = POD_COLUMNS.filter((name) => name !== "_workload" || snapshot.traits.decodesEscapes);
-  const pods = parsePodPath(String(file)) === undefined ? [] : supported;
+  const pods = parsePodPath(String(file)) === undefined ? [] : POD_COLUMNS;
   return [
     ...new Set([
       ...pods,
@@ -117,14 +114,12 @@ async function sampleEnds(
   search: Search,
 ): Promise<{ readonly row: readonly Value[]; readonly embedded: readonly string[] }> {
   const sampleSql = embeddedSampleSql(snapshot);
-  const { result, readsEmbeddedFields } = await probingEmbeddedFields((probe) =>
-    snapshot.query({
-      sql: `SELECT ${aggregates.join(", ")}, min(${sampleSql === undefined ? "''" : probe}) FROM records()`,
-      also: sampleSql === undefined ? [] : [sampleSql],
-      seek: { newestBytes: SAMPLE_BYTES },
-    }),
-  );
+  const result = await snapshot.query({
+    sql: `SELECT ${aggregates.join(", ")} FROM records()`,
+    also: sampleSql === undefined ? [] : [sampleSql],
+    seek: { newestBytes: SAMPLE_BYTES },
+  });
   const [sample] = result.also;
-  const embedded = sample && readsEmbeddedFields ? embeddedFacets(snapshot, search, sample.table) : [];
+  const embedded = sample ? embeddedFacets(snapshot, search, sample.table) : [];
   return { row: result.table.rows[0] ?? [], embedded };
 }

@@ -9,8 +9,6 @@ export interface SearchScope {
   readonly hasNodes: boolean;
   /** For local files, the SQL for the name that `logmr why` gives to a record's machine. Undefined if there is none. */
   readonly machine?: string | undefined;
-  /** Whether every node that may scan the logs has `decode_escapes`. */
-  readonly decodesEscapes: boolean;
   /** Whether every node sees the elements of arrays, and compares addresses. */
   readonly readsArrays?: boolean | undefined;
   /** The features that are off because of outdated members, for notes. */
@@ -29,14 +27,13 @@ export interface SearchScope {
   readonly columns?: ReadonlySet<string> | undefined;
 }
 
-type ClusterScope = Pick<SearchScope, "hasNodes" | "decodesEscapes" | "readsArrays" | "needsRowKeys" | "lacking">;
+type ClusterScope = Pick<SearchScope, "hasNodes" | "readsArrays" | "needsRowKeys" | "lacking">;
 
-/** Returns the scope of a cluster with these members. Those of release 0.2 would decline a job with `decode_escapes`. */
+/** Returns the scope of a cluster with these members. */
 export function clusterScope(members: readonly VersionedMember[]): ClusterScope {
-  const lacking = lackingFeatures(members, ["decodedEscapes", "arraySearch", "actorColumns"]);
+  const lacking = lackingFeatures(members, ["arraySearch", "actorColumns"]);
   return {
     hasNodes: true,
-    decodesEscapes: lacking.decodedEscapes === undefined,
     readsArrays: lacking.arraySearch === undefined,
     needsRowKeys: lacking.arraySearch !== undefined,
     lacking,

@@ -14,25 +14,27 @@ export const MAX_PREDICATE_BYTES = 48 * 1024;
 /**
  * Returns a condition for `FROM records()`, which can be NULL instead of false. A test of a name that `isField` rejects is
  * searched for as text. If it accepts {@link CONTAINER_TEXT}, text is also found where a container runtime split the line.
- * If it accepts {@link EMBEDDED_NAMES}, a test of a field inside text also matches as text. Throws a QueryError that points into the search text.
+ * If it accepts {@link EMBEDDED_NAMES}, a test of a field inside text also matches as text. Unless `decodes` is
+ * false, text is also found after decoding its escapes. Throws a QueryError that points into the search text.
  */
 export function searchPredicate(
   search: Search,
   isField: (name: string) => boolean = (name) => !isOptionalColumn(name),
-  scope: SearchScope = { hasNodes: false, decodesEscapes: true },
+  scope: SearchScope = { hasNodes: false },
+  decodes = true,
 ): string {
   const { text, root } = search;
   const isWrapped = isField(CONTAINER_TEXT);
   const textTest = (pattern: Pattern): string =>
     anyOf([
-      ...textTests("_raw", pattern, scope.decodesEscapes, isWrapped),
-      ...(isWrapped ? textTests(sqlName(CONTAINER_TEXT), pattern, scope.decodesEscapes) : []),
+      ...textTests("_raw", pattern, decodes, isWrapped),
+      ...(isWrapped ? textTests(sqlName(CONTAINER_TEXT), pattern, decodes) : []),
       ...(isField(FILLED_MESSAGE) && hasSeveralWords(pattern) ? [filledTest(pattern, isWrapped)] : []),
     ]);
   // One `error=…` in a log must not hide the matches of `ERROR:root`. The compiler folds the constant test.
   const asTextToo = (test: FieldTest): readonly string[] => {
     const { name, operator, asText } = test;
-    if (operator !== ":" || !scope.decodesEscapes || !isField(EMBEDDED_NAMES) || scope.columns?.has(name)) return [];
+    if (operator !== ":" || !decodes || !isField(EMBEDDED_NAMES) || scope.columns?.has(name)) return [];
     const isEmbedded = `contains(${sqlName(EMBEDDED_NAMES)}, ${sqlString(JSON.stringify(name.toLowerCase()))})`;
     const zone = name === ZONE ? [fieldTest(text, '"_zone"', test)] : [];
     return [`${isEmbedded} AND ${anyOf([...zone, textTest(asText)])}`];
@@ -65,8 +67,8 @@ export function searchPredicate(
   };
   const predicate = root.kind === "or" ? nested(root) : compile(root);
   // Decoding doubles the size of a search for a long list of IDs.
-  const isTooLong = scope.decodesEscapes && Buffer.byteLength(predicate) > MAX_PREDICATE_BYTES;
-  return isTooLong ? searchPredicate(search, isField, { ...scope, decodesEscapes: false }) : predicate;
+  const isTooLong = decodes && Buffer.byteLength(predicate) > MAX_PREDICATE_BYTES;
+  return isTooLong ? searchPredicate(search, isField, scope, false) : predicate;
 }
 
 /** Whether a search has text that can span a template and its values. A single word is in one of them, and so in the record. */

@@ -10,12 +10,7 @@ const CRI_PART = "(?m)^[^ ]+ std(?:out|err) P ";
  * Returns the conditions, of which any suffices, for finding a pattern in a column either as it is written or with its
  * escapes decoded. They can be NULL instead of false. `mayHaveParts` is set if the text may have CRI's partial lines.
  */
-export function textTests(
-  column: string,
-  pattern: Pattern,
-  decodesEscapes: boolean,
-  mayHaveParts = false,
-): readonly string[] {
+export function textTests(column: string, pattern: Pattern, decodes: boolean, mayHaveParts = false): readonly string[] {
   const decoded = `decode_escapes(${column})`;
   if (pattern.kind === "regex") {
     const [byLine, whole] = [sqlString(regexOf(pattern)), sqlString(regexOf(pattern, "text"))];
@@ -25,13 +20,13 @@ export function textTests(
         ? `${column} ~ ${byLine} AND (${column} !~ ${sqlString(CRI_PART)} OR ${column} ~ ${whole})`
         : `${column} ~ ${byLine}`;
     // An escaped line break does not start a line, or else /^[^{]/ would match JSON records.
-    return decodesEscapes ? [written, `${decoded} ~ ${whole}`] : [written];
+    return decodes ? [written, `${decoded} ~ ${whole}`] : [written];
   }
   const parts = partsOf(pattern).filter((part) => part !== "");
   if (parts.length === 0) return ["true"];
   const isCaseIgnored = ignoresCase(pattern);
   const written = substringTest(column, parts, isCaseIgnored);
-  if (decodesEscapes)
+  if (decodes)
     return [written, substringTest(decoded, parts, isCaseIgnored), ...xmlTests(column, parts, isCaseIgnored)];
   if (!OFTEN_ESCAPED.test(parts.join(""))) return [written];
   return [`${column} ~ ${sqlString(regexOfSpellings(parts, isCaseIgnored))}`];

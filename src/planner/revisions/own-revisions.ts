@@ -6,7 +6,6 @@ import { WRITTEN_TIMES } from "../../engine/plan.js";
 import { VERSIONED_STEPS } from "../../job/manifest.js";
 import {
   DROPPED_HOLDERS,
-  EMBEDDED_FIELDS,
   FORMAT_PREFIX,
   FUNCTION_PREFIX,
   LIMITED_RIGHTS,
@@ -17,6 +16,7 @@ import {
   RELEASE_0_6,
   REVISED_READERS,
   type Revisions,
+  SETTLED_IN_JOBS,
   SQL_SYNTAX,
 } from "../../job/revisions.js";
 import { STORED_VIEW_FEATURE } from "../../job/stored-view.js";
@@ -56,7 +56,7 @@ export const VERSIONED_NAMES: ReadonlySet<string> = new Set([
   DROPPED_HOLDERS,
   MICROSECOND_RANGE,
   LISTINGS,
-  EMBEDDED_FIELDS,
+  ...Object.keys(SETTLED_IN_JOBS),
   LIMITED_RIGHTS,
   SQL_SYNTAX,
   STORED_VIEW_FEATURE,

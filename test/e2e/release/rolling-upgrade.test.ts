@@ -6,15 +6,11 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { TailProcess } from "../../support/clusters/tail-cluster.js";
 import { type NodeProcess, Processes, runClient } from "../../support/node-process.js";
 import { eventually } from "../../support/polling.js";
 import { nodeFile } from "../../support/spawn-node.js";
 
-const RELEASES = [
-  { version: "0.2", variable: "LOGMR_RELEASED" },
-  { version: "0.3", variable: "LOGMR_RELEASED_0_3" },
-];
+const RELEASES = [{ version: "0.3", variable: "LOGMR_RELEASED_0_3" }];
 const NAMES = ["one", "two", "three"];
 const LINES_PER_FILE = 120;
 
@@ -136,58 +132,6 @@ function upgradeFrom({ version, variable }: (typeof RELEASES)[number]) {
   test("a new client gets exact answers through a new node", () => expectAnswers(newClient, "three"));
   test("a new client gets exact answers through an old node", () => expectAnswers(newClient, "one"));
   test("an old client gets exact answers through a new node", () => expectAnswers(oldClient, "three"));
-
-  if (version === "0.2")
-    test("old nodes refuse a user who may read part of a source, and never widen the rights", async () => {
-      const variables = { XDG_CONFIG_HOME: join(directory, "limited") };
-      const limited = (through: string, ...flags: string[]) =>
-        runClient([...flags, "--node", nodes.get(through).grpc], variables);
-      const grant = ["--data-dir", dataDirOf("three"), "--user", "ada", "--sources", "web:app.json"];
-      const token = (await newClient(["cluster", "token", ...grant])).stdout.trim();
-      const login = (through: string) => runClient(["login", nodes.get(through).listen, "--token", token], variables);
-      expect((await login("one")).stderr).toContain("does not support rights on part of a source");
-      expect((await login("three")).code).toBe(0);
-
-      const files = ["query", "SELECT DISTINCT _node, _file FROM 'web:*'"];
-      expect(await limited("one", ...files)).toMatchObject({
-        stdout: "",
-        stderr: expect.stringContaining("does not identify a user"),
-      });
-      expect(await limited("three", ...files)).toMatchObject({
-        stdout: "",
-        stderr: expect.stringContaining("do not support rights on part of a source"),
-      });
-      expect(await limited("three", ...files, "--allow-incomplete")).toMatchObject({
-        code: 4,
-        stdout: '{"_node":"three","_file":"web:app.json"}\n',
-      });
-
-      const tail = new TailProcess(["web:", "--node", nodes.get("three").grpc], undefined, variables);
-      processes.adopt(tail.process);
-      await tail.until(() =>
-        JSON.stringify([tail.gaps, tail.stderr]).includes("does not support rights on part of a source"),
-      );
-      await tail.interrupt();
-      expect(tail.records.filter(({ node, file }) => node !== "three" || file !== "web:app.json")).toEqual([]);
-
-      // With this many rules, an old node evaluates some. Their intervals differ, so that each has its own place on the ring.
-      const rules = Array.from({ length: 16 }, (_, index) => ({
-        name: `rule-${index}`,
-        sources: ["web"],
-        every: `${5 + index}s`,
-        window: `${5 + index}s`,
-        search: "needle",
-        above: 0,
-      }));
-      writeFileSync(join(directory, "rules.yaml"), JSON.stringify({ rules }));
-      const applied = await limited("three", "alerts", "apply", join(directory, "rules.yaml"));
-      expect(applied.code, applied.stderr).toBe(0);
-      const refused = await eventually(async () => {
-        const seen = JSON.parse((await limited("three", "alerts", "list", "--output", "json")).stdout);
-        return { found: seen.find(({ evaluatedBy }) => ["one", "two"].includes(evaluatedBy)), seen };
-      });
-      expect(refused).toMatchObject({ state: "unknown", reason: expect.stringContaining("may not read web") });
-    });
 
   test("afterwards, the nodes have their identities, credentials and jobs", async () => {
     await restart("one", "this");

@@ -5,10 +5,12 @@ import { fieldNamesOf, searchPredicate } from "../../../src/engine/search/search
 
 /** Omits the second test of each term, on the decoded text. */
 const sqlOf = (text: string): string =>
-  searchPredicate(parseSearch(text), (name) => !["db", "node", "container text", "filled message"].includes(name), {
-    hasNodes: true,
-    decodesEscapes: false,
-  });
+  searchPredicate(
+    parseSearch(text),
+    (name) => !["db", "node", "container text", "filled message"].includes(name),
+    { hasNodes: true },
+    false,
+  );
 
 test("a term is also tested on the decoded text, where an escaped line break does not start a line", () => {
   expect(searchPredicate(parseSearch("Pool /^A/"))).toBe(

@@ -4,14 +4,7 @@ import { updatesOf } from "../../../src/cluster/membership/list-exchange.js";
 import { decodeMembershipMessage, encodeMembershipMessage } from "../../../src/cluster/membership/messages.js";
 import { placementOf } from "../../../src/cluster/placement/placement.js";
 import { type Manifest, SEMANTICS_VERSION, treeShapeOf } from "../../../src/job/manifest.js";
-import {
-  EMBEDDED_FIELDS,
-  MAX_REVISIONS,
-  NESTED_VALUES,
-  RELEASE_0_5,
-  REVISED_READERS,
-  type Revisions,
-} from "../../../src/job/revisions.js";
+import { MAX_REVISIONS, NESTED_VALUES, RELEASE_0_5, type Revisions } from "../../../src/job/revisions.js";
 import { rootOf } from "../../../src/job/tree.js";
 import { VertexKeys } from "../../../src/job/vertex-key.js";
 import { BASELINE } from "../../../src/planner/revisions/baseline.js";
@@ -53,32 +46,6 @@ test("records with many revisions are split into messages that peers accept", ()
   const members = Array.from({ length: 100 }, (_, at) => ({ ...memberOf({ name: `n${at}` }), revisions }));
   const decoded = updatesOf(members).map((message) => decodeMembershipMessage(encodeMembershipMessage(message)));
   expect(decoded.flatMap((message) => (message?.kind === "news" ? message.members : []))).toEqual(members);
-});
-
-describe("fields inside text and the messages of the journal", () => {
-  const older = { [EMBEDDED_FIELDS]: 0 };
-
-  test("are searched for only if every member supports them", async () => {
-    const sql = "SELECT user FROM 'web:*.log'";
-    expect(expectManifest(await besideNode({}, "monolog").plan(sql)).revisions).toMatchObject({ [EMBEDDED_FIELDS]: 1 });
-    const refusal = { code: "invalid-query", queryError: { column: "user" } };
-    expect(await besideNode(older, "monolog").plan(sql)).toMatchObject(refusal);
-  });
-
-  test("do not keep an older holder from reading its journal", async () => {
-    const entries = 'json:[["MESSAGE","string"],["__REALTIME_TIMESTAMP","numbers"]]';
-    const formatWith = async (revisions: Revisions) =>
-      expectManifest(await besideNode(revisions, entries).plan(COUNT)).files[1]?.format;
-    expect([await formatWith({}), await formatWith(older)]).toEqual([`journald:${entries}`, entries]);
-  });
-});
-
-test.each([
-  [1, 1],
-  [0, undefined],
-])("a holder with revision %i of the readers takes part", async (revision, expected) => {
-  const { files, revisions } = expectManifest(await besideNode({ [REVISED_READERS]: revision }).plan(COUNT));
-  expect([files.length, revisions?.[REVISED_READERS]]).toEqual([2, expected]);
 });
 
 describe("a holder with another revision", () => {

@@ -1,10 +1,9 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { withPredicate } from "../../../src/analysis/search/with-predicate.js";
 import { openClient } from "../../../src/client/open-client.js";
 import { clusterScope, parseSearch, SearchCompiler } from "../../../src/engine/front/search.js";
-import { OWN_REVISIONS } from "../../../src/planner/revisions/own-revisions.js";
+import { searchPredicate } from "../../../src/engine/search/search-sql.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 import { ruleMatches, searched, tailed } from "./matchers.js";
 
@@ -90,21 +89,13 @@ describe("a tail of a log that starts as plain text", () => {
   });
 });
 
-test("with a node of release 0.2, a search finds the usual escapes without the function that the node lacks", async () => {
-  const upgraded = { name: "new", state: "alive", revisions: OWN_REVISIONS };
-  expect(clusterScope([upgraded, { name: "old", state: "left" }]).decodesEscapes).toBe(true);
-  const mixed = clusterScope([upgraded, { name: "old", state: "alive" }]);
+test("a search that is too long to decode escapes still finds the usual ones", async () => {
   const client = await openClient({ inputs: [path], threads: 1 });
   await client.snapshot("search", async (snapshot) => {
     for (const text of ["Müller", "müller", "can't", "ош", "id=4711"]) {
-      await withPredicate(
-        parseSearch(text),
-        { ...snapshot, traits: { ...snapshot.traits, ...mixed } },
-        async (where) => {
-          expect(where).not.toContain("decode_escapes");
-          expect((await snapshot.query({ sql: `SELECT count(*) WHERE ${where}` })).table.rows).toEqual([[1n]]);
-        },
-      );
+      const where = searchPredicate(parseSearch(text), undefined, undefined, false);
+      expect(where).not.toContain("decode_escapes");
+      expect((await snapshot.query({ sql: `SELECT count(*) WHERE ${where}` })).table.rows).toEqual([[1n]]);
     }
   });
 });

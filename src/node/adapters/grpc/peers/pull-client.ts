@@ -10,7 +10,6 @@ import {
   type PullRequest as WirePull,
 } from "../../../../generated/logmr/v1/exchange.js";
 import type { FinishedVertex } from "../../../../job/hash-bucket.js";
-import { isLegacyCodeFailure } from "../../../../job/legacy-messages.js";
 import type { Cancel } from "../../../../ports/clock.js";
 import type { PullEvents, PullFailure, PullProgress, PullRequest } from "../../../../ports/exchange.js";
 import { readStream } from "../../../../transport/grpc/read-stream.js";
@@ -18,7 +17,6 @@ import { FRAME_BYTES, MAX_RECORD_BYTES } from "../../../../wire/frames.js";
 import { skippedFromWire } from "../../../../wire/wire-skipped.js";
 import { allFromWire, taskToWire } from "../../../../wire/wire-wants.js";
 import { IncomingPartial, type ReceiveProblem } from "./incoming-partial.js";
-import { pullFailureOf } from "./pull-codes.js";
 import { pullResponseFromBytes } from "./pull-messages.js";
 
 export const pullToWire = (request: PullRequest): WirePull => ({
@@ -101,7 +99,7 @@ export class Pull {
         return true;
       }
       case "failure":
-        this.#fail(failureOf(event.value), event.value.detail);
+        this.#fail(pullFailureOf(event.value.code), event.value.detail);
         return true;
       case undefined:
         return true;
@@ -169,14 +167,3 @@ const UNREACHABLE: ReadonlySet<status> = new Set([
   status.DEADLINE_EXCEEDED,
   status.INTERNAL,
 ]);
-
-function failureOf({
-  code,
-  detail,
-}: {
-  readonly code: Parameters<typeof pullFailureOf>[0];
-  readonly detail: string;
-}): PullFailure {
-  const failure = pullFailureOf(code);
-  return failure === "failed" && isLegacyCodeFailure(detail) ? "code-failed" : failure;
-}
