@@ -3,7 +3,7 @@
 import { type Backtest, type BacktestRange, backtestRules } from "../analysis/rules/backtest.js";
 import type { RunRuleQuery } from "../analysis/rules/rule-query.js";
 import { searchScopeOf } from "../analysis/search/with-predicate.js";
-import { clusterScope, parseSearch, type SearchScope } from "../engine/front/search.js";
+import { parseSearch, type SearchScope } from "../engine/front/search.js";
 import type { AlertRule } from "../job/alert-rule.js";
 import { distinctNotes, type Note } from "../job/note.js";
 import { queryErrorOf } from "../job/query-error-details.js";
@@ -59,7 +59,7 @@ export async function backtestLogs(
       replay(await searchScopeOf(snapshot, searches), () => snapshot.query),
     );
   }
-  return await replay(await scopeOfCluster(options), (inputs) => async (request) => {
+  return await replay({ hasNodes: true }, (inputs) => async (request) => {
     const client = await openClient({ ...tolerant, inputs }, request.sql);
     try {
       return await client.query(request, async (result) => ({ ...result, table: inMemory(result.table) }));
@@ -69,12 +69,4 @@ export async function backtestLogs(
       throw Object.assign(error, { queryError: queryErrorOf(error.cause) });
     }
   });
-}
-
-async function scopeOfCluster({ node }: ClientOptions): Promise<SearchScope> {
-  const address = node ?? (await import("./remote/default-node.js")).defaultNode();
-  // Without a cluster, the first query explains what to do.
-  if (address === undefined) return clusterScope([]);
-  const { withNode } = await import("./remote/connect.js");
-  return clusterScope(await withNode(address, (client) => client.members()));
 }

@@ -3,9 +3,9 @@
  * omits them. The plan, the file indexes and the keys of all other spans are unchanged, so finished partials are reused.
  */
 
-import { hasFeature } from "./features.js";
 import { allFilesOf, type Holder, holderOf, type Manifest, type MissingFileSet } from "./manifest.js";
 import { pathOf } from "./manifest-entry.js";
+import { DROPPED_HOLDERS } from "./revisions.js";
 
 export interface FailedHolder extends Holder {
   /** The member's name, or `a or b` for a shared source. */
@@ -13,7 +13,7 @@ export interface FailedHolder extends Holder {
 }
 
 /** Whether the client has allowed it, and every member supported it when the job was planned. */
-export const mayDropHolders = (job: Pick<Manifest, "revisions">): boolean => hasFeature(job, "droppedHolders");
+export const mayDropHolders = (job: Pick<Manifest, "revisions">): boolean => Boolean(job.revisions?.[DROPPED_HOLDERS]);
 
 /** Records the holders as dropped, and their files as missing. None of them may be dropped already. */
 export function withoutHolders(manifest: Manifest, failed: readonly FailedHolder[]): Manifest {

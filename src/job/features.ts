@@ -4,19 +4,7 @@
  */
 
 import { remedyFor, type VersionedMember } from "./releases.js";
-import {
-  DROPPED_HOLDERS,
-  HEALTH_UPDATES,
-  LISTINGS,
-  NESTED_VALUES,
-  RELEASE_0_5,
-  RELEASE_0_6,
-  REVISED_READERS,
-  type Revisions,
-  SCOPED_SILENCES,
-  SETTLED_IN_JOBS,
-} from "./revisions.js";
-import { STORED_VIEW_FEATURE } from "./stored-view.js";
+import { RELEASE_0_5, RELEASE_0_6, type Revisions, SETTLED_IN_JOBS } from "./revisions.js";
 
 interface FeatureDefinition {
   /** The entry of a member record that advertises it. All features of a release since 0.5 share one. */
@@ -26,23 +14,6 @@ interface FeatureDefinition {
 }
 
 const FEATURES = {
-  healthUpdates: { revision: HEALTH_UPDATES, without: "every change of a member's health is gossiped" },
-  storedView: {
-    revision: STORED_VIEW_FEATURE,
-    without: "runs an older version of logmr, which would remove other records for this search",
-  },
-  listings: { revision: LISTINGS, without: "a job lists each of its files" },
-  droppedHolders: { revision: DROPPED_HOLDERS, without: 'nodes of version 0.3 and older ignore "allow-missing"' },
-  revisedReaders: { revision: REVISED_READERS, without: "logs are read as in version 0.3.0, which misses some values" },
-  nestedValues: { revision: NESTED_VALUES, without: "a node of version 0.3.0 or earlier does not support this syntax" },
-  arraySearch: {
-    revision: NESTED_VALUES,
-    without: "until every node is upgraded, a search compares arrays, addresses and versions as text",
-  },
-  scopedSilences: {
-    revision: SCOPED_SILENCES,
-    without: "version 0.3 and earlier ignore a silence with labels or a start",
-  },
   health: { revision: RELEASE_0_5, without: "logmr doctor cannot check every node" },
   bundledLogs: { revision: RELEASE_0_5, without: "a search lists each kept log" },
   listedSelections: { revision: RELEASE_0_5, without: "a report or a join lists each of its files" },
@@ -103,8 +74,6 @@ const ALL_FEATURES = Object.keys(FEATURES) as readonly Feature[];
 
 /** The features that change how a query is planned. A job records each one that is on among its revisions. */
 const JOB_FEATURES: readonly Feature[] = [
-  "revisedReaders",
-  "nestedValues",
   "podFields",
   "nameProbe",
   "timeOrder",

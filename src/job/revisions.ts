@@ -22,12 +22,6 @@ export const USER_CODE_REVISIONS: Revisions = { [USER_CODE]: 1 };
 /** A node without this revision would round a job's time range to milliseconds. */
 export const MICROSECOND_RANGE = "feature:microsecond-range";
 
-/**
- * A job with this revision sees the elements of arrays, and may use the SQL that came with them. While any member lacks it, jobs
- * are planned as in version 0.3.0.
- */
-export const NESTED_VALUES = "feature:nested-values";
-
 /** The jobs of a user who is limited to part of a source have this revision, because other nodes cannot apply the limit. */
 export const LIMITED_RIGHTS = "feature:limited-rights";
 
@@ -37,19 +31,12 @@ export const SQL_SYNTAX = "feature:sql-syntax";
 /** A job with this revision continues without the holders that fail. See `dropped-holders.ts`. */
 export const DROPPED_HOLDERS = "feature:dropped-holders";
 
-/**
- * A job without this revision reads every format as version 0.3.0 does. Jobs get it once all members have it. It counts as a
- * format, so that zone maps depend on it.
- */
-export const REVISED_READERS = "format:revised-readers";
-
 /** A release that reads some logs differently. */
-export type OlderRelease = "0.3" | "0.4" | "0.5";
+export type OlderRelease = "0.4" | "0.5";
 
 /** Returns the release whose readers a job uses, or undefined for the current ones. A local query has no revisions. */
 export function olderReleaseOf({ revisions }: Pick<Semantics, "revisions">): OlderRelease | undefined {
   if (revisions === undefined) return undefined;
-  if (revisions[REVISED_READERS] === undefined) return "0.3";
   if (revisions[RELEASE_0_5] === undefined) return "0.4";
   return revisions[RELEASE_0_6] === undefined ? "0.5" : undefined;
 }
@@ -60,12 +47,6 @@ export const LISTINGS = "feature:listings";
 /** A job has this revision if an index has ruled out some of its files. See `Manifest.indexed`. */
 export const INDEXES = "feature:index";
 export const INDEX_REVISIONS: Revisions = { [INDEXES]: 1 };
-
-/** Listed by a node that honors silences with labels or a start. */
-export const SCOPED_SILENCES = "feature:scoped-silences";
-
-/** Listed by a node that understands the messages of `health-updates.ts`. */
-export const HEALTH_UPDATES = "feature:health-updates";
 
 /** Stands for all changes of release 0.5. See `features.ts`. */
 export const RELEASE_0_5 = "release:0.5";
@@ -79,6 +60,14 @@ export const RELEASE_0_6 = "release:0.6";
  */
 export const SETTLED_IN_JOBS: Revisions = {
   "feature:embedded-fields": 1,
+  "feature:nested-values": 1,
+  "format:revised-readers": 1,
+};
+
+/** The rest of those features. A member record still lists them, because older nodes and clients test for each. */
+export const SETTLED_IN_MEMBERS: Revisions = {
+  "feature:health-updates": 1,
+  "feature:scoped-silences": 1,
 };
 
 /** What a node computes, or what a job requires. */

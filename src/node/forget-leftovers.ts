@@ -1,6 +1,6 @@
 /**
- * A test of a field misses the lines that do not parse, and while a member is outdated, the elements of arrays. These functions
- * widen a search to the text of its values, so that `logmr forget` can report the records that may remain.
+ * A test of a field misses the lines that do not parse. These functions widen a search to the text of its values, so that
+ * `logmr forget` can report the records that may remain.
  */
 
 import { literalRegex, NODE, type Search } from "../engine/front/search.js";
@@ -46,14 +46,4 @@ export function valuesSearch(search: Search): Search | undefined {
 export const widenedSearch = (search: Search): Search => ({
   ...search,
   root: mapTests(search.root, (test) => ({ kind: "or", operands: [test, textOf(test)] })),
-});
-
-/** Like {@link widenedSearch}, but only for lines with an array, and for comparisons of addresses and versions. */
-export const arraySearch = (search: Search): Search => ({
-  ...search,
-  root: mapTests(search.root, (test) => {
-    const hasParts = test.operator !== ":" && /\d\.\d+\.\d|::/.test(test.value.text);
-    const array: readonly Node[] = hasParts ? [] : [{ kind: "regex", text: '[:=,] ?"?\\[' }];
-    return { kind: "or", operands: [test, { kind: "and", operands: [textOf(test), ...array] }] };
-  }),
 });

@@ -19,7 +19,6 @@ import { sqlString } from "../base/sql-text.js";
 import type { Protocol } from "../cluster/protocol.js";
 import { PREFER_CANONICAL } from "../engine/front/formats.js";
 import {
-  clusterScope,
   fieldTestsOf,
   fileKeyOf,
   POSITION_COLUMNS,
@@ -42,7 +41,7 @@ import type { UncopiedText } from "../keep/streams/copier.js";
 import type { SourceGlob } from "../planner/source-glob.js";
 import { parseSuppliedFields, SUPPLIED_FIELDS } from "../sources/model/format-fields.js";
 import type { NodeDriver } from "./driver/node-driver.js";
-import { arraySearch, valuesSearch, widenedSearch } from "./forget-leftovers.js";
+import { valuesSearch, widenedSearch } from "./forget-leftovers.js";
 import type { FinishedJob, SubmitRefusal, Submitted } from "./node-service.js";
 
 /** Bounds the memory of one call, and the size of its messages. The next call finds more. */
@@ -122,7 +121,7 @@ export async function selectKept(
       problems.push(
         `matches in ${nameList([...undated].sort())} have no timestamp nearby, so no time range selects them; omit --since and --until to remove them`,
       );
-    if (count <= MAX_RECORDS) problems.push(...(await leftoversOf(logs, search, extent ?? {})));
+    if (count <= MAX_RECORDS) problems.push(...(await leftoversOf(logs, search)));
     const streams = [...jobs.streams.values()].filter(({ offsets }) => offsets.length > 0);
     for (const { offsets } of streams) offsets.sort((left, right) => left - right);
     return { streams, problems: [...problems, ...jobs.problems] };
@@ -146,7 +145,7 @@ async function filesOf(
 }
 
 /** Describes the records that the search does not select, although they may match. */
-async function leftoversOf(logs: SearchedLogs, search: Search, range: Extent): Promise<readonly string[]> {
+async function leftoversOf(logs: SearchedLogs, search: Search): Promise<readonly string[]> {
   const values = valuesSearch(search);
   if (values === undefined) return [];
   const unselected = (wider: Search): Search => ({
@@ -164,13 +163,8 @@ async function leftoversOf(logs: SearchedLogs, search: Search, range: Extent): P
   // The time of an unparsed line is not known.
   const withLines =
     unparsed.size > 0 && (await filesOf(matchesOf(logs, unselected(widenedSearch(search)), {}), isUnparsed));
-  const lacking = logs.traits.lacking?.arraySearch;
-  const withArrays = lacking && (await filesOf(matchesOf(logs, unselected(arraySearch(search)), range)));
-  return [
-    withLines &&
-      `lines in ${withLines} may match, but do not parse, so they have no fields; search for the value as text to remove them`,
-    withArrays && `more records in ${withArrays} may match: ${lacking}`,
-  ].flatMap((problem) => problem || []);
+  const problem = "may match, but do not parse, so they have no fields; search for the value as text to remove them";
+  return withLines ? [`lines in ${withLines} ${problem}`] : [];
 }
 
 /** Searches the original logs of one node. Returns a problem if the text that it has yet to copy has a match. */
@@ -259,7 +253,7 @@ class SearchJobs {
     const suffix = traits.hasShadowingKey ? PREFER_CANONICAL : "";
     return {
       fields,
-      traits: { ...traits, ...clusterScope(this.#parts.node.view().members) },
+      traits: { ...traits, hasNodes: true },
       paths: [],
       stream: async ({ sql }, consume) => await consume({ table: await this.#run(sql + suffix) }),
     };

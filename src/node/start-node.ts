@@ -20,7 +20,7 @@ import { epochOf } from "../credentials/cluster-file.js";
 import { openThreadPool } from "../executor/open-thread-pool.js";
 import { SEMANTICS_VERSION } from "../job/manifest.js";
 import { type Note, noteOf } from "../job/note.js";
-import { HEALTH_UPDATES, INDEX_REVISIONS, SCOPED_SILENCES, USER_CODE_REVISIONS } from "../job/revisions.js";
+import { INDEX_REVISIONS, SETTLED_IN_MEMBERS, USER_CODE_REVISIONS } from "../job/revisions.js";
 import { KeptCatalog } from "../keep/kept-catalog.js";
 import { adoptSegments } from "../keep/renamed-node.js";
 import { planningPorts } from "../planner/planning-ports.js";
@@ -354,8 +354,7 @@ const describeSelf = async (
   revisions: {
     ...OWN_REVISIONS,
     ...INDEX_REVISIONS,
-    [SCOPED_SILENCES]: 1,
-    [HEALTH_UPDATES]: 1,
+    ...SETTLED_IN_MEMBERS,
     ...(config.allowCode && USER_CODE_REVISIONS),
   },
   version: packageVersion(),

@@ -2,11 +2,11 @@
 
 import { definedOnly } from "../base/defined-only.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
-import { formatByName, hasRevisedSteps, isInferred, shortName, withTextForBlanks } from "../engine/front/formats.js";
+import { isInferred, withTextForBlanks } from "../engine/front/formats.js";
 import type { FileKind } from "../job/manifest.js";
 import type { ManifestEntry } from "../job/manifest-entry.js";
 import { fileName } from "../job/missing-input.js";
-import { distinctNotes, type Note, noMatchNote, noteOf, noteTexts } from "../job/note.js";
+import { distinctNotes, type Note, noMatchNote, noteTexts } from "../job/note.js";
 import { listedExtentOf } from "../job/request.js";
 import { olderReleaseOf } from "../job/revisions.js";
 import { loadNotes, storeNotes } from "../job/stored-notes.js";
@@ -23,7 +23,6 @@ import { compareDescribed, describedKeyOf, manifestFiles } from "./manifest-file
 import { type ManifestDraft, stateOf, withFormats } from "./manifest-state.js";
 import { type FoundInput, isReadable, missingFilesRefusal, missingInputOf, versionNotes } from "./missing-files.js";
 import { type FilesByFrom, formatsToScan, mergeSelections, unifyFormats } from "./query-state.js";
-import { olderReadingText } from "./revisions/legacy-listing.js";
 import type { FoundFiles, SourceFile } from "./source-files.js";
 import { noFilesIn } from "./source-glob.js";
 
@@ -98,7 +97,6 @@ export function draftManifest(
     ...inputs.filter((input) => isUnmatchedGlob(input, job)).map(({ from }) => noMatchNote(from)),
     ...inputs.flatMap((input) => holderNotes(input.found)),
     ...versionNotes(inputs),
-    ...legacyNotes(formats, header),
     ...noteOnSkipped(skippedFiles(skipped)),
     ...formatNotes(stateOf(draft, noted), {
       nameOf: (file) => fileName(noted[file]),
@@ -180,14 +178,6 @@ const isUnmatchedGlob = (input: FoundInput, { request }: PlanJob): boolean =>
   input.omitsHolders !== true &&
   !input.found.files.some(isReadable) &&
   missingInputOf([input], request) === undefined;
-
-function legacyNotes(formats: readonly string[], header: Header): readonly Note[] {
-  const lacking = header.lackingFeatures?.revisedReaders;
-  if (lacking === undefined) return [];
-  const affected = [...new Set(formats)].filter((format) => hasRevisedSteps(formatByName(format)));
-  const names = [...new Set(affected.map(shortName))].join(", ");
-  return affected.length === 0 ? [] : [noteOf("older-reading", olderReadingText(names, lacking))];
-}
 
 const gapsOf = (inputs: readonly FoundInput[]): ManifestDraft["gaps"] =>
   inputs.some(({ found }) => found.gaps) ? [...new Set(inputs.flatMap(({ found }) => found.gaps ?? []))] : undefined;

@@ -43,10 +43,10 @@ export function summaryRequestOf(
   const holders = inputs.flatMap((input) => offersOf(view, input.source).private);
   const separatesAccessLogs = request.accessLogsOnly === true;
   const separatesSelections = request.inputs === undefined && inputs.length > 1;
-  const feature = separatesAccessLogs || separatesSelections ? "listedSelections" : "listings";
+  if ((separatesAccessLogs || separatesSelections) && !supports(view.members, "listedSelections")) return undefined;
   const mayOverlap = inputs.some((other) => other.source === source && !group.includes(other));
   if (mayOverlap || storedGlobOf(glob) !== undefined) return undefined;
-  if (view.members.length === 1 || holders.length === 0 || !supports(view.members, feature)) return undefined;
+  if (view.members.length === 1 || holders.length === 0) return undefined;
   return {
     maxFiles: Math.floor(MAX_EXPLICIT_FILES / holders.length),
     newestBytes: request.seek?.newestBytes,

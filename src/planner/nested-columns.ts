@@ -20,7 +20,7 @@ import { LABEL_PREFIX } from "../job/pods.js";
 import { fieldsOfFormats } from "../sources/model/format-fields.js";
 import { mayHaveEmbeddedFields } from "./embedded-search.js";
 import { type Lookup, probeRows } from "./probe-results.js";
-import { distinctFormats, type QueryState, uses } from "./query-state.js";
+import { distinctFormats, type QueryState } from "./query-state.js";
 
 const OBJECT_FUNCTIONS = ["json_extract", "json_extract_string", "json_array_length", "json_keys", "struct_extract"];
 
@@ -41,7 +41,7 @@ function arraySplits({
   from,
   name,
 }: Lookup): readonly { column: string; path: string; field: FieldName | undefined }[] {
-  if (!uses(state, "nestedValues") || !name.includes(".") || name.startsWith(LABEL_PREFIX)) return [];
+  if (!name.includes(".") || name.startsWith(LABEL_PREFIX)) return [];
   const known = new FieldNames(fieldsOfFormats(distinctFormats(state, from)));
   return splitsOf(name)
     .map(([start, path]) => ({ column: spelled(start, known.all()), path, field: known.get(start) }))
@@ -79,7 +79,7 @@ export interface NestedColumns {
 }
 
 export function nestedColumns(state: QueryState, from: string | null, formats: readonly string[]): NestedColumns {
-  const queries = !uses(state, "nestedValues") ? [] : [state.request.sql, ...(state.request.also ?? [])];
+  const queries = [state.request.sql, ...(state.request.also ?? [])];
   const arrays = (state.results.size === 0 ? [] : [...new Set(queries.flatMap(columnNamesOf))]).flatMap((name) => {
     const [[array] = []] = probeRows({ state, from, name }, "array") ?? [];
     return typeof array === "string" ? { name, array } : [];

@@ -322,7 +322,7 @@ function planContinuation(job: PlanJob, header: Header, earlier: Manifest, submi
   const features = jobFeaturesOf(job.view.members);
   const revisions = { ...requestRevisions(job.request, formats, job.view.members), ...features.revisions };
   // The formats and the listings of the earlier job may depend on these features.
-  const changed = (["revisedReaders", "textReaders", "checkedSamples", "listedSelections"] as const).some(
+  const changed = (["textReaders", "checkedSamples", "listedSelections"] as const).some(
     (feature) => hasFeature({ revisions }, feature) !== hasFeature(earlier, feature),
   );
   if (changed) return undefined;

@@ -70,7 +70,6 @@ export const uses = ({ lacking }: Pick<QueryState, "lacking">, feature: Feature)
 
 /** Returns the release whose readers the query uses, or undefined for the current ones. */
 export function readersOf(state: Pick<QueryState, "lacking">): OlderRelease | undefined {
-  if (!uses(state, "revisedReaders")) return "0.3";
   if (!uses(state, "textReaders")) return "0.4";
   return uses(state, "checkedSamples") ? undefined : "0.5";
 }

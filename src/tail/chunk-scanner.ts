@@ -111,11 +111,7 @@ export class ChunkScanner {
 
   /** Searches the chunk for the keys that the format lacks. A name that is not a field is searched for as text. */
   #compile(chunk: Chunk): QueryPlan {
-    const compiler = new SearchCompiler([this.#search], {
-      hasNodes: false,
-      ...chunk.scope,
-      readsArrays: true,
-    });
+    const compiler = new SearchCompiler([this.#search], { hasNodes: false, ...chunk.scope });
     this.compiler = compiler;
     const present = new Set(this.#columns);
     const values = (): string =>

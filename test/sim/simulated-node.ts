@@ -6,7 +6,7 @@ import type { Epoch } from "../../src/cluster/membership/epoch.js";
 import { decodeMembers, MEMBERS_STATE_KEY } from "../../src/cluster/membership/stored-members.js";
 import type { Protocol } from "../../src/cluster/protocol.js";
 import { SEMANTICS_VERSION } from "../../src/job/manifest.js";
-import { HEALTH_UPDATES, RELEASE_0_5 } from "../../src/job/revisions.js";
+import { RELEASE_0_5 } from "../../src/job/revisions.js";
 import type { DriverPorts } from "../../src/node/driver/driver-config.js";
 import { NodeDriver } from "../../src/node/driver/node-driver.js";
 import type { RandomStream } from "../support/random-stream.js";
@@ -146,7 +146,7 @@ export class SimulatedNode {
         sources: [{ name: "web", shared: true }],
         protocolVersion: PROTOCOL_VERSION,
         semanticsVersion: this.#setup.reportedSemantics ?? this.semantics,
-        revisions: { [HEALTH_UPDATES]: 1, [RELEASE_0_5]: 1 },
+        revisions: { [RELEASE_0_5]: 1 },
         ...this.#setup.description,
       },
       seeds,

@@ -86,7 +86,7 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
       format,
     },
     fields,
-    traits: { ...traits, hasNodes: false, readsArrays: true },
+    traits: { ...traits, hasNodes: false },
     bytes: logs.reduce((sum, { size = 0 }) => sum + size, 0),
     screened,
     skippedBytes,

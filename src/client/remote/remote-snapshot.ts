@@ -1,6 +1,5 @@
 /** A snapshot of a cluster's source: each job continues the previous one, so all read the files that the first found. */
 
-import { clusterScope } from "../../engine/front/search.js";
 import { type Note, noMatchNote } from "../../job/note.js";
 import { queryErrorOf } from "../../job/query-error-details.js";
 import type { JobRequest } from "../../job/request.js";
@@ -83,7 +82,7 @@ export async function remoteSnapshot(client: RoamingClient, options: ClientOptio
     paths: [],
     equivalent: options,
     fields,
-    traits: { ...traits, ...clusterScope(members) },
+    traits: { ...traits, hasNodes: true },
     bytes: status.bytesTotal,
     holders: status.holdersTotal,
     query,

@@ -5,8 +5,7 @@ import { digestOf } from "../../base/digest.js";
 import { DAY_MS } from "../../base/time-units.js";
 import { shownLabels } from "../../job/alert-labels.js";
 import { type Labels, MAX_COMMENT_CHARACTERS } from "../../job/alert-rule.js";
-import { type LackingFeatures, lackingFeatures } from "../../job/features.js";
-import type { Member } from "../member.js";
+import type { LackingFeatures } from "../../job/features.js";
 import type { AlertTable } from "./alert-table.js";
 import { silencesEntry } from "./entries.js";
 import { type ChangeRefusal, type Editor, findRule, type Planned, type SilenceRequest } from "./rule-changes.js";
@@ -26,17 +25,7 @@ export interface AddedSilence extends Planned {
   readonly notes: readonly string[];
 }
 
-export type SilenceRefusal =
-  | ChangeRefusal
-  | { readonly code: "invalid-argument" | "outdated"; readonly message: string };
-
-/** Any member may come to evaluate the rule, including one that is down now. */
-export function outdatedRefusal(
-  members: readonly Pick<Member, "name" | "state" | "revisions">[],
-): SilenceRefusal | undefined {
-  const lacking = lackingFeatures(members).scopedSilences;
-  return lacking === undefined ? undefined : { code: "outdated", message: `${lacking}, or silence the whole rule` };
-}
+export type SilenceRefusal = ChangeRefusal | { readonly code: "invalid-argument"; readonly message: string };
 
 function problemOf({ labels, durationMs }: NewSilence, aheadMs: number): string | undefined {
   if (!(durationMs > 0 && durationMs <= MAX_SILENCE_MS)) return "a silence needs a duration above 0, up to one year";

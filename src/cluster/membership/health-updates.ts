@@ -4,21 +4,17 @@
  */
 
 import type { NodeId } from "../../base/ids.js";
-import { hasFeature } from "../../job/features.js";
 import type { Member } from "../member.js";
 import { isPlaced } from "../placement/ring.js";
-import type { MemberTable } from "./member-table.js";
 import type { HealthMessage } from "./messages.js";
 import type { Outgoing } from "./prober.js";
 
-/** Returns undefined if the record must be gossiped, because some member is not connected or runs an older release. */
+/** Returns undefined if the record must be gossiped, because some member is not connected. */
 export function healthUpdatesOf(
   { incarnation, demoted = false }: Member,
   audience: readonly NodeId[] | undefined,
-  table: MemberTable,
 ): readonly Outgoing[] | undefined {
-  if (!audience?.every((id) => hasFeature(table.get(id), "healthUpdates"))) return undefined;
-  return audience.map((to) => ({ to, message: { kind: "health", incarnation, demoted } }));
+  return audience?.map((to) => ({ to, message: { kind: "health", incarnation, demoted } }));
 }
 
 /** Returns the sender's new record, or nothing if the previous one is not known. */

@@ -384,7 +384,7 @@ export class Membership {
     const { member } = this.#own;
     this.#dialer.throttle(member.demoted === true);
     this.#records.store(nowMs, member);
-    const updates = healthUpdatesOf(member, this.audience, this.#table);
+    const updates = healthUpdatesOf(member, this.audience);
     if (updates === undefined) this.#records.announce(member.id);
     else this.#sendAll(updates);
   }

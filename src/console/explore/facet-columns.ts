@@ -51,9 +51,9 @@ export async function facetColumns(
     .filter(isSearchable)
     .slice(0, MAX_SAMPLED);
   const counts = ["count(*)", ...names.map((name) => `count(DISTINCT ${sqlName(name)})`)];
-  const { readsArrays, hasStructuredLog } = snapshot.traits;
+  const { hasStructuredLog } = snapshot.traits;
   const texts = columns.filter(
-    ({ name, type }) => readsArrays && hasStructuredLog && type === "string" && [...names, ...searched].includes(name),
+    ({ name, type }) => hasStructuredLog && type === "string" && [...names, ...searched].includes(name),
   );
   for (const column of texts.map(({ name }) => sqlName(name))) {
     counts.push(`count_if(json_array_length(${column}) > 0 AND NOT contains(${column}, '{'))`);

@@ -43,11 +43,11 @@ function narrowed(operation: FieldOperation, names: ReadonlySet<string>): unknow
 }
 
 function describeLayout(format: Format): unknown {
-  const { required, derivations, startShapes, joins, cleanup, zone, isLegacy = false } = format;
+  const { required, derivations, startShapes, joins, cleanup, zone } = format;
   const needed = neededNames(format, new Set());
   const operations = required.map((operation) => narrowed(operation, needed));
   const nuls = [skipsNuls(format), splitsAtNuls(format)];
-  return [operations, derivations.filter(isRequired), startShapes, joins, cleanup, zone, isLegacy, nuls];
+  return [operations, derivations.filter(isRequired), startShapes, joins, cleanup, zone, nuls];
 }
 
 /** The steps of one format that run for a set of fields. */

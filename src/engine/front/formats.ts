@@ -8,9 +8,9 @@ export {
   shadowsCanonical,
   withCanonicalFields,
 } from "../formats/canonical/canonical-fields.js";
-export { hasRevisedSteps, legacyFields } from "../formats/canonical/legacy-format.js";
+export { legacyFields } from "../formats/canonical/legacy-format.js";
 export { previousFormat } from "../formats/canonical/previous-format.js";
-export { type CanonicalOrigins, canonicalOrigins, legacyOrigins } from "../formats/canonical/sources.js";
+export { type CanonicalOrigins, canonicalOrigins } from "../formats/canonical/sources.js";
 export { type DirectiveLine, directiveOf, formatFrom } from "../formats/definitions/changing-format.js";
 export { CUSTOM_NAME, customFormatString } from "../formats/definitions/custom-formats.js";
 export { embeddedKeysOf, hasFreeText, mayEmbed, withEmbeddedKeys } from "../formats/definitions/embedded-keys.js";

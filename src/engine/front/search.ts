@@ -31,5 +31,5 @@ export {
 export { type MatchRange, matchFinder } from "../search/match-ranges.js";
 export { parseSearch, type Search } from "../search/parse-search.js";
 export { respelledSearch } from "../search/respell-search.js";
-export { clusterScope, NODE, type SearchScope, ZONE } from "../search/search-scope.js";
+export { NODE, type SearchScope, ZONE } from "../search/search-scope.js";
 export { fieldNamesOf, fieldTestsOf, MAX_PREDICATE_BYTES } from "../search/search-sql.js";

@@ -14,9 +14,8 @@ import { QueryError } from "../errors/query-error.js";
 import { CONTAINER_TEXT, EMBEDDED_NAMES, FILLED_MESSAGE, isOptionalColumn } from "../formats/model/pick.js";
 import { isCidrRange } from "../functions/scalar/addresses.js";
 import { quantityOf } from "../functions/scalar/quantity.js";
-import { isOrderedByParts } from "./field-sql.js";
-import type { FieldTest, Search } from "./parse-search.js";
-import { isNodeTest, mayHaveElements, NODE, type SearchScope, ZONE } from "./search-scope.js";
+import type { Search } from "./parse-search.js";
+import { isNodeTest, NODE, type SearchScope, ZONE } from "./search-scope.js";
 import { fieldNamesOf, fieldTestsOf, hasSeveralWords, searchPredicate } from "./search-sql.js";
 
 const LABEL_HINT = "; the labels of pods need nodes that run with --kubernetes-node";
@@ -98,8 +97,7 @@ export class SearchCompiler {
           : suggestion === undefined
             ? ""
             : `; did you mean "${suggestion}"?`;
-      const lacking = /^_(?:client|user)$/.test(name) && this.#scope.lacking?.actorColumns;
-      const text = `"${name}" is not a field, so the term was searched for as text${lacking ? `; ${lacking}` : hint}`;
+      const text = `"${name}" is not a field, so the term was searched for as text${hint}`;
       return noteOf("not-a-field", text, [], { name });
     });
     for (const { name, operator, value } of fieldTestsOf(search.root)) {
@@ -115,11 +113,6 @@ export class SearchCompiler {
       const text = 'node: selects a node of the cluster; to select the field "node", write `node`:';
       notes.push(noteOf("ambiguous-node", text));
     }
-    const mayDiffer = (test: FieldTest): boolean =>
-      this.#fields.has(test.name) && (isOrderedByParts(test) || mayHaveElements(test.name, this.#scope));
-    const lacking = this.#scope.lacking?.arraySearch;
-    if (lacking !== undefined && fieldTestsOf(search.root).some(mayDiffer))
-      notes.push(noteOf("upgrade-pending", lacking));
     return notes;
   }
 

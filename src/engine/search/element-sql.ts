@@ -36,10 +36,10 @@ export function columnConditions(
   scope: SearchScope,
 ): readonly string[] {
   const sqlOf = (some: readonly FieldTest[]): readonly string[] => {
-    const conditions = some.map((test) => fieldTest(search, sqlName(name), test, scope.readsArrays));
+    const conditions = some.map((test) => fieldTest(search, sqlName(name), test, true));
     return connective === "OR" ? conditions : [conditions.join(" AND ")];
   };
-  if (scope.readsArrays !== true || tests.every(testsPresence) || !mayHaveElements(name, scope)) return sqlOf(tests);
+  if (tests.every(testsPresence) || !mayHaveElements(name, scope)) return sqlOf(tests);
   const ofWhole = connective === "OR" ? sqlOf(tests.filter(matchesWholeArrays)) : [];
   return [`any_element(${sqlName(name)}, ${sqlOf(tests).join(" OR ")})`, ...ofWhole];
 }

@@ -5,7 +5,6 @@
 
 import { compare } from "../../base/compare.js";
 import { sqlString } from "../../base/sql-text.js";
-import type { SearchScope } from "./search-scope.js";
 
 /** The groups are the log, the number of `syslog.2.gz`, and the date of `syslog-20260302` or of a kept log. */
 const ROTATED = String.raw`^([^\n]*?)(?:\.(\d{1,4})|[._-](\d{4}-?\d\d-?\d\d)[\dTZa-f._:-]*)(?:\.(?:gz|zst|xz|bz2))?(?:\.age)?$`;
@@ -29,22 +28,16 @@ function keyOf(file: string): FileKey {
   return key;
 }
 
-function keySql(file: string): FileKey {
-  const part = (group: number): string => `regexp_extract(${file}, ${sqlString(ROTATED)}, ${group})`;
-  return {
-    log: `coalesce(nullif(${part(1)}, ''), _file)`,
-    age: `CASE WHEN ${part(3)} = '' THEN lpad(${part(2)}, 4, ' ') ELSE '${DATED}' END`,
-  };
-}
+const part = (group: number): string => `regexp_extract(_file, ${sqlString(ROTATED)}, ${group})`;
 
-const PER_FILE = keySql("_file");
-/** Has the same values, but is evaluated for each row. */
-const PER_ROW = keySql("CASE WHEN _offset >= 0 THEN _file END");
+const PER_FILE: FileKey = {
+  log: `coalesce(nullif(${part(1)}, ''), _file)`,
+  age: `CASE WHEN ${part(3)} = '' THEN lpad(${part(2)}, 4, ' ') ELSE '${DATED}' END`,
+};
 
 export interface OrderedFiles {
   /** All files, or empty if they are unknown. */
   readonly paths: readonly string[];
-  readonly traits: Pick<SearchScope, "needsRowKeys">;
 }
 
 /** Returns a negative number if `left` comes first. */
@@ -55,10 +48,10 @@ export function compareFiles(left: string, right: string): number {
 }
 
 /** Returns the sort keys for that order, followed by the offset. */
-export function fileOrderSql({ paths, traits }: OrderedFiles, direction: "ASC" | "DESC"): string {
+export function fileOrderSql({ paths }: OrderedFiles, direction: "ASC" | "DESC"): string {
   const [forward, backward] = direction === "ASC" ? ["", " DESC"] : [" DESC", ""];
   const namesSuffice = paths.length === 1 || (paths.length > 0 && !paths.some((path) => ROTATED_NAME.test(path)));
-  const { log, age } = traits.needsRowKeys === true ? PER_ROW : PER_FILE;
+  const { log, age } = PER_FILE;
   return `${namesSuffice ? "" : `${log}${forward}, ${age}${backward}, `}_file${forward}, _offset${forward}`;
 }
 

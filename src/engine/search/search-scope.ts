@@ -1,7 +1,3 @@
-/** What the meaning of a search depends on, apart from its text and the fields of the logs. */
-
-import { type LackingFeatures, lackingFeatures } from "../../job/features.js";
-import type { VersionedMember } from "../../job/releases.js";
 import type { FieldTest } from "./parse-search.js";
 
 export interface SearchScope {
@@ -9,12 +5,6 @@ export interface SearchScope {
   readonly hasNodes: boolean;
   /** For local files, the SQL for the name that `logmr why` gives to a record's machine. Undefined if there is none. */
   readonly machine?: string | undefined;
-  /** Whether every node sees the elements of arrays, and compares addresses. */
-  readonly readsArrays?: boolean | undefined;
-  /** The features that are off because of outdated members, for notes. */
-  readonly lacking?: LackingFeatures | undefined;
-  /** Whether a node may run release 0.3, which returns a wrong row per batch if a sort key is a function of `_file` alone. */
-  readonly needsRowKeys?: boolean | undefined;
   /** Whether any log is JSON, logfmt or CSV. The columns of other formats have no arrays. */
   readonly hasStructuredLog?: boolean | undefined;
   /** Whether any log is wrapped by a container runtime. If undefined, the first query finds out. */
@@ -25,19 +15,6 @@ export interface SearchScope {
   readonly hasNodeField?: boolean | undefined;
   /** Names that are known to be columns, and so are not fields inside text. */
   readonly columns?: ReadonlySet<string> | undefined;
-}
-
-type ClusterScope = Pick<SearchScope, "hasNodes" | "readsArrays" | "needsRowKeys" | "lacking">;
-
-/** Returns the scope of a cluster with these members. */
-export function clusterScope(members: readonly VersionedMember[]): ClusterScope {
-  const lacking = lackingFeatures(members, ["arraySearch", "actorColumns"]);
-  return {
-    hasNodes: true,
-    readsArrays: lacking.arraySearch === undefined,
-    needsRowKeys: lacking.arraySearch !== undefined,
-    lacking,
-  };
 }
 
 /** Many logs have a field of this name. In the others it means `_zone`, or text where that is NULL. */

@@ -1,7 +1,6 @@
 /** Makes a query compile to the plan of an older release while a node of that release is a member. */
 
 import type { Feature, LackingFeatures } from "../../job/features.js";
-import { QueryError } from "../errors/query-error.js";
 
 export interface FeatureGates {
   /** The features that some node of the job lacks. By default, all are available. */
@@ -17,11 +16,4 @@ export function tryFeature(gates: FeatureGates, feature: Feature): boolean {
   if (hasFeature(gates, feature)) return true;
   gates.onFallback?.(feature);
   return false;
-}
-
-/** Throws a QueryError if nodes of version 0.3.0, which lack the syntax at `position`, must compile the query too. */
-export function refuseOnOldNodes({ sql, lacking }: FeatureGates & { readonly sql: string }, position: number): void {
-  const problem = lacking?.nestedValues;
-  if (problem === undefined) return;
-  throw new QueryError("not-supported", sql, position, `${problem}. Until then, put a name with dots in double quotes`);
 }

@@ -19,11 +19,9 @@ export function storeFormat<Stream extends Formatted>(stream: Stream): Stream {
   if (stream.format === undefined) return stream;
   const format06 = stream.format.format;
   const format05 = previousFormatString(format06);
-  const revisedFormat = legacyFormatString(format05, "0.4");
-  const format = legacyFormatString(revisedFormat);
+  const format = legacyFormatString(format05, "0.4");
   const newer = {
-    ...(revisedFormat !== format && { revisedFormat }),
-    ...(format05 !== revisedFormat && { format05 }),
+    ...(format05 !== format && { format05 }),
     ...(format06 !== format05 && { format06 }),
   };
   return format === format06 ? stream : { ...stream, format: { ...stream.format, format, ...newer } };

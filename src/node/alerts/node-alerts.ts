@@ -24,11 +24,9 @@ import {
   endSilence,
   MAX_SILENCE_MS,
   type NewSilence,
-  outdatedRefusal,
 } from "../../cluster/alerts/silence-changes.js";
 import type { Protocol } from "../../cluster/protocol.js";
 import { issuerHash } from "../../credentials/cluster-file.js";
-import { clusterScope } from "../../engine/front/search.js";
 import type { RuleSet } from "../../job/alert-rule.js";
 import { lackingFeatures } from "../../job/features.js";
 import type { Sources } from "../../job/submitter.js";
@@ -74,12 +72,7 @@ export class NodeAlerts {
   constructor(options: NodeAlertsOptions) {
     this.#options = options;
     this.#notifier = new Notifier(options);
-    const worker = ruleWorker(
-      new EvaluationJobs(options.node),
-      this.#notifier,
-      (user) => this.#revocationOf(user),
-      () => clusterScope(options.node().view().members),
-    );
+    const worker = ruleWorker(new EvaluationJobs(options.node), this.#notifier, (user) => this.#revocationOf(user));
     this.#driver = new AlertDriver({ ...options, worker }, options.protocol);
     this.dashboards = new NodeDashboards({
       table: this.#driver.table,
@@ -133,8 +126,6 @@ export class NodeAlerts {
         .filter((source) => !offered.includes(source))
         .map((source) => `no member has the source "${source}", so ${rule.name} is unknown until one does`),
     );
-    const lacking = lackingFeatures(this.#options.node().view().members).droppedHolders;
-    if (lacking !== undefined && set.rules.some(({ allowMissing }) => allowMissing !== undefined)) notes.push(lacking);
     return await this.#change(permit, (editor, wallMs) => {
       const applied = applyRules(table, { ...set, file }, editor, wallMs);
       return "code" in applied ? applied : { ...applied, notes: [...warnings, ...notes] };
@@ -186,9 +177,7 @@ export class NodeAlerts {
   addSilence(request: NewSilence, permit: Permit): Outcome<AddedSilence> {
     return this.#change<AddedSilence>(permit, (editor, wallMs) => {
       const { members } = this.#options.node().view();
-      return (
-        outdatedRefusal(members) ?? addSilence(this.#driver.table, request, editor, wallMs, lackingFeatures(members))
-      );
+      return addSilence(this.#driver.table, request, editor, wallMs, lackingFeatures(members));
     });
   }
 

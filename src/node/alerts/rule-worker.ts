@@ -3,17 +3,15 @@
 import { backfillRules, evaluateRules, type RunRuleQuery } from "../../analysis/rules/evaluate-rules.js";
 import type { Applier } from "../../cluster/alerts/entries.js";
 import type { Observed } from "../../cluster/alerts/rule-progress.js";
-import type { SearchScope } from "../../engine/front/search.js";
 import type { RuleWorker } from "./alert-driver.js";
 import type { EvaluationJobs, Occasion } from "./evaluation-jobs.js";
 import type { Notifier } from "./notify/notifier.js";
 
-/** `revocationOf` returns why a user's rules may no longer read logs, or undefined if they may. `scopeOf` describes the cluster. */
+/** `revocationOf` returns why a user's rules may no longer read logs, or undefined if they may. */
 export function ruleWorker(
   jobs: Pick<EvaluationJobs, "run">,
   notifier: Pick<Notifier, "send" | "refresh">,
   revocationOf: (applier: Applier | undefined) => string | undefined,
-  scopeOf?: () => SearchScope,
 ): RuleWorker {
   /** Adds the reach of the queries to `sources`. */
   const runner = (occasion: Occasion, sources = new Set<string>()): RunRuleQuery => {
@@ -24,7 +22,7 @@ export function ruleWorker(
       for (const source of result.status.reach ?? result.status.sources) sources.add(source);
       return result;
     };
-    return Object.assign(run, { scope: scopeOf?.() });
+    return run;
   };
   return {
     evaluate: ({ rules, applier, tickMs, backfillFromMs, retry }, done) => {

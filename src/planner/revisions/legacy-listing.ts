@@ -13,7 +13,7 @@ import { lackingFeatures } from "../../job/features.js";
 import type { DescribeRequest, FileDescription, Listing } from "../../ports/source-catalog.js";
 
 /** `lacking` is the message of the feature that the logs need. */
-export const olderReadingText = (formats: string, lacking: string): string =>
+const olderReadingText = (formats: string, lacking: string): string =>
   `Until all nodes are upgraded, ${formats} ${lacking}.`;
 
 /** Each feature with the rewrite that removes it from a format string, newest first. */
@@ -21,7 +21,6 @@ const REWRITES = [
   ["checkedSamples", previousFormatString],
   ["cloudfrontParquet", withoutProfile],
   ["textReaders", (format: string) => legacyFormatString(format, "0.4")],
-  ["revisedReaders", legacyFormatString],
 ] as const;
 
 function withOlderFormat(file: FileDescription, format: string, lacking: string): FileDescription {

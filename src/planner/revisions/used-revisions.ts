@@ -4,7 +4,6 @@ import type { Member } from "../../cluster/member.js";
 import { legacyFormatString, previousFormatString, shortName, withoutProfile } from "../../engine/front/formats.js";
 import { queryFactsOf, SYNONYMS, tokenize } from "../../engine/front/sql.js";
 import type { QueryPlan } from "../../engine/plan.js";
-import { supports } from "../../job/features.js";
 import { type ManifestFile, stepsOf, VERSIONED_STEPS } from "../../job/manifest.js";
 import type { JobRequest } from "../../job/request.js";
 import {
@@ -49,9 +48,7 @@ export function requestRevisions(
     ...([...texts].some((text) => legacyFormatString(withoutProfile(text), "0.4") !== text) ? [RELEASE_0_5] : []),
     ...([...texts].some((text) => previousFormatString(text) !== text) ? [RELEASE_0_6] : []),
     ...((request.sinceOffsetMicros ?? request.untilOffsetMicros) === undefined ? [] : [MICROSECOND_RANGE]),
-    ...(request.dropsHolders && request.allowIncomplete && supports(members, "droppedHolders")
-      ? [DROPPED_HOLDERS]
-      : []),
+    ...(request.dropsHolders && request.allowIncomplete ? [DROPPED_HOLDERS] : []),
     ...(isLimited(request.submitter?.sources) ? [LIMITED_RIGHTS] : []),
   ]);
   const foreign = new Set(members.flatMap(({ revisions = {} }) => Object.keys(revisions)));

@@ -11,7 +11,6 @@ import {
   isInferred,
   legacyFields,
   legacyFormatString,
-  legacyOrigins,
   previousFormat,
   recordSpecOf,
   shadowsCanonical,
@@ -49,9 +48,7 @@ export function fieldsOfFiles(formats: readonly string[], pods?: QueryPods, rele
 }
 
 const originsOf = (format: string, release?: OlderRelease): CanonicalOrigins =>
-  (release === "0.3" ? legacyOrigins : canonicalOrigins)(
-    release === undefined ? formatByName(format) : previousFormat(formatByName(format)),
-  );
+  canonicalOrigins(release === undefined ? formatByName(format) : previousFormat(formatByName(format)));
 
 /**
  * Tells logs from tables of reference data. A table can have a timestamp too, such as a list of deployments, so a log also

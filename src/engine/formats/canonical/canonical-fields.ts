@@ -21,7 +21,6 @@ import {
   type PickDerivation,
   RECORD_TEXT,
 } from "../model/pick.js";
-import { isRevised, revised } from "../model/revised-steps.js";
 import { resolveField } from "../model/synonyms.js";
 import { withActorColumns } from "./actor-columns.js";
 import { withClientAddress } from "./client-address.js";
@@ -62,7 +61,6 @@ const extended = new WeakMap<Format, Format>();
 
 /** Returns the format with its canonical columns. Applying it twice has no further effect. */
 export function withCanonicalFields(format: Format): Format {
-  if (format.isLegacy === true) return format;
   return getOrCreate(extended, format, () => extendLike(format, format));
 }
 
@@ -193,7 +191,7 @@ function levelInMessage({ level }: Sources, key: string | undefined): readonly D
     { kind: "match", from, pattern: String.raw`(\{.*)`, field: record },
     ...members,
     { ...search, from, field: word },
-    revised<Derivation>({ kind: "pick", as: "text", sources, field: LEVEL_IN_MESSAGE }, [{ ...search, from }]),
+    { kind: "pick", as: "text", sources, field: LEVEL_IN_MESSAGE },
   ];
 }
 
@@ -231,7 +229,7 @@ function dateAndTimeOf(keys: SampledKeys | undefined): readonly Derivation[] {
 function levelAlias({ level }: Sources, keys: SampledKeys): Pick<PickDerivation, "as" | "sources"> | undefined {
   const named = level.filter((source) => {
     if (!("key" in source) || source.scale === "status" || source.implies !== undefined) return false;
-    return !isRevised(source) && keys.types.get(source.key) === "string" && keys.hasAll(source.when ?? []);
+    return source.lacksAlias !== true && keys.types.get(source.key) === "string" && keys.hasAll(source.when ?? []);
   });
   return named.length === 0 ? undefined : { as: "text", sources: [{ key: "level" }, { key: "severity" }, ...named] };
 }

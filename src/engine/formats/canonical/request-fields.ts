@@ -1,7 +1,6 @@
 /** Derives the standard access log fields from the keys of a JSON, logfmt or CSV access log. */
 
 import type { Derivation } from "../model/format.js";
-import { revised } from "../model/revised-steps.js";
 import { CLOUDFRONT_KEYS } from "./cloudfront-keys.js";
 import { COMMON_KEYS, COMMON_REQUEST_KEYS, listOf, PROFILES, type RequestKeys } from "./profiles.js";
 import type { SampledKeys } from "./sampled-keys.js";
@@ -46,7 +45,7 @@ function integerOf(sampled: SampledKeys, part: Part): readonly Derivation[] {
   if (!hasFractions(sampled, part)) return [convert];
   return [
     { kind: "match", from, pattern: String.raw`(.*?)(?:\.0+)?$`, field: whole },
-    revised<Derivation>({ ...convert, from: whole }, [convert]),
+    { ...convert, from: whole },
   ];
 }
 

@@ -34,7 +34,6 @@ import {
   WRITTEN_TIME,
   XML_LEVEL,
 } from "../model/pick.js";
-import { isRevised, revised } from "../model/revised-steps.js";
 import {
   COMMON_KEYS,
   COMMON_REQUEST_KEYS,
@@ -126,9 +125,9 @@ const KUBERNETES_LEVELS: readonly KeySource[] = [
 const eventSources = (role: Role, sampled: SampledKeys): readonly KeySource[] =>
   KUBERNETES_EVENTS.filter(({ signature }) => sampled.hasAll([signature, "reason", "type"]))
     .flatMap((profile) => sourcesOfProfile(profile, role))
-    .map((source) => revised(source));
+    .map((source) => ({ ...source, lacksAlias: true }));
 
-const WHOLE_STATUS = revised<Source>({ field: requestValue("status"), scale: "status" });
+const WHOLE_STATUS: Source = { field: requestValue("status"), scale: "status" };
 
 function keySources(role: Role, sampled: SampledKeys, mayGuess: boolean): readonly KeySource[] {
   const known = [
@@ -259,12 +258,9 @@ export function canonicalOrigins(format: Format): CanonicalOrigins {
   return getOrCreate(knownOrigins, format, originsOf);
 }
 
-/** Like {@link canonicalOrigins}, with only the sources that version 0.3.0 has. */
-export const legacyOrigins = (format: Format): CanonicalOrigins => originsOf(format, true);
-
 const knownOrigins = new WeakMap<Format, CanonicalOrigins>();
 
-function originsOf(format: Format, isLegacy = false): CanonicalOrigins {
+function originsOf(format: Format): CanonicalOrigins {
   const operation = recordOperationOf(format);
   const sampled = operation && new SampledKeys(operation);
   const sources = sourcesOf(format);
@@ -274,12 +270,11 @@ function originsOf(format: Format, isLegacy = false): CanonicalOrigins {
     if (!("key" in source)) return source.field.replace(/^(.*) in front$/, "$1 of the wrapper");
     return source.implies === undefined ? source.key : `${source.implies} by default`;
   };
-  const isRead = (source: Source): boolean => !isLegacy || !isRevised(source);
   const others = format.others?.supply === "records" ? [] : (format.others?.formats ?? []);
   const { time, level, message } = byRole((role) => [
-    ...new Set(sources[role].filter((source) => isRead(source) && isSampled(source, role, sampled)).map(nameOf)),
+    ...new Set(sources[role].filter((source) => isSampled(source, role, sampled)).map(nameOf)),
     ...(format.others?.columns.test(`_${role}`) &&
-    others.some((other) => (isLegacy ? legacyOrigins : canonicalOrigins)(other)[`_${role}`].length > 0)
+    others.some((other) => canonicalOrigins(other)[`_${role}`].length > 0)
       ? ["the record's own format"]
       : []),
   ]);

@@ -16,7 +16,6 @@ import {
   fieldsNamed,
 } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";
-import { revised } from "../model/revised-steps.js";
 import { isStandardCloudfront } from "./known/cloud-logs.js";
 import { isW3cCount, w3cFieldName } from "./w3c-names.js";
 
@@ -124,13 +123,13 @@ export function w3cFormat(list: string): Format {
 }
 
 const TIME: FieldOperation = { kind: "time", layout: "iso", field: "time" };
-const PADDING = revised<FieldOperation>({ kind: "spaces" });
+const PADDING: FieldOperation = { kind: "spaces" };
 const PADDED_TIME: readonly FieldOperation[] = [
-  revised<FieldOperation>({ kind: "until", delimiter: " ", field: "date part" }, [TIME]),
+  { kind: "until", delimiter: " ", field: "date part" },
   PADDING,
-  revised<FieldOperation>({ kind: "until-any", delimiters: " ", field: "clock part" }),
+  { kind: "until-any", delimiters: " ", field: "clock part" },
 ];
-const TIME_OF_PARTS = revised<Derivation>({ kind: "date-time", from: "date part", clock: "clock part", field: "time" });
+const TIME_OF_PARTS: Derivation = { kind: "date-time", from: "date part", clock: "clock part", field: "time" };
 
 /** Builds the operations and fields for a list of columns. */
 class ColumnProgram {
@@ -227,8 +226,8 @@ class ColumnProgram {
   /** Akamai names the client `cs-ip`. */
   #addClient(): void {
     if (this.#has("remote_addr") || !this.#columns.includes("cs-ip")) return;
-    this.derivations.push(revised<Derivation>({ kind: "address", from: "cs_ip", field: "remote_addr" }));
-    this.fields.push(revised({ ...fieldNamed("remote_addr"), isHidden: true }));
+    this.derivations.push({ kind: "address", from: "cs_ip", field: "remote_addr" });
+    this.fields.push({ ...fieldNamed("remote_addr"), isHidden: true });
   }
 
   /** Derives the missing URL fields from those that are present. */

@@ -67,12 +67,10 @@ class FieldScanner {
   readonly #readsClauses: boolean;
   #labelCount = 0;
   readonly #text: string;
-  readonly #isLegacy: boolean;
   #isCef = false;
   #pairs = 0;
 
   constructor(text: string, syntax: FieldSyntax) {
-    this.#isLegacy = syntax === "words";
     this.#readsClauses = syntax === "clauses" || syntax === "xml";
     this.#text = text;
     let hasQuotes = true;
@@ -111,7 +109,7 @@ class FieldScanner {
     const text = this.#text;
     const end = this.#after(KEY_BYTES, start);
     const key = text.slice(start, end);
-    if (key === "CEF" && CEF_VERSION.test(text.slice(end, end + 4))) this.#isCef = !this.#isLegacy;
+    if (key === "CEF" && CEF_VERSION.test(text.slice(end, end + 4))) this.#isCef = true;
     if (!/^[A-Za-z_@]/.test(key) || !BEFORE_KEY.test(text[start - 1] ?? "")) return end;
     if (text[end] === "=" && text[end + 1] !== "=") return this.#scanPair(start, end, end + 1);
     if (text.startsWith(": ", end)) this.#scanLabel(start, end);
@@ -162,7 +160,7 @@ class FieldScanner {
     }
     const wordEnd = this.#endOfWord(isOpener(text[value]) ? this.#endOfBrackets(value) : value);
     const end = text[start - 1] === "," && text[wordEnd] === " " ? this.#after(LIST_ITEM, wordEnd) : wordEnd;
-    const mayContinue = !this.#isLegacy && end > value && text[end] === " ";
+    const mayContinue = end > value && text[end] === " ";
     const phraseEnd = mayContinue ? this.#trimEnd(end, this.#endOfPhrase(start, end)) : end;
     if (phraseEnd > end && !LABELED_NUMBER.test(text.slice(value, phraseEnd))) {
       this.#keep(key, value, phraseEnd);

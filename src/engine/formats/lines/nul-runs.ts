@@ -12,8 +12,8 @@ const MIN_RUN_BYTES = 32;
 export const MAX_PARTIAL_BYTES = 4096;
 
 /** Text without fields is read byte for byte, and wrapped lines are parsed before they become records. */
-export const skipsNuls = ({ required, optional, isLegacy, joins }: Format): boolean =>
-  required.length + optional.length > 0 && isLegacy !== true && joins === undefined;
+export const skipsNuls = ({ required, optional, joins }: Format): boolean =>
+  required.length + optional.length > 0 && joins === undefined;
 
 export const splitsAtNuls = (format: Format): boolean => skipsNuls(format) && format.required[0]?.kind !== "csv";
 

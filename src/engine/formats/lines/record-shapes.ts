@@ -57,7 +57,7 @@ export const RULES = { text: "<text>", exceptions: "<exceptions>" } as const;
 export const isRule = (shape: string): boolean => shape === RULES.text || shape === RULES.exceptions;
 
 /** The only function in a Go stack trace that has no package. */
-export const PANIC_FRAME = "panic(";
+const PANIC_FRAME = "panic(";
 
 /** The starts of unindented lines in stack traces and in multiline values. */
 export const TRACE_SHAPES: readonly string[] = [

@@ -266,8 +266,6 @@ export interface Format extends Traits {
   readonly others?: OtherFormats;
   /** Fields inside the text. They become columns together with the canonical ones. */
   readonly embedded?: readonly EmbeddedColumn[];
-  /** Set by canonical/legacy-format.ts. */
-  readonly isLegacy?: boolean;
 }
 
 export interface OtherFormats {

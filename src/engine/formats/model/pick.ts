@@ -33,6 +33,8 @@ export interface KeySource {
   readonly scale?: LevelScale;
   /** The level of any record that has the key, regardless of its value. */
   readonly implies?: Level;
+  /** The key does not get `level` as another name, although it holds level names. */
+  readonly lacksAlias?: true;
 }
 
 /** A field or intermediate value of the format. */

@@ -47,10 +47,9 @@ export type TextDerivation =
 
 /**
  * Which fields a text has, in the order of the constants in `kernels/assembly/embedded-fields.ts`:
- * - `words`: as in version 0.3.0, only a comma separates values that have spaces.
- * - `pairs`: as in version 0.4, `key: value` counts only after a comma.
+ * - `pairs`: `key: value` counts only after a comma.
  * - `clauses`: failing that, it counts at the start of any clause, and then XML counts.
  * - `xml`: like `clauses`, but XML takes precedence.
  */
-export const FIELD_SYNTAXES = ["words", "pairs", "clauses", "xml"] as const;
+export const FIELD_SYNTAXES = ["pairs", "clauses", "xml"] as const;
 export type FieldSyntax = (typeof FIELD_SYNTAXES)[number];

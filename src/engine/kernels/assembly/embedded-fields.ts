@@ -15,16 +15,14 @@ import { decodeEntities, IN_XML, scanXml } from "./xml-fields";
 const MAX_DEPTH: u32 = 8;
 const MAX_LABELS: u32 = 64;
 /** Indexes into `FIELD_SYNTAXES`. */
-const WORDS: u32 = 0;
-const CLAUSES: u32 = 2;
-const XML: u32 = 3;
+const CLAUSES: u32 = 1;
+const XML: u32 = 2;
 /** Stands for the separator ` ; `. Any other is its byte. */
 const SPACED_SEMICOLON: u32 = 0x100;
 /** The kind of a CEF value until `decodeFieldValues` has run. */
 const IN_CEF: u32 = 0xff;
 const BACKSLASH: u32 = 0x5c;
 
-let isLegacy: bool = false;
 let readsClauses: bool = false;
 /** What the scan has seen of the text so far. */
 let isCef: bool = false;
@@ -39,7 +37,6 @@ let labelSpan: u64 = 0;
  */
 export function findEmbeddedFields(text: Vector, name: usize, live: usize, tokens: Vector, kinds: usize, rows: u32, syntax: u32): u32 {
   let encodedBytes: u32 = 0;
-  isLegacy = syntax == WORDS;
   readsClauses = syntax >= CLAUSES;
   useName(load<u64>(name));
   let lastKey = nameEnd - 1;
@@ -146,7 +143,7 @@ function scanWord(key: usize): usize {
   if (next != EQUALS && next != COLON) return keyEnd;
   if (keyEnd - key == 3 && load<u32>(key) == 0x3a464543) { // CEF:
     const version = keyEnd + 1 + usize(byteAt(keyEnd + 1) == SPACE);
-    if (byteAt(version) - 0x30 < 10 && byteAt(version + 1) == 0x7c) isCef = !isLegacy;
+    if (byteAt(version) - 0x30 < 10 && byteAt(version + 1) == 0x7c) isCef = true;
   }
   if (!isKeyStart(byteAt(key)) || !(before <= SPACE || before == COLON || isOpener(before) || isSeparator(before))) return keyEnd;
   if (next == EQUALS) return byteAt(keyEnd + 1) == EQUALS ? keyEnd : scanPair(key, keyEnd, keyEnd + 1);
@@ -201,7 +198,7 @@ function scanPair(key: usize, keyEnd: usize, value: usize): usize {
   }
   end = endOfWord(isOpener(first) ? endOfBrackets(value) : value);
   if (byteAt(key - 1) == COMMA && byteAt(end) == SPACE) end = endOfListItem(end);
-  if (!isLegacy && end > value && byteAt(end) == SPACE) {
+  if (end > value && byteAt(end) == SPACE) {
     const phraseEnd = trimEnd(end, endOfPhrase(key, end));
     if (phraseEnd > end && !isLabeledNumber(value, phraseEnd)) {
       if (isWanted) keep(TEXT, value, phraseEnd);

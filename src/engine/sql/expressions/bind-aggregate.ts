@@ -9,7 +9,7 @@ import {
 import type { Expression, ValueType } from "../../plan.js";
 import { asFilter, call } from "../canonical.js";
 import { type Operand, quoteOperand, refuseAmbiguous } from "../coerce.js";
-import { refuseOnOldNodes, tryFeature } from "../feature-gates.js";
+import { tryFeature } from "../feature-gates.js";
 import { leavesOf, listOf, numberTypeOf } from "../json-values.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxExpression, SyntaxNode } from "../parsing/syntax.js";
@@ -59,7 +59,6 @@ export function bindAggregate(binder: Binder, node: CallNode, name: string, scop
     return overSeveral(binder, node, name, operand, filter);
   if (operand.expression.type !== "interval" || definition.takes.includes("interval") || name === "histogram")
     return aggregated(typedArgument(binder, name, definition, operand));
-  refuseOnOldNodes(binder.context, operand.start);
   const micros = aggregated(call("cast", "i64", operand.expression));
   return call("cast", "interval", micros.type === "i64" ? micros : call("cast", "i64", micros));
 }

@@ -10,7 +10,7 @@ import { WINDOW_ONLY } from "../../functions/windows/windows.js";
 import type { Expression, ValueType } from "../../plan.js";
 import { compilePattern, highestGroup } from "../../regex/compiled-pattern.js";
 import { converted, type Operand, quoteOperand, unify } from "../coerce.js";
-import { refuseOnOldNodes, tryFeature } from "../feature-gates.js";
+import { tryFeature } from "../feature-gates.js";
 import { listOf } from "../json-values.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import { replacementFor } from "../parsing/other-dialects.js";
@@ -105,7 +105,7 @@ function timeFirst(node: CallNode): CallNode {
 }
 
 export function bindCall(binder: Binder, original: CallNode, scope: Scope): Expression {
-  const node = timeFirst(plainPatternCall(binder, withoutMonthBucket(binder, original)));
+  const node = timeFirst(plainPatternCall(binder, withoutMonthBucket(original)));
   const name = SYNONYMS.get(node.call.name) ?? node.call.name;
   if (name === "count_if") return bindCountIf(binder, node, scope);
   if (name === "bool_or" || name === "bool_and") return bindBoolAggregate(binder, node, scope);
@@ -256,7 +256,6 @@ function bindScalar(binder: Binder, node: CallNode, name: string, scope: Scope):
   if (name.startsWith("regexp_extract") && second !== undefined) checkGroup(binder, node, second, group);
   if (name === "regexp_replace" && second !== undefined) checkReplacement(binder, node, second, group);
   if (name === "list_distinct" && unit !== undefined) {
-    refuseOnOldNodes(binder.context, node.start);
     return holding(
       binder.invoke(tryFeature(binder.context, "typedValues") ? "distinct_elements" : name, "string", operands, node),
       holdsOf(unit) === "text-lists" ? "text-lists" : "lists",
@@ -330,7 +329,6 @@ function withEpochOfInterval(binder: Binder, name: string, unit: Expression, ope
     name.startsWith("epoch") ||
     (name === "date_part" && isLiteral(unit) && String(unit.value).toLowerCase() === "epoch");
   if (!isEpoch || operand.expression.type !== "interval") return operand;
-  refuseOnOldNodes(binder.context, operand.start);
   return { ...operand, expression: binder.compute("cast", "timestamp", [operand.expression], operand) };
 }
 

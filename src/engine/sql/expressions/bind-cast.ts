@@ -5,7 +5,6 @@ import { QueryError } from "../../errors/query-error.js";
 import type { Expression, ValueType } from "../../plan.js";
 import { call } from "../canonical.js";
 import { asClock, convertedLiteral, EPOCH_HELP, type Operand, refuseAmbiguous } from "../coerce.js";
-import { refuseOnOldNodes } from "../feature-gates.js";
 import { listOf } from "../json-values.js";
 import { isLiteral, literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxNode } from "../parsing/syntax.js";
@@ -58,7 +57,6 @@ function cast(binder: Binder, node: SyntaxNode<"cast">, scope: Scope): Expressio
   if (type !== undefined) return castTo(binder, node, operand, type);
   const emulation = EMULATED.get(node.typeName);
   if (emulation !== undefined) {
-    refuseOnOldNodes(binder.context, node.typeStart);
     return emulation(binder, node, operand);
   }
   const near = nearestName(node.typeName, [...TYPES.keys()]);

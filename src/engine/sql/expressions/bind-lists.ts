@@ -7,7 +7,7 @@ import { type Expression, type FieldExpression, innerName, withFields } from "..
 import { call, connected } from "../canonical.js";
 import { converted, type Operand, quoteOperand } from "../coerce.js";
 import type { Binder } from "../expressions/binder.js";
-import { hasFeature, refuseOnOldNodes, tryFeature } from "../feature-gates.js";
+import { hasFeature, tryFeature } from "../feature-gates.js";
 import {
   ELEMENT,
   elementOf,
@@ -93,7 +93,6 @@ export const LIST_BINDERS: ReadonlyMap<string, Bind> = new Map([
 ]);
 
 export function bindListValue(binder: Binder, node: SyntaxNode<"call">, scope: Scope): Expression {
-  refuseOnOldNodes(binder.context, node.start);
   const items = node.call.arguments.map((argument) => {
     const operand = binder.operand(argument, scope);
     const isTime = operand.expression.type === "timestamp" || operand.expression.type === "interval";
@@ -189,7 +188,6 @@ export function bindTestOfSeveral(binder: Binder, node: SyntaxExpression, scope:
 export function jsonPathOperands(binder: Binder, json: Expression, operand: Operand): readonly Expression[] {
   let path = operand.expression;
   if (path.type === "i64") {
-    refuseOnOldNodes(binder.context, operand.start);
     const parts = [literalOf("string", "$["), binder.asText(operand), literalOf("string", "]")];
     path = parts.reduce((left, right) => binder.compute("join", "string", [left, right], operand));
   } else path = converted(binder.context.sql, operand, "string");

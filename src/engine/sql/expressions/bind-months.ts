@@ -1,5 +1,4 @@
 import type { Expression } from "../../plan.js";
-import { refuseOnOldNodes } from "../feature-gates.js";
 import { literalOf, parseInterval } from "../literals.js";
 import type { SyntaxExpression, SyntaxNode } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
@@ -26,7 +25,6 @@ export function bindMonthShift(binder: Binder, node: SyntaxNode<"binary">, scope
   const [time, other] = operator === "+" && left.kind === "interval" ? [right, left] : [left, right];
   const interval = monthsOf(other);
   if (interval === undefined || (operator !== "+" && operator !== "-")) return undefined;
-  refuseOnOldNodes(binder.context, other.start);
   const sign = operator === "+" ? 1n : -1n;
   const shifted = binder.invoke(
     "add_months",
@@ -46,13 +44,12 @@ const UNITS: ReadonlyMap<number, string> = new Map([
 ]);
 
 /** `time_bucket(INTERVAL 1 MONTH, time)` is `date_trunc('month', time)`. Returns any other call unchanged. */
-export function withoutMonthBucket(binder: Binder, node: SyntaxNode<"call">): SyntaxNode<"call"> {
+export function withoutMonthBucket(node: SyntaxNode<"call">): SyntaxNode<"call"> {
   const [width, ...others] = node.call.arguments;
   const interval = node.call.name === "time_bucket" ? monthsOf(width) : undefined;
   const value = interval?.micros === 0n ? UNITS.get(interval.months) : undefined;
   if (value === undefined) return node;
   const { start, end } = node;
-  refuseOnOldNodes(binder.context, start);
   return {
     ...node,
     call: { ...node.call, name: "date_trunc", arguments: [{ kind: "string", value, start, end }, ...others] },

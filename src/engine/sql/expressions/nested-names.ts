@@ -2,7 +2,6 @@
 
 import type { Expression } from "../../plan.js";
 import type { Binder } from "../expressions/binder.js";
-import { hasFeature } from "../feature-gates.js";
 import { memberOf, splitsOf } from "../json-values.js";
 import type { SyntaxExpression, SyntaxNode } from "../parsing/syntax.js";
 import type { FieldNames, Scope } from "../scope.js";
@@ -13,7 +12,6 @@ import { holdsOf } from "../text-values.js";
 export function bindNestedName(binder: Binder, node: SyntaxNode<"name">, scope: Scope): Expression | undefined {
   const { fields, qualifiers } = binder.context;
   const { qualifier, name } = node;
-  if (!hasFeature(binder.context, "nestedValues")) return undefined;
   if (qualifier === null) return memberIn(binder, fields, name, scope);
   const whole = `${qualifier}.${name}`;
   if (qualifiers.has(qualifier.toLowerCase()))
@@ -54,8 +52,7 @@ export function flattenedColumn(binder: Binder, node: SyntaxNode<"call">): Synta
     keys.unshift(key.value.replace(/^\$\./, ""));
     object = inner;
   }
-  if (!hasFeature(binder.context, "nestedValues") || object?.kind !== "name" || fields.get(object.name) !== undefined)
-    return undefined;
+  if (object?.kind !== "name" || fields.get(object.name) !== undefined) return undefined;
   const name = [object.name, ...keys].join(".");
   return fields.get(name) === undefined ? undefined : { ...object, name };
 }

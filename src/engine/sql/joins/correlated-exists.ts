@@ -2,7 +2,6 @@
 
 import { QueryError } from "../../errors/query-error.js";
 import { innerName } from "../../plan.js";
-import { refuseOnOldNodes } from "../feature-gates.js";
 import { isLiteral, literalOf } from "../literals.js";
 import type { SyntaxJoin, SyntaxNode, SyntaxQuery, SyntaxSelect, SyntaxSource } from "../parsing/syntax.js";
 import { FieldNames } from "../scope.js";
@@ -82,7 +81,6 @@ export function withCorrelatedExists(
   for (const node of partsOf(roots, (part) => "id" in part)) {
     const join = node.kind === "exists" ? joinOf(select.source, left, node.query, sources) : undefined;
     if (join === undefined || node.kind !== "exists") continue;
-    refuseOnOldNodes(statement, node.start);
     const name = existsName(node.query);
     const required = conjuncts(select.where).find((part) => (part.kind === "not" ? part.operand : part) === node);
     if (required !== undefined) {

@@ -5,7 +5,6 @@ import { quoteOperand } from "../coerce.js";
 import { isAggregateName } from "../expressions/bind-call.js";
 import { jsonOperand, unnestedName } from "../expressions/bind-lists.js";
 import type { Binder } from "../expressions/binder.js";
-import { refuseOnOldNodes } from "../feature-gates.js";
 import { columnsOf, tablesOf } from "../joins/join-columns.js";
 import { inJoinOrder } from "../joins/join-order.js";
 import { elementOf, listOf } from "../json-values.js";
@@ -40,7 +39,6 @@ function unnested(
   const [operand, other] = operands;
   if (operand === undefined || other !== undefined)
     throw binder.failure("type-mismatch", start, "unnest() takes one list");
-  refuseOnOldNodes(binder.context, start);
   const written = binder.operand(operand, rowScope("unnest(); compute it in a subquery"));
   const list = jsonOperand(binder, written);
   const name = `unnest(${quoteOperand(binder.context.sql, written)}) at ${start}`;

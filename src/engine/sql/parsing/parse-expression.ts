@@ -111,7 +111,6 @@ function parsePredicateTail(
       const list = parseSuffix(cursor);
       if (list.kind !== "call" || list.call.name !== "list_value")
         return callNode("list_contains", [list, operand], { start, end: cursor.lastEnd });
-      cursor.queries.noteNewSyntax(list.start);
       return { kind: "in", operand, candidates: list.call.arguments, start, end: cursor.lastEnd };
     }
     const candidates = parseList(cursor);
@@ -250,7 +249,6 @@ function takeSuffix(cursor: TokenCursor, operand: SyntaxExpression, start: numbe
     return called(index.kind === "string" ? "struct_extract" : "list_extract", operand, index);
   }
   if (!cursor.isSymbol("->") && !cursor.isSymbol("->>")) return undefined;
-  cursor.queries.noteNewSyntax(cursor.peek().start);
   const name = cursor.next().text === "->" ? "json_extract" : "json_extract_string";
   const isNegative = cursor.takeSymbol("-");
   const path = parsePrimary(cursor, parseExpression);

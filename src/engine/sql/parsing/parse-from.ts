@@ -134,7 +134,6 @@ function functionAhead(cursor: TokenCursor, ahead = 0): SyntaxFunction["name"] |
 function parseFunction(cursor: TokenCursor, name: SyntaxFunction["name"]): SyntaxFunction {
   cursor.takeKeywords("lateral");
   const { start } = cursor.next();
-  cursor.queries.noteNewSyntax(start);
   // A series is a stage of its own.
   cursor.queries.noteWindow();
   const operands = parseList(cursor);
@@ -177,7 +176,6 @@ function parseRelation(cursor: TokenCursor): SyntaxLogs | SyntaxTable {
     const table = ["unparsed", "records"].find((name) => cursor.isKeyword(name));
     if (table !== undefined) return logs(parseTableFunction(cursor), table);
     if (READERS.test(token.text) && cursor.peek(2).kind === "string" && cursor.isSymbol(")", 3)) {
-      cursor.queries.noteNewSyntax(token.start);
       return logs(parseTableFunction(cursor));
     }
     const help = "write the files in single quotes: FROM 'logs/*.log'";

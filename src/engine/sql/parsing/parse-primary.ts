@@ -124,7 +124,6 @@ function parseName(cursor: TokenCursor): SyntaxExpression {
   }
   const keys = [parseKey(cursor)];
   while (cursor.takeSymbol(".")) keys.push(parseKey(cursor));
-  if (keys.length > 1) cursor.queries.noteNewSyntax(first.start);
   const node = {
     kind: "name" as const,
     qualifier: first.text,
@@ -155,7 +154,6 @@ function parseListValue(cursor: TokenCursor, readExpression: ReadExpression): Sy
 function parseWithinGroup(cursor: TokenCursor, call: PlainCall, readExpression: ReadExpression): PlainCall {
   const { start } = cursor.peek();
   if (!cursor.isSymbol("(", 2) || !cursor.takeKeywords("within", "group")) return call;
-  cursor.queries.noteNewSyntax(start);
   cursor.next();
   for (const keyword of ["order", "by"]) cursor.expectKeyword(keyword);
   const [key, other] = parseOrderBy(cursor, readExpression);

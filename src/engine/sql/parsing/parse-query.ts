@@ -28,8 +28,6 @@ export interface SyntaxStatement {
   readonly hasStars: boolean;
   /** Whether the query may run in several stages: it has a subquery, a CTE, a JOIN, a set operation or a window function. */
   readonly hasStages: boolean;
-  /** The offset of some syntax that version 0.3.0 cannot parse. */
-  readonly newSyntaxAt: number | undefined;
 }
 
 /** A command asks for several properties of its queries before it compiles them, and a scan can have a hundred. */
@@ -61,7 +59,7 @@ function readStatement(sql: string): SyntaxStatement {
   refuseRest(cursor);
   if (cursor.peek().kind === "end") {
     reader.resolveDottedNames();
-    const { uses, hasStars, hasStages, newSyntaxAt } = reader;
+    const { uses, hasStars, hasStages } = reader;
     const [main] = [...reader.logs, ...reader.joined];
     // A log that is joined with a summary of itself is not a lookup table.
     const lookups = new Set(reader.joined.flatMap(({ from }) => (from === null || from === main?.from ? [] : [from])));
@@ -81,7 +79,6 @@ function readStatement(sql: string): SyntaxStatement {
       uses,
       hasStars,
       hasStages,
-      newSyntaxAt,
     };
   }
   if (cursor.isKeyword("select")) throw cursor.failure("not-supported", "only one statement at a time is supported");
@@ -119,7 +116,6 @@ class StatementReader implements QueryReader {
   readonly columnNames = new Set<string>();
   readonly tableNames = new Set(["logs"]);
   readonly dottedNames: QueryReader["dottedNames"] = [];
-  newSyntaxAt: number | undefined;
   readonly logs: SyntaxLogs[] = [];
   /** The references on the right of a JOIN. */
   readonly joined: SyntaxLogs[] = [];
@@ -168,10 +164,6 @@ class StatementReader implements QueryReader {
     this.hasStages = true;
   }
 
-  noteNewSyntax(position: number): void {
-    this.newSyntaxAt ??= position;
-  }
-
   resolveDottedNames(): void {
     for (const node of this.dottedNames) {
       const table = node.qualifier?.toLowerCase() ?? "";
@@ -179,7 +171,6 @@ class StatementReader implements QueryReader {
       if (!this.tableNames.has(table) && !(this.joined.length > 0 && /^table\d+$/.test(table))) {
         node.name = `${node.qualifier}.${node.name}`;
         node.qualifier = null;
-        this.noteNewSyntax(node.start);
       }
       this.columnNames.add(node.name);
     }

@@ -43,7 +43,6 @@ export function parseSelect(cursor: TokenCursor): Omit<SyntaxSelect, "id"> {
   const distinctOn = distinct && cursor.takeKeywords("on") ? parseList(cursor) : undefined;
   if (distinctOn !== undefined) {
     cursor.queries.noteWindow();
-    cursor.queries.noteNewSyntax(start);
   }
   if (!distinct) cursor.takeKeywords("all");
   refuseTop(cursor);

@@ -17,8 +17,6 @@ export interface QueryReader {
   names(): readonly string[];
   noteLogs(logs: SyntaxLogs): void;
   noteWindow(): void;
-  /** Records the offset of syntax that version 0.3.0 cannot parse. */
-  noteNewSyntax(position: number): void;
   /** The lowercase qualifiers of all tables. */
   readonly tableNames: Set<string>;
   /** The names with a dot. Once all tables are known, those that start with no table lose their qualifier. */

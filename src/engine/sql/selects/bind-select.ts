@@ -16,7 +16,6 @@ import { asFilter, call, connected, TRUE } from "../canonical.js";
 import { refuseAmbiguous } from "../coerce.js";
 import { ExpressionBinder } from "../expressions/bind-expression.js";
 import { isWindowValue } from "../expressions/bind-window.js";
-import { hasFeature } from "../feature-gates.js";
 import { numberTypeOf } from "../json-values.js";
 import { isLiteral, isNull } from "../literals.js";
 import type { SyntaxExpression, SyntaxItem, SyntaxSelect, SyntaxSource, SyntaxWindow } from "../parsing/syntax.js";
@@ -182,7 +181,7 @@ function rowSteps(binder: ExpressionBinder, select: SyntaxSelect, clauses: Bound
     return selectSteps({ kind: "rows", filter }, windows, output);
   }
   refuseQualify(binder, select);
-  const rowKeys = new RowKeys(hasFeature(binder.context, "nestedValues"));
+  const rowKeys = new RowKeys(true);
   const columns = outputColumns(binder, items, (expression) => rowKeys.take(expression));
   const orderBy = sortKeys.map((key) => ({ ...key, expression: rowKeys.takeWhole(key.expression) }));
   return { first: rowPlans(filter, rowKeys, { columns, having: null, orderBy, limit, offset }), others: [] };

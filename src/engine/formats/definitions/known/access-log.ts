@@ -15,7 +15,6 @@ import {
   fieldNamed,
   fieldsNamed,
 } from "../../model/format.js";
-import { revised } from "../../model/revised-steps.js";
 import { NOT_A_USER, templateWithoutFalseUser } from "./access-users.js";
 
 const THROUGH_BYTES: readonly FieldOperation[] = [
@@ -184,9 +183,9 @@ const isList = (client: FieldValue | undefined): boolean => client instanceof Ui
 /** Traefik does not escape quotes, so the user agent ends at the quote before another field. */
 const AGENT_PATTERN = String.raw`((?:[^\\]|\\.)*?)"(?: \d+ ["-]| "| \w+=|[^"]*$)`;
 const UNESCAPED_AGENT: readonly FieldOperation[] = [
-  revised<FieldOperation>({ kind: "literal", text: '"' }, REFERER_AND_AGENT.slice(-1)),
-  revised<FieldOperation>({ kind: "match", pattern: AGENT_PATTERN, field: "user_agent" }),
-  revised<FieldOperation>({ kind: "literal", text: '"' }),
+  { kind: "literal", text: '"' },
+  { kind: "match", pattern: AGENT_PATTERN, field: "user_agent" },
+  { kind: "literal", text: '"' },
 ];
 
 export const TRAEFIK: Format = {

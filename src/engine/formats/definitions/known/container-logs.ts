@@ -2,7 +2,6 @@
 
 import { type FieldOperation, fieldNamed } from "../../model/format.js";
 import { levelPattern } from "../../model/levels.js";
-import { revised } from "../../model/revised-steps.js";
 import type { Wrapper } from "../../model/wrapper.js";
 import { enterRest } from "../wrappers.js";
 
@@ -19,7 +18,7 @@ const COLOR: FieldOperation = { kind: "between", open: "\x1b[", close: "m", fiel
 const EMPTIES_LINE: FieldOperation = { kind: "skip", text: "\x1b[2K" };
 
 /** Stern announces each container that it starts or stops following. */
-const POD_NOTICES = ["+ ", "- "].map((text) => revised<FieldOperation>({ kind: "not", text }));
+const POD_NOTICES = ["+ ", "- "].map((text): FieldOperation => ({ kind: "not", text }));
 
 const LEVEL = levelPattern("trace", "fatal", "notice", "warning", "critical");
 

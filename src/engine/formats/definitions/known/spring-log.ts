@@ -1,13 +1,11 @@
 /** Spring Boot writes `[trace-span]` after the thread. Before version 3.2, `[application,trace,span]` follows the level. */
 
 import { type Derivation, type FieldOperation, type Format, fieldsNamed } from "../../model/format.js";
-import { revised } from "../../model/revised-steps.js";
 import { bracketed, MESSAGE, messageLog, optionalBracketed, SPACES, skip, TIME, text, word } from "./message-log.js";
 
 const SEVERITY: FieldOperation = { kind: "level", field: "severity" };
 
-const prefer = (from: string, other: string, field: string): Derivation =>
-  revised<Derivation>({ kind: "either", from, other, field }, [{ kind: "same", from: other, field }]);
+const prefer = (from: string, other: string, field: string): Derivation => ({ kind: "either", from, other, field });
 
 const PROGRAM = messageLog({
   name: "spring",

@@ -17,6 +17,7 @@ import { FRAME_BYTES, MAX_RECORD_BYTES } from "../../../../wire/frames.js";
 import { skippedFromWire } from "../../../../wire/wire-skipped.js";
 import { allFromWire, taskToWire } from "../../../../wire/wire-wants.js";
 import { IncomingPartial, type ReceiveProblem } from "./incoming-partial.js";
+import { pullFailureOf } from "./pull-codes.js";
 import { pullResponseFromBytes } from "./pull-messages.js";
 
 export const pullToWire = (request: PullRequest): WirePull => ({

@@ -16,7 +16,6 @@ const CODES = {
   conflict: status.ALREADY_EXISTS,
   "in-use": status.FAILED_PRECONDITION,
   "not-stored": status.FAILED_PRECONDITION,
-  outdated: status.FAILED_PRECONDITION,
   "too-many": status.RESOURCE_EXHAUSTED,
   "not-joined": status.UNAVAILABLE,
 } as const satisfies Record<AlertRefusal["code"], status>;
