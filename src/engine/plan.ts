@@ -151,7 +151,7 @@ export interface RecordKey {
   readonly aliases?: readonly string[];
   /** Where it is also looked up as a field inside text: in the formats that `mayEmbed` it, or in any that has free text. */
   readonly embedded?: "text" | "anywhere";
-  /** See `EmbeddedColumn` for these two. A plan for nodes of release 0.4 has neither. */
+  /** See `EmbeddedColumn` for these two. */
   readonly isInferred?: boolean;
   readonly typesOthers?: boolean;
 }
@@ -208,8 +208,6 @@ export interface MapPlan {
   readonly recordKeys?: readonly RecordKey[];
   /** If set, the rows go to user code, and the keys and aggregates read the pairs that it emits. */
   readonly code?: CodePlan;
-  /** Set if a node has rewritten the plan of an older version: the digest of the original plan, whose partials these are. */
-  readonly filledFrom?: Digest;
 }
 
 /** The rows that a partial of a row query keeps: the first ones in a total order. */
@@ -404,5 +402,4 @@ export function keepsNewest({ keys, rows }: MapPlan): boolean {
   return rows?.limit !== null && (key?.type === "timestamp" || key?.kind === "position");
 }
 
-export const mapPlanDigest = (map: MapPlan): Digest =>
-  map.filledFrom ?? digestOf("logmr map plan\0", canonicalJson(map));
+export const mapPlanDigest = (map: MapPlan): Digest => digestOf("logmr map plan\0", canonicalJson(map));

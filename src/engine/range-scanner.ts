@@ -7,13 +7,12 @@ import { formatWithin, segmentsOf } from "../job/format-segments.js";
 import type { FilePod } from "../job/pods.js";
 import type { ScanCounters } from "../job/result.js";
 import { NO_COUNTERS } from "../job/result.js";
-import type { OlderRelease } from "../job/revisions.js";
 import type { ByteRange } from "../job/tree.js";
 import type { Batch } from "./batches/batch.js";
 import type { ByteReader } from "./byte-reader.js";
 import { BlockScan, type ScanTally } from "./columns/block-scan.js";
 import { PlanColumns } from "./columns/plan-columns.js";
-import { legacyFormat } from "./formats/canonical/legacy-format.js";
+import { previousFormat } from "./formats/canonical/previous-format.js";
 import { directiveOf } from "./formats/definitions/changing-format.js";
 import { formatWithKeys } from "./formats/inference/record-keys.js";
 import { unescapedName } from "./formats/model/escaped-names.js";
@@ -38,8 +37,8 @@ import type { ScanEvents } from "./scan-events.js";
 /** A file range to scan. */
 export interface VertexRange extends LineRange {
   readonly format: string;
-  /** Set if formats are read as in that release. */
-  readonly olderRelease?: OlderRelease | undefined;
+  /** Whether to read the format as the previous release does. See `previousFormat`. */
+  readonly isPrevious?: boolean | undefined;
   /** Set for Parquet on a node, whose zone maps serve queries of any columns. */
   readonly hasZoneMaps?: boolean;
   /** Values of `_file` and `_node`. */
@@ -185,16 +184,12 @@ export class RangeScanner {
 
   /** See `ScanAccumulator.keysReadIn`. */
   keysReadIn(range: VertexRange): readonly string[] | undefined {
-    // A partial counts the bytes of the text, and must equal one that an older node or a zone map yields.
-    if (
-      (range.olderRelease !== undefined && range.olderRelease !== "0.5") ||
-      (range.hasZoneMaps === true && this.#programFor(range).zoneMap !== undefined)
-    )
-      return undefined;
+    // A partial counts the bytes of the text, and must equal one that a zone map yields.
+    if (range.hasZoneMaps === true && this.#programFor(range).zoneMap !== undefined) return undefined;
     const plans = this.#readersOf(range).map(({ plan }) => plan);
     const keys = keysReadBy(plans, formatFor(range.format, plans));
     // Version 0.5 does not find the column of a key with escapes.
-    return range.olderRelease === undefined ? keys?.map(unescapedName) : keys;
+    return range.isPrevious === true ? keys : keys?.map(unescapedName);
   }
 
   /** See `VertexAccumulator.scanFiles`. */
@@ -294,7 +289,7 @@ export class RangeScanner {
 
   #programOf(formatName: string, range: VertexRange): BatchProgram {
     const readers = this.#readersOf(range);
-    const name = `${readers.map((grouping) => this.#groupings.indexOf(grouping)).join()} ${range.olderRelease} ${formatName}`;
+    const name = `${readers.map((grouping) => this.#groupings.indexOf(grouping)).join()} ${range.isPrevious} ${formatName}`;
     const known = this.#programs.get(name);
     if (known !== undefined) return known;
     const scanned = readers.filter((grouping) => !this.#derived.has(grouping));
@@ -302,7 +297,7 @@ export class RangeScanner {
       formatName,
       readers.map(({ plan }) => plan),
     );
-    const format = range.olderRelease === undefined ? current : legacyFormat(current, range.olderRelease);
+    const format = range.isPrevious === true ? previousFormat(current) : current;
     const program = this.#batch.compileProgram(() => new BatchProgram(this.#batch, scanned, format));
     this.#programs.set(name, program);
     return program;

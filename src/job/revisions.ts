@@ -31,22 +31,11 @@ export const SQL_SYNTAX = "feature:sql-syntax";
 /** A job with this revision continues without the holders that fail. See `dropped-holders.ts`. */
 export const DROPPED_HOLDERS = "feature:dropped-holders";
 
-/** A release that reads some logs differently. */
-export type OlderRelease = "0.4" | "0.5";
-
-/** Returns the release whose readers a job uses, or undefined for the current ones. A local query has no revisions. */
-export function olderReleaseOf({ revisions }: Pick<Semantics, "revisions">): OlderRelease | undefined {
-  if (revisions === undefined) return undefined;
-  if (revisions[RELEASE_0_5] === undefined) return "0.4";
-  return revisions[RELEASE_0_6] === undefined ? "0.5" : undefined;
-}
-
 /** A job has this revision if holders keep the lists of some of its files. See `listed-files.ts`. */
 export const LISTINGS = "feature:listings";
 
 /** A job has this revision if an index has ruled out some of its files. See `Manifest.indexed`. */
-export const INDEXES = "feature:index";
-export const INDEX_REVISIONS: Revisions = { [INDEXES]: 1 };
+export const INDEX_REVISIONS: Revisions = { "feature:index": 1 };
 
 /** Stands for all changes of release 0.5. See `features.ts`. */
 export const RELEASE_0_5 = "release:0.5";
@@ -62,6 +51,7 @@ export const SETTLED_IN_JOBS: Revisions = {
   "feature:embedded-fields": 1,
   "feature:nested-values": 1,
   "format:revised-readers": 1,
+  "release:0.5": 1,
 };
 
 /** The rest of those features. A member record still lists them, because older nodes and clients test for each. */

@@ -4,7 +4,6 @@ import { rotatedFamilies } from "../base/log-names.js";
 import { nameList } from "../base/name-list.js";
 import { shortName } from "../engine/front/formats.js";
 import { type Note, noteOf } from "../job/note.js";
-import type { OlderRelease } from "../job/revisions.js";
 import { isAccessFormat, type TextOfFormat } from "../sources/model/format-fields.js";
 
 /**
@@ -13,10 +12,10 @@ import { isAccessFormat, type TextOfFormat } from "../sources/model/format-field
  */
 export function selectAccessLogs<File extends TextOfFormat>(
   files: readonly File[],
-  release?: OlderRelease,
+  isPrevious = false,
 ): { readonly logs: readonly File[]; readonly skipped: readonly File[] } {
   const formats = new Set(files.flatMap(({ format, isEmpty }) => (isEmpty ? [] : format)));
-  const selected = new Set([...formats].filter((format) => isAccessFormat(format, release)));
+  const selected = new Set([...formats].filter((format) => isAccessFormat(format, isPrevious)));
   const isKept = ({ format, isEmpty }: File): boolean => isEmpty || selected.size === 0 || selected.has(format);
   return { logs: files.filter(isKept), skipped: files.filter((file) => !isKept(file)) };
 }

@@ -20,7 +20,7 @@ import { embeddedFieldColumns } from "./embedded-search.js";
 import { withRecordKeys } from "./named-keys.js";
 import { nestedColumns } from "./nested-columns.js";
 import { podColumnsOf } from "./query-pods.js";
-import { distinctFormats, filesOf, type QueryState, readersOf, uses } from "./query-state.js";
+import { distinctFormats, filesOf, type QueryState, uses } from "./query-state.js";
 import { compileUnlessShadowed } from "./shadowed-aliases.js";
 import { type ColumnSearch, nextSearch } from "./unknown-columns.js";
 
@@ -132,7 +132,7 @@ function copyValues(all: RowSequence, maxBytes: number): RowSequence | undefined
 /** Returns the columns that a query can name in the files of one FROM clause. */
 function fieldsOf(state: QueryState, from: string | null): FieldsOfFiles {
   const formats = distinctFormats(state, from);
-  const files = fieldsOfFiles(formats, podColumnsOf(state), readersOf(state));
+  const files = fieldsOfFiles(formats, podColumnsOf(state), !uses(state, "checkedSamples"));
   return {
     ...files,
     fields: [...embeddedFieldColumns(state, formats), ...nestedColumns(state, from, formats).columns, ...files.fields],
@@ -149,10 +149,7 @@ function compileQueries(state: QueryState, onFallback: CompileOptions["onFallbac
     lacking: state.lacking,
     onFallback,
     ...(state.maxListValues !== undefined && { maxListValues: state.maxListValues }),
-    mayBeColumn: (name, searchesText) =>
-      searchesText
-        ? uses(state, "mixedTypes") && nextSearch(state, name, "embedded") !== undefined
-        : nextSearch(state, name, "key") !== undefined,
+    mayBeColumn: (name, searchesText) => nextSearch(state, name, searchesText ? "embedded" : "key") !== undefined,
     ...fieldsOf(state, null),
     ...(filesByFrom && { fieldsOf: new Map([...filesByFrom.keys()].map((from) => [from, fieldsOf(state, from)])) }),
     ...exactRangeOf(request),

@@ -3,12 +3,12 @@
 import { definedOnly } from "../base/defined-only.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
 import { isInferred, withTextForBlanks } from "../engine/front/formats.js";
+import { hasFeature } from "../job/features.js";
 import type { FileKind } from "../job/manifest.js";
 import type { ManifestEntry } from "../job/manifest-entry.js";
 import { fileName } from "../job/missing-input.js";
 import { distinctNotes, type Note, noMatchNote, noteTexts } from "../job/note.js";
 import { listedExtentOf } from "../job/request.js";
-import { olderReleaseOf } from "../job/revisions.js";
 import { loadNotes, storeNotes } from "../job/stored-notes.js";
 import { storedGlobOf } from "../job/stored-view.js";
 import type { PlanJob } from "../ports/planner.js";
@@ -49,7 +49,7 @@ export function draftManifest(
     }),
   );
   const { logs, skipped } = request.accessLogsOnly
-    ? selectAccessLogs(matched, olderReleaseOf(header))
+    ? selectAccessLogs(matched, !hasFeature(header, "checkedSamples"))
     : { logs: matched, skipped: [] };
   const { files: found, filesByFrom } = mergeSelections(
     request.inputs === undefined

@@ -17,7 +17,7 @@ import { literalOf } from "../engine/front/time.js";
 import type { QueryPlan, RecordKey } from "../engine/plan.js";
 import { LABEL_PREFIX } from "../job/pods.js";
 import type { Lookup } from "./probe-results.js";
-import { filesOf, hasDeclaredColumns, type QueryState, replaceFormats, uses } from "./query-state.js";
+import { filesOf, hasDeclaredColumns, type QueryState, replaceFormats } from "./query-state.js";
 
 const SAMPLED_VALUES = 50;
 
@@ -34,36 +34,29 @@ export function mayBeEmbedded({ state, from, name }: Lookup): boolean {
   return !isKnown && mayHaveEmbeddedFields(state, from);
 }
 
-/** Returns the options that give a field inside text one type in all records, unless a member lacks them. */
-export const typingOf = (
-  { lacking }: QueryState,
-  isInferred: boolean,
-): Pick<RecordKey, "isInferred" | "typesOthers"> =>
-  lacking?.mixedTypes === undefined ? { isInferred, typesOthers: true } : {};
+/** Returns the options that give a field inside text one type in all records. */
+export const typingOf = (isInferred: boolean): Pick<RecordKey, "isInferred" | "typesOthers"> => ({
+  isInferred,
+  typesOthers: true,
+});
 
 const hasKey = (format: string, name: string): boolean =>
   embeddedKeysOf(format).some((key) => key.name.toLowerCase() === name.toLowerCase());
 
 /** The test of `_raw` lets the prefilter and the index skip most records. */
-export function valueSearch({ state, name }: Lookup): QueryPlan {
+export function valueSearch({ name }: Lookup): QueryPlan {
   const field = { name, type: "string" } as const;
   const [word = ""] = /[A-Za-z\d]+(?=[^A-Za-z\d]*$)/.exec(name) ?? [];
   const condition = `_raw ILIKE '%${word}%' AND ${sqlName(name)} IS NOT NULL`;
   const sql = `SELECT left(${sqlName(name)}, 100) FROM records() WHERE ${condition} LIMIT ${SAMPLED_VALUES}`;
   const plan = compileQuery(sql, { nowMs: 0, fields: [...COMMON_FIELDS, field] });
-  return { ...plan, map: { ...plan.map, recordKeys: [{ ...field, embedded: "anywhere", ...typingOf(state, false) }] } };
+  return { ...plan, map: { ...plan.map, recordKeys: [{ ...field, embedded: "anywhere", ...typingOf(false) }] } };
 }
 
 /** Adds a field with these sampled values to the formats of a FROM clause. */
 export function formatsWithEmbeddedField({ state, from, name }: Lookup, values: readonly string[]): readonly string[] {
   return replaceFormats(state.formats, [...filesOf(state, from)], (distinct) => {
-    const inferred = typeOfValues(name, values);
-    // In release 0.4, the other formats of a mixed file cannot supply a boolean column.
-    const isMixed = distinct.some((format) => (formatByName(format).others?.supply ?? "details") !== "details");
-    const key = {
-      name,
-      type: inferred === "bool" && isMixed && !uses(state, "mixedTypes") ? "truths" : inferred,
-    } as const;
+    const key = { name, type: typeOfValues(name, values) };
     return distinct.map((format) =>
       isSearchable(format) ? withEmbeddedKeys(format, [...embeddedKeysOf(format), key]) : format,
     );

@@ -17,7 +17,7 @@ import { hidesPodColumn, POD_COLUMNS } from "../sources/model/pod-columns.js";
 import { canonicalNotes, isCanonicalEnough, type NotedState, wordedNote } from "./canonical-notes.js";
 import { joinedTables } from "./joined-tables.js";
 import { podNotes } from "./query-pods.js";
-import { hasDeclaredColumns, uses } from "./query-state.js";
+import { hasDeclaredColumns } from "./query-state.js";
 
 export interface NotedFiles {
   /** Returns the name of a file as the user knows it. */
@@ -108,9 +108,6 @@ function dialectNotes(state: NotedState, facts: QueryFacts, nameOf: NotedFiles["
   const reversed =
     "timestamps are instants, so AT TIME ZONE 'UTC' reverses the next conversion; remove it to get local time.";
   return [
-    ...(facts.measuresListAggregate && !uses(state, "typedValues")
-      ? [noteOf("array-as-text", "len(list(…)) counts characters. To count the elements, use array_length().")]
-      : []),
     ...(facts.convertsFromUtc ? [noteOf("zone-reversed", reversed)] : []),
     ...[...new Set(facts.measuredAsText)].flatMap((column) =>
       listed(

@@ -4,7 +4,6 @@ import { isDeepStrictEqual } from "node:util";
 import { digestOf } from "../base/digest.js";
 import { groupsOf } from "../base/group-by.js";
 import type { MapPlan } from "../engine/plan.js";
-import { supports } from "../job/features.js";
 import { forbiddenReading } from "../job/job-sources.js";
 import { ordinalOf, type SummaryRequest } from "../job/listed-files.js";
 import { type Manifest, manifestDigest } from "../job/manifest.js";
@@ -26,10 +25,7 @@ export function requestGroupsOf(
   inputs: readonly SourceGlob[],
 ): readonly (readonly [SourceGlob, ...SourceGlob[]])[] {
   const mayCombine = ({ source, glob }: SourceGlob): boolean =>
-    supports(view.members, "listedSelections") &&
-    offersOf(view, source).shared.length === 0 &&
-    !isJournalSource(source, view) &&
-    storedGlobOf(glob) === undefined;
+    offersOf(view, source).shared.length === 0 && !isJournalSource(source, view) && storedGlobOf(glob) === undefined;
   return groupsOf(inputs, (input, index) => (mayCombine(input) ? input.source : `:${index}`));
 }
 
@@ -43,7 +39,6 @@ export function summaryRequestOf(
   const holders = inputs.flatMap((input) => offersOf(view, input.source).private);
   const separatesAccessLogs = request.accessLogsOnly === true;
   const separatesSelections = request.inputs === undefined && inputs.length > 1;
-  if ((separatesAccessLogs || separatesSelections) && !supports(view.members, "listedSelections")) return undefined;
   const mayOverlap = inputs.some((other) => other.source === source && !group.includes(other));
   if (mayOverlap || storedGlobOf(glob) !== undefined) return undefined;
   if (view.members.length === 1 || holders.length === 0) return undefined;

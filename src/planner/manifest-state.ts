@@ -55,7 +55,6 @@ export function stateOf(manifest: ManifestDraft, files = plannedFilesOf(manifest
     }),
     filesByFrom: kinds ? byClause(request, files) : inputs && new Map(inputs.filesByFrom),
     lookups: decodeLookups(request),
-    hasKinds: kinds !== undefined,
     lacking: lackingInJob(manifest),
     results: new Map(parts.map(({ id, answer }) => [id, decodeResult(Buffer.from(answer))])),
   };

@@ -19,7 +19,7 @@ import { columnNamesOf, FieldNames, fieldsOfMap } from "../engine/front/sql.js";
 import type { GuessedType, MapPlan, RecordKey } from "../engine/plan.js";
 import { fieldsOfFormats } from "../sources/model/format-fields.js";
 import { isPrefixed, typingOf } from "./embedded-search.js";
-import { hasDeclaredColumns, type QueryState, readersOf } from "./query-state.js";
+import { hasDeclaredColumns, type QueryState, uses } from "./query-state.js";
 
 /** A pair of such a name in a message is about something else: another event, or the pod that a controller works on. */
 const NEVER_EMBEDDED =
@@ -39,7 +39,7 @@ export function withRecordKeys(
     !NEVER_EMBEDDED.test(name) && formats.some((format) => mayEmbed(formatByName(format), name));
   if (!isKeyed && !names.some((name) => isPrefixed(name) || isInText(name))) return map;
   const fields = new FieldNames(
-    fieldsOfFormats(formats, readersOf(state)).filter(
+    fieldsOfFormats(formats, !uses(state, "checkedSamples")).filter(
       (field) => !COMMON_FIELDS.includes(field) && !CANONICAL_FIELDS.includes(field) && !ACTOR_FIELDS.includes(field),
     ),
   );
@@ -59,7 +59,7 @@ export function withRecordKeys(
     const embedded = isNamed && isInText(name) ? "text" : undefined;
     if (!isKeyed && embedded === undefined) return [];
     const isInferred = !hasDeclaredColumns(state.request) && (type === guessed || foundInText.has(name));
-    const typing = embedded && typingOf(state, isInferred);
+    const typing = embedded && typingOf(isInferred);
     return [{ name, type, ...(aliases.length > 0 && { aliases }), ...(embedded && { embedded }), ...typing }];
   });
   return recordKeys.length === 0 ? map : { ...map, recordKeys };

@@ -35,7 +35,6 @@ import { forbiddenMessage } from "../job/submitter.js";
 import type { Clock } from "../ports/clock.js";
 import type { PlanJob, Planner } from "../ports/planner.js";
 import type { DescribeRequest } from "../ports/source-catalog.js";
-import type { QueryPods } from "../sources/model/pod-columns.js";
 import { mayBundleLogs, needsUnbundledLogs } from "./bundled-logs.js";
 import { compileStage, resumeAfter, type Stage, tooLarge } from "./compile-stage.js";
 import { continueManifest, draftManifest } from "./draft-manifest.js";
@@ -44,9 +43,7 @@ import { expandEntry, requestGroupsOf, summaryRequestOf } from "./listed-jobs.js
 import type { ListingStore } from "./listing-store.js";
 import { type ManifestDraft, planNextScan, scannedFormats, stateOf, withFormats } from "./manifest-state.js";
 import type { FoundInput } from "./missing-files.js";
-import { podColumnsOf } from "./query-pods.js";
 import { hasDeclaredColumns, widenFormats } from "./query-state.js";
-import { needsAllPods, withPodFields } from "./revisions/legacy-pods.js";
 import { OWN_REVISIONS } from "./revisions/own-revisions.js";
 import { formatsOf, requestRevisions, withAgreeingHolders } from "./revisions/used-revisions.js";
 import { mayUseIndexes, searchIndexes } from "./search-indexes.js";
@@ -89,29 +86,21 @@ export class SourcePlanner implements Planner {
     }
     const continued =
       earlier && refusing(() => planContinuation(job, header, withUnneeded(earlier), this.#clock.wallMs()));
-    const proceed = (planned: Manifest | PlanRefusal): void => {
-      if (!("code" in planned) && this.#needsAllFiles(planned)) list(false);
-      else this.#applyIndexes(job, globs, planned, done);
-    };
-    const list = (allowsSummaries: boolean): void =>
-      this.#findInputs(job, globs, allowsSummaries, (inputs) => {
-        const timed = { ...header, nowMs: this.#clock.wallMs() };
-        const plan = (found: readonly FoundInput[]): Manifest | PlanRefusal =>
-          refusing(() => planInputs(job, timed, found));
-        proceed(refusing(() => planWithoutMissing(request, inputs, plan) ?? plan(inputs)));
-      });
-    if (continued === undefined) list(true);
-    else proceed(continued);
-  }
-
-  #needsAllFiles(manifest: Manifest): boolean {
-    const placeholder = placeholderOf(manifest);
-    return placeholder !== undefined && needsAllPods(this.#stageOf(manifest).plan, placeholder);
+    const proceed = (planned: Manifest | PlanRefusal): void => this.#applyIndexes(job, globs, planned, done);
+    if (continued !== undefined) {
+      proceed(continued);
+      return;
+    }
+    this.#findInputs(job, globs, (inputs) => {
+      const timed = { ...header, nowMs: this.#clock.wallMs() };
+      const plan = (found: readonly FoundInput[]): Manifest | PlanRefusal =>
+        refusing(() => planInputs(job, timed, found));
+      proceed(refusing(() => planWithoutMissing(request, inputs, plan) ?? plan(inputs)));
+    });
   }
 
   queryPlanOf(manifest: Manifest): QueryPlan {
-    const [{ plan }, placeholder] = [this.#stageOf(manifest), placeholderOf(manifest)];
-    return placeholder === undefined ? plan : { ...plan, map: withPodFields(plan.map, placeholder) };
+    return this.#stageOf(manifest).plan;
   }
 
   widen(manifest: Manifest, findings: readonly Finding[]): Manifest | PlanRefusal | undefined {
@@ -191,17 +180,12 @@ export class SourcePlanner implements Planner {
   }
 
   /** Calls `done` once, with the inputs in the order of `globs`. */
-  #findInputs(
-    job: PlanJob,
-    globs: readonly SourceGlob[],
-    allowsSummaries: boolean,
-    done: (inputs: FoundInput[]) => void,
-  ): void {
+  #findInputs(job: PlanJob, globs: readonly SourceGlob[], done: (inputs: FoundInput[]) => void): void {
     const inputs: FoundInput[] = [];
     let pending = globs.length;
     for (const group of requestGroupsOf(job, globs)) {
       const [first] = group;
-      const summary = allowsSummaries && summaryRequestOf(job, globs, group);
+      const summary = summaryRequestOf(job, globs, group);
       const selections = group.length > 1 && group.map(({ glob, isJoined = false }) => ({ glob, isJoined }));
       const input = selections ? { ...first, glob: unionOf(selections), isJoined: false } : first;
       const question = {
@@ -225,10 +209,6 @@ export class SourcePlanner implements Planner {
     }
   }
 }
-
-/** See `legacy-pods.ts`. */
-const placeholderOf = (manifest: Manifest): QueryPods | undefined =>
-  manifest.kinds === undefined || hasFeature(manifest, "podFields") ? undefined : podColumnsOf(stateOf(manifest));
 
 /** Marks the later jobs of a series as follow-ups, and as transient if they need no record on other nodes. */
 const withLifetime = (manifest: Manifest, { request, earlier }: PlanJob): Manifest =>
@@ -321,11 +301,8 @@ function planContinuation(job: PlanJob, header: Header, earlier: Manifest, submi
   const formats = plannedFilesOf(earlier).flatMap(formatsOf);
   const features = jobFeaturesOf(job.view.members);
   const revisions = { ...requestRevisions(job.request, formats, job.view.members), ...features.revisions };
-  // The formats and the listings of the earlier job may depend on these features.
-  const changed = (["textReaders", "checkedSamples", "listedSelections"] as const).some(
-    (feature) => hasFeature({ revisions }, feature) !== hasFeature(earlier, feature),
-  );
-  if (changed) return undefined;
+  // The formats of the earlier job depend on this feature.
+  if (hasFeature({ revisions }, "checkedSamples") !== hasFeature(earlier, "checkedSamples")) return undefined;
   if (earlier.dropped !== undefined && !mayDropHolders({ revisions })) return undefined;
   const manifest = planNextScan(continueManifest(earlier, { ...header, ...features, revisions, submittedMs }));
   return isAgreed(manifest, job) ? withoutUnneeded(manifest, job.view) : undefined;

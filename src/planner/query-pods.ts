@@ -6,8 +6,6 @@ import { type Note, noteOf } from "../job/note.js";
 import { type FilePod, LABEL_PREFIX, parsePodPath, podValue } from "../job/pods.js";
 import { podField, type QueryPods } from "../sources/model/pod-columns.js";
 import type { QueryParameters, QueryState } from "./query-state.js";
-import { uses } from "./query-state.js";
-import { podLookups } from "./revisions/legacy-pods.js";
 
 type State = Pick<QueryState, "request" | "formats" | "traitsOf">;
 
@@ -26,9 +24,7 @@ export function podColumnsOf(state: QueryState): QueryPods | undefined {
   const labelColumns = labelColumnsOf(state.request);
   if (labelColumns === undefined || state.formats.every((_, file) => state.traitsOf(file).pod === undefined))
     return undefined;
-  const columns = ["workload", ...labelColumns];
-  if (uses(state, "podFields")) return new Map(columns.map((column) => [column, podField(column)]));
-  return podLookups(columns, state.hasKinds ? undefined : podsByKey(state));
+  return new Map(["workload", ...labelColumns].map((column) => [column, podField(column)]));
 }
 
 /** The keys are those of `PodPath`. */

@@ -15,7 +15,6 @@ import { type Finding, findingsOf } from "../job/findings.js";
 import type { FilePod } from "../job/pods.js";
 import type { JobRequest } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
-import type { OlderRelease } from "../job/revisions.js";
 import type { TimeBounds } from "../job/time-bounds.js";
 
 /** The parts of a request that determine its result. */
@@ -56,8 +55,6 @@ export interface QueryState {
   readonly lookups: ReadonlyMap<string, Pick<LazyResultTable, "columns" | "rows">>;
   /** See `CompileOptions.maxListValues`. Only a local query has it; a cluster limits the size of a subquery instead. */
   readonly maxListValues?: number | undefined;
-  /** Whether each file stands for a kind of files, because holders keep their lists. */
-  readonly hasKinds?: boolean;
   /** The features that some member of the cluster lacks. */
   readonly lacking?: LackingFeatures;
   /** Results of the subqueries and key searches that have run, by ID. They are discarded when a format changes. */
@@ -67,12 +64,6 @@ export interface QueryState {
 /** Whether the query is planned with a feature. A local query has all of them. */
 export const uses = ({ lacking }: Pick<QueryState, "lacking">, feature: Feature): boolean =>
   lacking?.[feature] === undefined;
-
-/** Returns the release whose readers the query uses, or undefined for the current ones. */
-export function readersOf(state: Pick<QueryState, "lacking">): OlderRelease | undefined {
-  if (!uses(state, "textReaders")) return "0.4";
-  return uses(state, "checkedSamples") ? undefined : "0.5";
-}
 
 type Files = Pick<QueryState, "formats" | "filesByFrom">;
 

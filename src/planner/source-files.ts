@@ -30,7 +30,7 @@ import { gapNotes, type NodeGaps, sourceGapsOf } from "./gap-notes.js";
 import { downNodeNote, goneNodeNotes } from "./kept-notes.js";
 import { type CachedFile, LastListings, type ListedPart } from "./last-listings.js";
 import type { MergedFiles } from "./merge-holders.js";
-import { listingFor } from "./revisions/legacy-listing.js";
+import { listingFor } from "./revisions/previous-listing.js";
 import { askStandIns, endsBefore, type HolderListing, watermarksOf } from "./stand-ins.js";
 
 export interface SourceFile {

@@ -11,7 +11,7 @@ import { formatsWithEmbeddedField, mayBeEmbedded, valueSearch } from "./embedded
 import { exactSearch, formatsWithKey, mayBeKey, textSearch } from "./key-search.js";
 import { arraySearch, mayBeInArray, mayBeInSampledArray } from "./nested-columns.js";
 import { type Lookup, type ProbeName, probeId, probeRows } from "./probe-results.js";
-import { distinctFormats, type QueryState, uses } from "./query-state.js";
+import { distinctFormats, type QueryState } from "./query-state.js";
 
 interface Probe {
   readonly name: ProbeName;
@@ -24,7 +24,7 @@ interface Probe {
 /** A misspelled name rarely has all of its words in one record, so this one scan rules out every meaning. */
 const WORDS: Probe = {
   name: "words",
-  applies: (lookup) => uses(lookup.state, "nameProbe") && lookup.name.includes(".") && wordsOf(lookup).length > 0,
+  applies: (lookup) => lookup.name.includes(".") && wordsOf(lookup).length > 0,
   plan: (lookup) => {
     const tests = wordsOf(lookup).map((word) => `regexp_matches(_raw, '(?i)${word}(?:[^a-z0-9]|$)')`);
     const sql = `SELECT _raw FROM records() WHERE ${tests.join(" AND ")} LIMIT 1`;

@@ -7,7 +7,6 @@ import type { HashBucket, PartialSize, TopKCandidates, TopKOrder } from "../job/
 import type { Encoding } from "../job/manifest.js";
 import type { FilePod } from "../job/pods.js";
 import type { LazyResultTable, ScanCounters } from "../job/result.js";
-import type { OlderRelease } from "../job/revisions.js";
 import type { SkippedRange } from "../job/skipped.js";
 import type { Urgency } from "../job/urgency.js";
 import type { Cancel } from "./clock.js";
@@ -67,8 +66,8 @@ export interface ScanRange {
   /** If set, the range is the whole file. */
   readonly encoding?: Encoding;
   readonly format: string;
-  /** Set if formats are read as in that release. */
-  readonly olderRelease?: OlderRelease | undefined;
+  /** Whether to read the format as the previous release does. See `previousFormat`. */
+  readonly isPrevious?: boolean | undefined;
   /** Set for Parquet on a node, whose zone maps serve queries of any columns. */
   readonly hasZoneMaps?: boolean;
   /** If this gzip file is truncated, a node scans its complete lines and reports its end as skipped. */

@@ -8,9 +8,9 @@ import type { Member } from "../../src/cluster/member.js";
 import { INCARNATIONS_PER_GENERATION } from "../../src/cluster/member.js";
 import { updatesOf } from "../../src/cluster/membership/list-exchange.js";
 import { type Protocol, protocolWith } from "../../src/cluster/protocol.js";
+import { RELEASE_REVISION } from "../../src/job/releases.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest } from "../../src/job/request.js";
 import { inMemory } from "../../src/job/result.js";
-import { LISTINGS } from "../../src/job/revisions.js";
 import { LEAF_BYTES } from "../../src/job/tree.js";
 import type { DriverPorts } from "../../src/node/driver/driver-config.js";
 import { encodeControl } from "../../src/node/driver/wire.js";
@@ -61,7 +61,7 @@ const idOf = (index: number): NodeId =>
       52,
     ),
   );
-const { [LISTINGS]: _, ...OLD_REVISIONS } = OWN_REVISIONS;
+const { [RELEASE_REVISION]: _, ...OLD_REVISIONS } = OWN_REVISIONS;
 
 /** Jobs that select among the files of a holder, each with a test for the files that it must read exactly once. */
 export const SELECTING_JOBS = [

@@ -9,7 +9,6 @@ import type { JobId, NodeId } from "../../src/base/ids.js";
 import type { PlanRefusal } from "../../src/cluster/job/job-events.js";
 import type { View } from "../../src/cluster/member.js";
 import { mapPlanDigest, type QueryPlan } from "../../src/engine/plan.js";
-import { supports } from "../../src/job/features.js";
 import { ALL_BUCKETS } from "../../src/job/hash-bucket.js";
 import { type Manifest, type ManifestFile, type MissingInput, SEMANTICS_VERSION } from "../../src/job/manifest.js";
 import { isFile } from "../../src/job/manifest-entry.js";
@@ -180,7 +179,7 @@ export class ToyPlanner implements Planner {
         clientKey,
         request,
         planner,
-        ...(supports(view.members, "runs") && { revisions: { [RELEASE_0_5]: 1 } }),
+        revisions: { [RELEASE_0_5]: 1 },
       };
       const whole = withZones(toyManifest(present, named, spanLevel, Math.floor(clock.wallMs()), semantics), view);
       const read = isNarrow === true ? { ...whole, files: readAs(NARROW_FORMAT, whole) } : whole;

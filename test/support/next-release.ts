@@ -1,4 +1,4 @@
-/** Creates a second build that differs from this one in one function, as the next release might. */
+/** Creates builds that stand for other releases, such as a next one that differs from this build in one function. */
 
 import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,18 +12,32 @@ const PATCHES: readonly (readonly [RegExp, string])[] = [
   [/\b(CHANGED\d*=\s?\{)/, '$1"function:nfc_normalize": 99,'],
 ];
 
-/** Copies the built package to `root`, patches it, and returns the path of its `logmr-node`. */
-export function buildNextRelease(root: string): string {
+/** Copies a built package to `root`, and patches its bundles. */
+function buildPatched(checkout: string, root: string, version: string, patches: typeof PATCHES): void {
   const filter = (path: string): boolean => !path.endsWith(".cache") && !path.endsWith(join("dist", "scripts"));
-  cpSync(join(packageRoot(), "dist"), join(root, "dist"), { recursive: true, filter });
-  writeFileSync(join(root, "package.json"), JSON.stringify({ name: "logmr", version: NEXT_VERSION }));
-  cpSync(join(packageRoot(), "node_modules/@lmdb"), join(root, "node_modules/@lmdb"), { recursive: true });
+  cpSync(join(checkout, "dist"), join(root, "dist"), { recursive: true, filter });
+  writeFileSync(join(root, "package.json"), JSON.stringify({ name: "logmr", version }));
+  cpSync(join(checkout, "node_modules/@lmdb"), join(root, "node_modules/@lmdb"), { recursive: true });
   const bin = join(root, "dist/bin");
   const bundles = readdirSync(bin).flatMap((name) => (name.endsWith(".js") ? join(bin, name) : []));
-  for (const [pattern, replacement] of PATCHES) {
-    const matching = bundles.filter((bundle) => pattern.test(readFileSync(bundle, "utf8")));
+  for (const [pattern, replacement] of patches) {
+    const matching = bundles.filter((bundle) => readFileSync(bundle, "utf8").search(pattern) >= 0);
     if (matching.length === 0) throw new Error(`no bundle matches ${pattern}`);
     for (const bundle of matching) writeFileSync(bundle, readFileSync(bundle, "utf8").replace(pattern, replacement));
   }
-  return join(bin, "logmr-node.js");
+}
+
+/** Builds the next release in `root`, and returns the path of its `logmr-node`. */
+export function buildNextRelease(root: string): string {
+  buildPatched(packageRoot(), root, NEXT_VERSION, PATCHES);
+  return join(root, "dist/bin/logmr-node.js");
+}
+
+/**
+ * Turns the previous release into one that is too old, in `root`, which it returns. Its nodes lack the revision of their release,
+ * so beside other nodes they plan as version 0.4 does.
+ */
+export function buildOutdatedRelease(previous: string, root: string): string {
+  buildPatched(previous, root, "0.4.0", [[/"release:0\.5"/g, '"release:none"']]);
+  return root;
 }

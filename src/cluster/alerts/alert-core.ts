@@ -117,7 +117,7 @@ export class AlertCore {
   }
 
   #owns({ view }: AlertContext, rule: LiveRule, unreliable: ReadonlySet<NodeId>): boolean {
-    const owner = rootRanks(groupOf(rule, view), view).find(
+    const owner = rootRanks(groupOf(rule), view).find(
       (id) => id === view.self || (this.#replication.isReplica(id) && !unreliable.has(id)),
     );
     return owner === view.self;
@@ -131,9 +131,9 @@ export class AlertCore {
   }
 
   /** Returns the groups whose incomplete ticks are due for another attempt. The delay doubles after each attempt. */
-  #dueRetries({ view, nowMs, wallMs }: AlertContext, own: readonly LiveRule[]): ReadonlySet<string> {
+  #dueRetries({ nowMs, wallMs }: AlertContext, own: readonly LiveRule[]): ReadonlySet<string> {
     const isIncomplete = (rule: LiveRule): boolean => this.#progressOf(wallMs, rule).incompleteTickMs !== undefined;
-    const incomplete = new Set<string>(own.filter(isIncomplete).map((rule) => groupOf(rule, view)));
+    const incomplete = new Set<string>(own.filter(isIncomplete).map((rule) => groupOf(rule)));
     for (const group of this.#retries.keys()) if (!incomplete.has(group)) this.#retries.delete(group);
     const due = new Set<string>();
     for (const group of incomplete) {
@@ -152,7 +152,7 @@ export class AlertCore {
     const retries = this.#dueRetries(context, own);
     const due = new Map<string, { readonly tickMs: number; readonly rules: LiveRule[] }>();
     for (const rule of own) {
-      const group = groupOf(rule, context.view);
+      const group = groupOf(rule);
       if (this.#evaluating.has(group)) continue;
       const progress = this.#progressOf(wallMs, rule);
       const tickMs = progress.dueTick(wallMs) ?? (retries.has(group) ? progress.incompleteTickMs : undefined);

@@ -55,11 +55,10 @@ export interface Gap {
 
 /** A dashboard or a saved view. */
 export interface StoredItem {
-  /** Has only the keys that version 0.3 accepts. */
   readonly definition: Dashboard | View;
-  /** The complete panels, if `definition` omits anything. */
+  /** Versions 0.4 and 0.5 stored the complete panels here, if `definition` had to omit keys that 0.3 rejects. */
   readonly panels?: readonly Panel[];
-  /** Replaces `panels` if one of them has `per`, which version 0.4 rejects. */
+  /** Version 0.5 stored them here instead if one has `per`. */
   readonly ratePanels?: readonly Panel[];
   /** The sources that it reads, as `NAME` or `NAME:glob`. */
   readonly sources: Sources;

@@ -17,7 +17,7 @@ import { forbiddenMessage, type Sources } from "../../job/submitter.js";
 import type { AlertTable } from "./alert-table.js";
 import { type Entry, type StoredItem, versionAfter } from "./entries.js";
 import type { ChangeRefusal, Editor, Planned } from "./rule-changes.js";
-import { isLiveItem, type LiveItem, savedOf, storedForm } from "./saved-entries.js";
+import { isLiveItem, type LiveItem, savedOf } from "./saved-entries.js";
 
 export type ItemRefusal = SavedRefusal | ChangeRefusal;
 
@@ -93,7 +93,7 @@ export function applyItems(
     const owner = before === undefined ? changedBy : before.value.owner;
     const next = versionAfter(last, wallMs);
     const value: StoredItem = {
-      ...storedForm(definition),
+      definition,
       sources: reachOfItem(item.sources, editor),
       ...(owner !== undefined && { owner }),
       ...(changedBy !== undefined && { changedBy }),

@@ -17,25 +17,9 @@ const MAX_STEM_CHARACTERS = 80;
 export const isLiveItem = (entry: Entry | undefined): entry is LiveItem =>
   entry !== undefined && isSavedKind(entry.kind) && entry.value !== null;
 
-/** Versions 0.3 and 0.4 reject a whole dashboard for one unknown key, so each gets the panels without those. */
-export function storedForm(
-  definition: StoredItem["definition"],
-): Pick<StoredItem, "definition" | "panels" | "ratePanels"> {
-  if (!("panels" in definition)) return { definition };
-  const { panels } = definition;
-  if (panels.some(({ per }) => per !== undefined)) {
-    return {
-      ...storedForm({ ...definition, panels: panels.map(({ per: _, ...panel }) => panel) }),
-      ratePanels: panels,
-    };
-  }
-  if (panels.every(({ text, thresholds, scale }) => (text ?? thresholds ?? scale) === undefined)) return { definition };
-  const plain = panels.flatMap(({ text, thresholds: _, scale: __, ...panel }) => (text === undefined ? [panel] : []));
-  return { definition: { ...definition, panels: plain }, panels };
+function definitionOf({ definition, panels, ratePanels = panels }: StoredItem): StoredItem["definition"] {
+  return ratePanels === undefined ? definition : { ...definition, panels: ratePanels };
 }
-
-const definitionOf = ({ definition, panels, ratePanels }: StoredItem): StoredItem["definition"] =>
-  panels === undefined ? definition : { ...definition, panels: ratePanels ?? panels };
 
 export function savedOf(entry: LiveItem): Saved {
   const { changedBy, changedMs } = entry.value;

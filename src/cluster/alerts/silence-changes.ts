@@ -5,7 +5,6 @@ import { digestOf } from "../../base/digest.js";
 import { DAY_MS } from "../../base/time-units.js";
 import { shownLabels } from "../../job/alert-labels.js";
 import { type Labels, MAX_COMMENT_CHARACTERS } from "../../job/alert-rule.js";
-import type { LackingFeatures } from "../../job/features.js";
 import type { AlertTable } from "./alert-table.js";
 import { silencesEntry } from "./entries.js";
 import { type ChangeRefusal, type Editor, findRule, type Planned, type SilenceRequest } from "./rule-changes.js";
@@ -42,7 +41,6 @@ export function addSilence(
   request: NewSilence,
   editor: Editor,
   wallMs: number,
-  lacking: LackingFeatures = {},
 ): AddedSilence | SilenceRefusal {
   const { name, labels, durationMs, comment, fromMs = wallMs } = request;
   const rule = findRule(table, name, editor);
@@ -67,10 +65,6 @@ export function addSilence(
   const shown = alerts.flatMap((alert) => shownLabels(rule.value?.rule, alert.labels));
   const missesAll = fromMs <= wallMs && alerts.length > 0 && !shown.some((own) => hasLabels(own, labels));
   const notes = missesAll ? [`no current alert of ${name} has ${scopeText(labels)}`] : [];
-  const isAdded = (label: string): boolean =>
-    label.startsWith("exported_") || shownLabels(rule.value?.rule, {}).some((fixed) => Object.hasOwn(fixed, label));
-  if (lacking.ruleLabelSilences !== undefined && Object.keys(labels).some(isAdded))
-    notes.push(lacking.ruleLabelSilences);
   return { entries: [silencesEntry(rule, [silence])], silence, notes };
 }
 

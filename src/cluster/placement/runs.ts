@@ -3,7 +3,6 @@
  * merges all of them, and one pull replaces up to 16. Each span is still a checkpoint, and can move by itself.
  */
 
-import { hasFeature } from "../../job/features.js";
 import type { Manifest } from "../../job/manifest.js";
 import { isEvaluation } from "../../job/submitter.js";
 import { FAN_IN, type Vertex } from "../../job/tree.js";
@@ -15,10 +14,10 @@ export const MAX_HINTED_MEMBERS = 32;
 
 /**
  * Tests whether a job is placed in runs. Runs need equal loads, so they change owners more often than single spans, and
- * depend on cache hints. Rules and large clusters have none.
+ * depend on cache hints. Rules, large clusters and local queries, which have no revisions, have none.
  */
 export function hasRuns(manifest: Manifest, spans: readonly Vertex[], { members }: View): boolean {
-  if (!hasFeature(manifest, "runs") || isEvaluation(manifest.request)) return false;
+  if (manifest.revisions === undefined || isEvaluation(manifest.request)) return false;
   // A single run is divided among the members, so it saves no pull.
   if (spans.length <= FAN_IN) return false;
   const followers = spans.filter(

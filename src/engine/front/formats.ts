@@ -8,7 +8,6 @@ export {
   shadowsCanonical,
   withCanonicalFields,
 } from "../formats/canonical/canonical-fields.js";
-export { legacyFields } from "../formats/canonical/legacy-format.js";
 export { previousFormat } from "../formats/canonical/previous-format.js";
 export { type CanonicalOrigins, canonicalOrigins } from "../formats/canonical/sources.js";
 export { type DirectiveLine, directiveOf, formatFrom } from "../formats/definitions/changing-format.js";
@@ -58,7 +57,6 @@ export { COMMON_FIELDS, fieldNamed } from "../formats/model/format.js";
 export { FormatError } from "../formats/model/format-error.js";
 export { type FieldSource, isTimeUnit, TIME_UNITS } from "../formats/model/format-spec.js";
 export { valueTypeOf } from "../formats/model/guessed-types.js";
-export { hasRevisedLayout, legacyFormatString, withoutProfile } from "../formats/model/legacy-spec.js";
 export { withoutColors } from "../formats/model/levels.js";
 export {
   CONTAINER_TEXT,

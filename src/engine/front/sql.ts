@@ -36,7 +36,6 @@ export type { SyntaxExpression, SyntaxItem, SyntaxQuery, SyntaxSource } from "..
 export { tokenize } from "../sql/parsing/tokens.js";
 export { type FieldName, FieldNames } from "../sql/scope.js";
 export { assumesTypes, infersTypes, MISFIT_PART } from "../sql/selects/element-types.js";
-export { textLookup } from "../sql/text-lookup.js";
 export {
   type Edit,
   edited,

@@ -337,8 +337,8 @@ export interface KernelExports {
   takeBareRequest(lines: number, rows: number, delimiter: bigint, length: number, mayEnd: number, isOptional: number, out: number): number;
   takeLevel(lines: number, rows: number, names: number, count: number, isOptional: number, out: number): number;
   takeBracketed(lines: number, rows: number, mayBeMissing: number, follower: number, isOptional: number, out: number): number;
-  takeHost(lines: number, rows: number, mayEnd: number, isOptional: number, out: number): number;
-  takeProgram(lines: number, rows: number, mayLack: number, isOptional: number, out: number): number;
+  takeHost(lines: number, rows: number, isOptional: number, out: number): number;
+  takeProgram(lines: number, rows: number, isOptional: number, out: number): number;
   localTimes(times: number, zone: number, count: number, out: number, rows: number): void;
   utcTimes(times: number, zone: number, count: number, out: number, rows: number): void;
   joinNulls(left: number, right: number, out: number, rows: number): void;

@@ -30,9 +30,9 @@ export function messagePrefixStep(
       return (rows) => call.takeBracketed(lines, rows, mayLack ? 1 : 0, byte, isOptional, out);
     }
     case "host":
-      return (rows) => call.takeHost(lines, rows, Number(operation.mayEnd === true), isOptional, out);
+      return (rows) => call.takeHost(lines, rows, isOptional, out);
     case "program":
-      return (rows) => call.takeProgram(lines, rows, Number(operation.mayLack === true), isOptional, out);
+      return (rows) => call.takeProgram(lines, rows, isOptional, out);
     default:
       return unreachable(operation);
   }

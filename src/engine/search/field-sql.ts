@@ -53,7 +53,7 @@ export function fieldTest(search: string, column: string, test: FieldTest, compa
 }
 
 /** Whether a test compares addresses or versions. `14.03.2026` is a date. */
-export const isOrderedByParts = ({ operator, value: { text } }: FieldTest): boolean =>
+const isOrderedByParts = ({ operator, value: { text } }: FieldTest): boolean =>
   operator !== ":" && hasNumericParts(text) && !/^\d\d\.\d\d\.20\d\d$/.test(text);
 
 /** A regular expression matches anywhere in the text, and any other pattern must match all of it. */

@@ -12,7 +12,6 @@ import { call, negated } from "./canonical.js";
 import { type CompileOptions, CUSTOM_COUNTRIES } from "./compile-options.js";
 import { ExpansionBudget } from "./expansion-budget.js";
 import { zoneOf } from "./expressions/bind-zone.js";
-import { hasFeature } from "./feature-gates.js";
 import { bindJoin, type JoinedTable, namedColumns, startOf, startOfGroups } from "./joins/bind-join.js";
 import { existsName, withCorrelatedExists } from "./joins/correlated-exists.js";
 import { withOwnQualifiers, withPrecedence } from "./joins/join-columns.js";
@@ -114,8 +113,7 @@ export class QueryBinder implements Subqueries {
     if (values === undefined) return { kind: "field", type, name: innerName(`part ${query.id}`) };
     if (values.length <= 1) {
       const constant = constantOf(column, values[0] ?? null);
-      const isList = holdsList(definitionOf(column)) && hasFeature(this.#options, "typedValues");
-      return isList ? holding(listOf(constant), column.holds ?? "lists") : constant;
+      return holdsList(definitionOf(column)) ? holding(listOf(constant), column.holds ?? "lists") : constant;
     }
     const problem = `this subquery returns ${values.length} rows where one value is needed`;
     throw this.#failure("grouping", query.start, `${problem}; add LIMIT 1 or an aggregate, or write IN (SELECT …)`);

@@ -62,8 +62,6 @@ export function haveDetachedSuffix(lines: readonly string[]): boolean {
   return timed.length > 0 && timed.every((line) => detachedSuffix(line) !== undefined);
 }
 
-export const isDetachedLayout = (layout: string): boolean => /%S[ ;_'/-]%f|(?<!%\w )%Z/.test(layout);
-
 /** After a US date, AM or PM counts even if the message follows it without a space, provided that every line has one. */
 const US_TIME = /\d\/\d\d?\/\d{2,4},? \d\d?:[\d:.]+ [AP]M/;
 

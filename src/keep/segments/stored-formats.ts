@@ -1,33 +1,23 @@
-/** Older versions read footers as stand-ins and after a rollback, so a format string that one of them lacks gets a key of its own. */
+/** The previous release reads footers as a stand-in and after a rollback, so a format string that it lacks gets a key of its own. */
 
-import { legacyFormatString, previousFormatString } from "../../engine/front/formats.js";
+import { previousFormatString } from "../../engine/front/formats.js";
+
+/** Versions 0.4, 0.5 and 0.6 each added a key for their own format strings. The newest key that is present counts. */
+type NewerFormats = Partial<Readonly<Record<"revisedFormat" | "format05" | "format06", string>>>;
 
 interface Formatted {
-  /** Version 0.3 reads `format`, and version 0.4 prefers `revisedFormat`. */
-  readonly format?:
-    | {
-        readonly format: string;
-        readonly revisedFormat?: string;
-        readonly format05?: string;
-        readonly format06?: string;
-      }
-    | undefined;
+  readonly format?: ({ readonly format: string } & NewerFormats) | undefined;
 }
 
 /** Returns a stream as a footer stores it. */
 export function storeFormat<Stream extends Formatted>(stream: Stream): Stream {
   if (stream.format === undefined) return stream;
   const format06 = stream.format.format;
-  const format05 = previousFormatString(format06);
-  const format = legacyFormatString(format05, "0.4");
-  const newer = {
-    ...(format05 !== format && { format05 }),
-    ...(format06 !== format05 && { format06 }),
-  };
-  return format === format06 ? stream : { ...stream, format: { ...stream.format, format, ...newer } };
+  const format = previousFormatString(format06);
+  return format === format06 ? stream : { ...stream, format: { ...stream.format, format, format06 } };
 }
 
-/** The inverse of {@link storeFormat}. */
+/** The inverse of {@link storeFormat}, also for the footers of every earlier release. */
 export function loadFormat<Stream extends Formatted>(stream: Stream): Stream {
   if (stream.format === undefined) return stream;
   const { revisedFormat, format05 = revisedFormat, format06 = format05, ...stored } = stream.format;

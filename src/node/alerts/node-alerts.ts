@@ -28,7 +28,6 @@ import {
 import type { Protocol } from "../../cluster/protocol.js";
 import { issuerHash } from "../../credentials/cluster-file.js";
 import type { RuleSet } from "../../job/alert-rule.js";
-import { lackingFeatures } from "../../job/features.js";
 import type { Sources } from "../../job/submitter.js";
 import { sourceNames } from "../../planner/source-files.js";
 import type { Log } from "../../ports/log.js";
@@ -175,10 +174,9 @@ export class NodeAlerts {
   }
 
   addSilence(request: NewSilence, permit: Permit): Outcome<AddedSilence> {
-    return this.#change<AddedSilence>(permit, (editor, wallMs) => {
-      const { members } = this.#options.node().view();
-      return addSilence(this.#driver.table, request, editor, wallMs, lackingFeatures(members));
-    });
+    return this.#change<AddedSilence>(permit, (editor, wallMs) =>
+      addSilence(this.#driver.table, request, editor, wallMs),
+    );
   }
 
   endSilence(request: Readonly<Record<"name" | "id", string>>, permit: Permit): Outcome {

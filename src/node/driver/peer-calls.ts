@@ -3,7 +3,7 @@
 import { decodeRecord, encodeForPeers } from "../../cluster/job/record-codec.js";
 import { isOutdatedFor, outdatedJobMessage } from "../../job/releases.js";
 import { includesPartOf } from "../../job/source-rights.js";
-import { listingFor } from "../../planner/revisions/legacy-listing.js";
+import { listingFor } from "../../planner/revisions/previous-listing.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { ExchangeHandlers, PullRequest, PullResponder } from "../../ports/exchange.js";
 import type { SourceCatalog } from "../../ports/source-catalog.js";

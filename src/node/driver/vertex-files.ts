@@ -1,9 +1,9 @@
 /** Opens the files of a vertex, and verifies that they still match the manifest. */
 
 import type { VertexFailure } from "../../cluster/reduction/reduction-events.js";
+import { hasFeature } from "../../job/features.js";
 import { fileAt, type Manifest, type ManifestFile, treeShapeOf } from "../../job/manifest.js";
 import { fileName } from "../../job/missing-input.js";
-import { olderReleaseOf } from "../../job/revisions.js";
 import { eachScanRange, type Vertex } from "../../job/tree.js";
 import type { ScanRange } from "../../ports/executor.js";
 import type { OpenedFile, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
@@ -42,7 +42,7 @@ export class VertexFiles {
     onOpened: (opened: OpenedFile) => void,
   ): void {
     const ranges: ScanRange[] = [];
-    const olderRelease = olderReleaseOf(manifest);
+    const isPrevious = manifest.revisions !== undefined && !hasFeature(manifest, "checkedSamples");
     const parts = new Map<number, NonNullable<OpenedFile["parts"]>>();
     const take: Take = (opened, file, { fileIndex, start, end }, index) => {
       onOpened(opened);
@@ -60,7 +60,7 @@ export class VertexFiles {
         ...(file.clauses && { clauses: file.clauses }),
         ...(zone !== undefined && { nodeZone: zone }),
         ...(encoding === "gzip" && manifest.request.allowIncomplete && { mayBeCut: true }),
-        ...(olderRelease && { olderRelease }),
+        ...(isPrevious && { isPrevious }),
         ...(encoding === "parquet" && manifest.revisions && { hasZoneMaps: true }),
       };
     };

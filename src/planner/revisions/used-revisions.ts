@@ -1,7 +1,7 @@
 /** Finds the functions and formats that a job uses, and the holders that disagree with this node on any of them. */
 
 import type { Member } from "../../cluster/member.js";
-import { legacyFormatString, previousFormatString, shortName, withoutProfile } from "../../engine/front/formats.js";
+import { previousFormatString, shortName } from "../../engine/front/formats.js";
 import { queryFactsOf, SYNONYMS, tokenize } from "../../engine/front/sql.js";
 import type { QueryPlan } from "../../engine/plan.js";
 import { type ManifestFile, stepsOf, VERSIONED_STEPS } from "../../job/manifest.js";
@@ -14,7 +14,6 @@ import {
   FUNCTION_PREFIX,
   LIMITED_RIGHTS,
   MICROSECOND_RANGE,
-  RELEASE_0_5,
   RELEASE_0_6,
   type Revisions,
   type Semantics,
@@ -45,7 +44,6 @@ export function requestRevisions(
     ...queries.flatMap(calledNames).map((name) => FUNCTION_PREFIX + name),
     ...[...texts].flatMap(formatWords).map((name) => FORMAT_PREFIX + name),
     // The formats in the summary of a long listing are not rewritten for older nodes.
-    ...([...texts].some((text) => legacyFormatString(withoutProfile(text), "0.4") !== text) ? [RELEASE_0_5] : []),
     ...([...texts].some((text) => previousFormatString(text) !== text) ? [RELEASE_0_6] : []),
     ...((request.sinceOffsetMicros ?? request.untilOffsetMicros) === undefined ? [] : [MICROSECOND_RANGE]),
     ...(request.dropsHolders && request.allowIncomplete ? [DROPPED_HOLDERS] : []),

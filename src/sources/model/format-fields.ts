@@ -9,16 +9,14 @@ import {
   FORMATS,
   formatByName,
   isInferred,
-  legacyFields,
-  legacyFormatString,
   previousFormat,
+  previousFormatString,
   recordSpecOf,
   shadowsCanonical,
   withCanonicalFields,
 } from "../../engine/front/formats.js";
 import type { FieldsOfFiles } from "../../engine/front/sql.js";
 import { literalOf } from "../../engine/front/time.js";
-import type { OlderRelease } from "../../job/revisions.js";
 import { type QueryPods, withPodColumns } from "./pod-columns.js";
 
 /** A file and the format that it is read in. */
@@ -33,41 +31,42 @@ export interface TextOfFormat {
  * `formats` are the distinct formats of the files that are not empty. If there are none, as after a rotation, every column
  * name is valid and the result has no rows. Throws a FormatError for an unknown format.
  *
- * With `release`, the result is that of an older version, so that both versions compile the same plan.
+ * With `isPrevious`, the result is that of the previous release, so that both versions compile the same plan.
  */
-export function fieldsOfFiles(formats: readonly string[], pods?: QueryPods, release?: OlderRelease): FieldsOfFiles {
-  const names = suppliedFields(formats, release);
+export function fieldsOfFiles(formats: readonly string[], pods?: QueryPods, isPrevious = false): FieldsOfFiles {
+  const names = suppliedFields(formats, isPrevious);
   const definition = literalOf("string", JSON.stringify(names));
   const listing = { name: SUPPLIED_FIELDS, type: "string", isHidden: true, definition } as const;
   return {
-    fields: [...withPodColumns(fieldsOfFormats(orAllFormats(formats, release), release), formats, pods), listing],
+    fields: [...withPodColumns(fieldsOfFormats(orAllFormats(formats, isPrevious), isPrevious), formats, pods), listing],
     areFieldsOpen: formats.length === 0,
     hasTime: names.includes("_time"),
-    isLog: isLog(formats, release),
+    isLog: isLog(formats, isPrevious),
   };
 }
 
-const originsOf = (format: string, release?: OlderRelease): CanonicalOrigins =>
-  canonicalOrigins(release === undefined ? formatByName(format) : previousFormat(formatByName(format)));
+const formatOf = (name: string, isPrevious: boolean): ReturnType<typeof formatByName> =>
+  isPrevious ? previousFormat(formatByName(name)) : formatByName(name);
+
+const originsOf = (format: string, isPrevious: boolean): CanonicalOrigins =>
+  canonicalOrigins(formatOf(format, isPrevious));
 
 /**
  * Tells logs from tables of reference data. A table can have a timestamp too, such as a list of deployments, so a log also
  * needs a level or a message, and is not CSV.
  */
-export const isLog = (formats: readonly string[], release?: OlderRelease): boolean =>
+export const isLog = (formats: readonly string[], isPrevious = false): boolean =>
   formats.length === 0 ||
   formats.some((format) => {
-    const { _time, _level, _message } = originsOf(format, release);
+    const { _time, _level, _message } = originsOf(format, isPrevious);
     return recordSpecOf(format)?.kind !== "csv" && _time.length > 0 && _level.length + _message.length > 0;
   });
 
 export const hasTime = (format: string): boolean => canonicalOrigins(formatByName(format))._time.length > 0;
 
-function orAllFormats(formats: readonly string[], release?: OlderRelease): readonly string[] {
+function orAllFormats(formats: readonly string[], isPrevious = false): readonly string[] {
   if (formats.length > 0) return formats;
-  return FORMATS.map(({ name }) => name).filter(
-    (name) => release === undefined || legacyFormatString(name, release) === name,
-  );
+  return FORMATS.map(({ name }) => name).filter((name) => !isPrevious || previousFormatString(name) === name);
 }
 
 /** A constant column with the JSON array of {@link suppliedFields}. It lets a client ask a cluster for that list. */
@@ -85,20 +84,20 @@ const ACCESS_LOG_FIELDS = ["time", "remote_addr", "url", "status"];
 const haveAccessFields = (fields: readonly FieldSpec[]): boolean =>
   ACCESS_LOG_FIELDS.every((name) => fields.some((field) => field.name === name));
 
-export const isAccessFormat = (format: string, release?: OlderRelease): boolean =>
-  haveAccessFields(fieldsOfFormats([format], release));
+export const isAccessFormat = (format: string, isPrevious = false): boolean =>
+  haveAccessFields(fieldsOfFormats([format], isPrevious));
 
 /**
  * Returns the names of the formats' fields, including hidden ones, but without canonical columns that have no source. The
  * markers above follow if they apply.
  */
-export function suppliedFields(given: readonly string[], release?: OlderRelease): readonly string[] {
-  const formats = orAllFormats(given, release);
+export function suppliedFields(given: readonly string[], isPrevious = false): readonly string[] {
+  const formats = orAllFormats(given, isPrevious);
   const hasSource = (name: keyof CanonicalOrigins): boolean =>
-    formats.some((format) => originsOf(format, release)[name].length > 0);
+    formats.some((format) => originsOf(format, isPrevious)[name].length > 0);
   const missing: readonly string[] = (["_time", "_level", "_message"] as const).filter((name) => !hasSource(name));
-  const fields = fieldsOfFormats(formats, release);
-  const isAccessLog = (format: string): boolean => isAccessFormat(format, release);
+  const fields = fieldsOfFormats(formats, isPrevious);
+  const isAccessLog = (format: string): boolean => isAccessFormat(format, isPrevious);
   return [
     ...fields.flatMap(({ name }) => (missing.includes(name) ? [] : name)),
     ...(fields.some(shadowsCanonical) ? [HAS_SHADOWING_KEY] : []),
@@ -141,11 +140,10 @@ export function parseSuppliedFields(supplied: readonly string[]): {
 }
 
 /** Returns the union of the formats' fields. Throws a FormatError for an unknown format. */
-export function fieldsOfFormats(names: readonly string[], release?: OlderRelease): readonly FieldSpec[] {
+export function fieldsOfFormats(names: readonly string[], isPrevious = false): readonly FieldSpec[] {
   const fields = new Map<string, FieldSpec>();
   for (const name of new Set(names)) {
-    const format = formatByName(name);
-    for (const field of release === undefined ? withCanonicalFields(format).fields : legacyFields(format, release)) {
+    for (const field of withCanonicalFields(formatOf(name, isPrevious)).fields) {
       const known = fields.get(field.name);
       // A field is hidden only if every format hides it.
       const chosen = known === undefined || (known.isHidden === true && field.isHidden !== true) ? field : known;

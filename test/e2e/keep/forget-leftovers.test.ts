@@ -6,7 +6,6 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { KeepCluster, QUICKLY } from "../../support/clusters/keep-cluster.js";
 
 const KEEP = ["--keep", "web=7d", ...QUICKLY];
-const RELEASED = process.env.LOGMR_RELEASED_0_3;
 
 let cluster: KeepCluster;
 beforeEach(() => {
@@ -39,16 +38,3 @@ test("Unparsed lines and uncopied lines count only if they have the value", asyn
   expect(await forget("user:ann")).toMatchObject({ code: 0 });
   expect(await forget("user:joe")).toMatchObject(incomplete("will still copy matches in web:app.log"));
 });
-
-test.skipIf(RELEASED === undefined)(
-  "Arrays are reported while a member has 0.3 (skipped without LOGMR_RELEASED_0_3)",
-  async () => {
-    append(json({ to: ["ann", "bob"], from: "eve" }) + json({ to: "joe", from: "eve" }));
-    await cluster.start("a", KEEP);
-    cluster.checkout = RELEASED;
-    await cluster.start("old");
-    await cluster.converge();
-    expect(await forget("to:joe")).toMatchObject({ code: 0 });
-    expect(await forget("to:ann")).toMatchObject(incomplete("upgrade old"));
-  },
-);

@@ -1,13 +1,12 @@
 /** Retention and quotas by glob, on real nodes. */
 
 import { randomBytes } from "node:crypto";
-import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { KeepCluster, numberedLines, QUICKLY, segmentsIn } from "../../support/clusters/keep-cluster.js";
 import { LONGEST_WAIT_MS } from "../../support/polling.js";
 
-const RELEASED = process.env.LOGMR_RELEASED_0_4;
 const COUNT = "SELECT count(*) AS n FROM 'web:'";
 const PATIENTLY = { timeout: LONGEST_WAIT_MS, interval: 500 };
 
@@ -80,44 +79,3 @@ test("A stand-in applies the rules of a retired node, and can forget its lines",
   expect(await cluster.run("b", ["forget", "n:3", "web:", "--yes"])).toMatchObject({ code: 0 });
   expect(await cluster.rows("b", COUNT)).toEqual([{ n: 9 }]);
 });
-
-test.skipIf(RELEASED === undefined).each(["a rollback", "a stand-in"])(
-  "As %s, 0.4.0 neither deletes nor silently omits longer-lived logs (skipped without LOGMR_RELEASED_0_4)",
-  async (role) => {
-    const start = (name: string, checkout: string | undefined, ...globs: string[]) => {
-      cluster.checkout = checkout;
-      return cluster.start(name, [...keep("web=15s", ...globs), "--keep-in", shared()]);
-    };
-    const versions = (): number[] =>
-      segmentsIn(join(shared(), "web/a")).map((path) => readFileSync(path).subarray(-8).readUInt32LE());
-    await start("a", RELEASED);
-    await keepAndRemove({ "shop/0.log": numberedLines(100, 200) });
-    await stop("a");
-    await start("a", undefined, "web:audit/**=1d");
-    write("audit/live.log", numberedLines(10, 15));
-    await keepAndRemove({ "audit/0.log": numberedLines(0, 10) });
-    await stop("a");
-    const [old, before] = [role === "a rollback" ? "a" : "b", versions().filter((version) => version === 3).length];
-    await start(old, RELEASED);
-    const expectRefusals = async (): Promise<void> => {
-      for (const words of [
-        ["query", COUNT, "--until", "2026-03-03"],
-        ["search", "order", "web:audit/**"],
-        ["forget", "n:3", "web:", "--yes"],
-      ]) {
-        const { code, stdout, stderr } = await cluster.run(old, words);
-        expect([code === 0, stdout + stderr], words[0]).toEqual([
-          false,
-          expect.stringMatching(/newer version|missing: web:\(segment/),
-        ]);
-      }
-    };
-    await expectRefusals();
-    await expect.poll(async () => (await cluster.run(old, ["search", "n:150", "web:"])).stdout, PATIENTLY).toBe("");
-    await expectRefusals();
-    expect(versions().filter((version) => version === 3)).toHaveLength(before);
-    await stop(old);
-    await start("a", undefined);
-    await cluster.until("a", COUNT, [{ n: 15 }]);
-  },
-);

@@ -24,7 +24,7 @@ import { formatSteps, Script } from "../../sim/keeper/script.js";
 import { KeepCluster, QUICKLY } from "../../support/clusters/keep-cluster.js";
 import { RandomStream } from "../../support/random-stream.js";
 
-const RELEASED = process.env.LOGMR_RELEASED_0_3;
+const RELEASED = process.env.LOGMR_RELEASED_0_5;
 const FLAGS = ["--keep", "web=7d", ...QUICKLY];
 
 function realDisk(root: string): Disk {
@@ -75,14 +75,10 @@ class Replay extends KeepCluster {
   }
 
   /** Runs one operation in each history. */
-  async step(isSimple = false): Promise<void> {
+  async step(): Promise<void> {
     await loadZstd();
     for (const { log, script } of this.#histories) {
-      const drawn = log.drawOperation();
-      // Release 0.3 handles only rotation by renaming.
-      const step = isSimple && drawn === "rotate" ? "rotate: mode=create olddir=0 compress=0" : drawn;
-      if (isSimple && !["write", "prune", "rotate"].includes(drawn)) continue;
-      for (const operation of script.actions([step])) Array.from(log.callsOf(operation) ?? []);
+      for (const operation of script.actions([log.drawOperation()])) Array.from(log.callsOf(operation) ?? []);
     }
     await this.#check();
   }
@@ -135,7 +131,7 @@ test("A real node agrees with the ledger in 100 histories", async () => {
 });
 
 test.skipIf(RELEASED === undefined)(
-  "An upgrade from 0.3.0, a rollback and another upgrade double no line (skipped without LOGMR_RELEASED_0_3)",
+  "An upgrade from 0.5.0, a rollback and another upgrade double no line (skipped without LOGMR_RELEASED_0_5)",
   async () => {
     const replay = new Replay(
       40,
@@ -144,7 +140,7 @@ test.skipIf(RELEASED === undefined)(
     replay.checkout = RELEASED;
     await replay.start("a", FLAGS);
     for (const next of [undefined, RELEASED, undefined]) {
-      for (let step = 0; step < 3; step += 1) await replay.step(replay.checkout === RELEASED);
+      for (let step = 0; step < 3; step += 1) await replay.step();
       await replay.restart(next);
     }
     await replay.step();

@@ -1,4 +1,4 @@
-/** A node of 0.3.0 and a current one share a destination, and each stands in for the other. */
+/** A node of 0.5.0 and a current one share a destination, and each stands in for the other. */
 
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { KeepCluster, numberedLines, QUICKLY, segmentsIn } from "../../support/clusters/keep-cluster.js";
 
-const RELEASED = process.env.LOGMR_RELEASED_0_3;
+const RELEASED = process.env.LOGMR_RELEASED_0_5;
 const COUNTS = "SELECT _node, count(*) AS n, count(DISTINCT n) AS different FROM 'web:' GROUP BY 1 ORDER BY 1";
 const countsOf = (n: number): unknown => ["new", "old"].map((_node) => ({ _node, n, different: n }));
 
@@ -14,7 +14,7 @@ test.skipIf(RELEASED === undefined).each([
   ["old", "new"],
   ["new", "old"],
 ])(
-  "The %s node reads what the %s one has kept (skipped without LOGMR_RELEASED_0_3)",
+  "The %s node reads what the %s one has kept (skipped without LOGMR_RELEASED_0_5)",
   async (reader, writer) => {
     const cluster = new KeepCluster();
     onTestFinished(() => cluster.close());
@@ -38,7 +38,7 @@ test.skipIf(RELEASED === undefined).each([
       for (const name of [reader, writer]) execFileSync("sh", ["-c", commands], { cwd: cluster.logs(name) });
       expect(await cluster.rows(reader, COUNTS), commands).toEqual(countsOf(300));
     }
-    // Ten holes in a frame would take version 2 of the format.
+    // Ten holes in a frame take version 2 of the format.
     expect(await cluster.run(writer, ["forget", "secret", "web:", "--yes"])).toMatchObject({ code: 0 });
     expect(await cluster.rows(reader, COUNTS)).toEqual(countsOf(270));
     cluster.node(writer).process.kill("SIGTERM");
@@ -47,7 +47,7 @@ test.skipIf(RELEASED === undefined).each([
     const versions = segmentsIn(join(destination, "web", writer)).map((path) =>
       readFileSync(path).subarray(-8).readUInt32LE(),
     );
-    expect(new Set(versions)).toEqual(new Set([1]));
+    expect(versions).toContain(2);
   },
   300_000,
 );

@@ -7,11 +7,12 @@ import { join } from "node:path";
 import { expect, type TestContext, test } from "vitest";
 import { KeepCluster, numberedLines, QUICKLY, segmentsIn } from "../../support/clusters/keep-cluster.js";
 import { untilProblems } from "../../support/doctor.js";
+import { buildOutdatedRelease } from "../../support/next-release.js";
 import { freePort } from "../../support/node-process.js";
 import { LONGEST_WAIT_MS, until } from "../../support/polling.js";
 
 const KEEP = ["--keep", "web=7d", ...QUICKLY];
-const RELEASED = process.env.LOGMR_RELEASED_0_4;
+const RELEASED = process.env.LOGMR_RELEASED_0_5;
 
 function setUp({ onTestFinished }: TestContext) {
   const cluster = new KeepCluster();
@@ -186,10 +187,10 @@ test.concurrent("A slow node is named by the status of its job, and makes a rule
 });
 
 test.skipIf(RELEASED === undefined)(
-  "A node of 0.4.0 is named, and is not healthy (skipped without LOGMR_RELEASED_0_4)",
+  "A node of 0.4.0 is named, and is not healthy (skipped without LOGMR_RELEASED_0_5)",
   async (context) => {
     const { cluster, finds } = setUp(context);
-    cluster.checkout = RELEASED;
+    cluster.checkout = buildOutdatedRelease(RELEASED ?? "", join(cluster.directory, "outdated"));
     await cluster.start("a", KEEP);
     expect((await finds("node-outdated a")).nodes).toEqual({ total: 1, healthy: 0 });
     cluster.checkout = undefined;

@@ -1,6 +1,6 @@
 /**
- * Upgrades a secured cluster from an earlier release, one node at a time, and back. Needs a built checkout of that release:
- * `LOGMR_RELEASED=DIR npm test -- test/e2e/release/rolling-upgrade.test.ts`.
+ * Upgrades a secured cluster from the previous release, one node at a time, and back. Needs a built checkout of that release:
+ * `LOGMR_RELEASED_0_5=DIR npm test -- test/e2e/release/rolling-upgrade.test.ts`.
  */
 
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -10,11 +10,11 @@ import { type NodeProcess, Processes, runClient } from "../../support/node-proce
 import { eventually } from "../../support/polling.js";
 import { nodeFile } from "../../support/spawn-node.js";
 
-const RELEASES = [{ version: "0.3", variable: "LOGMR_RELEASED_0_3" }];
+const RELEASED = process.env.LOGMR_RELEASED_0_5;
 const NAMES = ["one", "two", "three"];
 const LINES_PER_FILE = 120;
 
-let checkout: string;
+const checkout = RELEASED ?? "";
 let processes: Processes;
 let directory: string;
 let home: NodeJS.ProcessEnv;
@@ -96,72 +96,68 @@ async function expectAnswers(client: typeof newClient, through: string) {
   expect((await json("report", "web:access.log")).summary.requests).toBe(360);
 }
 
-function upgradeFrom({ version, variable }: (typeof RELEASES)[number]) {
-  let job: string;
+describe.skipIf(RELEASED === undefined)(
+  "During a rolling upgrade from 0.5 (skipped without LOGMR_RELEASED_0_5)",
+  () => {
+    let job: string;
 
-  afterAll(() => processes.close());
-  beforeAll(async () => {
-    checkout = process.env[variable] ?? "";
-    processes = new Processes();
-    directory = processes.directory;
-    home = { XDG_CONFIG_HOME: join(directory, "config") };
-    nodes.clear();
-    const token = async (...flags: string[]) =>
-      (await oldClient(["cluster", "token", "--data-dir", dataDirOf("one"), ...flags])).stdout.trim();
-    for (const name of NAMES) {
-      mkdirSync(join(directory, `logs-${name}`));
-      for (const [file, lineOf] of Object.entries(LOGS)) {
-        const lines = Array.from({ length: LINES_PER_FILE }, (_, line) => `${lineOf(line)}\n`);
-        writeFileSync(join(directory, `logs-${name}`, file), lines.join(""));
+    afterAll(() => processes.close());
+    beforeAll(async () => {
+      processes = new Processes();
+      directory = processes.directory;
+      home = { XDG_CONFIG_HOME: join(directory, "config") };
+      const token = async (...flags: string[]) =>
+        (await oldClient(["cluster", "token", "--data-dir", dataDirOf("one"), ...flags])).stdout.trim();
+      for (const name of NAMES) {
+        mkdirSync(join(directory, `logs-${name}`));
+        for (const [file, lineOf] of Object.entries(LOGS)) {
+          const lines = Array.from({ length: LINES_PER_FILE }, (_, line) => `${lineOf(line)}\n`);
+          writeFileSync(join(directory, `logs-${name}`, file), lines.join(""));
+        }
+        // With so many files, upgraded holders keep their lists.
+        for (let file = 0; file < 12; file += 1)
+          writeFileSync(join(directory, `logs-${name}`, `empty-${file}.logfmt`), "");
+        const seed = nodes.get("one");
+        await start(name, "released", seed ? ["--join", seed.listen, "--token", await token()] : ["--new-cluster"]);
       }
-      // With so many files, upgraded holders keep their lists.
-      for (let file = 0; file < 12; file += 1)
-        writeFileSync(join(directory, `logs-${name}`, `empty-${file}.logfmt`), "");
-      const seed = nodes.get("one");
-      await start(name, "released", seed ? ["--join", seed.listen, "--token", await token()] : ["--new-cluster"]);
-    }
-    const { listen, grpc } = nodes.get("one");
-    const login = await oldClient(["login", listen, "--token", await token("--user", "operator")]);
-    expect(login.code, login.stderr).toBe(0);
-    await untilComplete();
-    job = (await oldClient(["submit", "SELECT count(*) AS n FROM 'web:app.json'", "--node", grpc])).stdout.trim();
-    expect((await oldClient(["result", job, "--node", grpc])).code).toBe(0);
-    await restart("three", "this");
-  });
+      const { listen, grpc } = nodes.get("one");
+      const login = await oldClient(["login", listen, "--token", await token("--user", "operator")]);
+      expect(login.code, login.stderr).toBe(0);
+      await untilComplete();
+      job = (await oldClient(["submit", "SELECT count(*) AS n FROM 'web:app.json'", "--node", grpc])).stdout.trim();
+      expect((await oldClient(["result", job, "--node", grpc])).code).toBe(0);
+      await restart("three", "this");
+    });
 
-  test("a new client gets exact answers through a new node", () => expectAnswers(newClient, "three"));
-  test("a new client gets exact answers through an old node", () => expectAnswers(newClient, "one"));
-  test("an old client gets exact answers through a new node", () => expectAnswers(oldClient, "three"));
+    test("a new client gets exact answers through a new node", () => expectAnswers(newClient, "three"));
+    test("a new client gets exact answers through an old node", () => expectAnswers(newClient, "one"));
+    test("an old client gets exact answers through a new node", () => expectAnswers(oldClient, "three"));
 
-  test("afterwards, the nodes have their identities, credentials and jobs", async () => {
-    await restart("one", "this");
-    await restart("two", "this");
-    const { stdout, stderr } = await newClient(["result", job, "--node", nodes.get("two").grpc]);
-    expect(stdout, stderr).toBe('{"n":360}\n');
-    await expectAnswers(newClient, "two");
-  });
-
-  test("a rollback keeps the identities, credentials and jobs, also with a dashboard in the store", async () => {
-    const through = ["--node", nodes.get("one").grpc];
-    const sql = "SELECT count(*) AS n FROM 'web:*.logfmt'";
-    const file = join(directory, "dashboards.yaml");
-    const panels = [{ title: "Needles", search: "needle" }];
-    writeFileSync(file, JSON.stringify({ dashboards: [{ name: "web", sources: ["web"], panels }] }));
-    const applied = await newClient(["dashboards", "apply", file, ...through]);
-    expect(applied.code, applied.stderr).toBe(0);
-    const newJob = (await newClient(["submit", sql, ...through])).stdout.trim();
-    expect((await newClient(["result", newJob, ...through])).code).toBe(0);
-
-    for (const name of NAMES) await restart(name, "released");
-    for (const id of [job, newJob]) {
-      const { stdout, stderr } = await oldClient(["result", id, ...through]);
+    test("afterwards, the nodes have their identities, credentials and jobs", async () => {
+      await restart("one", "this");
+      await restart("two", "this");
+      const { stdout, stderr } = await newClient(["result", job, "--node", nodes.get("two").grpc]);
       expect(stdout, stderr).toBe('{"n":360}\n');
-    }
-    await expectAnswers(oldClient, "one");
-  });
-}
+      await expectAnswers(newClient, "two");
+    });
 
-for (const release of RELEASES) {
-  const title = `During a rolling upgrade from ${release.version} (skipped without ${release.variable})`;
-  describe.skipIf(process.env[release.variable] === undefined)(title, () => upgradeFrom(release));
-}
+    test("a rollback keeps the identities, credentials and jobs, also with a dashboard in the store", async () => {
+      const through = ["--node", nodes.get("one").grpc];
+      const sql = "SELECT count(*) AS n FROM 'web:*.logfmt'";
+      const file = join(directory, "dashboards.yaml");
+      const panels = [{ title: "Needles", search: "needle" }];
+      writeFileSync(file, JSON.stringify({ dashboards: [{ name: "web", sources: ["web"], panels }] }));
+      const applied = await newClient(["dashboards", "apply", file, ...through]);
+      expect(applied.code, applied.stderr).toBe(0);
+      const newJob = (await newClient(["submit", sql, ...through])).stdout.trim();
+      expect((await newClient(["result", newJob, ...through])).code).toBe(0);
+
+      for (const name of NAMES) await restart(name, "released");
+      for (const id of [job, newJob]) {
+        const { stdout, stderr } = await oldClient(["result", id, ...through]);
+        expect(stdout, stderr).toBe('{"n":360}\n');
+      }
+      await expectAnswers(oldClient, "one");
+    });
+  },
+);

@@ -11,7 +11,6 @@ import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import { SignJWT } from "jose";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { askForProvider } from "../../../src/transport/libp2p/redeem-token.js";
 import { startSecuredCluster } from "../../support/console-process.js";
 import { CLIENT_FILE, freePort, Processes, runClient } from "../../support/node-process.js";
 import { newSigningKey } from "../../support/servers/identity-provider.js";
@@ -156,21 +155,4 @@ test("An address with an apostrophe signs in, and can be revoked", async () => {
 test("use_proxy sends every request to the provider through the proxy", async () => {
   expect(await signIn({ settings: "use_proxy: true" })).toContain("You are signed in");
   expect([...proxied].sort()).toEqual(["/.well-known/openid-configuration", "/keys", "/token", "/user"]);
-});
-
-const RELEASED = process.env.LOGMR_RELEASED_0_3;
-
-test.skipIf(!RELEASED)("Clients and nodes of version 0.3 take part in sign-in (needs LOGMR_RELEASED_0_3)", async () => {
-  expect(await signIn({}, node, `${RELEASED}/dist/bin/logmr.js`)).toContain("You are signed in");
-  const token = (await admin("cluster", "token")).stdout.trim();
-  const listeners = ["listen", "grpc", "http"].map((name) => `--${name}=127.0.0.1:0`);
-  const flags = [...listeners, "--data-dir", at("data-old"), "--join", node, "--token", token];
-  const old = await processes.command(process.execPath, [`${RELEASED}/dist/bin/logmr-node.js`, ...flags]);
-  const [, fingerprint = ""] = /--fingerprint (\w+)/.exec((await admin("cluster", "sso", "show")).stdout) ?? [];
-  const isStamped = async (): Promise<boolean> => "startStamp" in (await askForProvider(node, fingerprint));
-  const wait = { timeout: 60_000, interval: 500 };
-  await expect.poll(isStamped, wait).toBe(false);
-  expect(await signIn({}, old.listen)).toContain("You are signed in");
-  old.process.kill();
-  await expect.poll(isStamped, wait).toBe(true);
 });

@@ -36,7 +36,7 @@ interface ScanOptions extends Partial<ByteRange> {
   readonly also?: readonly string[];
   readonly scanSize?: number;
   readonly fileIndex?: number;
-  readonly olderRelease?: "0.3" | undefined;
+  readonly isPrevious?: boolean | undefined;
 }
 
 export class ColumnLog {
@@ -193,7 +193,7 @@ export function runHistory(log: ColumnLog, name: string, steps: number): { compa
           ...range,
           scanSize,
           fileIndex: random.integer(0, 3),
-          olderRelease: random.chance(0.05) ? ("0.3" as const) : undefined,
+          isPrevious: random.chance(0.05) || undefined,
         };
         const { reads, findings } = log.compare(sql, options);
         counts.compared += 1;

@@ -20,7 +20,7 @@ const pair = () => {
   return { ...a, awaited, pass };
 };
 
-const published = (effects: readonly MembershipEffect[]): readonly Member[] =>
+const _published = (effects: readonly MembershipEffect[]): readonly Member[] =>
   effects.flatMap((effect) =>
     effect.kind === "publish" && effect.message.kind === "news" ? effect.message.members : [],
   );
@@ -48,15 +48,7 @@ describe("A member that is away", () => {
   });
 });
 
-describe("The shutdown of a node of protocol version 2", () => {
-  it("is reported as away by nodes that saw it running, so that its files stay required", () => {
-    const a = pair();
-    const effects = a.hear("b", { kind: "news", members: [member("b", "left")] });
-    expect(a.states()).toBe("a=alive@1 b=dead@2");
-    expect(published(effects)).toEqual([away("b", 2)]);
-    expect(a.awaited()).toEqual(["b"]);
-  });
-
+describe("A member that has left", () => {
   it("is accepted as leaving if the node was never seen", () => {
     const a = pair();
     a.hear("b", sync(member("c", "left")));

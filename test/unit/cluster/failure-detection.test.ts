@@ -6,7 +6,6 @@ import type { MembershipEffect } from "../../../src/cluster/membership/membershi
 import type { MembershipMessage } from "../../../src/cluster/membership/messages.js";
 import { Redial, redialDelayMs } from "../../../src/cluster/membership/redial.js";
 import { confirmedTimeoutMs, suspicionTimeoutMs } from "../../../src/cluster/membership/suspicion.js";
-import { HEALTH_UPDATES } from "../../../src/job/revisions.js";
 
 import { dials, member, node, PROTOCOL, sync } from "./membership-node.js";
 
@@ -271,13 +270,11 @@ describe("A degraded node", () => {
     expect(a.core.view.members[0]?.demoted).toBeUndefined();
   });
 
-  it.each([
-    [{ [HEALTH_UPDATES]: 1 }, { kind: "send", to: "b", message: { kind: "health", incarnation: 2, demoted: true } }],
-    [{}, { kind: "publish", message: { kind: "news", members: [{ ...member("a", "alive", 2), demoted: true }] } }],
-  ])("reports its health in a form that a member with the revisions %j understands", (revisions, expected) => {
+  it("reports its health without its record", () => {
+    const expected = { kind: "send", to: "b", message: { kind: "health", incarnation: 2, demoted: true } };
     const a = node("a");
     a.meet("b");
-    a.hear("b", sync({ ...member("b"), revisions }));
+    a.hear("b", sync(member("b")));
     a.step({ kind: "lagged", lateMs: 400 });
     expect(a.step({ kind: "lagged", lateMs: 400 }).filter((effect) => "message" in effect)).toEqual([expected]);
   });

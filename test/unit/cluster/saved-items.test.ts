@@ -1,12 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { nodeId } from "../../../src/base/ids.js";
-import type { AlertContext, AlertMessage, Replicated } from "../../../src/cluster/alerts/alert-events.js";
-import { AlertReplication } from "../../../src/cluster/alerts/alert-replication.js";
 import { AlertTable } from "../../../src/cluster/alerts/alert-table.js";
 import { applyItems, deleteItem, visibleItems } from "../../../src/cluster/alerts/item-changes.js";
 import type { Editor } from "../../../src/cluster/alerts/rule-changes.js";
-import { protocolWith } from "../../../src/cluster/protocol.js";
 import type { Sources } from "../../../src/job/submitter.js";
 
 const ADMIN: Editor = { applier: undefined, isAdmin: true };
@@ -93,29 +89,4 @@ test("A user sees items by their sources, and changes only their own", () => {
     undefined,
     undefined,
   ]);
-});
-
-test("A node of version 0.2 is not sent items in a sync, and does not count as a copy", () => {
-  const table = new AlertTable();
-  const sent: AlertMessage[] = [];
-  const replication = new AlertReplication(table, protocolWith(), (effect) => {
-    if (effect.kind === "send") sent.push(effect.message);
-  });
-  const members = ["new", "old"].map((name) => ({ id: nodeId(name), name, state: "alive", incarnation: 1 }));
-  const context = { nowMs: 0, view: { self: nodeId("new"), members } } as unknown as AlertContext;
-  replication.observe(context);
-  const [empty] = sent;
-  const planned = plan(table, "x");
-  let outcome: Replicated | undefined;
-  replication.commit(context, "entries" in planned ? planned.entries : [], (replicated) => {
-    outcome = replicated;
-  });
-  replication.settle(context);
-  replication.stored(0, true);
-  replication.receive(0, nodeId("old"), { kind: "stored", commit: 1 });
-  replication.settle(context);
-  expect(outcome).toEqual({ copies: 1, absent: ["old"] });
-  replication.receive(0, nodeId("old"), { kind: "digest", digest: empty?.kind === "digest" ? empty.digest : "" });
-  replication.receive(0, nodeId("old"), { kind: "index", digests: [] });
-  expect(sent.slice(-2)).toMatchObject([{ entries: [] }, { entries: [], wants: [] }]);
 });

@@ -3,10 +3,9 @@ import { expect, test } from "vitest";
 import { AlertTable } from "../../../src/cluster/alerts/alert-table.js";
 import { dueSteps, type Notification } from "../../../src/cluster/alerts/notifications.js";
 import { applyRules, deleteRule, type Planned, silenceRule } from "../../../src/cluster/alerts/rule-changes.js";
-import { addSilence, endSilence, outdatedRefusal } from "../../../src/cluster/alerts/silence-changes.js";
+import { addSilence, endSilence } from "../../../src/cluster/alerts/silence-changes.js";
 import { MAX_SILENCES, withLabel } from "../../../src/cluster/alerts/silences.js";
 import type { Labels } from "../../../src/job/alert-rule.js";
-import { SCOPED_SILENCES } from "../../../src/job/revisions.js";
 import { ADMIN, ruleOf } from "../../sim/alert-simulation.js";
 
 const LABELS: readonly Labels[] = [{}, { host: "a" }, { host: "b" }, { host: "a", route: "/" }];
@@ -95,12 +94,6 @@ test("Invalid and surplus silences are refused", () => {
   expect(addSilence(table, REQUEST, ADMIN, 10)).toHaveProperty("silence");
 });
 
-test("An older member blocks new silences until it has left", () => {
-  const current = { name: "web-1", state: "alive", revisions: { [SCOPED_SILENCES]: 1 } } as const;
-  expect(outdatedRefusal([current, { name: "web-2", state: "dead" }])?.message).toContain("upgrade web-2,");
-  expect(outdatedRefusal([current, { name: "web-2", state: "left" }])).toBeUndefined();
-});
-
 test.each<[Labels, boolean]>([
   [{ "k8s.pod": "b", env: "prod" }, true],
   [{ env: "prod", exported_env: "blue" }, true],
@@ -114,10 +107,4 @@ test.each<[Labels, boolean]>([
   commit(table, applyRules(table, { rules, receivers: [], file: "rules.yaml" }, ADMIN, 0));
   commit(table, addSilence(table, { ...REQUEST, labels }, ADMIN, 0));
   expect(table.silenceOf("a", 1, { "k8s.pod": "b", env: "blue" }) !== undefined).toBe(isSilenced);
-});
-
-test("An older member causes a note only for a label that it would not match", () => {
-  const add = (labels: Labels) =>
-    addSilence(withRule(), { ...REQUEST, labels }, ADMIN, 0, { ruleLabelSilences: "upgrade old" });
-  expect([add({ host: "a" }), add({ alertname: "a" })]).toMatchObject([{ notes: [] }, { notes: ["upgrade old"] }]);
 });

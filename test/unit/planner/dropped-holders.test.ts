@@ -1,9 +1,7 @@
 import { expect, test } from "vitest";
 import { nodeId } from "../../../src/base/ids.js";
-import { mayDropHolders } from "../../../src/job/dropped-holders.js";
 import { type Manifest, treeShapeOf } from "../../../src/job/manifest.js";
 import { plannedFraction } from "../../../src/job/missing-input.js";
-import { DROPPED_HOLDERS } from "../../../src/job/revisions.js";
 import { rootOf, spansOf } from "../../../src/job/tree.js";
 import { VertexKeys } from "../../../src/job/vertex-key.js";
 import { COUNT_ALL, clusterOf, expectManifest, file } from "./planned-cluster.js";
@@ -50,13 +48,6 @@ test("A query that excludes the dropped node is complete, and its continuation i
   expect(earlier.lacking).toBeUndefined();
   expect(plannedFraction(expectManifest(await plan(COUNT_ALL, DROPS, { earlier })))).toBeCloseTo(2 / 3);
   expect(spanKeys(expectManifest(await plan(COUNT_ALL, {}, { earlier })))).toHaveLength(3);
-});
-
-test("While an older node is a member, the request is planned as that node would plan it", async () => {
-  const { plan } = clusterOf([holder("a"), { ...holder("b"), revisions: { [DROPPED_HOLDERS]: 0 } }]);
-  const manifest = expectManifest(await plan(COUNT_ALL, DROPS));
-  expect(mayDropHolders(manifest)).toBe(false);
-  expect(manifest).toEqual(await plan(COUNT_ALL, { allowIncomplete: true }));
 });
 
 test("Four of five equal nodes cover 80%, also if most of their logs are kept", async () => {

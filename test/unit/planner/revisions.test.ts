@@ -4,7 +4,7 @@ import { updatesOf } from "../../../src/cluster/membership/list-exchange.js";
 import { decodeMembershipMessage, encodeMembershipMessage } from "../../../src/cluster/membership/messages.js";
 import { placementOf } from "../../../src/cluster/placement/placement.js";
 import { type Manifest, SEMANTICS_VERSION, treeShapeOf } from "../../../src/job/manifest.js";
-import { MAX_REVISIONS, NESTED_VALUES, RELEASE_0_5, type Revisions } from "../../../src/job/revisions.js";
+import { MAX_REVISIONS, type Revisions } from "../../../src/job/revisions.js";
 import { rootOf } from "../../../src/job/tree.js";
 import { VertexKeys } from "../../../src/job/vertex-key.js";
 import { BASELINE } from "../../../src/planner/revisions/baseline.js";
@@ -117,39 +117,4 @@ test("a new revision invalidates cached results", async () => {
     return new VertexKeys(revised).keyOf(rootOf(treeShapeOf(revised)));
   };
   expect(new Set([keyWith({}), keyWith({ "function:lower": 99 }), keyWith({ "format:combined": 99 })]).size).toBe(3);
-});
-
-describe("a feature that a member lacks", () => {
-  const FIRST = "SELECT first(_message) FROM 'web:*.log'";
-  const withOlder = (state: "alive" | "dead" | "left", format = 'json:[["ts","timestamp"]]') =>
-    clusterOf([
-      { name: "one", own: ["web"], files: { web: [file("a.log", 1, { format })] } },
-      { name: "old", state, revisions: { [NESTED_VALUES]: 0, [RELEASE_0_5]: 0 } },
-    ]);
-  const notesOf = (manifest: Manifest) => (manifest.notes ?? []).filter((note) => note.includes("upgrade"));
-
-  test.each([
-    ["alive", "; upgrade old. "],
-    ["dead", '; upgrade old, or if old will not return, run "logmr members retire old". '],
-  ] as const)("is refused with the remedy for a member that is %s", async (state, remedy) => {
-    const refusal = await withOlder(state).plan("SELECT unnest(_message) FROM 'web:*.log'");
-    expect(refusal).toHaveProperty("message", expect.stringContaining(remedy));
-  });
-
-  test("is noted only for the queries that it affects", async () => {
-    const { plan } = withOlder("alive");
-    const earlier = expectManifest(await plan(FIRST));
-    expect(notesOf(earlier)).toEqual([expect.stringMatching(/instead of _time; upgrade old$/)]);
-    expect(notesOf(expectManifest(await plan("SELECT count(*) FROM 'web:*.log'", {}, { earlier })))).toEqual([]);
-    expect(notesOf(expectManifest(await withOlder("alive", "combined").plan(FIRST)))).toEqual([]);
-    expect(notesOf(expectManifest(await withOlder("left").plan(FIRST)))).toEqual([]);
-  });
-});
-
-test("a format that release 0.4 cannot parse is rewritten while such a node is a member", async () => {
-  const format = 'json:[["sc_status","numbers"],["cloudfront","_profile"]]';
-  expect(expectManifest(await besideNode({}, format).plan(COUNT)).files[1]?.format).toBe(format);
-  const { files, notes } = expectManifest(await besideNode({ [RELEASE_0_5]: 0 }, format).plan(COUNT));
-  expect(files[1]?.format).toBe('json:[["sc_status","numbers"]]');
-  expect(notes).toContainEqual(expect.stringMatching(/CloudFront.*upgrade two/));
 });

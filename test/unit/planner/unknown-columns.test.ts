@@ -5,7 +5,7 @@ import { NO_COUNTERS } from "../../../src/job/result.js";
 import { compileStage, resumeAfter } from "../../../src/planner/compile-stage.js";
 
 /** Counts the scans until the name is refused, if none of them finds a record. */
-function scansFor(name: string, lacking = {}): number {
+function scansFor(name: string): number {
   const state = {
     request: { sql: `SELECT "${name}" FROM logs` },
     nowMs: 0,
@@ -13,7 +13,6 @@ function scansFor(name: string, lacking = {}): number {
     traitsOf: () => ({ name: "app.log", isEmpty: false, hasUnlistedKeys: true }),
     lookups: new Map(),
     results: new Map(),
-    lacking,
   };
   expect(() => {
     for (let scan = 0; scan < 10; scan += 1) {
@@ -29,8 +28,4 @@ function scansFor(name: string, lacking = {}): number {
 
 test.each(["items.skuu", "usr.id"])("The misspelled name %s takes one scan", (name) => {
   expect(scansFor(name)).toBe(1);
-});
-
-test("Beside an older node, the scans are those that it compiles", () => {
-  expect(scansFor("usr.id", { nameProbe: "upgrade" })).toBe(3);
 });

@@ -79,7 +79,7 @@ export async function digestsOf(
   const accumulator = new VertexAccumulator(Kernels.instantiate(), map);
   accumulator.scan(memoryReader(bytes), {
     ...wholeRange(bytes, planned.files[0].format),
-    ...(planned.lackingFeatures && { olderRelease: "0.5" }),
+    ...(planned.lackingFeatures && { isPrevious: true }),
   });
   return [...values, tableOf(accumulator, map).map(rowText)].map(shortDigest).join(" ");
 }

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { searchRoute } from "../../../src/console/explore/search-route.js";
 import { formatByName } from "../../../src/engine/front/formats.js";
-import { clusterScope, parseSearch, SearchCompiler } from "../../../src/engine/front/search.js";
+import { parseSearch, SearchCompiler } from "../../../src/engine/front/search.js";
 import { compileQuery, indexNeedlesOf } from "../../../src/engine/front/sql.js";
 import { prefilterOf } from "../../../src/engine/operators/line-prefilter.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
@@ -76,7 +76,7 @@ test.each(["n:9", "tags:beta-2", "items.n:5", "codes:>100", "by.id:eve"])(
 
 test("a test of elements has needles for the prefilter and the index", () => {
   const [name, search] = ['json:[["tags","string"]]', parseSearch("tags:beta")];
-  const predicate = new SearchCompiler([search], { ...clusterScope([]), columns: new Set(["tags"]) }).predicate(search);
+  const predicate = new SearchCompiler([search], { hasNodes: true, columns: new Set(["tags"]) }).predicate(search);
   const format = formatByName(name);
   const { map } = compileQuery(`SELECT count(*) FROM records() WHERE ${predicate}`, {
     nowMs: 0,

@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { openClient } from "../../../src/client/open-client.js";
-import { clusterScope, parseSearch, SearchCompiler } from "../../../src/engine/front/search.js";
+import { parseSearch, SearchCompiler } from "../../../src/engine/front/search.js";
 import { searchPredicate } from "../../../src/engine/search/search-sql.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 import { ruleMatches, searched, tailed } from "./matchers.js";
@@ -66,7 +66,7 @@ describe("node:", () => {
 
   test("has a note on a cluster whose logs have the field", () => {
     const notesOf = (text: string, hasNodeField: boolean) =>
-      new SearchCompiler([parseSearch(text)], { ...clusterScope([]), hasNodeField }).notes(parseSearch(text));
+      new SearchCompiler([parseSearch(text)], { hasNodes: true, hasNodeField }).notes(parseSearch(text));
     expect(notesOf("node:a", true)).toMatchObject([{ code: "ambiguous-node" }]);
     expect([notesOf("node:a", false), notesOf("`node`:a", true)]).toEqual([[], []]);
   });

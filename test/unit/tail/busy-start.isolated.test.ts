@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { PREVIOUS_REVISION } from "../../../src/job/releases.js";
 import { ClusterTail } from "../../../src/tail/cluster-tail.js";
 import { Cursors } from "../../../src/tail/cursors.js";
 import { member } from "../cluster/membership-node.js";
@@ -19,7 +20,11 @@ test.each([
     vi.useRealTimers();
   });
   const sources = [{ name: "web", shared: false }];
-  const members = Array.from({ length }, (_, index) => ({ ...member(`n${index}`), sources }));
+  const members = Array.from({ length }, (_, index) => ({
+    ...member(`n${index}`),
+    sources,
+    revisions: { [PREVIOUS_REVISION]: 1 },
+  }));
   const ports = {
     view: () => ({ self: members[0].id, members }),
     allowsSource: () => true,

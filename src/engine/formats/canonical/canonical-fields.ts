@@ -144,7 +144,7 @@ export function extendLike(format: Format, sampled: Format): Format {
   return markExtended(withEmbeddedColumns(withActorColumns(canonical, keys, texts), canonicalValue("_message")));
 }
 
-/** Records that a format already has its canonical columns. */
+/** Records that a format already has its canonical columns. @public */
 export function markExtended(format: Format): Format {
   extended.set(format, format);
   return format;

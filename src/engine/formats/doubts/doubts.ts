@@ -11,7 +11,6 @@ import { formatByName } from "../definitions/formats.js";
 import { supplyOf } from "../definitions/mixed-formats.js";
 import { recordSpecOf } from "../definitions/record-formats.js";
 import { edgeTimeMs, isYearless, yearLeadMs, yearlessTimesMs } from "../inference/file-times.js";
-import { isLeef } from "../inference/infer-records.js";
 import { isMisread, lacksZone, showsLocalTime } from "../inference/written-times.js";
 import { readRecord, recordsOfLines } from "../interpreter/join-records.js";
 import type { LogRecord } from "../lines/lines.js";
@@ -44,7 +43,6 @@ import { excerptsOf } from "./excerpts.js";
  * - `details`: rows without a level are labeled parts of the previous message, such as PostgreSQL's `DETAIL`.
  * - `repeated-header`: each line of a stack trace or of a multiline message has a header, and is a row.
  * - `title`: the lines above the header of a CSV file are skipped.
- * - `leef`: the records are LEEF or CEF that version 0.4 reads as logfmt.
  */
 export type Doubt =
   | "no-time"
@@ -63,8 +61,7 @@ export type Doubt =
   | "split"
   | "details"
   | "repeated-header"
-  | "title"
-  | "leef";
+  | "title";
 
 /** The canonical columns of a record. */
 interface Row {
@@ -212,7 +209,6 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
       (format.zone === undefined && format.others !== undefined && changesZone(rowsOf(records))),
     abbreviation: rows.some(({ header }) => AMBIGUOUS_ZONE.test(header)),
     "two-levels": format.derivations.some(({ kind }) => kind === "level-within") && rows.some(hasSecondLevel),
-    leef: typical.some(({ line }) => isLeef(line)),
     cut: rows.some(isCut),
     // The blocks of such a log all start with a label; see dated-blocks.ts.
     joined:

@@ -86,7 +86,7 @@ export const inferJson = (lines: readonly Uint8Array[]): RecordSpec | undefined 
 export const inferJsonLines = (lines: readonly string[]): RecordSpec | undefined => specOf("json", lines, true);
 
 /** Whether a line of LEEF or CEF looks like logfmt, although its values can have spaces. Syslog takes `LEEF:` for the program. */
-export const isLeef = (line: Uint8Array): boolean =>
+const isLeef = (line: Uint8Array): boolean =>
   /^(?:[^="]*\b(?:LEEF|CEF):)?\d(?:\.\d)?\|(?:[^| =]*\|){4,6}\w+=/.test(latin1Of(line.subarray(0, 256)));
 
 /** Returns undefined if most lines have only one pair, which is common in plain sentences. */

@@ -28,7 +28,7 @@ function takeText(operation: WordOperation, text: string, cursor: number): Taken
       return takeBracketed(operation, text, cursor);
     case "host": {
       if (matchAt(/[^ :[]+(?:\[\d+\])?:(?: |$)/y, text, cursor) !== undefined) return { next: cursor, value: null };
-      const host = matchAt(operation.mayEnd === true ? /[^ ]+ */y : /[^ ]+ +/y, text, cursor);
+      const host = matchAt(/[^ ]+ */y, text, cursor);
       return host === undefined ? undefined : { next: cursor + host.length, value: host.replace(/ +$/, "") };
     }
     case "program": {
@@ -36,7 +36,7 @@ function takeText(operation: WordOperation, text: string, cursor: number): Taken
       const name = matchAt(/[^ :[]+(?: [^ :[]+)+(?=\[\d+\])/y, text, cursor) ?? word;
       if (name !== undefined) return { next: cursor + name.length, value: name };
       const startsMessage = matchAt(/\[(?!\d+\])/y, text, cursor) !== undefined;
-      return operation.mayLack === true ? { next: cursor - Number(startsMessage), value: null } : undefined;
+      return { next: cursor - Number(startsMessage), value: null };
     }
     default:
       return unreachable(operation);

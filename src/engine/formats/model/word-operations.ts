@@ -13,10 +13,10 @@ export type WordOperation =
       readonly follower?: string;
       readonly field: string | null;
     }
-  /** Reads a syslog host and any following spaces. NULL if the program comes first, as in `su: …` or `su[17]: …`. With `mayEnd`, it can end the line. */
-  | { readonly kind: "host"; readonly mayEnd?: boolean; readonly field: string }
+  /** Reads a syslog host and any following spaces. NULL if the program comes first, as in `su: …` or `su[17]: …`. It can end the line. */
+  | { readonly kind: "host"; readonly field: string }
   /**
-   * Reads a syslog program: one word, or several before a bracketed PID, as in `Google Chrome[17]`. With `mayLack`, it is NULL if
+   * Reads a syslog program: one word, or several before a bracketed PID, as in `Google Chrome[17]`. It is NULL if
    * there is none. Before a bracket that has no PID, the cursor then returns to the preceding space, so the bracket starts the message.
    */
-  | { readonly kind: "program"; readonly mayLack?: boolean; readonly field: string };
+  | { readonly kind: "program"; readonly field: string };

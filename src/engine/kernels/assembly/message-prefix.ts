@@ -164,7 +164,7 @@ function endOfPid(at: usize, end: usize): usize {
 }
 
 /** Consumes a syslog host. If a program name and colon appear instead, yields NULL and consumes nothing. */
-export function takeHost(lines: usize, rows: u32, mayEnd: u32, isOptional: u32, out: usize): u32 {
+export function takeHost(lines: usize, rows: u32, isOptional: u32, out: usize): u32 {
   let failed: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
     const line = lines + (row << 3);
@@ -182,14 +182,14 @@ export function takeHost(lines: usize, rows: u32, mayEnd: u32, isOptional: u32, 
     while (to < end && load<u8>(to) != 0x20) to++;
     let next = to;
     while (next < end && load<u8>(next) == 0x20) next++;
-    if (start < to && (to < end || mayEnd != 0)) take(line, row, start, to, next, out);
+    if (start < to) take(line, row, start, to, next, out);
     else failed += failLine(line, row, isOptional, out);
   }
   return failed;
 }
 
 /** Consumes a syslog program name: one word, or several words separated by single spaces if a process ID follows. */
-export function takeProgram(lines: usize, rows: u32, mayLack: u32, isOptional: u32, out: usize): u32 {
+export function takeProgram(lines: usize, rows: u32, isOptional: u32, out: usize): u32 {
   let failed: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
     const line = lines + (row << 3);
@@ -202,7 +202,7 @@ export function takeProgram(lines: usize, rows: u32, mayLack: u32, isOptional: u
       if (next == name + 1) break;
       name = next;
     }
-    if (start >= word && mayLack != 0 && u32(start) != FAILED) {
+    if (start >= word && u32(start) != FAILED) {
       const startsMessage = start < end && load<u8>(start) == 0x5b && endOfPid(start, end) == start;
       take(line, row, start, start, start - usize(startsMessage), out);
     } else if (start >= word) failed += failLine(line, row, isOptional, out);

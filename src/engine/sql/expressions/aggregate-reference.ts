@@ -3,7 +3,6 @@
 import { canonicalJson } from "../../../base/canonical-json.js";
 import type { AggregateFunction } from "../../functions/aggregate-catalog.js";
 import type { AggregateCall, Expression, TextContent } from "../../plan.js";
-import { hasFeature, tryFeature } from "../feature-gates.js";
 import { holdsList, holdsOf } from "../text-values.js";
 import type { Binder } from "./binder.js";
 
@@ -48,14 +47,11 @@ export function aggregateReference(
     canonicalTexts.set(aggregate, text);
   }
   const type = definition.resultType(argument?.type ?? "i64");
-  const holds = hasFeature(binder.context, "typedValues") ? contentOfResult(definition.name, argument) : undefined;
+  const holds = contentOfResult(definition.name, argument);
   return { kind: "aggregate", type, index: known < 0 ? aggregates.length - 1 : known, ...(holds && { holds }) };
 }
 
 /** Returns the sort key of `first`, `last`, `any_value` or `list` without an ORDER BY, or undefined for other aggregates. */
 export function defaultOrderOf({ context }: Binder, name: string): Expression | undefined {
-  if (context.time === undefined) return undefined;
-  // Any order is right for `any_value`, so its fallback needs no note.
-  if (name === "any_value") return hasFeature(context, "timeOrder") ? context.time : undefined;
-  return ["first", "last", "list"].includes(name) && tryFeature(context, "timeOrder") ? context.time : undefined;
+  return ["first", "last", "any_value", "list"].includes(name) ? context.time : undefined;
 }

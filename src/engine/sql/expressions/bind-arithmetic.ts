@@ -3,7 +3,6 @@
 import type { Expression, ValueType } from "../../plan.js";
 import { MICROS_PER_DAY } from "../../time/calendar.js";
 import { converted, type Operand, unify } from "../coerce.js";
-import { tryFeature } from "../feature-gates.js";
 import { isLiteral, isNull, literalOf, numberLiteral } from "../literals.js";
 import type { BinaryOperator, SyntaxNode } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
@@ -79,14 +78,10 @@ function dividedInterval(binder: Binder, node: SyntaxNode<"binary">, left: Opera
   const { context } = binder;
   const cast = (type: ValueType, value: Expression): Expression => binder.compute("cast", type, [value], node);
   const isRatio = right.expression.type === "interval";
-  const lacking = context.lacking?.typedValues;
-  // Older nodes divide only constant intervals.
-  if (lacking !== undefined && !(isLiteral(left.expression) && (!isRatio || isLiteral(right.expression))))
-    throw binder.failure("not-supported", node.start, `${lacking}. Until then, divide epoch(interval)`);
   const micros = cast("i64", left.expression);
   const divisor = isRatio ? cast("f64", cast("i64", right.expression)) : converted(context.sql, right, "f64");
   const quotient = binder.invoke("div", "f64", [cast("f64", micros), divisor], node);
-  if (isRatio || !tryFeature(context, "typedValues")) return quotient;
+  if (isRatio) return quotient;
   const isWhole = right.expression.type === "i64";
   return cast(
     "interval",

@@ -10,7 +10,6 @@ import { WINDOW_ONLY } from "../../functions/windows/windows.js";
 import type { Expression, ValueType } from "../../plan.js";
 import { compilePattern, highestGroup } from "../../regex/compiled-pattern.js";
 import { converted, type Operand, quoteOperand, unify } from "../coerce.js";
-import { tryFeature } from "../feature-gates.js";
 import { listOf } from "../json-values.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import { replacementFor } from "../parsing/other-dialects.js";
@@ -234,7 +233,7 @@ function bindScalar(binder: Binder, node: CallNode, name: string, scope: Scope):
     const unified = unify(binder.context.sql, operands);
     checkOperandTypes(binder, name, operands, unified, rule.among);
     const result = binder.invoke(name, definition.resultType(unified.map((entry) => entry.type)), unified, node);
-    return name === "coalesce" ? asListLike(binder, unified, result) : result;
+    return name === "coalesce" ? asListLike(unified, result) : result;
   }
   expectCount(binder, node, name, rule.min ?? rule.types.length, rule.types.length);
   let original: Expression | undefined;
@@ -257,7 +256,7 @@ function bindScalar(binder: Binder, node: CallNode, name: string, scope: Scope):
   if (name === "regexp_replace" && second !== undefined) checkReplacement(binder, node, second, group);
   if (name === "list_distinct" && unit !== undefined) {
     return holding(
-      binder.invoke(tryFeature(binder.context, "typedValues") ? "distinct_elements" : name, "string", operands, node),
+      binder.invoke("distinct_elements", "string", operands, node),
       holdsOf(unit) === "text-lists" ? "text-lists" : "lists",
     );
   }
@@ -285,8 +284,7 @@ const TAKES_ADDRESS: ReadonlySet<string> = new Set(["country", "ip_in_network", 
 
 function withoutPort(binder: Binder, address: Expression, node: CallNode): Expression {
   const column = address.kind === "field" ? binder.context.fields.get(address.name) : undefined;
-  const isNeeded = column?.lacksPort !== true && tryFeature(binder.context, "addressPorts");
-  return isNeeded ? binder.invoke("without_port", "string", [address], node) : address;
+  return column?.lacksPort === true ? address : binder.invoke("without_port", "string", [address], node);
 }
 
 function twoOperands(binder: Binder, node: CallNode, scope: Scope): readonly [Operand, Operand] {

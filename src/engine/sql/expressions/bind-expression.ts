@@ -7,7 +7,6 @@ import { definedOnly } from "../../../base/defined-only.js";
 import { nearestName } from "../../errors/nearest-name.js";
 import { QueryError, type QueryErrorCode } from "../../errors/query-error.js";
 import { ScalarError } from "../../errors/scalar-error.js";
-import { ACTOR_FIELDS } from "../../formats/canonical/actor-columns.js";
 import { COMMON_FIELDS } from "../../formats/model/format.js";
 import { scalarFunction } from "../../functions/catalog.js";
 import { literalValue } from "../../functions/literal-value.js";
@@ -24,7 +23,7 @@ import { formOf, withForm } from "../time-forms.js";
 import { bindBinary, bindNegation } from "./bind-arithmetic.js";
 import { bindCall } from "./bind-call.js";
 import { bindCast } from "./bind-cast.js";
-import { asListLike, bindTestOfSeveral } from "./bind-lists.js";
+import { asListLike } from "./bind-lists.js";
 import { bindMatch } from "./bind-pattern.js";
 import { bindComparison, bindIn, bindInQuery, bindIsBoolean, bindIsDistinct, bindLike } from "./bind-predicates.js";
 import { callInZone, typedTime } from "./bind-zone.js";
@@ -57,7 +56,7 @@ export class ExpressionBinder implements Binder {
 
   bind(node: SyntaxExpression, scope: Scope): Expression {
     const { budget, elementTypes } = this.context;
-    const bindNode = (): Expression => bindTestOfSeveral(this, node, scope) ?? this.#bindNode(node, scope);
+    const bindNode = (): Expression => this.#bindNode(node, scope);
     const bindTyped = (): Expression => {
       const expression = this.#perElement.resolved(node, bindNode);
       return elementTypes?.typed(expression) ?? expression;
@@ -140,7 +139,7 @@ export class ExpressionBinder implements Binder {
   predicate(node: SyntaxExpression, scope: Scope): Expression {
     const convert = (expression: Expression): Expression =>
       converted(this.context.sql, { ...node, expression }, "bool");
-    return anyIsTrue(this, this.bind(node, scope), convert);
+    return anyIsTrue(this.bind(node, scope), convert);
   }
 
   /** Binds an operand as a timestamp. */
@@ -285,8 +284,7 @@ export class ExpressionBinder implements Binder {
   #unknownColumn(node: SyntaxNode<"name">): QueryError {
     const written = node.qualifier === null ? node.name : `${node.qualifier}.${node.name}`;
     const { hint, suggestion } = this.#columnHint(node, written);
-    const lacking = ACTOR_FIELDS.some(({ name }) => name === node.name) && this.context.lacking?.actorColumns;
-    const problem = `unknown column "${written}"${lacking ? `; ${lacking}` : hint}`;
+    const problem = `unknown column "${written}"${hint}`;
     const column = this.context.qualifiers.has(node.qualifier?.toLowerCase() ?? "") ? node.name : written;
     return new QueryError("unknown-column", this.context.sql, node.start, problem, {
       column,
@@ -325,6 +323,6 @@ export class ExpressionBinder implements Binder {
       return value === undefined ? [] : [this.predicate(when, scope), value];
     });
     const last = values.at(-1) ?? otherwise.expression;
-    return asListLike(this, values, this.invoke("case", last.type, [...operands, last], node));
+    return asListLike(values, this.invoke("case", last.type, [...operands, last], node));
   }
 }

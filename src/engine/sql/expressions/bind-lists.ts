@@ -7,7 +7,6 @@ import { type Expression, type FieldExpression, innerName, withFields } from "..
 import { call, connected } from "../canonical.js";
 import { converted, type Operand, quoteOperand } from "../coerce.js";
 import type { Binder } from "../expressions/binder.js";
-import { hasFeature, tryFeature } from "../feature-gates.js";
 import {
   ELEMENT,
   elementOf,
@@ -21,7 +20,7 @@ import {
   splitsOf,
 } from "../json-values.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
-import type { SyntaxExpression, SyntaxNode, TextRange } from "../parsing/syntax.js";
+import type { SyntaxNode, TextRange } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
 import { definitionOf } from "../scope.js";
 import { holding, holdsList, holdsOf } from "../text-values.js";
@@ -154,33 +153,6 @@ export function bindAnyElement(binder: Binder, node: SyntaxNode<"call">, scope: 
   return connected("or", tests);
 }
 
-/** Returns the names that a comparison tests. */
-function testedNames(node: SyntaxExpression): readonly SyntaxNode<"name">[] {
-  const isTest = "pattern" in node || node.kind === "in" || node.kind === "between" || node.kind === "in-query";
-  const operands = isTest
-    ? [node.operand]
-    : node.kind === "binary" && /[<=>]/.test(node.operator)
-      ? [node.left, node.right]
-      : [];
-  return operands.filter((operand) => operand.kind === "name");
-}
-
-/**
- * Binds a comparison of a name with several values as release 0.4 does, while such a node is a member. Otherwise it returns
- * undefined, and `SeveralValues` applies.
- */
-export function bindTestOfSeveral(binder: Binder, node: SyntaxExpression, scope: Scope): Expression | undefined {
-  if (hasFeature(binder.context, "typedValues")) return undefined;
-  for (const element of scope.element === undefined ? testedNames(node) : []) {
-    const field = binder.context.fields.get(element.name);
-    if (field === undefined ? !element.name.includes(".") : field.holds !== "several") continue;
-    const column = binder.bind(element, scope);
-    if (holdsOf(column) === "several")
-      return hasElement(leavesOf(listOf(column)), binder.predicate(node, { ...scope, element }));
-  }
-  return undefined;
-}
-
 /**
  * Returns the arguments of `json_extract` or `json_extract_string` with a number as a path. Constant paths in a chain such as
  * `a -> 'b' ->> 0` are joined, so that the text is parsed once.
@@ -231,13 +203,13 @@ export function comparableLists(
   operands: readonly Expression[],
   range: TextRange,
 ): readonly Expression[] {
-  if (!operands.some(holdsList) || !tryFeature(binder.context, "typedValues")) return operands;
+  if (!operands.some(holdsList)) return operands;
   return operands.map((operand) => binder.compute("normal_list", "string", [operand], range));
 }
 
 /** Marks the result of `coalesce` or CASE as a list if all its alternatives are lists. */
-export function asListLike({ context }: Binder, alternatives: readonly Expression[], result: Expression): Expression {
+export function asListLike(alternatives: readonly Expression[], result: Expression): Expression {
   const areLists = alternatives.some(holdsList) && alternatives.every((value) => holdsList(value) || isNull(value));
-  if (!areLists || !hasFeature(context, "typedValues")) return result;
+  if (!areLists) return result;
   return holding(result, alternatives.some((value) => holdsOf(value) === "text-lists") ? "text-lists" : "lists");
 }

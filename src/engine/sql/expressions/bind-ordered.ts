@@ -63,7 +63,7 @@ export function bindOrdered(
       "the separator of string_agg() must be a string constant",
     );
   }
-  if (holdsOf(first.expression) === "several" && tryFeature(binder.context, "typedValues")) {
+  if (holdsOf(first.expression) === "several") {
     const quoted = quoteOperand(binder.context.sql, first);
     const problem = `${quoted} has several values in some records; write string_agg(x) FROM logs, unnest(${quoted}) AS t(x)`;
     throw binder.failure("type-mismatch", first.start, problem);

@@ -12,7 +12,6 @@ import { type Expression, innerName } from "../../plan.js";
 import { parseTimestamp } from "../../time/calendar.js";
 import { call, connected, negated } from "../canonical.js";
 import { converted, type Operand, operandFacts, quoteOperand, refuseAmbiguous, unify } from "../coerce.js";
-import { tryFeature } from "../feature-gates.js";
 import { listOf } from "../json-values.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import type { BinaryOperator, SyntaxExpression, SyntaxNode, TextRange } from "../parsing/syntax.js";
@@ -109,7 +108,7 @@ function refuseWithoutOrder(sql: string, name: string, operands: readonly Operan
 /** Rejects `<` and its relatives on a list, because `[10]` sorts before `[9]` as text. */
 function refuseListOrder(binder: Binder, operands: readonly Operand[]): void {
   const list = operands.find(({ expression }) => holdsList(expression));
-  if (list === undefined || !tryFeature(binder.context, "typedValues")) return;
+  if (list === undefined) return;
   const quoted = quoteOperand(binder.context.sql, list);
   const problem = `${quoted} is a list, and lists can only be tested for equality; compare an element, as in x[1] > 9`;
   throw binder.failure("not-supported", list.start, problem);
@@ -189,10 +188,7 @@ export function bindInQuery(binder: Binder, node: SyntaxNode<"in-query">, scope:
     const expression = areNumbers && typeof value === "string" ? numberOfText(value) : literalOf(column.type, value);
     return { expression, start, end };
   });
-  const areLists =
-    holdsList({ kind: "field", ...column }) &&
-    wanted.expression.type === "string" &&
-    tryFeature(binder.context, "typedValues");
+  const areLists = holdsList({ kind: "field", ...column }) && wanted.expression.type === "string";
   const subject = areLists ? { ...wanted, expression: holding(listOf(wanted.expression), "lists") } : wanted;
   return withoutLongList(bindMembership(binder, node, subject, listed));
 }

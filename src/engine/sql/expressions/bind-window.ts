@@ -17,7 +17,6 @@ import {
 } from "../../plan.js";
 import { call } from "../canonical.js";
 import { converted, type Operand, quoteOperand, refuseAmbiguous } from "../coerce.js";
-import { hasFeature } from "../feature-gates.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxFrameBound, SyntaxNode, SyntaxWindow } from "../parsing/syntax.js";
 import type { BoundWindow, Scope } from "../scope.js";
@@ -105,7 +104,7 @@ function operandsOf(binder: Binder, node: CallNode, name: string, scope: Scope):
     : written.map((argument) => binder.operand(argument, scope));
   const several = operands.find(({ expression }) => holdsOf(expression) === "several");
   const combinesValues = !WINDOW_ONLY.has(SAME_AS.get(name) ?? name);
-  if (several !== undefined && combinesValues && hasFeature(binder.context, "typedValues")) {
+  if (several !== undefined && combinesValues) {
     const problem = `the argument of ${name}() OVER has several values in some records`;
     throw binder.failure(
       "type-mismatch",

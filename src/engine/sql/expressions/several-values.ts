@@ -9,7 +9,6 @@ import { WINDOW_ONLY } from "../../functions/windows/windows.js";
 import { expressionText } from "../../operators/expression-text.js";
 import { type Expression, innerName, withFields } from "../../plan.js";
 import { call, negated } from "../canonical.js";
-import { hasFeature } from "../feature-gates.js";
 import { ELEMENT, hasElement, jsonOf, leavesOf, listOf, mapElements } from "../json-values.js";
 import { isLiteral, literalOf, NON_STRICT } from "../literals.js";
 import type { SyntaxExpression } from "../parsing/syntax.js";
@@ -124,14 +123,8 @@ export class SeveralValues {
   #oneOf(given: Expression, operation: Operation): Expression {
     const { context } = this.#binder;
     const { node } = operation;
-    const isOn = hasFeature(context, "typedValues");
-    const values = isOn && !isCondition(node) ? (context.elementTypes?.typed(given, true) ?? given) : given;
+    const values = isCondition(node) ? given : (context.elementTypes?.typed(given, true) ?? given);
     if (holdsOf(values) !== "several" || context.elementTypes?.isPending === true) return values;
-    if (!isOn) {
-      // `bindTestOfSeveral` handles a comparison of the name itself.
-      if (!isCondition(node)) context.onFallback?.("typedValues");
-      return values;
-    }
     if (node.kind === "call" && (SCALAR_SYNONYMS.get(node.call.name) ?? node.call.name) === "length") {
       const problem = `the argument of ${node.call.name}() has several values in some records`;
       throw this.#binder.failure(
@@ -186,11 +179,7 @@ export class SeveralValues {
 }
 
 /** Converts a value to a condition with `convert`. Several values are true if any is. */
-export function anyIsTrue(
-  { context }: Binder,
-  value: Expression,
-  convert: (one: Expression) => Expression,
-): Expression {
-  if (holdsOf(value) !== "several" || !hasFeature(context, "typedValues")) return convert(value);
+export function anyIsTrue(value: Expression, convert: (one: Expression) => Expression): Expression {
+  if (holdsOf(value) !== "several") return convert(value);
   return hasElement(leavesOf(listOf(value)), convert(ELEMENT));
 }

@@ -16,8 +16,6 @@ export interface QueryFacts {
   readonly convertsFromUtc: boolean;
   /** The own columns that it passes to a string function which DuckDB also has for lists. */
   readonly measuredAsText: readonly string[];
-  /** Whether it has `len(list(…))`. */
-  readonly measuresListAggregate: boolean;
   /** Whether it compares a timestamp column with a bound, or reads the clock. */
   readonly filtersByTime: boolean;
   /** Whether it compares the `_time` of different rows, by sorting or with `min` or `max`. */
@@ -38,10 +36,6 @@ export function queryFactsOf(sql: string): QueryFacts {
     isMisreadByOldNodes: parts.some(isMisread),
     convertsFromUtc: parts.some(isConversionFromUtc),
     measuredAsText: namesPassedTo(sql, ["length", "contains"]).filter((name) => !name.startsWith("_")),
-    measuresListAggregate: parts.some(
-      (part) =>
-        part.kind === "call" && functionOf(part) === "length" && part.call.arguments.map(functionOf).includes("list"),
-    ),
     filtersByTime: parts.some(isTimeFilter),
     ordersByTime: parts.some(isTimeOrder),
   };

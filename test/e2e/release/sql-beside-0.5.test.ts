@@ -1,4 +1,4 @@
-/** A cluster keeps answering while it has a node of 0.4.0. `LOGMR_RELEASED_0_4` names a built checkout of that release. */
+/** A cluster keeps answering while it has a node of 0.5.0. `LOGMR_RELEASED_0_5` names a built checkout of that release. */
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,14 +7,13 @@ import { type NodeProcess, Processes, runClient } from "../../support/node-proce
 import { eventually } from "../../support/polling.js";
 import { nodeFile } from "../../support/spawn-node.js";
 
-const RELEASED = process.env.LOGMR_RELEASED_0_4;
+const RELEASED = process.env.LOGMR_RELEASED_0_5;
 const processes = new Processes();
 afterAll(() => processes.close());
 
-const ANY_PORTS = { listen: "127.0.0.1:0", grpc: "127.0.0.1:0" };
 const logsOf = (name: string) => join(processes.directory, `logs-${name}`);
-const flagsOf = (name: string, { listen, grpc } = ANY_PORTS) => [
-  ...["--listen", listen, "--grpc", grpc, "--http", "127.0.0.1:0", "--name", name, "--threads", "1"],
+const flagsOf = (name: string) => [
+  ...["--listen", "127.0.0.1:0", "--grpc", "127.0.0.1:0", "--http", "127.0.0.1:0", "--name", name, "--threads", "1"],
   ...["--data-dir", join(processes.directory, name), "--logs", `s=${logsOf(name)}`, "--logs", `t=${logsOf(name)}-text`],
 ];
 
@@ -25,15 +24,18 @@ const TEXT_LOGS = {
   batch: ["2026-03-02 10:00:00.120 47 ERROR cannot pay"],
   xml: ["<e><time>2026-03-02T10:00:00Z</time><msg>up</msg></e>"],
 };
-/** Queries whose answers have changed, each with its new answer. */
+/** Queries that releases before 0.5 answered differently, each with its answer. */
 const REVISED = [
+  ["SELECT string_agg(day, '') AS days", '{"days":"123456"}'],
+  ["SELECT count(_client) AS n FROM 't:syslog'", '{"n":2}'],
+  ["SELECT count(*) AS n FROM logs ANTI JOIN (SELECT day FROM logs WHERE day < 3) e USING (day)", '{"n":4}'],
+  ["SELECT count(*) AS n FROM logs SEMI JOIN (SELECT day FROM logs WHERE day < 3) e USING (day)", '{"n":2}'],
   ["SELECT count(*) AS n FROM 't:syslog'", '{"n":10}'],
   ["SELECT count(id) AS n FROM 't:syslog'", '{"n":4}'],
   ["SELECT count(ip_prefix(peer)) AS n FROM 't:syslog'", '{"n":2}'],
   ["SELECT DISTINCT _message FROM 't:batch'", '{"_message":"cannot pay"}'],
   ["SELECT DISTINCT _message FROM 't:xml'", '{"_message":"up"}'],
 ] as const;
-const CLIENTS = "SELECT count(_client) AS n FROM 't:syslog'";
 
 function writeDays(name: string, days: readonly number[]): void {
   mkdirSync(logsOf(name));
@@ -54,9 +56,8 @@ const untilAnswer = (sql: string, node: NodeProcess, answer: string) =>
     const seen = await query(sql, node);
     return seen.stdout === `${answer}\n` ? { found: seen, seen } : { seen };
   });
-const ORDERED = "SELECT string_agg(day, '') AS days";
 
-describe.skipIf(RELEASED === undefined)("With a node of 0.4.0 (skipped without LOGMR_RELEASED_0_4)", () => {
+describe.skipIf(RELEASED === undefined)("With a node of 0.5.0 (skipped without LOGMR_RELEASED_0_5)", () => {
   let current: NodeProcess;
   let old: NodeProcess;
   beforeAll(async () => {
@@ -69,7 +70,6 @@ describe.skipIf(RELEASED === undefined)("With a node of 0.4.0 (skipped without L
   });
 
   test.each([
-    ORDERED,
     "SELECT last(a.day) FROM logs a FULL JOIN logs b USING (day)",
     "SELECT list_distinct(tags), count(*) WHERE tags = ['a', 'a'] GROUP BY 1",
     "SELECT count(*) WHERE lower(items.sku) = 'a'",
@@ -79,32 +79,12 @@ describe.skipIf(RELEASED === undefined)("With a node of 0.4.0 (skipped without L
     expect(await query(sql, current)).toMatchObject({ code, stdout });
   });
 
-  test.each(REVISED)("%s has the older answer, with a note", async (sql, revised) => {
-    const { stdout } = await query(sql, old);
-    expect(stdout).not.toContain(revised);
-    expect(await query(sql, current)).toEqual({
-      code: 0,
-      stdout,
-      stderr: expect.stringMatching(/upgrade old|did not parse/),
-    });
+  test.each(REVISED)("either node can plan %s", async (sql, answer) => {
+    for (const node of [current, old]) expect(await query(sql, node)).toMatchObject({ code: 0, stdout: `${answer}\n` });
   });
 
-  test("_client is refused, and a search still works", async () => {
-    expect((await query(CLIENTS, current)).stderr).toContain('unknown column "_client"');
-    expect((await runClient(["search", "_user:ada", "t:", "--node", current.grpc])).stderr).toContain(
-      "need version 0.5 on every node; upgrade old",
-    );
+  test("a search through either node sees the elements of arrays", async () => {
     for (const { grpc } of [current, old])
-      expect((await runClient(["search", "-c", "Refused", "t:", "--node", grpc])).stdout).toBe("4\n");
-  });
-
-  test("a note names the node until it is upgraded, and then the order is right", async () => {
-    expect((await query(ORDERED, current)).stderr).toContain("instead of _time; upgrade old");
-    old.process.kill("SIGTERM");
-    await old.ended;
-    await processes.nodeWith(flagsOf("old", old));
-    expect((await untilAnswer(ORDERED, current, '{"days":"123456"}')).stderr).not.toContain("upgrade");
-    for (const [sql, answer] of [...REVISED, [CLIENTS, '{"n":2}']])
-      expect((await query(sql, current)).stdout).toBe(`${answer}\n`);
+      expect((await runClient(["search", "-c", "tags:a", "s:", "--node", grpc])).stdout).toBe("6\n");
   });
 });

@@ -1,4 +1,4 @@
-/** Listings and pod columns in a cluster that has a node of 0.4.0. `LOGMR_RELEASED_0_4` names a built checkout of that release. */
+/** Listings and pod columns in a cluster that has a node of 0.5.0. `LOGMR_RELEASED_0_5` names a built checkout of that release. */
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,7 +7,7 @@ import { type NodeProcess, Processes, runClient } from "../../support/node-proce
 import { KubernetesServer } from "../../support/servers/kubernetes-server.js";
 import { nodeFile } from "../../support/spawn-node.js";
 
-const RELEASED = process.env.LOGMR_RELEASED_0_4;
+const RELEASED = process.env.LOGMR_RELEASED_0_5;
 const PODS = 20;
 const processes = new Processes();
 const server = new KubernetesServer();
@@ -40,7 +40,7 @@ async function countOn({ grpc }: NodeProcess, from: string) {
   return stdout === "" ? stderr : JSON.parse(stdout).n;
 }
 
-describe.skipIf(RELEASED === undefined)("With a node of 0.4.0 (skipped without LOGMR_RELEASED_0_4)", () => {
+describe.skipIf(RELEASED === undefined)("With a node of 0.5.0 (skipped without LOGMR_RELEASED_0_5)", () => {
   beforeAll(async () => {
     const url = await server.listen();
     writeFileSync(pathOf("token"), server.token);

@@ -1,0 +1,26 @@
+/** Keeps newer format strings out of listings while a node of the previous release is a member, since it may plan or run any job. */
+
+import type { Member } from "../../cluster/member.js";
+import { previousFormatString, shortName } from "../../engine/front/formats.js";
+import { lackingFeatures } from "../../job/features.js";
+import type { DescribeRequest, FileDescription, Listing } from "../../ports/source-catalog.js";
+
+/** `lacking` is the message of the feature that the log needs. */
+function withPreviousFormat(file: FileDescription, lacking: string): FileDescription {
+  const format = previousFormatString(file.format);
+  if (format === file.format || file.problem !== undefined) return file;
+  const name = file.encoding === "parquet" ? "Parquet" : shortName(file.format);
+  const note = `Until all nodes are upgraded, ${name} ${lacking}.`;
+  return { ...file, format, note: file.note === undefined ? note : `${note} ${file.note}` };
+}
+
+/** Returns the files in formats that all `members` can read, with a note on each that changed. A requested format stays. */
+export function listingFor(
+  members: readonly Member[],
+  { format: requested = "" }: DescribeRequest,
+  listing: Listing,
+): Listing {
+  const lacking = lackingFeatures(members).checkedSamples;
+  if (lacking === undefined || previousFormatString(requested) !== requested) return listing;
+  return { ...listing, files: listing.files.map((file) => withPreviousFormat(file, lacking)) };
+}
