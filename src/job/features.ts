@@ -1,33 +1,33 @@
 /**
- * Decides what a cluster of mixed versions supports. A feature is on once every member that may return advertises it, so a
- * member that is down keeps it off until that member is upgraded or retired.
+ * The switches with which this release imitates the previous one. They are on once every member that may return runs this release,
+ * so a member that is down keeps them off until it is upgraded or retired. The next release deletes them, with their old branches.
  */
 
-import { remedyFor, type VersionedMember } from "./releases.js";
-import { RELEASE_0_6, type Revisions, SETTLED_IN_JOBS } from "./revisions.js";
+import { isCurrent, RELEASE_REVISION, remedyFor, SETTLED_IN_JOBS, type VersionedMember } from "./releases.js";
+import type { Revisions } from "./revisions.js";
 
 interface FeatureDefinition {
-  /** The entry of a member record that advertises it. All features of a release since 0.5 share one. */
-  readonly revision: string;
+  /** The release that introduced it. A test fails unless this is `RELEASE`. */
+  readonly release: string;
   /** What happens while it is off, as the start of a message. */
   readonly without: string;
 }
 
-const FEATURES = {
+export const FEATURES = {
   checkedSamples: {
-    revision: RELEASE_0_6,
+    release: "0.6",
     without: "logs are read as in version 0.5, which misses or misreads some values",
   },
   perElement: {
-    revision: RELEASE_0_6,
+    release: "0.6",
     without: "until every node is upgraded, this query can skip elements of an array, or mix up their values",
   },
   untimedRowsFirst: {
-    revision: RELEASE_0_6,
+    release: "0.6",
     without: "until every node is upgraded, list and string_agg put rows without a timestamp last",
   },
   escapedKeys: {
-    revision: RELEASE_0_6,
+    release: "0.6",
     without: "until every node is upgraded, a key that some records write with escapes is NULL in those",
   },
 } as const satisfies Record<string, FeatureDefinition>;
@@ -37,26 +37,28 @@ export type Feature = keyof typeof FEATURES;
 /** The features that are off, each with a message that names the effect, the outdated members and the remedy. */
 export type LackingFeatures = Readonly<Partial<Record<Feature, string>>>;
 
-const ALL_FEATURES = Object.keys(FEATURES) as readonly Feature[];
+/** A query, a job or a cluster. */
+export interface FeatureScope {
+  /** By default, all features are on. */
+  readonly lacking?: LackingFeatures | undefined;
+  /** Called when a query gets an older meaning, because it needs a feature that is off. */
+  readonly onFallback?: ((feature: Feature) => void) | undefined;
+}
 
-/** The features that change how a query is planned. A job records each one that is on among its revisions. */
-const JOB_FEATURES: readonly Feature[] = ["checkedSamples", "perElement", "untimedRowsFirst", "escapedKeys"];
+/** Whether a feature is on. If not, it reports the fallback, so test it only where the result depends on the feature. */
+export function hasFeature({ lacking, onFallback }: FeatureScope, feature: Feature): boolean {
+  if (lacking?.[feature] === undefined) return true;
+  onFallback?.(feature);
+  return false;
+}
 
-/** Whether a member advertises a feature, or a job was planned with it. */
-export const hasFeature = (holder: Pick<VersionedMember, "revisions"> | undefined, feature: Feature): boolean =>
-  Boolean(holder?.revisions?.[FEATURES[feature].revision]);
+const allLacking = (remedy: string): LackingFeatures =>
+  Object.fromEntries(Object.entries(FEATURES).map(([feature, { without }]) => [feature, `${without}; ${remedy}`]));
 
-const lacks = (member: VersionedMember, feature: Feature): boolean =>
-  member.state !== "left" && !hasFeature(member, feature);
-
-/** Returns those of `features` that a cluster with these members lacks. */
-export function lackingFeatures(members: readonly VersionedMember[], features = ALL_FEATURES): LackingFeatures {
-  return Object.fromEntries(
-    features.flatMap((feature) => {
-      const outdated = members.filter((member) => lacks(member, feature));
-      return outdated.length === 0 ? [] : [[feature, `${FEATURES[feature].without}; ${remedyFor(outdated)}`]];
-    }),
-  );
+/** Returns the scope of a cluster with these members. */
+export function clusterScope(members: readonly VersionedMember[]): FeatureScope {
+  const older = members.filter((member) => member.state !== "left" && !isCurrent(member));
+  return older.length === 0 ? {} : { lacking: allLacking(remedyFor(older)) };
 }
 
 /** The fields of a manifest that freeze its features. */
@@ -67,23 +69,19 @@ interface JobFeatures {
 
 /** Resolves the features of a new job. */
 export function jobFeaturesOf(members: readonly VersionedMember[]): JobFeatures {
-  const lacking = lackingFeatures(members, JOB_FEATURES);
-  const supported = JOB_FEATURES.filter((feature) => lacking[feature] === undefined);
-  return {
-    revisions: {
-      ...SETTLED_IN_JOBS,
-      ...Object.fromEntries(supported.map((feature) => [FEATURES[feature].revision, 1])),
-    },
-    ...(supported.length < JOB_FEATURES.length && { lackingFeatures: lacking }),
-  };
+  const { lacking } = clusterScope(members);
+  return lacking === undefined
+    ? { revisions: { ...SETTLED_IN_JOBS, [RELEASE_REVISION]: 1 } }
+    : { revisions: SETTLED_IN_JOBS, lackingFeatures: lacking };
 }
 
-/** Returns the features that a job was planned without. An older planner does not record which members lack them. */
-export const lackingInJob = (job: JobFeatures): LackingFeatures =>
-  Object.fromEntries(
-    JOB_FEATURES.filter((feature) => !hasFeature(job, feature)).map((feature) => [
-      feature,
-      job.lackingFeatures?.[feature] ??
-        `${FEATURES[feature].without}; upgrade or retire the older nodes that "logmr members" lists`,
-    ]),
-  );
+/** Returns the scope of a job. A local query has no revisions, and a planner of the previous release names no members. */
+export const jobScope = (job: JobFeatures): FeatureScope =>
+  job.revisions === undefined || isCurrent(job)
+    ? {}
+    : {
+        lacking: {
+          ...allLacking('upgrade or retire the older nodes that "logmr members" lists'),
+          ...job.lackingFeatures,
+        },
+      };

@@ -130,7 +130,7 @@ export interface Manifest {
   readonly semanticsVersion: number;
   /** The revision of each function and format that the job uses. Absent in a local query. */
   readonly revisions?: Revisions;
-  /** The features that the job was planned without, because of outdated members. Read it with `lackingInJob`. */
+  /** The features that the job was planned without, because of outdated members. Read it with `jobScope`. */
   readonly lackingFeatures?: LackingFeatures;
   /** The value of `now()`, as Unix time in milliseconds. */
   readonly nowMs: number;

@@ -5,13 +5,32 @@
 
 import { nameList } from "../base/name-list.js";
 
-/** The release that this build is, or will become. See `features.ts` before raising it. */
+/** The release that this build is, or will become. To raise it, see docs/testing.md#starting-the-next-release. */
 export const RELEASE = "0.6";
 export const PREVIOUS_RELEASE = "0.5";
 
+export const RELEASE_PREFIX = "release:";
+
 /** The entry of a member record or a manifest that stands for all changes of a release. */
-export const RELEASE_REVISION = `release:${RELEASE}`;
-export const PREVIOUS_REVISION = `release:${PREVIOUS_RELEASE}`;
+export const RELEASE_REVISION = RELEASE_PREFIX + RELEASE;
+export const PREVIOUS_REVISION = RELEASE_PREFIX + PREVIOUS_RELEASE;
+
+/**
+ * The features of earlier releases, which are now always on. Every job still records them, because a node of 0.5 would otherwise
+ * compile it as one of those releases does. Never remove a name.
+ */
+export const SETTLED_IN_JOBS = {
+  "feature:embedded-fields": 1,
+  "feature:nested-values": 1,
+  "format:revised-readers": 1,
+  "release:0.5": 1,
+};
+
+/** The rest of those features. A member record still lists them, because older nodes and clients test for each. */
+export const SETTLED_IN_MEMBERS = {
+  "feature:health-updates": 1,
+  "feature:scoped-silences": 1,
+};
 
 /** A member or a manifest. */
 interface Versioned {
@@ -26,11 +45,12 @@ export interface VersionedMember extends Versioned {
 /** Whether a member runs this release, or a job was planned with its features. */
 export const isCurrent = ({ revisions }: Versioned): boolean => Boolean(revisions?.[RELEASE_REVISION]);
 
-/** Whether a member is older than the previous release, or a job was planned for such a member. */
+/** Whether a member is older than the previous release. */
 export const isOutdated = ({ revisions }: Versioned): boolean => !revisions?.[PREVIOUS_REVISION];
 
 /** Whether a node must refuse a job, because it no longer compiles the plans of the release that the job was made for. */
-export const isOutdatedFor = (job: Versioned, node: Versioned): boolean => isOutdated(job) && isCurrent(node);
+export const isOutdatedFor = (job: Versioned, node: Versioned): boolean =>
+  isCurrent(node) && Object.keys(SETTLED_IN_JOBS).some((name) => !job.revisions?.[name]);
 
 /** Returns the outdated members that may return. While there is one, nodes of the previous release plan every job for it. */
 export const outdatedMembers = <Member extends VersionedMember>(members: readonly Member[]): readonly Member[] =>

@@ -25,7 +25,7 @@ export const MICROSECOND_RANGE = "feature:microsecond-range";
 /** The jobs of a user who is limited to part of a source have this revision, because other nodes cannot apply the limit. */
 export const LIMITED_RIGHTS = "feature:limited-rights";
 
-/** A job has this revision if its SQL has syntax that version 0.3.0 misreads or rejects, such as ANTI JOIN. */
+/** A job has this revision if its SQL has syntax that version 0.3.0 misreads or rejects, such as ANTI JOIN. Version 0.5 records it too. */
 export const SQL_SYNTAX = "feature:sql-syntax";
 
 /** A job with this revision continues without the holders that fail. See `dropped-holders.ts`. */
@@ -36,29 +36,6 @@ export const LISTINGS = "feature:listings";
 
 /** A job has this revision if an index has ruled out some of its files. See `Manifest.indexed`. */
 export const INDEX_REVISIONS: Revisions = { "feature:index": 1 };
-
-/** Stands for all changes of release 0.5. See `features.ts`. */
-export const RELEASE_0_5 = "release:0.5";
-
-/** Stands for all changes of release 0.6. */
-export const RELEASE_0_6 = "release:0.6";
-
-/**
- * The features of earlier releases, which are now always on. Every job still records them, because a node of 0.5 would otherwise
- * compile it as one of those releases does. Never remove a name.
- */
-export const SETTLED_IN_JOBS: Revisions = {
-  "feature:embedded-fields": 1,
-  "feature:nested-values": 1,
-  "format:revised-readers": 1,
-  "release:0.5": 1,
-};
-
-/** The rest of those features. A member record still lists them, because older nodes and clients test for each. */
-export const SETTLED_IN_MEMBERS: Revisions = {
-  "feature:health-updates": 1,
-  "feature:scoped-silences": 1,
-};
 
 /** What a node computes, or what a job requires. */
 export interface Semantics {

@@ -15,7 +15,8 @@ import type { Digest, VertexKey } from "../base/ids.js";
 import { formatWithin } from "./format-segments.js";
 import { type Manifest, type ManifestFile, manifestDigest, treeShapeOf } from "./manifest.js";
 import { encodeEntry } from "./manifest-entry.js";
-import { FORMAT_PREFIX, nonzeroRevisions, RELEASE_0_5, RELEASE_0_6, type Revisions } from "./revisions.js";
+import { RELEASE_PREFIX } from "./releases.js";
+import { FORMAT_PREFIX, nonzeroRevisions, type Revisions } from "./revisions.js";
 import {
   type ByteRange,
   childrenOf,
@@ -96,7 +97,7 @@ export class VertexKeys {
 
   constructor(manifest: Manifest) {
     this.#revisions = nonzeroRevisions(manifest);
-    this.#formatRevisions = nonzeroRevisions(manifest, [FORMAT_PREFIX, RELEASE_0_5, RELEASE_0_6]);
+    this.#formatRevisions = nonzeroRevisions(manifest, [FORMAT_PREFIX, RELEASE_PREFIX]);
     this.#manifest = manifest;
     this.#shape = treeShapeOf(manifest);
   }

@@ -13,6 +13,7 @@ import {
 } from "../engine/front/sql.js";
 import { combinePlans, fromClausesOf, hasJoin, type MapPlan, type QueryPlan } from "../engine/plan.js";
 import type { Feature } from "../job/features.js";
+import { hasFeature } from "../job/features.js";
 import { inMemory, type LazyResultTable, NO_COUNTERS, type RowSequence, type Value } from "../job/result.js";
 import { exactRangeOf } from "../job/time-bounds.js";
 import { fieldsOfFiles } from "../sources/model/format-fields.js";
@@ -20,7 +21,7 @@ import { embeddedFieldColumns } from "./embedded-search.js";
 import { withRecordKeys } from "./named-keys.js";
 import { nestedColumns } from "./nested-columns.js";
 import { podColumnsOf } from "./query-pods.js";
-import { distinctFormats, filesOf, type QueryState, uses } from "./query-state.js";
+import { distinctFormats, filesOf, type QueryState } from "./query-state.js";
 import { compileUnlessShadowed } from "./shadowed-aliases.js";
 import { type ColumnSearch, nextSearch } from "./unknown-columns.js";
 
@@ -132,7 +133,7 @@ function copyValues(all: RowSequence, maxBytes: number): RowSequence | undefined
 /** Returns the columns that a query can name in the files of one FROM clause. */
 function fieldsOf(state: QueryState, from: string | null): FieldsOfFiles {
   const formats = distinctFormats(state, from);
-  const files = fieldsOfFiles(formats, podColumnsOf(state), !uses(state, "checkedSamples"));
+  const files = fieldsOfFiles(formats, podColumnsOf(state), !hasFeature(state, "checkedSamples"));
   return {
     ...files,
     fields: [...embeddedFieldColumns(state, formats), ...nestedColumns(state, from, formats).columns, ...files.fields],

@@ -3,7 +3,7 @@
 import { definedOnly } from "../base/defined-only.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
 import { isInferred, withTextForBlanks } from "../engine/front/formats.js";
-import { hasFeature } from "../job/features.js";
+import { hasFeature, jobScope } from "../job/features.js";
 import type { FileKind } from "../job/manifest.js";
 import type { ManifestEntry } from "../job/manifest-entry.js";
 import { fileName } from "../job/missing-input.js";
@@ -49,7 +49,7 @@ export function draftManifest(
     }),
   );
   const { logs, skipped } = request.accessLogsOnly
-    ? selectAccessLogs(matched, !hasFeature(header, "checkedSamples"))
+    ? selectAccessLogs(matched, !hasFeature(jobScope(header), "checkedSamples"))
     : { logs: matched, skipped: [] };
   const { files: found, filesByFrom } = mergeSelections(
     request.inputs === undefined

@@ -6,7 +6,7 @@ import type { Digest } from "../base/ids.js";
 import { decodeResult } from "../cluster/job/result-codec.js";
 import { indexNeedlesOf } from "../engine/front/sql.js";
 import { fromClausesOf, type MapPlan, mapPlanDigest, type QueryPlan } from "../engine/plan.js";
-import { lackingInJob } from "../job/features.js";
+import { jobScope } from "../job/features.js";
 import {
   allFilesOf,
   type IndexedFiles,
@@ -55,7 +55,7 @@ export function stateOf(manifest: ManifestDraft, files = plannedFilesOf(manifest
     }),
     filesByFrom: kinds ? byClause(request, files) : inputs && new Map(inputs.filesByFrom),
     lookups: decodeLookups(request),
-    lacking: lackingInJob(manifest),
+    ...jobScope(manifest),
     results: new Map(parts.map(({ id, answer }) => [id, decodeResult(Buffer.from(answer))])),
   };
 }

@@ -17,9 +17,10 @@ import {
 } from "../engine/front/formats.js";
 import { columnNamesOf, FieldNames, fieldsOfMap } from "../engine/front/sql.js";
 import type { GuessedType, MapPlan, RecordKey } from "../engine/plan.js";
+import { hasFeature } from "../job/features.js";
 import { fieldsOfFormats } from "../sources/model/format-fields.js";
 import { isPrefixed, typingOf } from "./embedded-search.js";
-import { hasDeclaredColumns, type QueryState, uses } from "./query-state.js";
+import { hasDeclaredColumns, type QueryState } from "./query-state.js";
 
 /** A pair of such a name in a message is about something else: another event, or the pod that a controller works on. */
 const NEVER_EMBEDDED =
@@ -39,7 +40,7 @@ export function withRecordKeys(
     !NEVER_EMBEDDED.test(name) && formats.some((format) => mayEmbed(formatByName(format), name));
   if (!isKeyed && !names.some((name) => isPrefixed(name) || isInText(name))) return map;
   const fields = new FieldNames(
-    fieldsOfFormats(formats, !uses(state, "checkedSamples")).filter(
+    fieldsOfFormats(formats, !hasFeature(state, "checkedSamples")).filter(
       (field) => !COMMON_FIELDS.includes(field) && !CANONICAL_FIELDS.includes(field) && !ACTOR_FIELDS.includes(field),
     ),
   );

@@ -18,13 +18,13 @@ import { fromClausesOf, type QueryPlan } from "../engine/plan.js";
 import { type FailedHolder, mayDropHolders, withoutHolders } from "../job/dropped-holders.js";
 import { usesExcerpts } from "../job/excerpt.js";
 import { covers, type Extent } from "../job/extent.js";
-import { hasFeature, jobFeaturesOf } from "../job/features.js";
+import { jobFeaturesOf } from "../job/features.js";
 import type { Finding } from "../job/findings.js";
 import { hasElementMisfit } from "../job/findings.js";
 import { type Manifest, SEMANTICS_VERSION } from "../job/manifest.js";
 import { isListing } from "../job/manifest-entry.js";
 import { queryErrorOf } from "../job/query-error-details.js";
-import { isOutdated } from "../job/releases.js";
+import { isCurrent, isOutdated } from "../job/releases.js";
 import { listedExtentOf } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
 import { NO_COUNTERS } from "../job/result.js";
@@ -301,8 +301,8 @@ function planContinuation(job: PlanJob, header: Header, earlier: Manifest, submi
   const formats = plannedFilesOf(earlier).flatMap(formatsOf);
   const features = jobFeaturesOf(job.view.members);
   const revisions = { ...requestRevisions(job.request, formats, job.view.members), ...features.revisions };
-  // The formats of the earlier job depend on this feature.
-  if (hasFeature({ revisions }, "checkedSamples") !== hasFeature(earlier, "checkedSamples")) return undefined;
+  // The formats of the earlier job depend on its features.
+  if (isCurrent({ revisions }) !== isCurrent(earlier)) return undefined;
   if (earlier.dropped !== undefined && !mayDropHolders({ revisions })) return undefined;
   const manifest = planNextScan(continueManifest(earlier, { ...header, ...features, revisions, submittedMs }));
   return isAgreed(manifest, job) ? withoutUnneeded(manifest, job.view) : undefined;

@@ -10,7 +10,7 @@
 
 import { isDetected, isInferred, unifyTypes, widenTypes, withJournalMessages } from "../engine/front/formats.js";
 import { fromClausesOf, type QueryPlan, type UserCode } from "../engine/plan.js";
-import type { Feature, LackingFeatures } from "../job/features.js";
+import type { LackingFeatures } from "../job/features.js";
 import { type Finding, findingsOf } from "../job/findings.js";
 import type { FilePod } from "../job/pods.js";
 import type { JobRequest } from "../job/request.js";
@@ -56,14 +56,10 @@ export interface QueryState {
   /** See `CompileOptions.maxListValues`. Only a local query has it; a cluster limits the size of a subquery instead. */
   readonly maxListValues?: number | undefined;
   /** The features that some member of the cluster lacks. */
-  readonly lacking?: LackingFeatures;
+  readonly lacking?: LackingFeatures | undefined;
   /** Results of the subqueries and key searches that have run, by ID. They are discarded when a format changes. */
   readonly results: ReadonlyMap<number, Pick<LazyResultTable, "rows">>;
 }
-
-/** Whether the query is planned with a feature. A local query has all of them. */
-export const uses = ({ lacking }: Pick<QueryState, "lacking">, feature: Feature): boolean =>
-  lacking?.[feature] === undefined;
 
 type Files = Pick<QueryState, "formats" | "filesByFrom">;
 

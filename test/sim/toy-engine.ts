@@ -12,9 +12,9 @@ import { mapPlanDigest, type QueryPlan } from "../../src/engine/plan.js";
 import { ALL_BUCKETS } from "../../src/job/hash-bucket.js";
 import { type Manifest, type ManifestFile, type MissingInput, SEMANTICS_VERSION } from "../../src/job/manifest.js";
 import { isFile } from "../../src/job/manifest-entry.js";
+import { PREVIOUS_REVISION } from "../../src/job/releases.js";
 import type { JobRequest } from "../../src/job/request.js";
 import type { ResultTable } from "../../src/job/result.js";
-import { RELEASE_0_5 } from "../../src/job/revisions.js";
 import { LEAF_BYTES, type SpanLevel } from "../../src/job/tree.js";
 import { foldDigests, spanRangeLevel } from "../../src/job/vertex-key.js";
 import { jobZonesOf } from "../../src/planner/job-zones.js";
@@ -179,7 +179,7 @@ export class ToyPlanner implements Planner {
         clientKey,
         request,
         planner,
-        revisions: { [RELEASE_0_5]: 1 },
+        revisions: { [PREVIOUS_REVISION]: 1 },
       };
       const whole = withZones(toyManifest(present, named, spanLevel, Math.floor(clock.wallMs()), semantics), view);
       const read = isNarrow === true ? { ...whole, files: readAs(NARROW_FORMAT, whole) } : whole;

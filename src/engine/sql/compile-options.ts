@@ -1,8 +1,8 @@
 /** Everything besides its text that determines the meaning of a query. */
 
+import type { FeatureScope } from "../../job/features.js";
 import type { LazyResultTable, Value } from "../../job/result.js";
 import { innerName } from "../plan.js";
-import type { FeatureGates } from "./feature-gates.js";
 import type { FieldName } from "./scope.js";
 
 /** The key in `lookups` of a custom table for `country()`. Its only value is the table in base64. */
@@ -17,7 +17,7 @@ export const tooManyValues = (hasNull: boolean): readonly (readonly Value[])[] =
 /** The options that depend on the input files. */
 export type FieldsOfFiles = Pick<CompileOptions, "fields" | "areFieldsOpen" | "hasTime" | "isLog">;
 
-export interface CompileOptions extends FeatureGates {
+export interface CompileOptions extends FeatureScope {
   /** The value of `now()`, in milliseconds since the Unix epoch. */
   readonly nowMs: number;
   /** Inclusive lower bound on `_time`, in milliseconds since the Unix epoch. */

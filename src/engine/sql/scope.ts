@@ -1,5 +1,6 @@
 /** Name resolution, and the state that is collected while the expressions of a SELECT are bound. */
 
+import type { FeatureScope } from "../../job/features.js";
 import type { Value } from "../../job/result.js";
 import { ACTOR_FIELDS } from "../formats/canonical/actor-columns.js";
 import { CANONICAL_FIELDS } from "../formats/canonical/canonical-fields.js";
@@ -8,7 +9,6 @@ import { synonymsOf } from "../formats/model/synonyms.js";
 import type { AggregateCall, Expression, SortKey, TextContent, ValueType, WindowFrame } from "../plan.js";
 import type { TimeZone } from "../time/time-zone.js";
 import type { ExpansionBudget } from "./expansion-budget.js";
-import type { FeatureGates } from "./feature-gates.js";
 import type { SyntaxItem, SyntaxNode, SyntaxQuery, SyntaxWindow } from "./parsing/syntax.js";
 
 /** What a timestamp represents. See time-forms.ts. */
@@ -179,7 +179,7 @@ export interface Subqueries {
 }
 
 /** The binder's state for one SELECT. */
-export interface BindingContext extends FeatureGates {
+export interface BindingContext extends FeatureScope {
   readonly sql: string;
   /** The value of `now()`, in milliseconds since the Unix epoch. */
   readonly nowMs: number;

@@ -1,7 +1,7 @@
 /** Opens the files of a vertex, and verifies that they still match the manifest. */
 
 import type { VertexFailure } from "../../cluster/reduction/reduction-events.js";
-import { hasFeature } from "../../job/features.js";
+import { hasFeature, jobScope } from "../../job/features.js";
 import { fileAt, type Manifest, type ManifestFile, treeShapeOf } from "../../job/manifest.js";
 import { fileName } from "../../job/missing-input.js";
 import { eachScanRange, type Vertex } from "../../job/tree.js";
@@ -42,7 +42,7 @@ export class VertexFiles {
     onOpened: (opened: OpenedFile) => void,
   ): void {
     const ranges: ScanRange[] = [];
-    const isPrevious = manifest.revisions !== undefined && !hasFeature(manifest, "checkedSamples");
+    const isPrevious = !hasFeature(jobScope(manifest), "checkedSamples");
     const parts = new Map<number, NonNullable<OpenedFile["parts"]>>();
     const take: Take = (opened, file, { fileIndex, start, end }, index) => {
       onOpened(opened);

@@ -4,6 +4,7 @@ import { FORMATS, SAMPLED_FORMATS } from "../../engine/front/formats.js";
 import { AGGREGATE_NAMES, FUNCTION_NAMES, SCALAR_NAMES, SYNONYMS, WINDOW_ONLY } from "../../engine/front/sql.js";
 import { WRITTEN_TIMES } from "../../engine/plan.js";
 import { VERSIONED_STEPS } from "../../job/manifest.js";
+import { RELEASE_REVISION, SETTLED_IN_JOBS } from "../../job/releases.js";
 import {
   DROPPED_HOLDERS,
   FORMAT_PREFIX,
@@ -11,10 +12,7 @@ import {
   LIMITED_RIGHTS,
   LISTINGS,
   MICROSECOND_RANGE,
-  RELEASE_0_5,
-  RELEASE_0_6,
   type Revisions,
-  SETTLED_IN_JOBS,
   SQL_SYNTAX,
 } from "../../job/revisions.js";
 import { STORED_VIEW_FEATURE } from "../../job/stored-view.js";
@@ -58,8 +56,7 @@ export const VERSIONED_NAMES: ReadonlySet<string> = new Set([
   LIMITED_RIGHTS,
   SQL_SYNTAX,
   STORED_VIEW_FEATURE,
-  RELEASE_0_5,
-  RELEASE_0_6,
+  RELEASE_REVISION,
 ]);
 
 /** The formats and internal functions that a job uses only with their release's revision, which therefore stands for them. */

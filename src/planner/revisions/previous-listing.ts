@@ -2,7 +2,7 @@
 
 import type { Member } from "../../cluster/member.js";
 import { previousFormatString, shortName } from "../../engine/front/formats.js";
-import { lackingFeatures } from "../../job/features.js";
+import { clusterScope } from "../../job/features.js";
 import type { DescribeRequest, FileDescription, Listing } from "../../ports/source-catalog.js";
 
 /** `lacking` is the message of the feature that the log needs. */
@@ -20,7 +20,7 @@ export function listingFor(
   { format: requested = "" }: DescribeRequest,
   listing: Listing,
 ): Listing {
-  const lacking = lackingFeatures(members).checkedSamples;
+  const lacking = clusterScope(members).lacking?.checkedSamples;
   if (lacking === undefined || previousFormatString(requested) !== requested) return listing;
   return { ...listing, files: listing.files.map((file) => withPreviousFormat(file, lacking)) };
 }

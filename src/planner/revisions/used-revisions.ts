@@ -5,6 +5,7 @@ import { previousFormatString, shortName } from "../../engine/front/formats.js";
 import { queryFactsOf, SYNONYMS, tokenize } from "../../engine/front/sql.js";
 import type { QueryPlan } from "../../engine/plan.js";
 import { type ManifestFile, stepsOf, VERSIONED_STEPS } from "../../job/manifest.js";
+import { RELEASE_REVISION } from "../../job/releases.js";
 import type { JobRequest } from "../../job/request.js";
 import {
   computes,
@@ -14,7 +15,6 @@ import {
   FUNCTION_PREFIX,
   LIMITED_RIGHTS,
   MICROSECOND_RANGE,
-  RELEASE_0_6,
   type Revisions,
   type Semantics,
   SQL_SYNTAX,
@@ -43,8 +43,8 @@ export function requestRevisions(
     ...(queries.some((sql) => queryFactsOf(sql).isMisreadByOldNodes) ? [SQL_SYNTAX] : []),
     ...queries.flatMap(calledNames).map((name) => FUNCTION_PREFIX + name),
     ...[...texts].flatMap(formatWords).map((name) => FORMAT_PREFIX + name),
-    // The formats in the summary of a long listing are not rewritten for older nodes.
-    ...([...texts].some((text) => previousFormatString(text) !== text) ? [RELEASE_0_6] : []),
+    // The formats in the summary of a long listing are not rewritten for the previous release.
+    ...([...texts].some((text) => previousFormatString(text) !== text) ? [RELEASE_REVISION] : []),
     ...((request.sinceOffsetMicros ?? request.untilOffsetMicros) === undefined ? [] : [MICROSECOND_RANGE]),
     ...(request.dropsHolders && request.allowIncomplete ? [DROPPED_HOLDERS] : []),
     ...(isLimited(request.submitter?.sources) ? [LIMITED_RIGHTS] : []),

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { canonicalJson } from "../../../src/base/canonical-json.js";
 import { digestOf } from "../../../src/base/digest.js";
-import { RELEASE_0_6 } from "../../../src/job/revisions.js";
+import { RELEASE_REVISION } from "../../../src/job/releases.js";
 
 export interface Planned {
   readonly sql: string;
@@ -60,7 +60,7 @@ export async function digestsOf(
   const holder = { own: ["web"], files: { web: [file("a.log", 2, { format })] } };
   const { plan, planner } = clusterOf([
     { name: "one", ...holder },
-    { name: "two", ...holder, revisions: { [RELEASE_0_6]: 0 } },
+    { name: "two", ...holder, revisions: { [RELEASE_REVISION]: 0 } },
   ]);
   const planned = await plan(sql, { inputs: ["web:*.log"] });
   if ("code" in planned) return planned;

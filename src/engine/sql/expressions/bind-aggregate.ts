@@ -1,5 +1,6 @@
 /** Binds an aggregate: its argument, DISTINCT, FILTER, and the fraction of a quantile. */
 
+import { hasFeature } from "../../../job/features.js";
 import {
   type AggregateFunction,
   aggregateFunction,
@@ -9,7 +10,6 @@ import {
 import type { Expression, ValueType } from "../../plan.js";
 import { asFilter, call } from "../canonical.js";
 import { type Operand, quoteOperand, refuseAmbiguous } from "../coerce.js";
-import { tryFeature } from "../feature-gates.js";
 import { leavesOf, listOf, numberTypeOf } from "../json-values.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxExpression, SyntaxNode } from "../parsing/syntax.js";
@@ -75,7 +75,7 @@ function overSeveral(
   const numberType = numberTypeOf(operand.expression);
   const isExtreme = (name === "min" || name === "max") && numberType !== undefined;
   const definition = aggregateFunction(isExtreme ? name : "sum");
-  const isSupported = isExtreme ? tryFeature(context, "perElement") : ["sum", "count", "avg"].includes(name);
+  const isSupported = isExtreme ? hasFeature(context, "perElement") : ["sum", "count", "avg"].includes(name);
   if (definition === undefined || node.call.distinct || !isSupported) {
     const quoted = quoteOperand(context.sql, operand);
     const rewrite = `${name}(${node.call.distinct ? "DISTINCT " : ""}x) FROM logs, unnest(${quoted}) AS t(x)`;
@@ -94,7 +94,7 @@ function overSeveral(
   const countOf = (ofList: string): Expression => call("coalesce", "i64", total(ofList, "i64"), literalOf("i64", 0n));
   if (isExtreme) return total(`${name}_element`, numberType);
   if (name === "count") return countOf("json_array_length");
-  const [sums, counts] = tryFeature(context, "perElement")
+  const [sums, counts] = hasFeature(context, "perElement")
     ? ["sum_quantities", "count_quantities"]
     : ["list_sum", "json_array_length"];
   if (name === "sum") return total(sums, "f64");

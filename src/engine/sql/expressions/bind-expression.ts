@@ -4,6 +4,7 @@
  */
 
 import { definedOnly } from "../../../base/defined-only.js";
+import { hasFeature } from "../../../job/features.js";
 import { nearestName } from "../../errors/nearest-name.js";
 import { QueryError, type QueryErrorCode } from "../../errors/query-error.js";
 import { ScalarError } from "../../errors/scalar-error.js";
@@ -14,7 +15,6 @@ import type { Expression, ValueType } from "../../plan.js";
 import { call, connected, negated, orderOperands } from "../canonical.js";
 import { converted, convertedLiteral, type Operand, OUT_OF_RANGE, unify } from "../coerce.js";
 import { type ColumnHint, columnHint, LISTED_HIDDEN_COLUMNS, suggestColumn } from "../column-hints.js";
-import { tryFeature } from "../feature-gates.js";
 import { ELEMENT } from "../json-values.js";
 import { isLiteral, isNull, literalOf, NON_STRICT, numberLiteral } from "../literals.js";
 import type { SyntaxExpression, SyntaxNode, TextRange } from "../parsing/syntax.js";
@@ -243,7 +243,7 @@ export class ExpressionBinder implements Binder {
     }
     const field = named ?? (isKnownQualifier ? fields.synonym(node.name) : undefined);
     const spellings = field === undefined ? [] : fields.escapedSpellings(node.name).filter((other) => other !== field);
-    if (field !== undefined && spellings.length > 0 && tryFeature(this.context, "escapedKeys"))
+    if (field !== undefined && spellings.length > 0 && hasFeature(this.context, "escapedKeys"))
       return this.#firstOf([field, ...spellings], node);
     if (field !== undefined) {
       const { name, type, holds, definition, form } = field;

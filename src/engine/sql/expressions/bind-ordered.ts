@@ -3,11 +3,11 @@
  */
 
 import { canonicalJson } from "../../../base/canonical-json.js";
+import { hasFeature } from "../../../job/features.js";
 import { aggregateFunction } from "../../functions/aggregate-catalog.js";
 import type { AggregateCall, Expression } from "../../plan.js";
 import { asFilter, call, connected, negated, TRUE } from "../canonical.js";
 import { type Operand, quoteOperand } from "../coerce.js";
-import { tryFeature } from "../feature-gates.js";
 import { isLiteral, literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxNode, SyntaxSortKey } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
@@ -119,7 +119,7 @@ const EARLIEST = literalOf("timestamp", -(2n ** 62n));
 /** A row without a timestamp is the earliest, as it is for `first` and `last`. */
 function listOrderOf(binder: Binder): Expression | undefined {
   const time = defaultOrderOf(binder, "list");
-  return time && tryFeature(binder.context, "untimedRowsFirst") ? call("coalesce", "timestamp", time, EARLIEST) : time;
+  return time && hasFeature(binder.context, "untimedRowsFirst") ? call("coalesce", "timestamp", time, EARLIEST) : time;
 }
 
 function operandOf(binder: Binder, { expression }: SyntaxSortKey, scope: Scope): Operand {

@@ -5,11 +5,11 @@
  * Such an expression is bound a second time, with each name as a key of one element.
  */
 
+import { hasFeature } from "../../../job/features.js";
 import { JSON_KIND } from "../../functions/scalar/nested-values.js";
 import { expressionText } from "../../operators/expression-text.js";
 import type { Expression } from "../../plan.js";
 import { call, connected, negated } from "../canonical.js";
-import { tryFeature } from "../feature-gates.js";
 import { ELEMENT, hasElement, jsonOf, leavesOf, listOf, memberOf } from "../json-values.js";
 import { isLiteral, isNull, literalOf, NON_STRICT } from "../literals.js";
 import type { SyntaxExpression } from "../parsing/syntax.js";
@@ -87,7 +87,7 @@ export class PerElement {
     const isRoot = bound.type === "bool" || !isOperand;
     const { context } = this.#binder;
     const keepsWhole = context.groupsByNames === true && (scope.aggregates || scope.clause === "GROUP BY");
-    const applies = isRoot && !keepsWhole && this.#needsElements(node, members) && tryFeature(context, "perElement");
+    const applies = isRoot && !keepsWhole && this.#needsElements(node, members) && hasFeature(context, "perElement");
     if (bound.type === "bool") for (const member of members) member.isTested = true;
     const iteration = applies ? this.#iterationOf(members) : undefined;
     if (iteration === undefined) return bound;

@@ -1,0 +1,32 @@
+/** Makes the code that imitates a release expire. See docs/testing.md#starting-the-next-release. */
+
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { packageRoot, packageVersion } from "../../../src/base/package-root.js";
+import { FEATURES } from "../../../src/job/features.js";
+import { PREVIOUS_RELEASE, PREVIOUS_REVISION, RELEASE, SETTLED_IN_JOBS } from "../../../src/job/releases.js";
+
+test("the package is at this release or, until that is published, at the previous one", () => {
+  expect([PREVIOUS_RELEASE, RELEASE]).toContain(packageVersion().replace(/^(\d+\.\d+).*/, "$1"));
+});
+
+test("the previous release is the adjacent one, and every job records it", () => {
+  const [major = 0, minor = 0] = PREVIOUS_RELEASE.split(".").map(Number);
+  expect([`${major}.${minor + 1}`, `${major + 1}.0`]).toContain(RELEASE);
+  expect(SETTLED_IN_JOBS).toHaveProperty([PREVIOUS_REVISION], 1);
+});
+
+test("no switch outlives the release that introduced it", () => {
+  const expired = Object.entries(FEATURES).filter(([, { release }]) => release !== RELEASE);
+  expect(Object.fromEntries(expired), "delete these switches and their old branches").toEqual({});
+});
+
+test("every switch is in use, and only the table of releases names a release's revision", () => {
+  const root = join(packageRoot(), "src");
+  const sources = readdirSync(root, { recursive: true, encoding: "utf8" })
+    .filter((path) => path.endsWith(".ts") && !/^job.(features|releases)\.ts$/.test(path))
+    .map((path) => ({ path, text: readFileSync(join(root, path), "utf8") }));
+  expect(Object.keys(FEATURES).filter((name) => !sources.some(({ text }) => text.includes(name)))).toEqual([]);
+  expect(sources.filter(({ text }) => /["`]release:\d/.test(text)).map(({ path }) => path)).toEqual([]);
+});
