@@ -112,7 +112,7 @@ export class Evictions {
     for (const { stream: id, segment, times } of frames) {
       const leftMs = ageMs - time.ageOf(segment);
       const stream = leftMs > 0 ? this.#set.streams.get(id)?.stream : undefined;
-      if (stream === undefined) continue;
+      if (stream === undefined || stream.withdrawn !== undefined) continue;
       const { path, log, pod, units } = stream;
       const [[fromMs, toMs], evictedMs] = [times ?? [segment.startMs, segment.endMs], time.nowMs()];
       // The globs of a journal select units, not paths.

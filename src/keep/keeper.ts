@@ -21,6 +21,7 @@ import type { Copier } from "./streams/copier.js";
 import type { KeeperClock } from "./streams/keeper-ports.js";
 import { StreamPods } from "./streams/stream-pods.js";
 import { StreamTable } from "./streams/stream-table.js";
+import { temporaryCopyText } from "./temporary-copies.js";
 import { Upkeep } from "./upkeep.js";
 
 const POLLS: PollPolicy = {
@@ -320,7 +321,9 @@ export class Keeper<Input extends Copier = Copier> {
       horizonMs: (path) => this.steadyMs - quotaOf(path).ageMs,
       importsOldText: (path) => quotaOf(path).storedBytes < quotaOf(path).maxBytes / 2,
       isOff: (path) => this.#commits.rules.ruleOf(path)?.ageMs === 0,
+      globOf: (path) => this.#commits.rules.ruleOf(path)?.glob,
       onProblem: (reason) => log.warn({ source, reason }, "A file is not kept"),
+      onTemporaryCopy: (copy) => log.warn({ source }, temporaryCopyText(copy)),
     });
     return this.#copier;
   }

@@ -3,6 +3,7 @@
 import { messageOf } from "../base/message-of.js";
 import { InputError } from "../sources/model/input-error.js";
 import type { Evictions } from "./evictions.js";
+import { nextErasure } from "./forgetting/withdrawn-text.js";
 import {
   type AllLimits,
   type Expiry,
@@ -58,6 +59,8 @@ export class Upkeep {
   readonly #unmergeable = new WeakSet<Segment>();
   #isStopped = false;
   #isJoining = false;
+  /** Whether the destination may still have earlier revisions with forgotten records. */
+  #hasErasedCopies = false;
 
   constructor(options: UpkeepOptions) {
     this.#options = options;
@@ -115,17 +118,34 @@ export class Upkeep {
     const failures: unknown[] = [];
     // A merged segment would supersede those of a second writer.
     while (local !== undefined && !this.#isStopped && !archive.hasSecondWriter) {
-      const hasThinned = await this.#thinNext(local, failures.length > 0).catch(
-        (error: unknown) => failures.push(error) === 1,
-      );
+      const isOffline = failures.length > 0;
+      const hasRewritten = await this.#eraseNext(local, isOffline)
+        .then((hasErased) => hasErased || this.#thinNext(local, isOffline))
+        .catch((error: unknown) => failures.push(error) === 1);
       const candidates = archive.set.segments.filter((segment) => !this.#unmergeable.has(segment));
       const segments = nextMerge(candidates, limits(), this.#options.clock.wallMs());
       if (segments.length > 0 && (await hasRoom("local")))
         await this.#replace(segments, () => mergeSegments(local, segments, footerOf, this.#options.clock.pause));
-      else if (!hasThinned) break;
+      else if (!hasRewritten) break;
       await this.run();
     }
     if (failures.length > 0) throw failures[0];
+  }
+
+  #isUsable(segment: Segment, isOffline: boolean): boolean {
+    return !this.#unmergeable.has(segment) && !isArchived(segment) && !(isOffline && segment.local === undefined);
+  }
+
+  /** Returns false if no segment has withdrawn text. */
+  async #eraseNext(store: SegmentStore, isOffline: boolean): Promise<boolean> {
+    const { archive } = this.#options;
+    const erasure = nextErasure(archive.set, (segment) => this.#isUsable(segment, isOffline));
+    if (erasure === undefined) return false;
+    await this.#replace([erasure.segment], () => erasure.write(store));
+    if (!erasure.hasForgotten) return true;
+    this.#hasErasedCopies = true;
+    await archive.deleteDiscarded("local", true);
+    return true;
   }
 
   /** Returns false if no frame has expired. It does not wait for room on the disk, because it frees some. */
@@ -140,8 +160,7 @@ export class Upkeep {
     } = this.#options;
     if (limits().rules === undefined) return false;
     const expiry = expiryOf(set.segments, limits(), time());
-    const isUsable = (segment: Segment): boolean =>
-      !this.#unmergeable.has(segment) && !isArchived(segment) && !(isOffline && segment.local === undefined);
+    const isUsable = (segment: Segment): boolean => this.#isUsable(segment, isOffline);
     const rest = set.segments.slice(expiredSegments(set.segments, expiry).length);
     const segments = nextThinning(rest.filter(isUsable), limits(), expiry);
     if (segments.length === 0) return false;
@@ -210,7 +229,9 @@ export class Upkeep {
       if (!(await archive.uploadNext())) break;
     }
     await archive.dropUploaded();
-    await archive.deleteDiscarded("remote");
+    const isUrgent = this.#hasErasedCopies && archive.spoolBytes === 0;
+    await archive.deleteDiscarded("remote", isUrgent);
+    if (isUrgent && archive.spoolBytes === 0) this.#hasErasedCopies = false;
     if (archive.spoolBytes > 0 && !(await hasRoom("remote")))
       throw new Error(`the disk of ${archive.stores.remote?.location} has less free space than --keep-min-free`);
   }

@@ -10,7 +10,7 @@ import type { CopierContext } from "../streams/copier.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import { DecodedFile } from "./decoded-file.js";
 import { DecodingReader } from "./decoding-reader.js";
-import { forgottenIn } from "./edited-text.js";
+import { forgottenIn, takeOwnForgotten } from "./edited-text.js";
 import { type Examined, examineFile } from "./examine-file.js";
 import type { FileReader } from "./file-reader.js";
 import { PlainReader } from "./plain-reader.js";
@@ -20,14 +20,11 @@ import type { TrackedFile } from "./tracked-file.js";
 /** Rotation ends the original this soon after it has finished a copy, and at the latest this long after it began. */
 const COPY_MS = { idle: 5_000, max: 60_000 };
 
-/** `sed -i` writes to such a file, and renames it at the end. Only its final name shows which lines are forgotten. */
-const SED_OUTPUT = /(?:^|\/)sed[A-Za-z\d]{6}$/;
-
 /** The last record of a file is read within this time. */
 const CATCH_UP_MS = 500;
 
 /**
- * - `waiting`: the file is too short, or rotation or `sed` may be writing it. No stream without a file has its text.
+ * - `waiting`: the file is too short, or rotation may be writing it. No stream without a file has its text.
  * - `blocked`: a stream must be read to its end first, or another file must be compared with it.
  * - `outdated`: something has changed during the comparison.
  */
@@ -81,7 +78,6 @@ export async function* admit(file: TrackedFile, parts: AdmissionParts): AsyncGen
   const isRecent = file.changedAtMs > file.seenAtMs || context.clock.wallMs() - stat.ctimeMs < COPY_MS.max;
   const isYoung =
     file.isListed && isRecent && nowMs - file.changedAtMs < COPY_MS.idle && nowMs - file.seenAtMs < COPY_MS.max;
-  if (isYoung && SED_OUTPUT.test(file.path)) return "waiting";
   const isOriginal = (one: Omit<Candidate, "files">): boolean =>
     isYoung && isLive(one) && isNamedAfter(one.stream, file.log);
   if (nominees.every(isLive) && nominees.some(isOriginal)) return "waiting";
@@ -131,7 +127,8 @@ export async function* admit(file: TrackedFile, parts: AdmissionParts): AsyncGen
     }
     file.fingerprint = position;
     const reader = bind(file, examined, verdict, parts);
-    if (omitted !== undefined) reader.copy.update({ omitted });
+    const skipped = takeOwnForgotten(omitted, file, context.table);
+    if (skipped !== undefined) reader.copy.update({ omitted: skipped });
     if (reader instanceof DecodingReader && continues !== undefined && isComplete && coding.compression !== undefined)
       reader.markRead(decoded.error);
     parts.onBound(file, {

@@ -5,8 +5,9 @@ import type { OpenText } from "../../sources/follow/file-text.js";
 import { alignVersions } from "../sameness/align-versions.js";
 import { type ComparedText, rewrittenRange } from "../sameness/rewritten-range.js";
 import { FRAME_BYTES } from "../segments/segment-format.js";
-import { coverageOf, subtract } from "../segments/stream-ranges.js";
+import { coverageOf, subtract, union } from "../segments/stream-ranges.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
+import type { StreamTable } from "../streams/stream-table.js";
 import { type Coding, DecodedFile } from "./decoded-file.js";
 import type { StreamMatcher } from "./stream-matcher.js";
 import type { TrackedFile } from "./tracked-file.js";
@@ -24,7 +25,7 @@ function holesOf(copy: StreamCopy): readonly ByteRange[] {
   return subtract([{ start, end: Math.max(last?.end ?? 0, coverage.at(-1)?.end ?? 0) }], coverage);
 }
 
-async function comparedText(text: OpenText, size: number, coding: Coding): Promise<ComparedText> {
+export async function comparedText(text: OpenText, size: number, coding: Coding): Promise<ComparedText> {
   if ((coding.compression ?? coding.form) === undefined)
     return { size, read: (offset, length) => text.read(offset, length) };
   const [decoded, parts] = [new DecodedFile(text, coding), [] as Buffer[]];
@@ -38,6 +39,19 @@ async function comparedText(text: OpenText, size: number, coding: Coding): Promi
   return { size: all.length, read: (offset, length) => all.subarray(offset, offset + length) };
 }
 
+/** Adds the ranges that were forgotten while the file had a temporary name. Call it when the file gets its new stream. */
+export function takeOwnForgotten(
+  found: readonly ByteRange[] | undefined,
+  { origin }: TrackedFile,
+  table: StreamTable,
+): readonly ByteRange[] | undefined {
+  const former = table.filter((stream) => stream.withdrawn !== undefined && stream.origin === origin);
+  // The file may be truncated later, and get another text.
+  for (const stream of former) table.open(stream).update({ origin: undefined, omitted: undefined });
+  const own = former.flatMap(({ omitted = [] }) => omitted);
+  return own.length === 0 ? found : union([...own, ...(found ?? [])]);
+}
+
 /**
  * Returns the ranges of an open file's text that must not be kept, or undefined if it is not an edit of a log with forgotten
  * lines. It yields after each read. `nowMs` is monotonic.
@@ -48,8 +62,9 @@ export async function* forgottenIn(
   matcher: StreamMatcher,
   nowMs: number,
 ): AsyncGenerator<void, readonly ByteRange[] | "unfinished" | undefined> {
-  for (const copy of matcher.predecessorsOf(file).toReversed()) {
-    const [forgotten, format] = [holesOf(copy), copy.recordFormat];
+  // The replaced file may have been moved aside under any name.
+  for (const copy of new Set([...matcher.predecessorsOf(file).toReversed(), ...[file.replaced?.copy ?? []].flat()])) {
+    const [forgotten, format] = [union([...holesOf(copy), ...matcher.forgottenInOriginalsOf(copy)]), copy.recordFormat];
     if (forgotten.length === 0 || file.text === undefined) continue;
     const [old, next] = [matcher.textOf(copy), await comparedText(file.text, file.stat.size, coding)];
     const range = await rewrittenRange(old, next, format);

@@ -19,8 +19,6 @@ export interface Review {
   readonly file: TrackedFile | undefined;
   /** The streams that it may be a new version of. */
   readonly predecessors: readonly StreamCopy[];
-  /** The path of the predecessors, if the file was first listed under another one. */
-  readonly log?: string;
   /** The size of the text that has been compared, or Infinity if more text cannot change the result. */
   comparedBytes: number;
   reviewedBytes: number;
@@ -43,7 +41,7 @@ const sizeOf = (copy: StreamCopy, review: Review): number =>
 
 export class Reviews {
   readonly open = new Map<StreamCopy, Review>();
-  readonly postponed: PostponedReviews<Pick<Review, "file" | "predecessors" | "log" | "isLate" | "firstBytes">>;
+  readonly postponed: PostponedReviews<Pick<Review, "file" | "predecessors" | "isLate" | "firstBytes">>;
   readonly #context: CopierContext;
   readonly #matcher: StreamMatcher;
 
@@ -53,8 +51,13 @@ export class Reviews {
     this.postponed = new PostponedReviews(context);
   }
 
-  add(copy: StreamCopy, review: Pick<Review, "file" | "predecessors" | "log" | "comparedBytes" | "isLate">): void {
+  add(copy: StreamCopy, review: Pick<Review, "file" | "predecessors" | "comparedBytes" | "isLate">): void {
     this.open.set(copy, { ...review, reviewedBytes: 0, untilMs: this.#context.clock.nowMs() + ROTATION_MS });
+  }
+
+  delete(copy: StreamCopy): void {
+    this.open.delete(copy);
+    this.postponed.waiting.delete(copy);
   }
 
   /** Opens the postponed reviews whose frames can be read again. `abandon` must end a run that is under way. */
@@ -93,10 +96,10 @@ export class Reviews {
       return bytes !== undefined && review.file?.isIntact ? bytes : copy.read(offset, length);
     };
     if (size > review.comparedBytes) yield* this.#compare(copy, review, { size, read });
-    const { log = copy.stream.log } = review;
+    const { log } = copy.stream;
     // Another file may have continued a predecessor meanwhile.
     const replaced = review.predecessors.filter(({ stream }) =>
-      /^(?:|~|\.bak|\.orig)$/.test(stream.path.replace(log, "")),
+      /^(?:|~|\.bak|\.orig)$/.test(stream.path.replace(review.file?.replaced?.place ?? log, "")),
     );
     review.firstBytes ??= size;
     const unread = await this.#matcher.markEdits(
@@ -107,12 +110,9 @@ export class Reviews {
     );
     this.postponed.add(copy, review, unread);
     const isNewVersion = replaced.some(({ stream }) => stream.rewritten);
-    if (isNewVersion) copy.update({ log });
-    if (isNewVersion && review.file !== undefined) {
-      review.file.log = review.log ?? review.file.log;
-      // If the new version is lost before it is copied, its gap must cover the hidden lines.
-      if (copy.keptBytes < size) review.file.readAtMs = this.#context.horizonMs(log);
-    }
+    // If the new version is lost before it is copied, its gap must cover the hidden lines.
+    if (isNewVersion && review.file !== undefined && copy.keptBytes < size)
+      review.file.readAtMs = this.#context.horizonMs(log);
     review.reviewedBytes = size;
     if (this.#context.clock.nowMs() > review.untilMs) this.open.delete(copy);
   }

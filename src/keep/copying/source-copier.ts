@@ -16,7 +16,8 @@ import { HeldLines } from "./held-lines.js";
 import { PlainReader } from "./plain-reader.js";
 import { Reviews } from "./reviews.js";
 import { resumedFile, savedFiles, unkeptFiles } from "./saved-files.js";
-import { HEAD_BYTES, ROTATION_MS, StreamMatcher } from "./stream-matcher.js";
+import { HEAD_BYTES, StreamMatcher } from "./stream-matcher.js";
+import { type Takeover, Takeovers } from "./takeovers.js";
 import type { TrackedFile } from "./tracked-file.js";
 
 /** Each may hold a decompressor. */
@@ -32,16 +33,18 @@ const isArchive = ({ reader }: TrackedFile): boolean =>
 export class SourceCopier implements Copier {
   readonly tracker: FileTracker;
   readonly context: CopierContext;
-  /** The number of the change with which a file was found, was bound to an existing stream, or lost its inode. */
+  /** The number of the change with which a file was found, was bound to an existing stream, lost its inode, or replaced a log. */
   readonly changes = {
     found: new WeakMap<TrackedFile, number>(),
     continued: new WeakMap<TrackedFile, number>(),
     replaced: new WeakMap<TrackedFile, number>(),
+    tookOver: new WeakMap<TrackedFile, number>(),
   };
   /** The archives whose text a query awaits. */
   readonly wanted = new WeakSet<TrackedFile>();
   readonly #matcher: StreamMatcher;
   readonly #reviews: Reviews;
+  readonly #takeovers: Takeovers;
   readonly #heldLines = new HeldLines();
   readonly #endings: FileEndings;
   readonly #admission: AdmissionParts;
@@ -63,16 +66,20 @@ export class SourceCopier implements Copier {
     this.context = context;
     this.#nextChange = nextChange;
     this.tracker = new FileTracker(source, context, {
-      onFound: (file) => this.changes.found.set(file, nextChange()),
+      onFound: (file) => {
+        this.changes.found.set(file, nextChange());
+        this.#takeovers.arrivals.add(file);
+      },
       onReplaced: (file, how) => {
         this.changes.replaced.set(file, nextChange());
         if (how === "truncated") this.#matcher.truncated.add(file);
         this.#endings.lose(file, how);
       },
-      onRenamed: (file) => this.#onRenamed(file),
+      onRenamed: (file) => this.#takeovers.arrivals.add(file),
     });
     this.#matcher = new StreamMatcher(context.table, this.tracker.files);
     this.#reviews = new Reviews(context, this.#matcher);
+    this.#takeovers = new Takeovers(context, this.tracker, this.#matcher);
     this.#endings = new FileEndings(context, this.tracker, (file) => this.#isSkipped(file));
     this.#admission = {
       context,
@@ -91,7 +98,7 @@ export class SourceCopier implements Copier {
     // The last process may have ended before it recognized an edit.
     const ended = new Set([...this.tracker.files].flatMap(({ isListed, path }) => (isListed ? [] : path)));
     for (const file of [...this.tracker.files].filter(({ isListed }) => isListed)) {
-      if (file.path !== file.log && ended.has(file.path)) this.#onRenamed(file);
+      if (file.path !== file.log && ended.has(file.path)) this.#takeovers.arrivals.add(file);
       if (!ended.has(file.log)) continue;
       const predecessors = this.#matcher.predecessorsOf(file).filter((copy) => copy !== file.copy);
       if (file.copy !== undefined) this.#reviews.add(file.copy, { file, predecessors, comparedBytes: 0, isLate: true });
@@ -168,6 +175,7 @@ export class SourceCopier implements Copier {
     const startMs = this.context.clock.nowMs();
     this.#reviews.postponed.probe();
     await this.tracker.poll(isQuick);
+    for await (const takeover of this.#takeovers.decide()) this.#onTakeover(takeover);
     this.#hasNoWork =
       isQuick && this.#tasks.size === 0 && [...this.tracker.files].every(({ isPostponed }) => isPostponed);
     if (this.#hasNoWork) return false;
@@ -334,21 +342,14 @@ export class SourceCopier implements Copier {
     return file.stat.mtimeMs < horizonMs(log) || (file.stat.mtimeMs < state.sinceMs && !importsOldText(log));
   }
 
-  /** `sed -i` writes the new version of a log under a temporary name, and then renames it. */
-  #onRenamed(file: TrackedFile): void {
-    const { copy, path, isRotated, role } = file;
-    if (isRotated || role.kind === "omitted") return;
-    // A program may also rotate `current` to `previous`. Without timestamps, only its age tells it from a temporary file.
-    const isYoung = this.context.clock.wallMs() - file.stat.birthtimeMs < ROTATION_MS;
-    const predecessors = this.#matcher
-      .predecessorsOf(file, path)
-      .filter((old) => old !== copy && (isYoung || old.sealedFrames().some(({ times }) => times)));
-    if (predecessors.length === 0) return;
-    if (copy === undefined) file.log = path;
-    else {
-      this.#abandon(copy);
-      this.#reviews.add(copy, { file, predecessors, comparedBytes: 0, log: path });
-    }
+  #onTakeover({ file, startsOver, former }: Takeover): void {
+    // Any comparison may involve the former stream.
+    for (const key of this.#tasks.keys()) this.#abandon(key);
+    if (former !== undefined) this.#reviews.delete(former);
+    if (startsOver)
+      for (const change of [this.changes.found, this.changes.tookOver]) change.set(file, this.#nextChange());
+    else if (former !== undefined)
+      this.#reviews.add(former, { file, predecessors: this.#matcher.predecessorsOf(file), comparedBytes: 0 });
   }
 
   #onBound(...[file, { continues, predecessors, former, compared }]: Parameters<AdmissionParts["onBound"]>): void {

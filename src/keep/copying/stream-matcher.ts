@@ -3,13 +3,16 @@
 import { basename, dirname } from "node:path";
 import { crc32 } from "node:zlib";
 import { isRotatedPath } from "../../base/rotated-names.js";
+import type { ByteRange } from "../../job/tree.js";
 import { CHECKED_BYTES } from "../../sources/follow/fingerprint.js";
 import { Comparison } from "../sameness/comparison.js";
 import { type Compared, type Nominee, type Subject, withKnownEnd } from "../sameness/evidence.js";
+import { forgottenRanges } from "../sameness/forgotten-text.js";
 import { startKeys, startsLike } from "../sameness/nominate.js";
 import { type ComparedText, type OldText, rewrittenRange } from "../sameness/rewritten-range.js";
 import { requirementOf } from "../sameness/verdict.js";
 import { FRAME_BYTES, type Repeat, type Stream, type TimeBounds } from "../segments/segment-format.js";
+import { intersect } from "../segments/stream-ranges.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import type { StreamTable } from "../streams/stream-table.js";
 import type { TrackedFile } from "./tracked-file.js";
@@ -139,8 +142,9 @@ export class StreamMatcher {
     }
   }
 
-  /** Returns the streams whose place at `log` the file has taken. An editor first renames the old file to a backup. */
-  predecessorsOf(file: TrackedFile, log = file.log): readonly StreamCopy[] {
+  /** Returns the streams whose place the file has taken. An editor first renames the old file to a backup. */
+  predecessorsOf(file: TrackedFile): readonly StreamCopy[] {
+    const log = file.replaced?.place ?? file.log;
     const copies = new Set<StreamCopy>();
     for (const other of this.#files) {
       if (other.path !== log && other.log !== log) continue;
@@ -153,6 +157,15 @@ export class StreamMatcher {
         copies.add(copy);
     }
     return [...copies];
+  }
+
+  /** Returns the ranges that were forgotten in the streams that this one repeats. It has them if it was kept before that was known. */
+  forgottenInOriginalsOf({ stream: { repeats = [] } }: StreamCopy): readonly ByteRange[] {
+    return repeats.flatMap(({ stream, bytes, isDoubtful }) => {
+      const original = isDoubtful ? undefined : this.#table.find(stream);
+      const ranges = original === undefined ? [] : forgottenRanges(original.stream, original.sealedFrames());
+      return intersect(ranges, [{ start: 0, end: bytes }]);
+    });
   }
 
   /** Returns the text of a stream that a new file may replace. */

@@ -26,10 +26,14 @@ export class TrackedFile {
   identity: string;
   /** How `identity` has an inode number of 2^53 or more. It is `rounded` if release 0.4 or older saved it, until it is listed. */
   largeInode: "exact" | "rounded" | undefined;
-  /** When it was first seen with text. */
+  /** When it was first listed. */
+  readonly foundAtMs: number;
+  /** When it was first seen with text, or has replaced a log. */
   seenAtMs: number;
-  /** Its path when it was first listed, unless it has since replaced an earlier version of a log. */
+  /** Its path when it was first listed, unless it has since replaced a log. */
   log: string;
+  /** Set once it has replaced a log: the path at which it did, and that log's stream. */
+  replaced: { readonly place: string; readonly copy: StreamCopy | undefined } | undefined;
   /** Its path when it was last listed. */
   path: string;
   role: Role = { kind: "new" };
@@ -59,6 +63,7 @@ export class TrackedFile {
     this.log = log;
     this.path = path;
     this.stat = stat;
+    this.foundAtMs = nowMs;
     this.seenAtMs = nowMs;
     this.changedAtMs = nowMs;
     this.readAtMs = readAtMs;

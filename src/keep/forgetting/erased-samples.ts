@@ -5,7 +5,7 @@ import { forgottenRanges, joinSpans, withoutSamples } from "../sameness/forgotte
 import type { Footer, ForgottenSpan } from "../segments/segment-format.js";
 import type { Segment, SegmentSet } from "../segments/segment-set.js";
 import { footerOf } from "../segments/stored-segments.js";
-import { coverageOf } from "../segments/stream-ranges.js";
+import { union } from "../segments/stream-ranges.js";
 import type { Removals } from "./rewrite-segment.js";
 
 export class ErasedSamples {
@@ -20,8 +20,7 @@ export class ErasedSamples {
     this.#spans = spans;
     for (const [id, { stream, frames }] of set.streams) {
       const all = stream.isGone ? [...forgottenRanges(stream, frames), ...(removals.get(id) ?? [])] : [];
-      const parts = all.map(({ start, end }) => ({ offset: start, bytes: end - start }));
-      if (parts.length > 0) this.#ranges.set(id, coverageOf(parts.sort((left, right) => left.offset - right.offset)));
+      if (all.length > 0) this.#ranges.set(id, union(all));
     }
   }
 

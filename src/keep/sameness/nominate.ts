@@ -26,7 +26,8 @@ export function startsLike(head: Buffer, path: string): (stream: Stream) => bool
   const hash = startHashOf(head);
   const log = unrotatedPath(path);
   const checksums = new Map<number, number>();
-  return ({ startHash, fingerprint, forgotten, log: own }) => {
+  return ({ startHash, fingerprint, forgotten, withdrawn, log: own }) => {
+    if (withdrawn !== undefined) return false;
     if (startHash !== undefined && hash !== undefined) return startHash === hash;
     if (fingerprint === undefined)
       return forgotten !== undefined && (head[forgotten.first.end - 1] ?? NEWLINE) === NEWLINE;

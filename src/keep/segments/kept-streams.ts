@@ -31,7 +31,7 @@ const isPackable = ({ stream, allFrames }: KeptStream): boolean =>
   stream.isGone &&
   stream.startHash !== undefined &&
   stream.format?.timedFrom === 0 &&
-  (stream.repeats ?? stream.forgotten) === undefined &&
+  (stream.repeats ?? stream.forgotten ?? stream.withdrawn) === undefined &&
   allFrames.size > 0 &&
   [...allFrames].every(({ times, segment }) => times !== undefined && segment.isMerged);
 

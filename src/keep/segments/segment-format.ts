@@ -98,6 +98,13 @@ export interface Stream {
    * `repeat` is only for release 0.3, which ignores `repeats`.
    */
   readonly rewritten?: (ByteRange & { readonly cause?: "doubt" | "repeat" }) | undefined;
+  /**
+   * Its file has replaced a log, and has another stream now. All of this one is `rewritten`, and its frames are being erased. They
+   * may have records that were `forgotten` in that log. `omitted` has its own forgotten ranges, which the other stream skips.
+   */
+  readonly withdrawn?: "replaced" | "forgotten" | undefined;
+  /** The path under which its frames were copied, before its file replaced a log that is `off`. */
+  readonly copiedAs?: string | undefined;
 }
 
 /** The place and the times of some lines, without anything of their text. */

@@ -23,6 +23,14 @@ export function coverageOf(frames: readonly Pick<Frame, "offset" | "bytes" | "ho
   return ranges;
 }
 
+/** `ranges` may be in any order, and may overlap. */
+export const union = (ranges: readonly ByteRange[]): ByteRange[] =>
+  coverageOf(
+    ranges
+      .map(({ start, end }) => ({ offset: start, bytes: end - start }))
+      .sort((one, other) => one.offset - other.offset),
+  );
+
 export function intersect(left: readonly ByteRange[], right: readonly ByteRange[]): ByteRange[] {
   const ranges: ByteRange[] = [];
   for (let [one, other] = [0, 0]; ; ) {

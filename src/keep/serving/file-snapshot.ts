@@ -80,7 +80,8 @@ export function snapshotFiles(
     const file = identity === undefined ? damaged.get(path) : tracker.withIdentity(identity);
     if (file === undefined && (identity === undefined || tracker.exists(path, identity))) continue;
     hasUnknown ||= file === undefined;
-    if (!file?.isListed || (reused.has(file.identity) && !file.hasStat(listed) && !isPaused)) {
+    const hasTakenOver = file !== undefined && since("tookOver", file) && file.path !== path;
+    if (!file?.isListed || hasTakenOver || (reused.has(file.identity) && !file.hasStat(listed) && !isPaused)) {
       dropped.add(path);
       hasMoved = true;
       continue;

@@ -13,6 +13,7 @@ import type { KeptStream, SegmentSet } from "../segments/segment-set.js";
 import type { StreamPack } from "../segments/stream-pack.js";
 import { coverageOf } from "../segments/stream-ranges.js";
 import type { StreamTable } from "../streams/stream-table.js";
+import { temporaryCopyText } from "../temporary-copies.js";
 import { mayBeInRange, type NamedStream, overlaps, SEGMENT_PROBLEMS } from "./describe-kept.js";
 import { DistinctRanges, type ReadStream } from "./distinct-ranges.js";
 import type { FileSnapshot } from "./file-snapshot.js";
@@ -64,11 +65,12 @@ function matching(
   const { matches } = compileGlob(storedGlobOf(request.glob) ?? request.glob);
   return candidates.flatMap((kept) => {
     const state = stateOf(kept);
-    const { id, path, log } = state.stream;
+    const { id, path, log, withdrawn } = state.stream;
     const base = baseName(state);
     const name = (counts.get(base) ?? 1) === 1 ? base : `${base}-${id.slice(0, 8)}`;
     const isMatch =
       kept.frames.length > 0 &&
+      (withdrawn === undefined || storedGlobOf(request.glob) !== undefined) &&
       (selects?.(state.stream) ?? [path, base, name].some(matches)) &&
       !excludes(path) &&
       !excludes(log);
@@ -198,10 +200,14 @@ export function selectStreams(
       ? [{ kept, path, ranges: [{ start: 0, end: bytes }] }]
       : [];
   });
+  const temporaryCopies = [...held, ...served].flatMap(({ stream: { id, log, copiedAs } }) => {
+    if (copiedAs === undefined || !set.streams.get(id)?.frames.length) return [];
+    return temporaryCopyText({ log, temporary: filter.excludes(copiedAs) ? undefined : copiedAs, hasForgotten: false });
+  });
   return {
     streams: [...served.map((one) => ({ kept: one.kept, path: one.path, ranges: distinct.rangesOf(one) })), ...decoded],
     replaced: [...(live?.dropped ?? []), ...decoded.map(({ path }) => path)],
-    notes: [...(live?.notes ?? []), ...distinct.notes(request.source)],
+    notes: [...(live?.notes ?? []), ...distinct.notes(request.source), ...new Set(temporaryCopies)],
   };
 }
 

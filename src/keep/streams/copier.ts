@@ -2,6 +2,7 @@
 
 import type { Gap } from "../../job/gaps.js";
 import type { KeeperState } from "../segments/segment-format.js";
+import type { TemporaryCopy } from "../temporary-copies.js";
 import type { KeeperClock } from "./keeper-ports.js";
 import type { StreamCopy } from "./stream-copy.js";
 import type { StreamTable } from "./stream-table.js";
@@ -16,7 +17,11 @@ export interface CopierContext {
   importsOldText(log: string): boolean;
   /** Whether a rule says not to copy this log. */
   isOff(log: string): boolean;
+  /** Returns the glob of a log's rule, or undefined for the rule of the source. */
+  globOf(log: string): string | undefined;
   onProblem(message: string): void;
+  /** Lines of a log that is off, or that `hasForgotten` records, were stored under a `temporary` path. */
+  onTemporaryCopy(copy: TemporaryCopy): void;
 }
 
 export interface Round {

@@ -13,6 +13,7 @@ export class PendingFrames {
   /** The texts that are not indexed yet, because they are too short so far. */
   #texts: Buffer[] = [];
   #textBytes = 0;
+  #hasDropped = false;
   #builder: IndexBuilder | undefined;
 
   /** In the order in which the index has them. */
@@ -33,15 +34,22 @@ export class PendingFrames {
     }
   }
 
-  /** Returns the index of all frames, if they have one. After a commit that failed, they do not. */
+  drop(frames: readonly EncodedFrame[]): void {
+    const dropped = new Set(frames);
+    this.#frames = this.#frames.filter((frame) => !dropped.has(frame));
+    for (const { storedBytes } of dropped) this.bytes -= storedBytes;
+    this.#hasDropped ||= dropped.size > 0;
+  }
+
+  /** Returns the index of all frames, if they have one. After {@link drop}, or a commit that failed, they do not. */
   takeIndex(): Uint8Array | undefined {
     const indexedBytes = this.#builder?.textBytes ?? 0;
     const index = indexedBytes === 0 ? undefined : this.#builder?.finish();
-    return indexedBytes === this.#textBytes ? index : undefined;
+    return indexedBytes === this.#textBytes && !this.#hasDropped ? index : undefined;
   }
 
   /** Call it after {@link takeIndex}. */
   clear(): void {
-    [this.#frames, this.#texts, this.#textBytes, this.bytes] = [[], [], 0, 0];
+    [this.#frames, this.#texts, this.#textBytes, this.bytes, this.#hasDropped] = [[], [], 0, 0, false];
   }
 }

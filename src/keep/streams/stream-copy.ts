@@ -121,6 +121,13 @@ export class StreamCopy {
     [this.#parts, this.#partBytes] = [[], 0];
   }
 
+  /** Drops the text that no segment has yet. The stream keeps its size. */
+  discardUncommitted(): void {
+    this.#context.pending.bytes -= this.#partBytes;
+    this.#context.pending.drop(this.#frames);
+    [this.#frames, this.#parts, this.#partBytes] = [[], [], 0];
+  }
+
   markCommitted(): void {
     assert(this.#partBytes === 0, "nothing is appended during a commit");
     [this.#frames, this.#isChanged] = [[], false];

@@ -69,7 +69,10 @@ class Replay extends KeepCluster {
         `seed${seed}x`,
         { disk, ledger, script: new Script(), random: new RandomStream(seed, "a") },
       ];
-      const log = Object.assign(new LogHistory({ id: team, team, name: "app" }, parts), { allowsLoss: false });
+      const log = Object.assign(new LogHistory({ id: team, team, name: "app" }, parts), {
+        allowsLoss: false,
+        allowsDrafts: false,
+      });
       return { ledger, log, script: parts.script };
     }).filter(({ log }) => isWanted(log));
   }

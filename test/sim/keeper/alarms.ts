@@ -20,12 +20,13 @@ export const NOTES = {
   replica: "so their common lines count once",
   rerun: "was replaced by similar text",
   damaged: "cannot be decoded",
+  temporary: "is off in --keep, but",
   uncompared: "is still being compared",
 } as const;
 
 export class Alarms {
   readonly #hazards: Hazard[] = [];
-  readonly #doubts: { readonly team: string; readonly text: string }[] = [];
+  readonly #doubts = new Set<{ readonly team: string; readonly text: string }>();
 
   /** The caller extends `toMs` of the result if the hazard lasts. */
   allowGap(team: string | undefined, fromMs: number, toMs = fromMs): Hazard {
@@ -34,8 +35,11 @@ export class Alarms {
     return hazard;
   }
 
-  allowNote(team: string, kind: keyof typeof NOTES): void {
-    this.#doubts.push({ team, text: NOTES[kind] });
+  /** Returns a function to call if the cause of the note ends. */
+  allowNote(team: string, kind: keyof typeof NOTES): () => void {
+    const doubt = { team, text: NOTES[kind] };
+    this.#doubts.add(doubt);
+    return () => void this.#doubts.delete(doubt);
   }
 
   /** Returns the first false alarm. `ageMsOf` returns the retention of a file. */
@@ -43,7 +47,7 @@ export class Alarms {
     const gap = gaps.find((one) => !this.#isBounded(one, one.path === undefined ? 0 : ageMsOf(one.path)));
     if (gap !== undefined) return `false gap: ${JSON.stringify(gap)}`;
     const note = notes.find(
-      (one) => !this.#doubts.some(({ team, text }) => one.startsWith(`"${team}/`) && one.includes(text)),
+      (one) => ![...this.#doubts].some(({ team, text }) => one.startsWith(`"${team}/`) && one.includes(text)),
     );
     return note && `false note: ${note}`;
   }

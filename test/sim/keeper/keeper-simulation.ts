@@ -2,6 +2,7 @@
 
 import { messageOf } from "../../../src/base/message-of.js";
 import { DAY_MS, HOUR_MS } from "../../../src/base/time-units.js";
+import type { GlobRule } from "../../../src/keep/glob-rules.js";
 import type { TextParser } from "../../../src/keep/streams/keeper-ports.js";
 import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
 import { RandomStream } from "../../support/random-stream.js";
@@ -31,8 +32,10 @@ const LOGS: Readonly<Record<string, readonly [string, string]>> = {
   b: ["b", "app"],
   c: ["a", "worker"],
 };
-/** The ages that the directory `b` may have instead of the week of its source. */
-const AGES_MS: Readonly<Record<string, number>> = { hour: HOUR_MS, year: 365 * DAY_MS };
+/** The directories that can have files. `tmp` has only temporary ones. */
+const TEAMS = ["a", "b", "tmp"];
+/** The ages that the directory `b` and the files `*.part` may have instead of the week of their source. */
+const AGES_MS: Readonly<Record<string, number>> = { off: 0, hour: HOUR_MS, year: 365 * DAY_MS };
 
 let parser: TextParser | undefined;
 
@@ -103,6 +106,9 @@ class KeeperSimulation {
         const listed = random.chance(0.3) ? `: listed=${random.pick(["all", "a", "b"])}` : "";
         yield this.#drawOperation() + listed;
       }
+      // These matter most while a temporary file exists.
+      const hasDraft = [...this.#logs.values()].some((log) => log.callsOf("replace") !== undefined);
+      if (hasDraft && random.chance(0.3)) yield random.pick(["forget", "new machine", "wait", "wait"]);
       if (random.chance(0.3)) yield "query";
       if (random.chance(0.15)) yield "wait";
     }
@@ -124,12 +130,19 @@ class KeeperSimulation {
   async #start(): Promise<void> {
     this.#node.hasBucket = this.#happens("bucket", 0.4);
     if (this.#happens("quick-polls", 0.5)) this.#node.disk.reportChanges();
-    const ageMs = AGES_MS[this.#script.text("keep-b", "", () => this.#random.pick(["", "", "hour", "year"]))];
-    if (ageMs !== undefined) this.#node.globs = [{ glob: "b/**", ageMs, maxBytes: 2 ** 30 }];
+    const globsOf = (name: string, glob: string, choices: readonly string[]): readonly GlobRule[] => {
+      const ageMs = AGES_MS[this.#script.text(name, "", () => this.#random.pick(choices))];
+      return ageMs === undefined ? [] : [{ glob, ageMs, maxBytes: ageMs && 2 ** 30 }];
+    };
+    const own = globsOf("keep-b", "b/**", ["", "", "", "hour", "hour", "year", "year", "off"]);
+    this.#node.globs = [...globsOf("keep-part", "**/*.part", ["", "", "hour", "year", "off"]), ...own];
+    if (own[0]?.ageMs === 0) this.#ledger.offTeam = "b";
     await this.#node.start();
   }
 
-  readonly #ageMsOf = (path: string): number => (path.startsWith("b") && this.#node.globs[0]?.ageMs) || AGE_MS;
+  readonly #ageMsOf = (path: string): number =>
+    this.#node.globs.find(({ glob }) => (glob === "b/**" ? path.startsWith("b") : path.endsWith(".part")))?.ageMs ??
+    AGE_MS;
 
   #addLog(id: string): void {
     const [team, name] = LOGS[id] ?? [id, "app"];
@@ -140,6 +153,9 @@ class KeeperSimulation {
   /** Every history ends with a stand-in's answer, the removal of all files, and a restart. */
   async #finish(): Promise<void> {
     const node = this.#node;
+    const drafts = [...this.#logs.values()].flatMap((log) => log.callsOf("replace") ?? []);
+    for (const calls of drafts) Array.from(calls);
+    if (drafts.length > 0) await this.#settle();
     await node.run(DELAY_MS);
     refuse(this.#ledger.expect()({ ...(await node.standIn()), lacksFiles: true }));
     for (const log of this.#logs.values()) Array.from(log.deleteAll());
@@ -150,6 +166,7 @@ class KeeperSimulation {
     this.#ledger.alarms.allowGap(undefined, node.disk.wallMs());
     await node.start();
     for (const team of ["a", "b"]) await this.#query(team)();
+    refuse(this.#ledger.checkStored(await node.storedTexts()));
     refuse(node.warnings.find((warning) => warning.includes("cannot be read")));
   }
 
@@ -245,8 +262,10 @@ class KeeperSimulation {
     this.#node.isBucketDown = true;
     await this.#operateDuringFault();
     if (!this.#happens("query", 0.7)) return;
-    for (const { team } of this.#logs.values()) this.#ledger.alarms.allowNote(team, "uncompared");
+    // Once the bucket is back, the comparisons must end before the next query.
+    const ends = TEAMS.map((team) => this.#ledger.alarms.allowNote(team, "uncompared"));
     await this.#query()();
+    for (const end of ends) end();
   }
 
   async #replaceMachine(): Promise<void> {
@@ -276,7 +295,8 @@ class KeeperSimulation {
   async #forget(): Promise<void> {
     const { keeper } = this.#node;
     const chosen = this.#ledger.entries.filter(
-      ({ line, fate }) => fate !== "erased" && line.includes("INFO") && this.#happens("lines", 0.4),
+      ({ line, fate, isDraft }) =>
+        fate !== "erased" && !isDraft && line.includes("INFO") && this.#happens("lines", 0.4),
     );
     const lines = new Set(chosen.map(({ line }) => line));
     if (keeper !== undefined) refuse((await this.#node.forget(keeper, lines))[0]);

@@ -13,10 +13,11 @@ export interface Entry {
    * - `exposed`: a fault may have destroyed it, which a gap must then report.
    * - `unkept`: it has expired while a file had it. A query must return it for as long as a file does.
    * - `forgotten`: likewise, and the segments must never answer with it.
-   * - `optional`: its archive is damaged.
+   * - `off`: likewise, because of its rule. They may have it from a temporary file, which a note must then name.
+   * - `optional`: its archive is damaged, or it is in a temporary file.
    * - `erased`: it was edited, forgotten or has expired, and must not be returned.
    */
-  fate: "safe" | "exposed" | "unkept" | "forgotten" | "optional" | "erased";
+  fate: "safe" | "exposed" | "unkept" | "forgotten" | "off" | "optional" | "erased";
   /** When its file was removed. Undefined while a file has it. */
   removedMs?: number | undefined;
   /** Queries read a damaged archive from its segments. */
@@ -27,6 +28,10 @@ export interface Entry {
   hiddenBy?: string | undefined;
   /** It was restored to this path, and a fault may have destroyed the second timestamp of its log. A note must name a doubled file. */
   unwitnessedCopy?: string;
+  /** The temporary files that have had it. */
+  draftPaths?: readonly string[];
+  /** It stands for a line of a temporary file, which has not replaced its log yet. */
+  isDraft?: boolean;
 }
 
 export interface Answer {
@@ -81,6 +86,8 @@ function isRequired(
 export class Ledger {
   readonly entries: Entry[] = [];
   readonly alarms = new Alarms();
+  /** The directory whose rule is `off`. */
+  offTeam: string | undefined;
 
   /** A fault may destroy the records that were written after this Unix time. */
   expose(sinceMs: number): void {
@@ -91,7 +98,7 @@ export class Ledger {
   expire(team: string, committedMs: number): void {
     for (const entry of this.entries.filter((one) => one.team === team && one.fate !== "erased")) {
       if ((entry.removedMs ?? committedMs) < committedMs) entry.fate = "erased";
-      else if (entry.fate !== "optional") entry.fate = "unkept";
+      else if (entry.fate !== "optional" && entry.fate !== "off") entry.fate = "unkept";
     }
   }
 
@@ -101,6 +108,15 @@ export class Ledger {
       else if (entry.fate === "safe") entry.fate = "forgotten";
       else if (entry.fate === "exposed") entry.fate = "unkept";
     }
+  }
+
+  /** `stored` has the text of all segments by the path under which each stream began, including hidden and superseded text. */
+  checkStored(stored: ReadonlyMap<string, string>): string | undefined {
+    for (const { fate, line, draftPaths = [] } of this.entries) {
+      const path = fate === "forgotten" ? draftPaths.find((one) => stored.get(one)?.includes(`${line}\n`)) : undefined;
+      if (path !== undefined) return `stored: a forgotten line is in the copy of ${path}: ${line.slice(0, 120)}`;
+    }
+    return undefined;
   }
 
   /** Call it when a query starts. The result returns what is wrong with the query's answer, if anything. */
@@ -113,6 +129,9 @@ export class Ledger {
         const { fate, removedMs } = before[index] ?? entry;
         if (fate === "erased" || (team ?? entry.team) !== entry.team) continue;
         if (fate === "forgotten" && (lacksFiles || removedMs !== undefined)) continue;
+        const isNamed = (path: string): boolean =>
+          notes.some((note) => note.includes(NOTES.temporary) && (team !== undefined || note.includes(`"${path}"`)));
+        if (fate === "off" && (lacksFiles || removedMs !== undefined) && !entry.draftPaths?.some(isNamed)) continue;
         const count = counts.of(entry.team, entry.line);
         const copy = entry.unwitnessedCopy;
         count.max += copy && notes.some((note) => note.startsWith(`"${copy}`) && note.includes(NOTES.copy)) ? 2 : 1;
@@ -122,7 +141,9 @@ export class Ledger {
       for (const { path, line } of rows) counts.of(path.slice(0, path.indexOf("/")), line).found += 1;
       for (const { team, line, min, max, found } of counts.all) {
         if (found < min) return `lost: ${found} of ${min} of ${team}: ${line.slice(0, 120)}`;
-        if (found > max && !notes.some((note) => note.startsWith(`"${team}/`) && note.includes(NOTES.uncompared)))
+        // Each file that awaits a comparison may add one copy of a line, or of its former version.
+        const uncompared = notes.filter((note) => note.startsWith(`"${team}/`) && note.includes(NOTES.uncompared));
+        if (found > max + uncompared.length * Math.max(1, max))
           return `doubled: ${found} instead of ${max} of ${team}: ${line.slice(0, 120)}`;
       }
       return undefined;

@@ -2,6 +2,7 @@
 
 import type { RandomStream } from "../../support/random-stream.js";
 import { NOTES } from "./alarms.js";
+import { Draft } from "./draft.js";
 import type { Entry, Ledger } from "./ledger.js";
 import type { Script } from "./script.js";
 
@@ -40,6 +41,8 @@ const OPERATIONS = [
   "prune",
   "delete",
   "edit",
+  "draft",
+  "draft",
   "restore",
   "backup",
   "cut",
@@ -53,6 +56,8 @@ export class LogHistory {
   readonly bannerLines: number;
   /** Without it, nothing destroys a line before a running keeper can see it. */
   allowsLoss = true;
+  /** Whether it may write temporary files, also in the directories of other logs. */
+  allowsDrafts = true;
   /** Whether a keeper sees each operation before the next one. */
   isWatched = true;
   readonly #id: string;
@@ -68,6 +73,8 @@ export class LogHistory {
   readonly #rotated: LogFile[] = [];
   readonly #deleted: LogFile[] = [];
   #count = 0;
+  /** The next version of the log, under a temporary name. */
+  #draft: Draft | undefined;
   /** An edit is recognized only under the name of its log, so that file stays until the keeper has seen it. */
   #hasUnseenEdit = false;
 
@@ -91,6 +98,7 @@ export class LogHistory {
 
   /** Returns the name of a random operation that is possible now. */
   drawOperation(): string {
+    if (this.#draft !== undefined) return "replace";
     if (this.#replica !== undefined && this.#random.chance(0.3)) return "diverge";
     return [this.#random.pick(OPERATIONS), "write"].find((name) => this.callsOf(name) !== undefined) ?? "rotate";
   }
@@ -99,18 +107,24 @@ export class LogHistory {
   callsOf(operation: string): Calls | undefined {
     this.#hasUnseenEdit &&= !this.isWatched;
     const live = this.#live;
+    if (this.#draft !== undefined && live !== undefined)
+      return operation === "replace" ? this.#replace(live, this.#draft) : undefined;
     const plain = this.#rotated.find(({ path }) => /\d$/.test(path));
     const isTimed = this.style === "timed";
     if (operation === "compress" && plain !== undefined) return this.#compress(plain, false);
     if (operation === "prune" && this.#rotated.length > 0) return this.#prune();
     if (operation === "restore" && isTimed && this.#deleted.length > 0) return this.#restore();
-    if (operation === "cut" && isTimed && this.allowsLoss && this.isWatched) return this.#cutArchive();
+    if (operation === "cut" && isTimed && this.allowsLoss && this.isWatched && this.team !== this.#ledger.offTeam)
+      return this.#cutArchive();
     if (operation === "diverge" && this.#replica !== undefined) return this.#diverge(this.#replica);
     if (operation === "write" && (live === undefined || this.style !== "rerun")) return this.#write();
     if (live === undefined || this.#hasUnseenEdit) return undefined;
     const isSafe = live.entries.every(({ fate }) => fate === "safe");
     if (operation === "delete") return this.#delete(live);
     if (operation === "edit" && isSafe && this.#isEditable(live)) return this.#edit(live);
+    const isKnown = (fate: Entry["fate"]): boolean => fate === "safe" || fate === "off" || fate === "forgotten";
+    const mayDraft = this.allowsDrafts && live.entries.every(({ fate }) => isKnown(fate)) && this.#isEditable(live);
+    if (operation === "draft" && mayDraft) return this.#writeDraft(live);
     if (operation === "backup" && isTimed) return this.#backUp(live);
     if (operation === "replicate" && isTimed && isSafe && this.#replica === undefined) return this.#replicate(live);
     return operation === "rotate" ? this.#rotate(live) : undefined;
@@ -136,7 +150,7 @@ export class LogHistory {
       line,
       wallMs: this.#disk.wallMs(),
       isRerun: this.style === "rerun",
-      fate: this.isWatched ? "safe" : "exposed",
+      fate: this.team === this.#ledger.offTeam ? "off" : this.isWatched ? "safe" : "exposed",
     };
     this.#ledger.entries.push(entry);
     return entry;
@@ -215,7 +229,8 @@ export class LogHistory {
       this.#ledger.alarms.allowGap(this.team, disk.wallMs());
       yield* this.#put(file.path, 0, disk.read(from));
       const late = hasLateLines && this.allowsLoss && this.style !== "array" ? this.#newRecords(false) : [];
-      for (const entry of late) [entry.fate, entry.removedMs] = ["exposed", disk.wallMs()];
+      for (const entry of late)
+        [entry.fate, entry.removedMs] = [entry.fate === "off" ? "off" : "exposed", disk.wallMs()];
       // The copy is shorter than the log, also if it is restored under another name.
       if (late.length > 0) this.#ledger.alarms.allowNote(this.team, "replica");
       if (late.length > 0) yield disk.write(from, file.bytes, textOf(late));
@@ -284,6 +299,21 @@ export class LogHistory {
     if (path === file.path) this.#ledger.alarms.allowGap(this.team, this.#disk.wallMs());
     yield this.#disk.write(path, 0, textOf(file.entries));
     if (path !== file.path) yield this.#disk.rename(path, file.path);
+  }
+
+  *#writeDraft(file: LogFile): Calls {
+    const parts = { script: this.#script, random: this.#random, ledger: this.#ledger };
+    this.#count += 1;
+    const log = { id: `${this.#id}${this.#count}`, path: file.path, isTimed: this.style === "timed" };
+    this.#draft = new Draft(log, file.entries, { ...parts, wallMs: this.#disk.wallMs() });
+    yield* this.#put(this.#draft.path, 0, textOf(this.#draft.entries));
+  }
+
+  *#replace(file: LogFile, draft: Draft): Calls {
+    [this.#draft, this.#hasUnseenEdit] = [undefined, !this.isWatched];
+    file.entries = draft.replace((line) => this.#record(line));
+    file.bytes = textOf(file.entries).length;
+    yield this.#disk.rename(draft.path, file.path);
   }
 
   /** Brings back a deleted file, or an earlier state of it, which its program may continue. */

@@ -43,6 +43,10 @@ const RULES: readonly (readonly [rule: string, file: string, expression: string,
     "Math.min(this.read().timeMs, this.#clock.wallMs())",
     "this.#clock.wallMs()",
   ],
+  ["a postponed comparison ends", "reviews", "!isReady", "true"],
+  ["a file that replaces a log takes it over", "takeovers", "log === first", "true"],
+  ["the copy of a temporary file is erased", "withdrawn-text", "kept.allFrames.size > 0", "false"],
+  ["a copy of a log that is off has a note", "select-streams", "copiedAs === undefined", "true"],
   ["a file that was kept again is reconciled", "source-copier", "!isGone && !files.has(id)", "false"],
 ];
 

@@ -8,6 +8,7 @@ import { forgetRecords } from "../../../src/keep/forgetting/forget.js";
 import type { GlobRule } from "../../../src/keep/glob-rules.js";
 import { Keeper } from "../../../src/keep/keeper.js";
 import { SegmentArchive } from "../../../src/keep/segments/segment-archive.js";
+import { readFooter } from "../../../src/keep/segments/segment-format.js";
 import { type KeptStream, readStored, verifiedText } from "../../../src/keep/segments/segment-set.js";
 import { coverageOf, intersect } from "../../../src/keep/segments/stream-ranges.js";
 import type { NamedStream } from "../../../src/keep/serving/describe-kept.js";
@@ -15,6 +16,7 @@ import { planSource } from "../../../src/keep/serving/plan-source.js";
 import { type StreamFilter, selectStreams } from "../../../src/keep/serving/select-streams.js";
 import type { KeeperClock, TextParser } from "../../../src/keep/streams/keeper-ports.js";
 import { identityOf } from "../../../src/sources/files/file-identity.js";
+import { decompressFrame } from "../../../src/sources/kept/zstd-codec.js";
 import type { Answer } from "./ledger.js";
 import { SimulatedDisk, unpack } from "./simulated-disk.js";
 import { memoryStore } from "./simulated-ports.js";
@@ -166,7 +168,7 @@ export class SimulatedKeeper {
   list(team?: string): (keeper: Keeper<SourceCopier>) => Promise<Answer> {
     const start = { seenChange: this.#changes, startedMs: this.disk.wallMs(), duplicates: [], moved: [] };
     const files = [...this.disk.names]
-      .filter(([path]) => path.startsWith(team ?? ""))
+      .filter(([path]) => path.startsWith(team ?? "") && !path.includes("/."))
       .map(([path, inode]) => ({
         ...inode,
         path,
@@ -201,6 +203,21 @@ export class SimulatedKeeper {
     await archive.sync(false);
     const { streams, notes } = selectStreams(archive.set, filterOf());
     return { rows: await rowsOf(streams), notes, gaps: archive.set.gaps };
+  }
+
+  /** Returns the text of every object in the stores, by the `log` of its stream. */
+  async storedTexts(): Promise<ReadonlyMap<string, string>> {
+    const texts = new Map<string, string>();
+    for (const bytes of [...this.objects.local.values(), ...this.objects.remote.values()]) {
+      const footer = await readFooter(bytes.length, async (start, end) => bytes.subarray(start, end));
+      if (typeof footer === "string") continue;
+      for (const frame of footer.frames) {
+        const { log = "" } = footer.streams.find(({ id }) => id === frame.stream) ?? {};
+        const text = decompressFrame(bytes.subarray(frame.at, frame.at + frame.storedBytes), frame.bytes);
+        texts.set(log, (texts.get(log) ?? "") + text.toString("latin1"));
+      }
+    }
+    return texts;
   }
 
   /** Returns the problems. */

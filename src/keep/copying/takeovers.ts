@@ -1,0 +1,178 @@
+/**
+ * A file that replaces a log becomes that log, whatever its name was. What was copied under the former name is withdrawn, and the
+ * file is admitted again, so that it gets the log's rule and skips its forgotten records.
+ */
+
+import { messageOf } from "../../base/message-of.js";
+import { isRotatedPath, unrotatedPath } from "../../base/rotated-names.js";
+import { isNamedAfter } from "../sameness/evidence.js";
+import { forgottenRanges } from "../sameness/forgotten-text.js";
+import { type OldText, rewrittenRange } from "../sameness/rewritten-range.js";
+import type { Repeat } from "../segments/segment-format.js";
+import type { CopierContext } from "../streams/copier.js";
+import type { StreamCopy } from "../streams/stream-copy.js";
+import { comparedText } from "./edited-text.js";
+import { examineFile } from "./examine-file.js";
+import type { FileTracker } from "./file-tracker.js";
+import { ROTATION_MS, type StreamMatcher } from "./stream-matcher.js";
+import type { TrackedFile } from "./tracked-file.js";
+
+/** A temporary file is written within this time of its creation, whereas a log grows until it is rotated. */
+const WRITING_MS = 60_000;
+/** Files that are created this close together may be found in either order. */
+const BIRTH_MARGIN_MS = 1_000;
+
+export interface Takeover {
+  readonly file: TrackedFile;
+  /** Whether the file awaits a new stream. Otherwise, its log is `off`, and its stream has what was already stored. */
+  readonly startsOver: boolean;
+  /** The stream that it had under its former name. */
+  readonly former: StreamCopy | undefined;
+}
+
+const logOf = (file: TrackedFile): string => (file.copy?.stream ?? file).log;
+
+const isWrittenAtOnce = ({ copy, stat }: TrackedFile): boolean =>
+  (copy?.stream ?? stat).mtimeMs - stat.birthtimeMs < WRITING_MS;
+
+export class Takeovers {
+  /** The files that have appeared at their path since the last call of {@link decide}. */
+  readonly arrivals = new Set<TrackedFile>();
+  readonly #context: CopierContext;
+  readonly #tracker: FileTracker;
+  readonly #matcher: StreamMatcher;
+  /** Until the first poll, the paths of the files that the last process saw but did not keep. */
+  #unkeptPaths: ReadonlySet<string>;
+
+  constructor(context: CopierContext, tracker: FileTracker, matcher: StreamMatcher) {
+    this.#context = context;
+    this.#tracker = tracker;
+    this.#matcher = matcher;
+    this.#unkeptPaths = new Set(context.state.unkept?.map(({ path }) => path));
+  }
+
+  /** Call it after each poll, before any text is read. */
+  async *decide(): AsyncGenerator<Takeover> {
+    const byName = this.arrivals.size === 0 ? undefined : this.#filesByName();
+    for (const file of this.arrivals) {
+      this.arrivals.delete(file);
+      const others = (name: string): readonly TrackedFile[] => byName?.get(name)?.filter((one) => one !== file) ?? [];
+      const takeover = await this.#decideOn(file, others).catch((error: unknown) =>
+        this.#tracker.reportProblem(`"${file.path}" cannot be read: ${messageOf(error)}`),
+      );
+      if (takeover !== undefined) yield takeover;
+    }
+    if (this.#tracker.isMounted) this.#unkeptPaths = new Set();
+  }
+
+  /** Groups the files by their log, and those that are gone also by their last path. */
+  #filesByName(): ReadonlyMap<string, readonly TrackedFile[]> {
+    const groups = new Map<string, TrackedFile[]>();
+    for (const file of this.#tracker.files) {
+      for (const name of new Set([file.log, file.isListed ? file.log : file.path]))
+        if (groups.get(name)?.push(file) === undefined) groups.set(name, [file]);
+    }
+    return groups;
+  }
+
+  async #decideOn(file: TrackedFile, others: (name: string) => readonly TrackedFile[]): Promise<Takeover | undefined> {
+    const { path, log: first, isRotated } = file;
+    const [isRenamed, family] = [first !== path, unrotatedPath(path)];
+    if (isRenamed && isRotated && family === unrotatedPath(first)) return undefined;
+    const replaced = others(path).toReversed();
+    // The log may have been rotated before the keeper saw that it was replaced.
+    const rotated = isRenamed && isRotated ? others(family).filter(({ isListed }) => !isListed) : [];
+    for (const old of [...replaced, ...rotated]) {
+      const place = replaced.includes(old) ? path : family;
+      // A renamed log has the rule of its first name.
+      const log = this.#context.globOf(logOf(old)) === this.#context.globOf(place) ? place : logOf(old);
+      if (log === first) continue;
+      const isTemporary = isRenamed && old.log === path && this.#looksTemporary(file, old, others(first));
+      if (isTemporary || (await this.#isNewVersion(file, old, others(first).length === 0)))
+        return this.#takeOver(file, log, place, old);
+    }
+    const wasUnkept = isRenamed && replaced.length === 0 && this.#unkeptPaths.has(path);
+    return wasUnkept && this.#looksTemporary(file, undefined, others(first))
+      ? this.#takeOver(file, path, path, undefined)
+      : undefined;
+  }
+
+  /** Tells a temporary file from a log that is rotated, as from `current` to `previous`. `namesakes` have had its first name too. */
+  #looksTemporary(file: TrackedFile, old: TrackedFile | undefined, namesakes: readonly TrackedFile[]): boolean {
+    const { log, path, foundAtMs, stat } = file;
+    const isRotatedName = isRotatedPath(path) && old?.path !== path;
+    if (isRotatedName || namesakes.length > 0 || isNamedAfter({ log, path: log }, path)) return false;
+    const bornAfterMs = Math.max(this.#context.state.sinceMs, (old?.stat.birthtimeMs ?? 0) + BIRTH_MARGIN_MS);
+    const isLater = (old !== undefined && foundAtMs > old.foundAtMs + 1) || stat.birthtimeMs >= bornAfterMs;
+    return isLater && isWrittenAtOnce(file);
+  }
+
+  /** The file `isAlone` if no other has had its first name. */
+  async #isNewVersion(file: TrackedFile, old: TrackedFile, isAlone: boolean): Promise<boolean> {
+    let isUnreadable = false;
+    const oldText = await this.#textOf(old, () => {
+      isUnreadable = true;
+    });
+    const text = oldText && this.#tracker.open(file) ? await this.#textOf(file) : undefined;
+    if (oldText === undefined || text === undefined) return false;
+    const range = await rewrittenRange(oldText, text, (old.copy ?? file.copy)?.recordFormat ?? "plain");
+    if (range !== undefined && range.cause === undefined) return true;
+    // The runs of a job are alike too, so only its times tell a temporary file from them.
+    const isYoung = this.#context.clock.wallMs() - file.stat.birthtimeMs < ROTATION_MS;
+    return (range !== undefined || isUnreadable) && !file.isRotated && (isYoung || (isAlone && isWrittenAtOnce(file)));
+  }
+
+  /** With `onUnreadable`, the segments stand in for a file that is gone. */
+  async #textOf({ text, stat, copy }: TrackedFile, onUnreadable?: () => void): Promise<OldText | undefined> {
+    if (onUnreadable !== undefined && copy !== undefined) return this.#matcher.textOf(copy, onUnreadable);
+    const examined = text && (await examineFile(text, stat.size, { isFresh: false, isKeptVerbatim: () => false }));
+    return text && typeof examined === "object" ? await comparedText(text, stat.size, examined.coding) : undefined;
+  }
+
+  /** `place` is the path at which the file has replaced `old`. */
+  #takeOver(file: TrackedFile, log: string, place: string, old: TrackedFile | undefined): Takeover {
+    const { clock } = this.#context;
+    const { copy: former, log: temporary } = file;
+    const hasForgotten =
+      old?.copy !== undefined &&
+      (old.copy.stream.forgotten ?? this.#matcher.forgottenInOriginalsOf(old.copy)[0]) !== undefined;
+    const copies = former === undefined ? [] : [former, ...this.#earlierCopiesOf(former)];
+    for (const copy of copies) copy.discardUncommitted();
+    const isStored = copies.some((copy) => copy.sealedFrames().length > 0);
+    const isOff = this.#context.isOff(log);
+    [file.log, file.replaced] = [log, { place, copy: old?.copy }];
+    if (isStored && (isOff || hasForgotten)) this.#context.onTemporaryCopy({ log, temporary, hasForgotten });
+    if (isStored && isOff && !hasForgotten) {
+      for (const copy of copies) copy.update({ log, path: file.path, copiedAs: temporary });
+      return { file, startsOver: false, former };
+    }
+    for (const copy of copies) this.#withdraw(copy, file.origin, hasForgotten);
+    this.#tracker.open(file);
+    file.release();
+    file.role = { kind: "new" };
+    [file.seenAtMs, file.changedAtMs, file.readAtMs] = [clock.nowMs(), clock.nowMs(), this.#context.horizonMs(log)];
+    return { file, startsOver: true, former };
+  }
+
+  /** A node that has lost its positions copies a file again. */
+  #earlierCopiesOf({ stream: { log, repeats = [] } }: StreamCopy): readonly StreamCopy[] {
+    return repeats.flatMap(({ stream, bytes, isDoubtful }) => {
+      const copy = isDoubtful ? undefined : this.#context.table.find(stream);
+      return copy?.stream.log === log && copy.stream.path === log && bytes >= copy.keptBytes ? copy : [];
+    });
+  }
+
+  #withdraw(copy: StreamCopy, origin: string, hasForgotten: boolean): void {
+    const { table } = this.#context;
+    const { stream, keptBytes: end } = copy;
+    copy.update({
+      ...{ origin, end, isGone: true, repeats: undefined, fingerprint: undefined, startHash: undefined },
+      omitted: forgottenRanges(stream, copy.sealedFrames()),
+      rewritten: { start: 0, end },
+      withdrawn: hasForgotten ? "forgotten" : "replaced",
+    });
+    const isLink = (repeat: Repeat): boolean => repeat.stream === stream.id;
+    for (const other of table.filter(({ repeats = [] }) => repeats.some(isLink)))
+      table.open(other).update({ repeats: other.repeats?.filter((repeat) => !isLink(repeat)) });
+  }
+}

@@ -1,0 +1,34 @@
+/** Erases the frames of withdrawn streams from the segments. See `Stream.withdrawn`. */
+
+import { withoutSamples } from "../sameness/forgotten-text.js";
+import type { Segment, SegmentSet } from "../segments/segment-set.js";
+import type { WrittenSegment } from "../segments/write-segment.js";
+import type { SegmentStore } from "../stores/segment-store.js";
+import { rewriteSegment } from "./rewrite-segment.js";
+
+const ALL_TEXT = [{ start: 0, end: Number.POSITIVE_INFINITY }];
+
+export interface Erasure {
+  readonly segment: Segment;
+  /** Whether it may have forgotten records, so that no earlier copy may stay for running jobs. */
+  readonly hasForgotten: boolean;
+  /** Writes its next revision. Throws if it is damaged, or if the store fails. */
+  write(store: SegmentStore): Promise<WrittenSegment>;
+}
+
+/** Returns the erasure of one segment that `isUsable`, or undefined if none has withdrawn text. */
+export function nextErasure(set: SegmentSet, isUsable: (segment: Segment) => boolean): Erasure | undefined {
+  const withdrawn = [];
+  for (const kept of set.streams.unpacked)
+    if (kept.stream.withdrawn !== undefined && kept.allFrames.size > 0) withdrawn.push(kept);
+  const segment = withdrawn.flatMap(({ allFrames }) => [...allFrames].map((frame) => frame.segment)).find(isUsable);
+  if (segment === undefined) return undefined;
+  const removals = new Map(withdrawn.map(({ stream }) => [stream.id, ALL_TEXT]));
+  const rangesOf = (id: string): typeof ALL_TEXT => removals.get(id) ?? [];
+  return {
+    segment,
+    hasForgotten: withdrawn.some(({ stream }) => stream.withdrawn === "forgotten"),
+    write: (store) =>
+      rewriteSegment(segment, { removals, allowsHoles: true, revise: (one) => withoutSamples(one, rangesOf) }, store),
+  };
+}
