@@ -3,6 +3,7 @@ import { AlertLedger, type Notification } from "../check/soak/alert-ledger.js";
 import { type Checkup, DoctorLedger } from "../check/soak/doctor-ledger.js";
 import { type Answer, Ledger, RECOVERY_MS, type Row, type Selection } from "../check/soak/ledger.js";
 import { type Finding, type Line, NOISE, urlOf } from "../check/soak/model.js";
+import { planOf } from "../check/soak/plan.js";
 import { TailLedger } from "../check/soak/tail-ledger.js";
 
 const START_MS = Date.UTC(2026, 2, 2);
@@ -14,12 +15,13 @@ describe("An answer about lines 1 to 3", () => {
   const rows = (...keys: number[]): Row[] => keys.map((key) => ({ node: "bert", key, count: 1 }));
   const gap = { node: "bert", file: "app:a.log.1", fromMs: at(2), toMs: at(2) };
   const absent = (keptUntilMs = 0): Answer["absent"] => [{ node: "bert", keptUntilMs }];
-  type Case = Partial<Answer & Selection> & { readonly backAtMs?: number; readonly retentionMs?: number };
+  type Case = Partial<Answer & Selection & Readonly<Record<"backAtMs" | "retentionMs" | "rotatedAtMs", number>>>;
 
-  function judge({ backAtMs, retentionMs = 600_000, ...given }: Case): string[] {
+  function judge({ backAtMs, retentionMs = 600_000, rotatedAtMs = at(2), ...given }: Case): string[] {
     const ledger = new Ledger(retentionMs);
     for (const n of [0, 1, 2, 3, 4]) ledger.add(line(n));
     ledger.beginOutage("cleo", at(0));
+    ledger.rotations.push({ fromMs: rotatedAtMs, toMs: rotatedAtMs });
     if (backAtMs !== undefined) ledger.beginOutage("bert", at(0)).toMs = backAtMs;
     const selection: Selection = {
       source: "app",
@@ -37,6 +39,11 @@ describe("An answer about lines 1 to 3", () => {
   test.each<[string, Case]>([
     ["is exact", { rows: rows(1, 2, 3) }],
     ["reports a gap for its loss", { rows: rows(1, 3), gaps: [gap] }],
+    [
+      "reports a gap for an outage",
+      { gaps: [{ ...gap, fromMs: at(0), toMs: at(9) }], rotatedAtMs: at(30), backAtMs: at(9) },
+    ],
+    ["reports a gap for an unread file", { rows: rows(1, 2, 3), gaps: [{ ...gap, fromMs: at(2 - 600) }] }],
     ["names a node that is down", { absent: absent(), backAtMs: at(70) }],
     ["has what a down node kept", { rows: rows(1, 2), absent: absent(at(3)), backAtMs: at(70) }],
     ["lacks an expired line", { rows: rows(2, 3), retentionMs: 60_000 }],
@@ -55,6 +62,7 @@ describe("An answer about lines 1 to 3", () => {
     ["has a gap at another time", "unreported loss", { rows: rows(1), gaps: [gap] }],
     ["has a gap on another node", "unreported loss", { rows: rows(1, 3), gaps: [{ ...gap, node: "cleo" }] }],
     ["has a gap in another file", "unreported loss", { rows: rows(1, 3), gaps: [{ ...gap, file: "app:b.log" }] }],
+    ["has a gap without a cause", "unreported loss", { rows: rows(1, 3), gaps: [gap], rotatedAtMs: at(30) }],
     ["silently omits a down node", "unreported loss", { backAtMs: at(70) }],
     ["lacks what a down node kept", "unreported loss", { rows: rows(1), absent: absent(at(3)), backAtMs: at(70) }],
     ["lacks the newest line", "unreported loss", { rows: rows(1, 2), cutOffMs: at(1) }],
@@ -62,6 +70,16 @@ describe("An answer about lines 1 to 3", () => {
     ["omits a node that has recovered", "omitted healthy node", { absent: absent(), backAtMs: at(59) - RECOVERY_MS }],
   ])("that %s is caught as: %s", (_, kind, given) => {
     expect(judge(given)).toEqual([kind]);
+  });
+
+  test.each([
+    [[], ["unreported loss", "false gap"]],
+    [[1, 2, 3], ["false gap"]],
+  ])("that has the lines %j and a gap for a whole short soak has the findings %j", (keys, kinds) => {
+    const { durationMs, retentionMs } = planOf(3, 1);
+    // The upgrade precedes the full load.
+    const gaps = [{ node: "bert", fromMs: at(60) - durationMs - 30_000, toMs: at(60) }];
+    expect(judge({ rows: rows(...keys), gaps, retentionMs, rotatedAtMs: at(30) })).toEqual(kinds);
   });
 
   test.each([

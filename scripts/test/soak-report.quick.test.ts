@@ -16,6 +16,7 @@ const attempts = (length: number, given: Partial<Attempt> = {}): Attempt[] =>
     isAnswered: true,
     isGood: true,
     isComplete: true,
+    omitsHealthyNode: false,
     rows: 1,
     ...given,
   }));
@@ -69,6 +70,19 @@ test.each<[string, Partial<Outcome>, string[]]>([
   expect(targets.filter(({ verdict }) => verdict !== "met").map(({ name }) => name)).toEqual(
     missed.map((part) => expect.stringContaining(part)),
   );
+});
+
+test.each([
+  [0, []],
+  [10, []],
+  [60, ["search answers with every healthy node"]],
+])("A short run in which %i of 60 searches omit a healthy node misses %j", (count, missed) => {
+  const searches = [...attempts(60 - count), ...attempts(count, { isGood: false, omitsHealthyNode: true })];
+  const targets = targetsOf({
+    ...{ plan: planOf(3, 1), startMs: 0, lines: 1, rotations: 1, tail: new TailLedger(), alerts: new AlertLedger() },
+    ...{ attempts: [...searches, ...OTHERS], findings: [], usage: [] },
+  });
+  expect(targets.filter(({ verdict }) => verdict === "MISSED").map(({ name }) => name)).toEqual(missed);
 });
 
 test.each([3, 17, 90])(

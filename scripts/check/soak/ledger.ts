@@ -7,6 +7,8 @@ import { clockText, type Finding, isNoise, type Line, type Source } from "./mode
 export const RECOVERY_MS = 10_000;
 /** A job may wait for a node throughout the longest fault. */
 export const MAX_REQUEST_MS = 120_000;
+/** A line can be lost only this close to a rotation or an outage: a keeper commits and uploads well within this time. */
+const AT_RISK_MS = { rotation: 5_000, outage: 30_000 };
 const EVIDENCE_ITEMS = 50;
 
 /** The lines that a query selects. */
@@ -62,6 +64,8 @@ interface Group {
 
 export class Ledger {
   readonly outages: Outage[] = [];
+  /** The runs of logrotate, each with the replacement of pods that follows it. */
+  readonly rotations: Period[] = [];
   /** When the rollback of each node with noise began. */
   readonly rollbacks = new Map<string, number>();
   readonly #retentionMs: number;
@@ -107,6 +111,7 @@ export class Ledger {
       line.timeMs > optionalUntilMs &&
       line.timeMs < selection.settledMs &&
       !isReportedMissing(line, answer) &&
+      !(isInGap(line, answer) && this.#wasAtRisk(line)) &&
       !isRefused(line);
     const faulty = new Map<Finding["kind"], Group[]>();
     for (const group of this.#groupsOf(selection, answer)) {
@@ -124,12 +129,33 @@ export class Ledger {
         evidence,
       };
     });
+    const overlong = answer.gaps.filter((gap) => this.#unexplainedMs(gap) > this.#retentionMs + AT_RISK_MS.outage);
+    if (overlong.length > 0)
+      findings.push({ kind: "false gap", atMs: period.fromMs, text: JSON.stringify(overlong[0]) });
     const healthy = answer.absent.map(({ node }) => node).filter((node) => !this.wasDown(node, period, RECOVERY_MS));
     if (healthy.length > 0)
       findings.push({ kind: "omitted healthy node", atMs: period.fromMs, text: healthy.join(", ") });
     if (answer.inBucket?.length && !this.wasDown("bucket", period, RECOVERY_MS))
       findings.push({ kind: "omitted healthy bucket", atMs: period.fromMs, text: JSON.stringify(answer.inBucket) });
     return findings;
+  }
+
+  /** A gap excuses the loss of a line only if something in the soak can have destroyed it. */
+  #wasAtRisk({ node, timeMs }: Line): boolean {
+    const isNear = ({ fromMs, toMs }: Period, marginMs: number): boolean =>
+      fromMs - marginMs <= timeMs && timeMs <= toMs + marginMs;
+    return (
+      this.rotations.some((rotation) => isNear(rotation, AT_RISK_MS.rotation)) ||
+      this.outages.some((outage) => outage.target === node && isNear(outage, AT_RISK_MS.outage))
+    );
+  }
+
+  /** Returns how much of a gap is outside the outages of its node. The lines of an unread file may be as old as the retention. */
+  #unexplainedMs({ node, fromMs, toMs }: LogGap): number {
+    const overlapOf = (outage: Period): number =>
+      Math.max(0, Math.min(toMs, outage.toMs) - Math.max(fromMs, outage.fromMs));
+    const outages = this.outages.filter(({ target }) => target === node);
+    return outages.reduce((restMs, outage) => restMs - overlapOf(outage), toMs - fromMs);
   }
 
   #groupsOf(selection: Selection, { rows }: Answer): Iterable<Group> {
@@ -157,19 +183,23 @@ function faultOf({ lines, rows }: Group, isRequired: (line: Line) => boolean): F
   return rows.length > 1 || (rows[0]?.sum ?? sum) !== sum ? "wrong answer" : undefined;
 }
 
-function isReportedMissing(line: Line, { absent, gaps, evicted = [], inBucket = [] }: Answer): boolean {
-  const { node, source, file, timeMs } = line;
-  // nginx rounds its timestamps down to a second.
-  const latestMs = source === "web" ? timeMs + 999 : timeMs;
+/** nginx rounds its timestamps down to a second. */
+const latestMsOf = ({ source, timeMs }: Line): number => (source === "web" ? timeMs + 999 : timeMs);
+
+function isReportedMissing(line: Line, { absent, evicted = [], inBucket = [] }: Answer): boolean {
+  const { node, timeMs } = line;
   return (
-    absent.some((one) => one.node === node && latestMs >= one.keptUntilMs) ||
+    absent.some((one) => one.node === node && latestMsOf(line) >= one.keptUntilMs) ||
     inBucket.some((one) => one.node === node && timeMs <= one.untilMs) ||
-    (isNoise(line) && evicted.some(({ fromMs, toMs }) => fromMs <= timeMs && timeMs <= toMs)) ||
-    gaps.some(
-      (gap) => gap.node === node && gap.fromMs <= latestMs && timeMs <= gap.toMs && (gap.file ?? file).startsWith(file),
-    )
+    (isNoise(line) && evicted.some(({ fromMs, toMs }) => fromMs <= timeMs && timeMs <= toMs))
   );
 }
+
+const isInGap = (line: Line, { gaps }: Answer): boolean =>
+  gaps.some(
+    ({ node, file = line.file, fromMs, toMs }) =>
+      node === line.node && fromMs <= latestMsOf(line) && line.timeMs <= toMs && file.startsWith(line.file),
+  );
 
 function groupText({ lines, rows }: Group): string {
   const [line] = lines;

@@ -34,6 +34,7 @@ export const VIOLATION_KINDS = [
   "wrong answer",
   "doubled line",
   "unreported loss",
+  "false gap",
   "missed alert",
   "false alert",
   "wrong diagnosis",

@@ -23,6 +23,8 @@ export interface Attempt {
   /** Answered without any finding. */
   readonly isGood: boolean;
   readonly isComplete: boolean;
+  /** Whether its answer omits a node that had no fault. */
+  readonly omitsHealthyNode: boolean;
   readonly rows: number;
 }
 
@@ -95,6 +97,7 @@ export class Recorder {
       isAnswered: typeof outcome !== "string",
       isGood: findings.length === 0,
       isComplete,
+      omitsHealthyNode: findings.some((finding) => finding.kind === "omitted healthy node"),
       rows,
     };
     this.attempts.push(attempt);

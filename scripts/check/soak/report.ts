@@ -85,8 +85,16 @@ function correctnessTargets(outcome: Outcome): readonly Target[] {
   // Without this, a run in which they all fail would have no wrong answer.
   const answered = (name: string, attempts: readonly Attempt[]): Target =>
     target(name, "most", shareText(attempts, isAnswered), 2 * attempts.filter(isAnswered).length > attempts.length);
+  // An overloaded machine makes a node miss some requests, but not most.
+  const withAllNodes = (kind: Attempt["kind"]): Target => {
+    const answers = attemptsOf(outcome, kind).filter(isAnswered);
+    const hasAll = ({ omitsHealthyNode }: Attempt): boolean => !omitsHealthyNode;
+    const holds = 2 * answers.filter(hasAll).length >= answers.length;
+    return target(`${kind} answers with every healthy node`, "half", shareText(answers, hasAll), holds);
+  };
   return [
     ...violations,
+    ...(["search", "job"] as const).map(withAllNodes),
     ...(["search", "job", "dashboard", "doctor"] as const).map((kind) =>
       answered(`${kind} requests answered`, attemptsOf(outcome, kind)),
     ),

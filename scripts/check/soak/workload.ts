@@ -81,7 +81,13 @@ export class Workload {
     this.#thinned("webRequest", EVERY_MS.request, () => Promise.all(NODE_NAMES.map((node) => traffic.request(node))));
     // A gap is dated by its arrival, so this outlasts the other timers.
     setInterval(() => this.#collectGaps(), 1_000).unref();
-    this.every(plan.rotateEveryMs, () => traffic.rotate().then(() => recorder.event("rotated the logs", false)));
+    this.every(plan.rotateEveryMs, async () => {
+      const rotation = { fromMs: Date.now(), toMs: Number.POSITIVE_INFINITY };
+      recorder.ledger.rotations.push(rotation);
+      await traffic.rotate();
+      rotation.toMs = Date.now();
+      recorder.event("rotated the logs", false);
+    });
     const ui = await startConsole(processes, ["--node", fleet.addresses(2)]);
     await this.#startAlerts();
     this.#repeat("search", firstMs, drawSearch);
