@@ -74,13 +74,14 @@ export class NewFiles {
   /** Attaches the file to the missing file that it continues, if there is one. */
   #continue(entry: ListedFile, missing: readonly FollowedFile[]): boolean {
     // A file that is still open is continued only by its replacement, as rsync makes one.
-    const isReplaced = ({ missing, position }: FollowedFile): boolean =>
-      missing !== undefined && position.path === entry.path && position.headBytes === CHECKED_BYTES;
+    const isReplaced = ({ position }: FollowedFile): boolean => position.path === entry.path;
     const candidates = missing.filter((file) => (file.isLost || isReplaced(file)) && mayContinue(file, entry));
     const text = candidates.length === 0 ? undefined : this.#follower.open(entry);
     if (text === undefined) return false;
     const head = text.read(0, CHECKED_BYTES);
-    const file = candidates.find((one) => one.hasHead(head) && one.fitOf(text) === "continues");
+    const file = candidates.find(
+      (one) => one.hasHead(head) && one.fitOf(text) === "continues" && !isRerun(one, entry, head),
+    );
     if (file === undefined) {
       text.close();
       return false;
@@ -250,6 +251,14 @@ function mayContinue({ position, wasTruncated }: FollowedFile, { path, relation 
   const isRelated = relation === "nearby" || unrotatedPath(path) === unrotatedPath(position.path);
   return isRelated || position.headBytes === CHECKED_BYTES;
 }
+
+/** A job that has just run again leaves the same short text without a time of day, and with a later mtime. */
+const isRerun = ({ isLost, state, position }: FollowedFile, { stat }: ListedFile, head: Buffer): boolean =>
+  !isLost &&
+  position.headBytes < CHECKED_BYTES &&
+  stat.size === state?.size &&
+  stat.mtimeMs > state.mtimeMs &&
+  !/\d\d:\d\d|\d{10}/.test(head.toString("latin1"));
 
 /** A copy does not receive the lines of the log's writer. After resuming, another inode may also be the same file. */
 const isCopyOf = ({ state }: FollowedFile, { relation }: ListedFile): boolean =>

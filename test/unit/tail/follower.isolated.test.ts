@@ -124,6 +124,30 @@ describe("a follower", () => {
     expect([reader.text, reader.gaps]).toEqual(["late\n", []]);
   });
 
+  it.each([
+    ["a longer text", "before\nafter\n", "after\n"],
+    ["another text", "other\nafter\n", "other\nafter\n"],
+    ["the same text, as after a job's next run", "before\n", "before\n"],
+  ])("reads what is new if a short file is replaced by %s", async (_, text, expected) => {
+    const reader = await follow(log);
+    writeFileSync(join(directory, ".new"), text);
+    utimesSync(join(directory, ".new"), new Date(), new Date(Date.now() + 1_000));
+    renameSync(join(directory, ".new"), log);
+    await reader.settle();
+    expect([reader.text, reader.gaps]).toEqual([expected, []]);
+  });
+
+  it("reads each line once if a short file is delivered again and again", async () => {
+    const reader = await follow(directory);
+    for (const count of [1, 2, 2, 3]) {
+      writeFileSync(join(directory, ".new"), ["10:00:01 a\n", "10:00:02 b\n", "10:00:03 c\n"].slice(0, count).join(""));
+      renameSync(join(directory, ".new"), join(directory, "copy.log"));
+      await reader.poll();
+    }
+    await reader.settle();
+    expect([reader.text, reader.gaps]).toEqual(["10:00:01 a\n10:00:02 b\n10:00:03 c\n", []]);
+  });
+
   it("reads the rest of a truncated file from its copy, and shows a gap", async () => {
     const reader = await follow(directory);
     appendFileSync(log, "one\n");
