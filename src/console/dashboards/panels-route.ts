@@ -8,7 +8,6 @@ import type { QueryClient, Snapshot } from "../../client/query-client.js";
 import { checkSearch, parseSearch } from "../../engine/front/search.js";
 import type { Dashboard } from "../../job/dashboard.js";
 import { covers, type Extent } from "../../job/extent.js";
-import { failureOf } from "../../service/failure.js";
 import { type BodyOf, indexes, object, required, SELECTION, text, textsByName } from "../../service/parameters.js";
 import { type Emit, route } from "../../service/route.js";
 import { optionsOf, type Scope } from "../../service/scope.js";
@@ -18,6 +17,7 @@ import { definitionOf } from "./definitions.js";
 import type { PanelsEvent } from "./model.js";
 import { inputsNamed } from "./named-inputs.js";
 import { panelErrorEvent } from "./panel-event.js";
+import { withSnapshotRetries } from "./snapshot-retries.js";
 import { emitSourcePanels, type NumberedPanel, type SourceRequest, scannedBy } from "./source-panels.js";
 import { expectedFrame, type FrameRequest, frameOf, type TimeFrame } from "./time-frame.js";
 
@@ -31,9 +31,6 @@ const PANELS = {
   variables: textsByName("The selected value of each variable."),
   compare: text("Also compute each panel for the range that is this much earlier, such as 1d."),
 };
-
-/** A file that is rotated during a scan, or a node that stops, fails one snapshot but not the next. */
-const MAX_SNAPSHOTS = 2;
 
 /** The local clients of this worker's latest request, by their inputs. Each keeps the groups of its queries. */
 let latest = { request: "", clients: new Map<string, QueryClient>() };
@@ -127,15 +124,13 @@ class PanelsRun {
 
   async #emitSource(sources: readonly string[], request: SourceRequest): Promise<void> {
     const pending = (): readonly NumberedPanel[] => request.panels.filter(({ index }) => this.#pending.has(index));
-    for (let snapshots = 1; ; snapshots += 1) {
-      try {
-        return await this.#readSource(await this.#clientOf(sources), { ...request, panels: pending() });
-      } catch (error) {
-        if (snapshots < MAX_SNAPSHOTS && failureOf(error).status !== 403) continue;
-        await this.#fixFrame(expectedFrame(this.#times));
-        for (const { index } of pending()) await this.#emit(panelErrorEvent(index, error));
-        return;
-      }
+    try {
+      await withSnapshotRetries(async () =>
+        this.#readSource(await this.#clientOf(sources), { ...request, panels: pending() }),
+      );
+    } catch (error) {
+      await this.#fixFrame(expectedFrame(this.#times));
+      for (const { index } of pending()) await this.#emit(panelErrorEvent(index, error));
     }
   }
 

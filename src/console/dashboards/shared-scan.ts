@@ -46,10 +46,16 @@ const shifted = ({ sinceMs, untilMs }: Interval, ms: number): Interval => ({
   untilMs: untilMs - ms,
 });
 
+/** Whether a file has changed since the snapshot was taken. */
+export function isChangedInput(error: unknown): boolean {
+  const { code, causeCode, cause }: Readonly<Partial<Record<"code" | "causeCode" | "cause", unknown>>> = Object(error);
+  return causeCode === "INPUT_CHANGED" || code === "changed" || (cause !== undefined && isChangedInput(cause));
+}
+
 /** Whether an error concerns the logs or the cluster, and so would recur in every query of the snapshot. */
 function endsSnapshot(error: unknown): boolean {
-  const { code, causeCode }: { readonly code?: unknown; readonly causeCode?: unknown } = Object(error);
-  return causeCode === "INPUT_CHANGED" || code === "changed" || code === "unreachable" || code === "unavailable";
+  const { code }: { readonly code?: unknown } = Object(error);
+  return isChangedInput(error) || code === "unreachable" || code === "unavailable";
 }
 
 export class SharedScan {
