@@ -4,7 +4,7 @@ import { shortDuration } from "../base/duration.js";
 import { Evictions } from "./evictions.js";
 import { GlobRules } from "./glob-rules.js";
 import type { KeeperOptions } from "./keeper-options.js";
-import { type AllLimits, mergedBytesOf, retainedSegment, retentionAt } from "./retention.js";
+import { type AllLimits, mergedBytesOf, retainedByGlob, retainedSegment, retentionAt } from "./retention.js";
 import { withoutSamples } from "./sameness/forgotten-text.js";
 import { summaryOf } from "./segments/node-summary.js";
 import { FIRST_PROVISIONAL_COMMIT } from "./segments/provisional-segments.js";
@@ -159,6 +159,19 @@ export class Commits {
     return rule === undefined ? frame : { ...frame, rule: rule.glob };
   }
 
+  /** A segment that is lost stays named, so that its gap lasts as long as its lines would have. */
+  #retainedWith(frames: readonly EncodedFrame[]): Pick<KeeperState, "retained" | "retainedByGlob"> {
+    const { segments, lost } = this.#options.archive.set;
+    const bytesOf = (glob?: string): number =>
+      frames.reduce((sum, { rule, storedBytes }) => sum + ((glob ?? rule) === rule ? storedBytes : 0), 0);
+    const found = this.rules.stored && retainedByGlob(segments, this.limits, bytesOf, this.#time);
+    const byGlob = new Map([...(found ?? []), ...(lost.retainedByGlob ?? [])].map((one) => [one.glob, one]));
+    return {
+      retained: lost.retained ?? retainedSegment(segments, this.limits, bytesOf(), this.#time),
+      retainedByGlob: byGlob.size === 0 ? undefined : [...byGlob.values()],
+    };
+  }
+
   /** Unless the destination `isConnected`, the segment may be provisional. A commit that `isExtra` does not delay the next. Throws if the store fails. */
   async write(copier: Copier, isConnected: boolean, isExtra = false): Promise<void> {
     const { source, node, zone, archive, local, ageMs, owner } = this.#options;
@@ -175,10 +188,7 @@ export class Commits {
     );
     this.#retention = retentionAt(this.#retention, ageMs, this.#time.nowMs());
     await this.#table.commit(async ({ frames, index, streams, gaps }) => {
-      const newBytes = frames.reduce((sum, { storedBytes }) => sum + storedBytes, 0);
-      const retained = isProvisional
-        ? undefined
-        : (archive.set.lostStart ?? retainedSegment(archive.set.segments, this.limits, newBytes, this.#time));
+      const withRules = frames.map((frame) => this.#withRule(frame));
       const next = { frames, streams, gaps, startMs: nowMs, endMs: nowMs, watermarkMs: this.watermarkMs };
       const summary =
         isConnected && archive.stores.remote !== undefined
@@ -205,7 +215,7 @@ export class Commits {
           sinceMs: this.#sinceMs,
           retention: this.#retention,
           ...this.#savedOf(copier),
-          retained,
+          ...(!isProvisional && this.#retainedWith(withRules)),
           owner,
           summary,
         },
@@ -214,7 +224,7 @@ export class Commits {
         await writeSegment(
           local,
           withoutSamples(header, (id) => this.#table.erasedRanges(id)),
-          frames.map((frame) => this.#withRule(frame)),
+          withRules,
           () => index,
         ),
       );

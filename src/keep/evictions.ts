@@ -83,12 +83,12 @@ export class Evictions {
     return { first: this.#set.segments[0]?.first ?? 1, lines: this.all };
   }
 
-  /** Continues from the newest segment. */
+  /** Continues from the newest state, and from the latest records, which a thinned segment may have instead. */
   resume(
     { evicted, retention: { ageMs }, sinceMs }: KeeperState,
     { maxBytes, globs = [] }: Pick<KeeperOptions, "maxBytes" | "globs">,
   ): void {
-    const { first = 1, lines: stored = [] } = evicted ?? {};
+    const [first, stored] = [evicted?.first ?? 1, this.#set.evictions];
     const { rules = [] } = this.#set.segments.at(-1) ?? {};
     const hasNewRule = globs.some(({ glob }) => !rules.some((rule) => rule.glob === glob));
     const lines = stored.map((one) => (hasNewRule && one.glob === undefined ? { ...one, predatesRule: true } : one));
@@ -104,6 +104,17 @@ export class Evictions {
     const times = { fromMs: Math.min(sinceMs, toMs - ageMs), toMs, expiresMs: toMs + ageMs };
     const limit = { maxBytes: Math.min(maxBytes, 2 * storedBytes), evictedMs: segments.at(-1)?.endMs ?? toMs };
     this.#groups = grouped([...this.#groups, { prefix: "", ...times, ...limit }]);
+  }
+
+  /** Adds the records of the segments that have turned up since the start, as when a new machine reaches its bucket. */
+  adoptStored(): void {
+    const stored = this.#set.evictions;
+    for (const one of stored) {
+      const own = one.stream === undefined ? undefined : this.#byStream.get(one.stream);
+      if (one.stream !== undefined) this.#byStream.set(one.stream, own === undefined ? one : joined(one, own));
+      this.latestMs = Math.max(this.latestMs ?? 0, one.evictedMs);
+    }
+    this.#groups = grouped([...stored.filter(({ stream }) => stream === undefined), ...this.#groups]);
   }
 
   /** Call it before retention removes the frames. Those that have reached their age are ignored. */

@@ -66,9 +66,12 @@ export class GlobRules {
     return { ageMs, maxBytes, storedBytes: this.#set.usage.get(glob) ?? 0 };
   }
 
+  /** A rule that is `off` and has no frames has an age of 0. */
   statusesOf(all: AllLimits): readonly RuleStatus[] {
     const unmatched = this.#unmatched;
-    return [{ ...all, glob: SOURCE_RULE }, ...(this.stored ?? [])].map(({ glob, ageMs, maxBytes }) => ({
+    const stored = this.stored ?? [];
+    const off = this.#configured.filter(({ glob, ageMs }) => ageMs === 0 && !stored.some((one) => one.glob === glob));
+    return [{ ...all, glob: SOURCE_RULE }, ...stored, ...off].map(({ glob, ageMs, maxBytes }) => ({
       glob,
       ageMs,
       maxBytes: Number.isFinite(maxBytes) ? maxBytes : undefined,

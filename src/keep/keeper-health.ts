@@ -14,6 +14,9 @@ import { dailyBytesOf, usedSpaceOf } from "./space-use.js";
 /** A loss is reported for this long. */
 const RECENT_MS = DAY_MS;
 
+/** How long a report waits for the listings and checks of segments. They go on, and the next report has their results. */
+const STORES_MS = 1_500;
+
 type Quota = Omit<KeepQuota, "isEvicting" | "capacityBytes">;
 
 function quotasOf({ rules }: KeeperStatus, { archive, clock }: Keeper["options"]): readonly Quota[] {
@@ -26,9 +29,24 @@ function uploadLagMs({ archive, clock }: Keeper["options"], { problems }: Keeper
   return oldest === undefined ? 0 : clock.wallMs() - oldest.startMs;
 }
 
+/** Returns `fallback()` if the stores fail or are slow, which is reported in other ways. */
+function orAfterTimeout<Result>(work: Promise<Result>, keeper: Keeper, fallback: () => Result): Promise<Result> {
+  return new Promise((resolve) => {
+    const cancel = keeper.options.clock.setTimer(STORES_MS, () => resolve(fallback()));
+    void work.then(resolve, () => resolve(fallback())).finally(cancel);
+  });
+}
+
 /** A user who may read only part of the source gets no name or size of the rest. Throws if the disk cannot be examined. */
 export async function keeperHealth(keeper: Keeper, rights: Sources): Promise<KeeperHealth> {
-  const { set, stores } = await keeper.loadedArchive();
+  const archive = await keeper.loadedArchive();
+  const { set, stores } = archive;
+  const isListed = keeper.unlistedReason === undefined;
+  const [damagedSegment] = await Promise.all([
+    orAfterTimeout(keeper.damage.find(), keeper, () => keeper.damage.known),
+    orAfterTimeout(archive.checkLocal(), keeper, () => undefined),
+    isListed && orAfterTimeout(archive.sync(true), keeper, () => undefined),
+  ]);
   const { status, options } = keeper;
   const { source, local, minFreeShare, clock, delayMs } = options;
   const permitted = permittedGlobs(rights, source);
@@ -53,6 +71,9 @@ export async function keeperHealth(keeper: Keeper, rights: Sources): Promise<Kee
   const lost = status.gaps.flatMap(({ kind, path, toMs }) =>
     kind === "paused" && path !== undefined && matches(path) && clock.wallMs() - toMs < RECENT_MS ? path : [],
   );
+  // A segment without a footer is not missing, and one that is not on this machine may be in an unlisted destination.
+  const isKnown = isListed && set.unreadable.size === 0;
+  const missing = isKnown ? status.gaps.filter(({ kind }) => kind === "segment-missing") : [];
   const { storedBytes, oldestMs } = permitted === undefined ? status : used;
   return {
     ...{ source, delayMs, storedBytes, oldestMs, quotas },
@@ -64,6 +85,8 @@ export async function keeperHealth(keeper: Keeper, rights: Sources): Promise<Kee
     largest: [...used.largest],
     largestWithoutQuota: [...used.largestWithoutQuota],
     lostFiles: lost.length,
-    damagedSegment: [...set.unreadable.values()].find(({ problem }) => problem === "damaged")?.location ?? "",
+    damagedSegment: damagedSegment ?? "",
+    missingFromMs: missing[0]?.fromMs,
+    missingToMs: missing.at(-1)?.toMs,
   };
 }

@@ -14,6 +14,7 @@ import { Pause } from "./pause.js";
 import { Problems } from "./problems.js";
 import { totalBytesOf } from "./retention.js";
 import { joinSpans } from "./sameness/forgotten-text.js";
+import { DamageCheck } from "./segments/damage-check.js";
 import { renumberProvisional } from "./segments/provisional-segments.js";
 import type { SegmentArchive } from "./segments/segment-archive.js";
 import type { Eviction, ForgottenSpan } from "./segments/segment-format.js";
@@ -52,6 +53,7 @@ type Inspection<Input, Result> = (
 export class Keeper<Input extends Copier = Copier> {
   readonly options: KeeperOptions<Input>;
   readonly #clock: KeeperClock;
+  readonly damage: DamageCheck;
   readonly pods = new StreamPods();
   readonly #table: StreamTable;
   readonly #upkeep: Upkeep;
@@ -84,6 +86,7 @@ export class Keeper<Input extends Copier = Copier> {
     this.#table = new StreamTable(options.archive.set, options.parser, options.newStreamId);
     this.#problems = new Problems(options);
     this.options = options;
+    this.damage = new DamageCheck(options.archive);
     this.#pause = new Pause(options);
     this.#startedAtMs = options.clock.nowMs();
     this.#commits = new Commits(options, this.#table);
@@ -259,6 +262,7 @@ export class Keeper<Input extends Copier = Copier> {
           this.#commits.resetNumber();
           this.#isConnected = true;
           this.#copier?.reconcile();
+          if (this.#copier !== undefined) this.#commits.evictions.adoptStored();
         });
       });
       if (!this.#isConnected) await this.#sleep(RETRY_MS);

@@ -238,8 +238,9 @@ export class KeptCatalog implements SourceCatalog {
     else done(EMPTY_LISTING);
   }
 
-  open(file: ManifestFile, done: (outcome: OpenOutcome) => void, isCheck?: boolean): void {
+  open(file: ManifestFile, onOpened: (outcome: OpenOutcome) => void, isCheck?: boolean): void {
     const { source, generation, scanSize, encoding } = file;
+    const done = (outcome: OpenOutcome): void => onOpened(this.#withDamageReport(outcome, source));
     if (isKeptGeneration(generation)) {
       const key = [source, scanSize, encoding, generation].join("\0");
       void this.#openOnce(key, () =>
@@ -258,6 +259,15 @@ export class KeptCatalog implements SourceCatalog {
         );
     };
     this.#inner.open(file, orSegments, isCheck);
+  }
+
+  #withDamageReport(outcome: OpenOutcome, source: string): OpenOutcome {
+    const segments = typeof outcome === "string" ? undefined : outcome.locator.frames?.segments;
+    if (typeof outcome === "string" || segments === undefined) return outcome;
+    return {
+      ...outcome,
+      onDamaged: () => void this.#call("suspect", { source, paths: segments.map(({ path }) => path) }),
+    };
   }
 
   #openOnce(key: string, locate: () => Promise<OpenOutcome | Error>): Promise<OpenOutcome> {
@@ -320,8 +330,10 @@ export class KeptCatalog implements SourceCatalog {
     const kept = await this.#call("describe", { ...this.#ownRequest(request), ...listing });
     if (kept instanceof Error) return joinListings([own, keptFailure(kept.message)]);
     if (kept.isStale && attempt < MAX_LISTINGS) return await this.#describeOwn(request, attempt + 1);
-    for (const file of own.files) this.#remember(versionOf(request.source, file), kept.streamIds.get(file.path));
     const [replaced, recovered] = [new Set(kept.replaced), new Set<string | undefined>(kept.recovered)];
+    // A file that has just been rotated has no stream in this listing, but the jobs that listed it earlier need theirs now.
+    for (const file of own.files.filter(({ path }) => !replaced.has(path)))
+      this.#remember(versionOf(request.source, file), kept.streamIds.get(file.path));
     const remains = (file: FileDescription): boolean =>
       !(hasMoved(file) ? recovered.has(file.identity) : replaced.has(file.path));
     const notes = new Map(own.files.map(({ path, note }) => [path, note]));

@@ -166,6 +166,11 @@ export class KeptSources {
     return await Promise.all(permitted.map(([, keeper]) => keeperHealth(keeper, rights)));
   }
 
+  /** Records that a scan has found damage in one of the segments with these locators. */
+  async suspect({ source, paths }: { readonly source: string; readonly paths: readonly string[] }): Promise<void> {
+    this.#keepers.get(source)?.damage.suspect(paths);
+  }
+
   /** Replaces the known pods. */
   async setPods({ entries, unobserved }: KnownPods): Promise<void> {
     const table = new PodTable();
@@ -188,6 +193,8 @@ export class KeptSources {
       this.#filterOf(request),
       listing,
     );
+    // Retention must not delete the segments before the job opens them.
+    if (request.detail !== "names" && streams.length > 0) archive.usedAtMs = archive.clock.nowMs();
     const unread = new Set(replaced);
     const needsColumns = listing.files.every(({ path, identity }) => identity === undefined || unread.has(path));
     const kept = {

@@ -4,6 +4,7 @@ import { HOUR_MS } from "../base/time-units.js";
 import {
   type Frame,
   type KeeperState,
+  type RetainedSegment,
   type Retention,
   SOURCE_RULE,
   type StoredRule,
@@ -102,6 +103,29 @@ export function retainedSegment(
   // The newest segment may have been spared only for being the newest.
   if (segment === undefined || (expired === segments.length - 1 && segment.storedBytes > retainedBytesOf(tighter)))
     return undefined;
+  return retainedOf(segment);
+}
+
+/** Returns `KeeperState.retainedByGlob`, with the same margin. `newBytesOf` returns what the next commit adds to a glob. */
+export function retainedByGlob(
+  segments: readonly Segment[],
+  all: AllLimits,
+  newBytesOf: (glob: string) => number,
+  time: Ages,
+): NonNullable<KeeperState["retainedByGlob"]> {
+  const rules = (all.rules ?? []).map((rule) => {
+    const limits = limitsOf(all, rule.glob);
+    return { ...rule, maxBytes: limits.maxBytes - newBytesOf(rule.glob) - 3 * mergedBytesOf(limits) };
+  });
+  const expiry = expiryOf(segments, { ...all, rules }, time);
+  return rules.flatMap(({ glob, ...limits }) => {
+    const segment = segments.find((one) => one.shares.get(glob) && !expiry.get(one)?.has(glob));
+    const isSpared = segment === segments.at(-1) && (segment?.shares.get(glob) ?? 0) > retainedBytesOf(limits);
+    return segment === undefined || isSpared ? [] : { ...retainedOf(segment), glob };
+  });
+}
+
+function retainedOf(segment: Segment): RetainedSegment {
   const timed: readonly Pick<Frame, "times">[] =
     segment.times[0] > Number.NEGATIVE_INFINITY ? [segment] : segment.frames;
   const fromMs = timed.reduce((min, { times }) => Math.min(min, times?.[0] ?? min), segment.startMs);

@@ -103,6 +103,8 @@ export interface NarrowedFile {
  * rotation.
  */
 export interface OpenedFile {
+  /** Call it if a scan that included this file has found damaged data. */
+  readonly onDamaged?: () => void;
   readonly locator: Locator;
   readonly encoding?: Encoding;
   /** Keeps the locator valid until the returned function is called, even if the file is deleted. */

@@ -133,7 +133,9 @@ function keptSourceOf(source: string, keepers: readonly NodeKeeper[]): KeptSourc
   const sizes = new Map<string, number>();
   for (const { name, storedBytes } of keepers.flatMap(({ largest }) => largest))
     sizes.set(name, (sizes.get(name) ?? 0) + storedBytes);
-  const quotas = keepers.flatMap(({ node, quotas: own }) => own.map((quota) => ({ ...quota, node })));
+  const quotas = keepers.flatMap(({ node, quotas: own }) =>
+    own.flatMap((quota) => (quota.ageMs === 0 ? [] : { ...quota, node })),
+  );
   const retentionOf = (glob: string): Retention => {
     const same = quotas.filter((quota) => quota.glob === glob);
     const rates = same.flatMap(({ dailyBytes }) => dailyBytes ?? []);

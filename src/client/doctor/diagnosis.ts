@@ -17,6 +17,7 @@ export const SEVERITIES = {
   "node-restarting": "warning",
   "node-outdated": "warning",
   "keeping-behind": "warning",
+  "segment-missing": "warning",
   evicted: "warning",
   "disk-low": "warning",
   "notification-lost": "warning",

@@ -67,7 +67,7 @@ function evictionProblem(place: Place, { glob, ageMs, storedBytes }: KeepQuota, 
 
 /** `freeDisk` is that of the node, from 0 to 1. */
 export function keeperProblems(node: string, keeper: KeeperHealth, freeDisk: number): readonly Problem[] {
-  const { source, failures, quotas, lagMs, damagedSegment } = keeper;
+  const { source, failures, quotas, lagMs, damagedSegment, missingFromMs, missingToMs } = keeper;
   const place = { node, source };
   const { state } = keepingOf(node, keeper);
   const problems = [
@@ -89,6 +89,14 @@ export function keeperProblems(node: string, keeper: KeeperHealth, freeDisk: num
         `A segment of "${source}" on ${node} is damaged.`,
         "Queries over its time range fail.",
         `Restore or delete ${damagedSegment}, and restart the node.`,
+      ]),
+    );
+  if (missingFromMs !== undefined && missingToMs !== undefined)
+    problems.push(
+      problemOf("segment-missing", place, [
+        `A segment of "${source}" on ${node} is missing.`,
+        `Another program has deleted it, so lines from ${listedTime(missingFromMs)} to ${listedTime(missingToMs)} may be lost.`,
+        "Restore it and restart the node, and keep cleanup jobs and lifecycle rules away from the segments.",
       ]),
     );
   return problems;

@@ -348,8 +348,10 @@ export class SourceCopier implements Copier {
     if (former !== undefined) this.#reviews.delete(former);
     if (startsOver)
       for (const change of [this.changes.found, this.changes.tookOver]) change.set(file, this.#nextChange());
-    else if (former !== undefined)
-      this.#reviews.add(former, { file, predecessors: this.#matcher.predecessorsOf(file), comparedBytes: 0 });
+    else if (former !== undefined) {
+      const predecessors = this.#matcher.predecessorsOf(file).filter((copy) => copy !== former);
+      this.#reviews.add(former, { file, predecessors, comparedBytes: 0 });
+    }
   }
 
   #onBound(...[file, { continues, predecessors, former, compared }]: Parameters<AdmissionParts["onBound"]>): void {

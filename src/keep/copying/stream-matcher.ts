@@ -204,15 +204,23 @@ export class StreamMatcher {
     return [...unread.values()];
   }
 
-  #stateOf({ id }: Stream, files: readonly TrackedFile[], subject: TrackedFile | undefined): Nominee["state"] {
+  #stateOf(
+    { id, origin, mtimeMs }: Stream,
+    files: readonly TrackedFile[],
+    subject: TrackedFile | undefined,
+  ): Nominee["state"] {
     const seenAtMs = subject?.seenAtMs ?? Number.NEGATIVE_INFINITY;
     const live = files.find((file) => file.isListed && file !== subject);
     // After a restart, all files are seen at once, but an earlier comparison still shows their order.
-    const wasCompared = subject?.copy?.stream.repeats?.some(({ stream }) => stream === id);
+    const wasCompared = subject?.copy?.stream.repeats?.some((repeat) => repeat.stream === id);
     if (live !== undefined) return live.seenAtMs < seenAtMs || wasCompared ? "older" : "live";
     if (subject !== undefined && files.includes(subject)) return "own";
     const last = files.findLast(({ missingSinceMs = 0 }) => missingSinceMs >= seenAtMs - ROTATION_MS);
     if (last !== undefined) return this.truncated.has(last) ? "truncated" : "went";
-    return this.orphaned.has(id) ? "orphaned" : "gone";
+    if (!this.orphaned.has(id)) return "gone";
+    // Its unchanged file may have been kept again under another ID, and the subject is then only a copy of that file.
+    const isKeptAgain = (file: TrackedFile): boolean =>
+      file !== subject && file.isListed && file.stat.mtimeMs === mtimeMs && file.origin === origin;
+    return [...this.#files].some(isKeptAgain) ? "older" : "orphaned";
   }
 }

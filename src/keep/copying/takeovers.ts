@@ -8,7 +8,7 @@ import { isRotatedPath, unrotatedPath } from "../../base/rotated-names.js";
 import { isNamedAfter } from "../sameness/evidence.js";
 import { forgottenRanges } from "../sameness/forgotten-text.js";
 import { type OldText, rewrittenRange } from "../sameness/rewritten-range.js";
-import type { Repeat } from "../segments/segment-format.js";
+import type { Repeat, Stream } from "../segments/segment-format.js";
 import type { CopierContext } from "../streams/copier.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import { comparedText } from "./edited-text.js";
@@ -86,7 +86,7 @@ export class Takeovers {
       const place = replaced.includes(old) ? path : family;
       // A renamed log has the rule of its first name.
       const log = this.#context.globOf(logOf(old)) === this.#context.globOf(place) ? place : logOf(old);
-      if (log === first) continue;
+      if (log === first || old.log === first) continue;
       const isTemporary = isRenamed && old.log === path && this.#looksTemporary(file, old, others(first));
       if (isTemporary || (await this.#isNewVersion(file, old, others(first).length === 0)))
         return this.#takeOver(file, log, place, old);
@@ -136,7 +136,7 @@ export class Takeovers {
     const hasForgotten =
       old?.copy !== undefined &&
       (old.copy.stream.forgotten ?? this.#matcher.forgottenInOriginalsOf(old.copy)[0]) !== undefined;
-    const copies = former === undefined ? [] : [former, ...this.#earlierCopiesOf(former)];
+    const copies = this.#copiesOf(file);
     for (const copy of copies) copy.discardUncommitted();
     const isStored = copies.some((copy) => copy.sealedFrames().length > 0);
     const isOff = this.#context.isOff(log);
@@ -154,12 +154,20 @@ export class Takeovers {
     return { file, startsOver: true, former };
   }
 
-  /** A node that has lost its positions copies a file again. */
-  #earlierCopiesOf({ stream: { log, repeats = [] } }: StreamCopy): readonly StreamCopy[] {
-    return repeats.flatMap(({ stream, bytes, isDoubtful }) => {
-      const copy = isDoubtful ? undefined : this.#context.table.find(stream);
-      return copy?.stream.log === log && copy.stream.path === log && bytes >= copy.keptBytes ? copy : [];
-    });
+  /** Returns the streams that a file had under its first name. A node that has lost its positions copies a file again. */
+  #copiesOf({ copy, log, origin, stat }: TrackedFile): readonly StreamCopy[] {
+    const { table } = this.#context;
+    const isTemporary = (stream: Stream): boolean =>
+      stream.log === log && stream.path === log && stream.withdrawn === undefined;
+    const unchanged = table.filter((one) => one.origin === origin && one.mtimeMs === stat.mtimeMs && isTemporary(one));
+    const copies = new Set([...(copy === undefined ? [] : [copy]), ...unchanged.map((stream) => table.open(stream))]);
+    for (const { stream: later } of copies) {
+      for (const { stream, bytes, isDoubtful } of later.repeats ?? []) {
+        const earlier = isDoubtful ? undefined : table.find(stream);
+        if (earlier !== undefined && isTemporary(earlier.stream) && bytes >= earlier.keptBytes) copies.add(earlier);
+      }
+    }
+    return [...copies];
   }
 
   #withdraw(copy: StreamCopy, origin: string, hasForgotten: boolean): void {

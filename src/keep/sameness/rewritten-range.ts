@@ -104,7 +104,9 @@ async function untimedRange(
   const near = await linesOf(old, 0, WINDOW_BYTES);
   const isShared = (lines: readonly Line[], among: readonly Line[]): boolean =>
     new Set(sharedLines(lines, among).map(({ text }) => text)).size >= Math.max(MIN_UNTIMED_LINES, lines.length / 2);
-  if (!isShared(head, near) || !isShared(tail, await lastLinesOf(next, WINDOW_BYTES))) return undefined;
+  // The new version of a short log may have grown since the edit.
+  if (!isShared(head.slice(0, near.length), near) || !isShared(tail, await lastLinesOf(next, WINDOW_BYTES)))
+    return undefined;
   return { start: startOf(head, near), end: old.size, cause: "doubt" };
 }
 

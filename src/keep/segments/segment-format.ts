@@ -207,6 +207,12 @@ export interface Eviction extends GapTimes {
   readonly predatesRule?: boolean | undefined;
 }
 
+/** A segment that retention will not delete before it is too old. `fromMs` is the earliest time in it. */
+export interface RetainedSegment extends Pick<SegmentNumbers, "first"> {
+  readonly fromMs: number;
+  readonly endMs: number;
+}
+
 /** What a keeper resumes from. Only that of the newest segment is used. */
 export interface KeeperState {
   /** When keeping began, in Unix milliseconds. */
@@ -225,8 +231,10 @@ export interface KeeperState {
   readonly evicted?: { readonly first: number; readonly lines: readonly Eviction[] } | undefined;
   /** Keeping was paused at the last commit. */
   readonly isPaused?: true | undefined;
-  /** A segment that retention will not delete before it is too old. `fromMs` is the earliest time in it. */
-  readonly retained?: (Pick<SegmentNumbers, "first"> & Readonly<Record<"fromMs" | "endMs", number>>) | undefined;
+  /** Shows the loss of the oldest segments, under the rule of the source. */
+  readonly retained?: RetainedSegment | undefined;
+  /** The same for the frames of each glob. */
+  readonly retainedByGlob?: readonly (RetainedSegment & { readonly glob: string })[] | undefined;
 }
 
 /** A segment has the text of the commits from `first` to `last`. Of two with the same numbers, the higher revision counts. */

@@ -13,6 +13,8 @@ import {
   type Footer,
   type FooterProblem,
   type KeeperState,
+  type RetainedSegment,
+  type Retention,
   type SegmentNumbers,
   type StoredRule,
   supersedes,
@@ -66,8 +68,8 @@ export class SegmentSet {
   /** Cached, because every poll of the keeper reports them. */
   #oldestMs: number | undefined;
   #usage: ReadonlyMap<string, number> | undefined;
-  /** The commits that this process has expired. */
-  #expired = { first: Number.POSITIVE_INFINITY, last: 0 };
+  /** The commits that this process has expired. A missing segment separates two ranges. */
+  readonly #expired: { first: number; last: number }[] = [];
 
   readonly #clock: Pick<Clock, "wallMs">;
 
@@ -151,20 +153,34 @@ export class SegmentSet {
   /** Call it for the segments that retention removes. A burst can exceed the margin of `KeeperState.retained`. */
   noteExpired(segments: readonly Segment[]): void {
     // A provisional segment is removed once it has its final number.
-    for (const { first, last } of segments.filter(({ isProvisional }) => !isProvisional))
-      this.#expired = { first: Math.min(first, this.#expired.first), last: Math.max(last, this.#expired.last) };
+    for (const { first, last } of segments.filter(({ isProvisional }) => !isProvisional)) {
+      const before = this.#expired.at(-1);
+      if (before?.last === first - 1) before.last = last;
+      else this.#expired.push({ first, last });
+    }
+  }
+
+  /** The entries of the newest state whose segment is missing, although it has not expired under their rule. */
+  get lost(): Pick<KeeperState, "retained" | "retainedByGlob"> {
+    const { retained, retainedByGlob, retention = { ageMs: 0 } } = this.#state ?? {};
+    const isLost = ({ first, endMs }: RetainedSegment, limit: Retention | undefined): boolean =>
+      !this.#expired.some((range) => range.first <= first && first <= range.last) &&
+      this.#clock.wallMs() - endMs <= (limit?.shorter?.ageMs ?? limit?.ageMs ?? 0) &&
+      (this.#segments[countBefore(this.#segments, (one) => one.first <= first) - 1]?.last ?? 0) < first;
+    const rules = this.#segments.at(-1)?.rules;
+    const ruleOf = (glob: string): StoredRule | undefined => rules?.find((rule) => rule.glob === glob);
+    return {
+      retained: retained !== undefined && isLost(retained, retention) ? retained : undefined,
+      retainedByGlob: retainedByGlob?.filter((one) => isLost(one, ruleOf(one.glob))),
+    };
   }
 
   /** Set if the oldest segments are missing although they have not expired, as when a directory is not mounted. */
-  get lostStart(): KeeperState["retained"] {
-    const { retained, retention } = this.#state ?? {};
-    if (
-      retained === undefined ||
-      (retained.first >= this.#expired.first && retained.first <= this.#expired.last) ||
-      this.#clock.wallMs() - retained.endMs > (retention?.shorter ?? retention ?? { ageMs: 0 }).ageMs
-    )
-      return undefined;
-    return retained.first < (this.#segments[0]?.first ?? Number.POSITIVE_INFINITY) ? retained : undefined;
+  get lostStart(): RetainedSegment | undefined {
+    const { retained = [], retainedByGlob = [] } = this.lost;
+    const oldest = this.#segments[0]?.first ?? Number.POSITIVE_INFINITY;
+    const lost = [retained, retainedByGlob].flat().filter(({ first }) => first < oldest);
+    return lost.sort((one, other) => one.fromMs - other.fromMs)[0];
   }
 
   /** The recorded gaps, and one for each break in the numbers of the segments. */

@@ -7,6 +7,7 @@ import type { TrackedFile } from "../copying/tracked-file.js";
 import type { Keeper } from "../keeper.js";
 import { coverageOf, subtract } from "../segments/stream-ranges.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
+import type { StreamTable } from "../streams/stream-table.js";
 import { type DirectoryListing, snapshotFiles } from "./file-snapshot.js";
 import { keptNameAt, type Selection, type StreamFilter, selectStreams } from "./select-streams.js";
 
@@ -21,8 +22,10 @@ export interface SourcePlan extends Selection {
   readonly isStale: boolean;
 }
 
-function isFullyKept({ role, copy }: TrackedFile): boolean {
+function isFullyKept({ role, copy }: TrackedFile, table: StreamTable): boolean {
   if (copy === undefined) return role.kind !== "omitted" || !role.hasOwnLines;
+  // A query skips what was forgotten in the original of a copy.
+  if (copy.stream.repeats?.some(({ stream }) => table.find(stream)?.stream.forgotten)) return false;
   return subtract([{ start: 0, end: copy.keptBytes }], coverageOf(copy.sealedFrames())).length === 0;
 }
 
@@ -48,7 +51,8 @@ export function planSource(
     );
     for (const file of unfinished) copier.wanted.add(file);
     if (!isLast && (unfinished.length > 0 || (snapshot.hasUnknown && polls === 1))) return undefined;
-    const { copies } = copier.context.table;
+    const { table } = copier.context;
+    const { copies } = table;
     const isServed = ({ stream: { id } }: StreamCopy): boolean => {
       const holder = snapshot.holders.get(id);
       return holder === undefined
@@ -81,10 +85,10 @@ export function planSource(
       ),
       recovered: listing.moved.filter((identity) => {
         const file = copier.tracker.withIdentity(identity);
-        return file?.reader !== undefined && !copier.isPaused && isMatched(file) && isFullyKept(file);
+        return file?.reader !== undefined && !copier.isPaused && isMatched(file) && isFullyKept(file, table);
       }),
       unfinished: unfinished.map(({ path }) => path),
-      isStale: snapshot.served.some((file) => mayExist(file) && isMatched(file) && !isFullyKept(file)),
+      isStale: snapshot.served.some((file) => mayExist(file) && isMatched(file) && !isFullyKept(file, table)),
     };
   });
 }

@@ -44,7 +44,7 @@ export interface Copier {
   /** What remains after a round that was paused, has failed or has run out of time. */
   readonly uncopied: readonly UncopiedText[];
   /** The positions from which to resume. */
-  readonly saved: Omit<KeeperState, "sinceMs" | "retention" | "retained">;
+  readonly saved: Omit<KeeperState, "sinceMs" | "retention" | "retained" | "retainedByGlob">;
   /** For a journal, the position from which it started, in Unix microseconds. */
   readonly startMicros?: number;
   readonly streamsInUse: ReadonlySet<StreamCopy>;

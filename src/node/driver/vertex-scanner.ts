@@ -49,7 +49,9 @@ export class VertexScanner {
   /** Ends `run` with the partial of the vertex, or with a failure. */
   scan(run: VertexRun, key: VertexKey, manifest: Manifest, vertex: Vertex, attempt = 1): void {
     const kept: string[] = [];
+    const damageReports: (() => void)[] = [];
     const lease = (file: OpenedFile): void => {
+      if (file.onDamaged !== undefined) damageReports.push(file.onDamaged);
       if (file.lease !== undefined && !run.isOver) run.leases.push(file.lease());
       if (isRelocated(file)) kept.push(file.locator.path);
     };
@@ -107,6 +109,7 @@ export class VertexScanner {
             });
           },
           onFailed: (error) => {
+            if ("code" in error && error.code === "corrupt") for (const report of damageReports) report();
             // If a file was truncated or replaced, report that as the cause of the failure.
             this.#recheck(manifest, vertex, (problem, now) => {
               if (problem !== undefined) run.fail(problem.failure, problem.detail);

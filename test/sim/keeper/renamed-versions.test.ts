@@ -1,6 +1,8 @@
 /** A new version of a log may be written under another name, where the keeper sees it before it is renamed. */
 
 import { beforeAll, expect, test } from "vitest";
+import { DAY_MS } from "../../../src/base/time-units.js";
+import { readStored, verifiedText } from "../../../src/keep/segments/segment-set.js";
 import type { TextParser } from "../../../src/keep/streams/keeper-ports.js";
 import { loadZstd } from "../../../src/sources/kept/zstd-codec.js";
 import { DELAY_MS, SimulatedKeeper } from "./simulated-keeper.js";
@@ -96,4 +98,97 @@ test.each([true, false])("A log that is rotated over its previous file hides not
   expect(sorted(answer)).toEqual([...previous, ...current].sort());
   expect(answer.rows.filter(({ path }) => path.startsWith("a/current-"))).toHaveLength(current.length);
   expect(answer.notes).toEqual([]);
+});
+
+const OFF = { ageMs: 0, maxBytes: 0 };
+const YEAR = { ageMs: 365 * DAY_MS, maxBytes: 2 ** 30 };
+
+async function keepingWith(globs, files) {
+  const node = Object.assign(new SimulatedKeeper(parser, false), { globs });
+  for (const [path, lines] of Object.entries(files)) node.disk.write(path, 0, textOf(lines));
+  node.nowMs += 1_000;
+  await node.start();
+  await node.run(10 * DELAY_MS);
+  return node;
+}
+
+/** Returns the rule of each stored frame that has this word. */
+async function rulesOf({ keeper }, word) {
+  const rules = [];
+  for (const frame of keeper.options.archive.set.segments.flatMap(({ frames }) => frames))
+    if (verifiedText(frame, await readStored(frame)).includes(word)) rules.push(frame.rule ?? "source");
+  return [...new Set(rules)];
+}
+
+const append = ({ disk }, path, lines) => disk.write(path, disk.read(path).length, textOf(lines));
+
+const REPLACEMENTS = {
+  "an edit": linesOf(0, 40, "settled"),
+  "its last line": linesOf(39, 40, "settled"),
+  "other lines": linesOf(50, 60, "settled"),
+  nothing: [],
+};
+
+test.each(
+  Object.keys(REPLACEMENTS).flatMap((kind) =>
+    ["a/tmp", "b/app.log", "a/app.log.4711"].flatMap((name) =>
+      ["directly", "after moving it aside", "during downtime"].map((how) => ({ kind, name, how })),
+    ),
+  ),
+)("$name with $kind gets the rule of the log that it replaces $how", async ({ kind, name, how }) => {
+  for (const limits of [YEAR, OFF]) {
+    const node = await keepingWith([{ glob: LOG, ...limits }], { [LOG]: linesOf(0, 40, "paid") });
+    node.disk.write(name, 0, textOf(REPLACEMENTS[kind]));
+    await node.run(10 * DELAY_MS);
+    if (how === "after moving it aside") node.disk.rename(LOG, "a/aside");
+    node.disk.rename(name, LOG);
+    append(node, LOG, linesOf(100, 102, "later"));
+    if (how === "during downtime") await node.start();
+    await node.run(10 * DELAY_MS);
+    expect(await rulesOf(node, "later")).toEqual(limits === OFF ? [] : [LOG]);
+    if (limits === YEAR && kind !== "nothing") expect(await rulesOf(node, "settled")).toEqual([LOG]);
+  }
+});
+
+test.each(["a/previous", "a/app.log.old", "old/app.log"])("Rotation to %s keeps the rule of a log", async (rotated) => {
+  for (const limits of [YEAR, OFF]) {
+    const files = { [rotated]: linesOf(0, 40, "paid"), [LOG]: linesOf(40, 80, "settled") };
+    const node = await keepingWith([{ glob: LOG, ...limits }], files);
+    for (const from of [100, 200, 300]) {
+      node.disk.rename(LOG, rotated);
+      append(node, rotated, linesOf(from, from + 2, "settled"));
+      await node.run(DELAY_MS);
+      node.disk.write(LOG, 0, textOf(linesOf(from + 10, from + 20, "settled")));
+      await node.run(10 * DELAY_MS);
+    }
+    expect(await rulesOf(node, "settled")).toEqual(limits === OFF ? [] : [LOG]);
+    expect((await node.standIn()).notes).toEqual([]);
+  }
+});
+
+test.each(["a/app.log.1", "a/app.log.old"].flatMap((path) => ["a/tmp", "a/.tmp"].map((name) => [path, name])))(
+  "An edit of %s through %s keeps the rule and the forgotten lines of its log",
+  async (path, name) => {
+    const [old, next] = [linesOf(0, 40, "paid"), linesOf(0, 40, "settled")];
+    const node = await keepingWith([{ glob: LOG, ...YEAR }], { [LOG]: old });
+    node.disk.rename(LOG, path);
+    expect(await node.forget(node.keeper, new Set([old[20]]))).toEqual([]);
+    node.disk.write(name, 0, textOf(next));
+    await node.run(10 * DELAY_MS);
+    node.disk.rename(name, path);
+    await node.run(10 * DELAY_MS);
+    expect(sorted(await node.standIn())).toEqual(next.toSpliced(20, 1).sort());
+    expect(await rulesOf(node, "settled")).toEqual([LOG]);
+    expect([...(await node.storedTexts()).values()].join("")).not.toContain(next[20]);
+  },
+);
+
+test("Nothing is stored of a temporary file that replaces a log that is off before the next commit", async () => {
+  const node = await keepingWith([{ glob: LOG, ...OFF }], { [LOG]: linesOf(0, 40, "paid") });
+  await node.keeper.commitNow();
+  node.disk.write("a/sedAb12Cd", 0, textOf(linesOf(0, 40, "settled")));
+  await node.run(200);
+  node.disk.rename("a/sedAb12Cd", LOG);
+  await node.run(10 * DELAY_MS);
+  expect(await node.standIn()).toMatchObject({ rows: [], notes: [] });
 });

@@ -109,6 +109,9 @@ export interface KeeperHealth {
   damagedSegment: string;
   /** Like largest, without the lines that count toward the quota of a glob. */
   largestWithoutQuota: SpaceUse[];
+  /** The times of the lines in segments that something other than retention has deleted, in Unix milliseconds. */
+  missingFromMs?: number | undefined;
+  missingToMs?: number | undefined;
 }
 
 export interface KeeperFailure {
@@ -122,6 +125,7 @@ export interface KeeperFailure {
 export interface KeepQuota {
   /** Empty for the rule of the whole source. */
   glob: string;
+  /** 0 for a rule that is off. */
   ageMs: number;
   maxBytes?: number | undefined;
   storedBytes?:
@@ -780,6 +784,8 @@ function createBaseKeeperHealth(): KeeperHealth {
     lostFiles: 0,
     damagedSegment: "",
     largestWithoutQuota: [],
+    missingFromMs: undefined,
+    missingToMs: undefined,
   };
 }
 
@@ -823,6 +829,12 @@ export const KeeperHealth: MessageFns<KeeperHealth> = {
     }
     for (const v of message.largestWithoutQuota) {
       SpaceUse.encode(v!, writer.uint32(106).fork()).join();
+    }
+    if (message.missingFromMs !== undefined) {
+      writer.uint32(113).double(message.missingFromMs);
+    }
+    if (message.missingToMs !== undefined) {
+      writer.uint32(121).double(message.missingToMs);
     }
     return writer;
   },
@@ -942,6 +954,22 @@ export const KeeperHealth: MessageFns<KeeperHealth> = {
             }
 
             message.largestWithoutQuota.push(SpaceUse.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 14: {
+            if (tag !== 113) {
+              break;
+            }
+
+            message.missingFromMs = reader.double();
+            continue;
+          }
+          case 15: {
+            if (tag !== 121) {
+              break;
+            }
+
+            message.missingToMs = reader.double();
             continue;
           }
         }
