@@ -69,8 +69,7 @@ export class DistinctRanges {
       if (other === undefined) continue;
       const preferred = outranks(other.stream, stream) ? this.rangesOf(other) : [];
       // An edit also replaces the copies of the old text, but not the later versions of the file.
-      const isLater =
-        other.stream.log.startsWith(stream.log) && !other.stream.repeats?.some((repeat) => repeat.stream === stream.id);
+      const isLater = other.stream.log.startsWith(stream.log) && !this.#repeats(other.stream, stream.id);
       for (const skipped of [[{ start: 0, end: other.fileBytes }], preferred, isLater ? [] : editOf(other.stream)])
         ranges = subtract(ranges, intersect(skipped, [{ start: 0, end }]));
     }
@@ -115,6 +114,19 @@ export class DistinctRanges {
       bySamples.set(key, one);
     }
     return [...notes];
+  }
+
+  /** Whether a stream repeats another, also through the streams that were kept again from its own file. */
+  #repeats(stream: Stream, id: string): boolean {
+    const own = new Set([stream]);
+    for (const { repeats = [] } of own) {
+      for (const repeat of repeats) {
+        if (repeat.stream === id) return true;
+        const earlier = this.#known.entryOf(repeat.stream);
+        if (earlier?.origin !== undefined && earlier.origin === stream.origin) own.add(earlier);
+      }
+    }
+    return false;
   }
 
   #findingOf(id: string, repeat: Repeat): ReturnType<typeof findingOf> {
