@@ -34,7 +34,16 @@ const AGGREGATES = [
     "count(nullif(@n, 3))",
   ],
   ...["sum(CASE WHEN @n > 5 THEN @x END)", "avg(CASE WHEN @ok THEN 1 ELSE 0 END)", "sum(if(@in.n = 1, @n, 0))"],
-  ...["avg(CASE WHEN @n IS NULL THEN 0 ELSE @n END)", "avg(coalesce(@n * 2, 1) + 1)", "avg(@q)", "sum(@q)"],
+  ...[
+    "avg(CASE WHEN @n IS NULL THEN 0 ELSE @n END)",
+    "avg(coalesce(@n * 2, 1) + 1)",
+    "sum(greatest(@n, @in.n, 4))",
+    "sum(greatest(@n, @x))",
+    "sum(@in.n * @n)",
+    "sum(coalesce(@x, @n) * 2)",
+    "avg(@q)",
+    "sum(@q)",
+  ],
 ];
 
 function logOf(name, records) {

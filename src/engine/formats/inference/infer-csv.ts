@@ -26,7 +26,7 @@ function distinctNames(names: readonly string[]): readonly string[] {
 }
 
 const CLOCK = /\d:\d\d:\d\d/;
-const COLUMN_NAME = /^[\p{L}_#@"(][^\n]{0,80}$/u;
+const COLUMN_NAME = /^[\p{L}_#@"(%\\][^\n]{0,80}$/u;
 const SINGLE_WORD = /^[^\s:=]+$/;
 /** A line that is clearly a header, even with no records to confirm it. */
 const PLAIN_NAMES = /^(?:"[^"]+"|[\p{L}_][\w.-]*)(?:[,;\t|](?:"[^"]+"|[\p{L}_][\w.-]*))+$/u;

@@ -6,43 +6,31 @@
  */
 
 import { hasFeature } from "../../../job/features.js";
-import { JSON_KIND } from "../../functions/scalar/nested-values.js";
+import { QueryError } from "../../errors/query-error.js";
 import { expressionText } from "../../operators/expression-text.js";
 import type { Expression } from "../../plan.js";
-import { call, connected, negated } from "../canonical.js";
-import { ELEMENT, hasElement, jsonOf, leavesOf, listOf, memberOf } from "../json-values.js";
-import { isLiteral, isNull, literalOf, NON_STRICT } from "../literals.js";
+import { call, negated } from "../canonical.js";
+import { hasElement } from "../json-values.js";
+import { isNull, literalOf, NON_STRICT } from "../literals.js";
 import type { SyntaxExpression } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
 import { holdsOf } from "../text-values.js";
 import type { Binder } from "./binder.js";
-import { isPlaceholder, overList, takesSingleValues } from "./several-values.js";
+import { hasMoreThan, type Iteration, iterationOver, type Member, memberFrom } from "./element-iteration.js";
+import { acceptsNull, isCondition, isLength, isPlaceholder, overList, takesSingleValues } from "./several-values.js";
 
-/** A name that may pass through arrays. */
-interface Member {
-  /** The text of the name's expression. */
-  readonly id: string;
-  /** The column with the array, and the keys below it. A column that has several values itself has no keys. */
-  readonly array: Expression;
-  readonly keys: readonly string[];
-  /** Whether it occurs only within a condition of the enclosing expression. */
+interface Use {
+  readonly member: Member;
+  /** Whether it is within a condition of the enclosing expression. */
   isTested: boolean;
-}
-
-/** The list to iterate over, and the value of each member in one element, by its ID. */
-interface Iteration {
-  readonly list: Expression;
-  readonly values: ReadonlyMap<string, Expression>;
+  /** Whether it is within `length`, which could also mean the number of its values. */
+  isMeasured: boolean;
 }
 
 const LOGICAL: readonly SyntaxExpression["kind"][] = ["and", "or", "not", "is-null", "is-boolean"];
 
-function memberFrom(value: Expression): Member {
-  const json = jsonOf(value);
-  const [array = value, path] = json?.kind === "call" && json.function === "json_member" ? json.arguments : [];
-  const keys = path !== undefined && isLiteral(path) ? String(path.value).split(".") : [];
-  return { id: expressionText(value), array, keys, isTested: false };
-}
+const hasPlaceholder = (value: Expression): boolean =>
+  isPlaceholder(value) || (value.kind === "call" && value.arguments.some(hasPlaceholder));
 
 /** Whether an expression is NULL for an element that has none of its keys. */
 function needsValues(expression: Expression): boolean {
@@ -56,118 +44,116 @@ function needsValues(expression: Expression): boolean {
   return needsAll ? operands.every(needsValues) : operands.some(needsValues);
 }
 
+/** `single` is the node as bound the first time, before it was applied to all values. */
+function needsElements(node: SyntaxExpression, uses: readonly Use[], single: Expression): boolean {
+  if (node.kind === "and" && node.holdsFor !== undefined) return uses.length > 0;
+  if (uses.every(({ isTested }) => isTested)) return false;
+  if (node.kind === "is-boolean") return !node.value;
+  if (!takesSingleValues(node)) return false;
+  // A placeholder is text, so `greatest` or `coalesce` of two would not yield a number.
+  return (
+    uses.some(({ isTested }) => isTested) || !needsValues(single) || (hasPlaceholder(single) && acceptsNull(single))
+  );
+}
+
 export class PerElement {
   readonly #binder: Binder;
-  /** The members of the nodes that are being bound, in order. */
-  readonly #members: Member[] = [];
+  /** The uses of members in the nodes that are being bound, in order. */
+  readonly #uses: Use[] = [];
   /** Whether the closest enclosing node, other than an alias, computes a value from single values. */
   #isOperand = false;
-  /** Set while an expression is bound the second time. */
-  #iteration: Iteration | undefined;
-  /** The last node that was bound, before `SeveralValues` applied it to all values. */
-  #single: Expression | undefined;
+  /** What a member is bound to: itself; NULL, which fits any type; or its value in one element. */
+  #mode: "values" | "null" | Iteration = "values";
+  /** The last result of {@link resolved}. */
+  #single: Expression = literalOf("string", null);
 
   constructor(binder: Binder) {
     this.#binder = binder;
   }
 
-  /** Binds a node with `bind`, which must pass its own result through {@link resolved}. */
+  /** Binds a node with `bind`, which must get its own result from {@link resolved}. Throws what that throws. */
   bind(node: SyntaxExpression, scope: Scope, bind: () => Expression): Expression {
-    const [isOperand, start] = [this.#isOperand, this.#members.length];
-    const computes = takesSingleValues(node);
-    if (node.kind !== "name") this.#isOperand = computes;
-    let bound: Expression;
+    if (node.kind === "name") return bind();
+    const [isOperand, start] = [this.#isOperand, this.#uses.length];
+    const { context } = this.#binder;
+    const isGroupKey = context.groupsByNames === true && (scope.aggregates || scope.clause === "GROUP BY");
+    const mayIterate = this.#mode === "values" && scope.element === undefined && !isGroupKey;
+    this.#isOperand = takesSingleValues(node);
     try {
-      bound = bind();
+      const bound = this.#attempt(bind);
+      const isRoot = !isOperand || (bound instanceof QueryError ? isCondition(node) : bound.type === "bool");
+      const members = mayIterate && isRoot ? this.#membersToIterate(node, start, bound, bind) : [];
+      const applies = members.length > 0 && hasFeature(context, "perElement");
+      const iteration = applies ? iterationOver(members, context.elementTypes) : undefined;
+      const result = iteration === undefined ? bound : this.#overElements(node, iteration, bind);
+      if (result instanceof QueryError) throw result;
+      for (const use of this.#uses.slice(start)) {
+        use.isTested ||= result.type === "bool";
+        use.isMeasured ||= isLength(node);
+      }
+      return result;
     } finally {
       this.#isOperand = isOperand;
     }
-    if (node.kind === "name" || scope.element !== undefined || this.#iteration !== undefined) return bound;
-    const members = this.#members.slice(start);
-    const isRoot = bound.type === "bool" || !isOperand;
-    const { context } = this.#binder;
-    const keepsWhole = context.groupsByNames === true && (scope.aggregates || scope.clause === "GROUP BY");
-    const applies = isRoot && !keepsWhole && this.#needsElements(node, members) && hasFeature(context, "perElement");
-    if (bound.type === "bool") for (const member of members) member.isTested = true;
-    const iteration = applies ? this.#iterationOf(members) : undefined;
-    if (iteration === undefined) return bound;
-    this.#iteration = iteration;
-    try {
-      return this.#overElements(node, iteration.list, bind());
-    } finally {
-      this.#iteration = undefined;
-      this.#members.length = start + members.length;
-    }
   }
 
-  /** Binds a node with `bindNode`. Notes a member, or replaces it with its value in one element. */
+  /** Binds a node with `bindNode`. Notes the use of a member, and replaces it according to the mode. */
   resolved(node: SyntaxExpression, bindNode: () => Expression): Expression {
-    const [iteration, start] = [this.#iteration, this.#members.length];
+    const start = this.#uses.length;
     const takesWholeValues = node.kind !== "name" && !LOGICAL.includes(node.kind) && !takesSingleValues(node);
-    if (takesWholeValues) this.#iteration = undefined;
-    let bound: Expression;
-    try {
-      bound = bindNode();
-    } finally {
-      this.#iteration = iteration;
-    }
+    const bound = takesWholeValues ? this.#inMode("values", bindNode) : bindNode();
     this.#single = bound;
-    if (takesWholeValues) this.#members.length = start;
-    if (holdsOf(bound) !== "several" || this.#members.length > start) return bound;
-    if (iteration !== undefined) return iteration.values.get(expressionText(bound)) ?? bound;
-    this.#members.push(memberFrom(bound));
-    return bound;
+    if (takesWholeValues) this.#uses.length = start;
+    if (holdsOf(bound) !== "several" || this.#uses.length > start) return bound;
+    if (typeof this.#mode === "object") return this.#mode.values.get(expressionText(bound)) ?? bound;
+    this.#uses.push({ member: memberFrom(bound), isTested: false, isMeasured: false });
+    return this.#mode === "null" ? literalOf("string", null) : bound;
   }
 
-  #needsElements(node: SyntaxExpression, members: readonly Member[]): boolean {
-    if (node.kind === "and" && node.holdsFor !== undefined) return members.length > 0;
-    if (members.every(({ isTested }) => isTested)) return false;
-    if (node.kind === "is-boolean") return !node.value;
-    if (!takesSingleValues(node)) return false;
-    return members.some(({ isTested }) => isTested) || (this.#single !== undefined && !needsValues(this.#single));
+  /** Returns a mismatch of types instead of throwing it, because the keys of one element may have the right types. */
+  #attempt(bind: () => Expression): Expression | QueryError {
+    try {
+      return bind();
+    } catch (error) {
+      if (error instanceof QueryError && error.code === "type-mismatch") return error;
+      throw error;
+    }
   }
 
-  /**
-   * Chooses the innermost array that the members share. Returns undefined if no record has several of its elements, or if
-   * different members have several values in one element.
-   */
-  #iterationOf(members: readonly Member[]): Iteration | undefined {
-    const [first] = members;
-    if (first === undefined) return undefined;
-    const { array, keys } = first;
-    if (members.some((member) => expressionText(member.array) !== expressionText(array))) return undefined;
-    const { elementTypes } = this.#binder.context;
-    const depths = [...keys.keys()].filter((depth) =>
-      members.every(
-        (member) => member.keys.length > depth && keys.slice(0, depth).every((key, at) => key === member.keys[at]),
-      ),
-    );
-    // Every level is asked for at once, so that one scan answers all.
-    const [level] = depths.flatMap((depth): Iteration | [] => {
-      const list = depth === 0 ? listOf(array) : leavesOf(listOf(array), keys.slice(0, depth).join("."));
-      const values = new Map(members.map((one) => [one.id, memberOf(ELEMENT, one.keys.slice(depth).join("."), false)]));
-      const onTheWay = depths
-        .filter((end) => end > depth)
-        .map((end) => memberOf(ELEMENT, keys.slice(depth, end).join(".")));
-      const areArrays = [...values.values(), ...onTheWay].map((value) =>
-        call("eq", "bool", call("json_kind", "i64", jsonOf(value) ?? value), literalOf("i64", JSON_KIND.array)),
-      );
-      const hasSeveral = elementTypes?.occurs(
-        call("gt", "bool", call("json_array_length", "i64", list), literalOf("i64", 1n)),
-      );
-      const isNested = elementTypes?.occurs(hasElement(list, connected("or", areArrays)));
-      return isNested === false ? { list, values: hasSeveral === false ? new Map() : values } : [];
-    });
-    if (level !== undefined) return level.values.size === 0 ? undefined : level;
-    if (members.some(({ id }) => id !== first.id)) return undefined;
-    return { list: leavesOf(listOf(array), keys.join(".")), values: new Map([[first.id, ELEMENT]]) };
+  #inMode<Result>(mode: "values" | "null" | Iteration, work: () => Result): Result {
+    const outer = this.#mode;
+    this.#mode = mode;
+    try {
+      return work();
+    } finally {
+      this.#mode = outer;
+    }
   }
 
-  #overElements(node: SyntaxExpression, list: Expression, body: Expression): Expression {
+  /** Returns no members if the node keeps its first result. Its uses begin at the index `start`. */
+  #membersToIterate(
+    node: SyntaxExpression,
+    start: number,
+    bound: Expression | QueryError,
+    bind: () => Expression,
+  ): readonly Member[] {
+    const members = (): readonly Member[] => this.#uses.slice(start).map(({ member }) => member);
+    if (!(bound instanceof QueryError))
+      return needsElements(node, this.#uses.slice(start), this.#single) ? members() : [];
+    const isPending = this.#binder.context.elementTypes?.isPending === true;
+    if (isPending || this.#uses.length === start || !takesSingleValues(node) || isLength(node)) return [];
+    // The error has hidden the members that follow it.
+    this.#uses.length = start;
+    if (this.#inMode("null", () => this.#attempt(bind)) instanceof QueryError) return [];
+    const uses = this.#uses.slice(start);
+    return uses.every(({ isTested }) => isTested) || uses.some(({ isMeasured }) => isMeasured) ? [] : members();
+  }
+
+  #overElements(node: SyntaxExpression, iteration: Iteration, bind: () => Expression): Expression {
+    const [{ list }, body] = [iteration, this.#inMode(iteration, bind)];
     if (node.kind !== "and" || node.holdsFor === undefined) return overList(this.#binder, node, list, body);
     // A record without elements counts as one without keys, as it does for `coalesce`.
-    const hasElements = call("gt", "bool", call("json_array_length", "i64", list), literalOf("i64", 0n));
-    const elements = call("case", "string", hasElements, list, literalOf("string", "[null]"));
+    const elements = call("case", "string", hasMoreThan(list, 0n), list, literalOf("string", "[null]"));
     const outcomes = node.holdsFor === "all" ? [false, true] : [true, false];
     const branches = outcomes.flatMap((outcome) => [
       hasElement(elements, outcome ? body : negated(body)),

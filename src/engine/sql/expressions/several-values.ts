@@ -22,8 +22,11 @@ const WHOLE_VALUE_FUNCTIONS = /^(?:list_|array_|json_|struct_)|^(?:unnest|any_el
 const WHOLE_VALUE_CASTS = /^(?:json|text|varchar|string)$|\[\]$/;
 const CONDITIONS: readonly SyntaxExpression["kind"][] = ["between", "in", "in-query", "like", "ilike", "matches"];
 
-const isCondition = (node: SyntaxExpression): boolean =>
+export const isCondition = (node: SyntaxExpression): boolean =>
   CONDITIONS.includes(node.kind) || (node.kind === "binary" && /[<=>]/.test(node.operator));
+
+export const isLength = (node: SyntaxExpression): boolean =>
+  node.kind === "call" && (SCALAR_SYNONYMS.get(node.call.name) ?? node.call.name) === "length";
 
 const isBracketed = (node: SyntaxExpression): boolean => node.kind === "call" && node.call.name === "list_value";
 
@@ -60,7 +63,7 @@ function overOneObject(expression: Expression, objects: Expression, keys: Set<st
   return { ...expression, arguments: expression.arguments.map((argument) => overOneObject(argument, objects, keys)) };
 }
 
-const acceptsNull = (expression: Expression): boolean =>
+export const acceptsNull = (expression: Expression): boolean =>
   expression.kind === "call" &&
   ((NON_STRICT.has(expression.function) && expression.function !== "in") || expression.arguments.some(acceptsNull));
 
@@ -125,7 +128,7 @@ export class SeveralValues {
     const { node } = operation;
     const values = isCondition(node) ? given : (context.elementTypes?.typed(given, true) ?? given);
     if (holdsOf(values) !== "several" || context.elementTypes?.isPending === true) return values;
-    if (node.kind === "call" && (SCALAR_SYNONYMS.get(node.call.name) ?? node.call.name) === "length") {
+    if (node.kind === "call" && isLength(node)) {
       const problem = `the argument of ${node.call.name}() has several values in some records`;
       throw this.#binder.failure(
         "type-mismatch",
