@@ -20,6 +20,7 @@ const HELP = `Usage: npm run tool -- invariance [options]
   --comparisons N  run rounds until N answers are compared (default 500)
   --seed S         seed for the records, their storage and the commands (default 1)
   --build DIR      test the nodes of another built checkout
+  --previous DIR   compare with this built checkout (default: $LOGMR_RELEASED_0_5)
   --shrink N       shrink the first N differences (default 1)
   --only K,…       replay only these scenarios, counting from 0
   --stages A,…     compare only at these of ${STAGES.join(", ")}
@@ -35,6 +36,7 @@ const values = readFlags(HELP, {
   comparisons: { type: "string", default: "500" },
   seed: { type: "string", default: "1" },
   build: { type: "string" },
+  previous: { type: "string" },
   shrink: { type: "string", default: "1" },
   only: { type: "string" },
   stages: { type: "string", default: STAGES.join() },
@@ -87,7 +89,8 @@ const isCompared = ({ verdict }: Comparison): boolean => verdict !== "skipped";
 
 installDuckDb();
 const duckDb = await DuckDb.open();
-const options = { oracle: new Oracle(duckDb), stages, build: values.build, saveIn: values.keep };
+const previous = values.previous ?? process.env.LOGMR_RELEASED_0_5;
+const options = { oracle: new Oracle(duckDb), stages, build: values.build, previous, saveIn: values.keep };
 const hasJournal = missingJournalTools() === "";
 if (!hasJournal) console.log(`Scenarios with a journal${missingJournalTools()}`);
 const all: Comparison[] = [];
@@ -127,5 +130,8 @@ const compared = all.filter(isCompared);
 console.log(`formats: ${tally(compared, ({ subject }) => subject.storage.format)}`);
 console.log(`stages: ${tally(compared, ({ stage }) => stage)}; ${columnFiles} files of stored columns`);
 console.log(`commands: ${tally(compared, ({ check }) => check.command)}`);
+const repeated = all.filter((comparison) => comparison.previous !== undefined);
+if (repeated.length > 0)
+  console.log(`previous release, and now: ${tally(repeated, (one) => `${one.previous} to ${one.verdict}`)}`);
 console.log(`seed ${seed}: ${tally(all, ({ verdict }) => verdict)}`);
 process.exitCode = all.some(isDifference) ? 1 : 0;

@@ -2,7 +2,7 @@
 
 import { setTimeout } from "node:timers/promises";
 import { openClient } from "../../../src/client/open-client.js";
-import type { ClientOptions, Snapshot } from "../../../src/client/query-client.js";
+import type { ClientOptions, QueryResult, Snapshot } from "../../../src/client/query-client.js";
 import { listAlerts } from "../../../src/client/remote/alerts.js";
 import { withNode } from "../../../src/client/remote/connect.js";
 import { searchLogs } from "../../../src/client/search/search-logs.js";
@@ -28,6 +28,8 @@ export interface Answer {
   readonly rows: Rows;
   /** The time range that the rows are for. */
   readonly range: Range;
+  /** The codes of a query's notes. */
+  readonly notes?: readonly string[];
 }
 
 const RULE_POLL_MS = 500;
@@ -72,8 +74,12 @@ export async function answerOf(check: Check, target: Target): Promise<Answer> {
     return { range, rows: found.map(({ time, level, raw }) => [time, level, /u\d+u/.exec(raw)?.[0] ?? null]) };
   }
   if (check.command === "forget") return { range, rows: await forgotten(target.client, ours, range) };
-  if (target.snapshot !== undefined)
-    return { range, rows: (await target.snapshot.query({ sql: ours, ...range })).table.rows };
+  const answer = ({ table, notes }: QueryResult): Answer => ({
+    range,
+    rows: [...table.rows],
+    notes: notes.map(({ code }) => code),
+  });
+  if (target.snapshot !== undefined) return answer(await target.snapshot.query({ sql: ours, ...range }));
   const client = await openClient(target.client);
-  return { range, rows: await client.query({ sql: ours, ...range }, async ({ table }) => [...table.rows]) };
+  return await client.query({ sql: ours, ...range }, async (result) => answer(result));
 }

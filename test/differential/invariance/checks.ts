@@ -6,7 +6,18 @@ import { atomsOf, type GeneratedQuery, generateQuery } from "../generated-query.
 import { Grammar } from "../grammar.js";
 import { randomAggregate } from "../grammar-aggregates.js";
 import type { TermParts } from "../term.js";
-import { EVENTS, LEVELS, NEW_KEY, type Scenario, tableOf, USERS } from "./scenario.js";
+import { drawArrayQuery } from "./array-queries.js";
+import {
+  AWKWARD_KEY,
+  CLIENTS,
+  EVENTS,
+  LEVELS,
+  NEW_KEY,
+  QUERIED_TABLE,
+  type Scenario,
+  type Storage,
+  USERS,
+} from "./scenario.js";
 
 export interface Range {
   readonly sinceMs?: number;
@@ -35,9 +46,10 @@ function dependsOnLayout({ ours, theirs }: Pick<GeneratedQuery, "ours" | "theirs
   return !numbersGroups && theirs.replace(HARMLESS_POSITIONS, "").includes("rownum");
 }
 
-function drawQuery(random: RandomStream): GeneratedQuery {
+function drawQuery(random: RandomStream, { hasArrays }: Storage, isOnNodes: boolean): GeneratedQuery {
+  if (hasArrays && random.chance(isOnNodes ? 0.5 : 0.15)) return drawArrayQuery(random);
   for (;;) {
-    const query = (random.chance(0.15) ? nestedQuery : generateQuery)(tableOf([]), random);
+    const query = (random.chance(0.15) ? nestedQuery : generateQuery)(QUERIED_TABLE, random);
     if (!dependsOnLayout(query)) return query;
   }
 }
@@ -46,22 +58,25 @@ const WIDE_AGGREGATES = 12;
 
 /** Draws many aggregates of all records, so that one job on the nodes notices most changes to any record. */
 function drawWideQuery(random: RandomStream): GeneratedQuery {
-  const atoms = atomsOf(tableOf([])).filter(({ ours }) => ours !== NEW_KEY);
+  const atoms = atomsOf(QUERIED_TABLE).filter(({ ours }) => ours !== NEW_KEY);
   const grammar = new Grammar(random, atoms);
   const aggregates = Array.from({ length: WIDE_AGGREGATES }, () => randomAggregate(grammar)).filter(
     ({ term }) => !dependsOnLayout(term),
   );
   const listed = (side: "ours" | "theirs"): string =>
-    ["count(*)", ...aggregates.map(({ term }) => term[side])].join(", ");
+    ["count(*)", ...atoms.map((atom) => `count(${atom[side]})`), ...aggregates.map(({ term }) => term[side])].join(
+      ", ",
+    );
   return {
     ours: `SELECT _level, ${listed("ours")} FROM logs GROUP BY 1`,
     theirs: `SELECT level, ${listed("theirs")} FROM logs GROUP BY 1 ORDER BY 1`,
-    tolerances: [0, 0, ...aggregates.map(({ tolerance }) => tolerance)],
+    tolerances: [0, 0, ...atoms.map(() => 0), ...aggregates.map(({ tolerance }) => tolerance)],
   };
 }
 
 function drawTerm(random: RandomStream): TermParts {
   const [event, user, level] = [random.pick(EVENTS), random.pick(USERS), random.pick(LEVELS)];
+  const client = random.pick(CLIENTS);
   const [number, operator] = [random.integer(1, 900), random.pick(["<", ">="])];
   return random.pick<TermParts>([
     [event, `event = '${event}'`],
@@ -74,6 +89,8 @@ function drawTerm(random: RandomStream): TermParts {
     [`n:${operator}${number}`, `n ${operator} ${number}`],
     [`took:[${number} TO 900]`, `took BETWEEN ${number} AND 900`],
     ["ok:true", "ok"],
+    [`_client:${client}`, `client = '${client}'`],
+    [`_user:${user}`, `actor = '${user}'`],
     ["ref:E_BUSY", "ref = 'E_BUSY'"],
     [`${NEW_KEY}:*`, `${NEW_KEY} IS NOT NULL`],
   ]);
@@ -96,15 +113,23 @@ function drawRange(random: RandomStream, { records }: Scenario): Range {
   return random.pick([{ sinceMs }, { untilMs }, { sinceMs, untilMs }]);
 }
 
+function withAwkwardName(query: GeneratedQuery, { awkward }: Storage): GeneratedQuery {
+  const name = `"${awkward.queried.replaceAll('"', '""')}"`;
+  return { ...query, ours: query.ours.replaceAll(new RegExp(`"?\\b${AWKWARD_KEY}\\b"?`, "g"), () => name) };
+}
+
 export function drawChecks(seed: number, scenarioNumber: number, scenario: Scenario): readonly Check[] {
+  const { storage } = scenario;
   const checks = COMMANDS.map((command, number): Check => {
     const random = new RandomStream(seed, `check ${scenarioNumber} ${number}`);
     const range = drawRange(random, scenario);
-    if (command === "query" && number === 0) return { ...drawWideQuery(random), number, command, range: {} };
-    if (command === "query") return { ...drawQuery(random), number, command, range };
+    if (command === "query") {
+      const query = number === 0 ? drawWideQuery(random) : drawQuery(random, storage, number < NODE_COMMANDS.length);
+      return { ...withAwkwardName(query, storage), number, command, range: number === 0 ? {} : range };
+    }
     const [drawn, condition] = drawSearch(random);
     // A search also finds lines that are not rows, such as a header (docs/search.md#syntax). Only records have this word.
-    const ours = scenario.storage.format === "csv" ? `handled ${drawn}` : drawn;
+    const ours = storage.format === "csv" || storage.format === "xml" ? `handled ${drawn}` : drawn;
     const count = { number, ours, theirs: `SELECT count(*) FROM logs WHERE ${condition}`, tolerances: [] };
     if (command === "forget") return { ...count, command, range };
     if (command === "search") {
@@ -118,6 +143,6 @@ export function drawChecks(seed: number, scenarioNumber: number, scenario: Scena
     return { ...count, ours: sql, theirs: sql, command, language: "sql", windowMs };
   });
   // Rules tick by the clock. With more of them, or with hundreds of files, a busy machine falls ever further behind.
-  const hasRule = scenarioNumber % 4 === 0 && scenario.storage.logs < 100;
+  const hasRule = scenarioNumber % 4 === 0 && storage.logs < 100;
   return checks.filter(({ command }) => hasRule || command !== "rule");
 }

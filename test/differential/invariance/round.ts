@@ -16,6 +16,7 @@ import { answerOf, rulesOf, type Target } from "./answers.js";
 import { type Check, runsOnNodes } from "./checks.js";
 import { NodePair } from "./node-pair.js";
 import type { Judgment, Oracle } from "./oracle.js";
+import { isRight, withPreviousRelease } from "./previous-release.js";
 import { LAST_STEP, type Scenario, STEPS } from "./scenario.js";
 import { StoredLog } from "./stored-log.js";
 
@@ -33,12 +34,17 @@ export interface Comparison extends Judgment {
   readonly subject: Case;
   readonly check: Check;
   readonly stage: Stage;
+  readonly notes: readonly string[];
+  /** The verdict on the previous release, if it ran the check. */
+  readonly previous?: Judgment["verdict"] | undefined;
 }
 
 export interface RoundOptions {
   readonly oracle: Oracle;
   /** The built checkout whose nodes are tested. The client is always this one, so another build has no local stage. */
   readonly build?: string | undefined;
+  /** The built checkout of the previous release, with which the local stage is compared. */
+  readonly previous?: string | undefined;
   /** The stages at which checks run. The logs and the nodes go through the earlier ones regardless. */
   readonly stages: readonly Stage[];
   /** A directory that receives a copy of the logs of the local stage. */
@@ -75,7 +81,7 @@ function applies(stage: Stage, check: Check, { storage }: Case): boolean {
 
 async function compare(
   oracle: Oracle,
-  where: Omit<Comparison, keyof Judgment>,
+  where: Pick<Comparison, "subject" | "check" | "stage">,
   target: Omit<Target, "seeks">,
 ): Promise<Comparison> {
   const { subject, stage, check: given } = where;
@@ -87,7 +93,8 @@ async function compare(
   const ours = await outcome(() => answerOf(check, { ...target, seeks }));
   const written = subject.records.filter(({ step }) => step <= stepOf(stage));
   const isPruned = subject.storage.format === "journal" || STAGES.indexOf(stage) >= STAGES.indexOf("deleted");
-  return { ...where, ...(await oracle.judge(written, check, ours, isPruned)) };
+  const notes = (ours instanceof Error ? undefined : ours.notes) ?? [];
+  return { subject, stage, check: given, notes, ...(await oracle.judge(written, check, ours, isPruned)) };
 }
 
 async function runLocally(subject: Case, { oracle, saveIn }: RoundOptions): Promise<readonly Comparison[]> {
@@ -114,6 +121,16 @@ async function runLocally(subject: Case, { oracle, saveIn }: RoundOptions): Prom
   } finally {
     removeDirectory(directory);
   }
+}
+
+async function runLocalStage(cases: readonly Case[], options: RoundOptions): Promise<readonly Comparison[]> {
+  const comparisons: Comparison[] = [];
+  for (const subject of cases) comparisons.push(...(await runLocally(subject, options)));
+  if (options.previous === undefined) return comparisons;
+  const isRepeated = (comparison: Comparison): boolean => runsOnNodes(comparison.check) || !isRight(comparison);
+  return await withPreviousRelease(comparisons, isRepeated, options.previous, (comparison, node, name) =>
+    compare(options.oracle, comparison, { client: { inputs: [`${name}:`], node, durability: 1 }, name, changedMs: 0 }),
+  );
 }
 
 async function enter(stage: Stage, served: readonly Served[], nodes: NodePair): Promise<void> {
@@ -207,9 +224,8 @@ async function runOnNodes(
 
 /** Throws if a node does not start, or does not keep every record. */
 export async function runRound(cases: readonly Case[], options: RoundOptions): Promise<RoundResult> {
-  const local: Comparison[] = [];
-  if (options.stages.includes("local") && options.build === undefined)
-    for (const subject of cases) local.push(...(await runLocally(subject, options)));
+  const local =
+    options.stages.includes("local") && options.build === undefined ? await runLocalStage(cases, options) : [];
   // Rules get their own cluster. Otherwise they would tick throughout the other checks, and take most of the CPU time.
   const others = await runOnNodes(cases, false, options);
   const rules = await runOnNodes(cases, true, options);

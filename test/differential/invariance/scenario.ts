@@ -3,6 +3,15 @@
 import { RandomStream } from "../../support/random-stream.js";
 import type { Cell, GeneratedLog, LogField } from "../generated-log.js";
 import { recordLog } from "../record-log.js";
+import { ARRAY_KEY, drawItems } from "./array-queries.js";
+import {
+  drawSpellings,
+  LARGER_THAN_SAMPLE_BYTES,
+  type Spelling,
+  type Unusual,
+  unusualPositions,
+} from "./unusual-records.js";
+import { drawXmlLayout, type XmlLayout } from "./xml-text.js";
 
 /** A log is written in steps, with queries in between. */
 export const STEPS = [0, 1, 2] as const;
@@ -23,24 +32,30 @@ export interface LogRecord {
   readonly event: string;
   readonly values: Readonly<Record<string, Cell>>;
   readonly step: number;
+  readonly isUnusual: boolean;
 }
 
 const LINE_FORMATS = ["json", "logfmt", "text"] as const;
-export type Format = (typeof LINE_FORMATS)[number] | "csv" | "parquet" | "journal";
+export type Format = (typeof LINE_FORMATS)[number] | "csv" | "parquet" | "journal" | "xml";
 export const isLineFormat = (format: Format): boolean => LINE_FORMATS.some((known) => known === format);
 
-export const KEY_NAMES = [
-  ["time", "level", "msg"],
-  ["ts", "level", "msg"],
-  ["@timestamp", "severity", "message"],
-  ["timestamp", "level", "message"],
-] as const;
+export const CLIENTS = ["192.0.2.7", "198.51.100.23", "203.0.113.9"];
+
+/** A column whose name a storage chooses. */
+export const AWKWARD_KEY = "awkward";
+const BARE_NAMES = ["order", "x-size", "http.size", "Group"];
+const QUOTED_NAMES = ["\\Memory\\Pages", 'size "MB"', "größe", "% used"];
 
 export interface Storage {
   readonly format: Format;
   /** The format of the last step. */
   readonly laterFormat: Format;
-  readonly keys: (typeof KEY_NAMES)[number];
+  readonly usual: Spelling;
+  readonly unusual: Unusual;
+  /** The name of {@link AWKWARD_KEY} in the log, and in queries, which may write it with the escapes of JSON. */
+  readonly awkward: { readonly stored: string; readonly queried: string };
+  readonly hasArrays: boolean;
+  readonly xml: XmlLayout;
   readonly wrapper: "none" | "cri" | "docker";
   readonly zone: keyof typeof ZONES;
   /** `local` has no offset, and needs `--log-tz`. With `wrapper`, only the container runtime writes the time. */
@@ -85,6 +100,12 @@ export const VALUE_FIELDS: readonly LogField[] = [
   field("took", "f64", { sql: "CAST(took AS DOUBLE)" }),
   field("ref", "string", { isMixed: true }),
   field(NEW_KEY, "i64"),
+  field(AWKWARD_KEY, "i64"),
+];
+
+const ACTOR_FIELDS: readonly LogField[] = [
+  field("client", "string", { sql: "_client" }),
+  field("actor", "string", { sql: "_user" }),
 ];
 
 const CANONICAL_FIELDS: readonly LogField[] = [
@@ -93,24 +114,42 @@ const CANONICAL_FIELDS: readonly LogField[] = [
   field("event", "string", { sql: "split_part(_message, ' ', 1)" }),
 ];
 
-/** Returns the records as the oracle and the query generator see them. */
-export const tableOf = (records: readonly LogRecord[]): GeneratedLog => ({
+/** The fields of generated queries. Those over the array have their own generator. */
+export const QUERIED_TABLE: GeneratedLog = {
   format: "json",
-  fields: [...CANONICAL_FIELDS, ...VALUE_FIELDS],
-  rows: records.map(({ timeMs, level, event, values }) => [
-    ...[BigInt(timeMs) * 1000n, level, event],
-    ...VALUE_FIELDS.map(({ name }) => values[name] ?? null),
-  ]),
+  fields: [...CANONICAL_FIELDS, ...VALUE_FIELDS, ...ACTOR_FIELDS],
+  rows: [],
   text: "",
   unparsed: 0,
-});
+};
+
+/** Returns the records as the oracle sees them. */
+export function tableOf(records: readonly LogRecord[]): GeneratedLog {
+  const fields = [...QUERIED_TABLE.fields, field(ARRAY_KEY, "string")];
+  const rows = records.map(({ timeMs, level, event, values }) => [
+    ...[BigInt(timeMs) * 1000n, level, event],
+    ...fields.slice(CANONICAL_FIELDS.length).map(({ name }) => values[name] ?? null),
+  ]);
+  return { ...QUERIED_TABLE, fields, rows };
+}
+
+function drawAwkwardName(random: RandomStream, formats: readonly Format[]): Storage["awkward"] {
+  const escapes = formats.every((format) => format === "json" || format === "parquet");
+  const stored = random.pick(
+    escapes || formats[0] === "csv" ? [...QUOTED_NAMES, ...QUOTED_NAMES, ...BARE_NAMES] : BARE_NAMES,
+  );
+  return { stored, queried: escapes && random.chance(0.5) ? JSON.stringify(stored).slice(1, -1) : stored };
+}
 
 function drawStorage(random: RandomStream): Storage {
-  const format = random.pick<Format>([...LINE_FORMATS, ...LINE_FORMATS, "json", "text", "csv", "parquet", "journal"]);
+  const others = ["csv", "parquet", "parquet", "journal", "xml", "xml"] as const;
+  const format = random.pick<Format>([...LINE_FORMATS, ...LINE_FORMATS, "json", "text", ...others]);
+  const { usual, unusual } = drawSpellings(random, format === "xml", format === "csv" || format === "parquet");
+  const isOutside = unusual.place === "outside";
   const hasLines = isLineFormat(format);
-  const laterFormat = hasLines && random.chance(0.45) ? random.pick(LINE_FORMATS) : format;
+  const laterFormat = hasLines && !isOutside && random.chance(0.6) ? random.pick(LINE_FORMATS) : format;
   const wrapper = hasLines ? random.pick(["none", "none", "none", "cri", "docker"] as const) : "none";
-  const rotation = random.pick(["none", "none", "rename", "gzip"] as const);
+  const rotation = isOutside ? "none" : random.pick(["none", "none", "rename", "gzip"] as const);
   const clocks = ["offset", "local", "local", wrapper === "none" ? "unix" : "wrapper"] as const;
   // Only its first 128 KiB make a file mixed (docs/formats.md#mixed-files).
   const staysSmall = laterFormat !== format && rotation === "none";
@@ -118,17 +157,22 @@ function drawStorage(random: RandomStream): Storage {
   const isKept = format !== "parquet" && random.chance(0.85);
   return {
     ...{ format, laterFormat, wrapper, rotation, isKept },
-    keys: random.pick(KEY_NAMES),
+    ...{ usual, unusual },
+    awkward: drawAwkwardName(random, [format, laterFormat]),
+    hasArrays: format === laterFormat && ["json", "csv", "parquet"].includes(format),
+    xml: drawXmlLayout(random),
     zone: random.pick(Object.keys(ZONES) as Storage["zone"][]),
     clock: random.pick(clocks),
-    logs: random.chance(0.02) ? 200 : random.pick([1, 1, 1, 1, 2, 2, 3, 7, 17]),
+    logs: isOutside ? 1 : random.chance(0.02) ? 200 : random.pick([1, 1, 1, 1, 2, 2, 3, 7, 17]),
     paddingBytes: staysSmall ? 0 : random.chance(0.08) ? 9000 : random.pick([0, 0, 900]),
     isDeleted: isKept && random.chance(staysSmall ? 0.2 : 0.6),
     sharesZone: random.chance(staysSmall ? 0.8 : 0.3),
   };
 }
 
-function drawRecords(random: RandomStream, endMs: number, lateShare: number): readonly LogRecord[] {
+function drawRecords(random: RandomStream, endMs: number, storage: Storage): readonly LogRecord[] {
+  // A time range can miss a journal's entries that are out of order (docs/inputs.md#limits-of-the-journal).
+  const lateShare = storage.format === "journal" ? 0 : random.pick([0, 0.05, 0.3]);
   const { fields, rows } = recordLog("json", random);
   const gapMs = Math.floor((random.pick([40, 90, 1800]) * 60_000) / rows.length);
   const shares = random.pick([
@@ -143,23 +187,35 @@ function drawRecords(random: RandomStream, endMs: number, lateShare: number): re
     const values = {
       ...{ uid: `u${id}u`, n: cell("n"), ratio: cell("ratio"), ok: cell("ok") },
       who: id === 0 || random.chance(0.9) ? random.pick(USERS) : null,
-      remark: cell("msg"),
+      // In a line of text, this phrase would name the user (docs/formats.md#clients-and-users).
+      remark: cell("msg")?.toString().replace("user '", "reader '") ?? null,
       took: random.integer(1, 900) + (step === 0 ? 0 : random.pick([0, 0.25, 0.5])),
       ref: step > 0 && random.chance(0.5) ? random.pick(["E_BUSY", "E_GONE"]) : String(random.integer(1, 9)),
       [NEW_KEY]: step === 0 ? null : BigInt(random.integer(1, 50)),
+      [AWKWARD_KEY]: BigInt(random.integer(1, 50)),
+      [ARRAY_KEY]: storage.hasArrays ? drawItems(random, id === 0) : null,
     };
     const timeMs = endMs - (rows.length - id) * gapMs + random.integer(0, gapMs - 1);
-    return { id, timeMs, level: random.pick(LEVELS), event: random.pick(EVENTS), values, step };
+    return { id, timeMs, level: random.pick(LEVELS), event: random.pick(EVENTS), values, step, isUnusual: false };
   });
   const places = records.map(({ id }) => (random.chance(lateShare) ? random.between(0, rows.length) : id));
-  return records.sort((left, right) => left.step - right.step || (places[left.id] ?? 0) - (places[right.id] ?? 0));
+  records.sort((left, right) => left.step - right.step || (places[left.id] ?? 0) - (places[right.id] ?? 0));
+  const unusual = unusualPositions(
+    storage.unusual,
+    records.map(({ step }) => step),
+  );
+  return records.map((record, position) => {
+    const isUnusual = unusual.has(position);
+    const hasActors = isUnusual || storage.usual.actorKeys !== null;
+    const actors = { client: hasActors ? random.pick(CLIENTS) : null, actor: hasActors ? random.pick(USERS) : null };
+    return { ...record, isUnusual, values: { ...record.values, ...actors } };
+  });
 }
 
 /** The records precede `endMs`, which must be recent for rules to count them. */
 export function drawScenario(seed: number, number: number, endMs: number): Scenario {
   const storage = drawStorage(new RandomStream(seed, `storage ${number}`));
-  const random = new RandomStream(seed, `records ${number}`);
-  // A time range can miss a journal's entries that are out of order (docs/inputs.md#limits-of-the-journal).
-  const lateShare = storage.format === "journal" ? 0 : random.pick([0, 0.05, 0.3]);
-  return { storage, records: drawRecords(random, endMs, lateShare) };
+  const records = drawRecords(new RandomStream(seed, `records ${number}`), endMs, storage);
+  const minPadding = storage.unusual.place === "outside" ? Math.ceil(LARGER_THAN_SAMPLE_BYTES / records.length) : 0;
+  return { storage: { ...storage, paddingBytes: Math.max(storage.paddingBytes, minPadding) }, records };
 }

@@ -1,7 +1,8 @@
 /** Simplifies a failing scenario. The candidates of one attempt share a round, because starting nodes is the main cost. */
 
 import { type Case, type Comparison, type RoundOptions, runRound, STAGES } from "./round.js";
-import { isLineFormat, KEY_NAMES, type Storage } from "./scenario.js";
+import { isLineFormat, type Storage } from "./scenario.js";
+import { KEY_NAMES } from "./unusual-records.js";
 
 type Simplify = (subject: Case) => Case;
 
@@ -24,7 +25,12 @@ const SIMPLIFICATIONS: Readonly<Record<string, Simplify>> = {
   "no-rotation": stored(({ format, laterFormat }) => (format === laterFormat ? { rotation: "none" } : {})),
   "no-wrapper": stored(({ clock }) => ({ wrapper: "none", clock: clock === "wrapper" ? "offset" : clock })),
   utc: stored(() => ({ zone: "UTC", clock: "offset" })),
-  "usual-keys": stored(() => ({ keys: KEY_NAMES[0] })),
+  "usual-keys": stored(({ usual, unusual }) => ({
+    usual: { ...usual, keys: KEY_NAMES[0] },
+    unusual: { ...unusual, keys: KEY_NAMES[0] },
+  })),
+  "one-element": stored(({ usual, unusual }) => ({ unusual: { ...unusual, element: usual.element } })),
+  "no-xml-wrappers": stored(({ xml }) => ({ xml: { ...xml, wrappers: [] } })),
   json: stored(({ format }) => (isLineFormat(format) ? { format: "json", laterFormat: "json" } : {})),
   "no-growth": (subject) => ({ ...subject, records: subject.records.map((record) => ({ ...record, step: 0 })) }),
   eighth: thinned(8, 0),
@@ -56,7 +62,7 @@ export async function shrink(failure: Comparison, options: RoundOptions): Promis
   const stages = options.stages.filter((stage) => STAGES.indexOf(stage) <= STAGES.indexOf(failure.stage));
   const stillFailing = async (candidates: readonly (readonly string[])[]): Promise<readonly Shrunk[]> => {
     const cases = candidates.map((names) => simplified(original, names));
-    const { comparisons } = await runRound(cases, { ...options, stages, saveIn: undefined });
+    const { comparisons } = await runRound(cases, { ...options, stages, saveIn: undefined, previous: undefined });
     return comparisons
       .toSorted((left, right) => cases.indexOf(left.subject) - cases.indexOf(right.subject))
       .filter(({ stage, verdict }) => stage === failure.stage && verdict === failure.verdict)

@@ -15,7 +15,9 @@ import { gzipSync } from "node:zlib";
 import { parquetWriteBuffer } from "hyparquet-writer";
 import { JournalWriter } from "../../support/logs/journal-writer.js";
 import type { Cell } from "../generated-log.js";
+import { ARRAY_KEY } from "./array-queries.js";
 import {
+  AWKWARD_KEY,
   type Format,
   LAST_STEP,
   type LogRecord,
@@ -24,6 +26,8 @@ import {
   VALUE_FIELDS,
   ZONES,
 } from "./scenario.js";
+import type { Spelling } from "./unusual-records.js";
+import { xmlHeader, xmlOf } from "./xml-text.js";
 
 type Pair = readonly [key: string, value: Cell];
 
@@ -44,8 +48,10 @@ function timeText(timeMs: number, { zone, clock }: Storage): string {
   return local + (minutes === 0 ? "Z" : `${minutes < 0 ? "-" : "+"}${offset}`);
 }
 
-function headOf({ timeMs, level, event }: LogRecord, storage: Storage): readonly Pair[] {
-  const { keys, clock } = storage;
+const spellingOf = ({ isUnusual }: LogRecord, storage: Storage): Spelling => storage[isUnusual ? "unusual" : "usual"];
+
+function headOf(record: LogRecord, storage: Storage): readonly Pair[] {
+  const [{ timeMs, level, event }, { keys }, { clock }] = [record, spellingOf(record, storage), storage];
   const time = clock === "wrapper" ? null : clock === "unix" ? timeMs : timeText(timeMs, storage);
   return [
     [keys[0], time],
@@ -54,18 +60,27 @@ function headOf({ timeMs, level, event }: LogRecord, storage: Storage): readonly
   ];
 }
 
-const valuesOf = ({ values }: LogRecord, { paddingBytes }: Storage): readonly Pair[] => [
-  ...Object.entries(values).map(
-    ([key, value]): Pair => [key, typeof value === "string" && /^\d+$/.test(value) ? BigInt(value) : value],
+/** Returns the name of a value's key in the log. */
+function keyOf(name: string, record: LogRecord, storage: Storage): string {
+  const [client, actor] = spellingOf(record, storage).actorKeys ?? storage.unusual.actorKeys ?? [];
+  return { client, actor, [AWKWARD_KEY]: storage.awkward.stored }[name] ?? name;
+}
+
+const valuesOf = (record: LogRecord, storage: Storage): readonly Pair[] => [
+  ...Object.entries(record.values).map(
+    ([name, value]): Pair => [
+      keyOf(name, record, storage),
+      typeof value === "string" && /^\d+$/.test(value) ? BigInt(value) : value,
+    ],
   ),
-  ["padding", "z".repeat(paddingBytes) || null],
+  ["padding", "z".repeat(storage.paddingBytes) || null],
 ];
 
 const present = (pairs: readonly Pair[]): readonly Pair[] => pairs.filter(([, value]) => value !== null);
 const quoted = (value: Cell): string => (typeof value === "string" ? JSON.stringify(value) : String(value));
 const jsonOf = (pairs: readonly Pair[]): string =>
   `{${present(pairs)
-    .map(([key, value]) => `"${key}":${quoted(value)}`)
+    .map(([key, value]) => `${quoted(key)}:${key === ARRAY_KEY ? value : quoted(value)}`)
     .join()}}`;
 const logfmtOf = (pairs: readonly Pair[]): string =>
   present(pairs)
@@ -78,6 +93,7 @@ const messageOf = (record: LogRecord, storage: Storage): string =>
 
 function lineOf(record: LogRecord, format: Format, storage: Storage): string {
   const pairs = [...headOf(record, storage), ...valuesOf(record, storage)];
+  if (format === "xml") return xmlOf(spellingOf(record, storage).element, present(pairs), storage.xml);
   const text =
     format === "text"
       ? `${timeText(record.timeMs, storage)} [main] ${record.level.toUpperCase()} com.shop.Cart - ${messageOf(record, storage)}`
@@ -87,10 +103,11 @@ function lineOf(record: LogRecord, format: Format, storage: Storage): string {
   return storage.wrapper === "cri" ? `${time} stdout F ${text}\n` : `${text}\n`;
 }
 
-function parquetOf(records: readonly LogRecord[], { keys }: Storage): Buffer {
-  const values = VALUE_FIELDS.map(({ name, type }) => ({
-    name,
-    type: PARQUET_TYPES[type],
+function parquetOf(records: readonly LogRecord[], storage: Storage): Buffer {
+  const { keys } = storage.usual;
+  const values = Object.keys(records[0]?.values ?? {}).map((name) => ({
+    name: keyOf(name, records[0] as LogRecord, storage),
+    type: PARQUET_TYPES[VALUE_FIELDS.find((field) => field.name === name)?.type ?? "string"],
     data: records.map((record) => record.values[name]),
   }));
   const bytes = parquetWriteBuffer({
@@ -160,9 +177,11 @@ export class StoredLog {
     const { storage } = this.#scenario;
     if (storage.rotation !== "none" && existsSync(path)) rotate(path, storage.rotation === "gzip" ? ".gz" : "");
     const format = step === LAST_STEP ? storage.laterFormat : storage.format;
-    const names = [...storage.keys, ...VALUE_FIELDS.map(({ name }) => name), "padding"];
-    const header = format === "csv" && !existsSync(path) ? `${names.join()}\n` : "";
-    appendFileSync(path, header + records.map((record) => lineOf(record, format, storage)).join(""));
+    const [first] = records as [LogRecord];
+    const names = [...headOf(first, storage), ...valuesOf(first, storage)].map(([name]): Pair => [name, name]);
+    const header = format === "csv" ? `${csvOf(names)}\n` : format === "xml" ? xmlHeader(storage.xml) : "";
+    const text = records.map((record) => lineOf(record, format, storage)).join("");
+    appendFileSync(path, (existsSync(path) ? "" : header) + (text.endsWith("\n") ? text : `${text}\n`));
   }
 }
 
