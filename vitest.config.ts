@@ -22,6 +22,8 @@ export default defineConfig({
   plugins: suite === "slow" || suite === "long" ? [bundleTests(import.meta.dirname)] : [],
   test: {
     server: { deps: { external: [BUNDLES] } },
+    // Saves most of the time of a test file that is run again. A whole suite transforms each module only once anyway.
+    experimental: { fsModuleCache: suite === "full", fsModuleCachePath: ".cache/vitest" },
     setupFiles: ["test/support/setup.ts"],
     pool: "forks",
     // Many slow tests spend much of their time waiting for other processes.
