@@ -144,10 +144,11 @@ function drawAwkwardName(random: RandomStream, formats: readonly Format[]): Stor
 function drawStorage(random: RandomStream): Storage {
   const others = ["csv", "parquet", "parquet", "journal", "xml", "xml"] as const;
   const format = random.pick<Format>([...LINE_FORMATS, ...LINE_FORMATS, "json", "text", ...others]);
-  const { usual, unusual } = drawSpellings(random, format === "xml", format === "csv" || format === "parquet");
-  const isOutside = unusual.place === "outside";
   const hasLines = isLineFormat(format);
-  const laterFormat = hasLines && !isOutside && random.chance(0.6) ? random.pick(LINE_FORMATS) : format;
+  const otherFormat = hasLines && random.chance(0.6) ? random.pick(LINE_FORMATS) : format;
+  const { usual, unusual } = drawSpellings(random, [format, otherFormat]);
+  const isOutside = unusual.place === "outside";
+  const laterFormat = isOutside ? format : otherFormat;
   const wrapper = hasLines ? random.pick(["none", "none", "none", "cri", "docker"] as const) : "none";
   const rotation = isOutside ? "none" : random.pick(["none", "none", "rename", "gzip"] as const);
   const clocks = ["offset", "local", "local", wrapper === "none" ? "unix" : "wrapper"] as const;

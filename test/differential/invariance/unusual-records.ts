@@ -38,20 +38,32 @@ export interface Unusual extends Spelling {
 /** The head, the middle and the end of a sample fit in this size with room to spare. */
 export const LARGER_THAN_SAMPLE_BYTES = 320 * 1024;
 
-/** `isFixed` is set for a format whose files declare their keys once. */
-export function drawSpellings(
-  random: RandomStream,
-  isXml: boolean,
-  isFixed: boolean,
-): Record<"usual", Spelling> & Record<"unusual", Unusual> {
+/** Ways to write a name such as `client_ip`. */
+const STYLES: readonly ((name: string) => string)[] = [
+  (name) => name,
+  (name) => name.replace(/_(.)/g, (_, letter) => letter.toUpperCase()),
+  (name) => name.replace(/(?:^|_)(.)/g, (_, letter) => letter.toUpperCase()),
+  (name) => name.replaceAll("_", "-"),
+];
+
+/** `formats` are all those that the log has over time. */
+export function drawSpellings(random: RandomStream, formats: readonly string[]): { usual: Spelling; unusual: Unusual } {
+  const isXml = formats.includes("xml");
+  // Such a file declares its keys once.
+  const isFixed = formats.includes("csv") || formats.includes("parquet");
+  const hasKeys = formats.every((format) => ["json", "logfmt", "csv", "parquet"].includes(format));
   const keyNames = KEY_NAMES.filter(([time]) => !isXml || !time.startsWith("@"));
-  const actorKeys = isXml ? XML_ACTOR_KEYS : ACTOR_KEYS;
-  const [keys, actors] = [random.pick(keyNames), random.pick<readonly [string, string]>(actorKeys)];
+  const drawActorKeys = (): readonly [string, string] => {
+    const [client, user] = random.pick<readonly [string, string]>(isXml ? XML_ACTOR_KEYS : ACTOR_KEYS);
+    const style = hasKeys ? random.pick(STYLES) : String;
+    return [style(client), style(user)];
+  };
+  const [keys, actors] = [random.pick(keyNames), drawActorKeys()];
   return {
     usual: { keys, actorKeys: random.chance(0.5) ? actors : null, element: "Event" },
     unusual: {
       keys: isFixed || random.chance(0.6) ? keys : random.pick(keyNames),
-      actorKeys: isFixed ? actors : random.pick<readonly [string, string]>(actorKeys),
+      actorKeys: isFixed ? actors : drawActorKeys(),
       element: random.pick(["Event", "Failure", "Failure"]),
       place: random.pick(["start", "outside", "outside", "appended"]),
     },
