@@ -96,7 +96,6 @@ test.each<[string, string, Partial<Answer>, string[]]>([
   ["noisy", "an eviction", { evicted: [{ fromMs: at(0), toMs: at(2) }] }, []],
   ["noisy", "an earlier eviction", { evicted: [{ fromMs: at(0), toMs: at(1) }] }, ["unreported loss"]],
   ["shop", "an eviction", { evicted: [{ fromMs: at(0), toMs: at(2) }] }, ["unreported loss"]],
-  ["shop", "segments, before any rollback", { lacksSegments: true }, ["unreported loss"]],
   ["shop", "the bucket", { inBucket: [{ node: "bert", untilMs: at(2) }] }, []],
   ["shop", "earlier lines in the bucket", { inBucket: [{ node: "bert", untilMs: at(1) }] }, ["unreported loss"]],
 ])("An answer that lacks a line of the namespace %s and names %s is judged correctly", (namespace, _, given, kinds) => {

@@ -75,7 +75,7 @@ export class Fleet {
     if (!(await node.start())) throw new ScriptError(`${node.name} did not start:\n${node.lastLines()}`);
   }
 
-  /** Adds or removes the quota of the noisy namespace, and reloads all nodes. Version 0.4 would not start with it. */
+  /** Adds or removes the quota of the noisy namespace, and reloads all nodes. */
   setQuota(hasQuota: boolean): void {
     this.#writeConfig(hasQuota ? [`${NOISE.input}=${this.#age}:${NOISE.quotaBytes}`] : []);
     for (const { pid } of this.nodes) if (pid !== undefined) process.kill(pid, "SIGHUP");

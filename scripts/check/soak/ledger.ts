@@ -43,8 +43,6 @@ export interface Answer {
   readonly evicted?: readonly Period[];
   /** The nodes whose lines up to a time it names as missing, because the bucket is unreachable. */
   readonly inBucket?: readonly { readonly node: string; readonly untilMs: number }[];
-  /** Whether it names unreadable segments. That is expected only of version 0.4, for the segments that have noise. */
-  readonly lacksSegments?: boolean;
   /** Set if a limit has cut off lines up to this time. */
   readonly cutOffMs?: number;
 }
@@ -66,8 +64,6 @@ export class Ledger {
   readonly outages: Outage[] = [];
   /** The runs of logrotate, each with the replacement of pods that follows it. */
   readonly rotations: Period[] = [];
-  /** When the rollback of each node with noise began. */
-  readonly rollbacks = new Map<string, number>();
   readonly #retentionMs: number;
   readonly #lines: Record<Source, Line[]> = { web: [], app: [], pods: [] };
 
@@ -105,14 +101,11 @@ export class Ledger {
   /** Returns at most one finding of each kind. `period` lasts from the request to its answer. */
   judge(selection: Selection, answer: Answer, period: Period): readonly Finding[] {
     const optionalUntilMs = Math.max(period.toMs - this.#retentionMs, answer.cutOffMs ?? 0);
-    const isRefused = ({ node, source, timeMs }: Line): boolean =>
-      answer.lacksSegments === true && source === "pods" && timeMs <= (this.rollbacks.get(node) ?? 0);
     const isRequired = (line: Line): boolean =>
       line.timeMs > optionalUntilMs &&
       line.timeMs < selection.settledMs &&
       !isReportedMissing(line, answer) &&
-      !(isInGap(line, answer) && this.#wasAtRisk(line)) &&
-      !isRefused(line);
+      !(isInGap(line, answer) && this.#wasAtRisk(line));
     const faulty = new Map<Finding["kind"], Group[]>();
     for (const group of this.#groupsOf(selection, answer)) {
       const kind = faultOf(group, isRequired);

@@ -28,10 +28,7 @@ export const FULL_LOAD: Load = {
   ruleSources: SOURCES,
 };
 
-/**
- * Applies while any node runs version 0.4, which needs several times the CPU time. No rule reads `pods`, because after the
- * rollback that version refuses the segments that have noise.
- */
+/** Applies while any node runs the previous release. */
 export const LIGHT_LOAD: Load = {
   linesPerSecond: 40,
   writeEveryMs: 700,

@@ -60,12 +60,11 @@ const argumentsOf = ({ source, sinceMs, untilMs }: Selection, node: string): str
   `${source}: --since ${sinceMs / 1000}${Number.isFinite(untilMs) ? ` --until ${untilMs / 1000}` : ""} --node ${node}`;
 
 /** Reads the names of missing input that are not files. */
-const missingParts = (missing: readonly string[]): Pick<Answer, "inBucket" | "lacksSegments"> => ({
+const missingParts = (missing: readonly string[]): Pick<Answer, "inBucket"> => ({
   inBucket: missing.flatMap((name) => {
     const [, node, time = ""] = /:\(kept by (\S+) up to (\S+),/.exec(name) ?? [];
     return node === undefined ? [] : { node, untilMs: Date.parse(time) };
   }),
-  lacksSegments: missing.some((name) => name.includes(":(segment ")),
 });
 
 function replyOf(

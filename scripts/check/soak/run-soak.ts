@@ -14,7 +14,6 @@ import { NODE_NAMES } from "../chaos/arena.js";
 import { makeCredentials } from "../chaos/credentials.js";
 import { openLoopback } from "../chaos/loopback-host.js";
 import { Fleet } from "./fleet.js";
-import { NOISE } from "./model.js";
 import { type Plan, type PlannedFault, STEADY_NODE } from "./plan.js";
 import type { Recorder } from "./recorder.js";
 import type { Totals } from "./report.js";
@@ -138,8 +137,6 @@ async function restartAll(
   for (const node of fleet.nodes) {
     recorder.event(`${action} ${node.name}`);
     const outage = recorder.ledger.beginOutage(node.name, Date.now());
-    if (action === "rolling back" && NOISE.nodes.some((name) => name === node.name))
-      recorder.ledger.rollbacks.set(node.name, Date.now());
     await node.leave();
     controller.signal.throwIfAborted();
     await fleet.start(node, program);

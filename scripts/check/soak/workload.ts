@@ -96,7 +96,7 @@ export class Workload {
     this.every(EVERY_MS.doctor, async (turn) => this.#load === FULL_LOAD && this.#runDoctor(fleet.addresses(turn)));
   }
 
-  /** Call it once no node runs version 0.4. */
+  /** Call it once no node runs the previous release. */
   async beginFullLoad(): Promise<void> {
     this.#parts.fleet.setQuota(true);
     await sleep(RELOAD_MS);
