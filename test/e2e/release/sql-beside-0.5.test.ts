@@ -1,5 +1,6 @@
 /** A cluster keeps answering while it has a node of 0.5.0. `LOGMR_RELEASED_0_5` names a built checkout of that release. */
 
+import { withNode } from "../../../src/client/remote/connect.js";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -81,6 +82,13 @@ describe.skipIf(RELEASED === undefined)("With a node of 0.5.0 (skipped without L
 
   test.each(REVISED)("either node can plan %s", async (sql, answer) => {
     for (const node of [current, old]) expect(await query(sql, node)).toMatchObject({ code: 0, stdout: `${answer}\n` });
+  });
+
+  test("the new node advertises every revision of the old one", async () => {
+    const members = await withNode(current.grpc, (client) => client.members());
+    const [own, previous] = ["new", "old"].map((node) => members.find(({ name }) => name === node)?.revisions);
+    expect(previous).toHaveProperty(["release:0.5"], 1);
+    expect(own).toMatchObject({ ...previous, "release:0.6": 1 });
   });
 
   test("a search through either node sees the elements of arrays", async () => {

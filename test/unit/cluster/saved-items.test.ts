@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { AlertTable } from "../../../src/cluster/alerts/alert-table.js";
 import { applyItems, deleteItem, visibleItems } from "../../../src/cluster/alerts/item-changes.js";
 import type { Editor } from "../../../src/cluster/alerts/rule-changes.js";
+import { savedOf } from "../../../src/cluster/alerts/saved-entries.js";
 import type { Sources } from "../../../src/job/submitter.js";
 
 const ADMIN: Editor = { applier: undefined, isAdmin: true };
@@ -89,4 +90,18 @@ test("A user sees items by their sources, and changes only their own", () => {
     undefined,
     undefined,
   ]);
+});
+
+test("A dashboard keeps all keys of its panels, also as versions 0.4 and 0.5 stored them", () => {
+  const [plain, panels] = [[{ title: "a", search: "a" }], [{ title: "a", search: "a", per: "1m" }]];
+  const items = [{ kind: "dashboard", definition: { name: "a", panels }, sources: ["web"] }] as const;
+  const [entry] = applyItems(new AlertTable(), { items, version: undefined, node: "one" }, ADMIN, 0).entries;
+  const definition = { name: "a", panels: plain };
+  for (const stored of [
+    {},
+    { definition, panels },
+    { definition, ratePanels: panels },
+    { definition, panels: plain, ratePanels: panels },
+  ])
+    expect(savedOf({ ...entry, value: { ...entry.value, ...stored } }).definition).toEqual({ name: "a", panels });
 });

@@ -1,0 +1,45 @@
+/** A cluster of this release, the previous one, and one that is too old. `LOGMR_RELEASED_0_5` names a built checkout of 0.5.0. */
+
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { KeepCluster, numberedLines, QUICKLY } from "../../support/clusters/keep-cluster.js";
+import { buildOutdatedRelease } from "../../support/next-release.js";
+
+const RELEASED = process.env.LOGMR_RELEASED_0_5;
+const KEEP = ["--keep", "web=7d", ...QUICKLY];
+const COUNT = "SELECT count(*) AS n FROM 'web:*.log'";
+
+test.skipIf(RELEASED === undefined)(
+  "An outdated member is named in refusals until it is upgraded (skipped without LOGMR_RELEASED_0_5)",
+  async () => {
+    const cluster = new KeepCluster();
+    onTestFinished(() => cluster.close());
+    const outdated = buildOutdatedRelease(RELEASED ?? "", join(cluster.directory, "outdated"));
+    const checkouts = { new: undefined, five: RELEASED, old: outdated };
+    for (const [name, checkout] of Object.entries(checkouts)) {
+      writeFileSync(join(cluster.logs(name), "app.log"), numberedLines(0, 10));
+      cluster.checkout = checkout;
+      await cluster.start(name, KEEP);
+    }
+    await cluster.converge();
+    const refusal = { code: 5, stdout: "", stderr: expect.stringMatching(/upgrade old/i) };
+    for (const name of Object.keys(checkouts))
+      expect(await cluster.run(name, ["query", COUNT]), name).toMatchObject(refusal);
+    expect(await cluster.run("new", ["query", COUNT, "--allow-incomplete"])).toMatchObject({
+      code: 4,
+      stdout: '{"n":20}\n',
+    });
+    expect(await cluster.run("new", ["forget", "n:3", "web:", "--yes"])).toMatchObject({
+      code: 4,
+      stderr: expect.stringMatching(/old.* runs a version older than 0\.5/),
+    });
+
+    await cluster.kill("old", "SIGTERM");
+    cluster.checkout = undefined;
+    await cluster.start("old", KEEP);
+    await cluster.until("five", COUNT, [{ n: 30 }]);
+    for (const name of Object.keys(checkouts)) rmSync(join(cluster.logs(name), "app.log"));
+    await cluster.until("new", COUNT, [{ n: 28 }]);
+  },
+);
