@@ -28,7 +28,6 @@ export function nextErasure(set: SegmentSet, isUsable: (segment: Segment) => boo
   return {
     segment,
     hasForgotten: withdrawn.some(({ stream }) => stream.withdrawn === "forgotten"),
-    write: (store) =>
-      rewriteSegment(segment, { removals, allowsHoles: true, revise: (one) => withoutSamples(one, rangesOf) }, store),
+    write: (store) => rewriteSegment(segment, { removals, revise: (one) => withoutSamples(one, rangesOf) }, store),
   };
 }
