@@ -2,6 +2,7 @@
 
 import { assert } from "../base/assert.js";
 import type { BundledFile } from "../job/bundled-files.js";
+import { CONTRADICTIONS, isContradiction } from "../job/contradictions.js";
 import { type Finding, fromClauseFinding } from "../job/findings.js";
 import { formatWithin, segmentsOf } from "../job/format-segments.js";
 import type { FilePod } from "../job/pods.js";
@@ -28,6 +29,7 @@ import { SmallFiles } from "./operators/small-files.js";
 import { noFailures } from "./operators/step.js";
 import { BatchProgram } from "./pipeline/batch-program.js";
 import type { DerivedGroups } from "./pipeline/derived-groups.js";
+import { encodingCheck } from "./pipeline/encoding-check.js";
 import { keysReadBy } from "./pipeline/keys-read.js";
 import type { PlanGroups } from "./pipeline/plan-groups.js";
 import { SegmentedProgram } from "./pipeline/segmented-program.js";
@@ -158,9 +160,10 @@ export class RangeScanner {
       keepBounded();
     };
     const onProgress = (doneBytes: number): void => events.onProgress?.(doneBytes);
+    const onText = encodingCheck(program, filePosition, tally.failures);
     const scanText = (part: ByteRange): void => {
       const own = { onBatch, isEnough, onProgress: (bytes: number) => onProgress(part.start - range.start + bytes) };
-      this.#lines.read(reader, { ...range, ...part }, own, program);
+      this.#lines.read(reader, { ...range, ...part }, { ...own, onText }, program);
     };
     program.inheritedTimes?.beginRange(reader, range, filePosition);
     const cache = events.isEnough === undefined ? reader.columns : undefined;
@@ -175,7 +178,7 @@ export class RangeScanner {
     const findings = this.#attributed(failures.findings, range);
     this.#totals.addCounters({ lines, bytes, unparsed, malformedFields: malformed, findings }, coverageBytes);
     // A range with findings gets no zone map. Skipping it would make the result's types depend on the cache.
-    if (program.zoneMap !== undefined && !tally.isPartial && findings.length === 0) {
+    if (program.zoneMap !== undefined && !tally.isPartial && failures.findings.length === 0) {
       const { times, malformedFields } = program.zoneMap;
       events.onSeen?.({ lines, bytes, unparsed, malformedFields, coverageBytes, times });
     }
@@ -324,8 +327,12 @@ export class RangeScanner {
   }
 
   /** The sides of a join may have columns of the same name, and a finding must widen only one of them. */
-  #attributed(findings: readonly Finding[], range: VertexRange): readonly Finding[] {
-    const input = findings.length === 0 ? undefined : this.#readersOf(range)[0]?.plan.input;
+  #attributed(all: readonly Finding[], range: VertexRange): readonly Finding[] {
+    const { input, withUnparsed } = (all.length > 0 && this.#readersOf(range)[0]?.plan) || {};
+    // A search reads the canonical columns to show them, and has notes of its own.
+    const findings = all.filter(
+      (one) => withUnparsed !== true || !isContradiction(one) || one.field === CONTRADICTIONS.encoding.field,
+    );
     return input?.files === undefined ? findings : findings.map((finding) => fromClauseFinding(finding, input.from));
   }
 }

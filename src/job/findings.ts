@@ -4,6 +4,7 @@
  */
 
 import { nameList } from "../base/name-list.js";
+import { isContradiction } from "./contradictions.js";
 import { type Note, noteOf } from "./note.js";
 
 export interface Finding {
@@ -43,7 +44,9 @@ export const findingsOf = (findings: readonly Finding[], from: string | null): r
  * Returns the columns with values that failed to convert. A string column accepts any value, even if it has findings.
  */
 export function mismatchedColumns(findings: readonly Finding[] = [], malformedFields: number): readonly string[] {
-  return malformedFields === 0 ? [] : [...new Set(findings.map(columnOf))].sort();
+  return malformedFields === 0
+    ? []
+    : [...new Set(findings.filter((one) => !isContradiction(one)).map(columnOf))].sort();
 }
 
 /** Notes values that became NULL. Formats with fixed types get no note: malformed requests are routine in access logs. */

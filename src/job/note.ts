@@ -43,6 +43,7 @@ export const NOTE_IMPORTANCE = {
   "malformed-values": "missing",
   "no-time": "missing",
   "partial-time": "missing",
+  "unlike-sample": "missing",
 
   "clock-skew": "warning",
   "older-reading": "warning",

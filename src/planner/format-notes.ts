@@ -22,7 +22,7 @@ import { hasDeclaredColumns } from "./query-state.js";
 export interface NotedFiles {
   /** Returns the name of a file as the user knows it. */
   readonly nameOf: (file: number) => string;
-  /** Whether the sample of a JSON, logfmt or CSV file is not valid UTF-8. */
+  /** Whether the sample of a file is in another encoding than UTF-8. */
   readonly hasInvalidUtf8: (file: number) => boolean;
 }
 

@@ -37,7 +37,7 @@ export interface FileDescription {
   readonly linkedSource?: string;
   /** Whether the format is based on the whole text. */
   readonly isFullySampled?: boolean;
-  /** Whether the file is JSON, logfmt or CSV and its sample is not valid UTF-8. */
+  /** Whether the sample is in another encoding than UTF-8. */
   readonly hasInvalidUtf8?: boolean;
   /** See `ManifestFile.hasEmptyText`. */
   readonly hasEmptyText?: boolean;

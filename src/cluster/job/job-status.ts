@@ -5,6 +5,7 @@ import { definedOnly } from "../../base/defined-only.js";
 import type { JobId, NodeId } from "../../base/ids.js";
 import { isoTime } from "../../base/iso-time.js";
 import { nameList } from "../../base/name-list.js";
+import { contradictionNotes } from "../../job/contradictions.js";
 import { mayDropHolders } from "../../job/dropped-holders.js";
 import { malformedNotes, mismatchedColumns } from "../../job/findings.js";
 import { reachOfJob, sourcesOfJob } from "../../job/job-sources.js";
@@ -91,6 +92,7 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
     ...storeNotes([
       ...loadNotes(manifest),
       ...(ended ? malformedNotes(counters, manifest.hasInferredTypes === true) : waitingNote(manifest, unread, view)),
+      ...(ended ? contradictionNotes(counters.findings ?? [], loadNotes(manifest), onlyFileOf(manifest)) : []),
     ]),
     manifestDigest: entry.shown.manifestDigest,
     root: entry.root,
@@ -159,3 +161,5 @@ function holdersOf({ files, lacking: missing }: Manifest, unread: readonly numbe
   const holdersTotal = missing?.holders ?? new Set(files.map(holderOf)).size;
   return { holders: holdersTotal - absentHolders.length, holdersTotal, absentHolders };
 }
+
+const onlyFileOf = ({ files }: Manifest): string | undefined => (files.length === 1 ? fileName(files[0]) : undefined);

@@ -13,6 +13,7 @@ import type { Derivation, FieldOperation, Format, KeyedField } from "../formats/
 import { keysOf, pathsOf } from "../formats/model/pick.js";
 import { resolveField } from "../formats/model/synonyms.js";
 import type { FieldColumns } from "../operators/field-columns.js";
+import { hasSampleChecks } from "../operators/sample-checks.js";
 
 const KEY_DIGITS = 16;
 /** These derivations change the column that they read, and so every other name for it. */
@@ -47,7 +48,7 @@ function describeLayout(format: Format): unknown {
   const needed = neededNames(format, new Set());
   const operations = required.map((operation) => narrowed(operation, needed));
   const nuls = [skipsNuls(format), splitsAtNuls(format)];
-  return [operations, derivations.filter(isRequired), startShapes, joins, cleanup, zone, nuls];
+  return [operations, derivations.filter(isRequired), format.elements ?? startShapes, joins, cleanup, zone, nuls];
 }
 
 /** The steps of one format that run for a set of fields. */
@@ -153,7 +154,12 @@ export function columnKeys(
     ];
   };
   return {
-    layout: keyOf([others?.supply, [main, ...parsers].map((one) => describeLayout(one.format))]),
+    layout: keyOf([
+      others?.supply,
+      [main, ...parsers].map((one) => describeLayout(one.format)),
+      // The findings of the checks are stored with the columns.
+      ...(hasSampleChecks(format) ? ["checked"] : []),
+    ]),
     keyOf(name) {
       const { steps, inputs } = main.describe(name);
       return ORIGINS.some((origin) => inputs.has(origin)) ? undefined : keyOf([steps, describeOthers(name)]);

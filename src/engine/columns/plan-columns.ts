@@ -61,6 +61,7 @@ export class PlanColumns {
     this.isUsable =
       own.length === parsed.length &&
       program.inheritedTimes === undefined &&
+      !program.checksEncoding &&
       plans.every(({ code, unnests, ofUnparsed }) => (code ?? unnests) === undefined && ofUnparsed !== true);
     this.columns = [
       ...own,

@@ -27,6 +27,7 @@ export { detectionRequest, isDetected, requestInZone } from "../formats/detectio
 export { type FormatSample, resolveFormat, sampleLines } from "../formats/detection/detect-format.js";
 export { arrayDoubt, arrayDoubts } from "../formats/doubts/array-keys.js";
 export { type Doubt, doubtsOf } from "../formats/doubts/doubts.js";
+export { hasOtherEncoding, wholeCharactersOf } from "../formats/doubts/other-encoding.js";
 export { type Census, SampleCensus } from "../formats/doubts/sample-census.js";
 export { findingBlanks } from "../formats/inference/blank-columns.js";
 export { typeOfValues } from "../formats/inference/column-types.js";

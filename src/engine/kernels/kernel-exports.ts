@@ -210,9 +210,14 @@ export interface KernelExports {
   pickValues(column: number, selection: number, count: number, out: number, marks: number): void;
   pickTexts(tokens: number, kinds: number, selection: number, count: number, out: number, marks: number): void;
   pickTimes(tokens: number, kinds: number, selection: number, count: number, out: number, marks: number): number;
+  keepLaterTokens(tokens: number, kinds: number, out: number, outKinds: number, rows: number): void;
+  addFractions(tokens: number, digits: number, selection: number, count: number, out: number): void;
   countUnpicked(out: number, marks: number, rows: number): number;
   cacheLevel(cache: number, text: number, length: number, level: bigint): void;
   pickLevels(tokens: number, kinds: number, isInteger: number, cache: number, selection: number, from: number, count: number, out: number): number;
+  findUnread(column: number, isLevel: number, spans: number, live: number, rows: number): number;
+  findUnreadEnd(ends: number, region: number, regionBytes: number, spans: number, live: number, rows: number): number;
+  findJoinedHeader(lines: number, records: number, rows: number): number;
   takePattern(lines: number, rows: number, dfa: number): number;
   takeMatch(lines: number, rows: number, dfa: number, isOptional: number, out: number): number;
   matchTokens(text: number, dfa: number, out: number, rows: number): void;
@@ -256,7 +261,7 @@ export interface KernelExports {
   findEmbeddedFields(text: number, name: number, live: number, tokens: number, kinds: number, rows: number, syntax: number): number;
   decodeFieldValues(tokens: number, kinds: number, target: number, rows: number): void;
   markBare(text: number, kinds: number, rows: number): void;
-  findClients(text: number, live: number, words: number, out: number, rows: number): void;
+  findClients(text: number, live: number, words: number, readsPositions: number, out: number, rows: number): void;
   findUsers(text: number, live: number, words: number, out: number, rows: number): void;
   decodeEscapes(text: number, target: number, out: number, rows: number): void;
   keepCandidates(text: number, needles: number, out: number, rows: number): void;

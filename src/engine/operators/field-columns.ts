@@ -11,7 +11,7 @@ import { recordOperationOf } from "../formats/canonical/sampled-keys.js";
 import { fieldOf } from "../formats/definitions/formats.js";
 import { isRequired, neededNames, neededOptional, outputsOf } from "../formats/model/field-dependencies.js";
 import { type Format, mayBeEmpty } from "../formats/model/format.js";
-import { keysOf, RECORD_TEXT } from "../formats/model/pick.js";
+import { keysOf, normalizedName, RECORD_TEXT } from "../formats/model/pick.js";
 import { resolveField } from "../formats/model/synonyms.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { ValueType } from "../plan.js";
@@ -66,6 +66,7 @@ export class FieldColumns {
     const picked = {
       operation: recordOperationOf(format),
       keys,
+      spelled: new Set(picks.flatMap((one) => ("key" in one && one.inAnySpelling ? normalizedName(one.key) : []))),
       isMixed: format.others?.columns.test("_time") === true || format.timedLines !== undefined,
     };
     this.#context = new FieldContext(batch, needed, ignored, picked);

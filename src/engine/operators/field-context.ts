@@ -24,6 +24,8 @@ export interface KeySlot {
 export interface PickedKeys {
   readonly operation: RecordOperation | undefined;
   readonly keys: ReadonlySet<string>;
+  /** The normalized names of those that are read in any spelling. */
+  readonly spelled: ReadonlySet<string>;
   /** Whether other formats or inherited times write to the results of picks, which then need columns of their own. */
   readonly isMixed: boolean;
 }
@@ -37,6 +39,8 @@ export class FieldContext {
   readonly ignored: Address;
   readonly picked: PickedKeys;
   readonly keySlots = new Map<string, KeySlot>();
+  /** By normalized name, the slots of all spellings. */
+  readonly spellingSlots = new Map<string, readonly KeySlot[]>();
 
   constructor(batch: Batch, needed: ReadonlySet<string>, ignored: Address, picked: PickedKeys) {
     this.picked = picked;

@@ -10,6 +10,7 @@ import type { Kernels } from "../kernels/kernels.js";
 import { LOAD_SLACK_BYTES } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
 import { csvBlocks } from "./csv-blocks.js";
+import { ElementReader } from "./element-reader.js";
 import { type LineEvents, type LineRange, LineSplitter, type RowKind, type SplitText } from "./line-splitter.js";
 import { findPrecedingRecord } from "./preceding-record.js";
 import { inputEnded, lineTooLong } from "./scan-error.js";
@@ -28,6 +29,7 @@ const MAX_LINE_BYTES = 120 * 1024 * 1024;
 export class LineReader {
   readonly #kernels: Kernels;
   readonly #splitter: LineSplitter;
+  readonly #elements: ElementReader;
   #text: Region;
   /** Scratch buffer for finding CSV block boundaries. */
   #scratch: Region | undefined;
@@ -36,6 +38,7 @@ export class LineReader {
   constructor(kernels: Kernels, lines: Address, records: Address) {
     this.#kernels = kernels;
     this.#splitter = new LineSplitter(kernels, lines, records);
+    this.#elements = new ElementReader(kernels, lines, records);
     this.#text = kernels.memory.allocate(2 * READ_BYTES);
   }
 
@@ -46,6 +49,11 @@ export class LineReader {
 
   /** Propagates the reader's errors. Throws a {@link ScanError} if the input ends before the range's `scanSize`. */
   read(reader: ByteReader, range: LineRange, events: LineEvents, kind: RowKind = {}): void {
+    if (kind.elements !== undefined) {
+      this.#splitter.begin();
+      this.#elements.read(reader, range, events, kind.elements, kind.batchRows);
+      return;
+    }
     // A stream is read sequentially from its start, so its quoting is never ambiguous.
     if (kind.csv === undefined || !Number.isFinite(range.scanSize)) {
       this.#readLines(reader, range, events, kind);
@@ -116,10 +124,12 @@ export class LineReader {
         text.rangeStart = range.start - text.origin;
         text.rangeEnd = end - text.origin;
         text.isLastText = isLastText;
+        const { lineStart } = text;
         if (skipUntil !== undefined && records !== undefined) {
           if (this.#splitter.skip(text, skipUntil - text.origin, records.shapes)) skipUntil = undefined;
         }
         if (skipUntil === undefined) this.#splitter.split(text, kind, events);
+        if (events.onText !== undefined) this.#reportText(text, lineStart, events.onText);
         if (text.lineStart >= text.rangeEnd || events.isEnough?.() === true) isLastText = true;
       }
       events.onProgress?.(Math.max(0, Math.min(position, end) - range.start));
@@ -130,6 +140,23 @@ export class LineReader {
       text.searchFrom += moved;
       text.lastLine = Math.max(0, text.lastLine + moved);
     }
+  }
+
+  /** Reports the lines of the range that were split since the address `from`. */
+  #reportText(
+    { lineStart, rangeStart, rangeEnd, origin }: SplitText,
+    from: Address,
+    onText: NonNullable<LineEvents["onText"]>,
+  ): void {
+    const { call, memory } = this.#kernels;
+    const nextLine = (at: number): Address =>
+      at <= from
+        ? from
+        : at >= lineStart
+          ? lineStart
+          : Math.min(lineStart, (call.findNewline(at - 1, lineStart) >>> 0) + 1);
+    const [start, end] = [nextLine(rangeStart), nextLine(rangeEnd)];
+    if (start < end) onText(memory.bytes.subarray(start, end), origin + start);
   }
 
   #readText(reader: ByteReader, at: Address, position: number, length: number): number {

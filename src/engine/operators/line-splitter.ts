@@ -1,5 +1,6 @@
 /** Splits text in kernel memory into batches of rows: all lines, prefiltered lines or multiline records. */
 
+import type { ElementRule } from "../formats/model/format.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { BATCH_ROWS, BATCH_TEXT_BYTES, LINE_BYTES, LINE_SPLIT } from "../kernels/layout.js";
@@ -24,6 +25,8 @@ export interface RowKind {
   readonly needle?: Address | undefined;
   readonly records?: RecordRule | undefined;
   readonly joiner?: RowJoiner | undefined;
+  /** Set for XML. It overrides the other rules. */
+  readonly elements?: ElementRule | undefined;
   /** Set for CSV, whose values may contain line breaks. */
   readonly csv?: { readonly delimiter: number; readonly columns: number } | undefined;
 }
@@ -73,6 +76,8 @@ export interface LineEvents {
    * prefilter rejected or which continue a record. A line's file offset is `origin` plus its address.
    */
   onBatch(rows: number, textBytes: number, origin: number, skipped: number): void;
+  /** Receives each line of the range once, in runs that start at the file offset `offset`. */
+  readonly onText?: ((text: Uint8Array, offset: number) => void) | undefined;
   /** Called after each batch. Return true to stop reading. */
   isEnough?(): boolean;
   /** Reports how many bytes of the range have been read. */

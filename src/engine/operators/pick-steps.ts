@@ -4,7 +4,7 @@ import type { Batch, Column } from "../batches/batch.js";
 import { timeOfText } from "../formats/canonical/times.js";
 import { textOfToken } from "../formats/interpreter/values.js";
 import { levelOfText } from "../formats/model/levels.js";
-import { keysOf, type PickDerivation, type Source } from "../formats/model/pick.js";
+import { type KeySource, keysOf, normalizedName, type PickDerivation, type Source } from "../formats/model/pick.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { VECTOR } from "../kernels/layout.js";
 import { conversionStep, type Tokens } from "./conversion-step.js";
@@ -12,8 +12,8 @@ import type { FieldContext, KeySlot } from "./field-context.js";
 import { LevelCache, levelSpan } from "./level-cache.js";
 import type { Step } from "./step.js";
 
-/** The token kind of a string with escapes. Keep in sync with assembly/records.ts. */
-const ESCAPED = 2;
+/** Token kinds. Keep in sync with assembly/records.ts. */
+const [ABSENT, ESCAPED] = [0, 2];
 
 /** The buffers that the sources of one pick share. */
 interface Target {
@@ -43,6 +43,7 @@ export function pickStep(context: FieldContext, { as, sources, field }: PickDeri
     selection: batch.shared("pending rows", () => batch.newList()),
   };
   const attempts = sources.flatMap((source) => {
+    if ("key" in source && source.inAnySpelling) return spellingsAttemptOf(context, as, source, target);
     const slots = keysOf(source).map((key) => context.keySlots.get(key));
     if (!slots.every((slot) => slot !== undefined)) return [];
     // A source is compiled when its keys first appear. Most never do.
@@ -60,6 +61,34 @@ export function pickStep(context: FieldContext, { as, sources, field }: PickDeri
     call.clearPicks(out.vector, target.marks, rows);
     for (const attempt of attempts) attempt(rows);
     finish(rows, failures);
+  };
+}
+
+/** Takes the last spelling in each record, so that the value does not depend on which spellings have slots of their own. */
+function spellingsAttemptOf(
+  context: FieldContext,
+  as: PickDerivation["as"],
+  source: KeySource,
+  target: Target,
+): (rows: number) => void {
+  const { batch } = context;
+  const { call, memory } = batch.kernels;
+  const slots = context.spellingSlots.get(normalizedName(source.key)) ?? [];
+  const own = context.keySlots.get(source.key);
+  const isUsed = ({ usedFlag }: KeySlot): boolean => memory.bytes[usedFlag] !== 0;
+  let last: KeySlot | undefined;
+  let attempt: ((rows: number) => void) | undefined;
+  return (rows) => {
+    if (!slots.some((slot) => slot !== own && isUsed(slot))) return;
+    if (call.listPending(target.out.vector, batch.live, 0, 0, target.selection, rows) === 0) return;
+    last ??= batch.shared("last spelling", () => {
+      return { tokens: batch.newColumn("string"), kinds: context.allocateKinds(), isCsv: false, usedFlag: 0 };
+    });
+    attempt ??= attemptOf(context, as, source, [last], target, false);
+    memory.bytes.fill(ABSENT, last.kinds, last.kinds + rows);
+    for (const { tokens, kinds } of slots.filter(isUsed))
+      call.keepLaterTokens(tokens.vector, kinds, last.tokens.vector, last.kinds, rows);
+    attempt(rows);
   };
 }
 
@@ -92,10 +121,18 @@ function attemptOf(
   }
   const rowAt = (position: number): number => batch.kernels.memory.view.getUint32(selection + position * 4, true);
   if (as === "time") {
-    return (rows) => {
+    const pickTimes = (rows: number): void => {
       const left = call.pickTimes(tokens.vector, kinds, selection, pending(rows), out.vector, marks);
       for (let at = 0; at < left; at += 1)
         setValue(batch, out, rowAt(at), timeOfText(tokenAt(batch, input, rowAt(at)).text));
+    };
+    const [digits, fractions] = ["key" in source ? source.fraction?.digits : undefined, slots[1]?.tokens];
+    if (digits === undefined || fractions === undefined) return pickTimes;
+    const listed = batch.shared("rows with a fraction", () => batch.newList());
+    return (rows) => {
+      const count = call.listPending(out.vector, batch.live, kindLists, slots.length, listed, rows);
+      pickTimes(rows);
+      call.addFractions(fractions.vector, digits, listed, count, out.vector);
     };
   }
   const { scale = "common" } = source;

@@ -13,7 +13,7 @@ import { RECORD_SHAPES } from "../kernels/layout.js";
 import type { RecordRule } from "./line-splitter.js";
 
 export function recordRule({ memory }: Kernels, own: readonly string[], reachBytes: number): RecordRule {
-  const starts = [...own.filter((shape) => !isRule(shape)), ...COMMON_SHAPES];
+  const starts = [...own.filter((shape) => !isRule(shape)), ...(own.includes(RULES.only) ? [] : COMMON_SHAPES)];
   const shapes = [...starts, ...TRACE_SHAPES];
   const rules = Object.values(RULES).reduce((flags, rule, bit) => flags | (Number(own.includes(rule)) << bit), 0);
   const { address } = memory.allocate(RECORD_SHAPES.first + shapes.length * RECORD_SHAPES.shapeBytes);

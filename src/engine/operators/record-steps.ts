@@ -1,14 +1,16 @@
 /** Compiles JSON, logfmt and CSV parsing. One kernel splits a line into tokens, and others convert them to values. */
 
+import { groupBy } from "../../base/group-by.js";
 import type { Column } from "../batches/batch.js";
 import { hasBlanks, pathKey } from "../formats/interpreter/records.js";
 import { recordFieldsOf } from "../formats/model/field-dependencies.js";
 import type { RecordField, RecordOperation } from "../formats/model/format.js";
-import { pathsOf } from "../formats/model/pick.js";
+import { normalizedName, pathsOf } from "../formats/model/pick.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { KEY_GRAPH, RECORD_NONE } from "../kernels/layout.js";
 import { conversionStep } from "./conversion-step.js";
-import { asciiCodes, type FieldContext } from "./field-context.js";
+import { asciiCodes, type FieldContext, type KeySlot } from "./field-context.js";
+import { spellingTrie } from "./key-spellings.js";
 import type { OperationSteps, Step } from "./step.js";
 import { typeCheckStep } from "./type-checks.js";
 
@@ -58,13 +60,23 @@ function recordKernel(
 ): (rows: number) => number {
   const { batch } = context;
   const { call } = batch.kernels;
-  const { slots, paths, keys } = withPickedKeys(context, operation, fieldSlots);
-  const program = storeProgram(context, slots, paths, operation.kind === "csv" ? NO_GRAPH : storeKeyGraph(context));
+  const { slots, paths, keys, spellings } = withPickedKeys(context, operation, fieldSlots);
+  const graph = operation.kind === "csv" ? NO_GRAPH : storeKeyGraph(context);
+  const trie = spellings.size === 0 ? 0 : batch.storeWords(spellingTrie(spellings));
+  const program = storeProgram(context, slots, paths, graph, trie);
   const firstSlot = batch.kernels.memory.view.getUint32(program + PROGRAM_SLOTS_OFFSET, true);
-  for (const [key, index] of keys) {
-    const usedFlag = firstSlot + index * SLOT_BYTES + SLOT_USED_OFFSET;
-    const slot = slots[index];
-    if (slot !== undefined) context.keySlots.set(key, { ...slot, isCsv: operation.kind === "csv", usedFlag });
+  const keySlots = slots.map((slot, index): KeySlot => {
+    return { ...slot, isCsv: operation.kind === "csv", usedFlag: firstSlot + index * SLOT_BYTES + SLOT_USED_OFFSET };
+  });
+  for (const [key, index] of keys) if (keySlots[index] !== undefined) context.keySlots.set(key, keySlots[index]);
+  // A spelling that has a slot of its own does not reach that of its name.
+  const exact = groupBy(spellings.size === 0 ? [] : paths, ({ path }) => normalizedName(path.join("")));
+  for (const [name, index] of spellings) {
+    const indexes = new Set([...(exact.get(name) ?? []).map(({ slot }) => slot), index]);
+    context.spellingSlots.set(
+      name,
+      [...indexes].flatMap((one) => keySlots[one] ?? []),
+    );
   }
   if (operation.kind === "csv") {
     const order = operation.columns.map((column) => slots.findIndex(({ field }) => field === column));
@@ -99,20 +111,23 @@ function storeKeyGraph({ batch }: FieldContext): Address {
   return address;
 }
 
+type SlotIndexes = ReadonlyMap<string, number>;
+
 interface NeededPath {
   readonly path: readonly string[];
   readonly slot: number;
 }
 
 /**
- * Returns the slots and paths of the needed fields and of the keys that picks read, with the slot index of each such key.
+ * Returns the slots and paths of the needed fields and of the keys that picks read, with the slot index of each such key,
+ * and of each normalized name for its other spellings.
  * A path has only one slot, so a key shares the slot of a field that reads it.
  */
 function withPickedKeys(
   context: FieldContext,
   operation: RecordOperation,
   fieldSlots: readonly Slot[],
-): { slots: readonly Slot[]; paths: readonly NeededPath[]; keys: ReadonlyMap<string, number> } {
+): { slots: readonly Slot[]; paths: readonly NeededPath[]; keys: SlotIndexes; spellings: SlotIndexes } {
   const { batch, picked } = context;
   const slots = [...fieldSlots];
   const paths = (operation.kind === "csv" ? [] : operation.fields).flatMap((keyed) => {
@@ -136,7 +151,9 @@ function withPickedKeys(
     for (const path of own) if (!slotOfPath.has(pathKey(path))) paths.push({ path, slot });
     keys.set(key, slot);
   }
-  return { slots, paths, keys };
+  const spelled = picked.operation === operation ? [...picked.spelled] : [];
+  const spellings = new Map(spelled.map((name) => [name, slots.push(buffersOf(`${name} in any spelling`)) - 1]));
+  return { slots, paths, keys, spellings };
 }
 
 /** An object that contains needed keys. */
@@ -150,6 +167,7 @@ function storeProgram(
   slots: readonly Slot[],
   paths: readonly NeededPath[],
   graph: Address,
+  trie: Address,
 ): Address {
   const { batch } = context;
   const root: KeyNode = { keys: new Map() };
@@ -183,5 +201,13 @@ function storeProgram(
   // The slots of fields come first and start out used. The kernel overwrites the rest of the list as keys appear.
   const used = batch.storeWords(slots.map((_, index) => stored + index * SLOT_BYTES));
   const usedCount = slots.filter(({ field }) => field !== undefined).length;
-  return batch.storeWords([batch.storeWords(nodeWords), batch.storeWords(entryWords), stored, used, usedCount, graph]);
+  return batch.storeWords([
+    batch.storeWords(nodeWords),
+    batch.storeWords(entryWords),
+    stored,
+    used,
+    usedCount,
+    graph,
+    trie,
+  ]);
 }

@@ -23,13 +23,14 @@ import { mixedFormatStep } from "../operators/mixed-format-step.js";
 import { runBetweenNuls } from "../operators/nul-parts.js";
 import { fieldsRead } from "../operators/plan-steps.js";
 import { recordRule } from "../operators/record-rule.js";
+import { hasNonAsciiText, withSampleChecks } from "../operators/sample-checks.js";
 import type { ScanFailures, Step } from "../operators/step.js";
 import { storeNeedles } from "../operators/stored-needles.js";
 import { TextJoiner } from "../operators/text-joiner.js";
 import { collectFindings } from "../operators/type-checks.js";
 import { ZoneMapBuilder } from "../operators/zone-map-builder.js";
 import { inputOrderLimit, type MapPlan, POSITION_FILE_BYTES } from "../plan.js";
-import { timeFieldOf } from "../plan-time.js";
+import { timeFieldOf, timeLimitsOf } from "../plan-time.js";
 import type { PlanGroups } from "./plan-groups.js";
 import { SharedSteps } from "./shared-steps.js";
 
@@ -78,6 +79,7 @@ export class BatchProgram {
   /** Undefined if every line is its own record. */
   readonly records: RecordRule | undefined;
   readonly csv: RowKind["csv"];
+  readonly elements: RowKind["elements"];
   readonly batchRows: number;
   readonly joiner: RowKind["joiner"];
   /**
@@ -90,6 +92,9 @@ export class BatchProgram {
   /** Whether the result is the first rows in input order, so that findings need their positions. */
   readonly isLimitedByPosition: boolean;
 
+  /** Whether the scan looks for text in another encoding. It cannot if zone maps may skip some, which must not change its findings. */
+  readonly checksEncoding: boolean;
+
   /** Throws a `PlanError` if the kernels cannot compute a plan. */
   constructor(batch: Batch, groupings: readonly PlanGroups[], format: Format) {
     const [first] = groupings;
@@ -101,6 +106,7 @@ export class BatchProgram {
     this.records =
       format.startShapes === undefined ? undefined : recordRule(batch.kernels, format.startShapes, RECORD_REACH_BYTES);
     this.joiner = format.joins === undefined ? undefined : new TextJoiner(batch, format.joins);
+    this.elements = format.elements;
     const [start] = format.required;
     this.csv =
       start?.kind === "csv" ? { delimiter: start.delimiter.charCodeAt(0), columns: start.columns.length } : undefined;
@@ -110,12 +116,13 @@ export class BatchProgram {
     this.#selectsUnparsed = plan.ofUnparsed === true;
     this.#ignored = batch.kernels.memory.allocate(BATCH_ROWS).address;
     this.#fields = new FieldColumns(batch, format, names, this.#ignored);
-    const parse: Step =
+    const parseFields: Step =
       mixedFormatStep(batch, format, this.#fields, {
         names,
         ignored: this.#ignored,
         readsAll: plan.withUnparsed === true,
       }) ?? ((rows, failures) => this.#fields.run(rows, failures));
+    const parse = withSampleChecks(batch, withCanonicalFields(format), this.#fields, parseFields);
     this.#parse = (rows, failures) =>
       this.recorder ? this.recorder.record(parse, rows, failures) : parse(rows, failures);
     const times = format.timedLines && this.#fields.find(RECORD_TIME);
@@ -137,9 +144,14 @@ export class BatchProgram {
         : undefined;
     this.#steps = new SharedSteps(batch, groupings, this.#fields);
     const plans = groupings.map((grouping) => grouping.plan);
+    this.checksEncoding =
+      format.isUnchecked !== true &&
+      format.cleanup?.includes("windows-1252") !== true &&
+      plans.some(hasNonAsciiText) &&
+      plans.some((one) => timeLimitsOf(one) === undefined);
     this.parts = { plans, format, names: [...names], fields: this.#fields, positions: this.#steps.positions };
     this.#keepUnparsed = plan.withUnparsed === true ? keepUnparsedStep(batch, this.#fields.parsedColumns) : undefined;
-    const hasRecords = this.records !== undefined || this.joiner !== undefined || this.csv !== undefined;
+    const hasRecords = (this.records ?? this.joiner ?? this.csv ?? this.elements) !== undefined;
     const readsPositions = this.#fields.offset !== undefined || this.#steps.positions.length > 0;
     this.canMixFiles = !hasRecords && !this.#fields.readsFile && !readsPositions && times === undefined;
   }

@@ -28,8 +28,8 @@ const bitsOfClauses = new WeakMap<IndexNeedles["clauses"], readonly (readonly (r
 
 /** Narrows the needles of a scan to one of its formats. Throws a FormatError. */
 export function needlesFor(needles: IndexNeedles, format: string): IndexNeedles {
-  const { joins, startShapes, required } = formatByName(format);
-  const isSingleLine = (joins ?? startShapes) === undefined && required[0]?.kind !== "csv";
+  const { joins, startShapes, elements, required } = formatByName(format);
+  const isSingleLine = (joins ?? startShapes ?? elements) === undefined && required[0]?.kind !== "csv";
   return { ...needles, joinsLines: needles.joinsLines && joins?.part !== undefined, isSingleLine };
 }
 

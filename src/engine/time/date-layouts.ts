@@ -43,9 +43,34 @@ const DETACHED =
   /^(?:([ ;_'/-])(?:\d{3}){1,3}(?!\d))?( ?[AP]M\b)?(?:([ \t,;|[\]()<>]{0,3}(?:(?:UTC|GMT)(?=[+-]))?)([+-](?:0\d|1[0-4]):?(?:00|30|45)(?![\w.:])|[A-Z]{3,5}\b)([\])>])?)?/;
 const SECONDS = /\d:\d\d:\d\d(?:[.,]\d+|:\d{3,9})?/;
 
+const DETACHED_MILLISECONDS = /^([ ;_'/-])\d{3}/;
+/** The microseconds and any nanoseconds after the milliseconds, as in `.104.221` and ` 104 221`. */
+const GROUPS = /^([.,:_' ])\d{3}(?:\1?\d{3})?(?!\d|\1\d)/;
+
+/** Returns the pattern for a fraction in groups, and for what follows it. `rest` is the text after `clock`. */
+function groupedSuffix(clock: string, rest: string): string | undefined {
+  const [milliseconds = "", first] = (/:\d\d$/.test(clock) && DETACHED_MILLISECONDS.exec(rest)) || [];
+  const after = rest.slice(milliseconds.length);
+  const [groups, mark = ""] = GROUPS.exec(after) ?? [];
+  if (groups === undefined || (first === undefined && !/[.,:]\d{3}$/.test(clock))) return undefined;
+  const [, otherMark, half = "", open = "", zone = "", close = ""] = DETACHED.exec(after.slice(groups.length)) ?? [];
+  const isUtc = /^Z\b/.test(after.slice(groups.length));
+  const hasZone = otherMark === undefined && (/^[+-]/.test(zone) || Object.hasOwn(ZONE_MINUTES, zone));
+  const hasEnd = isUtc || hasZone || (otherMark === undefined && half !== "");
+  // After a space or a comma, three digits can be another field, such as a status.
+  if (!hasEnd && (first !== undefined || !(/[._']/.test(mark) || (mark === ":" && clock.at(-4) === ":"))))
+    return undefined;
+  const end = hasZone ? zonePattern(open, close) : "%z";
+  return `${first === undefined ? "" : `${first}%f`}${mark}%g${hasEnd ? half.replace(/[AP]M/, "%p") : ""}${end}`;
+}
+
+const zonePattern = (open: string, close: string): string => `${open}%Z${/[[(<]/.test(open) ? close : ""}`;
+
 /** Returns the pattern for what follows the seconds of a line, if {@link SUFFIX} would miss a part of it. */
 function detachedSuffix(line: string): string | undefined {
   const { 0: clock = "", index = line.length } = SECONDS.exec(line) ?? {};
+  const grouped = groupedSuffix(clock, line.slice(index + clock.length));
+  if (grouped !== undefined) return grouped;
   const [, mark, half = "", open = "", zone = "", close = ""] = DETACHED.exec(line.slice(index + clock.length)) ?? [];
   const isOffset = /^[+-]/.test(zone);
   const hasZone = isOffset || Object.hasOwn(ZONE_MINUTES, zone);
@@ -53,7 +78,7 @@ function detachedSuffix(line: string): string | undefined {
   const isDetached =
     mark === undefined ? isOffset && !/^ ?(?:UTC|GMT)?$/.test(open) : /:\d\d$/.test(clock) && (hasZone || half !== "");
   if (!isDetached) return undefined;
-  return `${mark === undefined ? "" : `${mark}%f`}${half.replace(/[AP]M/, "%p")}${hasZone ? `${open}%Z${/[[(<]/.test(open) ? close : ""}` : ""}`;
+  return `${mark === undefined ? "" : `${mark}%f`}${half.replace(/[AP]M/, "%p")}${hasZone ? zonePattern(open, close) : ""}`;
 }
 
 /** Whether every line with a time of day has such an end. */

@@ -67,6 +67,12 @@ const DIRECTIVES: Readonly<Record<string, (reading: Reading) => boolean>> = {
     reading.micros = BigInt((digits ?? "").slice(0, 6).padEnd(6, "0"));
     return digits !== undefined;
   },
+  // The groups of a fraction after its milliseconds, as in `.104.221` and `.104.221.950`.
+  g: (reading) => {
+    const micros = take(reading, /(?<=([^\d]))(\d{3})(?:\1?\d{3})?(?!\d)/y)?.[2];
+    reading.micros += BigInt(micros ?? 0);
+    return micros !== undefined;
+  },
   i: (reading) => set(reading, "second", takeNumber(reading, /\d{2}/y)),
   p: (reading) => {
     const half = take(reading, MERIDIEM)?.[1]?.toLowerCase();
@@ -144,8 +150,8 @@ function partsOf(pattern: string): Iterable<RegExpExecArray> {
 
 const KNOWN = new Set(Object.keys(DIRECTIVES));
 
-/** The supported directive letters. */
-export const STRPTIME_LETTERS: readonly string[] = [...KNOWN, "F", "T"];
+/** The directive letters of SQL. Only inferred layouts have `g`. */
+export const STRPTIME_LETTERS: readonly string[] = [...KNOWN, "F", "T"].filter((letter) => letter !== "g");
 
 /**
  * Encodes a pattern for the kernel: NUL-terminated, with the high bit set on directive letters. For `%B`, a list of

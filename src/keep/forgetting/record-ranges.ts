@@ -37,7 +37,10 @@ export async function* recordRanges(
       const start = (offsets[next] ?? 0) - origin;
       const { text, lines = 1, nuls = 0 } = records.get(start) ?? {};
       const end = start + nuls + (text?.length ?? 0);
-      const isPartialLine = end > start && bytes[end] === 0;
+      // Other XML records may share its line.
+      const sharesLine =
+        format.elements !== undefined && end < bytes.length && !"\r\n".includes(bytes.toString("latin1", end, end + 1));
+      const isPartialLine = end > start && (bytes[end] === 0 || sharesLine);
       const parts =
         text !== undefined && format.joins !== undefined && lines > 1
           ? joinedLines(bytes, start, splitLines(text))

@@ -17,6 +17,7 @@ import {
   showsAllColumns,
 } from "../../engine/front/sql.js";
 import { fromClausesOf, type QueryPlan, type UserCode } from "../../engine/plan.js";
+import { contradictionNotes } from "../../job/contradictions.js";
 import { type Finding, hasElementMisfit, malformedNotes } from "../../job/findings.js";
 import { combineScans, type Manifest, manifestDigest, SEMANTICS_VERSION } from "../../job/manifest.js";
 import type { IndexNeedles } from "../../job/needles.js";
@@ -213,13 +214,17 @@ export class LocalPlanner implements Planner {
     const hasInferredTypes =
       [...new Set(this.formats)].some(isInferred) ||
       (this.#stage !== undefined && convertsJoinedText(this.#stage.plan));
-    return [
+    const notes = [
       ...limitSimilarNotes(distinctNotes(inputs.flatMap(({ note }) => (note ? noteOf("file-remark", note) : [])))),
       ...formatNotes(this.#state, {
         nameOf: (file) => inputs[file]?.path ?? "",
         hasInvalidUtf8: (file) => inputs[file]?.hasInvalidUtf8 === true,
       }),
       ...malformedNotes(counters, hasInferredTypes),
+    ];
+    return [
+      ...notes,
+      ...contradictionNotes(counters.findings ?? [], notes, inputs.length === 1 ? inputs[0]?.path : undefined),
     ];
   }
 

@@ -60,7 +60,7 @@ export interface SampledFormat {
   readonly isEmpty: boolean;
   /** Whether the sample was the whole text. */
   readonly isFullySampled: boolean;
-  /** Whether the file is JSON, logfmt or CSV and its sample is not valid UTF-8. */
+  /** Whether the sample is in another encoding than UTF-8. */
   readonly hasInvalidUtf8: boolean;
   /** The UTC offset that the modification time suggests for timestamps without a zone, if it is not 0. */
   readonly offsetMinutes?: number;

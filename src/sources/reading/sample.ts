@@ -7,11 +7,13 @@ import {
   doubtsOf,
   type FormatSample,
   findingBlanks,
+  hasOtherEncoding,
   isInferred,
   parseSpec,
   resolveFormat,
   suggestedOffset,
   templateDoubts,
+  wholeCharactersOf,
 } from "../../engine/front/formats.js";
 import type { ByteWindow } from "../../ports/executor.js";
 import { type ReadAt, readRange } from "../files/read-at.js";
@@ -21,7 +23,6 @@ import type { SampledFormat } from "../model/source.js";
 export const SAMPLE_BYTES = 128 * 1024;
 /** Size of the samples from the middle and from the end, which may be in another format than the start. */
 const PART_BYTES = 16 * 1024;
-const NEWLINE = 0x0a;
 
 /** Samples `size` bytes of seekable text. `head` is its first {@link SAMPLE_BYTES}, if the caller has already read them. */
 export function sampleOf(read: ReadAt, size: number, mtimeMs: number, head?: Uint8Array): FormatSample {
@@ -39,11 +40,9 @@ export const laterSamplesOf = (size: number): readonly ByteWindow[] =>
 export function formatOf(sample: FormatSample, requested: string | undefined, findsDoubts = true): SampledFormat {
   const { bytes, isWhole = false } = sample;
   const { result: format, blanks } = findingBlanks(() => resolveFormat(requested, sample).format);
-  // The last line of a partial sample can end within a character.
   const hasInvalidUtf8 =
-    isInferred(format) &&
     !parseSpec(format).prefixes.some((prefix) => prefix.kind === "cleanup" && prefix.cleanup === "windows-1252") &&
-    !isUtf8(isWhole ? bytes : bytes.subarray(0, bytes.lastIndexOf(NEWLINE) + 1));
+    (isInferred(format) ? !wholeCharactersOf(sample).every((part) => isUtf8(part)) : hasOtherEncoding(sample));
   const offsetMinutes = suggestedOffset(format, sample);
   const doubts = [
     ...(findsDoubts ? doubtsOf(format, sample) : []),

@@ -20,6 +20,7 @@ import {
   findingBlanks,
   SampleCensus,
   suggestedOffset,
+  wholeCharactersOf,
 } from "../../engine/front/formats.js";
 import type { SampledFormat } from "../model/source.js";
 import { formatOf } from "../reading/sample.js";
@@ -98,7 +99,12 @@ function update(
     isUtf8(sample.bytes.subarray(headBytes)) &&
     arrayDoubts(format, sample.bytes).every((doubt) => doubts?.includes(doubt)) &&
     isOrdinaryAppend();
-  if (isWithin(counts, bounds) && (sample.bytes.length === headBytes || hasSameColumns()))
+  const hasSameEncoding =
+    lasting.hasInvalidUtf8 ||
+    wholeCharactersOf(sample)
+      .slice(1)
+      .every((part) => isUtf8(part));
+  if (hasSameEncoding && isWithin(counts, bounds) && (sample.bytes.length === headBytes || hasSameColumns()))
     return { sampled: { ...lasting, ...definedOnly({ offsetMinutes: suggestedOffset(format, sample) }) }, bounds };
   const sampled = detect();
   const isConfirmed = sampled.format === format && String(sampled.doubts) === String(doubts);

@@ -27,6 +27,13 @@ const A = "192.0.2.7";
 const SYSLOG = "2026-03-02T10:15:30+00:00 10.9.9.9 app[7]: ";
 
 const MESSAGES: readonly (readonly [message: string, client: string | null, user: string | null])[] = [
+  [`client @0x7f31ec009ed8 ${A}#50000 (example.com): query: example.com IN A + (203.0.113.53)`, A, null],
+  ["client @0x7f31 2001:db8::5#53: transfer from 203.0.113.53 denied", "2001:db8::5", null],
+  [`Client #12 ${A} asked 203.0.113.53`, A, null],
+  [`{TCP} ${A}:50100 -> 203.0.113.53:443`, A, null],
+  [`203.0.113.53 (host.example.org[${A}]): session ended`, A, null],
+  [`read tcp 203.0.113.53:443->${A}:50100: reset`, null, null],
+  [`route 12 ${A} 203.0.113.53`, null, null],
   [`Failed password for invalid user admin from ${A} port 22 ssh2`, A, "admin"],
   ["Accepted publickey for ada from 2001:db8::5 port 22", "2001:db8::5", "ada"],
   [`Invalid user user from ${A}`, A, "user"],

@@ -47,6 +47,24 @@ test.each([{ user: "ann" }, { took: 1.5 }, { took: "slow" }, { msg: ["a"] }])(
   },
 );
 
+test.each([20_000, 200_000])("an appended line that shows the order of day and month counts in %d bytes", (size) => {
+  const dated = (date: string, count: number) => `${date}/2020 10:00:00 INFO ready\n`.repeat(count);
+  const start = dated("01/02", Math.ceil(size / 31));
+  const [cached, text] = [knownFormats(), Buffer.from(start + dated("13/02", 1) + dated("01/02", 3))];
+  expect(cached(sampleAt(text, start.length), undefined).format).not.toContain("%d/%m");
+  expect(cached(sampleAt(text), undefined).format).toContain("%d/%m");
+});
+
+test.each([20_000, 200_000])("an appended line in another encoding is noticed in %d bytes", (size) => {
+  const start = linesOf(Math.ceil(size / 80), LOGS.text);
+  const [cached, text] = [
+    knownFormats(),
+    Buffer.concat([start, linesOf(1, (n) => `${LOGS.text(n)} \xee\xf8\xe8\xe1`)]),
+  ];
+  expect(cached(sampleAt(start), undefined).hasInvalidUtf8).toBe(false);
+  expect(cached(sampleAt(text), undefined).hasInvalidUtf8).toBe(true);
+});
+
 test("a format is not reused for another request or a rewritten file", () => {
   const [cached, text] = [knownFormats(), linesOf(3000, LOGS.json)];
   cached(sampleAt(text), undefined);

@@ -2,11 +2,12 @@
 
 import { lazy } from "../../../base/lazy.js";
 import { CLIENT_KEYS, USER_KEYS, USER_PATTERNS, VAGUE_CLIENT_KEYS } from "../model/actor-words.js";
+import { corrected } from "../model/corrected-steps.js";
 import type { Derivation, FieldSpec, Format } from "../model/format.js";
-import { RECORD_TEXT, type Source } from "../model/pick.js";
+import { normalizedName, RECORD_TEXT, type Source } from "../model/pick.js";
 import { isXml } from "./embedded-columns.js";
 import { listOf } from "./profiles.js";
-import { normalizedName, type SampledKeys } from "./sampled-keys.js";
+import type { SampledKeys } from "./sampled-keys.js";
 
 /** Unlike the other canonical columns, these yield to a log's own key in searches too. */
 export const ACTOR_FIELDS: readonly FieldSpec[] = [
@@ -66,7 +67,11 @@ function derivationsOf(
   };
   const pick = (sources: readonly Source[], as: "text" | "message" = "text"): string =>
     add((field) => ({ kind: "pick", as, sources, field }));
-  const search = (from: string): string => add((field) => ({ kind, from, field }));
+  const search = (from: string): string =>
+    add((field) => {
+      const step = { kind, from, field } as const;
+      return kind === "user" ? step : corrected<Derivation>({ ...step, readsPositions: true as const }, [step]);
+    });
   const firstAddress = (from: string): string => add((field) => ({ kind: "address", from, field }));
   const checked = (from: string): string => (kind === "client" ? search(firstAddress(from)) : from);
   const texts = format.fields.filter(({ type }) => type === "string").map(({ name }) => name);
@@ -88,7 +93,7 @@ function derivationsOf(
   const column = kind === "client" ? "client_addr" : "remote_user";
   if (texts.includes(column)) found.push(kind === "client" ? firstAddress(column) : column);
   if (keys !== undefined) {
-    found.push(...KEYS[kind].map((group) => checked(pick(keys.withSpellings(group).map((key) => ({ key }))))));
+    found.push(...KEYS[kind].map((group) => checked(pick(keys.sourcesFor(group)))));
   } else if (syntax === "xml") {
     found.push(...listOf(XML_KEYS[kind]).map(embedded).map(checked));
   } else if (!texts.includes(column)) {

@@ -229,7 +229,8 @@ function dateAndTimeOf(keys: SampledKeys | undefined): readonly Derivation[] {
 function levelAlias({ level }: Sources, keys: SampledKeys): Pick<PickDerivation, "as" | "sources"> | undefined {
   const named = level.filter((source) => {
     if (!("key" in source) || source.scale === "status" || source.implies !== undefined) return false;
-    return source.lacksAlias !== true && keys.types.get(source.key) === "string" && keys.hasAll(source.when ?? []);
+    const hasAlias = source.lacksAlias !== true && source.inAnySpelling !== true;
+    return hasAlias && keys.types.get(source.key) === "string" && keys.hasAll(source.when ?? []);
   });
   return named.length === 0 ? undefined : { as: "text", sources: [{ key: "level" }, { key: "severity" }, ...named] };
 }

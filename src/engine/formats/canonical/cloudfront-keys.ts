@@ -1,7 +1,7 @@
 /** CloudFront's Parquet logs have the fields of its text logs, all as strings, with names such as `sc_bytes` and `cs_Host`. */
 
+import { normalizedName } from "../model/pick.js";
 import type { RequestKeys } from "./profiles.js";
-import { normalizedName } from "./sampled-keys.js";
 
 /** They match in any case, and with any separators. */
 export const CLOUDFRONT_KEYS: RequestKeys = {

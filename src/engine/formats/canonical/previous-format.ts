@@ -3,9 +3,28 @@
  * plan and compute the same partials. See model/previous-spec.ts for the format strings.
  */
 
-import type { Format } from "../model/format.js";
+import { getOrCreate } from "../../../base/get-or-create.js";
+import { previousSteps } from "../model/corrected-steps.js";
+import type { Derivation, FieldOperation, Format } from "../model/format.js";
+import type { Source } from "../model/pick.js";
+import { markExtended, withCanonicalFields } from "./canonical-fields.js";
 
-/** Returns `format` as version 0.5 reads it. Callers add the canonical columns, unless the result already has them. */
+const known = new WeakMap<Format, Format>();
+
+/** Returns `format` as version 0.5 reads it, with its canonical columns. */
 export function previousFormat(format: Format): Format {
-  return format;
+  return getOrCreate(known, format, () => {
+    const { elements: _, ...current } = withCanonicalFields(format);
+    const { required, optional, derivations, others } = current;
+    return markExtended({
+      ...current,
+      isUnchecked: true,
+      required: previousSteps<FieldOperation>(required),
+      optional: previousSteps<FieldOperation>(optional),
+      derivations: previousSteps<Derivation>(derivations).map((step) =>
+        step.kind === "pick" ? { ...step, sources: previousSteps<Source>(step.sources) } : step,
+      ),
+      ...(others && { others: { ...others, formats: others.formats.map(previousFormat) } }),
+    });
+  });
 }

@@ -274,7 +274,7 @@ const APPLICATION_LOGS: readonly Profile[] = [
   { name: "zap", signature: "ts caller", time: "ts" },
 ];
 
-/** Exports of the Windows event log. They apply only to a file whose sample matches. Numbers come first, since names are localized. */
+/** Exports of the Windows event log. Numbers come first, since names are localized. */
 // biome-ignore format: one profile per line
 export const WINDOWS_EVENTS: readonly Profile[] = [
   { name: "Get-WinEvent", signature: "LevelDisplayName", time: "TimeCreated", level: "Level LevelDisplayName", scale: "windows" },

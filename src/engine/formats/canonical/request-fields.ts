@@ -68,7 +68,7 @@ export function requestFieldsOf(sampled: SampledKeys): RequestFields | undefined
     from.flatMap((keys) => sampled.withSpellings(keys[part]));
   const has = (...parts: readonly Part[]): boolean => parts.some((part) => sampled.hasAny(keysOf(part)));
   const pick = (part: Part, field = tokenOf(part), from = profiles): Derivation => {
-    return { kind: "pick", as: "text", sources: keysOf(part, from).map((key) => ({ key })), field };
+    return { kind: "pick", as: "text", sources: from.flatMap((keys) => sampled.sourcesFor(keys[part])), field };
   };
   const either = (name: string, from: string, other: string): Derivation => ({
     kind: "either",

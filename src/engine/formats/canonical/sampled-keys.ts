@@ -2,9 +2,10 @@
 
 import { groupBy } from "../../../base/group-by.js";
 import type { GuessedType } from "../../plan.js";
+import { corrected } from "../model/corrected-steps.js";
 import { recordFieldsOf } from "../model/field-dependencies.js";
 import type { Format, RecordOperation } from "../model/format.js";
-import type { Roles } from "../model/pick.js";
+import { type KeySource, normalizedName, type Roles } from "../model/pick.js";
 import { listOf } from "./profiles.js";
 
 /** Returns the operation that parses a format's own records, as opposed to those of a wrapper such as Docker's. */
@@ -12,9 +13,6 @@ export function recordOperationOf({ required }: Format): RecordOperation | undef
   const last = required.at(-1);
   return last?.kind === "json" || last?.kind === "logfmt" || last?.kind === "csv" ? last : undefined;
 }
-
-/** Removes case and separators, so that `LogLevel` equals `log_level`. */
-export const normalizedName = (name: string): string => name.toLowerCase().replace(/[-_@. ]/g, "");
 
 /** The CSV exports of CloudWatch have the level only in the message. */
 function csvRoles(types: ReadonlyMap<string, GuessedType>): Roles {
@@ -27,8 +25,11 @@ export class SampledKeys {
   readonly types: ReadonlyMap<string, GuessedType>;
   readonly roles: Roles;
   readonly #byNormalizedName: ReadonlyMap<string, readonly string[]>;
+  /** A CSV header lists all keys. */
+  readonly #isComplete: boolean;
 
   constructor(operation: RecordOperation) {
+    this.#isComplete = operation.kind === "csv";
     this.types = new Map(
       recordFieldsOf(operation).map((field) => [
         "path" in field && Array.isArray(field.path) ? field.path.join(".") : field.field,
@@ -74,5 +75,18 @@ export class SampledKeys {
   withSpellings(keys: string | undefined): readonly string[] {
     const spellingsOf = (key: string): readonly string[] => this.#byNormalizedName.get(normalizedName(key)) ?? [];
     return [...new Set(listOf(keys).flatMap((key) => [key, ...spellingsOf(key)]))];
+  }
+
+  /** Like {@link withSpellings}, as sources that also find the spellings which the sample lacks. */
+  sourcesFor(keys: string | undefined): readonly KeySource[] {
+    const spellings = this.withSpellings(keys);
+    if (this.#isComplete) return spellings.map((key) => ({ key }));
+    const seen = new Set<string>();
+    return spellings.flatMap((key, index): readonly KeySource[] => {
+      const name = normalizedName(key);
+      if (seen.has(name) || name === normalizedName(spellings[index + 1] ?? "")) return [{ key }];
+      seen.add(name);
+      return [{ key }, corrected<KeySource>({ key, inAnySpelling: true })];
+    });
   }
 }

@@ -12,6 +12,7 @@
 import { getOrCreate } from "../../../base/get-or-create.js";
 import { lazy } from "../../../base/lazy.js";
 import { type GuessedType, isWrittenTimes } from "../../plan.js";
+import { corrected } from "../model/corrected-steps.js";
 import { namesIn, recordFieldsOf } from "../model/field-dependencies.js";
 import type { Format } from "../model/format.js";
 import {
@@ -27,6 +28,7 @@ import {
   keysOf,
   LEVEL_IN_MESSAGE,
   MAP_BODY,
+  normalizedName,
   type Role,
   type Source,
   STATUS_IN_MESSAGE,
@@ -34,6 +36,7 @@ import {
   WRITTEN_TIME,
   XML_LEVEL,
 } from "../model/pick.js";
+import { withFractions } from "./fraction-keys.js";
 import {
   COMMON_KEYS,
   COMMON_REQUEST_KEYS,
@@ -45,7 +48,7 @@ import {
   WINDOWS_EVENTS,
 } from "./profiles.js";
 import { hasFractions, requestValue } from "./request-fields.js";
-import { normalizedName, recordOperationOf, SampledKeys } from "./sampled-keys.js";
+import { recordOperationOf, SampledKeys } from "./sampled-keys.js";
 
 export type Sources = Readonly<Record<Role, readonly Source[]>>;
 
@@ -86,7 +89,7 @@ const NOT_TIMES: readonly GuessedType[] = ["bool", "truths", "string", "commas",
 /** Whether the sample shows that a source supplies values. */
 function isSampled(source: Source, role: Role, sampled: SampledKeys | undefined): boolean {
   if (!("key" in source)) return true;
-  const type = sampled?.types.get(source.key);
+  const type = source.inAnySpelling ? undefined : sampled?.types.get(source.key);
   if (type === undefined || sampled?.hasAll(keysOf(source)) !== true) return false;
   return role !== "time" || !NOT_TIMES.includes(type);
 }
@@ -116,6 +119,14 @@ function guessedSources(role: Role, { types, roles }: SampledKeys): readonly Key
 /** A logger that is passed an exception or another object writes the object in place of the message. */
 const isNestedMessage = (key: string): boolean => /^(?:message|msg)\.(?:message|msg)$/i.test(key);
 
+const NESTED_MESSAGES = listOf("message.message message.msg msg.message msg.msg").map((key) =>
+  corrected<KeySource>({ key }),
+);
+
+/** The sources of a profile that no record of the sample matches. */
+const laterSources = (profile: Profile, role: Role): readonly KeySource[] =>
+  sourcesOfProfile(profile, role).map((source) => corrected(source));
+
 /** The JSON of Kubernetes components has no level. An error has no verbosity, and usually has `err`. */
 const KUBERNETES_LEVELS: readonly KeySource[] = [
   { key: "v", implies: "info" },
@@ -132,11 +143,12 @@ const WHOLE_STATUS: Source = { field: requestValue("status"), scale: "status" };
 function keySources(role: Role, sampled: SampledKeys, mayGuess: boolean): readonly KeySource[] {
   const known = [
     ...WINDOWS_EVENTS.flatMap((profile) =>
-      sampled.hasAll(listOf(profile.signature)) ? sourcesOfProfile(profile, role) : [],
+      sampled.hasAll(listOf(profile.signature)) ? sourcesOfProfile(profile, role) : laterSources(profile, role),
     ),
     ...profileSources()[role],
-    ...sampled.withSpellings(COMMON_KEYS[role]).map((key) => ({ key })),
+    ...sampled.sourcesFor(COMMON_KEYS[role]),
     ...(role === "message" ? [...sampled.types.keys()].filter(isNestedMessage).map((key) => ({ key })) : []),
+    ...(role === "message" ? NESTED_MESSAGES.filter(({ key }) => !sampled.types.has(key)) : []),
     ...(role === "level" ? SCALED_LEVELS.map(([key, scale]) => ({ key, scale })) : []),
   ];
   // A number under `time` can be a duration, so it does not rule out another key.
@@ -145,6 +157,7 @@ function keySources(role: Role, sampled: SampledKeys, mayGuess: boolean): readon
   const guessed = mayGuess && !known.some(isCertain) ? guessedSources(role, sampled) : [];
   const isKubernetes =
     role === "level" && guessed.length === 0 && !known.some(isCertain) && sampled.hasAll(["ts", "caller", "msg", "v"]);
+  if (role === "time") return withFractions([...known, ...guessed], sampled);
   return [
     ...known,
     ...(isKubernetes ? KUBERNETES_LEVELS : guessed),

@@ -197,9 +197,9 @@ export const fieldOf = (format: Format, name: string): FieldSpec | undefined =>
 
 /** Returns how many bytes after the start of a record its last line may start, or 0 for single-line records. */
 export function reachOf(text: string): number {
-  const { startShapes, joins } = formatByName(text);
+  const { startShapes, elements, joins } = formatByName(text);
   if (joins !== undefined) return wrappedReachOf(joins);
-  return startShapes === undefined ? 0 : RECORD_REACH_BYTES;
+  return (startShapes ?? elements) === undefined ? 0 : RECORD_REACH_BYTES;
 }
 
 /** Returns a format's name without its file-specific details, such as `json` or `docker:combined`. */

@@ -67,28 +67,34 @@ export const REQUEST_MESSAGES: Format = {
 export const plainFormatString = (options: PlainSpec): string =>
   Object.keys(options).length === 0 ? PLAIN.name : printBase({ kind: "plain", options });
 
-const EPOCH = "Unix time as text";
+const [EPOCH, UNIX, WRITTEN] = ["Unix time as text", "Unix time", "time without a year"];
 
 /** The fields are hidden from `SELECT *`. */
 export function plainFormat(options: PlainSpec): Format {
   const { time = "iso", reach = 0, month, level, keepsHeader, hasRequests, needsTime, begins } = options;
   const isRequired = needsTime === true;
   const derivations: (Derivation & { readonly field: string })[] = [];
-  if (options.epochColumn !== undefined) {
-    const before = options.epochColumn.replace(/./g, "[^$&]*[$&]");
-    derivations.push(
-      { kind: "match", from: "message", pattern: String.raw`${before}(\d{10}[\d.]*)`, field: EPOCH },
-      { kind: "time-within", from: EPOCH, layout: "any", reach: 2, field: "time" },
-    );
-  } else if (reach > 0) {
+  const { epochColumn } = options;
+  if (reach > 0) {
     derivations.push({
       kind: "time-within",
       from: "message",
       layout: layoutOf(time, month || undefined),
       reach,
-      field: "time",
+      field: epochColumn === undefined ? "time" : WRITTEN,
       isRequired,
     });
+  }
+  if (epochColumn !== undefined) {
+    const before = epochColumn.includes(" ")
+      ? String.raw`(?:[^ ]+ +){${epochColumn.length}}\[?`
+      : epochColumn.replace(/./g, "[^$&]*[$&]");
+    derivations.push(
+      { kind: "match", from: "message", pattern: String.raw`${before}(\d{10}[\d.]*)`, field: EPOCH },
+      { kind: "time-within", from: EPOCH, layout: "any", reach: 2, field: reach > 0 ? UNIX : "time" },
+    );
+    if (reach > 0)
+      derivations.push({ kind: "pick", as: "time", sources: [{ field: UNIX }, { field: WRITTEN }], field: "time" });
   }
   if (level !== undefined) {
     derivations.push({
@@ -98,7 +104,10 @@ export function plainFormat(options: PlainSpec): Format {
       field: "level",
     });
   }
-  const names = [...derivations.map(({ field }) => field).filter((name) => name !== EPOCH), "message"];
+  const names = [
+    ...derivations.map(({ field }) => field).filter((name) => ![EPOCH, UNIX, WRITTEN].includes(name)),
+    "message",
+  ];
   if (keepsHeader === true) derivations.push({ kind: "copy", from: "message", field: WHOLE_MESSAGE });
   if (hasRequests === true) derivations.push(FIND_STATUS);
   if (hasRequests === "rails") derivations.push({ ...FIND_STATUS, pattern: `.*?${STATUS_OF_RAILS}` });

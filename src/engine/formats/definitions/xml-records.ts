@@ -3,47 +3,91 @@
  * fields with the time, the level and the message. All others are fields inside the text; see interpreter/xml-fields.ts.
  */
 
+import { groupsOf } from "../../../base/group-by.js";
 import { timeOfText } from "../canonical/times.js";
-import { xmlFieldsOf } from "../interpreter/xml-fields.js";
+import { type XmlField, xmlFieldsOf } from "../interpreter/xml-fields.js";
 import { literal } from "../lines/record-shapes.js";
+import { xmlFieldPattern } from "../lines/xml-elements.js";
+import { outlineOf, type XmlElement } from "../lines/xml-outline.js";
+import { corrected } from "../model/corrected-steps.js";
 import type { Detector } from "../model/detector.js";
-import { type Derivation, type Format, fieldsNamed } from "../model/format.js";
+import { type Derivation, type FieldOperation, type Format, fieldsNamed } from "../model/format.js";
 import { FormatError } from "../model/format-error.js";
 import { latin1Of } from "../model/latin1.js";
-import { XML_LEVEL } from "../model/pick.js";
+import { type FieldSource, type Role, XML_LEVEL } from "../model/pick.js";
 
 const PROBED_LINES = 200;
+const PROBED_BYTES = 128 * 1024;
+const MAX_PROBED_WRAPPERS = 4;
+/** The child of a Windows event that has its time and its level. */
+const WINDOWS_HEADER = "System";
 const OPENING_TAG = /^(?:\t| {2}| {4})?<([A-Za-z_][\w:-]*)(?:[ >]|$)/;
 const INDENTS = ["", "\t", "  ", "    "];
 const TIME_NAME = /^(?:(?:system|event|log|utc|date)?[_-]?time(?:stamp|created)?|date|ts|millis|created|when)$/i;
 const LEVEL_NAME = /^(?:(?:log)?[_-]?level|severity|priority|lvl)$/i;
 const MESSAGE_NAME = /^(?:message|msg|te?xt|description)$/i;
+/** A record that lacks a field of the sample may have one of these. */
+const USUAL_NAMES = { time: ["time", "timestamp"], level: ["level", "severity"], message: ["message", "msg"] } as const;
 const ELEMENT = "whole element";
 
 /** Returns the format string for the first lines of a file, if they are XML records that have a time. */
 export function xmlFormatString(head: readonly Uint8Array[]): string | undefined {
   if (!/^\s*<[A-Za-z_?!]/.test(latin1Of(head.find(({ length }) => length > 0) ?? new Uint8Array()))) return undefined;
   const lines = head.slice(0, PROBED_LINES).map(latin1Of);
-  const tags = lines.flatMap((line) => OPENING_TAG.exec(line)?.[1] ?? []);
-  // An element that opens only once may enclose the records.
-  const element = tags.slice(0, 2).find((tag) => tags.indexOf(tag) < tags.lastIndexOf(tag)) ?? tags[0];
-  const fields = xmlFieldsOf(
-    lines.slice(lines.findIndex((line) => OPENING_TAG.exec(line)?.[1] === element)).join("\n"),
-  );
-  const times = fields.filter(({ name, token }) => TIME_NAME.test(name) && timeOfText(token.text) !== null);
+  const found = recordsIn(lines.join("\n").slice(0, PROBED_BYTES));
+  if (found === undefined) return undefined;
+  const { outer, element, fields } = found;
+  const times = fields.filter(isTime);
   // A Unix time or a zone makes a timestamp unambiguous.
   const time = times.find(({ token }) => /^\d+$|(?:Z|[+-]\d\d:?\d\d)$/.test(token.text)) ?? times[0];
-  if (element === undefined || time === undefined) return undefined;
+  if (time === undefined) return undefined;
   const nameLike = (pattern: RegExp): string | undefined => fields.find(({ name }) => pattern.test(name))?.name;
   const isPerLine = lines.every((line) => line === "" || (OPENING_TAG.test(line) && line.includes(time.name)));
-  const root = isPerLine && tags.some((tag) => tag !== element) ? "*" : element;
-  const outer = isPerLine || tags[0] === element ? "" : `${tags[0]}/`;
-  return `xml:${outer}${root},${time.name},${nameLike(LEVEL_NAME) ?? "level"},${nameLike(MESSAGE_NAME) ?? "message"}`;
+  const isMixed =
+    isPerLine && outer === undefined && lines.some((line) => (OPENING_TAG.exec(line)?.[1] ?? element) !== element);
+  const path = isMixed ? "*" : [outer ?? [], element].flat().join("/");
+  return `xml:${path},${time.name},${nameLike(LEVEL_NAME) ?? "level"},${nameLike(MESSAGE_NAME) ?? "message"}`;
+}
+
+const isTime = ({ name, token }: XmlField): boolean => TIME_NAME.test(name) && timeOfText(token.text) !== null;
+
+/** Returns the most common name of the records, the outermost element around them, and the fields from the first of them on. */
+function recordsIn(
+  text: string,
+): { outer: string | undefined; element: string; fields: readonly XmlField[] } | undefined {
+  const fieldsOf = ({ start, end }: XmlElement): readonly XmlField[] => xmlFieldsOf(text.slice(start, end));
+  const timed = (elements: readonly XmlElement[]): readonly XmlElement[] =>
+    elements.filter((element) => !TIME_NAME.test(element.name) && fieldsOf(element).some(isTime));
+  const hasDetails = (element: XmlElement): boolean =>
+    fieldsOf(element).some(({ name }) => LEVEL_NAME.test(name) || MESSAGE_NAME.test(name));
+  const hasOwnTime = ({ start, end, children }: XmlElement): boolean =>
+    children.some(({ name }) => TIME_NAME.test(name)) ||
+    xmlFieldsOf(text.slice(start, children[0]?.start ?? end)).some(isTime);
+  const encloses = (element: XmlElement, isAlone: boolean): boolean => {
+    const children = timed(element.children);
+    const [first] = children;
+    if (first === undefined || first.name === WINDOWS_HEADER || (!isAlone && hasOwnTime(element))) return false;
+    const isRepeated = new Set(children.map(({ name }) => name)).size < children.length;
+    if (isRepeated || encloses(first, children.length === 1)) return true;
+    return isAlone && !hasOwnTime(element) && children.length === element.children.length && hasDetails(first);
+  };
+  let outer: string | undefined;
+  let records = timed(outlineOf(text));
+  for (;;) {
+    const [[first, second] = []] = groupsOf(records, ({ name }) => name).sort(
+      (left, right) => right.length - left.length,
+    );
+    if (first === undefined) return undefined;
+    const wrapper = records.slice(0, MAX_PROBED_WRAPPERS).find((one) => encloses(one, second === undefined));
+    if (wrapper === undefined) return { outer, element: first.name, fields: xmlFieldsOf(text.slice(first.start)) };
+    outer ??= wrapper.name;
+    records = records.flatMap(({ name, children }) => (name === wrapper.name ? timed(children) : []));
+  }
 }
 
 export const XML_RECORDS: Detector = { priority: "declared", formats: ({ head }) => [xmlFormatString(head)] };
 
-/** With the element `*`, each line is a record. In `log/record`, the first element encloses the records. Throws a {@link FormatError} for an invalid list. */
+/** The element is the usual name of a record, or `*` if there is none. In `log/record`, the first element encloses the records. Throws a {@link FormatError} for an invalid list. */
 export function xmlFormat(list: string): Format {
   const [, outer, element, time = "", level = "", message = ""] =
     /^(?:([\w:-]+)\/)?([\w:-]+|\*),([\w.-]+),([\w.-]+),([\w.-]+)$/.exec(list) ?? [];
@@ -60,36 +104,68 @@ export function xmlFormat(list: string): Format {
     isDecoded: true,
     field,
   });
+  const namesOf = (role: Role, own: string): readonly string[] => [
+    own,
+    ...USUAL_NAMES[role].filter((name) => name !== own.toLowerCase()),
+  ];
+  const firstOf = (role: Role, own: string, field: string): readonly Derivation[] => [
+    find(own, field),
+    ...namesOf(role, own)
+      .slice(1)
+      .map((name) => corrected(find(name, `${name} of the element`))),
+  ];
+  const sourcesOf = (role: Role, own: string, first: FieldSource): readonly FieldSource[] => [
+    first,
+    ...namesOf(role, own)
+      .slice(1)
+      .map((name) => corrected({ field: `${name} of the element` })),
+  ];
+  const [times, details] = [namesOf("time", time), [...namesOf("level", level), ...namesOf("message", message)]];
   const headers = outer === undefined ? [] : [`<${outer}>`];
   const isPerLine = element === "*";
+  const listedTag = isPerLine ? "[A-Za-z_]" : `${element}[ >]`;
+  const opening = (tag: string): FieldOperation => ({
+    kind: "match",
+    pattern: String.raw`([ \t]*)<${tag}`,
+    field: "indentation",
+  });
+  // An element with another name is a record only if it has one of the canonical fields.
+  const otherTag = String.raw`[A-Za-z_][\s\S]*?(?i:${xmlFieldPattern([...times, ...details])})`;
   const startShapes = INDENTS.flatMap((indent) => [" ", ">"].map((end) => literal(`${indent}<${element}${end}`)));
   return {
     name: `xml:${list}`,
     description: "XML records",
     mixing: "none",
     ...(!isPerLine && { startShapes: [...startShapes, ...["<?xml ", "<!DOCTYPE ", ...headers].map(literal)] }),
+    elements: { element: isPerLine ? undefined : element, times, details },
     required: [
       { kind: "not", text: "<?" },
       { kind: "not", text: "<!" },
       ...headers.map((text) => ({ kind: "header", text }) as const),
-      {
-        kind: "match",
-        pattern: String.raw`([ \t]*)<${isPerLine ? "[A-Za-z_]" : `${element}[ >]`}`,
-        field: "indentation",
-      },
+      corrected(opening(isPerLine ? listedTag : String.raw`(?:${element}[\s>/]|${otherTag})`), [opening(listedTag)]),
     ],
     optional: [{ kind: "rest", field: ELEMENT }],
     derivations: [
-      find(time, "time as text"),
-      { kind: "pick", as: "time", sources: [{ field: "time as text" }], field: "time" },
-      find(level, "level as text"),
+      ...firstOf("time", time, "time as text"),
+      { kind: "pick", as: "time", sources: sourcesOf("time", time, { field: "time as text" }), field: "time" },
+      ...firstOf("level", level, "level as text"),
       {
         kind: "pick",
         as: "level",
-        sources: [{ field: "level as text", scale: time === "SystemTime" ? "windows" : "common" }],
+        sources: sourcesOf("level", level, {
+          field: "level as text",
+          scale: time === "SystemTime" ? "windows" : "common",
+        }),
         field: XML_LEVEL,
       },
-      find(message, "message"),
+      corrected(find(message, "message as text"), [find(message, "message")]),
+      ...firstOf("message", message, "").slice(1),
+      corrected<Derivation>({
+        kind: "pick",
+        as: "text",
+        sources: sourcesOf("message", message, { field: "message as text" }),
+        field: "message",
+      }),
     ],
     fields: fieldsNamed("time", "message"),
   };

@@ -14,7 +14,7 @@ import { startsWithBanner, strayShapes, timedShapes, tracesAsRecords } from "../
 import { inferLevel, inferTimed } from "../inference/infer-plain.js";
 import { readLine, runFieldProgram } from "../interpreter/field-program.js";
 import { CLOCK, classifyLine } from "../lines/classify-line.js";
-import { hasShape, startsRecord } from "../lines/record-shapes.js";
+import { hasShape, RULES, startsRecord } from "../lines/record-shapes.js";
 import { isIndented, withoutComments } from "../lines/sample-lines.js";
 import type { Format, OtherFormats } from "../model/format.js";
 import { MAX_OTHER_FORMATS } from "../model/format-spec.js";
@@ -40,7 +40,7 @@ export function withOtherFormats(format: string, { sampled, referenceMs }: Sampl
     return withPrefix(prefix, hasOther ? mixedFormatString([plainFormatString({ level: "marked" })], inner) : mixed);
   }
   const main = formatByName(format);
-  if (!canMix(main) || main.mixing === "none") return format;
+  if (!canMix(main) || main.mixing === "none" || main.startShapes?.includes(RULES.only)) return format;
   const sample = sampleOf(sampled, referenceMs);
   const mixed = mixedWith(format, supplyOf(main), sample, isShared);
   // If syslog messages contain no records, the lines without a syslog header can be rows, as in an application log.

@@ -81,7 +81,7 @@ export function fitOf(formatString: string, lines: readonly Uint8Array[], minPar
   const format: Format = formatByName(formatString);
   const formats = segmentsOf(formatString).map((segment) => formatByName(segment.format));
   const [first] = format.required;
-  const isJoined = first?.kind === "csv" || format.joins !== undefined;
+  const isJoined = first?.kind === "csv" || (format.joins ?? format.elements) !== undefined;
   if (!isJoined && !mayFit(formats, recordStarts(format, lines))) return noFit(formatString);
   const names = rejectedFields(format);
   let rows = 0;
@@ -93,7 +93,7 @@ export function fitOf(formatString: string, lines: readonly Uint8Array[], minPar
   let isRow = false;
   const records = isJoined ? recordsOfLines(format, lines) : undefined;
   const texts = records?.map(({ first: line }) => line) ?? lines;
-  const { startShapes } = format;
+  const startShapes = format.elements === undefined ? format.startShapes : undefined;
   const programs = new Set<string>();
   for (const [index, line] of texts.entries()) {
     if (rows + joined + known + lines.length - index < minParsed) break;

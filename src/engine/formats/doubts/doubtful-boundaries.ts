@@ -3,7 +3,7 @@
 import { innerTexts } from "../interpreter/join-texts.js";
 import { CLOCK, classifyLine, endsTraceback } from "../lines/classify-line.js";
 import { type LogRecord, splitLines } from "../lines/lines.js";
-import { startsRecord } from "../lines/record-shapes.js";
+import { RULES, startsRecord } from "../lines/record-shapes.js";
 import { continuesUnfinished, introducesLines, isListedAfterHeader } from "../lines/repeated-headers.js";
 import { isIndented } from "../lines/sample-lines.js";
 import type { Format } from "../model/format.js";
@@ -27,13 +27,16 @@ interface Entry {
 
 /** See `joined`, `split` and `repeated-header` in doubts.ts. Each run has adjacent records. */
 export function boundaryDoubts(
-  { required: [operation], joins, others }: Format,
+  { required: [operation], joins, others, elements, startShapes }: Format,
   runs: readonly (readonly LogRecord[])[],
   hasHeader: (record: LogRecord) => boolean,
   columnsOf: (record: LogRecord) => Columns | undefined,
 ): Readonly<Record<"joined" | "split" | "repeatsHeader", boolean>> {
-  // CSV and JSON mark the ends of their records.
-  const isDelimited = joins === undefined && others === undefined && ["csv", "json"].includes(operation?.kind ?? "");
+  // CSV, JSON, XML and marker lines leave no doubt about the ends of records.
+  const isDelimited =
+    elements !== undefined ||
+    startShapes?.includes(RULES.only) === true ||
+    (joins === undefined && others === undefined && ["csv", "json"].includes(operation?.kind ?? ""));
   const entryOf = (record: LogRecord): Entry => {
     const [text = record.text] = record.inner ? [record.inner.text] : joins ? innerTexts(joins, [record.text]) : [];
     return {
@@ -137,9 +140,11 @@ function isForeignRecord(line: Uint8Array): boolean {
 }
 
 /** Whether a record continues the message of the previous one, although both have a header. */
-function repeatsHeader(previous: Entry | undefined, { lines: [first], hasHeader }: Entry): boolean {
+function repeatsHeader(previous: Entry | undefined, { lines: [first, second], hasHeader }: Entry): boolean {
   const [last, more] = previous?.lines ?? [];
   if (previous === undefined || first === undefined || last === undefined) return false;
+  // Its own further lines have no header, so the writer does not put one on every line.
+  if (second !== undefined) return false;
   if (isListedAfterHeader(classifyLine(last).header, classifyLine(first).header)) return true;
   if (more !== undefined) return false;
   if (classifyLine(last).endsUnfinished && continuesUnfinished(classifyLine(last).header, classifyLine(first).header))

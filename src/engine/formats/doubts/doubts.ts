@@ -177,11 +177,15 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
   // A line that does not parse is counted, so it needs no second note.
   const hasHeader = (record: LogRecord): boolean =>
     rowsOf([record]).every(({ time, containerTime, level }) => time !== containerTime || level !== "");
-  const parts = partsOfSample(format, sampled, cuts, hasHeader);
+  // A part can end within an XML record.
+  const isCutShort = format.elements !== undefined && sample.isWhole !== true;
+  const parts = partsOfSample(format, sampled, cuts, hasHeader).map((part) => (isCutShort ? part.slice(0, -1) : part));
   const records = parts.flat();
   const starts = records.filter(({ first }) => !isIndented(first));
   const typical = rowsOf(spread(starts.length > 0 ? starts : records, PROBED_RECORDS));
-  const excerpts = excerptsOf(format, sample, sampled).map((lines) => wholeRecords(format, lines, hasHeader));
+  const excerpts = (isCutShort ? [] : excerptsOf(format, sample, sampled)).map((lines) =>
+    wholeRecords(format, lines, hasHeader),
+  );
   const runs = [...parts, ...excerpts];
   const rows = rowsOf([...oneOfEachKind(records), ...excerpts.flat()]);
   const boundaries = boundaryDoubts(format, runs, hasHeader, (record) => rowsOf([record])[0]);
@@ -202,7 +206,7 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
     misread: !hasZoneKey(text) && someTime(isMisread),
     "time-key": isTimeKeyGuessed(format) || (isOutOfOrder(typical) && hasSeveralTimeKeys(format)),
     year: isYearGuessed(text, sample),
-    "date-order": isOrderGuessed(text, probed, sample),
+    "date-order": isOrderGuessed(text, () => [...probed, ...rowsOf(records.filter(hasLateDay).slice(0, 2))], sample),
     zone:
       (!hasZoneKey(text) && rows.some(({ line }) => showsLocalTime(line)) && someTime(lacksZone)) ||
       typical.filter(isInOtherZone).length * 2 > typical.length ||
@@ -296,11 +300,19 @@ function withOtherDateOrder(format: string): string | undefined {
   return isSwapped ? printSpec(spec) : undefined;
 }
 
+/** Whether a date has a number above 12 in one of its first two places, which may prove the order. */
+const hasLateDay = ({ first }: LogRecord): boolean =>
+  /(?<![\d/-])(?:\d\d?[-/])?(?:1[3-9]|2\d|3[01])[-/]\d/.test(latin1Of(first.subarray(0, HEADER_BYTES)));
+
 /** A modification time close to the last timestamp confirms the order. A date such as `03/03/2026` confirms nothing. */
-function isOrderGuessed(text: string, rows: readonly Row[], { referenceMs, isWhole, end }: FormatSample): boolean {
+function isOrderGuessed(
+  text: string,
+  rows: () => readonly Row[],
+  { referenceMs, isWhole, end }: FormatSample,
+): boolean {
   const swapped = withOtherDateOrder(text);
   if (swapped === undefined) return false;
-  const pairs = rows.flatMap(({ record, time }) => {
+  const pairs = rows().flatMap(({ record, time }) => {
     const other = time === undefined ? "ignored" : readRecord(formatByName(swapped), record, NAMES);
     return time === undefined
       ? []

@@ -29,6 +29,9 @@ const HEADER_BYTES = 120;
 const SHAPE_SYMBOLS = { parsed: 3, other: 12 };
 /** A time of day, and the zone that may follow it. */
 const CLOCK = /\d:\d\d:\d\d[\d.,]*(Z| ?[+-]\d\d:?\d\d| [A-Z]{1,4}[TM]\b| UTC| \w+\/\w+)?/g;
+/** A date that starts with one or two digits, and has a year or a time of day. */
+const NUMERIC_DATE = /(?<![\d/.:-])(\d\d?)([-/.])(\d\d?)(?:\2(\d{4}|\d\d)(?![\d/]|\.\d)|(?= +\d\d?:))/g;
+const DATE_BYTES = 1024;
 /** Inference chooses these types by the values of all lines together. */
 const COLLECTIVE_TYPES: ReadonlySet<string> = new Set(["f64", "numbers", "decimals", "codes"]);
 
@@ -66,6 +69,13 @@ function templateHash(line: Uint8Array, seed: number): number {
 const zonesIn = (line: Uint8Array = new Uint8Array()): string =>
   Array.from(latin1Of(line.subarray(0, HEADER_BYTES)).matchAll(CLOCK), ([, zone = "local"]) => zone).join();
 
+/** Names the ranges of the numbers in each date of a line. They show the order of day, month and year, and a template hides them. */
+const dateOrdersIn = (line: Uint8Array): readonly string[] =>
+  Array.from(latin1Of(line.subarray(0, DATE_BYTES)).matchAll(NUMERIC_DATE), ([, first, , second, third = "0"]) => {
+    const ranges = [first, second, third].map((part) => [12, 28, 31].filter((limit) => Number(part) > limit).length);
+    return `date ${ranges.join("")} ${first === second}`;
+  });
+
 /** Takes the census of the samples of files with one format. */
 export class SampleCensus {
   readonly #text: string;
@@ -86,7 +96,8 @@ export class SampleCensus {
     const lines =
       later.length === 0 ? linesOf(sample).sampled : [...middle.slice(0, PART_LINES), ...end.slice(-PART_LINES)];
     const census = new Map<string, number>();
-    for (const kind of lines.map((line) => this.#kindOf(line))) census.set(kind, (census.get(kind) ?? 0) + 1);
+    const kinds = [...lines.map((line) => this.#kindOf(line)), ...lines.flatMap(dateOrdersIn)];
+    for (const kind of kinds) census.set(kind, (census.get(kind) ?? 0) + 1);
     for (const part of later.length === 0 ? [head] : later)
       for (const kind of excerptKindsOf(latin1Of(part))) census.set(`start ${kind}`, 1);
     // A template hides the date and the offset. They decide the year, the order of day and month, and the zone.

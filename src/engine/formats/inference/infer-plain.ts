@@ -8,7 +8,7 @@ import { HAS_STATUS, plainFormatString, STATUS_OF_RAILS } from "../definitions/p
 import { hasLevel, levelIn } from "../interpreter/find-level.js";
 import { hasProse } from "../interpreter/message-derivations.js";
 import { CLOCK, COMPACT_CLOCK, classifyLine } from "../lines/classify-line.js";
-import { startsRecord } from "../lines/record-shapes.js";
+import { RULES, startsRecord } from "../lines/record-shapes.js";
 import { isIndented, spread } from "../lines/sample-lines.js";
 import type { PlainSpec } from "../model/format-spec.js";
 import { levelPattern } from "../model/levels.js";
@@ -16,7 +16,8 @@ import type { SampleLines } from "../model/traits.js";
 import { type Candidate, chooseLayout } from "./choose-layout.js";
 import { shapesWith, textShapes, tracesAsRecords } from "./choose-shapes.js";
 import { datedBlocks, labeledBlocks } from "./dated-blocks.js";
-import { epochColumnOf } from "./epoch-column.js";
+import { epochColumnOf, epochOfYearless } from "./epoch-column.js";
+import { markedRecords } from "./marked-records.js";
 
 /** A time must start within this many bytes. */
 const MAX_REACH = 120;
@@ -40,9 +41,11 @@ const PROBED_LINES = 5;
 export function inferPlain(sample: SampleLines): string {
   const lines = startsOf(sample.sampled);
   const time = timeOf(lines, sample.referenceMs, lines.length / 2);
-  const blocks = inferBlocks(sample, time !== undefined);
+  const blocks = inferMarked(sample) ?? inferBlocks(sample, time !== undefined);
   if (blocks !== undefined) return plainFormatString(blocks);
-  const spec = { ...(time ?? epochColumnOf(lines, sample.referenceMs)), ...levelOf(lines, time !== undefined) };
+  const epoch =
+    time === undefined ? epochColumnOf(lines, sample.referenceMs) : time.month && epochOfYearless(lines, time);
+  const spec = { ...time, ...(epoch || undefined), ...levelOf(lines, time !== undefined) };
   const startShapes = inferStartShapes(sample, spec);
   const hasClocks = lines.filter((line) => LEADING_CLOCK.test(line)).length * 2 >= lines.length;
   const keepsHeader = time === undefined && spec.level !== undefined && hasClocks;
@@ -51,6 +54,15 @@ export function inferPlain(sample: SampleLines): string {
     ...(keepsHeader && { keepsHeader }),
     ...(startShapes && { begins: startShapes }),
   });
+}
+
+/** The time of such a record is in the line after its marker. */
+function inferMarked({ head, referenceMs }: SampleLines): PlainSpec | undefined {
+  const marked = markedRecords(head);
+  const headers = marked?.headers.map(headerOf) ?? [];
+  const time = marked && timeOf(headers, referenceMs, headers.length);
+  if (marked === undefined || time === undefined) return undefined;
+  return { ...time, reach: (time.reach ?? 0) + marked.markerBytes, begins: [marked.shape, RULES.only] };
 }
 
 function inferBlocks({ head, referenceMs }: SampleLines, areMostTimed: boolean): PlainSpec | undefined {

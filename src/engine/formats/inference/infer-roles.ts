@@ -2,7 +2,6 @@
 
 import { lazy } from "../../../base/lazy.js";
 import { COMMON_KEYS, listOf, PROFILES, SCALED_LEVELS } from "../canonical/profiles.js";
-import { normalizedName } from "../canonical/sampled-keys.js";
 import { timeOfText } from "../canonical/times.js";
 import { columnName } from "../definitions/record-formats.js";
 import { findEmbeddedField } from "../interpreter/embedded-fields.js";
@@ -10,7 +9,7 @@ import { deriveMessagePart } from "../interpreter/message-derivations.js";
 import { pathKey, type RecordTokens } from "../interpreter/records.js";
 import { textOfToken } from "../interpreter/values.js";
 import { levelOfText, withoutColors } from "../model/levels.js";
-import { NESTED_LEVEL_KEYS, type Role, type Roles } from "../model/pick.js";
+import { NESTED_LEVEL_KEYS, normalizedName, type Role, type Roles } from "../model/pick.js";
 import type { RecordColumn } from "../model/record-spec.js";
 
 /** Number of leading records whose values are examined. */

@@ -4,7 +4,7 @@ import { type FormatSample, linesOf, spread } from "../lines/sample-lines.js";
 import { latin1Of } from "../model/latin1.js";
 import { NO_LEVEL } from "../model/levels.js";
 import { parseSpec } from "../model/spec-syntax.js";
-import { CLF_TIME, type Column, ISO_TIME, layoutOfLines, REQUEST } from "./line-layout.js";
+import { CLF_TIME, type Column, ISO_TIME, type LineLayout, layoutOfLines, REQUEST } from "./line-layout.js";
 
 const METHOD = "GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS|CONNECT|TRACE|PROPFIND";
 const HAS_REQUEST = new RegExp(String.raw`${REQUEST}|\b(?:${METHOD})\b`);
@@ -72,6 +72,22 @@ class ColumnNames {
   }
 }
 
+const PRODUCT = String.raw`(?!HTTP/)[A-Za-z][\w.-]*/v?\d[^\s"|;,]*`;
+const COMMENT = String.raw`\((?:[^()"]|\([^()"]*\))*\)`;
+/** A quoted value, or else an unquoted user agent with spaces, and its first word. */
+const BARE_AGENT = new RegExp(
+  String.raw`"(?:[^"\\]|\\.)*"|(?<=[ =])(${PRODUCT})(?:(?: [A-Za-z][\w.-]*){0,3} (?:${COMMENT}|${PRODUCT}))+`,
+  "g",
+);
+
+/** An unquoted user agent is one column, whatever its number of words. */
+function layoutWithAgents(lines: readonly string[]): LineLayout {
+  const layout = layoutOfLines(lines);
+  const hasWholeAgents = layout.columns.some(({ values }) => values.some((value) => /^\w+\/\d\S* /.test(value)));
+  const shortened = lines.map((line) => line.replace(BARE_AGENT, (all, first?: string) => first ?? all));
+  return hasWholeAgents || shortened.join() === lines.join() ? layout : layoutOfLines(shortened);
+}
+
 /** Returns the candidates that pass the first test that any of them passes, or else all of them. */
 const preferring = (candidates: readonly number[], ...tests: readonly ((at: number) => boolean)[]): readonly number[] =>
   tests.map((test) => candidates.filter(test)).find(({ length }) => length > 0) ?? candidates;
@@ -84,7 +100,7 @@ export function inferTemplate(sampled: readonly Uint8Array[]): InferredTemplate 
   const probes = spread(sampled, PROBED_LINES).map(latin1Of);
   const lines = probes.filter((line) => line.includes("HTTP/") && HAS_REQUEST.test(line));
   if (lines.length === 0 || lines.length * 2 < probes.length) return undefined;
-  const { text, columns } = layoutOfLines(lines);
+  const { text, columns } = layoutWithAgents(lines);
   const hasLevel = columns.some(({ values }) =>
     values.some((value) => value !== "-" && value !== "" && !NO_LEVEL.test(value)),
   );

@@ -40,7 +40,7 @@ const ZONE_KEY = String.raw`","timezone_type":\d,"timezone":"`;
 const BEFORE_OFFSET = String.raw`(?:[ ;_'/-]\d{1,9})?[ \t,;|[\]()<>]{0,3}(?=(?:UTC|GMT)?[+-](?:0\d|1[0-4]):?(?:00|30|45)(?![\w.:]))`;
 /** A time of day, then optionally AM or PM, the year of `ctime` or a fraction, and a zone. */
 const CLOCKS = new RegExp(
-  String.raw`(?<!\d)(\d\d?):(\d\d):(\d\d)(?![:]\d\d\b|\d)(?:[.,:]\d+|[ ;_'/-]\d{1,9}(?= ?[AP]M\b| (?!GET|PUT)[A-Z]{2,3}T\b))?(?:[ \x80-\xff]*([AaPp])\.?[ \x80-\xff]*(?:m\b|M(?![A-Z]{2}|\d)))?(?: \d{4,6}(?![\w/.-]))?(?:(?: ?\(?|, (?=[+-]\d\d:\d\d)|${BEFORE_OFFSET}|${ZONE_KEY})(${ZONE}))?`,
+  String.raw`(?<!\d)(\d\d?):(\d\d):(\d\d)(?![:]\d\d\b|\d)(?:[.,: ]\d{3}(?:[.,:_' ]\d{3}){1,2}(?!\d)|[.,:]\d+|[ ;_'/-]\d{1,9}(?= ?[AP]M\b| (?!GET|PUT)[A-Z]{2,3}T\b))?(?:[ \x80-\xff]*([AaPp])\.?[ \x80-\xff]*(?:m\b|M(?![A-Z]{2}|\d)))?(?: \d{4,6}(?![\w/.-]))?(?:(?: ?\(?|, (?=[+-]\d\d:\d\d)|${BEFORE_OFFSET}|${ZONE_KEY})(${ZONE}))?`,
   "g",
 );
 const ZONE_FIELD = new RegExp(String.raw`\b(?:tz|time_?[zZ]one)"?[=:] ?"?(${ZONE})`);

@@ -129,7 +129,8 @@ class LineRun {
   #pick(derivation: Extract<Derivation, { kind: "pick" }>): { readonly isMalformed: boolean } {
     const record = this.#record;
     this.#keep(RECORD_TEXT, this.#text);
-    const tokenOf = (key: string): RecordToken | undefined => record?.tokenOfKey(key);
+    const tokenOf = (key: string, inAnySpelling = false): RecordToken | undefined =>
+      inAnySpelling ? record?.tokenOfSpelling(key) : record?.tokenOfKey(key);
     const picked = pick(derivation, { values: this.values, tokenOf, isCsv: record?.isCsv ?? false });
     this.values.set(derivation.field, picked.value);
     return picked;

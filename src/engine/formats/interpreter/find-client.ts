@@ -45,26 +45,41 @@ function introductionOf(line: string, start: number): number {
   return found;
 }
 
+/** A word, and then a pointer or the number of a connection, as in BIND's `client @0x7f31ec009ed8 192.0.2.7#53`. */
+const BEFORE_HANDLE = /([\w.-]*) [@#]?(?:0x[\da-f]+|\d+):? [([]?$/;
+/** The source of a connection, as in `192.0.2.7:50100 -> 192.0.2.1:443`, and ProFTPD's `(host[192.0.2.7])`. */
+const AFTER_ORIGIN = /^(?:\]?:\d{1,5} -> |\]\))/;
+
+/** Returns the role that the position of an address in [start, end) implies, or 0. */
+function roleOfPosition(line: string, start: number, end: number): number {
+  const word = BEFORE_HANDLE.exec(line.slice(Math.max(0, start - MAX_WORD_BYTES), start))?.[1] ?? "";
+  if ((rolesOf(word) & WORD.client) !== 0) return WORD.client;
+  return AFTER_ORIGIN.test(line.slice(end, end + 12)) ? WORD.origin : 0;
+}
+
 /**
  * Returns the first address after a word such as `client`, or else after one such as `from`, or else the only address that may be
- * a client's. An IPv4-mapped address becomes IPv4.
+ * a client's. An IPv4-mapped address becomes IPv4. Version 0.5 lacks `readsPositions`.
  */
-export function findClient(message: string): string | null {
+export function findClient(message: string, readsPositions = false): string | null {
   const [line = ""] = message.split("\n", 1);
   const unintroduced = new Set<string>();
   let hasSuffix = false;
+  let source: string | undefined;
   let origin: { readonly address: string; readonly isChange: boolean } | undefined;
   for (let start = 0; start < line.length; start += 1) {
     const address = addressAt(line, start);
     if (address === undefined) continue;
     const role = introductionOf(line, start);
+    const implied = readsPositions && role === 0 ? roleOfPosition(line, start, start + address.length) : 0;
     start += address.length;
-    if (role === WORD.client) return address;
+    if (role === WORD.client || implied === WORD.client) return address;
+    if (implied === WORD.origin) source ??= address;
     if (role === WORD.origin) origin ??= { address, isChange: line.startsWith(" to ", start) };
     if (role === 0 && SUFFIX.test(line.slice(start, start + 2))) hasSuffix = true;
     if (role === 0 && (address.length === line.length || !address.endsWith(".0"))) unintroduced.add(address);
   }
   if (origin?.isChange === false) return origin.address;
   if (line.split(/[^\w./-]/).some((word) => (rolesOf(word) & WORD.topic) !== 0)) return null;
-  return origin?.address ?? (unintroduced.size === 1 && !hasSuffix ? [...unintroduced].join() : null);
+  return origin?.address ?? source ?? (unintroduced.size === 1 && !hasSuffix ? [...unintroduced].join() : null);
 }

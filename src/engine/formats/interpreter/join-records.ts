@@ -5,9 +5,11 @@ import { withCanonicalFields } from "../canonical/canonical-fields.js";
 import { type LogRecord, splitLines } from "../lines/lines.js";
 import { skipsNuls, splitAtNuls, splitsAtNuls, withoutNuls } from "../lines/nul-runs.js";
 import { RECORD_REACH_BYTES, startsRecord } from "../lines/record-shapes.js";
+import { linesInPiece, xmlPiecesOf } from "../lines/xml-elements.js";
 import { cleanText } from "../model/cleanup.js";
 import { inputsOf, outputsOf } from "../model/field-dependencies.js";
-import type { Format } from "../model/format.js";
+import type { ElementRule, Format } from "../model/format.js";
+import { latin1Of } from "../model/latin1.js";
 import { RECORD_TEXT } from "../model/pick.js";
 import { derive } from "./derivations.js";
 import { type ParsedLine, readLine } from "./field-program.js";
@@ -60,14 +62,30 @@ export function recordsOfLines(format: Format, lines: readonly Uint8Array[]): re
 }
 
 function joinLines(
-  { startShapes, joins, required: [first] }: Format,
+  { startShapes, joins, elements, required: [first] }: Format,
   lines: readonly Uint8Array[],
 ): readonly LogRecord[] {
   if (joins !== undefined) return joinWrapped(joins, lines);
+  if (elements !== undefined) return splitElements(elements, lines);
   if (first?.kind === "csv") return joinCsvLines(lines, first.delimiter, first.columns.length);
   return startShapes === undefined
     ? lines.map((line) => ({ first: line, text: line, lines: 1 }))
     : joinRecords(lines, startShapes, RECORD_REACH_BYTES);
+}
+
+/** The first line of an XML record is all of it. */
+function splitElements(rule: ElementRule, lines: readonly Uint8Array[]): readonly LogRecord[] {
+  const [first, last] = [lines[0], lines.at(-1)];
+  if (first === undefined || last === undefined) return [];
+  // The lines inside a wrapper may be copies.
+  const bytes = lines.every(({ buffer }) => buffer === first.buffer)
+    ? new Uint8Array(first.buffer, first.byteOffset, last.byteOffset + last.length - first.byteOffset)
+    : Buffer.from(lines.map(latin1Of).join("\n"), "latin1");
+  const whole = latin1Of(bytes);
+  return xmlPiecesOf(rule, whole).map(({ start, end, isMarkup }) => {
+    const text = bytes.subarray(start, isMarkup ? start : end);
+    return { first: text, text, lines: linesInPiece(whole.slice(start, end)) };
+  });
 }
 
 /** Like `readLine`, for a record. The `rest` field and its derivations include the continuation lines. */

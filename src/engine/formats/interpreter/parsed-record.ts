@@ -2,7 +2,7 @@
 
 import type { KeyedField, RecordField, RecordOperation } from "../model/format.js";
 import { unicodeOf } from "../model/latin1.js";
-import { pathsOf } from "../model/pick.js";
+import { normalizedName, pathsOf } from "../model/pick.js";
 import { csvTokensOf, jsonTokens, logfmtTokens, pathKey, type RecordToken } from "./records.js";
 
 export interface ParsedRecord {
@@ -10,6 +10,8 @@ export interface ParsedRecord {
   tokenOf(field: RecordField): RecordToken | undefined;
   /** Looks up a key by its column name, whether or not the format lists it. */
   tokenOfKey(key: string): RecordToken | undefined;
+  /** Returns the last token, other than an object, whose name differs from `key` at most in case and separators. */
+  tokenOfSpelling(key: string): RecordToken | undefined;
 }
 
 export const latin1OfUtf8 = (text: string): string =>
@@ -25,6 +27,7 @@ export function parseRecord(operation: RecordOperation, text: string): ParsedRec
       isCsv: true,
       tokenOf: (field) => values[columns.indexOf(field)],
       tokenOfKey: (key) => values[columns.findIndex((column) => column?.field === key)],
+      tokenOfSpelling: () => undefined,
     };
   }
   const tokens = operation.kind === "json" ? jsonTokens(text) : logfmtTokens(text);
@@ -39,8 +42,18 @@ export function parseRecord(operation: RecordOperation, text: string): ParsedRec
     names ??= new Set([...tokens.keys()].map((path) => unicodeOf((JSON.parse(path) as readonly string[]).join("."))));
     return names.has(key);
   };
+  let bySpelling: ReadonlyMap<string, RecordToken> | undefined;
+  const tokenOfSpelling = (key: string): RecordToken | undefined => {
+    bySpelling ??= new Map(
+      [...tokens]
+        .filter(([, { kind, text }]) => kind !== "nested" || !text.startsWith("{"))
+        .map(([path, token]) => [normalizedName(path.slice(2, -2).replaceAll('","', "")), token]),
+    );
+    return bySpelling.get(normalizedName(key));
+  };
   return {
     isCsv: false,
+    tokenOfSpelling,
     tokenOf(field) {
       const { path, others = [] } = field as KeyedField;
       return lastToken([path, ...others]);

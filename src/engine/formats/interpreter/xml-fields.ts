@@ -5,7 +5,7 @@
 
 import { latin1Of } from "../model/latin1.js";
 
-interface XmlField {
+export interface XmlField {
   /** Without the prefix of a namespace. */
   readonly name: string;
   readonly token: { readonly kind: "text"; readonly text: string };

@@ -15,7 +15,8 @@ export const MAX_PARTIAL_BYTES = 4096;
 export const skipsNuls = ({ required, optional, joins }: Format): boolean =>
   required.length + optional.length > 0 && joins === undefined;
 
-export const splitsAtNuls = (format: Format): boolean => skipsNuls(format) && format.required[0]?.kind !== "csv";
+export const splitsAtNuls = (format: Format): boolean =>
+  skipsNuls(format) && format.required[0]?.kind !== "csv" && format.elements === undefined;
 
 /** Separates a partial line from the record that starts at its first NUL byte. */
 export function splitAtNuls(record: LogRecord): readonly LogRecord[] {

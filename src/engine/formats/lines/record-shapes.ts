@@ -51,10 +51,12 @@ const OTHER_RECORD = [
  * Rules that a format can list among its shapes. Their order is that of the flags in kernels/assembly/join-records.ts.
  * - `text`: an unindented line starts a record, unless it belongs to a stack trace or closes a bracket.
  * - `exceptions`: with `text`, the first line of a stack trace starts a record too.
+ * - `only`: the starts of records in other formats do not count, because records have such lines after their marker.
  */
-export const RULES = { text: "<text>", exceptions: "<exceptions>" } as const;
+export const RULES = { text: "<text>", exceptions: "<exceptions>", only: "<only>" } as const;
 
-export const isRule = (shape: string): boolean => shape === RULES.text || shape === RULES.exceptions;
+export const isRule = (shape: string): boolean =>
+  shape === RULES.text || shape === RULES.exceptions || shape === RULES.only;
 
 /** The only function in a Go stack trace that has no package. */
 const PANIC_FRAME = "panic(";
@@ -140,6 +142,7 @@ const knownClasses = new Map<string, readonly ByteClass[]>();
 
 /** Tests whether a line starts a record, either in the format with these shapes or in another one. */
 export function startsRecord(line: Uint8Array, shapes: readonly string[]): boolean {
+  if (shapes.includes(RULES.only)) return line[0] === 0 || hasShape(line, shapes);
   const hasAnyShape = (text: Uint8Array): boolean => hasShape(text, shapes) || hasShape(text, COMMON_SHAPES);
   if (line[0] === 0 || hasAnyShape(line)) return true;
   if (line[0] === 0x20 || line[0] === 0x09) return false;

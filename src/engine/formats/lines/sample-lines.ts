@@ -35,11 +35,18 @@ const NEWLINE = 0x0a;
 
 /** Returns the start, middle and end of a sample, without truncated lines. A sample of one line keeps that line. */
 export function partsOf({ bytes, isWhole = false, middle, end }: FormatSample): readonly Uint8Array[] {
-  const head = bytes.subarray(markBytes(bytes), isWhole ? undefined : bytes.lastIndexOf(NEWLINE) + 1 || undefined);
+  const head = bytes.subarray(markBytes(bytes), isWhole ? undefined : endOfHead(bytes));
   const later = [middle, end].flatMap((part) =>
     part === undefined ? [] : [part.subarray(part.indexOf(NEWLINE) + 1, part.lastIndexOf(NEWLINE) + 1)],
   );
   return [head, ...later];
+}
+
+/** XML can have all of its records in the line after its declaration. */
+function endOfHead(bytes: Uint8Array): number | undefined {
+  const end = bytes.lastIndexOf(NEWLINE) + 1;
+  const isInMarkup = end * 2 < bytes.length && /^\s*<[A-Za-z_?!]/.test(latin1Of(bytes.subarray(markBytes(bytes), 64)));
+  return isInMarkup || end === 0 ? undefined : end;
 }
 
 /** By cleanup. Detection, the year and the doubts then share the lines, and what is known about each. */

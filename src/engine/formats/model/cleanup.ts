@@ -86,6 +86,8 @@ export function cleanupOf(samples: readonly Uint8Array[]): readonly Cleanup[] {
  */
 function isWindows1252(text: string): boolean {
   const runs = text.match(/[\x80-\xff]+/g) ?? [];
-  const letters = runs.filter((run) => run.length <= 2 && !isUtf8(Buffer.from(run, "latin1")));
+  // The second byte of a character can be ASCII in Shift JIS. Its kana start with bytes that Western text hardly has.
+  const isLetters = (run: string): boolean => run.length <= 2 && !/[\x81-\x83\x8d\x8f\x90\x9d]/.test(run);
+  const letters = runs.filter((run) => isLetters(run) && !isUtf8(Buffer.from(run, "latin1")));
   return letters.length * 4 >= runs.length * 3 && !text.includes("\0");
 }

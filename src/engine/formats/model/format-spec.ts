@@ -81,7 +81,7 @@ export interface PlainSpec {
   readonly time?: string;
   /** The time starts within this many bytes. */
   readonly reach?: number;
-  /** Replaces `time`: the delimiters that precede a Unix time, such as `||` for the third value of a line. */
+  /** Takes precedence over `time`: the delimiters that precede a Unix time, such as `||` for the third value of a line. */
   readonly epochColumn?: string;
   /** For a pattern without a year: the latest possible month, such as `2024-11`. */
   readonly month?: string;

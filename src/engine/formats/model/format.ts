@@ -166,6 +166,15 @@ export interface RecordJoin {
   readonly entries?: { readonly time: string; readonly priority: string };
 }
 
+/** Describes the records of an XML log. See lines/xml-elements.ts. */
+export interface ElementRule {
+  /** The usual name of a record. Undefined if the sample has several, each on a line of its own. */
+  readonly element: string | undefined;
+  /** The names of the fields that may have the time, and of those that may have the level or the message. */
+  readonly times: readonly string[];
+  readonly details: readonly string[];
+}
+
 /** Fields computed from other fields, for every row. */
 export type Derivation =
   | TextDerivation
@@ -256,6 +265,10 @@ export interface Format extends Traits {
   readonly startShapes?: readonly string[];
   /** Replaces `startShapes` for wrapped lines, such as those of a container log. */
   readonly joins?: RecordJoin;
+  /** Replaces `startShapes` for XML that has no wrapper. */
+  readonly elements?: ElementRule;
+  /** Set by canonical/previous-format.ts. Scans then skip operators/sample-checks.ts. */
+  readonly isUnchecked?: true;
   /** Applied to each record before it is parsed, and to `_raw`. */
   readonly cleanup?: readonly Cleanup[];
   /** The zone of timestamps that have none. The default is UTC. */

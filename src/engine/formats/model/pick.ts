@@ -28,6 +28,10 @@ export interface Roles extends Readonly<Partial<Record<Role, string>>> {
 export interface KeySource {
   /** Dots denote nested or dotted keys, as in a column name. */
   readonly key: string;
+  /** Matches every key whose {@link normalizedName} is that of `key`. */
+  readonly inAnySpelling?: true;
+  /** For a time in whole seconds: the key of its fraction, as an integer with up to this many digits. */
+  readonly fraction?: { readonly key: string; readonly digits: number };
   /** The source applies only to records that have a value for each of these keys. */
   readonly when?: readonly string[];
   readonly scale?: LevelScale;
@@ -129,7 +133,10 @@ export const isOptionalColumn = (name: string): boolean =>
 
 /** Returns the keys that a record must have for a source to apply. The source's own key is first. */
 export const keysOf = (source: Source): readonly string[] =>
-  "key" in source ? [source.key, ...(source.when ?? [])] : [];
+  "key" in source ? [source.key, ...(source.fraction ? [source.fraction.key] : []), ...(source.when ?? [])] : [];
+
+/** Removes case and separators, so that `LogLevel` equals `log_level`. Keep in sync with kernels/assembly/key-spellings.ts. */
+export const normalizedName = (name: string): string => name.toLowerCase().replace(/[-_@. ]/g, "");
 
 /** A name with n dots has 2^n paths. Above this many dots, only the flat and the fully nested path are tried. */
 const MAX_DOTS = 6;

@@ -130,7 +130,7 @@ function parsePlain(json: string): PlainSpec {
     const { time = "iso", reach = 0, month = "", begins = [], epochColumn = "|" } = options;
     const isValid =
       /^[ -~]+$/.test(time) && typeof time === "string" && /^\d{1,3}$/.test(reach) && typeof month === "string";
-    const isColumn = typeof epochColumn === "string" && /^[|,;\t]{1,16}$/.test(epochColumn);
+    const isColumn = typeof epochColumn === "string" && /^[|,;\t ]{1,16}$/.test(epochColumn);
     if (isValid && isColumn && begins.every(isShape)) return options;
   } catch {
     // Reported below.

@@ -11,10 +11,10 @@ const MAX_GAP_BYTES: usize = 5;
 const MAX_WORDS_BACK = 3;
 
 /** Writes the client of each live row, or NULL. `words` is the table of actor-words.ts. */
-export function findClients(text: Vector, live: usize, words: usize, out: Vector, rows: u32): void {
+export function findClients(text: Vector, live: usize, words: usize, readsPositions: u32, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     useFirstLine(text, live, row, words);
-    const span = findClient();
+    const span = findClient(readsPositions != 0);
     setI64(out, row, i64(span));
     setNull(out, row, u32(span == 0));
   }
@@ -106,6 +106,33 @@ function introductionOf(start: usize): u32 {
   return found;
 }
 
+/** Whether a word for the client and a pointer or a number precede an address. */
+function followsHandle(start: usize): bool {
+  let at = start - usize(byteAt(start - 1) == 0x28 || byteAt(start - 1) == 0x5b); // ( [
+  if (byteAt(--at) != SPACE) return false;
+  if (byteAt(at - 1) == COLON) at--;
+  const end = at;
+  let isNumber = true;
+  for (; isDigit(byteAt(at - 1)) || byteAt(at - 1) - 0x61 < 6; at--) if (!isDigit(byteAt(at - 1))) isNumber = false;
+  const isPointer = byteAt(at - 1) == 0x78 && byteAt(at - 2) == 0x30; // 0x
+  if (at == end || !(isNumber || isPointer)) return false;
+  if (isPointer) at -= 2;
+  if (byteAt(at - 1) == 0x40 || byteAt(at - 1) == 0x23) at--; // @ #
+  if (byteAt(--at) != SPACE) return false;
+  let word = at;
+  while (isInWord(byteAt(word - 1))) word--;
+  return start - word <= MAX_WORD_BYTES && (rolesOf(word, at) & CLIENT) != 0;
+}
+
+/** Whether a port and an arrow, or `])`, follow an address. */
+function isSource(end: usize): bool {
+  const colon = end + usize(byteAt(end) == 0x5d);
+  if (colon > end && byteAt(colon) == 0x29) return true;
+  let at = colon + 1;
+  while (at < colon + 6 && isDigit(byteAt(at))) at++;
+  return byteAt(colon) == COLON && at > colon + 1 && at + 4 <= textEnd && load<u32>(at) == 0x203e2d20; // " -> "
+}
+
 function hasOtherTopic(): bool {
   for (let at = textStart; at < textEnd; at++) {
     const word = at;
@@ -116,7 +143,8 @@ function hasOtherTopic(): bool {
 }
 
 /** Returns a span, or 0. */
-function findClient(): u64 {
+function findClient(readsPositions: bool): u64 {
+  let source: u64 = 0;
   let origin: u64 = 0;
   let isChange = false;
   let only: u64 = 0;
@@ -132,7 +160,9 @@ function findClient(): u64 {
     mark = end;
     const length = u32(end - start);
     const role = introductionOf(start);
-    if (role == CLIENT) return spanOf(start, length);
+    const mayImply = readsPositions && role == 0;
+    if (role == CLIENT || (mayImply && followsHandle(start))) return spanOf(start, length);
+    if (mayImply && source == 0 && isSource(end)) source = spanOf(start, length);
     if (role == ORIGIN && origin == 0) {
       origin = spanOf(start, length);
       isChange = end + 4 <= textEnd && load<u32>(end) == 0x206f7420; // " to "
@@ -144,5 +174,6 @@ function findClient(): u64 {
     only = spanOf(start, length);
   }
   if (origin != 0) return isChange && hasOtherTopic() ? 0 : origin;
+  if (source != 0) return hasOtherTopic() ? 0 : source;
   return only == 0 || hasSeveral || hasSuffix || hasOtherTopic() ? 0 : only;
 }

@@ -81,6 +81,7 @@ export * from "./lookup";
 export * from "./pack";
 export * from "./other-formats";
 export * from "./picks";
+export * from "./unread-values";
 export { matchTokens, takeMatch, takePattern } from "./tagged-dfa";
 export { checkpointBufferBytes, extractGroups, findMatches } from "./find-match";
 export { listIllFormed, matchBitNfa } from "./bit-nfa";

@@ -30,6 +30,7 @@ export class RecordShapes {
 
 const TEXT_BEGINS: u32 = 1;
 const EXCEPTIONS_BEGIN: u32 = 2;
+const ONLY_SHAPES: u32 = 4;
 const COUNTS_AT: usize = 16;
 const SHAPES_AT: usize = COUNTS_AT + 256 * 4;
 const SHAPE_BYTES: usize = 48;
@@ -47,6 +48,7 @@ function beginsOtherwise(start: usize, end: usize, shapes: RecordShapes): bool {
   const first = load<u8>(start);
   if (start >= end || first == 0x20 || first == 0x09) return false;
   if (first == 0) return true;
+  if ((shapes.rules & ONLY_SHAPES) != 0) return false;
   let at = start;
   while (at < end && load<u8>(at) != ESCAPE) at++;
   if (at == end) return isOtherRecord(start, end) || beginsByRule(start, end, shapes);

@@ -7,6 +7,7 @@
 import { hashKey } from "./hash";
 import { CLOSE, isRecording, OPEN, recordMark, recordValue, SCALAR, STRING } from "./key-graph";
 import { parseLines } from "./key-graph-walk";
+import { followKey, slotOfSpelling, Spelling } from "./key-spellings";
 import { endOfString, takeJsonValue } from "./record-values";
 import { findEntry, NESTED, NONE, RecordProgram, setSlot } from "./records";
 
@@ -23,6 +24,8 @@ class Frame {
   start: usize;
   /** A hash of the keys that lead to the enclosing object. */
   pathHash: u32;
+  /** Where those keys lead in the trie of spellings. */
+  spelling: Spelling | null;
 }
 const FRAMES = memory.data(MAX_DEPTH * offsetof<Frame>());
 
@@ -42,6 +45,7 @@ function parseObject(start: usize, end: usize, program: RecordProgram, row: u32)
   let depth: u32 = 0;
   let node: u32 = 0;
   let pathHash: u32 = 0;
+  let spelling = changetype<Spelling | null>(program.spellings);
   at = skipWhitespace(at + 1, end);
   let isEmpty = isAt(at, end, 0x7d);
   while (true) {
@@ -54,6 +58,7 @@ function parseObject(start: usize, end: usize, program: RecordProgram, row: u32)
       at = skipWhitespace(at + 1, end);
       if (at >= end) return false;
       const entry = findEntry(program, node, key, u32(keyEnd - key));
+      const spelled = followKey(spelling, key, keyEnd);
       const keyHash = isRecording() ? u32(hashKey(key, u32(keyEnd - key), pathHash)) : 0;
       if (load<u8>(at) == 0x7b) {
         if (depth == MAX_DEPTH) return false;
@@ -62,17 +67,20 @@ function parseObject(start: usize, end: usize, program: RecordProgram, row: u32)
         frame.slot = entry.slot;
         frame.start = at;
         frame.pathHash = pathHash;
+        frame.spelling = spelling;
+        spelling = spelled;
         if (entry.slot != NONE) recordMark(OPEN, entry.slot, at + 1);
         node = entry.child;
         pathHash = keyHash;
         at = skipWhitespace(at + 1, end);
         if (!isAt(at, end, 0x7d)) continue;
       } else {
-        const valueEnd = takeJsonValue(at, end, program, entry.slot, row);
+        const slot = entry.slot != NONE ? entry.slot : slotOfSpelling(program, spelled);
+        const valueEnd = takeJsonValue(at, end, program, slot, row);
         if (valueEnd == 0) return false;
         if (isRecording()) {
           const isString = load<u8>(at) == 0x22;
-          recordValue(isString ? STRING : SCALAR, entry.slot, at + usize(isString), valueEnd, contextOf(node, depth), keyHash);
+          recordValue(isString ? STRING : SCALAR, slot, at + usize(isString), valueEnd, contextOf(node, spelling, depth), keyHash);
         }
         at = valueEnd;
       }
@@ -84,6 +92,7 @@ function parseObject(start: usize, end: usize, program: RecordProgram, row: u32)
       const frame = frameAt(--depth);
       node = frame.node;
       pathHash = frame.pathHash;
+      spelling = frame.spelling;
       setSlot(program, frame.slot, row, NESTED, frame.start, at);
       if (frame.slot != NONE) recordMark(CLOSE, frame.slot, at);
     }
@@ -93,15 +102,18 @@ function parseObject(start: usize, end: usize, program: RecordProgram, row: u32)
 
 /**
  * Identifies the open objects for the key graph. A node implies all objects around it. Within an object that has no node,
- * only that object's slot and the depth matter.
+ * only that object's slot, the depth and the spellings that may still match matter.
  */
-function contextOf(node: u32, depth: u32): u64 {
+function contextOf(node: u32, spelling: Spelling | null, depth: u32): u64 {
   let slot = NONE;
+  let spellings: u64 = 0;
   for (let level = depth; node == NONE; level--) {
+    spellings = (spellings + u64(changetype<usize>(spelling))) * 0x9e3779b97f4a7c15;
+    spelling = frameAt(level - 1).spelling;
     node = frameAt(level - 1).node;
     slot = frameAt(level - 1).slot;
   }
-  return (u64(slot) << 32) | (u64(node) << 8) | u64(depth + 1);
+  return (((u64(slot) << 32) | (u64(node) << 8)) ^ (spellings & ~u64(0xff))) | u64(depth + 1);
 }
 
 @inline

@@ -5,8 +5,9 @@
 import { hashKey } from "./hash";
 import { isRecording, recordValue, stopRecording, STRING, WORD } from "./key-graph";
 import { parseLines } from "./key-graph-walk";
+import { followKey, slotOfSpelling, Spelling } from "./key-spellings";
 import { isWhitespace, takeLogfmtValue } from "./record-values";
-import { findEntry, NULL_VALUE, RecordProgram, setSlot } from "./records";
+import { findEntry, NONE, NULL_VALUE, RecordProgram, setSlot } from "./records";
 
 const EQUALS: u8 = 0x3d;
 const QUOTE: u8 = 0x22;
@@ -30,7 +31,8 @@ function parsePairs(start: usize, end: usize, program: RecordProgram, row: u32):
     const next = at < end ? load<u8>(at) : 0;
     if (at == key || next == QUOTE || (next != EQUALS && !hasPair)) return false;
     const keyLength = u32(at - key);
-    const slot = findEntry(program, 0, key, keyLength).slot;
+    let slot = findEntry(program, 0, key, keyLength).slot;
+    if (slot == NONE) slot = slotOfSpelling(program, followKey(changetype<Spelling | null>(program.spellings), key, at));
     if (next != EQUALS) {
       setSlot(program, slot, row, NULL_VALUE, at, at);
       stopRecording();

@@ -144,6 +144,37 @@ function epochOf(start: usize, length: u32): i64 {
   return valueOfDigits(load<u64>(start)) * 100000000 + valueOfDigits(low);
 }
 
+/** Copies the tokens, other than objects, that are later in their record than those in `out`. */
+export function keepLaterTokens(tokens: Vector, kinds: usize, out: Vector, outKinds: usize, rows: u32): void {
+  for (let row: u32 = 0; row < rows; row++) {
+    const kind = u32(load<u8>(kinds + row));
+    const start = spanAddress(u64(i64At(tokens, row)));
+    if (kind == ABSENT || (kind == NESTED && load<u8>(start) == 0x7b)) continue;
+    if (u32(load<u8>(outKinds + row)) != ABSENT && spanAddress(u64(i64At(out, row))) > start) continue;
+    setI64(out, row, i64At(tokens, row));
+    store<u8>(outKinds + row, u8(kind));
+  }
+}
+
+/** Adds a fraction of up to `digits` digits to those of the listed rows that have a time in whole seconds. */
+export function addFractions(tokens: Vector, digits: u32, selection: usize, count: u32, out: Vector): void {
+  for (let at: u32 = 0; at < count; at++) {
+    const row = load<u32>(selection + (at << 2));
+    const span = u64(i64At(tokens, row));
+    const length = spanLength(span);
+    if (isNull(out, row) != 0 || length > digits || i64At(out, row) % 1000000 != 0) continue;
+    let nanos: i64 = 0;
+    let read: u32 = 0;
+    for (; read < length; read++) {
+      const digit = u32(load<u8>(spanAddress(span) + read)) - 0x30;
+      if (digit > 9) break;
+      nanos = nanos * 10 + digit;
+    }
+    for (let scale = digits; scale < 9; scale++) nanos *= 10;
+    if (read == length) setI64(out, row, i64At(out, row) + nanos / 1000);
+  }
+}
+
 /** Counts the rows that are marked and still NULL. */
 export function countUnpicked(out: Vector, marks: usize, rows: u32): u32 {
   let count: u32 = 0;

@@ -63,6 +63,8 @@ export class RecordProgram {
   usedCount: u32;
   /** The `KeyGraph` (see key-graph.ts), or 0 for CSV. */
   graph: usize;
+  /** The root of the trie in key-spellings.ts, or 0. */
+  spellings: usize;
 }
 
 @inline
@@ -80,7 +82,7 @@ function clearSlot(slot: Slot, rows: u32): void {
   memory.fill(slot.spans.values, 0, usize(rows) * slot.spans.stride);
 }
 
-function useSlot(program: RecordProgram, slot: Slot): void {
+export function useSlot(program: RecordProgram, slot: Slot): void {
   slot.isUsed = 1;
   store<u32>(program.usedSlots + (usize(program.usedCount++) << 2), u32(changetype<usize>(slot)));
   clearSlot(slot, batchRows);

@@ -101,6 +101,8 @@ function takePart(at: usize, end: usize): bool {
       if (cursor >= end || u32(load<u8>(cursor)) - 0x30 > 9) return false;
       micros = takeMicros(end);
       return true;
+    case 0xe7: // g
+      return takeGroups(end);
     case 0xe9: // i
       second = takeNumber(end, 2, 2);
       return second != NO_NUMBER;
@@ -167,6 +169,22 @@ function takeFraction(end: usize): i64 {
   if ((point != 0x2e && point != 0x2c) || u32(load<u8>(cursor, 1)) - 0x30 > 9) return 0;
   cursor++;
   return takeMicros(end);
+}
+
+/** Consumes the microseconds of a fraction in groups of three digits, and any nanoseconds. */
+function takeGroups(end: usize): bool {
+  const mark = load<u8>(cursor - 1);
+  const group = takeNumber(end, 3, 3);
+  if (group == NO_NUMBER) return false;
+  micros += i64(group);
+  const groupEnd = cursor;
+  if (cursor < end && load<u8>(cursor) == mark) cursor++;
+  if (takeNumber(end, 3, 3) == NO_NUMBER || isDigit(cursor, end)) cursor = groupEnd;
+  return !isDigit(cursor, end);
+}
+
+function isDigit(at: usize, end: usize): bool {
+  return at < end && u32(load<u8>(at)) - 0x30 < 10;
 }
 
 /** Consumes the digits of a fraction. */

@@ -9,6 +9,13 @@ export const NOT_A_USER = String.raw`(?:"?\d+\.\d|[\da-f]*:[\da-f]*:|TLSv|www\.|
 
 const isOther = (word: string): boolean => new RegExp(`^${NOT_A_USER}`).test(`${word} `);
 
+/** Hexadecimal digits, a UUID, a ULID, Apache's `UNIQUE_ID`, a trace of AWS or of W3C, and a ray of Cloudflare. */
+const REQUEST_ID = /^"?(?:Root=1-.*|(?=.*\d)(?:[\da-f]{16,}(?:-[A-Z]{3})?|[\da-f-]{32,}|(?=.*[A-Z])[\w@-]{24,27}))"?$/;
+
+/** An ID can be a user, but not next to another word in that place. */
+const hasRequestId = (words: readonly string[]): boolean =>
+  words.length > 1 && words.some((word) => REQUEST_ID.test(word));
+
 /** Returns a template in which the other words are `fieldN`, if most lines have some. */
 export function templateWithoutFalseUser(lines: readonly Uint8Array[]): string | undefined {
   const heads = spread(lines, GIVE_UP_LINES).flatMap((bytes) => {
@@ -17,7 +24,8 @@ export function templateWithoutFalseUser(lines: readonly Uint8Array[]): string |
     return head === undefined ? [] : { line, head };
   });
   const odd = heads.filter(
-    ({ head: { user } }) => user !== "-" && user.split(" ").some((word) => word === "-" || isOther(word)),
+    ({ head: { user } }) =>
+      user !== "-" && (hasRequestId(user.split(" ")) || user.split(" ").some((word) => word === "-" || isOther(word))),
   );
   const [first] = odd;
   if (first === undefined || odd.length * 2 <= heads.length) return undefined;
@@ -26,7 +34,9 @@ export function templateWithoutFalseUser(lines: readonly Uint8Array[]): string |
   const words = first.line.slice(0, next - " [".length).split(" ");
   if (!words.includes(client) || rows.some(({ length }) => length !== words.length)) return undefined;
   const firstOfUser = words.length - user.split(" ").length;
-  const userAt = words.findIndex((_, at) => at >= firstOfUser && !rows.some((row) => isOther(row[at] ?? "")));
+  const places = [...words.keys()].filter((at) => at >= firstOfUser && !rows.some((row) => isOther(row[at] ?? "")));
+  const isId = (at: number): boolean => rows.every((row) => REQUEST_ID.test(row[at] ?? ""));
+  const userAt = places.find((at) => !isId(at)) ?? places[0];
   const variables = words.map((word, at) => {
     if (at === words.indexOf(client)) return "$remote_addr";
     if (at < 2 && host !== null) return word === host ? "$host" : "$host:$server_port";

@@ -4,6 +4,7 @@
  */
 
 import type { ValueType } from "../../../plan.js";
+import { corrected } from "../../model/corrected-steps.js";
 import {
   CLIENT_WITHOUT_PORT,
   type Derivation,
@@ -115,6 +116,15 @@ class ProgramBuilder {
       this.#addLiteral(before);
       const mayBeEmpty: FieldOperation = { kind: "match", pattern: "((?:, | : |[^ ])*)", field: token };
       this.#operations.push(this.#isJson ? mayBeEmpty : { kind: "list", field: token });
+    } else if (variable.field === "user_agent" && this.#agentPattern(index) !== "") {
+      this.#addLiteral(before);
+      const pattern = this.#agentPattern(index);
+      const word: FieldOperation = { kind: "until", delimiter: " ", mayEnd: false, field: token };
+      this.#operations.push(
+        corrected<FieldOperation>({ kind: "match", pattern, field: token }, [word]),
+        corrected<FieldOperation>({ kind: "literal", text: " " }),
+      );
+      this.#texts[index + 1] = after.slice(1);
     } else if (after === "") {
       this.#addLiteral(before);
       const delimiter = variable.conversion === undefined ? NOWHERE : " ";
@@ -125,6 +135,16 @@ class ProgramBuilder {
       this.#operations.push({ kind: "until", delimiter, mayEnd: isLast || index === lastRequired, field: token });
       this.#texts[index + 1] = after.slice(delimiter.length);
     }
+  }
+
+  /** Returns a pattern for an unquoted user agent before a quoted value, or before single words that end the line. Otherwise "". */
+  #agentPattern(index: number): string {
+    if (index <= this.#lastRequired()) return "";
+    if (this.#texts[index + 1] === ' "' && this.#delimiterOf(index) === " ") return '(.+?) "';
+    const rest = this.#variables.slice(index + 1);
+    const areWords = rest.every(({ field, conversion }) => conversion !== undefined || /^field\d+$/.test(field ?? ""));
+    const isSpaced = this.#texts.slice(index + 1).join("|") === " |".repeat(rest.length);
+    return areWords && isSpaced && rest.length > 0 ? `(.+?)(?:(?: [^ ]+){${rest.length}})?$` : "";
   }
 
   /** Returns the text after a variable, excluding the opening quote of the next variable. */

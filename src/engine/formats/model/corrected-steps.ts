@@ -1,0 +1,12 @@
+/** Marks the operations, derivations and sources that version 0.5 lacks. canonical/previous-format.ts undoes them. */
+
+type Corrected<Step> = Step & { readonly previous?: readonly Step[] };
+
+/** `previous` is what version 0.5 runs in place of `step`. */
+export const corrected = <Step extends object>(step: Step, previous: readonly Step[] = []): Step => ({
+  ...step,
+  previous,
+});
+
+export const previousSteps = <Step extends object>(steps: readonly Corrected<Step>[]): readonly Step[] =>
+  steps.flatMap((step): readonly Step[] => step.previous ?? [step]);

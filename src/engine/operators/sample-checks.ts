@@ -1,0 +1,69 @@
+/** Checks in every row what detection decided from a sample, and reports a contradiction as a finding. See job/contradictions.ts. */
+
+import { CONTRADICTIONS, type Contradiction } from "../../job/contradictions.js";
+import type { Batch } from "../batches/batch.js";
+import { canonicalValue, isTimeCanonical, RECORD_TIME } from "../formats/canonical/canonical-fields.js";
+import { RULES } from "../formats/lines/record-shapes.js";
+import type { Format } from "../formats/model/format.js";
+import { LINE_BYTES } from "../kernels/layout.js";
+import type { MapPlan } from "../plan.js";
+import type { FieldColumns } from "./field-columns.js";
+import type { ScanFailures, Step } from "./step.js";
+
+/** Whether scans check the rows of a format. An access log needs a time and a status to parse. */
+export const hasSampleChecks = ({ isUnchecked, required }: Format): boolean =>
+  isUnchecked !== true && !required.some(({ kind }) => kind === "clf-time");
+
+/** Whether a canonical column has sources. One without any has a note already. */
+const hasSources = ({ derivations }: Format, field: string): boolean =>
+  derivations.some((step) => step.kind === "pick" && step.field === field && step.sources.length > 0);
+
+/** Keep in sync with assembly/unread-values.ts. */
+const ENDS = { meridiem: 1, abbreviation: 2, region: 4 } as const;
+
+/** Returns the flags for what may follow a timestamp, but is not part of the layout or the zone that the sample showed. */
+function unreadEndsOf({ derivations, zone, others, joins }: Format): number {
+  if ((others ?? joins) !== undefined) return 0;
+  const { layout } =
+    derivations.flatMap((step) => (step.kind === "time-within" && step.from === "message" ? step : []))[0] ?? {};
+  const region = zone?.name.includes("/") === true ? ENDS.region : 0;
+  if (typeof layout !== "object" || !("strptime" in layout)) return region;
+  const lacks = (directive: string): boolean => !layout.strptime.includes(directive);
+  return region | (lacks("%p") ? ENDS.meridiem : 0) | (lacks("%Z") && zone === undefined ? ENDS.abbreviation : 0);
+}
+
+/** Adds the checks of the canonical columns that `fields` has to `parse`, which fills them. `format` includes those columns. */
+export function withSampleChecks(batch: Batch, format: Format, fields: FieldColumns, parse: Step): Step {
+  if (!hasSampleChecks(format)) return parse;
+  const { call, memory } = batch.kernels;
+  const level = fields.find(canonicalValue("_level"));
+  // A zone map of `time` also serves `_time`, so both need the same findings.
+  const time = fields.find(RECORD_TIME) ?? (isTimeCanonical(format) ? fields.find("time") : undefined);
+  if ((time ?? level ?? fields.find(canonicalValue("_message"))) === undefined) return parse;
+  const { startShapes, elements, timedLines, joins } = format;
+  const joinsLines = startShapes !== undefined && elements === undefined && !startShapes.includes(RULES.only);
+  const checksTime = time !== undefined && timedLines === undefined && hasSources(format, RECORD_TIME);
+  const checksLevel = level !== undefined && hasSources(format, canonicalValue("_level"));
+  const spans = checksTime || checksLevel ? batch.allocateSpans() : 0;
+  const ends = checksTime ? unreadEndsOf(format) : 0;
+  const region = Buffer.from(format.zone?.name ?? "");
+  const regionAddress = ends === 0 ? 0 : batch.storeBytes(region);
+  const report = (kind: Contradiction, row: number, rows: number, { mismatches }: ScanFailures): void => {
+    if (row < rows) mismatches.push({ ...CONTRADICTIONS[kind], row });
+  };
+  return (rows, failures) => {
+    if (joinsLines && joins === undefined)
+      report("start", call.findJoinedHeader(batch.lines, batch.records, rows), rows, failures);
+    // The tokenizer advances the start of each line.
+    if (spans !== 0) memory.bytes.copyWithin(spans, batch.lines, batch.lines + rows * LINE_BYTES);
+    parse(rows, failures);
+    if (checksTime) report("time", call.findUnread(time.vector, 0, spans, batch.live, rows), rows, failures);
+    if (ends !== 0)
+      report("end", call.findUnreadEnd(ends, regionAddress, region.length, spans, batch.live, rows), rows, failures);
+    if (checksLevel) report("level", call.findUnread(level.vector, 1, spans, batch.live, rows), rows, failures);
+  };
+}
+
+/** Whether a plan has text that is not ASCII, which cannot match the same text in another encoding than UTF-8. */
+export const hasNonAsciiText = ({ filter, keys, aggregates }: MapPlan): boolean =>
+  /[^ -~]/.test(JSON.stringify([filter, keys, aggregates]));

@@ -1,0 +1,72 @@
+/**
+ * The findings for records that contradict the sample of their file, and that the scan could not read correctly. Unlike other
+ * findings, they widen no type, and only produce a note.
+ */
+
+import type { Finding } from "./findings.js";
+import { type Note, type NoteCode, noteOf } from "./note.js";
+
+/** No value has this class; see formats/model/guessed-types.ts. */
+const tokenClass = 2 ** 30;
+
+export const CONTRADICTIONS = {
+  time: { field: "an unread time", tokenClass },
+  end: { field: "an unread end of a time", tokenClass },
+  level: { field: "an unread level", tokenClass },
+  start: { field: "an appended record", tokenClass },
+  encoding: { field: "another encoding", tokenClass },
+} as const;
+
+export type Contradiction = keyof typeof CONTRADICTIONS;
+
+export const isContradiction = (finding: Pick<Finding, "tokenClass">): boolean => finding.tokenClass === tokenClass;
+
+const DESCRIBE = "To read them, describe them with --format or --formats FILE.";
+
+/** The text of each, and the notes on a sample that say the same. */
+const WORDING: Readonly<Record<Contradiction, readonly [(logs: string) => string, ...NoteCode[]]>> = {
+  time: [
+    (logs) =>
+      `_time is NULL for some records in ${logs} whose timestamp has another layout or key than those sampled. ${DESCRIBE}`,
+    "no-time",
+    "partial-time",
+  ],
+  end: [
+    (logs) =>
+      `_time is wrong for some records in ${logs} whose timestamp ends with PM or with a zone, unlike those sampled. ${DESCRIBE}`,
+    "time-misread",
+  ],
+  level: [
+    (logs) =>
+      `_level is NULL for some warnings or errors in ${logs} whose level is written unlike those sampled. ${DESCRIBE}`,
+    "no-level",
+  ],
+  start: [
+    (logs) =>
+      `Some lines in ${logs} have a timestamp and a level of their own, but were appended to the previous record. To make each line a row, pass --format plain.`,
+    "lines-joined",
+  ],
+  encoding: [
+    (logs) =>
+      `Some lines in ${logs} are not UTF-8, so the text of the query cannot match them. Convert them with iconv -f ENCODING -t UTF-8.`,
+    "not-utf8",
+  ],
+};
+
+/** `known` are the other notes of a query. A finding has no file, so only a query of one file names it. */
+export function contradictionNotes(
+  findings: readonly Finding[],
+  known: readonly Note[],
+  onlyFile: string | undefined,
+): readonly Note[] {
+  const found = findings.filter(isContradiction);
+  return (Object.keys(CONTRADICTIONS) as Contradiction[]).flatMap((kind) => {
+    const [textOf, ...codes] = WORDING[kind];
+    const isNew =
+      found.some(({ field }) => field.endsWith(CONTRADICTIONS[kind].field)) &&
+      !known.some(({ code }) => codes.includes(code));
+    return isNew
+      ? noteOf("unlike-sample", textOf(onlyFile ?? "the logs"), onlyFile === undefined ? [] : [onlyFile])
+      : [];
+  });
+}

@@ -1,0 +1,65 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { Batch } from "../../../src/engine/batches/batch.js";
+import { formatByName } from "../../../src/engine/formats/definitions/formats.js";
+import { recordsOf } from "../../../src/engine/formats/interpreter/join-records.js";
+import { Kernels } from "../../../src/engine/kernels/kernels.js";
+import { rangeReader } from "./ranges.js";
+
+const format = formatByName("xml:event,time,level,message");
+const kernels = Kernels.instantiate();
+const batch = new Batch(kernels);
+const read = rangeReader(kernels, batch, { elements: format.elements }, (row, word) => [
+  word(batch.lines + row * 8),
+  word(batch.lines + row * 8 + 4),
+]);
+
+const TIME = "2026-03-02T10:00:00Z";
+const RECORDS: readonly ((name: string) => string)[] = [
+  (name) => `<${name} time="${TIME}" level="INFO" message="a > b"/>`,
+  (name) => `<${name} time='${TIME}'><message>ready</message></${name}>`,
+  (name) => `<${name}>\n<time>${TIME}</time>\n\n<level>INFO</level>\r\n<data a="1"/><data a="2"/>\n</${name}>`,
+  (name) => `<${name} time="${TIME}"><message><![CDATA[</${name}> <${name}>]]></message><!-- <a> --></${name}>`,
+  (name) => `<${name} time="${TIME}" level="INFO"><${name}>a</${name}><${name}>b</${name}></${name}>`,
+];
+
+const record = fc
+  .tuple(fc.constantFrom(...RECORDS), fc.constantFrom("event", "event", "alert", "events"))
+  .map(([write, name]) => write(name));
+const gap = fc.constantFrom("", "", "\n", "\r\n", "\n\n", "\n      ", "\n<!-- restart -->\n", " ");
+const wrappers = fc.constantFrom(
+  ["", ""],
+  ['<?xml version="1.0"?>\n<log>', "</log>\n"],
+  ['<?xml version="1.0"?>\n<!DOCTYPE log SYSTEM "log.dtd">\n<log>\n <batch id="1">\n', "\n"],
+);
+
+/** Reads a text in ranges, and compares its rows with the records that it was written from. */
+function expectRecords(text: string, records: readonly string[], cuts: readonly number[]): void {
+  const bytes = new Uint8Array(Buffer.from(text));
+  const borders = [0, ...cuts.map((cut) => cut % (bytes.length + 1)).sort((a, b) => a - b), bytes.length];
+  const parts = borders.slice(1).map((end, index) => read(bytes, borders[index] ?? 0, end, 50_000));
+  const rows = parts.flatMap((part) => part.records);
+  expect(rows.map((row) => row.text.trim()).filter(Boolean)).toEqual(records);
+  expect(rows).toEqual(read(bytes, 0, bytes.length, Infinity).records);
+  expect(parts.reduce((sum, part) => sum + part.bytes, 0)).toBe(bytes.length);
+  const reference = recordsOf(format, bytes).map((one) => Buffer.from(one.text).toString().trim());
+  expect(reference.filter(Boolean)).toEqual(records);
+}
+
+test("XML records are found with any names, wrappers and line breaks, in any split into ranges", () => {
+  const parts = fc.array(fc.tuple(record, gap), { maxLength: 20 });
+  fc.assert(
+    fc.property(wrappers, parts, fc.array(fc.nat(), { maxLength: 4 }), ([before, after], all, cuts) => {
+      const records = all.map(([one]) => one);
+      expectRecords(before + all.flat().join("") + after, records, cuts);
+    }),
+    { numRuns: 300, seed: 1 },
+  );
+});
+
+test.each(["", "\n", "\n    "])("a long run of other elements is read in any split, with %j between them", (gap) => {
+  const names = (index: number): string => (index < 500 || index > 6500 ? "event" : index % 3 ? "alert" : "audit");
+  const records = Array.from({ length: 7000 }, (_, index) => RECORDS[index % RECORDS.length]?.(names(index)) ?? "");
+  const cuts = fc.sample(fc.nat(), { numRuns: 6, seed: 1, unbiased: true });
+  expectRecords(`<log>${gap}${records.join(gap)}${gap}</log>`, records, cuts);
+});

@@ -1,0 +1,57 @@
+import { expect, test } from "vitest";
+import { query } from "./query-lines.js";
+
+const COUNTS = "SELECT count(*), count(_time), count_if(_level = 'error')";
+const timeOf = (n: number): string => new Date(Date.UTC(2026, 2, 2) + n * 1000).toISOString();
+const entry = (n: number, name = "entry"): string =>
+  `<${name} time="${timeOf(n)}" level="${n % 10 ? "INFO" : "ERROR"}"><message>step ${n}</message></${name}>`;
+const windowsEvent = (n: number): string =>
+  `<Event xmlns='urn:events'><System><Provider Name='Disk'/><Level>${n % 10 ? 4 : 2}</Level>` +
+  `<TimeCreated SystemTime='${timeOf(n)}'/></System><EventData><Data Name='Rights'>read${n % 7 ? "" : "\r\n\t\t\twrite"}</Data></EventData></Event>`;
+const javaRecord = (n: number, indent: string): string =>
+  ["<record>", ` <date>${timeOf(n)}</date>`, ` <level>${n % 10 ? "INFO" : "SEVERE"}</level>`, "</record>"]
+    .map((line) => indent + line)
+    .join("\n");
+
+const LAYOUTS: Readonly<Record<string, (all: readonly number[]) => readonly string[]>> = {
+  "a second element at the end": (all) =>
+    all.map((n) => entry(n, n * 2 > all.length && n % 5 === 0 ? "alarm" : "entry")),
+  "three wrappers": (all) => [
+    "<a>",
+    " <b>",
+    "  <c>",
+    ...all.map((n) => `      ${entry(n)}`),
+    "  </c>",
+    " </b>",
+    "</a>",
+  ],
+  "a wrapper with a time": (all) => [`<log created="${timeOf(0)}">`, ...all.map((n) => entry(n)), "</log>"],
+  "a wrapper for every ten": (all) =>
+    all.map((n) => `${n % 10 ? "" : "<batch>"}${entry(n)}${n % 10 === 9 ? "</batch>" : ""}`),
+  "one line": (all) => [all.map((n) => entry(n)).join("")],
+  "an export of Event Viewer": (all) => ['<?xml version="1.0"?>', `<Events>${all.map(windowsEvent).join("")}</Events>`],
+  "one line after a declaration": (all) => ['<?xml version="1.0"?>', `<log>${all.map((n) => entry(n)).join("")}</log>`],
+  "deeply indented lines": (all) => ["<log>", "<run>", ...all.map((n) => javaRecord(n, " ".repeat(20)))],
+  "a document for every ten": (all) =>
+    all.map(
+      (n) => `${n % 10 ? "" : '<?xml version="1.0"?>\n<log>\n'}${javaRecord(n, "")}${n % 10 === 9 ? "\n</log>" : ""}`,
+    ),
+};
+
+test.each(Object.keys(LAYOUTS).flatMap((name) => [20, 3000].map((count) => [name, count] as const)))(
+  "each XML record is a row in a log with %s, of %d records",
+  async (name, count) => {
+    const lines = LAYOUTS[name]?.([...Array(count).keys()]) ?? [];
+    expect(await query(lines, COUNTS)).toEqual({ rows: [`${count}|${count}|${count / 10}`], notes: "", unparsed: 0 });
+  },
+);
+
+test("text and elements that are not records are counted as unparsed", async () => {
+  const lines = [entry(1), "disk is full", entry(2), "<summary><total>2</total></summary>"];
+  expect(await query(lines, "SELECT _message")).toMatchObject({ rows: ["step 1", "step 2"], unparsed: 2 });
+});
+
+test("a record without its end does not hide the next one", async () => {
+  const { rows } = await query([entry(1), entry(2).slice(0, -20), entry(3)], "SELECT second(_time)");
+  expect(rows).toEqual(["1", "2", "3"]);
+});
