@@ -2,8 +2,8 @@
 
 import { assert } from "../base/assert.js";
 import type { BundledFile } from "../job/bundled-files.js";
-import { CONTRADICTIONS, isContradiction } from "../job/contradictions.js";
-import { type Finding, fromClauseFinding } from "../job/findings.js";
+import { CONTRADICTIONS } from "../job/contradictions.js";
+import { type Finding, fromClauseFinding, isContradiction } from "../job/findings.js";
 import { formatWithin, segmentsOf } from "../job/format-segments.js";
 import type { FilePod } from "../job/pods.js";
 import type { ScanCounters } from "../job/result.js";

@@ -3,11 +3,8 @@
  * findings, they widen no type, and only produce a note.
  */
 
-import type { Finding } from "./findings.js";
+import { type Finding, isContradiction, CONTRADICTION_CLASS as tokenClass } from "./findings.js";
 import { type Note, type NoteCode, noteOf } from "./note.js";
-
-/** No value has this class; see formats/model/guessed-types.ts. */
-const tokenClass = 2 ** 30;
 
 export const CONTRADICTIONS = {
   time: { field: "an unread time", tokenClass },
@@ -18,8 +15,6 @@ export const CONTRADICTIONS = {
 } as const;
 
 export type Contradiction = keyof typeof CONTRADICTIONS;
-
-export const isContradiction = (finding: Pick<Finding, "tokenClass">): boolean => finding.tokenClass === tokenClass;
 
 const DESCRIBE = "To read them, describe them with --format or --formats FILE.";
 

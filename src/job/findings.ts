@@ -4,7 +4,6 @@
  */
 
 import { nameList } from "../base/name-list.js";
-import { isContradiction } from "./contradictions.js";
 import { type Note, noteOf } from "./note.js";
 
 export interface Finding {
@@ -23,6 +22,11 @@ export const ELEMENT_MISFIT: Finding = { field: "an array", tokenClass: 0, posit
 
 export const hasElementMisfit = (findings: readonly Finding[]): boolean =>
   findings.some(({ tokenClass }) => tokenClass === ELEMENT_MISFIT.tokenClass);
+
+/** The class of the findings in contradictions.ts. No value has it. */
+export const CONTRADICTION_CLASS = 2 ** 30;
+
+export const isContradiction = ({ tokenClass }: Finding): boolean => tokenClass === CONTRADICTION_CLASS;
 
 /** In a scan of several FROM clauses, `field` starts with the clause and this separator. */
 const AFTER_CLAUSE = "\u0000\u0000";
