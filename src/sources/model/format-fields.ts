@@ -41,24 +41,21 @@ export function fieldsOfFiles(formats: readonly string[], pods?: QueryPods, isPr
     fields: [...withPodColumns(fieldsOfFormats(orAllFormats(formats, isPrevious), isPrevious), formats, pods), listing],
     areFieldsOpen: formats.length === 0,
     hasTime: names.includes("_time"),
-    isLog: isLog(formats, isPrevious),
+    isLog: isLog(formats),
   };
 }
 
 const formatOf = (name: string, isPrevious: boolean): ReturnType<typeof formatByName> =>
   isPrevious ? previousFormat(formatByName(name)) : formatByName(name);
 
-const originsOf = (format: string, isPrevious: boolean): CanonicalOrigins =>
-  canonicalOrigins(formatOf(format, isPrevious));
-
 /**
  * Tells logs from tables of reference data. A table can have a timestamp too, such as a list of deployments, so a log also
  * needs a level or a message, and is not CSV.
  */
-export const isLog = (formats: readonly string[], isPrevious = false): boolean =>
+export const isLog = (formats: readonly string[]): boolean =>
   formats.length === 0 ||
   formats.some((format) => {
-    const { _time, _level, _message } = originsOf(format, isPrevious);
+    const { _time, _level, _message } = canonicalOrigins(formatByName(format));
     return recordSpecOf(format)?.kind !== "csv" && _time.length > 0 && _level.length + _message.length > 0;
   });
 
@@ -94,7 +91,7 @@ export const isAccessFormat = (format: string, isPrevious = false): boolean =>
 export function suppliedFields(given: readonly string[], isPrevious = false): readonly string[] {
   const formats = orAllFormats(given, isPrevious);
   const hasSource = (name: keyof CanonicalOrigins): boolean =>
-    formats.some((format) => originsOf(format, isPrevious)[name].length > 0);
+    formats.some((format) => canonicalOrigins(formatByName(format))[name].length > 0);
   const missing: readonly string[] = (["_time", "_level", "_message"] as const).filter((name) => !hasSource(name));
   const fields = fieldsOfFormats(formats, isPrevious);
   const isAccessLog = (format: string): boolean => isAccessFormat(format, isPrevious);

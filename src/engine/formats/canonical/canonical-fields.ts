@@ -61,6 +61,7 @@ const extended = new WeakMap<Format, Format>();
 
 /** Returns the format with its canonical columns. Applying it twice has no further effect. */
 export function withCanonicalFields(format: Format): Format {
+  if (format.isPrevious === true) return format;
   return getOrCreate(extended, format, () => extendLike(format, format));
 }
 
@@ -145,7 +146,7 @@ export function extendLike(format: Format, sampled: Format): Format {
 }
 
 /** Records that a format already has its canonical columns. @public */
-export function markExtended(format: Format): Format {
+function markExtended(format: Format): Format {
   extended.set(format, format);
   return format;
 }

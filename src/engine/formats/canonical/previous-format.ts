@@ -7,7 +7,7 @@ import { getOrCreate } from "../../../base/get-or-create.js";
 import { previousSteps } from "../model/corrected-steps.js";
 import type { Derivation, FieldOperation, Format } from "../model/format.js";
 import type { Source } from "../model/pick.js";
-import { markExtended, withCanonicalFields } from "./canonical-fields.js";
+import { withCanonicalFields } from "./canonical-fields.js";
 
 const known = new WeakMap<Format, Format>();
 
@@ -16,15 +16,15 @@ export function previousFormat(format: Format): Format {
   return getOrCreate(known, format, () => {
     const { elements: _, ...current } = withCanonicalFields(format);
     const { required, optional, derivations, others } = current;
-    return markExtended({
+    return {
       ...current,
-      isUnchecked: true,
+      isPrevious: true,
       required: previousSteps<FieldOperation>(required),
       optional: previousSteps<FieldOperation>(optional),
       derivations: previousSteps<Derivation>(derivations).map((step) =>
         step.kind === "pick" ? { ...step, sources: previousSteps<Source>(step.sources) } : step,
       ),
       ...(others && { others: { ...others, formats: others.formats.map(previousFormat) } }),
-    });
+    };
   });
 }

@@ -267,8 +267,8 @@ export interface Format extends Traits {
   readonly joins?: RecordJoin;
   /** Replaces `startShapes` for XML that has no wrapper. */
   readonly elements?: ElementRule;
-  /** Set by canonical/previous-format.ts. Scans then skip operators/sample-checks.ts. */
-  readonly isUnchecked?: true;
+  /** Set by canonical/previous-format.ts. The format has its canonical columns, and scans skip operators/sample-checks.ts. */
+  readonly isPrevious?: true;
   /** Applied to each record before it is parsed, and to `_raw`. */
   readonly cleanup?: readonly Cleanup[];
   /** The zone of timestamps that have none. The default is UTC. */
