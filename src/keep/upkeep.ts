@@ -3,7 +3,7 @@
 import { messageOf } from "../base/message-of.js";
 import { InputError } from "../sources/model/input-error.js";
 import type { Evictions } from "./evictions.js";
-import { nextErasure } from "./forgetting/withdrawn-text.js";
+import { nextErasure, recentlyErased } from "./forgetting/withdrawn-text.js";
 import {
   type AllLimits,
   type Expiry,
@@ -61,6 +61,8 @@ export class Upkeep {
   #isJoining = false;
   /** Whether the destination may still have earlier revisions with forgotten records. */
   #hasErasedCopies = false;
+  /** The last result of `recentlyErased`. */
+  #erased: ReadonlySet<string> = new Set();
 
   constructor(options: UpkeepOptions) {
     this.#options = options;
@@ -78,7 +80,12 @@ export class Upkeep {
     const ages = [limits, ...(limits.rules ?? [])].map(({ ageMs }) => ageMs);
     archive.expireArchived(this.#options.time().nowMs() - Math.max(...ages));
     const usedBytes = archive.set.storedBytes + archive.discardedBytes;
-    await archive.deleteDiscarded("local", usedBytes + 2 * mergedBytesOf(limits) > totalBytesOf(limits));
+    // Forgotten records must not stay for the sake of running jobs.
+    const erased = recentlyErased(archive.set, this.#options.clock.wallMs());
+    const hasErased = erased.some((key) => !this.#erased.has(key));
+    this.#hasErasedCopies ||= hasErased;
+    await archive.deleteDiscarded("local", hasErased || usedBytes + 2 * mergedBytesOf(limits) > totalBytesOf(limits));
+    this.#erased = new Set(erased);
     if (!this.#isJoining) this.#start("merge", () => this.#merge());
     if (archive.stores.remote !== undefined) this.#start("upload", () => this.#upload());
   }
@@ -142,9 +149,6 @@ export class Upkeep {
     const erasure = nextErasure(archive.set, (segment) => this.#isUsable(segment, isOffline));
     if (erasure === undefined) return false;
     await this.#replace([erasure.segment], () => erasure.write(store));
-    if (!erasure.hasForgotten) return true;
-    this.#hasErasedCopies = true;
-    await archive.deleteDiscarded("local", true);
     return true;
   }
 

@@ -5,10 +5,12 @@
 
 import { messageOf } from "../../base/message-of.js";
 import { isRotatedPath, unrotatedPath } from "../../base/rotated-names.js";
+import type { ByteRange } from "../../job/tree.js";
 import { isNamedAfter } from "../sameness/evidence.js";
 import { forgottenRanges } from "../sameness/forgotten-text.js";
 import { type OldText, rewrittenRange } from "../sameness/rewritten-range.js";
 import type { Repeat, Stream } from "../segments/segment-format.js";
+import { intersect, union } from "../segments/stream-ranges.js";
 import type { CopierContext } from "../streams/copier.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import { comparedText } from "./edited-text.js";
@@ -34,6 +36,14 @@ const logOf = (file: TrackedFile): string => (file.copy?.stream ?? file).log;
 
 const isWrittenAtOnce = ({ copy, stat }: TrackedFile): boolean =>
   (copy?.stream ?? stat).mtimeMs - stat.birthtimeMs < WRITING_MS;
+
+/** Returns the forgotten ranges of a stream. What precedes its frames may merely have expired, or have been `off`. */
+function provenForgotten(copy: StreamCopy): readonly ByteRange[] {
+  const [{ forgotten }, frames] = [copy.stream, copy.sealedFrames()];
+  if (forgotten === undefined) return [];
+  const stored = frames.slice(0, 1).map(({ offset }) => ({ start: offset, end: Number.POSITIVE_INFINITY }));
+  return union([forgotten.first, forgotten.last, ...intersect(forgottenRanges(copy.stream, frames), stored)]);
+}
 
 export class Takeovers {
   /** The files that have appeared at their path since the last call of {@link decide}. */
@@ -137,6 +147,7 @@ export class Takeovers {
       old?.copy !== undefined &&
       (old.copy.stream.forgotten ?? this.#matcher.forgottenInOriginalsOf(old.copy)[0]) !== undefined;
     const copies = this.#copiesOf(file);
+    const forgotten = new Map(copies.map((copy) => [copy, provenForgotten(copy)]));
     for (const copy of copies) copy.discardUncommitted();
     const isStored = copies.some((copy) => copy.sealedFrames().length > 0);
     const isOff = this.#context.isOff(log);
@@ -146,7 +157,8 @@ export class Takeovers {
       for (const copy of copies) copy.update({ log, path: file.path, copiedAs: temporary });
       return { file, startsOver: false, former };
     }
-    for (const copy of copies) this.#withdraw(copy, file.origin, hasForgotten);
+    const withdrawn = hasForgotten ? "forgotten" : "replaced";
+    for (const [copy, omitted] of forgotten) this.#withdraw(copy, { origin: file.origin, omitted, withdrawn });
     this.#tracker.open(file);
     file.release();
     file.role = { kind: "new" };
@@ -170,14 +182,13 @@ export class Takeovers {
     return [...copies];
   }
 
-  #withdraw(copy: StreamCopy, origin: string, hasForgotten: boolean): void {
+  #withdraw(copy: StreamCopy, fields: Pick<Stream, "origin" | "omitted" | "withdrawn">): void {
     const { table } = this.#context;
     const { stream, keptBytes: end } = copy;
     copy.update({
-      ...{ origin, end, isGone: true, repeats: undefined, fingerprint: undefined, startHash: undefined },
-      omitted: forgottenRanges(stream, copy.sealedFrames()),
+      ...{ end, isGone: true, repeats: undefined, fingerprint: undefined, startHash: undefined },
+      ...fields,
       rewritten: { start: 0, end },
-      withdrawn: hasForgotten ? "forgotten" : "replaced",
     });
     const isLink = (repeat: Repeat): boolean => repeat.stream === stream.id;
     for (const other of table.filter(({ repeats = [] }) => repeats.some(isLink)))

@@ -8,10 +8,25 @@ import { rewriteSegment } from "./rewrite-segment.js";
 
 const ALL_TEXT = [{ start: 0, end: Number.POSITIVE_INFINITY }];
 
+/** A discarded copy of a segment is deleted well within this time anyway. */
+const RECENT_MS = 15 * 60_000;
+
+/**
+ * Returns a key for each stream that was recently withdrawn with forgotten records. It changes whenever frames of the stream are
+ * erased. The discarded copies of segments may still have those frames, or expired ones. `nowMs` is a Unix time.
+ */
+export function recentlyErased({ streams, segments }: SegmentSet, nowMs: number): readonly string[] {
+  const keys: string[] = [];
+  for (const { stream, commit, allFrames } of streams.unpacked) {
+    if (stream.withdrawn !== "forgotten") continue;
+    const endMs = segments.find(({ last }) => last >= commit)?.endMs ?? nowMs;
+    if (allFrames.size > 0 || nowMs - endMs < RECENT_MS) keys.push(`${stream.id} ${allFrames.size}`);
+  }
+  return keys;
+}
+
 export interface Erasure {
   readonly segment: Segment;
-  /** Whether it may have forgotten records, so that no earlier copy may stay for running jobs. */
-  readonly hasForgotten: boolean;
   /** Writes its next revision. Throws if it is damaged, or if the store fails. */
   write(store: SegmentStore): Promise<WrittenSegment>;
 }
@@ -27,7 +42,6 @@ export function nextErasure(set: SegmentSet, isUsable: (segment: Segment) => boo
   const rangesOf = (id: string): typeof ALL_TEXT => removals.get(id) ?? [];
   return {
     segment,
-    hasForgotten: withdrawn.some(({ stream }) => stream.withdrawn === "forgotten"),
     write: (store) => rewriteSegment(segment, { removals, revise: (one) => withoutSamples(one, rangesOf) }, store),
   };
 }
