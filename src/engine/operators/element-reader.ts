@@ -118,7 +118,25 @@ export class ElementReader {
       this.#emit(window, rows.splice(0), events);
       return events.isEnough?.() === true;
     };
+    let isEnough = false;
+    /** Returns false if no more rows are wanted. */
+    const add = (row: Row): boolean => {
+      if (row.start >= range.start && row.start < end) rows.push(row);
+      const isFull = rows.length === batchRows || row.next - (rows[0]?.start ?? row.next) >= BATCH_TEXT_BYTES;
+      isEnough = isFull && flush();
+      return !isEnough && row.next < end;
+    };
     while (window.origin + block.start < end) {
+      const { text, origin } = window;
+      let { start } = block;
+      block = elements.takeSimpleBlocks(text, block, window.settled, (recordEnd, next) => {
+        const lines = linesInPiece(text.slice(start, recordEnd));
+        const row = { start: origin + start, end: origin + recordEnd, next: origin + next, lines };
+        start = next;
+        return add(row);
+      });
+      if (isEnough) return;
+      if (block.isListed) lastListed = block.tag;
       const next = elements.nextAnchor(window.text, block, lastListed, window.settled);
       if (next === undefined && !window.isLast) {
         if (flush()) return;
@@ -131,15 +149,10 @@ export class ElementReader {
         lastListed -= dropped;
         continue;
       }
-      for (const row of rowsOf(elements, window.text.slice(block.start, next?.start), window.origin + block.start)) {
-        if (row.start < range.start || row.start >= end) continue;
-        rows.push(row);
-        const isFull = rows.length === batchRows || row.next - (rows[0]?.start ?? 0) >= BATCH_TEXT_BYTES;
-        if (isFull && flush()) return;
-      }
+      rowsOf(elements, text.slice(block.start, next?.start), origin + block.start).every(add);
+      if (isEnough) return;
       if (next === undefined) break;
       block = next;
-      if (next.isListed) lastListed = next.tag;
     }
     flush();
     events.onProgress?.(Math.min(end, window.origin + window.text.length) - range.start);
@@ -153,7 +166,10 @@ export class ElementReader {
     if (this.#text === undefined || this.#text.sizeBytes < textBytes + LOAD_SLACK_BYTES)
       this.#text = memory.allocate(2 * Math.max(textBytes, BATCH_TEXT_BYTES) + LOAD_SLACK_BYTES);
     const { address } = this.#text;
-    Buffer.from(memory.bytes.buffer, address, textBytes).write(text.slice(first.start - textOrigin), "latin1");
+    Buffer.from(memory.bytes.buffer, address, textBytes).write(
+      text.slice(first.start - textOrigin, last.next - textOrigin),
+      "latin1",
+    );
     const origin = first.start - address;
     let continued = 0;
     for (const [index, { start, end, lines }] of rows.entries()) {

@@ -55,6 +55,8 @@ export class XmlElements {
   readonly #time: RegExp;
   readonly #details: RegExp;
   readonly #listedTag: RegExp;
+  /** A listed element without namesakes, comments or CDATA inside. */
+  readonly #simpleRecord: RegExp | undefined;
   readonly #anyTag = /<[A-Za-z_]/g;
   readonly #tagsByName = new BoundedMap<string, RegExp>(MAX_NAMES);
 
@@ -62,6 +64,10 @@ export class XmlElements {
     this.#element = element;
     this.#time = new RegExp(xmlFieldPattern(times), "gi");
     this.#details = new RegExp(xmlFieldPattern(details), "i");
+    const name = escaped(element ?? "");
+    const content = String.raw`[^<]*(?:<(?!!|/?${name}[\s>/])[^<]*)*`;
+    const simple = String.raw`[ \t]{0,${MAX_LEAD_BYTES - 2}}<${name}(?=[\s>])${ATTRIBUTES.source}(?<!/>)${content}</${name}>`;
+    this.#simpleRecord = element === undefined ? undefined : new RegExp(simple, "y");
     this.#listedTag = element === undefined ? /^<[A-Za-z_]/gm : new RegExp(String.raw`<${escaped(element)}[\s>/]`, "g");
   }
 
@@ -119,6 +125,26 @@ export class XmlElements {
     const from = Math.max(block.tag + 1, gapEnd);
     const other = this.otherAnchor(text, from, to);
     return this.listedAnchor(text, from, other === undefined ? to : other.tag + 1) ?? other;
+  }
+
+  /**
+   * A fast path for the blocks from `block` on that consist of one simple record, and end at another one before `to`. Calls `onRecord`
+   * with the end of each record and of its block, until that returns false. Returns the anchor of the first other block.
+   */
+  takeSimpleBlocks(text: string, block: Anchor, to: number, onRecord: (end: number, next: number) => boolean): Anchor {
+    const pattern = this.#simpleRecord;
+    if (pattern === undefined || !block.isListed) return block;
+    let { start } = block;
+    for (let end = endOfMatch(pattern, text, start), isWanted = true; end !== undefined && isWanted; ) {
+      const next = text[end] === "\n" ? end + 1 : text.startsWith("\r\n", end) ? end + 2 : end;
+      const nextEnd = next > end || text[end] === "<" ? endOfMatch(pattern, text, next) : undefined;
+      if (nextEnd === undefined || nextEnd > Math.min(to, start + ANCHOR_CONTEXT_BYTES)) break;
+      if (text.slice(next, nextEnd).search(this.#time) < 0) break;
+      isWanted = onRecord(end, next);
+      start = next;
+      end = nextEnd;
+    }
+    return start === block.start ? block : { start, tag: text.indexOf("<", start), isListed: true };
   }
 
   /** Divides a block. The pieces are adjacent, except for the line break after each. */
