@@ -145,7 +145,7 @@ export function extendLike(format: Format, sampled: Format): Format {
   return markExtended(withEmbeddedColumns(withActorColumns(canonical, keys, texts), canonicalValue("_message")));
 }
 
-/** Records that a format already has its canonical columns. @public */
+/** Records that a format already has its canonical columns. */
 function markExtended(format: Format): Format {
   extended.set(format, format);
   return format;
