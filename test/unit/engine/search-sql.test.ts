@@ -3,12 +3,12 @@ import { matchFinder } from "../../../src/engine/search/match-ranges.js";
 import { parseSearch } from "../../../src/engine/search/parse-search.js";
 import { fieldNamesOf, searchPredicate } from "../../../src/engine/search/search-sql.js";
 
-/** Omits the second test of each term, on the decoded text. */
+/** Omits the second test of each term, on the decoded text. The fields are columns without arrays. */
 const sqlOf = (text: string): string =>
   searchPredicate(
     parseSearch(text),
     (name) => !["db", "node", "container text", "filled message"].includes(name),
-    { hasNodes: true },
+    { hasNodes: true, hasStructuredLog: false, columns: new Set(fieldNamesOf(parseSearch(text))) },
     false,
   );
 
