@@ -68,15 +68,7 @@ export function parseLegacyQueryError(message: string): QueryErrorDetails | unde
   return literal === undefined ? { code: "syntax" } : { code: "bad-literal", operand: literal };
 }
 
-/**
- * Returns the cause of a refusal, if a client acts on it.
- *
- * - `INPUT_CHANGED`: as in the metadata of `NO_RESULT`.
- * - `NO_USER_CODE`: the node ignores the field that has the query of a job with user code.
- * - `NO_JOINED_SOURCES`: the node cannot scan the right side of a JOIN itself.
- */
+/** Returns the cause of a refusal, if a client acts on it. `INPUT_CHANGED` is as in the metadata of `NO_RESULT`. */
 export function parseLegacyRefusal(message: string): string | undefined {
-  if (message.includes("changed while the job was reading it")) return "INPUT_CHANGED";
-  if (message.includes("request.sql is empty")) return "NO_USER_CODE";
-  return message.includes("of this JOIN did not come with the query") ? "NO_JOINED_SOURCES" : undefined;
+  return message.includes("changed while the job was reading it") ? "INPUT_CHANGED" : undefined;
 }

@@ -14,7 +14,7 @@ import {
 } from "../engine/front/formats.js";
 import { columnNamesOf, compileQuery, type FieldName } from "../engine/front/sql.js";
 import { literalOf } from "../engine/front/time.js";
-import type { QueryPlan, RecordKey } from "../engine/plan.js";
+import type { QueryPlan } from "../engine/plan.js";
 import { LABEL_PREFIX } from "../job/pods.js";
 import type { Lookup } from "./probe-results.js";
 import { filesOf, hasDeclaredColumns, type QueryState, replaceFormats } from "./query-state.js";
@@ -34,12 +34,6 @@ export function mayBeEmbedded({ state, from, name }: Lookup): boolean {
   return !isKnown && mayHaveEmbeddedFields(state, from);
 }
 
-/** Returns the options that give a field inside text one type in all records. */
-export const typingOf = (isInferred: boolean): Pick<RecordKey, "isInferred" | "typesOthers"> => ({
-  isInferred,
-  typesOthers: true,
-});
-
 const hasKey = (format: string, name: string): boolean =>
   embeddedKeysOf(format).some((key) => key.name.toLowerCase() === name.toLowerCase());
 
@@ -50,7 +44,10 @@ export function valueSearch({ name }: Lookup): QueryPlan {
   const condition = `_raw ILIKE '%${word}%' AND ${sqlName(name)} IS NOT NULL`;
   const sql = `SELECT left(${sqlName(name)}, 100) FROM records() WHERE ${condition} LIMIT ${SAMPLED_VALUES}`;
   const plan = compileQuery(sql, { nowMs: 0, fields: [...COMMON_FIELDS, field] });
-  return { ...plan, map: { ...plan.map, recordKeys: [{ ...field, embedded: "anywhere", ...typingOf(false) }] } };
+  return {
+    ...plan,
+    map: { ...plan.map, recordKeys: [{ ...field, embedded: "anywhere", isInferred: false, typesOthers: true }] },
+  };
 }
 
 /** Adds a field with these sampled values to the formats of a FROM clause. */

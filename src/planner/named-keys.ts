@@ -19,7 +19,7 @@ import { columnNamesOf, FieldNames, fieldsOfMap } from "../engine/front/sql.js";
 import type { GuessedType, MapPlan, RecordKey } from "../engine/plan.js";
 import { hasFeature } from "../job/features.js";
 import { fieldsOfFormats } from "../sources/model/format-fields.js";
-import { isPrefixed, typingOf } from "./embedded-search.js";
+import { isPrefixed } from "./embedded-search.js";
 import { hasDeclaredColumns, type QueryState } from "./query-state.js";
 
 /** A pair of such a name in a message is about something else: another event, or the pod that a controller works on. */
@@ -60,7 +60,7 @@ export function withRecordKeys(
     const embedded = isNamed && isInText(name) ? "text" : undefined;
     if (!isKeyed && embedded === undefined) return [];
     const isInferred = !hasDeclaredColumns(state.request) && (type === guessed || foundInText.has(name));
-    const typing = embedded && typingOf(isInferred);
+    const typing = embedded && { isInferred, typesOthers: true };
     return [{ name, type, ...(aliases.length > 0 && { aliases }), ...(embedded && { embedded }), ...typing }];
   });
   return recordKeys.length === 0 ? map : { ...map, recordKeys };

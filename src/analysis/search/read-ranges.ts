@@ -130,9 +130,5 @@ function rangesCondition(ranges: readonly FileRange[]): string {
     const test = `${node === null ? "" : `_node = ${sqlString(node)} AND `}(${offsets.join(" OR ")})`;
     getOrCreate(filesByTest, test, () => []).push(file);
   }
-  return `(${[...filesByTest].map(([test, files]) => `${filesCondition(files)} AND ${test}`).join(" OR ")})`;
+  return `(${[...filesByTest].map(([test, files]) => `_file IN (${files.map(sqlString).join(", ")}) AND ${test}`).join(" OR ")})`;
 }
-
-/** Older nodes skip the other files only for an equality. */
-const filesCondition = (files: readonly string[]): string =>
-  files.length === 1 ? `_file = ${sqlString(files.join())}` : `_file IN (${files.map(sqlString).join(", ")})`;

@@ -111,11 +111,8 @@ async function list({ output, node }: Flags & { readonly output?: ListingFormat 
     printNotes(silences.map((one) => `${name}: ${silenceText(one, one.labels)}`));
 }
 
-function problemsOf({ reason, note, failing, history: [latest] }: ListedRule): readonly string[] {
-  // A node of version 0.2 reports only the outcomes.
-  const undelivered = (latest?.deliveries ?? []).filter(({ outcome }) => outcome === "failed");
-  const failures = undelivered.map(({ receiver }) => `its latest notification could not be delivered to ${receiver}`);
-  return [reason ?? [], note ?? [], failing?.map(failureText) ?? failures].flat();
+function problemsOf({ reason, note, failing = [] }: ListedRule): readonly string[] {
+  return [reason ?? [], note ?? [], failing.map(failureText)].flat();
 }
 
 async function remove(name: string, flags: Flags & { readonly receiver?: boolean }): Promise<void> {

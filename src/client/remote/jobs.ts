@@ -92,14 +92,6 @@ export async function submitJob(
     try {
       return await client.submit(clientKey, request, { ...definedOnly({ waitMs }), onWaiting });
     } catch (error) {
-      if (request.code !== undefined && error instanceof NodeClientError && error.causeCode === "NO_USER_CODE") {
-        const problem = `the node at ${error.node} runs a version of logmr without logmr run`;
-        throw new CommandError(EXIT.usage, `${problem}; upgrade it, and start it with --allow-code`, error);
-      }
-      if (error instanceof NodeClientError && error.causeCode === "NO_JOINED_SOURCES" && retries === 0) {
-        request = { ...request, ...(await lookupsOf([request.sql], tableReader(client, waitMs))) };
-        continue;
-      }
       if (!(error instanceof NodeClientError) || error.code !== "unavailable") throw error;
       if (request.durability !== undefined && error.reason === TOO_FEW_COPIES) {
         // The job keeps running. The user needs its key, which may be a generated one, to submit it again.

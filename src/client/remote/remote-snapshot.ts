@@ -44,8 +44,7 @@ export async function remoteSnapshot(client: RoamingClient, options: ClientOptio
   const run = async (request: JobQuery): Promise<ResultOfJob> => {
     const job = await runJob(client, options, { ...request, title, ...previous });
     previous = { continues: job.status.id, series: previous.series ?? job.status.id };
-    if ((job.table.also?.length ?? 0) === (request.also?.length ?? 0)) return job;
-    throw await olderNodeError(client, "combine queries in one job");
+    return job;
   };
   const firstRow = (showsAll: boolean, sinceMs?: number): Promise<ResultOfJob> =>
     run({

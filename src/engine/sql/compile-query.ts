@@ -24,9 +24,8 @@ import { withSource } from "./tree/edit-query.js";
  */
 export function compileQuery(sql: string, options: CompileOptions): QueryPlan {
   const statement = parseStatement(sql);
-  const { query } = statement;
   const binder = new QueryBinder(sql, statement, options);
-  const plan = withJoinedScans(sql, nextPlan(binder, query));
+  const plan = withJoinedScans(sql, nextPlan(binder, statement.query));
   if (!binder.hasAssumed || checksAssumptions(plan)) return plan;
   return compileQuery(sql, { ...options, parts: new Map(options.parts).set(MISFIT_PART, { rows: [] }) });
 }

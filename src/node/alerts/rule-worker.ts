@@ -15,14 +15,13 @@ export function ruleWorker(
 ): RuleWorker {
   /** Adds the reach of the queries to `sources`. */
   const runner = (occasion: Occasion, sources = new Set<string>()): RunRuleQuery => {
-    const run: RunRuleQuery = async (query) => {
+    return async (query) => {
       const revocation = revocationOf(occasion.applier);
       if (revocation !== undefined) throw new Error(revocation);
       const result = await jobs.run(query, occasion);
       for (const source of result.status.reach ?? result.status.sources) sources.add(source);
       return result;
     };
-    return run;
   };
   return {
     evaluate: ({ rules, applier, tickMs, backfillFromMs, retry }, done) => {
