@@ -13,7 +13,8 @@ import { LevelCache, levelSpan } from "./level-cache.js";
 import type { Step } from "./step.js";
 
 /** Token kinds. Keep in sync with assembly/records.ts. */
-const [ABSENT, ESCAPED] = [0, 2];
+const ABSENT = 0;
+const ESCAPED = 2;
 
 /** The buffers that the sources of one pick share. */
 interface Target {
