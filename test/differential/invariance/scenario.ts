@@ -171,6 +171,13 @@ function drawStorage(random: RandomStream): Storage {
   };
 }
 
+function remarkOf(message: Cell, { format }: Storage): Cell {
+  // In a line of text, this phrase would name the user (docs/formats.md#clients-and-users).
+  const text = message?.toString().replace("user '", "reader '") ?? null;
+  // The text of an element is trimmed, and an empty one is NULL (docs/formats.md#xml).
+  return format === "xml" ? text?.trim() || null : text;
+}
+
 function drawRecords(random: RandomStream, endMs: number, storage: Storage): readonly LogRecord[] {
   // A time range can miss a journal's entries that are out of order (docs/inputs.md#limits-of-the-journal).
   const lateShare = storage.format === "journal" ? 0 : random.pick([0, 0.05, 0.3]);
@@ -188,8 +195,7 @@ function drawRecords(random: RandomStream, endMs: number, storage: Storage): rea
     const values = {
       ...{ uid: `u${id}u`, n: cell("n"), ratio: cell("ratio"), ok: cell("ok") },
       who: id === 0 || random.chance(0.9) ? random.pick(USERS) : null,
-      // In a line of text, this phrase would name the user (docs/formats.md#clients-and-users).
-      remark: cell("msg")?.toString().replace("user '", "reader '") ?? null,
+      remark: remarkOf(cell("msg"), storage),
       took: random.integer(1, 900) + (step === 0 ? 0 : random.pick([0, 0.25, 0.5])),
       ref: step > 0 && random.chance(0.5) ? random.pick(["E_BUSY", "E_GONE"]) : String(random.integer(1, 9)),
       [NEW_KEY]: step === 0 ? null : BigInt(random.integer(1, 50)),
