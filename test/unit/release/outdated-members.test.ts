@@ -9,9 +9,11 @@ import { runningRecord } from "../../../src/cluster/job/job-record.js";
 import type { Member } from "../../../src/cluster/member.js";
 import { successorsOf } from "../../../src/cluster/placement/successors.js";
 import { protocolWith } from "../../../src/cluster/protocol.js";
+import type { ForgetSelection } from "../../../src/generated/logmr/v1/cluster.js";
 import { PREVIOUS_REVISION, RELEASE_REVISION, SETTLED_IN_JOBS } from "../../../src/job/releases.js";
 import { jobIdOf } from "../../../src/job/request.js";
 import { computes } from "../../../src/job/revisions.js";
+import { forgetHandler } from "../../../src/node/adapters/grpc/services/forget.js";
 import { ClusterTail } from "../../../src/tail/cluster-tail.js";
 import { Cursors } from "../../../src/tail/cursors.js";
 import { manifestOf } from "../cluster/cluster-cores.js";
@@ -67,6 +69,13 @@ describe("A planner", () => {
     expect(expectManifest(await plan(COUNT, {}, { earlier })).revisions).toHaveProperty([RELEASE_REVISION], 1);
     expect(asked).toHaveLength(1);
   });
+
+  test("does not continue a job that was planned for an outdated member", async () => {
+    const planned = expectManifest(await clusterOf([current, previous, { ...old, revisions: PREVIOUS }]).plan(COUNT));
+    const { [PREVIOUS_REVISION]: _, ...revisions } = planned.revisions ?? {};
+    const { plan } = clusterOf([current, previous, old]);
+    expect(await plan(COUNT, {}, { earlier: { ...planned, revisions } })).toMatchObject({ code: "holders-missing" });
+  });
 });
 
 describe("A job that was planned for an older release", () => {
@@ -119,6 +128,20 @@ test("Rules are not exchanged with an outdated member, and beside one a node of 
   };
   expect(run(current, previous, old)).toEqual({ receivers: ["five"], evaluated: rules.length });
   expect(run(current, previous).evaluated).toBeLessThan(rules.length);
+});
+
+test("A node removes nothing for an outdated member that forwards a search instead of records", async () => {
+  const forget = vi.fn(async () => []);
+  const handler = forgetHandler({ node: { view: () => viewOf(current, old) }, catalog: { forget } } as never);
+  const query = { search: "tags:a", inputs: ["web:"] };
+  const send = (selection?: ForgetSelection) => {
+    const request = { query, thisNodeOnly: true, standsInFor: [], members: [], selection };
+    return new Promise((resolve) => handler({ request } as never, resolve));
+  };
+  expect(await send()).toMatchObject({ details: expect.stringMatching(/older than 0\.5.*upgrade it/) });
+  expect(forget).not.toHaveBeenCalled();
+  expect(await send({ streams: [] })).toBeNull();
+  expect(forget).toHaveBeenCalledOnce();
 });
 
 test("A tail does not follow an outdated member, and says why", async () => {

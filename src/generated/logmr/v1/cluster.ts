@@ -182,7 +182,7 @@ export interface ForgetRequest {
   /** The sources for which the node also covers the segments of the nodes that are not in members. */
   standsInFor: string[];
   members: string[];
-  /** The records that the search has found. Without it, the node runs the search. */
+  /** The records that the search has found. Required with this_node_only. */
   selection: ForgetSelection | undefined;
 }
 

@@ -57,18 +57,14 @@ async function forget(parts: ForgetParts, request: ForgetRequest): Promise<Forge
   checkSearch(search);
   const view = parts.node.view();
   const globs = globsOf(query, view);
-  if (request.thisNodeOnly && request.selection !== undefined)
+  if (request.thisNodeOnly) {
+    // Version 0.3 sends only the search, which would match other records here than it does there.
+    if (request.selection === undefined) throw new Error(`the node that forwarded the request ${TOO_OLD}`);
     return { ...(await forgetOwn(parts, globs, request)), uncleared: [], rules: [] };
+  }
   const { streams, problems, hasFailed } = await selectKept(parts, search, globs, extentOfQuery(query));
   const unsearched = problems.map((reason) => ({ name: "the cluster", reason }));
   if (hasFailed) return { logs: [], failures: unsearched, uncleared: [], rules: [] };
-  if (request.thisNodeOnly) {
-    const { logs, failures } = await forgetOwn(parts, globs, {
-      ...request,
-      selection: selectionFor(view.self, streams),
-    });
-    return { logs, failures: [...failures, ...unsearched], uncleared: [], rules: [] };
-  }
   const members = view.members.filter(({ state }) => state !== "left");
   const holders = members.filter(({ sources }) =>
     sources.some(({ name, shared }) => !shared && globs.some(({ source }) => source === name)),
