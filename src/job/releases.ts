@@ -57,7 +57,7 @@ export const outdatedMembers = <Member extends VersionedMember>(members: readonl
   members.filter((member) => member.state !== "left" && isOutdated(member));
 
 /** Follows the name of an outdated member in a message. */
-export const TOO_OLD = `runs a version older than ${PREVIOUS_RELEASE}, which cannot share work with ${RELEASE}; upgrade it`;
+export const TOO_OLD = `runs a version older than ${PREVIOUS_RELEASE}, which cannot share work with this one; upgrade it`;
 
 /** Says how to get rid of older members, as the end of a message. */
 export function remedyFor(older: readonly VersionedMember[]): string {
@@ -72,6 +72,6 @@ export function remedyFor(older: readonly VersionedMember[]): string {
 /** Returns the error of a job that {@link isOutdatedFor} this node. */
 export function outdatedJobMessage(members: readonly VersionedMember[]): string {
   const outdated = outdatedMembers(members);
-  const problem = `the job was planned for a version older than ${PREVIOUS_RELEASE}, which nodes of ${RELEASE} cannot run`;
+  const problem = `the job was planned for a version older than ${PREVIOUS_RELEASE}, which the newest nodes cannot run`;
   return `${problem}; ${outdated.length === 0 ? "" : `${remedyFor(outdated)}, and then `}resubmit with a new --id`;
 }

@@ -7,7 +7,7 @@ import type { PlanRefusal } from "../cluster/job/job-events.js";
 import type { Member } from "../cluster/member.js";
 import { type MissingFileSet, type MissingInput, SEMANTICS_VERSION } from "../job/manifest.js";
 import { type Note, noteOf } from "../job/note.js";
-import { isOutdated, PREVIOUS_RELEASE, RELEASE } from "../job/releases.js";
+import { isOutdated, PREVIOUS_RELEASE } from "../job/releases.js";
 import type { JobRequest } from "../job/request.js";
 import { USER_CODE } from "../job/revisions.js";
 import type { PlanJob } from "../ports/planner.js";
@@ -119,7 +119,7 @@ function missingMessage({ source, found }: FoundInput, unknown: number, allowInc
   const version = refusesCode
     ? "user code"
     : outdated.length > 0
-      ? `sharing work with version ${RELEASE}`
+      ? "sharing work with this version"
       : differences.size === 0
         ? `semantics version ${SEMANTICS_VERSION}`
         : `this node's revision of ${nameList([...differences].map((name) => name.replace(":", " ")))}`;
