@@ -12,6 +12,8 @@ export const OLD_RELEASES = ["0.1", "0.2", "0.3", "0.4"] as const;
 interface Fixtures {
   /** Of the node `one` of a stopped, secured cluster. `job` counted the 50 lines of a log. */
   readonly "data-directory": { readonly id: string; readonly job: string; readonly files: Record<string, string> };
+  /** A compressed log with the orders `Order-0` to `Order-1999`, and the file that `logmr index` wrote for it. Only 0.3 has it. */
+  readonly index: { readonly archive: string; readonly mtimeMs: number; readonly name: string; readonly index: string };
   /** The gRPC calls of the release's client, with the responses of its own node, whose source `web` had `logs`. */
   readonly requests: {
     readonly logs: Record<string, string>;
