@@ -24,7 +24,7 @@ import { hasElementMisfit } from "../job/findings.js";
 import { type Manifest, SEMANTICS_VERSION } from "../job/manifest.js";
 import { isListing } from "../job/manifest-entry.js";
 import { queryErrorOf } from "../job/query-error-details.js";
-import { isCurrent, isOutdated } from "../job/releases.js";
+import { isCurrent, isOutdated, outdatedMembers } from "../job/releases.js";
 import { listedExtentOf } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
 import { NO_COUNTERS } from "../job/result.js";
@@ -164,7 +164,8 @@ export class SourcePlanner implements Planner {
     planned: Manifest | PlanRefusal,
     done: (outcome: Manifest | PlanRefusal) => void,
   ): void {
-    if ("code" in planned || !mayUseIndexes(planned)) {
+    // Nodes before 0.3 would show the job to users who may not read the files that an index rules out.
+    if ("code" in planned || !mayUseIndexes(planned) || outdatedMembers(job.view.members).length > 0) {
       done(planned);
       return;
     }

@@ -1,6 +1,6 @@
 /** A node shares no work with a member that is older than the previous release, in either direction. */
 
-import { describe, expect, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { nodeId } from "../../../src/base/ids.js";
 import { AlertCore } from "../../../src/cluster/alerts/alert-core.js";
 import { AlertTable } from "../../../src/cluster/alerts/alert-table.js";
@@ -14,6 +14,7 @@ import { PREVIOUS_REVISION, RELEASE_REVISION, SETTLED_IN_JOBS } from "../../../s
 import { jobIdOf } from "../../../src/job/request.js";
 import { computes } from "../../../src/job/revisions.js";
 import { forgetHandler } from "../../../src/node/adapters/grpc/services/forget.js";
+import { SourceFinder } from "../../../src/planner/source-files.js";
 import { ClusterTail } from "../../../src/tail/cluster-tail.js";
 import { Cursors } from "../../../src/tail/cursors.js";
 import { manifestOf } from "../cluster/cluster-cores.js";
@@ -52,6 +53,17 @@ describe("A planner", () => {
     const { plan, view } = clusterOf([current, previous, old].map((node) => ({ ...node, own: [], shared: ["web"] })));
     const manifest = expectManifest(await plan(COUNT));
     expect(view.members.filter(computes(manifest)).map(({ name }) => name)).toEqual(["new", "five"]);
+  });
+
+  test("searches no index beside an outdated member, which derives the rights to a job from its remaining files", async () => {
+    const archives = holder("new", { files: { web: [{ ...file("a.log.gz"), encoding: "gzip" }] } });
+    const search = vi.spyOn(SourceFinder.prototype, "searchIndexes");
+    onTestFinished(() => search.mockRestore());
+    const sql = "SELECT count(*) FROM records('web:*') WHERE contains(_raw, 'a rare needle')";
+    expectManifest(await clusterOf([archives, { ...old, own: [] }]).plan(sql));
+    expect(search).not.toHaveBeenCalled();
+    expectManifest(await clusterOf([archives, { ...previous, own: [] }]).plan(sql));
+    expect(search).toHaveBeenCalledOnce();
   });
 
   test("awaits a member that has not been seen since the whole cluster restarted", async () => {
