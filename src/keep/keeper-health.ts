@@ -45,7 +45,7 @@ export async function keeperHealth(keeper: Keeper, rights: Sources): Promise<Kee
   const [damagedSegment] = await Promise.all([
     orAfterTimeout(keeper.damage.find(), keeper, () => keeper.damage.known),
     orAfterTimeout(archive.checkLocal(), keeper, () => undefined),
-    isListed && orAfterTimeout(archive.sync(true), keeper, () => undefined),
+    isListed && orAfterTimeout(archive.checkRemote(), keeper, () => undefined),
   ]);
   const { status, options } = keeper;
   const { source, local, minFreeShare, clock, delayMs } = options;

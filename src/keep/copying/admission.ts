@@ -129,6 +129,7 @@ export async function* admit(file: TrackedFile, parts: AdmissionParts): AsyncGen
     const reader = bind(file, examined, verdict, parts);
     const skipped = takeOwnForgotten(omitted, file, context.table);
     if (skipped !== undefined) reader.copy.update({ omitted: skipped });
+    if (file.replaced?.erasedCopy !== undefined) reader.copy.update({ erasedCopy: file.replaced.erasedCopy });
     if (reader instanceof DecodingReader && continues !== undefined && isComplete && coding.compression !== undefined)
       reader.markRead(decoded.error);
     parts.onBound(file, {

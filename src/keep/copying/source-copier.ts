@@ -176,6 +176,7 @@ export class SourceCopier implements Copier {
     this.#reviews.postponed.probe();
     await this.tracker.poll(isQuick);
     for await (const takeover of this.#takeovers.decide()) this.#onTakeover(takeover);
+    for (const draft of this.#takeovers.withdrawRemovedDrafts()) this.#endComparisons(draft);
     this.#hasNoWork =
       isQuick && this.#tasks.size === 0 && [...this.tracker.files].every(({ isPostponed }) => isPostponed);
     if (this.#hasNoWork) return false;
@@ -342,10 +343,14 @@ export class SourceCopier implements Copier {
     return file.stat.mtimeMs < horizonMs(log) || (file.stat.mtimeMs < state.sinceMs && !importsOldText(log));
   }
 
-  #onTakeover({ file, startsOver, former }: Takeover): void {
-    // Any comparison may involve the former stream.
+  /** Any comparison may involve a stream that has been withdrawn. */
+  #endComparisons(withdrawn: StreamCopy | undefined): void {
     for (const key of this.#tasks.keys()) this.#abandon(key);
-    if (former !== undefined) this.#reviews.delete(former);
+    if (withdrawn !== undefined) this.#reviews.delete(withdrawn);
+  }
+
+  #onTakeover({ file, startsOver, former }: Takeover): void {
+    this.#endComparisons(former);
     if (startsOver)
       for (const change of [this.changes.found, this.changes.tookOver]) change.set(file, this.#nextChange());
     else if (former !== undefined) {

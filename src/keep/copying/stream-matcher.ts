@@ -153,8 +153,8 @@ export class StreamMatcher {
       const isBackup = path.startsWith(log) && /^(?:~|\.bak|\.orig)$/.test(path.slice(log.length));
       const isReplaced = path === log && (other === file || !other.isListed) && copy.stream.path === path;
       // Rotation reuses its names for other text.
-      if (isBackup || (isReplaced && (!isRotatedPath(path) || copy.sealedFrames().some(({ times }) => times))))
-        copies.add(copy);
+      const mayBeEdit = !isRotatedPath(path) || file.replaced?.copy === copy;
+      if (isBackup || (isReplaced && (mayBeEdit || copy.sealedFrames().some(({ times }) => times)))) copies.add(copy);
     }
     return [...copies];
   }

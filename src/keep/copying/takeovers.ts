@@ -10,7 +10,8 @@ import { isNamedAfter } from "../sameness/evidence.js";
 import { forgottenRanges } from "../sameness/forgotten-text.js";
 import { type OldText, rewrittenRange } from "../sameness/rewritten-range.js";
 import type { Repeat, Stream } from "../segments/segment-format.js";
-import { intersect, union } from "../segments/stream-ranges.js";
+import { lookupKey } from "../segments/stream-pack.js";
+import { coverageOf, intersect, subtract, union } from "../segments/stream-ranges.js";
 import type { CopierContext } from "../streams/copier.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import { comparedText } from "./edited-text.js";
@@ -32,7 +33,20 @@ export interface Takeover {
   readonly former: StreamCopy | undefined;
 }
 
+interface Replacement {
+  readonly log: string;
+  /** The path at which the file has replaced `old`. */
+  readonly place: string;
+  readonly old: TrackedFile | undefined;
+  /** The streams of earlier attempts at the edit, which must be erased too. */
+  readonly drafts: readonly StreamCopy[];
+}
+
 const logOf = (file: TrackedFile): string => (file.copy?.stream ?? file).log;
+
+/** `app.log.1.4711` has a process ID after the name `app.log.1`. Rotation never removes such a suffix. */
+const extendsName = (name: string, path: string): boolean =>
+  name.startsWith(path) && /^[._-]\d+$/.test(name.slice(path.length));
 
 const isWrittenAtOnce = ({ copy, stat }: TrackedFile): boolean =>
   (copy?.stream ?? stat).mtimeMs - stat.birthtimeMs < WRITING_MS;
@@ -45,12 +59,22 @@ function provenForgotten(copy: StreamCopy): readonly ByteRange[] {
   return union([forgotten.first, forgotten.last, ...intersect(forgottenRanges(copy.stream, frames), stored)]);
 }
 
+/** Whether `draft` has forgotten records of `copy`, and both have the same ranges otherwise. `copy` starts with the text of `draft`. */
+function addsOnlyForgotten(draft: StreamCopy, copy: StreamCopy): boolean {
+  const [own, forgotten] = [coverageOf(draft.sealedFrames()), provenForgotten(copy)];
+  if (intersect(own, forgotten).length === 0) return false;
+  const kept = intersect(coverageOf(copy.sealedFrames()), [{ start: 0, end: draft.keptBytes }]);
+  return subtract(subtract(own, forgotten), kept).length === 0 && subtract(kept, own).length === 0;
+}
+
 export class Takeovers {
   /** The files that have appeared at their path since the last call of {@link decide}. */
   readonly arrivals = new Set<TrackedFile>();
   readonly #context: CopierContext;
   readonly #tracker: FileTracker;
   readonly #matcher: StreamMatcher;
+  /** The removed files' streams that were examined. Doing that at each poll would cut their log into tiny frames. */
+  readonly #examined = new WeakSet<StreamCopy>();
   /** Until the first poll, the paths of the files that the last process saw but did not keep. */
   #unkeptPaths: ReadonlySet<string>;
 
@@ -75,6 +99,35 @@ export class Takeovers {
     if (this.#tracker.isMounted) this.#unkeptPaths = new Set();
   }
 
+  /**
+   * After `cat tmp > app.log; rm tmp`, the stream of `tmp` has the records that were forgotten in the log. This withdraws such
+   * streams once the log has all their other text, and yields them. Call it after each poll.
+   */
+  *withdrawRemovedDrafts(): Generator<StreamCopy> {
+    const { table, clock } = this.#context;
+    for (const { copy } of this.#tracker.files) {
+      // Only the new version of a log with forgotten records has this key.
+      if (copy?.stream.omitted === undefined) continue;
+      for (const { stream, bytes, isDoubtful } of copy.stream.repeats ?? []) {
+        const draft = isDoubtful || copy.keptBytes < bytes ? undefined : table.find(stream);
+        if (!draft?.stream.isGone || draft.keptBytes > bytes || draft.stream.log === copy.stream.log) continue;
+        const files = [...this.#tracker.files].filter((file) => file.copy === draft);
+        if (this.#examined.has(draft) || files.some(({ isListed, reader }) => isListed || reader?.hasUnread)) continue;
+        this.#examined.add(draft);
+        if (!addsOnlyForgotten(draft, copy)) continue;
+        for (const file of files) this.#tracker.delete(file);
+        draft.discardUncommitted();
+        this.#withdraw(draft, { origin: undefined, omitted: undefined, withdrawn: "forgotten" });
+        const temporary = draft.stream.log;
+        if (draft.sealedFrames().length > 0) {
+          copy.update({ erasedCopy: { path: temporary, atMs: clock.wallMs() } });
+          this.#context.onTemporaryCopy({ log: copy.stream.log, temporary, hasForgotten: true });
+        }
+        yield draft;
+      }
+    }
+  }
+
   /** Groups the files by their log, and those that are gone also by their last path. */
   #filesByName(): ReadonlyMap<string, readonly TrackedFile[]> {
     const groups = new Map<string, TrackedFile[]>();
@@ -88,7 +141,7 @@ export class Takeovers {
   async #decideOn(file: TrackedFile, others: (name: string) => readonly TrackedFile[]): Promise<Takeover | undefined> {
     const { path, log: first, isRotated } = file;
     const [isRenamed, family] = [first !== path, unrotatedPath(path)];
-    if (isRenamed && isRotated && family === unrotatedPath(first)) return undefined;
+    if (isRenamed && isRotated && family === unrotatedPath(first) && !extendsName(first, path)) return undefined;
     const replaced = others(path).toReversed();
     // The log may have been rotated before the keeper saw that it was replaced.
     const rotated = isRenamed && isRotated ? others(family).filter(({ isListed }) => !isListed) : [];
@@ -99,11 +152,11 @@ export class Takeovers {
       if (log === first || old.log === first) continue;
       const isTemporary = isRenamed && old.log === path && this.#looksTemporary(file, old, others(first));
       if (isTemporary || (await this.#isNewVersion(file, old, others(first).length === 0)))
-        return this.#takeOver(file, log, place, old);
+        return this.#takeOver(file, { log, place, old, drafts: await this.#earlierDrafts(file, old) });
     }
     const wasUnkept = isRenamed && replaced.length === 0 && this.#unkeptPaths.has(path);
     return wasUnkept && this.#looksTemporary(file, undefined, others(first))
-      ? this.#takeOver(file, path, path, undefined)
+      ? this.#takeOver(file, { log: path, place: path, old: undefined, drafts: [] })
       : undefined;
   }
 
@@ -139,25 +192,48 @@ export class Takeovers {
     return text && typeof examined === "object" ? await comparedText(text, stat.size, examined.coding) : undefined;
   }
 
-  /** `place` is the path at which the file has replaced `old`. */
-  #takeOver(file: TrackedFile, log: string, place: string, old: TrackedFile | undefined): Takeover {
+  #hasForgotten(old: TrackedFile | undefined): boolean {
+    const copy = old?.copy;
+    return copy !== undefined && (copy.stream.forgotten ?? this.#matcher.forgottenInOriginalsOf(copy)[0]) !== undefined;
+  }
+
+  /** Returns the other versions of a log with forgotten records that were written to the same temporary name, and are gone. */
+  async #earlierDrafts(file: TrackedFile, old: TrackedFile): Promise<readonly StreamCopy[]> {
+    if (old.copy === undefined || !this.#hasForgotten(old)) return [];
+    const { table } = this.#context;
+    const inUse = new Set([...this.#tracker.files].flatMap(({ isListed, copy }) => (isListed && copy) || []));
+    const isDraft = ({ log, path, withdrawn }: Stream): boolean =>
+      log === file.log && path === log && withdrawn === undefined;
+    const drafts: StreamCopy[] = [];
+    for (const copy of table.filter(isDraft, [lookupKey("log", file.log)]).map((stream) => table.open(stream))) {
+      if (inUse.has(copy) || copy === old.copy) continue;
+      const [oldText, text] = [this.#matcher.textOf(old.copy), this.#matcher.textOf(copy)];
+      const range = await rewrittenRange(oldText, text, old.copy.recordFormat);
+      // Without timestamps, it may be a job's run. It is erased only if queries hide it already.
+      if (range !== undefined && (range.cause === undefined || copy.stream.rewritten !== undefined)) drafts.push(copy);
+    }
+    return drafts;
+  }
+
+  #takeOver(file: TrackedFile, { log, place, old, drafts }: Replacement): Takeover {
     const { clock } = this.#context;
     const { copy: former, log: temporary } = file;
-    const hasForgotten =
-      old?.copy !== undefined &&
-      (old.copy.stream.forgotten ?? this.#matcher.forgottenInOriginalsOf(old.copy)[0]) !== undefined;
+    const hasForgotten = this.#hasForgotten(old);
     const copies = this.#copiesOf(file);
     const forgotten = new Map(copies.map((copy) => [copy, provenForgotten(copy)]));
-    for (const copy of copies) copy.discardUncommitted();
-    const isStored = copies.some((copy) => copy.sealedFrames().length > 0);
+    const all = [...new Set([...copies, ...drafts])];
+    for (const copy of all) copy.discardUncommitted();
+    const isStored = all.some((copy) => copy.sealedFrames().length > 0);
     const isOff = this.#context.isOff(log);
-    [file.log, file.replaced] = [log, { place, copy: old?.copy }];
+    const erasedCopy = isStored && hasForgotten ? { path: temporary, atMs: clock.wallMs() } : undefined;
+    [file.log, file.replaced] = [log, { place, copy: old?.copy, erasedCopy }];
     if (isStored && (isOff || hasForgotten)) this.#context.onTemporaryCopy({ log, temporary, hasForgotten });
     if (isStored && isOff && !hasForgotten) {
       for (const copy of copies) copy.update({ log, path: file.path, copiedAs: temporary });
       return { file, startsOver: false, former };
     }
     const withdrawn = hasForgotten ? "forgotten" : "replaced";
+    for (const copy of drafts) this.#withdraw(copy, { origin: undefined, omitted: undefined, withdrawn });
     for (const [copy, omitted] of forgotten) this.#withdraw(copy, { origin: file.origin, omitted, withdrawn });
     this.#tracker.open(file);
     file.release();

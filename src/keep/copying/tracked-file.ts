@@ -5,6 +5,7 @@ import type { Gap } from "../../job/gaps.js";
 import { identityOf } from "../../sources/files/file-identity.js";
 import type { OpenText, TextStat } from "../../sources/follow/file-text.js";
 import { type Fingerprint, fingerprintAt, hasFingerprint } from "../../sources/follow/fingerprint.js";
+import type { Stream } from "../segments/segment-format.js";
 import type { ListedLog } from "../streams/keeper-ports.js";
 import type { StreamCopy } from "../streams/stream-copy.js";
 import type { FileReader } from "./file-reader.js";
@@ -32,8 +33,10 @@ export class TrackedFile {
   seenAtMs: number;
   /** Its path when it was first listed, unless it has since replaced a log. */
   log: string;
-  /** Set once it has replaced a log: the path at which it did, and that log's stream. */
-  replaced: { readonly place: string; readonly copy: StreamCopy | undefined } | undefined;
+  /** Set once it has replaced a log: the path at which it did, that log's stream, and what its own next stream must record. */
+  replaced:
+    | ({ readonly place: string; readonly copy: StreamCopy | undefined } & Pick<Stream, "erasedCopy">)
+    | undefined;
   /** Its path when it was last listed. */
   path: string;
   role: Role = { kind: "new" };

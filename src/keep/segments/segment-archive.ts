@@ -65,6 +65,10 @@ export class SegmentArchive {
   /** What has expired before the first listing of the destination, which may still have the segments that these superseded. */
   #expiredUnlisted: SegmentNumbers[] | undefined;
 
+  /** The names of the segments that something else has removed. One that returns was restored, and has no second writer. */
+  readonly #lost = new Set<string>();
+  #check: Promise<void> | undefined;
+
   /** `onRemoved` is called whenever earlier locators become outdated. */
   constructor(stores: ArchiveStores, onRemoved: () => void, clock: SegmentArchive["clock"] = processClock) {
     this.clock = clock;
@@ -147,6 +151,14 @@ export class SegmentArchive {
     return this.#inTurn(() => this.#sync(cleansUp));
   }
 
+  /** Like {@link sync}, but concurrent calls share one listing, so that they do not queue up before uploads during an outage. */
+  checkRemote(): Promise<void> {
+    this.#check ??= this.sync(true).finally(() => {
+      this.#check = undefined;
+    });
+    return this.#check;
+  }
+
   /** Lists the destination again if it had archived segments a while ago. Never rejects. */
   async noticeRestores(): Promise<void> {
     if (this.clock.nowMs() < this.#restoreCheckMs) return;
@@ -187,6 +199,7 @@ export class SegmentArchive {
           object.last >= this.#firstOwn &&
           object.revision < STAND_IN_REVISIONS &&
           segment === undefined &&
+          !this.#lost.has(object.name) &&
           !this.set.isSuperseded(object) &&
           !this.#wasExpired(object)
         )
@@ -210,16 +223,15 @@ export class SegmentArchive {
     return last < (this.set.segments[0]?.first ?? 0);
   }
 
-  /** Notices local segments that something else has deleted, and damaged ones that it has restored. */
+  /** Notices local segments that something else has deleted, and those that it has restored. */
   async checkLocal(): Promise<void> {
-    const { local } = this.stores;
+    const { local, remote } = this.stores;
     if (local === undefined) return;
     const listed = await this.#dropMissing("local", local);
-    await this.#addListed(
-      local,
-      listed.filter(({ name }) => this.set.unreadable.has(`${local.location}/${name}`)),
-      true,
-    );
+    // Only one of several concurrent checks may add it.
+    const isRestored = ({ name }: Listed): boolean =>
+      this.set.unreadable.has(`${local.location}/${name}`) || (remote === undefined && this.#lost.delete(name));
+    await this.#addListed(local, listed.filter(isRestored), true);
   }
 
   /** Adds a segment that has been written to the local store. */
@@ -347,6 +359,9 @@ export class SegmentArchive {
     const names = new Set(listed.map(({ name }) => name));
     const missing = before.filter((segment) => !names.has(segment.name) && segment[side] !== undefined);
     const lost = missing.filter(({ local, remote }) => local === undefined || remote === undefined);
+    const current = new Set(lost.length === 0 ? [] : this.set.segments);
+    // The others have expired or were merged during the listing.
+    for (const segment of lost) if (current.has(segment)) this.#lost.add(segment.name);
     this.#remove(lost);
     for (const segment of missing) if (!lost.includes(segment)) segment[side] = undefined;
     if (missing.length > 0) this.#onRemoved();
@@ -376,6 +391,7 @@ export class SegmentArchive {
         };
         const isNamedAlike = typeof footer === "object" && footer.first === first && footer.last === last;
         this.set.unreadable.delete(location);
+        this.#lost.delete(object.name);
         if (this.#isObsolete(listedObject)) {
           if ((isNamedAlike || footer === "archived") && cleansUp)
             this.#discard(copies, this.#successorOf(listedObject));

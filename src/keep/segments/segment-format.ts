@@ -105,6 +105,8 @@ export interface Stream {
   readonly withdrawn?: "replaced" | "forgotten" | undefined;
   /** The path under which its frames were copied, before its file replaced a log that is `off`. */
   readonly copiedAs?: string | undefined;
+  /** Its file was stored under this path, with records that were forgotten in its log, until the Unix time of the rename. */
+  readonly erasedCopy?: { readonly path: string; readonly atMs: number } | undefined;
 }
 
 /** The place and the times of some lines, without anything of their text. */

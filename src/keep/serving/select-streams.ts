@@ -13,7 +13,7 @@ import type { KeptStream, SegmentSet } from "../segments/segment-set.js";
 import type { StreamPack } from "../segments/stream-pack.js";
 import { coverageOf } from "../segments/stream-ranges.js";
 import type { StreamTable } from "../streams/stream-table.js";
-import { temporaryCopyText } from "../temporary-copies.js";
+import { temporaryCopyOf, temporaryCopyText } from "../temporary-copies.js";
 import { mayBeInRange, type NamedStream, overlaps, SEGMENT_PROBLEMS } from "./describe-kept.js";
 import { DistinctRanges, type ReadStream } from "./distinct-ranges.js";
 import type { FileSnapshot } from "./file-snapshot.js";
@@ -200,9 +200,12 @@ export function selectStreams(
       ? [{ kept, path, ranges: [{ start: 0, end: bytes }] }]
       : [];
   });
-  const temporaryCopies = [...held, ...served].flatMap(({ stream: { id, log, copiedAs } }) => {
-    if (copiedAs === undefined || !set.streams.get(id)?.frames.length) return [];
-    return temporaryCopyText({ log, temporary: filter.excludes(copiedAs) ? undefined : copiedAs, hasForgotten: false });
+  const temporaryCopies = [...held, ...served].flatMap(({ stream }) => {
+    if ((stream.copiedAs ?? stream.erasedCopy) === undefined) return [];
+    const hasFrames = Boolean(set.streams.get(stream.id)?.frames.length);
+    const copy = temporaryCopyOf(stream, hasFrames, set.segments.at(-1)?.endMs ?? 0);
+    if (copy === undefined) return [];
+    return temporaryCopyText(filter.excludes(copy.temporary) ? { ...copy, temporary: undefined } : copy);
   });
   return {
     streams: [...served.map((one) => ({ kept: one.kept, path: one.path, ranges: distinct.rangesOf(one) })), ...decoded],

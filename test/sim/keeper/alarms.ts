@@ -21,6 +21,7 @@ export const NOTES = {
   rerun: "was replaced by similar text",
   damaged: "cannot be decoded",
   temporary: "is off in --keep, but",
+  erased: "has forgotten records, and a new version",
   uncompared: "is still being compared",
 } as const;
 

@@ -60,6 +60,7 @@ export class Draft {
     return this.#versions.flatMap(([old, line]) => {
       const { fate, team, draftPaths = [] } = old;
       if (line !== old.line) old.fate = "erased";
+      if (fate === "forgotten") this.#ledger.alarms.allowNote(team, "erased");
       if (line === undefined) return [];
       const entry = line === old.line ? old : record(line);
       if (fate !== "safe" && fate !== "exposed") entry.fate = fate;

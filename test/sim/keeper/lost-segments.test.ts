@@ -1,6 +1,7 @@
 /** Another program deletes or damages segments. Results and `logmr doctor` must report that. */
 
-import { expect, test } from "vitest";
+import { setImmediate } from "node:timers/promises";
+import { expect, test, vi } from "vitest";
 import { DAY_MS } from "../../../src/base/time-units.js";
 import { keeperProblems, unmatchedGlobs } from "../../../src/client/doctor/keeper-problems.js";
 import type { GlobRule } from "../../../src/keep/glob-rules.js";
@@ -72,4 +73,30 @@ test("Doctor reports a glob that is off only if it matches no log", async () => 
   const { keeper } = await keeping(["a/secret.log"], false, globs);
   const problems = unmatchedGlobs("s", [await keeperHealth(keeper, "all")]);
   expect(problems.map(({ summary }) => summary)).toEqual(["--keep 's:secret' matches no log."]);
+});
+
+test.each([false, true])(
+  "Doctor finds a deleted segment again once it is restored (in a bucket: %s)",
+  async (hasBucket) => {
+    const node = await keeping(["a/1.log", "a/2.log", "a/3.log"], hasBucket);
+    const [name, objects] = [segmentOf(node, "a/2.log"), node.objects[hasBucket ? "remote" : "local"]];
+    const bytes = objects.get(name);
+    for (const store of [node.objects.local, node.objects.remote]) store.delete(name);
+    expect(await problemsOf(node)).toEqual(["segment-missing"]);
+    objects.set(name, bytes);
+    expect(await problemsOf(node)).toEqual([]);
+    await pass(node, DELAY_MS);
+    expect([node.keeper.options.archive.hasSecondWriter, node.failures]).toEqual([false, []]);
+    expect((await node.list("a")(node.keeper)).rows).toHaveLength(3);
+  },
+);
+
+test("Calls of doctor share one listing of a slow bucket", async () => {
+  const node = await keeping(["a/1.log"], true);
+  const { remote } = node.keeper.options.archive.stores;
+  const list = remote.list.bind(remote);
+  const slow = vi.spyOn(remote, "list").mockImplementation((...given) => setImmediate().then(() => list(...given)));
+  const reports = [1, 2, 3].map(() => problemsOf(node));
+  expect(await Promise.all(reports)).toEqual([[], [], []]);
+  expect(slow).toHaveBeenCalledTimes(1);
 });

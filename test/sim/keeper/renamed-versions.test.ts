@@ -192,3 +192,71 @@ test("Nothing is stored of a temporary file that replaces a log that is off befo
   await node.run(10 * DELAY_MS);
   expect(await node.standIn()).toMatchObject({ rows: [], notes: [] });
 });
+
+test.each(["a/app.log.1", "a/app.log-20260302"].flatMap((path) => [true, false].map((isTimed) => ({ path, isTimed }))))(
+  "An edit of $path through its name and a process ID counts once (timed: $isTimed)",
+  async ({ path, isTimed }) => {
+    const old = linesOf(0, 100, "paid", isTimed);
+    const node = await keeping({ [path]: old });
+    expect(await node.forget(node.keeper, new Set([old[50]]))).toEqual([]);
+    node.disk.write(`${path}.4711`, 0, textOf(old.toSpliced(5, 1)));
+    await node.run(10 * DELAY_MS);
+    node.disk.rename(`${path}.4711`, path);
+    await node.run(10 * DELAY_MS);
+    expect(sorted(await node.standIn())).toEqual(old.toSpliced(50, 1).toSpliced(5, 1).sort());
+  },
+);
+
+test.each([0, 60_000])("An attempt at an edit that was removed %d ms before the next is erased", async (pauseMs) => {
+  const [old, unrelated] = [linesOf(0, 100, "paid"), linesOf(200, 220, "shipped")];
+  const node = await keeping({ [LOG]: old });
+  expect(await node.forget(node.keeper, new Set([old[50]]))).toEqual([]);
+  for (const lines of [unrelated, old.toSpliced(7, 1)]) {
+    node.disk.write("a/tmp", 0, textOf(lines));
+    await node.run(10 * DELAY_MS);
+    node.disk.remove("a/tmp");
+    await node.run(pauseMs);
+  }
+  node.disk.write("a/tmp", 0, textOf(old.toSpliced(5, 1)));
+  await node.run(10 * DELAY_MS);
+  node.disk.rename("a/tmp", LOG);
+  await node.run(10 * DELAY_MS);
+  expect(sorted(await node.standIn())).toEqual([...old.toSpliced(50, 1).toSpliced(5, 1), ...unrelated].sort());
+  expect([...(await node.storedTexts()).values()].join("")).not.toContain(old[50]);
+});
+
+test("A note names the temporary file that had forgotten records, for a day", async () => {
+  const old = linesOf(0, 100, "paid");
+  const node = await keeping({ [LOG]: old });
+  expect(await node.forget(node.keeper, new Set([old[50]]))).toEqual([]);
+  node.disk.write("a/tmp", 0, textOf(old.toSpliced(5, 1)));
+  await node.run(10 * DELAY_MS);
+  node.disk.rename("a/tmp", LOG);
+  await node.run(10 * DELAY_MS);
+  const notes = async () => [(await node.list("a")(node.keeper)).notes, (await node.standIn()).notes];
+  const named = [expect.stringContaining('copied under the temporary name "a/tmp"')];
+  expect(await notes()).toEqual([named, named]);
+  node.nowMs += DAY_MS;
+  await node.run(100 * DELAY_MS);
+  expect(await notes()).toEqual([[], []]);
+});
+
+test.each([0, 8_000].flatMap((lingerMs) => [true, false].map((isForgotten) => ({ lingerMs, isForgotten }))))(
+  "A copy that is written over its log and removed after $lingerMs ms counts once (forgotten line: $isForgotten)",
+  async ({ lingerMs, isForgotten }) => {
+    const old = linesOf(0, 100, "paid");
+    const next = old.toSpliced(5, 1);
+    const node = await keeping({ [LOG]: old });
+    if (isForgotten) expect(await node.forget(node.keeper, new Set([old[50]]))).toEqual([]);
+    node.disk.write("a/tmp", 0, textOf(next));
+    await node.run(10 * DELAY_MS);
+    node.disk.truncate(LOG, 0);
+    node.disk.write(LOG, 0, textOf(next));
+    await node.run(lingerMs);
+    node.disk.remove("a/tmp");
+    await node.run(10 * DELAY_MS);
+    expect(sorted(await node.standIn())).toEqual(next.filter((line) => !isForgotten || line !== old[50]).sort());
+    expect([...(await node.storedTexts()).values()].join("").includes(old[50])).toBe(!isForgotten);
+    expect(node.failures).toEqual([]);
+  },
+);
