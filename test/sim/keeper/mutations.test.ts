@@ -46,7 +46,7 @@ const RULES: readonly (readonly [rule: string, file: string, expression: string,
   ["a postponed comparison ends", "reviews", "!isReady", "true"],
   ["a file that replaces a log takes it over", "takeovers", "old.log === first", "true"],
   ["the copy of a temporary file is erased", "withdrawn-text", "kept.allFrames.size > 0", "false"],
-  ["a copy of a log that is off has a note", "select-streams", "copiedAs === undefined", "true"],
+  ["a copy of a log that is off has a note", "temporary-copies", "copiedAs !== undefined && hasFrames", "false"],
   ["a file that was kept again is reconciled", "source-copier", "!isGone && !files.has(id)", "false"],
 ];
 
