@@ -2,7 +2,6 @@
 
 import { assert } from "../base/assert.js";
 import type { BundledFile } from "../job/bundled-files.js";
-import { CONTRADICTIONS } from "../job/contradictions.js";
 import { type Finding, fromClauseFinding, isContradiction } from "../job/findings.js";
 import { formatWithin, segmentsOf } from "../job/format-segments.js";
 import type { FilePod } from "../job/pods.js";
@@ -24,6 +23,7 @@ import type { UnparsedLine } from "./operators/first-unparsed.js";
 import { LineReader } from "./operators/line-reader.js";
 import { type LineRange, LineSplitter } from "./operators/line-splitter.js";
 import { readFully } from "./operators/read-fully.js";
+import { affectsPlan } from "./operators/sample-checks.js";
 import { inputEnded } from "./operators/scan-error.js";
 import { SmallFiles } from "./operators/small-files.js";
 import { noFailures } from "./operators/step.js";
@@ -328,11 +328,9 @@ export class RangeScanner {
 
   /** The sides of a join may have columns of the same name, and a finding must widen only one of them. */
   #attributed(all: readonly Finding[], range: VertexRange): readonly Finding[] {
-    const { input, withUnparsed } = (all.length > 0 && this.#readersOf(range)[0]?.plan) || {};
-    // A search reads the canonical columns to show them, and has notes of its own.
-    const findings = all.filter(
-      (one) => withUnparsed !== true || !isContradiction(one) || one.field === CONTRADICTIONS.encoding.field,
-    );
+    const plans = all.length === 0 ? [] : this.#readersOf(range).map(({ plan }) => plan);
+    const input = plans[0]?.input;
+    const findings = all.filter((one) => !isContradiction(one) || plans.some((plan) => affectsPlan(plan, one)));
     return input?.files === undefined ? findings : findings.map((finding) => fromClauseFinding(finding, input.from));
   }
 }

@@ -9,6 +9,7 @@ import { type Note, type NoteCode, noteOf } from "./note.js";
 export const CONTRADICTIONS = {
   time: { field: "an unread time", tokenClass },
   end: { field: "an unread end of a time", tokenClass },
+  zone: { field: "an unread zone", tokenClass },
   level: { field: "an unread level", tokenClass },
   start: { field: "an appended record", tokenClass },
   encoding: { field: "another encoding", tokenClass },
@@ -30,6 +31,10 @@ const WORDING: Readonly<Record<Contradiction, readonly [(logs: string) => string
     (logs) =>
       `_time is wrong for some records in ${logs} whose timestamp ends with PM or with a zone, unlike those sampled. ${DESCRIBE}`,
     "time-misread",
+  ],
+  zone: [
+    (logs) =>
+      `_time may be wrong for some records in ${logs} whose time zone is in a key of its own, such as tz. Such a key applies only if most sampled records have it. To apply it, query those records in a file of their own.`,
   ],
   level: [
     (logs) =>

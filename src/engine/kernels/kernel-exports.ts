@@ -217,6 +217,7 @@ export interface KernelExports {
   pickLevels(tokens: number, kinds: number, isInteger: number, cache: number, selection: number, from: number, count: number, out: number): number;
   findUnread(column: number, isLevel: number, spans: number, live: number, rows: number): number;
   findUnreadEnd(ends: number, region: number, regionBytes: number, spans: number, live: number, rows: number): number;
+  findLocalTime(time: number, kinds: number, spans: number, live: number, from: number, rows: number): number;
   findJoinedHeader(lines: number, records: number, rows: number): number;
   takePattern(lines: number, rows: number, dfa: number): number;
   takeMatch(lines: number, rows: number, dfa: number, isOptional: number, out: number): number;

@@ -6,8 +6,9 @@
 
 import { type FilePod, isPodField, podValue } from "../../job/pods.js";
 import type { Batch, Column } from "../batches/batch.js";
-import { RECORD_OFFSET, RECORD_ZONE, withCanonicalFields } from "../formats/canonical/canonical-fields.js";
-import { recordOperationOf } from "../formats/canonical/sampled-keys.js";
+import { RECORD_OFFSET, RECORD_TIME, RECORD_ZONE, withCanonicalFields } from "../formats/canonical/canonical-fields.js";
+import { readsSingleQuotes, recordOperationOf } from "../formats/canonical/sampled-keys.js";
+import { unreadZoneKeysOf } from "../formats/canonical/zone-keys.js";
 import { fieldOf } from "../formats/definitions/formats.js";
 import { isRequired, neededNames, neededOptional, outputsOf } from "../formats/model/field-dependencies.js";
 import { type Format, mayBeEmpty } from "../formats/model/format.js";
@@ -18,7 +19,7 @@ import type { ValueType } from "../plan.js";
 import { inLogZone } from "../time/log-zone.js";
 import { cleanColumn, cleanLinesStep } from "./cleanup-steps.js";
 import { derivationStep, requireStep } from "./derivation-steps.js";
-import { FieldContext } from "./field-context.js";
+import { FieldContext, type KeySlot } from "./field-context.js";
 import { fuseOperations } from "./fused-operations.js";
 import { emptyStep, operationSteps } from "./operation-steps.js";
 import type { ScanFailures, Step } from "./step.js";
@@ -62,12 +63,13 @@ export class FieldColumns {
     const picks = format.derivations.flatMap((step) =>
       step.kind === "pick" && needed.has(step.field) ? step.sources : [],
     );
-    const keys = new Set(picks.flatMap(keysOf));
+    const keys = new Set([...picks.flatMap(keysOf), ...(needed.has(RECORD_TIME) ? unreadZoneKeysOf(format) : [])]);
     const picked = {
       operation: recordOperationOf(format),
       keys,
       spelled: new Set(picks.flatMap((one) => ("key" in one && one.inAnySpelling ? normalizedName(one.key) : []))),
       isMixed: format.others?.columns.test("_time") === true || format.timedLines !== undefined,
+      readsSingleQuotes: readsSingleQuotes(format),
     };
     this.#context = new FieldContext(batch, needed, ignored, picked);
     this.offset = needed.has(RECORD_OFFSET) ? this.#context.newColumn(RECORD_OFFSET, "i64") : undefined;
@@ -105,6 +107,11 @@ export class FieldColumns {
   /** Returns a field's column, or undefined if the format lacks the field. */
   find(name: string): Column | undefined {
     return this.#context.columns.get(this.#resolveName(name));
+  }
+
+  /** Returns the tokens of a key that a pick or a check reads. */
+  slotOf(key: string): KeySlot | undefined {
+    return this.#context.keySlots.get(key);
   }
 
   isUniform(name: string): boolean {

@@ -28,6 +28,8 @@ export interface PickedKeys {
   readonly spelled: ReadonlySet<string>;
   /** Whether other formats or inherited times write to the results of picks, which then need columns of their own. */
   readonly isMixed: boolean;
+  /** See `readsSingleQuotes` in formats/canonical/sampled-keys.ts. */
+  readonly readsSingleQuotes: boolean;
 }
 
 export class FieldContext {

@@ -2,14 +2,23 @@
 
 import type { Batch, Column } from "../batches/batch.js";
 import { timeOfText } from "../formats/canonical/times.js";
+import { fillTemplate } from "../formats/interpreter/fill-template.js";
 import { textOfToken } from "../formats/interpreter/values.js";
 import { levelOfText } from "../formats/model/levels.js";
-import { type KeySource, keysOf, normalizedName, type PickDerivation, type Source } from "../formats/model/pick.js";
+import {
+  type KeySource,
+  keysOf,
+  normalizedName,
+  type PickDerivation,
+  RECORD_TEXT,
+  type Source,
+} from "../formats/model/pick.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { VECTOR } from "../kernels/layout.js";
 import { conversionStep, type Tokens } from "./conversion-step.js";
 import type { FieldContext, KeySlot } from "./field-context.js";
 import { LevelCache, levelSpan } from "./level-cache.js";
+import type { ScratchBuffer } from "./scratch-buffer.js";
 import type { Step } from "./step.js";
 
 /** Token kinds. Keep in sync with assembly/records.ts. */
@@ -23,6 +32,8 @@ interface Target {
   readonly marks: Address;
   /** The rows that the current source may fill. */
   readonly selection: Address;
+  /** The rows of the current batch whose message is a template. */
+  readonly templateRows: number[];
 }
 
 export function pickStep(context: FieldContext, { as, sources, field }: PickDerivation): Step {
@@ -38,7 +49,8 @@ export function pickStep(context: FieldContext, { as, sources, field }: PickDeri
   }
   const out = { ...batch.newColumn(as === "time" ? "timestamp" : "string"), isInterned: as === "level" };
   context.columns.set(field, out);
-  const target = {
+  const target: Target = {
+    templateRows: [],
     out,
     marks: context.allocateKinds(),
     selection: batch.shared("pending rows", () => batch.newList()),
@@ -117,10 +129,16 @@ function attemptOf(
   const input = slots[0] ?? { tokens: context.columnOf("field" in source ? source.field : ""), kinds: 0, isCsv: false };
   const { tokens, kinds } = input;
   if (tokens.type === "timestamp" || (as === "message" && isLast && "field" in source)) return copy(tokens);
-  if (as === "text" || as === "message") {
-    return (rows) => call.pickTexts(tokens.vector, kinds, selection, pending(rows), out.vector, marks);
-  }
   const rowAt = (position: number): number => batch.kernels.memory.view.getUint32(selection + position * 4, true);
+  if (as === "text" || as === "message") {
+    const isTemplate = "key" in source && source.isTemplate === true;
+    return (rows) => {
+      const count = pending(rows);
+      call.pickTexts(tokens.vector, kinds, selection, count, out.vector, marks);
+      for (let at = 0; isTemplate && at < count; at += 1)
+        if (batch.kernels.memory.bytes[marks + rowAt(at)] !== ABSENT) target.templateRows.push(rowAt(at));
+    };
+  }
   if (as === "time") {
     const pickTimes = (rows: number): void => {
       const left = call.pickTimes(tokens.vector, kinds, selection, pending(rows), out.vector, marks);
@@ -151,7 +169,7 @@ function attemptOf(
 }
 
 /** Returns the step that runs after all sources. */
-function finishStep(context: FieldContext, as: PickDerivation["as"], { out, marks }: Target): Step {
+function finishStep(context: FieldContext, as: PickDerivation["as"], { out, marks, templateRows }: Target): Step {
   const { call } = context.batch.kernels;
   if (as === "level") return () => undefined;
   if (as === "time") {
@@ -162,15 +180,33 @@ function finishStep(context: FieldContext, as: PickDerivation["as"], { out, mark
   const [slot] = context.keySlots.values();
   const tokens = { tokens: out, kinds: marks, isCsv: slot?.isCsv ?? false };
   const decode = conversionStep(context, tokens, { type: "string", hasByteArrays: as === "message" }, out);
-  const buffer = context.newBuffer();
+  const [buffer, filled] = [context.newBuffer(), context.newBuffer()];
   return (rows) => {
     if (slot !== undefined) decode(rows, 0);
     if (as === "message") call.stripColors(out.vector, buffer.take(Number(call.stringBytes(out.vector, rows))), rows);
+    if (templateRows.length > 0) fillTemplates(context, out, templateRows.splice(0), filled);
   };
 }
 
+/** Replaces the templates in some rows of `out` with their messages. */
+function fillTemplates(context: FieldContext, out: Column, rows: readonly number[], buffer: ScratchBuffer): void {
+  const { batch } = context;
+  const textAt = (tokens: Column, row: number): string => tokenAt(batch, { tokens, kinds: 0, isCsv: false }, row).text;
+  const records = context.columnOf(RECORD_TEXT);
+  const messages = rows.flatMap((row) => {
+    const text = fillTemplate(textAt(out, row), textAt(records, row));
+    return text === null ? [] : { row, text };
+  });
+  let address = buffer.take(messages.reduce((sum, { text }) => sum + text.length, 0));
+  const memory = Buffer.from(batch.kernels.memory.bytes.buffer);
+  for (const { row, text } of messages) {
+    setValue(batch, out, row, BigInt(address) | (BigInt(text.length) << 32n));
+    address += memory.write(text, address, text.length, "latin1");
+  }
+}
+
 /** Returns the bytes of a row's token, and its text as Latin-1. The token of an integer is its eight bytes. */
-function tokenAt(batch: Batch, { tokens, kinds, isCsv }: Tokens, row: number): { bytes: Buffer; text: string } {
+export function tokenAt(batch: Batch, { tokens, kinds, isCsv }: Tokens, row: number): { bytes: Buffer; text: string } {
   const { view, bytes: memory } = batch.kernels.memory;
   const cell =
     view.getUint32(tokens.vector + VECTOR.values, true) + row * view.getUint32(tokens.vector + VECTOR.stride, true);

@@ -209,5 +209,6 @@ function storeProgram(
     usedCount,
     graph,
     trie,
+    Number(context.picked.readsSingleQuotes),
   ]);
 }

@@ -1,13 +1,20 @@
 /** Checks in every row what detection decided from a sample, and reports a contradiction as a finding. See job/contradictions.ts. */
 
 import { CONTRADICTIONS, type Contradiction } from "../../job/contradictions.js";
-import type { Batch } from "../batches/batch.js";
+import type { Finding } from "../../job/findings.js";
+import type { Batch, Column } from "../batches/batch.js";
 import { canonicalValue, isTimeCanonical, RECORD_TIME } from "../formats/canonical/canonical-fields.js";
+import { unreadZoneKeysOf } from "../formats/canonical/zone-keys.js";
+import { zoneOfText } from "../formats/interpreter/host-derivations.js";
 import { RULES } from "../formats/lines/record-shapes.js";
 import type { Format } from "../formats/model/format.js";
+import type { Address } from "../kernels/kernel-exports.js";
 import { LINE_BYTES } from "../kernels/layout.js";
 import type { MapPlan } from "../plan.js";
+import { fieldsOfMap } from "./expressions.js";
 import type { FieldColumns } from "./field-columns.js";
+import type { KeySlot } from "./field-context.js";
+import { tokenAt } from "./pick-steps.js";
 import type { ScanFailures, Step } from "./step.js";
 
 /** Whether scans check the rows of a format. An access log needs a time and a status to parse. */
@@ -32,6 +39,23 @@ function unreadEndsOf({ derivations, zone, others, joins }: Format): number {
   return region | (lacks("%p") ? ENDS.meridiem : 0) | (lacks("%Z") && zone === undefined ? ENDS.abbreviation : 0);
 }
 
+/** Returns the first row whose time has no zone, although `slot` has another one than the format's. Otherwise returns `rows`. */
+function findUnreadZone(
+  batch: Batch,
+  format: Format,
+  time: Column,
+  slot: KeySlot,
+  spans: Address,
+  rows: number,
+): number {
+  const find = (from: number): number =>
+    batch.kernels.call.findLocalTime(time.vector, slot.kinds, spans, batch.live, from, rows);
+  const assumed = format.zone?.rules ?? zoneOfText("UTC")?.rules;
+  let row = find(0);
+  while (row < rows && (zoneOfText(tokenAt(batch, slot, row).text)?.rules ?? assumed) === assumed) row = find(row + 1);
+  return row;
+}
+
 /** Adds the checks of the canonical columns that `fields` has to `parse`, which fills them. `format` includes those columns. */
 export function withSampleChecks(batch: Batch, format: Format, fields: FieldColumns, parse: Step): Step {
   if (!hasSampleChecks(format)) return parse;
@@ -46,6 +70,7 @@ export function withSampleChecks(batch: Batch, format: Format, fields: FieldColu
   const checksLevel = level !== undefined && hasSources(format, canonicalValue("_level"));
   const spans = checksTime || checksLevel ? batch.allocateSpans() : 0;
   const ends = checksTime ? unreadEndsOf(format) : 0;
+  const zoneSlots = checksTime ? unreadZoneKeysOf(format).flatMap((key) => fields.slotOf(key) ?? []) : [];
   const region = Buffer.from(format.zone?.name ?? "");
   const regionAddress = ends === 0 ? 0 : batch.storeBytes(region);
   const report = (kind: Contradiction, row: number, rows: number, { mismatches }: ScanFailures): void => {
@@ -60,8 +85,21 @@ export function withSampleChecks(batch: Batch, format: Format, fields: FieldColu
     if (checksTime) report("time", call.findUnread(time.vector, 0, spans, batch.live, rows), rows, failures);
     if (ends !== 0)
       report("end", call.findUnreadEnd(ends, regionAddress, region.length, spans, batch.live, rows), rows, failures);
+    for (const slot of zoneSlots) {
+      if (time === undefined || memory.bytes[slot.usedFlag] === 0) continue;
+      report("zone", findUnreadZone(batch, format, time, slot, spans, rows), rows, failures);
+    }
     if (checksLevel) report("level", call.findUnread(level.vector, 1, spans, batch.live, rows), rows, failures);
   };
+}
+
+/** A search reads the canonical columns of all its matches to show them, but misses a record only because of those that it tests. */
+export function affectsPlan(plan: MapPlan, { field }: Finding): boolean {
+  if (plan.withUnparsed !== true || field === CONTRADICTIONS.encoding.field) return true;
+  const tested = fieldsOfMap({ ...plan, keys: [], aggregates: [], also: [] });
+  const tests = (name: string): boolean => tested.has(name) || tested.has(canonicalValue(name));
+  if (field === CONTRADICTIONS.start.field) return tests("_level") || tests("_time");
+  return tests(field === CONTRADICTIONS.level.field ? "_level" : "_time");
 }
 
 /** Whether a plan has text that is not ASCII, which cannot match the same text in another encoding than UTF-8. */

@@ -15,18 +15,30 @@ const read = rangeReader(kernels, batch, { elements: format.elements }, (row, wo
 ]);
 
 const TIME = "2026-03-02T10:00:00Z";
+const QUOTED = `<event time="${TIME}" level="WARN"></event>`;
 const RECORDS: readonly ((name: string) => string)[] = [
   (name) => `<${name} time="${TIME}" level="INFO" message="a > b"/>`,
   (name) => `<${name} time='${TIME}'><message>ready</message></${name}>`,
   (name) => `<${name}>\n<time>${TIME}</time>\n\n<level>INFO</level>\r\n<data a="1"/><data a="2"/>\n</${name}>`,
   (name) => `<${name} time="${TIME}"><message><![CDATA[</${name}> <${name}>]]></message><!-- <a> --></${name}>`,
+  (name) => `<${name} time="${TIME}"><message><![CDATA[<a/>${QUOTED}\n${QUOTED}]]></message></${name}>`,
   (name) => `<${name} time="${TIME}" level="INFO"><${name}>a</${name}><${name}>b</${name}></${name}>`,
 ];
 
 const record = fc
   .tuple(fc.constantFrom(...RECORDS), fc.constantFrom("event", "event", "alert", "events"))
   .map(([write, name]) => write(name));
-const gap = fc.constantFrom("", "", "\n", "\r\n", "\n\n", "\n      ", "\n<!-- restart -->\n", " ");
+const gap = fc.constantFrom(
+  "",
+  "",
+  "\n",
+  "\r\n",
+  "\n\n",
+  "\n      ",
+  "\n<!-- restart -->\n",
+  `\n<!--\n${QUOTED}\n-->\n`,
+  " ",
+);
 const wrappers = fc.constantFrom(
   ["", ""],
   ['<?xml version="1.0"?>\n<log>', "</log>\n"],

@@ -4,6 +4,8 @@ import { utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
+import { searchLogs } from "../../../src/client/search/search-logs.js";
+import { parseSearch } from "../../../src/engine/front/search.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const directory = temporaryDirectory("outside");
@@ -14,12 +16,18 @@ const BYTES_BEFORE = 200_000;
 const MODIFIED = new Date("2026-03-02T12:00:00Z");
 const COLUMNS = "strftime(_time, '%m-%d %H:%M:%S.%g'), _level, _message";
 
-/** Strings are Latin-1. `record` must have the word `odd`. */
-async function read(usual: string, record: string, columns: string, where = "_raw LIKE '%odd%'") {
+/** Strings are Latin-1. Returns the path. */
+function write(usual: string, record: string): string {
   const filler = (bytes: number): string => `${usual}\n`.repeat(Math.ceil(bytes / (usual.length + 1)));
   const path = join(directory, "test.log");
   writeFileSync(path, `${filler(BYTES_BEFORE)}${record}\n${filler(BYTES_BEFORE / 2)}`, "latin1");
   utimesSync(path, MODIFIED, MODIFIED);
+  return path;
+}
+
+/** `record` must have the word `odd`. */
+async function read(usual: string, record: string, columns: string, where = "_raw LIKE '%odd%'") {
+  const path = write(usual, record);
   const { table, notes } = await runLocalQuery({ sql: `SELECT ${columns} WHERE ${where}`, files: [path], threads: 1 });
   const codes = [...notes.map(({ code }) => code), ...(table.counters.unparsed > 0 ? ["unparsed-lines"] : [])];
   return { rows: table.rows.map((row) => row.map(String).join("|")), codes };
@@ -27,6 +35,8 @@ async function read(usual: string, record: string, columns: string, where = "_ra
 
 const JSON_LINE = '{"time":"2026-03-02T10:00:00Z","level":"info","msg":"ready"}';
 const LOGFMT = "time=2026-03-02T10:00:00Z level=info msg=ready";
+const LOCAL_JSON = '{"time":"2026-03-02 10:00:00","level":"info","msg":"ready"}';
+const AUDIT = "type=SYSCALL msg=audit(1772445600.000:7): syscall=59 auid=0 exe=ls";
 const PLAIN = "web-1 | 2026-03-02 10:00:00 | INFO | ready";
 const XML = '<entry time="2026-03-02T10:00:00Z" level="INFO"><message>ready</message></entry>';
 const PYTHON = "2026-03-02 10:00:00,000 - shop - INFO - ready";
@@ -49,6 +59,13 @@ test.each([
   [JSON_LINE, '{"msg":"odd","remoteIp":"192.0.2.7"}', "_client, remoteIp", "192.0.2.7|192.0.2.7"],
   [LOGFMT, "msg=odd srcIP=192.0.2.7 User-Name=ada", "_client, _user", "192.0.2.7|ada"],
   ['{"status":200,"method":"GET","url":"/"}', '{"status":502,"RequestUri":"/odd?a"}', "path", "/odd"],
+  [LOGFMT, "time=2026-03-02T11:00:00Z level='error' msg='odd a=1 \\n'", "_level, msg", "error|odd a=1 \\n"],
+  [LOGFMT, "time=2026-03-02T11:00:00Z level=info msg='odd'", "msg", "odd"],
+  [LOGFMT, "time=2026-03-02T11:00:00Z level=info msg='odd", "msg", "'odd"],
+  [AUDIT, "type=USER_AUTH msg=audit(1772449200.000:8): auid=0 msg='op=odd exe=su res=failed'", "exe", "su"],
+  [JSON_LINE, '{"@t":"2026-03-02T11:00:00Z","@mt":"odd {N}","N":"a"}', "_message, _pattern", "odd a|odd {N}"],
+  [JSON_LINE, '{"MessageTemplate":"odd \\"{N}\\"","Properties":{"N":7}}', "_message", 'odd "7"'],
+  [JSON_LINE, '{"@t":"2026-03-02T11:00:00Z","@m":"odd {N}","@mt":"odd {M}","M":"{N}","N":1}', "_message", "odd {N}"],
   ['{"n":1}', '{"n":"odd"}', "n", "odd"],
   [
     '{"timestampSeconds":1772445600}',
@@ -69,6 +86,8 @@ test.each([
   ],
   ["an unknown key for its time", JSON_LINE, '{"created_at":"2026-03-02T11:00:00Z","level":"error","msg":"odd"}'],
   ["an unknown key for its level", JSON_LINE, '{"time":"2026-03-02T11:00:00Z","app_level":"error","msg":"odd"}'],
+  ["a key for its zone", LOCAL_JSON, '{"time":"2026-03-02 20:00:00","tz":"Asia/Tokyo","level":"info","msg":"odd"}'],
+  ["a zone in logfmt", LOGFMT, "time=2026-03-02T20:00:00 timezone=+09:00 level=info msg=odd"],
   ["a colored level", PLAIN, "web-1 | 2026-03-02 11:00:00 | \x1b[31mERROR\x1b[0m | odd"],
   ["a colored key", LOGFMT, "time=2026-03-02T11:00:00Z \x1b[31mlevel=error\x1b[0m msg=odd"],
   ["another start", PYTHON, "web-1 | 2026-03-02 11:00:00 | ERROR | odd"],
@@ -94,5 +113,35 @@ test.each([PLAIN, PYTHON, JSON_LINE, XML])(
     const record = usual.replace("ready", "\xee\xf8\xe8\xe1\xea\xe0");
     expect((await read(usual, record, "count(*)", "_raw LIKE '%ошибка%'")).codes).toContain("unlike-sample");
     expect((await read(usual, record, "count(*)")).codes).not.toContain("unlike-sample");
+  },
+);
+
+test.each([
+  [LOCAL_JSON, '{"time":"2026-03-02 11:00:00","tz":"UTC","level":"info","msg":"odd"}'],
+  [JSON_LINE, '{"time":"2026-03-02T11:00:00Z","timezone":"Asia/Tokyo","level":"info","msg":"odd"}'],
+  [JSON_LINE, '{"time":"2026-03-02T11:00:00.5-05:00","tz":"Asia/Tokyo","level":"info","msg":"odd"}'],
+  [JSON_LINE, '{"time":"2026-03-02T11:00:00Z","msg":"odd: several errors, eleven warnings, low level errors"}'],
+])("after %s, %s gets no note", async (usual, record) => {
+  expect((await read(usual, record, COLUMNS)).codes).toEqual([]);
+});
+
+const UNREAD_LEVEL = '{"time":"2026-03-02T11:00:00Z","app_level":"error","msg":"odd"}';
+const SINCE = { sinceMs: Date.parse("2026-03-02T11:30:00Z") };
+
+test.each([
+  ["level:error", {}, JSON_LINE, UNREAD_LEVEL, true],
+  ["level:error", {}, PYTHON, "web-1 | 2026-03-02 11:00:00 | ERROR | odd", true],
+  ["odd", SINCE, DOTTED, "02.03.2026 11:00:00 PM ERROR odd", true],
+  ["odd", {}, JSON_LINE, UNREAD_LEVEL, false],
+  ["odd", SINCE, JSON_LINE, UNREAD_LEVEL, false],
+  ["level:error", {}, DOTTED, "02.03.2026 11:00:00 PM ERROR odd", false],
+])(
+  "a search for %s in %j has a note only if it may miss a record: %s, %s",
+  async (text, range, usual, record, hasNote) => {
+    const request = { search: parseSearch(text), ...range };
+    const { notes } = await searchLogs({ inputs: [write(usual, record)], threads: 1 }, request, {
+      onRecords: () => undefined,
+    });
+    expect(notes.some(({ code }) => code === "unlike-sample")).toBe(hasNote);
   },
 );

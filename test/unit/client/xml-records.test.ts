@@ -55,3 +55,9 @@ test("a record without its end does not hide the next one", async () => {
   const { rows } = await query([entry(1), entry(2).slice(0, -20), entry(3)], "SELECT second(_time)");
   expect(rows).toEqual(["1", "2", "3"]);
 });
+
+test("a CDATA section without its end does not hide the next records", async () => {
+  const withData = (n: number): string => entry(n).replace(`step ${n}`, "<![CDATA[step]]>");
+  const lines = [entry(1), withData(2).split("]]>")[0] ?? "", entry(3), withData(4)];
+  expect((await query(lines, "SELECT second(_time)")).rows).toEqual(["1", "2", "3", "4"]);
+});

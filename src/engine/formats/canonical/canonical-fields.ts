@@ -6,6 +6,7 @@
  */
 
 import { getOrCreate } from "../../../base/get-or-create.js";
+import { corrected } from "../model/corrected-steps.js";
 import { type Derivation, type FieldSpec, type Format, fieldNamed } from "../model/format.js";
 import type { MessageDerivation } from "../model/message-derivations.js";
 import {
@@ -20,6 +21,8 @@ import {
   NESTED_LEVEL_KEYS,
   type PickDerivation,
   RECORD_TEXT,
+  type Source,
+  TEMPLATE_KEYS,
 } from "../model/pick.js";
 import { resolveField } from "../model/synonyms.js";
 import { withActorColumns } from "./actor-columns.js";
@@ -89,7 +92,8 @@ export function extendLike(format: Format, sampled: Format): Format {
   const texts = [...header.map(({ field }) => ({ field })), ...sources.message];
   const templateKey = templateKeyOf(sampled);
   // A template makes a better pattern than its message.
-  const message = templateKey === undefined ? canonicalValue("_message") : "message or template";
+  const message = operation?.kind === "json" ? "message or template" : canonicalValue("_message");
+  const messages = [...texts, { field: RECORD_TEXT }];
   const request = keys && requestFieldsOf(keys);
   const derivations: Derivation[] = [
     ...(request?.derivations ?? []),
@@ -103,13 +107,9 @@ export function extendLike(format: Format, sampled: Format): Format {
     ...levelInMessage(sources, keys?.roles.levelWithin),
     { kind: "pick", as: "time", sources: sources.time, field: RECORD_TIME },
     { kind: "pick", as: "level", sources: sources.level, field: canonicalValue("_level") },
-    {
-      kind: "pick",
-      as: "message",
-      sources: [...texts, { field: RECORD_TEXT }],
-      field: message,
-    },
+    { kind: "pick", as: "message", sources: messages, field: message },
     ...(templateKey === undefined ? [] : filledMessageOf(templateKey, message)),
+    ...(templateKey === undefined && operation?.kind === "json" ? [messageWithLaterTemplates(messages)] : []),
   ];
   derivations.push(patternOf(sampled, sources, request, message));
   const fields: FieldSpec[] = [];
@@ -157,6 +157,16 @@ const filledMessageOf = (templateKey: string, unfilled: string): readonly Deriva
   ...filledTemplateOf(templateKey),
   { kind: "either", from: FILLED_TEMPLATE, other: unfilled, field: canonicalValue("_message") },
 ];
+
+/** If the sample needs no templates, only the records whose message is one pay for filling it in. */
+function messageWithLaterTemplates(sources: readonly Source[]): Derivation {
+  const marked = sources.map((source) =>
+    "key" in source && TEMPLATE_KEYS.has(source.key)
+      ? corrected<Source>({ ...source, isTemplate: true }, [source])
+      : source,
+  );
+  return { kind: "pick", as: "message", sources: marked, field: canonicalValue("_message") };
+}
 
 /** The pattern of a request consists of its method and status. */
 function patternOf({ fields }: Format, { level }: Sources, keyed: RequestFields | undefined, from: string): Derivation {

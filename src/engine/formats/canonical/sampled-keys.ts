@@ -14,6 +14,11 @@ export function recordOperationOf({ required }: Format): RecordOperation | undef
   return last?.kind === "json" || last?.kind === "logfmt" || last?.kind === "csv" ? last : undefined;
 }
 
+/** Whether `key='two words'` is one value, even if the sample has none. In an audit record, such quotes enclose more pairs. */
+export function readsSingleQuotes({ required: [first], isPrevious }: Format): boolean {
+  return first?.kind === "logfmt" && isPrevious !== true && !new SampledKeys(first).isAudit;
+}
+
 /** The CSV exports of CloudWatch have the level only in the message. */
 function csvRoles(types: ReadonlyMap<string, GuessedType>): Roles {
   const [, message] = /^@?timestamp,(@?message)(?:,@?log(?:Stream|StreamName)?)*$/.exec([...types.keys()].join()) ?? [];

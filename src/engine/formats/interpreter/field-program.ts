@@ -4,6 +4,7 @@ import { getOrCreate } from "../../../base/get-or-create.js";
 import { compileLinePattern } from "../../regex/line-pattern.js";
 import { inLogZone } from "../../time/log-zone.js";
 import { withCanonicalFields } from "../canonical/canonical-fields.js";
+import { readsSingleQuotes } from "../canonical/sampled-keys.js";
 import { cleanText } from "../model/cleanup.js";
 import { isRequired, neededNames, neededOptional, outputsOf, recordFieldsOf } from "../model/field-dependencies.js";
 import {
@@ -47,8 +48,10 @@ class LineRun {
   #record: ParsedRecord | undefined;
 
   readonly #joined: Uint8Array | undefined;
+  readonly #readsSingleQuotes: boolean;
 
-  constructor(line: Uint8Array, needed: ReadonlySet<string>, joined: Uint8Array | undefined) {
+  constructor(line: Uint8Array, { needed, readsSingleQuotes }: Wanted, joined: Uint8Array | undefined) {
+    this.#readsSingleQuotes = readsSingleQuotes;
     this.#joined = joined;
     this.#text = latin1Of(line);
     this.#needed = needed;
@@ -156,7 +159,7 @@ class LineRun {
       operation.kind === "csv" &&
       [operation.header, ...(operation.others ?? [])].some((text) => latin1OfUtf8(text) === rest);
     if (this.isIgnoredLine) return false;
-    const record = parseRecord(operation, rest);
+    const record = parseRecord(operation, rest, this.#readsSingleQuotes);
     if (record === undefined) return false;
     this.#record = record;
     this.#cursor = this.#text.length;
@@ -178,6 +181,7 @@ interface Wanted {
   /** Number of optional operations needed. */
   readonly optional: number;
   readonly derivations: readonly Derivation[];
+  readonly readsSingleQuotes: boolean;
 }
 
 function wantedOf(format: Format, names: ReadonlySet<string>): Wanted {
@@ -187,7 +191,12 @@ function wantedOf(format: Format, names: ReadonlySet<string>): Wanted {
   const isWanted = (derivation: Derivation): boolean =>
     !isRequired(derivation) && outputsOf(derivation).some((name) => needed.has(name));
   const derivations = extended.derivations.filter(isWanted);
-  return { needed, optional: neededOptional(format, needed), derivations };
+  return {
+    needed,
+    optional: neededOptional(format, needed),
+    derivations,
+    readsSingleQuotes: readsSingleQuotes(format),
+  };
 }
 
 /** Callers pass the same set for many lines, often while they alternate between formats. */
@@ -258,7 +267,7 @@ function readCleanLine(
 ): ParsedLine | "ignored" | "unparsed" {
   if (line.length === 0 && mayBeEmpty(format)) return "ignored";
   const wanted = cachedWanted(format, names);
-  const run = new LineRun(line, wanted.needed, joined);
+  const run = new LineRun(line, wanted, joined);
   for (const operation of format.required) {
     if (!run.run(operation)) return run.isIgnoredLine ? "ignored" : "unparsed";
   }
@@ -283,7 +292,7 @@ export function failedStepOf(
   format: Format,
   line: Uint8Array,
 ): { readonly step: FieldOperation | Derivation; readonly rest: string } | undefined {
-  const run = new LineRun(cleanText(line, format.cleanup), neededNames(format, NO_NAMES), undefined);
+  const run = new LineRun(cleanText(line, format.cleanup), cachedWanted(format, NO_NAMES), undefined);
   for (const step of format.required) if (!run.run(step)) return { step, rest: run.rest };
   for (const step of format.derivations) if (isRequired(step) && !run.derive(step)) return { step, rest: run.rest };
   return undefined;

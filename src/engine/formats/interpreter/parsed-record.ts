@@ -18,7 +18,11 @@ export const latin1OfUtf8 = (text: string): string =>
   /[^ -~]/.test(text) ? Buffer.from(text).toString("latin1") : text;
 
 /** Returns undefined if the Latin-1 text is not a record. */
-export function parseRecord(operation: RecordOperation, text: string): ParsedRecord | undefined {
+export function parseRecord(
+  operation: RecordOperation,
+  text: string,
+  readsSingleQuotes: boolean,
+): ParsedRecord | undefined {
   if (operation.kind === "csv") {
     const { columns } = operation;
     const values = csvTokensOf(text, operation);
@@ -30,7 +34,7 @@ export function parseRecord(operation: RecordOperation, text: string): ParsedRec
       tokenOfSpelling: () => undefined,
     };
   }
-  const tokens = operation.kind === "json" ? jsonTokens(text) : logfmtTokens(text);
+  const tokens = operation.kind === "json" ? jsonTokens(text) : logfmtTokens(text, readsSingleQuotes);
   if (tokens === undefined) return undefined;
   const lastToken = (paths: readonly (readonly string[])[]): RecordToken | undefined => {
     const keys = paths.map((path) => pathKey(path.map(latin1OfUtf8))).filter((key) => tokens.has(key));

@@ -2,7 +2,8 @@
 
 import { timeOfText } from "../canonical/times.js";
 import { levelOfText, withoutColors } from "../model/levels.js";
-import { keysOf, type PickDerivation } from "../model/pick.js";
+import { keysOf, type PickDerivation, RECORD_TEXT } from "../model/pick.js";
+import { fillTemplate } from "./fill-template.js";
 import type { RecordToken } from "./records.js";
 import { bytesOfLatin1, type Converted, decodeByteArray, type FieldValue, textOfToken } from "./values.js";
 
@@ -39,7 +40,10 @@ export function pick({ as, sources }: PickDerivation, { values, tokenOf, isCsv }
     } else if (source === sources.at(-1) && as === "message" && "field" in source) {
       return found(messageOf(text));
     } else if (text !== "" && token.text !== "-" && !(token.kind === "nested" && text.startsWith("{"))) {
-      return found(as === "text" ? text : messageOf(token.kind === "nested" ? decodeByteArray(text) : text));
+      if (as === "text") return found(text);
+      const message = messageOf(token.kind === "nested" ? decodeByteArray(text) : text);
+      const record = "key" in source && source.isTemplate ? tokenOfValue(values.get(RECORD_TEXT) ?? null) : undefined;
+      return found((record && fillTemplate(message, record.text)) ?? message);
     }
   }
   return { value: null, isMalformed };

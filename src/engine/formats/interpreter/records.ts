@@ -178,8 +178,11 @@ export function jsonTokens(text: string): RecordTokens | undefined {
 
 const PAIR = /[ \t]*([^ \t="]+)(?:=(?:"((?:[^"\\]|\\[\s\S])*)"(?=[ \t]|$)|(?!")([^ \t]*)))?(?=[ \t]|$)/y;
 
+/** A backslash in single quotes is literal. */
+const SINGLE_QUOTED = /'((?:[^'\n]|(?<!=)'(?=[!-\xff]))*)'(?=[ \t]|$)/y;
+
 /** Returns the pairs of a logfmt line, or undefined if it is not logfmt. */
-export function logfmtTokens(line: string): RecordTokens | undefined {
+export function logfmtTokens(line: string, readsSingleQuotes = false): RecordTokens | undefined {
   const text = line.replace(/(?<![ \t])[ \t]+$/, "");
   const tokens = new Map<string, RecordToken>();
   let hasPair = false;
@@ -191,7 +194,12 @@ export function logfmtTokens(line: string): RecordTokens | undefined {
     const isPair = quoted !== undefined || bare !== undefined;
     if (!isPair && !hasPair) return undefined;
     hasPair = true;
-    if (quoted !== undefined) {
+    SINGLE_QUOTED.lastIndex = PAIR.lastIndex - (bare?.length ?? 0);
+    const literal = readsSingleQuotes && bare?.startsWith("'") ? SINGLE_QUOTED.exec(text)?.[1] : undefined;
+    if (literal !== undefined) {
+      tokens.set(pathKey([key]), { kind: "text", text: literal });
+      PAIR.lastIndex = SINGLE_QUOTED.lastIndex;
+    } else if (quoted !== undefined) {
       tokens.set(pathKey([key]), { kind: quoted.includes("\\") ? "escaped" : "text", text: quoted });
     } else {
       tokens.set(pathKey([key]), { kind: bare === undefined || bare === "" ? "nothing" : "bare", text: bare ?? "" });

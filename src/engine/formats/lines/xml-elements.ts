@@ -2,13 +2,14 @@
  * Divides XML into its records, wherever its line breaks are. Strings are Latin-1.
  *
  * A text is first cut into blocks at *anchors*, which a scan can find from any offset. An anchor is an element with a time
- * that starts a line or follows another element. It has the name that the format lists or, after {@link ANCHOR_GAP_BYTES}
+ * that starts a line or follows another element, outside CDATA and comments. It has the name that the format lists or, after {@link ANCHOR_GAP_BYTES}
  * without one of those, any name and a level or a message. Within a block, tags are matched, so a record can have any name.
  */
 
 import { BoundedMap } from "../../../base/bounded-map.js";
 import { getOrCreate } from "../../../base/get-or-create.js";
 import type { ElementRule } from "../model/format.js";
+import { XmlSections } from "./xml-sections.js";
 
 export const ANCHOR_GAP_BYTES = 256 * 1024;
 /** Whether a tag is an anchor depends on at most this many bytes before it, and after its start. */
@@ -58,6 +59,10 @@ export class XmlElements {
   /** A listed element without namesakes, comments or CDATA inside. */
   readonly #simpleRecord: RegExp | undefined;
   readonly #anyTag = /<[A-Za-z_]/g;
+  readonly #sections = [
+    new XmlSections("<![CDATA[", "]]>", ANCHOR_CONTEXT_BYTES),
+    new XmlSections("<!--", "-->", ANCHOR_CONTEXT_BYTES),
+  ];
   readonly #tagsByName = new BoundedMap<string, RegExp>(MAX_NAMES);
 
   constructor({ element, times, details }: ElementRule) {
@@ -90,7 +95,7 @@ export class XmlElements {
       const lineStart = lead.lastIndexOf("\n") + 1;
       const indentation = lineStart > 0 && lead.slice(lineStart).trim() === "" ? lead.length - lineStart : undefined;
       const isPlaced = (isListed ? indentation !== undefined : indentation === 0) || AFTER_ELEMENT.test(lead.trimEnd());
-      if (!isPlaced) continue;
+      if (!isPlaced || this.#isInSection(text, tag)) continue;
       const name = nameAt(text, tag) ?? "";
       const near = text.slice(tag, tag + ANCHOR_CONTEXT_BYTES);
       const own = near.slice(0, this.#ownLength(near, name));
@@ -98,6 +103,10 @@ export class XmlElements {
         return { tag, start: tag - (indentation ?? 0), isListed };
     }
     return undefined;
+  }
+
+  #isInSection(text: string, at: number): boolean {
+    return this.#sections.some((sections) => sections.has(text, at));
   }
 
   /** Returns how much of a text belongs to its first element, up to the next tag of that name. */

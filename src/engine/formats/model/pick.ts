@@ -32,6 +32,8 @@ export interface KeySource {
   readonly inAnySpelling?: true;
   /** For a time in whole seconds: the key of its fraction, as an integer with up to this many digits. */
   readonly fraction?: { readonly key: string; readonly digits: number };
+  /** The message is a Serilog template, to be filled in from {@link RECORD_TEXT}, which must be a source too. */
+  readonly isTemplate?: true;
   /** The source applies only to records that have a value for each of these keys. */
   readonly when?: readonly string[];
   readonly scale?: LevelScale;

@@ -2,6 +2,7 @@
 
 import { bitsOf, bitsOfEither } from "./bytes";
 import { BARE, ESCAPED, NESTED, NULL_VALUE, RecordProgram, setSlot, TEXT, BOOLEAN } from "./records";
+import { closingApostrophe } from "./single-quotes";
 
 // Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration.
 /** The quote and the backslash. */
@@ -22,6 +23,11 @@ export function takeLogfmtValue(start: usize, end: usize, program: RecordProgram
   if (start < end && load<u8>(start) == 0x22) {
     const after = takeString(start + 1, end, program, slot, row);
     return after == end || isWhitespace(load<u8>(after)) ? after : 0;
+  }
+  const close = program.readsSingleQuotes != 0 ? closingApostrophe(start, end) : 0;
+  if (close != 0 && (close + 1 == end || isWhitespace(load<u8>(close + 1)))) {
+    setSlot(program, slot, row, TEXT, start + 1, close);
+    return close + 1;
   }
   let at = start;
   for (let length: u32 = 32; length == 32 && at < end; at += length) {

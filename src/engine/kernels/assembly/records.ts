@@ -65,6 +65,8 @@ export class RecordProgram {
   graph: usize;
   /** The root of the trie in key-spellings.ts, or 0. */
   spellings: usize;
+  /** 1 if a logfmt value can be in single quotes. */
+  readsSingleQuotes: u32;
 }
 
 @inline

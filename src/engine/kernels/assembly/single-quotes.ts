@@ -23,7 +23,7 @@ function startsWithPair(start: usize, end: usize): bool {
 }
 
 /** Returns 0 unless the value is in single quotes. */
-function closingApostrophe(value: usize, end: usize): usize {
+export function closingApostrophe(value: usize, end: usize): usize {
   if (byteAt(value, end) != APOSTROPHE) return 0;
   for (let at = value + 1; byteAt(at, end) != NEWLINE; at++) {
     if (byteAt(at, end) != APOSTROPHE) continue;

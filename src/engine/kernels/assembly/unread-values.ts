@@ -1,7 +1,8 @@
 /** Finds rows whose text has something that their columns lack. Each kernel returns the first such row, or `rows`. */
 
 import { findNewline } from "./lines";
-import { isNull, isWordByte, lowBytes, Vector } from "./vector";
+import { ABSENT, NULL_VALUE } from "./records";
+import { i64At, isNull, isWordByte, lowBytes, Vector } from "./vector";
 import { offsetOfZone } from "./zone-names";
 
 const COLON: u8 = 0x3a;
@@ -50,12 +51,16 @@ function hasProblem(start: usize, end: usize): bool {
       while (next < at + 12 && load<u8>(next - 1) != 0x6d) next++; // m
     } else {
       const word = load<u32>(at - 2) | LOWERCASE;
-      if (at < start + 2 || (word != 0x6576656c && word != 0x65766573)) continue; // leve, seve
+      const isLevel = word == 0x6576656c && (load<u8>(at + 2) | 0x20) == 0x6c; // leve, l
+      if (at < start + 2 || !(isLevel || (word == 0x65766573 && (load<u32>(at + 2) | LOWERCASE) == 0x79746972))) continue; // seve, rity
       while (next < at + 12 && isWordByte(load<u8>(next))) next++;
     }
-    const gapEnd = next + 6;
-    while (next < gapEnd && !isWordByte(load<u8>(next))) next++;
-    if (isProblemAt(next, end)) return true;
+    // In a sentence, only spaces follow such a word.
+    let isValue = load<u8>(at) == ESCAPE;
+    for (const gapEnd = next + 6; next < gapEnd && !isWordByte(load<u8>(next)); next++) {
+      if (load<u8>(next) != 0x20) isValue = true;
+    }
+    if (isValue && isProblemAt(next, end)) return true;
   }
   return false;
 }
@@ -106,6 +111,28 @@ export function findUnreadEnd(ends: u32, region: usize, regionBytes: u32, spans:
   for (let row: u32 = 0; row < rows; row++) {
     const span = spans + (usize(row) << 3);
     if (load<u8>(live + row) != 0 && hasUnreadEnd(load<u32>(span), load<u32>(span, 4), ends, region, regionBytes)) return row;
+  }
+  return rows;
+}
+
+/** Whether the first timestamp of a line has no zone, and the minute of `micros`, so that it is the record's time. */
+function isLocalTime(start: usize, end: usize, micros: i64): bool {
+  let at = endOfClock(start, end);
+  if (at == 0 || (i64(load<u8>(at - 2)) * 10 + load<u8>(at - 1) - 11 * 0x30 - micros / 60000000) % 15 != 0) return false;
+  while (at < end && (isDigitAt(at) || load<u8>(at) == COLON || ((load<u8>(at) | 2) == 0x2e && isDigitAt(at + 1)))) at++; // , .
+  if (at < end && load<u8>(at) == 0x20) at++;
+  if (at >= end) return true;
+  const next = u32(load<u8>(at));
+  return next != 0x2b && next != 0x2d && next - 0x41 >= 26; // + - and uppercase letters
+}
+
+/** Finds a live row, starting at `from`, that has a token in `kinds` and a time without a zone. */
+export function findLocalTime(time: Vector, kinds: usize, spans: usize, live: usize, from: u32, rows: u32): u32 {
+  for (let row = from; row < rows; row++) {
+    const kind = u32(load<u8>(kinds + row));
+    if (kind == ABSENT || kind == NULL_VALUE || load<u8>(live + row) == 0 || isNull(time, row) != 0) continue;
+    const span = spans + (usize(row) << 3);
+    if (isLocalTime(load<u32>(span), load<u32>(span, 4), i64At(time, row))) return row;
   }
   return rows;
 }
