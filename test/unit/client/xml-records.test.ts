@@ -28,6 +28,7 @@ const LAYOUTS: Readonly<Record<string, (all: readonly number[]) => readonly stri
   "a wrapper with a time": (all) => [`<log created="${timeOf(0)}">`, ...all.map((n) => entry(n)), "</log>"],
   "a wrapper for every ten": (all) =>
     all.map((n) => `${n % 10 ? "" : "<batch>"}${entry(n)}${n % 10 === 9 ? "</batch>" : ""}`),
+  "records in comments": (all) => all.flatMap((n) => [entry(n), ...(n % 10 === 9 ? ["<!--", entry(0), "-->"] : [])]),
   "one line": (all) => [all.map((n) => entry(n)).join("")],
   "an export of Event Viewer": (all) => ['<?xml version="1.0"?>', `<Events>${all.map(windowsEvent).join("")}</Events>`],
   "one line after a declaration": (all) => ['<?xml version="1.0"?>', `<log>${all.map((n) => entry(n)).join("")}</log>`],

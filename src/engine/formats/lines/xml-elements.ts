@@ -172,6 +172,16 @@ export class XmlElements {
         isMarkup = markup !== undefined || at === block.length || endOfMatch(LINE_END, block, at) !== undefined;
         const lineEnd = isMarkup ? endOfMatch(LINE_END, block, markup ?? at) : block.indexOf("\n", at) + 1 || undefined;
         end = lineEnd ?? markup ?? block.length;
+        // The further lines of an ignored row would count as unparsed.
+        for (const line of isMarkup
+          ? block
+              .slice(start, end)
+              .split(/(?<=\n)/)
+              .slice(0, -1)
+          : []) {
+          pieces.push({ start, end: start + line.trimEnd().length, isMarkup });
+          start += line.length;
+        }
       }
       let last = end;
       while (last > start && (block[last - 1] === "\n" || block[last - 1] === "\r")) last -= 1;
