@@ -11,6 +11,7 @@ const FORMAT = `logfmt:${JSON.stringify(KEYS.map((key) => [key, "string"]))}`;
 
 const value = fc.oneof(
   fc.constantFrom("", "=info", "=", '="', '=""', '="a b"', '="\\""', '="\\', '="a"b', '=a"b', "=é", '"'),
+  fc.constantFrom("='", "=''", "='a'", "='a b'", "='a level=b'", "='it's'", "='\\'", "='a'b", "='\"'", "=a'", "=#a"),
   fc.nat(80).map((length) => `=${"x".repeat(length)}`),
   fc.nat(80).map((length) => `="${"y ".repeat(length)}"`),
 );
