@@ -1,9 +1,9 @@
 /** A cluster keeps answering while it has a node of 0.5.0. `LOGMR_RELEASED_0_5` names a built checkout of that release. */
 
-import { withNode } from "../../../src/client/remote/connect.js";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { withNode } from "../../../src/client/remote/connect.js";
 import { type NodeProcess, Processes, runClient } from "../../support/node-process.js";
 import { eventually } from "../../support/polling.js";
 import { nodeFile } from "../../support/spawn-node.js";
