@@ -34,13 +34,17 @@ export function startWarmUp(): void {
   if (BUNDLE_NAMES.every((name) => isReadable(codeCacheOf(name))) || !takeLock()) return;
   // V8 rejects a cache that was created under other flags.
   const { NODE_OPTIONS: _, ...env } = process.env;
-  spawn(process.execPath, [join(__dirname, "warm-up.js")], {
-    cwd: __dirname,
-    env,
-    detached: true,
-    windowsHide: true,
-    stdio: "ignore",
-  })
-    .on("error", () => undefined)
-    .unref();
+  try {
+    spawn(process.execPath, [join(__dirname, "warm-up.js")], {
+      cwd: __dirname,
+      env,
+      detached: true,
+      windowsHide: true,
+      stdio: "ignore",
+    })
+      .on("error", () => undefined)
+      .unref();
+  } catch {
+    // Some errors, such as a lack of memory, are thrown instead of emitted.
+  }
 }
