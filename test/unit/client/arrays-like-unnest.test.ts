@@ -127,3 +127,9 @@ test.each([
 ])("%s has the right values", async (sql, values) => {
   expect((await run(sql)).flat()).toEqual(values);
 });
+
+test("bool_and refuses the keys of different arrays", async () => {
+  await expect(run("SELECT bool_and(items.n > 0 AND items.flags)")).rejects.toThrow(
+    /one bool_and for each array/,
+  );
+});

@@ -85,6 +85,7 @@ export class PerElement {
       const members = mayIterate && isRoot ? this.#membersToIterate(node, start, bound, bind) : [];
       const applies = members.length > 0 && hasFeature(context, "perElement");
       const iteration = applies ? iterationOver(members, context.elementTypes) : undefined;
+      if (applies && iteration === undefined) this.#checkUnrelated(node, members);
       const result = iteration === undefined ? bound : this.#overElements(node, iteration, bind);
       if (result instanceof QueryError) throw result;
       for (const use of this.#uses.slice(start)) {
@@ -147,6 +148,16 @@ export class PerElement {
     if (this.#inMode("null", () => this.#attempt(bind)) instanceof QueryError) return [];
     const uses = this.#uses.slice(start);
     return uses.every(({ isTested }) => isTested) || uses.some(({ isMeasured }) => isMeasured) ? [] : members();
+  }
+
+  /** Refuses a `bool_and` over the keys of different arrays, whose conditions would each hold if any element passes. */
+  #checkUnrelated(node: SyntaxExpression, members: readonly Member[]): void {
+    const { sql, elementTypes } = this.#binder.context;
+    if (node.kind !== "and" || node.holdsFor !== "all" || elementTypes === undefined) return;
+    const several = members.filter((member) => iterationOver([member], elementTypes) !== undefined);
+    if (several.length === 0 || elementTypes.isPending) return;
+    const problem = "bool_and cannot pair the elements of different arrays; use one bool_and for each array, or unnest";
+    throw new QueryError("type-mismatch", sql, node.start, problem);
   }
 
   #overElements(node: SyntaxExpression, iteration: Iteration, bind: () => Expression): Expression {
