@@ -11,6 +11,7 @@ import { windowSql } from "../series/time-windows.js";
 import { isoOf } from "../series/timeline.js";
 import type { Finding, FirstRecord, Story } from "../series/why-model.js";
 import type { Selection } from "./count-values.js";
+import { MIN_OTHERS, SATURATED } from "./rank-values.js";
 
 /** Counts the records of each writer: before the window and in it, and by whether they match. */
 export const writersSql = ({ condition, window, baselineMs }: Selection, services: Services): string =>
@@ -43,8 +44,14 @@ export function storyOf(
   { chain, change, findings, writers }: Observations,
   services: Services,
 ): Story & Pick<Observations, "findings"> {
-  // A name that all machines share, such as `web`, does not set one failing service apart.
-  const isVague = chain.steps.length === 1 && chain.steps.every(({ service }) => services.isRoleOfAll(service));
+  // A name that all machines share, such as `web`, or that nearly all records have, does not set one failing service apart.
+  // But a few matches have no other finding.
+  const hasMany = countOf(writers, (one) => one.isInWindow && one.isMatch) >= MIN_OTHERS;
+  const others = writers.filter((one) => one.isInWindow && !one.isMatch);
+  const isOfAll = (service: string): boolean =>
+    services.isRoleOfAll(service) ||
+    (hasMany && countOf(others, (one) => one.service === service) > SATURATED * countOf(others, () => true));
+  const isVague = chain.steps.length === 1 && chain.steps.every(({ service }) => isOfAll(service));
   const hasSeveral = !isVague && writers.some(({ service }) => service !== writers[0]?.service);
   const { steps, evidence } = hasSeveral ? withChange(chain, change, services) : { ...chain, evidence: null };
   const origins = steps.slice(0, evidence === null ? 0 : 1).map((origin): Finding => {

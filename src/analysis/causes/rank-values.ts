@@ -14,13 +14,16 @@ export const MIN_GAP = 0.1;
 const MIN_ODDS_RATIO = 2.5;
 /** With fewer other records, or if this share of them has the value, the same time shows no contrast. */
 export const MIN_OTHERS = 10;
-const SATURATED = 0.9;
+export const SATURATED = 0.9;
 /** A value that nearly all records have counts only if it appeared at most this long before the window. */
 const RECENT_MS = 15 * MINUTE_MS;
 /** The weight of a value that only restates the failure, or that the matches have always had. */
 const MINOR_WEIGHT = 0.35;
 /** Of values that select the same records, the machine and a new value say the most. */
 const PREFERRED_WEIGHT = 1.1;
+/** If nearly all matches come from one client, it says more than the user or the path that it asked for. */
+const CLIENT_WEIGHT = 1.5;
+const CLIENT = /^(?:_client|rhost|(?:client|remote|source|src)[._]?(?:addr(?:ess)?|ip|host))$/i;
 /** A value that only failures have usually describes the failure, unless it names a release or an exception. */
 const INFORMATIVE = /version|release|build|commit|revision|image|^exception$/i;
 /** The number of a process or a connection explains little. */
@@ -111,6 +114,7 @@ function compare(counts: ValueCounts, comparison: Comparison): RankedValue | und
   if (isConstant && !INFORMATIVE.test(field) && !ADDRESS_FIELD.test(field)) return undefined;
   const isSymptom =
     !ADDRESS_FIELD.test(field) &&
+    !CLIENT.test(field) &&
     !INFORMATIVE.test(counts.dimension.field) &&
     sum(counts.others) === 0 &&
     (sum(counts.withField.others) > 0 || other[1] === 0);
@@ -118,9 +122,12 @@ function compare(counts: ValueCounts, comparison: Comparison): RankedValue | und
     matchesBefore[1] >= MIN_OTHERS &&
     shareOf(matchesBefore) > share - MIN_GAP &&
     !comparison.narrowedTo.includes(counts.value);
+  // Such a word is a part of the usual message.
+  if (isHabitual && field === "text") return undefined;
   const isMajor =
     !isSymptom && !isHabitual && !PROCESS.test(field) && !(field === "file" && /err(?:ors?)?$/.test(counts.value));
-  const weight = !isMajor ? MINOR_WEIGHT : (isNew && field !== "file") || field === "node" ? PREFERRED_WEIGHT : 1;
+  const usualWeight = (isNew && field !== "file") || field === "node" ? PREFERRED_WEIGHT : 1;
+  const weight = !isMajor ? MINOR_WEIGHT : CLIENT.test(field) && share >= SATURATED ? CLIENT_WEIGHT : usualWeight;
   // Of a method and a path that select the same records, the path says more.
   const tieBreak = /method$/i.test(field) ? 0.999 : 1;
   const score =

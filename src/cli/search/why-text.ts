@@ -138,7 +138,10 @@ function tableLines(
   const barWidth = isTTY === true && width < MIN_WIDTH_WITH_BARS ? 0 : BAR_WIDTH;
   const rows = [
     ...findings,
-    ...patterns.map((one) => ({ ...one, field: "pattern", value: one.pattern, baseline: "before" })),
+    // A pattern can become more frequent along with all others, and still explain nothing.
+    ...patterns
+      .filter(({ share, baselineShare }) => share > baselineShare)
+      .map((one) => ({ ...one, field: "pattern", value: one.pattern, baseline: "before" })),
   ];
   const cells = rows.map(({ field, value, share, baselineShare, baseline, firstSeen }) => {
     const note = [baseline === "before" ? "earlier" : "", firstSeen === null ? "" : `new at ${clock(firstSeen)}`];
