@@ -14,9 +14,12 @@ const union = (left: readonly string[] = [], right: readonly string[] = []): rea
 export function combinedStatus(earlier: Status, later: Status): Status {
   if (earlier.state === "COMPLETED") return later;
   if (later.state === "COMPLETED") return earlier;
-  const absentHolders = union(earlier.absentHolders, later.absentHolders);
+  // A node is listed once per source.
+  const [before = [], after = []] = [earlier.absentHolders, later.absentHolders];
+  const absentHolders = [...before, ...after.filter((name) => !before.includes(name))];
   return {
     ...(later.coverage <= earlier.coverage ? later : earlier),
+    ...(earlier.hasUnreadableInput === true || later.hasUnreadableInput === true ? { hasUnreadableInput: true } : {}),
     missing: union(earlier.missing, later.missing),
     ...(absentHolders.length > 0 && { absentHolders }),
   };

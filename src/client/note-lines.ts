@@ -16,15 +16,23 @@ const CODES = Object.keys(NOTE_IMPORTANCE) as readonly NoteCode[];
 export const rankNotes = (notes: readonly Note[]): readonly Note[] =>
   distinctNotes(notes).sort((left, right) => CODES.indexOf(left.code) - CODES.indexOf(right.code));
 
-/** With `isUnlimited`, every kind of guess gets its line, with advice. */
-export function noteLines(notes: readonly Note[], isUnlimited = false): NoteLines {
+/**
+ * How much is said about the way that logs were read. With `unlimited`, every kind of guess gets its line, with advice. `brief`
+ * is for commands that people point at a whole directory: of more than two kinds, only the first is shown.
+ */
+export type NotesLength = "brief" | "usual" | "unlimited";
+
+export function noteLines(notes: readonly Note[], length: NotesLength = "usual"): NoteLines {
   const ranked = rankNotes(notes).filter(({ code }) => NOTE_IMPORTANCE[code] !== "normal");
   const codes = [...new Set(ranked.map(({ code }) => code))];
-  const kept = codes.filter(isWorded).slice(0, isUnlimited ? undefined : MAX_LINES);
+  const [worded, isUnlimited] = [codes.filter(isWorded), length === "unlimited"];
+  const isCut = length === "brief" && worded.length > 2;
+  const kept = worded.slice(0, isUnlimited ? undefined : isCut ? 1 : MAX_LINES);
   const notesOf = (code: NoteCode): readonly Note[] => ranked.filter((note) => note.code === code);
   const merged = kept.map((code) => mergedLine(code, notesOf(code)));
   const linesIn = (style: Style): readonly string[] => merged.map((lineIn) => lineIn(style));
-  const fits = (lines: readonly string[]): boolean => isUnlimited || lines.join("").length <= MAX_CHARACTERS;
+  const fits = (lines: readonly string[]): boolean =>
+    isUnlimited || (!isCut && lines.join("").length <= MAX_CHARACTERS);
   const lines = (["whole", "short-names"] as const).map(linesIn).find(fits) ?? linesIn("no-advice");
   return {
     shown: codes.flatMap((code) => (isWorded(code) ? (lines[kept.indexOf(code)] ?? []) : noteTexts(notesOf(code)))),

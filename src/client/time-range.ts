@@ -5,12 +5,15 @@ import { DAY_MS } from "../base/time-units.js";
 import { exactMsOf } from "../base/unix-time.js";
 import { parseInterval, parseInZone, type TimeZone, timeZoneNamed } from "../engine/front/time.js";
 import { CommandError, EXIT } from "./exit-codes.js";
+import { isPastedWithoutZone, pastedTime } from "./pasted-time.js";
 import type { TimeRange } from "./query-client.js";
 
 export interface TimeFlags {
   readonly since?: string | undefined;
   readonly until?: string | undefined;
   readonly tz?: string | undefined;
+  /** The zone of the logs' timestamps that have none. */
+  readonly logTz?: string | undefined;
   /** Skips the parts of the files before `since`, assuming that they are in time order. */
   readonly seek?: boolean | undefined;
   /** The time from which `1h` counts back. The default is the current time. */
@@ -22,11 +25,17 @@ export function timesOf(flags: TimeFlags, logZone?: string, prefix = "--"): Time
   const { since, until, tz, nowMs = Date.now() } = flags;
   if (tz === "log" && logZone === undefined) throw zoneError(`${prefix}tz`, tz, "is not available here");
   const timeZone = tz === "log" ? logZone : zoneNameOf(tz, `${prefix}tz`);
-  const zone = timeZone === undefined ? undefined : timeZoneNamed(timeZone);
-  const sinceMs = since === undefined ? undefined : parseTime(since, nowMs, `${prefix}since`, zone);
-  const untilMs = until === undefined ? undefined : parseTime(until, nowMs, `${prefix}until`, zone, sinceMs);
+  const zoneOf = (text: string): TimeZone | undefined => zoneOfTime(text, timeZone, flags.logTz);
+  const sinceMs = since === undefined ? undefined : parseTime(since, nowMs, `${prefix}since`, zoneOf(since));
+  const untilMs = until === undefined ? undefined : parseTime(until, nowMs, `${prefix}until`, zoneOf(until), sinceMs);
   const seek = flags.seek === true && sinceMs !== undefined ? { sinceMs } : undefined;
   return definedOnly({ sinceMs, untilMs, timeZone, seek });
+}
+
+/** Returns the zone in which to parse a time. A timestamp that is copied from a log is in the zone of that log. */
+export function zoneOfTime(text: string, zone: string | undefined, logTz: string | undefined): TimeZone | undefined {
+  const name = logTz !== undefined && isPastedWithoutZone(text) ? zoneNameOf(logTz, "--log-tz") : zone;
+  return name === undefined ? undefined : timeZoneNamed(name);
 }
 
 const localZone = (): string => Intl.DateTimeFormat().resolvedOptions().timeZone;
@@ -70,13 +79,13 @@ function recentTime(
   return times[(times[latest] ?? 0) > afterMs ? latest : latest + 1];
 }
 
-/** Returns a note if a time such as `21:32` is read as UTC, although the user's clock or log is in another zone. */
-export function noteOnRecentTimes({
-  since,
-  until,
-  tz,
-  logTz,
-}: TimeFlags & { readonly logTz?: string }): readonly string[] {
+/** Returns a note if a time such as `21:32` may be read in another zone than that of the user's clock or log. */
+export function noteOnRecentTimes({ since, until, tz, logTz }: TimeFlags): readonly string[] {
+  const pasted = [since, until].find((text) => text !== undefined && isPastedWithoutZone(text));
+  if (pasted !== undefined && logTz === undefined && tz !== "log")
+    return [
+      `"${pasted}" is read ${tz === undefined ? "as UTC" : `in the zone ${tz}`}. If the log has another zone, pass it with --log-tz.`,
+    ];
   const time = [since, until].find((text) => text !== undefined && RECENT.test(text) && !/:.*[Z+-]/i.test(text));
   if (time === undefined || tz !== undefined || (logTz === undefined && new Date().getTimezoneOffset() === 0))
     return [];
@@ -93,7 +102,7 @@ function epochMs(text: string): number {
 }
 
 /**
- * Parses `2024-01-31T12:00:00Z`, `2024-01-31`, `21:32`, `yesterday`, epoch seconds, or an age such as `2d` or `now-1h`, into
+ * Parses `2024-01-31T12:00:00Z`, `2024-01-31`, `21:32`, `yesterday`, `Mar 27 13:06`, epoch seconds, or an age such as `2d` or `now-1h`, into
  * milliseconds since 1970 UTC, with microseconds as a fraction. A time without an offset is in `zone`, or in UTC. See {@link recentTime} for `afterMs`.
  * Throws a {@link CommandError} that names `flag`.
  */
@@ -101,7 +110,7 @@ export function parseTime(text: string, nowMs: number, flag: string, zone?: Time
   if (/^\d{9,12}(?:\.\d+)?$/.test(text)) return epochMs(text);
   const micros = parseInZone(withLeadingZeros(text), zone);
   if (micros !== undefined) return exactMsOf(micros);
-  const recent = recentTime(text, nowMs, zone, afterMs);
+  const recent = recentTime(text, nowMs, zone, afterMs) ?? pastedTime(text, nowMs, zone, afterMs);
   if (recent !== undefined) return recent;
   const span = /^now$/i.test(text) ? 0n : parseInterval(text.replace(/^now *[-+] *|^- *| ago$/gi, ""));
   // In Grafana and Kibana, `now-1M` is a month, which has no fixed length.

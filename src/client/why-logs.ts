@@ -10,13 +10,12 @@ import { explainWhy, WhyError, within } from "../analysis/why/explain-why.js";
 import { nameList } from "../base/name-list.js";
 import { HOUR_MS } from "../base/time-units.js";
 import { fieldTestsOf, type Search } from "../engine/front/search.js";
-import { timeZoneNamed } from "../engine/front/time.js";
 import { extentOf } from "../job/extent.js";
 import { excludesByTime, type Note, type NoteCode } from "../job/note.js";
 import { type AnalysisOptions, type Analyzed, analyzeLogs } from "./analyze-logs.js";
 import { CommandError, EXIT } from "./exit-codes.js";
 import type { ClientOptions, Snapshot } from "./query-client.js";
-import { parseTime, zoneNameOf } from "./time-range.js";
+import { parseTime, zoneNameOf, zoneOfTime } from "./time-range.js";
 
 export type WhyLogsRequest = Omit<WhyRequest, "condition" | "searchText" | "skipFields"> &
   Pick<DetectOptions, "without"> &
@@ -114,15 +113,17 @@ export function whyAnalysis(
 
 /** Parses `--from` and `--to`. `prefix` precedes their names in errors. Throws a {@link CommandError}. */
 export function windowOf(
-  { from, to, tz }: Partial<Record<"from" | "to" | "tz", string | undefined>>,
+  { from, to, tz, logTz }: Partial<Record<"from" | "to" | "tz" | "logTz", string | undefined>>,
   prefix = "--",
 ): WhyRequest["window"] {
   if (from === undefined && to !== undefined) throw usage(`${prefix}to needs ${prefix}from, the start of the window`);
   if (from === undefined) return undefined;
-  const [nowMs, zone] = [Date.now(), timeZoneNamed(zoneNameOf(tz, `${prefix}tz`) ?? "UTC")];
-  const fromMs = Math.floor(parseTime(from, nowMs, `${prefix}from`, zone));
+  const [nowMs, zone] = [Date.now(), zoneNameOf(tz, `${prefix}tz`) ?? "UTC"];
+  const fromMs = Math.floor(parseTime(from, nowMs, `${prefix}from`, zoneOfTime(from, zone, logTz)));
   const untilMs =
-    to === undefined ? Number.POSITIVE_INFINITY : Math.ceil(parseTime(to, nowMs, `${prefix}to`, zone, fromMs));
+    to === undefined
+      ? Number.POSITIVE_INFINITY
+      : Math.ceil(parseTime(to, nowMs, `${prefix}to`, zoneOfTime(to, zone, logTz), fromMs));
   if (untilMs <= fromMs) throw usage(`${prefix}to must be later than ${prefix}from`);
   return { fromMs, untilMs };
 }

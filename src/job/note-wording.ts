@@ -92,7 +92,7 @@ const WORDINGS = {
   ],
   "year-guessed": (names) => [
     `The timestamps in ${names} have no year.`,
-    "It was guessed from the modification time; to change that, run touch -d DATE FILE.",
+    "It was guessed from the modification time; to set it, pass the format with the last month, as in --format syslog:2024-11.",
   ],
   "no-level": (names, parameters) => [
     `_level is NULL for lines without a level: some records in ${names} have none that logmr recognizes.`,

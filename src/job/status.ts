@@ -53,8 +53,8 @@ export interface JobStatus {
    * Names of the missing holders: `a or b` for a shared source, and `unknown` for one implied by `--expect-holders`.
    */
   readonly absentHolders: readonly string[];
-  /** Set if `missing` has input that an available holder could not read. Not sent to clients. */
-  readonly hasUnreadableInput?: boolean;
+  /** Set if `missing` has input that an available holder could not read. Null if a node of 0.5 does not say. */
+  readonly hasUnreadableInput?: boolean | null;
   /** Number of unparsed lines. It is 0 until the job ends. */
   readonly unparsed: number;
   /** Columns with values that did not fit the inferred type and became NULL. */

@@ -68,7 +68,7 @@ function fitAnswer(answer: Answer): object {
 
 function describeCoverage({ status, notes, leftOut }: Answer): object {
   const shorten = shortenTo(MAX_NOTE_LENGTH);
-  const { shown } = noteLines(notes, true);
+  const { shown } = noteLines(notes, "unlimited");
   const missing = missingText(status);
   return {
     complete: missing === undefined,

@@ -61,8 +61,8 @@ export function mayReportDoubts({
   untilMs,
 }: Pick<QueryState["request"], "sql" | "sinceMs" | "untilMs">): boolean {
   if (sinceMs !== undefined || untilMs !== undefined) return true;
-  const { columns } = queryFactsOf(sql);
-  return ["_time", "_level", "_message"].some((name) => columns.has(name));
+  const { columns, takesExtremeOfTime } = queryFactsOf(sql);
+  return takesExtremeOfTime || ["_time", "_level", "_message"].some((name) => columns.has(name));
 }
 
 export function canonicalNotes(
@@ -98,7 +98,9 @@ export function canonicalNotes(
       note("no-time", usesTime, (format, file) => whyNoTime(format, file) === cause, { cause, ...range }),
     ),
     ...note("partial-time", usesTime, (format, file) => has("no-time", file) && !whyNoTime(format, file), range),
-    ...TIME_DOUBTS.flatMap(([doubt, code]) => note(code, usesTime, (_, file) => has(doubt, file))),
+    ...TIME_DOUBTS.flatMap(([doubt, code]) =>
+      note(code, usesTime && !(doubt === "year" && namesMonth(request.format)), (_, file) => has(doubt, file)),
+    ),
     ...note("no-level", usesLevel, (format, file) => lacksLevels(format, file) && !isLevelOptional(format)),
     ...note("level-optional", usesLevel, (format, file) =>
       lacksLevels(format, file) ? isLevelOptional(format) : has("details", file),
@@ -112,6 +114,7 @@ export function canonicalNotes(
         { column },
       ),
     ),
+    ...hiddenTimeNotes(facts.takesExtremeOfTime ? namesWhere((_, file) => has("time-in-text", file)) : []),
     ...note("message-cut", usesMessage, (_, file) => has("cut", file)),
     ...ROW_DOUBTS.flatMap(([doubt, code]) =>
       note(code, usesRows, (format, file) => has(doubt, file) && !isJournal(format)),
@@ -128,6 +131,17 @@ export function canonicalNotes(
       { format: shortName(formats.find(isMixed) ?? "") },
     ),
   ];
+}
+
+/** Whether a requested format sets the year, as `syslog:2024-11` does. */
+function namesMonth(format: string | undefined): boolean {
+  const { prefixes = [], base } = format === undefined ? {} : parseSpec(format);
+  return [...prefixes, base].some((part) => part !== undefined && "month" in part && Boolean(part.month));
+}
+
+function hiddenTimeNotes(files: readonly string[]): readonly Note[] {
+  const text = `"time" is the timestamp in ${logList(files)}; for the time: … inside the text, write CAST("_fields.time" AS DOUBLE)`;
+  return files.length === 0 ? [] : [noteOf("shadowed-field", text, files, { name: "time" })];
 }
 
 /** Whether a query reads only canonical columns, and a format has a time and a level. */

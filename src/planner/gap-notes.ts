@@ -1,11 +1,11 @@
 /** The notes on gaps and on early evictions. Both accumulate, so each has one note per source. */
 
+import { watermarkText } from "../analysis/shortfall.js";
 import { nameList } from "../base/name-list.js";
 import { type GapSummary, isEviction, limitSummaries, type SourceGaps } from "../job/gap-summaries.js";
 import { type LogGap, latestGaps } from "../job/gaps.js";
 import { type Note, noteOf } from "../job/note.js";
 import { scopeName } from "../job/pods.js";
-import { watermarkText } from "./kept-notes.js";
 
 /** Limits what the gaps add to a manifest. */
 const MAX_ITEMS = 1_000;

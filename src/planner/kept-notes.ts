@@ -1,10 +1,8 @@
 /** The notes on absent nodes. Those that are gone accumulate, so they share one note. */
 
+import { watermarkText } from "../analysis/shortfall.js";
 import { nameList } from "../base/name-list.js";
 import { type Note, noteOf } from "../job/note.js";
-
-/** The time is rounded down to a second, so that it can be passed to `--until`. */
-export const watermarkText = (watermarkMs: number): string => `${new Date(watermarkMs).toISOString().slice(0, 19)}Z`;
 
 /** The name of a node, and the time up to which its logs are kept. That is 0 until it has copied the existing files. */
 export type Watermark = readonly [node: string, watermarkMs: number];

@@ -1,5 +1,6 @@
 /** Files that a job cannot read: the refusal that names them, or the manifest's record of them if the result may be incomplete. */
 
+import { watermarkText } from "../analysis/shortfall.js";
 import type { NodeId } from "../base/ids.js";
 import { nameList } from "../base/name-list.js";
 import { shellWord } from "../base/shell-word.js";
@@ -11,7 +12,6 @@ import { isOutdated, PREVIOUS_RELEASE } from "../job/releases.js";
 import type { JobRequest } from "../job/request.js";
 import { USER_CODE } from "../job/revisions.js";
 import type { PlanJob } from "../ports/planner.js";
-import { watermarkText } from "./kept-notes.js";
 import type { FoundFiles, SourceFile, UnreachableHolder } from "./source-files.js";
 import type { SourceGlob } from "./source-glob.js";
 

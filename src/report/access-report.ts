@@ -33,6 +33,8 @@ export interface ReportOptions extends QueryParameters {
   readonly duration?: string | undefined;
   /** Returns what the first scan did not read. */
   readonly missingInput?: () => readonly MissingEvidence[];
+  /** Whether the first scan found that the format does not record levels. */
+  readonly areLevelsOptional?: () => boolean;
 }
 
 /** Collects the report without its verdict, and runs additional queries in the same scan. */

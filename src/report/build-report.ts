@@ -89,6 +89,7 @@ export async function buildReport(logs: Snapshot, request: ReportRequest): Promi
     duration: isAccess ? undefined : await durationOf(request.isLive ? snapshot.peek : snapshot.query),
     areVisitorsEstimated: bytes > MAX_BYTES_FOR_EXACT_VISITORS,
     missingInput: () => coverage.missing,
+    areLevelsOptional: () => coverage.areLevelsOptional,
   };
   const run = runnerOf(query, range, (result) => {
     coverage.start(result);

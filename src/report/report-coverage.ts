@@ -39,6 +39,12 @@ export class ReportCoverage {
     this.#onLoss?.(this.#result);
   };
 
+  /** Whether the logs without levels have a format that does not record them, such as syslog. */
+  get areLevelsOptional(): boolean {
+    const codes = this.#result?.notes.map(({ code }) => code) ?? [];
+    return codes.includes("level-optional") && !codes.includes("no-level");
+  }
+
   get missing(): readonly MissingEvidence[] {
     return this.#result === undefined ? [] : missingInput(missingText(this.#result.status), this.#result.notes);
   }

@@ -227,6 +227,7 @@ export function statusToWire(status: JobStatus): WireStatus {
     holders: status.holders,
     holdersTotal: status.holdersTotal,
     absentHolders: [...status.absentHolders],
+    hasUnreadableInput: status.hasUnreadableInput === true,
     phase: status.phase,
     slowestNode: status.slowestNode,
     nodeProgress: status.nodeProgress.map(progressToWire),
@@ -297,6 +298,8 @@ export function statusFromWire(wire: WireStatus): JobStatus {
     holders: wire.holders,
     holdersTotal: wire.holdersTotal,
     absentHolders: wire.absentHolders,
+    ...(wire.missing.length > 0 &&
+      wire.hasUnreadableInput !== false && { hasUnreadableInput: wire.hasUnreadableInput ?? null }),
     submitter: wire.submitter === "" ? null : wire.submitter,
     sources: wire.sources,
     ...(isJobPhase(wire.phase) && { phase: wire.phase }),

@@ -82,7 +82,9 @@ describeInChromium("Views for people on call", ({ visit }) => {
     await expect
       .poll(() => page.locator("main").textContent(), { timeout: 30_000 })
       .toMatch(
-        new RegExp(`web-3 is not included. web-2 is included up to .*${time.slice(11, 16)}.* Silence was not checked.`),
+        new RegExp(
+          `web-3 is not included. web-2 is down, and included up to .*${time.slice(11, 16)}.* Silence was not checked.`,
+        ),
       );
   });
 

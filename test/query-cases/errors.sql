@@ -416,7 +416,7 @@ unknown table "lgos"; did you mean "logs"?
 SELECT median(time)
 ----
 error type-mismatch
-median() takes numbers, but time is a timestamp
+median() takes numbers, but time is a timestamp; for a time: … inside the text, write CAST("_fields.time" AS DOUBLE)
   SELECT median(time)
                 ^
 

@@ -233,7 +233,7 @@ async function account(
     }
     const lostIn = ({ first, end }: Write): number => seen.subarray(first, end).filter((isSeen) => isSeen === 0).length;
     // The note's time is rounded down to a second.
-    const keptUntilMs = Date.parse(new RegExp(`${node} is down\\. .* kept up to (\\S+Z);`).exec(stderr)?.[1] ?? "");
+    const keptUntilMs = Date.parse(new RegExp(`${node} is down, and included up to (\\S+Z)`).exec(stderr)?.[1] ?? "");
     if (node === DESTROYED) totals.isLossReported = keptUntilMs > 0;
     for (const write of writes) {
       const { kind, path, atMs } = write;

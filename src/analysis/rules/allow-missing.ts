@@ -1,7 +1,7 @@
 /** `allow-missing`, with which a rule fires and resolves while a few machines are down. */
 
-import { nameList } from "../../base/name-list.js";
 import type { AlertRule } from "../../job/alert-rule.js";
+import { absenceReason, shortfallOf } from "../shortfall.js";
 import type { Observer, RuleResult, RunRuleQuery } from "./rule-query.js";
 
 type Allowance = NonNullable<AlertRule["allowMissing"]>;
@@ -22,26 +22,31 @@ function isAllowed(status: RuleResult["status"], allowance: Allowance): boolean 
     : absentHolders.length * 100 <= allowance.percent * holdersTotal;
 }
 
-/** Returns a runner whose results count as complete within the allowance. It adds the machines that they lack to `absent`. */
+/** For each absent machine, the Unix time up to which its logs are included, if they are. */
+export type Absences = Map<string, number | undefined>;
+
+/** Returns a runner whose results count as complete within the allowance. It adds what they lack to `absent`. */
 export function allowingMissing(
   run: RunRuleQuery,
   allowance: Allowance | undefined,
-  absent = new Set<string>(),
+  absent: Absences = new Map(),
 ): RunRuleQuery {
   if (allowance === undefined) return run;
   const allowing: RunRuleQuery = async (request) => {
     const result = await run({ ...request, dropsHolders: true });
     if (!isAllowed(result.status, allowance)) return result;
-    for (const name of result.status.absentHolders ?? []) absent.add(name);
+    const { absentNodes, keptUntil } = shortfallOf(result.status, result.status.typedNotes ?? []);
+    for (const name of absentNodes) absent.set(name, keptUntil?.find(({ node }) => node === name)?.timeMs);
     return { ...result, status: { ...result.status, state: "COMPLETED" } };
   };
   return Object.assign(allowing, { scope: run.scope });
 }
 
 /** Names the absent machines in each observation, and so in its notifications. */
-export function namingAbsent(observer: Observer, absent: ReadonlySet<string> = new Set()): Observer {
+export function namingAbsent(observer: Observer, absent: Absences = new Map()): Observer {
   if (absent.size === 0) return observer;
-  const omitted = `no logs from ${nameList([...absent].sort())}`;
+  const keptUntil = [...absent].flatMap(([node, timeMs]) => (timeMs === undefined ? [] : { node, timeMs }));
+  const omitted = absenceReason({ missing: [], absentNodes: [...absent.keys()].sort(), keptUntil });
   return (tickMs) => {
     const observation = observer(tickMs);
     return { ...observation, omitted, note: [omitted, observation.note ?? []].flat().join("; ") };

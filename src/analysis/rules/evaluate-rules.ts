@@ -5,7 +5,7 @@ import { messageOf } from "../../base/message-of.js";
 import type { AlertRule } from "../../job/alert-rule.js";
 import type { Observation } from "../../job/alert-status.js";
 import type { LogGap } from "../../job/gaps.js";
-import { allowingMissing, namingAbsent } from "./allow-missing.js";
+import { type Absences, allowingMissing, namingAbsent } from "./allow-missing.js";
 import { type CountRule, observeCounts, scanKeyOf } from "./observe-counts.js";
 import { observePatterns } from "./observe-patterns.js";
 import { MAX_QUERIES, mayShareScan, observeSql } from "./observe-sql.js";
@@ -74,11 +74,11 @@ export async function observeRules(
   const observers = new Map<AlertRule, Observer | Error | undefined>();
   const failure = (error: unknown): Error => new Error(messageOf(error), { cause: error });
   const gapsByRule = new Map<AlertRule, readonly LogGap[]>();
-  const absentByRule = new Map<AlertRule, ReadonlySet<string>>();
+  const absentByRule = new Map<AlertRule, Absences>();
   const runFor = (some: readonly AlertRule[]): RunRuleQuery => {
     const gaps: LogGap[] = [];
     for (const rule of some) gapsByRule.set(rule, gaps);
-    const absent = new Set<string>();
+    const absent: Absences = new Map();
     for (const rule of some) absentByRule.set(rule, absent);
     return collectingGaps(allowingMissing(run, some[0]?.allowMissing, absent), gaps);
   };

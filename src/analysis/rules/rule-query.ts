@@ -12,6 +12,7 @@ import { queryErrorOf } from "../../job/query-error-details.js";
 import type { Seek } from "../../job/request.js";
 import type { JobStatus } from "../../job/status.js";
 import type { AnalysisRequest, AnalysisResult } from "../run-query.js";
+import { absenceReason, shortfallOf } from "../shortfall.js";
 
 export interface RuleRequest extends AnalysisRequest {
   /** What `FROM logs` reads. Empty if the SQL names its sources. */
@@ -86,9 +87,7 @@ export function caveatsOf({ status }: RuleResult, text: string): Caveats {
       : `the timestamps in ${noteFileList(zoned)} are read as UTC, but seem to be in ${zoned.parameters.offset}; set the node setting log-tz`,
   ].flat();
   const unknown =
-    absentHolders.length > 0
-      ? `no logs from ${nameList([...new Set(absentHolders)])}`
-      : `cannot read ${nameList(missing)}`;
+    absentHolders.length > 0 ? absenceReason(shortfallOf(status, typedNotes)) : `cannot read ${nameList(missing)}`;
   return { ...(state !== "COMPLETED" && { unknown }), ...(note.length > 0 && { note: note.join("; ") }) };
 }
 

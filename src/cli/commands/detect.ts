@@ -38,7 +38,7 @@ export function detectCommand(): Command {
       else await printTables(detected);
       const notes = detected.flatMap((file) => file.notes);
       const read = { ...flags, node: client.node, format: undefined };
-      noteInputs({ notes, leftOut: totalUnparsed(detected), patterns: options.inputs }, read, true);
+      noteInputs({ notes, leftOut: totalUnparsed(detected), patterns: options.inputs }, read, "unlimited");
     });
 }
 

@@ -8,6 +8,7 @@ import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { withNode } from "../../client/remote/connect.js";
 import { type TimeFlags, timesOf } from "../../client/time-range.js";
 import { checkSearch, parseSearch } from "../../engine/front/search.js";
+import { isoTimestamp } from "../../engine/front/time.js";
 import type { ForgetResponse } from "../../generated/logmr/v1/cluster.js";
 import { nodeOption, textOnlyOption } from "../options/listing.js";
 import { addTimeOptions } from "../options/query-options.js";
@@ -61,7 +62,7 @@ async function forget(text: string, inputs: string[], flags: ForgetFlags): Promi
   }
   if (preview.logs.length === 0) return refuseFailures(preview);
   printNotes(notKeptNotes(inputs, preview));
-  output.write(previewText(preview));
+  output.write(rangeText(sinceMs, untilMs) + previewText(preview));
   if (flags.dryRun === true) return refuseFailures(preview);
   // Without matches, an interrupted run may still have left old segments and cached results.
   if (flags.yes !== true && recordsOf(preview) === 0) return refuseFailures(preview);
@@ -87,6 +88,14 @@ async function forget(text: string, inputs: string[], flags: ForgetFlags): Promi
     reason: `the cache was not cleared: ${reason}`,
   }));
   refuseFailures({ failures: [...result.failures, ...uncleared] });
+}
+
+/** Shows how `--since` and `--until` were understood, before anything is removed. */
+function rangeText(sinceMs: number | undefined, untilMs: number | undefined): string {
+  const bound = (words: string, ms: number | undefined): readonly string[] =>
+    ms === undefined ? [] : [`${words} ${isoTimestamp(BigInt(Math.ceil(ms)) * 1000n)}`];
+  const bounds = [...bound("at or after", sinceMs), ...bound("before", untilMs)];
+  return bounds.length === 0 ? "" : `Only records ${bounds.join(" and ")} are selected.\n`;
 }
 
 function notKeptNotes(inputs: readonly string[], { logs, failures }: ForgetResponse): readonly string[] {

@@ -26,6 +26,7 @@ import { patternRows, patternSummary } from "../search/pattern-table.js";
 import { printerFor } from "../search/record-printer.js";
 import {
   ignoreCaseOption,
+  NEGATED_TERM,
   SearchCommand,
   type SearchFlags,
   searchOf,
@@ -71,18 +72,18 @@ export function patternsCommand(): Command {
 
 /** A path is an input even if it does not exist, so that a mistyped name is an error. A /regex/ is not a path. */
 const isPath = (word: string): boolean =>
-  !/[\s:"]|^\/[^/]+\/$/.test(word) && /\/|\.(?:log|jsonl?|txt|csv|gz|zst)\b/.test(word);
+  !NEGATED_TERM.test(word) && !/[\s:"]|^\/[^/]+\/$/.test(word) && /\/|\.(?:log|jsonl?|txt|csv|gz|zst)\b/.test(word);
 
 async function textAndInputs(args: readonly string[], flags: Flags): ReturnType<typeof splitOptionalText> {
-  if (isPath(args[0] ?? "")) return { text: flags.e, inputs: await inputsOrPipe(args, flags) };
+  if (isPath(args[0] ?? "")) return { texts: flags.e ?? [], inputs: await inputsOrPipe(args, flags) };
   // With nothing else to read, a word alone is more likely a mistyped directory.
   return await splitOptionalText(args, flags, /^[^\s:"]+$/);
 }
 
 async function runPatterns(first: string | undefined, others: readonly string[], flags: Flags): Promise<void> {
-  const { text, inputs } = await textAndInputs(first === undefined ? [] : [first, ...others], flags);
+  const { texts, inputs } = await textAndInputs(first === undefined ? [] : [first, ...others], flags);
   const times = timesOf({ ...flags, seek: false });
-  const search = text === undefined ? undefined : searchOf(text, flags);
+  const search = texts.length === 0 ? undefined : searchOf(texts, flags);
   const result = await logPatterns(clientOptionsOf(inputs, flags, 0), { ...times, search, seeks: flags.seek });
   const { output = standardOutput().isTTY === true ? "table" : "json" } = flags;
   if (output === "json") standardOutput().write(jsonLine(result.value.patterns.slice(0, flags.lines), 2));

@@ -6,10 +6,11 @@ import { safeJson, safeLines } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { cursorOf, parseCursor } from "../../client/search/cursor.js";
 import type { MatchCount } from "../../client/search/histogram.js";
+import type { MatchingFile } from "../../client/search/matching-files.js";
 import { explainSearch, type SearchEvents, type SearchSummary, searchLogs } from "../../client/search/search-logs.js";
 import { MAX_CONTEXT, type SearchRequest } from "../../client/search/search-request.js";
 import { timesOf } from "../../client/time-range.js";
-import { ignoringCase, type LogRecord, parseSearch } from "../../engine/front/search.js";
+import type { LogRecord, Search } from "../../engine/front/search.js";
 import { monotonicMs } from "../../runtime/clock.js";
 import { nodeOption } from "../options/listing.js";
 import { GROUP } from "../options/option-groups.js";
@@ -27,6 +28,7 @@ import { checkNotRead } from "../output/output-file.js";
 import { notesJson, noteWarnings } from "../output/result-notes.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
 import { terminalColumns } from "../output/terminal-columns.js";
+import { checkFileOutput, fileLine } from "../search/file-lines.js";
 import { matchesOf, newestThatFit, type Runs, splitAtMatches } from "../search/fit-screen.js";
 import { isVerbatim, printerFor, type RecordOutput, RecordPrinter, shortNames } from "../search/record-printer.js";
 import {
@@ -40,8 +42,10 @@ import {
 import {
   addSearchOptions,
   fieldsOption,
+  highlightedOf,
   SearchCommand,
   type SearchFlags,
+  searchOf,
   splitSearchArguments,
 } from "../search/search-arguments.js";
 import { type Destination, STANDARD_OUTPUT, writingToFile } from "../search/search-destination.js";
@@ -101,20 +105,21 @@ export function searchCommand(): Command {
 
 async function runSearch(first: string | undefined, others: readonly string[], flags: Flags): Promise<void> {
   const startedMs = monotonicMs();
-  const { text, inputs: named } = splitSearchArguments(first === undefined ? [] : [first, ...others], flags);
-  if (text === undefined) {
+  const { texts, inputs: named } = splitSearchArguments(first === undefined ? [] : [first, ...others], flags);
+  if (texts.length === 0) {
     throw new CommandError(EXIT.usage, "no search text; write logmr search TEXT INPUT, or '' to match every record");
   }
   const inputs = await inputsOrPipe(named, flags);
-  if (flags.follow === true) return await followSearch(text, inputs, flags);
-  const layout = layoutOf(flags);
-  const request = requestOf(flags.ignoreCase === true ? ignoringCase(text) : text, flags, layout);
+  if (flags.follow === true) return await followSearch(texts, inputs, flags);
+  const search = searchOf(texts, flags);
+  const layout = layoutOf(flags, highlightedOf(texts, flags));
+  const request = requestOf(search, flags, layout);
   const options = clientOptionsOf(inputs, flags, 0);
   if (flags.explain) {
     standardOutput().write(`${safeLines(await explainSearch(options, request))}\n`);
     return;
   }
-  const isPaged = flags.all === true && layout.isTTY && flags.count !== true;
+  const isPaged = flags.all === true && layout.isTTY && !printsNoRecords(flags);
   const pager = isPaged ? (await import("../search/pager.js")).openPager() : undefined;
   // A progress bar would draw over the pager.
   const shown = isPaged ? { ...options, observer: { onCluster: () => options.observer?.onCluster?.() } } : options;
@@ -132,9 +137,13 @@ async function runSearch(first: string | undefined, others: readonly string[], f
   await output.finish(summary, inputs, monotonicMs() - startedMs);
 }
 
-async function followSearch(text: string, inputs: readonly string[], { output, ...flags }: Flags): Promise<void> {
+async function followSearch(
+  texts: readonly string[],
+  inputs: readonly string[],
+  { output, ...flags }: Flags,
+): Promise<void> {
   if (output === "json") throw new CommandError(EXIT.usage, "-f cannot print json; use --output ndjson");
-  await (await import("./tail.js")).follow(text, inputs, { ...flags, ...(output && { output }) });
+  await (await import("./tail.js")).follow(texts, inputs, { ...flags, ...(output && { output }) });
 }
 
 /** How the records are printed. */
@@ -142,38 +151,43 @@ interface Layout {
   readonly output: NonNullable<Flags["output"]>;
   readonly fields: readonly OutputField[] | undefined;
   readonly isTTY: boolean;
+  readonly highlighted: Search;
 }
 
-function layoutOf(flags: Flags): Layout {
+const printsNoRecords = ({ count, filesWithMatches }: Flags): boolean => count === true || filesWithMatches === true;
+
+function layoutOf(flags: Flags, highlighted: Search): Layout {
   const isTTY = flags.o === undefined && standardOutput().isTTY === true;
   const fields = flags.fields === undefined ? undefined : parseFields(flags.fields);
   const usual = usualOutput(isTTY, fields);
-  return { output: flags.output ?? OUTPUT_OF_EXTENSION[extname(flags.o ?? "").toLowerCase()] ?? usual, fields, isTTY };
+  const output = flags.output ?? OUTPUT_OF_EXTENSION[extname(flags.o ?? "").toLowerCase()] ?? usual;
+  if (flags.filesWithMatches === true) checkFileOutput(output);
+  return { output, fields, isTTY, highlighted };
 }
 
 const screenRows = (): number => (standardOutput().rows || DEFAULT_ROWS) - RESERVED_ROWS;
 
-function requestOf(text: string, flags: Flags, { output, fields, isTTY }: Layout): SearchRequest {
+function requestOf(search: Search, flags: Flags, { output, fields, isTTY }: Layout): SearchRequest {
   const {
     context = 0,
     beforeContext: before = context,
     afterContext: after = context,
-  } = flags.count === true ? {} : flags;
+  } = printsNoRecords(flags) ? {} : flags;
   const rowsPerMatch = before + after === 0 ? 1 : before + after + 2;
   const screenful = Math.max(1, Math.floor(screenRows() / rowsPerMatch));
-  const limit = flags.count === true ? 0 : (flags.lines ?? (isTTY && flags.all !== true ? screenful : undefined));
+  const limit = printsNoRecords(flags) ? 0 : (flags.lines ?? (isTTY && flags.all !== true ? screenful : undefined));
   if (flags.cursor !== undefined && limit === undefined)
     throw new CommandError(EXIT.usage, "--cursor needs -n, the size of a page");
   return {
     ...timesOf({ ...flags, seek: false }),
-    search: parseSearch(text),
+    search,
     limit,
     before,
     after,
     seeks: flags.seek,
     cursor: flags.cursor === undefined ? undefined : parseCursor(flags.cursor),
     explainsEmptyRange: flags.quiet !== true,
-    countsAll: flags.count,
+    countsAll: printsNoRecords(flags),
     columns: fields && columnsOfFields(fields),
     isRawOnly: fields === undefined && isVerbatim(output),
   };
@@ -195,7 +209,9 @@ class SearchOutput implements SearchEvents {
   /** Replaces parts of the summary if the oldest matches did not fit on the screen. */
   #fitted: Pick<SearchSummary, "matches" | "cursor"> | undefined;
   #counts: readonly MatchCount[] | undefined;
+  #files: readonly MatchingFile[] | undefined;
   readonly onCounts: SearchEvents["onCounts"];
+  readonly onFiles: SearchEvents["onFiles"];
 
   constructor(request: SearchRequest, flags: Flags, layout: Layout, destination: Destination) {
     this.#request = request;
@@ -203,7 +219,7 @@ class SearchOutput implements SearchEvents {
     this.#layout = layout;
     this.#destination = destination;
     const { output, fields, isTTY } = layout;
-    const isTable = flags.count !== true && (fields !== undefined || output === "json" || output === "csv");
+    const isTable = !printsNoRecords(flags) && (fields !== undefined || output === "json" || output === "csv");
     const width = isTTY ? terminalColumns(standardOutput()) : undefined;
     this.#newTable = () => (isTable ? new RecordTable(output, fields, width) : undefined);
     this.#table = this.#newTable();
@@ -213,7 +229,12 @@ class SearchOutput implements SearchEvents {
     const keep = (counts: readonly MatchCount[]): void => {
       this.#counts = counts;
     };
-    this.onCounts = flags.count === true || (output === "text" && flags.quiet !== true) ? keep : undefined;
+    const keepFiles = (files: readonly MatchingFile[]): void => {
+      this.#files = files;
+    };
+    // As in grep, -l overrides -c.
+    if (flags.filesWithMatches === true) this.onFiles = keepFiles;
+    else if (flags.count === true || (output === "text" && flags.quiet !== true)) this.onCounts = keep;
   }
 
   onStart(paths: readonly string[]): void {
@@ -223,11 +244,11 @@ class SearchOutput implements SearchEvents {
 
   #printerFor(paths: readonly string[]): RecordPrinter {
     const origin = { showsOrigin: paths.length !== 1 && !this.#hasContext, shortName: shortNames(paths) };
-    const { search, timeZone } = this.#request;
+    const { timeZone } = this.#request;
     const folds = !this.#hasContext && this.#held !== undefined;
-    const { output } = this.#layout;
+    const { output, highlighted } = this.#layout;
     const inFile = this.#flags.o !== undefined && { isTTY: false, colors: false };
-    return printerFor({ output: output === "json" || output === "csv" ? "ndjson" : output }, search, {
+    return printerFor({ output: output === "json" || output === "csv" ? "ndjson" : output }, highlighted, {
       ...origin,
       ...inFile,
       timeZone,
@@ -282,7 +303,8 @@ class SearchOutput implements SearchEvents {
   /** Writes what follows the last record. */
   async end(): Promise<void> {
     if (this.#held !== undefined) await this.#writeScreenful(this.#held);
-    const text = this.#flags.count === true ? `${this.#total()}\n` : (this.#table?.end() ?? "");
+    const names = this.#files?.map((file) => fileLine(file, this.#layout.output, this.#layout.isTTY)).join("");
+    const text = names ?? (this.#flags.count === true ? `${this.#total()}\n` : (this.#table?.end() ?? ""));
     if (text !== "") await this.#destination.write(text);
   }
 
@@ -294,16 +316,18 @@ class SearchOutput implements SearchEvents {
     const summary = { ...whole, ...this.#fitted };
     const { quiet, stats, count } = this.#flags;
     const errors = standardError();
-    if (quiet !== true && count !== true) {
+    if (quiet !== true && !printsNoRecords(this.#flags)) {
       const isText = this.#printer.options.output === "text";
       const width = errors.isTTY === true ? terminalColumns(errors) : Number.POSITIVE_INFINITY;
       const histogram = histogramLine(this.#counts ?? [], this.#request, this.#printer);
-      const lines = summaryLines(summary, this.#counts, elapsedMs, { prefix: isText ? "" : "logmr: ", width });
+      const showsCursor = (this.#flags.lines ?? this.#flags.cursor ?? this.#flags.verbose) !== undefined;
+      const style = { prefix: isText ? "" : "logmr: ", width, showsCursor };
+      const lines = summaryLines(summary, this.#counts, elapsedMs, style);
       const footer = histogram === "" ? undefined : await import("../search/rise-footer.js");
       const rise = footer?.riseFooter(this.#counts ?? [], this.#request, inputs, this.#flags) ?? "";
       errors.write([isText && !this.#isFirst ? "\n" : "", histogram, ...lines, rise].join(""));
     }
-    const notes = noteWarnings(summary, this.#flags);
+    const notes = noteWarnings(summary, this.#flags, "brief");
     if (stats !== true) return;
     const { matches, lines, bytes, skippedBytes, ruledOutBytes = 0, cursor, status } = summary;
     const line = {

@@ -9,7 +9,7 @@ import { MAX_CONTEXT } from "../../client/search/search-request.js";
 import { counted, RateLimit } from "../../client/tail/rate-limit.js";
 import { Tail, type TailEvents, type TailStart } from "../../client/tail/tail-logs.js";
 import { timesOf } from "../../client/time-range.js";
-import { ignoringCase, type LogRecord, parseSearch, type Search } from "../../engine/front/search.js";
+import { fileKeyOf, type LogRecord, type Search } from "../../engine/front/search.js";
 import { ownOutputs } from "../../sources/files/own-outputs.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
 import { nodeOption } from "../options/listing.js";
@@ -18,6 +18,7 @@ import { wholeNumber } from "../options/value-parsers.js";
 import { writeNonblocking } from "../output/nonblocking-write.js";
 import { printMessage } from "../output/print-message.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
+import { checkFileOutput, fileLine } from "../search/file-lines.js";
 import { newestThatFit, type Runs, splitAtMatches } from "../search/fit-screen.js";
 import {
   isVerbatim,
@@ -37,8 +38,10 @@ import {
 import {
   addSearchOptions,
   fieldsOption,
+  highlightedOf,
   SearchCommand,
   type SearchFlags,
+  searchOf,
   splitOptionalText,
 } from "../search/search-arguments.js";
 
@@ -77,24 +80,28 @@ export function tailCommand(): Command {
 }
 
 async function runTail(first: string | undefined, others: readonly string[], flags: Flags): Promise<void> {
-  const { text = "", inputs } = await splitOptionalText(first === undefined ? [] : [first, ...others], flags);
-  await follow(text, inputs, flags);
+  const { texts, inputs } = await splitOptionalText(first === undefined ? [] : [first, ...others], flags);
+  await follow(texts, inputs, flags);
 }
 
 /** Also runs `logmr search -f`. */
-export async function follow(text: string, inputs: readonly string[], flags: Flags): Promise<void> {
+export async function follow(texts: readonly string[], inputs: readonly string[], flags: Flags): Promise<void> {
   if (flags.until !== undefined) throw new CommandError(EXIT.usage, "a tail has no end; use logmr search with --until");
-  const search = parseSearch(flags.ignoreCase === true ? ignoringCase(text) : text);
-  const { context = 0, beforeContext: before = context, afterContext: after = context } = flags;
+  if (flags.invertMatch === true && texts.length === 0)
+    throw new CommandError(EXIT.usage, "-v needs the text to exclude, as in logmr tail -v healthz app.log");
+  const search = searchOf(texts, flags);
+  const listsFiles = flags.filesWithMatches === true;
+  if (listsFiles) checkFileOutput(flags.output);
+  const { context = 0, beforeContext: before = context, afterContext: after = context } = listsFiles ? {} : flags;
   const { isTTY } = standardOutput();
   const screenful = Math.max(1, Math.floor(screenRows() / (before + after + 1)));
-  const limit = flags.lines ?? (isTTY === true ? screenful : undefined);
+  const limit = flags.lines ?? (isTTY === true && !listsFiles ? screenful : undefined);
   const times = timesOf({ ...flags, seek: false });
   const isLocalJournal = flags.node === undefined && inputs.every(isJournalName);
   const showsOrigin = inputs.length !== 1 || !(inputs[0] === "-" || isFile(inputs[0] ?? "") || isLocalJournal);
   const fields = flags.fields === undefined ? undefined : parseFields(flags.fields);
   const columns = fields && columnsOfFields(fields);
-  const output = new TailOutput(flags, search, fields, {
+  const output = new TailOutput(flags, highlightedOf(texts, flags), fields, {
     timeZone: times.timeZone,
     showsOrigin,
     marksMatches: before + after > 0,
@@ -136,6 +143,8 @@ class TailOutput implements TailEvents {
   /** Whether the earlier matches are limited to what fits on the screen. */
   readonly #fitsScreen: boolean;
   readonly #limit: RateLimit | undefined;
+  /** With `-l`, the keys of the files that have been named. */
+  readonly #listed: Set<string> | undefined;
   readonly #notices: NodeJS.Timeout;
   /** The latest write. Undefined once the output is closed. */
   #writing: Promise<void> | undefined = Promise.resolve();
@@ -154,6 +163,7 @@ class TailOutput implements TailEvents {
     this.#table = isTable ? new RecordTable(chosen, fields, isTTY ? width : undefined) : undefined;
     this.#fitsScreen = isTTY && !isTable && flags.lines === undefined && options.marksMatches !== true;
     this.#limit = output === "text" && isTTY && flags.all !== true ? new RateLimit() : undefined;
+    this.#listed = flags.filesWithMatches === true ? new Set() : undefined;
     this.#notices = setInterval(() => this.#reportSkipped(), NOTICE_MS).unref();
   }
 
@@ -166,10 +176,17 @@ class TailOutput implements TailEvents {
   }
 
   onRecords(records: readonly LogRecord[], isLive: boolean): Promise<void> {
+    if (this.#listed !== undefined) return this.#write(this.#newNames(records, this.#listed));
     const shown = isLive ? (this.#limit?.admit(records) ?? records) : this.#earlier(records);
     if (this.#table !== undefined) return this.#write(shown.length === 0 ? "" : this.#table.format(shown));
     if (this.#printer.options.output === "text") this.#printer.align(shown);
     return this.#write(shown.map((record) => this.#printer.format(record)).join(""));
+  }
+
+  #newNames(records: readonly LogRecord[], listed: Set<string>): string {
+    const { output, isTTY } = this.#printer.options;
+    const isNew = (record: LogRecord): boolean => listed.size < listed.add(fileKeyOf(record)).size;
+    return records.map((record) => (isNew(record) ? fileLine(record, output, isTTY) : "")).join("");
   }
 
   #earlier(records: readonly LogRecord[]): readonly LogRecord[] {

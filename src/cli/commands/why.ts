@@ -77,7 +77,7 @@ export function whyCommand(): Command {
 }
 
 async function runWhy(first: string | undefined, others: readonly string[], flags: Flags): Promise<void> {
-  const { text, inputs } = await splitOptionalText(first === undefined ? [] : [first, ...others], flags);
+  const { texts, inputs } = await splitOptionalText(first === undefined ? [] : [first, ...others], flags);
   const request: WhyLogsRequest = {
     ...timesOf({ ...flags, seek: false }),
     slow: flags.duration ?? flags.slow,
@@ -86,7 +86,7 @@ async function runWhy(first: string | undefined, others: readonly string[], flag
     baselineLogs: flags.baselineInput && clientOptionsOf(flags.baselineInput, flags, 0),
     seeks: flags.seek,
     searchesEarlier: true,
-    search: text === undefined ? undefined : searchOf(text, flags),
+    search: texts.length === 0 ? undefined : searchOf(texts, flags),
   };
   const analyzed = await whyLogs(clientOptionsOf(inputs, flags, 0), request);
   const stream = standardOutput();
@@ -96,11 +96,11 @@ async function runWhy(first: string | undefined, others: readonly string[], flag
   } else {
     const { timeZone } = request;
     const slow = flags.duration === undefined ? (flags.slow ? ["--slow"] : []) : ["--duration", flags.duration];
-    const matchWords = [...(text === undefined ? [] : ["-e", text]), ...slow].map(shellWord);
+    const matchWords = [...texts.flatMap((text) => ["-e", text]), ...slow].map(shellWord);
     const undated = (["from", "since", "until"] as const).find((name) => /^\d\d?:/.test(flags[name] ?? ""));
     const words = { matchWords, inputWords: inputWords(inputs, flags), undatedFlag: undated && `--${undated}` };
     const terminal = { ...reportTerminal(stream), isTTY: stream.isTTY, height: stream.rows || undefined };
     stream.write(whyText(analyzed.value, { ...terminal, timeZone, ...words }));
   }
-  noteWarnings(analyzed, flags);
+  noteWarnings(analyzed, flags, "brief");
 }

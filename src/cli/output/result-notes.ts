@@ -1,13 +1,20 @@
 /** Reports on stderr, and in the exit code, what a result is missing. */
 
+import {
+  isInShortfall,
+  keptText,
+  namesWithVerb,
+  omittedNodes,
+  type Shortfall,
+  shortfallOf,
+} from "../../analysis/shortfall.js";
 import { formatByteSize } from "../../base/byte-size.js";
 import { logList } from "../../base/log-names.js";
-import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
 import { printableCommand, shellWord } from "../../base/shell-word.js";
 import { EXIT } from "../../client/exit-codes.js";
 import { missingText } from "../../client/missing-text.js";
-import { noteLines, rankNotes } from "../../client/note-lines.js";
+import { type NotesLength, noteLines, rankNotes } from "../../client/note-lines.js";
 import type { FirstUnparsedLine, QueryResult, UnparsedLines } from "../../client/query-client.js";
 import { parseSpec, printSpec } from "../../engine/front/format-spec.js";
 import { coverageText } from "../../job/coverage-text.js";
@@ -45,23 +52,26 @@ type NotedResult = Pick<QueryResult, "notes" | "status"> & Partial<Pick<QueryRes
  * Prints the notes of a result that matter, or all of them with `--verbose`, and returns all of them. A preview or an
  * incomplete result is reported even with `--quiet`. It sets the exit code, as do unparsed lines with `--strict`.
  */
-export function noteWarnings(result: NotedResult, flags: ReadFlags): readonly Note[] {
-  const coverage = coverageNotes(result.status, flags);
+export function noteWarnings(result: NotedResult, flags: ReadFlags, length: NotesLength = "usual"): readonly Note[] {
+  const shortfall = shortfallOf(result.status, result.notes);
+  const coverage = coverageNotes(result.status, shortfall, flags);
   printNotes(noteTexts(coverage));
   if (coverage.length > 0) process.exitCode = EXIT.incomplete;
-  return [...coverage, ...noteInputs(result, flags)];
+  const isSaid = (note: Note): boolean => result.status.state === "INCOMPLETE" && isInShortfall(note, shortfall);
+  const others = noteInputs({ ...result, notes: result.notes.filter((note) => !isSaid(note)) }, flags, length);
+  return rankNotes([...coverage, ...result.notes.filter(isSaid), ...others]);
 }
 
-/** Like {@link noteWarnings}, without the status. With `isUnlimited`, no guess is only counted. */
+/** Like {@link noteWarnings}, without the status. */
 export function noteInputs(
   { notes, leftOut, patterns = [] }: Omit<NotedResult, "status">,
   flags: ReadFlags,
-  isUnlimited = false,
+  length: NotesLength = "usual",
 ): readonly Note[] {
   if (leftOut !== undefined && flags.strict) process.exitCode ??= EXIT.input;
   const all = rankNotes(leftOut === undefined ? notes : [...notes, unparsedNote(leftOut, patterns, flags)]);
   if (flags.quiet) return all;
-  const { shown, more } = flags.verbose ? { shown: noteTexts(all), more: [] } : noteLines(all, isUnlimited);
+  const { shown, more } = flags.verbose ? { shown: noteTexts(all), more: [] } : noteLines(all, length);
   // A command gets a line of its own, so that it can be copied.
   const commands = new Map(all.map(({ text, parameters }) => [text, parameters.command]));
   for (const line of shown) {
@@ -78,14 +88,14 @@ export function noteInputs(
 export const notesJson = (notes: readonly Note[]): readonly Pick<Note, "code" | "text" | "files">[] =>
   notes.map(({ code, text, files }) => ({ code, text, files }));
 
-function coverageNotes(status: QueryResult["status"], { verbose }: NoteFlags): readonly Note[] {
+function coverageNotes(status: QueryResult["status"], shortfall: Shortfall, { verbose }: NoteFlags): readonly Note[] {
   if (status.state === "RUNNING") return [noteOf("preview", `preview: ${coverageText(status)}; the job is running`)];
   if (status.state !== "INCOMPLETE") return [];
-  const nodes = [...new Set(status.absentHolders)];
-  const cause = nodes.length === 0 ? "" : `${nameList(nodes)} ${nodes.length === 1 ? "is" : "are"} unavailable, so `;
-  const missing = missingText(status, verbose ? (files) => files.join(", ") : logList);
-  const text = `incomplete result: ${cause}${coverageText(status)}. The rest is missing: ${missing}`;
-  return [noteOf("incomplete", text, [...new Set(status.missing)])];
+  const [kept, omitted] = [keptText(shortfall), omittedNodes(shortfall)];
+  const cause = omitted.length === 0 ? "" : `${namesWithVerb(omitted)} unavailable, so `;
+  const missing = missingText({ ...status, absentHolders: omitted }, verbose ? (files) => files.join(", ") : logList);
+  const parts = [kept, !shortfall.lacksOnlyLater && `${cause}${coverageText(status)}. The rest is missing: ${missing}`];
+  return [noteOf("incomplete", `incomplete result: ${parts.filter(Boolean).join("; ")}`, [...new Set(status.missing)])];
 }
 
 /** Says what `--seek` skipped, because a log that is out of order may have rows there. */

@@ -5,6 +5,7 @@ import { displayWidth, safeJson, safeText } from "../../base/safe-text.js";
 import { wrapWords } from "../../base/wrap-words.js";
 import { unwrapped, unwrappedRecord } from "../../client/search/container-line.js";
 import { fieldsOfRecord } from "../../client/search/record-fields.js";
+import { type SyslogOrigin, syslogOriginOf } from "../../client/search/syslog-origin.js";
 import { type LogRecord, type MatchRange, matchFinder, recordJson, type Search } from "../../engine/front/search.js";
 import { offsetOfMoment, offsetsOf, timestampParts, timeZoneNamed } from "../../engine/front/time.js";
 import { parsePodPath, podColor } from "../../job/pods.js";
@@ -73,6 +74,8 @@ export class RecordPrinter {
   #date = "";
   /** The widest origin so far, so that messages stay aligned. */
   #originWidth = 0;
+  /** Up to two of the hosts in syslog headers so far. A host is shown only if there are several. */
+  readonly #hosts = new Set<string>();
 
   constructor(options: PrinterOptions) {
     this.options = options;
@@ -126,7 +129,11 @@ export class RecordPrinter {
 
   /** Aligns the origins of these records from the first line on. */
   align(records: readonly LogRecord[]): void {
-    for (const record of records) this.#originWidth = Math.max(this.#originWidth, displayWidth(this.#origin(record)));
+    for (const record of records) {
+      this.#originWidth = Math.max(this.#originWidth, displayWidth(this.#origin(record)));
+      const host = this.#hosts.size < 2 ? syslogOriginOf(record)?.host : undefined;
+      if (host !== undefined) this.#hosts.add(host);
+    }
   }
 
   #text(record: LogRecord): string {
@@ -135,8 +142,8 @@ export class RecordPrinter {
     const heading = date === this.#date ? "" : `${this.paint("dim", `${date} ${timeZone}`)}\n`;
     this.#date = date;
     const columns = [this.paint("dim", time.padEnd(TIME_WIDTH)), this.level(record.level)];
+    this.align([record]);
     if (showsOrigin === true) {
-      this.align([record]);
       const origin = this.#origin(record);
       const pod = parsePodPath(record.file)?.pod;
       const style = pod === undefined ? undefined : HUES[podColor(pod, HUES.length)];
@@ -167,8 +174,10 @@ export class RecordPrinter {
     const fields = fieldsOfRecord(record);
     if (fields === undefined) {
       // The message alone would hide a match that is only in another part of the record, such as the thread name.
-      const isShortened = this.#matches(message).length > 0 || this.#matches(raw).length === 0;
-      const [first = "", ...rest] = linesOf(isShortened && message !== "" ? message : raw);
+      const sender = this.#sender(syslogOriginOf(record));
+      const shown = sender + message;
+      const isShortened = message !== "" && (this.#matches(shown).length > 0 || this.#matches(raw).length === 0);
+      const [first = "", ...rest] = linesOf(isShortened ? shown : raw);
       return [this.#highlight(first), ...rest];
     }
     const [first = "", ...rest] = message === raw ? [] : linesOf(message);
@@ -179,6 +188,14 @@ export class RecordPrinter {
         words.push(this.paint("dim", `${printable(name)}=`) + this.#highlight(/\s/.test(value) ? `"${value}"` : value));
     }
     return [words.join(" "), ...rest];
+  }
+
+  /** Returns the text that precedes the message of a syslog record, as in `db-2 postgres[12]: `. */
+  #sender(origin: SyslogOrigin | undefined): string {
+    if (origin === undefined) return "";
+    const { host = "", program } = origin;
+    const showsHost = host !== "" && (this.#hosts.size > 1 || this.#matches(host).length > 0);
+    return `${showsHost ? `${host} ` : ""}${program}: `;
   }
 
   #matches(text: string): readonly MatchRange[] {

@@ -5,7 +5,7 @@ import { Command, Option, type ParseOptionsResult } from "commander";
 import { splitGlob } from "../../base/glob.js";
 import { shellWord } from "../../base/shell-word.js";
 import { MAX_LIMIT } from "../../client/search/search-request.js";
-import { ignoringCase, parseSearch, type Search } from "../../engine/front/search.js";
+import { type GrepFlags, parseSearch, phraseTerm, type Search, searchTextOf } from "../../engine/front/search.js";
 import { platform } from "../../runtime/platform.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
 import { displayName, isS3Url, isUrl } from "../../sources/model/object-url.js";
@@ -15,11 +15,12 @@ import { addInputOptions, type QueryFlags, verboseOption } from "../options/quer
 import { RepeatableOption } from "../options/repeatable-option.js";
 import { outputOf, wholeNumber } from "../options/value-parsers.js";
 import { printNotes } from "../output/result-notes.js";
+import { foreignFlagHint, misusedFlagHint } from "./foreign-flags.js";
 import { RECORD_OUTPUTS, type RecordOutput } from "./record-printer.js";
 
-export interface SearchFlags extends Omit<QueryFlags, "output"> {
-  readonly e?: string;
-  readonly ignoreCase?: boolean;
+export interface SearchFlags extends Omit<QueryFlags, "output">, GrepFlags {
+  readonly e?: readonly string[];
+  readonly filesWithMatches?: boolean;
   readonly lines?: number;
   readonly output?: RecordOutput;
   /** False with `--no-seek`. */
@@ -27,10 +28,11 @@ export interface SearchFlags extends Omit<QueryFlags, "output"> {
 }
 
 /** A negated term such as `-healthz`, as opposed to an option such as `-n5`. */
-const NEGATED_TERM = /^-(?![nABC]\d+$)[^\s\d-]./;
+export const NEGATED_TERM = /^-(?![nABC]\d+$)[^\s\d-]./;
 
 /** Short flags as users of grep combine them, such as `-ci` or `-iA3`. */
-const COMBINED_FLAGS = /^-(?:c[if]|i[cf]|fi|(?:[if]|if|fi)[nABC]\d*)$/;
+const COMBINED_FLAGS =
+  /^-(?!(?:nil|cli|win|wifi)$)(?!.*([a-zA-Z]).*\1)[ciflvwrnEFH]{1,3}(?:[nABC]\d*)?$|^-(?:o[EP]|[EP]o)$/;
 
 /** A command whose search text may start with a hyphen. Otherwise `-error` would be read as `-e rror`. */
 export class SearchCommand extends Command {
@@ -44,27 +46,52 @@ export class SearchCommand extends Command {
       const flags = word.slice(1).replace(/\D\d*/g, " -$&");
       printNotes(
         [`${word} excludes the word "${word.slice(1)}", because flags do not combine; for flags, write${flags}`],
-        {},
+        { quiet: args.includes("--quiet") },
       );
     }
-    return super.parseOptions(args.map((word, index) => (isTerm(word, index) ? ` ${word}` : word)));
+    const misuse = misusedFlagHint((flag) => {
+      const at = args.findIndex((word, index) => word === flag && index < end && !takesValue(args[index - 1]));
+      return (at >= 0 && takesValue(flag) && args[at + 1]) || "";
+    });
+    if (misuse !== undefined) this.error(`error: ${misuse}`, { code: "commander.invalidArgument" });
+    // A NUL, which no argument can have, hides the hyphen from the parser.
+    const parsed = super.parseOptions(args.map((word, index) => (isTerm(word, index) ? `\0${word}` : word)));
+    const [unknown = ""] = parsed.unknown;
+    const hint = foreignFlagHint(unknown);
+    if (hint !== undefined)
+      this.error(`error: unknown option '${unknown}'; ${hint}`, { code: "commander.unknownOption" });
+    const restored = (words: readonly string[]): string[] => words.map((word) => word.replace("\0", ""));
+    return { operands: restored(parsed.operands), unknown: restored(parsed.unknown) };
   }
 }
 
-/** Several `-e` are alternatives, as in grep. They need no parentheses, because OR binds the least tightly. */
+/** Several `-e` are alternatives, as in grep. */
 export const searchTextOption = (): Option =>
-  new RepeatableOption(
+  new RepeatableOption<readonly string[]>(
     "-e <text>",
     "search for this text; all arguments are then inputs",
-    (text, earlier: string | undefined) => (earlier === undefined ? text : `${earlier} OR ${text}`),
+    (text, earlier = []) => [...earlier, text],
   );
 
 export const ignoreCaseOption = (): Option =>
   new Option("-i, --ignore-case", "ignore case even in terms with capitals");
 
-/** Parses the search of a command line. Throws a QueryError that points at a mistake. */
-export const searchOf = (text: string, { ignoreCase }: Pick<SearchFlags, "ignoreCase">): Search =>
-  parseSearch(ignoreCase === true ? ignoringCase(text) : text);
+/** Spaces around a text matter to grep. A space before a hyphen only keeps a negated term from being read as a flag. */
+const PADDED_WORDS = /^(?=\s[^-]|.*\s$)\s*\w[\w\s.=/-]*$/;
+
+/** Parses the search of a command line from its alternatives. Throws a QueryError that points at a mistake. */
+export function searchOf(texts: readonly string[], flags: GrepFlags & Pick<SearchFlags, "quiet">): Search {
+  const padded = flags.fixedStrings || flags.extendedRegexp ? undefined : texts.find((text) => PADDED_WORDS.test(text));
+  if (padded !== undefined)
+    printNotes([`spaces only separate terms; to match them, write the phrase ${shellWord(phraseTerm(padded))}`], flags);
+  return parseSearch(searchTextOf(texts, flags));
+}
+
+/** Returns the search whose terms are highlighted. That of `-w` would include the characters around a word. */
+export const highlightedOf = (texts: readonly string[], flags: GrepFlags): Search =>
+  parseSearch(searchTextOf(texts, { ...flags, wordRegexp: false }));
+
+const NOT_LISTED = ["lines", "cursor", "fields", "explain"];
 
 /** `defaultLines` describes the default of `-n`. `moreOutputs` are further values of `--output`. */
 export function addSearchOptions(command: Command, defaultLines: string, moreOutputs: readonly string[] = []): Command {
@@ -72,6 +99,13 @@ export function addSearchOptions(command: Command, defaultLines: string, moreOut
     .optionsGroup("Search options:")
     .addOption(searchTextOption())
     .addOption(ignoreCaseOption())
+    .option("-v, --invert-match", "select the records that do not match")
+    .option("-w, --word-regexp", "match only whole words")
+    .addOption(new Option("-F, --fixed-strings", "take the text literally").conflicts("extendedRegexp"))
+    .option("-E, --extended-regexp", "take the text as a regular expression")
+    .addOption(
+      new Option("-l, --files-with-matches", "print only the names of the files with a match").conflicts(NOT_LISTED),
+    )
     .option(
       "-n, --lines <count>",
       `print only the newest matches (default: ${defaultLines})`,
@@ -100,8 +134,8 @@ export const fieldsOption = (): Option =>
 export function splitSearchArguments(
   args: readonly string[],
   { e }: Pick<SearchFlags, "e">,
-): { readonly text: string | undefined; readonly inputs: readonly string[] } {
-  return e === undefined ? { text: args[0]?.trimStart(), inputs: args.slice(1) } : { text: e, inputs: args };
+): { readonly texts: readonly string[]; readonly inputs: readonly string[] } {
+  return e === undefined ? { texts: args.slice(0, 1), inputs: args.slice(1) } : { texts: e, inputs: args };
 }
 
 /** Matches a file name that was probably mistyped. */
@@ -120,19 +154,21 @@ export async function splitOptionalText(
   likePath = LIKE_PATH,
 ): Promise<ReturnType<typeof splitSearchArguments>> {
   const [first] = args;
+  if (flags.e === undefined && first !== undefined && NEGATED_TERM.test(first) && !existsSync(first))
+    return { texts: [first], inputs: await inputsOrPipe(args.slice(1), flags) };
   if (
     flags.e !== undefined ||
     first === undefined ||
     startsWithUrlInput(args, flags.node) ||
     (await namesInput(first, flags.node))
   )
-    return { text: flags.e, inputs: await inputsOrPipe(args, flags) };
-  const { text, inputs: named } = splitSearchArguments(args, flags);
+    return { texts: flags.e ?? [], inputs: await inputsOrPipe(args, flags) };
+  const { texts, inputs: named } = splitSearchArguments(args, flags);
   const inputs = await inputsOrPipe(named, flags);
   if (inputs.length === 0 && likePath.test(first) && flags.node === undefined && !hasDefaultCluster())
-    return { text: undefined, inputs: args };
+    return { texts: [], inputs: args };
   if (LIKE_LOG_PATH.test(first)) printNotes([`no file is named "${first}", so it is the search text`], flags);
-  return { text, inputs };
+  return { texts, inputs };
 }
 
 /** An HTTP URL is also plausible search text, and must not be requested by accident. */

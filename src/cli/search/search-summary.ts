@@ -49,7 +49,7 @@ export function summaryLines(
   { matches, cursor, bytes, skippedBytes, ruledOutBytes = 0 }: SearchSummary,
   counts: readonly MatchCount[] | undefined,
   elapsedMs: number,
-  { prefix, width }: { readonly prefix: string; readonly width: number },
+  { prefix, width, showsCursor }: { readonly prefix: string; readonly width: number; readonly showsCursor: boolean },
 ): readonly string[] {
   const total = counts?.reduce((sum, [, count]) => sum + count, 0);
   const noun = (count: number): string => `${number(count)} ${count === 1 ? "match" : "matches"}`;
@@ -61,6 +61,7 @@ export function summaryLines(
     ...skippedNotes(skippedBytes),
   ].map((line) => `${wrapWords(prefix + line, width, prefix.length)}\n`);
   if (cursor === null) return lines;
+  if (!showsCursor) return [...lines, `${prefix}For older matches, add --all or -n COUNT.\n`];
   // The flag stays with its value, so that both can be copied at once.
   const [advice, flag] = [`${prefix}For older matches, add --all or`, `--cursor ${cursor}`];
   return [...lines, `${advice}${advice.length + flag.length < width ? " " : "\n"}${flag}\n`];

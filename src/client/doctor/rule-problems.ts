@@ -25,7 +25,10 @@ function evaluationProblem(listed: ListedRule, nowMs: number): Problem | undefin
   return problemOf("rule-behind", {}, [
     `The rule "${name}" is falling behind.`,
     `It is due every ${shortDuration(rule.everyMs)}, but ${delay}.${reason === null ? "" : ` ${sentenceOf(reason)}`}`,
-    'Raise its "every" or narrow its query, and apply it again. If a node is slow, fix that first.',
+    // A rule waits for the logs that it lacks.
+    reason === null
+      ? 'Raise its "every" or narrow its query, and apply it again. If a node is slow, fix that first.'
+      : 'Start the missing node or restore its logs, or set "allow-missing" and apply the rule again.',
   ]);
 }
 

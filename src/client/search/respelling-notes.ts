@@ -6,8 +6,20 @@ import { type Note, noteOf } from "../../job/note.js";
 import type { Snapshot } from "../query-client.js";
 import { matchesSample } from "./field-notes.js";
 
-/** Returns a note only if the other spelling has matches. */
+/** Matches what a regular expression has, and a log seldom does. */
+const REGEX_SYNTAX = /\.\*.|\.\+|\\[|.]|\[\^?\w-\w|\[\[:|^\^\w/;
+
+/** Returns at most one note, for a search without matches. */
 export async function respellingNotes(snapshot: Snapshot, search: Search): Promise<readonly Note[]> {
+  const notes = await operatorNotes(snapshot, search);
+  const word = search.terms.find(({ node }) => node.kind === "word" && REGEX_SYNTAX.test(node.text))?.text;
+  if (notes.length > 0 || word === undefined) return notes;
+  const source = search.text.replace(/\\\||\\?\//g, (found) => (found === "\\|" ? "|" : "\\/"));
+  return [noteOf("operator-as-word", `${word} was searched for as text; for a regular expression, write /${source}/`)];
+}
+
+/** Returns a note only if the other spelling has matches. */
+async function operatorNotes(snapshot: Snapshot, search: Search): Promise<readonly Note[]> {
   const text = respelledSearch(search, (name) => name === "level" || snapshot.fields.has(name));
   if (text === undefined) return [];
   try {

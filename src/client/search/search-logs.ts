@@ -24,6 +24,7 @@ import { emptyRangeNotes } from "./empty-range.js";
 import { conversionNotes, fieldNotes, shadowedFieldNotes, withoutNeedlessPlain } from "./field-notes.js";
 import { countMatches, countsOf, type MatchCount } from "./histogram.js";
 import { MatchQuery, matchSql, type SearchCoverage } from "./match-query.js";
+import { type MatchingFile, matchingFiles } from "./matching-files.js";
 import { newestMatches, newestSelection } from "./newest-matches.js";
 import { withRecentStart } from "./recent-start.js";
 import { respellingNotes } from "./respelling-notes.js";
@@ -35,6 +36,8 @@ export interface SearchEvents {
   onRecords(records: readonly LogRecord[]): Promise<void> | void;
   /** Called before the first record. `paths` are the local files, and empty on a cluster. */
   onStart?(paths: readonly string[]): void;
+  /** If given, receives the files with a match in the time range. The request's `limit` must be 0. */
+  readonly onFiles?: ((files: readonly MatchingFile[]) => void) | undefined;
   /** If given, receives the counts over time, unless that would scan a large input without a start time. */
   readonly onCounts?: ((counts: readonly MatchCount[]) => void) | undefined;
 }
@@ -82,6 +85,7 @@ async function runSearch(options: ClientOptions, request: SearchRequest, events:
   let [hasStarted, hasRecords] = [false, false];
   const watched: SearchEvents = {
     onCounts: events.onCounts && ((counts) => events.onCounts?.(counts)),
+    onFiles: events.onFiles && ((files) => events.onFiles?.(files)),
     onStart(paths) {
       if (!hasStarted) events.onStart?.(paths);
       hasStarted = true;
@@ -220,6 +224,11 @@ async function searchSnapshot(snapshot: Snapshot, given: SearchRequest, events: 
   else await onMatches(newest.slice(Number(hasOlder)));
   for (const hunk of await withContext(snapshot, request, held)) await events.onRecords(hunk.map(named));
   let hasMatches = count > 0;
+  if (events.onFiles !== undefined) {
+    const files = await matchingFiles(query);
+    events.onFiles(files.map(named));
+    hasMatches ||= files.length > 0;
+  }
   if (events.onCounts !== undefined && limit !== undefined) {
     const isCheap = cursor === undefined && (sinceMs !== undefined || snapshot.bytes <= MAX_COUNTED_BYTES);
     const isAll = cursor === undefined && !hasOlder && limit > 0;

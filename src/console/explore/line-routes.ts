@@ -69,8 +69,12 @@ export const linesRoute = eventRoute({
       const page = nearest?.cursor ? nearest : await pageSince(body.since);
       if (!body.withTotal) return await emit(page);
       const { total } = await allMatches(query);
-      const { missing, absentNodes } = coverageOf(query.coverage);
-      await emit({ ...page, total, coverage: { ...page.coverage, missing, absentNodes } });
+      const { missing, absentNodes, keptUntil } = coverageOf(query.coverage);
+      await emit({
+        ...page,
+        total,
+        coverage: { ...page.coverage, missing, absentNodes, ...(keptUntil && { keptUntil }) },
+      });
     }),
 });
 

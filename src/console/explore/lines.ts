@@ -2,6 +2,7 @@
 
 import type { Match } from "../../analysis/search/matches.js";
 import { isRequestId } from "../../analysis/series/fields.js";
+import { isInShortfall, shortfallOf } from "../../analysis/shortfall.js";
 import { msOf } from "../../base/time-units.js";
 import { noteLines } from "../../client/note-lines.js";
 import type { Snapshot } from "../../client/query-client.js";
@@ -95,17 +96,13 @@ export function lineMaker(
 }
 
 export function coverageOf({ status, bytes, skippedBytes, notes }: Omit<SearchCoverage, "lines">): Coverage {
-  const keptUntil = notes.flatMap(({ code, parameters: { node, time } }) =>
-    code === "kept-until" && node && time ? { node, timeMs: Date.parse(time) } : [],
-  );
+  const shortfall = shortfallOf(status, notes);
   return {
-    missing: status.missing,
-    absentNodes: [...new Set(status.absentHolders)],
-    ...(keptUntil.length > 0 && { keptUntil }),
+    ...shortfall,
     bytes,
     skippedBytes,
     notes: noteTexts(notes),
-    noteLines: noteLines(notes),
+    noteLines: noteLines(notes.filter((note) => !isInShortfall(note, shortfall))),
   };
 }
 

@@ -1,5 +1,6 @@
 /** The events that the Explore routes send. Times are milliseconds since 1970 UTC. */
 
+import type { Shortfall } from "../../analysis/shortfall.js";
 import type { NoteLines } from "../../job/note.js";
 
 export interface Interval {
@@ -35,12 +36,7 @@ export interface Line extends LinePosition {
   readonly hasKeys?: boolean;
 }
 
-export interface Coverage {
-  /** The files, or the sources of absent nodes, that are not included. */
-  readonly missing: readonly string[];
-  readonly absentNodes: readonly string[];
-  /** The absent nodes whose kept logs are included, and up to when. The time is 0 if older lines are missing too. */
-  readonly keptUntil?: readonly { readonly node: string; readonly timeMs: number }[];
+export interface Coverage extends Shortfall {
   readonly bytes: number;
   readonly skippedBytes: number;
   readonly notes: readonly string[];

@@ -14,7 +14,7 @@ export {
 } from "../search/edit-search.js";
 export { embeddedSearchName, embeddedValuesOf } from "../search/embedded-values.js";
 export { fileOrderSql, type OrderedFiles, precedingFilesSql } from "../search/file-order.js";
-export { ignoringCase } from "../search/ignore-case.js";
+export { type GrepFlags, searchTextOf } from "../search/grep-flags.js";
 export { lineCondition } from "../search/line-condition.js";
 export {
   compareRecords,

@@ -107,7 +107,8 @@ export async function collectLogWith<Name>(
   const compared = logFindings({ messages, periods, hasLevels, lines: summary.lines, unparsed: summary.unparsed });
   const ofTotals = scope && incidents ? await withIncidents(compared, run, options, scope, incidents) : compared;
   const files = logFilesOf(rowsOf((answers.workloads ?? answers.files).table), options.nameOfFile);
-  const missing = [...(options.missingInput?.() ?? []), ...missingEvidence({ ...summary, present, byFile: files })];
+  const evidence = { ...summary, present, byFile: files, areLevelsOptional: options.areLevelsOptional?.() === true };
+  const missing = [...(options.missingInput?.() ?? []), ...missingEvidence(evidence)];
   const remarks = logFileRemarks(files, periods, { ofTotals, missing }, options.hasPods ? "workloads" : "files");
   const findings = [...ofTotals, ...remarks.flatMap((remark) => remark.findings)];
   const bars = grid && levelBars(grid, maxBars);

@@ -85,7 +85,7 @@ function errorsOf({ messages, periods, hasLevels }: LogState): readonly Finding[
     const text = `rose from ${formatCount(before)} to ${formatCount(now)}`;
     return [{ tone: "bad", subject: "Errors", text, panel: "levels" }];
   }
-  return isMuch ? [shareFinding("Errors", now / all, ", about the same as before")] : [];
+  return isMuch ? [shareFinding("Errors", now / all, ` in ${periods.subject}, about the same as before`)] : [];
 }
 
 /** Reports warnings only if they are frequent, since most logs have a few. */
@@ -97,7 +97,7 @@ function warningsOf({ messages, periods, hasLevels }: LogState): readonly Findin
   );
   const all = count(messages, time);
   if (!isFrequent("warning", { count: warnings, all }, { isCompared: periods !== undefined, hasLevels })) return [];
-  return [shareFinding("Warnings", warnings / all)];
+  return [shareFinding("Warnings", warnings / all, periods === undefined ? "" : ` in ${periods.subject}`)];
 }
 
 function newErrors({ messages, periods }: LogState): readonly Finding[] {

@@ -23,6 +23,8 @@ export interface Evidence {
   readonly present: Readonly<Partial<Record<"time" | "level" | "status", number>>>;
   /** The files with records. Each needs evidence of its own, or healthy files would hide one that cannot be evaluated. */
   readonly byFile?: readonly FileEvidence[];
+  /** Whether the format does not record levels, so that no flag can supply them. */
+  readonly areLevelsOptional?: boolean;
 }
 
 export interface FileEvidence extends Pick<Evidence, "records" | "present"> {
@@ -50,12 +52,15 @@ export function missingEvidence(all: Evidence): readonly MissingEvidence[] {
   const values = (["time", "level", "status"] as const).flatMap((evidence): readonly MissingEvidence[] => {
     const lacks = (part: Omit<FileEvidence, "name">): boolean =>
       (part.present[evidence] ?? part.records) < part.records * MIN_SHARE;
-    const remedy = `If the log has one, name its key in a --formats file, or capture it as (?<${evidence}>…) with --format 're:…'.`;
+    const isOptional = evidence === "level" && all.areLevelsOptional === true;
+    const remedy = isOptional
+      ? 'This format records none, so errors are recognized only by words such as "failed".'
+      : `If the log has one, name its key in a --formats file, or capture it as (?<${evidence}>…) with --format 're:…'.`;
     const lacking = byFile.filter(lacks);
     if (lacking.length > 0 && lacking.length < byFile.length) {
       const amount = lacking.every((file) => file.present[evidence] === 0) ? "The" : "Most";
       const names = nameList(lacking.map(({ name }) => name).sort());
-      const text = `${amount} records in ${names} have no ${evidence}. ${remedy} Otherwise, omit such files from the inputs.`;
+      const text = `${amount} records in ${names} have no ${evidence}. ${remedy} ${isOptional ? "For a verdict" : "Otherwise"}, omit such files from the inputs.`;
       return [{ evidence, text }];
     }
     if (!lacks(all)) return [];

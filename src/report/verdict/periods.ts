@@ -12,6 +12,8 @@ export interface Periods {
   readonly isWeekBefore: boolean;
   /** Whether the log covers both the previous week's period and the directly preceding one. */
   readonly hasBoth: boolean;
+  /** The name of `now`, such as `the last 24 hours`. */
+  readonly subject: string;
   /** For example, `the last 24 hours vs. a week earlier`. */
   readonly text: string;
 }
@@ -56,6 +58,7 @@ function against({ slotSeconds }: SlotGrid, now: SlotRange, isNear: boolean, sub
     before: [from - distance, to - distance],
     isWeekBefore,
     hasBoth: hasWeek && hasNear,
+    subject,
     text: `${subject} vs. ${before}`,
   };
 }

@@ -58,17 +58,18 @@ async function notesOf(...args: readonly string[]): Promise<readonly string[]> {
   return stderr.split("\n").filter((line) => line !== "");
 }
 
-test.each(["report", "why", "patterns"])(
-  "%s prints no note for ordinary logs, and few for odd ones",
-  async (command) => {
-    expect(await notesOf(command, ordinary)).toEqual([]);
-    const notes = await notesOf(command, odd);
-    expect(notes).toHaveLength(5);
-    expect(notes.join("\n").length).toBeLessThanOrEqual(1000);
-    expect(notes[0]).toMatch(/^logmr: _time is NULL/);
-    expect(notes[4]).toMatch(/^logmr: \d+ more notes; --verbose prints all\.$/);
-  },
-);
+test.each([
+  ["report", 5],
+  ["why", 3],
+  ["patterns", 5],
+])("%s prints no note for ordinary logs, and %d lines for odd ones", async (command, lines) => {
+  expect(await notesOf(command, ordinary)).toEqual([]);
+  const notes = await notesOf(command, odd);
+  expect(notes).toHaveLength(lines);
+  expect(notes.join("\n").length).toBeLessThanOrEqual(1000);
+  expect(notes[0]).toMatch(/^logmr: _time is NULL/);
+  expect(notes.at(-1)).toMatch(/^logmr: \d+ more notes; --verbose prints all\.$/);
+});
 
 test("--verbose and --stats have every note, and detect has every guess", async () => {
   const query = ["query", "SELECT count(_time), count(_level), count(_message)", odd];

@@ -73,6 +73,8 @@ describe.skipIf(!hasScript)("on a terminal (skipped without script from util-lin
     expect(records.filter((line) => line.length > 80 || !/(payment|refused) ?$/.test(line))).toEqual([]);
     const oldest = Number(/number(\d+)/.exec(shown)?.[1]);
     expect(shown).toContain(`Newest ${50 - oldest} of 40 matches`);
+    expect(shown).not.toContain("--cursor");
+    const page = onTerminal(["search", "payment", long, "-n", `${50 - oldest}`]);
     const older = onTerminal([
       "search",
       "payment",
@@ -80,7 +82,7 @@ describe.skipIf(!hasScript)("on a terminal (skipped without script from util-lin
       "-n",
       "1",
       "--cursor",
-      /--cursor (\S+)/.exec(shown)?.[1] ?? "",
+      /--cursor (\S+)/.exec(page)?.[1] ?? "",
     ]);
     expect(older).toContain(`number${oldest - 1} `);
   });

@@ -86,8 +86,8 @@ test("forget removes the matching records of live and former nodes from every co
     code: 0,
     stdout: expect.stringMatching(/web on a: 4 records.*web on b: 1 record,.*For example.*login of/s),
   });
-  expect((await run("forget", NAME, "web:app*", "--since", "2026-03-04", "--dry-run")).stdout).toBe(
-    "No kept records match.\n",
+  expect((await run("forget", NAME, "web:app*", "--since", "2026-03-04", "--dry-run")).stdout).toMatch(
+    /^Only records at or after 2026-03-04T00:00:00\S*Z are selected\.\nNo kept records match\.\n$/,
   );
   expect(await run("forget", NAME, "web:")).toMatchObject({
     code: 2,

@@ -316,7 +316,9 @@ test("Another node answers for one that is dead, retired, or back without its di
   const search = await cluster.run("a", ["search", "order 1500 ", "web:", "-C", "1", "--output", "ndjson"]);
   expect(search.code).toBe(4);
   expect(search.stdout.match(/"node":"b"/g)).toHaveLength(3);
-  expect(search.stderr).toMatch(/b is down\. Its "web" logs are kept up to \S+Z; later lines are missing/);
+  expect(search.stderr.match(/.*\bb is .*/g)).toEqual([
+    expect.stringMatching(/^logmr: incomplete result: b is down, and included up to \S+Z$/),
+  ]);
 
   const listed: readonly { kept: boolean; holders: string[] }[] = JSON.parse(
     (await cluster.run("a", ["sources"])).stdout,

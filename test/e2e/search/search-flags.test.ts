@@ -4,7 +4,7 @@ import { spawn } from "node:child_process";
 import { appendFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { ignoringCase } from "../../../src/engine/front/search.js";
+import { ignoringCase } from "../../../src/engine/search/ignore-case.js";
 import { CLIENT_FILE, type Finished, Processes, runClient } from "../../support/node-process.js";
 import { until } from "../../support/polling.js";
 import { environment } from "../../support/spawn-node.js";

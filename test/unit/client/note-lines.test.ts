@@ -41,7 +41,7 @@ describe("the lines for a reader", () => {
       ],
       more: [expect.stringContaining("no known format")],
     });
-    expect(noteLines(notes, true).more).toEqual([]);
+    expect(noteLines(notes, "unlimited").more).toEqual([]);
   });
 
   test("have two names, of which a rotated log is one", () => {

@@ -86,6 +86,9 @@ test.each([
   ["took:[1000 TO 2000]", ["a duration without a unit means seconds; did you mean: took:[1000ms TO 2000ms]"]],
   ["status >= 200", ["an operator was searched for as text; did you mean: status>=200"]],
   ["took:>1", []],
+  ["paid.*lock", ["paid.*lock was searched for as text; for a regular expression, write /paid.*lock/"]],
+  ["a/b \\| c", ["\\| was searched for as text; for a regular expression, write /a\\/b | c/"]],
+  ["com.shop.*", []],
 ])("a count of %s has the advice of a search", async (text, advice) => {
   const root = temporaryDirectory("notes");
   onTestFinished(() => removeDirectory(root));

@@ -59,7 +59,10 @@ describe("the report of a message log", () => {
 
   it("gives the number of warnings if there are many", async () => {
     const { verdict } = await logReportOf(LOG.replaceAll("INFO ", "WARN "), "logback");
-    expect(verdict.findings.at(-1)).toMatchObject({ subject: "Warnings", text: "are 66.7% of messages" });
+    expect(verdict.findings.at(-1)).toMatchObject({
+      subject: "Warnings",
+      text: "are 66.7% of messages in the last hour",
+    });
   });
 
   it("shows a message's latest line with its context", async () => {

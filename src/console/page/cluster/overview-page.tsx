@@ -126,6 +126,12 @@ function Nodes({ problems }: Pick<Diagnosis, "problems">): JSX.Element {
           </tbody>
         ))}
       </Grid>
+      {usage.size > 0 && shown.some(({ id, state }) => state === "alive" && !usage.has(id)) && (
+        <p class="muted">
+          The console cannot connect to the nodes without figures. With local access, it reaches only its own node; run{" "}
+          <code>logmr login</code> to see the others.
+        </p>
+      )}
       {shown.length < members.length && (
         <p>
           <button type="button" class="btn" onClick={() => setShowsAll(true)}>

@@ -1,5 +1,6 @@
 /** Chooses and measures the columns of the table, from its first lines. */
 
+import { groupBy } from "../../../base/group-by.js";
 import { parsePodPath } from "../../../job/pods.js";
 import type { Line } from "../../explore/model.js";
 import { ROUTE_FIELD } from "./incident-text.js";
@@ -17,6 +18,8 @@ const MAX_FILE_WIDTH = 20;
 /** A field is suggested only if this share of the lines have it, and its values are short. */
 const MIN_SHARE = 0.25;
 const MAX_SUGGESTED_LENGTH = 28;
+/** A value that this share of the lines have tells nothing, and two fields that agree this often are the same. */
+const NEARLY_ALL = 0.95;
 const NUMBER = /^-?\d+(?:\.\d+)?$/;
 const STATUS = /status(?:_?code)?$/i;
 
@@ -31,6 +34,8 @@ export interface Column {
   readonly longest?: number | undefined;
   /** Whether its values tell lines apart, without being IDs or repeating the message. */
   readonly isTelling: boolean;
+  /** Its value in each of the lines that have one. */
+  readonly values: ReadonlyMap<Line, string>;
 }
 
 export const labelOf = (name: string): string => name.replace(/^_(?=(?:time|level|node|file|message)$)/, "");
@@ -55,7 +60,10 @@ export function columnsOf(
     const [distinct, length] = [new Set(values).size, Math.max(...values.map((value) => value.length))];
     const [isNumeric, isDuration] = [values.every((value) => NUMBER.test(value)), durations.includes(name)];
     const isInMessage = 2 * own.filter(({ value, line }) => line.message.includes(value)).length > own.length;
-    const isLabel = distinct > 1 && 2 * distinct <= own.length && (name === FILE || length <= MAX_SUGGESTED_LENGTH);
+    const isVaried =
+      Math.max(...[...groupBy(values, (value) => value).values()].map(({ length }) => length)) <
+      NEARLY_ALL * own.length;
+    const isLabel = isVaried && 2 * distinct <= own.length && (name === FILE || length <= MAX_SUGGESTED_LENGTH);
     const maxWidth = name === FILE && parsePodPath(lines[0]?.file ?? "") === undefined ? MAX_FILE_WIDTH : MAX_WIDTH;
     return {
       name,
@@ -65,10 +73,14 @@ export function columnsOf(
       isNumeric,
       longest: isDuration && isNumeric ? Math.max(...values.map(Number)) : undefined,
       isTelling: isDuration || STATUS.test(name) || (isLabel && !isInMessage),
+      values: new Map(own.map(({ line, value }) => [line, isNumeric ? String(Number(value)) : value])),
     };
   });
   return columns.sort((left, right) => right.share - left.share);
 }
+
+const repeats = ({ values }: Column, other: Column): boolean =>
+  [...values].filter(([line, value]) => other.values.get(line) === value).length >= NEARLY_ALL * values.size;
 
 /** Returns the `leading` fields, such as those of an incident, and then frequent ones. `facets` break ties. */
 export function suggestedColumns(
@@ -92,7 +104,8 @@ export function suggestedColumns(
   const chosen: Column[] = [];
   for (const next of candidates) {
     const width = chosen.reduce((sum, one) => sum + one.width, next.width);
-    if (chosen.length < MAX_SUGGESTED && width <= MAX_SUGGESTED_WIDTH) chosen.push(next);
+    const fits = chosen.length < MAX_SUGGESTED && width <= MAX_SUGGESTED_WIDTH;
+    if (fits && !chosen.some((one) => repeats(next, one))) chosen.push(next);
   }
   const place = ({ name, isNumeric }: Column): number =>
     name === FILE ? 0 : name === duration?.name ? 3 : isNumeric ? 2 : 1;
@@ -106,4 +119,5 @@ export const absentColumn = (name: string): Column => ({
   width: Math.min(MAX_WIDTH, Math.max(12, name.length + 2)),
   isNumeric: false,
   isTelling: false,
+  values: new Map(),
 });

@@ -11,6 +11,9 @@ import { currentSearch, toggleValue } from "./view.js";
 
 const SHOWN_VALUES = 5;
 const RARE_SHARE = 0.1;
+/** A field with this many values is an identifier, if even the most frequent one has only a few lines. */
+const MIN_IDENTIFIERS = 50;
+const MAX_IDENTIFIER_LINES = 3;
 const FITTING_CHARACTERS = 15;
 const MIN_DROPPED_CHARACTERS = 6;
 const TAIL_CHARACTERS = 7;
@@ -62,14 +65,17 @@ function Label({ text }: { readonly text: string }): JSX.Element {
 function FacetView({
   facet,
   filters,
+  paths,
 }: {
   readonly facet: Facet;
+  /** All local files, including those without a match. */
+  readonly paths: readonly string[];
   readonly filters: readonly FieldFilter[];
 }): JSX.Element {
   const { column, distinct, values } = facet;
   const [showsAll, setShowsAll] = useState(false);
   const name = visible(column.replace(/^_(?=(?:node|file|level|namespace|workload|pod|container)$)/, ""));
-  const labelOf = column === "_file" ? fileNamer(values.map(({ value }) => value)) : visible;
+  const labelOf = column === "_file" ? fileNamer([...paths, ...values.map(({ value }) => value)]) : visible;
   const labels = shortLabels(values.map(({ value }) => labelOf(value)));
   const filterOf = ({ term }: FacetValue): FieldFilter | undefined => filters.find(({ terms }) => terms.includes(term));
   const sum = (key: "lines" | "errors"): number => values.reduce((total, value) => total + value[key], 0);
@@ -130,6 +136,15 @@ function FacetView({
   );
 }
 
+/** False for an identifier that nearly no two lines share, and for a field that repeats an earlier one. */
+function tellsLinesApart({ distinct, values }: Facet, earlier: readonly Facet[]): boolean {
+  if (distinct >= MIN_IDENTIFIERS && (values[0]?.lines ?? 0) <= MAX_IDENTIFIER_LINES) return false;
+  const isSame = (other: Facet): boolean =>
+    other.distinct === distinct &&
+    values.every(({ value, lines }, at) => other.values[at]?.value === value && other.values[at].lines === lines);
+  return !earlier.some(isSame);
+}
+
 export function Facets({ result }: { readonly result: SearchResult }): JSX.Element {
   const filters = currentSearch().terms.flatMap(({ node }) => fieldFilterOf(node) ?? []);
   const { facets: all = [], lines = 0 } = result.counts?.counts ?? {};
@@ -140,7 +155,13 @@ export function Facets({ result }: { readonly result: SearchResult }): JSX.Eleme
       column.startsWith("_") ||
       first.lines < lines * RARE_SHARE ||
       filters.some(({ name }) => name === column));
-  const facets = all.filter(isUseful);
+  const isNamed = ({ column }: Facet): boolean => column.startsWith("_") || filters.some(({ name }) => name === column);
+  const paths = result.start?.paths ?? [];
+  // If only some of the files have matches, their names say the most.
+  const isFirst = ({ column, distinct }: Facet): boolean => column === "_file" && 2 * distinct <= paths.length;
+  const facets = all
+    .filter((facet, index) => isUseful(facet) && (isNamed(facet) || tellsLinesApart(facet, all.slice(0, index))))
+    .sort((left, right) => Number(isFirst(right)) - Number(isFirst(left)));
   return (
     <section class={`card facets${result.isCounted ? "" : " is-stale"}`} id="facets" aria-label="Fields">
       <p class="facets-head" aria-hidden="true">
@@ -149,7 +170,7 @@ export function Facets({ result }: { readonly result: SearchResult }): JSX.Eleme
         <span class="lines">lines</span>
       </p>
       {facets.map((facet) => (
-        <FacetView key={facet.column} facet={facet} filters={filters} />
+        <FacetView key={facet.column} facet={facet} filters={filters} paths={paths} />
       ))}
     </section>
   );

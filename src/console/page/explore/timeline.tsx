@@ -2,6 +2,7 @@
 
 import type { JSX } from "preact";
 import type { Incident } from "../../../analysis/series/why-model.js";
+import { omittedNodes } from "../../../analysis/shortfall.js";
 import { nameList } from "../../../base/name-list.js";
 import type { CountsEvent, Interval } from "../../explore/model.js";
 import { bytes, counted, duration, numberOf, visible } from "../format.js";
@@ -34,6 +35,7 @@ function CoverageDetails({ counts, coverage }: CountsEvent): JSX.Element {
   const facet = counts.facets.find(({ column }) => column === "_node");
   const matchesOf = (node: string): string => {
     const lines = facet?.values.find(({ value }) => value === node)?.lines;
+    if (coverage.absentNodes.includes(node)) return `is down; ${counted(lines ?? 0, "line")} from its kept logs`;
     return lines === undefined ? "up" : counted(lines, "line");
   };
   return (
@@ -41,10 +43,12 @@ function CoverageDetails({ counts, coverage }: CountsEvent): JSX.Element {
       {nodesOfView().map((node) => (
         <li key={node}>
           <Mark tone={coverage.absentNodes.includes(node) ? "error" : "good"} />
-          <b>{node}</b> {coverage.absentNodes.includes(node) ? "does not respond" : matchesOf(node)}
+          <b>{node}</b> {omittedNodes(coverage).includes(node) ? "does not respond" : matchesOf(node)}
         </li>
       ))}
-      {coverage.missing.length > 0 && <li>Missing: {visible(nameList(coverage.missing))}</li>}
+      {coverage.missing.length > 0 && !coverage.lacksOnlyLater && (
+        <li>Missing: {visible(nameList(coverage.missing))}</li>
+      )}
       <li class="muted">Old data is skipped on the assumption that each file is in time order.</li>
     </ul>
   );
@@ -87,7 +91,8 @@ function CoverageLine({
   const who =
     nodes.length === 0 ? counted(start?.paths.length ?? 0, "file") : `${present} of ${counted(nodes.length, "node")}`;
   const hasGap = gapOf(counts.coverage) !== "";
-  const without = hasGap ? `, without ${nameList(absentNodes.length > 0 ? absentNodes : counts.coverage.missing)}` : "";
+  const omitted = absentNodes.length > 0 ? omittedNodes(counts.coverage) : counts.coverage.missing;
+  const without = omitted.length > 0 ? `, without ${nameList(omitted)}` : "";
   const skipped = skippedBytes > 0 ? `, ${bytes(skippedBytes)} skipped by time` : "";
   const label = (
     <>

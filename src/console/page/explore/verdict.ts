@@ -2,9 +2,9 @@
 
 import { percentText } from "../../../analysis/causes/summary.js";
 import { findOnset, type Rise } from "../../../analysis/series/find-onset.js";
-import { nameList } from "../../../base/name-list.js";
+import { keptText, namesWithVerb, omittedNodes, type Shortfall } from "../../../analysis/shortfall.js";
 import { HOUR_MS, MINUTE_MS } from "../../../base/time-units.js";
-import type { Counts, Coverage, Histogram, Interval } from "../../explore/model.js";
+import type { Counts, Histogram, Interval } from "../../explore/model.js";
 import { counted, numberOf } from "../format.js";
 import { spanOf, timeIn } from "../times.js";
 import { incidentText } from "./incident-text.js";
@@ -74,25 +74,12 @@ export function spikesOf({ counts, search, start, isCounted }: SearchResult): re
 }
 
 /** Returns a sentence that names what a result lacks, or an empty string. */
-export function gapOf({
-  absentNodes,
-  missing,
-  keptUntil = [],
-}: Pick<Coverage, "absentNodes" | "missing" | "keptUntil">): string {
-  const kept = keptUntil.filter(({ node }) => absentNodes.includes(node));
-  const partial = [...new Set(kept.map(({ node }) => node))];
-  const absent = absentNodes.length > 0 ? absentNodes.filter((node) => !partial.includes(node)) : missing;
-  const subject = (names: readonly string[]): string => `${nameList(names)} ${names.length === 1 ? "is" : "are"}`;
-  const timeMs = Math.min(...kept.map((one) => one.timeMs));
-  const extent = (): string =>
-    timeMs === 0
-      ? "only partly included"
-      : `included up to ${timeIn({ sinceMs: timeMs, untilMs: Date.now() }, timeMs)}`;
-  const sentences = [
-    absent.length > 0 && `${subject(absent)} not included.`,
-    partial.length > 0 && `${subject(partial)} ${extent()}.`,
-  ];
-  return sentences.filter(Boolean).join(" ");
+export function gapOf(shortfall: Shortfall): string {
+  const omitted = shortfall.absentNodes.length > 0 ? omittedNodes(shortfall) : shortfall.missing;
+  const kept = keptText(shortfall, (timeMs) => timeIn({ sinceMs: timeMs, untilMs: Date.now() }, timeMs));
+  return [omitted.length > 0 && `${namesWithVerb(omitted)} not included.`, kept && `${kept}.`]
+    .filter(Boolean)
+    .join(" ");
 }
 
 export function verdictOf(result: SearchResult, spikes: readonly Spike[], incidents: Incidents): Verdict {

@@ -42,6 +42,7 @@ import { excerptsOf } from "./excerpts.js";
  * - `split`: a row may be the rest of the previous record.
  * - `details`: rows without a level are labeled parts of the previous message, such as PostgreSQL's `DETAIL`.
  * - `repeated-header`: each line of a stack trace or of a multiline message has a header, and is a row.
+ * - `time-in-text`: the column `time` hides a duration of that name inside the text.
  * - `title`: the lines above the header of a CSV file are skipped.
  */
 export type Doubt =
@@ -61,6 +62,7 @@ export type Doubt =
   | "split"
   | "details"
   | "repeated-header"
+  | "time-in-text"
   | "title";
 
 /** The canonical columns of a record. */
@@ -86,6 +88,8 @@ const MONTH_MS = 31 * DAY_MS;
 
 const AMBIGUOUS_ZONE = /^.{0,60}\d:\d\d(?:[.,]\d+)? [CI]ST\b/;
 const AMBIGUOUS_DATE = /^.{0,40}(?<![\d/-])(?:0?\d|1[0-2])([-/])(?:0?\d|1[0-2])\1(?:\d\d){1,2},? \d\d?:/;
+/** A duration such as `time: 0.083`, and not the start of a timestamp. */
+const TIME_IN_TEXT = /[\s,;]time(?:: |=)\d{1,7}(?:\.\d+)?(?:[mun]?s)?(?:[\s,;]|$)/;
 /** A time of day in one of the first four words. */
 const VISIBLE_CLOCK = /^(?:\S+\s+){0,3}(?:\S*[^\s\d:])?\d\d?:\d\d:\d\d(?!:)/;
 /** A date in digits or with the name of a month, or a Unix time. */
@@ -221,6 +225,9 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
     details: probed.some(isDetail),
     "repeated-header":
       boundaries.repeatsHeader || runs.flat().some((record) => hasFrame(record) && rowsOf([record]).some(isLoneFrame)),
+    "time-in-text":
+      format.fields.some(({ name, type }) => name === "time" && type === "timestamp") &&
+      typical.some(({ line }) => TIME_IN_TEXT.test(latin1Of(line.subarray(-HEADER_BYTES)))),
     title: first?.kind === "csv" && (first.others ?? []).some((line) => /\w/.test(line) && !/^"?sep=/i.test(line)),
   };
   return (Object.keys(found) as Doubt[]).filter((doubt) => found[doubt]);

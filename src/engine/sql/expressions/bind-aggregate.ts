@@ -170,8 +170,18 @@ function typedArgument(binder: Binder, name: string, definition: AggregateFuncti
   const wanted =
     definition.takes.includes("string") || definition.takes.includes("timestamp") ? typeNames(definition) : "numbers";
   const problem = `${name}() takes ${wanted}, but ${quoted} is ${TYPE_NAMES[expression.type]}`;
-  throw binder.failure("type-mismatch", operand.start, `${problem}${ambiguousTextHint(expression, quoted)}`);
+  throw binder.failure(
+    "type-mismatch",
+    operand.start,
+    `${problem}${hiddenFieldHint(expression) || ambiguousTextHint(expression, quoted)}`,
+  );
 }
+
+/** Many programs log a duration as `time: 0.083`. */
+const hiddenFieldHint = (value: Expression): string =>
+  value.kind === "field" && value.name === "time" && value.type === "timestamp"
+    ? '; for a time: … inside the text, write CAST("_fields.time" AS DOUBLE)'
+    : "";
 
 const typeNames = ({ takes }: AggregateFunction): string => takes.map((type) => TYPE_NAMES[type]).join(", ");
 

@@ -20,6 +20,8 @@ export interface QueryFacts {
   readonly filtersByTime: boolean;
   /** Whether it compares the `_time` of different rows, by sorting or with `min` or `max`. */
   readonly ordersByTime: boolean;
+  /** Whether it has `min(time)` or `max(time)`, which may be meant for a duration. */
+  readonly takesExtremeOfTime: boolean;
 }
 
 /** The last word of a name such as `@timestamp` or `event.time`. */
@@ -38,6 +40,7 @@ export function queryFactsOf(sql: string): QueryFacts {
     measuredAsText: namesPassedTo(sql, ["length", "contains"]).filter((name) => !name.startsWith("_")),
     filtersByTime: parts.some(isTimeFilter),
     ordersByTime: parts.some(isTimeOrder),
+    takesExtremeOfTime: parts.some((part) => isExtremeOf(part, "time")),
   };
 }
 
@@ -60,8 +63,12 @@ function isTimeFilter(part: SyntaxPart): boolean {
 
 function isTimeOrder(part: SyntaxPart): boolean {
   if (sortKeysOf(part).some(({ expression }) => nameOf(expression) === "_time")) return true;
+  return isExtremeOf(part, "_time");
+}
+
+function isExtremeOf(part: SyntaxPart, column: string): boolean {
   if (part.kind !== "call" || (part.call.name !== "min" && part.call.name !== "max")) return false;
-  return part.call.arguments.some((argument) => nameOf(argument) === "_time");
+  return part.call.arguments.some((argument) => nameOf(argument) === column);
 }
 
 function sortKeysOf(part: SyntaxPart): readonly SyntaxSortKey[] {

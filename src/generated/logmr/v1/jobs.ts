@@ -354,6 +354,10 @@ export interface JobStatus {
   slowestNode?:
     | string
     | undefined;
+  /** Whether missing includes input that an available node could not read. Absent for release 0.5 and older. */
+  hasUnreadableInput?:
+    | boolean
+    | undefined;
   /** Absent if the node is older than version 0.2. */
   selection:
     | JobSelection
@@ -1293,6 +1297,7 @@ function createBaseJobStatus(): JobStatus {
     bytesRuledOut: 0n,
     phase: undefined,
     slowestNode: undefined,
+    hasUnreadableInput: undefined,
     selection: undefined,
     missingSizeUnknown: false,
     typedNotes: [],
@@ -1423,6 +1428,9 @@ export const JobStatus: MessageFns<JobStatus> = {
     }
     if (message.slowestNode !== undefined) {
       writer.uint32(498).string(message.slowestNode);
+    }
+    if (message.hasUnreadableInput !== undefined) {
+      writer.uint32(504).bool(message.hasUnreadableInput);
     }
     if (message.selection !== undefined) {
       JobSelection.encode(message.selection, writer.uint32(266).fork()).join();
@@ -1703,6 +1711,14 @@ export const JobStatus: MessageFns<JobStatus> = {
             }
 
             message.slowestNode = reader.string();
+            continue;
+          }
+          case 63: {
+            if (tag !== 504) {
+              break;
+            }
+
+            message.hasUnreadableInput = reader.bool();
             continue;
           }
           case 33: {
