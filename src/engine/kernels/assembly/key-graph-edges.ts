@@ -182,7 +182,7 @@ function takeWithin(window: u32, edge: Edge, lines: u64, kind: u32, isNeeded: bo
       if (kind == WORD) {
         stop = min(stop, end);
         if (stop <= value) break;
-        if ((load<u8>(value) | 5) == 0x27) break; // Either quote, and also # and &.
+        if (load<u8>(value) <= 0x27) break; // One comparison covers both quotes, and the rare ! # $ % and &.
         if (window < 64 && length == window) break;
       } else {
         if (stop >= end) break;
