@@ -44,7 +44,8 @@ export async function remoteSnapshot(client: RoamingClient, options: ClientOptio
   const run = async (request: JobQuery): Promise<ResultOfJob> => {
     const job = await runJob(client, options, { ...request, title, ...previous });
     previous = { continues: job.status.id, series: previous.series ?? job.status.id };
-    return job;
+    if ((job.table.also?.length ?? 0) === (request.also?.length ?? 0)) return job;
+    throw await olderNodeError(client, "combine queries in one job");
   };
   const firstRow = (showsAll: boolean, sinceMs?: number): Promise<ResultOfJob> =>
     run({
