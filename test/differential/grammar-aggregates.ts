@@ -55,7 +55,6 @@ const meanOfIntegers: Maker = (grammar, [ours, theirs]) => {
 
 /** Ordered by time, then by position in the file. NULL times come first. */
 const PLACE = "time NULLS FIRST, rownum";
-const PLACE_LAST = "time NULLS LAST, rownum";
 
 const atPlace = (name: string): Maker => {
   return (grammar, [ours, theirs]) => {
@@ -144,7 +143,7 @@ const joined: Maker = (grammar, [ours, theirs]) => {
   const argument = grammar.exact("string", 1);
   const order = grammar.exact("i64", 1);
   const [ourOrder, theirOrder] = grammar.random.pick([
-    ["", PLACE_LAST],
+    ["", PLACE],
     [` ORDER BY ${order.ours}`, `${order.theirs} NULLS LAST, rownum`],
     [` ORDER BY ${order.ours} DESC`, `${order.theirs} DESC NULLS LAST, rownum`],
   ] as const);
