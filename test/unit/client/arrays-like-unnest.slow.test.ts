@@ -129,7 +129,5 @@ test.each([
 });
 
 test("bool_and refuses the keys of different arrays", async () => {
-  await expect(run("SELECT bool_and(items.n > 0 AND items.flags)")).rejects.toThrow(
-    /one bool_and for each array/,
-  );
+  await expect(run("SELECT bool_and(items.n > 0 AND items.flags)")).rejects.toThrow(/one bool_and for each array/);
 });
