@@ -18,6 +18,7 @@ import { inMemory, type LazyResultTable, NO_COUNTERS, type RowSequence, type Val
 import { exactRangeOf } from "../job/time-bounds.js";
 import { fieldsOfFiles } from "../sources/model/format-fields.js";
 import { embeddedFieldColumns } from "./embedded-search.js";
+import { emptyColumnSearch } from "./empty-columns.js";
 import { withRecordKeys } from "./named-keys.js";
 import { nestedColumns } from "./nested-columns.js";
 import { podColumnsOf } from "./query-pods.js";
@@ -43,8 +44,10 @@ export function compileStage(state: QueryState): Stage {
     const plan = code === undefined ? rows : withUserCode(sql, rows, code);
     return { plan: withInputs(state, plan), fallbacks };
   } catch (error) {
-    if (!(error instanceof QueryError) || error.column === undefined) throw error;
-    const search = nextSearch(state, error.column);
+    if (!(error instanceof QueryError)) throw error;
+    const values = error.code === "type-mismatch" && emptyColumnSearch(state, (from) => fieldsOf(state, from).fields);
+    if (values) return { plan: withInputs(state, values.plan), search: values };
+    const search = error.column === undefined ? undefined : nextSearch(state, error.column);
     if (search === undefined) throw error;
     return { plan: search.plan, search };
   }

@@ -93,3 +93,16 @@ test.each([
   const rows = await rowsOf("SELECT v WHERE n IS NOT NULL", path);
   expect(rows).toEqual(values.map((value) => [value]));
 });
+
+test.each([
+  ["-35", "SELECT to_base(abs(v), 36) WHERE v IS NOT NULL", "Z"],
+  ["7", "SELECT to_base(v * v, 10) WHERE v IS NOT NULL", "49"],
+])("a column that is empty in the sample, and then has %s, is a number in %s", async (late, sql, value) => {
+  const rows = Array.from({ length: 3000 }, (_, n) => `${n},${n === 1405 ? late : ""},${"x".repeat(500)}\n`);
+  expect([...(await rowsOf(sql, write(`late${late}.csv`, `n,v,filler\n${rows.join("")}`)))]).toEqual([[value]]);
+});
+
+test("a type error remains if the column is empty everywhere", async () => {
+  const path = write("empty.csv", "n,v\n1,\n2,\n3,\n");
+  await expect(rowsOf("SELECT to_base(n + 0.5, 2), v", path)).rejects.toThrow(/an integer is needed/);
+});

@@ -1,0 +1,31 @@
+/**
+ * A column that is empty in the sample is text until a scan finds its values. If a query has a type error before that, a scan of
+ * only those columns widens their types first.
+ */
+
+import { sqlName } from "../base/sql-text.js";
+import { columnNamesOf, compileQuery, type FieldName } from "../engine/front/sql.js";
+import { hasFeature } from "../job/features.js";
+import { probeId, probeRows } from "./probe-results.js";
+import { hasDeclaredColumns, type QueryState } from "./query-state.js";
+import type { ColumnSearch } from "./unknown-columns.js";
+
+/** Returns the next such scan, or undefined if the columns that the query names have all been read. */
+export function emptyColumnSearch(
+  state: QueryState,
+  fieldsOf: (from: string | null) => readonly FieldName[],
+): ColumnSearch | undefined {
+  if (hasDeclaredColumns(state.request) || !hasFeature(state, "checkedSamples")) return undefined;
+  const { sql, also = [] } = state.request;
+  const named = new Set([sql, ...also].flatMap(columnNamesOf).map((name) => name.toLowerCase()));
+  for (const from of state.filesByFrom?.keys() ?? [null]) {
+    const fields = fieldsOf(from);
+    const empty = fields.filter(({ name, holds }) => holds === "nothing" && named.has(name.toLowerCase()));
+    const lookup = { state, from, name: empty[0]?.name ?? "" };
+    if (empty.length === 0 || probeRows(lookup, "values") !== undefined) continue;
+    const counts = empty.map(({ name }) => `count(${sqlName(name)})`);
+    const plan = compileQuery(`SELECT ${counts.join(", ")} FROM logs`, { nowMs: 0, fields });
+    return { plan: { ...plan, from, part: probeId(lookup, "values") }, name: lookup.name, learn: undefined };
+  }
+  return undefined;
+}
