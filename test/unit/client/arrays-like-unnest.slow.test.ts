@@ -131,3 +131,11 @@ test.each([
 test("bool_and refuses the keys of different arrays", async () => {
   await expect(run("SELECT bool_and(items.n > 0 AND items.flags)")).rejects.toThrow(/one bool_and for each array/);
 });
+
+test("an expression over elements is valid in a time range without records", async () => {
+  const path = join(directory, "quiet.json");
+  writeFileSync(path, '{"ts":"2026-03-02T10:00:00Z","items":[{"ok":true,"n":1},{"ok":false,"n":2}]}\n'.repeat(2));
+  const sql = "SELECT sum(coalesce(CASE WHEN items.ok THEN items.n END, 5))";
+  const { table } = await runLocalQuery({ sql, files: [path], threads: 1, sinceMs: Date.parse("2026-04-01") });
+  expect([...table.rows]).toEqual([[null]]);
+});

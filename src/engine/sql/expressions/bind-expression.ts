@@ -323,6 +323,8 @@ export class ExpressionBinder implements Binder {
       return value === undefined ? [] : [this.predicate(when, scope), value];
     });
     const last = values.at(-1) ?? otherwise.expression;
+    // As a constant, NULL fits any type. A key that no element has is bound to it.
+    if (values.every(isNull) && hasFeature(this.context, "perElement")) return last;
     return asListLike(values, this.invoke("case", last.type, [...operands, last], node));
   }
 }

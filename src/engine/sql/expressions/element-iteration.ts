@@ -45,6 +45,8 @@ function typedIn(list: Expression, value: Expression, types: ElementTypes): Expr
     hasKind(value, "lt", JSON_KIND.integer),
     hasKind(value, "eq", JSON_KIND.fraction),
   ].map((test) => types.occurs(hasElement(list, test)));
+  // No element has a value, as in a time range without records. NULL fits any type.
+  if (hasNonBoolean === false && hasNonNumber === false) return literalOf("string", null);
   if (hasNonBoolean === hasNonNumber) return value;
   const type: ValueType = hasNonNumber ? "bool" : hasFraction ? "f64" : "i64";
   return call("cast", type, call("json_text", "string", jsonOf(value) ?? value));
@@ -52,9 +54,13 @@ function typedIn(list: Expression, value: Expression, types: ElementTypes): Expr
 
 /**
  * Chooses the innermost array that the members share. Returns undefined if there is none, if no record has several of its
- * elements, or if different members have several values in one element.
+ * elements and `isForced` is false, or if different members have several values in one element.
  */
-export function iterationOver(members: readonly Member[], types: ElementTypes | undefined): Iteration | undefined {
+export function iterationOver(
+  members: readonly Member[],
+  types: ElementTypes | undefined,
+  isForced = false,
+): Iteration | undefined {
   const [first] = members;
   if (first === undefined) return undefined;
   const { array, keys } = first;
@@ -73,7 +79,7 @@ export function iterationOver(members: readonly Member[], types: ElementTypes | 
     const hasSeveral = types.occurs(hasMoreThan(list, 1n));
     return types.occurs(hasElement(list, connected("or", areArrays))) === false ? { list, values, hasSeveral } : [];
   });
-  if (level !== undefined) return level.hasSeveral === false ? undefined : level;
+  if (level !== undefined) return level.hasSeveral === false && !isForced ? undefined : level;
   if (members.some(({ id }) => id !== first.id)) return undefined;
   return { list: leavesOf(listOf(array), keys.join(".")), values: new Map([[first.id, ELEMENT]]) };
 }

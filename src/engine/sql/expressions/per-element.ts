@@ -84,7 +84,7 @@ export class PerElement {
       const isRoot = !isOperand || (bound instanceof QueryError ? isCondition(node) : bound.type === "bool");
       const members = mayIterate && isRoot ? this.#membersToIterate(node, start, bound, bind) : [];
       const applies = members.length > 0 && hasFeature(context, "perElement");
-      const iteration = applies ? iterationOver(members, context.elementTypes) : undefined;
+      const iteration = applies ? iterationOver(members, context.elementTypes, bound instanceof QueryError) : undefined;
       if (applies && iteration === undefined) this.#checkUnrelated(node, members);
       const result = iteration === undefined ? bound : this.#overElements(node, iteration, bind);
       if (result instanceof QueryError) throw result;
