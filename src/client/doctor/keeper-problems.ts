@@ -95,7 +95,7 @@ export function keeperProblems(node: string, keeper: KeeperHealth, freeDisk: num
     problems.push(
       problemOf("segment-missing", place, [
         `A segment of "${source}" on ${node} is missing.`,
-        `Another program has deleted it, so lines from ${listedTime(missingFromMs)} to ${listedTime(missingToMs)} may be lost.`,
+        `It was deleted before it expired, so lines from ${listedTime(missingFromMs)} to ${listedTime(missingToMs)} may be lost.`,
         "Restore it and restart the node, and keep cleanup jobs and lifecycle rules away from the segments.",
       ]),
     );

@@ -126,7 +126,7 @@ test.concurrent("A keeper that crashes and a damaged segment are reported", asyn
   expect((await finds("segment-damaged a")).problems[0]?.remedy).toContain(segment);
   rmSync(segment);
   await restart();
-  await finds();
+  await finds("segment-missing a");
 });
 
 test.concurrent("A receiver that is down and a rule without logs are reported", async (context) => {
