@@ -60,7 +60,7 @@ async function notesOf(...args: readonly string[]): Promise<readonly string[]> {
 
 test.each([
   ["report", 5],
-  ["why", 3],
+  ["why", 2],
   ["patterns", 5],
 ])("%s prints no note for ordinary logs, and %d lines for odd ones", async (command, lines) => {
   expect(await notesOf(command, ordinary)).toEqual([]);
