@@ -68,7 +68,7 @@ test("A killed and restarted node rescans at most one span per thread", async ()
   const directory = join(processes.directory, "long");
   mkdirSync(directory);
   const line = (n: number): string => `10.0.0.1 - - [10/Oct/2024:13:55:36 +0000] "GET /${n} HTTP/1.1" 200 7 "-" "a"\n`;
-  const lines = Array.from({ length: 200_000 }, (_, n) => line(n));
+  const lines = Array.from({ length: 800_000 }, (_, n) => line(n));
   const size = Buffer.byteLength(lines.join(""));
   writeFileSync(join(directory, "access.log"), lines.join(""));
   const flags = ["--data-dir", join(processes.directory, "killed"), "--shared-logs", `web=${directory}`];
