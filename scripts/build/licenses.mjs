@@ -11,6 +11,21 @@ const DATA_LICENSES = ["src/engine/countries/LICENSE.txt"];
 /** A shorter file only links to a license. The shortest real one, 0BSD, has about 600 characters. */
 const MIN_LICENSE_LENGTH = 500;
 const SEPARATOR = `\n\n${"=".repeat(80)}\n`;
+const APACHE_TERMS = /TERMS AND CONDITIONS FOR USE, REPRODUCTION, AND DISTRIBUTION[\s\S]*?END OF TERMS AND CONDITIONS/g;
+
+/** Dozens of packages have the terms of the Apache License, which take 10 kB. Only the first copy of each wording is kept. */
+function withSharedTerms(sections) {
+  const titles = new Map();
+  return sections.map((section) =>
+    section.replace(APACHE_TERMS, (terms) => {
+      const wording = terms.replace(/\s+/g, " ");
+      const title = titles.get(wording);
+      if (title !== undefined) return `[Licensed under the Apache License, with the terms given above for ${title}.]`;
+      titles.set(wording, section.split("\n")[0]);
+      return terms;
+    }),
+  );
+}
 
 const read = (...path) => readFileSync(join(root, ...path), "utf8").trim();
 const packageOf = (path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0];
@@ -31,7 +46,7 @@ export function writeLicenses(metafiles) {
   // Packages with exactly the same notices share a section.
   const sections = Array.from(titlesByText, ([text, titles]) => `${titles.join("\n")}\n\n${text}`);
   const intro = "logmr includes the following third-party software and data.";
-  const text = [intro, ...sections, ...DATA_LICENSES.map((file) => read(file))].join(SEPARATOR);
+  const text = [intro, ...withSharedTerms(sections), ...DATA_LICENSES.map((file) => read(file))].join(SEPARATOR);
   writeFileSync(join(root, "dist/LICENSES.txt"), `${text}\n`);
   // The input for the software bill of materials and for the audit. See scripts/release.
   const packages = [...directories].sort().map((directory) => {

@@ -125,7 +125,7 @@ const built = await Promise.all([
     entryPoints: { query: "src/cli/launch/command.ts" },
   }),
   build({ ...commonJs, plugins: [...commonJs.plugins, loadRedeeming], outdir: "dist/bin", entryPoints: product }),
-  build({ ...node, outdir: "dist/bin", entryPoints: { redeeming: REDEEMING } }),
+  build({ ...node, minify: true, outdir: "dist/bin", entryPoints: { redeeming: REDEEMING } }),
   build({ ...node, banner: nodeBanner, outdir: "dist/bin", entryPoints: { "logmr-node": "src/cli/logmr-node.ts" } }),
   build({ ...commonJs, outdir: "dist/library", entryPoints: { query: "src/client/library/query.ts" } }),
   build({ ...whole, outdir: "dist/bin", entryPoints: { ...rarelyUsed, nats: NATS, "mcp-sdk": MCP_SDK } }),

@@ -36,3 +36,9 @@ test("Copyright notices that exist only in source headers are included", () => {
   expect(packages.get("@bufbuild/protobuf")).toContain("Copyright 2008 Google Inc.");
   expect(packages.get("xz-decompress")).toContain("(c) 2020 Igalia");
 });
+
+test("A reference to the Apache License names a package that has its terms", () => {
+  const names = [...sections.join("").matchAll(/with the terms given above for (\S+)/g)].map(([, name]) => name);
+  expect(names.length).toBeGreaterThan(0);
+  for (const name of names) expect(packages.get(name)).toContain("Grant of Copyright License");
+});
