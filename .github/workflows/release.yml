@@ -1,4 +1,4 @@
-# Each step is a script that also runs locally. See docs/testing.md.
+# Each step is a script that also runs locally. See docs/internals/testing.md.
 name: release
 on:
   push:

@@ -47,7 +47,7 @@ const commonJs = {
  * With a fixed threshold, glibc returns large blocks to the system as soon as they are freed; see mallopt(3). It reads the
  * variable only at startup, so `logmr-node` starts as a shell script. `exec` keeps the process ID, and thus signals and exit
  * codes. In JavaScript, the second line is a string and a comment. `env -S` would override the user's value, and BusyBox lacks it.
- * docs/decisions/0051 explains the flag.
+ * docs/internals/decisions/0051 explains the flag.
  */
 const nodeBanner = {
   js: `#!/bin/sh

@@ -5,7 +5,7 @@
 
 import { nameList } from "../base/name-list.js";
 
-/** The release that this build is, or will become. To raise it, see docs/testing.md#starting-the-next-release. */
+/** The release that this build is, or will become. To raise it, see docs/internals/testing.md#starting-the-next-release. */
 export const RELEASE = "0.6";
 export const PREVIOUS_RELEASE = "0.5";
 

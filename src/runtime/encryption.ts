@@ -1,7 +1,7 @@
 /**
  * Encryption at rest: the data key of a node, and the encryption of whole values. `private-file.ts` encrypts files that
  * are read in parts. Every value and file has a random salt, from which it derives an AES-256-GCM key of its own, so
- * nonces need to be unique only within it. See docs/decisions/0121-encryption-at-rest.md.
+ * nonces need to be unique only within it. See docs/internals/decisions/0121-encryption-at-rest.md.
  */
 
 import { createCipheriv, createDecipheriv, createHmac, randomBytes } from "node:crypto";

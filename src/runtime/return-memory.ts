@@ -1,6 +1,6 @@
 /**
  * Returns a long-lived thread's garbage to the system. V8 collects when a thread allocates, so the buffers of a large job would
- * otherwise stay for as long as the node is quiet. See docs/decisions/0051-documented-node-apis-only.md.
+ * otherwise stay for as long as the node is quiet. See docs/internals/decisions/0051-documented-node-apis-only.md.
  */
 
 import { performance } from "node:perf_hooks";

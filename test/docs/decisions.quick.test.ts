@@ -6,11 +6,11 @@ import { expect, test } from "vitest";
 import { packageRoot } from "../../src/base/package-root.js";
 
 const root = packageRoot();
-const records = readdirSync(join(root, "docs/decisions")).filter((name) => /^\d{4}-/.test(name));
+const records = readdirSync(join(root, "docs/internals/decisions")).filter((name) => /^\d{4}-/.test(name));
 const numberOf = (record: string): number => Number.parseInt(record, 10);
 
-test("docs/decisions/README.md links every decision once, by its number", () => {
-  const index = readFileSync(join(root, "docs/decisions/README.md"), "utf8");
+test("docs/internals/decisions/README.md links every decision once, by its number", () => {
+  const index = readFileSync(join(root, "docs/internals/decisions/README.md"), "utf8");
   const links = [...index.matchAll(/^\| \[(\d+)\]\(([^)]+)\) \| /gm)].map(([, number, file]) => `${number} ${file}`);
   expect(links.toSorted()).toEqual(records.map((file) => `${numberOf(file)} ${file}`).toSorted());
 });
@@ -50,7 +50,7 @@ test("every decision that a source file refers to exists", () => {
 
 test("every link from one record to another leads to a record", () => {
   const targets = records.flatMap((record) =>
-    [...readFileSync(join(root, "docs/decisions", record), "utf8").matchAll(/\]\((\d{4}-[^)#]+)/g)].map(
+    [...readFileSync(join(root, "docs/internals/decisions", record), "utf8").matchAll(/\]\((\d{4}-[^)#]+)/g)].map(
       ([, file]) => file,
     ),
   );

@@ -16,7 +16,7 @@ import { matches } from "./shown-output.js";
 const root = packageRoot();
 const read = (page: string): string => readFileSync(join(root, page), "utf8");
 const PAGES = ["README.md", "CONTRIBUTING.md"].concat(
-  readdirSync(join(root, "docs"))
+  readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" })
     .filter((name) => name.endsWith(".md"))
     .map((name) => `docs/${name}`),
 );

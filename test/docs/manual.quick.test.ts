@@ -6,8 +6,19 @@ import { expect, test } from "vitest";
 import { packageRoot } from "../../src/base/package-root.js";
 import { brokenLinks, referenceProblems } from "./broken-links.js";
 
-/** Messages, alert rules and configuration files of released versions name these pages. */
-const RELEASED_PAGES = ["cluster", "console", "encryption", "functions", "install", "troubleshooting"];
+/** Messages, help, alert rules, unit files, Helm values and the client's protos of released versions name these. Never remove one. */
+const RELEASED_LINKS = [
+  "docs/cluster.md",
+  "docs/console.md",
+  "docs/encryption.md",
+  "docs/functions.md",
+  "docs/install.md",
+  "docs/keeping.md",
+  "docs/notes.md",
+  "docs/sign-in.md",
+  "docs/sql.md#nested-values",
+  "docs/troubleshooting.md",
+];
 
 const root = packageRoot();
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
@@ -36,12 +47,13 @@ test("Messages, comments and deployment files name pages and headings that exist
   expect(broken).toEqual([]);
 });
 
-test("The pages that released versions name still exist", () => {
-  expect(MANUAL).toEqual(expect.arrayContaining(RELEASED_PAGES.map((name) => `docs/${name}.md`)));
+test.each(RELEASED_LINKS)("%s, which released versions name, still exists", (link) => {
+  const [page = "", anchor] = link.split("#");
+  expect(referenceProblems(root, "a release", page, anchor)).toEqual([]);
 });
 
 test("The index links every page", () => {
   const index = read("docs/README.md");
-  const pages = readdirSync(join(root, "docs")).filter((name) => name.endsWith(".md") && name !== "README.md");
-  expect(pages.filter((name) => !index.includes(`](${name})`))).toEqual([]);
+  const pages = MANUAL.map((path) => path.slice("docs/".length)).filter((page) => !/^README|\/\d{4}-/.test(page));
+  expect(pages.filter((page) => !index.includes(`](${page})`))).toEqual([]);
 });

@@ -1,4 +1,4 @@
-/** What the real builds of earlier releases stored and sent. See docs/testing.md#earlier-releases. */
+/** What the real builds of earlier releases stored and sent. See docs/internals/testing.md#earlier-releases. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** Assigns test files to suites, by directory and by the tags in `NAME.TAG.test.ts`. See docs/testing.md#suites. */
+/** Assigns test files to suites, by directory and by the tags in `NAME.TAG.test.ts`. See docs/internals/testing.md#suites. */
 
 const QUICK_DIRECTORIES = ["unit", "property", "contract", "query-cases", "interaction", "fuzz"];
 

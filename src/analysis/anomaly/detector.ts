@@ -1,6 +1,6 @@
 /**
  * Finds the periods in which a series leaves its normal range. Each bucket is judged by the buckets before it alone, so
- * a replay gives the same result as a live evaluation. `docs/decisions/0106-anomaly-detection.md` cites the methods.
+ * a replay gives the same result as a live evaluation. `docs/internals/decisions/0106-anomaly-detection.md` cites the methods.
  */
 
 import { Baseline, type Basis, type Forecast, type Spread } from "../series/baseline.js";

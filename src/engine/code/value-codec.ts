@@ -1,6 +1,6 @@
 /**
  * The keys and values of user code, as text. Plain data is plain JSON. Anything else is an object with one tag, such as
- * `{"$Set":[1,2]}`. The text has no tabs or line breaks. See docs/partial-format.md.
+ * `{"$Set":[1,2]}`. The text has no tabs or line breaks. See docs/internals/partial-format.md.
  */
 
 import { isTypedArray } from "node:util/types";

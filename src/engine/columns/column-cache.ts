@@ -1,6 +1,6 @@
 /**
  * Stored columns are the parser's output for the records that start in one block of a kept log. They are a cache: a scan yields
- * the same partial with or without them. See "Stored columns" in docs/architecture.md.
+ * the same partial with or without them. See "Stored columns" in docs/internals/architecture.md.
  */
 
 import type { Finding } from "../../job/findings.js";

@@ -1,6 +1,6 @@
 /**
  * The partial format, version 3: a header, the rows of each table in canonical order, findings, and a checksum. See
- * docs/partial-format.md for the byte layout. A partial is untrusted until {@link openPartial} has validated it.
+ * docs/internals/partial-format.md for the byte layout. A partial is untrusted until {@link openPartial} has validated it.
  */
 
 import { crc32 } from "node:zlib";

@@ -1,5 +1,5 @@
 /**
- * The segment format, which docs/segment-format.md specifies. A segment is a series of zstd frames with log text, followed by
+ * The segment format, which docs/internals/segment-format.md specifies. A segment is a series of zstd frames with log text, followed by
  * skippable frames: an optional index, and the footer.
  */
 

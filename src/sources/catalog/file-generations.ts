@@ -1,6 +1,6 @@
 /**
  * Distinguishes a file that was appended to from one that was replaced, truncated or rewritten. A file's generation is part of
- * its cache keys, so it must survive appends and restarts, and change on anything else (docs/decisions/0002-sampled-pages.md).
+ * its cache keys, so it must survive appends and restarts, and change on anything else (docs/internals/decisions/0002-sampled-pages.md).
  */
 
 import { readSync, rmSync } from "node:fs";

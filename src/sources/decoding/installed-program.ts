@@ -1,7 +1,7 @@
 /**
  * Decompresses xz and bzip2 with the system's programs, which are several times as fast as the bundled decoders and can decode
  * blocks in parallel. Only the bundled decoder reports corrupt data: if a program fails or prints a warning, the caller starts
- * over with that decoder (docs/decisions/0125-decompression.md).
+ * over with that decoder (docs/internals/decisions/0125-decompression.md).
  */
 
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";

@@ -1,6 +1,6 @@
 /**
  * Decompresses zstd with `node:zlib`, which is faster than the bundled decoder and decodes independent frames in parallel on
- * libuv's threads. Only the bundled decoder reports corrupt data (docs/decisions/0125-decompression.md).
+ * libuv's threads. Only the bundled decoder reports corrupt data (docs/internals/decisions/0125-decompression.md).
  */
 
 import { once } from "node:events";

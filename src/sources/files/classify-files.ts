@@ -1,6 +1,6 @@
 /**
  * Compares two listings by inode, for tail, gap detection and the keeper. It does no I/O. Each caller proves by its own text
- * whether an added file is a copy of a lost one. See docs/decisions/0140-file-identity.md.
+ * whether an added file is a copy of a lost one. See docs/internals/decisions/0140-file-identity.md.
  */
 
 import type { FileStat } from "../model/file-state.js";

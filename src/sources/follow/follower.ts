@@ -4,7 +4,7 @@
  *
  * Each poll finds the followed files again by inode. A file that has been truncated or removed is *lost*, until a file with
  * the same text continues it. Any other new file is read from its start. Resuming from saved positions needs no other logic:
- * it is a poll after a long pause. See docs/decisions/0095-tail-resumes-by-content.md.
+ * it is a poll after a long pause. See docs/internals/decisions/0095-tail-resumes-by-content.md.
  */
 
 import { classifyFiles } from "../files/classify-files.js";

@@ -1,6 +1,6 @@
 /**
  * The copies of journals that a process keeps. The engine needs text that it can divide among threads and read again, and
- * journalctl is far slower than a scan. See docs/decisions/0120-journal-copies.md.
+ * journalctl is far slower than a scan. See docs/internals/decisions/0120-journal-copies.md.
  */
 
 import { statfsSync } from "node:fs";

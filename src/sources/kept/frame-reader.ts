@@ -1,4 +1,4 @@
-/** Reads a kept log from its segments as if it were a plain file. See docs/segment-format.md. */
+/** Reads a kept log from its segments as if it were a plain file. See docs/internals/segment-format.md. */
 
 import { crc32 } from "node:zlib";
 import { assert } from "../../base/assert.js";

@@ -1,6 +1,6 @@
 /**
  * Finds where a time starts in a log, by probing a few lines at about a hundred offsets. This assumes that the log is roughly
- * in time order, and the probes test that assumption (docs/decisions/0091-seeking.md).
+ * in time order, and the probes test that assumption (docs/internals/decisions/0091-seeking.md).
  */
 
 import { getOrCreate } from "../../base/get-or-create.js";

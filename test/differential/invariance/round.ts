@@ -25,7 +25,7 @@ export interface Case extends Scenario {
   readonly checks: readonly Check[];
 }
 
-/** See docs/testing.md#invariance. */
+/** See docs/internals/testing.md#invariance. */
 const NODE_STAGES = ["cold", "grown", "regrown", "deleted", "columns", "down", "retired"] as const;
 export const STAGES = ["local", ...NODE_STAGES] as const;
 export type Stage = (typeof STAGES)[number];

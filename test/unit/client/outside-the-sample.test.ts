@@ -1,4 +1,4 @@
-/** Each case has one record that contradicts the sample of its file. docs/architecture.md lists what a sample decides. */
+/** Each case has one record that contradicts the sample of its file. docs/internals/architecture.md lists what a sample decides. */
 
 import { utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** Makes the code that imitates a release expire. See docs/testing.md#starting-the-next-release. */
+/** Makes the code that imitates a release expire. See docs/internals/testing.md#starting-the-next-release. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,7 +1,7 @@
 /**
  * Chooses how a JOIN runs. The start of the right side is read first, as a separate query. If that query returns all rows,
  * they become constants, and a lookup joins them during the scan of the left side if their keys are unique. Any other JOIN is a
- * hash join (docs/decisions/0124-joins.md).
+ * hash join (docs/internals/decisions/0124-joins.md).
  */
 
 import type { RowSequence } from "../../../job/result.js";

@@ -87,7 +87,7 @@ export interface ReduceTask {
   vertex: string;
 }
 
-/** A hash bucket: the groups of a vertex whose hash (docs/partial-format.md) starts with a given prefix. */
+/** A hash bucket: the groups of a vertex whose hash (docs/internals/partial-format.md) starts with a given prefix. */
 export interface HashPart {
   /** Length of the prefix, from 0 (all groups) to 10. */
   bits: number;
@@ -238,7 +238,7 @@ export interface PullProgress {
   slowest?: string | undefined;
 }
 
-/** A piece of the sealed partial (docs/partial-format.md), at most 1 MiB. */
+/** A piece of the sealed partial (docs/internals/partial-format.md), at most 1 MiB. */
 export interface PartialChunk {
   data: Buffer;
 }

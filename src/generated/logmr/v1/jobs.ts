@@ -227,7 +227,7 @@ export interface JobRequest {
 
 /**
  * A job with a user's map and reduce functions. Its result has the string columns key and value, in the encoding
- * that docs/partial-format.md describes.
+ * that docs/internals/partial-format.md describes.
  */
 export interface JobCode {
   /** The name of the job file, for listings. */

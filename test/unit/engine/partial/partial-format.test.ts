@@ -79,8 +79,8 @@ describe("a sealed partial", () => {
     expect(rows).toEqual(expected.toSorted((left, right) => (left.hash < right.hash ? -1 : 1)));
   });
 
-  test("matches the example in docs/partial-format.md", () => {
-    const page = readFileSync(join(packageRoot(), "docs/partial-format.md"), "utf8");
+  test("matches the example in docs/internals/partial-format.md", () => {
+    const page = readFileSync(join(packageRoot(), "docs/internals/partial-format.md"), "utf8");
     const example =
       page
         .match(/^[\da-f.]{2}(?: [\da-f.]{2}){7}/gm)
