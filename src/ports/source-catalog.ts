@@ -109,6 +109,12 @@ export interface OpenedFile {
   readonly encoding?: Encoding;
   /** Keeps the locator valid until the returned function is called, even if the file is deleted. */
   readonly lease?: () => () => void;
+  /**
+   * For a file that was described with the detail `sizes`: whether the locator still has the described text. Call it after the
+   * scan, before the lease ends. It costs one `stat`, and one short read if the file has grown. If it returns false, discard the
+   * scan and call `open` again, which finds the text in segments or fails. Absent if the text cannot change unnoticed.
+   */
+  readonly isIntact?: () => boolean;
   /** Its path no longer refers to it, so a scan that has used the path must be repeated. */
   readonly hasMoved?: boolean;
   readonly bundled?: NonNullable<ScanRange["bundled"]>;
@@ -126,13 +132,16 @@ export interface OpenedFile {
  */
 export type OpenOutcome = OpenedFile | "not-holder" | "input-changed";
 
-/**
- * The detail `names` omits digests, which require reads throughout a file. It suffices for a listing but not for a job.
- */
 export interface DescribeRequest {
   readonly source: string;
   readonly glob: string;
-  readonly detail: "versions" | "names";
+  /**
+   * - `versions`: everything that a job needs.
+   * - `sizes`: the same without digests, for a scan that follows within seconds. Nothing is stored. Its generations mean
+   *   something only to this catalog's `open`, so they must neither leave the holder nor be part of a cache key.
+   * - `names`: enough for a listing, but not for a scan.
+   */
+  readonly detail: "versions" | "sizes" | "names";
   /** A time to seek to in each file, in Unix milliseconds. */
   readonly seekMs?: number;
   /** The source may omit the records outside this range. */
@@ -191,6 +200,11 @@ export interface SourceCatalog {
   prune?(request: PruneRequest, done: (listing: Listing) => void): void;
   /** Lists the logs that absent nodes have kept. Absent if the catalog keeps nothing. */
   standIn?(request: StandInRequest, done: (listing: Listing) => void): void;
-  /** Calls `done` once, synchronously if nothing has to be read. With `isCheck`, the caller does not use the locator. */
+  /**
+   * Calls `done` once, synchronously if nothing has to be read. With `isCheck`, the caller does not use the locator.
+   *
+   * A file that was described with the detail `sizes` has no `spanDigests`. It is found by its identity, also after a rename,
+   * and is `input-changed` if it was truncated or replaced. Take its `lease` within `done`, and see `isIntact`.
+   */
   open(file: ManifestFile, done: (outcome: OpenOutcome) => void, isCheck?: boolean): void;
 }

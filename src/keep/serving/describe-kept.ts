@@ -57,7 +57,7 @@ export async function describeKept(
   const inRange = streams.filter(({ kept }) => mayBeInRange(kept, request));
   // `forget` identifies each stream by its entry in the manifest.
   const mayBundle =
-    request.detail === "versions" && storedGlobOf(request.glob) === undefined && isDetected(request.format);
+    request.detail !== "names" && storedGlobOf(request.glob) === undefined && isDetected(request.format);
   for (const stream of mayBundle ? inBundles(inRange, request.bundlesLogs) : inRange) {
     const file = await describeStream(stream, request, { node, unreachable, mayBeEmpty: false });
     if (file !== undefined) files.push(file);
@@ -153,7 +153,8 @@ async function describeStream(
     generation,
     ...origin,
     // The generation identifies the content.
-    leafDigests: request.detail === "names" ? [] : new Array(Math.ceil(size / LEAF_BYTES)).fill(digestOf(generation)),
+    leafDigests:
+      request.detail === "versions" ? new Array(Math.ceil(size / LEAF_BYTES)).fill(digestOf(generation)) : [],
     ...definedOnly({ encoding, offsetMinutes, doubts }),
     ...(format.isFullySampled && format.sampledBytes >= size && { isFullySampled: true }),
     ...(format.hasInvalidUtf8 && { hasInvalidUtf8: true }),

@@ -13,12 +13,14 @@ import type { Log } from "../../ports/log.js";
 import type { DescribeRequest, Listing, OpenOutcome, PruneRequest, SourceCatalog } from "../../ports/source-catalog.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
 import { exactFstat, identityOf } from "../files/file-identity.js";
+import { type FileMark, hasMark, markOf } from "../files/file-mark.js";
 import { PinnedFiles } from "../files/pinned-files.js";
 import type { WatchedSource } from "../gaps/gap-watcher.js";
+import { InputError } from "../model/input-error.js";
 import { EMPTY_LISTING } from "../model/listing.js";
 import { unreadableFile } from "../model/unreadable-file.js";
 import { FileInspector } from "./file-inspector.js";
-import { HeldFiles, isContentOf } from "./held-files.js";
+import { HeldFiles, isContentOf, openedAt } from "./held-files.js";
 import type { MemberRequest } from "./inspector.js";
 import type { UnreadableLog } from "./unreadable-logs.js";
 
@@ -129,7 +131,9 @@ export class DirectoryCatalog implements SourceCatalog {
       for (const { description, identity } of inspected?.files ?? []) {
         const version = versionOf(source, description);
         if (description.encoding !== undefined && !this.#described.has(version)) this.#reportArchive(description.size);
-        if (identity !== undefined) this.#described.set(version, identity);
+        // A mark has the identity.
+        if (identity !== undefined && (selection.detail !== "sizes" || description.encoding !== undefined))
+          this.#described.set(version, identity);
       }
       // Files must not be omitted silently because one of them crashed the inspector.
       const files = inspected?.files.map(({ description, identity }) => ({
@@ -159,11 +163,18 @@ export class DirectoryCatalog implements SourceCatalog {
       return;
     }
     const nowMs = this.#clock.nowMs();
-    if (this.#held.reopen(file, nowMs, done)) return;
+    const mark = markOf(file);
+    if (mark !== undefined && this.#openPinned(file, mark, done)) return;
+    if (mark === undefined && this.#held.reopen(file, nowMs, done)) return;
     const directory = new ConfinedDirectory(scope);
     const member = directory.archiveOf(file.path);
     if (member !== undefined) {
-      this.#openMember(file, { ...scope, ...member, fileBytes: file.scanSize, wallMs: this.#clock.wallMs() }, done);
+      const request = { ...scope, ...member, mark, fileBytes: file.scanSize, wallMs: this.#clock.wallMs() };
+      this.#openMember(file, request, done);
+      return;
+    }
+    if (mark !== undefined) {
+      done(openByPath(file, mark, directory));
       return;
     }
     const pinned = this.#pinned.open(this.#described.get(versionOf(file.source, file)) ?? "");
@@ -181,9 +192,19 @@ export class DirectoryCatalog implements SourceCatalog {
     }
   }
 
+  /** Returns false, without calling `done`, if the marked file is not open or is an archive. */
+  #openPinned(file: ManifestFile, mark: FileMark, done: (outcome: OpenOutcome) => void): boolean {
+    const pinned = mark.isArchive ? undefined : this.#pinned.get(mark.identity);
+    if (pinned === undefined) return false;
+    const { descriptor, lease } = pinned;
+    const isIntact = (): boolean => hasMark(descriptor, mark);
+    done(isIntact() ? { ...openedAt(file, `/proc/self/fd/${descriptor}`), lease, isIntact } : "input-changed");
+    return true;
+  }
+
   #openMember(file: ManifestFile, request: MemberRequest, done: (outcome: OpenOutcome) => void): void {
     this.#inspector.call("member", request, (found) => {
-      if (found === undefined) done("not-holder");
+      if (found === undefined) done(request.mark === undefined ? "not-holder" : "input-changed");
       else if (!isContentOf(file, found.digests)) done("input-changed");
       else done({ locator: found.locator, ...(file.encoding === undefined ? {} : { encoding: file.encoding }) });
     });
@@ -206,4 +227,16 @@ export class DirectoryCatalog implements SourceCatalog {
       identityOf(now) !== described || now.size < file.size || (now.size === file.size && now.mtimeMs !== file.mtimeMs)
     );
   }
+}
+
+/** Scans of a marked file that is not held open use its path. */
+function openByPath(file: ManifestFile, mark: FileMark, directory: ConfinedDirectory): OpenOutcome {
+  const isIntact = (): boolean => {
+    const opened = directory.open(file.path);
+    if (opened === undefined || opened instanceof InputError) return false;
+    const isSame = hasMark(opened.descriptor, mark);
+    closeSync(opened.descriptor);
+    return isSame;
+  };
+  return isIntact() ? { ...openedAt(file, directory.locate(file.path)), isIntact } : "input-changed";
 }

@@ -13,6 +13,7 @@ import { BufferPool } from "../../runtime/buffer-pool.js";
 import { type Discovery, MovedFileError } from "../discover.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
 import { exactFstat, identityOf } from "../files/file-identity.js";
+import { endCrc32Of, formatMark } from "../files/file-mark.js";
 import { versionWith } from "../files/file-version.js";
 import { canReopen, MAX_PINNED_FILES, pathOfOpen } from "../files/pinned-files.js";
 import { IndexStore } from "../index/index-store.js";
@@ -103,7 +104,7 @@ class DirectorySource implements Source<DirectoryFile> {
 
   async list(glob: string): Promise<Listing> {
     const listing = await this.#directory.list(glob);
-    if (this.#request.detail === "versions" && canReopen) this.#newestPaths = newestOf(listing.files);
+    if (this.#request.detail !== "names" && canReopen) this.#newestPaths = newestOf(listing.files);
     for (const path of this.#request.seekMs === undefined ? [] : listing.files.keys()) {
       const { log } = rotationOf(path);
       if (log !== path) this.#rotatedLogs.add(log);
@@ -132,16 +133,27 @@ class DirectorySource implements Source<DirectoryFile> {
         ...((this.#request.detail === "versions" || this.#request.needles !== undefined) && {
           generation: this.#state.generations.generationOf(key, descriptor),
         }),
+        ...(this.#request.detail === "sizes" && { leafDigests: [] }),
         ...(linkedSource !== undefined && { linkedSource }),
       };
       const listed = { versionPath: path, version: versionWith(stats, 0, 0), identity };
       return (await this.#describeOpen(descriptor, path, snapshot.size)).map((found) => {
         if (found instanceof InputError) return found;
         const locator = fileLocator(pathOfOpen(descriptor, key), { start: found.holeSize ?? 0, end: found.size });
+        const { size, mtimeMs } = found.path === path ? found : stats;
+        const mark = this.#request.detail === "sizes" && {
+          generation: formatMark({
+            identity,
+            size,
+            mtimeMs,
+            endCrc32: endCrc32Of(descriptor, size),
+            isArchive: found.path !== path,
+          }),
+        };
         return {
           ...found,
           ...listed,
-          description: { ...found, ...origin, ...(found.path === path && examine(found, locator)) },
+          description: { ...found, ...origin, ...mark, ...(found.path === path && examine(found, locator)) },
         };
       });
     } catch (error) {

@@ -204,7 +204,7 @@ function refersTo(path: string, identity: string): boolean {
   return orElse(() => identityOf(exactStat(path)) === identity, false);
 }
 
-const openedAt = ({ encoding, holeSize }: ManifestFile, path: string): OpenedFile => ({
+export const openedAt = ({ encoding, holeSize }: ManifestFile, path: string): OpenedFile => ({
   // The window has no end, so that every version of a growing file has the same locator.
   locator: fileLocator(path, holeSize === undefined ? undefined : { start: holeSize, end: Number.MAX_SAFE_INTEGER }),
   ...(encoding === undefined ? {} : { encoding }),

@@ -15,6 +15,7 @@ import { memberLocator } from "../archives/open-archive.js";
 import type { TarMember } from "../decoding/tar.js";
 import { Discovery } from "../discover.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
+import { type FileMark, hasMark } from "../files/file-mark.js";
 import { readerAt } from "../files/read-at.js";
 import type { WatchedSource } from "../gaps/gap-watcher.js";
 import { GapWatchers } from "../gaps/gap-watchers.js";
@@ -34,6 +35,8 @@ export interface MemberRequest extends SourceScope {
   readonly archive: string;
   readonly member: string;
   readonly fileBytes: number;
+  /** If set, it is checked instead of the digests. */
+  readonly mark: FileMark | undefined;
   readonly wallMs: number;
 }
 
@@ -97,14 +100,16 @@ const operations = {
 
   /** Locates a member of an archive, and computes the digests of its first `fileBytes`. */
   async member(request: MemberRequest): Promise<{ locator: Locator; digests: readonly Digest[] } | undefined> {
-    const { archive, fileBytes, wallMs } = request;
+    const { archive, fileBytes, mark, wallMs } = request;
     const directory = new ConfinedDirectory(request);
     const file = directory.open(archive);
     if (file === undefined || file instanceof InputError) return undefined;
     try {
+      if (mark !== undefined && !hasMark(file.descriptor, mark)) return undefined;
       const open = await state.archives.open(archive, directory.locate(archive), file.descriptor, wallMs);
       const member = open.members.find(({ name }) => name === request.member);
       if (member === undefined || member.end - member.start < fileBytes) return undefined;
+      if (mark !== undefined) return { locator: memberLocator(open, member), digests: [] };
       const known = memberDigests.get(member);
       const digests =
         known?.fileBytes === fileBytes

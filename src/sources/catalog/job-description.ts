@@ -34,7 +34,7 @@ export function descriptionOf(
       sealedSize,
       format:
         detail === "names" || sampled.isFullySampled ? sampled.format : directives.formatOf(lines, sampled.format),
-      leafDigests: detail === "names" ? [] : digestsOf(read, scanSize),
+      leafDigests: detail === "versions" ? digestsOf(read, scanSize) : [],
       ...(holeSize !== undefined && { holeSize }),
     };
   });

@@ -143,7 +143,7 @@ export class JournalCatalog implements SourceCatalog {
   }
 
   async #describeDays(request: DescribeRequest): Promise<readonly FileDescription[]> {
-    const { source, glob, format, samplesKeys, seekMs } = request;
+    const { source, glob, format, samplesKeys, seekMs, detail } = request;
     const selection = selectUnits(this.#permittedFor(request), [glob], source);
     const { spools, note } = await this.#unkept(selection, request);
     const keySampleBytes = samplesKeys === true ? KEY_SAMPLE_BYTES / spools.length : 0;
@@ -151,12 +151,12 @@ export class JournalCatalog implements SourceCatalog {
     for (const { path, spool, size } of spools) {
       // This is the node's main thread.
       await setImmediate();
-      const key = [path, size, keySampleBytes, format].join("\0");
+      const key = [path, size, keySampleBytes, format, detail].join("\0");
       const known = this.#described.get(spool);
       const description =
         known?.key === key
           ? known.description
-          : descriptionOf(spool.describe(path, format, size), "versions", keySampleBytes);
+          : descriptionOf(spool.describe(path, format, size), detail, keySampleBytes);
       this.#described.set(spool, { key, description });
       const { generation, locator } = spool;
       const seek = seekMs === undefined ? {} : seekTime({ ...description, locator }, seekMs);

@@ -69,6 +69,8 @@ export class ObjectInspector {
           return [unreadableFile(object.path, 'has "." or ".." in its key')];
         const example = detail === "names" ? exampleOf(object) : object;
         const described = await this.#cached(example, request, objects.length);
+        if (detail === "sizes")
+          return described.map((file) => (file instanceof InputError ? file : { ...file, leafDigests: [] }));
         if (example === object) return described;
         const { path, size, mtimeMs } = object;
         return described

@@ -33,6 +33,8 @@ export const pathOfOpen = (descriptor: number, location: string): string =>
 interface PinnedFile {
   readonly descriptor: number;
   pinnedMs: number;
+  /** The number of scans that may read it. */
+  leases: number;
 }
 
 /** Files are keyed by `identityOf`. */
@@ -42,10 +44,27 @@ export class PinnedFiles {
 
   /** Takes ownership of a descriptor. */
   add(identity: string, descriptor: number, nowMs: number): void {
-    this.#close(identity);
-    this.#files.set(identity, { descriptor, pinnedMs: nowMs });
-    const oldest = this.#files.keys().next();
-    if (this.#files.size > MAX_PINNED_FILES && oldest.done !== true) this.#close(oldest.value);
+    const known = this.#files.get(identity);
+    if (known !== undefined) closeSync(descriptor);
+    this.#files.delete(identity);
+    this.#files.set(identity, Object.assign(known ?? { descriptor, leases: 0 }, { pinnedMs: nowMs }));
+    for (const [oldest, { leases }] of this.#files) {
+      if (this.#files.size <= MAX_PINNED_FILES) return;
+      if (leases === 0) this.#close(oldest);
+    }
+  }
+
+  /** The descriptor stays open until the function that `lease` returns is called. */
+  get(identity: string): { readonly descriptor: number; readonly lease: () => () => void } | undefined {
+    const pinned = this.#files.get(identity);
+    if (pinned === undefined) return undefined;
+    const lease = (): (() => void) => {
+      pinned.leases += 1;
+      return () => {
+        pinned.leases -= 1;
+      };
+    };
+    return { descriptor: pinned.descriptor, lease };
   }
 
   /** Returns a new descriptor for the caller to close, or undefined if the file is not held. */
@@ -56,8 +75,9 @@ export class PinnedFiles {
   }
 
   closeIdle(nowMs: number): void {
-    for (const [identity, { pinnedMs, descriptor }] of this.#files) {
-      if (nowMs - pinnedMs >= (isDeleted(descriptor) ? DELETED_IDLE_MS : IDLE_MS)) this.#close(identity);
+    for (const [identity, { pinnedMs, descriptor, leases }] of this.#files) {
+      if (leases === 0 && nowMs - pinnedMs >= (isDeleted(descriptor) ? DELETED_IDLE_MS : IDLE_MS))
+        this.#close(identity);
     }
   }
 

@@ -1,0 +1,72 @@
+import { appendFileSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import type { ManifestFile } from "../../../src/job/manifest.js";
+import { LEAF_BYTES } from "../../../src/job/tree.js";
+import type { OpenedFile, OpenOutcome } from "../../../src/ports/source-catalog.js";
+import { GENERATIONS_FILE } from "../../../src/sources/catalog/file-generations.js";
+import { MAX_PINNED_FILES } from "../../../src/sources/files/pinned-files.js";
+import { catalog, describeGlob, logs, parent } from "./catalog-fixture.js";
+
+const TEXT = "level=info msg=one\nlevel=warn msg=two\n";
+const path = (name = "a.log"): string => join(logs, name);
+
+async function listed(glob = "a.log"): Promise<readonly ManifestFile[]> {
+  const files = await describeGlob(glob, "web", "sizes");
+  return files.map((file) => ({ ...file, source: "web", node: null, spanDigests: [] }));
+}
+
+const open = (file: ManifestFile | undefined): Promise<OpenOutcome> =>
+  new Promise((resolve) => (file === undefined ? resolve("not-holder") : catalog.open(file, resolve)));
+
+async function opened(file: ManifestFile | undefined): Promise<OpenedFile> {
+  const outcome = await open(file);
+  if (typeof outcome === "string") throw new Error(outcome);
+  return outcome;
+}
+
+describe("the detail sizes", () => {
+  test("describes what versions does, without digests or stored state", async () => {
+    writeFileSync(path(), TEXT.repeat(LEAF_BYTES / 16));
+    const sizes = await describeGlob("*", "web", "sizes");
+    expect(existsSync(join(parent, GENERATIONS_FILE))).toBe(false);
+    const versions = await describeGlob("*");
+    expect(versions[0]?.leafDigests).toHaveLength(3);
+    expect(sizes).toEqual(versions.map((file) => ({ ...file, leafDigests: [], generation: expect.any(String) })));
+  });
+
+  test.runIf(process.platform === "linux")("opens the same file after an append and a rotation", async () => {
+    writeFileSync(path(), TEXT);
+    const [file] = await listed();
+    appendFileSync(path(), "more\n");
+    renameSync(path(), path("a.log.1"));
+    writeFileSync(path(), "new\n");
+    const { locator, isIntact } = await opened(file);
+    rmSync(path("a.log.1"));
+    expect([readFileSync(locator.path, "utf8"), isIntact?.()]).toEqual([`${TEXT}more\n`, true]);
+  });
+
+  test.each([
+    ["truncated", ""],
+    ["truncated and longer than before", TEXT.toUpperCase().repeat(2)],
+  ])("notices a file that is %s, before or after its scan", async (_, text) => {
+    writeFileSync(path(), TEXT);
+    const [file] = await listed();
+    const { isIntact } = await opened(file);
+    writeFileSync(path(), text);
+    expect([isIntact?.(), await open(file)]).toEqual([false, "input-changed"]);
+  });
+
+  test("opens more files than it holds open, and notices if those are replaced", async () => {
+    for (let index = 0; index < MAX_PINNED_FILES + 3; index += 1) writeFileSync(path(`${index}.log`), `${index}\n`);
+    const files = await Promise.all((await listed("*.log")).map(opened));
+    const byPath = files.filter(({ lease }) => lease === undefined);
+    expect(files.every(({ isIntact }) => isIntact?.())).toBe(true);
+    expect(byPath.length).toBeGreaterThanOrEqual(3);
+    for (const { locator } of byPath) {
+      writeFileSync(path("new"), readFileSync(locator.path));
+      renameSync(path("new"), locator.path);
+    }
+    expect(byPath.some(({ isIntact }) => isIntact?.())).toBe(false);
+  });
+});
