@@ -29,7 +29,7 @@ const HELP = `Usage: npm run tool -- check-joins [options]
 const GROWTH = 10;
 /** Sorting and spilling may add to linear time, but a quadratic step would exceed this by far. */
 const MAX_TIME_RATIO = 2 * GROWTH;
-/** What docs/operations.md allows a node in addition to `--memory`. */
+/** What the program itself may take in addition to `--memory`. */
 const PROCESS_BYTES = 200e6;
 const REQUESTS_PER_WRITE = 10_000;
 

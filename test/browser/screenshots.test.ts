@@ -18,12 +18,9 @@ const DESK = { viewport: { width: 1400, height: 1000 } };
 
 describe.skipIf(process.env.LOGMR_SCREENSHOTS !== "1")("the manual (skipped without LOGMR_SCREENSHOTS=1)", () => {
   describeInChromium("pictures of the report", ({ write, open }) => {
-    it.each([
-      { name: "report", window: DESK },
-      { name: "report-dark", window: { ...DESK, colorScheme: "dark" } },
-    ] as const)("$name", async ({ name, window }) => {
-      const { page } = await open(write("access.log", Buffer.concat([...generateLog(LOG)])), window);
-      await page.screenshot({ path: join(FOLDER, `${name}.webp`), type: "webp", quality: 60 });
+    it("report", async () => {
+      const { page } = await open(write("access.log", Buffer.concat([...generateLog(LOG)])), DESK);
+      await page.screenshot({ path: join(FOLDER, "report.webp"), type: "webp", quality: 60 });
       await page.close();
     });
   });
