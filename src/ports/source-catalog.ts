@@ -31,6 +31,11 @@ export interface FileDescription {
   readonly seekOffset?: number;
   /** See `ManifestFile.generation`. */
   readonly generation?: string;
+  /**
+   * For the detail `sizes` with `needsLineage`, the generation that the detail `versions` would give. It survives appends, so it can
+   * key what is known about a file's text. It does not leave the holder.
+   */
+  readonly lineage?: string;
   /** The device and inode of a file in a directory. It does not leave the holder. */
   readonly identity?: string;
   /** See `ManifestFile.linkedSource`. */
@@ -142,6 +147,8 @@ export interface DescribeRequest {
    * - `names`: enough for a listing, but not for a scan.
    */
   readonly detail: "versions" | "sizes" | "names";
+  /** See `FileDescription.lineage`. */
+  readonly needsLineage?: boolean;
   /** A time to seek to in each file, in Unix milliseconds. */
   readonly seekMs?: number;
   /** The source may omit the records outside this range. */

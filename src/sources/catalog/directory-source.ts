@@ -134,6 +134,7 @@ class DirectorySource implements Source<DirectoryFile> {
           generation: this.#state.generations.generationOf(key, descriptor),
         }),
         ...(this.#request.detail === "sizes" && { leafDigests: [] }),
+        ...(this.#request.needsLineage && { lineage: this.#state.generations.generationOf(key, descriptor) }),
         ...(linkedSource !== undefined && { linkedSource }),
       };
       const listed = { versionPath: path, version: versionWith(stats, 0, 0), identity };
