@@ -58,6 +58,10 @@ export class ThreadPool implements Executor {
     this.#solos = new SoloRuns(program, memory, suspects);
   }
 
+  activity(): number {
+    return this.#set.activity;
+  }
+
   scan(task: ScanTask, events: TaskEvents<PartialHandle>): Cancel {
     const scan = new SpanScan(
       {

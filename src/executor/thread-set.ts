@@ -88,6 +88,13 @@ export class ThreadSet {
     this.#threads = new Array(threads + SPARE_THREADS).fill(undefined);
   }
 
+  /** See `Executor.activity`. Only a scan can wait for a log's disk. Other tasks count until they are terminated. */
+  get activity(): number {
+    const stepsOf = ({ request, steps }: ThreadTask): number =>
+      request.kind === "scan" ? (steps?.() ?? 0) : Math.round(performance.now());
+    return this.#threads.reduce((sum, thread) => sum + (thread?.task === undefined ? 0 : stepsOf(thread.task)), 0);
+  }
+
   /** Queues a task. The returned function suppresses its callbacks, and dequeues it if it has not started. */
   run(task: ThreadTask): Cancel {
     let isWanted = true;

@@ -105,6 +105,8 @@ export const isJobPhase = (text: unknown): text is JobPhase => typeof text === "
 export interface JobActivity {
   /** Hash buckets are being merged, and making progress that the coverage does not show. */
   readonly isShuffling?: boolean;
+  /** Everything is scanned, and other merges or the finish are making progress. */
+  readonly isMerging?: boolean;
   readonly phase: JobPhase;
   readonly slowest?: NodeId;
 }

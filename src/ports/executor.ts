@@ -167,6 +167,11 @@ export interface MergeOptions extends Pick<ScanTask, "urgency"> {
 
 export interface Executor {
   readonly threads: number;
+  /**
+   * Returns a whole number that changes while any thread merges, finishes or makes progress in a scan. Queued tasks then get
+   * closer to their turn. An executor without it is always assumed to make progress.
+   */
+  activity?(): number;
   scan(task: ScanTask, events: TaskEvents<PartialHandle>): Cancel;
   /**
    * Merges any number of encoded partials of one plan. Like `finish`, it fails with a `PartialsLostError` if an input

@@ -2,6 +2,7 @@
 
 import { nodeId } from "../../src/base/ids.js";
 import { type Protocol, protocolWith } from "../../src/cluster/protocol.js";
+import type { Cancel, Clock } from "../../src/ports/clock.js";
 import { RandomStream } from "../support/random-stream.js";
 import type { ExchangeServers } from "./simulated-exchange.js";
 import { NO_NUISANCE, SimulatedNetwork } from "./simulated-network.js";
@@ -28,6 +29,10 @@ export class FaultFreeCluster {
   startedScans = 0;
   /** Thread time spent on scans that were abandoned because another node finished first. */
   wastedMs = 0;
+  /** Every merge of a hash bucket and every finish that has started. */
+  readonly merges: { readonly node: string; readonly name: string }[] = [];
+  /** Added to the duration of each merge and finish. */
+  mergeDelayMs = 0;
   readonly sources: ToySources;
   readonly #files: readonly ToyFile[];
   readonly #leafMs: number;
@@ -43,6 +48,14 @@ export class FaultFreeCluster {
     this.#protocol = protocolWith(changes);
     this.#leafMs = leafMs;
     this.#spanLevel = spanLevel;
+  }
+
+  #delayed(clock: Clock, run: () => Cancel): Cancel {
+    if (this.mergeDelayMs === 0) return run();
+    let cancel = clock.setTimer(this.mergeDelayMs, () => {
+      cancel = run();
+    });
+    return () => cancel();
   }
 
   start(name: string, seed?: string): SimulatedNode {
@@ -71,8 +84,15 @@ export class FaultFreeCluster {
         executor: {
           threads: ports.executor.threads,
           slices: ports.executor.slices,
-          merge: (...given) => ports.executor.merge(...given),
-          finish: (...given) => ports.executor.finish(...given),
+          merge: (map, partials, events, options) => {
+            if (options?.first && options.part?.bits)
+              this.merges.push({ node: name, name: `bucket ${options.part.prefix}` });
+            return this.#delayed(ports.clock, () => ports.executor.merge(map, partials, events, options));
+          },
+          finish: (...given) => {
+            this.merges.push({ node: name, name: "finish" });
+            return this.#delayed(ports.clock, () => ports.executor.finish(...given));
+          },
           scan: (task, events) => {
             const range = task.ranges.map(({ fileName, start }) => `${fileName}@${start}`).join();
             const atMs = this.time.nowMs;

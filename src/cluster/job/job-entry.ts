@@ -85,8 +85,8 @@ export interface JobEntry {
   rootHere: boolean;
   /** The holders that the local root reports as stalled. */
   stalled: readonly NodeId[];
-  /** When a root last reported progress in merging hash buckets. Another root would merge them again. */
-  shuffledAtMs?: number;
+  /** When a root last reported progress in merging or finishing, which another root would repeat. */
+  mergedAtMs?: number;
   /** The job was announced as new, so little work has been done on it. */
   isNew: boolean;
   working: boolean;

@@ -151,7 +151,8 @@ export class JobGossip {
     entry.beaconAtMs = nowMs;
     // Progress on another manifest does not apply: this one may have restarted with wider types.
     if (isSamePlan && !entry.rootHere) this.#setActivity(nowMs, entry, beacon.activity);
-    if (isSamePlan && beacon.activity?.isShuffling) entry.shuffledAtMs = nowMs;
+    const { isShuffling, isMerging } = beacon.activity ?? {};
+    if (isSamePlan && (isShuffling || (isMerging && !this.#isDegraded(from)))) entry.mergedAtMs = nowMs;
     if (isSamePlan) this.advance(nowMs, beacon.jobId, beacon, from);
     this.#table.scheduleWork(nowMs, entry);
   }

@@ -180,7 +180,7 @@ export class JobTable {
     entry.working = wanted;
   }
 
-  #isRootDue(nowMs: number, { id, record, root, isNew, beaconAtMs, progressedAtMs, shuffledAtMs }: JobEntry): boolean {
+  #isRootDue(nowMs: number, { id, record, root, isNew, beaconAtMs, progressedAtMs, mergedAtMs }: JobEntry): boolean {
     const { rankDelayMs } = this.#protocol;
     const { isTransient = false, planner } = record.manifest;
     if (isTransient && planner === this.view.self) return true;
@@ -190,7 +190,7 @@ export class JobTable {
     if (isRootActive && lacksHolder(record.manifest, this.view)) return false;
     const isElsewhere = isRootActive || isTransient || (!isNew && nowMs - this.joinedAtMs < rankDelayMs);
     const semantics = record.manifest;
-    const grownAtMs = isRootActive ? Math.max(progressedAtMs, shuffledAtMs ?? progressedAtMs) : progressedAtMs;
+    const grownAtMs = Math.max(progressedAtMs, mergedAtMs ?? progressedAtMs);
     return isRootDue({ id, isElsewhere, semantics }, this.view, this.joined, nowMs - grownAtMs, this.#protocol);
   }
 

@@ -33,14 +33,21 @@ export function activityOf(
 ): JobActivity | undefined {
   if (root === undefined) return undefined;
   const fetches = [root, ...(buckets?.fetches ?? [])];
-  if (fetches.every(({ isDone }) => isDone)) return { phase: "finishing", slowest: self };
+  if (fetches.every(({ isDone }) => isDone))
+    return {
+      phase: "finishing",
+      slowest: self,
+      ...(buckets === undefined ? { isMerging: true } : { isShuffling: true }),
+    };
   const slowest = slowestNodeOf(fetches, tasks);
-  const isShuffling = buckets?.fetches.some(
-    ({ advancedAtMs }) => advancedAtMs !== undefined && nowMs - advancedAtMs < protocol.pullStallMs,
-  );
+  const hasAdvanced = ({ advancedAtMs }: VertexFetch, withinMs: number): boolean =>
+    advancedAtMs !== undefined && nowMs - advancedAtMs < withinMs;
+  const isShuffling = buckets?.fetches.some((fetch) => hasAdvanced(fetch, protocol.pullStallMs));
+  const isScanning = !root.isDone && doneBytesOf(root, tasks) < root.bytes;
   return {
     ...(isShuffling && { isShuffling }),
-    phase: !root.isDone && doneBytesOf(root, tasks) < root.bytes ? "scanning" : "merging",
+    ...(!isScanning && hasAdvanced(root, protocol.beaconMs) && { isMerging: true }),
+    phase: isScanning ? "scanning" : "merging",
     ...(slowest && { slowest }),
   };
 }

@@ -268,6 +268,7 @@ export class ReductionCore {
   #report(): void {
     const { tasks, nowMs, options, scannedBytes } = this.#state;
     const queuedBytes = queuedBytesOf(tasks);
+    const activity = options.executorActivity();
     // All heartbeats are due together, so that those for one peer share a message. A slow node reports at every tick,
     // so that its requesters soon take over its merges.
     const isBeat = nowMs - this.#heartbeatAtMs >= options.protocol.pullProgressMs || this.isSlow(nowMs);
@@ -277,7 +278,10 @@ export class ReductionCore {
     for (const task of [...tasks.values()]) {
       const due = task.waiters.filter(isDue);
       if (due.length === 0) continue;
-      const progress = { ...task.progress(queuedBytes, scannedBytes), ...stalledHolders(task.children, this.#state) };
+      const progress = {
+        ...task.progress(queuedBytes, scannedBytes, activity),
+        ...stalledHolders(task.children, this.#state),
+      };
       for (const waiter of due) {
         if (waiter.kind === "fetch") this.#fetches.reportProgress(waiter.fetch, waiter.attempt, progress);
         if (waiter.kind !== "puller") continue;

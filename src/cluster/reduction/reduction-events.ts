@@ -26,6 +26,8 @@ export interface VertexProgress {
   readonly stalled?: readonly NodeId[];
   /** The node with the most work left below the vertex, if that is another one. It is only for display. */
   readonly slowest?: NodeId;
+  /** The report stands for data of the reply that has arrived. */
+  readonly isTransfer?: true;
 }
 
 export type VertexFailure =

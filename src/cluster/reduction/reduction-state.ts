@@ -12,6 +12,7 @@ import { CacheHints, SPLIT } from "./cache-hints.js";
 import type { VertexTask } from "./computing/vertex-task.js";
 import type { AttemptContext } from "./fetching/attempt.js";
 import { FileRefusals } from "./fetching/file-refusals.js";
+import { PeerContacts } from "./fetching/peer-contacts.js";
 import { HeldValues } from "./held-values.js";
 import { JobContext } from "./job-context.js";
 import type { Pull, ReductionEffect } from "./reduction-events.js";
@@ -25,6 +26,8 @@ export interface ReductionOptions {
   readonly scanSlots: number;
   /** There are no other nodes to try, so the first failure fails the job. */
   readonly failFast: boolean;
+  /** See `Executor.activity`. */
+  readonly executorActivity: () => number;
   /** Tests whether the driver has a value in memory or in the store. */
   readonly hasValue: (key: VertexKey) => boolean;
   /**
@@ -57,6 +60,7 @@ export class ReductionState implements AttemptContext {
   readonly tasks = new Map<VertexKey, VertexTask>();
   readonly held = new HeldValues();
   readonly hints = new CacheHints();
+  readonly contacts = new PeerContacts();
   readonly loads = new MemberLoads();
   readonly rates = new ScanRates();
   readonly refusals: FileRefusals;

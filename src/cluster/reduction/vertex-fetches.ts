@@ -15,7 +15,7 @@ import type { Pull, VertexFailure, VertexProgress } from "./reduction-events.js"
 import type { ReductionState } from "./reduction-state.js";
 import type { OpenPull } from "./running-job.js";
 import { LateSpans } from "./stragglers/late-spans.js";
-import type { VertexWant } from "./vertex-want.js";
+import { isShuffled, type VertexWant } from "./vertex-want.js";
 
 /** Callbacks for fetches without a parent task: a root, or a vertex of a cover. */
 export interface FetchOutcomes {
@@ -183,7 +183,9 @@ export class VertexFetches {
   pullProgressed(pull: Pull, progress: VertexProgress): void {
     const open = this.#pulls.get(pull);
     if (open === undefined) return;
-    this.#state.loads.report(open.attempt.node, progress, this.#state.nowMs);
+    const { loads, contacts, nowMs } = this.#state;
+    loads.report(open.attempt.node, progress, nowMs);
+    contacts.record(open.attempt.node, nowMs, progress.isTransfer === true && isShuffled(open.fetch.want));
     this.reportProgress(open.fetch, open.attempt, progress);
   }
 
@@ -202,6 +204,7 @@ export class VertexFetches {
     if (open === undefined) return;
     this.#pulls.delete(pull);
     const { fetch, attempt } = open;
+    this.#state.contacts.record(attempt.node, this.#state.nowMs, isShuffled(fetch.want));
     fetch.drop(attempt);
     this.#deliver(fetch, isFound ? undefined : attempt, attempt.node, finished);
     // That node is idle again, and a span often takes less than a tick.

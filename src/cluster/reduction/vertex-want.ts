@@ -32,6 +32,9 @@ export type BucketWant = Extract<VertexWant, { kind: "part" | "slices" }>;
 
 export const isBucket = (want: VertexWant): want is BucketWant => want.kind === "part" || want.kind === "slices";
 
+/** Tests whether a request is part of a merge by hash bucket. */
+export const isShuffled = (want: VertexWant): boolean => want.kind === "slice" || isBucket(want);
+
 export const WHOLE: VertexWant = { kind: "value" };
 
 /** Tests whether the request needs the contents, as opposed to accepting a location. */

@@ -79,6 +79,7 @@ export class NodeDriver implements NodeService {
       protocol,
       scanSlots: config.scanSlots,
       failFast: ports.peerNetwork === null,
+      executorActivity: () => ports.executor.activity?.() ?? Math.round(ports.clock.nowMs()),
       hasValue: (key) => worker.values.has(key),
       sizeOf: (key, manifest) => worker.sizeOf(key, manifest),
       finishOf: (manifest) => worker.plans.finishOf(manifest),

@@ -36,6 +36,7 @@ function coreOf(members: string, self = "a") {
     bucketBytesOf: () => 1,
     topKOrderOf: () => undefined,
     firstRowsOf: () => undefined,
+    executorActivity: () => 0,
   };
   const core = new ReductionCore(view, { ...options, ...sizes, hasValue: (key) => values.has(key) });
   let nowMs = 0;

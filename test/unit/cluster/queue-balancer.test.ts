@@ -26,6 +26,7 @@ function queues(paces: Readonly<Record<string, number>>, queued: Readonly<Record
       bucketBytesOf: () => 1,
       topKOrderOf: () => undefined,
       firstRowsOf: () => undefined,
+      executorActivity: () => 0,
     },
   );
   const manifest = manifestOf([16]);

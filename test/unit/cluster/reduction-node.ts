@@ -71,6 +71,7 @@ export function coreOf(
     bucketBytesOf: () => PROTOCOL.partBytes,
     topKOrderOf: () => order,
     firstRowsOf: () => firstRows,
+    executorActivity: () => 0,
     finishOf: () => (hasBuckets ? FINISH : undefined),
   });
   let nowMs = 0;

@@ -36,6 +36,7 @@ export function rootOver(manifest: Manifest, members: string) {
       bucketBytesOf: () => 1,
       topKOrderOf: () => undefined,
       firstRowsOf: () => undefined,
+      executorActivity: () => 0,
     },
   );
   let nowMs = 0;

@@ -168,11 +168,13 @@ export class VertexTask {
     return this.isSpan ? this.scannedBytes : this.children.reduce((sum, child) => sum + child.doneBytes, 0);
   }
 
-  /** Builds a progress report. `queuedBytes` and `scannedBytes` are totals for the node. */
-  progress(queuedBytes: number, scannedBytes: number): VertexProgress {
+  /** Builds a progress report. The arguments are totals for the node. */
+  progress(queuedBytes: number, scannedBytes: number, executorActivity = 0): VertexProgress {
     const isWaiting = this.state === "queued";
     const { doneBytes } = this;
     const below = this.children.reduce((sum, child) => sum + child.activity, 0);
-    return { doneBytes, queuedBytes, isWaiting, activity: isWaiting ? scannedBytes : doneBytes + below };
+    // A merge has no measure of its own, whether it runs or waits for a thread.
+    const merging = this.state === "working" && !this.isSpan ? executorActivity : 0;
+    return { doneBytes, queuedBytes, isWaiting, activity: isWaiting ? scannedBytes : doneBytes + below + merging };
   }
 }

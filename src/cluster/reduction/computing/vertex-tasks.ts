@@ -281,8 +281,16 @@ export class VertexTasks {
     }
     // Store the value last, so that waiters are not delayed by the write.
     if (task.want.kind === "value") this.#state.emit({ kind: "keep", key });
+    if (task.want.kind === "part") this.#retainBucket(task);
     held.release(key);
     this.#state.forgetUnheld(key);
+  }
+
+  /** Holds a small bucket until its job ends, so that another root need not have it merged again. */
+  #retainBucket({ key, context }: VertexTask): void {
+    const { options, protocol } = this.#state;
+    const bytes = options.sizeOf(key)?.bytes;
+    if (bytes !== undefined && bytes <= protocol.inlineBytes) this.#state.pin(context.manifest.jobId, key, bytes);
   }
 
   /** Refetches children whose values the store lost, up to {@link MAX_LOSSES} times. */

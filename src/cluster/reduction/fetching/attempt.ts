@@ -6,6 +6,7 @@ import type { Protocol } from "../../protocol.js";
 import type { Pull, VertexProgress } from "../reduction-events.js";
 import { RateWindow } from "../speeds/rate-window.js";
 import type { Measurement } from "../speeds/slowness.js";
+import type { PeerContacts } from "./peer-contacts.js";
 
 /** The state needed to evaluate an attempt. */
 export interface AttemptContext {
@@ -14,7 +15,12 @@ export interface AttemptContext {
   /** Members that are known to be alive. */
   readonly alive: ReadonlySet<NodeId>;
   readonly protocol: Protocol;
+  readonly contacts: PeerContacts;
 }
+
+/** Tests whether a node is alive, or is suspected although it still answers pulls. */
+export const isResponsive = (node: NodeId, { alive, contacts, nowMs, protocol }: AttemptContext): boolean =>
+  alive.has(node) || nowMs - contacts.heardAtMs(node) < protocol.pullSilenceMs;
 
 /** A scan measurement and the node that it came from. */
 export interface SpanMeasurement extends Measurement {
@@ -23,6 +29,8 @@ export interface SpanMeasurement extends Measurement {
 
 /** Minimum window for measuring a scan rate: two progress reports. */
 const RATE_WINDOW_MS = 1000;
+/** A reply waits behind those of other pulls for at most this many stall timeouts, in case its request was lost. */
+const MAX_QUEUED_STALLS = 10;
 
 export class Attempt {
   readonly node: NodeId;
@@ -84,5 +92,18 @@ export class Attempt {
     if (this.pull === undefined) return false;
     if (nowMs - this.reportedAtMs >= silenceMs) return true;
     return !alive.has(this.node);
+  }
+
+  /** Like {@link isOverdue}, for a bucket or a slice. These queue on the connection, so the peer's other replies count too. */
+  isShuffleOverdue(context: AttemptContext, silenceMs: number): boolean {
+    const { nowMs, protocol, contacts } = context;
+    const stalledMs = nowMs - this.advancedAtMs;
+    if (this.pull === undefined || this.node === context.view.self) return stalledMs >= protocol.pullStallMs;
+    if (!isResponsive(this.node, context) || stalledMs >= MAX_QUEUED_STALLS * protocol.pullStallMs) return true;
+    const sinceDataMs = nowMs - contacts.receivedAtMs(this.node);
+    return (
+      Math.min(stalledMs, sinceDataMs) >= protocol.pullStallMs ||
+      Math.min(nowMs - this.reportedAtMs, sinceDataMs) >= silenceMs
+    );
   }
 }

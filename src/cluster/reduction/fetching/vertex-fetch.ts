@@ -12,8 +12,8 @@ import type { View } from "../../member.js";
 import type { JobContext } from "../job-context.js";
 import type { Pull, VertexFailure, VertexProgress } from "../reduction-events.js";
 import type { SpeedClasses } from "../speeds/member-loads.js";
-import { keyOfWant, type VertexWant, WHOLE } from "../vertex-want.js";
-import { Attempt, type AttemptContext, type SpanMeasurement } from "./attempt.js";
+import { isShuffled, keyOfWant, type VertexWant, WHOLE } from "../vertex-want.js";
+import { Attempt, type AttemptContext, isResponsive, type SpanMeasurement } from "./attempt.js";
 import type { FileRefusals } from "./file-refusals.js";
 
 /** The reason why a node cannot supply the vertex. */
@@ -175,7 +175,16 @@ export class VertexFetch {
 
   /** Tests whether an attempt reported recently or has only just started. */
   isLive(attempt: Attempt, context: AttemptContext): boolean {
-    return !attempt.isOverdue(context, context.protocol.pullSilenceMs);
+    return !this.#isOverdue(attempt, context);
+  }
+
+  #isOverdue(attempt: Attempt, context: AttemptContext): boolean {
+    const { want } = this;
+    const { pullSilenceMs, pullStallMs } = context.protocol;
+    if (!isShuffled(want)) return attempt.isOverdue(context, pullSilenceMs);
+    // Without a node that has partials, another one would have to compute them again, even to merge a bucket.
+    const hasPartials = want.kind !== "part" || want.finished.some(({ node }) => node === attempt.node);
+    return attempt.isShuffleOverdue(context, hasPartials ? pullStallMs : pullSilenceMs);
   }
 
   /**
@@ -222,18 +231,17 @@ export class VertexFetch {
     const { want, context, vertex } = this;
     if (want.kind === "part")
       return this.#isShortlisted ? [view.self] : context.placement(view).candidatesOfBucket(want.part);
-    const holder = view.members.find(({ id, state }) => id === this.#holder && state === "alive")?.id;
-    if (want.kind === "slices") return holder === undefined ? [] : [holder];
+    const holder = view.members.find(({ id }) => id === this.#holder);
+    if (want.kind === "slices") return holder?.state === "alive" || holder?.state === "suspect" ? [holder.id] : [];
     const nodes = context.candidatesOf(vertex, view);
-    return holder === undefined ? nodes : [holder, ...nodes.filter((node) => node !== holder)];
+    return holder?.state === "alive" ? [holder.id, ...nodes.filter((node) => node !== holder.id)] : nodes;
   }
 
   /** Tests whether a batch of slices has failed because its node is gone or stalled. */
   isBatchFailed(context: AttemptContext): boolean {
     if (this.want.kind !== "slices" || this.isDone) return false;
-    const { pullStallMs } = context.protocol;
-    const isLate = this.attempts.some((attempt) => attempt.isOverdue(context, pullStallMs));
-    return isLate || this.candidates(context.view).length === 0;
+    const isLate = this.attempts.some((attempt) => this.#isOverdue(attempt, context));
+    return isLate || !this.candidates(context.view).some((node) => isResponsive(node, context));
   }
 
   /** Returns the next candidate, if another attempt is due. */
@@ -246,12 +254,10 @@ export class VertexFetch {
       return this.#cached.node;
     }
     if (this.shouldCheckLocally(view)) return view.self;
-    if (this.#isHolderFirst(view, slow)) return this.#holder;
-    // Slices send no heartbeats, and another node would have to recompute the whole vertex, so wait longer.
-    const silenceMs = this.want.kind === "slice" ? protocol.pullStallMs : protocol.pullSilenceMs;
+    if (this.#isHolderFirst(context)) return this.#holder;
     let isAwaited = false;
     for (const attempt of this.attempts) {
-      if (attempt.isOverdue(context, silenceMs)) continue;
+      if (this.#isOverdue(attempt, context)) continue;
       if (!slow.has(attempt.node) || !this.#isOnlyMerged(attempt)) return undefined;
       isAwaited = true;
     }
@@ -284,11 +290,13 @@ export class VertexFetch {
     return new Set(this.attempts.filter(isBusy).map(({ node }) => node));
   }
 
-  /** Tests whether to go straight to the known holder. Computing candidates would be slow for thousands of slices. */
-  #isHolderFirst(view: View, slow: ReadonlySet<NodeId>): boolean {
+  /**
+   * Tests whether to go straight to the known holder. Even a slow one cuts a slice sooner than another node scans the vertex,
+   * and computing candidates would be slow for thousands of slices.
+   */
+  #isHolderFirst(context: AttemptContext): boolean {
     const isFirst = this.#tried.size === 0 && this.attempts.length === 0;
-    if (this.#holder === undefined || !isFirst || slow.has(this.#holder)) return false;
-    return view.members.some(({ id, state }) => id === this.#holder && state === "alive");
+    return this.#holder !== undefined && isFirst && isResponsive(this.#holder, context);
   }
 
   /** Prefers the owner of a span, which has already started it, and then fast nodes. */

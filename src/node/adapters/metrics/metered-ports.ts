@@ -25,6 +25,7 @@ export function meteredExecutor(pool: Executor, metrics: NodeMetrics): Executor 
   return {
     threads: pool.threads,
     slices: pool.slices,
+    ...(pool.activity && { activity: pool.activity.bind(pool) }),
     scan: (task, events) =>
       pool.scan(
         task,

@@ -13,12 +13,15 @@ import type { FinishedVertex } from "../../../../job/hash-bucket.js";
 import type { Cancel } from "../../../../ports/clock.js";
 import type { PullEvents, PullFailure, PullProgress, PullRequest } from "../../../../ports/exchange.js";
 import { readStream } from "../../../../transport/grpc/read-stream.js";
-import { FRAME_BYTES, MAX_RECORD_BYTES } from "../../../../wire/frames.js";
+import { MAX_RECORD_BYTES } from "../../../../wire/frames.js";
 import { skippedFromWire } from "../../../../wire/wire-skipped.js";
 import { allFromWire, taskToWire } from "../../../../wire/wire-wants.js";
 import { IncomingPartial, type ReceiveProblem } from "./incoming-partial.js";
 import { pullFailureOf } from "./pull-codes.js";
 import { pullResponseFromBytes } from "./pull-messages.js";
+
+/** A transfer is reported as progress after this many bytes, whatever the size of its chunks. */
+const REPORTED_BYTES = 256 * 1024;
 
 export const pullToWire = (request: PullRequest): WirePull => ({
   jobId: request.jobId,
@@ -56,6 +59,7 @@ export class Pull {
   readonly #events: TransferEvents;
   readonly #partial: IncomingPartial;
   #isDone = false;
+  #unreportedBytes = 0;
   #progress: PullProgress = { doneBytes: 0, queuedBytes: 0, isWaiting: false, activity: 0 };
 
   constructor(events: TransferEvents) {
@@ -118,12 +122,17 @@ export class Pull {
   }
 
   #receive(chunk: Uint8Array): void {
-    const isFullFrame = chunk.length >= FRAME_BYTES;
     const problem = this.#partial.push(chunk);
-    if (problem !== undefined) this.#abort(problem);
+    if (problem !== undefined) {
+      this.#abort(problem);
+      return;
+    }
+    this.#unreportedBytes += chunk.length;
+    if (this.#unreportedBytes < REPORTED_BYTES) return;
+    const activity = this.#progress.activity + this.#unreportedBytes;
+    this.#unreportedBytes = 0;
     // A long transfer must not look like silence, or more nodes would send the same partial over a slow link.
-    else if (isFullFrame)
-      this.#report({ ...this.#progress, isWaiting: false, activity: this.#progress.activity + FRAME_BYTES });
+    this.#report({ ...this.#progress, isWaiting: false, activity, isTransfer: true });
   }
 
   #abort(problem: ReceiveProblem): void {
