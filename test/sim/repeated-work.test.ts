@@ -35,7 +35,7 @@ describe("A healthy cluster with slow merges", () => {
     expect(cluster.scans).toHaveLength(16);
   });
 
-  it("replaces the owner of a bucket within the stall timeout if it freezes", () => {
+  it("replaces the owner of a bucket as soon as it is suspected, if it freezes", () => {
     const { cluster, nodes, finish } = startJob(20_000, BUCKETS);
     const isOfPeer = ({ name, node }): boolean => name.startsWith("bucket") && node !== "a";
     cluster.time.runUntil(300_000, () => cluster.merges.some(isOfPeer));
@@ -44,7 +44,7 @@ describe("A healthy cluster with slow merges", () => {
     nodes["abcd".indexOf(node)].process.freeze();
     // The new owner needs the frozen node's partials, so its spans are scanned again.
     cluster.time.runUntil(300_000, () => cluster.startedScans > scans);
-    expect(cluster.time.nowMs - frozenAtMs).toBeLessThan(6500);
+    expect(cluster.time.nowMs - frozenAtMs).toBeLessThan(3500);
     finish();
   });
 });
