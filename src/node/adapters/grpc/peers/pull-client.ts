@@ -122,12 +122,12 @@ export class Pull {
   }
 
   #receive(chunk: Uint8Array): void {
+    this.#unreportedBytes += chunk.length;
     const problem = this.#partial.push(chunk);
     if (problem !== undefined) {
       this.#abort(problem);
       return;
     }
-    this.#unreportedBytes += chunk.length;
     if (this.#unreportedBytes < REPORTED_BYTES) return;
     const activity = this.#progress.activity + this.#unreportedBytes;
     this.#unreportedBytes = 0;
