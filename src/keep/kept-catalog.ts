@@ -22,9 +22,8 @@ import type {
   SourceCatalog,
   StandInRequest,
 } from "../ports/source-catalog.js";
-import { THREAD_OPTIONS } from "../runtime/prestarted-threads.js";
-import { ServiceThread } from "../runtime/service-thread.js";
 import type { NodeCatalog } from "../sources/catalog/node-catalog.js";
+import type { TableCall, TableThread } from "../sources/catalog/table-thread.js";
 import { isWithin } from "../sources/files/walk-files.js";
 import { parseJournalName } from "../sources/journal/journal-name.js";
 import { callCatalog, EMPTY_LISTING, joinListings, keptFailure } from "../sources/model/listing.js";
@@ -36,6 +35,7 @@ import type { KeeperStatus } from "./keeper-status.js";
 import type { KeeperOperations, OwnRequest } from "./kept-sources.js";
 import {
   COUNTERS,
+  type KeepingOperations,
   type KeptSource,
   type RetentionDuty,
   type ThreadMessage,
@@ -65,7 +65,8 @@ export interface KeptCatalogOptions extends Pick<ThreadStart, "node" | "zone" | 
   readonly cache: { readonly quotaBytes: number; reserve(bytes: number): void };
 }
 
-type Inner = SourceCatalog & Pick<NodeCatalog, "scopeOf" | "locationOf" | "formatFor" | "logZoneOf" | "watchGaps">;
+type Inner = SourceCatalog &
+  Pick<NodeCatalog, "scopeOf" | "locationOf" | "formatFor" | "logZoneOf" | "watchGaps" | "thread">;
 
 /** A generation survives only appends, so all its sizes have the same stream. */
 const versionOf = (source: string, { path, generation }: Pick<ManifestFile, "path" | "generation">): string =>
@@ -82,7 +83,10 @@ export class KeptCatalog implements SourceCatalog {
   readonly #counters = new Int32Array(new SharedArrayBuffer(8));
   /** Undefined while nothing is kept. */
   #start: ThreadStart | undefined;
-  readonly #thread: ServiceThread<KeeperOperations, ThreadMessage>;
+  /** What a new thread keeps. It follows `#start` once the previous keepers have stopped. */
+  #running: ThreadStart | undefined;
+  readonly #thread: TableThread;
+  readonly #callThread: TableCall<KeepingOperations>;
   /** Resolves when the thread has the latest settings. */
   #configured: Promise<void> = Promise.resolve();
   #statuses: readonly KeeperStatus[] = [];
@@ -97,15 +101,10 @@ export class KeptCatalog implements SourceCatalog {
   constructor(inner: Inner, options: KeptCatalogOptions) {
     this.#inner = inner;
     this.#options = options;
-    this.#thread = new ServiceThread({
-      name: "keeper",
-      log: options.log,
-      restartMs: RESTART_MS,
-      workerOptions: () => ({ ...THREAD_OPTIONS, workerData: this.#start }),
-      onStart: () => {
-        Atomics.add(this.#counters, COUNTERS.removals, 1);
-        this.#sendPods();
-      },
+    this.#thread = inner.thread;
+    this.#callThread = inner.thread.connect<KeepingOperations, ThreadMessage>({
+      onStart: () => void this.#startKeepers(),
+      isActive: () => this.#running !== undefined,
       onMessage: (message) => {
         if (message.kind === "status") {
           this.#statuses = message.statuses;
@@ -195,8 +194,8 @@ export class KeptCatalog implements SourceCatalog {
 
   #sendPods(): void {
     this.#podsTimer = undefined;
-    if (this.#pods !== undefined && this.#thread.isRunning)
-      void this.#thread.call("setPods", { entries: this.#pods.entries(), unobserved: this.#pods.unobserved });
+    if (this.#pods !== undefined)
+      void this.#callNow("setPods", { entries: this.#pods.entries(), unobserved: this.#pods.unobserved });
   }
 
   /** Deletes all stored columns, even if the keeper is not running. Rejects with a system error. */
@@ -212,7 +211,7 @@ export class KeptCatalog implements SourceCatalog {
     await Promise.race([this.#call("flush", undefined), sleep(STOP_MS, undefined, { ref: false })]);
   }
 
-  /** Commits what has been written, and ends the thread. */
+  /** Commits what has been written, and ends the keepers. */
   close(): Promise<void> {
     this.#isClosed = true;
     this.#restartWith(undefined);
@@ -379,23 +378,47 @@ export class KeptCatalog implements SourceCatalog {
     }
   }
 
-  readonly #call: ServiceThread<KeeperOperations>["call"] = async (operation, request) => {
+  readonly #call: TableCall<KeeperOperations> = async (operation, request) => {
     await this.#configured;
-    return this.#thread.isRunning
-      ? ((await this.#thread.call(operation, request)) as never)
-      : new Error("the keeper is not running");
+    return (await this.#callNow(operation, request)) as never;
   };
 
+  readonly #callNow: TableCall<KeeperOperations> = async (operation, request) =>
+    this.#running !== undefined && this.#thread.isRunning
+      ? ((await this.#callThread("callKeepers", { operation, request })) as never)
+      : new Error("the keeper is not running");
+
+  async #startKeepers(): Promise<void> {
+    const start = this.#running;
+    if (start === undefined) return;
+    Atomics.add(this.#counters, COUNTERS.removals, 1);
+    const started = this.#callThread("startKeepers", start);
+    this.#sendPods();
+    const outcome = await started;
+    // If the thread has exited, its successor starts them.
+    if (!(outcome instanceof Error) || !this.#thread.isRunning || this.#running !== start) return;
+    this.#options.log.error({ reason: outcome.message }, "Cannot start keeping; trying again");
+    await sleep(RESTART_MS, undefined, { ref: false });
+    if (this.#running !== start) return;
+    await this.#thread.stop();
+    this.#thread.wake();
+  }
+
+  /** Only the end of their thread is certain to stop the keepers, whatever they wait for. */
   #restartWith(start: ThreadStart | undefined): void {
     const textOf = (one: ThreadStart | undefined): string => JSON.stringify({ ...one, counters: undefined });
     if (textOf(start) === textOf(this.#start)) return;
     this.#start = start;
     this.#configured = this.#configured.then(async () => {
-      if (this.#thread.isRunning)
-        await Promise.race([this.#thread.call("stop", undefined), sleep(STOP_MS, undefined, { ref: false })]);
-      await this.#thread.stop();
+      if (this.#running !== undefined) {
+        await Promise.race([this.#callNow("stop", undefined), sleep(STOP_MS, undefined, { ref: false })]);
+        this.#running = undefined;
+        await this.#thread.stop();
+      }
       this.#statuses = [];
-      if (this.#start !== undefined) this.#thread.start();
+      this.#running = this.#start;
+      if (this.#thread.isRunning) void this.#startKeepers();
+      else if (!this.#isClosed) this.#thread.wake();
     });
   }
 }

@@ -1,4 +1,4 @@
-/** The messages between a node's main thread and its keeper thread. */
+/** The messages between a node's main thread and its keepers, which run on the thread of the file table. */
 
 import type { Log } from "../ports/log.js";
 import type { SourceScope } from "../sources/files/confined-directory.js";
@@ -31,6 +31,13 @@ export interface ThreadStart extends Omit<KeepSettings, "rules"> {
   readonly sources: readonly KeptSource[];
   /** Shared with the main thread. */
   readonly counters: Int32Array;
+}
+
+export interface KeepingOperations {
+  /** Called at most once for each thread. */
+  startKeepers(start: ThreadStart): Promise<void>;
+  /** Calls one of `KeeperOperations`. */
+  callKeepers(call: { readonly operation: string; readonly request: unknown }): Promise<unknown>;
 }
 
 export type ThreadMessage =

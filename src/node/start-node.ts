@@ -203,7 +203,7 @@ async function assemble(
   const diskUse = (): ReturnType<typeof store.diskUse> => store.diskUse();
   closers.push(startJournal(journal, driver, diskUse));
   const stopping = new AbortController();
-  const feeds = new NodeFeeds(files, config.dataDir, config.zone, kubernetes?.pods, log);
+  const feeds = new NodeFeeds(files, config.dataDir, config.zone, kubernetes?.pods);
   const tails = { feeds, trust, stopping: stopping.signal };
   const clearCache = cacheClearer(driver, store, kept, trust, log);
   const forget = forgetHandler({ ...shared, node: driver, catalog: kept, alerts, clearCaches: clearCache });
@@ -226,7 +226,7 @@ async function openCatalogs(config: NodeConfig, { name, store, log }: DataDir, c
   const files = new NodeCatalog(sources, followLinks, { clock: processClock, dataDir, log });
   const kept = new KeptCatalog(files, { node: name, zone, dataDir, log, cache: store.cache });
   kept.configure(config.keep);
-  closers.push(() => Promise.all([files.close(), kept.close()]), startIndexing(files, config, log));
+  closers.push(() => kept.close().finally(() => files.close()), startIndexing(files, config, log));
   const kubernetes =
     config.kubernetes && (await startKubernetes(config.kubernetes, { store, log, keptMs: () => kept.maxAgeMs }));
   closers.push(() => kubernetes?.stop());

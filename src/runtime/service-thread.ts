@@ -7,7 +7,7 @@ import { builtFile } from "../base/package-root.js";
 import type { Log } from "../ports/log.js";
 
 /** The functions that a thread passes to {@link serveCalls}. Their arguments and results must be cloneable. */
-type Operations<Served> = { readonly [Name in keyof Served]: (request: never) => Promise<unknown> };
+export type Operations<Served> = { readonly [Name in keyof Served]: (request: never) => Promise<unknown> };
 
 interface Call {
   readonly callNumber: number;
@@ -27,6 +27,8 @@ export interface ServiceOptions<Message> {
   onExit?(): void;
   /** Receives the messages that are not replies. */
   onMessage?(message: Message): void;
+  /** Answers {@link callParent}. An Error as the result is thrown there. */
+  onCall?(operation: string, request: unknown): Promise<unknown>;
 }
 
 export class ServiceThread<Served extends Operations<Served> = Record<never, never>, Message = never> {
@@ -46,12 +48,17 @@ export class ServiceThread<Served extends Operations<Served> = Record<never, nev
   /** Does nothing if the thread is running. */
   start(): void {
     if (this.#running !== undefined) return;
-    const { name, log, workerOptions, restartMs, onStart, onExit, onMessage } = this.#options;
+    const { name, log, workerOptions, restartMs, onStart, onExit, onMessage, onCall } = this.#options;
     const worker = new Worker(builtFile(`bin/${name}.js`), workerOptions());
     const calls = new Map<number, (result: unknown) => void>();
     clearTimeout(this.#restart);
     this.#running = { worker, calls };
     worker.on("message", (message) => {
+      if (message.parentCall !== undefined) {
+        const { parentCall, operation, request } = message;
+        void onCall?.(operation, request).then((result) => worker.postMessage({ parentCall, result }));
+        return;
+      }
       if (message.callNumber === undefined) onMessage?.(message);
       calls.get(message.callNumber)?.(message.result);
       if (calls.delete(message.callNumber) && calls.size === 0) worker.unref();
@@ -80,10 +87,11 @@ export class ServiceThread<Served extends Operations<Served> = Record<never, nev
   call<Name extends keyof Served & string>(
     operation: Name,
     request: Parameters<Served[Name]>[0],
+    transferred: readonly TransferListItem[] = [],
   ): Promise<Awaited<ReturnType<Served[Name]>> | Error> {
     this.#callNumber += 1;
     const callNumber = this.#callNumber;
-    this.post({ callNumber, operation, request } satisfies Call);
+    this.post({ callNumber, operation, request } satisfies Call, transferred);
     this.#running?.worker.ref();
     return new Promise((resolve) => this.#running?.calls.set(callNumber, resolve));
   }
@@ -96,11 +104,33 @@ export class ServiceThread<Served extends Operations<Served> = Record<never, nev
   }
 }
 
+const parentCalls = new Map<number, (result: unknown) => void>();
+let parentCallCount = 0;
+
+/** Calls `ServiceOptions.onCall` from a thread that runs {@link serveCalls}. */
+export async function callParent<Served extends Operations<Served>, Name extends keyof Served & string>(
+  operation: Name,
+  request: Parameters<Served[Name]>[0],
+): Promise<Awaited<ReturnType<Served[Name]>>> {
+  parentCallCount += 1;
+  const parentCall = parentCallCount;
+  parentPort?.postMessage({ parentCall, operation, request });
+  const result = await new Promise((resolve) => parentCalls.set(parentCall, resolve));
+  if (result instanceof Error) throw result;
+  return result as never;
+}
+
 /** Answers the calls of this thread's {@link ServiceThread}. */
 export function serveCalls<Served extends Operations<Served>>(served: Served | Promise<Served>): void {
   assert(parentPort !== null, "this module runs in a worker thread");
   const port = parentPort;
-  port.on("message", async ({ callNumber, operation, request }: Call) => {
+  port.on("message", async (message: Call | { readonly parentCall: number; readonly result: unknown }) => {
+    if ("parentCall" in message) {
+      parentCalls.get(message.parentCall)?.(message.result);
+      parentCalls.delete(message.parentCall);
+      return;
+    }
+    const { callNumber, operation, request } = message;
     try {
       port.postMessage({ callNumber, result: await (await served)[operation as keyof Served](request as never) });
     } catch (error) {

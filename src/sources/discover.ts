@@ -60,8 +60,12 @@ interface Described<File> extends Discovered<File> {
 
 /** Caches file comparisons between calls, so a node keeps one instance. */
 export class Discovery {
-  readonly #copies = new CompressedCopies();
+  readonly #copies: Pick<CompressedCopies, "compare">;
   readonly #mirrors = new Set<string>();
+
+  constructor(copies: Pick<CompressedCopies, "compare"> = new CompressedCopies()) {
+    this.#copies = copies;
+  }
 
   /** Throws what `Source.list` throws, and a FormatError if `--format` does not fit a file. */
   async discover<File extends DescribedFile>(request: DiscoveryRequest<File>): Promise<Discovered<File>> {
@@ -245,12 +249,15 @@ function findGrowingCopy(
 ): InputError | undefined {
   if (!files.some(({ version }) => version !== undefined && mayBeGrowing(version, wallMs))) return undefined;
   const paths = new Map<string, string>();
-  const candidates = files.flatMap(({ path, version, encoding }): readonly CopiedFile[] => {
+  const candidates = files.flatMap(({ path, version, encoding, prefix }): readonly CopiedFile[] => {
     const stat = snapshot.get(path);
     if (stat === undefined || version === undefined || encoding !== undefined) return [];
     // Rotation reuses paths, so files are named by identity.
     paths.set(identityOf(stat), path);
-    const read = (position: number, bytes: number): Uint8Array => readPage(sourceOf(path).open(path), position, bytes);
+    const read = (position: number, bytes: number): Uint8Array =>
+      prefix !== undefined && position + bytes <= prefix.length
+        ? Buffer.from(prefix.slice(position, position + bytes), "latin1")
+        : readPage(sourceOf(path).open(path), position, bytes);
     return [
       { name: identityOf(stat), size: version.size, mtimeMs: version.mtimeMs, birthtimeMs: stat.birthtimeMs, read },
     ];

@@ -44,6 +44,11 @@ export interface Chunk {
 /** All scanners of a thread take turns with its kernels. */
 let accumulators: ThreadAccumulator | undefined;
 
+/** Lets the memory of the kernels be collected. The next scan gets new ones. */
+export function releaseKernels(): void {
+  accumulators = undefined;
+}
+
 export class ChunkScanner {
   readonly #search: Search;
   /** The value of `--format`. */

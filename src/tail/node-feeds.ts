@@ -1,22 +1,20 @@
-/** The feeds that a node reads from its own directories and journals. Their thread starts on demand and exits when idle. */
+/** The feeds that a node reads from its own directories and journals. They run on the thread of its file table. */
 
 import { MessageChannel } from "node:worker_threads";
 import type { FeedBatch } from "../generated/logmr/v1/tail.js";
 import { permittedGlobs } from "../job/source-rights.js";
 import type { Sources } from "../job/submitter.js";
-import type { Log } from "../ports/log.js";
-import { THREAD_OPTIONS } from "../runtime/prestarted-threads.js";
-import { ServiceThread } from "../runtime/service-thread.js";
 import type { NodeCatalog } from "../sources/catalog/node-catalog.js";
+import type { TableCall } from "../sources/catalog/table-thread.js";
 import { JOURNAL } from "../sources/journal/journal-name.js";
 import type { WatchedPods } from "../sources/model/pod-table.js";
 import type { FeedRequest } from "./feed.js";
-import type { FeedOrder, FeedReply, PodUpdate } from "./feed-thread.js";
+import type { FeedOperations, FeedOrder, FeedReply } from "./thread-feeds.js";
 
 /** Each feed polls its directory and holds up to 128 open files. */
 const MAX_FEEDS = 256;
 /**
- * How long the thread outlives its last feed. Starting a thread for each short tail would cost CPU time and fragment the
+ * How long the thread outlives its last feed, if nothing else uses it. Starting a thread for each short tail would cost CPU time and fragment the
  * native heap, which the allocator does not return to the system.
  */
 const IDLE_MS = 60_000;
@@ -26,25 +24,29 @@ export class FeedError extends Error {
   override readonly name = "FeedError";
 }
 
-type Catalog = Pick<NodeCatalog, "locationOf" | "scopeOf" | "formatFor">;
+type Catalog = Pick<NodeCatalog, "locationOf" | "scopeOf" | "formatFor" | "thread">;
 
 export class NodeFeeds {
   readonly #catalog: Catalog;
   readonly #temporaryDirectory: string;
   readonly #zone: string;
-  readonly #thread: ServiceThread;
+  readonly #call: TableCall<FeedOperations>;
+  readonly #pods: WatchedPods | undefined;
+  /** Whether the running thread has the pods. It gets them with its first feed. */
+  #hasPods = false;
   #count = 0;
   #idleTimer: NodeJS.Timeout | undefined;
 
   /** `zone` is this node's, or empty. `pods` is undefined unless the node reads the Kubernetes API. */
-  constructor(catalog: Catalog, temporaryDirectory: string, zone = "", pods?: WatchedPods, log?: Log) {
-    this.#thread = new ServiceThread({
-      name: "feeds",
-      log,
-      workerOptions: () => THREAD_OPTIONS,
-      onStart: () => pods && this.#thread.post({ pods: pods.entries() } satisfies PodUpdate),
+  constructor(catalog: Catalog, temporaryDirectory: string, zone = "", pods?: WatchedPods) {
+    this.#call = catalog.thread.connect<FeedOperations>({
+      onStart: () => {
+        this.#hasPods = false;
+      },
+      isActive: () => this.#count > 0,
     });
-    pods?.subscribe((entry) => this.#thread.isRunning && this.#thread.post({ pods: [entry] } satisfies PodUpdate));
+    pods?.subscribe((entry) => this.#hasPods && catalog.thread.isRunning && void this.#call("addPods", [entry]));
+    this.#pods = pods;
     this.#zone = zone;
     this.#catalog = catalog;
     this.#temporaryDirectory = temporaryDirectory;
@@ -86,7 +88,12 @@ export class NodeFeeds {
     };
     this.#count += 1;
     clearTimeout(this.#idleTimer);
-    this.#thread.post(order, [port2]);
+    const { thread } = this.#catalog;
+    thread.wake();
+    if (this.#pods !== undefined && !this.#hasPods) void this.#call("addPods", this.#pods.entries());
+    this.#hasPods = true;
+    void this.#call("follow", order, [port2]).then((outcome) => outcome instanceof Error && close());
+    const { stops } = thread;
     try {
       while (!signal.aborted) {
         const reply = await new Promise<FeedReply | undefined>((resolve) => {
@@ -95,6 +102,7 @@ export class NodeFeeds {
           else port1.postMessage(null);
         });
         if (signal.aborted) return;
+        if (reply === undefined && thread.stops !== stops) throw new FeedError("has reloaded its sources");
         if (reply === undefined) throw new FeedError("failed: the thread that follows its logs has exited");
         if ("problem" in reply) throw new FeedError(`failed: ${reply.problem}`);
         if (JSON.stringify(currentScope()) !== JSON.stringify(scope)) throw new FeedError("has reloaded its sources");
@@ -104,7 +112,7 @@ export class NodeFeeds {
       signal.removeEventListener("abort", close);
       close();
       this.#count -= 1;
-      if (this.#count === 0) this.#idleTimer = setTimeout(() => void this.#thread.stop(), IDLE_MS).unref();
+      if (this.#count === 0) this.#idleTimer = setTimeout(() => void thread.rest(), IDLE_MS).unref();
     }
   }
 }

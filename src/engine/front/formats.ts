@@ -29,6 +29,7 @@ export { arrayDoubt, arrayDoubts } from "../formats/doubts/array-keys.js";
 export { type Doubt, doubtsOf } from "../formats/doubts/doubts.js";
 export { hasOtherEncoding, wholeCharactersOf } from "../formats/doubts/other-encoding.js";
 export { type Census, SampleCensus } from "../formats/doubts/sample-census.js";
+export { SlidingCensus } from "../formats/doubts/sliding-census.js";
 export { findingBlanks } from "../formats/inference/blank-columns.js";
 export { typeOfValues } from "../formats/inference/column-types.js";
 export { type DeclaredColumn, withDeclaredColumns } from "../formats/inference/declared-columns.js";

@@ -2,7 +2,7 @@
 
 import { closeSync } from "node:fs";
 import { join } from "node:path";
-import { BoundedMap } from "../../base/bounded-map.js";
+import { Cache, type CacheSizes } from "../../base/cache.js";
 import { definedOnly } from "../../base/defined-only.js";
 import type { SourceOffer } from "../../cluster/member.js";
 import { isEncoding, type ManifestFile } from "../../job/manifest.js";
@@ -10,7 +10,14 @@ import { includesPartOf, permittedGlobs } from "../../job/source-rights.js";
 import type { Sources } from "../../job/submitter.js";
 import type { Clock } from "../../ports/clock.js";
 import type { Log } from "../../ports/log.js";
-import type { DescribeRequest, Listing, OpenOutcome, PruneRequest, SourceCatalog } from "../../ports/source-catalog.js";
+import type {
+  DescribeRequest,
+  FileDescription,
+  Listing,
+  OpenOutcome,
+  PruneRequest,
+  SourceCatalog,
+} from "../../ports/source-catalog.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
 import { exactFstat, identityOf } from "../files/file-identity.js";
 import { type FileMark, hasMark, markOf } from "../files/file-mark.js";
@@ -19,10 +26,11 @@ import type { WatchedSource } from "../gaps/gap-watcher.js";
 import { InputError } from "../model/input-error.js";
 import { EMPTY_LISTING } from "../model/listing.js";
 import { unreadableFile } from "../model/unreadable-file.js";
-import { FileInspector } from "./file-inspector.js";
+import type { UnreadableLog } from "../table/unreadable-logs.js";
 import { HeldFiles, isContentOf, openedAt } from "./held-files.js";
 import type { MemberRequest } from "./inspector.js";
-import type { UnreadableLog } from "./unreadable-logs.js";
+import { TableClient } from "./table-client.js";
+import { TableThread } from "./table-thread.js";
 
 export interface NamedDirectory extends SourceOffer, Pick<SourceScope, "directory" | "excluded"> {
   /** The zone of timestamps that have none, unless a query names one. */
@@ -32,8 +40,8 @@ export interface NamedDirectory extends SourceOffer, Pick<SourceScope, "director
 /** Idle files are closed by a timer, because the next request may be weeks away. */
 const CLOSE_IDLE_EVERY_MS = 5_000;
 
-/** Maximum number of described versions whose identity is remembered. */
-const MAX_IDENTITIES = 10_000;
+/** About 10,000 described versions. */
+const MAX_VERSION_BYTES = 2.5 * 1024 * 1024;
 /** Smaller archives are reported at most this often, because starting the indexer costs more than many scans of one. */
 const SMALL_ARCHIVE = { bytes: 64 * 1024, everyMs: 10 * 60_000 };
 
@@ -44,15 +52,20 @@ const versionOf = (source: string, { path, size, mtimeMs }: Pick<ManifestFile, "
 export class DirectoryCatalog implements SourceCatalog {
   /** Called when a job lists an encoded file for the first time, but only rarely for a small one. */
   onNewArchive: (() => void) | undefined;
+  readonly thread: TableThread;
   #smallArchiveAtMs = Number.NEGATIVE_INFINITY;
   #sources: readonly NamedDirectory[] = [];
   readonly #clock: Pick<Clock, "nowMs" | "wallMs">;
-  readonly #inspector: FileInspector;
+  readonly #table: TableClient;
   #linkTargets: readonly string[] = [];
   readonly #held: HeldFiles;
   readonly #pinned = new PinnedFiles();
   /** The identity of the file behind each version that this node described. */
-  readonly #described = new BoundedMap<string, string>(MAX_IDENTITIES);
+  readonly #described = new Cache<string, string>({
+    name: "described-versions",
+    maxBytes: MAX_VERSION_BYTES,
+    bytesOf: (identity, version) => identity.length + version.length,
+  });
   readonly #idleTimer: NodeJS.Timeout;
 
   /**
@@ -66,8 +79,9 @@ export class DirectoryCatalog implements SourceCatalog {
     linkTargets: readonly string[] = [],
     log?: Log,
   ) {
-    this.#inspector = new FileInspector(dataDir, log);
-    this.#held = new HeldFiles(this.#inspector, clock);
+    this.thread = new TableThread(dataDir, log);
+    this.#table = new TableClient(this.thread);
+    this.#held = new HeldFiles((source, ...rest) => this.#table.digests(this.#isShared(source), ...rest), clock);
     this.offer(sources, linkTargets);
     this.#clock = clock;
     this.#idleTimer = setInterval(() => {
@@ -83,8 +97,16 @@ export class DirectoryCatalog implements SourceCatalog {
   }
 
   /** Replaces the sources whose descriptions include their gaps. */
-  watchGaps(sources: readonly WatchedSource[]): void {
-    this.#inspector.watchGaps(sources);
+  watchGaps(sources: readonly WatchedSource[], isKeeping = false): void {
+    this.#table.watchGaps(sources, isKeeping);
+  }
+
+  cacheSizes(): Promise<CacheSizes> {
+    return this.#table.cacheSizes();
+  }
+
+  #isShared(source: string): boolean {
+    return this.#sources.some(({ name, shared }) => name === source && shared);
   }
 
   /** Returns what a job may reach through a source if it may read the `permitted` sources. */
@@ -106,9 +128,10 @@ export class DirectoryCatalog implements SourceCatalog {
     return own && { directory: own.directory, excluded: own.excluded ?? [], linkTargets, ...partOf(source) };
   }
 
-  /** Returns undefined if the inspector thread fails. */
-  unreadableLogs(scope: SourceScope): Promise<readonly UnreadableLog[] | undefined> {
-    return new Promise((resolve) => this.#inspector.call("unreadableLogs", scope, resolve));
+  /** Returns undefined if the thread fails. */
+  async unreadableLogs(source: string, scope: SourceScope): Promise<readonly UnreadableLog[] | undefined> {
+    const logs = await this.#table.tableOf(this.#isShared(source))("unreadableLogs", scope);
+    return logs instanceof Error ? undefined : logs;
   }
 
   describe(request: DescribeRequest, done: (listing: Listing) => void): void {
@@ -124,24 +147,34 @@ export class DirectoryCatalog implements SourceCatalog {
       done(EMPTY_LISTING);
       return;
     }
-    const request = { ...scope, ...selection, source, wallMs: this.#clock.wallMs() };
-    this.#inspector.call("describe", request, (inspected) => {
-      for (const [identity, descriptor] of inspected?.pinned ?? [])
-        this.#pinned.add(identity, descriptor, this.#clock.nowMs());
-      for (const { description, identity } of inspected?.files ?? []) {
-        const version = versionOf(source, description);
-        if (description.encoding !== undefined && !this.#described.has(version)) this.#reportArchive(description.size);
-        // A mark has the identity.
-        if (identity !== undefined && (selection.detail !== "sizes" || description.encoding !== undefined))
-          this.#described.set(version, identity);
-      }
-      // Files must not be omitted silently because one of them crashed the inspector.
-      const files = inspected?.files.map(({ description, identity }) => ({
-        ...description,
-        ...definedOnly({ identity }),
-      })) ?? [unreadableFile(selection.glob, "one of these files crashed the thread that describes them")];
-      done({ files, gaps: inspected?.gaps ?? [], ...definedOnly({ duplicates: inspected?.duplicates }) });
-    });
+    const needsFiles = selection.detail !== "names";
+    const pinned = needsFiles ? this.#pinned.identities : new Set<string>();
+    const call = this.#table.tableOf(this.#isShared(source));
+    void call("describe", { ...scope, ...selection, source, pinned, wallMs: this.#clock.wallMs() }).then(
+      (described) => {
+        if (described instanceof Error) {
+          // Files must not be omitted silently because one of them crashed the thread.
+          const problem = "one of these files crashed the thread that describes them";
+          return done({ files: [unreadableFile(selection.glob, problem)], gaps: [] });
+        }
+        const { files, loan, gaps = [] } = described;
+        const nowMs = this.#clock.nowMs();
+        for (const file of files) {
+          if (needsFiles && file.identity !== undefined) this.#pinned.touch(file.identity, nowMs);
+          // A mark has the identity.
+          if (selection.detail !== "sizes" || file.encoding !== undefined) this.#remember(source, file);
+        }
+        for (const [identity, descriptor] of loan?.descriptors ?? []) this.#pinned.add(identity, descriptor, nowMs);
+        if (loan !== undefined) void call("release", loan.id);
+        done({ files, gaps });
+      },
+    );
+  }
+
+  #remember(source: string, file: FileDescription): void {
+    const version = versionOf(source, file);
+    if (file.encoding !== undefined && !this.#described.has(version)) this.#reportArchive(file.size);
+    if (file.identity !== undefined) this.#described.set(version, file.identity);
   }
 
   #reportArchive(bytes: number): void {
@@ -203,17 +236,18 @@ export class DirectoryCatalog implements SourceCatalog {
   }
 
   #openMember(file: ManifestFile, request: MemberRequest, done: (outcome: OpenOutcome) => void): void {
-    this.#inspector.call("member", request, (found) => {
-      if (found === undefined) done(request.mark === undefined ? "not-holder" : "input-changed");
+    void this.thread.inspector.call("member", request).then((found) => {
+      if (found === undefined || found instanceof Error)
+        done(request.mark === undefined ? "not-holder" : "input-changed");
       else if (!isContentOf(file, found.digests)) done("input-changed");
       else done({ locator: found.locator, ...(file.encoding === undefined ? {} : { encoding: file.encoding }) });
     });
   }
 
-  /** Stops the inspector and closes all files. */
+  /** Stops the threads and closes all files. */
   async close(): Promise<void> {
     clearInterval(this.#idleTimer);
-    await this.#inspector.close();
+    await this.#table.close();
     this.#held.closeAll();
     this.#pinned.closeAll();
   }

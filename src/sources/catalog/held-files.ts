@@ -14,7 +14,7 @@ import { exactFstat, exactStat, identityOf } from "../files/file-identity.js";
 import { canReopen, DELETED_IDLE_MS, isDeleted } from "../files/pinned-files.js";
 import type { ExactStats } from "../model/file-state.js";
 import { fileLocator } from "../reading/open-reader.js";
-import type { FileInspector } from "./file-inspector.js";
+import type { DigestRequest } from "../table/slow-reads.js";
 
 /** Stays below the usual limit of 1024 descriptors per process. */
 const MAX_HELD_FILES = 512;
@@ -46,10 +46,13 @@ interface HeldVersion {
   readonly hasMoved: boolean;
 }
 
+/** Passes undefined if the file is shorter or unreadable. */
+type DigestsOf = (source: string, range: DigestRequest, done: (digests: readonly Digest[] | undefined) => void) => void;
+
 type Done = (outcome: OpenOutcome) => void;
 
 export class HeldFiles {
-  readonly #inspector: FileInspector;
+  readonly #digestsOf: DigestsOf;
   /** By device and inode. */
   readonly #files = new Map<string, HeldFile>();
   /** Least recently used first. */
@@ -59,9 +62,9 @@ export class HeldFiles {
   readonly #clock: Pick<Clock, "nowMs">;
   #isClosed = false;
 
-  constructor(inspector: FileInspector, clock: Pick<Clock, "nowMs">) {
+  constructor(digestsOf: DigestsOf, clock: Pick<Clock, "nowMs">) {
     this.#clock = clock;
-    this.#inspector = inspector;
+    this.#digestsOf = digestsOf;
   }
 
   /** Verifies the file that is held for this version. Returns false, without calling `done`, if there is none. */
@@ -181,7 +184,7 @@ export class HeldFiles {
     const version = versionOf(file);
     const waiting = [done];
     this.#verifying.set(version, waiting);
-    this.#inspector.digests({ descriptor, start: file.holeSize ?? 0, fileBytes: file.scanSize }, (digests) => {
+    this.#digestsOf(file.source, { descriptor, start: file.holeSize ?? 0, fileBytes: file.scanSize }, (digests) => {
       this.#verifying.delete(version);
       const outcome = conclude(digests !== undefined && isContentOf(file, digests));
       for (const notify of waiting) notify(outcome);

@@ -30,9 +30,9 @@ import type { Spool } from "../journal/spool.js";
 import { InputError } from "../model/input-error.js";
 import { unreadableFile } from "../model/unreadable-file.js";
 import { formatOf } from "../reading/sample.js";
+import { descriptionOf } from "../sampling/job-description.js";
 import { KEY_SAMPLE_BYTES } from "../sampling/sample-keys.js";
 import { seekTime } from "../sampling/seek-time.js";
-import { descriptionOf } from "./job-description.js";
 
 /** Less than the timeout of a call between nodes, so that the client gets the reason. */
 const DESCRIBE_TIMEOUT_MS = 50_000;

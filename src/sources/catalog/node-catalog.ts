@@ -1,5 +1,6 @@
 /** The logs that a node serves. Implements the `SourceCatalog` port by passing each request to the catalog of its source. */
 
+import { addCacheSizes, type CacheSizes } from "../../base/cache.js";
 import { requestInZone } from "../../engine/front/formats.js";
 import type { ManifestFile } from "../../job/manifest.js";
 import type { Sources } from "../../job/submitter.js";
@@ -16,9 +17,10 @@ import type { SourceScope } from "../files/confined-directory.js";
 import { isWithin } from "../files/walk-files.js";
 import { BackgroundIndexer } from "../index/background-indexer.js";
 import { callCatalog } from "../model/listing.js";
+import type { UnreadableLog } from "../table/unreadable-logs.js";
 import { DirectoryCatalog, type NamedDirectory } from "./directory-catalog.js";
 import { type LocatedSource, type NodeContext, type ServedSource, sourceTypeOf } from "./source-types.js";
-import type { UnreadableLog } from "./unreadable-logs.js";
+import type { TableThread } from "./table-thread.js";
 
 export type DeclaredSource = NamedDirectory | LocatedSource;
 
@@ -74,7 +76,18 @@ export class NodeCatalog implements SourceCatalog {
       const requested = this.formatFor(source, undefined);
       return { source, scope: { ...scope, excluded }, requested, isKept: kept.includes(source) };
     });
-    this.#directories.watchGaps(watched);
+    this.#directories.watchGaps(watched, kept.length > 0);
+  }
+
+  /** The thread that the keepers and feeds share with the file table. */
+  get thread(): TableThread {
+    return this.#directories.thread;
+  }
+
+  /** Returns the sizes of the caches on the threads that serve the sources. */
+  async cacheSizes(): Promise<CacheSizes> {
+    const catalogs = [this.#directories, ...[...this.#served.values()].map(({ catalog }) => catalog)];
+    return addCacheSizes(await Promise.all(catalogs.map((catalog) => catalog.cacheSizes?.() ?? {})));
   }
 
   /** Returns undefined for a directory, and for a source that this node does not serve. */
@@ -100,7 +113,7 @@ export class NodeCatalog implements SourceCatalog {
   /** Returns the logs of a directory or journal that cannot be opened, or undefined if that check fails. */
   async unreadableLogs(source: string, permitted: Sources): Promise<readonly UnreadableLog[] | undefined> {
     const scope = this.scopeOf(source, permitted);
-    if (scope !== undefined) return await this.#directories.unreadableLogs(scope);
+    if (scope !== undefined) return await this.#directories.unreadableLogs(source, scope);
     const request = { source, glob: "**", detail: "names", submitter: { name: "", sources: permitted } } as const;
     const { files } = await new Promise<Listing>((resolve) => this.describe(request, resolve));
     return files.flatMap(({ path, problem }) => (problem === undefined ? [] : { path, problem }));

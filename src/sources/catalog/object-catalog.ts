@@ -1,5 +1,6 @@
 /** Serves an S3 prefix or an HTTP URL. A manifest has the version of each object, so opening one needs no request. */
 
+import type { CacheSizes } from "../../base/cache.js";
 import { isEncoding, type ManifestFile } from "../../job/manifest.js";
 import { permittedGlobs } from "../../job/source-rights.js";
 import type { Log } from "../../ports/log.js";
@@ -36,11 +37,10 @@ export class ObjectCatalog implements SourceCatalog {
   describe({ source, submitter, ...rest }: DescribeRequest, done: (listing: Listing) => void): void {
     const permitted = permittedGlobs(submitter?.sources, source);
     const request = { ...rest, permitted, location: this.#location.root, wallMs: this.#wallMs() };
-    this.#inspector.call("describeObjects", request, (files) =>
-      done({
-        files: files ?? [unreadableFile(rest.glob, "sampling an object crashed; narrow the glob to find the object")],
-      }),
-    );
+    void this.#inspector.call("describeObjects", request).then((files) => {
+      const crash = "sampling an object crashed; narrow the glob to find the object";
+      done({ files: files instanceof Error ? [unreadableFile(rest.glob, crash)] : files });
+    });
   }
 
   open(
@@ -63,9 +63,14 @@ export class ObjectCatalog implements SourceCatalog {
       return;
     }
     const request = { archive: object, member: path.slice(pathLength + 1), wallMs: this.#wallMs() };
-    this.#inspector.call("objectMember", request, (found = "not-holder") =>
-      done(typeof found === "string" ? found : { locator: found, ...(encoding && { encoding }) }),
-    );
+    void this.#inspector.call("objectMember", request).then((found) => {
+      if (found instanceof Error) done("not-holder");
+      else done(typeof found === "string" ? found : { locator: found, ...(encoding && { encoding }) });
+    });
+  }
+
+  cacheSizes(): Promise<CacheSizes> {
+    return this.#inspector.cacheSizes();
   }
 
   close(): Promise<void> {

@@ -8,6 +8,7 @@ import { samplePagesOf } from "../../job/vertex-key.js";
 import type { Locator } from "../../ports/executor.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
 import { memberLocator, type OpenArchive, openArchive } from "../archives/open-archive.js";
+import type { OpenArchives } from "../archives/open-archives.js";
 import { InputError } from "../model/input-error.js";
 import { isS3Url, type ListedObject, type RemoteObject, splitS3Url } from "../model/object-url.js";
 import type { InputFile } from "../model/source.js";
@@ -19,11 +20,10 @@ import type { OpenFile } from "../reading/encodings.js";
 import { SAMPLE_BYTES } from "../reading/sample.js";
 import { describeEach, describeObject, exampleFinder, noteOnCopies } from "../sampling/describe-objects.js";
 import { formatThroughout } from "../sampling/find-directives.js";
+import { sampledDescription } from "../sampling/job-description.js";
 import { KEY_SAMPLE_BYTES, sampleKeys } from "../sampling/sample-keys.js";
 import { MIN_REMOTE_SEEK_BYTES, seekTime } from "../sampling/seek-time.js";
-import { sampledDescription } from "./job-description.js";
 import { generationOf, ObjectLocation } from "./object-location.js";
-import type { OpenArchives } from "./open-archives.js";
 
 export interface ObjectRequest extends Omit<DescribeRequest, "source" | "submitter"> {
   readonly location: string;

@@ -1,5 +1,6 @@
 /** The types of source that a node can serve, other than directories. A source's location starts with the scheme of its type. */
 
+import type { CacheSizes } from "../../base/cache.js";
 import type { SourceOffer } from "../../cluster/member.js";
 import type { Clock } from "../../ports/clock.js";
 import type { Log } from "../../ports/log.js";
@@ -20,6 +21,8 @@ export interface LocatedSource extends SourceOffer {
  * read anything outside its location, whatever glob or path a request has.
  */
 export interface ServedSource extends SourceCatalog {
+  /** The caches on threads of its own. */
+  cacheSizes?(): Promise<CacheSizes>;
   close(): Promise<void>;
 }
 

@@ -4,16 +4,19 @@
  * may read only part of a source, the other files do not exist, nor do the symlinks that lead to them.
  */
 
-import { closeSync, constants, fstatSync, openSync, readdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
+import { closeSync, constants, openSync, readdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { join, normalize, relative } from "node:path";
 import { compileGlob, type Glob, splitGlob } from "../../base/glob.js";
 import { orElse } from "../../base/or-else.js";
 import { compilePermitted } from "../../job/source-rights.js";
+import type { ExactStats } from "../model/file-state.js";
 import { InputError } from "../model/input-error.js";
 import type { Listing } from "../model/source.js";
+import { exactFstat } from "./file-identity.js";
+import { currentWalk } from "./known-walks.js";
 import { linkChain } from "./link-chain.js";
 import { snapshotOf } from "./snapshot.js";
-import { codeOf, isNotFound, isWithin, skippedLink, walkFiles } from "./walk-files.js";
+import { codeOf, isNotFound, isWithin, skippedLink } from "./walk-files.js";
 
 /** Maximum number of files that one glob may match. */
 const MAX_FILES = 100_000;
@@ -45,6 +48,7 @@ type Kind = "file" | "directory";
 
 export interface ConfinedFile {
   readonly descriptor: number;
+  readonly stats: ExactStats;
   /** The other source that owns the file, if the path links into one. */
   readonly linkedSource: string | undefined;
 }
@@ -82,7 +86,7 @@ export class ConfinedDirectory {
     const { directory, below } = splitGlob(glob);
     const start = directory === "" ? this.#root : this.#resolve(directory.slice(0, -1), "directory");
     if (typeof start !== "string") return failed(start);
-    const walk = await walkFiles(
+    const walk = await currentWalk(
       start,
       below,
       (link) => typeof this.#resolve(directory + link, "directory") === "string",
@@ -105,7 +109,8 @@ export class ConfinedDirectory {
           return target instanceof InputError ? target : skippedLink(directory + link);
         }),
     ];
-    return { files: snapshotOf(paths, (path) => this.locate(path)), problems, isCurrent: walk.isCurrent };
+    const isDirect = walk.isDirect && start === join(this.#root, directory.slice(0, -1));
+    return { files: snapshotOf(paths, (path) => this.locate(path)), problems, isDirect, isCurrent: walk.isCurrent };
   }
 
   /** Returns the names in a directory, or none if it is outside the source. Throws if it cannot be listed. */
@@ -136,9 +141,10 @@ export class ConfinedDirectory {
       // Checking again what the kernel opened catches a parent directory that was swapped for a symlink in between.
       const opened = process.platform === "linux" ? readlinkSync(`/proc/self/fd/${descriptor}`) : target;
       const owner = this.#ownerOf(opened, "file");
-      if (!fstatSync(descriptor).isFile()) problem = "is not a regular file";
+      const stats = exactFstat(descriptor);
+      if (!stats.isFile()) problem = "is not a regular file";
       else if (typeof owner === "string") problem = "was replaced by a symlink while it was opened";
-      else return { descriptor, linkedSource: owner.source };
+      else return { descriptor, stats, linkedSource: owner.source };
     } catch (error) {
       if (!isNotFound(error)) problem = `cannot be opened by this node's user: ${codeOf(error)}`;
     }

@@ -26,6 +26,20 @@ export function isLocalFileSystem(path: string): boolean {
   return orElse(() => process.platform === "linux" && LOCAL_TYPES.has(statfsSync(path).type), false);
 }
 
+/** False unless a directory on the device has been examined. */
+export const isLocalDevice = (device: number): boolean => localDevices.get(device) === true;
+
+/** Whether any change to a file or directory after the Unix time `atMs` is certain to give it other times. */
+export function isSettled(
+  { dev, mtimeMs, ctimeMs }: Pick<ExactStats, "dev" | "mtimeMs" | "ctimeMs">,
+  atMs: number,
+): boolean {
+  const changedMs = Math.max(mtimeMs, ctimeMs);
+  return isLocalDevice(dev) && ctimeMs % 1000 !== 0
+    ? atMs - changedMs >= CLOCK_TICK_MS
+    : !isBeingWritten(changedMs, atMs);
+}
+
 export interface DirectoryState {
   /** Changes with every entry. Undefined if the directory changed so recently that its next change could have the same time. */
   readonly state: string | undefined;
@@ -35,14 +49,12 @@ export interface DirectoryState {
 
 export function directoryState(path: string): DirectoryState {
   try {
+    const nowMs = Date.now();
     const { dev, ino, mtimeMs, ctimeMs } = exactStat(path);
     if (!localDevices.has(dev)) localDevices.set(dev, isLocalFileSystem(path));
-    const isLocal = localDevices.get(dev) === true;
-    const changedMs = Math.max(mtimeMs, ctimeMs);
-    const isRecent =
-      isLocal && ctimeMs % 1000 !== 0 ? Date.now() - changedMs < CLOCK_TICK_MS : isBeingWritten(changedMs, Date.now());
+    const isLocal = isLocalDevice(dev);
     return {
-      state: isRecent ? undefined : `${dev} ${ino} ${mtimeMs} ${ctimeMs}`,
+      state: isSettled({ dev, mtimeMs, ctimeMs }, nowMs) ? `${dev} ${ino} ${mtimeMs} ${ctimeMs}` : undefined,
       isLocal,
       stats: { dev, ino, mtimeMs, ctimeMs },
     };

@@ -11,7 +11,7 @@ import { readerAt, readRange } from "./read-at.js";
 
 const PREFIX = "listed:";
 /** A file that was truncated and has grown again differs in this many bytes before its former end. */
-const MARK_BYTES = 4096;
+export const MARK_BYTES = 4096;
 
 export interface FileMark extends Pick<ExactStats, "size" | "mtimeMs"> {
   readonly identity: string;

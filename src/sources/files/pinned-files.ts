@@ -2,8 +2,9 @@
  * Keeps files open from when a job is planned until it opens them, in case rotation renames or removes them in between.
  */
 
-import { closeSync, fstatSync, openSync } from "node:fs";
+import { closeSync, constants, fstatSync, openSync } from "node:fs";
 import { orElse } from "../../base/or-else.js";
+import { exactFstat, identityOf } from "./file-identity.js";
 
 /** Together with `held-files.ts`, stays below the usual limit of 1024 descriptors per process. */
 export const MAX_PINNED_FILES = 256;
@@ -30,6 +31,9 @@ export const canReopen = process.platform === "linux";
 export const pathOfOpen = (descriptor: number, location: string): string =>
   canReopen ? `/proc/self/fd/${descriptor}` : location;
 
+const reopen = (descriptor: number): number | undefined =>
+  orElse(() => openSync(`/proc/self/fd/${descriptor}`, constants.O_RDONLY | constants.O_NONBLOCK), undefined);
+
 interface PinnedFile {
   readonly descriptor: number;
   pinnedMs: number;
@@ -42,12 +46,27 @@ export class PinnedFiles {
   /** Oldest first. */
   readonly #files = new Map<string, PinnedFile>();
 
-  /** Takes ownership of a descriptor. */
-  add(identity: string, descriptor: number, nowMs: number): void {
+  get identities(): ReadonlySet<string> {
+    return new Set(this.#files.keys());
+  }
+
+  /** Keeps a file open for longer, if it is open. */
+  touch(identity: string, nowMs: number): void {
     const known = this.#files.get(identity);
-    if (known !== undefined) closeSync(descriptor);
+    if (known === undefined) return;
+    known.pinnedMs = nowMs;
     this.#files.delete(identity);
-    this.#files.set(identity, Object.assign(known ?? { descriptor, leases: 0 }, { pinnedMs: nowMs }));
+    this.#files.set(identity, known);
+  }
+
+  /** Opens the file of another thread's descriptor, unless that thread has exited and the number means another file now. */
+  add(identity: string, borrowed: number, nowMs: number): void {
+    const isSame = (descriptor: number): boolean =>
+      orElse(() => identityOf(exactFstat(descriptor)) === identity, false);
+    const descriptor = this.#files.has(identity) || !isSame(borrowed) ? undefined : reopen(borrowed);
+    if (descriptor === undefined) return;
+    if (isSame(descriptor)) this.#files.set(identity, { descriptor, leases: 0, pinnedMs: nowMs });
+    else closeSync(descriptor);
     for (const [oldest, { leases }] of this.#files) {
       if (this.#files.size <= MAX_PINNED_FILES) return;
       if (leases === 0) this.#close(oldest);
@@ -70,8 +89,7 @@ export class PinnedFiles {
   /** Returns a new descriptor for the caller to close, or undefined if the file is not held. */
   open(identity: string): number | undefined {
     const pinned = this.#files.get(identity);
-    if (pinned === undefined) return undefined;
-    return orElse(() => openSync(`/proc/self/fd/${pinned.descriptor}`, "r"), undefined);
+    return pinned && reopen(pinned.descriptor);
   }
 
   closeIdle(nowMs: number): void {

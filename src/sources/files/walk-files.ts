@@ -17,6 +17,8 @@ export interface Walk {
   readonly problems: readonly { readonly path: string; readonly problem: string }[];
   /** Symlinks to directories that may contain matching files but were not followed. */
   readonly skippedLinks: readonly string[];
+  /** Whether all its directories are on local file systems and can be listed, and no symlink leads to a directory. */
+  readonly isDirect: boolean;
   /**
    * Returns true if every path certainly still refers to the same file. Adding, renaming or removing a file changes the time of
    * its directory, so one `stat` per directory replaces one per file.
@@ -40,6 +42,7 @@ export async function walkFiles(
   const problems: { path: string; problem: string }[] = [];
   const directories: (DirectoryState & { readonly path: string })[] = [];
   const linkTargets = new Map<string, string>();
+  let hasLinkedDirectory = false;
   const visitLink = async (path: string): Promise<void> => {
     if (!matches(path) && !reachesInto(path)) return;
     linkTargets.set(join(root, path), targetOf(join(root, path)));
@@ -47,6 +50,7 @@ export async function walkFiles(
     if (matches(path) && target !== "directory") {
       if (target !== "other") paths.push(path);
     } else if ((target === "directory" || target === "inaccessible") && reachesInto(path)) {
+      hasLinkedDirectory = true;
       const isNamed = reachesInto(path, "link");
       if (isNamed && mayFollow(path)) await walk(path);
       // A target below the root is visited under its own name.
@@ -75,7 +79,8 @@ export async function walkFiles(
       (one) => one.state !== undefined && (isQuiet?.(one.path, one.state) || hasState(one.path, one)),
     ) && [...linkTargets].every(([link, target]) => target === targetOf(link));
   const logs = glob.endsWith(".tmp") ? paths : paths.filter((path) => originalOfLeftover(path) === undefined);
-  return { paths: logs.sort(), problems, skippedLinks, isCurrent };
+  const isDirect = !hasLinkedDirectory && problems.length === 0 && directories.every(({ isLocal }) => isLocal);
+  return { paths: logs.sort(), problems, skippedLinks, isDirect, isCurrent };
 }
 
 /** Identifies what a symlink leads to, or why it leads nowhere. */

@@ -1,5 +1,5 @@
 /**
- * Notices when log text vanishes from a directory that is not kept. It runs on the inspector thread, and polls only while the
+ * Notices when log text vanishes from a directory that is not kept. It runs on the thread of the file table, and polls only while the
  * files change. A keeper finds the gaps of its source by itself.
  */
 

@@ -29,6 +29,8 @@ export interface Listing {
   readonly files: Snapshot;
   /** Anything that may hide more files, such as a directory that cannot be listed. */
   readonly problems: readonly InputError[];
+  /** Whether the files are in local directories, to which no symlink leads. */
+  readonly isDirect?: boolean;
   /** Returns true if listing again would certainly find the same files. */
   readonly isCurrent?: (isQuiet?: IsQuiet) => boolean;
 }
@@ -48,6 +50,8 @@ export interface DescribedFile {
   readonly versionPath?: string;
   /** Set if the bytes must be decoded to get the text. Sizes then refer to the encoded bytes. */
   readonly encoding?: Encoding;
+  /** The first 256 bytes as Latin-1, or all of a shorter file, if the source has them at hand. */
+  readonly prefix?: string;
   /** Shown with every result that reads the file, for example that its compressed copy was skipped. */
   note?: string;
 }

@@ -54,6 +54,13 @@ export function readsJson(format: string | undefined): boolean {
   return name === "json" && prefixes.every(({ kind }) => kind === "zone");
 }
 
+/** Whether {@link sampleText} finds neither an encoding nor an archive. Throws an {@link InputError} for an unsupported type. */
+export const isPlainText = (path: string, head: Uint8Array, isWhole: boolean, format: string | undefined): boolean =>
+  stepOf(path, head) === undefined &&
+  !isTar(head) &&
+  !hasCarriageReturns(head) &&
+  !(readsJson(format) && jsonFormOf(head, isWhole) !== undefined);
+
 /**
  * Decodes up to {@link SAMPLE_BYTES} of a file whose first bytes are `head`. `format` is the value of `--format`. Throws an
  * {@link InputError} if the file is corrupt or of an unsupported type.

@@ -9,7 +9,7 @@
 
 import { isUtf8 } from "node:buffer";
 import { crc32 } from "node:zlib";
-import { BoundedMap } from "../../base/bounded-map.js";
+import { Cache } from "../../base/cache.js";
 import { definedOnly } from "../../base/defined-only.js";
 import { digestOf } from "../../base/digest.js";
 import {
@@ -25,9 +25,11 @@ import {
 import type { SampledFormat } from "../model/source.js";
 import { formatOf } from "../reading/sample.js";
 
-const MAX_FILES = 4096;
+const MAX_BYTES = 4 * 1024 * 1024;
+/** The memory of an entry without its format. */
+const FILE_BYTES = 800;
 const MAX_KINDS = 256;
-const KEY_BYTES = 1024;
+export const KEY_BYTES = 1024;
 /** A file that has been idle for longer gets a census only once it changes. */
 const ACTIVE_MS = 10 * 60_000;
 const NEWLINE = 0x0a;
@@ -35,7 +37,7 @@ const NEWLINE = 0x0a;
 /** The least and the greatest count of each kind. */
 type Bounds = ReadonlyMap<string, readonly [number, number]>;
 
-interface KnownFile {
+export interface KnownFile {
   readonly sampled: SampledFormat;
   readonly headBytes: number;
   readonly headCrc32: number;
@@ -44,31 +46,34 @@ interface KnownFile {
   readonly bounds: Bounds | undefined;
 }
 
-/** Its entries can be sent to another thread. */
-export type KnownFiles = Map<string, KnownFile>;
-
-export const newKnownFiles = (): KnownFiles => new BoundedMap(MAX_FILES);
-
-/** Returns a function like `detect`, which remembers its results in `files`. */
-export function knownFormats(detect = formatOf, files = newKnownFiles()): typeof formatOf {
+/** Returns a function like `detect`, which remembers its results. */
+export function knownFormats(detect = formatOf): typeof formatOf {
+  const files = new Cache<string, KnownFile>({
+    name: "detected-formats",
+    maxBytes: MAX_BYTES,
+    bytesOf: ({ sampled }) => FILE_BYTES + sampled.format.length,
+  });
   return (sample, requested, findsDoubts = true) => {
-    const { bytes, middle = "", end = "", isWhole, createdMs, referenceMs } = sample;
+    const { bytes, isWhole, createdMs } = sample;
     const key = digestOf(JSON.stringify([requested, findsDoubts, isWhole, createdMs]), bytes.subarray(0, KEY_BYTES));
-    const seen = {
-      headBytes: bytes.length,
-      headCrc32: crc32(bytes),
-      rest: `${crc32(middle)} ${crc32(end)} ${referenceMs}`,
-    };
-    const last = files.get(key);
-    const isSameHead = last?.headBytes === seen.headBytes && last.headCrc32 === seen.headCrc32;
-    const known = isSameHead || (last !== undefined && isAppendedTo(last, bytes)) ? last : undefined;
-    const next =
-      known !== undefined && isSameHead && known.rest === seen.rest
-        ? known
-        : update(known, sample, () => detect(sample, requested, findsDoubts));
-    files.set(key, { ...next, ...seen });
+    const next = knownAfter(files.get(key), sample, () => detect(sample, requested, findsDoubts));
+    files.set(key, next);
     return next.sampled;
   };
+}
+
+/** Returns what is known about a file after another sample. `last` may be about any text. */
+export function knownAfter(last: KnownFile | undefined, sample: FormatSample, detect: () => SampledFormat): KnownFile {
+  const { bytes, middle = "", end = "", referenceMs } = sample;
+  const seen = {
+    headBytes: bytes.length,
+    headCrc32: crc32(bytes),
+    rest: `${crc32(middle)} ${crc32(end)} ${referenceMs}`,
+  };
+  const isSameHead = last?.headBytes === seen.headBytes && last.headCrc32 === seen.headCrc32;
+  const known = isSameHead || (last !== undefined && isAppendedTo(last, bytes)) ? last : undefined;
+  const next = known !== undefined && isSameHead && known.rest === seen.rest ? known : update(known, sample, detect);
+  return { ...next, ...seen };
 }
 
 const isAppendedTo = ({ headBytes, headCrc32 }: KnownFile, bytes: Uint8Array): boolean =>
@@ -111,7 +116,7 @@ function update(
   return isConfirmed && bounds.size < MAX_KINDS ? { sampled, bounds: widened(bounds, counts) } : startFrom(sampled);
 }
 
-function isWithin(counts: Census, bounds: Bounds): boolean {
+export function isWithin(counts: Census, bounds: Bounds): boolean {
   for (const kind of counts.keys()) if (!bounds.has(kind)) return false;
   for (const [kind, [min, max]] of bounds) {
     const count = counts.get(kind) ?? 0;

@@ -8,7 +8,7 @@ import { KeepCluster, numberedLines, QUICKLY } from "../../support/clusters/keep
 import { TailProcess } from "../../support/clusters/tail-cluster.js";
 import { until } from "../../support/polling.js";
 
-const THREADS = ["keeper", "inspector", "feeds", "indexer"];
+const THREADS = ["table", "inspector", "indexer"];
 const PRELOAD = `
 const [threads, fs, path] = ["worker_threads", "fs", "path"].map(require);
 threads.Worker = class extends threads.Worker {

@@ -3,6 +3,7 @@ import { readdirSync, readlinkSync, realpathSync, writeFileSync } from "node:fs"
 import { join } from "node:path";
 import type { Worker } from "node:worker_threads";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
+import { TableThread } from "../../../src/sources/catalog/table-thread.js";
 import { NodeFeeds } from "../../../src/tail/node-feeds.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 import { eventually } from "../../support/polling.js";
@@ -12,11 +13,12 @@ const log = join(directory, "app.log");
 writeFileSync(log, "started\n");
 afterAll(() => removeDirectory(directory));
 
-const catalog = {
+const newCatalog = () => ({
+  thread: new TableThread(directory),
   locationOf: () => undefined,
   scopeOf: () => ({ directory, linkTargets: [] }),
   formatFor: () => undefined,
-};
+});
 
 /** Resolves once the feed has opened the log. */
 async function startFeed(feeds: NodeFeeds) {
@@ -45,7 +47,7 @@ test("Successive feeds share one thread, which exits after a minute without any"
     vi.useRealTimers();
     process.off("worker", onThread);
   });
-  const feeds = new NodeFeeds(catalog, directory);
+  const feeds = new NodeFeeds(newCatalog(), directory);
 
   await (await startFeed(feeds)).return();
   vi.advanceTimersByTime(59_000);
@@ -63,7 +65,7 @@ test("Successive feeds share one thread, which exits after a minute without any"
 });
 
 test.skipIf(process.platform !== "linux")("An idle thread holds no log open", async () => {
-  const feed = await startFeed(new NodeFeeds(catalog, directory));
+  const feed = await startFeed(new NodeFeeds(newCatalog(), directory));
   expect(isLogOpen()).toBe(true);
   await feed.return();
   await eventually(async () => (isLogOpen() ? { seen: "the log is open" } : { found: true, seen: "" }));

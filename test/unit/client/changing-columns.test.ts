@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
-import { DirectiveCache } from "../../../src/sources/catalog/directive-cache.js";
+import { DirectiveCache } from "../../../src/sources/sampling/directive-cache.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
 
 const directory = temporaryDirectory("columns");

@@ -6,6 +6,7 @@ import { MemoryExchanges } from "../../../src/node/adapters/memory/exchange.js";
 import type { NodeService } from "../../../src/node/node-service.js";
 import { SourceFinder } from "../../../src/planner/source-files.js";
 import { processClock } from "../../../src/runtime/clock.js";
+import { TableThread } from "../../../src/sources/catalog/table-thread.js";
 import { NodeFeeds } from "../../../src/tail/node-feeds.js";
 
 const unexpectedCall = (): never => {
@@ -36,7 +37,10 @@ export function answerWith(server: GrpcServer, answers: Partial<NodeService>): v
     new MemoryExchanges().at("a"),
     processClock,
   );
-  const feeds = new NodeFeeds({ locationOf: unexpectedCall, scopeOf: unexpectedCall, formatFor: unexpectedCall }, "");
+  const feeds = new NodeFeeds(
+    { locationOf: unexpectedCall, scopeOf: unexpectedCall, formatFor: unexpectedCall, thread: new TableThread("") },
+    "",
+  );
   const tails = { feeds, trust: undefined, stopping: new AbortController().signal };
   const refuse = async (): Promise<never> => unexpectedCall();
   const alerts = { list: () => [], apply: refuse, deleteRule: refuse, deleteReceiver: refuse, silence: refuse };

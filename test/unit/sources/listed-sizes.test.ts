@@ -4,8 +4,8 @@ import { describe, expect, test } from "vitest";
 import type { ManifestFile } from "../../../src/job/manifest.js";
 import { LEAF_BYTES } from "../../../src/job/tree.js";
 import type { OpenedFile, OpenOutcome } from "../../../src/ports/source-catalog.js";
-import { GENERATIONS_FILE } from "../../../src/sources/catalog/file-generations.js";
 import { MAX_PINNED_FILES } from "../../../src/sources/files/pinned-files.js";
+import { GENERATIONS_FILE } from "../../../src/sources/table/file-generations.js";
 import { catalog, describeGlob, logs, parent } from "./catalog-fixture.js";
 
 const TEXT = "level=info msg=one\nlevel=warn msg=two\n";

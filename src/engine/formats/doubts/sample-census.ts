@@ -96,16 +96,28 @@ export class SampleCensus {
     const lines =
       later.length === 0 ? linesOf(sample).sampled : [...middle.slice(0, PART_LINES), ...end.slice(-PART_LINES)];
     const census = new Map<string, number>();
-    const kinds = [...lines.map((line) => this.#kindOf(line)), ...lines.flatMap(dateOrdersIn)];
-    for (const kind of kinds) census.set(kind, (census.get(kind) ?? 0) + 1);
+    for (const kind of lines.flatMap((line) => this.kindsOf(line))) census.set(kind, (census.get(kind) ?? 0) + 1);
     for (const part of later.length === 0 ? [head] : later)
       for (const kind of excerptKindsOf(latin1Of(part))) census.set(`start ${kind}`, 1);
-    // A template hides the date and the offset. They decide the year, the order of day and month, and the zone.
+    const cleanup = cleanupOf(later.length === 0 ? [head] : [head.subarray(0, head.indexOf(NEWLINE) + 1), ...later]);
+    return census.set(this.settingOf(sample, zonesIn(lines.at(-1)), cleanup), 1);
+  }
+
+  /** Returns the kinds that a line counts as. */
+  kindsOf(line: Uint8Array): readonly string[] {
+    return [this.#kindOf(line), ...dateOrdersIn(line)];
+  }
+
+  zonesOf(line: Uint8Array): string {
+    return zonesIn(line);
+  }
+
+  /** A template hides the date and the offset. They decide the year, the order of day and month, and the zone. */
+  settingOf(sample: FormatSample, lastZones: string, cleanup: readonly string[]): string {
     const days = [sample.referenceMs, edgeTimeMs(this.#format, sample, "last") ?? 0].map((ms) =>
       Math.floor(ms / DAY_MS),
     );
-    const cleanup = cleanupOf(later.length === 0 ? [head] : [head.subarray(0, head.indexOf(NEWLINE) + 1), ...later]);
-    return census.set(`days ${days}, zones ${zonesIn(lines.at(-1))}, cleanup ${cleanup}`, 1);
+    return `days ${days}, zones ${lastZones}, cleanup ${cleanup}`;
   }
 
   /** Whether the lines of a whole sample from `offset` on leave its columns as they are, and are all of `known` kinds. */

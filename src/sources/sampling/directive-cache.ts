@@ -7,7 +7,7 @@ import { BoundedMap } from "../../base/bounded-map.js";
 import { type DirectiveLine, directiveOf, formatFrom } from "../../engine/front/formats.js";
 import { HEAD_BYTES } from "../files/file-version.js";
 import { type ReadAt, readRange } from "../files/read-at.js";
-import { findDirectives } from "../sampling/find-directives.js";
+import { findDirectives } from "./find-directives.js";
 
 /** A file up to the end of its last complete line. */
 export interface WholeLines {

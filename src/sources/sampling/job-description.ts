@@ -8,8 +8,8 @@ import type { DescribeRequest, FileDescription } from "../../ports/source-catalo
 import { endOfLastLine, type ReadAt, readRange } from "../files/read-at.js";
 import type { InputFile } from "../model/source.js";
 import { withReader } from "../reading/open-reader.js";
-import { sampleKeys } from "../sampling/sample-keys.js";
 import { DirectiveCache } from "./directive-cache.js";
+import { sampleKeys } from "./sample-keys.js";
 
 const directives = new DirectiveCache();
 

@@ -4,20 +4,22 @@
  */
 
 import { readSync, rmSync } from "node:fs";
-import { join } from "node:path";
 import { digestOf } from "../../base/digest.js";
 import { LEAF_BYTES } from "../../job/tree.js";
 import { SAMPLE_PAGE_BYTES } from "../../job/vertex-key.js";
 import { readPrivateText, writePrivateText } from "../../runtime/private-file.js";
-import { exactFstat } from "../files/file-identity.js";
 import type { ExactStats } from "../model/file-state.js";
 
 export const GENERATIONS_FILE = "generations.json";
+/** For the shared sources of a node that keeps logs, which the inspector describes. */
+export const SHARED_GENERATIONS_FILE = "shared-generations.json";
 /** Maximum number of files tracked. The most recently modified ones are kept: they are the ones that grow. */
 const MAX_FILES = 10_000;
 
+type FileTimes = Pick<ExactStats, "ino" | "birthtimeMs" | "size" | "mtimeMs" | "ctimeMs">;
+
 /** A file as it was last seen. This is the format of the entries in {@link GENERATIONS_FILE}. */
-interface Observation extends Pick<ExactStats, "ino" | "birthtimeMs" | "size" | "mtimeMs" | "ctimeMs"> {
+interface Observation extends FileTimes {
   /** Digest of the last page. Inserting or deleting bytes anywhere before it changes that page. */
   readonly tail: string;
   readonly generation: string;
@@ -29,23 +31,28 @@ export class FileGenerations {
   #files: Map<string, Observation>;
   #isDirty = false;
 
-  constructor(dataDir: string) {
-    this.#statePath = join(dataDir, GENERATIONS_FILE);
+  constructor(statePath: string) {
+    this.#statePath = statePath;
     this.#files = load(this.#statePath);
+  }
+
+  /** Returns the generation of a file that has not changed since it was last seen. */
+  unchanged(path: string, now: FileTimes): string | undefined {
+    const before = this.#files.get(path);
+    const isSame = before !== undefined && isSameInode(before, now) && now.size === before.size;
+    return isSame && now.mtimeMs === before.mtimeMs && now.ctimeMs === before.ctimeMs ? before.generation : undefined;
   }
 
   /**
    * Returns the generation of an open file. A new generation is derived from the file's current metadata, so losing the state
    * can only cause cache misses, and none for files that have not changed.
    */
-  generationOf(path: string, descriptor: number): string {
-    const now = exactFstat(descriptor);
+  generationOf(path: string, descriptor: number, now: FileTimes): string {
+    const known = this.unchanged(path, now);
+    if (known !== undefined) return known;
     const { ino, birthtimeMs, size, mtimeMs, ctimeMs } = now;
     const before = this.#files.get(path);
     const isSameFile = before !== undefined && isSameInode(before, now);
-    if (isSameFile && size === before.size && mtimeMs === before.mtimeMs && ctimeMs === before.ctimeMs) {
-      return before.generation;
-    }
     const isAppended = isSameFile && size > before.size && tailOf(descriptor, before.size) === before.tail;
     const generation = isAppended ? before.generation : digestOf(`${ino} ${size} ${mtimeMs} ${ctimeMs}`);
     this.#files.set(path, { ino, birthtimeMs, size, mtimeMs, ctimeMs, tail: tailOf(descriptor, size), generation });
@@ -96,7 +103,7 @@ function load(path: string): Map<string, Observation> {
 }
 
 /** Inode numbers are reused, so birth times are compared too, unless the platform reports the change time in their place. */
-function isSameInode(before: Observation, now: ExactStats): boolean {
+function isSameInode(before: Observation, now: FileTimes): boolean {
   const lacksBirthTime = before.birthtimeMs === before.ctimeMs && now.birthtimeMs === now.ctimeMs;
   return before.ino === now.ino && (lacksBirthTime || before.birthtimeMs === now.birthtimeMs);
 }

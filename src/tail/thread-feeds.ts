@@ -1,14 +1,13 @@
-/** The thread that follows a node's feeds, so that reading and matching never delay its event loop. */
+/** Follows a node's feeds, on the thread of its file table. */
 
-import { type MessagePort, parentPort } from "node:worker_threads";
-import { assert } from "../base/assert.js";
+import type { MessagePort } from "node:worker_threads";
 import { messageOf } from "../base/message-of.js";
 import type { FeedBatch } from "../generated/logmr/v1/tail.js";
-import { lowerThreadPriority } from "../runtime/thread-priority.js";
 import type { SourceScope } from "../sources/files/confined-directory.js";
 import { sourcePlace } from "../sources/follow/log-place.js";
 import { logName, parseJournalName, permittedUnits, selectUnits } from "../sources/journal/journal-name.js";
 import { type PodEntry, PodTable } from "../sources/model/pod-table.js";
+import { releaseKernels } from "./chunk-scanner.js";
 import { type FeedRequest, followFeed } from "./feed.js";
 import { followJournal } from "./journal-feed.js";
 
@@ -23,17 +22,15 @@ export interface FeedOrder {
   readonly port: MessagePort;
 }
 
-/** Adds or replaces entries in the thread's table of pods. */
-export interface PodUpdate {
-  readonly pods: readonly PodEntry[];
+export interface FeedOperations {
+  follow(order: FeedOrder): Promise<void>;
+  /** Adds or replaces entries in the thread's table of pods. */
+  addPods(entries: readonly PodEntry[]): Promise<void>;
 }
 
 export type FeedReply = FeedBatch | { readonly problem: string };
 
-assert(parentPort !== null, "this module runs in a worker thread");
-// On a busy machine, feeds then send fewer and larger batches, instead of starving the scans.
-lowerThreadPriority();
-
+let feedCount = 0;
 /** Undefined unless the node reads the Kubernetes API. */
 let pods: PodTable | undefined;
 
@@ -48,24 +45,29 @@ async function* follow(
   yield* followJournal(selection, logName(selection.units), request, signal);
 }
 
-parentPort.on("message", (order: FeedOrder | PodUpdate) => {
-  if ("pods" in order) {
+export const feedOperations: FeedOperations = {
+  async addPods(entries) {
     pods ??= new PodTable();
-    for (const entry of order.pods) pods.set(entry);
-    return;
-  }
-  const { port } = order;
-  const closed = new AbortController();
-  const batches = follow(order, closed.signal);
-  const reply = (message: FeedReply): void => port.postMessage(message);
-  port.on("message", () => {
-    batches.next().then(
-      (next) => next.done === true || reply(next.value),
-      (error: unknown) => reply({ problem: messageOf(error) }),
-    );
-  });
-  port.on("close", () => {
-    closed.abort();
-    void batches.return();
-  });
-});
+    for (const entry of entries) pods.set(entry);
+  },
+  async follow(order) {
+    const { port } = order;
+    const closed = new AbortController();
+    const batches = follow(order, closed.signal);
+    const reply = (message: FeedReply): void => port.postMessage(message);
+    feedCount += 1;
+    port.on("message", () => {
+      batches.next().then(
+        (next) => next.done === true || reply(next.value),
+        (error: unknown) => reply({ problem: messageOf(error) }),
+      );
+    });
+    port.on("close", async () => {
+      closed.abort();
+      // A feed that fails to close must not end the keeper's thread.
+      await batches.return().catch(() => undefined);
+      feedCount -= 1;
+      if (feedCount === 0) releaseKernels();
+    });
+  },
+};

@@ -4,9 +4,9 @@
  */
 
 import { closeSync, openSync } from "node:fs";
-import { localArchive, type OpenArchive, openArchive } from "../archives/open-archive.js";
 import { exactFstat } from "../files/file-identity.js";
 import { pathOfOpen } from "../files/pinned-files.js";
+import { localArchive, type OpenArchive, openArchive } from "./open-archive.js";
 
 /** As long as a job holds its other files: see `held-files.ts`. */
 const IDLE_MS = 3_600_000;

@@ -1,0 +1,101 @@
+/**
+ * The one in-memory cache. Each has a name and a limit in bytes, and drops its least recently used entries. Caches that own
+ * descriptors or files have their own code.
+ */
+
+export interface CacheOptions<Key, Value> {
+  /** The label of its metric. Caches of one name are added up. */
+  readonly name: string;
+  readonly maxBytes: number;
+  /** Estimates the memory of an entry's key and value, in bytes. It is called once, by `set`. */
+  readonly bytesOf: (value: Value, key: Key) => number;
+}
+
+/** Estimated bytes by the name of the cache. */
+export type CacheSizes = Readonly<Record<string, number>>;
+
+/** The cost of an entry itself. */
+const ENTRY_BYTES = 80;
+
+const caches = new Set<WeakRef<{ readonly name: string; readonly bytes: number }>>();
+let pruneAtCount = 256;
+
+export class Cache<Key, Value> {
+  readonly name: string;
+  readonly #options: CacheOptions<Key, Value>;
+  /** Least recently used first. */
+  readonly #entries = new Map<Key, { readonly value: Value; readonly bytes: number }>();
+  #bytes = 0;
+
+  constructor(options: CacheOptions<Key, Value>) {
+    this.name = options.name;
+    this.#options = options;
+    if (caches.add(new WeakRef(this)).size < pruneAtCount) return;
+    for (const reference of caches) if (reference.deref() === undefined) caches.delete(reference);
+    pruneAtCount = Math.max(pruneAtCount, 2 * caches.size);
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** The number of entries. */
+  get size(): number {
+    return this.#entries.size;
+  }
+
+  has(key: Key): boolean {
+    return this.#entries.has(key);
+  }
+
+  /** Reordering costs more than the lookup, so a use counts only once the cache is half full. */
+  get(key: Key): Value | undefined {
+    const entry = this.#entries.get(key);
+    if (entry !== undefined && 2 * this.#bytes > this.#options.maxBytes) {
+      this.#entries.delete(key);
+      this.#entries.set(key, entry);
+    }
+    return entry?.value;
+  }
+
+  /** The newest entry stays even if it exceeds the limit alone. */
+  set(key: Key, value: Value): void {
+    this.delete(key);
+    const bytes = ENTRY_BYTES + this.#options.bytesOf(value, key);
+    this.#bytes += bytes;
+    if (this.#bytes > this.#options.maxBytes) {
+      for (const oldest of this.#entries.keys()) {
+        this.delete(oldest);
+        if (this.#bytes <= this.#options.maxBytes) break;
+      }
+    }
+    this.#entries.set(key, { value, bytes });
+  }
+
+  delete(key: Key): boolean {
+    this.#bytes -= this.#entries.get(key)?.bytes ?? 0;
+    return this.#entries.delete(key);
+  }
+
+  clear(): void {
+    this.#entries.clear();
+    this.#bytes = 0;
+  }
+
+  /** Least recently used first. The loop may delete entries, but must not call `get` or `set`. */
+  *[Symbol.iterator](): Generator<[Key, Value]> {
+    for (const [key, { value }] of this.#entries) yield [key, value];
+  }
+}
+
+/** Returns the sizes of this thread's caches. */
+export const cacheSizes = (): CacheSizes =>
+  addCacheSizes(
+    [...caches].flatMap((reference) => reference.deref() ?? []).map(({ name, bytes }) => ({ [name]: bytes })),
+  );
+
+export function addCacheSizes(parts: readonly CacheSizes[]): CacheSizes {
+  const sums: Record<string, number> = {};
+  for (const [name, bytes] of parts.flatMap((part) => Object.entries(part))) sums[name] = (sums[name] ?? 0) + bytes;
+  return sums;
+}

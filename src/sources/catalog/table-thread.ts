@@ -1,0 +1,92 @@
+/**
+ * The client of the thread that runs a node's file table, keepers and feeds (`node/table-thread.ts`). Each of those registers what
+ * a new thread must be sent. The thread's slow reads go to the inspector, which this class also owns.
+ */
+
+import type { TransferListItem } from "node:worker_threads";
+import type { Log } from "../../ports/log.js";
+import { THREAD_OPTIONS } from "../../runtime/prestarted-threads.js";
+import { type Operations, ServiceThread } from "../../runtime/service-thread.js";
+import { FileInspector } from "./file-inspector.js";
+
+/** Nothing is kept, and no gaps are recorded, while the thread is down. */
+const RESTART_MS = 5_000;
+
+export interface TableStart {
+  readonly dataDir: string;
+}
+
+/** Resolves with an Error if the operation throws or the thread exits. */
+export type TableCall<Served extends Operations<Served>> = <Name extends keyof Served & string>(
+  operation: Name,
+  request: Parameters<Served[Name]>[0],
+  transferred?: readonly TransferListItem[],
+) => Promise<Awaited<ReturnType<Served[Name]>> | Error>;
+
+interface TableUser<Message> {
+  /** Sends a new thread the user's state. */
+  onStart(): void;
+  /** Whether the thread must run without being called. */
+  isActive(): boolean;
+  onMessage?(message: Message): void;
+}
+
+export class TableThread {
+  readonly inspector: FileInspector;
+  /** The number of times that the thread was stopped on purpose. */
+  stops = 0;
+  readonly #thread: ServiceThread<Record<string, (request: unknown) => Promise<unknown>>, never>;
+  readonly #users: TableUser<never>[] = [];
+  #isClosed = false;
+
+  constructor(dataDir: string, log?: Log) {
+    this.inspector = new FileInspector(dataDir, log);
+    this.#thread = new ServiceThread({
+      name: "table",
+      log,
+      restartMs: RESTART_MS,
+      workerOptions: () => ({ ...THREAD_OPTIONS, workerData: { dataDir } satisfies TableStart }),
+      onStart: () => {
+        for (const user of this.#users) user.onStart();
+      },
+      onMessage: (message) => {
+        for (const user of this.#users) user.onMessage?.(message);
+      },
+      onCall: (operation, request) => this.inspector.call(operation as "digests", request as never),
+    });
+  }
+
+  get isRunning(): boolean {
+    return this.#thread.isRunning;
+  }
+
+  /** Returns the function that calls the user's operations, and starts the thread if necessary. */
+  connect<Served extends Operations<Served>, Message = never>(user: TableUser<Message>): TableCall<Served> {
+    this.#users.push(user);
+    return async (operation, request, transferred) =>
+      this.#isClosed
+        ? new Error("the node is stopping")
+        : ((await this.#thread.call(operation, request, transferred)) as never);
+  }
+
+  /** Starts the thread if a user is active. */
+  wake(): void {
+    if (!this.#isClosed && this.#users.some((user) => user.isActive())) this.#thread.start();
+  }
+
+  /** Ends the thread unless a user is active. */
+  async rest(): Promise<void> {
+    if (!this.#users.some((user) => user.isActive())) await this.stop();
+  }
+
+  /** Pending calls fail. The next call starts another thread. */
+  stop(): Promise<void> {
+    this.stops += 1;
+    return this.#thread.stop();
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.all([this.stop(), this.inspector.close()]);
+  }
+}

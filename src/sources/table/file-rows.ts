@@ -1,0 +1,174 @@
+/** The rows of the file table: one for each file and requested format. A row follows its file through renames. */
+
+import { setImmediate } from "node:timers/promises";
+import { Cache } from "../../base/cache.js";
+import type { Digest } from "../../base/ids.js";
+import { orElse } from "../../base/or-else.js";
+import { FormatError } from "../../engine/front/formats.js";
+import type { FileDescription } from "../../ports/source-catalog.js";
+import { isSettled } from "../files/directory-state.js";
+import { exactStat, identityOf } from "../files/file-identity.js";
+import { endCrc32Of } from "../files/file-mark.js";
+import { pathOfOpen } from "../files/pinned-files.js";
+import { readerAt } from "../files/read-at.js";
+import type { FileStat } from "../model/file-state.js";
+import { InputError } from "../model/input-error.js";
+import { isBeingWritten } from "../model/quiet-time.js";
+import { fileLocator } from "../reading/open-reader.js";
+import { digestsOf, sampledDescription } from "../sampling/job-description.js";
+import { sampleKeys } from "../sampling/sample-keys.js";
+import { type FileRequest, formatProblem, QUICK_DIGEST_BYTES, type SlowReads } from "./slow-reads.js";
+import { type TextState, textStateOf } from "./text-state.js";
+
+/** That covers 1 TiB of logs, or 40,000 short files. */
+const MAX_BYTES = 64 * 1024 * 1024;
+/** Estimates of memory. */
+const BYTES = { row: 900, census: 8_000, description: 300, digest: 60 };
+/** The sample of keys depends on the number of files, so a file can have any number of descriptions. */
+const MAX_DESCRIPTIONS = 4;
+const SWEEP_BATCH = 256;
+
+type Version = Pick<FileStat, "dev" | "ino" | "size" | "mtimeMs" | "ctimeMs" | "birthtimeMs">;
+export type RowRequest = Omit<FileRequest, "descriptor" | "excludesPartialLine">;
+
+export interface DescribedRow {
+  /** The file, or the members of an archive. */
+  readonly files: readonly (FileDescription | InputError)[];
+  /** The size and time that `endCrc32` belongs to. See `FileMark`. */
+  readonly end: { readonly size: number; readonly mtimeMs: number; readonly endCrc32: number };
+  /** See `DescribedFile.prefix`. */
+  readonly prefix?: string | undefined;
+}
+
+interface Row {
+  readonly version: Version;
+  readonly location: string;
+  /** Whether any later change is certain to show in `version`. */
+  readonly isSettled: boolean;
+  readonly excludesPartialLine: boolean;
+  /** Undefined if the inspector describes the file. */
+  readonly text: TextState | undefined;
+  /** The size at which `text` was last found to be undefined. That is examined again when the file has doubled. */
+  readonly slowBytes: number;
+  /** By {@link variantOf}, oldest first. */
+  readonly described: readonly (readonly [string, DescribedRow])[];
+  isUsed: boolean;
+}
+
+const keyOf = (file: Version, { format }: RowRequest): string => `${identityOf(file)}\0${format}`;
+
+const variantOf = ({ detail, keySampleBytes, path }: RowRequest): string => `${detail} ${keySampleBytes} ${path}`;
+
+function bytesOf({ location, text, described }: Row): number {
+  let bytes = BYTES.row + location.length + (text?.census === undefined ? 0 : BYTES.census);
+  for (const [variant, { files }] of described) {
+    const [file] = files;
+    if (file === undefined || file instanceof InputError) continue;
+    bytes += BYTES.description + variant.length + file.format.length + file.leafDigests.length * BYTES.digest;
+  }
+  return bytes;
+}
+
+/** Whether a row still describes a file. An unterminated last line starts to count once the file is idle. */
+function isCurrent({ version, text, ...row }: Row, now: Version, wallMs: number): boolean {
+  const isSame = now.size === version.size && now.mtimeMs === version.mtimeMs && now.ctimeMs === version.ctimeMs;
+  const hasSameEnd = text?.sealedSize === now.size || row.excludesPartialLine === isBeingWritten(now.mtimeMs, wallMs);
+  return row.isSettled && isSame && hasSameEnd;
+}
+
+export class FileRows {
+  readonly #rows = new Cache<string, Row>({ name: "file-table", maxBytes: MAX_BYTES, bytesOf });
+  readonly #slow: SlowReads;
+
+  constructor(slow: SlowReads) {
+    this.#slow = slow;
+  }
+
+  /** Returns the description of a file that has not changed since it was last read. */
+  known(file: Version, request: RowRequest): DescribedRow | undefined {
+    const row = this.#rows.get(keyOf(file, request));
+    if (row === undefined || !isCurrent(row, file, request.wallMs)) return undefined;
+    row.isUsed = true;
+    const wanted = variantOf(request);
+    return row.described.find(([variant]) => variant === wanted)?.[1];
+  }
+
+  /** Brings the row of an open file up to date. `statAtMs` is a Unix time before `file` was taken. Throws if it cannot be read. */
+  async refresh(descriptor: number, file: Version, statAtMs: number, asked: RowRequest): Promise<DescribedRow> {
+    const known = this.known(file, asked);
+    if (known !== undefined) return known;
+    const { dev, ino, size, mtimeMs, ctimeMs, birthtimeMs } = file;
+    const version = { dev, ino, size, mtimeMs, ctimeMs, birthtimeMs };
+    const request = { ...asked, descriptor, excludesPartialLine: isBeingWritten(mtimeMs, asked.wallMs) };
+    const { path, location, excludesPartialLine } = request;
+    const key = keyOf(file, request);
+    const before = this.#rows.get(key);
+    const same = before !== undefined && isCurrent(before, file, request.wallMs) ? before : undefined;
+    // The census of the old row moves on, so that row must not outlive a failure.
+    this.#rows.delete(key);
+    const staysSlow = before !== undefined && size > before.version.size && size < 2 * before.slowBytes;
+    let text: TextState | undefined;
+    try {
+      text = same !== undefined || staysSlow ? before?.text : textStateOf({ ...request, stats: file }, before?.text);
+    } catch (error) {
+      if (!(error instanceof FormatError)) throw error;
+      return { files: [formatProblem(path, error)], end: { size, mtimeMs, endCrc32: 0 } };
+    }
+    const slowBytes = staysSlow ? before.slowBytes : text === undefined ? size : 0;
+    const state = { version, location, text, slowBytes, excludesPartialLine, isUsed: true };
+    const row = {
+      ...state,
+      isSettled: same !== undefined || isSettled(file, statAtMs),
+      described: same?.described ?? [],
+    };
+    this.#rows.set(key, row);
+    const found = await (text ? this.#describeText(text, version, request) : this.#describeSlowly(version, request));
+    const [first, ...others] = found.files;
+    // The members of an archive are not stored, because the inspector must keep it open for their scans.
+    const isWhole = others.length === 0 && !(first instanceof InputError) && first?.path === path && !first.problem;
+    if (isWhole && found.end.size === size && this.#rows.get(key) === row) {
+      const described = [...row.described, [variantOf(request), found] as const].slice(-MAX_DESCRIPTIONS);
+      this.#rows.set(key, { ...row, described });
+    }
+    return found;
+  }
+
+  async #describeText(text: TextState, { mtimeMs }: Version, request: FileRequest): Promise<DescribedRow> {
+    const { descriptor, path, location, keySampleBytes, detail } = request;
+    const { size, scanSize, sealedSize, sampled, endCrc32, prefix } = text;
+    const locator = fileLocator(pathOfOpen(descriptor, location));
+    const input = { ...sampled, path, locator, size: scanSize, mtimeMs, version: undefined };
+    const { format, isFullySampled } = keySampleBytes > 0 ? sampleKeys(input, input.format, keySampleBytes) : input;
+    const leafDigests = detail === "versions" ? await this.#digestsOf(descriptor, scanSize) : [];
+    const file = { ...sampledDescription({ ...input, isFullySampled }), size, sealedSize, format, leafDigests };
+    return { files: [file], end: { size, mtimeMs, endCrc32 }, prefix };
+  }
+
+  async #digestsOf(descriptor: number, fileBytes: number): Promise<readonly Digest[]> {
+    if (fileBytes <= QUICK_DIGEST_BYTES) return digestsOf(readerAt(descriptor), fileBytes);
+    const [digests] = await this.#slow.digests([{ descriptor, start: 0, fileBytes }]);
+    if (digests === undefined) throw new RangeError(`cannot read the first ${fileBytes} bytes`);
+    return digests;
+  }
+
+  async #describeSlowly(version: Version, request: FileRequest): Promise<DescribedRow> {
+    const files = (await this.#slow.describeFile(request)).map((file) =>
+      "code" in file ? new InputError(file.code, file.path, file.message) : file,
+    );
+    // The file may have grown before the inspector read it.
+    const [first] = files;
+    const { size, mtimeMs } =
+      first instanceof InputError || first?.path !== request.path || first.problem ? version : first;
+    return { files, end: { size, mtimeMs, endCrc32: endCrc32Of(request.descriptor, size) } };
+  }
+
+  /** Drops the rows that have not been used since the last sweep, and whose files are no longer where they were. */
+  async sweep(): Promise<void> {
+    for (const [index, [key, row]] of [...this.#rows].entries()) {
+      const isThere = (): boolean => identityOf(exactStat(row.location)) === identityOf(row.version);
+      if (!row.isUsed && !orElse(isThere, false)) this.#rows.delete(key);
+      row.isUsed = false;
+      if (index % SWEEP_BATCH === SWEEP_BATCH - 1) await setImmediate();
+    }
+  }
+}

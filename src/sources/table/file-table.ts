@@ -1,0 +1,109 @@
+/**
+ * A node's file table. It knows the identity, size and format of each file in the node's directories, and a query refreshes it
+ * with one `stat` per file and a read of what was appended. It shares its thread, and its listings of directories, with the keeper,
+ * the tail and the gap watchers, so it leaves whatever can take long to {@link SlowReads}.
+ */
+
+import { randomUUID } from "node:crypto";
+import { closeSync } from "node:fs";
+import { join } from "node:path";
+import { Cache } from "../../base/cache.js";
+import { definedOnly } from "../../base/defined-only.js";
+import type { FileDescription } from "../../ports/source-catalog.js";
+import { Discovery, MovedFileError } from "../discover.js";
+import type { CompressedCopies, CopyVerdict } from "../duplicates/compressed-copies.js";
+import { exactFstat, identityOf } from "../files/file-identity.js";
+import { nodeIndexDirectory } from "../index/index-directories.js";
+import { IndexStore } from "../index/index-store.js";
+import { isBeingWritten } from "../model/quiet-time.js";
+import { unreadableFile } from "../model/unreadable-file.js";
+import { FileGenerations } from "./file-generations.js";
+import { FileRows } from "./file-rows.js";
+import type { SlowReads } from "./slow-reads.js";
+import { type DirectoryRequest, TableSource } from "./table-source.js";
+
+const SWEEP_MS = 5 * 60_000;
+const MAX_VERDICT_BYTES = 2 * 1024 * 1024;
+
+export interface DescribedDirectory {
+  /** `identity` is that of the regular file, or of the archive of a member. It is absent for a file that cannot be read, unless it has moved. */
+  readonly files: readonly FileDescription[];
+  /** Descriptors by identity. They stay open until `release` is called with the ID. */
+  readonly loan?: { readonly id: string; readonly descriptors: ReadonlyMap<string, number> };
+}
+
+export class FileTable {
+  readonly #rows: FileRows;
+  readonly #generations: FileGenerations;
+  readonly #discovery: Discovery;
+  readonly #indexDirectory: string;
+  readonly #loans = new Map<string, readonly number[]>();
+
+  /** `generationsFile` is a name in `dataDir`. */
+  constructor(dataDir: string, generationsFile: string, slow: SlowReads) {
+    this.#rows = new FileRows(slow);
+    this.#generations = new FileGenerations(join(dataDir, generationsFile));
+    this.#discovery = new Discovery({ compare: rememberingVerdicts(slow) });
+    this.#indexDirectory = nodeIndexDirectory(dataDir);
+    setInterval(() => void this.#rows.sweep(), SWEEP_MS).unref();
+  }
+
+  /** Describes the files that match a glob now. */
+  async describe(request: DirectoryRequest): Promise<DescribedDirectory> {
+    const source = new TableSource(request, this.#rows, this.#generations);
+    const id = randomUUID();
+    try {
+      const files = await this.#filesOf(source, request);
+      if (source.opened.size === 0) return { files };
+      this.#loans.set(id, [...source.opened.values()]);
+      return { files, loan: { id, descriptors: source.opened } };
+    } catch (error) {
+      for (const descriptor of source.opened.values()) closeSync(descriptor);
+      throw error;
+    }
+  }
+
+  release(loanId: string): void {
+    for (const descriptor of this.#loans.get(loanId) ?? []) closeSync(descriptor);
+    this.#loans.delete(loanId);
+  }
+
+  async #filesOf(
+    source: TableSource,
+    { glob, needles, wallMs }: DirectoryRequest,
+  ): Promise<readonly FileDescription[]> {
+    if (needles !== undefined) {
+      const ruledOut = await source.ruleOut(new IndexStore(this.#indexDirectory), needles);
+      return ruledOut.map(({ description, identity }) => ({ ...description, identity }));
+    }
+    const { files, problems } = await this.#discovery.discover({ patterns: [glob], sourceOf: () => source, wallMs });
+    this.#generations.save();
+    return [
+      ...files.map(({ description, identity, note }) => ({ ...description, identity, ...definedOnly({ note }) })),
+      ...problems.map((error) => ({
+        ...unreadableFile(error.path, error.message),
+        ...(error.code === "skipped" && { note: error.message }),
+        ...(error instanceof MovedFileError && definedOnly({ identity: error.identity })),
+      })),
+    ];
+  }
+}
+
+/** The verdict on two idle files is final, so a compressed copy that stays does not keep the inspector running. */
+function rememberingVerdicts(slow: SlowReads): CompressedCopies["compare"] {
+  const verdicts = new Cache<string, CopyVerdict | undefined>({
+    name: "compressed-copies",
+    maxBytes: MAX_VERDICT_BYTES,
+    bytesOf: (_, key) => key.length,
+  });
+  return async (...request) => {
+    const [plain, compressed, wallMs] = request;
+    const pair = [exactFstat(plain), exactFstat(compressed)];
+    const key = pair.map((file) => `${identityOf(file)} ${file.size} ${file.mtimeMs} ${file.ctimeMs}`).join();
+    if (verdicts.has(key)) return verdicts.get(key);
+    const verdict = await slow.compare(request);
+    if (!pair.some(({ mtimeMs, ctimeMs }) => isBeingWritten(Math.max(mtimeMs, ctimeMs), wallMs)))
+      verdicts.set(key, verdict);
+    return verdict;
+  };
+}

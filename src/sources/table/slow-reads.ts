@@ -1,0 +1,90 @@
+/**
+ * The reads that can take seconds or much memory: decoding, and searches through a whole file. The file table leaves them to the
+ * inspector thread. Requests and results are cloneable, and the caller keeps each descriptor open until the result arrives.
+ */
+
+import type { Digest } from "../../base/ids.js";
+import { orElse } from "../../base/or-else.js";
+import { FormatError } from "../../engine/front/formats.js";
+import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
+import { BufferPool } from "../../runtime/buffer-pool.js";
+import type { OpenArchives } from "../archives/open-archives.js";
+import { CompressedCopies, type CopyVerdict } from "../duplicates/compressed-copies.js";
+import { pathOfOpen } from "../files/pinned-files.js";
+import { readerAt } from "../files/read-at.js";
+import { InputError } from "../model/input-error.js";
+import { unreadableFile } from "../model/unreadable-file.js";
+import { SAMPLE_BYTES } from "../reading/sample.js";
+import { describeFile } from "../sampling/describe-file.js";
+import { descriptionOf, digestsOf } from "../sampling/job-description.js";
+import { knownFormats } from "../sampling/known-formats.js";
+
+/** The `fileBytes` that follow `start` in an open file. */
+export type DigestRequest = Readonly<Record<"descriptor" | "start" | "fileBytes", number>>;
+
+/** The digests of this many bytes take about a millisecond, or a few seeks. */
+export const QUICK_DIGEST_BYTES = 64 * 1024 * 1024;
+
+export interface FileRequest extends Pick<DescribeRequest, "detail"> {
+  readonly descriptor: number;
+  readonly path: string;
+  /** The absolute path. */
+  readonly location: string;
+  readonly format: string | undefined;
+  /** How much to search for more keys. */
+  readonly keySampleBytes: number;
+  readonly excludesPartialLine: boolean;
+  readonly wallMs: number;
+}
+
+/** An {@link InputError} for one member of an archive. */
+export type MemberProblem = Pick<InputError, "code" | "path" | "message">;
+
+export interface SlowReads {
+  /** Returns a file, or the members of an archive. Rejects if it cannot be read. */
+  describeFile(request: FileRequest): Promise<readonly (FileDescription | MemberProblem)[]>;
+  /** See `CompressedCopies.compare`. */
+  compare(request: Parameters<CompressedCopies["compare"]>): Promise<CopyVerdict | undefined>;
+  /** Computes the digests of each range. They are undefined for a file that is shorter or unreadable. */
+  digests(ranges: readonly DigestRequest[]): Promise<readonly (readonly Digest[] | undefined)[]>;
+}
+
+export const digestRanges: SlowReads["digests"] = async (ranges) =>
+  ranges.map(({ descriptor, start, fileBytes }) =>
+    orElse(() => digestsOf(readerAt(descriptor, start), fileBytes), undefined),
+  );
+
+export const formatProblem = (path: string, { message }: FormatError): FileDescription => ({
+  ...unreadableFile(path, message),
+  hasFormatError: true,
+});
+
+/** Reads on the calling thread. */
+export function directReads(archives: OpenArchives): SlowReads {
+  const [heads, formatOf, copies] = [new BufferPool(SAMPLE_BYTES), knownFormats(), new CompressedCopies()];
+  return {
+    async describeFile({ descriptor, path, location, detail, keySampleBytes, wallMs, ...options }) {
+      try {
+        const found = await heads.lend((headBuffer) =>
+          describeFile(path, descriptor, {
+            ...options,
+            headBuffer,
+            formatOf,
+            realPath: pathOfOpen(descriptor, location),
+            openArchive: () => archives.open(path, location, descriptor, wallMs),
+          }),
+        );
+        return found.map((input) =>
+          input instanceof InputError
+            ? { code: input.code, path: input.path, message: input.message }
+            : descriptionOf(input, detail, keySampleBytes / found.length),
+        );
+      } catch (error) {
+        if (!(error instanceof FormatError)) throw error;
+        return [formatProblem(path, error)];
+      }
+    },
+    compare: (request) => copies.compare(...request),
+    digests: digestRanges,
+  };
+}

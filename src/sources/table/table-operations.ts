@@ -1,0 +1,48 @@
+/** The file table's part of the operations of its thread. */
+
+import { cacheSizes } from "../../base/cache.js";
+import type { Listing } from "../../ports/source-catalog.js";
+import { callParent } from "../../runtime/service-thread.js";
+import type { WatchedSource } from "../gaps/gap-watcher.js";
+import { GapWatchers } from "../gaps/gap-watchers.js";
+import { GENERATIONS_FILE } from "./file-generations.js";
+import { type DescribedDirectory, FileTable } from "./file-table.js";
+import { digestRanges, type SlowReads } from "./slow-reads.js";
+import type { DirectoryRequest } from "./table-source.js";
+import { unreadableLogs } from "./unreadable-logs.js";
+
+export type SourceRequest = DirectoryRequest & { readonly source: string };
+
+/** What both the table's thread and the inspector can do for a directory. */
+export interface DirectoryOperations {
+  describe(request: SourceRequest): Promise<DescribedDirectory & Pick<Listing, "gaps">>;
+  release(loanId: string): Promise<void>;
+  unreadableLogs: typeof unreadableLogs;
+  digests: SlowReads["digests"];
+  cacheSizes(request: undefined): Promise<ReturnType<typeof cacheSizes>>;
+}
+
+export interface TableOperations extends DirectoryOperations {
+  watchGaps(sources: readonly WatchedSource[]): Promise<void>;
+}
+
+export function tableOperations(dataDir: string): TableOperations {
+  const table = new FileTable(dataDir, GENERATIONS_FILE, {
+    describeFile: (request) => callParent<SlowReads, "describeFile">("describeFile", request),
+    compare: (request) => callParent<SlowReads, "compare">("compare", request),
+    digests: (ranges) => callParent<SlowReads, "digests">("digests", ranges),
+  });
+  const gapWatchers = new GapWatchers(dataDir);
+  return {
+    async describe(request) {
+      const described = await table.describe(request);
+      const watcher = request.needles === undefined ? gapWatchers.get(request.source) : undefined;
+      return { ...described, gaps: (await watcher?.describe(request, described.files)) ?? [] };
+    },
+    release: async (loanId) => table.release(loanId),
+    unreadableLogs,
+    digests: digestRanges,
+    cacheSizes: async () => cacheSizes(),
+    watchGaps: async (sources) => gapWatchers.watch(sources),
+  };
+}

@@ -1,0 +1,200 @@
+/** One request's view of a directory. It confines each path, and describes the files from the rows of the table. */
+
+import { closeSync } from "node:fs";
+import { setImmediate } from "node:timers/promises";
+import { definedOnly } from "../../base/defined-only.js";
+import { messageOf } from "../../base/message-of.js";
+import { rotationOf } from "../../base/rotated-names.js";
+import type { IndexNeedles } from "../../job/needles.js";
+import type { Locator } from "../../ports/executor.js";
+import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
+import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
+import { isLocalDevice } from "../files/directory-state.js";
+import { identityOf } from "../files/file-identity.js";
+import { formatMark } from "../files/file-mark.js";
+import { versionWith } from "../files/file-version.js";
+import { canReopen, MAX_PINNED_FILES, pathOfOpen } from "../files/pinned-files.js";
+import type { IndexStore } from "../index/index-store.js";
+import type { FileStat, Snapshot } from "../model/file-state.js";
+import { InputError } from "../model/input-error.js";
+import type { DescribedFile, Listing, Source } from "../model/source.js";
+import { fileLocator } from "../reading/open-reader.js";
+import { KEY_SAMPLE_BYTES } from "../sampling/sample-keys.js";
+import { MARGIN_BYTES, seekTime } from "../sampling/seek-time.js";
+import { timeSpanOf } from "../sampling/time-span.js";
+import type { FileGenerations } from "./file-generations.js";
+import type { DescribedRow, FileRows, RowRequest } from "./file-rows.js";
+
+/** The keeper and the tail run between the files of a listing, at least this often. */
+const YIELD_MS = 5;
+
+export interface DirectoryRequest extends Omit<DescribeRequest, "source" | "submitter">, SourceScope {
+  readonly wallMs: number;
+  /** Selects the files whose index rules them out. */
+  readonly needles?: IndexNeedles;
+  /** The identities of the files that the caller holds open. */
+  readonly pinned: ReadonlySet<string>;
+}
+
+interface DirectoryFile extends DescribedFile {
+  readonly description: FileDescription;
+  readonly identity: string;
+}
+
+type Described = readonly (DirectoryFile | InputError)[];
+/** Adds to the description of a file while it is open. Undefined if there is nothing to add. */
+type Examiner = (file: FileDescription) => ((locator: Locator) => Partial<FileDescription>) | undefined;
+
+export class TableSource implements Source<DirectoryFile> {
+  /** Descriptors of the most recently modified files that the caller does not hold yet, by identity. Those get rotated. */
+  readonly opened = new Map<string, number>();
+  readonly #directory: ConfinedDirectory;
+  readonly #request: DirectoryRequest;
+  readonly #rows: FileRows;
+  readonly #generations: FileGenerations;
+  #newestPaths: ReadonlySet<string> = new Set();
+  readonly #rotatedLogs = new Set<string>();
+  #isDirect = false;
+  #yieldedAtMs = performance.now();
+
+  constructor(request: DirectoryRequest, rows: FileRows, generations: FileGenerations) {
+    this.#directory = new ConfinedDirectory(request);
+    this.#request = request;
+    this.#rows = rows;
+    this.#generations = generations;
+  }
+
+  async list(glob: string): Promise<Listing> {
+    const listing = await this.#directory.list(glob);
+    this.#isDirect = listing.isDirect === true;
+    if (this.#request.detail !== "names" && canReopen) this.#newestPaths = newestOf(listing.files);
+    for (const path of this.#request.seekMs === undefined ? [] : listing.files.keys()) {
+      const { log } = rotationOf(path);
+      if (log !== path) this.#rotatedLogs.add(log);
+    }
+    return listing;
+  }
+
+  /** `examiner` is not called for the members of an archive. */
+  async describe(path: string, snapshot: Snapshot, examiner: Examiner = this.#timesOf): Promise<Described> {
+    if (performance.now() - this.#yieldedAtMs > YIELD_MS) {
+      await setImmediate();
+      this.#yieldedAtMs = performance.now();
+    }
+    const { detail, format, samplesKeys, wallMs } = this.#request;
+    // The files share the sample of keys.
+    const keySampleBytes = samplesKeys ? KEY_SAMPLE_BYTES / snapshot.size : 0;
+    const request = { path, location: this.#directory.locate(path), detail, format, keySampleBytes, wallMs };
+    return this.#withoutReading(request, snapshot.get(path), examiner) ?? (await this.#read(request, examiner));
+  }
+
+  /** A symlink must be confined again, and a network file system checks its cached attributes only when a file is opened. */
+  #withoutReading(request: RowRequest, stat: FileStat | undefined, examiner: Examiner): Described | undefined {
+    if (!this.#isDirect || stat === undefined || stat.isSymlink || !isLocalDevice(stat.dev)) return undefined;
+    const row = this.#needsPin(request.path, identityOf(stat)) ? undefined : this.#rows.known(stat, request);
+    if (row === undefined || row.files.some((file) => file instanceof InputError || examiner(file))) return undefined;
+    const generation = this.#needsGeneration ? this.#generations.unchanged(request.location, stat) : undefined;
+    if (this.#needsGeneration && generation === undefined) return undefined;
+    return this.#filesOf(request.path, stat, row, generation, () => ({}));
+  }
+
+  async #read(request: RowRequest, examiner: Examiner): Promise<Described> {
+    const { path, location } = request;
+    const openedAtMs = Date.now();
+    const file = this.#directory.open(path);
+    if (file === undefined || file instanceof InputError) return file === undefined ? [] : [file];
+    const { descriptor, linkedSource, stats } = file;
+    const isPinned = this.#needsPin(path, identityOf(stats));
+    if (isPinned) this.opened.set(identityOf(stats), descriptor);
+    try {
+      const generation = this.#needsGeneration
+        ? this.#generations.generationOf(location, descriptor, stats)
+        : undefined;
+      const row = await this.#rows.refresh(descriptor, stats, openedAtMs, request);
+      return this.#filesOf(path, stats, row, generation, (found) => {
+        const locator = fileLocator(pathOfOpen(descriptor, location), { start: found.holeSize ?? 0, end: found.size });
+        return { ...definedOnly({ linkedSource }), ...(found.path === path && examiner(found)?.(locator)) };
+      });
+    } catch (error) {
+      // No single file may end this thread.
+      return [new InputError("unreadable", path, messageOf(error))];
+    } finally {
+      if (!isPinned) closeSync(descriptor);
+    }
+  }
+
+  #filesOf(
+    path: string,
+    stat: Omit<FileStat, "isRegular" | "isSymlink">,
+    { files, end, prefix }: DescribedRow,
+    lineage: string | undefined,
+    additionsTo: (file: FileDescription) => Partial<FileDescription>,
+  ): Described {
+    const { detail, needsLineage } = this.#request;
+    const [identity, version] = [identityOf(stat), versionWith(stat, 0, 0)];
+    return files.map((found) => {
+      if (found instanceof InputError) return found;
+      const generation =
+        detail === "sizes" ? formatMark({ ...end, identity, isArchive: found.path !== path }) : lineage;
+      const description = {
+        ...found,
+        ...(generation !== undefined && { generation }),
+        ...(needsLineage && lineage !== undefined && { lineage }),
+        ...additionsTo(found),
+      };
+      const { encoding, note } = found;
+      return {
+        path: found.path,
+        versionPath: path,
+        version,
+        identity,
+        description,
+        ...definedOnly({ encoding, note, prefix }),
+      };
+    });
+  }
+
+  get #needsGeneration(): boolean {
+    const { detail, needles, needsLineage = false } = this.#request;
+    return detail === "versions" || needles !== undefined || needsLineage;
+  }
+
+  #needsPin(path: string, identity: string): boolean {
+    return this.#newestPaths.has(path) && !this.#request.pinned.has(identity) && !this.opened.has(identity);
+  }
+
+  /** Returns the files whose index rules out the needles. Duplicates do not matter, because the job has its files already. */
+  async ruleOut(store: IndexStore, needles: IndexNeedles): Promise<readonly DirectoryFile[]> {
+    if (store.names.length === 0) return [];
+    const { files } = await this.#directory.list(this.#request.glob);
+    const search: Examiner = (found) => (locator) =>
+      definedOnly({ ruledOutBytes: store.ruleOut({ ...found, locator }, needles) });
+    const ruledOut: DirectoryFile[] = [];
+    for (const [path, stat] of files) {
+      if (!store.mayHave(stat?.size)) continue;
+      for (const file of await this.describe(path, files, search)) {
+        if (!(file instanceof InputError) && file.description.ruledOutBytes !== undefined) ruledOut.push(file);
+      }
+    }
+    return ruledOut;
+  }
+
+  open(path: string): number | undefined {
+    const file = this.#directory.open(path);
+    return file instanceof InputError ? undefined : file?.descriptor;
+  }
+
+  readonly #timesOf: Examiner = (file) => {
+    const { seekMs, detail } = this.#request;
+    if (detail === "names") return (locator) => timeSpanOf({ ...file, locator, size: file.scanSize });
+    if (seekMs === undefined || file.encoding !== undefined) return undefined;
+    // A small file is read whole. Its start matters only for the archives of its log.
+    const isNeeded = file.scanSize > MARGIN_BYTES || this.#rotatedLogs.has(rotationOf(file.path).log);
+    return isNeeded ? (locator) => seekTime({ ...file, locator, size: file.scanSize }, seekMs) : undefined;
+  };
+}
+
+function newestOf(files: Snapshot): ReadonlySet<string> {
+  const newest = [...files].sort(([, left], [, right]) => (right?.mtimeMs ?? 0) - (left?.mtimeMs ?? 0));
+  return new Set(newest.slice(0, MAX_PINNED_FILES).map(([path]) => path));
+}

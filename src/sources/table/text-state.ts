@@ -1,0 +1,137 @@
+/** What the file table knows about the text of a plain file. After an append, it reads only the new lines and two pages. */
+
+import { isUtf8 } from "node:buffer";
+import { crc32 } from "node:zlib";
+import { directiveOf, SlidingCensus, suggestedOffset } from "../../engine/front/formats.js";
+import { MARK_BYTES } from "../files/file-mark.js";
+import { HEAD_BYTES } from "../files/file-version.js";
+import { endOfLastLine, type ReadAt, readerAt, readRange } from "../files/read-at.js";
+import type { ExactStats } from "../model/file-state.js";
+import type { SampledFormat } from "../model/source.js";
+import { isPlainText } from "../reading/encodings.js";
+import { formatOf, laterSamplesOf, SAMPLE_BYTES, sampleOf } from "../reading/sample.js";
+import { isWithin, KEY_BYTES, type KnownFile, knownAfter } from "../sampling/known-formats.js";
+
+/** The search for the last newline goes back this far. */
+const MAX_LINE_BYTES = 1024 * 1024;
+/** This much of the end is read at once. It covers the sample of the end, and the page before it. */
+const MAX_TAIL_BYTES = 20 * 1024;
+/** Enough to compare files with each other. See `growing-copies.ts`. */
+const PREFIX_BYTES = 256;
+
+export interface TextState {
+  readonly size: number;
+  readonly scanSize: number;
+  readonly sealedSize: number;
+  readonly sampled: SampledFormat;
+  /** The first bytes, as Latin-1. */
+  readonly prefix: string;
+  /** The checksum of the first {@link HEAD_BYTES}. */
+  readonly headCrc32: number;
+  /** See `FileMark.endCrc32`. */
+  readonly endCrc32: number;
+  readonly known: KnownFile;
+  /** Absent until a long file has grown. */
+  readonly census?: SlidingCensus;
+}
+
+export interface TextRequest {
+  readonly path: string;
+  readonly descriptor: number;
+  readonly stats: Pick<ExactStats, "size" | "mtimeMs" | "birthtimeMs">;
+  /** The value of `--format`. */
+  readonly format: string | undefined;
+  readonly excludesPartialLine: boolean;
+}
+
+/** Reads ranges of a file. Those near its end come from one buffer. Throws if the file has shrunk. */
+class Text {
+  readonly #read: ReadAt;
+  readonly #tailStart: number;
+  readonly #tail: Buffer;
+
+  constructor(descriptor: number, tailStart: number, size: number) {
+    this.#read = readerAt(descriptor);
+    this.#tailStart = tailStart;
+    this.#tail = this.#fromFile(tailStart, size);
+  }
+
+  readonly range = (start: number, end: number): Buffer =>
+    start >= this.#tailStart
+      ? this.#tail.subarray(start - this.#tailStart, end - this.#tailStart)
+      : this.#fromFile(start, end);
+
+  readonly read: ReadAt = (target, position) =>
+    position >= this.#tailStart
+      ? this.range(position, position + target.length).copy(target)
+      : this.#read(target, position);
+
+  /** Returns the last page of the first `size` bytes. */
+  pageBefore(size: number): Buffer {
+    return this.range(Math.max(0, size - MARK_BYTES), size);
+  }
+
+  #fromFile(start: number, end: number): Buffer {
+    const bytes = readRange(this.#read, start, end - start);
+    if (bytes.length < end - start) throw new RangeError(`the file ends at ${start + bytes.length}`);
+    return bytes;
+  }
+}
+
+/**
+ * Returns the state of a file, given an earlier state of the same inode. Returns undefined if describing the file could take long:
+ * it must be decoded, or searched throughout. Throws a FormatError if `format` does not fit, and other errors if it cannot be read.
+ */
+export function textStateOf(request: TextRequest, before: TextState | undefined): TextState | undefined {
+  const { path, descriptor, stats, format, excludesPartialLine } = request;
+  const { size, mtimeMs, birthtimeMs: createdMs } = stats;
+  const hasGrown = before !== undefined && before.scanSize > SAMPLE_BYTES && size > before.size;
+  const tailStart = Math.max(0, size - MAX_TAIL_BYTES, hasGrown ? before.size - MARK_BYTES : 0);
+  const text = new Text(descriptor, tailStart, size);
+  const searchStart = Math.max(0, size - MAX_LINE_BYTES);
+  const lineEnd = endOfLastLine((target, position) => text.read(target, searchStart + position), size - searchStart);
+  if (lineEnd === 0 && searchStart > 0) return undefined;
+  const sealedSize = searchStart + lineEnd;
+  const scanSize = excludesPartialLine ? sealedSize : size;
+  const sizes = { size, scanSize, sealedSize, endCrc32: crc32(text.pageBefore(size)) };
+  const page = hasGrown && scanSize >= before.scanSize ? text.range(0, HEAD_BYTES) : undefined;
+  let census: SlidingCensus | undefined;
+  if (before && page && crc32(page) === before.headCrc32 && crc32(text.pageBefore(before.size)) === before.endCrc32) {
+    census = before.census ?? new SlidingCensus(before.sampled.format);
+    const edges = { bytes: page, end: text.pageBefore(scanSize), referenceMs: mtimeMs, createdMs };
+    if (hasSameFormat(before, census, text, edges, scanSize)) return { ...before, ...sizes, census };
+  }
+  const head = text.range(0, Math.min(size, SAMPLE_BYTES));
+  if (head[0] === 0 || !isPlainText(path, head, head.length === size, format)) return undefined;
+  const sample = { ...sampleOf(text.read, scanSize, mtimeMs, head), createdMs };
+  // Each line of a very short file can change its format.
+  const isComparable = before !== undefined && before.scanSize >= KEY_BYTES;
+  const last = isComparable && before.sampled.isFullySampled === sample.isWhole ? before.known : undefined;
+  const known = knownAfter(last, sample, () => formatOf(sample, format));
+  const { sampled } = known;
+  if (directiveOf(sampled.format) !== undefined) return undefined;
+  return {
+    ...sizes,
+    sampled,
+    known,
+    prefix: head.toString("latin1", 0, PREFIX_BYTES),
+    headCrc32: crc32(head.subarray(0, HEAD_BYTES)),
+    ...(census && sampled.format === before?.sampled.format && { census }),
+  };
+}
+
+/** Whether `knownAfter` would keep the format for the current sample. */
+function hasSameFormat(
+  { sampled, known: { bounds } }: TextState,
+  census: SlidingCensus,
+  text: Text,
+  edges: Parameters<SlidingCensus["take"]>[0]["edges"],
+  scanSize: number,
+): boolean {
+  const [middle, end] = laterSamplesOf(scanSize);
+  if (bounds === undefined || middle === undefined || end === undefined) return false;
+  const counts = census.take({ read: text.range, parts: [middle, end], edges, isUtf8 });
+  return (
+    counts !== undefined && isWithin(counts, bounds) && suggestedOffset(sampled.format, edges) === sampled.offsetMinutes
+  );
+}

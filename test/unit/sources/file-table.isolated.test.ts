@@ -1,0 +1,198 @@
+import * as fs from "node:fs";
+import { dirname, join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { SeededRandom } from "../../../src/base/seeded-random.js";
+import type { DescribeRequest, FileDescription } from "../../../src/ports/source-catalog.js";
+import { OpenArchives } from "../../../src/sources/archives/open-archives.js";
+import { endCrc32Of, hasMark, markOf } from "../../../src/sources/files/file-mark.js";
+import { isBeingWritten } from "../../../src/sources/model/quiet-time.js";
+import { FileTable } from "../../../src/sources/table/file-table.js";
+import { directReads, type SlowReads } from "../../../src/sources/table/slow-reads.js";
+import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
+import { logWriter, pick } from "./growing-logs.js";
+
+const counts = vi.hoisted(() => ({ stats: 0, opens: 0, readBytes: 0 }));
+vi.mock("node:fs", async (original) => {
+  const real = await original<typeof fs>();
+  const counted =
+    <Call extends (...given: never[]) => unknown>(call: Call, count: (result: number) => void) =>
+    (...given: Parameters<Call>) => {
+      const result = call(...given);
+      count(result as number);
+      return result;
+    };
+  const countStat = (): void => {
+    counts.stats += 1;
+  };
+  return {
+    ...real,
+    statSync: counted(real.statSync, countStat),
+    lstatSync: counted(real.lstatSync, countStat),
+    fstatSync: counted(real.fstatSync, countStat),
+    openSync: counted(real.openSync, () => {
+      counts.opens += 1;
+    }),
+    readSync: counted(real.readSync, (bytes) => {
+      counts.readBytes += bytes;
+    }),
+  };
+});
+
+const SEEDS = Number(process.env.LOGMR_TABLE_SEEDS ?? 4);
+let [root, logs] = ["", ""];
+let slow: SlowReads;
+let table: FileTable;
+
+beforeEach(() => {
+  root = fs.realpathSync(temporaryDirectory("table"));
+  logs = join(root, "logs");
+  fs.mkdirSync(logs);
+  slow = directReads(new OpenArchives(root));
+  table = new FileTable(root, "generations.json", slow);
+});
+afterEach(() => {
+  vi.restoreAllMocks();
+  removeDirectory(root);
+});
+
+async function list(
+  detail: DescribeRequest["detail"],
+  wallMs: number,
+  pinned: readonly (string | undefined)[] = [],
+): Promise<readonly FileDescription[]> {
+  const scope = { directory: logs, linkTargets: [], pinned: new Set(pinned.map(String)) };
+  const { files, loan } = await table.describe({ ...scope, glob: "**", detail, wallMs });
+  if (loan !== undefined) table.release(loan.id);
+  return files;
+}
+
+/** Makes the table take the times of files as final, without waiting for that. */
+function settle(): void {
+  vi.restoreAllMocks();
+  vi.spyOn(Date, "now").mockReturnValue(Date.now() + 60_000);
+}
+
+/** Reads each file from scratch, with the code that also describes compressed files. */
+async function describeAfresh(detail: DescribeRequest["detail"], wallMs: number): Promise<readonly unknown[]> {
+  const files: unknown[] = [];
+  for (const path of fs.readdirSync(logs).sort()) {
+    const location = join(logs, path);
+    const descriptor = fs.openSync(location, "r");
+    const excludesPartialLine = isBeingWritten(fs.fstatSync(descriptor).mtimeMs, wallMs);
+    const request = { descriptor, path, location, detail, format: undefined, keySampleBytes: 0, wallMs };
+    files.push(...(await directReads(new OpenArchives(root)).describeFile({ ...request, excludesPartialLine })));
+    fs.closeSync(descriptor);
+  }
+  return files;
+}
+
+function changeOneFile(random: SeededRandom, write: ReturnType<typeof logWriter>, step: number): void {
+  const path = join(logs, "app.log");
+  const kind = random.next() % 24;
+  if (kind === 0) {
+    for (const name of fs.readdirSync(logs)) if (name !== "app.log") fs.rmSync(join(logs, name));
+    fs.renameSync(path, `${path}.${step}`);
+    fs.writeFileSync(path, write(pick(random, [0, 3, 2000])));
+  } else if (kind === 1) fs.writeFileSync(path, logWriter(random)(pick(random, [0, 40, 2000, 6000])));
+  else if (kind === 2)
+    fs.writeFileSync(
+      path,
+      fs
+        .readFileSync(path)
+        .reverse()
+        .map((byte) => (byte < 0x80 ? byte : 0x20)),
+    );
+  else if (kind === 3) fs.writeFileSync(join(logs, "old.gz"), gzipSync(write(50)));
+  else if (kind === 4) fs.truncateSync(path, fs.statSync(path).size >> 1);
+  else if (kind < 7) fs.appendFileSync(path, write(2).subarray(0, -7));
+  else if (kind > 8) fs.appendFileSync(path, write(pick(random, [1, 2, 8, 40, 400])));
+}
+
+test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
+  "The table describes a changing directory as reading it from scratch does (seed %d)",
+  async (seed) => {
+    const random = new SeededRandom(seed);
+    const write = logWriter(random);
+    fs.writeFileSync(join(logs, "app.log"), write(pick(random, [1000, 2500, 2500]), true));
+    for (let step = 0; step < 25; step += 1) {
+      changeOneFile(random, write, step);
+      const [detail, wallMs] = [
+        pick(random, ["sizes", "versions"] as const),
+        Date.now() + pick(random, [2000, 2000, 20_000]),
+      ];
+      const files = await list(detail, wallMs);
+      const plain = files.map(({ generation: _, identity: __, ...file }) => file);
+      expect(plain, `step ${step}`).toEqual(await describeAfresh(detail, wallMs));
+      for (const file of detail === "sizes" ? files : []) {
+        const [descriptor, mark] = [fs.openSync(join(logs, file.path), "r"), markOf(file)];
+        expect(mark && hasMark(descriptor, mark)).toBe(true);
+        expect(mark?.endCrc32).toBe(endCrc32Of(descriptor, file.size));
+        fs.closeSync(descriptor);
+      }
+    }
+  },
+  60_000,
+);
+
+describe.runIf(process.platform === "linux")("Listing the logs of pods", () => {
+  const PODS = 8;
+  /** The root, and two for each pod. Each is checked before and after the listing. */
+  const DIRECTORY_STATS = 2 * (1 + 2 * PODS) + 1;
+  const writers = Array.from({ length: PODS }, (_, n) => logWriter(new SeededRandom(n)));
+  const pathOf = (n: number): string => join(logs, `pod${n}`, "main", "0.log");
+  const append = (lines: number): void => {
+    for (const [n, write] of writers.entries()) fs.appendFileSync(pathOf(n), write(lines, true));
+  };
+  let pinned: readonly (string | undefined)[] = [];
+
+  async function costOfListing(detail: DescribeRequest["detail"] = "sizes"): Promise<typeof counts> {
+    settle();
+    Object.assign(counts, { stats: 0, opens: 0, readBytes: 0 });
+    const files = await list(detail, Date.now() - 59_500, pinned);
+    pinned = files.map(({ identity }) => identity);
+    expect(files.filter(({ problem }) => problem === undefined)).toHaveLength(PODS);
+    return { ...counts };
+  }
+
+  beforeEach(async () => {
+    for (const [n, write] of writers.entries()) {
+      fs.mkdirSync(dirname(pathOf(n)), { recursive: true });
+      // Files of equal size would be compared with each other.
+      fs.writeFileSync(pathOf(n), write(7 * n, true));
+    }
+    for (const lines of [3000, 5]) {
+      append(lines);
+      await costOfListing();
+    }
+  }, 60_000);
+
+  test("takes one stat for each file and opens none, if none has changed", async () => {
+    expect(await costOfListing()).toEqual({ stats: DIRECTORY_STATS + PODS, opens: 0, readBytes: 0 });
+    await costOfListing("versions");
+    expect(await costOfListing("versions")).toEqual({ stats: DIRECTORY_STATS + PODS, opens: 0, readBytes: 0 });
+  });
+
+  test("reads two pages and the new lines of each file that has grown", async () => {
+    append(5);
+    const { stats, opens, readBytes } = await costOfListing();
+    expect({ stats, opens }).toEqual({ stats: DIRECTORY_STATS + 2 * PODS, opens: PODS });
+    expect(readBytes).toBeLessThan(PODS * 11 * 1024);
+  });
+});
+
+test("Only files that must be decoded or searched go to the inspector, once while they are unchanged", async () => {
+  const text = logWriter(new SeededRandom(1))(100, true);
+  const files = {
+    "a.log": text,
+    "b.log.gz": gzipSync(text.subarray(1)),
+    "hole.log": Buffer.concat([Buffer.alloc(5000), text]),
+    "iis.log": "#Fields: date time cs-method sc-status\n2026-03-02 10:00:00 GET 200\n",
+    "line.log": "x".repeat(2 * 1024 * 1024),
+  };
+  for (const [name, content] of Object.entries(files)) fs.writeFileSync(join(logs, name), content);
+  settle();
+  const describeFile = vi.spyOn(slow, "describeFile");
+  for (const _ of [1, 2]) expect(await list("versions", Date.now())).toHaveLength(5);
+  expect(describeFile.mock.calls.map(([{ path }]) => path)).toEqual(Object.keys(files).slice(1));
+});
