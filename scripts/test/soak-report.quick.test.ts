@@ -31,7 +31,16 @@ const plus = (length: number, given: Partial<Attempt>) => ({ attempts: [...GOOD,
 
 function usageWith(last: Partial<Usage>): Usage[] {
   const sizes = { residentBytes: 100, privateBytes: 100, peakBytes: 100, diskBytes: 100, cacheBytes: 1, heapBytes: 1 };
-  const middle = { ...sizes, atMs: 45 * 60_000, openFiles: 100, entries: {}, youngBytes: 1, keptMs: 1, cpuSeconds: 1 };
+  const middle = {
+    ...sizes,
+    atMs: 45 * 60_000,
+    openFiles: 100,
+    entries: {},
+    memoryCaches: {},
+    youngBytes: 1,
+    keptMs: 1,
+    cpuSeconds: 1,
+  };
   return [middle, { ...middle, atMs: 75 * 60_000, ...last }];
 }
 

@@ -1,4 +1,7 @@
-/** A map with a maximum size. When it is full, it drops the entry that was set longest ago. Reading does not refresh an entry. */
+/**
+ * A map with a maximum size, for records that cannot be computed again. Others belong in a `Cache`. When it is full, it drops the
+ * entry that was set longest ago.
+ */
 export class BoundedMap<Key, Value> extends Map<Key, Value> {
   readonly #maxSize: number;
 

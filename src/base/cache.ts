@@ -15,7 +15,7 @@ export interface CacheOptions<Key, Value> {
 export type CacheSizes = Readonly<Record<string, number>>;
 
 /** The cost of an entry itself. */
-const ENTRY_BYTES = 80;
+export const ENTRY_BYTES = 80;
 
 const caches = new Set<WeakRef<{ readonly name: string; readonly bytes: number }>>();
 let pruneAtCount = 256;

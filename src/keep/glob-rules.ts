@@ -1,6 +1,6 @@
 /** The rules for parts of a source. A frame stays under the rule that matched when it was copied. See docs/keeping.md. */
 
-import { BoundedMap } from "../base/bounded-map.js";
+import { Cache } from "../base/cache.js";
 import { shortDuration } from "../base/duration.js";
 import { compileGlob, type Glob } from "../base/glob.js";
 import { unrotatedPath } from "../base/rotated-names.js";
@@ -10,7 +10,7 @@ import { type AllLimits, type Limits, limitsOf, retentionAt } from "./retention.
 import { SOURCE_RULE, type StoredRule } from "./segments/segment-format.js";
 import { latestRules, type SegmentSet } from "./segments/segment-set.js";
 
-const MAX_CACHED_PATHS = 20_000;
+const MAX_CACHED_BYTES = 4 * 1024 * 1024;
 
 /** One `NAME:GLOB=…` of `--keep`. Its age is 0 for `off`. */
 export interface GlobRule extends Limits {
@@ -30,7 +30,11 @@ export class GlobRules {
   readonly #set: SegmentSet;
   readonly #configured: readonly (GlobRule & Glob)[];
   /** The index of each path's rule, or -1. */
-  readonly #indexes = new BoundedMap<string, number>(MAX_CACHED_PATHS);
+  readonly #indexes = new Cache<string, number>({
+    name: "keep-rules",
+    maxBytes: MAX_CACHED_BYTES,
+    bytesOf: (_, path) => path.length,
+  });
   readonly #matched = new Set<string>();
   #hasWarned = false;
 

@@ -6,7 +6,6 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { BoundedMap } from "../base/bounded-map.js";
 import { messageOf } from "../base/message-of.js";
 import type { KeeperHealth } from "../generated/logmr/v1/cluster.js";
 import { isKeptGeneration, type ManifestFile } from "../job/manifest.js";
@@ -33,6 +32,7 @@ import type { ForgetRequest, Forgotten } from "./forgetting/forget.js";
 import type { KeepSettings } from "./keep-settings.js";
 import type { KeeperStatus } from "./keeper-status.js";
 import type { KeeperOperations, OwnRequest } from "./kept-sources.js";
+import { StreamIds } from "./serving/stream-ids.js";
 import {
   COUNTERS,
   type KeepingOperations,
@@ -42,10 +42,6 @@ import {
   type ThreadStart,
 } from "./thread-protocol.js";
 
-/** The streams of this many of the latest versions of files are remembered. */
-const MAX_VERSIONS = 50_000;
-/** A version that no job has described or opened for this long is forgotten. */
-const VERSION_MS = 15 * 60_000;
 const MAX_LISTINGS = 3;
 const RESTART_MS = 5_000;
 /** How long a shutdown waits for the last commit and upload. */
@@ -68,10 +64,6 @@ export interface KeptCatalogOptions extends Pick<ThreadStart, "node" | "zone" | 
 type Inner = SourceCatalog &
   Pick<NodeCatalog, "scopeOf" | "locationOf" | "formatFor" | "logZoneOf" | "watchGaps" | "thread">;
 
-/** A generation survives only appends, so all its sizes have the same stream. */
-const versionOf = (source: string, { path, generation }: Pick<ManifestFile, "path" | "generation">): string =>
-  [source, path, generation].join("\0");
-
 const orFailure = (outcome: Listing | Error): Listing =>
   outcome instanceof Error ? keptFailure(outcome.message) : outcome;
 
@@ -93,8 +85,7 @@ export class KeptCatalog implements SourceCatalog {
   #pods: WatchedPods | undefined;
   #isClosed = false;
   #podsTimer: NodeJS.Timeout | undefined;
-  /** By {@link versionOf}, least recently used first. */
-  readonly #streamIds = new BoundedMap<string, { readonly stream: string; readonly usedMs: number }>(MAX_VERSIONS);
+  readonly #streamIds = new StreamIds();
   /** By generation. All entries are from the same value of `COUNTERS.removals`. */
   #opened = { removals: 0, files: new Map<string, Promise<OpenOutcome>>() };
 
@@ -108,7 +99,7 @@ export class KeptCatalog implements SourceCatalog {
       onMessage: (message) => {
         if (message.kind === "status") {
           this.#statuses = message.statuses;
-          this.#expireVersions();
+          this.#streamIds.expire();
           options.cache.reserve(message.columnBytes);
         } else options.log[message.level](message.fields, message.message);
       },
@@ -248,9 +239,7 @@ export class KeptCatalog implements SourceCatalog {
       return;
     }
     const orSegments = (outcome: OpenOutcome): void => {
-      const version = versionOf(source, file);
-      const stream = this.#streamIds.get(version)?.stream;
-      this.#remember(version, stream);
+      const stream = this.#streamIds.use(source, file);
       if (stream === undefined || typeof outcome !== "string" || encoding !== undefined) done(outcome);
       else
         void this.#openOnce(`${stream} ${scanSize}`, () => this.#call("openStream", { source, stream, scanSize })).then(
@@ -332,7 +321,7 @@ export class KeptCatalog implements SourceCatalog {
     const [replaced, recovered] = [new Set(kept.replaced), new Set<string | undefined>(kept.recovered)];
     // A file that has just been rotated has no stream in this listing, but the jobs that listed it earlier need theirs now.
     for (const file of own.files.filter(({ path }) => !replaced.has(path)))
-      this.#remember(versionOf(request.source, file), kept.streamIds.get(file.path));
+      this.#streamIds.set(request.source, file, kept.streamIds.get(file.path));
     const remains = (file: FileDescription): boolean =>
       !(hasMoved(file) ? recovered.has(file.identity) : replaced.has(file.path));
     const notes = new Map(own.files.map(({ path, note }) => [path, note]));
@@ -364,18 +353,6 @@ export class KeptCatalog implements SourceCatalog {
       orFailure(kept),
       await new Promise<Listing>((resolve) => this.#inner.describe(rest, resolve)),
     ]);
-  }
-
-  #remember(version: string, stream: string | undefined): void {
-    if (stream === undefined) this.#streamIds.delete(version);
-    else this.#streamIds.set(version, { stream, usedMs: performance.now() });
-  }
-
-  #expireVersions(): void {
-    for (const [version, { usedMs }] of this.#streamIds) {
-      if (performance.now() - usedMs < VERSION_MS) return;
-      this.#streamIds.delete(version);
-    }
   }
 
   readonly #call: TableCall<KeeperOperations> = async (operation, request) => {

@@ -149,6 +149,7 @@ async function assemble(
   const { files, kept, catalog: sources, kubernetes } = await openCatalogs(config, opened, closers);
   const self = { ...(await describeSelf(config, opened, bound, executor.threads)), ...kubernetes?.description };
   const metrics = new NodeMetrics(packageVersion(), () => store.diskUse(), kept);
+  metrics.watchCaches(() => files.cacheSizes());
   const discovery = new Seeds(config, log);
   await discovery.register(self, formerMembers(store, identity));
   const seeds = discovery.current;

@@ -3,6 +3,7 @@
  * size limit. The recent ones are also in memory, because the cache may be full or cleared while a job runs.
  */
 
+import { Cache } from "../base/cache.js";
 import { deflateJson, inflateJson } from "../base/deflated-json.js";
 import { digestOf } from "../base/digest.js";
 import type { Digest, VertexKey } from "../base/ids.js";
@@ -25,9 +26,11 @@ export interface StoredListing {
 
 export class ListingStore {
   readonly #store: Pick<Store, "getVertex" | "hasVertex" | "putVertex">;
-  /** Least recently used first. */
-  readonly #recent = new Map<string, Uint8Array>();
-  #recentBytes = 0;
+  readonly #recent = new Cache<string, Uint8Array>({
+    name: "listings",
+    maxBytes: MAX_MEMORY_BYTES,
+    bytesOf: ({ length }) => length,
+  });
 
   constructor(store: Pick<Store, "getVertex" | "hasVertex" | "putVertex">) {
     this.#store = store;
@@ -38,7 +41,7 @@ export class ListingStore {
     const key = digest as string as VertexKey;
     const bytes = this.#recent.get(key) ?? deflateJson(listing);
     if (!this.#store.hasVertex(key)) this.#store.putVertex(key, bytes);
-    this.#touch(key, bytes);
+    this.#recent.set(key, bytes);
     return digest;
   }
 
@@ -47,17 +50,7 @@ export class ListingStore {
     const bytes = this.#recent.get(digest) ?? this.#store.getVertex(digest as VertexKey);
     const listing = bytes && (inflateJson(bytes) as StoredListing | undefined);
     if (bytes === undefined || listing?.limits !== limitsKeyOf(submitter?.sources)) return undefined;
-    this.#touch(digest, new Uint8Array(bytes));
+    this.#recent.set(digest, new Uint8Array(bytes));
     return listing.files.every((file) => file.source === source) ? listing : undefined;
-  }
-
-  #touch(digest: string, bytes: Uint8Array): void {
-    if (!this.#recent.delete(digest)) this.#recentBytes += bytes.length;
-    this.#recent.set(digest, bytes);
-    for (const [oldest, { length }] of this.#recent) {
-      if (this.#recentBytes <= MAX_MEMORY_BYTES || oldest === digest) return;
-      this.#recent.delete(oldest);
-      this.#recentBytes -= length;
-    }
   }
 }

@@ -132,7 +132,11 @@ function searchTargets(outcome: Outcome): readonly Target[] {
 }
 
 function resourceTargets(outcome: Outcome): readonly Target[] {
-  const change = (name: string, field: Exclude<keyof Usage, "entries">, format: (value: number) => string): Target => {
+  const change = (
+    name: string,
+    field: Exclude<keyof Usage, "entries" | "memoryCaches">,
+    format: (value: number) => string,
+  ): Target => {
     const [middle = 0, last = 0] = [1, 2].map((index) =>
       median(thirdOf(outcome, index).map((sample) => sample[field])),
     );
@@ -170,6 +174,14 @@ function cpuText(usage: readonly Usage[]): string {
   return `${((100 * growth("cpuSeconds")) / (growth("atMs") / 1000)).toFixed(1)}% of a core`;
 }
 
+function memoryCacheFigures(usage: readonly Usage[]): readonly (readonly string[])[] {
+  const names = new Set(usage.flatMap(({ memoryCaches }) => Object.keys(memoryCaches)));
+  return [...names].sort().map((name) => {
+    const sizes = usage.map(({ memoryCaches }) => Math.round((memoryCaches[name] ?? 0) / 1000));
+    return [`cache ${name}: last, peak`, `${sizes.at(-1)} kB, ${Math.max(...sizes)} kB`];
+  });
+}
+
 export function reportOf(outcome: Outcome): string {
   const { plan, attempts, findings, tail, alerts, usage, lines, rotations } = outcome;
   const searches = attemptsOf(outcome, "search");
@@ -192,6 +204,7 @@ export function reportOf(outcome: Outcome): string {
     ["alert delay: p50, p99, max", secondsText(alerts.delaysMs)],
     [`peak memory of ${STEADY_NODE} with mapped files`, megabytes(usage.at(-1)?.peakBytes ?? Number.NaN)],
     [`CPU time of ${STEADY_NODE}`, cpuText(usage)],
+    ...memoryCacheFigures(usage),
     ["a fixed task: fastest, slowest five minutes", fixedTaskText(usage, outcome.startMs)],
     ["first third: cache size, limit", `${megabytes(firstPeak("cacheBytes"))}, ${megabytes(plan.cacheBytes)}`],
     [

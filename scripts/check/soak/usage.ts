@@ -22,6 +22,8 @@ export interface Usage {
   /** The same, by entry of the data directory. */
   readonly entries: Readonly<Record<string, number>>;
   readonly cacheBytes: number;
+  /** The estimated bytes of each in-memory cache. */
+  readonly memoryCaches: Readonly<Record<string, number>>;
   /** The used heap of the main thread, and the size of its young generation. */
   readonly heapBytes: number;
   readonly youngBytes: number;
@@ -79,6 +81,12 @@ export async function usageOf(
     diskBytes: Object.values(entries).reduce((sum, bytes) => sum + bytes, 0),
     entries,
     cacheBytes: metric('logmr_store_bytes{content="vertices"}'),
+    memoryCaches: Object.fromEntries(
+      metrics.flatMap((line) => {
+        const [, name, bytes] = /^logmr_cache_bytes\{cache="(.+)"\} (.+)/.exec(line) ?? [];
+        return name === undefined ? [] : [[name, Number(bytes)]];
+      }),
+    ),
     heapBytes: metric("nodejs_heap_size_used_bytes"),
     youngBytes: metric('nodejs_heap_space_size_total_bytes{space="new"}'),
     keptMs: metric('logmr_keep_oldest_age_seconds{source="web"}') * 1000,

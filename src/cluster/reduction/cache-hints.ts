@@ -7,7 +7,7 @@
  * before a scan would delay every first query.
  */
 
-import { BoundedMap } from "../../base/bounded-map.js";
+import { Cache, ENTRY_BYTES } from "../../base/cache.js";
 import type { JobId, NodeId, VertexKey } from "../../base/ids.js";
 import { decodeJson } from "../../base/json-bytes.js";
 import { isEvaluation } from "../../job/submitter.js";
@@ -46,7 +46,8 @@ interface Span {
   readonly key: VertexKey;
 }
 
-/** The oldest are dropped. An entry takes about 100 bytes. */
+const KEY_BYTES = 48;
+/** The least recently used are dropped. */
 const MAX_SPANS = 50_000;
 /** Per list of a message. A key takes 35 bytes of a frame. */
 const MAX_KEYS = 1000;
@@ -55,7 +56,11 @@ const MAX_KEYS = 1000;
 export const SPLIT = Symbol("split");
 
 export class CacheHints {
-  readonly #locations = new BoundedMap<VertexKey, NodeId | typeof SPLIT>(MAX_SPANS);
+  readonly #locations = new Cache<VertexKey, NodeId | typeof SPLIT>({
+    name: "cache-hints",
+    maxBytes: MAX_SPANS * (ENTRY_BYTES + KEY_BYTES),
+    bytesOf: () => KEY_BYTES,
+  });
   readonly #unsent: Record<HintList, VertexKey[]> = { scanned: [], split: [] };
 
   get hasUnsent(): boolean {

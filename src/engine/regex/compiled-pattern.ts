@@ -1,6 +1,6 @@
 /** A cache of compiled patterns, and the regular expression functions on JavaScript strings. */
 
-import { BoundedMap } from "../../base/bounded-map.js";
+import { Cache } from "../../base/cache.js";
 import { checkStringLength } from "../errors/scalar-error.js";
 import type { Captures } from "./assertions.js";
 import { GroupMatcher } from "./group-matcher.js";
@@ -15,8 +15,14 @@ export interface CompiledPattern {
   readonly matcher: GroupMatcher;
 }
 
-const MAX_CACHED = 64;
-const cache = new BoundedMap<string, CompiledPattern>(MAX_CACHED);
+/** An estimate for a typical automaton. */
+const PATTERN_BYTES = 32 * 1024;
+const MAX_BYTES = 64 * PATTERN_BYTES;
+const cache = new Cache<string, CompiledPattern>({
+  name: "patterns",
+  maxBytes: MAX_BYTES,
+  bytesOf: () => PATTERN_BYTES,
+});
 
 /** Throws a `PatternError`. */
 export function compilePattern(pattern: string): CompiledPattern {

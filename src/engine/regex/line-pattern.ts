@@ -3,7 +3,7 @@
  * line.
  */
 
-import { BoundedMap } from "../../base/bounded-map.js";
+import { Cache } from "../../base/cache.js";
 import { getOrCreate } from "../../base/get-or-create.js";
 import { GroupMatcher } from "./group-matcher.js";
 import { type NamedGroup, parseLinePattern } from "./parse-pattern.js";
@@ -18,8 +18,14 @@ export interface LinePattern {
   readonly program: PatternProgram;
 }
 
-const MAX_CACHED = 64;
-const cache = new BoundedMap<string, LinePattern>(MAX_CACHED);
+/** An estimate for a typical automaton. */
+const PATTERN_BYTES = 32 * 1024;
+const MAX_BYTES = 64 * PATTERN_BYTES;
+const cache = new Cache<string, LinePattern>({
+  name: "line-patterns",
+  maxBytes: MAX_BYTES,
+  bytesOf: () => PATTERN_BYTES,
+});
 
 /** Throws a {@link PatternError} if the pattern is invalid or has no DFA. Line parsing has no slower fallback. */
 export function compileLinePattern(pattern: string): LinePattern {

@@ -1,7 +1,7 @@
 /** Sends finished blocks to the builder thread, newest first. It never downloads a segment. */
 
 import { countBefore } from "../../base/binary-search.js";
-import { BoundedMap } from "../../base/bounded-map.js";
+import { Cache } from "../../base/cache.js";
 import { BLOCK_REACH_BYTES } from "../../engine/front/bytes.js";
 import type { Log } from "../../ports/log.js";
 import { ServiceThread } from "../../runtime/service-thread.js";
@@ -43,7 +43,11 @@ export class BuildSchedule {
   readonly #uploads: boolean;
   readonly #thread: ServiceThread<BuilderOperations>;
   /** The offsets of the blocks that need no building, by the ID of their stream. Evicted blocks remain here. */
-  readonly #done = new BoundedMap<string, Set<number>>(MAX_STREAMS);
+  readonly #done = new Cache<string, Set<number>>({
+    name: "built-columns",
+    maxBytes: 8 * 1024 * 1024,
+    bytesOf: (starts) => 200 + 24 * starts.size,
+  });
   #idleTimer: NodeJS.Timeout | undefined;
   #isStopped = false;
 

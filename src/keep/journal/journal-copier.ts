@@ -1,7 +1,7 @@
 /** Copies a systemd journal by its cursor, which is exact. A stream has the JSON lines of one unit and one UTC day. */
 
 import { basename } from "node:path";
-import { BoundedMap } from "../../base/bounded-map.js";
+import { Cache } from "../../base/cache.js";
 import { digestOf } from "../../base/digest.js";
 import { messageOf } from "../../base/message-of.js";
 import type { Gap } from "../../job/gaps.js";
@@ -24,7 +24,7 @@ import { textInMemory } from "../streams/stream-format.js";
 
 /** Each read starts journalctl. It also runs if no file has changed, because journald updates their times with a delay. */
 const READ_EVERY_MS = { changed: 1_000, unchanged: 5_000 };
-const MAX_SHAPES = 256;
+const MAX_FORMAT_BYTES = 256 * 1024;
 const GAP_MARGIN_MS = 1_000;
 
 /** One run of journalctl, with the journal's files before it. */
@@ -62,7 +62,11 @@ export class JournalCopier implements Copier {
   /** The files before the last complete read. */
   #files: JournalFiles | undefined;
   /** By the shape of a stream's first entries. Detection would be most of the cost of a transient unit. */
-  readonly #formats = new BoundedMap<string, StreamFormat | undefined>(MAX_SHAPES);
+  readonly #formats = new Cache<string, StreamFormat | undefined>({
+    name: "journal-formats",
+    maxBytes: MAX_FORMAT_BYTES,
+    bytesOf: (format, shape) => 200 + shape.length + (format?.format.length ?? 0),
+  });
   #hasRead = false;
   #problem: string | undefined;
   /** The IDs of one day's streams, by {@link keyOf}. */

@@ -1,7 +1,7 @@
 /** Decides which streams a query reads from segments, and under which names. It reads the others from their files. */
 
 import { countBefore } from "../../base/binary-search.js";
-import { BoundedMap } from "../../base/bounded-map.js";
+import { Cache } from "../../base/cache.js";
 import { compileGlob } from "../../base/glob.js";
 import type { Extent } from "../../job/extent.js";
 import { storedGlobOf } from "../../job/stored-view.js";
@@ -79,8 +79,8 @@ function matching(
 }
 
 /** By glob and rights. A rule repeats its query, and reading all packs takes a second. */
-const packMatches = new WeakMap<StreamPack, BoundedMap<string, boolean>>();
-const MAX_FILTERS = 32;
+const packMatches = new WeakMap<StreamPack, Cache<string, boolean>>();
+const MAX_FILTER_BYTES = 8 * 1024;
 
 /** Returns a test of whether {@link matching} may accept a stream of a pack. */
 function packFilter({ request, excludes, selects }: StreamFilter): (pack: StreamPack) => boolean {
@@ -92,9 +92,16 @@ function packFilter({ request, excludes, selects }: StreamFilter): (pack: Stream
     [stream.path, keptName(stream), `${keptName(stream)}-${stream.id.slice(0, 8)}`].some(matches) &&
     !excludes(stream.path);
   return (pack) => {
-    const known = packMatches.get(pack) ?? new BoundedMap<string, boolean>(MAX_FILTERS);
+    const known =
+      packMatches.get(pack) ??
+      new Cache<string, boolean>({
+        name: "pack-matches",
+        maxBytes: MAX_FILTER_BYTES,
+        bytesOf: (_, filter) => filter.length,
+      });
     const isMatch = known.get(key) ?? pack.read().some(({ stream }) => mayMatch(stream));
-    packMatches.set(pack, known.set(key, isMatch));
+    known.set(key, isMatch);
+    packMatches.set(pack, known);
     return isMatch;
   };
 }

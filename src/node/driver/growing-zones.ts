@@ -4,7 +4,7 @@
  * leaf, so they are held in memory.
  */
 
-import { BoundedMap } from "../../base/bounded-map.js";
+import { Cache } from "../../base/cache.js";
 import { digestOf } from "../../base/digest.js";
 import { formatWithin } from "../../job/format-segments.js";
 import { fileAt, isKeptGeneration, type Manifest } from "../../job/manifest.js";
@@ -16,7 +16,7 @@ import type { Zone } from "./zone-map-codec.js";
 const MIN_ZONE_BYTES = 256 * 1024;
 /** A new zone has at least this share of its range. */
 const MIN_ZONE_SHARE = 1 / 32;
-const MAX_RANGES = 2048;
+const MAX_BYTES = 4 * 1024 * 1024;
 
 type FileRange = ByteRange & { readonly fileIndex: number };
 
@@ -29,7 +29,11 @@ export interface GrowingRange {
 }
 
 export class GrowingZones {
-  readonly #zones = new BoundedMap<string, readonly Zone[]>(MAX_RANGES);
+  readonly #zones = new Cache<string, readonly Zone[]>({
+    name: "growing-zones",
+    maxBytes: MAX_BYTES,
+    bytesOf: (zones, key) => key.length + 400 * zones.length,
+  });
 
   /** `fields` are those that the scan reads. Returns undefined if the range cannot have zones. */
   find(manifest: Manifest, range: FileRange, fields: readonly string[]): GrowingRange | undefined {

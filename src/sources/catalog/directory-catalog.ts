@@ -165,8 +165,8 @@ export class DirectoryCatalog implements SourceCatalog {
           if (selection.detail !== "sizes" || file.encoding !== undefined) this.#remember(source, file);
         }
         for (const [identity, descriptor] of loan?.descriptors ?? []) this.#pinned.add(identity, descriptor, nowMs);
-        if (loan !== undefined) void call("release", loan.id);
-        done({ files, gaps });
+        if (loan === undefined) done({ files, gaps });
+        else void call("release", loan.id).then(() => done({ files, gaps }));
       },
     );
   }

@@ -1,6 +1,6 @@
 /** Describes the objects of a node's source, on the inspector thread. An object is sampled once per version. */
 
-import { BoundedMap } from "../../base/bounded-map.js";
+import { Cache } from "../../base/cache.js";
 import { digestOf } from "../../base/digest.js";
 import { FormatError } from "../../engine/front/formats.js";
 import { compilePermitted } from "../../job/source-rights.js";
@@ -38,16 +38,20 @@ export interface ObjectMemberRequest {
   readonly wallMs: number;
 }
 
-/** An entry takes about a kilobyte. */
-const MAX_CACHED_OBJECTS = 100_000;
+/** About 100,000 objects. */
+const MAX_CACHED_BYTES = 128 * 1024 * 1024;
 
 type NamedObject = ListedObject & { readonly path: string };
 type Descriptions = readonly FileDescription[];
 
 export class ObjectInspector {
   readonly #archives: OpenArchives;
-  /** Least recently used first. Concurrent requests share the downloads. */
-  readonly #cache = new BoundedMap<string, Promise<Descriptions>>(MAX_CACHED_OBJECTS);
+  /** Concurrent requests share the downloads. */
+  readonly #cache = new Cache<string, Promise<Descriptions>>({
+    name: "object-descriptions",
+    maxBytes: MAX_CACHED_BYTES,
+    bytesOf: (_, key) => 1024 + key.length,
+  });
 
   constructor(archives: OpenArchives) {
     this.#archives = archives;

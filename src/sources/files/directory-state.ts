@@ -2,7 +2,7 @@
 
 import { type Dirent, statfsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
-import { BoundedMap } from "../../base/bounded-map.js";
+import { Cache } from "../../base/cache.js";
 import { orElse } from "../../base/or-else.js";
 import type { ExactStats } from "../model/file-state.js";
 import { isBeingWritten } from "../model/quiet-time.js";
@@ -14,12 +14,17 @@ const LOCAL_TYPES: ReadonlySet<number> = new Set([
 ]);
 /** Linux takes file times from a clock that ticks at least 100 times per second. */
 const CLOCK_TICK_MS = 50;
-const MAX_DIRECTORIES = 8192;
+const ENTRY_BYTES = 120;
+const MAX_BYTES = 4 * 1024 * 1024;
 /** Reading a larger directory costs little compared with examining its files. */
 const MAX_CACHED_ENTRIES = 32;
 
-const localDevices = new BoundedMap<number, boolean>(256);
-const cache = new BoundedMap<string, { readonly state: string; readonly entries: readonly Dirent[] }>(MAX_DIRECTORIES);
+const localDevices = new Cache<number, boolean>({ name: "local-devices", maxBytes: 64 * 1024, bytesOf: () => 0 });
+const cache = new Cache<string, { readonly state: string; readonly entries: readonly Dirent[] }>({
+  name: "directory-entries",
+  maxBytes: MAX_BYTES,
+  bytesOf: ({ state, entries }, path) => state.length + path.length + ENTRY_BYTES * entries.length,
+});
 
 /** Whether only this kernel changes the file system, so that its times are never stale, and watchers get every event. */
 export function isLocalFileSystem(path: string): boolean {

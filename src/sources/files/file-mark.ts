@@ -24,9 +24,11 @@ export interface FileMark extends Pick<ExactStats, "size" | "mtimeMs"> {
 export const formatMark = ({ identity, size, mtimeMs, endCrc32, isArchive }: FileMark): string =>
   PREFIX + [identity, size, mtimeMs, endCrc32, isArchive].join(":");
 
+export const isMark = (generation: string | undefined): generation is string => generation?.startsWith(PREFIX) === true;
+
 /** Returns undefined for the file of a job. */
 export function markOf({ generation }: Pick<ManifestFile, "generation">): FileMark | undefined {
-  if (!generation?.startsWith(PREFIX)) return undefined;
+  if (!isMark(generation)) return undefined;
   const [identity = "", size, mtimeMs, endCrc32, isArchive] = generation.slice(PREFIX.length).split(":");
   return {
     identity,

@@ -3,7 +3,7 @@
  * searched once, and after an append only the new part is searched.
  */
 
-import { BoundedMap } from "../../base/bounded-map.js";
+import { Cache } from "../../base/cache.js";
 import { type DirectiveLine, directiveOf, formatFrom } from "../../engine/front/formats.js";
 import { HEAD_BYTES } from "../files/file-version.js";
 import { type ReadAt, readRange } from "../files/read-at.js";
@@ -23,10 +23,14 @@ interface Entry {
   readonly directives: readonly DirectiveLine[];
 }
 
-const MAX_FILES = 10_000;
+const MAX_BYTES = 40 * 1024 * 1024;
 
 export class DirectiveCache {
-  readonly #files = new BoundedMap<string, Entry>(MAX_FILES);
+  readonly #files = new Cache<string, Entry>({
+    name: "directives",
+    maxBytes: MAX_BYTES,
+    bytesOf: ({ head, directives }) => head.length + 200 * (1 + directives.length),
+  });
 
   /** Returns `format` with all of the file's directives applied. Throws what `read` throws. */
   formatOf(file: WholeLines, format: string): string {

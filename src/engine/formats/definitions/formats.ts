@@ -8,7 +8,7 @@
  */
 
 import { unreachable } from "../../../base/assert.js";
-import { BoundedMap } from "../../../base/bounded-map.js";
+import { Cache } from "../../../base/cache.js";
 import { nearestName } from "../../errors/nearest-name.js";
 import { RECORD_REACH_BYTES, wrappedReachOf } from "../lines/record-shapes.js";
 import { cleanText } from "../model/cleanup.js";
@@ -86,9 +86,13 @@ export const SAMPLED_FORMATS: readonly { readonly name: string; readonly descrip
 const byName: ReadonlyMap<string, Format> = new Map(
   [...FORMATS, TIMED_REQUESTS, TIMED_WITH_ZONE, RAILS_REQUEST, REQUEST_MESSAGES].map((format) => [format.name, format]),
 );
-const MAX_MADE = 256;
+const MAX_MADE_BYTES = 4 * 1024 * 1024;
 /** Cache of formats built from format strings, since every batch of ranges requests them again. */
-const made = new BoundedMap<string, Format>(MAX_MADE);
+const made = new Cache<string, Format>({
+  name: "formats",
+  maxBytes: MAX_MADE_BYTES,
+  bytesOf: (_, text) => 8_000 + 16 * text.length,
+});
 
 /**
  * Returns the format for a known name (case-insensitive), a template or a format string. Throws a {@link FormatError}.

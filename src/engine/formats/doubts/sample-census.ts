@@ -3,7 +3,7 @@
  * it, and how it starts. Detection and doubts depend on those parts through such counts, which cost far less to compute.
  */
 
-import { BoundedMap } from "../../../base/bounded-map.js";
+import { Cache } from "../../../base/cache.js";
 import { DAY_MS } from "../../../base/time-units.js";
 import { canonicalValue, RECORD_TIME } from "../canonical/canonical-fields.js";
 import { hasMessageCode } from "../canonical/message-codes.js";
@@ -22,7 +22,7 @@ import { excerptKindsOf } from "./excerpts.js";
 
 const [LEVEL, MESSAGE] = [canonicalValue("_level"), canonicalValue("_message")];
 const NAMES: ReadonlySet<string> = new Set([RECORD_TIME, LEVEL, MESSAGE]);
-const MAX_TEMPLATES = 16_384;
+const MAX_KIND_BYTES = 1536 * 1024;
 const FNV_PRIME = 0x01000193;
 const NEWLINE = 0x0a;
 const HEADER_BYTES = 120;
@@ -46,9 +46,13 @@ const shapeOf = (text: string, symbols: number): string =>
     .slice(0, symbols);
 
 /** By the hash of a format and a line's template. Parsing a line takes a hundred times as long as hashing it. */
-const knownKinds = new BoundedMap<number, string>(MAX_TEMPLATES);
+const knownKinds = new Cache<number, string>({ name: "line-kinds", maxBytes: MAX_KIND_BYTES, bytesOf: () => 8 });
 /** Lets equal kinds share one string. */
-const kindNames = new BoundedMap<string, string>(MAX_TEMPLATES);
+const kindNames = new Cache<string, string>({
+  name: "line-kinds",
+  maxBytes: MAX_KIND_BYTES,
+  bytesOf: (kind) => kind.length,
+});
 
 /** FNV-1a, except that all words with a digit are alike. */
 function templateHash(line: Uint8Array, seed: number): number {

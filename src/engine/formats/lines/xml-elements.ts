@@ -6,7 +6,7 @@
  * without one of those, any name and a level or a message. Within a block, tags are matched, so a record can have any name.
  */
 
-import { BoundedMap } from "../../../base/bounded-map.js";
+import { Cache } from "../../../base/cache.js";
 import { getOrCreate } from "../../../base/get-or-create.js";
 import type { ElementRule } from "../model/format.js";
 import { XmlSections } from "./xml-sections.js";
@@ -32,7 +32,7 @@ const LINE_END = /[ \t\r]*\n/y;
 const AFTER_ELEMENT = /(?:<\/[\w:.-]+|\/)>$/;
 /** A longer indentation or closing tag does not precede an anchor. */
 const MAX_LEAD_BYTES = 256;
-const MAX_NAMES = 64;
+const MAX_TAG_BYTES = 32 * 1024;
 
 const escaped = (name: string): string => name.replaceAll(".", String.raw`\.`);
 
@@ -63,7 +63,11 @@ export class XmlElements {
     new XmlSections("<![CDATA[", "]]>", ANCHOR_CONTEXT_BYTES),
     new XmlSections("<!--", "-->", ANCHOR_CONTEXT_BYTES),
   ];
-  readonly #tagsByName = new BoundedMap<string, RegExp>(MAX_NAMES);
+  readonly #tagsByName = new Cache<string, RegExp>({
+    name: "xml-tags",
+    maxBytes: MAX_TAG_BYTES,
+    bytesOf: (_, name) => 400 + name.length,
+  });
 
   constructor({ element, times, details }: ElementRule) {
     this.#element = element;

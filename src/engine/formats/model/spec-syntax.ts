@@ -1,7 +1,7 @@
 /** Parses and prints format strings. `printSpec(parseSpec(text)) === text` for every string that logmr writes. */
 
 import { unreachable } from "../../../base/assert.js";
-import { BoundedMap } from "../../../base/bounded-map.js";
+import { Cache } from "../../../base/cache.js";
 import { getOrCreate } from "../../../base/get-or-create.js";
 import { orElse } from "../../../base/or-else.js";
 import { formatOfSegments, segmentsOf } from "../../../job/format-segments.js";
@@ -27,9 +27,13 @@ const MAX_PREFIXES = MAX_WRAPPERS + 9;
 const PREFIX =
   /^(own:[a-z][a-z0-9_-]*(?:\?[^:]*)?|ansi|windows-1252|audit-pairs|single-quotes|cisco|(?:tz|embedded|pairs|prefix|or)\([^)]*\)|journald|journal-full|docker|cri|compose|kubectl|stern|timestamps|syslog-iso|syslog5424|syslog:\d{4}-\d\d|syslog(?!:\d)):/i;
 
-const MAX_PARSED = 256;
+const MAX_PARSED_BYTES = 2 * 1024 * 1024;
 /** Even thousands of files have few distinct format strings. */
-const parsed = new BoundedMap<string, FormatSpec>(MAX_PARSED);
+const parsed = new Cache<string, FormatSpec>({
+  name: "format-specs",
+  maxBytes: MAX_PARSED_BYTES,
+  bytesOf: (_, text) => 500 + 8 * text.length,
+});
 
 /** Never throws: from the first syntax error on, the text is an `invalid` base. Does not check that names are known. */
 export function parseSpec(text: string): FormatSpec {

@@ -3,7 +3,9 @@
  * jobs, are read from the node on each scrape.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
+import { addCacheSizes, type CacheSizes, cacheSizes } from "../../../base/cache.js";
 import { type DiskSpace, freeShareOf } from "../../../base/disk-space.js";
 import { isRetired, type MemberState, PROTOCOL_VERSION } from "../../../cluster/member.js";
 import { EXPIRY_WARNING_MS } from "../../../credentials/expiry.js";
@@ -55,6 +57,9 @@ const MEMBER_STATES: readonly MemberState[] = ["alive", "suspect", "dead", "left
 /** In seconds. Scanning a span takes tenths of a second, and merging a large root can take minutes. */
 const WORK_BUCKETS = [0.01, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300];
 
+/** A scrape reports the previous sizes of the caches if a thread is busy for longer. */
+const THREAD_REPLY_MS = 500;
+
 export class NodeMetrics {
   readonly #registry = new Registry();
   readonly #registers = [this.#registry];
@@ -64,6 +69,7 @@ export class NodeMetrics {
   #node: ObservedNode | undefined;
   #clocks: Pick<ClockSkew, "maxOffsetMs"> | undefined;
   #alerts: Pick<NodeAlerts, "states"> | undefined;
+  #threadCaches: () => Promise<CacheSizes> = async () => ({});
   #callers: Pick<Callers, "expirations"> | undefined;
 
   readonly lines = this.#counter("logmr_scanned_lines_total", "Lines read by this node.");
@@ -108,6 +114,7 @@ export class NodeMetrics {
     info.set({ version, protocol_version: PROTOCOL_VERSION, semantics_version: SEMANTICS_VERSION }, 1);
     this.#collectMembersAndJobs();
     this.#collectDisk();
+    this.#collectCaches();
     this.#initializeSeries();
   }
 
@@ -126,6 +133,11 @@ export class NodeMetrics {
     this.#alerts = alerts;
     this.#clocks = clocks;
     this.#node = node;
+  }
+
+  /** Starts reporting the caches of the main thread, and those that `ofThreads` returns. */
+  watchCaches(ofThreads: () => Promise<CacheSizes>): void {
+    this.#threadCaches = ofThreads;
   }
 
   /** Starts reporting expiring certificates. */
@@ -198,6 +210,25 @@ export class NodeMetrics {
         counter.reset();
         counter.inc(Math.round(node.scannedBytes()));
       }),
+    });
+  }
+
+  #collectCaches(): void {
+    let ofThreads: CacheSizes = {};
+    const refresh = async (): Promise<void> => {
+      ofThreads = await this.#threadCaches();
+    };
+    new Gauge({
+      name: "logmr_cache_bytes",
+      help: "Estimated memory of each in-memory cache.",
+      labelNames: ["cache"],
+      registers: this.#registers,
+      async collect() {
+        await Promise.race([refresh(), sleep(THREAD_REPLY_MS, undefined, { ref: false })]);
+        this.reset();
+        for (const [cache, bytes] of Object.entries(addCacheSizes([cacheSizes(), ofThreads])))
+          this.set({ cache }, bytes);
+      },
     });
   }
 

@@ -2,7 +2,7 @@
 
 import { collectEvidence, type Evidence } from "../../../analysis/rules/alert-evidence.js";
 import type { RunRuleQuery } from "../../../analysis/rules/rule-query.js";
-import { BoundedMap } from "../../../base/bounded-map.js";
+import { Cache } from "../../../base/cache.js";
 import { messageOf } from "../../../base/message-of.js";
 import type { AlertRule } from "../../../job/alert-rule.js";
 import type { AlertEvent } from "../../../job/alert-status.js";
@@ -13,14 +13,20 @@ import { Slots } from "./slots.js";
 const DEADLINE_MS = 5_000;
 /** When many alerts fire at once, their queries must leave room for the evaluation of rules. */
 const MAX_QUERIES = 4;
-const MAX_CACHED = 2_000;
+/** An estimate, because the size is not known until the query has ended. */
+const EVIDENCE_BYTES = 4_000;
+const MAX_BYTES = 8 * 1024 * 1024;
 
 export class EvidenceCache {
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #slots = new Slots(MAX_QUERIES);
   /** By episode ID, oldest first. */
-  readonly #cached = new BoundedMap<string, Promise<Evidence>>(MAX_CACHED);
+  readonly #cached = new Cache<string, Promise<Evidence>>({
+    name: "alert-evidence",
+    maxBytes: MAX_BYTES,
+    bytesOf: () => EVIDENCE_BYTES,
+  });
 
   constructor(clock: Clock, log: Log) {
     this.#clock = clock;

@@ -1,0 +1,56 @@
+/** The streams of the files that queries have listed. Their segments answer if a file changes before it is scanned. */
+
+import { Cache } from "../../base/cache.js";
+import type { ManifestFile } from "../../job/manifest.js";
+import { isMark } from "../../sources/files/file-mark.js";
+
+type Version = Pick<ManifestFile, "path" | "generation">;
+
+interface Entry {
+  readonly stream: string;
+  readonly usedMs: number;
+}
+
+/** A version that has not been described or opened for `keepMs` is forgotten. */
+const versionsFor = (
+  keepMs: number,
+  maxBytes: number,
+): { readonly keepMs: number; readonly entries: Cache<string, Entry> } => ({
+  keepMs,
+  entries: new Cache({ name: "stream-ids", maxBytes, bytesOf: (_, version) => 80 + version.length }),
+});
+
+const keyOf = (source: string, { path, generation }: Version): string => [source, path, generation].join("\0");
+
+export class StreamIds {
+  /** A generation survives only appends, so all its sizes have the same stream. */
+  readonly #generations = versionsFor(15 * 60_000, 16 * 1024 * 1024);
+  /** Each listing of a growing file has another mark, but its scan follows at once. */
+  readonly #marks = versionsFor(60_000, 8 * 1024 * 1024);
+
+  set(source: string, file: Version, stream: string | undefined): void {
+    const entries = this.#entriesFor(file);
+    if (stream === undefined) entries.delete(keyOf(source, file));
+    else entries.set(keyOf(source, file), { stream, usedMs: performance.now() });
+  }
+
+  /** Returns the stream of a file, and remembers it for longer. */
+  use(source: string, file: Version): string | undefined {
+    const stream = this.#entriesFor(file).get(keyOf(source, file))?.stream;
+    this.set(source, file, stream);
+    return stream;
+  }
+
+  expire(): void {
+    for (const { keepMs, entries } of [this.#generations, this.#marks]) {
+      for (const [version, { usedMs }] of entries) {
+        if (performance.now() - usedMs < keepMs) break;
+        entries.delete(version);
+      }
+    }
+  }
+
+  #entriesFor(file: Version): Cache<string, Entry> {
+    return (isMark(file.generation) ? this.#marks : this.#generations).entries;
+  }
+}
