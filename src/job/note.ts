@@ -68,6 +68,7 @@ export const NOTE_IMPORTANCE = {
   "suspect-condition": "warning",
   "array-as-text": "warning",
   "zone-reversed": "warning",
+  "fractional-division": "warning",
   "upgrade-pending": "warning",
   /** A note from a node of another version, with a code or text that this version does not know. */
   other: "warning",

@@ -103,11 +103,13 @@ function hiddenPodColumnNotes(state: NotedState, facts: QueryFacts, nameOf: Note
   });
 }
 
-/** Returns the notes on SQL that has another meaning in DuckDB. */
+/** Returns the notes on SQL that has another meaning in other databases. */
 function dialectNotes(state: NotedState, facts: QueryFacts, nameOf: NotedFiles["nameOf"]): readonly Note[] {
   const reversed =
     "timestamps are instants, so AT TIME ZONE 'UTC' reverses the next conversion; remove it to get local time.";
+  const fractional = `x / ${facts.classDivisor} keeps its fraction, so it does not put values in classes. For classes, write floor(x / ${facts.classDivisor}).`;
   return [
+    ...(facts.classDivisor === undefined ? [] : [noteOf("fractional-division", fractional)]),
     ...(facts.convertsFromUtc ? [noteOf("zone-reversed", reversed)] : []),
     ...[...new Set(facts.measuredAsText)].flatMap((column) =>
       listed(

@@ -476,12 +476,12 @@ WHERE is out of place; the order is SELECT, FROM, WHERE, GROUP BY, HAVING, ORDER
   SELECT status, count(*) GROUP BY status WHERE status > 400
                                           ^
 
--- date() in other databases is a date, not the day of the month.
-SELECT date(time), count(*) GROUP BY 1
+-- The modifiers of SQLite's date() are not supported.
+SELECT date('now', '-1 day')
 ----
-error unknown-function
-unknown function "date"; write date_trunc('day', time)
-  SELECT date(time), count(*) GROUP BY 1
+error not-supported
+date() takes only a timestamp; write current_date, or current_date - INTERVAL '1 day'
+  SELECT date('now', '-1 day')
          ^
 
 -- Circular aliases are invalid.

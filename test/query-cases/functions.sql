@@ -298,6 +298,12 @@ SELECT dayname(time) AS a, monthname(time) AS b, last_day(time) AS c, make_date(
 a | b | c | d | e | f
 Wednesday | January | 2024-01-31 | 2024-02-29 | 21 | 202053
 
+-- date() is a cast to DATE.
+SELECT date(time) AS a, date('2024-02-29 23:59:00') + 1 AS b, typeof(date(time)) AS c, date(NULL) AS d, date(time) = '2024-01-31' AS e LIMIT 1
+----
+a | b | c | d | e
+2024-01-31 | 2024-03-01 | DATE | NULL | true
+
 -- More numeric functions.
 SELECT sign(-2.5) AS a, gcd(12, 18) AS b, lcm(4, 6) AS c, factorial(20) AS d, log(2, 8) AS e, even(-2.1) AS f, cbrt(-8) AS g, isnan(0.0 / 0) AS h LIMIT 1
 ----

@@ -43,6 +43,12 @@ export const CURRENT_TIME_FUNCTIONS: readonly FunctionManual[] = [
     synonyms: ["today()"],
   },
   {
+    form: "date(time)",
+    description: "The date of a timestamp, the same as `CAST(time AS DATE)`.",
+    example: "date(TIMESTAMP '2024-03-04 08:58:30')",
+    value: "2024-03-04",
+  },
+  {
     form: "year(time)",
     description:
       "The year. The other date parts work the same way: `quarter month week day hour minute second dayofweek dayofyear isodow isoyear yearweek`.",

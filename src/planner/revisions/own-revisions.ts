@@ -6,6 +6,7 @@ import { WRITTEN_TIMES } from "../../engine/plan.js";
 import { VERSIONED_STEPS } from "../../job/manifest.js";
 import { RELEASE_REVISION, SETTLED_IN_JOBS } from "../../job/releases.js";
 import {
+  DATE_CALL,
   DROPPED_HOLDERS,
   FORMAT_PREFIX,
   FUNCTION_PREFIX,
@@ -55,6 +56,7 @@ export const VERSIONED_NAMES: ReadonlySet<string> = new Set([
   ...Object.keys(SETTLED_IN_JOBS),
   LIMITED_RIGHTS,
   SQL_SYNTAX,
+  DATE_CALL,
   STORED_VIEW_FEATURE,
   RELEASE_REVISION,
 ]);

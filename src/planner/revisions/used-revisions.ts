@@ -9,6 +9,7 @@ import { RELEASE_REVISION } from "../../job/releases.js";
 import type { JobRequest } from "../../job/request.js";
 import {
   computes,
+  DATE_CALL,
   DROPPED_HOLDERS,
   disagreements,
   FORMAT_PREFIX,
@@ -41,7 +42,7 @@ export function requestRevisions(
   const queries = [request.sql, ...(request.also ?? [])];
   const candidates = new Set([
     ...(queries.some((sql) => queryFactsOf(sql).isMisreadByOldNodes) ? [SQL_SYNTAX] : []),
-    ...queries.flatMap(calledNames).map((name) => FUNCTION_PREFIX + name),
+    ...queries.flatMap(calledNames).map((name) => (name === "date" ? DATE_CALL : FUNCTION_PREFIX + name)),
     ...[...texts].flatMap(formatWords).map((name) => FORMAT_PREFIX + name),
     // The formats in the summary of a long listing are not rewritten for the previous release.
     ...([...texts].some((text) => previousFormatString(text) !== text) ? [RELEASE_REVISION] : []),

@@ -61,6 +61,7 @@ const SPECIAL_FORMS: ReadonlyMap<string, (binder: Binder, node: CallNode, scope:
   ),
   ["any_element", bindAnyElement],
   ["array_length", bindArrayLength],
+  ["date", bindDate],
   ["list_value", bindListValue],
   ["unnest", bindUnnested],
   ["if", bindIf],
@@ -175,6 +176,19 @@ function bindPartFunction(binder: Binder, node: CallNode, part: string, scope: S
   const unit: SyntaxExpression = { kind: "string", value: part, start: node.start, end: node.start };
   const call = { ...node.call, name: "date_part", arguments: [unit, ...node.call.arguments] };
   return bindCall(binder, { ...node, call }, scope);
+}
+
+/** `date(x)` is `CAST(x AS DATE)`. SQLite's modifiers, as in `date('now', '-1 day')`, are not supported. */
+function bindDate(binder: Binder, node: CallNode, scope: Scope): Expression {
+  const [operand, modifier] = node.call.arguments;
+  if (modifier?.kind === "string" || (operand?.kind === "string" && operand.value.toLowerCase() === "now")) {
+    const problem = "date() takes only a timestamp; write current_date, or current_date - INTERVAL '1 day'";
+    throw binder.failure("not-supported", node.start, problem);
+  }
+  expectCount(binder, node, "date", 1, 1);
+  assert(operand !== undefined, "date() has one argument");
+  const { start, end } = node;
+  return binder.bind({ kind: "cast", operand, typeName: "date", typeStart: start, start, end }, scope);
 }
 
 function bindNow(binder: Binder, node: CallNode): Expression {

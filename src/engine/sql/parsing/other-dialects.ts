@@ -45,7 +45,7 @@ const REPLACEMENTS: ReadonlyMap<string, string> = new Map(
     "mad entropy kurtosis skewness": "stddev(column), or quantile(column, 0.5)",
     isnull: "column IS NULL, or coalesce(column, 0)",
     "to_char date_format format_datetime formatdatetime": "strftime(time, '%Y-%m-%d')",
-    "date todate tostartofday": "date_trunc('day', time)",
+    "todate tostartofday": "date_trunc('day', time)",
     "tostartofhour tohour": "date_trunc('hour', time)",
     "tostartofminute tominute": "date_trunc('minute', time)",
     "tostartofinterval date_bin": "time_bucket(INTERVAL '5 minutes', time)",
