@@ -11,7 +11,7 @@ import { windowSql } from "../series/time-windows.js";
 import { isoOf } from "../series/timeline.js";
 import type { Finding, FirstRecord, Story } from "../series/why-model.js";
 import type { Selection } from "./count-values.js";
-import { MIN_OTHERS, SATURATED } from "./rank-values.js";
+import { isDominantClient, MIN_OTHERS, SATURATED } from "./rank-values.js";
 
 /** Counts the records of each writer: before the window and in it, and by whether they match. */
 export const writersSql = ({ condition, window, baselineMs }: Selection, services: Services): string =>
@@ -33,6 +33,10 @@ export const writerCountsOf = (rows: ResultTable["rows"], services: Services) =>
 export const countOf = (writers: readonly WriterCount[], test: (writer: WriterCount) => boolean): number =>
   sum(writers.filter(test).map(({ count }) => count));
 
+/** A proxy or a regular caller has most of the baseline too. */
+const isUnusualClient = ({ field, share, baselineShare }: Finding): boolean =>
+  isDominantClient(field, share) && baselineShare < 0.5;
+
 interface Observations {
   readonly chain: Chain;
   readonly change: FirstRecord | null;
@@ -51,7 +55,9 @@ export function storyOf(
   const isOfAll = (service: string): boolean =>
     services.isRoleOfAll(service) ||
     (hasMany && countOf(others, (one) => one.service === service) > SATURATED * countOf(others, () => true));
-  const isVague = chain.steps.length === 1 && chain.steps.every(({ service }) => isOfAll(service));
+  // If one client causes the matches, the service that logs them is only its target.
+  const isFromClient = hasMany && findings.slice(0, 1).some(isUnusualClient);
+  const isVague = chain.steps.length === 1 && chain.steps.every(({ service }) => isFromClient || isOfAll(service));
   const hasSeveral = !isVague && writers.some(({ service }) => service !== writers[0]?.service);
   const { steps, evidence } = hasSeveral ? withChange(chain, change, services) : { ...chain, evidence: null };
   const origins = steps.slice(0, evidence === null ? 0 : 1).map((origin): Finding => {

@@ -24,6 +24,7 @@ const PREFERRED_WEIGHT = 1.1;
 /** If nearly all matches come from one client, it says more than the user or the path that it asked for. */
 const CLIENT_WEIGHT = 1.5;
 const CLIENT = /^(?:_client|rhost|(?:client|remote|source|src)[._]?(?:addr(?:ess)?|ip|host))$/i;
+export const isDominantClient = (field: string, share: number): boolean => CLIENT.test(field) && share >= SATURATED;
 /** A value that only failures have usually describes the failure, unless it names a release or an exception. */
 const INFORMATIVE = /version|release|build|commit|revision|image|^exception$/i;
 /** The number of a process or a connection explains little. */
@@ -127,7 +128,7 @@ function compare(counts: ValueCounts, comparison: Comparison): RankedValue | und
   const isMajor =
     !isSymptom && !isHabitual && !PROCESS.test(field) && !(field === "file" && /err(?:ors?)?$/.test(counts.value));
   const usualWeight = (isNew && field !== "file") || field === "node" ? PREFERRED_WEIGHT : 1;
-  const weight = !isMajor ? MINOR_WEIGHT : CLIENT.test(field) && share >= SATURATED ? CLIENT_WEIGHT : usualWeight;
+  const weight = !isMajor ? MINOR_WEIGHT : isDominantClient(field, share) ? CLIENT_WEIGHT : usualWeight;
   // Of a method and a path that select the same records, the path says more.
   const tieBreak = /method$/i.test(field) ? 0.999 : 1;
   const score =

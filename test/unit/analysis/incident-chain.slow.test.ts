@@ -268,3 +268,18 @@ test("The field of the origin is not also listed as not different", async () => 
   expect(findings[0]).toMatchObject({ field: "service", value: "store" });
   expect(notDifferent).not.toContain("service");
 });
+
+test.each([
+  ["one new client", (): string => "203.0.113.9", { field: "rhost", value: "203.0.113.9" }],
+  ["many clients", (at: number): string => `192.0.2.${at % 20}`, { field: "app", value: "sshd" }],
+])("The first finding of failed logins from %s is what sets them apart", async (_name, clientAt, first) => {
+  const line = (at: number, text: string): Line => ["auth.log", `${timeOf(at)} web-1 ${text}`];
+  const failure = (at: number, client: string): Line =>
+    line(at, `sshd[${at}]: authentication failure; uid=0 rhost=${client}`);
+  const logs = logsOf(1800, (at) => [
+    line(at, "CRON[7]: session opened for user root"),
+    at % 100 === 0 && at < 1500 && failure(at, `192.0.2.${at / 100}`),
+    at >= 1500 && failure(at, clientAt(at)),
+  ]);
+  expect((await why(logs)).findings[0]).toMatchObject(first);
+});
