@@ -88,7 +88,7 @@ export function keeperProblems(node: string, keeper: KeeperHealth, freeDisk: num
       problemOf("segment-damaged", place, [
         `A segment of "${source}" on ${node} is damaged.`,
         "Queries over its time range fail.",
-        `Restore or delete ${damagedSegment}, and restart the node.`,
+        `Restore ${damagedSegment} and restart the node. Without a backup, delete it instead; its lines are then reported as missing until they expire.`,
       ]),
     );
   if (missingFromMs !== undefined && missingToMs !== undefined)
@@ -96,7 +96,7 @@ export function keeperProblems(node: string, keeper: KeeperHealth, freeDisk: num
       problemOf("segment-missing", place, [
         `A segment of "${source}" on ${node} is missing.`,
         `It was deleted before it expired, so lines from ${listedTime(missingFromMs)} to ${listedTime(missingToMs)} may be lost.`,
-        "Restore it and restart the node, and keep cleanup jobs and lifecycle rules away from the segments.",
+        "If you deleted it on purpose, this warning ends when those lines expire. Otherwise, restore it, restart the node, and keep cleanup jobs and lifecycle rules away from the segments.",
       ]),
     );
   return problems;
