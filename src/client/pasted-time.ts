@@ -21,7 +21,7 @@ const partsOf = (text: string): Readonly<Record<string, string | undefined>> | u
 /** Whether the text is such a timestamp, and does not name its zone. */
 export function isPastedWithoutZone(text: string): boolean {
   const parts = partsOf(text);
-  return parts !== undefined && parts.offset === undefined;
+  return parts !== undefined && parts.offset === undefined && pastedTime(text, Date.now()) !== undefined;
 }
 
 /** February 29 recurs within this many years. */

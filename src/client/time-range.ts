@@ -80,12 +80,15 @@ function recentTime(
 }
 
 /** Returns a note if a time such as `21:32` may be read in another zone than that of the user's clock or log. */
-export function noteOnRecentTimes({ since, until, tz, logTz }: TimeFlags): readonly string[] {
+export function noteOnRecentTimes({ since, until, tz, logTz, nowMs = Date.now() }: TimeFlags): readonly string[] {
   const pasted = [since, until].find((text) => text !== undefined && isPastedWithoutZone(text));
-  if (pasted !== undefined && logTz === undefined && tz !== "log")
-    return [
-      `"${pasted}" is read ${tz === undefined ? "as UTC" : `in the zone ${tz}`}. If the log has another zone, pass it with --log-tz.`,
-    ];
+  if (pasted !== undefined && logTz === undefined && tz !== "log") {
+    const zone = tz === undefined ? "as UTC" : `in the zone ${tz}`;
+    // The year of --until depends on --since.
+    const timeMs = pasted === since || since === undefined ? pastedTime(pasted, nowMs) : undefined;
+    const year = timeMs === undefined || /\d{4}/.test(pasted) ? "" : `, in ${new Date(timeMs).getUTCFullYear()}`;
+    return [`"${pasted}" is read ${zone}${year}. If the log has another zone, pass it with --log-tz.`];
+  }
   const time = [since, until].find((text) => text !== undefined && RECENT.test(text) && !/:.*[Z+-]/i.test(text));
   if (time === undefined || tz !== undefined || (logTz === undefined && new Date().getTimezoneOffset() === 0))
     return [];
@@ -116,6 +119,7 @@ export function parseTime(text: string, nowMs: number, flag: string, zone?: Time
   // In Grafana and Kibana, `now-1M` is a month, which has no fixed length.
   if (span !== undefined && span >= 0n && !/:|^[nN]\w\w *[-+].*\dM\b/.test(text))
     return nowMs + (/^now *\+/i.test(text) ? 1 : -1) * Number(span / 1000n);
-  const advice = "write 2024-01-31T12:00:00Z, 21:32, yesterday, epoch seconds, or an age such as 1h or 2d";
+  const advice =
+    "write 2024-01-31T12:00:00Z, 21:32, yesterday, 'Mar 27 13:06', epoch seconds, or an age such as 1h or 2d";
   throw new CommandError(EXIT.usage, `${flag} ${JSON.stringify(text)} is not a valid time; ${advice}`);
 }

@@ -1,5 +1,6 @@
 /** `logmr search`: prints the matching records of local files or a cluster's sources, merged by time. */
 
+import { existsSync, statSync } from "node:fs";
 import { extname } from "node:path";
 import { type Command, Option } from "commander";
 import { safeJson, safeLines } from "../../base/safe-text.js";
@@ -25,7 +26,7 @@ import {
 } from "../options/query-options.js";
 import { wholeNumber } from "../options/value-parsers.js";
 import { checkNotRead } from "../output/output-file.js";
-import { notesJson, noteWarnings } from "../output/result-notes.js";
+import { notesJson, noteWarnings, printNotes } from "../output/result-notes.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
 import { terminalColumns } from "../output/terminal-columns.js";
 import { checkFileOutput, fileLine } from "../search/file-lines.js";
@@ -109,6 +110,7 @@ async function runSearch(first: string | undefined, others: readonly string[], f
   if (texts.length === 0) {
     throw new CommandError(EXIT.usage, "no search text; write logmr search TEXT INPUT, or '' to match every record");
   }
+  printNotes(swallowedTextNotes(first, flags), flags);
   const inputs = await inputsOrPipe(named, flags);
   if (flags.follow === true) return await followSearch(texts, inputs, flags);
   const search = searchOf(texts, flags);
@@ -135,6 +137,14 @@ async function runSearch(first: string | undefined, others: readonly string[], f
     ? searchInto(pager ?? STANDARD_OUTPUT).finally(() => pager?.close())
     : writingToFile(flags.o, searchInto));
   await output.finish(summary, inputs, monotonicMs() - startedMs);
+}
+
+/** In grep, `-o` and `-n` take no value. Here they take the search text, whose place then goes to the first file. */
+function swallowedTextNotes(first: string | undefined, { e, o, lines }: Flags): readonly string[] {
+  const flag = o !== undefined ? "-o takes the name of an output file" : lines !== undefined ? "-n takes a count" : "";
+  if (flag === "" || e !== undefined || first === undefined) return [];
+  const isFile = /[./]/.test(first) && existsSync(first) && statSync(first).isFile();
+  return isFile ? [`${flag}, so the search text is "${first}", although it names a file`] : [];
 }
 
 async function followSearch(

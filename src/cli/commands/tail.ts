@@ -89,7 +89,7 @@ export async function follow(texts: readonly string[], inputs: readonly string[]
   if (flags.until !== undefined) throw new CommandError(EXIT.usage, "a tail has no end; use logmr search with --until");
   if (flags.invertMatch === true && texts.length === 0)
     throw new CommandError(EXIT.usage, "-v needs the text to exclude, as in logmr tail -v healthz app.log");
-  const search = searchOf(texts, flags);
+  const search = searchOf(texts, flags, true);
   const listsFiles = flags.filesWithMatches === true;
   if (listsFiles) checkFileOutput(flags.output);
   const { context = 0, beforeContext: before = context, afterContext: after = context } = listsFiles ? {} : flags;

@@ -95,7 +95,7 @@ export const addTimeOptions = (command: Command, defaultZone: string): Command =
     .optionsGroup(GROUP.input)
     .option(
       "--since <time>",
-      "read only rows at or after this time: ISO 8601, 21:32, yesterday, epoch seconds, or an age such as 1h",
+      "read only rows at or after this time: ISO 8601, 21:32, yesterday, Mar 27 13:06, epoch seconds, or an age such as 1h",
     )
     .option("--until <time>", "read only rows before this time")
     .option(

@@ -5,7 +5,10 @@ const HINTS: readonly (readonly [flags: string, hint: string])[] = [
   ["-r -R --recursive", "omit it, because directories are always searched recursively"],
   ["-H --with-filename", "write --fields file,raw --output raw"],
   ["--no-filename", "omit it, because a pipe gets only the original lines"],
-  ["--line-number", "records have byte offsets instead of line numbers; write --fields offset,raw --output raw"],
+  [
+    "--line-number",
+    "write --fields offset,raw --output raw, because records have byte offsets instead of line numbers",
+  ],
   ["-b --byte-offset --boot", 'for offsets, write --fields offset,raw; for this boot, --since "$(uptime -s)"'],
   ["-m --max-count", "write -n COUNT for the newest matches, or pipe to head for the oldest"],
   ["-P -G --perl-regexp --basic-regexp", "write -E, whose syntax is RE2"],
@@ -32,10 +35,33 @@ const HINTS: readonly (readonly [flags: string, hint: string])[] = [
 export const foreignFlagHint = (flag: string): string | undefined =>
   HINTS.find(([flags]) => flags.split(" ").includes(flag.replace(/=.*/s, "")))?.[1];
 
+/** Short flags as users of grep combine them, such as `-ci`, `-iA3` or `-m1`. */
+const COMBINED_FLAGS =
+  /^-(?!(?:nil|cli|win|wifi)$)(?!.*([a-zA-Z]).*\1)[ciflvwrnEFHPR]{1,4}(?:[mnABC]\d*)?$|^-(?:i?o[EP]|i?[EP]o|m\d+)$/;
+
+/** The long names of the flags that mean something else in logmr. */
+const IN_GREP: Readonly<Record<string, string>> = { "-n": "--line-number", "-o": "--only-matching" };
+
+/** Returns the advice for a negated term that looks like several flags, or undefined for any other. */
+export function combinedFlagsHint(word: string): string | undefined {
+  if (!COMBINED_FLAGS.test(word)) return undefined;
+  const flags = (word.slice(1).match(/\D\d*/g) ?? []).map((flag) => `-${flag}`);
+  const hintOf = (flag: string): string | undefined => foreignFlagHint(IN_GREP[flag] ?? flag.replace(/\d+$/, ""));
+  const own = flags.filter((flag) => hintOf(flag) === undefined);
+  // The advice for -o is a whole command, which replaces the other flags.
+  const foreign = flags.includes("-o") ? ["-o"] : flags.filter((flag) => !own.includes(flag));
+  const advice = [
+    ...(own.length === 0 || flags.includes("-o") ? [] : [`for flags, write ${own.join(" ")}`]),
+    ...foreign.map((flag) => `for grep's ${flag}, ${hintOf(flag)}`),
+  ];
+  const reason = flags.length > 1 ? ", because flags do not combine" : "";
+  return `${word} excludes the word "${word.slice(1)}"${reason}; ${advice.join("; ")}`;
+}
+
 /** Returns the advice if `-n` or `-o` is used as in grep, where they take no value. */
 export function misusedFlagHint(wordAfter: (flag: string) => string): string | undefined {
   if (/^-?[^\d-]/.test(wordAfter("-n")))
-    return `-n takes the number of matches to print; ${foreignFlagHint("--line-number")}`;
+    return `-n takes the number of matches to print; for their positions, ${foreignFlagHint("--line-number")}`;
   if (/^-[A-Za-z]$/.test(wordAfter("-o")))
     return `-o takes the name of an output file; for only the matching text, ${foreignFlagHint("--only-matching")}`;
   return undefined;

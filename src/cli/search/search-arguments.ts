@@ -5,7 +5,14 @@ import { Command, Option, type ParseOptionsResult } from "commander";
 import { splitGlob } from "../../base/glob.js";
 import { shellWord } from "../../base/shell-word.js";
 import { MAX_LIMIT } from "../../client/search/search-request.js";
-import { type GrepFlags, parseSearch, phraseTerm, type Search, searchTextOf } from "../../engine/front/search.js";
+import {
+  type GrepFlags,
+  parseSearch,
+  phraseTerm,
+  regexReadingOf,
+  type Search,
+  searchTextOf,
+} from "../../engine/front/search.js";
 import { platform } from "../../runtime/platform.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
 import { displayName, isS3Url, isUrl } from "../../sources/model/object-url.js";
@@ -15,7 +22,7 @@ import { addInputOptions, type QueryFlags, verboseOption } from "../options/quer
 import { RepeatableOption } from "../options/repeatable-option.js";
 import { outputOf, wholeNumber } from "../options/value-parsers.js";
 import { printNotes } from "../output/result-notes.js";
-import { foreignFlagHint, misusedFlagHint } from "./foreign-flags.js";
+import { combinedFlagsHint, foreignFlagHint, misusedFlagHint } from "./foreign-flags.js";
 import { RECORD_OUTPUTS, type RecordOutput } from "./record-printer.js";
 
 export interface SearchFlags extends Omit<QueryFlags, "output">, GrepFlags {
@@ -30,10 +37,6 @@ export interface SearchFlags extends Omit<QueryFlags, "output">, GrepFlags {
 /** A negated term such as `-healthz`, as opposed to an option such as `-n5`. */
 export const NEGATED_TERM = /^-(?![nABC]\d+$)[^\s\d-]./;
 
-/** Short flags as users of grep combine them, such as `-ci` or `-iA3`. */
-const COMBINED_FLAGS =
-  /^-(?!(?:nil|cli|win|wifi)$)(?!.*([a-zA-Z]).*\1)[ciflvwrnEFH]{1,3}(?:[nABC]\d*)?$|^-(?:o[EP]|[EP]o)$/;
-
 /** A command whose search text may start with a hyphen. Otherwise `-error` would be read as `-e rror`. */
 export class SearchCommand extends Command {
   override parseOptions(args: string[]): ParseOptionsResult {
@@ -42,13 +45,8 @@ export class SearchCommand extends Command {
     const end = args.includes("--") ? args.indexOf("--") : args.length;
     const isTerm = (word: string, index: number): boolean =>
       index < end && NEGATED_TERM.test(word) && !takesValue(args[index - 1]);
-    for (const word of args.filter((one, index) => isTerm(one, index) && COMBINED_FLAGS.test(one))) {
-      const flags = word.slice(1).replace(/\D\d*/g, " -$&");
-      printNotes(
-        [`${word} excludes the word "${word.slice(1)}", because flags do not combine; for flags, write${flags}`],
-        { quiet: args.includes("--quiet") },
-      );
-    }
+    const hints = args.filter(isTerm).flatMap((word) => combinedFlagsHint(word) ?? []);
+    printNotes(hints, { quiet: args.includes("--quiet") });
     const misuse = misusedFlagHint((flag) => {
       const at = args.findIndex((word, index) => word === flag && index < end && !takesValue(args[index - 1]));
       return (at >= 0 && takesValue(flag) && args[at + 1]) || "";
@@ -79,12 +77,32 @@ export const ignoreCaseOption = (): Option =>
 /** Spaces around a text matter to grep. A space before a hyphen only keeps a negated term from being read as a flag. */
 const PADDED_WORDS = /^(?=\s[^-]|.*\s$)\s*\w[\w\s.=/-]*$/;
 
+/** Returns the advice for a text that grep reads differently. */
+export function grepNotes(text: string, { invertMatch, wordRegexp }: GrepFlags, follows: boolean): readonly string[] {
+  if (PADDED_WORDS.test(text))
+    return [`spaces only separate terms; to match them, write the phrase ${shellWord(phraseTerm(text))}`];
+  // Any other search gets its advice once it has found nothing.
+  if (!invertMatch && !wordRegexp && !follows) return [];
+  const search = parseSearch(text);
+  const reading = regexReadingOf(search);
+  if (reading !== undefined && (invertMatch || wordRegexp || reading.isClear || reading.word.includes("|")))
+    return [`${reading.word} is searched for as text; for a regular expression, write -E ${shellWord(reading.source)}`];
+  const isPhrase = search.terms.length > 1 && search.terms.every(({ node }) => node.kind === "word");
+  return invertMatch && isPhrase
+    ? ["-v omits the records that have all of these words, in any order; for the exact phrase, add -F"]
+    : [];
+}
+
 /** Parses the search of a command line from its alternatives. Throws a QueryError that points at a mistake. */
-export function searchOf(texts: readonly string[], flags: GrepFlags & Pick<SearchFlags, "quiet">): Search {
-  const padded = flags.fixedStrings || flags.extendedRegexp ? undefined : texts.find((text) => PADDED_WORDS.test(text));
-  if (padded !== undefined)
-    printNotes([`spaces only separate terms; to match them, write the phrase ${shellWord(phraseTerm(padded))}`], flags);
-  return parseSearch(searchTextOf(texts, flags));
+export function searchOf(
+  texts: readonly string[],
+  flags: GrepFlags & Pick<SearchFlags, "quiet">,
+  follows = false,
+): Search {
+  const search = parseSearch(searchTextOf(texts, flags));
+  if (!flags.fixedStrings && !flags.extendedRegexp)
+    printNotes(texts.flatMap((text) => grepNotes(text, flags, follows)).slice(0, 1), flags);
+  return search;
 }
 
 /** Returns the search whose terms are highlighted. That of `-w` would include the characters around a word. */

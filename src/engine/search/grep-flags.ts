@@ -75,7 +75,7 @@ export function searchTextOf(alternatives: readonly string[], flags: GrepFlags):
   const termOf = flags.fixedStrings === true ? phraseTerm : flags.extendedRegexp === true ? regexTerm : undefined;
   const searches =
     termOf === undefined
-      ? alternatives.map((text) => text.trimStart())
+      ? alternatives.map((text) => text.replace(/^\s+(?=-)/, ""))
       : alternatives.flatMap((text) => text.split("\n")).map(termOf);
   // They need no parentheses, because OR binds the least tightly.
   let text = searches.join(" OR ");

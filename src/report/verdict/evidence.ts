@@ -54,7 +54,7 @@ export function missingEvidence(all: Evidence): readonly MissingEvidence[] {
       (part.present[evidence] ?? part.records) < part.records * MIN_SHARE;
     const isOptional = evidence === "level" && all.areLevelsOptional === true;
     const remedy = isOptional
-      ? 'This format records none, so errors are recognized only by words such as "failed".'
+      ? 'The format has no field for it, so errors are recognized only by words such as "failed".'
       : `If the log has one, name its key in a --formats file, or capture it as (?<${evidence}>…) with --format 're:…'.`;
     const lacking = byFile.filter(lacks);
     if (lacking.length > 0 && lacking.length < byFile.length) {

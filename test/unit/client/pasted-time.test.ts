@@ -34,6 +34,8 @@ test.each(["Mar 32", "Foo 2 10:00", "Feb 30 10:00", "Mar 2 25:00"])("%s is refus
 
 test("A note names the zone, unless the timestamp or --log-tz does", () => {
   expect(noteOnRecentTimes({ since: "Mar 2 10:00" })).toEqual([expect.stringContaining("is read as UTC")]);
+  expect(noteOnRecentTimes({ since: "Mar 2", nowMs: Date.UTC(2026, 1, 1) })[0]).toContain("as UTC, in 2025.");
+  expect(noteOnRecentTimes({ since: "Feb 30" })).toEqual([]);
   expect(noteOnRecentTimes({ since: "Mar 2 10:00", logTz: "local" })).toEqual([]);
   expect(noteOnRecentTimes({ since: "02/Mar/2026:10:00:00 +0100" })).toEqual([]);
 });

@@ -89,6 +89,10 @@ test.each([
   ["paid.*lock", ["paid.*lock was searched for as text; for a regular expression, write /paid.*lock/"]],
   ["a/b \\| c", ["\\| was searched for as text; for a regular expression, write /a\\/b | c/"]],
   ["com.shop.*", []],
+  ["pai.*", ["pai.* was searched for as text; for a regular expression, write /pai.*/"]],
+  ["[Pp]aid", ["[Pp]aid was searched for as text; for a regular expression, write /[Pp]aid/"]],
+  ["[Nn]othing", []],
+  [" \\(x\\|y\\)(", [expect.stringContaining("write / (x|y)\\(/")]],
 ])("a count of %s has the advice of a search", async (text, advice) => {
   const root = temporaryDirectory("notes");
   onTestFinished(() => removeDirectory(root));

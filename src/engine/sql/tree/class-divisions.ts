@@ -4,7 +4,8 @@ import type { SyntaxExpression, SyntaxNode, SyntaxSelect } from "../parsing/synt
 import { keyItemsOf } from "./result-roles.js";
 import { groupKeysOf, type SyntaxPart } from "./walk.js";
 
-const isInteger = (node: SyntaxExpression): node is SyntaxNode<"number"> => node.kind === "number" && /^\d+$/.test(node.text);
+const isInteger = (node: SyntaxExpression): node is SyntaxNode<"number"> =>
+  node.kind === "number" && /^\d+$/.test(node.text);
 
 /** Returns the divisor in `x / 100`, and in labels and bounds made from it, such as `x / 100 || 'xx'` and `x / 100 * 100`. */
 function divisorsIn(node: SyntaxExpression): readonly string[] {
