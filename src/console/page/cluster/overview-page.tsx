@@ -127,9 +127,9 @@ function Nodes({ problems }: Pick<Diagnosis, "problems">): JSX.Element {
         ))}
       </Grid>
       {usage.size > 0 && shown.some(({ id, state }) => state === "alive" && !usage.has(id)) && (
-        <p class="muted">
-          The console cannot connect to the nodes without figures. With local access, it reaches only its own node; run{" "}
-          <code>logmr login</code> to see the others.
+        <p class="page-empty">
+          Figures are blank for the nodes that the console cannot connect to. With local access, it reaches only its own
+          node; run <code>logmr login</code> to see the others.
         </p>
       )}
       {shown.length < members.length && (
@@ -217,7 +217,7 @@ function Holdings({ files = [] }: Files): JSX.Element {
   const cell = (source: string, { name: node, sources, state }: ListedMember): JSX.Element | undefined => {
     const offer = sources.find(({ name }) => name === source);
     if (offer === undefined) return undefined;
-    if (state !== "alive") return <span class="holding missing">missing</span>;
+    if (state !== "alive") return <span class="holding missing">down</span>;
     const held = heldBy(files, node).filter((file) => file.source === `${source}:`);
     const size = files.length === 0 ? "–" : bytes(totalBytes(held));
     return <span class={offer.shared ? "holding shared" : "holding"}>{offer.shared ? `${size}, shared` : size}</span>;

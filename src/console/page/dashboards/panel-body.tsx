@@ -52,7 +52,7 @@ export function PanelChart({ chart, ...props }: ChartProps<Chart>): JSX.Element 
 function OverTime({ chart, context, event, title }: ChartProps<TimeChart>): JSX.Element {
   const hiding = useHiding();
   const { rest, unit } = chart;
-  const { absentNodes } = event.coverage;
+  const { absentNodes, keptUntil } = event.coverage;
   const isByNode = event.shape.labels.some(({ field }) => field === "_node");
   return (
     <>
@@ -72,7 +72,7 @@ function OverTime({ chart, context, event, title }: ChartProps<TimeChart>): JSX.
         )}
         {isByNode && absentNodes.length > 0 && (
           <span class="bad">
-            {visible(listed(absentNodes))} {absentNodes.length === 1 ? "is" : "are"} missing
+            {visible(listed(absentNodes))} {absentNodes.length === 1 ? "is" : "are"} {keptUntil ? "down" : "missing"}
           </span>
         )}
       </KeysRow>

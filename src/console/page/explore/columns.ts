@@ -60,6 +60,8 @@ export function columnsOf(
     const [distinct, length] = [new Set(values).size, Math.max(...values.map((value) => value.length))];
     const [isNumeric, isDuration] = [values.every((value) => NUMBER.test(value)), durations.includes(name)];
     const isInMessage = 2 * own.filter(({ value, line }) => line.message.includes(value)).length > own.length;
+    // A syslog host is often the node, which has a column of its own.
+    const isNode = own.filter(({ value, line }) => value === line.node).length >= NEARLY_ALL * own.length;
     const isVaried =
       Math.max(...[...groupBy(values, (value) => value).values()].map(({ length }) => length)) <
       NEARLY_ALL * own.length;
@@ -72,7 +74,7 @@ export function columnsOf(
       width: Math.min(maxWidth, Math.max(labelOf(name).length + 2, length + Number(isDuration))),
       isNumeric,
       longest: isDuration && isNumeric ? Math.max(...values.map(Number)) : undefined,
-      isTelling: isDuration || STATUS.test(name) || (isLabel && !isInMessage),
+      isTelling: isDuration || STATUS.test(name) || (isLabel && !isInMessage && !isNode),
       values: new Map(own.map(({ line, value }) => [line, isNumeric ? String(Number(value)) : value])),
     };
   });
@@ -110,6 +112,35 @@ export function suggestedColumns(
   const place = ({ name, isNumeric }: Column): number =>
     name === FILE ? 0 : name === duration?.name ? 3 : isNumeric ? 2 : 1;
   return chosen.sort((left, right) => place(left) - place(right)).map(({ name }) => name);
+}
+
+/** Returns the message of a line. That of a request ends with its status, unless the status has a column. */
+export function messageIn(line: Line, columns: readonly Column[] | undefined): string {
+  const { message, details, hasKeys } = line;
+  const suffix = ` ${valueIn(line, "status")}`;
+  const isRepeated = hasKeys === false && details !== "" && columns?.some(({ name }) => name === "status") === true;
+  return isRepeated && message.endsWith(suffix) ? message.slice(0, -suffix.length) : message;
+}
+
+/** A quoted text, a pair such as `rt=0.25`, or a word. */
+const DETAIL = /"(?:[^"\\]|\\.)*"|\S+/g;
+
+/** Returns the details of a line without the values that have a column. */
+export function detailsOf(line: Line, columns: readonly Column[] | undefined): string {
+  const { details, fields, hasKeys } = line;
+  if (columns === undefined || fields === undefined) return details;
+  if (hasKeys)
+    return fields
+      .flatMap(([name, value]) => (columns.some((one) => one.name === name) ? [] : `${name}=${value}`))
+      .join(" ");
+  // A bare number is the size of a response, which equals another column only by chance.
+  const isShown = (detail: string): boolean =>
+    columns.some(({ name, isNumeric }) => {
+      const value = valueIn(line, name);
+      if (value === undefined) return false;
+      return isNumeric ? Number(detail.split("=")[1]) === Number(value) : detail.replace(/^"|"$/g, "") === value;
+    });
+  return (details.match(DETAIL) ?? []).filter((detail) => !isShown(detail)).join(" ");
 }
 
 /** Describes a chosen field that none of the first lines has. */

@@ -9,7 +9,7 @@ import { status } from "../status.js";
 import { stampOf } from "../times.js";
 import { copy } from "../toast.js";
 import { useAnswer } from "../use-stream.js";
-import { type Column, FILE, valueIn } from "./columns.js";
+import { type Column, detailsOf, FILE, messageIn, valueIn } from "./columns.js";
 import { FilterButtons, Level, Marked } from "./parts.js";
 import { go, narrowed, openAround, openTrace, view } from "./view.js";
 
@@ -101,21 +101,13 @@ function Origin({ line, style }: { readonly line: Line; readonly style: RowStyle
   );
 }
 
-/** Omits the fields that have a column. */
-function detailsOf({ details, fields, hasKeys }: Line, columns: RowStyle["columns"]): string {
-  if (columns === undefined || fields === undefined || !hasKeys) return details;
-  return fields
-    .flatMap(([name, value]) => (columns.some((one) => one.name === name) ? [] : `${name}=${value}`))
-    .join(" ");
-}
-
 export function LineRow({ line, isOpen, tabIndex, onClick, ...style }: RowProps): JSX.Element {
-  const { level, message, folded, raw, marks } = line;
+  const { level, folded, raw, marks } = line;
   const text = view.value.isRaw ? (
     <Marked text={raw} marks={marks} />
   ) : (
     <>
-      <Marked text={message} marks={marks} />{" "}
+      <Marked text={messageIn(line, style.columns)} marks={marks} />{" "}
       <span class="muted">
         <Marked text={detailsOf(line, style.columns)} marks={marks} />
       </span>
