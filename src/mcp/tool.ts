@@ -69,7 +69,7 @@ function fitAnswer(answer: Answer): object {
 function describeCoverage({ status, notes, leftOut }: Answer): object {
   const shorten = shortenTo(MAX_NOTE_LENGTH);
   const { shown } = noteLines(notes, "unlimited");
-  const missing = missingText(status);
+  const missing = missingText(status, undefined, notes);
   return {
     complete: missing === undefined,
     missing: missing && shorten(missing),

@@ -46,6 +46,8 @@ export class ReportCoverage {
   }
 
   get missing(): readonly MissingEvidence[] {
-    return this.#result === undefined ? [] : missingInput(missingText(this.#result.status), this.#result.notes);
+    if (this.#result === undefined) return [];
+    const { status, notes } = this.#result;
+    return missingInput(missingText(status, undefined, notes), notes);
   }
 }

@@ -71,6 +71,7 @@ export function tailCommand(): Command {
   addSearchOptions(command, "a screenful on a terminal, else all", ["csv"])
     .addOption(fieldsOption())
     .optionsGroup("Search options:")
+    .option("-f, --follow", "do nothing, because tail always follows")
     .option("--all", "print every new line on a terminal, however fast the logs grow")
     .option("-A, --after-context <count>", "print this many records of the same file after each match", count)
     .option("-B, --before-context <count>", "print this many records before each match", count)

@@ -28,12 +28,13 @@ const HINTS: readonly (readonly [flags: string, hint: string])[] = [
   ["-k --dmesg", "add the term _TRANSPORT:kernel to the search"],
   ["-S", "write --since"],
   ["-U", "write --until"],
+  ["-NUMBER", "write -n COUNT for the newest matches, or -C COUNT for context"],
   ["--reverse", "pipe the output to tac"],
 ];
 
 /** Returns the advice for a flag such as `--include=*.log`, or undefined if it is not a common one. */
 export const foreignFlagHint = (flag: string): string | undefined =>
-  HINTS.find(([flags]) => flags.split(" ").includes(flag.replace(/=.*/s, "")))?.[1];
+  HINTS.find(([flags]) => flags.split(" ").includes(flag.replace(/=.*/s, "").replace(/^-\d+f?$/, "-NUMBER")))?.[1];
 
 /** Short flags as users of grep combine them, such as `-ci`, `-iA3` or `-m1`. */
 const COMBINED_FLAGS =
@@ -46,7 +47,7 @@ const IN_GREP: Readonly<Record<string, string>> = { "-n": "--line-number", "-o":
 export function combinedFlagsHint(word: string): string | undefined {
   if (!COMBINED_FLAGS.test(word)) return undefined;
   const flags = (word.slice(1).match(/\D\d*/g) ?? []).map((flag) => `-${flag}`);
-  const hintOf = (flag: string): string | undefined => foreignFlagHint(IN_GREP[flag] ?? flag.replace(/\d+$/, ""));
+  const hintOf = (flag: string): string | undefined => foreignFlagHint(IN_GREP[flag] ?? flag.slice(0, 2));
   const own = flags.filter((flag) => hintOf(flag) === undefined);
   // The advice for -o is a whole command, which replaces the other flags.
   const foreign = flags.includes("-o") ? ["-o"] : flags.filter((flag) => !own.includes(flag));

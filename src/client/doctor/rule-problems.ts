@@ -16,7 +16,7 @@ function evaluationProblem(listed: ListedRule, nowMs: number): Problem | undefin
     return problemOf("rule-unknown", {}, [
       `The rule "${name}" cannot be evaluated.`,
       sentenceOf(reason ?? "its logs are incomplete"),
-      "Restore the logs that it reads, or correct it and run logmr alerts apply.",
+      'If a node is down, start it or set "allow-missing". Otherwise, restore the logs that the rule reads, or correct it. Apply a changed rule with logmr alerts apply.',
     ]);
   if (!isOverdue && (elapsedMs ?? 0) <= rule.everyMs) return undefined;
   const delay = isOverdue

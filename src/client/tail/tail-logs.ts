@@ -5,7 +5,7 @@ import { nameList } from "../../base/name-list.js";
 import { isKeptPath } from "../../base/rotated-names.js";
 import { microsOf } from "../../base/unix-time.js";
 import { FormatError, resolveFormat } from "../../engine/front/formats.js";
-import { checkSearch, fileKeyOf, type LogRecord } from "../../engine/front/search.js";
+import { checkSearch, fieldTerm, fileKeyOf, type LogRecord, parseSearch, withTerm } from "../../engine/front/search.js";
 import type { FeedBatch, FilePosition, FollowResponse } from "../../generated/logmr/v1/tail.js";
 import type { NoteCode } from "../../job/note.js";
 import { isJournalName, JOURNAL, parseJournalName } from "../../sources/journal/journal-name.js";
@@ -152,7 +152,12 @@ export class Tail {
       return this.#events.onRecords(records.filter(isEarlier), false);
     };
     const live = positions.length === 0 ? [] : await this.#inputsWithFiles(positions);
-    const request = { ...this.#request, readsJournal: journals.length > 0 };
+    // A gap reports the missing nodes. Their kept lines are not shown, and so must not count toward the limit.
+    const search = this.#states.nodes.missing.reduce(
+      (narrowed, node) => parseSearch(withTerm(narrowed, `-${fieldTerm("_node", node, true)}`)),
+      this.#request.search,
+    );
+    const request = { ...this.#request, search, readsJournal: journals.length > 0 };
     let problem: string | undefined;
     try {
       const inputs = [...live, ...(await this.#inputsWithKeptLogs(live))];

@@ -116,7 +116,7 @@ export const queryEventsRoute = eventRoute({
     await runQuery({ ...body, sql, since, until }, { ...options, observer }, ({ table, status, notes, leftOut }) => {
       const caveats = {
         unparsed: leftOut?.unparsed ?? 0,
-        missing: missingText(status, logList),
+        missing: missingText(status, logList, notes),
         notes: noteTexts(notes),
       };
       return emit({

@@ -41,7 +41,7 @@ export const reportRoute = eventRoute({
     const emitCaveats = ({ status, notes }: QueryResult): void =>
       void emit({
         type: "caveats",
-        missing: missingText(status, logList),
+        missing: missingText(status, logList, notes),
         notes: noteTexts(notes),
         noteLines: noteLines(notes),
       });
