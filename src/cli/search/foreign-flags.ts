@@ -28,13 +28,12 @@ const HINTS: readonly (readonly [flags: string, hint: string])[] = [
   ["-k --dmesg", "add the term _TRANSPORT:kernel to the search"],
   ["-S", "write --since"],
   ["-U", "write --until"],
-  ["-NUMBER", "write -n COUNT for the newest matches, or -C COUNT for context"],
   ["--reverse", "pipe the output to tac"],
 ];
 
 /** Returns the advice for a flag such as `--include=*.log`, or undefined if it is not a common one. */
 export const foreignFlagHint = (flag: string): string | undefined =>
-  HINTS.find(([flags]) => flags.split(" ").includes(flag.replace(/=.*/s, "").replace(/^-\d+f?$/, "-NUMBER")))?.[1];
+  HINTS.find(([flags]) => flags.split(" ").includes(flag.replace(/=.*/s, "")))?.[1];
 
 /** Short flags as users of grep combine them, such as `-ci`, `-iA3` or `-m1`. */
 const COMBINED_FLAGS =

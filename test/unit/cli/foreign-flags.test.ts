@@ -14,7 +14,6 @@ test.each([
   ["-r error logs", /always searched recursively/],
   ["-n error app.log", /byte offsets instead of line numbers/],
   ["-n -B2 error app.log", /byte offsets instead of line numbers/],
-  ["-100 app.log", /write -n COUNT/],
   ["-o -E error app.log", /regexp_extract/],
 ])("%s gets a hint", (line, hint) => {
   expect(() => parse(line)).toThrow(hint);

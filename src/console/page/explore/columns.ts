@@ -3,7 +3,6 @@
 import { groupBy } from "../../../base/group-by.js";
 import { parsePodPath } from "../../../job/pods.js";
 import type { Line } from "../../explore/model.js";
-import { ROUTE_FIELD } from "./incident-text.js";
 
 /** The file, or the pod that it belongs to. */
 export const FILE = "_file";
@@ -21,6 +20,7 @@ const MAX_SUGGESTED_LENGTH = 28;
 /** A value that this share of the lines have tells nothing, and two fields that agree this often are the same. */
 const NEARLY_ALL = 0.95;
 const NUMBER = /^-?\d+(?:\.\d+)?$/;
+export const ROUTE_FIELD = /(?:^|[._])(?:route|path|url|uri|endpoint|operation)$/i;
 const STATUS = /status(?:_?code)?$/i;
 
 export interface Column {

@@ -7,10 +7,10 @@ import type { Interval } from "../../explore/model.js";
 import { numberOf } from "../format.js";
 import { status } from "../status.js";
 import { timeIn } from "../times.js";
+import { ROUTE_FIELD } from "./columns.js";
 
 /** A value describes an incident if this share of its records have it. */
 const MIN_SHARE = 0.5;
-export const ROUTE_FIELD = /(?:^|[._])(?:route|path|url|uri|endpoint|operation)$/i;
 
 export interface IncidentText {
   readonly tone: "error" | "warn";
