@@ -4,7 +4,7 @@
  */
 
 import { platform } from "../runtime/platform.js";
-import { returnMemoryWhenIdle } from "../runtime/return-memory.js";
+import { returnGarbage } from "../runtime/return-memory.js";
 import "../transport/libp2p/with-resolvers.js";
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -192,7 +192,7 @@ async function main(): Promise<void> {
   // Loaded lazily so that configuration errors are reported quickly, and so that a bundle loads the polyfill before the
   // libraries that need it.
   const { startNode } = await import("../node/start-node.js");
-  returnMemoryWhenIdle();
+  returnGarbage();
   const node = await startNode(config, listeners, log, fail);
   const { id, listen, grpc, http, name } = node.self;
   stopOnSignals(node, log);

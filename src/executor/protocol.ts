@@ -33,10 +33,17 @@ export interface ThreadStart {
   readonly memory: ThreadMemory;
   /** Where the thread records its current chunk. Absent if no crash records are kept. */
   readonly notes?: NoteSlot;
-  /** Lowers the thread's priority once it works on a large job, so that the process's event loop stays responsive. */
-  readonly yields?: boolean;
+  /** Set for a node's thread, which returns its memory between tasks. */
+  readonly isLongLived?: boolean;
   /** Where to send replies. Defaults to the parent port. */
   readonly replies?: MessagePort;
+}
+
+/** Sent with a request. */
+export interface TaskPriority {
+  readonly isSmall?: boolean;
+  /** Lowers the thread's priority for good, so that the process's event loop stays responsive during a large job. */
+  readonly yields?: boolean;
 }
 
 export type ThreadRequest =

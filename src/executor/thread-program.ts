@@ -27,7 +27,7 @@ export const THREAD_PROGRAM: ThreadProgram = {
 
 /** Starts a long-lived worker thread for a node. The caller attaches the listeners. */
 export function startThread(program: ThreadProgram, start: ThreadStart): Worker {
-  return begin(newThread(program, THREAD_OPTIONS), { ...start, yields: true });
+  return begin(newThread(program, THREAD_OPTIONS), { ...start, isLongLived: true });
 }
 
 /** Starts a helper thread for one local scan, reusing the prestarted thread if there is one. */

@@ -5,14 +5,14 @@
 
 import type { Worker } from "node:worker_threads";
 import { compileKernels } from "../engine/front/bytes.js";
-import type { Urgency } from "../job/urgency.js";
+import { SMALL_JOB_BYTES, type Urgency } from "../job/urgency.js";
 import type { Cancel } from "../ports/clock.js";
 import { IdleTimeout } from "../runtime/idle-timeout.js";
 import { removeFile } from "../runtime/replace-file.js";
-import { isBrief } from "./is-brief.js";
+import { inputBytesOf, isBrief } from "./is-brief.js";
 import type { AttemptNotes } from "./isolation/attempt-notes.js";
 import { ThreadDied } from "./isolation/thread-died.js";
-import type { ThreadMemory, ThreadReply, ThreadRequest, ThreadStart, ThreadState } from "./protocol.js";
+import type { TaskPriority, ThreadMemory, ThreadReply, ThreadRequest, ThreadStart, ThreadState } from "./protocol.js";
 import { startThread, type ThreadProgram } from "./thread-program.js";
 
 export interface ThreadTask {
@@ -43,6 +43,8 @@ interface Thread {
   /** Monotonic time. */
   largeTaskEndedAtMs: number;
   usedBytes: number;
+  /** The input of its latest scans, back to the last small one or the last pause. */
+  largeBytes: number;
   /** Ends the thread if it stays idle. */
   recycleTimer?: NodeJS.Timeout;
 }
@@ -52,12 +54,12 @@ export const SPARE_THREADS = 1;
 /** A spare thread spills groups beyond this size. */
 const SPARE_BYTES = 32 * 1024 * 1024;
 
-/** WebAssembly memory never shrinks, so a thread that has used more than this for a bulk task ends soon afterward. */
+/** A thread that has used more than this for a bulk task ends soon afterward. After other tasks, it replaces its memory. */
 const RECYCLE_BYTES = 32 * 1024 * 1024;
 /** Long enough that the tasks of one job, or a quick series of jobs, reuse the memory. */
 const RECYCLE_IDLE_MS = 3000;
-/** The buffers of a scan count as used memory, but a small or brief task touches few of their pages. */
-const SMALL_RECYCLE_BYTES = 128 * 1024 * 1024;
+/** A thread gets a low priority after scanning this much. */
+const YIELD_BYTES = { bulk: SMALL_JOB_BYTES, interactive: 8 * SMALL_JOB_BYTES };
 /** How long small tasks wait for each other before another thread starts. */
 const SMALL_WAIT_MS = 3000;
 
@@ -140,7 +142,7 @@ export class ThreadSet {
       thread.task = task;
       thread.steps = 0;
       thread.advancedAtMs = performance.now();
-      thread.worker.postMessage(task.request);
+      thread.worker.postMessage({ ...task.request, ...priorityOf(thread, task) });
     }
     this.#setWatch();
   }
@@ -176,6 +178,7 @@ export class ThreadSet {
       isLarge: false,
       largeTaskEndedAtMs: performance.now(),
       usedBytes: 0,
+      largeBytes: 0,
     };
     let cause: unknown;
     worker.on("message", (reply: ThreadReply & ThreadState) => {
@@ -212,11 +215,16 @@ export class ThreadSet {
     const hasGrown = usedBytes > thread.usedBytes;
     thread.usedBytes = usedBytes;
     const isSmall = urgency === "small" || isBrief(request);
-    thread.isLarge ||= hasLowPriority || (hasGrown && usedBytes > (isSmall ? SMALL_RECYCLE_BYTES : RECYCLE_BYTES));
+    thread.isLarge ||= hasLowPriority || (!isSmall && urgency === "bulk" && hasGrown && usedBytes > RECYCLE_BYTES);
     if (!isSmall) thread.largeTaskEndedAtMs = performance.now();
     const isNeedlesslySlow = hasLowPriority && performance.now() - thread.largeTaskEndedAtMs > RECYCLE_IDLE_MS;
+    // Only one thread waits for more work.
+    const afterPause = (): void => {
+      if (thread.isLarge || this.#threads.slice(0, slot).some((other) => other !== undefined)) recycle();
+      else thread.recycleTimer = setTimeout(recycle, idleMs - RECYCLE_IDLE_MS).unref();
+    };
     if (isNeedlesslySlow || usedBytes > this.#memory.bytes + RECYCLE_BYTES) recycle();
-    else thread.recycleTimer = setTimeout(recycle, thread.isLarge ? RECYCLE_IDLE_MS : idleMs).unref();
+    else thread.recycleTimer = setTimeout(afterPause, RECYCLE_IDLE_MS).unref();
   }
 
   #replace(slot: number, thread: Thread, error: ThreadDied): void {
@@ -254,6 +262,18 @@ export class ThreadSet {
     thread.hasHung = true;
     void thread.worker.terminate();
   }
+}
+
+/**
+ * On a busy machine, a low priority makes each small task wait far longer than it runs. It cannot be raised again, so only a series
+ * of large scans lowers it.
+ */
+function priorityOf(thread: Thread, { request, urgency }: ThreadTask): TaskPriority {
+  if (request.kind !== "scan") return { isSmall: urgency === "small" };
+  if (performance.now() - thread.largeTaskEndedAtMs > RECYCLE_IDLE_MS) thread.largeBytes = 0;
+  const isSmall = urgency === "small" || isBrief(request);
+  thread.largeBytes = isSmall ? 0 : thread.largeBytes + inputBytesOf(request);
+  return isSmall ? { isSmall } : { yields: thread.largeBytes > YIELD_BYTES[urgency] };
 }
 
 /** The stages and the result of a large finish use `ThreadMemory.outputBytes`, which all threads share. */

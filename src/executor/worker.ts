@@ -9,11 +9,11 @@ import { type Accumulator, runFinishTask, sealFirstRows } from "../engine/front/
 import { coversResult, type PendingPartial, sealShortlisted } from "../engine/front/partials.js";
 import type { MapPlan } from "../engine/plan.js";
 import { NO_COUNTERS } from "../job/result.js";
-import { SMALL_JOB_BYTES } from "../job/urgency.js";
 import { RESULT_TOO_LARGE, type ZoneStats } from "../ports/executor.js";
 import type { PartialDraft } from "../ports/stored-partial.js";
 import { monotonicMs } from "../runtime/clock.js";
 import { resultMemoryBytes } from "../runtime/memory-size.js";
+import { collectGarbage, returnGarbage } from "../runtime/return-memory.js";
 import { SpillFile } from "../runtime/spill-file.js";
 import { lowerThreadPriority } from "../runtime/thread-priority.js";
 import { isZstdLoaded, loadZstd } from "../sources/kept/zstd-codec.js";
@@ -21,11 +21,11 @@ import { type HeadTask, helpReadHeads } from "../sources/sampling/file-heads.js"
 import { ChunkLedger } from "./chunk-ledger.js";
 import { bytesOf } from "./chunks.js";
 import { encodeResults } from "./encode-results.js";
-import { inputBytesOf, isBrief } from "./is-brief.js";
 import { NoteWriter } from "./isolation/attempt-notes.js";
 import { pieceOf } from "./isolation/piece.js";
 import {
   isOperatingError,
+  type TaskPriority,
   type ThreadReply,
   type ThreadRequest,
   type ThreadStart,
@@ -42,13 +42,18 @@ const MIB = 1024 * 1024;
 /** Minimum interval between progress messages. Each wakes the event loop, which reports to peers only twice per second. */
 const PROGRESS_MS = 200;
 
+/** The buffers of a search take about two thirds of this. */
+const SHRINK_BYTES = 48 * MIB;
+/** A large memory is replaced after a pause in the tasks, or else after a time. That costs about 50 ms. */
+const SHRINK_MS = { idle: 500, busy: 10_000 };
+
 type RequestOf<Kind extends ThreadRequest["kind"]> = Extract<ThreadRequest, { readonly kind: Kind }>;
 
 class RequestHandler {
   readonly #start: ThreadStart;
   readonly #replies: MessagePort;
   readonly #space: SpillFile;
-  readonly #accumulators: ThreadAccumulator;
+  #accumulators: ThreadAccumulator;
   readonly #notes: NoteWriter | undefined;
   readonly #outputBytes: number;
   /** Memory of later stages, which stays allocated until a garbage collection that may never come. */
@@ -58,16 +63,34 @@ class RequestHandler {
   #hasLowPriority = false;
 
   constructor(start: ThreadStart, replies: MessagePort) {
-    const { kernels, memory, notes } = start;
+    const { memory, notes } = start;
     this.#start = start;
     this.#replies = replies;
     this.#space = new SpillFile(memory.directory, memory.wayOut);
-    this.#accumulators = new ThreadAccumulator(Kernels.instantiate(kernels), {
-      bytes: memory.bytes,
-      space: this.#space,
-    });
+    this.#accumulators = this.#newAccumulators();
     this.#notes = notes === undefined ? undefined : new NoteWriter(notes);
     this.#outputBytes = memory.outputBytes ?? Number.POSITIVE_INFINITY;
+  }
+
+  #newAccumulators(): ThreadAccumulator {
+    const { kernels, memory } = this.#start;
+    return new ThreadAccumulator(Kernels.instantiate(kernels), { bytes: memory.bytes, space: this.#space });
+  }
+
+  get #usedBytes(): number {
+    return this.#accumulators.memoryBytes + this.#stageBytes + this.#resultBytes;
+  }
+
+  /** Whether the thread holds more than ordinary searches need. */
+  get isLarge(): boolean {
+    return this.#usedBytes > SHRINK_BYTES;
+  }
+
+  /** WebAssembly memory cannot shrink, so the kernels get a new one. Only a collection frees the old one. */
+  shrink(): void {
+    this.#accumulators = this.#newAccumulators();
+    [this.#stageBytes, this.#resultBytes] = [0, 0];
+    collectGarbage();
   }
 
   lowerPriority(): void {
@@ -229,7 +252,7 @@ class RequestHandler {
 
   /** The buffer of `transferred` is moved instead of copied. */
   #reply(message: ThreadReply, transferred?: Uint8Array): void {
-    const usedBytes = this.#accumulators.memoryBytes + this.#stageBytes + this.#resultBytes;
+    const usedBytes = this.#usedBytes;
     // The pool may replace this thread as soon as it has the reply.
     if (message.kind !== "progress" && usedBytes > this.#start.memory.bytes) closeCodeProcess();
     const buffer = transferred?.buffer;
@@ -253,19 +276,24 @@ export function serveThread(port: MessagePort): void {
     }
     port.off("message", begin);
     const handler = new RequestHandler(message, message.replies ?? port);
-    // The input of the latest scans, back to the last brief one.
-    let largeBytes = 0;
-    port.on("message", async (request: ThreadRequest) => {
-      // On a busy machine, a low priority makes each brief task wait far longer than it runs.
-      // It cannot be raised again, so an occasional larger task must not lower it.
-      if (request.kind === "scan") largeBytes = isBrief(request) ? 0 : largeBytes + inputBytesOf(request);
-      if (message.yields === true && largeBytes > SMALL_JOB_BYTES) handler.lowerPriority();
+    let shrinkTimer: NodeJS.Timeout | undefined;
+    /** When a task last began with a small memory. */
+    let smallAtMs = monotonicMs();
+    if (message.isLongLived === true) returnGarbage();
+    port.on("message", async (request: ThreadRequest & TaskPriority) => {
+      clearTimeout(shrinkTimer);
+      if (!handler.isLarge) smallAtMs = monotonicMs();
+      if (request.yields === true) handler.lowerPriority();
       const readsSegments =
         request.kind === "scan" && request.chunks.some(({ locator }) => locator.frames !== undefined);
       // The pool sends no other request until this one is answered.
       if (readsSegments && !isZstdLoaded()) await loadZstd();
       handler.handle(request);
       if (request.kind === "finish-task") port.close();
+      if (message.isLongLived !== true || !handler.isLarge) return;
+      // The tasks of a large job reuse the memory.
+      if (request.isSmall && monotonicMs() - smallAtMs > SHRINK_MS.busy) handler.shrink();
+      else shrinkTimer = setTimeout(() => handler.shrink(), SHRINK_MS.idle).unref();
     });
   });
 }

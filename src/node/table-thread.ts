@@ -7,7 +7,7 @@ import { workerData } from "node:worker_threads";
 import { lazy } from "../base/lazy.js";
 import type { KeeperOperations } from "../keep/kept-sources.js";
 import type { KeepingOperations } from "../keep/thread-protocol.js";
-import { returnMemoryWhenIdle } from "../runtime/return-memory.js";
+import { returnGarbage } from "../runtime/return-memory.js";
 import { serveCalls } from "../runtime/service-thread.js";
 import type { TableStart } from "../sources/catalog/table-thread.js";
 import { tableOperations } from "../sources/table/table-operations.js";
@@ -33,5 +33,5 @@ const feeds: FeedOperations = {
   addPods: async (entries) => (await loadFeeds()).addPods(entries),
 };
 
-returnMemoryWhenIdle();
+returnGarbage();
 serveCalls({ ...tableOperations((workerData as TableStart).dataDir), ...keeping, ...feeds });

@@ -1,6 +1,7 @@
 /**
  * Returns a long-lived thread's garbage to the system. V8 collects when a thread allocates, so the buffers of a large job would
- * otherwise stay for as long as the node is quiet. See docs/internals/decisions/0051-documented-node-apis-only.md.
+ * otherwise stay for as long as the node is quiet, and it lets the heap of a busy thread grow to several times its live data.
+ * See docs/internals/decisions/0051-documented-node-apis-only.md.
  */
 
 import { performance } from "node:perf_hooks";
@@ -11,6 +12,8 @@ const CHECK_MS = 5_000;
 const MIN_GARBAGE_BYTES = 16 * 2 ** 20;
 /** A thread is idle if its event loop was busy for less than this share of the last interval. */
 const IDLE_UTILIZATION = 0.05;
+/** A busy thread spends at most this share of its time on such collections. */
+const BUSY_SHARE = 0.004;
 /** Data that survives a collection may become garbage later. The pause between such attempts doubles. */
 const RETRY_MS = { min: 60_000, max: 3_600_000 };
 
@@ -20,19 +23,22 @@ export class CollectionPolicy {
   #lastBytes: number;
   #collectedAtMs = 0;
   #retryMs = RETRY_MS.min;
+  #costMs = 0;
 
   constructor(bytes: number) {
     this.#lowestBytes = bytes;
     this.#lastBytes = bytes;
   }
 
-  isDue(bytes: number, nowMs: number): boolean {
+  isDue(bytes: number, nowMs: number, isBusy = false): boolean {
+    if (isBusy && nowMs - this.#collectedAtMs < this.#costMs / BUSY_SHARE) return false;
     if (bytes > this.#lastBytes + Math.max(MIN_GARBAGE_BYTES, this.#lastBytes / 5)) return true;
     return bytes > this.#lowestBytes + 4 * MIN_GARBAGE_BYTES && nowMs - this.#collectedAtMs >= this.#retryMs;
   }
 
-  /** `bytes` have survived a collection. */
-  noteCollection(bytes: number, nowMs: number): void {
+  /** `bytes` have survived a collection that took `costMs`. */
+  noteCollection(bytes: number, nowMs: number, costMs = 0): void {
+    this.#costMs = costMs;
     const hasGrown = bytes > this.#lastBytes + MIN_GARBAGE_BYTES;
     this.#retryMs = hasGrown ? RETRY_MS.min : Math.min(RETRY_MS.max, 2 * this.#retryMs);
     this.#lowestBytes = Math.min(this.#lowestBytes, bytes);
@@ -45,8 +51,9 @@ function usedBytes(): number {
   return heapBytes + bufferBytes;
 }
 
-/** Uses a session within the thread, which opens no port. */
-function collectGarbage(done: () => void): void {
+/** Collects the calling thread's garbage, unless Node.js was built without the inspector. The session opens no port. */
+export function collectGarbage(done: () => void = () => undefined): void {
+  if (!process.features.inspector) return;
   const session = new (process.getBuiltinModule("node:inspector").Session)();
   session.connect();
   // A session cannot be closed from within its own callback.
@@ -58,15 +65,21 @@ function collectGarbage(done: () => void): void {
   );
 }
 
-/** Applies to the calling thread. Does nothing if Node.js was built without the inspector. */
-export function returnMemoryWhenIdle(): void {
-  if (!process.features.inspector) return;
+/** Applies to the calling thread. */
+export function returnGarbage(): void {
   const policy = new CollectionPolicy(usedBytes());
   let last = performance.eventLoopUtilization();
   setInterval(() => {
     const { utilization } = performance.eventLoopUtilization(last);
     last = performance.eventLoopUtilization();
-    if (utilization < IDLE_UTILIZATION && policy.isDue(usedBytes(), performance.now()))
-      collectGarbage(() => policy.noteCollection(usedBytes(), performance.now()));
+    const startMs = performance.now();
+    if (!policy.isDue(usedBytes(), startMs, utilization >= IDLE_UTILIZATION)) return;
+    // On a busy machine, most of the elapsed time is spent waiting for a CPU.
+    const cpu = process.cpuUsage();
+    collectGarbage(() => {
+      const { user, system } = process.cpuUsage(cpu);
+      const costMs = Math.min(performance.now() - startMs, (user + system) / 1000);
+      policy.noteCollection(usedBytes(), performance.now(), costMs);
+    });
   }, CHECK_MS).unref();
 }

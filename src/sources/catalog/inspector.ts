@@ -8,7 +8,7 @@ import { workerData } from "node:worker_threads";
 import { cacheSizes } from "../../base/cache.js";
 import type { Digest } from "../../base/ids.js";
 import type { Locator } from "../../ports/executor.js";
-import { returnMemoryWhenIdle } from "../../runtime/return-memory.js";
+import { returnGarbage } from "../../runtime/return-memory.js";
 import { serveCalls } from "../../runtime/service-thread.js";
 import { memberLocator } from "../archives/open-archive.js";
 import { OpenArchives } from "../archives/open-archives.js";
@@ -100,5 +100,5 @@ const operations = {
 
 export type InspectorOperations = typeof operations;
 
-returnMemoryWhenIdle();
+returnGarbage();
 serveCalls(operations);

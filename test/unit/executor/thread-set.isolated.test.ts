@@ -66,13 +66,31 @@ test("a task that recurs every minute keeps its thread", () => {
   expect(counts).toEqual([0, 1, 1]);
 });
 
-test.each(["bulk", "interactive"])("a large %s job uses all threads, and they end soon afterward", (urgency) => {
+test.each([
+  ["bulk", 0],
+  ["interactive", 1],
+])("a large %s job uses all threads, and %d of them stay afterward", (urgency, count) => {
   const run = setOf(3);
   for (const work of "abcd") run(work, urgency);
   expect(running()).toEqual([..."abc"]);
   for (const work of "abcd") finish(work, 2 ** 27);
   vi.advanceTimersByTime(4000);
-  expect(workers.size).toBe(0);
+  expect(workers.size).toBe(count);
+});
+
+test.each([
+  ["small", [false, false, false]],
+  ["interactive", [false, false, true]],
+  ["bulk", [true, true, true]],
+])("successive %s scans of 256 MiB lower the priority: %j", (urgency, expected) => {
+  const run = setOf(1);
+  const yields = [..."abc"].map((work) => {
+    run(work, urgency);
+    const { request } = [...workers][0];
+    finish(work);
+    return request.yields === true;
+  });
+  expect(yields).toEqual(expected);
 });
 
 test("a brief bulk task does not make its thread end early", () => {

@@ -3,6 +3,13 @@ import { CollectionPolicy } from "../../../src/runtime/return-memory.js";
 
 const MIB = 2 ** 20;
 
+test("a busy thread collects too, but spends little of its time on that", () => {
+  const policy = new CollectionPolicy(30 * MIB);
+  policy.noteCollection(30 * MIB, 0, 100);
+  const dueAt = (seconds: number, isBusy: boolean): boolean => policy.isDue(60 * MIB, seconds * 1000, isBusy);
+  expect([dueAt(5, false), dueAt(5, true), dueAt(30, true)]).toEqual([true, false, true]);
+});
+
 test("garbage is collected after growth, and ever more rarely if the memory is in use", () => {
   const policy = new CollectionPolicy(30 * MIB);
   expect(policy.isDue(38 * MIB, 1e9)).toBe(false);
