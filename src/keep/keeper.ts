@@ -357,9 +357,10 @@ export class Keeper<Input extends Copier = Copier> {
   async #copy(copier: Input, isUrgent: boolean): Promise<boolean> {
     const deadlineMs = this.#clock.nowMs() + ROUND_MS;
     const hasRoom = (): boolean => this.#clock.nowMs() < deadlineMs && !this.#commits.isFull;
-    this.#commits.watermarkMs =
-      (await copier.copy({ hasRoom, isUrgent, isPaused: this.#pause.reason !== undefined })) ??
-      this.#commits.watermarkMs;
+    const copy = () => copier.copy({ hasRoom, isUrgent, isPaused: this.#pause.reason !== undefined });
+    // An import can take minutes, so it shares the thread.
+    const copied = this.#hasBacklog ? copy() : (this.#clock.urgently?.(copy) ?? copy());
+    this.#commits.watermarkMs = (await copied) ?? this.#commits.watermarkMs;
     this.pods.applyTo(this.#table);
     return !hasRoom();
   }
@@ -369,7 +370,8 @@ export class Keeper<Input extends Copier = Copier> {
     if (!isQuick) this.#thoroughAtMs = this.#clock.nowMs();
     const gap = this.#downtime.beginPoll(this.#schedule.isWatching, this.options.archive.set);
     if (gap !== undefined) this.#table.gaps.push(gap);
-    await this.#schedule.run(() => copier.poll(isQuick));
+    const poll = (): Promise<boolean> => copier.poll(isQuick);
+    await this.#schedule.run(() => this.#clock.urgently?.(poll) ?? poll());
     this.#downtime.endPoll();
   }
 

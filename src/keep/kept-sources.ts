@@ -21,6 +21,7 @@ import type {
 } from "../ports/source-catalog.js";
 import { processClock } from "../runtime/clock.js";
 import { dataKey } from "../runtime/encryption.js";
+import { urgently } from "../runtime/thread-turns.js";
 import { EMPTY_LISTING, joinListings } from "../sources/model/listing.js";
 import { isS3Url } from "../sources/model/object-url.js";
 import { type KnownPods, PodTable } from "../sources/model/pod-table.js";
@@ -61,7 +62,7 @@ export interface OwnRequest extends Pick<UnlistedSegments, "hasPredecessor"> {
 /** A request for which the source's directory has just been listed. */
 export interface ListedRequest extends DirectoryListing, OwnRequest {}
 
-const CLOCK: KeeperClock = { ...processClock, pause: () => setImmediate() };
+const CLOCK: KeeperClock = { ...processClock, pause: () => setImmediate(), urgently };
 
 /** The host name of a container is the name of its pod. The Helm chart sets the name of the container. */
 function isOwnLog(path: string): boolean {

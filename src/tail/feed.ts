@@ -3,13 +3,14 @@
  * turns a feed into batches of matching records. `cluster-tail.ts` merges the feeds of a cluster.
  */
 
-import { setImmediate, setTimeout } from "node:timers/promises";
+import { setTimeout } from "node:timers/promises";
 import { machineOf } from "../analysis/series/dimensions.js";
 import { DAY_MS } from "../base/time-units.js";
 import { FormatError } from "../engine/front/formats.js";
 import { type LogRecord, parseSearch, testsNode } from "../engine/front/search.js";
 import { QueryError } from "../engine/front/sql.js";
 import type { FeedBatch, FileGap, FollowFeedRequest, TailQuery, TailRecord } from "../generated/logmr/v1/tail.js";
+import { takeTurn } from "../runtime/thread-turns.js";
 import type { FileText } from "../sources/follow/file-text.js";
 import type { FollowedFile } from "../sources/follow/followed-file.js";
 import { Follower } from "../sources/follow/follower.js";
@@ -87,6 +88,9 @@ export async function* followFeed(
   }
 }
 
+const hasChanges = ({ gaps, positions, removed }: FeedBatch): boolean =>
+  gaps.length + positions.length + removed.length > 0;
+
 /** How a file is parsed. */
 interface Parsing {
   readonly ends: FinalRecords;
@@ -119,6 +123,7 @@ class Feed {
     let lagMs = 0;
     let busyPolls = 0;
     for (let isFirst = true; signal?.aborted !== true; isFirst = false) {
+      await takeTurn();
       const startMs = performance.now();
       await this.#follower.poll();
       const costMs = Math.max(performance.now() - startMs, lagMs);
@@ -132,9 +137,11 @@ class Feed {
       }
       if (this.#needsMachine) this.#findMachine();
       const changes = isFirst ? this.#firstBatch() : this.#batchOf("", []);
-      if (isFirst || changes.gaps.length + changes.positions.length + changes.removed.length > 0) yield changes;
+      if (isFirst || hasChanges(changes)) yield changes;
       const isCaughtUp = yield* this.#readUntil(performance.now() + MAX_READ_MS);
       if (!isCaughtUp) continue;
+      const rest = this.#batchOf("", []);
+      if (hasChanges(rest)) yield rest;
       const dueMs = Math.max(performance.now(), startMs + intervalMs);
       await setTimeout(Math.max(0, dueMs - performance.now()));
       lagMs += LAG_WEIGHT * (Math.min(performance.now() - dueMs, POLL_MS) - lagMs);
@@ -167,9 +174,11 @@ class Feed {
         // The new position goes with the last part, so that resuming loses none of them.
         for (const part of parts.slice(0, -1))
           yield { feed: "", path, records: part.map(recordToWire), gaps: [], positions: [], removed: [] };
-        yield { ...this.#batchOf(path, parts.at(-1) ?? []), ...matcher?.takeNotes() };
-        // Other feeds share the thread.
-        await setImmediate();
+        const notes = matcher?.takeNotes();
+        // Most chunks have no match. Their positions go with the next batch.
+        if (records.length > 0 || notes?.notes !== undefined)
+          yield { ...this.#batchOf(path, parts.at(-1) ?? []), ...notes };
+        await takeTurn();
         if (performance.now() > deadlineMs) return false;
       }
     }

@@ -9,6 +9,8 @@ import type { StreamFormat, TimeBounds } from "../segments/segment-format.js";
 export interface KeeperClock extends Clock {
   /** Lets the other work of the thread run. */
   readonly pause: () => Promise<void>;
+  /** Runs `work` ahead of the listings and feeds that share the thread. */
+  readonly urgently?: <Result>(work: () => Promise<Result>) => Promise<Result>;
 }
 
 export interface ListedLog {

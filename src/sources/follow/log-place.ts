@@ -2,15 +2,20 @@
 
 import { constants, existsSync, lstatSync, openSync, readdirSync, realpathSync } from "node:fs";
 import { basename, dirname, join, normalize } from "node:path";
+import { Cache } from "../../base/cache.js";
 import { orElse } from "../../base/or-else.js";
 import { firstWordOf, unrotatedPath } from "../../base/rotated-names.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
+import { directoryState } from "../files/directory-state.js";
 import { identityOf } from "../files/file-identity.js";
 import { snapshotOf } from "../files/snapshot.js";
 import { FileSource } from "../local/file-source.js";
 import type { FileStat } from "../model/file-state.js";
 import { asInputError, InputError } from "../model/input-error.js";
 import type { Listing } from "../model/source.js";
+
+/** For each feed. */
+const MAX_NAME_BYTES = 256 * 1024;
 
 export interface LogPlace {
   /** Returns one listing for each pattern. A pattern that matches nothing is not an error. */
@@ -55,6 +60,11 @@ export function localPlace(patterns: readonly string[]): LogPlace {
 /** Paths are relative to the source's directory, and confined to it. */
 export function sourcePlace(scope: SourceScope, globs: readonly string[]): LogPlace {
   const directory = new ConfinedDirectory(scope);
+  const names = new Cache<string, { readonly state: string; readonly names: readonly string[] }>({
+    name: "directory-names",
+    maxBytes: MAX_NAME_BYTES,
+    bytesOf: (entry, path) => entry.names.reduce((sum, { length }) => sum + length + 24, 150 + path.length),
+  });
   const withPath = (error: InputError): InputError =>
     error.code === "skipped" ? error : new InputError(error.code, error.path, `"${error.path}" ${error.message}`);
   const list = async (glob: string): Promise<Listing> => {
@@ -68,7 +78,14 @@ export function sourcePlace(scope: SourceScope, globs: readonly string[]): LogPl
       if (file instanceof InputError) throw withPath(file);
       return file?.descriptor;
     },
-    namesIn: (path) => directory.namesIn(path),
+    namesIn(path) {
+      const { state, isLocal } = directoryState(directory.locate(path));
+      const known = names.get(path);
+      if (known !== undefined && known.state === state) return known.names;
+      const found = directory.namesIn(path);
+      if (isLocal && state !== undefined) names.set(path, { state, names: found });
+      return found;
+    },
     locate: (path) => directory.locate(path),
     rotatedAt: (path) => path,
   };

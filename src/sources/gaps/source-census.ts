@@ -1,7 +1,7 @@
 /** Lists a source, and finds the texts that an earlier listing had and that no file has now. Unchanged files are not opened. */
 
 import { dirname } from "node:path";
-import { setImmediate } from "node:timers/promises";
+import { takeTurn } from "../../runtime/thread-turns.js";
 import { classifyFiles } from "../files/classify-files.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
 import { identityOf } from "../files/file-identity.js";
@@ -128,8 +128,7 @@ class Texts {
   async of(path: string): Promise<TextEdges | "moved" | "forbidden" | "no-text"> {
     const known = this.#read.get(path);
     if (known !== undefined) return known;
-    // The thread serves queries between files.
-    await setImmediate();
+    await takeTurn();
     const file = this.#directory.open(path);
     const edges =
       file === undefined

@@ -1,5 +1,7 @@
 /** Samples more of a JSON or logfmt file than format detection does, so that `SELECT *` also shows rare keys. */
 
+import { Cache } from "../../base/cache.js";
+import { getOrCreate } from "../../base/get-or-create.js";
 import { columnsInLines, keyedSpecOf, MAX_COLUMNS, splitLines, withColumns } from "../../engine/front/formats.js";
 import { type ReadAt, readInto, readRange } from "../files/read-at.js";
 import type { InputFile, SampledFormat } from "../model/source.js";
@@ -18,31 +20,49 @@ const NEW_KEY = {
   logfmt: (known: string) => String.raw`(?:^|\s)(?!(?:${known})=)[^\s="]+=`,
 } as const;
 
+const patterns = new Cache<string, RegExp | undefined>({
+  name: "key-patterns",
+  maxBytes: 512 * 1024,
+  bytesOf: (_, format) => 1000 + 8 * format.length,
+});
+
 let blockBuffer: Buffer | undefined;
 
 type KeySample = Pick<SampledFormat, "format" | "isFullySampled">;
 
+/**
+ * For each block of a file, the lines that have added nothing to `format`, as of the last sample. It stays valid while the file only
+ * grows, and the next sample then searches only the lines that have entered each block.
+ */
+export type SearchedBlocks = Map<number, { readonly format: string; readonly start: number; readonly end: number }>;
+
 /** Adds the keys found in about `maxBytes` of a JSON or logfmt file to its current `format`. Throws an InputError. */
-export function sampleKeys(input: InputFile, format: string, maxBytes: number): KeySample {
+export function sampleKeys(input: InputFile, format: string, maxBytes: number, searched: SearchedBlocks = new Map()): KeySample {
   const { isFullySampled, size, encoding } = input;
   if (isFullySampled || isOneShot(input) || keyedSpecOf(format) === undefined) return { format, isFullySampled };
   // Another request would find little that the first sample did not.
   if (input.locator.object !== undefined && maxBytes <= SAMPLE_BYTES) return { format, isFullySampled };
-  return withReader(input, (read) => readKeys(read, encoding === undefined ? size : undefined, format, maxBytes));
+  return withReader(input, (read) => readKeys(read, encoding === undefined ? size : undefined, format, maxBytes, searched));
 }
 
 /** `size` is undefined for an encoded file, which can only be read sequentially. */
-function readKeys(read: ReadAt, size: number | undefined, format: string, maxBytes: number): KeySample {
+function readKeys(read: ReadAt, size: number | undefined, format: string, maxBytes: number, searched: SearchedBlocks): KeySample {
   const isSequential = size === undefined || size <= maxBytes;
   const blocks = isSequential ? 1 : Math.max(2, Math.floor(maxBytes / BLOCK_BYTES));
   const length = isSequential ? (size ?? Math.floor(maxBytes)) : BLOCK_BYTES;
   let sampled = format;
-  const patterns = new Map<string, RegExp | undefined>();
   for (let block = 0; block < blocks && (keyedSpecOf(sampled)?.columns.length ?? 0) <= MAX_COLUMNS; block += 1) {
     const start = isSequential ? 0 : Math.floor((block * (size - BLOCK_BYTES)) / (blocks - 1));
     // Detection has already found the keys of this block.
     if (!isSequential && start + length < SAMPLE_BYTES) continue;
     blockBuffer ??= Buffer.allocUnsafeSlow(BLOCK_BYTES);
+    const known = isSequential ? undefined : searched.get(block);
+    if (known?.format === sampled && known.start <= start && start < known.end && known.end <= start + length) {
+      const added = readInto(read, known.end, blockBuffer.subarray(0, start + length - known.end));
+      const end = added.lastIndexOf(NEWLINE) + 1;
+      searched.set(block, { ...known, end: known.end + end });
+      if (withKeysIn(added.subarray(0, end), sampled) === sampled) continue;
+    }
     const text = isSequential ? readRange(read, start, length) : readInto(read, start, blockBuffer);
     if (text.length === size || (size === undefined && text.length < length)) {
       return {
@@ -51,14 +71,20 @@ function readKeys(read: ReadAt, size: number | undefined, format: string, maxByt
       };
     }
     const lines = text.subarray(start === 0 ? 0 : text.indexOf(NEWLINE) + 1, text.lastIndexOf(NEWLINE) + 1);
-    if (!patterns.has(sampled)) patterns.set(sampled, newKeyPattern(sampled));
-    const pattern = patterns.get(sampled);
-    const hasNewKey = (bytes: Uint8Array): boolean =>
-      pattern?.test(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString()) === true;
-    // Few lines have a new key, and finding them is cheaper than parsing all lines.
-    if (hasNewKey(lines)) sampled = withColumns(sampled, columnsInLines(sampled, splitLines(lines).filter(hasNewKey)));
+    const before = sampled;
+    sampled = withKeysIn(lines, before);
+    if (sampled !== before || lines.length === 0) searched.delete(block);
+    else searched.set(block, { format: sampled, start, end: start + text.lastIndexOf(NEWLINE) + 1 });
   }
   return { format: sampled, isFullySampled: false };
+}
+
+function withKeysIn(lines: Uint8Array, format: string): string {
+  const pattern = getOrCreate(patterns, format, newKeyPattern);
+  const hasNewKey = (bytes: Uint8Array): boolean =>
+    pattern?.test(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString()) === true;
+  // Few lines have a new key, and finding them is cheaper than parsing all lines.
+  return hasNewKey(lines) ? withColumns(format, columnsInLines(format, splitLines(lines).filter(hasNewKey))) : format;
 }
 
 /** Matches text that appears to have a key the format lacks. */

@@ -138,7 +138,7 @@ export class FileRows {
     const { size, scanSize, sealedSize, sampled, endCrc32, prefix } = text;
     const locator = fileLocator(pathOfOpen(descriptor, location));
     const input = { ...sampled, path, locator, size: scanSize, mtimeMs, version: undefined };
-    const { format, isFullySampled } = keySampleBytes > 0 ? sampleKeys(input, input.format, keySampleBytes) : input;
+    const { format, isFullySampled } = keySampleBytes > 0 ? sampleKeys(input, input.format, keySampleBytes, text.searched) : input;
     const leafDigests = detail === "versions" ? await this.#digestsOf(descriptor, scanSize) : [];
     const file = { ...sampledDescription({ ...input, isFullySampled }), size, sealedSize, format, leafDigests };
     return { files: [file], end: { size, mtimeMs, endCrc32 }, prefix };

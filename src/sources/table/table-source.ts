@@ -1,13 +1,13 @@
 /** One request's view of a directory. It confines each path, and describes the files from the rows of the table. */
 
 import { closeSync } from "node:fs";
-import { setImmediate } from "node:timers/promises";
 import { definedOnly } from "../../base/defined-only.js";
 import { messageOf } from "../../base/message-of.js";
 import { rotationOf } from "../../base/rotated-names.js";
 import type { IndexNeedles } from "../../job/needles.js";
 import type { Locator } from "../../ports/executor.js";
 import type { DescribeRequest, FileDescription } from "../../ports/source-catalog.js";
+import { takeTurn } from "../../runtime/thread-turns.js";
 import { ConfinedDirectory, type SourceScope } from "../files/confined-directory.js";
 import { isLocalDevice } from "../files/directory-state.js";
 import { identityOf } from "../files/file-identity.js";
@@ -24,9 +24,6 @@ import { MARGIN_BYTES, seekTime } from "../sampling/seek-time.js";
 import { timeSpanOf } from "../sampling/time-span.js";
 import type { FileGenerations } from "./file-generations.js";
 import type { DescribedRow, FileRows, RowRequest } from "./file-rows.js";
-
-/** The keeper and the tail run between the files of a listing, at least this often. */
-const YIELD_MS = 5;
 
 export interface DirectoryRequest extends Omit<DescribeRequest, "source" | "submitter">, SourceScope {
   readonly wallMs: number;
@@ -55,7 +52,6 @@ export class TableSource implements Source<DirectoryFile> {
   #newestPaths: ReadonlySet<string> = new Set();
   readonly #rotatedLogs = new Set<string>();
   #isDirect = false;
-  #yieldedAtMs = performance.now();
 
   constructor(request: DirectoryRequest, rows: FileRows, generations: FileGenerations) {
     this.#directory = new ConfinedDirectory(request);
@@ -77,10 +73,7 @@ export class TableSource implements Source<DirectoryFile> {
 
   /** `examiner` is not called for the members of an archive. */
   async describe(path: string, snapshot: Snapshot, examiner: Examiner = this.#timesOf): Promise<Described> {
-    if (performance.now() - this.#yieldedAtMs > YIELD_MS) {
-      await setImmediate();
-      this.#yieldedAtMs = performance.now();
-    }
+    await takeTurn();
     const { detail, format, samplesKeys, wallMs } = this.#request;
     // The files share the sample of keys.
     const keySampleBytes = samplesKeys ? KEY_SAMPLE_BYTES / snapshot.size : 0;

@@ -11,6 +11,7 @@ import type { SampledFormat } from "../model/source.js";
 import { isPlainText } from "../reading/encodings.js";
 import { formatOf, laterSamplesOf, SAMPLE_BYTES, sampleOf } from "../reading/sample.js";
 import { isWithin, KEY_BYTES, type KnownFile, knownAfter } from "../sampling/known-formats.js";
+import type { SearchedBlocks } from "../sampling/sample-keys.js";
 
 /** The search for the last newline goes back this far. */
 const MAX_LINE_BYTES = 1024 * 1024;
@@ -31,6 +32,7 @@ export interface TextState {
   /** See `FileMark.endCrc32`. */
   readonly endCrc32: number;
   readonly known: KnownFile;
+  readonly searched: SearchedBlocks;
   /** Absent until a long file has grown. */
   readonly census?: SlidingCensus;
 }
@@ -114,6 +116,7 @@ export function textStateOf(request: TextRequest, before: TextState | undefined)
     ...sizes,
     sampled,
     known,
+    searched: (census && before?.searched) ?? new Map(),
     prefix: head.toString("latin1", 0, PREFIX_BYTES),
     headCrc32: crc32(head.subarray(0, HEAD_BYTES)),
     ...(census && sampled.format === before?.sampled.format && { census }),

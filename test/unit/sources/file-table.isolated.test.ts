@@ -7,6 +7,7 @@ import type { DescribeRequest, FileDescription } from "../../../src/ports/source
 import { OpenArchives } from "../../../src/sources/archives/open-archives.js";
 import { endCrc32Of, hasMark, markOf } from "../../../src/sources/files/file-mark.js";
 import { isBeingWritten } from "../../../src/sources/model/quiet-time.js";
+import { KEY_SAMPLE_BYTES } from "../../../src/sources/sampling/sample-keys.js";
 import { FileTable } from "../../../src/sources/table/file-table.js";
 import { directReads, type SlowReads } from "../../../src/sources/table/slow-reads.js";
 import { removeDirectory, temporaryDirectory } from "../../support/directories.js";
@@ -43,11 +44,13 @@ const SEEDS = Number(process.env.LOGMR_TABLE_SEEDS ?? 4);
 let [root, logs] = ["", ""];
 let slow: SlowReads;
 let table: FileTable;
+let samplesKeys = false;
 
 beforeEach(() => {
   root = fs.realpathSync(temporaryDirectory("table"));
   logs = join(root, "logs");
   fs.mkdirSync(logs);
+  samplesKeys = false;
   slow = directReads(new OpenArchives(root));
   table = new FileTable(root, "generations.json", slow);
 });
@@ -62,7 +65,7 @@ async function list(
   pinned: readonly (string | undefined)[] = [],
 ): Promise<readonly FileDescription[]> {
   const scope = { directory: logs, linkTargets: [], pinned: new Set(pinned.map(String)) };
-  const { files, loan } = await table.describe({ ...scope, glob: "**", detail, wallMs });
+  const { files, loan } = await table.describe({ ...scope, glob: "**", detail, wallMs, samplesKeys });
   if (loan !== undefined) table.release(loan.id);
   return files;
 }
@@ -76,11 +79,12 @@ function settle(): void {
 /** Reads each file from scratch, with the code that also describes compressed files. */
 async function describeAfresh(detail: DescribeRequest["detail"], wallMs: number): Promise<readonly unknown[]> {
   const files: unknown[] = [];
+  const keySampleBytes = samplesKeys ? KEY_SAMPLE_BYTES / fs.readdirSync(logs).length : 0;
   for (const path of fs.readdirSync(logs).sort()) {
     const location = join(logs, path);
     const descriptor = fs.openSync(location, "r");
     const excludesPartialLine = isBeingWritten(fs.fstatSync(descriptor).mtimeMs, wallMs);
-    const request = { descriptor, path, location, detail, format: undefined, keySampleBytes: 0, wallMs };
+    const request = { descriptor, path, location, detail, format: undefined, keySampleBytes, wallMs };
     files.push(...(await directReads(new OpenArchives(root)).describeFile({ ...request, excludesPartialLine })));
     fs.closeSync(descriptor);
   }
@@ -114,6 +118,7 @@ test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
   async (seed) => {
     const random = new SeededRandom(seed);
     const write = logWriter(random);
+    samplesKeys = seed % 2 === 0;
     fs.writeFileSync(join(logs, "app.log"), write(pick(random, [1000, 2500, 2500]), true));
     for (let step = 0; step < 25; step += 1) {
       changeOneFile(random, write, step);

@@ -19,6 +19,7 @@ const ODD_LINES: readonly ((n: number) => string)[] = [
   (n) => `${timeOf(n)} INFO caf\xe9 ${n}`,
   (n) => `${timeOf(n + 1e6)} INFO tomorrow\r`,
   (n) => `13/02/2026 10:00:00 INFO ${"long ".repeat(n % 1200)}`,
+  (n) => JSON.stringify({ time: timeOf(n), level: "info", [`key${n % 5}`]: n }),
   () => "# comment",
   () => "",
 ];
