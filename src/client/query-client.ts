@@ -84,6 +84,11 @@ export interface ClientOptions {
   readonly seekMs?: number | undefined;
   /** No query names a field, so a cluster need not search the files for rare keys. */
   readonly needsNoKeys?: boolean | undefined;
+  /**
+   * The function that uses a snapshot has no effect before its first query has returned. A cluster may then guess the fields,
+   * which saves a request to each holder, and call the function again if the guess was wrong.
+   */
+  readonly mayRepeatUse?: boolean | undefined;
   /** Later snapshots will run the same queries, which should then read only the appended lines. */
   readonly repeats?: boolean | undefined;
   /** With `allowIncomplete`, answers without a node that fails during a query, instead of waiting until the deadline. */

@@ -30,6 +30,10 @@ export const FEATURES = {
     release: "0.6",
     without: "until every node is upgraded, a key that some records write with escapes is NULL in those",
   },
+  smallQueries: {
+    release: "0.6",
+    without: "every query runs as a job",
+  },
 } as const satisfies Record<string, FeatureDefinition>;
 
 export type Feature = keyof typeof FEATURES;

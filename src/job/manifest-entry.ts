@@ -74,6 +74,13 @@ export interface ManifestFile {
   readonly tailDigests?: readonly Digest[];
   /** Part of every vertex key. Changes when the file is replaced, truncated or rewritten, but not when it is appended to. */
   readonly generation?: string;
+  /**
+   * Set for a file in a list that a holder keeps in memory for a small query. It has no digests, and its `generation` identifies
+   * only one size, so nothing is cached under its keys.
+   */
+  readonly isHeld?: boolean;
+  /** See `FileDescription.lineage`. */
+  readonly lineage?: string;
   /** The source that owns the file, if `path` is a symlink into another source. Reading the file requires rights to both. */
   readonly linkedSource?: string;
   /** Set for a JSON or logfmt file that may have keys that `format` does not list. */

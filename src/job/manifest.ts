@@ -123,26 +123,60 @@ export interface IndexedFiles {
 
 export type ListedSizes = Required<Pick<ManifestFile, "scanSize" | "seekOffset">>;
 
-export interface Manifest {
-  readonly jobId: JobId;
-  readonly clientKey: string;
-  readonly request: JobRequest;
-  readonly semanticsVersion: number;
-  /** The revision of each function and format that the job uses. Absent in a local query. */
-  readonly revisions?: Revisions;
-  /** The features that the job was planned without, because of outdated members. Read it with `jobScope`. */
-  readonly lackingFeatures?: LackingFeatures;
+/** The files of a job, and what is missing from them. A job that continues another copies all of it; see {@link snapshotOf}. */
+export interface FileSnapshot {
   /** The value of `now()`, as Unix time in milliseconds. */
   readonly nowMs: number;
-  /** Submission time of a job that inherits `nowMs` from another job. Absent if it equals `nowMs`. */
-  readonly submittedMs?: number;
-  readonly planner: NodeId;
-  readonly planDigest: Digest;
   readonly spanLevel: SpanLevel;
   /** Sorted by source, node and path. */
   readonly files: readonly ManifestEntry[];
   /** Set if any entry is a listing. The kinds of all files then determine the plan, in place of `files`. */
   readonly kinds?: readonly FileKind[];
+  /** The zones that hold the files. Absent if the cluster has only one zone. */
+  readonly zones?: readonly JobZone[];
+  /** Absent if all FROM clauses select the same files. */
+  readonly inputs?: ManifestInputs;
+  /** Absent if no file is ruled out, and if there are `inputs`. */
+  readonly indexed?: IndexedFiles;
+  /** What the `seekOffset` of the files was computed for. */
+  readonly seek?: Seek;
+  /** The files may lack the records outside this range. */
+  readonly extent?: Extent;
+  /** Set if the column types of any file were inferred from a sample, or if the query converts the text of a joined file. */
+  readonly hasInferredTypes?: boolean;
+  /** Set if an input is the view of `stored-view.ts`. */
+  readonly readsStoredView?: boolean;
+  /** Requested input that was unavailable. Absent if nothing is missing. */
+  readonly lacking?: MissingInput;
+  /** The holders that failed after planning. See `dropped-holders.ts`. */
+  readonly dropped?: readonly Holder[];
+  /** Set if the files of missing nodes were left out because the filter excludes them. No job may continue this one. */
+  readonly omitsHolders?: boolean;
+  /** What an earlier job lacked, if the filter of this one excludes it. A job that continues this one may need it again. */
+  readonly unneeded?: MissingInput;
+  /** The gaps of each input. The notes have only those that the filter does not exclude. */
+  readonly gaps?: readonly SourceGaps[];
+}
+
+/** What a holder needs, apart from its own files, to compile the plan of one scan. See {@link scanHeaderOf}. */
+export interface ScanHeader extends Pick<FileSnapshot, "nowMs" | "kinds"> {
+  readonly jobId: JobId;
+  readonly clientKey: string;
+  readonly request: JobRequest;
+  readonly planner: NodeId;
+  readonly semanticsVersion: number;
+  /** The revision of each function and format that the job uses. Absent in a local query. */
+  readonly revisions?: Revisions;
+  /** The features that the job was planned without, because of outdated members. Read it with `jobScope`. */
+  readonly lackingFeatures?: LackingFeatures;
+  /** Results of the finished subqueries, if any. */
+  readonly parts?: readonly ManifestSubquery[];
+}
+
+export interface Manifest extends FileSnapshot, ScanHeader {
+  /** Submission time of a job that inherits `nowMs` from another job. Absent if it equals `nowMs`. */
+  readonly submittedMs?: number;
+  readonly planDigest: Digest;
   /** In a manifest that has only some files of its job, the number of files before them. */
   readonly precedingFiles?: number;
   /** Set if the files are those of one listed entry: the digest of the job's manifest. Only their holder has such a manifest. */
@@ -151,38 +185,12 @@ export interface Manifest {
   readonly isTransient?: boolean;
   /** Set for the later jobs of a series. Their client reads the result at once, so a large one is not retained for long. */
   readonly isFollowUp?: boolean;
-  /** The zones that hold the files. Absent if the cluster has only one zone. */
-  readonly zones?: readonly JobZone[];
-  /** Absent if all FROM clauses select the same files. */
-  readonly inputs?: ManifestInputs;
-  /** Absent if no file is ruled out, and if there are `inputs`. */
-  readonly indexed?: IndexedFiles;
-  /** What the `seekOffset` of the files was computed for. A job that continues another inherits it. */
-  readonly seek?: Seek;
-  /** The files may lack the records outside this range. A job that continues another inherits it. */
-  readonly extent?: Extent;
-  /** Set if the column types of any file were inferred from a sample, or if the query converts the text of a joined file. */
-  readonly hasInferredTypes?: boolean;
-  /** Set if an input is the view of `stored-view.ts`. */
-  readonly readsStoredView?: boolean;
-  /** Requested input that was unavailable. Absent if nothing is missing. */
-  readonly lacking?: MissingInput;
-  /** The holders that failed after planning. See `dropped-holders.ts`. A job that continues another inherits them. */
-  readonly dropped?: readonly Holder[];
-  /** Set if the files of missing nodes were left out because the filter excludes them. No job may continue this one. */
-  readonly omitsHolders?: boolean;
-  /** What an earlier job lacked, if the filter of this one excludes it. A job that continues this one may need it again. */
-  readonly unneeded?: MissingInput;
-  /** Results of the finished subqueries, if any. */
-  readonly parts?: readonly ManifestSubquery[];
   /** Number of restarts, either to widen types or to add a subquery result. Absent if zero. */
   readonly widenings?: number;
   /** Notes about the files, shown with the result. */
   readonly notes?: readonly string[];
   /** The same notes with their codes. Read both with `loadNotes`. */
   readonly typedNotes?: readonly Note[];
-  /** The gaps of each input. The notes have only those that the filter does not exclude. */
-  readonly gaps?: readonly SourceGaps[];
 }
 
 /** Returns the submission time as Unix milliseconds, by the clock of the node that accepted the job. */

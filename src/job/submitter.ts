@@ -11,7 +11,7 @@ export interface Submitter {
  */
 export const RULES_SUBMITTER = "alert rules";
 
-export const isEvaluation = (request: { readonly submitter?: Submitter }): boolean =>
+export const isEvaluation = (request: { readonly submitter?: Submitter | undefined }): boolean =>
   request.submitter?.name === RULES_SUBMITTER;
 
 /** Names of sources, and parts of sources as `NAME:glob`; see `source-rights.ts`. */

@@ -22,6 +22,7 @@ import { SEMANTICS_VERSION } from "../job/manifest.js";
 import { type Note, noteOf } from "../job/note.js";
 import { SETTLED_IN_MEMBERS } from "../job/releases.js";
 import { INDEX_REVISIONS, USER_CODE_REVISIONS } from "../job/revisions.js";
+import type { JobStatus } from "../job/status.js";
 import { KeptCatalog } from "../keep/kept-catalog.js";
 import { adoptSegments } from "../keep/renamed-node.js";
 import { planningPorts } from "../planner/planning-ports.js";
@@ -46,7 +47,7 @@ import { adminService } from "./adapters/grpc/services/admin-service.js";
 import { cacheClearer } from "./adapters/grpc/services/clear-cache.js";
 import { healthCollector } from "./adapters/grpc/services/collect-health.js";
 import { forgetHandler } from "./adapters/grpc/services/forget.js";
-import { meteredExchange, meteredExecutor } from "./adapters/metrics/metered-ports.js";
+import { meteredExchange, meteredExecutor, meteredSmallQueries } from "./adapters/metrics/metered-ports.js";
 import { NodeMetrics } from "./adapters/metrics/node-metrics.js";
 import { NodeAlerts, type NodeAlertsOptions } from "./alerts/node-alerts.js";
 import { ClockSkew } from "./clock-skew.js";
@@ -70,6 +71,9 @@ import { advertised, type Listeners } from "./settings/listeners.js";
 import { partLimits } from "./settings/part-size.js";
 import { resultLimit, retentionLimits } from "./settings/result-cap.js";
 import { withHandlers } from "./side-channel.js";
+import type { SmallPorts } from "./small/small-ports.js";
+import { SmallQueries } from "./small/small-queries.js";
+import type { SmallService } from "./small/small-service.js";
 import { watchedExchange } from "./watched-exchange.js";
 
 /** Enough for about 100 GiB of text. */
@@ -156,22 +160,18 @@ async function assemble(
   // Queries must never skip a successor: its predecessor's logs were required.
   const mayBeSkipped = seeds.length > 0 && !config.replaceDead;
   const firstCall = new FirstCall(store, mayBeSkipped, () => driver.updateDescription({ isUntried: false }));
-  const watched = watchedExchange(exchange, {
-    view: () => driver.view(),
-    onMissed: ({ id }) => driver.reach.take({ kind: "missed", member: id }),
-    onCalled: () => firstCall.called(),
-  });
-  const { catalog, finder, planner } = planningPorts(self, { sources, exchange: watched, store, clock: processClock });
+  const later = { node: (): NodeDriver => driver, small: (): SmallService => small };
+  const watched = watchedExchange(exchange, watchOf(firstCall, later.node));
+  const planning = planningPorts(self, { sources, exchange: watched, store, clock: processClock });
   const protocol = protocolOf(config);
   const shared = { clock: processClock, network, store, protocol, trust, log };
-  const channels = { ...shared, proxyReceivers: config.proxyReceivers, node: (): NodeDriver => driver };
-  const { revocations, clocks, alerts } = openSideChannels(channels);
+  const { revocations, clocks, alerts } = openSideChannels({ ...shared, ...later }, config);
   closers.push(clocks.start());
   const peerNetwork = watchDials(alerts.network, firstCall, log, onUnusable);
   const jobGuard = new OutOfMemoryGuard(config.dataDir, name, log);
   closers.push(() => jobGuard.close());
   const ports = {
-    ...{ clock: processClock, random: processRandom, peerNetwork, store, catalog, planner },
+    ...{ clock: processClock, random: processRandom, peerNetwork, store, ...planning },
     exchange: meteredExchange(watched, metrics),
     ...{ memberCheck: new MemberCheckOverTcp(trust), jobGuard, log },
     executor: meteredExecutor(executor, metrics),
@@ -189,6 +189,7 @@ async function assemble(
     },
   };
   const [journal, driver] = [new Journal(log), new NodeDriver(ports, settings)];
+  const small = addSmallQueries(driver, ports, journal, metrics);
   driver.start();
   trust?.onRenewed(beginEpoch(trust, driver, log));
   const stopDiscovery = discovery.follow(self, (changed) => driver.join(changed));
@@ -209,7 +210,8 @@ async function assemble(
   const clearCache = cacheClearer(driver, store, kept, trust, log);
   const forget = forgetHandler({ ...shared, node: driver, catalog: kept, alerts, clearCaches: clearCache });
   const health = healthCollector({ node: driver, files, kept, kubernetes, trust, diskUse });
-  const served = { node: driver, finder, revocations, clocks, diskUse, tails, alerts, clearCache, forget, health };
+  const calls = { tails, alerts, clearCache, forget, health };
+  const served = { node: driver, small, finder: planning.finder, revocations, clocks, diskUse, ...calls };
   grpc.serve(served);
   const admin = adminService(trust, self.listen, () => driver.view(), sso);
   closers.push(await openAdminServer(config.dataDir, served, admin, log, audit), () => stopping.abort());
@@ -217,6 +219,25 @@ async function assemble(
   http.serve(metrics, driver);
   if (config.queue !== undefined) closers.push(startQueue(config.queue, driver, opened, log));
   return { self, founded: isFounder ? trust : undefined, reload: reloader(config, files, kept, driver) };
+}
+
+const watchOf = (firstCall: FirstCall, driver: () => NodeDriver): Parameters<typeof watchedExchange>[1] => ({
+  view: () => driver().view(),
+  onMissed: ({ id }) => driver().reach.take({ kind: "missed", member: id }),
+  onCalled: () => firstCall.called(),
+});
+
+function addSmallQueries(
+  node: NodeDriver,
+  ports: Omit<SmallPorts, "driver">,
+  journal: Journal,
+  metrics: NodeMetrics,
+): SmallService {
+  const onEnded = (status: JobStatus): void => journal.ended(status);
+  return meteredSmallQueries(
+    node.withSmallQueries((driver) => new SmallQueries({ ...ports, driver, onEnded })),
+    metrics,
+  );
 }
 
 /** `files` has the declared sources, `kept` adds their kept logs, and `catalog` the pods that wrote them. */
@@ -253,11 +274,18 @@ function formerMembers(store: Pick<Store, "getState">, self: Identity): readonly
 }
 
 /** Each protocol outside the driver wraps the network of the previous one, so the driver uses that of `alerts`. */
-function openSideChannels(options: Omit<NodeAlertsOptions, "clocks">) {
+function openSideChannels(
+  options: Omit<NodeAlertsOptions, "clocks" | "proxyReceivers">,
+  { proxyReceivers }: NodeConfig,
+) {
   const { trust, network, clock } = options;
   const revocations = trust && new Revocations(trust, network, clock);
   const clocks = new ClockSkew(revocations?.network ?? network, clock);
-  return { revocations, clocks, alerts: new NodeAlerts({ ...options, network: clocks.network, clocks }) };
+  return {
+    revocations,
+    clocks,
+    alerts: new NodeAlerts({ ...options, proxyReceivers, network: clocks.network, clocks }),
+  };
 }
 
 const reloader =

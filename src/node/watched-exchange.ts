@@ -33,6 +33,8 @@ export function watchedExchange(exchange: Exchange, { view, onMissed, onCalled }
     fetchRecord: (from, jobId, done) => exchange.fetchRecord(from, jobId, observe(from, done)),
     describe: (from, describeRequest, done) =>
       exchange.describe(from, describeRequest, observe(from, untilDead(from, view, done))),
+    ask: (holder, request, events) =>
+      exchange.ask(holder, request, { ...events, reply: observe(holder, events.reply) }),
   };
 }
 
@@ -69,5 +71,6 @@ function watchedHandlers(handlers: ExchangeHandlers, onCalled: () => void): Exch
     onReplicate: called(handlers.onReplicate),
     onFetchRecord: called(handlers.onFetchRecord),
     onDescribe: called(handlers.onDescribe),
+    onAsk: called(handlers.onAsk),
   };
 }

@@ -6,9 +6,10 @@ import type { Member, View } from "../cluster/member.js";
 import { ringOf } from "../cluster/placement/ring.js";
 import { type Note, noteOf } from "../job/note.js";
 import type { Clock } from "../ports/clock.js";
+import type { Describe } from "../ports/planner.js";
 import type { DescribeRequest, FileDescription } from "../ports/source-catalog.js";
 import { filesOf } from "../sources/model/listing.js";
-import { askRemoteHolders, type Describe } from "./ask-remote-holders.js";
+import { askRemoteHolders } from "./ask-remote-holders.js";
 import { type HolderAnswer, type MergedFiles, mergeHolders } from "./merge-holders.js";
 
 /** Comparing holders reveals a failed mount, and two of three outvote a stale copy. */

@@ -6,12 +6,12 @@
 import { ringHash } from "../base/ring-hash.js";
 import type { Member } from "../cluster/member.js";
 import type { Cancel, Clock } from "../ports/clock.js";
-import type { CatalogRequest, DescribeRequest, Listing } from "../ports/source-catalog.js";
+import type { Describe } from "../ports/planner.js";
+import type { DescribeRequest, Listing } from "../ports/source-catalog.js";
 import { filesOf } from "../sources/model/listing.js";
 import type { HolderAnswer } from "./merge-holders.js";
 
 type Response = Listing | "unreachable";
-export type Describe = (holder: Member, request: CatalogRequest, done: (listing: Response) => void) => void;
 
 /** A holder that has not responded by then is asked for {@link PROBE_GLOB}, which takes one request to the storage. */
 const PROBE_AFTER_MS = 8_000;

@@ -1,6 +1,7 @@
 /** Chooses how finely a job is divided. Every span costs a task and a cache entry, so a job that reads little gets few. */
 
 import type { Extent } from "../job/extent.js";
+import type { Encoding } from "../job/manifest.js";
 import type { JobRequest, Seek } from "../job/request.js";
 import { isEvaluation } from "../job/submitter.js";
 import { chooseSpanLevel, LEAF_BYTES } from "../job/tree.js";
@@ -54,7 +55,12 @@ function costAfterSeeking(found: readonly DescribedFile[], { seek, extent }: Spa
   if (seek === undefined || (seek.sinceMs ?? extent?.sinceMs) === undefined) return Number.POSITIVE_INFINITY;
   const offsets = seekOffsets(found.map(seekableFile), seek);
   return found.reduce((sum, { description: { scanSize, isKept, encoding } }, index) => {
-    const cost = encoding !== undefined ? BYTE_COST.encoded : isKept ? BYTE_COST.kept : 1;
-    return sum + cost * (scanSize - (offsets[index] ?? 0));
+    return sum + costOf(scanSize - (offsets[index] ?? 0), { encoding, isKept });
   }, 0);
 }
+
+/** Returns how much plain text takes as long to scan as these stored bytes of a file. */
+export const costOf = (
+  bytes: number,
+  { encoding, isKept }: { readonly encoding?: Encoding | undefined; readonly isKept?: boolean | undefined },
+): number => bytes * (encoding !== undefined ? BYTE_COST.encoded : isKept ? BYTE_COST.kept : 1);

@@ -6,6 +6,7 @@ import { isInferred, withTextForBlanks } from "../engine/front/formats.js";
 import { hasFeature, jobScope } from "../job/features.js";
 import type { FileKind } from "../job/manifest.js";
 import type { ManifestEntry } from "../job/manifest-entry.js";
+import { snapshotOf } from "../job/manifest-parts.js";
 import { fileName } from "../job/missing-input.js";
 import { distinctNotes, type Note, noMatchNote, noteTexts } from "../job/note.js";
 import { listedExtentOf } from "../job/request.js";
@@ -137,19 +138,9 @@ function withKinds(draft: ManifestDraft, kinds: readonly FileKind[]): ManifestDr
 
 /** Builds the manifest of a job that reads the same files as an earlier one. */
 export function continueManifest(earlier: ManifestDraft, header: Omit<Header, "nowMs">): ManifestDraft {
-  const {
-    parts: _parts,
-    widenings: _widenings,
-    notes: _notes,
-    typedNotes: _typedNotes,
-    isFollowUp: _isFollowUp,
-    isTransient: _isTransient,
-    lackingFeatures: _lackingFeatures,
-    indexed,
-    ...frozen
-  } = earlier;
+  const { indexed, ...snapshot } = snapshotOf(earlier);
   const files = indexed && (header.request.ignoresIndexes ? { files: indexed.files } : { indexed });
-  const draft = { ...frozen, ...files, ...header };
+  const draft = { ...snapshot, ...files, ...header };
   const noted = notedFilesOf(earlier);
   const nameOf = (file: number): string => fileName(noted[file]);
   const obsolete = noteTexts(queryNotes(stateOf(earlier, noted), nameOf));

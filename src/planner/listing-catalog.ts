@@ -2,6 +2,7 @@
 
 import { definedOnly } from "../base/defined-only.js";
 import { groupsOf } from "../base/group-by.js";
+import type { Digest } from "../base/ids.js";
 import type { Member } from "../cluster/member.js";
 import type { ListingSummary, SummaryRequest } from "../job/listed-files.js";
 import type { ListedSizes, ManifestFile } from "../job/manifest.js";
@@ -20,7 +21,7 @@ import { callCatalog, EMPTY_LISTING } from "../sources/model/listing.js";
 import { selectAccessLogs } from "./access-logs.js";
 import { chooseSpans } from "./choose-spans.js";
 import { isEmptyFile, kindsOf } from "./file-kinds.js";
-import type { ListingStore } from "./listing-store.js";
+import type { ListingStore, StoredListing } from "./listing-store.js";
 import { compareDescribed, manifestFiles } from "./manifest-files.js";
 import { withoutRuledOut } from "./manifest-state.js";
 import { formatsToScan } from "./query-state.js";
@@ -35,6 +36,8 @@ const MAX_KIND_CHARACTERS = 2 * 1024 * 1024;
 type Holder = Pick<Member, "id" | "zone" | "threads">;
 type Files = readonly FileDescription[];
 type Done = (listing: Listing) => void;
+/** Returns the key of the list. See `SpanChoice` for `dividesTails`. */
+type KeepList = (listing: StoredListing, dividesTails: boolean) => Digest;
 
 export class ListingCatalog implements SourceCatalog {
   readonly #catalog: SourceCatalog;
@@ -49,7 +52,12 @@ export class ListingCatalog implements SourceCatalog {
     this.#clock = clock;
   }
 
-  describe({ summary, ...request }: DescribeRequest | StandInRequest, done: Done): void {
+  describe(request: DescribeRequest | StandInRequest, done: Done): void {
+    this.list(request, (listing) => this.#listings.put(listing), done);
+  }
+
+  /** Like `describe`, but passes the lists to `keep`. */
+  list({ summary, ...request }: DescribeRequest | StandInRequest, keep: KeepList, done: Done): void {
     const [requests, responses]: [readonly DescribeRequest[], Listing[]] = [splitRequest(request), []];
     let pending = requests.length;
     for (const [index, one] of requests.entries()) {
@@ -58,7 +66,7 @@ export class ListingCatalog implements SourceCatalog {
         pending -= 1;
         if (pending > 0) return;
         const listing = request.selections ? mergeResponses(responses) : response;
-        done(summary ? { ...listing, files: this.#withSummaries(listing.files, request, summary) } : listing);
+        done(summary ? { ...listing, files: this.#withSummaries(listing.files, request, summary, keep) } : listing);
       });
     }
   }
@@ -77,19 +85,24 @@ export class ListingCatalog implements SourceCatalog {
   }
 
   /** Replaces the readable files with summaries, unless the planner needs them. */
-  #withSummaries(all: Files, request: DescribeRequest, wanted: SummaryRequest): Files {
+  #withSummaries(all: Files, request: DescribeRequest, wanted: SummaryRequest, keep: KeepList): Files {
     const readable = all.filter(({ problem }) => problem === undefined);
     // A file that is named like the glob excludes the other matches on all holders.
     const isLiteral = splitRequest(request).some(
       ({ glob }) => /[*?[{]/.test(glob) && all.some(({ path }) => path === glob),
     );
     if (readable.length <= wanted.maxFiles || isLiteral) return all;
-    const lists = listsOf(readable, wanted).flatMap((files) => this.#summarize(files, request, wanted) ?? files);
+    const lists = listsOf(readable, wanted).flatMap((files) => this.#summarize(files, request, wanted, keep) ?? files);
     return [...lists, ...all.filter(({ problem }) => problem !== undefined)];
   }
 
   /** Stores one list. Returns undefined if a summary cannot describe the files. */
-  #summarize(readable: Files, request: DescribeRequest, wanted: SummaryRequest): FileDescription | undefined {
+  #summarize(
+    readable: Files,
+    request: DescribeRequest,
+    wanted: SummaryRequest,
+    keep: KeepList,
+  ): FileDescription | undefined {
     const [{ source, selections, seekMs: sinceMs }, { newestBytes, repeats }] = [request, wanted];
     const [linkedSource, ...otherLinks] = new Set(readable.flatMap((file) => file.linkedSource ?? []));
     if (otherLinks.length > 0) return undefined;
@@ -123,7 +136,7 @@ export class ListingCatalog implements SourceCatalog {
         .slice(0, MAX_ON_DISK)
         .map(({ path, size }) => [path, size]),
     };
-    const generation = this.#listings.put({ limits: limitsKeyOf(request.submitter?.sources), spanLevel, files });
+    const generation = keep({ limits: limitsKeyOf(request.submitter?.sources), spanLevel, files }, dividesTails);
     const selectedBy = selections && [...new Set(readable.flatMap((file) => file.selectedBy ?? []))];
     const path = unionOf(selections?.filter((_, index) => selectedBy?.includes(index)) ?? [request]);
     // The planner keeps or skips a list of access logs by the format of any of them.

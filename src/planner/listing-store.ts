@@ -36,8 +36,8 @@ export class ListingStore {
     this.#store = store;
   }
 
-  put(listing: StoredListing): Digest {
-    const digest = digestOf("logmr listing\0", JSON.stringify(listing));
+  /** A list that a small query has made keeps its `digest`. */
+  put(listing: StoredListing, digest = digestOf("logmr listing\0", JSON.stringify(listing))): Digest {
     const key = digest as string as VertexKey;
     const bytes = this.#recent.get(key) ?? deflateJson(listing);
     if (!this.#store.hasVertex(key)) this.#store.putVertex(key, bytes);

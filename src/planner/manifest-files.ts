@@ -84,7 +84,7 @@ function holderFields({
   return { source, node, ...definedOnly({ zone, linkedSource }) };
 }
 
-function manifestListing(listing: DescribedFile, fileCount: number, isTable: boolean): ManifestListing {
+export function manifestListing(listing: DescribedFile, fileCount: number, isTable: boolean): ManifestListing {
   const { path: glob, generation: digest = "", scanSize, seekOffset } = listing.description;
   return { ...holderFields(listing), glob, digest, fileCount, scanSize, ...(seekOffset && !isTable && { seekOffset }) };
 }
@@ -107,7 +107,7 @@ function manifestFile(file: DescribedFile, spanLevel: SpanLevel, format: string)
     ...(description.offsetMinutes !== undefined && { offsetMinutes: description.offsetMinutes }),
     ...(description.doubts !== undefined && { doubts: description.doubts }),
     ...(description.pod !== undefined && { pod: description.pod }),
-    ...(generation !== undefined && { generation }),
+    ...definedOnly({ generation, lineage: description.lineage }),
     ...(hasUnlistedKeys(format, description.isFullySampled === true) && { hasUnlistedKeys: true }),
     spanDigests: foldDigests(leafDigests, spanRangeLevelOf(spanLevel, description)),
   };

@@ -38,7 +38,7 @@ export type ManifestDraft = Omit<Manifest, "planDigest">;
 export const decodeLookups = ({ lookups = [] }: QueryParameters): QueryState["lookups"] =>
   new Map(lookups.map(({ name, table }) => [name, decodeResult(Buffer.from(table))]));
 
-export function stateOf(manifest: ManifestDraft, files = plannedFilesOf(manifest)): QueryState {
+export function stateOf(manifest: Omit<ManifestDraft, "spanLevel">, files = plannedFilesOf(manifest)): QueryState {
   const { request, nowMs, inputs, kinds, parts = [] } = manifest;
 
   return {
@@ -122,7 +122,7 @@ export function withoutRuledOut(
 }
 
 /** An empty file has no format. */
-export const scannedFormats = (draft: ManifestDraft): readonly string[] => [
+export const scannedFormats = (draft: Parameters<typeof plannedFilesOf>[0]): readonly string[] => [
   ...new Set(plannedFilesOf(draft).flatMap((file) => (isEmptyFile(file) ? [] : file.format))),
 ];
 

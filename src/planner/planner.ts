@@ -9,7 +9,7 @@
 import { canonicalJson } from "../base/canonical-json.js";
 import { definedOnly } from "../base/defined-only.js";
 import { getOrCreate } from "../base/get-or-create.js";
-import type { NodeId } from "../base/ids.js";
+import type { Digest, NodeId } from "../base/ids.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
 import { encodeResult, encodeWithin } from "../cluster/job/result-codec.js";
 import type { View } from "../cluster/member.js";
@@ -21,8 +21,9 @@ import { covers, type Extent } from "../job/extent.js";
 import { jobFeaturesOf } from "../job/features.js";
 import type { Finding } from "../job/findings.js";
 import { hasElementMisfit } from "../job/findings.js";
-import { type Manifest, SEMANTICS_VERSION } from "../job/manifest.js";
-import { isListing } from "../job/manifest-entry.js";
+import { forbiddenReading } from "../job/job-sources.js";
+import { type Manifest, type ScanHeader, SEMANTICS_VERSION } from "../job/manifest.js";
+import { isListing, type ManifestListing } from "../job/manifest-entry.js";
 import { queryErrorOf } from "../job/query-error-details.js";
 import { isCurrent, isOutdated, outdatedMembers } from "../job/releases.js";
 import { listedExtentOf } from "../job/request.js";
@@ -39,8 +40,8 @@ import { mayBundleLogs, needsUnbundledLogs } from "./bundled-logs.js";
 import { compileStage, resumeAfter, type Stage, tooLarge } from "./compile-stage.js";
 import { continueManifest, draftManifest } from "./draft-manifest.js";
 import { plannedFilesOf } from "./file-kinds.js";
-import { expandEntry, requestGroupsOf, summaryRequestOf } from "./listed-jobs.js";
-import type { ListingStore } from "./listing-store.js";
+import { areListable, expandEntry, listedFilesOf, requestGroupsOf, summaryRequestOf } from "./listed-jobs.js";
+import type { ListingStore, StoredListing } from "./listing-store.js";
 import { type ManifestDraft, planNextScan, scannedFormats, stateOf, withFormats } from "./manifest-state.js";
 import type { FoundInput } from "./missing-files.js";
 import { hasDeclaredColumns, widenFormats } from "./query-state.js";
@@ -64,7 +65,7 @@ export class SourcePlanner implements Planner {
   readonly #finder: SourceFinder;
   readonly #clock: Pick<Clock, "wallMs">;
   readonly #listings: ListingStore | undefined;
-  readonly #stages = new WeakMap<Manifest, Stage>();
+  readonly #stages = new WeakMap<ScanHeader, Stage>();
 
   /** `listings` are those of the `ListingCatalog` of this node. */
   constructor(self: NodeId, finder: SourceFinder, clock: Pick<Clock, "wallMs">, listings?: ListingStore) {
@@ -86,13 +87,14 @@ export class SourcePlanner implements Planner {
     }
     const continued =
       earlier && refusing(() => planContinuation(job, header, withUnneeded(earlier), this.#clock.wallMs()));
-    const proceed = (planned: Manifest | PlanRefusal): void => this.#applyIndexes(job, globs, planned, done);
+    const proceed = (planned: Manifest | PlanRefusal): void =>
+      job.small ? done(planned) : this.#applyIndexes(job, globs, planned, done);
     if (continued !== undefined) {
       proceed(continued);
       return;
     }
     this.#findInputs(job, globs, (inputs) => {
-      const timed = { ...header, nowMs: this.#clock.wallMs() };
+      const timed = { ...header, nowMs: job.nowMs ?? this.#clock.wallMs() };
       const plan = (found: readonly FoundInput[]): Manifest | PlanRefusal =>
         refusing(() => planInputs(job, timed, found));
       proceed(refusing(() => planWithoutMissing(request, inputs, plan) ?? plan(inputs)));
@@ -145,6 +147,25 @@ export class SourcePlanner implements Planner {
     return manifest;
   }
 
+  /** Like {@link queryPlanOf}, for a holder of a small query. Throws what `compileStage` throws. */
+  planOfHeader(header: ScanHeader): QueryPlan {
+    return this.#stageOf(header).plan;
+  }
+
+  /** Like {@link expand}, for a small query. Nothing is cached for it, so the manifest has no digest of its plan. */
+  expandHeld(
+    header: ScanHeader,
+    entry: ManifestListing,
+    list: StoredListing,
+    precedingFiles: number,
+  ): Manifest | undefined {
+    const files = listedFilesOf(header, entry, list.files);
+    const manifest = files && { ...header, spanLevel: list.spanLevel, files, precedingFiles, planDigest: "" as Digest };
+    if (manifest === undefined || forbiddenReading(manifest) !== undefined) return undefined;
+    this.#stages.set(manifest, this.#stageOf(header));
+    return manifest;
+  }
+
   /** The results of subqueries are discarded, because they include the holders' records. */
   dropHolders(
     { parts: _, ...manifest }: Manifest,
@@ -154,8 +175,8 @@ export class SourcePlanner implements Planner {
     return refusing(() => withoutUnneeded(planNextScan(withoutHolders(withUnneeded(manifest), failed)), view));
   }
 
-  #stageOf(manifest: Manifest): Stage {
-    return getOrCreate(this.#stages, manifest, () => compileStage(stateOf(manifest)));
+  #stageOf(manifest: Manifest | ScanHeader): Stage {
+    return getOrCreate(this.#stages, manifest, () => compileStage(stateOf({ files: [], ...manifest })));
   }
 
   #applyIndexes(
@@ -206,6 +227,7 @@ export class SourcePlanner implements Planner {
         question,
         collect,
         ({ semanticsVersion }) => semanticsVersion === SEMANTICS_VERSION,
+        job.small?.describe,
       );
     }
   }
@@ -245,7 +267,13 @@ function questionOf({ view, request }: PlanJob, input: SourceGlob, extent: Exten
   };
 }
 
-function permittedGlobs({ request, view }: PlanJob): readonly SourceGlob[] | PlanRefusal {
+/** Whether the holders can run a request as a small query. If it has a mistake, planning reports that either way. */
+export function mayBeSmall(job: Pick<PlanJob, "request" | "view">): boolean {
+  const globs = refusing(() => permittedGlobs(job));
+  return job.request.code === undefined && ("code" in globs || areListable(job, globs));
+}
+
+function permittedGlobs({ request, view }: Pick<PlanJob, "request" | "view">): readonly SourceGlob[] | PlanRefusal {
   const self = view.members.find(({ id }) => id === view.self);
   if (request.code !== undefined && self?.revisions?.[USER_CODE] === undefined) {
     return {

@@ -5,6 +5,7 @@ import type { Clock } from "../ports/clock.js";
 import type { Exchange } from "../ports/exchange.js";
 import type { SourceCatalog } from "../ports/source-catalog.js";
 import type { Store } from "../ports/store.js";
+import { HeldLists } from "./held-lists.js";
 import { ListingCatalog } from "./listing-catalog.js";
 import { ListingStore } from "./listing-store.js";
 import { SourcePlanner } from "./planner.js";
@@ -18,12 +19,20 @@ interface Needed {
   readonly clock: Clock;
 }
 
+interface PlanningPorts {
+  readonly catalog: SourceCatalog;
+  readonly finder: SourceFinder;
+  readonly lists: HeldLists;
+  readonly planner: SourcePlanner;
+}
+
 export function planningPorts(
   self: Pick<Member, "id" | "zone" | "threads">,
   { sources, exchange, store, clock }: Needed,
-): { readonly catalog: SourceCatalog; readonly finder: SourceFinder; readonly planner: SourcePlanner } {
+): PlanningPorts {
   const listings = new ListingStore(store);
   const catalog = new ListingCatalog(sources, listings, self, clock);
   const finder = new SourceFinder(catalog, exchange, clock);
-  return { catalog, finder, planner: new SourcePlanner(self.id, finder, clock, listings) };
+  const lists = new HeldLists(catalog, listings, self.id, clock);
+  return { catalog, finder, lists, planner: new SourcePlanner(self.id, finder, clock, listings) };
 }

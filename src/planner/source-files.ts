@@ -15,6 +15,7 @@ import { storedGlobOf } from "../job/stored-view.js";
 import { isEvaluation, type Sources } from "../job/submitter.js";
 import type { Clock } from "../ports/clock.js";
 import type { Exchange } from "../ports/exchange.js";
+import type { Describe } from "../ports/planner.js";
 import type {
   DescribeRequest,
   FileDescription,
@@ -24,7 +25,6 @@ import type {
 } from "../ports/source-catalog.js";
 import { callCatalog, EMPTY_LISTING, filesOf } from "../sources/model/listing.js";
 import { askHolders } from "./ask-holders.js";
-import type { Describe } from "./ask-remote-holders.js";
 import { fileNotes } from "./file-notes.js";
 import { gapNotes, type NodeGaps, sourceGapsOf } from "./gap-notes.js";
 import { downNodeNote, goneNodeNotes } from "./kept-notes.js";
@@ -68,6 +68,12 @@ export interface UnreachableHolder {
   readonly disagreements?: readonly string[];
   /** Set if a stand-in has described the logs that the holder kept before this time, in Unix milliseconds. */
   readonly watermarkMs?: number;
+}
+
+/** The members, and how to ask them. */
+interface Reach {
+  readonly view: View;
+  readonly describe: Describe;
 }
 
 /** The members that offer a source. */
@@ -150,6 +156,7 @@ export class SourceFinder {
     request: DescribeRequest,
     done: (found: FoundFiles) => void,
     computes: (holder: Member) => boolean = () => true,
+    describe: Describe = this.#describerFor(view),
   ): void {
     const { source, glob } = request;
     const permitted = request.submitter?.sources;
@@ -166,7 +173,7 @@ export class SourceFinder {
     const present: HolderListing[] = [];
     const finish = (): void =>
       this.#addStandIns(
-        view,
+        { view, describe },
         request,
         present,
         { files, unreachable, holders: listings.length - untriedHolders, notes },
@@ -178,7 +185,7 @@ export class SourceFinder {
     for (const { node, holders: offering } of listings) {
       const holders = offering.filter((holder) => computes(holder) && !isOutdated(holder));
       const part = { source, node, permitted };
-      this.#describe(view, node, holders, request, (described) => {
+      this.#describe({ view, describe }, node, holders, request, (described) => {
         // Nobody reads the notes of a rule's job, so it requires every holder.
         const maySkip = described === "unreachable" && !isEvaluation(request);
         const untried = maySkip ? this.#untriedHolder(source, node, offering) : undefined;
@@ -217,7 +224,7 @@ export class SourceFinder {
 
   /** Completes the files with those that absent nodes have kept. `present` are the nodes that described private files. */
   #addStandIns(
-    view: View,
+    { view, describe }: Reach,
     request: DescribeRequest,
     present: readonly HolderListing[],
     found: FoundFiles,
@@ -236,7 +243,7 @@ export class SourceFinder {
         left: view.members.filter(({ state }) => state === "left"),
       },
       request,
-      this.#describerFor(view),
+      describe,
       (answers) => {
         const watermarks = watermarksOf(answers);
         const kept = answers.flatMap(({ holder, listing }) =>
@@ -331,7 +338,7 @@ export class SourceFinder {
   }
 
   #describe(
-    view: View,
+    { view, describe }: Reach,
     node: NodeId | null,
     holders: readonly Member[],
     request: DescribeRequest,
@@ -339,7 +346,6 @@ export class SourceFinder {
       files: (Pick<MergedFiles, "files" | "readers" | "notes"> & { readonly own?: HolderListing }) | "unreachable",
     ) => void,
   ): void {
-    const describe = this.#describerFor(view);
     const running = holders.filter(isRunning);
     const [only] = running;
     // Any holder must be able to read any file of a shared source.

@@ -6,9 +6,9 @@
 import { ringHash } from "../base/ring-hash.js";
 import { isRetired, type Member, type View } from "../cluster/member.js";
 import type { Extent } from "../job/extent.js";
+import type { Describe } from "../ports/planner.js";
 import type { DescribeRequest, Listing } from "../ports/source-catalog.js";
 import { keptFailure } from "../sources/model/listing.js";
-import type { Describe } from "./ask-remote-holders.js";
 
 export interface HolderListing {
   readonly holder: Member;

@@ -11,6 +11,7 @@ import type { PulledWant } from "../cluster/reduction/reduction-events.js";
 import type { FinishedVertex } from "../job/hash-bucket.js";
 import type { SkippedRange } from "../job/skipped.js";
 import type { Cancel } from "./clock.js";
+import type { HolderEvents, HolderReply, HolderRequest } from "./holder-requests.js";
 import type { CatalogRequest, Listing } from "./source-catalog.js";
 import type { PartialSource, ReceivingDraft } from "./stored-partial.js";
 
@@ -116,6 +117,8 @@ export interface ExchangeHandlers {
   onFetchRecord(jobId: JobId, done: (record: Uint8Array | undefined) => void): void;
   /** Replies with this node's files that match the glob, or `forbidden` if the submitter may not read the source. */
   onDescribe(describeRequest: CatalogRequest, done: (listing: Listing | "forbidden") => void): void;
+  /** Serves the request of a small query. Returns a function to call when the caller disconnects. */
+  onAsk(request: HolderRequest, events: HolderEvents): Cancel;
 }
 
 export interface Exchange {
@@ -128,4 +131,5 @@ export interface Exchange {
   /** `undefined`: the peer does not have the job. `unreachable`: it did not reply. */
   fetchRecord(from: Member, jobId: JobId, done: (record: Uint8Array | "unreachable" | undefined) => void): void;
   describe(from: Member, describeRequest: CatalogRequest, done: (listing: Listing | "unreachable") => void): void;
+  ask(holder: Member, request: HolderRequest, events: HolderEvents<HolderReply | "unreachable">): Cancel;
 }

@@ -9,6 +9,14 @@ import type { Finding } from "../job/findings.js";
 import type { Manifest } from "../job/manifest.js";
 import type { JobRequest } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
+import type { CatalogRequest, Listing } from "./source-catalog.js";
+
+/** Passes a request to the catalog of a holder. Calls `done` once. */
+export type Describe = (
+  holder: Member,
+  request: CatalogRequest,
+  done: (listing: Listing | "unreachable") => void,
+) => void;
 
 export interface PlanJob {
   readonly jobId: JobId;
@@ -23,6 +31,10 @@ export interface PlanJob {
   readonly waitsForMissing?: boolean;
   /** Returns a member that can reach a holder that this node cannot, if one is known. */
   readonly relayFor?: (holder: NodeId) => Member | undefined;
+  /** The value of `now()`, if it was chosen before the files are listed. */
+  readonly nowMs?: number;
+  /** Set for a small query, whose holders keep all lists in memory and search their indexes when they scan. */
+  readonly small?: { readonly describe: Describe };
 }
 
 export interface Planner {

@@ -120,6 +120,7 @@ export class ClusterWatch implements Watcher {
     return {
       start: (handlers) => exchange.start(handlers),
       describe: (from, question, done) => exchange.describe(from, question, done),
+      ask: (holder, request, events) => exchange.ask(holder, request, events),
       fetchRecord: (from, id, done) => exchange.fetchRecord(from, id, done),
       replicate: (to, record, done) => {
         const decoded = this.#decode(record);

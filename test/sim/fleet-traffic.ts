@@ -4,6 +4,7 @@ import { FileDescription as WireDescription } from "../../src/generated/logmr/v1
 import { encodeControl } from "../../src/node/driver/wire.js";
 import type { Exchange } from "../../src/ports/exchange.js";
 import { allMessagesOf } from "../../src/wire/file-descriptions.js";
+import { holderReplyToBytes, holderRequestToBytes } from "../../src/wire/holder-messages.js";
 
 const [JOB_TAG] = encodeControl({ core: "job", message: { kind: "beacon", jobs: [] } });
 /** The approximate size of a message that has only IDs and numbers. */
@@ -57,6 +58,16 @@ export class FleetTraffic {
         exchange.fetchRecord(from, id, (record) => {
           this.bytes += record instanceof Uint8Array ? record.length : 0;
           done(record);
+        });
+      },
+      ask: (holder, request, events) => {
+        this.#request(holderRequestToBytes(request).length);
+        return exchange.ask(holder, request, {
+          ...events,
+          reply: (reply) => {
+            if (reply !== "unreachable") this.bytes += holderReplyToBytes(reply).length;
+            events.reply(reply);
+          },
         });
       },
       describe: (from, request, done) => {

@@ -3,6 +3,7 @@
 import type { NodeId } from "../../src/base/ids.js";
 import type { Cancel } from "../../src/ports/clock.js";
 import type { Exchange, ExchangeHandlers, PullEvents, PullRequest } from "../../src/ports/exchange.js";
+import type { HolderRequest } from "../../src/ports/holder-requests.js";
 import type { DescribeRequest } from "../../src/ports/source-catalog.js";
 import type { SimulatedNetwork } from "./simulated-network.js";
 import type { SimulatedProcess } from "./simulated-process.js";
@@ -141,6 +142,48 @@ export class SimulatedExchange implements Exchange {
         ),
       () => finish("unreachable"),
     );
+  }
+
+  ask(holder: { readonly id: NodeId }, request: HolderRequest, events: Parameters<Exchange["ask"]>[2]): Cancel {
+    let [isOver, isServed, heardMs] = [false, false, this.#time.nowMs];
+    let stop: Cancel = () => undefined;
+    const receive = this.#process.guard((deliver: () => void) => {
+      heardMs = this.#time.nowMs;
+      if (!isOver) deliver();
+    });
+    const end: typeof events.reply = (reply) => {
+      if (isOver) return;
+      isOver = true;
+      events.reply(reply);
+    };
+    const keepAlive = this.#process.guard(() => {
+      if (this.#time.nowMs - heardMs >= CHANNEL_KEEPALIVE_MS) end("unreachable");
+      else if (!isOver) this.#time.schedule(heardMs + CHANNEL_KEEPALIVE_MS - this.#time.nowMs, keepAlive);
+    });
+    this.#time.schedule(CHANNEL_KEEPALIVE_MS, keepAlive);
+    const respond = (deliver: () => void): void =>
+      this.#network.transmit(holder.id, this.#self, () => receive(deliver));
+    this.#call(
+      holder.id,
+      (server) => {
+        if (isServed) return;
+        isServed = true;
+        const withdraw = server.onAsk(request, {
+          heartbeat: () => respond(events.heartbeat),
+          reply: (reply) => respond(() => end(reply)),
+        });
+        stop = this.#network.guard(holder.id, withdraw);
+      },
+      () => end("unreachable"),
+    );
+    return () => {
+      if (isOver) return;
+      isOver = true;
+      this.#network.transmit(this.#self, holder.id, () => {
+        isServed = true;
+        stop();
+      });
+    };
   }
 
   /** A reachable host without the process refuses immediately. Otherwise, the call is delivered or silently lost. */

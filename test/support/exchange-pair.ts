@@ -49,6 +49,10 @@ export const refuseAll: ExchangeHandlers = {
   onReplicate: (_record, done) => done(false),
   onFetchRecord: (_id, done) => done(undefined),
   onDescribe: (_question, done) => done({ files: [] }),
+  onAsk: (_request, events) => {
+    events.reply({ holders: [], scan: "unscanned" });
+    return () => undefined;
+  },
 };
 
 export type PullOutcome =

@@ -137,11 +137,21 @@ export async function awaitResult(
  * with its node.
  */
 export async function runJob(client: RoamingClient, options: ClientOptions, query: JobQuery): Promise<ResultOfJob> {
-  const request = await jobRequestOf(client, options, query);
+  return await runRequest(client, options, query, await jobRequestOf(client, options, query));
+}
+
+/** Like {@link runJob}. `firstKey` is the key of the small query that the job continues, so that it keeps its ID. */
+export async function runRequest(
+  client: RoamingClient,
+  options: ClientOptions,
+  query: JobQuery,
+  request: JobRequest,
+  firstKey?: string,
+): Promise<ResultOfJob> {
   const maxRetries = options.clientKey === undefined && query.continues === undefined ? CHANGED_INPUT_RETRIES : 0;
   for (let retries = 0; ; retries += 1) {
     try {
-      return await runOnce(client, options, query, request);
+      return await runOnce(client, options, query, request, retries === 0 ? firstKey : undefined);
     } catch (error) {
       if (query.series !== undefined && isLost(error) && retries < LOST_JOB_RETRIES) continue;
       const hasFailed = error instanceof NodeClientError && error.reason === "NO_RESULT";
@@ -170,11 +180,12 @@ async function runOnce(
   options: ClientOptions,
   query: JobQuery,
   request: JobRequest,
+  privateKey: string = randomUUID(),
 ): Promise<ResultOfJob> {
   const { signal } = query;
   signal?.throwIfAborted();
   const isPrivate = options.clientKey === undefined;
-  const { clientKey = randomUUID() } = options;
+  const { clientKey = privateKey } = options;
   const submission = submitJob(client, request, { ...options, clientKey });
   const cancel = async (): Promise<void> => (isPrivate ? withdraw(client, submission, jobIdOf(clientKey)) : undefined);
   // The listener runs once, so a second Ctrl-C ends the process immediately.

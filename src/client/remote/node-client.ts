@@ -20,6 +20,7 @@ import type { QueryErrorDetails } from "../../job/query-error-details.js";
 import type { JobRequest } from "../../job/request.js";
 import type { ResultTable } from "../../job/result.js";
 import type { JobStatus } from "../../job/status.js";
+import type { OpenedSnapshot } from "../../planner/snapshot-facts.js";
 import { CLIENT_CHANNEL_OPTIONS } from "../../transport/grpc/channel.js";
 import { grpcTarget } from "../../transport/grpc/node-address.js";
 import { readStream } from "../../transport/grpc/read-stream.js";
@@ -29,6 +30,7 @@ import { waitingOf } from "../../wire/waiting-metadata.js";
 import { type ListedMember, memberFromWire } from "../../wire/wire-cluster.js";
 import { requestToWire, statusFromWire } from "../../wire/wire-jobs.js";
 import { queryErrorFromMetadata } from "../../wire/wire-query-error.js";
+import { openedFromWire } from "../../wire/wire-snapshot.js";
 import { ResultCollector } from "./result-collector.js";
 import type { RunCall, ServiceClass } from "./service-call.js";
 
@@ -108,6 +110,28 @@ export interface ResultOfJob {
   readonly table: ResultTable;
 }
 
+/** See `QueryRequest` in proto/logmr/v1/jobs.proto. */
+export interface SmallCall {
+  readonly clientKey: string;
+  readonly request?: JobRequest | undefined;
+  readonly snapshot?:
+    | {
+        readonly key: string;
+        readonly request: JobRequest;
+        readonly nowMs: number | undefined;
+        readonly mayGuess: boolean;
+      }
+    | undefined;
+}
+
+export interface SmallCallEvents {
+  readonly signal?: AbortSignal | undefined;
+  readonly onOpened?: (snapshot: OpenedSnapshot) => void;
+}
+
+/** `opened` answers a call without a request. A node before 0.6 has `declined`. */
+export type SmallAnswer = ResultOfJob | "opened" | "job" | "declined";
+
 export interface ListedCluster {
   /** ID of the node that responded. */
   readonly self: string;
@@ -164,6 +188,37 @@ export class NodeClient {
         clearTimeout(timer);
         onWaiting?.(members);
       });
+    });
+  }
+
+  /** Runs a small query. `onOpened` is called first if the call opens its snapshot, even if the query then fails. */
+  query({ clientKey, request, snapshot }: SmallCall, { signal, onOpened }: SmallCallEvents = {}): Promise<SmallAnswer> {
+    const nowMs = snapshot?.nowMs === undefined ? undefined : BigInt(snapshot.nowMs);
+    const call = this.#jobs.query({
+      clientKey,
+      request: request && requestToWire(request),
+      snapshot: snapshot && { ...snapshot, request: requestToWire(snapshot.request), nowMs },
+    });
+    const cancel = (): void => call.cancel();
+    signal?.addEventListener("abort", cancel);
+    const collected = new ResultCollector();
+    let answer: SmallAnswer = "opened";
+    return new Promise((resolve, reject) => {
+      readStream(
+        call,
+        ({ part }) => {
+          if (part?.$case === "opened") onOpened?.(openedFromWire(part.value));
+          if (part?.$case === "result") collected.push(part.value);
+          if (part?.$case === "needsJob") answer = part.value.isDeclined ? "declined" : "job";
+        },
+        (error) => {
+          signal?.removeEventListener("abort", cancel);
+          if (error === null) resolve(collected.result ?? answer);
+          else if (signal?.aborted) reject(signal.reason);
+          else if (error.code === code.UNIMPLEMENTED) resolve("declined");
+          else reject(this.#errorOf(error));
+        },
+      );
     });
   }
 

@@ -14,7 +14,8 @@ import type {
 } from "../query-client.js";
 import { unreachableNote, withNode } from "./connect.js";
 import { queryResultOf } from "./job-result.js";
-import { jobRequestOf, runJob } from "./jobs.js";
+import { jobRequestOf } from "./jobs.js";
+import { runSingleQuery } from "./small-queries.js";
 
 /** A cluster does not announce changes to its files, so they are assumed to change this often. */
 const POLL_INTERVAL_MS = 5000;
@@ -30,7 +31,7 @@ export class RemoteQueryClient implements QueryClient {
 
   async query<Output>(request: QueryRequest, consume: (result: QueryResult) => Promise<Output>): Promise<Output> {
     const result = await withNode(this.node, async (client) => {
-      const job = await runJob(client, this.#options, request);
+      const job = await runSingleQuery(client, this.#options, request);
       const members = this.#options.countsThreads === true ? await client.members() : [];
       const workers = members.filter(({ name }) => job.status.nodes.includes(name));
       const { stats, ...rest } = await queryResultOf(job, this.#options.inputs);
@@ -65,9 +66,9 @@ export class RemoteQueryClient implements QueryClient {
     use: (snapshot: Snapshot) => Promise<Output>,
     extent = this.#options.extent,
   ): Promise<Output> {
-    const { remoteSnapshot } = await import("./remote-snapshot.js");
+    const { withRemoteSnapshot } = await import("./remote-snapshot.js");
     const options = { ...this.#options, extent };
-    return await withNode(this.node, async (client) => await use(await remoteSnapshot(client, options, title)));
+    return await withNode(this.node, (client) => withRemoteSnapshot(client, options, title, use));
   }
 
   async follow({ search, before, after, columns }: FollowRequest, events: FollowEvents): Promise<void> {

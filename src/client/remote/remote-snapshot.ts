@@ -1,17 +1,17 @@
-/** A snapshot of a cluster's source: each job continues the previous one, so all read the files that the first found. */
+/** A snapshot of a cluster's source: each query continues the previous one, so all read the files that the first found. */
 
 import { type Note, noMatchNote } from "../../job/note.js";
 import { queryErrorOf } from "../../job/query-error-details.js";
-import type { JobRequest } from "../../job/request.js";
-import type { JobStatus } from "../../job/status.js";
+import type { SnapshotFacts } from "../../planner/snapshot-facts.js";
 import { parseSuppliedFields, SUPPLIED_FIELDS } from "../../sources/model/format-fields.js";
 import { preferCanonical } from "../prefer-canonical.js";
 import type { BufferedQuery, ClientOptions, Snapshot } from "../query-client.js";
 import { queryResultOf } from "./job-result.js";
-import { type JobQuery, runJob } from "./jobs.js";
-import type { ResultOfJob } from "./node-client.js";
+import { type JobQuery, jobRequestOf } from "./jobs.js";
+import { NodeClientError, type ResultOfJob } from "./node-client.js";
 import { olderNodeError, refuseOutdatedPlanner } from "./older-node.js";
 import type { RoamingClient } from "./roaming-client.js";
+import { JobSeries, maySkipJobs, SmallSeries } from "./small-queries.js";
 
 /** Nodes refuse longer titles. */
 const MAX_TITLE_BYTES = 256;
@@ -27,7 +27,7 @@ function titleOf(label: string, source: string): string {
 /** Names the whole sources that the user asked for and that have no files. The planner does that for globs. */
 function emptySourceNotes(
   { inputs, hasNamedInputs, accessLogsOnly }: ClientOptions,
-  { sources }: JobStatus,
+  sources: readonly string[],
 ): readonly Note[] {
   if (hasNamedInputs !== true || accessLogsOnly === true || sources.length === 0) return [];
   return inputs
@@ -38,12 +38,47 @@ function emptySourceNotes(
     .map(noMatchNote);
 }
 
-export async function remoteSnapshot(client: RoamingClient, options: ClientOptions, label: string): Promise<Snapshot> {
+/** Runs the next query of a snapshot. */
+type Run = (query: JobQuery) => Promise<ResultOfJob>;
+
+/** See `QueryClient.snapshot`. */
+export async function withRemoteSnapshot<Output>(
+  client: RoamingClient,
+  options: ClientOptions,
+  label: string,
+  use: (snapshot: Snapshot) => Promise<Output>,
+): Promise<Output> {
   const title = titleOf(label, options.inputs.join(" "));
-  let previous: Pick<JobRequest, "continues" | "series"> = {};
-  const run = async (request: JobQuery): Promise<ResultOfJob> => {
-    const job = await runJob(client, options, { ...request, title, ...previous });
-    previous = { continues: job.status.id, series: previous.series ?? job.status.id };
+  const { needsNoKeys = false, seekMs: sinceMs, mayRepeatUse = false } = options;
+  const listing = {
+    sql: `SELECT ${needsNoKeys ? "1" : "*"} FROM logs LIMIT 1`,
+    title,
+    ...(sinceMs !== undefined && { seek: { sinceMs } }),
+  };
+  const small = maySkipJobs(options)
+    ? new SmallSeries(client, options, await jobRequestOf(client, options, listing))
+    : undefined;
+  const useSmall = (series: SmallSeries, facts: SnapshotFacts): Promise<Output> =>
+    use(snapshotOf(options, facts, (query) => series.run({ ...query, title })));
+  let opened = await small?.open(mayRepeatUse);
+  if (small !== undefined && opened !== undefined && opened.nowMs === undefined) {
+    const attempt = useSmall(small, opened.facts);
+    const hasFailedOnNode = await attempt.then(
+      () => false,
+      (error: unknown) => error instanceof NodeClientError,
+    );
+    if (!small.isGuessWrong && (hasFailedOnNode || small.opened?.nowMs !== undefined)) return await attempt;
+    opened = await small.open(false);
+  }
+  if (small !== undefined && opened !== undefined) return await useSmall(small, opened.facts);
+  return await use(await snapshotOfJobs(client, options, title));
+}
+
+/** The first job finds the fields. It works with nodes of every release. */
+async function snapshotOfJobs(client: RoamingClient, options: ClientOptions, title: string): Promise<Snapshot> {
+  const series = new JobSeries(client, options);
+  const run: Run = async (request) => {
+    const job = await series.run({ ...request, title });
     if ((job.table.also?.length ?? 0) === (request.also?.length ?? 0)) return job;
     throw await olderNodeError(client, "combine queries in one job");
   };
@@ -57,34 +92,45 @@ export async function remoteSnapshot(client: RoamingClient, options: ClientOptio
   const { needsNoKeys = false, seekMs } = options;
   const startedMs = performance.now();
   const first = await firstRow(!needsNoKeys, seekMs);
-  const { status } = first;
+  const { bytesTotal: bytes, holdersTotal: holders, sources } = first.status;
   let { table } = first;
   // The time range may leave no row. This aggregate has one, and reads nothing.
-  if (table.rows.length === 0 && status.bytesTotal > 0)
+  if (table.rows.length === 0 && bytes > 0)
     ({ table } = await run({ sql: `SELECT "${SUPPLIED_FIELDS}", count(*) FROM records() WHERE _offset < 0` }));
   else if (table.rows.length === 0 && needsNoKeys) ({ table } = await firstRow(true));
   const members = await client.membersSince(startedMs);
   await refuseOutdatedPlanner(client, members);
-  const empty = emptySourceNotes(options, status);
-  const query: BufferedQuery = async (request) => {
-    const result = await queryResultOf(await run(request), options.inputs);
-    // The client may have moved to another node.
-    await refuseOutdatedPlanner(client, members);
-    return { ...result, notes: [...empty, ...result.notes] };
-  };
   const [[listed] = []] = table.rows;
   // Without any row, only the columns of the result are known.
   const supplied: readonly string[] =
     typeof listed === "string" ? JSON.parse(listed) : table.columns.slice(1).map(({ name }) => name);
-  const { fields, traits } = parseSuppliedFields([...supplied, "_node"]);
+  const { fields, traits } = parseSuppliedFields(supplied);
+  return snapshotOf(options, { fields: [...fields], traits, bytes, holders, sources }, async (request) => {
+    const job = await run(request);
+    // The client may have moved to another node.
+    await refuseOutdatedPlanner(client, members);
+    return job;
+  });
+}
+
+function snapshotOf(
+  options: ClientOptions,
+  { fields, traits, bytes, holders, sources }: SnapshotFacts,
+  run: Run,
+): Snapshot {
+  const empty = emptySourceNotes(options, sources);
+  const query: BufferedQuery = async (request) => {
+    const result = await queryResultOf(await run(request), options.inputs);
+    return { ...result, notes: [...empty, ...result.notes] };
+  };
   return preferCanonical({
     names: options.inputs,
     paths: [],
     equivalent: options,
-    fields,
+    fields: new Set([...fields, "_node"]),
     traits: { ...traits, hasNodes: true },
-    bytes: status.bytesTotal,
-    holders: status.holdersTotal,
+    bytes,
+    holders,
     query,
     stream: async (request, consume) => await consume(await query(request)),
     peek: query,

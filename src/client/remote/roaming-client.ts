@@ -18,6 +18,9 @@ import {
   NodeClient,
   NodeClientError,
   type ResultOfJob,
+  type SmallAnswer,
+  type SmallCall,
+  type SmallCallEvents,
   type SubmitOptions,
   type SubmittedJob,
 } from "./node-client.js";
@@ -31,6 +34,7 @@ export type NodeCalls = Pick<
   NodeClient,
   | "address"
   | "submit"
+  | "query"
   | "status"
   | "cancel"
   | "jobs"
@@ -83,6 +87,11 @@ export class RoamingClient {
   submit(clientKey: string, request: JobRequest, options?: SubmitOptions): Promise<SubmittedJob> {
     this.#discover().catch(() => undefined);
     return this.#call((node) => node.submit(clientKey, request, options));
+  }
+
+  query(call: SmallCall, events?: SmallCallEvents): Promise<SmallAnswer> {
+    this.#discover().catch(() => undefined);
+    return this.#call((node) => node.query(call, events));
   }
 
   status(jobId: string): Promise<JobStatus> {

@@ -99,7 +99,14 @@ async function runSearch(options: ClientOptions, request: SearchRequest, events:
   const memoryBytes = options.memoryBytes && halfOfMemory(options.memoryBytes);
   const seekMs = seekOf(request);
   const needsNoKeys = request.isRawOnly === true && !/[:<>=]/.test(request.search.text);
-  const needs = { memoryBytes, seekMs, needsNoKeys, findsDoubts: false, screen: screenFor(request) };
+  const needs = {
+    memoryBytes,
+    seekMs,
+    needsNoKeys,
+    findsDoubts: false,
+    mayRepeatUse: true,
+    screen: screenFor(request),
+  };
   for (let retries = 0; ; retries += 1) {
     try {
       return await withReachableLogs(

@@ -27,6 +27,7 @@ import { ReplicaHandler } from "./replica-handler.js";
 import { EARLIER_PLACEMENT } from "./replica-placement-key.js";
 import { endedRecord } from "./skipped-record.js";
 import { SubmitHandler } from "./submit-handler.js";
+import type { KnownJob } from "./user-job-limit.js";
 
 type Input<Kind extends JobInput["kind"]> = Extract<JobInput, { kind: Kind }>;
 
@@ -117,6 +118,10 @@ export class JobCore {
   /** Returns the running jobs of users that {@link statuses} lacks, because their records are not here. */
   runningElsewhere(): readonly JobId[] {
     return this.#table.announced.all().flatMap(({ id, user }) => (user === RULES_SUBMITTER ? [] : id));
+  }
+
+  runningJobs(): readonly KnownJob[] {
+    return this.#submits.runningJobs();
   }
 
   /** Counts the jobs of users by state. States without jobs may be absent. */

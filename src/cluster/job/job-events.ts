@@ -29,6 +29,8 @@ export type JobInput =
       readonly waitLimits?: WaitLimits;
       /** The submitter's limit on unfinished jobs. Defaults to the protocol's `jobsPerUser`. */
       readonly maxJobs?: number;
+      /** The submitter's running small queries, which count toward that limit. */
+      readonly smallQueries?: readonly JobId[];
     }
   /** This node is about to stop. Submissions that are waiting for a member must move to another node. */
   | { readonly kind: "turn-away" }

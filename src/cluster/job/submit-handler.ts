@@ -18,7 +18,7 @@ import type { Caller, JobInput, PlanRefusal, SubmitOutcome } from "./job-events.
 import { runningRecord } from "./job-record.js";
 import type { JobTable } from "./job-table.js";
 import type { Lookups } from "./lookups.js";
-import { tooManyJobs } from "./user-job-limit.js";
+import { type KnownJob, tooManyJobs } from "./user-job-limit.js";
 
 type Submit = Extract<JobInput, { kind: "submit" }>;
 
@@ -215,10 +215,17 @@ export class SubmitHandler {
    * meanwhile.
    */
   #lateRefusal(submit: Submit): SubmitOutcome | undefined {
-    const running = this.#table.active().filter((entry) => isRunning(entry) && entry.id !== submit.jobId);
-    const known = running.map(({ id, record }) => ({ id, user: record.manifest.request.submitter?.name }));
-    known.push(...this.#table.announced.all().filter(({ id }) => id !== submit.jobId));
+    const known = this.runningJobs().filter(({ id }) => id !== submit.jobId);
     return tooManyJobs(submit, known, this.#protocol.jobsPerUser);
+  }
+
+  /** Returns the running jobs in the whole cluster. */
+  runningJobs(): readonly KnownJob[] {
+    const running = this.#table.active().filter(isRunning);
+    return [
+      ...running.map(({ id, record }) => ({ id, user: record.manifest.request.submitter?.name })),
+      ...this.#table.announced.all(),
+    ];
   }
 
   #conclude(nowMs: number, jobId: JobId, { isUnknown, outcome }: Planning): void {

@@ -9,23 +9,29 @@
 import type { JobId } from "../../base/ids.js";
 import type { JobInput, SubmitOutcome } from "./job-events.js";
 
-interface KnownJob {
+export interface KnownJob {
   readonly id: JobId;
   readonly user: string | undefined;
 }
+
+export type TooManyJobs = Extract<SubmitOutcome, { kind: "too-many-jobs" }>;
 
 /**
  * Returns a refusal if the submitter has reached the limit. `jobsPerUser` applies if the certificate sets no limit. The
  * node's own user is exempt.
  */
 export function tooManyJobs(
-  { request: { submitter }, maxJobs }: Pick<Extract<JobInput, { kind: "submit" }>, "request" | "maxJobs">,
+  {
+    request: { submitter },
+    maxJobs,
+    smallQueries = [],
+  }: Pick<Extract<JobInput, { kind: "submit" }>, "request" | "maxJobs" | "smallQueries">,
   known: readonly KnownJob[],
   jobsPerUser: number,
-): SubmitOutcome | undefined {
+): TooManyJobs | undefined {
   if (submitter === undefined) return undefined;
   const { name } = submitter;
   const limit = maxJobs ?? jobsPerUser;
-  const jobs = known.filter(({ user }) => user === name).map(({ id }) => id);
+  const jobs = [...new Set([...known.flatMap(({ id, user }) => (user === name ? id : [])), ...smallQueries])];
   return jobs.length < limit ? undefined : { kind: "too-many-jobs", name, jobs, limit };
 }

@@ -1,4 +1,4 @@
-/** Runs the queries of alert rules as ordinary jobs, with the permissions of the user who applied the rule. */
+/** Runs the queries of alert rules as small queries or ordinary jobs, with the permissions of the user who applied the rule. */
 
 import type { RuleRequest, RuleResult } from "../../analysis/rules/rule-query.js";
 import { canonicalJson } from "../../base/canonical-json.js";
@@ -10,6 +10,7 @@ import { inMemory } from "../../job/result.js";
 import type { JobStatus } from "../../job/status.js";
 import { RULES_SUBMITTER } from "../../job/submitter.js";
 import type { FinishedJob, NodeService, SubmitRefusal, Submitted } from "../node-service.js";
+import type { SmallOutcome, SmallService } from "../small/small-service.js";
 import { Slots } from "./notify/slots.js";
 
 /** Further jobs of a node's rules wait, so that rules cannot occupy all planning slots. */
@@ -37,9 +38,11 @@ export interface RuleQueryResult extends RuleResult {
 
 export class EvaluationJobs {
   readonly #node: () => Pick<NodeService, "submit" | "result">;
+  readonly #small: () => SmallService;
   readonly #slots = new Slots(MAX_CONCURRENT_JOBS);
 
-  constructor(node: () => Pick<NodeService, "submit" | "result">) {
+  constructor(node: () => Pick<NodeService, "submit" | "result">, small: () => SmallService) {
+    this.#small = small;
     this.#node = node;
   }
 
@@ -59,21 +62,29 @@ export class EvaluationJobs {
   }
 
   async #run(clientKey: string, request: JobRequest): Promise<RuleQueryResult> {
+    const small = await new Promise<SmallOutcome>((resolve) => {
+      this.#small().run({ clientKey, request, maxJobs: MAX_UNFINISHED_JOBS }, resolve);
+    });
+    if (small.kind === "refused") throw refusalError(small.refusal);
+    const { table, status }: FinishedJob = "status" in small ? small : await this.#runJob(clientKey, request);
+    if (table === undefined) throw evaluationError(status.error ?? `job ${status.id} has no result`, status.queryError);
+    const also = (table.also ?? []).map((other) => ({ table: inMemory(other), groups: other.groups ?? 0 }));
+    return { table: inMemory(table), stats: { groups: table.groups ?? 0 }, also, status, notes: status.typedNotes };
+  }
+
+  async #runJob(clientKey: string, request: JobRequest): Promise<FinishedJob> {
     const submitted = await new Promise<Submitted | SubmitRefusal>((resolve) => {
       this.#node().submit(clientKey, request, resolve, { maxJobs: MAX_UNFINISHED_JOBS });
     });
-    if ("code" in submitted) {
-      throw evaluationError(submitted.message, "queryError" in submitted ? submitted.queryError : undefined);
-    }
+    if ("code" in submitted) throw refusalError(submitted);
     const job = await new Promise<FinishedJob | undefined>((resolve) => this.#node().result(submitted.jobId, resolve));
-    if (job?.table === undefined) {
-      throw evaluationError(job?.status.error ?? `job ${submitted.jobId} has no result`, job?.status.queryError);
-    }
-    const also = (job.table.also ?? []).map((table) => ({ table: inMemory(table), groups: table.groups ?? 0 }));
-    const { table, status } = job;
-    return { table: inMemory(table), stats: { groups: table.groups ?? 0 }, also, status, notes: status.typedNotes };
+    if (job === undefined) throw evaluationError(`job ${submitted.jobId} has no result`, undefined);
+    return job;
   }
 }
+
+const refusalError = (refusal: SubmitRefusal): Error =>
+  evaluationError(refusal.message, "queryError" in refusal ? refusal.queryError : undefined);
 
 /** Returns an error whose details `queryErrorOf` can read. */
 const evaluationError = (message: string, queryError: QueryErrorDetails | undefined): Error =>

@@ -35,6 +35,7 @@ import type { PeerNetwork } from "../../ports/peer-network.js";
 import type { NodeService } from "../node-service.js";
 import type { Permit } from "../security/rights.js";
 import type { Trust } from "../security/trust.js";
+import type { SmallService } from "../small/small-service.js";
 import { AlertDriver, type AlertPorts } from "./alert-driver.js";
 import type { AlertRefusal } from "./alert-refusal.js";
 import { EvaluationJobs } from "./evaluation-jobs.js";
@@ -55,6 +56,7 @@ export interface NodeAlertsOptions extends Omit<AlertPorts, "worker"> {
   readonly proxyReceivers?: boolean;
   /** The node is created after its network, so this is not called before {@link NodeAlerts.start}. */
   readonly node: () => NodeService;
+  readonly small: () => SmallService;
 }
 
 const NOT_JOINED: AlertRefusal = {
@@ -71,7 +73,9 @@ export class NodeAlerts {
   constructor(options: NodeAlertsOptions) {
     this.#options = options;
     this.#notifier = new Notifier(options);
-    const worker = ruleWorker(new EvaluationJobs(options.node), this.#notifier, (user) => this.#revocationOf(user));
+    const worker = ruleWorker(new EvaluationJobs(options.node, options.small), this.#notifier, (user) =>
+      this.#revocationOf(user),
+    );
     this.#driver = new AlertDriver({ ...options, worker }, options.protocol);
     this.dashboards = new NodeDashboards({
       table: this.#driver.table,

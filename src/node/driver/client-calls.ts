@@ -41,6 +41,12 @@ export class ClientCalls implements Pick<NodeService, "submit" | "status" | "wat
       onWaiting: (absent) => onWaiting?.(absent.map(this.#parts.absentMember)),
     });
     const jobId = jobIdOf(clientKey, request.submitter?.name);
+    const smallQueries =
+      request.submitter &&
+      this.#parts
+        .small()
+        ?.queriesOf(request.submitter.name)
+        .filter((id) => id !== jobId);
     this.#parts.inbox.job({
       kind: "submit",
       caller,
@@ -49,6 +55,7 @@ export class ClientCalls implements Pick<NodeService, "submit" | "status" | "wat
       request,
       ...(waitLimits === undefined ? {} : { waitLimits }),
       ...(maxJobs === undefined ? {} : { maxJobs }),
+      ...(smallQueries && { smallQueries }),
     });
     gone?.addEventListener("abort", () => this.#hangUp(caller), { once: true });
   }

@@ -9,6 +9,7 @@ import type { ExcerptJobs } from "./excerpt-jobs.js";
 import type { Inbox } from "./inbox.js";
 import type { JobEffects } from "./job-effects.js";
 import type { ReductionEffects } from "./reduction-effects.js";
+import type { SmallQueryHooks } from "./small-query-hooks.js";
 
 export interface DriverParts {
   readonly config: DriverConfig;
@@ -17,6 +18,7 @@ export interface DriverParts {
   readonly excerpts: ExcerptJobs;
   readonly jobEffects: JobEffects;
   readonly reductionEffects: ReductionEffects;
+  readonly small: () => SmallQueryHooks | undefined;
   /** Returns a unique call ID. */
   readonly nextNumber: () => number;
   readonly members: () => readonly Member[];

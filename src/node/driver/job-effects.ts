@@ -13,6 +13,7 @@ import {
   isCompact,
 } from "../../cluster/job/record-codec.js";
 import { encodeRetentionState, RETENTION_STATE_KEY } from "../../cluster/job/retention-state.js";
+import type { TooManyJobs } from "../../cluster/job/user-job-limit.js";
 import { callableMember, type Member, type View } from "../../cluster/member.js";
 import { usesExcerpts } from "../../job/excerpt.js";
 import { forbiddenReading } from "../../job/job-sources.js";
@@ -23,7 +24,7 @@ import { counted } from "../../planner/explanation.js";
 import type { JobCallback, SubmitRefusal, Submitted } from "../node-service.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
 import type { Inbox } from "./inbox.js";
-import { encodeControl } from "./wire.js";
+import { type ControlMessage, encodeControl } from "./wire.js";
 
 export interface SubmitCaller {
   readonly done: (outcome: Submitted | SubmitRefusal) => void;
@@ -74,7 +75,7 @@ export class JobEffects {
   readonly callers: Callers = { submits: new Map(), statuses: new Map(), ends: new Map(), confirmations: new Map() };
   #encoded = new WeakMap<JobRecord, Uint8Array>();
   /** Plans waiting for an up-to-date member list, by ID. */
-  readonly #plans = new Map<number, PlanEffect>();
+  readonly #plans = new Map<number, () => void>();
   #lastPlan = 0;
 
   constructor(ports: DriverPorts, config: DriverConfig, inbox: Inbox, driver: DriverAccess) {
@@ -93,7 +94,7 @@ export class JobEffects {
   run(effect: JobEffect): void {
     switch (effect.kind) {
       case "plan":
-        this.#plan(effect);
+        this.whenCaughtUp(() => this.#planNow(effect));
         break;
       case "store":
         this.#store(effect);
@@ -181,13 +182,17 @@ export class JobEffects {
   }
 
   /** Sends directly where possible. Gossip costs more, because it is signed, verified, relayed and advertised again. */
-  publish(message: JobMessage, record?: JobRecord): void {
+  broadcast(control: ControlMessage): void {
     const { peerNetwork } = this.#ports;
     if (peerNetwork === null) return;
-    const bytes = encodeControl({ core: "job", message: this.#withRecord(message, record) });
+    const bytes = encodeControl(control);
     const audience = this.#audience();
     if (audience === undefined) peerNetwork.publish(bytes);
     else for (const member of audience) peerNetwork.send(member, bytes);
+  }
+
+  publish(message: JobMessage, record?: JobRecord): void {
+    if (this.#ports.peerNetwork !== null) this.broadcast({ core: "job", message: this.#withRecord(message, record) });
   }
 
   /** Returns the record's encoding, which is cached until the record has been compacted. */
@@ -204,22 +209,20 @@ export class JobEffects {
     return this.#config.isDurable && !isCompact(record) ? compactRecord(record, this.encode(record)) : record;
   }
 
-  #plan(effect: PlanEffect): void {
+  /** Calls `done` once the member list is up to date. */
+  whenCaughtUp(done: () => void): void {
     if (this.#ports.peerNetwork === null) {
-      this.#planNow(effect);
+      done();
       return;
     }
     this.#lastPlan += 1;
-    this.#plans.set(this.#lastPlan, effect);
+    this.#plans.set(this.#lastPlan, done);
     this.#inbox.membership({ kind: "catch-up", number: this.#lastPlan });
   }
 
   /** Starts the plans that were waiting for an up-to-date member list. */
   caughtUp(numbers: readonly number[]): void {
-    for (const number of numbers) {
-      const effect = take(this.#plans, number);
-      if (effect !== undefined) this.#planNow(effect);
-    }
+    for (const number of numbers) take(this.#plans, number)?.();
   }
 
   #planNow({ jobId, clientKey, request, waitsForMissing }: PlanEffect): void {
@@ -306,11 +309,8 @@ function outcomeOf(outcome: SubmitOutcome, jobId: JobId): Submitted | SubmitRefu
       const message = `${jobs} jobs are active, and this node allows ${limit}; retry with the same key when some have finished`;
       return { code: "full", message };
     }
-    case "too-many-jobs": {
-      const { name, jobs, limit } = outcome;
-      const message = `${name} has ${counted(jobs.length, "unfinished job")}, and the limit is ${limit}; wait for one to finish, or stop one with logmr cancel: ${nameList(jobs)}`;
-      return { code: "too-many-jobs", message };
-    }
+    case "too-many-jobs":
+      return tooManyJobsRefusal(outcome);
     case "result-cap": {
       const { requestedBytes, maxBytes } = outcome;
       const message = `max_result_bytes is ${requestedBytes}, but this node allows at most ${maxBytes}; lower it, or raise --max-result on the nodes`;
@@ -322,6 +322,11 @@ function outcomeOf(outcome: SubmitOutcome, jobId: JobId): Submitted | SubmitRefu
       return { code: "too-few-copies", message, jobId, copies };
     }
   }
+}
+
+export function tooManyJobsRefusal({ name, jobs, limit }: TooManyJobs): SubmitRefusal {
+  const message = `${name} has ${counted(jobs.length, "unfinished job")}, and the limit is ${limit}; wait for one to finish, or stop one with logmr cancel: ${nameList(jobs)}`;
+  return { code: "too-many-jobs", message };
 }
 
 function take<Key, Value>(map: Map<Key, Value>, key: Key): Value | undefined {

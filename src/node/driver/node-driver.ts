@@ -38,7 +38,9 @@ import { PeerCalls } from "./peer-calls.js";
 import { peerHandlers } from "./peer-handlers.js";
 import { ReachCalls } from "./reach-calls.js";
 import { ReductionEffects } from "./reduction-effects.js";
+import type { DriverServices, SmallQueryHooks } from "./small-query-hooks.js";
 import { VertexWorker } from "./vertex-worker.js";
+import { encodeControl } from "./wire.js";
 
 export class NodeDriver implements NodeService {
   readonly #ports: DriverPorts;
@@ -55,6 +57,7 @@ export class NodeDriver implements NodeService {
   readonly #excerpts: ExcerptJobs;
   /** Checks whether members can connect to each other. */
   readonly reach: ReachCalls;
+  #small: SmallQueryHooks | undefined;
   #timer: { readonly delayMs: number; readonly cancel: Cancel } | undefined;
   #membershipDueMs = 0;
   #lastNumber = 0;
@@ -101,7 +104,11 @@ export class NodeDriver implements NodeService {
       audience: () => this.#membership.state.audience,
       abortFinish: (id) => worker.abortFinish(id),
       relayFor: (member) => this.reach.relayFor(member),
-      findManifest: (id, done) => this.#clients.status(id, (found) => done(found && this.#jobs.manifestOf(found))),
+      findManifest: (id, done) => {
+        const snapshot = this.#small?.manifestOf(id);
+        if (snapshot !== undefined) done(snapshot);
+        else this.#clients.status(id, (found) => done(found && this.#jobs.manifestOf(found)));
+      },
     });
     const recordOf = (id: JobId): JobRecord | undefined => this.#jobs.workingRecord(id);
     this.#reductionEffects = new ReductionEffects(ports, config, this.#inbox, worker, { view, recordOf }, (id, done) =>
@@ -114,6 +121,7 @@ export class NodeDriver implements NodeService {
       excerpts: this.#excerpts,
       jobEffects: this.#jobEffects,
       reductionEffects: this.#reductionEffects,
+      small: () => this.#small,
       nextNumber: () => this.#nextNumber(),
       members: () => view().members,
       absentMember: (id) => this.#membership.absentMember(id),
@@ -129,6 +137,26 @@ export class NodeDriver implements NodeService {
     return this.#lastNumber;
   }
 
+  /** Adds small queries to the node. Call it before {@link start}. */
+  withSmallQueries<Small extends SmallQueryHooks>(create: (driver: DriverServices) => Small): Small {
+    const { self, protocol, clusterNotes = () => [] } = this.#config;
+    const membership = this.#membership;
+    const small = create({
+      ...{ self, protocol, clusterNotes },
+      view: () => this.view(),
+      isRunning: () => this.#state === "running",
+      hasJoined: () => membership.state.joined && !membership.state.isAwaitingPeers,
+      whenCaughtUp: (done) => this.#jobEffects.whenCaughtUp(done),
+      relayFor: (member) => this.reach.relayFor(member),
+      runningJobs: () => this.#jobs.runningJobs(),
+      scan: (manifest, scan) => this.#worker.scanTransient(manifest, scan),
+      announce: (message) => this.#jobEffects.broadcast({ core: "small", message }),
+      send: (to, message) => this.#ports.peerNetwork?.send(to, encodeControl({ core: "small", message })),
+    });
+    this.#small = small;
+    return small;
+  }
+
   /** Opens the ports, and resumes from the stored state. */
   start(): void {
     this.#state = "running";
@@ -138,7 +166,9 @@ export class NodeDriver implements NodeService {
       this.#inbox.job({ kind: "loaded", records, memory: memory && decodeRetentionState(memory) });
     }
     this.#ports.exchange.start(this.#peers.handlers());
-    this.#ports.peerNetwork?.start(peerHandlers(this.#inbox, this.reach));
+    this.#ports.peerNetwork?.start(
+      peerHandlers(this.#inbox, this.reach, (from, message) => this.#small?.receive(from, message)),
+    );
     if (this.#ports.peerNetwork !== null) this.#membership.start();
     this.#setTimer();
   }
@@ -170,7 +200,10 @@ export class NodeDriver implements NodeService {
     const nowMs = clock.nowMs();
     const isOver = nowMs >= deadlineMs;
     let leftAtMs = announcedAtMs;
-    if (leftAtMs === undefined && (isOver || !(this.#jobs.isNeeded || this.#excerpts.hasOpenPulls))) {
+    if (
+      leftAtMs === undefined &&
+      (isOver || !(this.#jobs.isNeeded || this.#excerpts.hasOpenPulls || this.#small?.isServing))
+    ) {
       leftAtMs = nowMs;
       this.#membership.leave();
       this.#inbox.job({ kind: "leave" });
@@ -207,7 +240,10 @@ export class NodeDriver implements NodeService {
   }
 
   status(id: JobId, done: JobCallback<JobStatus>): Cancel {
-    return this.#clients.status(id, done);
+    const [small] = this.#small?.statuses(id) ?? [];
+    if (small === undefined || this.#jobs.shownRecord(id) !== undefined) return this.#clients.status(id, done);
+    done(small);
+    return () => undefined;
   }
 
   /** Returns undefined if the job is unknown or the status is stale. */
@@ -228,7 +264,10 @@ export class NodeDriver implements NodeService {
   }
 
   cancel(id: JobId, done: JobCallback<JobStatus>): void {
-    this.#clients.cancel(id, done);
+    // The query may just have become a job.
+    const small = this.#small?.cancel(id);
+    if (small === undefined || this.#jobs.runningJobs().some((job) => job.id === id)) this.#clients.cancel(id, done);
+    else done(small);
   }
 
   /** Deletes finished jobs and their results before their retention period ends. */
@@ -248,11 +287,13 @@ export class NodeDriver implements NodeService {
   }
 
   jobs(): readonly JobStatus[] {
-    return this.#jobs.statuses();
+    const small = this.#small?.statuses().filter(({ id }) => this.#jobs.shownRecord(id) === undefined) ?? [];
+    return [...small, ...this.#jobs.statuses()];
   }
 
   jobCounts(): ReadonlyMap<JobState, number> {
-    return this.#jobs.countByState();
+    const [counts, small] = [this.#jobs.countByState(), this.#small?.statuses().length ?? 0];
+    return small === 0 ? counts : new Map(counts).set("RUNNING", small + (counts.get("RUNNING") ?? 0));
   }
 
   view(): View {

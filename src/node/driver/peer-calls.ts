@@ -37,6 +37,11 @@ export class PeerCalls {
         const record = this.#parts.jobs.shownRecord(id);
         done(record && (encodeForPeers(record) ?? this.#parts.jobEffects.encode(record)));
       },
+      onAsk: (request, events) => {
+        const withdraw = this.#parts.small()?.serve(request, events);
+        if (withdraw === undefined) events.reply({ holders: [], scan: "unscanned" });
+        return () => withdraw?.();
+      },
       onDescribe: (describeRequest, done) => {
         const isAllowed = includesPartOf(describeRequest.submitter?.sources ?? "all", describeRequest.source);
         if (!isAllowed) return done("forbidden");

@@ -6,7 +6,7 @@ import type { VertexFailure } from "../../cluster/reduction/reduction-events.js"
 import type { LazyResultTable } from "../../job/result.js";
 import type { SkippedRange } from "../../job/skipped.js";
 import type { Cancel } from "../../ports/clock.js";
-import type { PartialHandle, TaskEvents } from "../../ports/executor.js";
+import type { PartialHandle, ScanRange, TaskEvents } from "../../ports/executor.js";
 
 export interface WorkEvents {
   onProgress(doneBytes: number): void;
@@ -29,6 +29,16 @@ export interface CutEvents extends TaskEvents<Uint8Array> {
   onLost(): void;
 }
 
+/** A scan whose partial goes to the caller, and is not cached. One of the `on` callbacks is called, unless it is canceled. */
+export interface TransientScan {
+  /** Receives the ranges that are left after skipping. */
+  admits(ranges: readonly ScanRange[]): boolean;
+  onDone(partial: Uint8Array): void;
+  /** The ranges were not admitted, or some must be skipped, which only a job can report. */
+  onTooLarge(): void;
+  onFailed(): void;
+}
+
 type Keep = (handle: PartialHandle, skipped: readonly SkippedRange[]) => void;
 
 /** Reports its outcome at most once, and nothing after {@link end}. */
@@ -37,6 +47,8 @@ export class VertexRun {
   readonly #keep: Keep;
   readonly #onEnd: () => void;
   isOver = false;
+  /** Set if the run is for a {@link TransientScan}. */
+  transient: TransientScan | undefined;
   /** Each releases a file that the run reads. */
   readonly leases: (() => void)[] = [];
   /** Cancels the executor task, once there is one. */

@@ -73,9 +73,13 @@ export class VertexScanner {
       const isWhole = narrowed === undefined || bytesIn(narrowed.ranges) === bytesIn(opened);
       const needed = (isWhole ? zoneMaps?.prune(manifest, map, vertex, opened) : undefined) ?? narrowed ?? all;
       const { ranges, passedOver } = withExcluded(withinParts(needed, parts), excludedBytes);
+      if (run.transient?.admits(ranges) === false) {
+        if (run.end()) run.transient.onTooLarge();
+        return;
+      }
       // With many files the ranges are large, so the callbacks must not capture them.
       const scannedBytes = bytesIn(ranges);
-      const urgency = urgencyOf(manifest);
+      const urgency = run.transient ? "small" : urgencyOf(manifest);
       const name = onlyFileOf(opened);
       const numbering = new FileNumbering(manifest, vertex);
       run.cancel = this.#ports.executor.scan(
@@ -85,7 +89,7 @@ export class VertexScanner {
           map,
           ranges: numbering.toJob(ranges),
           ...(passedOver === undefined ? {} : { passedOver }),
-          ...this.#context.draftFor(key, manifest),
+          ...(run.transient ? {} : this.#context.draftFor(key, manifest)),
         },
         {
           onProgress: (doneBytes) => {

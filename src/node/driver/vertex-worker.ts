@@ -2,11 +2,12 @@
 
 import type { JobId, VertexKey } from "../../base/ids.js";
 import type { HashBucket, PartialSize } from "../../job/hash-bucket.js";
-import type { Manifest } from "../../job/manifest.js";
+import { type Manifest, treeShapeOf } from "../../job/manifest.js";
 import type { LazyResultTable } from "../../job/result.js";
 import { joinSkipped, type SkippedRange } from "../../job/skipped.js";
-import type { Vertex } from "../../job/tree.js";
+import { rootOf, type Vertex } from "../../job/tree.js";
 import { urgencyOf } from "../../job/urgency.js";
+import type { Cancel } from "../../ports/clock.js";
 import type { PartialHandle, TaskEvents } from "../../ports/executor.js";
 import { lostKeysOf, type PartialDraft, type PartialSource } from "../../ports/stored-partial.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
@@ -17,6 +18,7 @@ import {
   type FinishEvents,
   failureOfError,
   type MergeEvents,
+  type TransientScan,
   VertexRun,
   type WorkEvents,
 } from "./vertex-run.js";
@@ -202,6 +204,19 @@ export class VertexWorker {
 
   scan(key: VertexKey, manifest: Manifest, vertex: Vertex, events: WorkEvents): void {
     this.#scanner.scan(this.#begin(key, manifest, events), key, manifest, vertex);
+  }
+
+  /** Scans all files of a manifest. */
+  scanTransient(manifest: Manifest, scan: TransientScan): Cancel {
+    const run = new VertexRun(
+      { onProgress: () => undefined, onDone: () => undefined, onFailed: () => scan.onFailed() },
+      (handle, skipped) => (skipped.length === 0 ? scan.onDone(handle.encoded()) : scan.onTooLarge()),
+      () => undefined,
+    );
+    run.transient = scan;
+    const work = `${manifest.jobId} ${manifest.precedingFiles}` as VertexKey;
+    this.#scanner.scan(run, work, manifest, rootOf(treeShapeOf(manifest)));
+    return () => run.end() && run.cancel();
   }
 
   /** Merges values. If the store has lost any of them, calls `onLost` instead. */

@@ -1,6 +1,7 @@
 /** Multiplexes the control messages of all cores over the peer network. The first byte identifies the core. */
 
-import { encodeJson } from "../../base/json-bytes.js";
+import { decodeJson, encodeJson } from "../../base/json-bytes.js";
+import { orElse } from "../../base/or-else.js";
 import { decodeJobMessage, encodeJobMessage, type JobMessage } from "../../cluster/job/job-messages.js";
 import { decodeHello, encodeHello, type Hello } from "../../cluster/membership/hello.js";
 import {
@@ -22,13 +23,15 @@ const REACH = 3;
 const HELLO = 4;
 // src/node/side-channel.ts uses 5 to 8.
 const REDUCTION = 9;
+const SMALL_QUERIES = 10;
 
 export type ControlMessage =
   | { readonly core: "membership"; readonly message: MembershipMessage }
   | { readonly core: "job"; readonly message: JobMessage }
   | { readonly core: "reach"; readonly message: ReachMessage }
   | { readonly core: "hello"; readonly message: Hello }
-  | { readonly core: "reduction"; readonly message: CacheHint };
+  | { readonly core: "reduction"; readonly message: CacheHint }
+  | { readonly core: "small"; readonly message: unknown };
 
 export function encodeControl(control: ControlMessage): Uint8Array {
   switch (control.core) {
@@ -42,6 +45,8 @@ export function encodeControl(control: ControlMessage): Uint8Array {
       return withFirstByte(HELLO, encodeHello(control.message));
     case "reduction":
       return withFirstByte(REDUCTION, encodeJson(control.message));
+    case "small":
+      return withFirstByte(SMALL_QUERIES, encodeJson(control.message));
   }
 }
 
@@ -76,6 +81,8 @@ export function decodeControl(bytes: Uint8Array): ControlMessage | undefined {
       const message = decodeCacheHint(body);
       return message && { core: "reduction", message };
     }
+    case SMALL_QUERIES:
+      return orElse(() => ({ core: "small" as const, message: decodeJson(body) }), undefined);
     default:
       return undefined;
   }

@@ -3,25 +3,29 @@
  * zones outside its time limits and adds their stored counters.
  *
  * Zone maps are as trustworthy as cached vertices: they are keyed by content digest. For a range that is still
- * growing, see `growing-zones.ts`.
+ * growing, and for small queries, see `recent-zones.ts`.
  *
  * A zone map belongs to a range of the job's span size, so it is rebuilt if that size changes. The key of a compressed
  * file omits its name, and therefore survives rotation.
  */
 
 import { digestOf } from "../../base/digest.js";
+import { getOrCreate } from "../../base/get-or-create.js";
 import { groupBy } from "../../base/group-by.js";
 import type { VertexKey } from "../../base/ids.js";
 import type { MapPlan } from "../../engine/plan.js";
 import { fieldsReadBy, isOutside, parsesAllLines, timeFieldOf, timeLimitsOf } from "../../engine/plan-time.js";
-import { fileAt, type Manifest, treeShapeOf } from "../../job/manifest.js";
+import { fileAt, type Manifest, type ManifestFile, treeShapeOf } from "../../job/manifest.js";
+import { isCurrent } from "../../job/releases.js";
 import { addCounters, NO_COUNTERS } from "../../job/result.js";
 import type { ByteRange } from "../../job/tree.js";
 import { type RangeVertex, scanRangesOf, topLevelOf, type Vertex } from "../../job/tree.js";
+import { urgencyOf } from "../../job/urgency.js";
 import { vertexKeysOf } from "../../job/vertex-key.js";
+import { isGrowing } from "../../planner/manifest-files.js";
 import type { PrunedCounters, ScanRange, ZoneStats } from "../../ports/executor.js";
 import type { Store } from "../../ports/store.js";
-import { GrowingZones } from "./growing-zones.js";
+import { type RangePart, RecentZones } from "./recent-zones.js";
 import { decodeZoneMap, encodeZoneMap, type ZoneMap } from "./zone-map-codec.js";
 
 /** The ranges that must still be read, and the counters of those that were skipped. */
@@ -32,7 +36,7 @@ export interface Remaining {
 
 export class ZoneMaps {
   readonly #store: Pick<Store, "getVertex" | "putVertex">;
-  readonly #growing = new GrowingZones();
+  readonly #recent = new RecentZones();
 
   constructor(store: Pick<Store, "getVertex" | "putVertex">) {
     this.#store = store;
@@ -47,21 +51,30 @@ export class ZoneMaps {
     const parsed = new Set([...new Set(ranges.map(({ format }) => format))].filter((one) => parsesAllLines(map, one)));
     const left = ranges.flatMap((range, index) => {
       const fields = fieldsIn(manifest, map, range.fileIndex);
-      const growing =
-        parsed.has(range.format) && contents[index]?.key === undefined
-          ? this.#growing.find(manifest, range, fields)
-          : undefined;
-      const zones = growing?.zones ?? this.#zoneMapOf(contents[index], fields)?.pieces;
-      if (zones === undefined) return [range];
+      const stored = this.#zoneMapOf(contents[index], fields)?.pieces;
+      const file = fileAt(manifest, range.fileIndex);
+      const reading = usesRecentZones(manifest, file) ? readingOf(manifest, map, range.fileIndex) : undefined;
+      if (stored !== undefined && reading !== undefined) this.#recent.add(file, reading, stored);
+      // A range with a key is read whole, which gives it a stored zone map.
+      const isRecent = reading !== undefined && contents[index]?.key === undefined;
+      const parts: readonly RangePart[] | undefined = isRecent
+        ? this.#recent.divide(file, reading, range)
+        : stored?.map((zone) => ({ zone }));
+      if (parts === undefined || parts.length === 0) return [range];
       const rest: ScanRange[] = [];
-      for (const zone of zones) {
-        if (isOutside(zone.times, limits)) passedOver = withZone(passedOver, zone);
-        else addZone(rest, range, zone);
+      // A scan reports the zone of each range, so unknown text is not joined with its neighbors if the scan parses it.
+      let mayJoin = true;
+      for (const part of parts) {
+        if (!("zone" in part)) {
+          const isSeparate = parsed.has(range.format);
+          addZone(rest, range, part, !isSeparate || (mayJoin && !part.isNewZone && isGrowing(file, manifest.nowMs)));
+          mayJoin = !isSeparate;
+        } else if (isOutside(part.zone.times, limits)) passedOver = withZone(passedOver, part.zone);
+        else {
+          addZone(rest, range, part.zone, mayJoin);
+          mayJoin = true;
+        }
       }
-      for (const part of growing?.newZones ?? []) rest.push({ ...range, ...part });
-      if (growing === undefined || growing.tail.start === range.end) return rest;
-      if (growing.newZones.length > 0) rest.push({ ...range, ...growing.tail });
-      else addZone(rest, range, growing.tail);
       return rest;
     });
     return { ranges: left, passedOver };
@@ -75,7 +88,8 @@ export class ZoneMaps {
       const pieces = (byFile.get(fileIndex) ?? []).sort((left, right) => left.start - right.start);
       if (pieces.length === 0) continue;
       const fields = fieldsIn(manifest, map, fileIndex);
-      if (key === undefined) this.#growing.extend(manifest, { fileIndex, start, end }, fields, pieces);
+      const file = fileAt(manifest, fileIndex);
+      if (usesRecentZones(manifest, file)) this.#recent.add(file, readingOf(manifest, map, fileIndex), pieces);
       if (key === undefined || !isTiledBy(start, end, pieces)) continue;
       const ownKey = zoneMapKey(
         key,
@@ -126,6 +140,21 @@ function fieldsIn(manifest: Manifest, map: MapPlan, fileIndex: number): readonly
   return fields;
 }
 
+/** A query that runs once would only pay for the small pieces. */
+const usesRecentZones = (manifest: Manifest, { isHeld }: ManifestFile): boolean =>
+  isHeld === true || urgencyOf(manifest) !== "bulk";
+
+/** By the result of {@link fieldsIn}, so that the files of one format share the text. */
+const readings = new WeakMap<readonly string[], string>();
+
+/** Returns what the counters of a zone depend on, apart from its text. */
+function readingOf(manifest: Manifest, map: MapPlan, fileIndex: number): string {
+  const fields = fieldsIn(manifest, map, fileIndex);
+  return getOrCreate(readings, fields, () =>
+    digestOf(JSON.stringify([fileAt(manifest, fileIndex).format, fields, isCurrent(manifest)])),
+  );
+}
+
 interface Content {
   readonly key: VertexKey | undefined;
   readonly fileIndex: number;
@@ -161,9 +190,9 @@ function withZone(before: PrunedCounters | undefined, zone: ZoneMap["pieces"][nu
   };
 }
 
-/** Appends a zone to the ranges to read, coalescing it with an adjacent one. */
-function addZone(rest: ScanRange[], range: ScanRange, { start, end }: ByteRange): void {
+/** Appends a zone to the ranges to read, coalescing it with an adjacent one if it may. */
+function addZone(rest: ScanRange[], range: ScanRange, { start, end }: ByteRange, mayJoin: boolean): void {
   const last = rest.at(-1);
-  if (last?.end === start) rest[rest.length - 1] = { ...last, end };
+  if (mayJoin && last?.end === start) rest[rest.length - 1] = { ...last, end };
   else rest.push({ ...range, start, end });
 }

@@ -46,6 +46,7 @@ export const RIGHTS: Readonly<Record<string, Row>> = {
   "/logmr.v1.Cluster/ClearCache": { admin: "all", node: "all" },
   "/logmr.v1.Cluster/Forget": { admin: "all", node: "all" },
   "/logmr.v1.Jobs/Submit": SUBMITTERS,
+  "/logmr.v1.Jobs/Query": SUBMITTERS,
   "/logmr.v1.Jobs/GetStatus": JOB_READERS,
   "/logmr.v1.Jobs/WatchStatus": JOB_READERS,
   "/logmr.v1.Jobs/GetResult": JOB_READERS,
@@ -71,6 +72,7 @@ export const RIGHTS: Readonly<Record<string, Row>> = {
   "/logmr.v1.Exchange/Replicate": NODES,
   "/logmr.v1.Exchange/FetchRecord": NODES,
   "/logmr.v1.Exchange/Describe": NODES,
+  "/logmr.v1.Exchange/Ask": NODES,
   "/logmr.v1.Admin/CreateToken": LOCAL,
   "/logmr.v1.Admin/FirstSeen": LOCAL,
   "/logmr.v1.Admin/Renew": LOCAL,
@@ -100,6 +102,7 @@ export const AUDITED: ReadonlySet<string> = new Set([
   "/logmr.v1.Dashboards/DeleteDashboard",
   "/logmr.v1.Jobs/Cancel",
   "/logmr.v1.Jobs/GetResult",
+  "/logmr.v1.Jobs/Query",
   "/logmr.v1.Jobs/Submit",
   "/logmr.v1.Tail/Follow",
 ]);

@@ -58,6 +58,16 @@ export namespace PullFailureCode {
   export type UNRECOGNIZED = typeof PullFailureCode.UNRECOGNIZED;
 }
 
+export interface AskRequest {
+  /** Deflated JSON; see src/ports/holder-requests.ts. */
+  request: Buffer;
+}
+
+export interface AskResponse {
+  /** The next frame of the reply. Empty in a heartbeat. */
+  data: Buffer;
+}
+
 export interface WhoRequest {
 }
 
@@ -527,6 +537,98 @@ export interface FileDescription {
   /** The indexes of the request's selections that match the file, or any file of the list. */
   selectedBy: number[];
 }
+
+function createBaseAskRequest(): AskRequest {
+  return { request: Buffer.alloc(0) };
+}
+
+export const AskRequest: MessageFns<AskRequest> = {
+  encode(message: AskRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.request.length !== 0) {
+      writer.uint32(10).bytes(message.request);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AskRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAskRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.request = Buffer.from(reader.bytes());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseAskResponse(): AskResponse {
+  return { data: Buffer.alloc(0) };
+}
+
+export const AskResponse: MessageFns<AskResponse> = {
+  encode(message: AskResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.data.length !== 0) {
+      writer.uint32(10).bytes(message.data);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AskResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAskResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.data = Buffer.from(reader.bytes());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
 
 function createBaseWhoRequest(): WhoRequest {
   return {};
@@ -3995,6 +4097,19 @@ export const ExchangeService = {
     responseSerialize: (value: DescribeResponse): Buffer => Buffer.from(DescribeResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): DescribeResponse => DescribeResponse.decode(value),
   },
+  /**
+   * Lists and scans files for a small query, on this node and on those that it is to pass the request on to. Nothing is
+   * stored. Canceling the call withdraws the request. Only nodes of version 0.6 or later have it.
+   */
+  ask: {
+    path: "/logmr.v1.Exchange/Ask" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: AskRequest): Buffer => Buffer.from(AskRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): AskRequest => AskRequest.decode(value),
+    responseSerialize: (value: AskResponse): Buffer => Buffer.from(AskResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): AskResponse => AskResponse.decode(value),
+  },
   /** Identifies the node. Call it on a new connection, because a firewall may block only new connections. */
   who: {
     path: "/logmr.v1.Exchange/Who" as const,
@@ -4024,6 +4139,11 @@ export interface ExchangeServer extends UntypedServiceImplementation {
   fetchRecord: handleServerStreamingCall<FetchRecordRequest, FetchRecordResponse>;
   /** Lists the node's files in a source. */
   describe: handleServerStreamingCall<DescribeRequest, DescribeResponse>;
+  /**
+   * Lists and scans files for a small query, on this node and on those that it is to pass the request on to. Nothing is
+   * stored. Canceling the call withdraws the request. Only nodes of version 0.6 or later have it.
+   */
+  ask: handleServerStreamingCall<AskRequest, AskResponse>;
   /** Identifies the node. Call it on a new connection, because a firewall may block only new connections. */
   who: handleUnaryCall<WhoRequest, WhoResponse>;
 }
@@ -4073,6 +4193,12 @@ export interface ExchangeClient extends Client {
     metadata?: Metadata,
     options?: Partial<CallOptions>,
   ): ClientReadableStream<DescribeResponse>;
+  /**
+   * Lists and scans files for a small query, on this node and on those that it is to pass the request on to. Nothing is
+   * stored. Canceling the call withdraws the request. Only nodes of version 0.6 or later have it.
+   */
+  ask(request: AskRequest, options?: Partial<CallOptions>): ClientReadableStream<AskResponse>;
+  ask(request: AskRequest, metadata?: Metadata, options?: Partial<CallOptions>): ClientReadableStream<AskResponse>;
   /** Identifies the node. Call it on a new connection, because a firewall may block only new connections. */
   who(request: WhoRequest, callback: (error: ServiceError | null, response: WhoResponse) => void): ClientUnaryCall;
   who(

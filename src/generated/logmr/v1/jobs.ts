@@ -271,6 +271,84 @@ export interface SubmitRequest {
   waitMs?: bigint | undefined;
 }
 
+export interface QueryRequest {
+  /** Absent if the snapshot is only to be opened. Its continues and series are ignored. */
+  request?:
+    | JobRequest
+    | undefined;
+  /** Gives the query its id, as in SubmitRequest. Required. */
+  clientKey: string;
+  /** Absent for a single query. */
+  snapshot?: SnapshotRequest | undefined;
+}
+
+/** The files that several queries read, at the same sizes. Send it with each of them. */
+export interface SnapshotRequest {
+  /** Any string of at most 256 bytes that is unique to the snapshot. */
+  key: string;
+  /** The query for which the files are listed. It is not run. */
+  request:
+    | JobRequest
+    | undefined;
+  /** The value of OpenedSnapshot.now_ms, once it is known. */
+  nowMs?:
+    | bigint
+    | undefined;
+  /** Without a query, the node may describe an earlier snapshot of the same inputs instead of listing the files. */
+  mayGuess: boolean;
+}
+
+export interface QueryResponse {
+  part:
+    | //
+    /** Comes first, if the call has opened the snapshot. */
+    { $case: "opened"; value: OpenedSnapshot }
+    | { $case: "result"; value: GetResultResponse }
+    | { $case: "needsJob"; value: NeedsJob }
+    | undefined;
+}
+
+export interface OpenedSnapshot {
+  /** For JobRequest.continues, after the node has asked for a job. */
+  id: string;
+  /** The value of now() in its queries. Absent in a guess. */
+  nowMs?:
+    | bigint
+    | undefined;
+  /** The columns that the samples of the logs have. */
+  fields: string[];
+  traits:
+    | LogTraits
+    | undefined;
+  /** The stored size of the files. */
+  bytes: bigint;
+  /** As in JobStatus. */
+  holdersTotal: number;
+  sources: string[];
+  /** None of its queries can be small, so submit them as jobs at once. */
+  runsJobs: boolean;
+}
+
+/** Whether any of the logs has each trait. */
+export interface LogTraits {
+  hasAccessLog: boolean;
+  /** JSON, logfmt or CSV. */
+  hasStructuredLog: boolean;
+  /** A key has the name of a canonical column. */
+  hasShadowingKey: boolean;
+  /** It is wrapped, as by a container runtime. */
+  hasContainerText: boolean;
+  /** It has message templates. */
+  hasTemplates: boolean;
+  hasJournal: boolean;
+}
+
+/** The query is too large, or a holder has failed. Submit it with the same client_key. */
+export interface NeedsJob {
+  /** The node runs no small queries now, as during an upgrade, and has no snapshot for the job to continue. */
+  isDeclined: boolean;
+}
+
 export interface SubmitResponse {
   jobId: string;
   /** Number of durable replicas. N replicas survive the loss of N - 1 disks. */
@@ -1180,6 +1258,518 @@ export const SubmitRequest: MessageFns<SubmitRequest> = {
             }
 
             message.waitMs = reader.int64() as bigint;
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseQueryRequest(): QueryRequest {
+  return { request: undefined, clientKey: "", snapshot: undefined };
+}
+
+export const QueryRequest: MessageFns<QueryRequest> = {
+  encode(message: QueryRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.request !== undefined) {
+      JobRequest.encode(message.request, writer.uint32(10).fork()).join();
+    }
+    if (message.clientKey !== "") {
+      writer.uint32(18).string(message.clientKey);
+    }
+    if (message.snapshot !== undefined) {
+      SnapshotRequest.encode(message.snapshot, writer.uint32(26).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): QueryRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseQueryRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.request = JobRequest.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.clientKey = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.snapshot = SnapshotRequest.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSnapshotRequest(): SnapshotRequest {
+  return { key: "", request: undefined, nowMs: undefined, mayGuess: false };
+}
+
+export const SnapshotRequest: MessageFns<SnapshotRequest> = {
+  encode(message: SnapshotRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.request !== undefined) {
+      JobRequest.encode(message.request, writer.uint32(18).fork()).join();
+    }
+    if (message.nowMs !== undefined) {
+      if (BigInt.asIntN(64, message.nowMs) !== message.nowMs) {
+        throw new globalThis.Error("value provided for field message.nowMs of type int64 too large");
+      }
+      writer.uint32(24).int64(message.nowMs);
+    }
+    if (message.mayGuess !== false) {
+      writer.uint32(32).bool(message.mayGuess);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SnapshotRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSnapshotRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.request = JobRequest.decode(reader, reader.uint32());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.nowMs = reader.int64() as bigint;
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.mayGuess = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseQueryResponse(): QueryResponse {
+  return { part: undefined };
+}
+
+export const QueryResponse: MessageFns<QueryResponse> = {
+  encode(message: QueryResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    switch (message.part?.$case) {
+      case "opened":
+        OpenedSnapshot.encode(message.part.value, writer.uint32(10).fork()).join();
+        break;
+      case "result":
+        GetResultResponse.encode(message.part.value, writer.uint32(18).fork()).join();
+        break;
+      case "needsJob":
+        NeedsJob.encode(message.part.value, writer.uint32(26).fork()).join();
+        break;
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): QueryResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseQueryResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.part = { $case: "opened", value: OpenedSnapshot.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.part = { $case: "result", value: GetResultResponse.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.part = { $case: "needsJob", value: NeedsJob.decode(reader, reader.uint32()) };
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseOpenedSnapshot(): OpenedSnapshot {
+  return {
+    id: "",
+    nowMs: undefined,
+    fields: [],
+    traits: undefined,
+    bytes: 0n,
+    holdersTotal: 0,
+    sources: [],
+    runsJobs: false,
+  };
+}
+
+export const OpenedSnapshot: MessageFns<OpenedSnapshot> = {
+  encode(message: OpenedSnapshot, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.id !== "") {
+      writer.uint32(10).string(message.id);
+    }
+    if (message.nowMs !== undefined) {
+      if (BigInt.asIntN(64, message.nowMs) !== message.nowMs) {
+        throw new globalThis.Error("value provided for field message.nowMs of type int64 too large");
+      }
+      writer.uint32(16).int64(message.nowMs);
+    }
+    for (const v of message.fields) {
+      writer.uint32(26).string(v!);
+    }
+    if (message.traits !== undefined) {
+      LogTraits.encode(message.traits, writer.uint32(34).fork()).join();
+    }
+    if (message.bytes !== 0n) {
+      if (BigInt.asIntN(64, message.bytes) !== message.bytes) {
+        throw new globalThis.Error("value provided for field message.bytes of type int64 too large");
+      }
+      writer.uint32(40).int64(message.bytes);
+    }
+    if (message.holdersTotal !== 0) {
+      writer.uint32(48).int32(message.holdersTotal);
+    }
+    for (const v of message.sources) {
+      writer.uint32(58).string(v!);
+    }
+    if (message.runsJobs !== false) {
+      writer.uint32(64).bool(message.runsJobs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): OpenedSnapshot {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseOpenedSnapshot();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.nowMs = reader.int64() as bigint;
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.fields.push(reader.string());
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.traits = LogTraits.decode(reader, reader.uint32());
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.bytes = reader.int64() as bigint;
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.holdersTotal = reader.int32();
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.sources.push(reader.string());
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.runsJobs = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseLogTraits(): LogTraits {
+  return {
+    hasAccessLog: false,
+    hasStructuredLog: false,
+    hasShadowingKey: false,
+    hasContainerText: false,
+    hasTemplates: false,
+    hasJournal: false,
+  };
+}
+
+export const LogTraits: MessageFns<LogTraits> = {
+  encode(message: LogTraits, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.hasAccessLog !== false) {
+      writer.uint32(8).bool(message.hasAccessLog);
+    }
+    if (message.hasStructuredLog !== false) {
+      writer.uint32(16).bool(message.hasStructuredLog);
+    }
+    if (message.hasShadowingKey !== false) {
+      writer.uint32(24).bool(message.hasShadowingKey);
+    }
+    if (message.hasContainerText !== false) {
+      writer.uint32(32).bool(message.hasContainerText);
+    }
+    if (message.hasTemplates !== false) {
+      writer.uint32(40).bool(message.hasTemplates);
+    }
+    if (message.hasJournal !== false) {
+      writer.uint32(48).bool(message.hasJournal);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LogTraits {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLogTraits();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.hasAccessLog = reader.bool();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.hasStructuredLog = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.hasShadowingKey = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.hasContainerText = reader.bool();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.hasTemplates = reader.bool();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.hasJournal = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseNeedsJob(): NeedsJob {
+  return { isDeclined: false };
+}
+
+export const NeedsJob: MessageFns<NeedsJob> = {
+  encode(message: NeedsJob, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.isDeclined !== false) {
+      writer.uint32(8).bool(message.isDeclined);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): NeedsJob {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseNeedsJob();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.isDeclined = reader.bool();
             continue;
           }
         }
@@ -3255,6 +3845,20 @@ export const JobsService = {
     responseSerialize: (value: ListResponse): Buffer => Buffer.from(ListResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ListResponse => ListResponse.decode(value),
   },
+  /**
+   * Runs a small query without a job, or says that it needs one. It has the errors of Submit and GetResult. While the query
+   * runs, List shows it and Cancel stops it, and so does canceling the call. Nothing of it is stored, so retry it on another
+   * node if this one fails. RESOURCE_EXHAUSTED with the reason FULL: a node is overloaded. Version 0.6 or later.
+   */
+  query: {
+    path: "/logmr.v1.Jobs/Query" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: QueryRequest): Buffer => Buffer.from(QueryRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): QueryRequest => QueryRequest.decode(value),
+    responseSerialize: (value: QueryResponse): Buffer => Buffer.from(QueryResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): QueryResponse => QueryResponse.decode(value),
+  },
 } as const;
 
 export interface JobsServer extends UntypedServiceImplementation {
@@ -3293,6 +3897,12 @@ export interface JobsServer extends UntypedServiceImplementation {
   cancel: handleUnaryCall<CancelRequest, CancelResponse>;
   /** Lists the running jobs, then the finished ones, newest first. Limited to 1000 jobs and 4 MiB. */
   list: handleUnaryCall<ListRequest, ListResponse>;
+  /**
+   * Runs a small query without a job, or says that it needs one. It has the errors of Submit and GetResult. While the query
+   * runs, List shows it and Cancel stops it, and so does canceling the call. Nothing of it is stored, so retry it on another
+   * node if this one fails. RESOURCE_EXHAUSTED with the reason FULL: a node is overloaded. Version 0.6 or later.
+   */
+  query: handleServerStreamingCall<QueryRequest, QueryResponse>;
 }
 
 export interface JobsClient extends Client {
@@ -3394,6 +4004,17 @@ export interface JobsClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ListResponse) => void,
   ): ClientUnaryCall;
+  /**
+   * Runs a small query without a job, or says that it needs one. It has the errors of Submit and GetResult. While the query
+   * runs, List shows it and Cancel stops it, and so does canceling the call. Nothing of it is stored, so retry it on another
+   * node if this one fails. RESOURCE_EXHAUSTED with the reason FULL: a node is overloaded. Version 0.6 or later.
+   */
+  query(request: QueryRequest, options?: Partial<CallOptions>): ClientReadableStream<QueryResponse>;
+  query(
+    request: QueryRequest,
+    metadata?: Metadata,
+    options?: Partial<CallOptions>,
+  ): ClientReadableStream<QueryResponse>;
 }
 
 export const JobsClient = makeGenericClientConstructor(JobsService, "logmr.v1.Jobs") as unknown as {

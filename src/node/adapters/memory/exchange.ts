@@ -4,6 +4,7 @@ import type { JobId } from "../../../base/ids.js";
 import type { Member } from "../../../cluster/member.js";
 import type { Cancel } from "../../../ports/clock.js";
 import type { Exchange, ExchangeHandlers, PullEvents, PullRequest } from "../../../ports/exchange.js";
+import type { HolderEvents, HolderReply, HolderRequest } from "../../../ports/holder-requests.js";
 import type { CatalogRequest, Listing } from "../../../ports/source-catalog.js";
 import { readSealedFile } from "../../../runtime/sealed-file.js";
 
@@ -104,5 +105,20 @@ class MemoryExchange implements Exchange {
       if (handlers === undefined) done("unreachable");
       else handlers.onDescribe(describeRequest, (files) => done(files === "forbidden" ? "unreachable" : files));
     });
+  }
+
+  ask(holder: Member, request: HolderRequest, events: HolderEvents<HolderReply | "unreachable">): Cancel {
+    let withdraw: Cancel | undefined;
+    let isWithdrawn = false;
+    queueMicrotask(() => {
+      const handlers = this.#nodes.get(holder.grpc)?.handlers;
+      if (isWithdrawn) return;
+      if (handlers === undefined) events.reply("unreachable");
+      else withdraw = handlers.onAsk(request, events);
+    });
+    return () => {
+      isWithdrawn = true;
+      withdraw?.();
+    };
   }
 }

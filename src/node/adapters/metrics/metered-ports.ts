@@ -4,7 +4,9 @@ import { scannedLinesOf } from "../../../engine/front/partials.js";
 import { isCutEnd } from "../../../job/skipped.js";
 import type { Exchange, ExchangeHandlers, PullEvents, PullResponder } from "../../../ports/exchange.js";
 import type { Executor, TaskEvents } from "../../../ports/executor.js";
+import type { HolderReply } from "../../../ports/holder-requests.js";
 import { lengthOf } from "../../../ports/stored-partial.js";
+import type { SmallService } from "../../small/small-service.js";
 import type { NodeMetrics, PullOutcome, Work } from "./node-metrics.js";
 
 export function meteredExecutor(pool: Executor, metrics: NodeMetrics): Executor {
@@ -52,6 +54,14 @@ export function meteredExchange(exchange: Exchange, metrics: NodeMetrics): Excha
     replicate: (to, record, done) => exchange.replicate(to, record, done),
     fetchRecord: (from, jobId, done) => exchange.fetchRecord(from, jobId, done),
     describe: (from, describeRequest, done) => exchange.describe(from, describeRequest, done),
+    ask: (holder, request, events) =>
+      exchange.ask(holder, request, {
+        ...events,
+        reply: (reply) => {
+          if (reply !== "unreachable") metrics.receivedBytes.inc(partialBytesOf(reply));
+          events.reply(reply);
+        },
+      }),
   };
 }
 
@@ -88,6 +98,28 @@ const meteredHandlers = (handlers: ExchangeHandlers, metrics: NodeMetrics): Exch
   onReplicate: (record, done) => handlers.onReplicate(record, done),
   onFetchRecord: (jobId, done) => handlers.onFetchRecord(jobId, done),
   onDescribe: (describeRequest, done) => handlers.onDescribe(describeRequest, done),
+  onAsk: (request, events) => {
+    metrics.smallRequests.inc();
+    return handlers.onAsk(request, {
+      ...events,
+      reply: (reply) => {
+        metrics.sentBytes.inc(partialBytesOf(reply));
+        events.reply(reply);
+      },
+    });
+  },
+});
+
+const partialBytesOf = ({ scan }: HolderReply): number =>
+  typeof scan === "string" ? 0 : scan.partials.reduce((sum, { length }) => sum + length, 0);
+
+export const meteredSmallQueries = (small: SmallService, metrics: NodeMetrics): SmallService => ({
+  run: (request, done) =>
+    small.run(request, (outcome) => {
+      if (outcome.kind !== "opened")
+        metrics.smallQueries.inc({ outcome: outcome.kind === "declined" ? "job" : outcome.kind });
+      done(outcome);
+    }),
 });
 
 const meteredResponder = (responder: PullResponder, metrics: NodeMetrics): PullResponder => ({

@@ -96,6 +96,15 @@ export class NodeMetrics {
     "Requests from other nodes for partial results, by outcome. A cache hit is counted as found.",
     ["outcome"],
   );
+  readonly smallQueries = this.#counter(
+    "logmr_small_queries_total",
+    "Small queries that clients and rules sent to this node, by outcome: result, job, refused or canceled.",
+    ["outcome"],
+  );
+  readonly smallRequests = this.#counter(
+    "logmr_small_requests_served_total",
+    "Requests of small queries that other nodes sent to this node.",
+  );
   readonly receivedBytes = this.#counter(
     "logmr_received_bytes_total",
     "Bytes of partial results received from other nodes.",
@@ -125,6 +134,7 @@ export class NodeMetrics {
       this.workFailures.inc({ kind }, 0);
     }
     for (const outcome of PULL_OUTCOMES) this.pulls.zero({ outcome });
+    for (const outcome of ["result", "job", "refused", "canceled"]) this.smallQueries.inc({ outcome }, 0);
     for (const outcome of SERVED_OUTCOMES) this.pullsServed.inc({ outcome }, 0);
   }
 

@@ -2,13 +2,21 @@
 
 import { type ServerWritableStream, status } from "@grpc/grpc-js";
 import type { JobId } from "../../../../base/ids.js";
-import type { DescribeRequest, DescribeResponse, ExchangeServer } from "../../../../generated/logmr/v1/exchange.js";
+import type {
+  AskRequest,
+  AskResponse,
+  DescribeRequest,
+  DescribeResponse,
+  ExchangeServer,
+} from "../../../../generated/logmr/v1/exchange.js";
 import type { ExchangeHandlers } from "../../../../ports/exchange.js";
+import type { HolderReply } from "../../../../ports/holder-requests.js";
 import type { CatalogRequest, Listing } from "../../../../ports/source-catalog.js";
 import { monotonicMs } from "../../../../runtime/clock.js";
 import { guarded } from "../../../../transport/grpc/guarded-server.js";
 import { allMessagesOf } from "../../../../wire/file-descriptions.js";
 import { FrameJoiner, framesOf, MAX_RECORD_BYTES, writeAll } from "../../../../wire/frames.js";
+import { holderReplyToBytes, holderRequestFromBytes } from "../../../../wire/holder-messages.js";
 import { extentFromWire } from "../../../../wire/wire-extent.js";
 import { submitterFromWire } from "../../../../wire/wire-submitter.js";
 import { PROCESS_START } from "./process-start.js";
@@ -88,6 +96,11 @@ export function exchangeServer(handlers: () => ExchangeHandlers | undefined): Ex
       };
       serving.onFetchRecord(call.request.jobId as JobId, guarded(call, send));
     },
+    ask: (call) => {
+      const serving = handlers();
+      if (serving === undefined) call.emit("error", NOT_STARTED);
+      else serveHolderRequest(serving, call);
+    },
     describe: (call) => {
       const serving = handlers();
       if (serving === undefined) {
@@ -100,6 +113,25 @@ export function exchangeServer(handlers: () => ExchangeHandlers | undefined): Ex
       );
     },
   };
+}
+
+function serveHolderRequest(serving: ExchangeHandlers, call: ServerWritableStream<AskRequest, AskResponse>): void {
+  const request = holderRequestFromBytes(call.request.request);
+  if (request === undefined) {
+    call.emit("error", { code: status.INVALID_ARGUMENT, details: "the request is malformed" });
+    return;
+  }
+  const reply = (outcome: HolderReply): void =>
+    writeAll(
+      call,
+      framesOf(holderReplyToBytes(outcome)),
+      (data) => ({ data }),
+      () => !call.cancelled,
+      () => call.end(),
+    );
+  const heartbeat = (): unknown => call.write({ data: Buffer.alloc(0) });
+  if (!call.cancelled)
+    call.on("cancelled", serving.onAsk(request, { heartbeat: guarded(call, heartbeat), reply: guarded(call, reply) }));
 }
 
 function describeRequestOf(wire: DescribeRequest): CatalogRequest {

@@ -10,12 +10,14 @@ import { generationOf, type Member } from "../../../../cluster/member.js";
 import { ExchangeClient, type ExchangeServer } from "../../../../generated/logmr/v1/exchange.js";
 import type { Cancel } from "../../../../ports/clock.js";
 import type { Exchange, ExchangeHandlers, PullEvents, PullRequest } from "../../../../ports/exchange.js";
+import type { HolderEvents, HolderReply, HolderRequest } from "../../../../ports/holder-requests.js";
 import type { CatalogRequest, Listing, PruneRequest, StandInRequest } from "../../../../ports/source-catalog.js";
 import { CHANNEL_OPTIONS } from "../../../../transport/grpc/channel.js";
 import { readStream } from "../../../../transport/grpc/read-stream.js";
 import { channelSecurity } from "../../../../transport/grpc/secure-channel.js";
 import { DescriptionJoiner } from "../../../../wire/file-descriptions.js";
 import { FrameJoiner, framesOf, MAX_RECORD_BYTES, writeAll } from "../../../../wire/frames.js";
+import { holderReplyFromBytes, holderRequestToBytes } from "../../../../wire/holder-messages.js";
 import { extentToWire } from "../../../../wire/wire-extent.js";
 import { submitterToWire } from "../../../../wire/wire-submitter.js";
 import type { Trust } from "../../../security/trust.js";
@@ -138,19 +140,42 @@ export class GrpcExchange implements Exchange {
     };
     const { client } = this.#channel(from);
     const call = client.describe(describeRequest, withTimeout());
-    const timer = setTimeout(() => {
-      if (client.getChannel().getConnectivityState(false) !== connectivityState.READY) call.cancel();
-    }, CONNECT_TIMEOUT_MS);
+    const stopTimer = cancelUnlessConnected(client, call);
     readStream(
       call,
       ({ file }) => {
         if (!joiner.push(file)) call.cancel();
       },
       (error) => {
-        clearTimeout(timer);
+        stopTimer();
         done(error === null ? joiner.listing : "unreachable");
       },
     );
+  }
+
+  ask(holder: Member, request: HolderRequest, events: HolderEvents<HolderReply | "unreachable">): Cancel {
+    const joiner = new FrameJoiner(MAX_RECORD_BYTES);
+    const { client } = this.#channel(holder);
+    const call = client.ask({ request: holderRequestToBytes(request) }, withTimeout());
+    const stopTimer = cancelUnlessConnected(client, call);
+    let isOver = false;
+    readStream(
+      call,
+      ({ data }) => {
+        events.heartbeat();
+        if (data.length > 0 && !joiner.push(data)) call.cancel();
+      },
+      (error) => {
+        stopTimer();
+        if (isOver) return;
+        isOver = true;
+        events.reply((error === null ? holderReplyFromBytes(joiner.join()) : undefined) ?? "unreachable");
+      },
+    );
+    return () => {
+      if (!isOver) call.cancel();
+      isOver = true;
+    };
   }
 
   /** Closes the channels. In-flight calls fail as unreachable. */
@@ -185,3 +210,10 @@ export class GrpcExchange implements Exchange {
 }
 
 const withTimeout = () => ({ deadline: Date.now() + CALL_TIMEOUT_MS });
+
+function cancelUnlessConnected(client: ExchangeClient, call: { cancel(): void }): Cancel {
+  const timer = setTimeout(() => {
+    if (client.getChannel().getConnectivityState(false) !== connectivityState.READY) call.cancel();
+  }, CONNECT_TIMEOUT_MS);
+  return () => clearTimeout(timer);
+}

@@ -2,7 +2,7 @@
 
 import { ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
 import { definedOnly } from "../../../../base/defined-only.js";
-import { codeDigest } from "../../../../job/request.js";
+import { codeDigest, jobIdOf } from "../../../../job/request.js";
 import type { Log } from "../../../../ports/log.js";
 import { callName } from "../../../../transport/grpc/call-name.js";
 import type { AuditEntry, AuditLog } from "../../../data-dir/audit-log.js";
@@ -23,6 +23,10 @@ interface AuditedFields {
     readonly also?: readonly string[];
     readonly code?: { readonly rows: string; readonly bundle: string };
   };
+  /** In a call of {@link SMALL_QUERY}. */
+  readonly clientKey?: string;
+  readonly snapshot?: Pick<AuditedFields, "request">;
+  readonly part?: { readonly $case: string };
   readonly query?: {
     readonly search: string;
     readonly inputs: readonly string[];
@@ -35,6 +39,9 @@ interface AuditedFields {
 const MAX_NAME_CHARACTERS = 100;
 const NAMES_CHANGES = /^\/logmr\.v1\.(?:Alerts|Dashboards)\//;
 const TEST_RECEIVER = "/logmr.v1.Alerts/TestReceiver";
+/** A small query has the entries of the job that it replaces: one for its submission, and one if a result is sent. */
+const SMALL_QUERY = "/logmr.v1.Jobs/Query";
+const [SUBMIT, GET_RESULT] = ["/logmr.v1.Jobs/Submit", "/logmr.v1.Jobs/GetResult"];
 
 const timeOf = (ms: bigint | undefined): string | undefined =>
   ms === undefined ? undefined : (new Date(Number(ms)).toJSON() ?? `${ms}`);
@@ -66,7 +73,17 @@ export function auditing(audit: Audit, callers: Callers, isLocal: boolean): Serv
     let isLogged = false;
     let isUndelivered = false;
     const changed: string[] = [];
-    const capture = ({ jobId, request, name, changes = [] }: AuditedFields): void => {
+    let lastPart: string | undefined;
+    const capture = ({
+      jobId,
+      snapshot,
+      request = snapshot?.request,
+      name,
+      changes = [],
+      ...small
+    }: AuditedFields): void => {
+      if (path === SMALL_QUERY && small.clientKey) job ??= jobIdOf(small.clientKey, user?.name);
+      lastPart = small.part?.$case;
       if (NAMES_CHANGES.test(path) && AUDITED.has(path)) {
         if (name !== undefined) changed.push(name.slice(0, MAX_NAME_CHARACTERS));
         changed.push(...changes.flatMap((change) => (change.action === "unchanged" ? [] : change.name)));
@@ -77,12 +94,12 @@ export function auditing(audit: Audit, callers: Callers, isLocal: boolean): Serv
       sql ??= request?.sql === undefined ? null : [request.sql, ...(request.also ?? [])].join("; ");
     };
     let tail: AuditedFields["query"];
-    const record = (outcome: string): void => {
+    const record = (outcome: string, method = path): void => {
       const who = { name: user?.name ?? null, from };
       const what = {
-        call: callName(path),
+        call: callName(method),
         job,
-        sql,
+        sql: path === SMALL_QUERY && method === GET_RESULT ? null : sql,
         ...(code && { code }),
         ...(changed.length > 0 && { changed }),
         ...(tail && {
@@ -97,7 +114,11 @@ export function auditing(audit: Audit, callers: Callers, isLocal: boolean): Serv
       const isRefused = outcome === status.PERMISSION_DENIED || outcome === status.UNAUTHENTICATED;
       if (isLogged || !(isRefused || AUDITED.has(path))) return;
       isLogged = true;
-      record(isUndelivered ? "NOT_DELIVERED" : status[outcome]);
+      if (path !== SMALL_QUERY) record(isUndelivered ? "NOT_DELIVERED" : status[outcome]);
+      else if (lastPart === "result") {
+        record("OK", SUBMIT);
+        record(status[outcome], GET_RESULT);
+      } else if (lastPart !== "needsJob") record(status[outcome], SUBMIT);
     };
     return new ServerInterceptingCall(call, {
       start: (next) =>

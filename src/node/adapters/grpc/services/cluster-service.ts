@@ -16,6 +16,7 @@ import { type MemberNotes, memberToWire, sourceFileToWire } from "../../../../wi
 import type { ClockSkew } from "../../../clock-skew.js";
 import type { NodeService } from "../../../node-service.js";
 import type { Revocations } from "../../../security/revocations.js";
+import type { SmallService } from "../../../small/small-service.js";
 import { unsecuredNodeError } from "./admin-service.js";
 import type { ServedAlerts } from "./alerts-service.js";
 import type { CallerCheck } from "./caller-check.js";
@@ -27,6 +28,7 @@ import type { ServedTails } from "./tail-service.js";
 
 export interface ServedNode {
   readonly node: NodeService;
+  readonly small: SmallService;
   readonly finder: SourceFinder;
   /** Absent on a node without credentials. */
   readonly revocations?: Revocations | undefined;

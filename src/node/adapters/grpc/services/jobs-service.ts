@@ -48,6 +48,8 @@ const MAX_LISTED = 8;
 /** The format produced by `jobIdOf`. Other ids are rejected without asking any peer. */
 const JOB_ID = /^[0-9a-f]{20}$/;
 
+/** `query-call.ts` has the remaining method. */
+type JobCalls = Pick<JobsServer, "submit" | "getStatus" | "watchStatus" | "getResult" | "cancel" | "list">;
 type JobCall = ServerUnaryCall<{ readonly jobId: string }, unknown>;
 
 const CODES = {
@@ -67,7 +69,7 @@ const CODES = {
   forbidden: status.PERMISSION_DENIED,
 } as const satisfies Record<SubmitRefusal["code"], status>;
 
-export function jobsService(node: NodeService, callers: CallerCheck): JobsServer {
+export function jobsService(node: NodeService, callers: CallerCheck): JobCalls {
   /** Calls `proceed` if the caller may access the job, and `refuse` otherwise. */
   const withJob = (call: JobCall, refuse: (refused: Refusal) => void, proceed: (id: JobId) => void): void => {
     const id = call.request.jobId as JobId;
@@ -192,7 +194,10 @@ function waitLimitsOf(waitMs: bigint | undefined, deadline: Deadline): WaitLimit
 }
 
 /** Validates a request and applies the defaults. */
-function checkSubmit(wire: Parameters<typeof requestFromWire>[0] | undefined, clientKey: string): JobRequest | Refusal {
+export function checkSubmit(
+  wire: Parameters<typeof requestFromWire>[0] | undefined,
+  clientKey: string,
+): JobRequest | Refusal {
   const sql = wire?.code?.rows ?? wire?.sql ?? "";
   if (wire?.code !== undefined) {
     if (wire.sql !== "" || wire.also.length > 0 || sql.trim() === "") {
@@ -235,7 +240,8 @@ function checkSubmit(wire: Parameters<typeof requestFromWire>[0] | undefined, cl
   }
 }
 
-const invalid = (details: string): Refusal => refusal(status.INVALID_ARGUMENT, details, { reason: "INVALID_ARGUMENT" });
+export const invalid = (details: string): Refusal =>
+  refusal(status.INVALID_ARGUMENT, details, { reason: "INVALID_ARGUMENT" });
 
 function forbiddenJob({ submitter }: Permit, { id }: JobStatus): Refusal {
   const details = `${submitter?.name ?? "this caller"} does not have permission to access job ${id}`;
@@ -247,7 +253,7 @@ function forbiddenCode(name = "this caller"): Refusal {
   return refusal(status.PERMISSION_DENIED, details, { reason: "FORBIDDEN" });
 }
 
-function submitRefusal(refused: SubmitRefusal): Refusal {
+export function submitRefusal(refused: SubmitRefusal): Refusal {
   const reason = refused.code.toUpperCase().replaceAll("-", "_");
   if (refused.code !== "too-few-copies") {
     const metadata = {
@@ -261,7 +267,7 @@ function submitRefusal(refused: SubmitRefusal): Refusal {
   return refusal(CODES[refused.code], `${refused.message} (job ${jobId})`, { reason, metadata });
 }
 
-function noResult({ id, state, error, isQueryInvalid, queryError, hasInputChanged }: JobStatus): Refusal {
+export function noResult({ id, state, error, isQueryInvalid, queryError, hasInputChanged }: JobStatus): Refusal {
   const why = error === null ? "" : `: ${error}`;
   const cause = hasInputChanged === true && { cause: "INPUT_CHANGED" };
   const info = { reason: "NO_RESULT", metadata: { job_id: id, state, ...cause, ...queryErrorToMetadata(queryError) } };

@@ -20,6 +20,7 @@ import { CallerCheck } from "./caller-check.js";
 import { clusterService, type ServedNode } from "./cluster-service.js";
 import { dashboardsService } from "./dashboards-service.js";
 import { jobsService } from "./jobs-service.js";
+import { queryHandler } from "./query-call.js";
 import { addReflection } from "./reflection.js";
 import { NodeServerCredentials } from "./server-credentials.js";
 import { tailService } from "./tail-service.js";
@@ -96,7 +97,7 @@ export async function openGrpcServer(
 
 /** Adds the services that clients call. */
 export function addNodeServices(server: Server, callers: CallerCheck, served: ServedNode): void {
-  server.addService(JobsService, jobsService(served.node, callers));
+  server.addService(JobsService, { ...jobsService(served.node, callers), query: queryHandler(served.small, callers) });
   server.addService(ClusterService, clusterService(served, callers));
   server.addService(TailService, tailService(served.node, served.tails, callers));
   server.addService(AlertsService, alertsService(served.alerts, callers));

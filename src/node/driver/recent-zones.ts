@@ -1,0 +1,119 @@
+/**
+ * The zones that recent scans have seen, by file. They serve what a stored zone map cannot: the growing end of a file, and small
+ * queries, which have no digests. Scans extend them, so a rule reads its window and the new bytes, wherever late lines are. They
+ * depend on the file's generation, which is saved only once per leaf, so they are held in memory.
+ */
+
+import { BoundedMap } from "../../base/bounded-map.js";
+import { isKeptGeneration, type ManifestFile } from "../../job/manifest.js";
+import type { ByteRange } from "../../job/tree.js";
+import type { Zone } from "./zone-map-codec.js";
+
+/** A scan of a container's log starts this far before its range, so smaller zones would cost more than they save. */
+const MIN_ZONE_BYTES = 256 * 1024;
+/** A new zone has at least this share of the unknown text around it. */
+const MIN_ZONE_SHARE = 1 / 32;
+/** With more, old ones are joined. */
+const MAX_ZONES = 64;
+const MAX_READINGS = 8;
+const MAX_FILES = 2048;
+
+interface KnownZone extends Zone {
+  /** Set if appending can change the zone: the size and time of the file for which it holds. */
+  readonly version?: string;
+}
+
+/** The zones of one file in order, by reading: the format and the fields, on which the counters depend. */
+type Readings = BoundedMap<string, readonly KnownZone[]>;
+
+/** A part of a range: a known zone, text that becomes one if it is scanned separately, or the rest. */
+export type RangePart = { readonly zone: Zone } | (ByteRange & { readonly isNewZone: boolean });
+
+export class RecentZones {
+  readonly #files = new BoundedMap<string, Readings>(MAX_FILES);
+
+  /** Divides a range into consecutive parts. */
+  divide(file: ManifestFile, reading: string, range: ByteRange): readonly RangePart[] {
+    const parts: RangePart[] = [];
+    let start = range.start;
+    for (const zone of this.#zonesOf(file, reading)) {
+      if (zone.start < start || zone.end > range.end) continue;
+      parts.push(...unknownParts(file, start, zone.start), { zone });
+      start = zone.end;
+    }
+    return [...parts, ...unknownParts(file, start, range.end)];
+  }
+
+  /** Adds those of the zones that overlap no known one. */
+  add(file: ManifestFile, reading: string, seen: readonly Zone[]): void {
+    const key = keyOf(file);
+    if (key === undefined) return;
+    const zones = [...this.#zonesOf(file, reading)];
+    for (const zone of seen) {
+      const at = zones.findLastIndex(({ end }) => end <= zone.start) + 1;
+      if (zone.start === zone.end || (zones[at]?.start ?? zone.end) < zone.end) continue;
+      zones.splice(at, 0, zone.end < sealedEndOf(file) ? zone : { ...zone, version: versionOf(file) });
+      if (zones.length > MAX_ZONES) joinOldPair(zones);
+    }
+    this.#files.set(
+      key,
+      (this.#files.get(key) ?? new BoundedMap<string, readonly KnownZone[]>(MAX_READINGS)).set(reading, zones),
+    );
+  }
+
+  /** An older snapshot of a file has fewer sealed zones. */
+  #zonesOf(file: ManifestFile, reading: string): readonly KnownZone[] {
+    const zones = this.#files.get(keyOf(file) ?? "")?.get(reading) ?? [];
+    return zones.filter(({ end, version }) =>
+      version === undefined ? end < sealedEndOf(file) : version === versionOf(file),
+    );
+  }
+}
+
+/** Returns a key that appends do not change, or undefined if the file has none. */
+function keyOf({ source, path, holeSize, isHeld, lineage, generation }: ManifestFile): string | undefined {
+  const text = isHeld ? lineage : generation;
+  return text === undefined || isKeptGeneration(generation) ? undefined : `${source}\0${path}\0${text}\0${holeSize}`;
+}
+
+const sealedEndOf = ({ encoding, sealedSize }: ManifestFile): number => (encoding === undefined ? sealedSize : 0);
+
+const versionOf = ({ scanSize, mtimeMs }: ManifestFile): string => `${scanSize} ${mtimeMs}`;
+
+function unknownParts(file: ManifestFile, from: number, end: number): readonly RangePart[] {
+  const limit = keyOf(file) === undefined ? 0 : Math.min(end, sealedEndOf(file) - 1);
+  const zoneBytes = Math.max(MIN_ZONE_BYTES, Math.floor((end - from) * MIN_ZONE_SHARE));
+  const parts: RangePart[] = [];
+  let start = from;
+  for (; start + zoneBytes <= limit; start += zoneBytes) parts.push({ start, end: start + zoneBytes, isNewZone: true });
+  return start < end ? [...parts, { start, end, isNewZone: false }] : parts;
+}
+
+/** Joins the neighbors that are smallest for their distance from the end, so a query reads little more than its time range. */
+function joinOldPair(zones: KnownZone[]): void {
+  const fileEnd = zones.at(-1)?.end ?? 0;
+  let best: { readonly at: number; readonly share: number; readonly pair: readonly [Zone, Zone] } | undefined;
+  for (const [at, left] of zones.entries()) {
+    const right = zones[at + 1];
+    if (right?.start !== left.end || right.version !== undefined) continue;
+    const share = (right.end - left.start) / (fileEnd - left.start);
+    if (share < (best?.share ?? Number.POSITIVE_INFINITY)) best = { at, share, pair: [left, right] };
+  }
+  if (best === undefined) zones.shift();
+  else zones.splice(best.at, 2, joined(...best.pair));
+}
+
+function joined(left: Zone, right: Zone): Zone {
+  const times = [left, right].flatMap(({ times }) => (times === null ? [] : [times.min, times.max]));
+  const [min, ...later] = times.sort((one, other) => Number(one - other));
+  return {
+    start: left.start,
+    end: right.end,
+    lines: left.lines + right.lines,
+    bytes: left.bytes + right.bytes,
+    unparsed: left.unparsed + right.unparsed,
+    malformedFields: left.malformedFields + right.malformedFields,
+    coverageBytes: left.coverageBytes + right.coverageBytes,
+    times: min === undefined ? null : { min, max: later.at(-1) ?? min },
+  };
+}

@@ -1,0 +1,21 @@
+/** Combines what several holders have replied. A result needs the partials of all of them. */
+
+import { type HolderReply, NOT_SCANNED, type NotScanned, type Scanned } from "../../ports/holder-requests.js";
+
+export const NOTHING_SCANNED: Scanned = { partials: [], ruledOutBytes: 0 };
+
+export function combineScans(scans: readonly (Scanned | NotScanned)[]): Scanned | NotScanned {
+  const reason = NOT_SCANNED.findLast((one) => scans.includes(one));
+  const scanned = scans.filter((scan) => typeof scan !== "string");
+  return (
+    reason ?? {
+      partials: scanned.flatMap(({ partials }) => partials),
+      ruledOutBytes: scanned.reduce((sum, { ruledOutBytes }) => sum + ruledOutBytes, 0),
+    }
+  );
+}
+
+export const combineReplies = (replies: readonly HolderReply[]): HolderReply => ({
+  holders: replies.flatMap(({ holders }) => holders),
+  scan: combineScans(replies.map(({ scan }) => scan)),
+});

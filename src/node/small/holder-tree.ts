@@ -1,0 +1,172 @@
+/** Brings a request to its holders. This node does its own task, and calls one holder for each group of the others. */
+
+import { compare } from "../../base/compare.js";
+import { gather } from "../../base/gather.js";
+import { orElse } from "../../base/or-else.js";
+import { callableMember, type Member } from "../../cluster/member.js";
+import { isEvaluation } from "../../job/submitter.js";
+import type { Cancel } from "../../ports/clock.js";
+import type { HolderEvents, HolderReply, HolderRequest, HolderTask } from "../../ports/holder-requests.js";
+import { Admission } from "./admission.js";
+import { combineReplies } from "./combine-replies.js";
+import { FAN_OUT, HOLDER_LIMITS, MAX_PARTIAL_BYTES } from "./limits.js";
+import { OwnTask } from "./own-task.js";
+import type { SmallPorts } from "./small-ports.js";
+
+type Done = (reply: HolderReply) => void;
+/** Adds a function to call if the request is withdrawn. */
+type OnCancel = (cancel: Cancel) => void;
+
+const NO_REPLY: HolderReply = { holders: [], scan: "unscanned" };
+
+export class HolderTree {
+  readonly #ports: SmallPorts;
+  readonly #admission: Admission;
+  /** The number of requests of other nodes that are in progress. */
+  serving = 0;
+
+  constructor(ports: SmallPorts) {
+    this.#ports = ports;
+    this.#admission = new Admission(ports.clock, HOLDER_LIMITS);
+  }
+
+  /** Calls `done` once, unless the request is withdrawn. The reply omits the holders that did not respond. */
+  ask(request: HolderRequest, done: Done, onCancel: OnCancel): void {
+    const { self, members } = this.#ports.driver.view();
+    const zones = new Map(request.tasks.length > FAN_OUT ? members.map(({ id, zone }) => [id, zone]) : []);
+    const others = request.tasks
+      .filter(({ holder }) => holder !== self)
+      .sort((left, right) => compare(zones.get(left.holder) ?? "", zones.get(right.holder) ?? ""));
+    const size = Math.ceil(others.length / FAN_OUT);
+    const groups = Array.from({ length: size && Math.ceil(others.length / size) }, (_, at) =>
+      others.slice(at * size, (at + 1) * size),
+    );
+    const own = request.tasks.filter(({ holder }) => holder === self);
+    gather(
+      [...groups, ...own],
+      (work, replied: Done) =>
+        "holder" in work
+          ? this.#runOwn(request, work, replied, onCancel)
+          : this.#delegate({ ...request, tasks: work }, replied, onCancel),
+      (replies) => done(combineReplies(replies)),
+    );
+  }
+
+  /** Serves the request of another node. */
+  serve(request: HolderRequest, events: HolderEvents): Cancel {
+    const { clock, driver } = this.#ports;
+    const cancels: Cancel[] = [];
+    let isOver = false;
+    const end = (): void => {
+      if (isOver) return;
+      isOver = true;
+      this.serving -= 1;
+      stopHeartbeat();
+      for (const cancel of cancels) cancel();
+    };
+    const beat = (): void => {
+      events.heartbeat();
+      stopHeartbeat = clock.setTimer(driver.protocol.pullProgressMs, beat);
+    };
+    let stopHeartbeat = clock.setTimer(driver.protocol.pullProgressMs, beat);
+    this.serving += 1;
+    const onCancel: OnCancel = (cancel) => (isOver ? cancel() : void cancels.push(cancel));
+    const reply: Done = (outcome) => {
+      if (!isOver) events.reply(outcome);
+      end();
+    };
+    this.ask(
+      request,
+      request.tasks.length === 1 ? reply : (all) => this.#merge(request, all, reply, onCancel),
+      onCancel,
+    );
+    return end;
+  }
+
+  #merge({ header }: HolderRequest, { holders, scan }: HolderReply, done: Done, onCancel: OnCancel): void {
+    const plan = header && orElse(() => this.#ports.planner.planOfHeader(header), undefined);
+    if (typeof scan === "string" || scan.partials.length < 2 || plan === undefined) {
+      done({ holders, scan });
+      return;
+    }
+    const onMerged = (partial: Uint8Array): void =>
+      done({ holders, scan: partial.length > MAX_PARTIAL_BYTES ? "too-large" : { ...scan, partials: [partial] } });
+    const events = {
+      onDone: (handle: { encoded(): Uint8Array }) => onMerged(handle.encoded()),
+      onFailed: () => done({ holders, scan: "too-large" }),
+    };
+    onCancel(this.#ports.executor.merge(plan.map, scan.partials, events, { urgency: "small" }));
+  }
+
+  #runOwn(request: HolderRequest, task: HolderTask, done: Done, onCancel: OnCancel): void {
+    const own = new OwnTask(this.#ports, request, task);
+    let leave: Cancel = () => undefined;
+    const onAdmitted = (): void =>
+      own.run((reply) => {
+        leave();
+        done(reply);
+      });
+    const onRefused = (): void => done({ holders: [], scan: "busy" });
+    this.#admission.enter({ isUrgent: isEvaluation(request), onAdmitted, onRefused }, (cancel) => {
+      leave = cancel;
+      onCancel(() => {
+        own.cancel();
+        cancel();
+      });
+    });
+  }
+
+  /** Sends a request to one of its holders. If that fails, the next one serves the rest. */
+  #delegate(request: HolderRequest, done: Done, onCancel: OnCancel): void {
+    const view = this.#ports.driver.view();
+    let relay: Member | undefined;
+    for (const { holder } of request.tasks) {
+      const member = callableMember(view, holder);
+      relay = member?.state === "alive" ? member : (relay ?? member);
+      if (relay?.state === "alive") break;
+    }
+    if (relay === undefined) {
+      done(NO_REPLY);
+      return;
+    }
+    const rest = { ...request, tasks: request.tasks.filter(({ holder }) => holder !== relay.id) };
+    const onFailed = (): void => this.#delegate(rest, (reply) => done(combineReplies([NO_REPLY, reply])), onCancel);
+    onCancel(this.#call(relay, request, (reply) => (reply === "unreachable" ? onFailed() : done(reply))));
+  }
+
+  /**
+   * A listing waits for a silent holder until it is declared dead, since the result would lack its logs. Other requests give up
+   * sooner, because the query then continues as a job.
+   */
+  #call(member: Member, request: HolderRequest, done: (reply: HolderReply | "unreachable") => void): Cancel {
+    const { clock, driver, exchange } = this.#ports;
+    const { pullSilenceMs, idleTickMs } = driver.protocol;
+    let silentChecks = 0;
+    let isOver = false;
+    let withdraw: Cancel | undefined;
+    const cancel = (): void => {
+      isOver = true;
+      stopChecking();
+      withdraw?.();
+    };
+    const end: typeof done = (reply) => {
+      if (isOver) return;
+      cancel();
+      done(reply);
+    };
+    // Counting the checks, rather than the time, does not blame the holder for a stall of this node.
+    const check = (): void => {
+      silentChecks += 1;
+      const current = driver.view().members.find(({ id }) => id === member.id);
+      const isDead = current?.state === "dead" && current.away === undefined;
+      if (isDead || (request.action !== "list" && silentChecks * idleTickMs > pullSilenceMs)) end("unreachable");
+      else stopChecking = clock.setTimer(idleTickMs, check);
+    };
+    let stopChecking = clock.setTimer(idleTickMs, check);
+    const heartbeat = (): void => {
+      silentChecks = 0;
+    };
+    withdraw = exchange.ask(member, request, { heartbeat, reply: end });
+    return cancel;
+  }
+}

@@ -1,0 +1,29 @@
+/** What counts as a small query, and how many of them a node works on. */
+
+import type { AdmissionLimits } from "./admission.js";
+
+const MIB = 2 ** 20;
+
+/** A holder reads at most this much plain text of one list, which takes one thread a few tenths of a second. */
+const MAX_SCAN_BYTES = 128 * MIB;
+/** A job that is repeated reads only the ends of the files, and costs about as much as scanning this much. */
+const REPEATED_JOB = { bytes: 32 * MIB, bytesPerFile: 2 * MIB };
+
+/** Returns the most that a holder reads of a list of `files`, in bytes of plain text. */
+export const maxScanBytes = (files: number, isRepeated: boolean): number =>
+  Math.min(MAX_SCAN_BYTES, isRepeated ? REPEATED_JOB.bytes + files * REPEATED_JOB.bytesPerFile : MAX_SCAN_BYTES);
+
+/** A job shows its progress, and replaces a holder that stalls. */
+export const MAX_SCAN_MS = 5_000;
+/** Partials stay in memory on their way up. A job merges larger ones by hash bucket. */
+export const MAX_PARTIAL_BYTES = 4 * MIB;
+/** The JSON of what each request repeats: the SQL, joined tables, formats and the results of subqueries. */
+export const MAX_HEADER_CHARACTERS = 256 * 1024;
+
+/** The number of other nodes that one node calls for a request. */
+export const FAN_OUT = 16;
+
+/** The queries that clients have sent to this node. */
+export const QUERY_LIMITS: AdmissionLimits = { slots: 4, maxWaiting: 256, maxWaitMs: 20_000, slotMs: 2_000 };
+/** The requests that this node serves as a holder. A second slot lists files while the first one scans. */
+export const HOLDER_LIMITS: AdmissionLimits = { slots: 2, maxWaiting: 256, maxWaitMs: 20_000, slotMs: 2_000 };

@@ -1,0 +1,155 @@
+/** A holder's own part of a request: it lists its files, scans them, or stores their lists for a job. */
+
+import { gather } from "../../base/gather.js";
+import { orElse } from "../../base/or-else.js";
+import { indexNeedlesOf } from "../../engine/front/sql.js";
+import type { QueryPlan } from "../../engine/plan.js";
+import type { ScanHeader } from "../../job/manifest.js";
+import type { ManifestListing } from "../../job/manifest-entry.js";
+import { computes } from "../../job/revisions.js";
+import { includesPartOf } from "../../job/source-rights.js";
+import { costOf, isRepeated } from "../../planner/choose-spans.js";
+import type { HeldList } from "../../planner/held-lists.js";
+import { manifestListing } from "../../planner/manifest-files.js";
+import { scannedFormats } from "../../planner/manifest-state.js";
+import type { Cancel } from "../../ports/clock.js";
+import type { ScanRange } from "../../ports/executor.js";
+import type { HolderReply, HolderRequest, HolderTask, NotScanned, Scanned } from "../../ports/holder-requests.js";
+import type { Listing } from "../../ports/source-catalog.js";
+import { combineScans, NOTHING_SCANNED } from "./combine-replies.js";
+import { MAX_PARTIAL_BYTES, MAX_SCAN_MS, maxScanBytes } from "./limits.js";
+import type { SmallPorts } from "./small-ports.js";
+
+type List = HolderTask["lists"][number];
+type ScanDone = (scan: Scanned | NotScanned) => void;
+
+export class OwnTask {
+  readonly #ports: SmallPorts;
+  readonly #request: HolderRequest;
+  readonly #task: HolderTask;
+  readonly #cancels: Cancel[] = [];
+  #isCanceled = false;
+
+  constructor(ports: SmallPorts, request: HolderRequest, task: HolderTask) {
+    this.#ports = ports;
+    this.#request = request;
+    this.#task = task;
+  }
+
+  /** Calls `done` once, unless the task is canceled. */
+  run(done: (reply: HolderReply) => void): void {
+    const { action, submitter, snapshot, questions } = this.#request;
+    const { holder, lists } = this.#task;
+    const reply = (scan: Scanned | NotScanned, listings: readonly Listing[] = []): void => {
+      if (this.#isCanceled) return;
+      this.cancel();
+      done({ holders: [{ holder, listings }], scan });
+    };
+    const asked = this.#task.questions.flatMap(({ index }) => questions[index] ?? []);
+    if (!asked.every(({ source, submitter }) => includesPartOf(submitter?.sources ?? "all", source)))
+      done({ holders: [], scan: "unscanned" });
+    else if (action === "scan") this.#scan(lists, reply);
+    else if (action === "store")
+      gather<List, void>(
+        lists,
+        ({ entry }, stored) => this.#ports.lists.store(entry, submitter, stored),
+        () => reply(NOTHING_SCANNED),
+      );
+    else
+      gather(
+        asked,
+        (question, listed: (listing: Listing) => void) => this.#ports.lists.list(snapshot, question, listed),
+        (listings) => this.#scan(this.#newLists(listings), (scan) => reply(scan, listings)),
+      );
+  }
+
+  cancel(): void {
+    this.#isCanceled = true;
+    for (const cancel of this.#cancels.splice(0)) cancel();
+  }
+
+  /** Returns undefined unless each listing has at most one list, and room for its files. */
+  #newLists(listings: readonly Listing[]): readonly List[] | undefined {
+    const { holder, questions } = this.#task;
+    const lists: List[] = [];
+    for (const [position, { index, slots }] of questions.entries()) {
+      const [description, ...others] = listings[position]?.files.filter(({ problem }) => problem === undefined) ?? [];
+      if (description === undefined) continue;
+      const { summary } = description;
+      if (others.length > 0 || summary === undefined || slots === undefined || summary.fileCount > slots.count)
+        return undefined;
+      const source = this.#request.questions[index]?.source ?? "";
+      lists.push({
+        entry: manifestListing({ source, node: holder, holders: [], description }, summary.fileCount, false),
+        slots,
+      });
+    }
+    return lists;
+  }
+
+  #scan(lists: readonly List[] | undefined, done: ScanDone): void {
+    const { header } = this.#request;
+    const { driver, planner, clock } = this.#ports;
+    // A guessed header may not even compile.
+    const plan =
+      header && lists && computes(header)(driver.self)
+        ? orElse(() => planner.planOfHeader(header), undefined)
+        : undefined;
+    if (header === undefined || lists === undefined || plan === undefined || this.#isCanceled) {
+      done("unscanned");
+      return;
+    }
+    this.#cancels.push(clock.setTimer(MAX_SCAN_MS, () => done("too-large")));
+    gather(
+      lists,
+      (list, scanned: ScanDone) =>
+        this.#scanList(header, plan, list, (scan) => (typeof scan === "string" ? done(scan) : scanned(scan))),
+      (scans) => done(combineScans(scans)),
+    );
+  }
+
+  #scanList(header: ScanHeader, plan: QueryPlan, list: List, done: ScanDone): void {
+    const { lists } = this.#ports;
+    const held = lists.get(list.entry, header.request.submitter);
+    const needles =
+      header.request.ignoresIndexes || hasClauses(list.entry)
+        ? undefined
+        : orElse(() => indexNeedlesOf(plan.map, scannedFormats({ ...header, files: [] })), undefined);
+    if (held === undefined || this.#isCanceled) done("unscanned");
+    else if (needles === undefined) this.#scanFiles(header, list, { ...held, ruledOutBytes: 0 }, done);
+    else lists.narrow(held, needles, (rest) => this.#scanFiles(header, list, { ...held, ...rest }, done));
+  }
+
+  #scanFiles(
+    header: ScanHeader,
+    { entry, slots }: List,
+    held: HeldList & Pick<Scanned, "ruledOutBytes">,
+    done: ScanDone,
+  ): void {
+    const { files, ruledOutBytes } = held;
+    const manifest = this.#isCanceled ? undefined : this.#ports.planner.expandHeld(header, entry, held, slots.first);
+    if (manifest === undefined || files.length === 0) {
+      done(manifest === undefined ? "unscanned" : { partials: [], ruledOutBytes });
+      return;
+    }
+    const cancel = this.#ports.driver.scan(manifest, {
+      admits: (ranges) => costOfRanges(ranges) <= maxScanBytes(files.length, isRepeated(header.request)),
+      onDone: (partial) =>
+        done(partial.length > MAX_PARTIAL_BYTES ? "too-large" : { partials: [partial], ruledOutBytes }),
+      onTooLarge: () => done("too-large"),
+      onFailed: () => done("unscanned"),
+    });
+    if (this.#isCanceled) cancel();
+    else this.#cancels.push(cancel);
+  }
+}
+
+/** The needles of one scan do not apply to the other side of a join. */
+const hasClauses = ({ clauses }: ManifestListing): boolean => clauses !== undefined;
+
+const costOfRanges = (ranges: readonly ScanRange[]): number =>
+  ranges.reduce(
+    (sum, { start, end, encoding, locator }) =>
+      sum + costOf(end - start, { encoding, isKept: locator.kind === "kept" }),
+    0,
+  );

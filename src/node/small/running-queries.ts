@@ -1,0 +1,109 @@
+/**
+ * The small queries that are running in the cluster, so that any node can list and cancel them. Most end before anyone could look,
+ * so a node announces only those that it has had for a while.
+ */
+
+import type { JobId, NodeId } from "../../base/ids.js";
+import type { JobRequest } from "../../job/request.js";
+import { isEvaluation } from "../../job/submitter.js";
+import type { SmallPorts } from "./small-ports.js";
+import type { RunningQuery } from "./small-status.js";
+
+type Message =
+  | { readonly kind: "running"; readonly queries: readonly RunningQuery[] }
+  | { readonly kind: "cancel"; readonly id: JobId };
+
+const ANNOUNCE_AFTER_MS = 250;
+/** Announced queries are dropped after this many missed announcements. */
+const MAX_MISSED = 3;
+/** A gossip message has at most 64 KiB. */
+const MAX_MESSAGE_BYTES = 48 * 1024;
+const MAX_SQL_CHARACTERS = 2_000;
+
+interface OwnQuery extends RunningQuery {
+  readonly startedMs: number;
+  readonly cancel: () => void;
+}
+
+export class RunningQueries {
+  readonly #ports: Pick<SmallPorts, "driver" | "clock">;
+  /** A client may send a query twice, if it has lost its connection. */
+  readonly #own = new Set<OwnQuery>();
+  readonly #announced = new Map<NodeId, { readonly queries: readonly RunningQuery[]; readonly atMs: number }>();
+  #isAnnouncementDue = false;
+
+  constructor(ports: Pick<SmallPorts, "driver" | "clock">) {
+    this.#ports = ports;
+  }
+
+  /** Returns a function that removes the query. */
+  add(query: RunningQuery, cancel: () => void): () => void {
+    const own = { ...query, cancel, startedMs: this.#ports.clock.nowMs() };
+    this.#own.add(own);
+    if (!isEvaluation(query.request)) this.#announceAfter(ANNOUNCE_AFTER_MS, false);
+    return () => this.#own.delete(own);
+  }
+
+  all(): readonly RunningQuery[] {
+    const { clock, driver } = this.#ports;
+    for (const [node, { atMs }] of this.#announced)
+      if (clock.nowMs() - atMs > MAX_MISSED * driver.protocol.beaconMs) this.#announced.delete(node);
+    return [...this.#own, ...[...this.#announced.values()].flatMap(({ queries }) => queries)];
+  }
+
+  /** Returns the query, or undefined if none with this ID is running. */
+  cancel(id: JobId): RunningQuery | undefined {
+    const query = this.all().find((one) => one.id === id);
+    for (const own of this.#own) if (own.id === id) own.cancel();
+    if (query !== undefined && query.node !== this.#ports.driver.self.id)
+      this.#ports.driver.send(query.node, { kind: "cancel", id } satisfies Message);
+    return query;
+  }
+
+  receive(from: NodeId, message: unknown): void {
+    const { kind, id, queries }: Partial<Record<"kind" | "id" | "queries", unknown>> = Object(message);
+    if (kind === "cancel") for (const own of this.#own) if (own.id === id) own.cancel();
+    if (kind === "running" && Array.isArray(queries))
+      this.#announced.set(from, { queries: queries.filter(isRunningQuery), atMs: this.#ports.clock.nowMs() });
+  }
+
+  /** With `hasAnnounced`, the others are also told that nothing is left. */
+  #announceAfter(delayMs: number, hasAnnounced: boolean): void {
+    if (this.#isAnnouncementDue) return;
+    this.#isAnnouncementDue = true;
+    const { clock, driver } = this.#ports;
+    clock.setTimer(delayMs, () => {
+      this.#isAnnouncementDue = false;
+      const visible = [...this.#own].filter(({ request }) => !isEvaluation(request));
+      const queries = withinMessage(visible.filter(({ startedMs }) => clock.nowMs() - startedMs >= ANNOUNCE_AFTER_MS));
+      if (hasAnnounced || queries.length > 0) driver.announce({ kind: "running", queries } satisfies Message);
+      if (queries.length > 0) this.#announceAfter(driver.protocol.beaconMs, true);
+      else if (visible.length > 0) this.#announceAfter(ANNOUNCE_AFTER_MS, false);
+    });
+  }
+}
+
+/** Keeps what a status shows, of as many queries as fit. */
+function withinMessage(queries: readonly OwnQuery[]): readonly RunningQuery[] {
+  let bytes = 0;
+  return queries.flatMap(
+    ({ id, node, sources, submittedMs, request: { also: _, lookups: _lookups, sql, ...rest } }) => {
+      if (bytes > MAX_MESSAGE_BYTES) return [];
+      const request: JobRequest = {
+        ...rest,
+        sql: sql.length > MAX_SQL_CHARACTERS ? `${sql.slice(0, MAX_SQL_CHARACTERS)}…` : sql,
+      };
+      const query = { id, node, sources, submittedMs, request };
+      bytes += Buffer.byteLength(JSON.stringify(query));
+      return bytes > MAX_MESSAGE_BYTES ? [] : query;
+    },
+  );
+}
+
+function isRunningQuery(value: unknown): value is RunningQuery {
+  const { id, node, sources, submittedMs, request }: Partial<RunningQuery> = Object(value);
+  const texts = [id, node, request?.sql, ...(Array.isArray(sources) ? sources : [undefined])];
+  return (
+    texts.every((text) => typeof text === "string") && !Number.isNaN(new Date(submittedMs ?? Number.NaN).getTime())
+  );
+}

@@ -1,0 +1,20 @@
+/** What small queries need from the rest of a node. */
+
+import type { JobStatus } from "../../job/status.js";
+import type { HeldLists } from "../../planner/held-lists.js";
+import type { SourcePlanner } from "../../planner/planner.js";
+import type { Clock } from "../../ports/clock.js";
+import type { Exchange } from "../../ports/exchange.js";
+import type { Executor } from "../../ports/executor.js";
+import type { DriverServices } from "../driver/small-query-hooks.js";
+
+export interface SmallPorts {
+  readonly driver: DriverServices;
+  readonly clock: Clock;
+  readonly exchange: Pick<Exchange, "ask">;
+  readonly executor: Executor;
+  readonly planner: SourcePlanner;
+  readonly lists: HeldLists;
+  /** Called when a query has a result or was canceled. */
+  readonly onEnded?: (status: JobStatus) => void;
+}

@@ -1,0 +1,189 @@
+/**
+ * The small queries of a node: those that clients send to it, and its part in those of other nodes. A query that is cheaper to
+ * repeat than to record leaves no record, key or cache entry. See docs/internals/protocol.md#small-queries.
+ */
+
+import { IdleCache } from "../../base/idle-cache.js";
+import type { JobId, NodeId } from "../../base/ids.js";
+import { isoTime } from "../../base/iso-time.js";
+import { orElse } from "../../base/or-else.js";
+import { tooManyJobs } from "../../cluster/job/user-job-limit.js";
+import { clusterScope, hasFeature } from "../../job/features.js";
+import { allFilesOf, type Manifest } from "../../job/manifest.js";
+import { type JobRequest, jobIdOf } from "../../job/request.js";
+import { sourceOfEntry } from "../../job/source-rights.js";
+import type { JobStatus } from "../../job/status.js";
+import { isEvaluation } from "../../job/submitter.js";
+import { fromTextsOf } from "../../planner/source-glob.js";
+import type { Cancel } from "../../ports/clock.js";
+import type { HolderEvents, HolderRequest } from "../../ports/holder-requests.js";
+import { LEAVING, tooManyJobsRefusal } from "../driver/job-effects.js";
+import type { SmallQueryHooks } from "../driver/small-query-hooks.js";
+import { Admission } from "./admission.js";
+import { Forecasts } from "./forecasts.js";
+import { HolderTree } from "./holder-tree.js";
+import { QUERY_LIMITS } from "./limits.js";
+import { RunningQueries } from "./running-queries.js";
+import type { SmallPorts } from "./small-ports.js";
+import { type HeldSnapshot, type QueryContext, SmallQuery } from "./small-query.js";
+import type { SmallOutcome, SmallRequest, SmallService } from "./small-service.js";
+import { type RunningQuery, runningStatus } from "./small-status.js";
+
+/** A snapshot that is dropped is opened again, from the same lists. */
+const SNAPSHOT_LIMITS = { idleMs: 30_000, maxBytes: 8 * 2 ** 20, bytesOf: sizeOfSnapshot };
+
+const OVERLOADED = { code: "full", message: "this node has too many queries; try again in a few seconds" } as const;
+
+export class SmallQueries implements SmallService, SmallQueryHooks {
+  readonly #context: QueryContext;
+  readonly #admission: Admission;
+  readonly #running: RunningQueries;
+
+  constructor(ports: SmallPorts) {
+    const snapshots = new IdleCache(ports.clock, SNAPSHOT_LIMITS);
+    this.#context = { ...ports, tree: new HolderTree(ports), forecasts: new Forecasts(ports.clock), snapshots };
+    this.#admission = new Admission(ports.clock, QUERY_LIMITS);
+    this.#running = new RunningQueries(ports);
+  }
+
+  run(given: SmallRequest, done: (outcome: SmallOutcome) => void): Cancel {
+    const { clientKey, request, snapshot } = given;
+    const shown = request ?? snapshot?.request;
+    const early = shown === undefined ? ({ kind: "declined" } as const) : this.#earlyOutcome(given, shown);
+    if (shown === undefined || early !== undefined) {
+      done(early ?? { kind: "declined" });
+      return () => undefined;
+    }
+    const { driver, clock, onEnded } = this.#context;
+    const idOf = (key: string): JobId => jobIdOf(key, shown.submitter?.name);
+    const opening = snapshot && { ...snapshot, id: idOf(snapshot.key) };
+    const continued = request && opening ? { ...request, continues: opening.id } : request;
+    const terms = { id: idOf(clientKey), clientKey, request: continued, snapshot: opening };
+    const running = {
+      id: terms.id,
+      node: driver.self.id,
+      request: continued ?? shown,
+      sources: sourcesOf(shown),
+      submittedMs: clock.wallMs(),
+    };
+    let query: SmallQuery | undefined;
+    let leave: Cancel | undefined;
+    let isOver = false;
+    const stop = (): void => {
+      isOver = true;
+      query?.stop();
+      remove();
+      leave?.();
+    };
+    const end = (outcome: SmallOutcome): void => {
+      if (isOver) return;
+      stop();
+      if ("status" in outcome) onEnded?.(outcome.status);
+      done(outcome);
+    };
+    const remove = this.#running.add(running, () => end({ kind: "canceled", status: this.#canceledStatus(running) }));
+    const onAdmitted = (): void =>
+      driver.whenCaughtUp(() => {
+        if (isOver) return;
+        // A member of the previous release may have joined in the meantime.
+        if (!this.#isAvailable()) return end({ kind: "declined" });
+        query = new SmallQuery(this.#context, terms, end);
+        query.start();
+      });
+    const onRefused = (): void => end({ kind: "refused", refusal: OVERLOADED });
+    this.#admission.enter({ isUrgent: isEvaluation(shown), onAdmitted, onRefused }, (cancel) => {
+      leave = cancel;
+    });
+    return stop;
+  }
+
+  #isAvailable(): boolean {
+    const { driver } = this.#context;
+    return driver.hasJoined() && hasFeature(clusterScope(driver.view().members), "smallQueries");
+  }
+
+  /** Returns the outcome of a call that involves no holder. */
+  #earlyOutcome(
+    { clientKey, request, snapshot, mayGuess, maxJobs }: SmallRequest,
+    shown: JobRequest,
+  ): SmallOutcome | undefined {
+    const { driver, forecasts } = this.#context;
+    const { submitter, maxResultBytes } = shown;
+    if (!driver.isRunning()) return { kind: "refused", refusal: LEAVING };
+    if (!this.#isAvailable() || maxResultBytes > driver.protocol.maxResultBytes) return { kind: "declined" };
+    const facts = mayGuess && request === undefined ? forecasts.get(shown)?.facts : undefined;
+    if (snapshot !== undefined && facts !== undefined)
+      return { kind: "opened", opened: { id: jobIdOf(snapshot.key, submitter?.name), facts, runsJobs: false } };
+    if (submitter === undefined) return undefined;
+    const smallQueries = this.queriesOf(submitter.name).filter((id) => id !== jobIdOf(clientKey, submitter.name));
+    const excess = tooManyJobs(
+      { request: shown, smallQueries, ...(maxJobs !== undefined && { maxJobs }) },
+      driver.runningJobs(),
+      driver.protocol.jobsPerUser,
+    );
+    return excess && { kind: "refused", refusal: tooManyJobsRefusal(excess) };
+  }
+
+  #canceledStatus(query: RunningQuery): JobStatus {
+    const { phase: _, ...status } = runningStatus(query, this.#context.driver.view());
+    return {
+      ...status,
+      state: "CANCELLED",
+      ended: isoTime(this.#context.clock.wallMs()),
+      error: "the job was cancelled",
+    };
+  }
+
+  serve(request: HolderRequest, events: HolderEvents): Cancel {
+    return this.#context.tree.serve(request, events);
+  }
+
+  get isServing(): boolean {
+    return this.#context.tree.serving > 0;
+  }
+
+  receive(from: NodeId, message: unknown): void {
+    this.#running.receive(from, message);
+  }
+
+  manifestOf(snapshot: JobId): Manifest | undefined {
+    const held = this.#context.snapshots.get(snapshot);
+    return held?.isSmall === false ? held.manifest : undefined;
+  }
+
+  queriesOf(user: string): readonly JobId[] {
+    return this.#running.all().flatMap(({ id, request }) => (request.submitter?.name === user ? id : []));
+  }
+
+  statuses(id?: JobId): readonly JobStatus[] {
+    const view = this.#context.driver.view();
+    const queries = this.#running
+      .all()
+      .filter((query) => (id === undefined ? !isEvaluation(query.request) : query.id === id));
+    return queries.map((query) => runningStatus(query, view));
+  }
+
+  cancel(id: JobId): JobStatus | undefined {
+    const query = this.#running.cancel(id);
+    return query && this.#canceledStatus(query);
+  }
+}
+
+/** A mistake in the SQL is reported by the planner. */
+const sourcesOf = (request: JobRequest): readonly string[] =>
+  [
+    ...new Set(orElse(() => fromTextsOf(request), []).flatMap((from) => (from === null ? [] : sourceOfEntry(from)))),
+  ].sort();
+
+/** An estimate. */
+function sizeOfSnapshot({ manifest }: HeldSnapshot): number {
+  const kinds = (manifest.kinds ?? []).reduce(
+    (sum, { format, paths }) => sum + 2 * format.length + 150 * paths.length,
+    0,
+  );
+  const texts = [
+    ...(manifest.parts ?? []).map(({ answer }) => answer),
+    ...(manifest.request.lookups ?? []).map(({ table }) => table),
+  ];
+  return texts.reduce((sum, { length }) => sum + length, 4096 + kinds + 500 * allFilesOf(manifest).length);
+}

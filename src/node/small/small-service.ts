@@ -1,0 +1,49 @@
+/** A node's interface to the clients of small queries. */
+
+import type { JobRequest } from "../../job/request.js";
+import type { LazyResultTable } from "../../job/result.js";
+import type { JobStatus } from "../../job/status.js";
+import type { OpenedSnapshot } from "../../planner/snapshot-facts.js";
+import type { Cancel } from "../../ports/clock.js";
+import type { SubmitRefusal } from "../node-service.js";
+
+/** Describes a snapshot completely, so that any node can serve its next query. */
+export interface SnapshotTerms {
+  /** Unique to the snapshot, like the client key of a job. */
+  readonly key: string;
+  /** The query for which the files are listed. It is planned, but not run. */
+  readonly request: JobRequest;
+  /** `OpenedSnapshot.nowMs`, once the client knows it. */
+  readonly nowMs?: number | undefined;
+}
+
+export interface SmallRequest {
+  readonly clientKey: string;
+  /** Absent if the snapshot is only to be opened. */
+  readonly request?: JobRequest | undefined;
+  /** Absent for a single query. */
+  readonly snapshot?: SnapshotTerms | undefined;
+  /** Whether the facts of a snapshot may be those of an earlier one. Its first query then lists the files. */
+  readonly mayGuess?: boolean | undefined;
+  /** See `SubmitTerms`. */
+  readonly maxJobs?: number | undefined;
+}
+
+/**
+ * - `job`: submit the request as a job, with the same key. It may continue the snapshot.
+ * - `declined`: this node runs no small queries now, as during an upgrade. Use jobs for everything.
+ */
+export type SmallOutcome = (
+  | { readonly kind: "opened" | "job" | "declined" }
+  | { readonly kind: "result"; readonly status: JobStatus; readonly table: LazyResultTable }
+  | { readonly kind: "canceled"; readonly status: JobStatus }
+  | { readonly kind: "refused"; readonly refusal: SubmitRefusal }
+) & {
+  /** Set if the call has opened the snapshot. */
+  readonly opened?: OpenedSnapshot;
+};
+
+export interface SmallService {
+  /** Calls `done` once, unless the returned function is called first. */
+  run(request: SmallRequest, done: (outcome: SmallOutcome) => void): Cancel;
+}

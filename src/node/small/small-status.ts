@@ -1,0 +1,58 @@
+/** Gives a small query the status that a job would have. */
+
+import type { Digest, JobId, NodeId } from "../../base/ids.js";
+import { createEntry } from "../../cluster/job/job-entry.js";
+import { completedRecord, type JobRecord, runningRecord } from "../../cluster/job/job-record.js";
+import { statusOf } from "../../cluster/job/job-status.js";
+import type { View } from "../../cluster/member.js";
+import { reachOfJob } from "../../job/job-sources.js";
+import { type Manifest, manifestDigest, SEMANTICS_VERSION } from "../../job/manifest.js";
+import type { JobRequest } from "../../job/request.js";
+import type { LazyResultTable } from "../../job/result.js";
+import type { JobStatus } from "../../job/status.js";
+import { TableResult } from "../driver/reduction-effects.js";
+
+/** What any node knows about a query while it runs. */
+export interface RunningQuery {
+  readonly id: JobId;
+  /** The node that the client called. */
+  readonly node: NodeId;
+  readonly request: JobRequest;
+  readonly sources: readonly string[];
+  /** In Unix milliseconds. */
+  readonly submittedMs: number;
+}
+
+function recordOf(manifest: Manifest): JobRecord {
+  // No other node compares the manifest, so it needs no digest of its content.
+  manifestDigest(manifest, manifest.jobId as string as Digest);
+  return runningRecord(manifest);
+}
+
+const statusOfRecord = (record: JobRecord, view: View, root: NodeId): JobStatus =>
+  statusOf({ ...createEntry(record, 0), root }, view, () => new Map());
+
+export function runningStatus({ id, node, request, sources, submittedMs }: RunningQuery, view: View): JobStatus {
+  const manifest: Manifest = {
+    ...{ jobId: id, clientKey: "", request, planner: node, semanticsVersion: SEMANTICS_VERSION, nowMs: submittedMs },
+    ...{ files: [], spanLevel: { kind: "files", level: 1 }, planDigest: "" as Digest },
+  };
+  return {
+    ...statusOfRecord(recordOf(manifest), view, node),
+    phase: "scanning",
+    sources,
+    ...reachOfJob(manifest, sources),
+  };
+}
+
+interface Ending {
+  readonly table: LazyResultTable;
+  readonly ruledOutBytes: number;
+  /** In Unix milliseconds. */
+  readonly endedMs: number;
+}
+
+export function endedStatus(manifest: Manifest, { table, ruledOutBytes, endedMs }: Ending, view: View): JobStatus {
+  const record = { ...completedRecord(recordOf(manifest), new TableResult(table), table.counters), endedMs };
+  return { ...statusOfRecord(record, view, view.self), ...(ruledOutBytes > 0 && { bytesRuledOut: ruledOutBytes }) };
+}

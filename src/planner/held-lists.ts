@@ -1,0 +1,158 @@
+/**
+ * The lists of this node's files that small queries read. They have no digests, and stay in memory while the queries of their
+ * snapshot run. If one of those continues as a job, its lists get their digests and move to the `ListingStore`.
+ */
+
+import { definedOnly } from "../base/defined-only.js";
+import { digestOf } from "../base/digest.js";
+import { IdleCache } from "../base/idle-cache.js";
+import type { Digest, JobId, NodeId } from "../base/ids.js";
+import type { ManifestFile } from "../job/manifest.js";
+import { isFile, type ManifestListing } from "../job/manifest-entry.js";
+import type { IndexNeedles } from "../job/needles.js";
+import { limitsKeyOf } from "../job/source-rights.js";
+import type { Submitter } from "../job/submitter.js";
+import type { Clock } from "../ports/clock.js";
+import type { Question } from "../ports/holder-requests.js";
+import type { DescribeRequest, FileDescription, Listing, StandInRequest } from "../ports/source-catalog.js";
+import { callCatalog } from "../sources/model/listing.js";
+import type { ListingCatalog } from "./listing-catalog.js";
+import type { ListingStore, StoredListing } from "./listing-store.js";
+import { withoutRuledOut } from "./manifest-state.js";
+import { ruleOutFiles } from "./search-indexes.js";
+import { splitRequest } from "./selections.js";
+import { withDigests } from "./with-digests.js";
+
+/** Longer than the pause between two queries of a snapshot, which may wait in a queue or for a slow reader. */
+const IDLE_MS = 5 * 60_000;
+const MAX_BYTES = 8 * 2 ** 20;
+/** Estimates of what a file and a path take in memory. */
+const FILE_BYTES = 400;
+const PATH_BYTES = 150;
+
+export interface HeldList extends StoredListing {
+  /** The request that found the files. */
+  readonly question: Question;
+  /** See `SpanChoice`. */
+  readonly dividesTails: boolean;
+}
+
+/** What is left of a list after a search of the indexes. */
+interface NarrowedList {
+  readonly files: readonly ManifestFile[];
+  /** The decoded size of the rest. */
+  readonly ruledOutBytes: number;
+}
+
+export class HeldLists {
+  readonly #catalog: ListingCatalog;
+  readonly #stored: ListingStore;
+  readonly #self: NodeId;
+  readonly #clock: Pick<Clock, "wallMs">;
+  readonly #lists: IdleCache<HeldList>;
+  /** By snapshot and question. */
+  readonly #responses: IdleCache<Listing>;
+  #listCount = 0;
+
+  constructor(catalog: ListingCatalog, stored: ListingStore, self: NodeId, clock: Clock) {
+    const limits = { idleMs: IDLE_MS, maxBytes: MAX_BYTES };
+    this.#lists = new IdleCache(clock, { ...limits, bytesOf: ({ files }) => (1 + files.length) * FILE_BYTES });
+    this.#responses = new IdleCache(clock, { ...limits, maxBytes: MAX_BYTES / 2, bytesOf: sizeOfResponse });
+    this.#catalog = catalog;
+    this.#stored = stored;
+    this.#self = self;
+    this.#clock = clock;
+  }
+
+  /**
+   * Lists the files, and returns a summary in their place. A snapshot gets the same response again, so it survives the node that
+   * planned it. If a summary cannot describe the files, the response is that for a job.
+   */
+  list(snapshot: JobId, question: Question, done: (listing: Listing) => void): void {
+    const key = snapshot + JSON.stringify(question);
+    const known = this.#responses.get(key);
+    if (known !== undefined) {
+      done(known);
+      return;
+    }
+    // Without seeking, only the time ranges that earlier scans have seen can skip old text.
+    const needsLineage = question.seekMs === undefined && question.extent?.sinceMs !== undefined;
+    this.#catalog.list(
+      { ...question, detail: "sizes", needsLineage },
+      (listing, dividesTails) => this.#hold({ ...listing, question, dividesTails }),
+      (listing) => {
+        if (listing.files.some(isExplicit)) return this.#catalog.describe(question, done);
+        this.#responses.set(key, listing);
+        done(listing);
+      },
+    );
+  }
+
+  #hold(list: HeldList): Digest {
+    this.#listCount += 1;
+    // Cache keys may come to include it, so it must never be reused.
+    const key = digestOf(`logmr held list ${this.#self} ${this.#clock.wallMs()} ${this.#listCount}`);
+    this.#lists.set(key, {
+      ...list,
+      files: list.files.map(({ tailDigests: _, ...file }) => ({ ...file, isHeld: true })),
+    });
+    return key;
+  }
+
+  /** Returns undefined if the list is lost, or was made for another source or other rights. */
+  get(
+    { digest, source }: Pick<ManifestListing, "digest" | "source">,
+    submitter: Submitter | undefined,
+  ): HeldList | undefined {
+    const list = this.#lists.get(digest);
+    return list?.limits === limitsKeyOf(submitter?.sources) && list.question.source === source ? list : undefined;
+  }
+
+  /** Leaves out the text that the indexes rule out. */
+  narrow({ files, question }: HeldList, needles: IndexNeedles, done: (rest: NarrowedList) => void): void {
+    const { summary: _, standIn: _standIn, ...request }: DescribeRequest & Partial<StandInRequest> = question;
+    // An archive is listed again, and is recognized by its path, size and time, rather than by its generation.
+    const generations = new Map(files.map(({ path, generation }) => [path, generation]));
+    const asListed = (file: FileDescription): FileDescription => ({
+      ...file,
+      ...definedOnly({ generation: generations.get(file.path) }),
+    });
+    ruleOutFiles(
+      { files, isOldSkipped: request.seekMs !== undefined, questions: splitRequest(request) },
+      needles,
+      (_file, prune, answer) =>
+        this.#catalog.prune(prune, (found) => answer({ ...found, files: found.files.map(asListed) })),
+      (ruledOut) =>
+        done({
+          files: withoutRuledOut(files, ruledOut).filter(isFile),
+          ruledOutBytes: ruledOut.reduce((sum, [, bytes]) => sum + bytes, 0),
+        }),
+    );
+  }
+
+  /** Makes a list available to jobs, under the same key. Does nothing if it is lost. */
+  store(entry: ManifestListing, submitter: Submitter | undefined, done: () => void): void {
+    const list = this.get(entry, submitter);
+    if (list === undefined || this.#stored.get(entry.digest, entry.source, submitter) !== undefined) {
+      done();
+      return;
+    }
+    const { question, limits, spanLevel } = list;
+    const { summary: _, ...explicit } = question;
+    callCatalog(this.#catalog, explicit, ({ files: described }) =>
+      withDigests(list, described, { catalog: this.#catalog, nowMs: this.#clock.wallMs() }, (files) => {
+        this.#stored.put({ limits, spanLevel, files }, entry.digest as Digest);
+        done();
+      }),
+    );
+  }
+}
+
+const isExplicit = ({ summary, problem }: FileDescription): boolean => summary === undefined && problem === undefined;
+
+const sizeOfResponse = ({ files }: Listing): number =>
+  files.reduce(
+    (sum, { summary }) =>
+      sum + FILE_BYTES * (1 + (summary?.kinds.length ?? 0)) + PATH_BYTES * (summary?.onDisk.length ?? 0),
+    FILE_BYTES,
+  );

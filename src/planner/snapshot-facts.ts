@@ -1,0 +1,42 @@
+/** Derives what a client needs to know about a snapshot before it writes its queries. */
+
+import type { JobId } from "../base/ids.js";
+import { sourcesOfJob } from "../job/job-sources.js";
+import { holderOf, isDropped, type Manifest } from "../job/manifest.js";
+import { type FormatTraits, parseSuppliedFields, suppliedFields } from "../sources/model/format-fields.js";
+import { scannedFormats } from "./manifest-state.js";
+
+export interface SnapshotFacts {
+  /** The columns that the samples of the logs have, including hidden ones. */
+  readonly fields: readonly string[];
+  readonly traits: FormatTraits;
+  /** The stored size of the files. */
+  readonly bytes: number;
+  /** One per node for a private source, and one for a shared source. */
+  readonly holders: number;
+  /** The sources that have files or missing holders. */
+  readonly sources: readonly string[];
+}
+
+export interface OpenedSnapshot {
+  /** The value of `JobRequest.continues` for its queries. */
+  readonly id: JobId;
+  readonly facts: SnapshotFacts;
+  /** The value of `now()` in its queries. Absent if the facts are a guess, for which nothing was listed. */
+  readonly nowMs?: number | undefined;
+  /** Whether none of its queries can be small, as over a shared source. */
+  readonly runsJobs: boolean;
+}
+
+/** The job must have been planned with all features. `ofSameFormats` are the facts of files with the same formats, if known. */
+export function factsOf(manifest: Manifest, ofSameFormats?: SnapshotFacts): SnapshotFacts {
+  const { fields, traits } = ofSameFormats ?? parseSuppliedFields(suppliedFields(scannedFormats(manifest)));
+  const { files, lacking } = manifest;
+  return {
+    fields: [...fields],
+    traits,
+    bytes: files.reduce((sum, file) => sum + (isDropped(manifest, file) ? 0 : file.scanSize), 0),
+    holders: lacking?.holders ?? new Set(files.map(holderOf)).size,
+    sources: sourcesOfJob(manifest),
+  };
+}

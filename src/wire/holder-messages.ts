@@ -1,0 +1,55 @@
+/** Encodes the requests of small queries and their replies. Like job records, they are compressed JSON; partials follow as they are. */
+
+import { deflateJson, inflateJson } from "../base/deflated-json.js";
+import type { HolderReply, HolderRequest, NotScanned } from "../ports/holder-requests.js";
+import type { Listing } from "../ports/source-catalog.js";
+
+/** The JSON of a reply. It follows its own length, as four little-endian bytes. */
+interface ReplyHead extends Pick<HolderReply, "holders"> {
+  readonly scan: NotScanned | { readonly partialBytes: readonly number[]; readonly ruledOutBytes: number };
+}
+
+const LENGTH_BYTES = 4;
+
+export const holderRequestToBytes = (request: HolderRequest): Buffer => Buffer.from(deflateJson(request).buffer);
+
+/** Returns undefined if the bytes are damaged. */
+export function holderRequestFromBytes(bytes: Uint8Array): HolderRequest | undefined {
+  const request = inflateJson(bytes) as HolderRequest | undefined;
+  return Array.isArray(request?.tasks) && Array.isArray(request.questions) ? request : undefined;
+}
+
+/** Leaves out what means something only to the holder. */
+const forOthers = ({ duplicates: _, files, ...listing }: Listing): Listing => ({
+  ...listing,
+  files: files.map(({ identity: _identity, ...file }) => file),
+});
+
+export function holderReplyToBytes({ holders, scan }: HolderReply): Uint8Array {
+  const partials = typeof scan === "string" ? [] : scan.partials;
+  const head = deflateJson({
+    holders: holders.map(({ holder, listings }) => ({ holder, listings: listings.map(forOthers) })),
+    scan:
+      typeof scan === "string"
+        ? scan
+        : { partialBytes: partials.map(({ length }) => length), ruledOutBytes: scan.ruledOutBytes },
+  } satisfies ReplyHead);
+  const length = Buffer.alloc(LENGTH_BYTES);
+  length.writeUInt32LE(head.length);
+  return Buffer.concat([length, head, ...partials]);
+}
+
+/** Returns undefined if the bytes are damaged. A partial has its own checksum, which its merge verifies. */
+export function holderReplyFromBytes(bytes: Uint8Array): HolderReply | undefined {
+  if (bytes.length < LENGTH_BYTES) return undefined;
+  let end = LENGTH_BYTES + new DataView(bytes.buffer, bytes.byteOffset).getUint32(0, true);
+  const { holders, scan } = (inflateJson(bytes.subarray(LENGTH_BYTES, end)) ?? {}) as Partial<ReplyHead>;
+  if (!Array.isArray(holders) || scan === undefined) return undefined;
+  if (typeof scan === "string") return { holders, scan };
+  // Each partial gets its own buffer, because a thread receives a copy of the whole buffer.
+  const partials = scan.partialBytes.map((length) => {
+    end += length;
+    return new Uint8Array(bytes.subarray(end - length, end));
+  });
+  return end === bytes.length ? { holders, scan: { partials, ruledOutBytes: scan.ruledOutBytes } } : undefined;
+}
