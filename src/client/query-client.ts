@@ -243,6 +243,8 @@ export interface Snapshot {
   readonly bytes: number;
   /** The number of listings that a cluster makes of the files: one per node for a private source. */
   readonly holders?: number;
+  /** The number of files on a cluster, if it is known. */
+  readonly files?: number | undefined;
   /** What was read to find the files that satisfy `InputScreen.lineCondition`, if the others are omitted. */
   readonly screened?: { readonly lines: number; readonly bytes: number; readonly ruledOutBytes: number } | undefined;
   /** The stored size of the files that were omitted because of `InputScreen.sinceMs`. */

@@ -16,6 +16,13 @@ export function timeFieldOf(fields: Iterable<string>): string {
   return ["_time", RECORD_TIME].find((name) => names.includes(name)) ?? "time";
 }
 
+/** Like {@link timeFieldOf}, but returns the same name for all columns that are the record's time in a format. */
+export function timeSourceOf(fields: Iterable<string>, formatName: string): string {
+  const [name, format] = [timeFieldOf(fields), formatByName(formatName)];
+  const isCopy = name === "_time" ? format.fields.every((own) => own.name.toLowerCase() !== name) : isTimeCanonical(format);
+  return isCopy ? RECORD_TIME : name;
+}
+
 /** An inclusive range of Unix microseconds. */
 export interface TimeSpan {
   readonly min: bigint;
@@ -64,6 +71,22 @@ function ownLimitsOf({ filter, ofUnparsed }: MapPlan, time: string): TimeSpan | 
     if (limits.max < max) max = limits.max;
   }
   return min === ANY_TIME.min && max === ANY_TIME.max ? undefined : { min, max };
+}
+
+/** Whether no plan of the scan can match a row whose time is before this one. It may still match rows without a time. */
+export function excludesBefore(map: MapPlan, micros: bigint): boolean {
+  const time = timeFieldOf(fieldsOfMap(map));
+  const earliestOf = (condition: Expression): bigint => {
+    if (condition.kind !== "call") return ANY_TIME.min;
+    const [first] = condition.arguments;
+    if (condition.function === "is_null" && first?.kind === "field" && first.name === time) return ANY_TIME.max;
+    if (condition.function !== "and" && condition.function !== "or") return limitsOf(condition, time).min;
+    const bounds = condition.arguments.map(earliestOf).sort((left, right) => Number(left - right));
+    return (condition.function === "and" ? bounds.at(-1) : bounds[0]) ?? ANY_TIME.min;
+  };
+  return [map, ...(map.also ?? [])].every(
+    ({ filter, ofUnparsed }) => filter !== null && ofUnparsed !== true && earliestOf(filter) >= micros,
+  );
 }
 
 /** A scan that searches for needles parses few lines, and therefore builds no zone map. */

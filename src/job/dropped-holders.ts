@@ -4,7 +4,7 @@
  */
 
 import { allFilesOf, type Holder, holderOf, type Manifest, type MissingFileSet } from "./manifest.js";
-import { pathOf } from "./manifest-entry.js";
+import { pathsOf } from "./manifest-entry.js";
 import { DROPPED_HOLDERS } from "./revisions.js";
 
 export interface FailedHolder extends Holder {
@@ -22,7 +22,7 @@ export function withoutHolders(manifest: Manifest, failed: readonly FailedHolder
   const parts = failed.map(({ source, node, name }): MissingFileSet => {
     const own = files.filter((file) => file.node === node && file.source === source);
     const bytes = own.reduce((sum, { scanSize }) => sum + scanSize, 0);
-    return { source, node, holder: name, paths: [...new Set(own.map(pathOf))], bytes };
+    return { source, node, holder: name, paths: [...new Set(own.flatMap(pathsOf))], bytes };
   });
   return {
     ...manifest,

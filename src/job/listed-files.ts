@@ -30,6 +30,8 @@ export interface Selection {
 /** What a planner needs to know about the files whose list a holder keeps.  */
 export interface ListingSummary {
   readonly fileCount: number;
+  /** Set for a small query, if the files are so few that a job would name them. */
+  readonly paths?: readonly string[];
   readonly kinds: readonly FileKind[];
   /** The first distinct notes of the files. */
   readonly notes: readonly string[];

@@ -107,6 +107,8 @@ export interface ManifestListing
   readonly digest: string;
   /** It is 0 for the entries that an excerpt omits. */
   readonly fileCount: number;
+  /** See `ListingSummary.paths`. */
+  readonly paths?: readonly string[];
 }
 
 export type ManifestEntry = ManifestFile | ManifestListing;
@@ -120,6 +122,10 @@ export const isFile = (entry: ManifestEntry | undefined): entry is ManifestFile 
 /** Returns the path of a file, or the glob of a listing. */
 export const pathOf = (entry: Pick<ManifestFile, "path"> | ManifestListing): string =>
   "glob" in entry ? entry.glob : entry.path;
+
+/** Like {@link pathOf}, but names the files of a listing if it has their paths. */
+export const pathsOf = (entry: ManifestEntry): readonly string[] =>
+  isListing(entry) ? (entry.paths ?? [entry.glob]) : [entry.path];
 
 export const fileCountOf = (entry: ManifestEntry): number => (isListing(entry) ? entry.fileCount : 1);
 
@@ -136,7 +142,9 @@ export const encodeListing = ({
 });
 
 /** Reverses {@link encodeListing}, and returns any other entry as it is. */
-export function decodeEntry(entry: ManifestEntry & { readonly listed?: number }): ManifestEntry {
+export function decodeEntry(
+  entry: ManifestEntry & Pick<ManifestListing, "paths"> & { readonly listed?: number },
+): ManifestEntry {
   if (isListing(entry) || entry.listed === undefined) return entry;
   const {
     source,
@@ -149,7 +157,7 @@ export function decodeEntry(entry: ManifestEntry & { readonly listed?: number })
     path: glob,
     generation: digest = "",
   } = entry;
-  const optional = definedOnly({ zone, linkedSource, clauses, seekOffset });
+  const optional = definedOnly({ zone, linkedSource, clauses, seekOffset, paths: entry.paths });
   return { source, node, glob, digest, fileCount: entry.listed, scanSize, ...optional };
 }
 

@@ -2,11 +2,15 @@
 
 import type { Manifest, ManifestFile, MissingInput } from "./manifest.js";
 import { isDropped } from "./manifest.js";
-import { fileCountOf, type ManifestListing, pathOf } from "./manifest-entry.js";
+import { fileCountOf, type ManifestEntry, type ManifestListing, pathOf, pathsOf } from "./manifest-entry.js";
 
 /** Returns a file's display name: `NAME:path`, or just the path for a local file. */
 export const fileName = (file: Pick<ManifestFile, "source" | "path"> | ManifestListing | undefined): string =>
   file === undefined ? "" : file.source === "" ? pathOf(file) : `${file.source}:${pathOf(file)}`;
+
+/** Like {@link fileName}, but names the files of a listing if it has their paths. */
+export const fileNames = (entry: ManifestEntry | undefined): readonly string[] =>
+  entry === undefined ? [] : pathsOf(entry).map((path) => fileName({ source: entry.source, path }));
 
 /** Returns the display names of the missing files. One glob may stand for the files of several holders. */
 export const missingNames = (manifest: Manifest): readonly string[] => {

@@ -56,8 +56,17 @@ export class HeldLists {
 
   constructor(catalog: ListingCatalog, stored: ListingStore, self: NodeId, clock: Clock) {
     const limits = { idleMs: IDLE_MS, maxBytes: MAX_BYTES };
-    this.#lists = new IdleCache(clock, { ...limits, bytesOf: ({ files }) => (1 + files.length) * FILE_BYTES });
-    this.#responses = new IdleCache(clock, { ...limits, maxBytes: MAX_BYTES / 2, bytesOf: sizeOfResponse });
+    this.#lists = new IdleCache(clock, {
+      ...limits,
+      name: "held-lists",
+      bytesOf: ({ files }) => (1 + files.length) * FILE_BYTES,
+    });
+    this.#responses = new IdleCache(clock, {
+      ...limits,
+      name: "held-summaries",
+      maxBytes: MAX_BYTES / 2,
+      bytesOf: sizeOfResponse,
+    });
     this.#catalog = catalog;
     this.#stored = stored;
     this.#self = self;
@@ -75,8 +84,8 @@ export class HeldLists {
       done(known);
       return;
     }
-    // Without seeking, only the time ranges that earlier scans have seen can skip old text.
-    const needsLineage = question.seekMs === undefined && question.extent?.sinceMs !== undefined;
+    // The times that earlier scans have seen can skip old text.
+    const needsLineage = (question.seekMs ?? question.extent?.sinceMs) !== undefined;
     this.#catalog.list(
       { ...question, detail: "sizes", needsLineage },
       (listing, dividesTails) => this.#hold({ ...listing, question, dividesTails }),

@@ -53,7 +53,7 @@ export function summaryRequestOf(
   if (!mayBeSummarized(inputs, group) || holders.length === 0) return undefined;
   if (view.members.length === 1 && small === undefined) return undefined;
   return {
-    maxFiles: small === undefined ? Math.floor(MAX_EXPLICIT_FILES / holders.length) : 0,
+    maxFiles: Math.floor(MAX_EXPLICIT_FILES / holders.length),
     newestBytes: request.seek?.newestBytes,
     repeats: isRepeated(request),
     separatesAccessLogs: request.accessLogsOnly === true,

@@ -91,7 +91,8 @@ export class ListingCatalog implements SourceCatalog {
     const isLiteral = splitRequest(request).some(
       ({ glob }) => /[*?[{]/.test(glob) && all.some(({ path }) => path === glob),
     );
-    if (readable.length <= wanted.maxFiles || isLiteral) return all;
+    // The files of a small query mean nothing to other nodes.
+    if (readable.length <= (request.detail === "sizes" ? 0 : wanted.maxFiles) || isLiteral) return all;
     const lists = listsOf(readable, wanted).flatMap((files) => this.#summarize(files, request, wanted, keep) ?? files);
     return [...lists, ...all.filter(({ problem }) => problem !== undefined)];
   }
@@ -129,6 +130,7 @@ export class ListingCatalog implements SourceCatalog {
 
     const summary: ListingSummary = {
       fileCount: files.length,
+      ...(files.length <= wanted.maxFiles && request.detail === "sizes" && { paths: files.map(({ path }) => path) }),
       kinds,
       notes: [...new Set(readable.flatMap(({ note }) => note ?? []))].slice(0, MAX_NOTES),
       onDisk: readable

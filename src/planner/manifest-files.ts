@@ -85,8 +85,17 @@ function holderFields({
 }
 
 export function manifestListing(listing: DescribedFile, fileCount: number, isTable: boolean): ManifestListing {
-  const { path: glob, generation: digest = "", scanSize, seekOffset } = listing.description;
-  return { ...holderFields(listing), glob, digest, fileCount, scanSize, ...(seekOffset && !isTable && { seekOffset }) };
+  const { path: glob, generation: digest = "", scanSize, seekOffset, summary } = listing.description;
+  const paths = summary?.paths && { paths: summary.paths };
+  return {
+    ...holderFields(listing),
+    glob,
+    digest,
+    fileCount,
+    ...paths,
+    scanSize,
+    ...(seekOffset && !isTable && { seekOffset }),
+  };
 }
 
 function manifestFile(file: DescribedFile, spanLevel: SpanLevel, format: string): ManifestFile {

@@ -3,6 +3,7 @@
 import type { JobId } from "../base/ids.js";
 import { sourcesOfJob } from "../job/job-sources.js";
 import { holderOf, isDropped, type Manifest } from "../job/manifest.js";
+import { fileCountOf } from "../job/manifest-entry.js";
 import { type FormatTraits, parseSuppliedFields, suppliedFields } from "../sources/model/format-fields.js";
 import { scannedFormats } from "./manifest-state.js";
 
@@ -12,6 +13,8 @@ export interface SnapshotFacts {
   readonly traits: FormatTraits;
   /** The stored size of the files. */
   readonly bytes: number;
+  /** The number of files. Absent if a node before 0.6 has listed them. */
+  readonly files?: number;
   /** One per node for a private source, and one for a shared source. */
   readonly holders: number;
   /** The sources that have files or missing holders. */
@@ -36,6 +39,7 @@ export function factsOf(manifest: Manifest, ofSameFormats?: SnapshotFacts): Snap
     fields: [...fields],
     traits,
     bytes: files.reduce((sum, file) => sum + (isDropped(manifest, file) ? 0 : file.scanSize), 0),
+    files: files.reduce((sum, entry) => sum + fileCountOf(entry), 0),
     holders: lacking?.holders ?? new Set(files.map(holderOf)).size,
     sources: sourcesOfJob(manifest),
   };

@@ -10,29 +10,14 @@ export const openedToWire = ({ id, nowMs, runsJobs, facts }: OpenedSnapshot): Wi
   fields: [...facts.fields],
   traits: facts.traits,
   bytes: BigInt(facts.bytes),
+  files: facts.files ?? 0,
   holdersTotal: facts.holders,
   sources: [...facts.sources],
   runsJobs,
 });
 
-export const openedFromWire = ({
-  id,
-  nowMs,
-  runsJobs,
-  fields,
-  traits,
-  bytes,
-  holdersTotal,
-  sources,
-}: WireSnapshot): OpenedSnapshot => ({
-  id: id as JobId,
-  nowMs: nowMs === undefined ? undefined : Number(nowMs),
-  runsJobs,
-  facts: {
-    fields,
-    traits: traits ?? LogTraits.decode(new Uint8Array()),
-    bytes: Number(bytes),
-    holders: holdersTotal,
-    sources,
-  },
-});
+export function openedFromWire({ id, nowMs, runsJobs, fields, files, sources, ...rest }: WireSnapshot): OpenedSnapshot {
+  const traits = rest.traits ?? LogTraits.decode(new Uint8Array());
+  const facts = { fields, traits, bytes: Number(rest.bytes), files, holders: rest.holdersTotal, sources };
+  return { id: id as JobId, nowMs: nowMs === undefined ? undefined : Number(nowMs), runsJobs, facts };
+}

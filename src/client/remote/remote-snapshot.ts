@@ -115,7 +115,7 @@ async function snapshotOfJobs(client: RoamingClient, options: ClientOptions, tit
 
 function snapshotOf(
   options: ClientOptions,
-  { fields, traits, bytes, holders, sources }: SnapshotFacts,
+  { fields, traits, bytes, files, holders, sources }: SnapshotFacts,
   run: Run,
 ): Snapshot {
   const empty = emptySourceNotes(options, sources);
@@ -131,6 +131,7 @@ function snapshotOf(
     traits: { ...traits, hasNodes: true },
     bytes,
     holders,
+    files,
     query,
     stream: async (request, consume) => await consume(await query(request)),
     peek: query,

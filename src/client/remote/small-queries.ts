@@ -67,7 +67,7 @@ export class WrongGuess extends Error {}
 const SIZE_TOLERANCE = 2;
 
 const isCloseEnough = ({ facts: guess }: OpenedSnapshot, { facts }: OpenedSnapshot): boolean =>
-  JSON.stringify({ ...guess, bytes: 0 }) === JSON.stringify({ ...facts, bytes: 0 }) &&
+  JSON.stringify({ ...guess, bytes: 0, files: 0 }) === JSON.stringify({ ...facts, bytes: 0, files: 0 }) &&
   Math.max(guess.bytes, facts.bytes) <= SIZE_TOLERANCE * Math.min(guess.bytes, facts.bytes);
 
 /** Runs the queries of a snapshot as small ones. Once one needs a job, the rest continue that job. */

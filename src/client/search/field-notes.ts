@@ -9,6 +9,8 @@ import type { Snapshot } from "../query-client.js";
 
 /** How much of the end of each file is checked. Checking everything would take longer than the search. */
 const SAMPLE_BYTES = 1024 * 1024;
+/** A holder with many files checks less of each, to stay near this total. */
+const HOLDER_SAMPLE = { bytes: 4 * SAMPLE_BYTES, minFileBytes: 64 * 1024 };
 /** A holder checks this much of a time range sooner than it lists its files again for a sample. */
 const SMALL_RANGE_BYTES = 4 * 1024 * 1024;
 const FIELDS_OF_ALL_LOGS = /^(?:level|node|zone|_\w+)$/;
@@ -110,10 +112,13 @@ async function zoneNotes(snapshot: Snapshot, search: Search): Promise<readonly N
     );
 }
 
+const levelSampleBytes = ({ holders = 1, files = 1 }: Snapshot): number =>
+  Math.min(SAMPLE_BYTES, Math.max(HOLDER_SAMPLE.minFileBytes, Math.floor((holders * HOLDER_SAMPLE.bytes) / files)));
+
 /** Counts the records and their levels in a sample of the pods that the search is limited to, or of all logs. */
 function countLevels(snapshot: Snapshot, search: Search, seekMs?: number): ReturnType<Snapshot["query"]> {
   const isSmallRange = seekMs !== undefined && snapshot.bytes < (snapshot.holders ?? 0) * SMALL_RANGE_BYTES;
-  const seek = isSmallRange ? { sinceMs: seekMs } : { newestBytes: SAMPLE_BYTES };
+  const seek = isSmallRange ? { sinceMs: seekMs } : { newestBytes: levelSampleBytes(snapshot) };
   const count = (where = ""): ReturnType<Snapshot["query"]> =>
     snapshot.query({ sql: `SELECT count(*), count(_level) FROM logs${where}`, seek });
   const terms = search.root.kind === "and" ? search.root.operands : [];

@@ -21,7 +21,7 @@ import {
 } from "../../job/manifest.js";
 import type { ManifestEntry } from "../../job/manifest-entry.js";
 import {
-  fileName,
+  fileNames,
   isMissingSizeUnknown,
   missingNames,
   plannedFraction,
@@ -80,7 +80,7 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
     copies: replicaCount(entry, view),
     missing: [
       ...missingNames(manifest),
-      ...unread.map((index) => fileName(manifest.files[index])),
+      ...unread.flatMap((index) => fileNames(manifest.files[index])),
       ...skippedNames(manifest, skipped),
     ],
     ...holdersOf(manifest, unread, view),
@@ -148,7 +148,7 @@ function waitingNote(manifest: Manifest, unread: readonly number[], view: View):
   if (blocked.length === 0) return [];
   const oneFilePerHolder = new Map(blocked.map((file) => [holderOf(file), file])).values();
   const holders = nameList([...new Set([...oneFilePerHolder].map((file) => holderNames(file, view)))]);
-  const names = [...new Set(blocked.map(fileName))];
+  const names = [...new Set(blocked.flatMap(fileNames))];
   const text = `The job is waiting for ${holders} to read ${nameList(names)}. Start the missing nodes, or cancel the job.`;
   return [noteOf("waiting-for-nodes", text, names)];
 }
@@ -162,4 +162,7 @@ function holdersOf({ files, lacking: missing }: Manifest, unread: readonly numbe
   return { holders: holdersTotal - absentHolders.length, holdersTotal, absentHolders };
 }
 
-const onlyFileOf = ({ files }: Manifest): string | undefined => (files.length === 1 ? fileName(files[0]) : undefined);
+function onlyFileOf({ files }: Manifest): string | undefined {
+  const [name, other] = files.slice(0, 2).flatMap(fileNames);
+  return other === undefined ? name : undefined;
+}

@@ -4,7 +4,7 @@
  * depend on the file's generation, which is saved only once per leaf, so they are held in memory.
  */
 
-import { BoundedMap } from "../../base/bounded-map.js";
+import { Cache } from "../../base/cache.js";
 import { isKeptGeneration, type ManifestFile } from "../../job/manifest.js";
 import type { ByteRange } from "../../job/tree.js";
 import type { Zone } from "./zone-map-codec.js";
@@ -16,24 +16,41 @@ const MIN_ZONE_SHARE = 1 / 32;
 /** With more, old ones are joined. */
 const MAX_ZONES = 64;
 const MAX_READINGS = 8;
-const MAX_FILES = 2048;
+const MAX_BYTES = 8 * 2 ** 20;
+/** An estimate. */
+const ZONE_BYTES = 250;
 
 interface KnownZone extends Zone {
   /** Set if appending can change the zone: the size and time of the file for which it holds. */
   readonly version?: string;
 }
 
-/** The zones of one file in order, by reading: the format and the fields, on which the counters depend. */
-type Readings = BoundedMap<string, readonly KnownZone[]>;
+/** How a scan reads a file. */
+export interface Reading {
+  /** Identifies the format and the time column, on which the times of a zone depend. */
+  readonly time: string;
+  /** Identifies those and the other fields, on which its counters depend. */
+  readonly fields: string;
+}
+
+/** The zones of one reading, in file order. */
+interface ReadZones extends Reading {
+  readonly zones: readonly KnownZone[];
+}
 
 /** A part of a range: a known zone, text that becomes one if it is scanned separately, or the rest. */
 export type RangePart = { readonly zone: Zone } | (ByteRange & { readonly isNewZone: boolean });
 
 export class RecentZones {
-  readonly #files = new BoundedMap<string, Readings>(MAX_FILES);
+  /** The most recently extended reading comes first. */
+  readonly #files = new Cache<string, readonly ReadZones[]>({
+    name: "recent-zones",
+    maxBytes: MAX_BYTES,
+    bytesOf: (readings, key) => readings.reduce((sum, { zones }) => sum + ZONE_BYTES * (1 + zones.length), key.length),
+  });
 
   /** Divides a range into consecutive parts. */
-  divide(file: ManifestFile, reading: string, range: ByteRange): readonly RangePart[] {
+  divide(file: ManifestFile, reading: Reading, range: ByteRange): readonly RangePart[] {
     const parts: RangePart[] = [];
     let start = range.start;
     for (const zone of this.#zonesOf(file, reading)) {
@@ -45,7 +62,7 @@ export class RecentZones {
   }
 
   /** Adds those of the zones that overlap no known one. */
-  add(file: ManifestFile, reading: string, seen: readonly Zone[]): void {
+  add(file: ManifestFile, reading: Reading, seen: readonly Zone[]): void {
     const key = keyOf(file);
     if (key === undefined) return;
     const zones = [...this.#zonesOf(file, reading)];
@@ -55,20 +72,29 @@ export class RecentZones {
       zones.splice(at, 0, zone.end < sealedEndOf(file) ? zone : { ...zone, version: versionOf(file) });
       if (zones.length > MAX_ZONES) joinOldPair(zones);
     }
-    this.#files.set(
-      key,
-      (this.#files.get(key) ?? new BoundedMap<string, readonly KnownZone[]>(MAX_READINGS)).set(reading, zones),
-    );
+    const others = this.#files.get(key)?.filter(({ fields }) => fields !== reading.fields) ?? [];
+    this.#files.set(key, [{ ...reading, zones }, ...others].slice(0, MAX_READINGS));
   }
 
-  /** An older snapshot of a file has fewer sealed zones. */
-  #zonesOf(file: ManifestFile, reading: string): readonly KnownZone[] {
-    const zones = this.#files.get(keyOf(file) ?? "")?.get(reading) ?? [];
-    return zones.filter(({ end, version }) =>
-      version === undefined ? end < sealedEndOf(file) : version === versionOf(file),
-    );
+  /** Returns the end of the text from `start` on in which every record is known to be older than a time, in Unix microseconds. */
+  endOfOld(file: ManifestFile, { time }: Reading, start: number, beforeMicros: bigint): number {
+    const isOld = ({ times, unparsed }: Zone): boolean => times !== null && times.max < beforeMicros && unparsed === 0;
+    const readings = this.#files.get(keyOf(file) ?? "")?.filter((reading) => reading.time === time) ?? [];
+    return readings
+      .flatMap(({ zones }) => zones.filter((zone) => zone.end > start && holdsFor(file, zone) && isOld(zone)))
+      .sort((left, right) => left.start - right.start)
+      .reduce((end, zone) => (zone.start <= end ? Math.max(end, zone.end) : end), start);
+  }
+
+  #zonesOf(file: ManifestFile, reading: Reading): readonly KnownZone[] {
+    const known = this.#files.get(keyOf(file) ?? "")?.find(({ fields }) => fields === reading.fields);
+    return known?.zones.filter((zone) => holdsFor(file, zone)) ?? [];
   }
 }
+
+/** An older snapshot of a file has fewer sealed zones. */
+const holdsFor = (file: ManifestFile, { end, version }: KnownZone): boolean =>
+  version === undefined ? end < sealedEndOf(file) : version === versionOf(file);
 
 /** Returns a key that appends do not change, or undefined if the file has none. */
 function keyOf({ source, path, holeSize, isHeld, lineage, generation }: ManifestFile): string | undefined {

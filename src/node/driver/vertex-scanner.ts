@@ -71,7 +71,8 @@ export class VertexScanner {
       const all = { ranges: opened, passedOver: undefined };
       const narrowed = neededRanges(manifest, map, opened);
       const isWhole = narrowed === undefined || bytesIn(narrowed.ranges) === bytesIn(opened);
-      const needed = (isWhole ? zoneMaps?.prune(manifest, map, vertex, opened) : undefined) ?? narrowed ?? all;
+      const pruned = isWhole ? zoneMaps?.prune(manifest, map, vertex, opened) : undefined;
+      const needed = pruned ?? (narrowed && (this.#zoneMaps?.skipOld(manifest, map, narrowed) ?? narrowed)) ?? all;
       const { ranges, passedOver } = withExcluded(withinParts(needed, parts), excludedBytes);
       if (run.transient?.admits(ranges) === false) {
         if (run.end()) run.transient.onTooLarge();

@@ -13,8 +13,16 @@ import { digestOf } from "../../base/digest.js";
 import { getOrCreate } from "../../base/get-or-create.js";
 import { groupBy } from "../../base/group-by.js";
 import type { VertexKey } from "../../base/ids.js";
+import { microsOf } from "../../base/unix-time.js";
 import type { MapPlan } from "../../engine/plan.js";
-import { fieldsReadBy, isOutside, parsesAllLines, timeFieldOf, timeLimitsOf } from "../../engine/plan-time.js";
+import {
+  excludesBefore,
+  fieldsReadBy,
+  isOutside,
+  parsesAllLines,
+  timeFieldOf,
+  timeLimitsOf,
+} from "../../engine/plan-time.js";
 import { fileAt, type Manifest, type ManifestFile, treeShapeOf } from "../../job/manifest.js";
 import { isCurrent } from "../../job/releases.js";
 import { addCounters, NO_COUNTERS } from "../../job/result.js";
@@ -25,14 +33,9 @@ import { vertexKeysOf } from "../../job/vertex-key.js";
 import { isGrowing } from "../../planner/manifest-files.js";
 import type { PrunedCounters, ScanRange, ZoneStats } from "../../ports/executor.js";
 import type { Store } from "../../ports/store.js";
-import { type RangePart, RecentZones } from "./recent-zones.js";
+import { bytesIn, type Remaining } from "./needed-ranges.js";
+import { type RangePart, type Reading, RecentZones } from "./recent-zones.js";
 import { decodeZoneMap, encodeZoneMap, type ZoneMap } from "./zone-map-codec.js";
-
-/** The ranges that must still be read, and the counters of those that were skipped. */
-export interface Remaining {
-  readonly ranges: readonly ScanRange[];
-  readonly passedOver: PrunedCounters | undefined;
-}
 
 export class ZoneMaps {
   readonly #store: Pick<Store, "getVertex" | "putVertex">;
@@ -78,6 +81,24 @@ export class ZoneMaps {
       return rest;
     });
     return { ranges: left, passedOver };
+  }
+
+  /**
+   * Seeking leaves a wide margin, in case lines are out of order. For a small query of the records from that time on, this skips
+   * the part of the margin that earlier scans have found to be older.
+   */
+  skipOld(manifest: Manifest, map: MapPlan, { ranges, passedOver }: Remaining): Remaining {
+    const sinceMs = manifest.request.seek?.sinceMs;
+    if (sinceMs === undefined || !excludesBefore(map, microsOf(Math.floor(sinceMs)))) return { ranges, passedOver };
+    const rest = ranges.flatMap((range) => {
+      const file = fileAt(manifest, range.fileIndex);
+      if (!file.isHeld || file.encoding !== undefined) return range;
+      const reading = readingOf(manifest, map, range.fileIndex);
+      const start = this.#recent.endOfOld(file, reading, range.start, microsOf(Math.floor(sinceMs)));
+      return start < range.end ? { ...range, start } : [];
+    });
+    const { counters = NO_COUNTERS, coverageBytes = 0 } = passedOver ?? {};
+    return { ranges: rest, passedOver: { counters, coverageBytes: coverageBytes + bytesIn(ranges) - bytesIn(rest) } };
   }
 
   /** Stores a zone map for each range that a scan read completely. */
@@ -144,15 +165,16 @@ function fieldsIn(manifest: Manifest, map: MapPlan, fileIndex: number): readonly
 const usesRecentZones = (manifest: Manifest, { isHeld }: ManifestFile): boolean =>
   isHeld === true || urgencyOf(manifest) !== "bulk";
 
-/** By the result of {@link fieldsIn}, so that the files of one format share the text. */
-const readings = new WeakMap<readonly string[], string>();
+/** By the result of {@link fieldsIn}, so that the files of one format share it. */
+const readings = new WeakMap<readonly string[], Reading>();
 
-/** Returns what the counters of a zone depend on, apart from its text. */
-function readingOf(manifest: Manifest, map: MapPlan, fileIndex: number): string {
+function readingOf(manifest: Manifest, map: MapPlan, fileIndex: number): Reading {
   const fields = fieldsIn(manifest, map, fileIndex);
-  return getOrCreate(readings, fields, () =>
-    digestOf(JSON.stringify([fileAt(manifest, fileIndex).format, fields, isCurrent(manifest)])),
-  );
+  return getOrCreate(readings, fields, () => {
+    const { format } = fileAt(manifest, fileIndex);
+    const time = digestOf(JSON.stringify([format, timeSourceOf(fields, format), isCurrent(manifest)]));
+    return { time, fields: time + JSON.stringify(fields) };
+  });
 }
 
 interface Content {

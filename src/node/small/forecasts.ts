@@ -41,8 +41,13 @@ export class Forecasts {
         (sum, { format }) => sum + 2 * format.length,
         (1 + (forecast?.fileCounts.size ?? 0)) * HOLDER_BYTES,
       );
-    this.#listed = new IdleCache(clock, { idleMs: IDLE_MS, maxBytes: MAX_BYTES, bytesOf });
-    this.#large = new IdleCache(clock, { idleMs: IDLE_MS, maxBytes: MAX_BYTES, bytesOf: () => 1024 });
+    this.#listed = new IdleCache(clock, { name: "forecasts", idleMs: IDLE_MS, maxBytes: MAX_BYTES, bytesOf });
+    this.#large = new IdleCache(clock, {
+      name: "forecasts",
+      idleMs: IDLE_MS,
+      maxBytes: MAX_BYTES,
+      bytesOf: () => 1024,
+    });
   }
 
   get(request: JobRequest): Forecast | undefined {

@@ -1,5 +1,9 @@
 /** What counts as a small query, and how many of them a node works on. */
 
+import type { MapPlan } from "../../engine/plan.js";
+import { parsesAllLines } from "../../engine/plan-time.js";
+import { costOf } from "../../planner/choose-spans.js";
+import type { ScanRange } from "../../ports/executor.js";
 import type { AdmissionLimits } from "./admission.js";
 
 const MIB = 2 ** 20;
@@ -9,9 +13,27 @@ const MAX_SCAN_BYTES = 128 * MIB;
 /** A job that is repeated reads only the ends of the files, and costs about as much as scanning this much. */
 const REPEATED_JOB = { bytes: 32 * MIB, bytesPerFile: 2 * MIB };
 
-/** Returns the most that a holder reads of a list of `files`, in bytes of plain text. */
-export const maxScanBytes = (files: number, isRepeated: boolean): number =>
-  Math.min(MAX_SCAN_BYTES, isRepeated ? REPEATED_JOB.bytes + files * REPEATED_JOB.bytesPerFile : MAX_SCAN_BYTES);
+/** A search for needles parses few lines. */
+const NEEDLE_COST = 1 / 4;
+
+/** Whether a holder reads these ranges of a list of `files` itself, rather than leave them to a job. */
+export function isSmallScan(ranges: readonly ScanRange[], map: MapPlan, files: number, isRepeated: boolean): boolean {
+  const costs = ranges.map(({ start, end, encoding, locator }) =>
+    costOf(end - start, { encoding, isKept: locator.kind === "kept" }),
+  );
+  const cost = costs.reduce((sum, one) => sum + one, 0);
+  if (isRepeated) return cost <= Math.min(MAX_SCAN_BYTES, REPEATED_JOB.bytes + files * REPEATED_JOB.bytesPerFile);
+  if (cost <= MAX_SCAN_BYTES) return true;
+  const parsed = new Set(
+    [...new Set(ranges.map(({ format }) => format))].filter((format) => parsesAllLines(map, format)),
+  );
+  const isSearched = ({ format, encoding, locator }: ScanRange): boolean =>
+    !parsed.has(format) && encoding === undefined && locator.kind !== "kept";
+  return (
+    ranges.reduce((sum, range, at) => sum + (costs[at] ?? 0) * (isSearched(range) ? NEEDLE_COST : 1), 0) <=
+    MAX_SCAN_BYTES
+  );
+}
 
 /** A job shows its progress, and replaces a holder that stalls. */
 export const MAX_SCAN_MS = 5_000;

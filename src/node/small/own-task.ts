@@ -8,16 +8,15 @@ import type { ScanHeader } from "../../job/manifest.js";
 import type { ManifestListing } from "../../job/manifest-entry.js";
 import { computes } from "../../job/revisions.js";
 import { includesPartOf } from "../../job/source-rights.js";
-import { costOf, isRepeated } from "../../planner/choose-spans.js";
+import { isRepeated } from "../../planner/choose-spans.js";
 import type { HeldList } from "../../planner/held-lists.js";
 import { manifestListing } from "../../planner/manifest-files.js";
 import { scannedFormats } from "../../planner/manifest-state.js";
 import type { Cancel } from "../../ports/clock.js";
-import type { ScanRange } from "../../ports/executor.js";
 import type { HolderReply, HolderRequest, HolderTask, NotScanned, Scanned } from "../../ports/holder-requests.js";
 import type { Listing } from "../../ports/source-catalog.js";
 import { combineScans, NOTHING_SCANNED } from "./combine-replies.js";
-import { MAX_PARTIAL_BYTES, MAX_SCAN_MS, maxScanBytes } from "./limits.js";
+import { isSmallScan, MAX_PARTIAL_BYTES, MAX_SCAN_MS } from "./limits.js";
 import type { SmallPorts } from "./small-ports.js";
 
 type List = HolderTask["lists"][number];
@@ -133,7 +132,8 @@ export class OwnTask {
       return;
     }
     const cancel = this.#ports.driver.scan(manifest, {
-      admits: (ranges) => costOfRanges(ranges) <= maxScanBytes(files.length, isRepeated(header.request)),
+      admits: (ranges) =>
+        isSmallScan(ranges, this.#ports.planner.planOfHeader(header).map, files.length, isRepeated(header.request)),
       onDone: (partial) =>
         done(partial.length > MAX_PARTIAL_BYTES ? "too-large" : { partials: [partial], ruledOutBytes }),
       onTooLarge: () => done("too-large"),
@@ -146,10 +146,3 @@ export class OwnTask {
 
 /** The needles of one scan do not apply to the other side of a join. */
 const hasClauses = ({ clauses }: ManifestListing): boolean => clauses !== undefined;
-
-const costOfRanges = (ranges: readonly ScanRange[]): number =>
-  ranges.reduce(
-    (sum, { start, end, encoding, locator }) =>
-      sum + costOf(end - start, { encoding, isKept: locator.kind === "kept" }),
-    0,
-  );

@@ -30,7 +30,7 @@ import type { SmallOutcome, SmallRequest, SmallService } from "./small-service.j
 import { type RunningQuery, runningStatus } from "./small-status.js";
 
 /** A snapshot that is dropped is opened again, from the same lists. */
-const SNAPSHOT_LIMITS = { idleMs: 30_000, maxBytes: 8 * 2 ** 20, bytesOf: sizeOfSnapshot };
+const SNAPSHOT_LIMITS = { name: "snapshots", idleMs: 30_000, maxBytes: 8 * 2 ** 20, bytesOf: sizeOfSnapshot };
 
 const OVERLOADED = { code: "full", message: "this node has too many queries; try again in a few seconds" } as const;
 

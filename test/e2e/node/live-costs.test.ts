@@ -3,6 +3,7 @@
 import { appendFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { openClient } from "../../../src/client/open-client.js";
 import { KeepCluster } from "../../support/clusters/keep-cluster.js";
 import { eventually } from "../../support/polling.js";
 import { RandomStream } from "../../support/random-stream.js";
@@ -27,14 +28,30 @@ async function metric(pattern: string): Promise<number> {
 }
 const scans = () => metric('work_duration_seconds_count{\\w+="scan"}');
 
-test("a small search is two jobs of one scan each, and an append does not rewrite the generations", async () => {
-  const search = async (id: string) => {
-    for (let file = 0; file < FILES; file += 1) appendFileSync(pathOf(file), lineAt(Date.now(), `${id}-${file}`));
-    expect((await cluster.run("a", ["search", `${id}-3`, "--since", "15m", "--lines", "50"])).stdout).toContain(id);
-    return [await scans(), statSync(join(cluster.directory, "a/generations.json")).mtimeMs];
+test("an append does not rewrite the generations", async () => {
+  const count = async (id: string) => {
+    for (let file = 0; file < FILES; file += 1) appendFileSync(pathOf(file), lineAt(Date.now(), id));
+    const sql = `SELECT count(*) AS n FROM 'web:**' WHERE msg = '${id}'`;
+    expect(await cluster.rows("a", sql)).toEqual([{ n: FILES }]);
+    return statSync(join(cluster.directory, "a/generations.json")).mtimeMs;
   };
-  const [scansBefore, savedMs] = await search("first");
-  expect(await search("second")).toEqual([scansBefore + 2, savedMs]);
+  expect(await count("first")).toBe(await count("second"));
+});
+
+test("a small search is one scan, and skips the text that an earlier query has found to be old", async () => {
+  const search = async (id: string) => {
+    appendFileSync(pathOf(3), lineAt(Date.now(), id));
+    const before = [await scans(), await metric("scanned_bytes_total")];
+    expect((await cluster.run("a", ["search", id, "--since", "15m", "--lines", "50"])).stdout).toContain(id);
+    return [(await scans()) - before[0], (await metric("scanned_bytes_total")) - before[1]];
+  };
+  const [firstScans, firstBytes] = await search("order-1");
+  const options = { inputs: ["web:"], node: cluster.node("a").grpc, allowIncomplete: true, dropsHolders: true };
+  const recent = { sql: "SELECT count(*) FROM logs", sinceMs: Date.now() - HOUR_MS };
+  await (await openClient(options)).query(recent, async () => undefined);
+  const [laterScans, laterBytes] = await search("order-2");
+  expect([firstScans, laterScans]).toEqual([1, 1]);
+  expect(laterBytes).toBeLessThan(firstBytes / 3);
 });
 
 test("rules skip the old parts of growing logs, and still count every line between old ones", async () => {

@@ -1,6 +1,6 @@
 /** Small queries on real nodes: what they cost, and that they answer as jobs do. */
 
-import { appendFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
+import { appendFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { openClient } from "../../../src/client/open-client.js";
@@ -9,12 +9,14 @@ import { eventually } from "../../support/polling.js";
 
 const NODES = ["a", "b", "c"];
 const cluster = new KeepCluster();
-const line = (fields) => `${JSON.stringify({ time: new Date().toISOString(), level: "info", msg: "paid", ...fields })}\n`;
+const line = (fields) =>
+  `${JSON.stringify({ time: new Date().toISOString(), level: "info", msg: "paid", ...fields })}\n`;
 const append = (node, fields, file = "app.log") => appendFileSync(join(cluster.logs(node), file), line(fields));
 
 beforeAll(async () => {
   for (const node of NODES) {
-    for (const file of ["app.log", "db.log"]) for (let n = 0; n < 20; n += 1) append(node, { msg: `${node} ${file} ${n}` }, file);
+    for (const file of ["app.log", "db.log"])
+      for (let n = 0; n < 20; n += 1) append(node, { msg: `${node} ${file} ${n}` }, file);
     await cluster.start(node);
   }
   await cluster.converge();
@@ -23,14 +25,14 @@ afterAll(() => cluster.close());
 
 async function metric(node: string, name: string): Promise<number> {
   const text = await (await fetch(`http://${cluster.node(node).http}/metrics`)).text();
-  return text.split("\n").reduce((sum, row) => sum + (row.startsWith(`logmr_${name}`) ? Number(row.split(" ").at(-1)) : 0), 0);
+  return text
+    .split("\n")
+    .reduce((sum, row) => sum + (row.startsWith(`logmr_${name}`) ? Number(row.split(" ").at(-1)) : 0), 0);
 }
 
-/** Any write to LMDB or to the generations changes one of these times. */
+/** Any write to LMDB changes one of these times. */
 const storedFiles = (node: string) =>
-  readdirSync(join(cluster.directory, node), { recursive: true, encoding: "utf8" })
-    .filter((name) => /(?:data\.mdb|generations\.json)$/.test(name) && !name.includes("state"))
-    .map((name) => [name, statSync(join(cluster.directory, node, name)).mtimeMs]);
+  ["store.lmdb", "vertices.lmdb"].map((name) => statSync(join(cluster.directory, node, name)).mtimeMs);
 
 const costs = () =>
   Promise.all(
@@ -43,8 +45,10 @@ const costs = () =>
 
 const search = (...words: string[]) => cluster.run("a", ["search", ...words, "--since", "15m", "--lines", "50"]);
 
-const smallClient = () => openClient({ inputs: ["web:"], node: cluster.node("a").grpc, allowIncomplete: true, dropsHolders: true });
-const jobIds = async (node = "a") => JSON.parse((await cluster.run(node, ["jobs", "--output", "json"])).stdout).map(({ id }) => id);
+const smallClient = () =>
+  openClient({ inputs: ["web:"], node: cluster.node("a").grpc, allowIncomplete: true, dropsHolders: true });
+const jobIds = async (node = "a") =>
+  JSON.parse((await cluster.run(node, ["jobs", "--output", "json"])).stdout).map(({ id }) => id);
 
 test("a search is one request and one scan per holder, and stores nothing", async () => {
   await search("warm-up");
@@ -55,16 +59,22 @@ test("a search is one request and one scan per holder, and stores nothing", asyn
     for (const node of NODES) append(node, { msg: id });
     expect((await search(id)).stdout.split(id)).toHaveLength(1 + NODES.length);
     expect(await costs()).toEqual(
-      before.map(({ requests, scans }, index) => ({ requests: requests + (index === 0 ? 0 : 1), scans: scans + 1, others: 0 })),
+      before.map(({ requests, scans }, index) => ({
+        requests: requests + (index === 0 ? 0 : 1),
+        scans: scans + 1,
+        others: 0,
+      })),
     );
-    expect(stored[0]).not.toEqual([]);
     return { ...(JSON.stringify(NODES.map(storedFiles)) === JSON.stringify(stored) && { found: true }), seen: stored };
   });
 });
 
 test("a search finds a field of a new file, although the node had guessed the fields without it", async () => {
   await search("level:info");
-  writeFileSync(join(cluster.logs("c"), "new.log"), `time=${new Date().toISOString()} level=warn tenant=acme msg=new\n`);
+  writeFileSync(
+    join(cluster.logs("c"), "new.log"),
+    `time=${new Date().toISOString()} level=warn tenant=acme msg=new\n`,
+  );
   const { stdout, stderr } = await search("tenant:acme");
   expect(stdout).toContain("tenant=acme");
   expect(stderr).not.toContain("not a field");

@@ -218,6 +218,11 @@ export const RPC_GUARDS: Readonly<Record<string, string | readonly Guard<object>
   "/logmr.v1.Cluster/ListSources": [[{}, /shop_cart/]],
   "/logmr.v1.Cluster/RenewCertificate": "copies the rights of the caller's certificate",
   "/logmr.v1.Jobs/Submit": [[{ request: { sql: "SELECT * FROM 'pods:tr*/**'" } }, NO_FILE]],
+  "/logmr.v1.Jobs/Query": [
+    [{ client_key: "hidden", request: { sql: "SELECT * FROM 'pods:tr*/**'" } }, NO_FILE],
+    [{ client_key: "all", request: { sql: ALL } }, /shop paid/],
+    [{ client_key: "fields", snapshot: { key: "guess", request: { sql: ALL }, may_guess: true } }, /msg/],
+  ],
   "/logmr.v1.Jobs/GetStatus": ON_JOBS,
   "/logmr.v1.Jobs/WatchStatus": ON_JOBS,
   "/logmr.v1.Jobs/GetResult": [...ON_JOBS, [{ job_id: "$JOB", preview: true }, DENIED]],
@@ -240,7 +245,7 @@ export const RPC_GUARDS: Readonly<Record<string, string | readonly Guard<object>
   ...forbidden("Alerts", ["DeleteReceiver"]),
   ...forbidden("Tail", ["FollowFeed"]),
   ...forbidden("Cluster", ["RetireMember", "Revoke", "ClearCache", "Forget"]),
-  ...forbidden("Exchange", ["Who", "Pull", "PullMany", "Replicate", "FetchRecord", "Describe"]),
+  ...forbidden("Exchange", ["Who", "Pull", "PullMany", "Replicate", "FetchRecord", "Describe", "Ask"]),
   ...Object.fromEntries(
     ["CreateToken", "FirstSeen", "Renew", "ApplySso", "GetSso"].map((method) => [
       `/logmr.v1.Admin/${method}`,

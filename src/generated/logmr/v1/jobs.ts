@@ -327,6 +327,8 @@ export interface OpenedSnapshot {
   sources: string[];
   /** None of its queries can be small, so submit them as jobs at once. */
   runsJobs: boolean;
+  /** The number of files. */
+  files: number;
 }
 
 /** Whether any of the logs has each trait. */
@@ -1503,6 +1505,7 @@ function createBaseOpenedSnapshot(): OpenedSnapshot {
     holdersTotal: 0,
     sources: [],
     runsJobs: false,
+    files: 0,
   };
 }
 
@@ -1537,6 +1540,9 @@ export const OpenedSnapshot: MessageFns<OpenedSnapshot> = {
     }
     if (message.runsJobs !== false) {
       writer.uint32(64).bool(message.runsJobs);
+    }
+    if (message.files !== 0) {
+      writer.uint32(72).int32(message.files);
     }
     return writer;
   },
@@ -1616,6 +1622,14 @@ export const OpenedSnapshot: MessageFns<OpenedSnapshot> = {
             }
 
             message.runsJobs = reader.bool();
+            continue;
+          }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.files = reader.int32();
             continue;
           }
         }
