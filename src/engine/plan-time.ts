@@ -19,7 +19,8 @@ export function timeFieldOf(fields: Iterable<string>): string {
 /** Like {@link timeFieldOf}, but returns the same name for all columns that are the record's time in a format. */
 export function timeSourceOf(fields: Iterable<string>, formatName: string): string {
   const [name, format] = [timeFieldOf(fields), formatByName(formatName)];
-  const isCopy = name === "_time" ? format.fields.every((own) => own.name.toLowerCase() !== name) : isTimeCanonical(format);
+  const isCopy =
+    name === "_time" ? format.fields.every((own) => own.name.toLowerCase() !== name) : isTimeCanonical(format);
   return isCopy ? RECORD_TIME : name;
 }
 

@@ -61,7 +61,7 @@ export class JobSeries {
 }
 
 /** The queries of a snapshot were written for facts that have turned out to be wrong. */
-export class WrongGuess extends Error {}
+class WrongGuess extends Error {}
 
 /** Only the choice between equivalent queries depends on the size of a snapshot, so a guess may be off by this factor. */
 const SIZE_TOLERANCE = 2;

@@ -8,7 +8,7 @@ import { fileName } from "../../job/missing-input.js";
 import { parsePodPath } from "../../job/pods.js";
 import { NO_COUNTERS } from "../../job/result.js";
 import { eachScanRange, type Vertex } from "../../job/tree.js";
-import type { Remaining } from "./needed-ranges.js";
+import type { Remaining } from "./remaining.js";
 
 export class ExcludedPods {
   readonly #mapOf: (manifest: Manifest) => MapPlan;

@@ -4,14 +4,9 @@ import type { MapPlan } from "../../engine/plan.js";
 import { intersect, matchingRanges } from "../../engine/plan-ranges.js";
 import { type Manifest, seekOffsetOf } from "../../job/manifest.js";
 import { NO_COUNTERS } from "../../job/result.js";
-import type { PrunedCounters, ScanRange } from "../../ports/executor.js";
+import type { ScanRange } from "../../ports/executor.js";
 import type { FileParts } from "./vertex-files.js";
-
-/** The ranges that must still be read, and the counters of those that were skipped. */
-export interface Remaining {
-  readonly ranges: readonly ScanRange[];
-  readonly passedOver: PrunedCounters | undefined;
-}
+import type { Remaining } from "./remaining.js";
 
 /**
  * Returns undefined if the job must account for every line. The filter narrows only a scan of `records()`, because the

@@ -22,6 +22,7 @@ import {
   parsesAllLines,
   timeFieldOf,
   timeLimitsOf,
+  timeSourceOf,
 } from "../../engine/plan-time.js";
 import { fileAt, type Manifest, type ManifestFile, treeShapeOf } from "../../job/manifest.js";
 import { isCurrent } from "../../job/releases.js";
@@ -33,7 +34,8 @@ import { vertexKeysOf } from "../../job/vertex-key.js";
 import { isGrowing } from "../../planner/manifest-files.js";
 import type { PrunedCounters, ScanRange, ZoneStats } from "../../ports/executor.js";
 import type { Store } from "../../ports/store.js";
-import { bytesIn, type Remaining } from "./needed-ranges.js";
+import { bytesIn } from "./needed-ranges.js";
+import type { Remaining } from "./remaining.js";
 import { type RangePart, type Reading, RecentZones } from "./recent-zones.js";
 import { decodeZoneMap, encodeZoneMap, type ZoneMap } from "./zone-map-codec.js";
 

@@ -39,7 +39,7 @@ const costs = () =>
     NODES.map(async (node) => ({
       requests: await metric(node, "small_requests_served_total"),
       scans: await metric(node, 'work_duration_seconds_count{kind="scan"}'),
-      others: (await metric(node, "pulls_served_total")) + (await metric(node, "jobs{")),
+      others: (await metric(node, "pulls_served_total")) + (await metric(node, 'jobs{state="COMPLETED"')),
     })),
   );
 
