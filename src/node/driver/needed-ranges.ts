@@ -5,8 +5,8 @@ import { intersect, matchingRanges } from "../../engine/plan-ranges.js";
 import { type Manifest, seekOffsetOf } from "../../job/manifest.js";
 import { NO_COUNTERS } from "../../job/result.js";
 import type { ScanRange } from "../../ports/executor.js";
-import type { FileParts } from "./vertex-files.js";
 import type { Remaining } from "./remaining.js";
+import type { FileParts } from "./vertex-files.js";
 
 /**
  * Returns undefined if the job must account for every line. The filter narrows only a scan of `records()`, because the

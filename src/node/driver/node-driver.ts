@@ -317,7 +317,10 @@ export class NodeDriver implements NodeService {
   }
 
   backlog(): Backlog {
-    return { ...this.#jobs.backlog(), queuedBytes: this.#reduction.queuedBytes };
+    const backlog = this.#jobs.backlog();
+    const small = this.#small?.statuses().map(({ submitted }) => Date.parse(submitted ?? "")) ?? [];
+    const [oldestSubmitMs] = [...small, backlog.oldestSubmitMs ?? []].flat().sort((left, right) => left - right);
+    return { ...backlog, oldestSubmitMs, queuedBytes: this.#reduction.queuedBytes };
   }
 
   #handle({ core, input }: CoreInput): void {

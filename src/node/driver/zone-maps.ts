@@ -35,8 +35,8 @@ import { isGrowing } from "../../planner/manifest-files.js";
 import type { PrunedCounters, ScanRange, ZoneStats } from "../../ports/executor.js";
 import type { Store } from "../../ports/store.js";
 import { bytesIn } from "./needed-ranges.js";
-import type { Remaining } from "./remaining.js";
 import { type RangePart, type Reading, RecentZones } from "./recent-zones.js";
+import type { Remaining } from "./remaining.js";
 import { decodeZoneMap, encodeZoneMap, type ZoneMap } from "./zone-map-codec.js";
 
 export class ZoneMaps {
