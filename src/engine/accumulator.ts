@@ -14,6 +14,7 @@ import type { SpilledRuns } from "./partial/partial-spill.js";
 import type { RowSource } from "./partial/row-source.js";
 import type { PendingPartial } from "./partial/seal-partial.js";
 import type { RowBlock, SpilledGroups } from "./pipeline/plan-groups.js";
+import type { ChooseGroups } from "./pipeline/streamed-groups.js";
 import type { FinishPlan, RowColumn } from "./plan.js";
 import type { VertexRange } from "./range-scanner.js";
 import type { ScanEvents } from "./scan-events.js";
@@ -61,12 +62,21 @@ export interface MergeAccumulator {
   readonly families: readonly PlanFamily[];
   /** Whether threads can merge the tables by bucket. Not without keys, with a row limit or with side tables that are pruned. */
   readonly isDivisible: boolean;
-  /** Merges a sealed partial. Throws a `PartialError`, before changing anything, if the partial is invalid. */
+  /** Merges a sealed partial. Throws a `PartialError` if it is invalid, and then changes nothing unless it is packed. */
   absorb(partial: Uint8Array, share?: GroupBucket): void;
-  /** Runs the checks of `absorb` on a partial in a file, without merging it. Throws a `PartialError`. */
+  /** Runs the checks of `absorb` on a partial in a file, without merging it. Packed rows are checked only by a merge. */
   validate(partial: RowSource): void;
   /** Like `absorb`, for a valid partial in a file. The caller verifies the checksum, and discards the groups if it is wrong. */
   absorbFrom(partial: RowSource, shares?: readonly GroupBucket[]): void;
+  /** Whether the plan has a single table of independent groups, which the next two methods need. */
+  readonly isStreamable: boolean;
+  /**
+   * Merges valid partials into the empty accumulator as sorted streams, and keeps only the chosen groups. The caller verifies the
+   * checksums. After a result of false, it must reset the accumulator and use `absorbFrom`.
+   */
+  streamChosen(partials: readonly RowSource[], share: GroupBucket, choose: ChooseGroups): boolean;
+  /** Like `streamChosen`, but returns all groups as a packed partial. Gives up beyond `maxBytes`, and returns undefined. */
+  streamPacked(partials: readonly RowSource[], share: GroupBucket, maxBytes: number): Uint8Array | undefined;
   /** Yields all rows, unordered, as views of at most 512 KiB or one row. The views are valid until the accumulator changes. */
   rowBlocks(): Iterable<RowBlock>;
   /** Merges a block from another thread's `rowBlocks`, without its counters. Returns the number of rows merged. */

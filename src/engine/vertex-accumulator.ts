@@ -17,10 +17,11 @@ import type { UnparsedLine } from "./operators/first-unparsed.js";
 import type { FedRows } from "./operators/row-feeder.js";
 import { ALL_GROUPS, type GroupBucket } from "./partial/group-bucket.js";
 import type { GroupRow, GroupRows } from "./partial/group-rows.js";
-import { openEnds, openPartial, verifyChecksum } from "./partial/partial-format.js";
+import { isPackedPartial, openEnds, openPartial, verifyChecksum } from "./partial/partial-format.js";
 import type { SpilledRuns } from "./partial/partial-spill.js";
 import type { RowSchema } from "./partial/row-schema.js";
 import { type RowSource, rangeOf, sourceOf } from "./partial/row-source.js";
+import type { TableInput } from "./partial/row-window.js";
 import { type PartialHead, PendingPartial } from "./partial/seal-partial.js";
 import { DerivedGroups } from "./pipeline/derived-groups.js";
 import {
@@ -30,6 +31,7 @@ import {
   type SpilledGroups,
   type TablePlace,
 } from "./pipeline/plan-groups.js";
+import { type ChooseGroups, mergeChosen, mergePacked, streamedTableOf } from "./pipeline/streamed-groups.js";
 import { type FinishPlan, inputOrderLimit, type MapPlan, mapPlanDigest, type RowColumn } from "./plan.js";
 import { RangeScanner, type VertexRange } from "./range-scanner.js";
 import type { ScanEvents } from "./scan-events.js";
@@ -153,6 +155,11 @@ export class VertexAccumulator implements Accumulator {
   }
 
   absorb(partial: Uint8Array, share = ALL_GROUPS): void {
+    if (isPackedPartial(partial)) {
+      this.validate(sourceOf(partial));
+      this.absorbFrom(sourceOf(partial), [share]);
+      return;
+    }
     const opened = openPartial(partial, this.#planDigest, this.#schemas);
     for (const [table, { rows, rowCount }] of opened.tables.entries()) this.#checkRows(table, sourceOf(rows), rowCount);
     for (const grouping of this.#groupings) grouping.enableSlots();
@@ -161,8 +168,9 @@ export class VertexAccumulator implements Accumulator {
   }
 
   validate(partial: RowSource): void {
-    const { tables } = openEnds(partial, this.#planDigest, this.#schemas);
+    const { tables, isPacked } = openEnds(partial, this.#planDigest, this.#schemas);
     verifyChecksum(partial);
+    if (isPacked) return;
     for (const [table, place] of tables.entries()) this.#checkRows(table, rangeOf(partial, place), place.rowCount);
   }
 
@@ -179,10 +187,43 @@ export class VertexAccumulator implements Accumulator {
       const { grouping, table } = this.#placeOf(index);
       // Skip before calling `rowsOf`, because the source verifies that every requested range is read.
       if (this.#derived.has(grouping)) continue;
+      const packedRows = opened.isPacked ? whole.rowCount : undefined;
       for (const share of shares)
-        grouping.mergeFrom(table, rangeOf(partial, partial.rowsOf?.(index, share) ?? whole), share);
+        grouping.mergeFrom(
+          table,
+          { rows: rangeOf(partial, partial.rowsOf?.(index, share) ?? whole), packedRows },
+          share,
+        );
     }
     if (shares.some(({ index }) => index === 0)) this.addCounters(opened.counters, opened.coverageBytes);
+  }
+
+  get isStreamable(): boolean {
+    return streamedTableOf(this.#groups) !== undefined;
+  }
+
+  streamChosen(partials: readonly RowSource[], share: GroupBucket, choose: ChooseGroups): boolean {
+    const table = streamedTableOf(this.#groups);
+    return table !== undefined && mergeChosen(this.#groups, table, this.#beginStream(partials, share), share, choose);
+  }
+
+  streamPacked(partials: readonly RowSource[], share: GroupBucket, maxBytes: number): Uint8Array | undefined {
+    const table = streamedTableOf(this.#groups);
+    if (table === undefined) return undefined;
+    const inputs = this.#beginStream(partials, share);
+    return mergePacked(this.#head, table, inputs, share, maxBytes);
+  }
+
+  /** Adds the counters of the partials, and returns their rows around a bucket. */
+  #beginStream(partials: readonly RowSource[], share: GroupBucket): readonly TableInput[] {
+    return partials.flatMap((partial) => {
+      const { tables, isPacked, counters, coverageBytes } = openEnds(partial, this.#planDigest, this.#schemas);
+      if (share.index === 0) this.addCounters(counters, coverageBytes);
+      return tables.map((whole) => ({
+        rows: rangeOf(partial, partial.rowsOf?.(0, share) ?? whole),
+        packedRows: isPacked ? whole.rowCount : undefined,
+      }));
+    });
   }
 
   *rowBlocks(): Iterable<RowBlock> {
@@ -246,7 +287,7 @@ export class VertexAccumulator implements Accumulator {
     this.#derived.fill(this.#also);
     const tables = this.#groupings.flatMap((grouping) => grouping.rangedTables());
     // The counters may depend on the rows that are left, so the head is read last.
-    return new PendingPartial(this.#head, tables);
+    return new PendingPartial(this.#batch.kernels, this.#head, tables);
   }
 
   get #schemas(): readonly RowSchema[] {

@@ -10,13 +10,17 @@ import {
   type GroupBucket,
   groupBucketOf,
   hasOnlyPrefixes,
+  isPackedPartial,
   MARKED_BUCKETS,
+  MAX_SORTED_INPUTS,
   marksAround,
   type PartialBytes,
   PartialError,
   type PendingPartial,
+  partialHeaderBytes,
   type RowMarks,
   type RowSource,
+  sourceOf,
   topKCandidatesOf,
 } from "../engine/front/partials.js";
 import type { MapPlan } from "../engine/plan.js";
@@ -134,6 +138,58 @@ export function absorbBucket(
   );
 }
 
+/**
+ * Opens all partials at once for a merge of streams, and verifies them. Returns undefined, with the accumulator reset, if
+ * `merge` does or if a partial is missing or invalid. {@link absorbAll} then names the problem.
+ */
+export function streamAll<Result>(
+  accumulator: Accumulator,
+  partials: readonly PartialSource[],
+  merge: (sources: readonly RowSource[]) => Result | undefined,
+): Result | undefined {
+  if (partials.length > MAX_SORTED_INPUTS) return undefined;
+  const files: number[] = [];
+  const checks: (() => boolean)[] = [];
+  const open = (partial: PartialSource): RowSource => {
+    if (partial instanceof Uint8Array) {
+      accumulator.validate(sourceOf(partial));
+      return sourceOf(partial);
+    }
+    const file = openSync(partial.path, "r");
+    files.push(file);
+    const source = validSource(accumulator, file, partial, true);
+    checks.push(() => source.isIntact(partial.key));
+    return source;
+  };
+  try {
+    const result = merge(partials.map(open));
+    if (result !== undefined && checks.every((isIntact) => isIntact())) return result;
+  } catch (error) {
+    if (!(error instanceof PartialError || isSystemError(error))) throw error;
+  } finally {
+    for (const file of files) closeSync(file);
+  }
+  accumulator.reset();
+  return undefined;
+}
+
+/** Validates a peer's partial, unless it is packed. Then the merge validates its rows, so the file is read only once. */
+function validSource(
+  accumulator: MergeAccumulator,
+  file: number,
+  partial: StoredPartial,
+  isChecked: boolean,
+): SummedFile {
+  if (!partial.isReceived) return new SummedFile(file, partial, isChecked);
+  const source = new SummedFile(file, partial, false);
+  const header = new Uint8Array(partialHeaderBytes(0));
+  source.copyTo(header, 0);
+  if (isPackedPartial(header)) return new SummedFile(file, partial, true);
+  // Validation verifies the checksum inside the partial, which covers the same bytes as that of the file.
+  accumulator.validate(source);
+  return source;
+}
+
 /** Returns false if the file is missing or corrupt, in which case the merged groups must be discarded. */
 function absorbStored(
   accumulator: MergeAccumulator,
@@ -144,9 +200,7 @@ function absorbStored(
   let file: number | undefined;
   try {
     file = openSync(partial.path, "r");
-    // Validation verifies the checksum inside a received partial, which covers the same bytes.
-    const source = new SummedFile(file, partial, isChecked && !partial.isReceived);
-    if (partial.isReceived) accumulator.validate(source);
+    const source = validSource(accumulator, file, partial, isChecked);
     accumulator.absorbFrom(source, shares);
     return source.isIntact(partial.key);
   } catch (error) {

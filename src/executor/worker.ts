@@ -5,8 +5,8 @@ import { formatByteSize } from "../base/byte-size.js";
 import { tooLargeMessage } from "../cluster/job/result-codec.js";
 import { Kernels, SpillError } from "../engine/front/bytes.js";
 import { closeCodeProcess } from "../engine/front/code.js";
-import { type Accumulator, runFinishTask, sealFirstRows } from "../engine/front/execution.js";
-import { coversResult, type PendingPartial, sealShortlisted } from "../engine/front/partials.js";
+import { type Accumulator, runFinishTask } from "../engine/front/execution.js";
+import { ALL_GROUPS, PendingPartial } from "../engine/front/partials.js";
 import type { MapPlan } from "../engine/plan.js";
 import { NO_COUNTERS } from "../job/result.js";
 import { RESULT_TOO_LARGE, type ZoneStats } from "../ports/executor.js";
@@ -18,6 +18,7 @@ import { SpillFile } from "../runtime/spill-file.js";
 import { lowerThreadPriority } from "../runtime/thread-priority.js";
 import { isZstdLoaded, loadZstd } from "../sources/kept/zstd-codec.js";
 import { type HeadTask, helpReadHeads } from "../sources/sampling/file-heads.js";
+import { type MergedPartial, mergePartials, streamFirstRows } from "./bucket-merge.js";
 import { ChunkLedger } from "./chunk-ledger.js";
 import { bytesOf } from "./chunks.js";
 import { encodeResults } from "./encode-results.js";
@@ -36,7 +37,7 @@ import {
 import { makeQuota, quotaOf } from "./row-quota.js";
 import { ChunkScanner, reportStep, ThreadAccumulator } from "./scanning.js";
 import { ThreadStageWorkspaces } from "./stage-workspaces.js";
-import { absorbAll, absorbBucket, writePartial } from "./stored-partials.js";
+import { absorbAll, writePartial } from "./stored-partials.js";
 
 const MIB = 1024 * 1024;
 /** Minimum interval between progress messages. Each wakes the event loop, which reports to peers only twice per second. */
@@ -174,26 +175,24 @@ class RequestHandler {
     ledger.noteAnswer(request.thread);
   }
 
-  #merge({ map, partials, share, part, first, draft, maxBytes }: RequestOf<"merge">): void {
+  #merge(request: RequestOf<"merge">): void {
+    const { map, draft, maxBytes } = request;
     const accumulator = this.#accumulators.begin(map);
-    if (share === undefined) absorbBucket(accumulator, partials, part);
-    else absorbAll(accumulator, partials, share, true);
-    if (first === undefined && part?.groups !== undefined && accumulator.spilledRuns() === undefined) {
-      const partial = sealShortlisted(accumulator, part.groups);
-      this.#replyInMemory({ bytes: partial.length, toBytes: () => partial }, [], maxBytes);
-    } else if (first === undefined) this.#replySealed(accumulator, map, draft, []);
-    else if (part === undefined || coversResult(first, accumulator, part)) {
-      this.#replyInMemory(sealFirstRows(first, accumulator), [], maxBytes);
-    } else {
+    const merged = mergePartials(accumulator, request);
+    if (merged === undefined) {
       const message = "the top-k candidates do not cover the result";
       this.#reply({ kind: "failed", error: { name: "Error", message } });
+      return;
     }
+    const written = draft && merged instanceof PendingPartial && writePartial(merged, accumulator, map, draft);
+    if (written) this.#reply({ kind: "partial", partial: written, seen: [] });
+    else this.#replyInMemory(merged, [], maxBytes);
   }
 
   #finish({ plan, partials, maxBytes, ledger }: RequestOf<"finish">): void {
     const { kernels, memory } = this.#start;
     const accumulator = this.#accumulators.begin(plan.map);
-    absorbAll(accumulator, partials);
+    if (!streamFirstRows(accumulator, plan, partials, ALL_GROUPS)) absorbAll(accumulator, partials);
     const progress = new ChunkLedger(ledger);
     const budget = { ...memory, bytes: memory.outputBytes ?? memory.bytes };
     const workspaces = new ThreadStageWorkspaces(kernels, budget, () => reportStep(progress, 0));
@@ -240,11 +239,7 @@ class RequestHandler {
     else this.#reply({ kind: "partial", partial: written, seen });
   }
 
-  #replyInMemory(
-    pending: Pick<PendingPartial, "bytes" | "toBytes">,
-    seen: readonly ZoneStats[],
-    maxBytes = this.#outputBytes,
-  ): void {
+  #replyInMemory(pending: MergedPartial, seen: readonly ZoneStats[], maxBytes = this.#outputBytes): void {
     if (pending.bytes > maxBytes) throw outputTooLarge("an intermediate result", maxBytes);
     const partial = pending.toBytes();
     this.#reply({ kind: "partial", partial, seen }, partial);

@@ -34,6 +34,10 @@ export const FEATURES = {
     release: "0.6",
     without: "every query runs as a job",
   },
+  packedSlices: {
+    release: "0.6",
+    without: "until every node is upgraded, a large GROUP BY sends twice as many bytes",
+  },
 } as const satisfies Record<string, FeatureDefinition>;
 
 export type Feature = keyof typeof FEATURES;

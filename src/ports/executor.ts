@@ -161,6 +161,8 @@ export interface MergeOptions extends Pick<ScanTask, "urgency"> {
   readonly part?: HashBucket;
   /** If set, keep only the groups of the bucket that can be in this query's result. */
   readonly first?: QueryPlan;
+  /** Whether the output may be packed, because it is only sent to a peer that merges it. */
+  readonly isPacked?: boolean;
   /** See {@link ScanTask.draft}. */
   readonly draft?: PartialDraft;
 }

@@ -15,6 +15,7 @@ export {
 export { type QueryWorkspaces, runQuery } from "../answer/run-query.js";
 export { type Answers, allResults, type GroupedAnswer } from "../answer/shared-plans.js";
 export { runStages } from "../answer/stages.js";
+export { firstRows, rowsWanted } from "../finish/finish-query.js";
 export { areRowsWritable, type RowFormat, RowWriter } from "../finish/row-writer.js";
 export type { UnparsedLine } from "../operators/first-unparsed.js";
 export type { ScanEvents } from "../scan-events.js";

@@ -5,11 +5,12 @@ export { coversResult, sealShortlisted, topKCandidatesIn, topKCandidatesOf, topK
 export { SMALL_FILE_BYTES } from "../operators/small-files.js";
 export { ALL_GROUPS, type GroupBucket, groupBucketOf } from "../partial/group-bucket.js";
 export { minResultBytes } from "../partial/min-result-size.js";
-export { type PartialBytes, scannedLinesOf } from "../partial/partial-format.js";
+export { isPackedPartial, type PartialBytes, partialHeaderBytes, scannedLinesOf } from "../partial/partial-format.js";
 export { hasSideTables } from "../partial/partial-schema.js";
 export { hasOnlyPrefixes, isSliceable, partialSize } from "../partial/partial-size.js";
 export type { SpilledRuns } from "../partial/partial-spill.js";
 export { MARKED_BUCKETS, marksAround, type RowMarks } from "../partial/row-marks.js";
-export type { RowSource } from "../partial/row-source.js";
+export { type RowSource, sourceOf } from "../partial/row-source.js";
 export { PendingPartial } from "../partial/seal-partial.js";
+export { MAX_SORTED_INPUTS } from "../partial/sorted-merge.js";
 export type { RowBlock } from "../pipeline/plan-groups.js";

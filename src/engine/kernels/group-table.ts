@@ -183,6 +183,20 @@ export class GroupTable {
     return this.#arenaBytes + this.#get(GROUP_TABLE.slotCount) * (isAboutToGrow ? 4 : 2) * SLOT_BYTES;
   }
 
+  /** Appends `count` rows whose keys are new, without indexing them. The table must be reset before the next lookup. */
+  appendUnindexed(start: Address, end: Address, count: number): void {
+    // The copy may overwrite one more word.
+    const neededBytes = end - start + 8;
+    if (this.#get(GROUP_TABLE.arenaEnd) - this.#get(GROUP_TABLE.arenaTop) < neededBytes) {
+      this.#set(GROUP_TABLE.neededBytes, neededBytes);
+      this.#useNextBlock();
+    }
+    const top = this.#get(GROUP_TABLE.arenaTop);
+    this.#kernels.call.copyMemory(top, start, end - start);
+    this.#set(GROUP_TABLE.arenaTop, top + end - start);
+    this.#set(GROUP_TABLE.rowCount, this.rowCount + count);
+  }
+
   /** Call this before the final inserts. It allows a higher load factor until the table next grows. */
   raiseLoadLimit(): void {
     this.#set(GROUP_TABLE.rowLimit, this.#get(GROUP_TABLE.slotCount) * MAX_FINAL_LOAD);

@@ -270,6 +270,10 @@ export interface KernelExports {
   prefilterRecords(split: number, lines: number, records: number, rows: number, needles: number): number;
   findWrappedCandidate(from: number, limit: number, needles: number, partKind: number): number;
   skipLinesBefore(split: number, target: number): number;
+  beginSortedMerge(merge: number): void;
+  mergeSorted(table: number, merge: number, maxPairs: number): number;
+  packRows(table: number, from: number, end: number, target: number, fixedCount: number): number;
+  unpackRows(table: number, from: number, end: number, target: number, targetEnd: number, fixedCount: number, stringCount: number, progress: number): number;
   compareRows(table: number, left: number, right: number): number;
   listRows(table: number, from: number, end: number, entries: number): number;
   sortEntries(table: number, entries: number, count: number, scratch: number, counters: number): void;

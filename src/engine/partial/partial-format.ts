@@ -17,6 +17,8 @@ const TRAILER_BYTES = 8;
 const VERIFIED_BYTES = 256 * 1024;
 /** `LGMP` in memory order. */
 const MAGIC = 0x504d474c;
+/** `LGMZ`: the rows are packed. Such a partial is only ever merged, and never cached. */
+const PACKED_MAGIC = 0x5a4d474c;
 
 const HEADER = {
   magic: 0,
@@ -89,9 +91,10 @@ export function writeHeader(
   planDigest: Digest,
   contents: PartialContents,
   tables: readonly TableSize[],
+  isPacked = false,
 ): number {
   const view = viewOf(partial);
-  view.setUint32(HEADER.magic, MAGIC, true);
+  view.setUint32(HEADER.magic, isPacked ? PACKED_MAGIC : MAGIC, true);
   view.setUint32(HEADER.version, PARTIAL_VERSION, true);
   partial.set(Buffer.from(planDigest, "hex"), HEADER.planDigest);
   setContents(view, contents);
@@ -177,9 +180,14 @@ export function singleHeaderOf(partial: PartialBytes): {
   return { rowCount, accumulatorBytes: view.getUint32(at + TABLE.accumulatorBytes, true), rowsBytes };
 }
 
-/** Validates that the bytes are a complete partial of the plan. Throws a {@link PartialError} otherwise. */
+/** Tests whether a partial has packed rows, without validating it. */
+export const isPackedPartial = (header: Uint8Array): boolean =>
+  header.length >= HEADER.tables && viewOf(header).getUint32(HEADER.magic, true) === PACKED_MAGIC;
+
+/** Validates that the bytes are a complete, unpacked partial of the plan. Throws a {@link PartialError} otherwise. */
 export function openPartial(partial: Uint8Array, planDigest: Digest, schemas: readonly RowSchema[]): OpenedPartial {
   checkKind(partial, partial.length);
+  if (isPackedPartial(partial)) throw new PartialError("malformed", "A partial is packed; run the query again");
   const end = partial.length - TRAILER_BYTES;
   if (viewOf(partial).getUint32(end, true) !== crc32(partial.subarray(0, end))) throw wrongChecksum(partial.length);
   const { tables, ...contents } = readEnds(partial, partial.subarray(rowsEndOf(partial)), planDigest, schemas);
@@ -192,7 +200,7 @@ export function openPartial(partial: Uint8Array, planDigest: Digest, schemas: re
 /** Verifies the checksum of a partial that {@link openEnds} has accepted. Throws a {@link PartialError}. */
 export function verifyChecksum(partial: RowSource): void {
   const end = partial.length - TRAILER_BYTES;
-  const block = new Uint8Array(VERIFIED_BYTES);
+  const block = Buffer.allocUnsafe(Math.min(partial.length, VERIFIED_BYTES));
   let sum = 0;
   for (let offset = 0; offset < end; offset += block.length) {
     const bytes = block.subarray(0, end - offset);
@@ -218,9 +226,9 @@ export function openEnds(
   partial: RowSource,
   planDigest: Digest,
   schemas: readonly RowSchema[],
-): PartialContents & { readonly tables: readonly RowsPlace[] } {
+): PartialContents & { readonly tables: readonly RowsPlace[]; readonly isPacked: boolean } {
   const { header, end } = endsOf(partial, schemas.length);
-  return readEnds(header, end, planDigest, schemas, partial.length);
+  return { ...readEnds(header, end, planDigest, schemas, partial.length), isPacked: isPackedPartial(header) };
 }
 
 /** Validates the minimum length, magic number and version. */
@@ -229,7 +237,7 @@ function checkKind(partial: Uint8Array, length: number): void {
     throw new PartialError("malformed", `A partial of ${length} bytes is too short; run the query again`);
   }
   const view = viewOf(partial);
-  if (view.getUint32(HEADER.magic, true) !== MAGIC) {
+  if (view.getUint32(HEADER.magic, true) !== MAGIC && !isPackedPartial(partial)) {
     throw new PartialError("malformed", "The bytes are not a partial aggregate; run the query again");
   }
   const version = view.getUint32(HEADER.version, true);

@@ -11,8 +11,10 @@ import type { RankedRows } from "./group-rows.js";
 import type { TableSize } from "./partial-format.js";
 import { RowMerger } from "./row-merger.js";
 import type { RowSchema } from "./row-schema.js";
+import type { TableInput } from "./row-window.js";
 import { Sealer } from "./seal.js";
 import { SideRowGroups } from "./side-row-groups.js";
+import { SortedMerge, type TakeRows } from "./sorted-merge.js";
 
 /** Per row: a double, the row's address, and space for the address of a row within the bound. */
 const RANK_BYTES = 16;
@@ -22,7 +24,7 @@ export class PartialTable {
   readonly groups: GroupTable;
   readonly merger: RowMerger;
   readonly sealer: Sealer;
-  readonly #kernels: Kernels;
+  readonly kernels: Kernels;
   readonly #batch: Batch;
   #ranks: Region | undefined;
 
@@ -37,7 +39,7 @@ export class PartialTable {
     slotSeed: bigint,
     { hasSlots = true, groupSchema }: { readonly hasSlots?: boolean; readonly groupSchema?: RowSchema } = {},
   ) {
-    this.#kernels = kernels;
+    this.kernels = kernels;
     this.#batch = batch;
     this.schema = schema;
     this.groups = new GroupTable(kernels, schema.accumulatorBytes, slotSeed, hasSlots);
@@ -46,9 +48,14 @@ export class PartialTable {
     this.sealer = new Sealer(kernels, this.groups, sideRows);
   }
 
+  /** See {@link SortedMerge.run}. The table itself does not change. */
+  mergeSorted(inputs: readonly TableInput[], share: GroupBucket, take: TakeRows): boolean {
+    return new SortedMerge(this, this.#batch, inputs).run(share, take);
+  }
+
   /** Ranks all rows by an accumulator that `rankRows` reads as `kind`. Works one block at a time for cache locality. */
   *rank(offset: number, kind: number): Iterable<RankedRows> {
-    const { memory, call } = this.#kernels;
+    const { memory, call } = this.kernels;
     for (const { start, end } of this.groups.blocks()) {
       const maxRows = Math.ceil((end - start) / this.groups.rowBytes(0));
       this.#ranks = memory.enlarge(this.#ranks, maxRows * RANK_BYTES);
@@ -71,7 +78,7 @@ export class PartialTable {
     const { address } = this.groups;
     for (const { start, end } of this.groups.blocks()) {
       for (let from = start; from < end; from = this.groups.probedTo) {
-        const { probeRows } = this.#kernels.call;
+        const { probeRows } = this.kernels.call;
         const count = probeRows(address, probe, sources, from, end, BATCH_ROWS, share.index, share.of);
         yield { rows: sources, count };
       }

@@ -13,6 +13,7 @@ import { ALL_GROUPS, type GroupBucket } from "./group-bucket.js";
 import { PartitionBucket } from "./partition-bucket.js";
 import type { RowSchema } from "./row-schema.js";
 import { type RowSource, sourceOf } from "./row-source.js";
+import { RowWindow, type TableInput, wrongRow, wrongRowCount } from "./row-window.js";
 import type { GroupKeyArguments, SideRowGroups } from "./side-row-groups.js";
 
 const COPY_BYTES = 512 * 1024;
@@ -43,24 +44,22 @@ export class RowMerger {
    * produced them. Calls `onMerged` after each block.
    */
   mergeTrusted(rows: Uint8Array, onMerged?: () => void, share = ALL_GROUPS): number {
-    return this.mergeFrom(sourceOf(rows), onMerged, share);
+    return this.mergeFrom({ rows: sourceOf(rows) }, onMerged, share);
   }
 
-  /** Like {@link mergeTrusted}, for rows that are not in memory. */
-  mergeFrom(rows: RowSource, onMerged?: () => void, share = ALL_GROUPS): number {
+  /** Like {@link mergeTrusted}, for rows that are not in memory. Throws a {@link PartialError} if a packed row is invalid. */
+  mergeFrom(input: TableInput, onMerged?: () => void, share = ALL_GROUPS): number {
+    const window = new RowWindow({ kernels: this.#kernels, groups: this.#table, schema: this.#schema }, input);
     let merged = 0;
-    let offset = 0;
-    while (offset < rows.length) {
-      const { address, length } = this.#copy(rows, offset);
-      const end = this.#kernels.call.endOfWholeRows(this.#table.address, address, address + length) >>> 0;
-      if (end === address) {
-        this.#enlarge(rows, offset, length);
-        continue;
+    do {
+      const { start, end } = window.read(this.#copied);
+      if (end > start) {
+        merged += this.#merge(start, end, share);
+        onMerged?.();
+      } else if (!window.isAtEnd) {
+        this.#copied = this.#kernels.memory.allocate(this.#copied.sizeBytes * 2);
       }
-      merged += this.#merge(address, end, share);
-      offset += end - address;
-      onMerged?.();
-    }
+    } while (!window.isAtEnd);
     return merged;
   }
 
@@ -87,12 +86,7 @@ export class RowMerger {
       previousOffset = from + (last - address);
       offset = checkedTo;
     }
-    if (counted !== rowCount) {
-      throw new PartialError(
-        "malformed",
-        `A partial has ${counted} rows, but declares ${rowCount}; run the query again`,
-      );
-    }
+    if (counted !== rowCount) throw wrongRowCount(counted, rowCount);
   }
 
   /** Validates the rows in [start, end). If `isFirstKnown`, the first row has already been validated. */
@@ -169,6 +163,3 @@ export class RowMerger {
     return this.#sideRows?.keysWithin(this.#copied.sizeBytes);
   }
 }
-
-const wrongRow = (offset: number): PartialError =>
-  new PartialError("malformed", `A partial has an invalid row at offset ${offset}; run the query again`);

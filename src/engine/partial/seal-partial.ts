@@ -3,7 +3,9 @@
 import { crc32 } from "node:zlib";
 import type { Digest } from "../../base/ids.js";
 import type { PartialSize } from "../../job/hash-bucket.js";
+import type { Kernels } from "../kernels/kernels.js";
 import type { GroupRow } from "./group-rows.js";
+import { PackedWriter } from "./packed-writer.js";
 import {
   beginPartial,
   endOfPartial,
@@ -42,12 +44,14 @@ export interface RangedTable {
 /** A partial whose size is known but whose bytes are not written yet. Valid until its tables change. */
 export class PendingPartial {
   readonly bytes: number;
+  readonly #kernels: Kernels;
   readonly #head: PartialHead;
   readonly #tables: readonly RangedTable[];
   readonly #sizes: readonly TableSize[];
 
   /** The first of `tables` holds the groups. */
-  constructor(head: PartialHead, tables: readonly RangedTable[]) {
+  constructor(kernels: Kernels, head: PartialHead, tables: readonly RangedTable[]) {
+    this.#kernels = kernels;
     this.#head = head;
     this.#tables = tables;
     this.#sizes = tables.map(({ size }) => size);
@@ -58,6 +62,22 @@ export class PendingPartial {
     const partial = new Uint8Array(this.bytes);
     this.appendTo(fillFromStart(partial));
     return partial;
+  }
+
+  /** Returns the partial with packed rows. It needs up to {@link bytes} of the kernels' memory. */
+  toPackedBytes(): Uint8Array {
+    const writer = new PackedWriter(this.#kernels);
+    try {
+      const sizes = this.#tables.map((ranged) => {
+        const before = writer.bytes;
+        for (const table of ranged.ranges())
+          table.sealer.appendRows(({ byteOffset, length }) => writer.append(table, byteOffset, byteOffset + length));
+        return { ...ranged.size, rowsBytes: writer.bytes - before };
+      });
+      return writer.finish(this.#head, sizes);
+    } finally {
+      writer.release();
+    }
   }
 
   /** Writes the partial piece by piece, so that it is never in memory as a whole. */

@@ -173,8 +173,10 @@ export class SpilledTable {
       const start = endOf(run, from - 1);
       const length = endOf(run, end - 1) - start;
       merger.mergeFrom({
-        length,
-        copyTo: (target, offset) => this.#space.read(run.handle, target, run.position + start + offset),
+        rows: {
+          length,
+          copyTo: (target, offset) => this.#space.read(run.handle, target, run.position + start + offset),
+        },
       });
     }
   }

@@ -17,7 +17,7 @@ import { isOnlyCounted, type PartialSchema, partialSchemaOf } from "../partial/p
 import { PartialSpill, type SpilledRuns } from "../partial/partial-spill.js";
 import { PartialTable } from "../partial/partial-table.js";
 import { SideRowCounter } from "../partial/regrouped-side.js";
-import type { RowSource } from "../partial/row-source.js";
+import type { TableInput } from "../partial/row-window.js";
 import { type PartialHead, type RangedTable, sealSelected } from "../partial/seal-partial.js";
 import { SideIndex } from "../partial/side-index.js";
 import { type Pruner, rulesOfSide, SideRowPruner } from "../partial/side-row-pruner.js";
@@ -155,8 +155,8 @@ export class PlanGroups {
     return this.tables[table]?.merger.mergeTrusted(rows, () => this.keepBounded(), share) ?? 0;
   }
 
-  /** Merges a table's rows directly from storage. This process or an earlier one must have sealed them. */
-  mergeFrom(table: number, rows: RowSource, share: GroupBucket): void {
+  /** Merges a table's rows directly from storage. */
+  mergeFrom(table: number, rows: TableInput, share: GroupBucket): void {
     this.tables[table]?.merger.mergeFrom(rows, () => this.keepBounded(), share);
   }
 

@@ -37,7 +37,7 @@ export function checkRows(
   return row;
 }
 
-function isKeyLayout(key: usize, keyLength: u32, fixedCount: u32, stringCount: u32): bool {
+export function isKeyLayout(key: usize, keyLength: u32, fixedCount: u32, stringCount: u32): bool {
   if (stringCount == 0) return keyLength == fixedCount * 8;
   let minLength: u64 = u64(fixedCount) * 8 + u64(stringCount - 1) * 4;
   if (minLength > u64(keyLength)) return false;
