@@ -1,7 +1,7 @@
 /**
  * Measures how a cluster scales from 1 to 8 nodes. Each node is limited to a fraction of a core, so that 1, 2, 4 and 8
  * nodes on one machine approximate that many machines. Covers scans of shared and private files, a top-k query, a full
- * shuffle, nodes that join during a job, and single-machine tools. Exits with code 1 if a target is missed. Needs
+ * shuffle, two nodes on whole cores, nodes that join during a job, and single-machine tools. Exits with code 1 if a target is missed. Needs
  * Linux and permission to create cgroups.
  *
  *     npm run tool -- bench-scale --quick
@@ -20,7 +20,16 @@ import { CpuGroups } from "./scale/cpu-groups.js";
 import { doubling } from "./scale/doubling.js";
 import { cutLog, logsParent } from "./scale/input-files.js";
 import { compareWithLocal } from "./scale/local-baseline.js";
-import { type Inputs, manyGroups, type Outcome, privateFiles, SIZES, sharedFiles, shuffle } from "./scale/parts.js";
+import {
+  type Inputs,
+  manyGroups,
+  type Outcome,
+  privateFiles,
+  SIZES,
+  sharedFiles,
+  shuffle,
+  wholeCores,
+} from "./scale/parts.js";
 import { repeat } from "./scale/repeat.js";
 import { markdownReport, mergeReports, plotsOf, type ScalingReport, terminalReport } from "./scale/scaling-report.js";
 import { NODES } from "./scale/series.js";
@@ -32,6 +41,7 @@ const MEASUREMENTS: Readonly<Record<string, (inputs: Inputs) => Promise<Outcome>
   private: privateFiles,
   groups: manyGroups,
   shuffle,
+  cores: wholeCores,
   repeat,
   doubling,
   surge,
@@ -44,7 +54,8 @@ const HELP = `Usage: npm run tool -- bench-scale [options]
   --quick         use small logs and few trials, as a smoke test
   --only PART     ${PART_NAMES.join(", ")}; may be repeated
   --nodes N,…     cluster sizes (default ${SIZES}); efficiency is relative to one node
-  --baseline DIR  also measure ${NODES} nodes of the built checkout in DIR, in turns; "repeat" needs it
+  --baseline DIR  also measure the built checkout in DIR, in turns
+  --bare          run the nodes without TLS, and without the memory settings of the packages
   --share CORES   fraction of a core for each of the ${NODES} nodes (default 0.22)
   --trials N      minimum number of trials per median (default 5)
   --size SIZE     size of the generated log (default 4GiB), cached in .cache/bench
@@ -58,6 +69,7 @@ const CACHE = join(packageRoot(), ".cache/bench");
 
 interface Options {
   readonly isQuick: boolean;
+  readonly isBare: boolean;
   readonly parts: readonly string[];
   readonly sizes: readonly number[];
   readonly share: number;
@@ -70,6 +82,7 @@ interface Options {
 function parseOptions(): Options {
   const values = readFlags(HELP, {
     quick: { type: "boolean", default: false },
+    bare: { type: "boolean", default: false },
     only: { type: "string", multiple: true },
     nodes: { type: "string", default: SIZES.join(",") },
     share: { type: "string", default: "0.22" },
@@ -94,6 +107,7 @@ function parseOptions(): Options {
   const sizeBytes = byteSize("--size", values.size);
   return {
     isQuick: values.quick,
+    isBare: values.bare,
     parts,
     sizes,
     share,
@@ -118,7 +132,7 @@ async function measure(options: Options, workspaces: Workspaces, groups: CpuGrou
   const warmUpBytes = Math.round(WARM_UP_BYTES * Math.max(scale, 1 / 4));
   const warmUpLog = await new BenchInputs(CACHE, warmUpBytes).prepare("combined");
   const files = cutLog(log, warmUpLog, workspaces.logs);
-  const machine = { workspace: workspaces.nodes, groups, share: options.share };
+  const machine = { workspace: workspaces.nodes, groups, share: options.share, isBare: options.isBare };
   const inputs: Inputs = { ...options, machine, files, logProgress };
   const delivered = await quotaDelivered(groups, options.share, NODES);
   const outcomes: Outcome[] = [];
@@ -137,6 +151,7 @@ async function measure(options: Options, workspaces: Workspaces, groups: CpuGrou
       processor: `${availableParallelism()} × ${cpus()[0]?.model ?? "unknown"}`,
       "cores per node": options.share,
       [`share of the quota that ${NODES} concurrent busy loops got`]: `${(100 * delivered).toFixed(0)}%`,
+      nodes: options.isBare ? "bare" : "with TLS and the settings of the packages",
       Node: process.version,
     },
     series: outcomes.flatMap(({ series }) => series),

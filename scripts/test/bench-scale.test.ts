@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { allowedCpus } from "../bench/scale/cpus.js";
+import { eventsBetween, totalsOf } from "../bench/scale/events.js";
 import { clusterQuery, largeGroupBy, mapHeavy } from "../bench/scale/jobs.js";
 import type { Trial } from "../bench/scale/limited-cluster.js";
 import { linePlot, niceCeiling } from "../bench/scale/line-plot.js";
@@ -33,6 +34,7 @@ describe("A figure from several trials", () => {
       readBytes: 65_536,
       movedBytes: 400,
       mostReceived: 1.5,
+      idle: 0.5,
       leastBusy: 0.4,
       mostBusy: 0.6,
     });
@@ -92,6 +94,21 @@ describe("Jobs of one round", () => {
 
   it("must have the same result", () => {
     expect(() => meanOf([trial(1, [1]), { ...trial(1, [1]), answer: "[[1]]" }])).toThrow("the results differ");
+  });
+});
+
+describe("Repeated work", () => {
+  const page = (scanned: number, merges: number): string =>
+    `# HELP x\nlogmr_scanned_bytes_total ${scanned}\nlogmr_bucket_merges_total{buckets="4"} ${merges}\n`;
+  const between = (after: readonly string[]) =>
+    eventsBetween(totalsOf([page(100, 3), page(0, 1)]), totalsOf(after), { spans: 2, bytes: 1000 });
+
+  it("is what all nodes did beyond one pass over the input and the buckets", () => {
+    expect(between([page(850, 6), page(750, 4)])).toMatchObject({ rescanned: 0.5, repeatedBuckets: 2 });
+  });
+
+  it("names no buckets if the job had none", () => {
+    expect(between([page(600, 3), page(500, 1)])).toMatchObject({ rescanned: 0, repeatedBuckets: undefined });
   });
 });
 
@@ -201,6 +218,7 @@ describe("The scaling report", () => {
       "8.0 KiB",
       "1.00",
       "100% to 100%",
+      "0%",
     ]);
   });
 

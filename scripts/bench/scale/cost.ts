@@ -136,7 +136,7 @@ async function clusterOf(
   clusters: LimitedCluster[],
 ): Promise<Competitor> {
   const source = sharedSource(files);
-  const cluster = new LimitedCluster({ ...machine, share }, source);
+  const cluster = await LimitedCluster.open({ ...machine, share }, source);
   clusters.push(cluster);
   for (let node = 0; node < nodes; node += 1) await cluster.start();
   await cluster.settle();

@@ -31,8 +31,9 @@ export const filesOfParts = (parts: number): string => `access-[1-${parts}]-*.lo
 /** Returns a glob for one file of each of the first `parts` parts. */
 export const firstFilesOfParts = (parts: number): string => `access-[1-${parts}]-0.log`;
 
-/** Returns a glob for the files of one part, counted from 0. */
-export const filesOfPart = (part: number): string => `access-${part + 1}-*.log`;
+/** Returns a glob for one of `count` equal shares of the files, counted from 0. `count` must divide the number of parts. */
+export const filesOfShare = (share: number, count: number): string =>
+  `access-[${(share * PARTS) / count + 1}-${((share + 1) * PARTS) / count}]-*.log`;
 
 const NEWLINE = 0x0a;
 const COPY_BYTES = 4 * 1024 * 1024;

@@ -3,16 +3,19 @@
  */
 
 import { randomUUID } from "node:crypto";
+import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { NodeClient, NodeClientError, type ResultOfJob } from "../../../src/client/remote/node-client.js";
-import { RoamingClient } from "../../../src/client/remote/roaming-client.js";
+import type { RoamingClient } from "../../../src/client/remote/roaming-client.js";
+import type { Credential } from "../../../src/credentials/certificates.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest } from "../../../src/job/request.js";
 import { type LocalNode, startNode } from "../../demo/lib/commands.js";
 import type { Workspace } from "../../demo/lib/workspace.js";
 import { bytesReadBy } from "../cluster/warm-cluster.js";
 import { BenchError } from "../local/measure.js";
+import { ClusterAccess } from "./cluster-access.js";
 import type { CpuGroup, CpuGroups } from "./cpu-groups.js";
-import { type Events, eventsOf } from "./events.js";
+import { type Events, eventsBetween, type Totals, totalsOf } from "./events.js";
 import type { Source } from "./input-files.js";
 import { trafficAmong } from "./traffic.js";
 
@@ -47,6 +50,8 @@ export interface Machine {
   readonly share: number;
   /** Another built checkout to run. */
   readonly build?: string;
+  /** Run the nodes without TLS, and without the memory settings of the packages. */
+  readonly isBare?: boolean;
 }
 
 export const requestOf = (sql: string): JobRequest => ({
@@ -57,10 +62,10 @@ export const requestOf = (sql: string): JobRequest => ({
 });
 
 /** Waits until every node sees all nodes and the view is stable. */
-export async function settle(nodes: readonly LocalNode[]): Promise<void> {
+export async function settle(nodes: readonly LocalNode[], credential?: Credential): Promise<void> {
   const startMs = performance.now();
   for (const node of nodes) {
-    const client = new NodeClient(node.grpc);
+    const client = new NodeClient(node.grpc, credential);
     try {
       while ((await client.members()).filter(({ state }) => state === "alive").length < nodes.length) {
         if (performance.now() - startMs > SETTLE_TIMEOUT_MS) {
@@ -84,8 +89,14 @@ export class LimitedCluster {
   readonly #name: string;
   readonly #source: Source;
   #client: RoamingClient | undefined;
+  readonly #access: ClusterAccess;
 
-  constructor(machine: Machine, source: Source) {
+  static async open(machine: Machine, source: Source): Promise<LimitedCluster> {
+    return new LimitedCluster(machine, source, machine.isBare ? new ClusterAccess() : await ClusterAccess.secured());
+  }
+
+  private constructor(machine: Machine, source: Source, access: ClusterAccess) {
+    this.#access = access;
     clusters += 1;
     this.#machine = machine;
     this.#name = `scale-${clusters}`;
@@ -100,7 +111,9 @@ export class LimitedCluster {
     const name = `${this.#name}-${index}`;
     const { isPrivate, directoryOf } = this.#source;
     const options = { name, logs: directoryOf(index), isPrivate, threads: 1, build: this.#machine.build, ...changes };
+    this.#access.provision(join(this.#machine.workspace.directory, name));
     const node = await startNode(this.#machine.workspace, {
+      isPackaged: this.#machine.isBare !== true,
       ...options,
       ...(first === undefined ? {} : { join: first.listen }),
     });
@@ -109,14 +122,17 @@ export class LimitedCluster {
     this.nodes.push({ ...node, group });
   }
 
-  /** The same client that the CLI uses. It retries calls that fail on a busy machine. */
   get client(): RoamingClient {
-    this.#client ??= new RoamingClient(this.nodes[0]?.grpc ?? "");
+    this.#client ??= this.#access.clientOf(this.nodes[0]?.grpc ?? "");
     return this.#client;
   }
 
   async settle(): Promise<void> {
-    await settle(this.nodes);
+    await settle(this.nodes, this.#access.credential);
+  }
+
+  async totals(): Promise<Totals> {
+    return totalsOf(await Promise.all(this.nodes.map(({ http }) => this.#access.metricsOf(http))));
   }
 
   /** Suspends all nodes, so that they take no CPU time from the cluster being measured. */
@@ -144,7 +160,7 @@ export class LimitedCluster {
 
   /** Measures a job from submission to the last row. Throws a {@link BenchError} if it does not complete. */
   async run(sql: string): Promise<Trial> {
-    const eventsBefore = await eventsOf(this.nodes);
+    const totalsBefore = await this.totals();
     const receivedBefore = this.#received();
     const readBefore = this.bytesRead();
     const cpuBefore = this.#cpuSeconds();
@@ -155,10 +171,10 @@ export class LimitedCluster {
     const readAfter = this.bytesRead();
     const receivedAfter = this.#received();
     if (status.state !== "COMPLETED") throw new BenchError(`the job ended ${status.state}: ${status.error}`);
-    const { scans, pulls } = await eventsOf(this.nodes);
+    const job = { spans: status.chunksTotal, bytes: table.counters.bytes };
     return {
       seconds,
-      events: { spans: status.chunksTotal, scans: scans - eventsBefore.scans, pulls: pulls - eventsBefore.pulls },
+      events: eventsBetween(totalsBefore, await this.totals(), job),
       cpuSeconds: cpuAfter.map((after, node) => after - (cpuBefore[node] ?? 0)),
       readBytes: readAfter - readBefore,
       receivedBytes: receivedAfter?.map((after, node) => after - (receivedBefore?.[node] ?? 0)),

@@ -1,10 +1,11 @@
 /** The parts of the scaling benchmark, with their queries, cluster sizes and targets. */
 
-import { ALL_FILES, filesOfPart, type InputFiles, privateSource, sharedSource } from "./input-files.js";
+import { ALL_FILES, filesOfShare, type InputFiles, privateSource, sharedSource } from "./input-files.js";
 import { fullShuffle, largeGroupBy, mapHeavy } from "./jobs.js";
 import type { LimitedCluster, Machine, Trial } from "./limited-cluster.js";
 import {
   answerOfAll,
+  type Contender,
   cohortsOf,
   type Experiment,
   efficiencyOf,
@@ -25,10 +26,8 @@ export interface Target {
 export interface Series {
   readonly title: string;
   readonly figures: readonly Figure[];
-  /** Eight independent nodes that each read an eighth, timed to the slowest. No cluster can coordinate for less. */
+  /** Independent nodes that each read an equal share, timed to the slowest. No cluster can coordinate for less. */
   readonly control?: Figure;
-  /** Eight nodes of another build. */
-  readonly baseline?: Figure;
 }
 
 export interface Outcome {
@@ -43,6 +42,8 @@ export interface Inputs {
   readonly trials: number;
   /** Cluster sizes, in ascending order. */
   readonly sizes: readonly number[];
+  /** The size of the largest cluster and of the control. The default is {@link NODES}. */
+  readonly active?: number;
   /** A built checkout to compare with. */
   readonly baseline?: string | undefined;
   readonly logProgress: (text: string) => void;
@@ -53,52 +54,89 @@ export const SIZES: readonly number[] = [1, 2, 4, 8];
 type Job = Omit<Experiment, "trials" | "logProgress">;
 
 async function controlTrial(singles: readonly LimitedCluster[], { makeQuery }: Job): Promise<Trial> {
-  const trials = await Promise.all(singles.map((single, part) => single.run(makeQuery(filesOfPart(part)))));
+  const trials = await Promise.all(
+    singles.map((single, share) => single.run(makeQuery(filesOfShare(share, singles.length)))),
+  );
+  const total = (name: "spans" | "scans" | "pulls" | "merges" | "scannedBytes"): number =>
+    trials.reduce((sum, { events }) => sum + (events?.[name] ?? 0), 0);
   return {
     seconds: Math.max(...trials.map(({ seconds }) => seconds)),
     cpuSeconds: trials.flatMap(({ cpuSeconds }) => cpuSeconds),
     readBytes: trials.reduce((sum, { readBytes }) => sum + readBytes, 0),
     receivedBytes: undefined,
+    events: {
+      spans: total("spans"),
+      scans: total("scans"),
+      pulls: total("pulls"),
+      merges: total("merges"),
+      scannedBytes: total("scannedBytes"),
+      rescanned: Math.max(...trials.map(({ events }) => events?.rescanned ?? 0)),
+      repeatedBuckets: undefined,
+    },
     answer: trials.map(({ answer }) => answer).join(),
   };
 }
 
-/** Measures a job over all files on each cluster size, on the control and on the baseline, in turns. */
-async function measureSeries(inputs: Inputs, job: Job): Promise<Series> {
-  const { machine, sizes, baseline: build } = inputs;
-  const [own, other, control]: [TrialsBySize, TrialsBySize, Trial[]] = [new TrialsBySize(), new TrialsBySize(), []];
-  const run = (into: TrialsBySize) => (clusters: readonly LimitedCluster[]) =>
-    into.run(clusters, () => job.makeQuery(ALL_FILES));
-  const cohorts = sizes.includes(1) ? cohortsOf(sizes) : [[NODES]];
+/** The trials of one build: a job over all files on each cluster size, and the control. */
+class BuildTrials {
+  readonly bySize = new TrialsBySize();
+  readonly contenders: readonly Contender[];
+  readonly #control: Trial[] = [];
+  readonly #inputs: Inputs;
+
+  constructor(inputs: Inputs, job: Job) {
+    this.#inputs = inputs;
+    const { machine, sizes, active = NODES } = inputs;
+    const whole: Contender["turn"] = (clusters) => this.bySize.run(clusters, () => job.makeQuery(ALL_FILES));
+    const control: Contender["turn"] = async (singles) => void this.#control.push(await controlTrial(singles, job));
+    const both: Contender["turn"] = (singles) => whole(singles).then(() => control(singles));
+    const cohorts = sizes.includes(1) ? cohortsOf(sizes, active) : [[active]];
+    // Single nodes that are running anyway also serve as the control.
+    const hasSingles = cohorts.some(({ length }) => length === active);
+    this.contenders = [
+      ...cohorts.map((cohort) => ({ machine, cohort, turn: cohort.length === active ? both : whole })),
+      ...(hasSingles ? [] : [{ machine, cohort: Array(active).fill(1), turn: control }]),
+    ];
+  }
+
+  seriesOf(title: string): Series {
+    const { machine, sizes, active = NODES } = this.#inputs;
+    return {
+      title,
+      figures: sizes.map((nodes) => figureOf(nodes, this.bySize.get(nodes) ?? [], machine.share)),
+      control: figureOf(active, this.#control, machine.share),
+    };
+  }
+}
+
+/** Measures a job with this build and with the baseline, in turns. */
+async function measure(inputs: Inputs, job: Job, targetsOf: (series: Series) => readonly Target[]): Promise<Outcome> {
+  const { machine, baseline: build } = inputs;
+  const own = new BuildTrials(inputs, job);
+  const others = build === undefined ? [] : [new BuildTrials({ ...inputs, machine: { ...machine, build } }, job)];
+  const all = [own, ...others];
   await inTurns(
-    [
-      ...cohorts.map((cohort) => ({ machine, cohort, turn: run(own) })),
-      ...(build === undefined ? [] : [{ machine: { ...machine, build }, cohort: [NODES], turn: run(other) }]),
-      {
-        machine,
-        cohort: Array(NODES).fill(1),
-        turn: async (singles) => void control.push(await controlTrial(singles, job)),
-      },
-    ],
+    all.flatMap(({ contenders }) => contenders),
     { ...inputs, ...job },
   );
-  answerOfAll([...own.values(), ...other.values()].flat());
+  answerOfAll(all.flatMap(({ bySize }) => [...bySize.values()].flat()));
+  const series = own.seriesOf(job.title);
+  const ofOthers = others.flatMap((other) => targetsOf(other.seriesOf(job.title)));
   return {
-    title: job.title,
-    figures: sizes.map((nodes) => figureOf(nodes, own.get(nodes) ?? [], machine.share)),
-    control: figureOf(NODES, control, machine.share),
-    ...(build !== undefined && { baseline: figureOf(NODES, other.get(NODES) ?? [], machine.share) }),
+    series: [series, ...others.map((other) => other.seriesOf(`${job.title}, baseline`))],
+    bars: [...targetsOf(series), ...ofOthers.map(ofBaseline)],
   };
 }
 
-async function scan(inputs: Inputs, title: string, sourceOf: Job["sourceOf"]): Promise<Outcome> {
-  const series = await measureSeries(inputs, { title, sourceOf, makeQuery: mapHeavy });
-  const { seconds = Number.NaN, events } = series.figures.find(({ nodes }) => nodes === NODES) ?? {};
-  const bars = events && [
-    atMost(`${title}: time of ${NODES} nodes over the control's`, seconds / (series.control?.seconds ?? 0), 1.15),
-    atMost(`${title}: scans per span`, events.scans / events.spans, 1.1),
-  ];
-  return { series: [series], bars: bars ?? [] };
+function scan(inputs: Inputs, title: string, sourceOf: Job["sourceOf"]): Promise<Outcome> {
+  return measure(inputs, { title, sourceOf, makeQuery: mapHeavy }, ({ figures, control }) => {
+    const { seconds = Number.NaN, events } = figures.find(({ nodes }) => nodes === NODES) ?? {};
+    if (events === undefined) return [];
+    return [
+      atMost(`${title}: time of ${NODES} nodes over the control's`, seconds / (control?.seconds ?? 0), 1.15),
+      atMost(`${title}: bytes scanned over the input`, 1 + events.rescanned, 1.1),
+    ];
+  });
 }
 
 /** Every node has all files. */
@@ -115,27 +153,55 @@ export const privateFiles = (inputs: Inputs): Promise<Outcome> =>
  */
 export const RUNS_UNTIL_COMPILED = 16;
 
-async function grouping(inputs: Inputs, title: string, makeQuery: Job["makeQuery"], min: number): Promise<Outcome> {
+interface GroupingBars {
+  readonly minEfficiency: number;
+  readonly maxCpuRatio?: number;
+}
+
+function grouping(inputs: Inputs, title: string, makeQuery: Job["makeQuery"], bars: GroupingBars): Promise<Outcome> {
   const source = sharedSource(inputs.files);
-  const series = await measureSeries(inputs, {
-    title,
-    sourceOf: () => source,
-    makeQuery,
-    wholeRuns: RUNS_UNTIL_COMPILED,
-  });
-  const [one, all] = [1, NODES].map((size) => series.figures.find(({ nodes }) => nodes === size));
-  const bars = one &&
-    all && [
-      atLeast(`${title}: efficiency of ${NODES} nodes`, efficiencyOf(all, one), min),
-      atMost(`${title}: bytes received per node, maximum over mean`, all.mostReceived ?? Number.NaN, 2),
+  const { active = NODES } = inputs;
+  const job = { title, sourceOf: () => source, makeQuery, wholeRuns: RUNS_UNTIL_COMPILED };
+  return measure(inputs, job, ({ figures, control }) => {
+    const [one, all] = [1, active].map((size) => figures.find(({ nodes }) => nodes === size));
+    const repeated = all?.events?.repeatedBuckets;
+    const once = repeated === undefined ? [] : [atMost(`${title}: buckets that were merged again`, repeated, 0)];
+    if (one === undefined || all === undefined) return once;
+    const [cpuRatio, spans] = [
+      all.cpuSeconds / one.cpuSeconds,
+      (control?.events?.spans ?? 0) / (one.events?.spans ?? 0),
     ];
-  return { series: [series], bars: bars ?? [] };
+    const cpuName = `${title}: CPU time of ${active} nodes over one node's`;
+    return [
+      atLeast(`${title}: efficiency of ${active} nodes`, efficiencyOf(all, one), bars.minEfficiency),
+      ...(bars.maxCpuRatio === undefined ? [] : [atMost(cpuName, cpuRatio, bars.maxCpuRatio)]),
+      atMost(`${title}: bytes received per node, maximum over mean`, all.mostReceived ?? Number.NaN, 2),
+      atMost(`${title}: spans of the control over one node's`, spans, 1),
+      ...once,
+    ];
+  });
 }
 
 /** The top 20 of about a million groups per GiB. */
-export const manyGroups = (inputs: Inputs): Promise<Outcome> => grouping(inputs, "top-k", largeGroupBy, 0.7);
+export const manyGroups = (inputs: Inputs): Promise<Outcome> =>
+  grouping(inputs, "top-k", largeGroupBy, { minEfficiency: 0.75 });
 
-export const shuffle = (inputs: Inputs): Promise<Outcome> => grouping(inputs, "full shuffle", fullShuffle, 0.5);
+export const shuffle = (inputs: Inputs): Promise<Outcome> =>
+  grouping(inputs, "full shuffle", fullShuffle, { minEfficiency: 0.55, maxCpuRatio: 1.6 });
+
+/** Two nodes with a core each. A quota slows the CPU but not the timers, so eight slow nodes exchange too many heartbeats. */
+export function wholeCores(inputs: Inputs): Promise<Outcome> {
+  const pair = { ...inputs, machine: { ...inputs.machine, share: 1 }, sizes: [1, 2], active: 2 };
+  return grouping(pair, "full shuffle on whole cores", fullShuffle, { minEfficiency: 0.8 });
+}
+
+/** A figure of the baseline has no bar to meet. */
+export const ofBaseline = ({ name, figure }: Target): Target => ({
+  name: `${name} (baseline)`,
+  bar: "",
+  figure,
+  holds: true,
+});
 
 export const atLeast = (name: string, value: number, min: number): Target => ({
   name,

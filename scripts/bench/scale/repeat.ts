@@ -1,42 +1,67 @@
-/** Measures how much a repeated query reads after its logs have grown by 1%, and after a ninth node has joined. */
+/** Measures how much is scanned again after the logs have grown by 1%, after a ninth node has joined, and after a node is killed. */
 
-import { appendFileSync, readFileSync, statSync, truncateSync } from "node:fs";
+import { appendFileSync, readFileSync, statSync, truncateSync, utimesSync } from "node:fs";
+import { setTimeout as pause } from "node:timers/promises";
+import { BenchError } from "../local/measure.js";
 import { ALL_FILES, type InputFiles, sharedSource } from "./input-files.js";
 import { mapHeavy } from "./jobs.js";
-import type { Machine } from "./limited-cluster.js";
-import { atMost, type Inputs, type Outcome } from "./parts.js";
+import type { LimitedCluster, Machine } from "./limited-cluster.js";
+import { atMost, type Inputs, type Outcome, ofBaseline, type Target } from "./parts.js";
 import { NODES, startCluster } from "./series.js";
 
 const GROWTH = 0.01;
-const EVENTS = ["an append", "a join"] as const;
+const POLL_MS = 100;
 
-/** Measures nothing without a baseline, because the targets are relative to it. */
 export async function repeat({ machine, files, baseline: build, logProgress }: Inputs): Promise<Outcome> {
-  if (build === undefined) return { series: [], bars: [] };
   logProgress("repeating a query");
-  const [own, other] = [await bytesRead(machine, files), await bytesRead({ ...machine, build }, files)];
-  const bars = EVENTS.map((event) => {
-    const name = `bytes read after ${event} (${Math.round(own[event] / 2 ** 20)} MiB) over the baseline's`;
-    return atMost(name, own[event] / other[event], 1.1);
-  });
-  return { series: [], bars };
+  const own = await rescans(machine, files);
+  const other = build === undefined ? [] : await rescans({ ...machine, build }, files);
+  return { series: [], bars: [...own, ...other.map(ofBaseline)] };
 }
 
 /** Restores the files afterward. */
-async function bytesRead(machine: Machine, files: InputFiles): Promise<Record<(typeof EVENTS)[number], number>> {
+async function rescans(machine: Machine, files: InputFiles): Promise<readonly Target[]> {
   const logs = files.parts.flat().map((path) => ({ path, size: statSync(path).size }));
-  const [sql, lines] = [mapHeavy(ALL_FILES), readFileSync(files.warmUpLog)];
+  const inputBytes = (): number => logs.reduce((sum, { path }) => sum + statSync(path).size, 0);
+  const [sql, lines, oldBytes] = [mapHeavy(ALL_FILES), readFileSync(files.warmUpLog), inputBytes()];
+  // Earlier parts may have taken so long that the logs no longer look as if they were growing.
+  for (const { path } of logs) utimesSync(path, new Date(), new Date());
   const cluster = await startCluster(machine, sharedSource(files), NODES);
+  const scanned = async (): Promise<number> => (await cluster.run(sql)).events?.scannedBytes ?? Number.NaN;
   try {
     await cluster.run(sql);
     for (const { path, size } of logs)
       appendFileSync(path, lines.subarray(0, lines.lastIndexOf("\n", Math.floor(GROWTH * size)) + 1));
-    const appended = await cluster.run(sql);
+    const afterAppend = (await scanned()) - (inputBytes() - oldBytes);
     await cluster.start();
     await cluster.settle();
-    return { "an append": appended.readBytes, "a join": (await cluster.run(sql)).readBytes };
+    const afterJoin = await scanned();
+    cluster.limit();
+    const bySurvivors = await scannedWithoutOne(cluster);
+    return [
+      atMost("percent of the input that is scanned again after a 1% append", (100 * afterAppend) / oldBytes, 5),
+      atMost("percent of the input that is scanned again after a join", (100 * afterJoin) / oldBytes, 5),
+      atMost("bytes that the others scan if a node is killed halfway, over the input", bySurvivors / inputBytes(), 1),
+    ];
   } finally {
     await cluster.kill();
     for (const { path, size } of logs) truncateSync(path, size);
+  }
+}
+
+/** Kills the last node halfway through a job. The others must scan each byte at most once. */
+async function scannedWithoutOne(cluster: LimitedCluster): Promise<number> {
+  const victim = cluster.nodes.pop();
+  try {
+    const scannedBytes = async (): Promise<number> => (await cluster.totals()).get("logmr_scanned_bytes_total") ?? 0;
+    const before = await scannedBytes();
+    const job = await cluster.submit(mapHeavy(ALL_FILES));
+    while ((await cluster.client.status(job)).coverage < 0.5) await pause(POLL_MS);
+    await victim?.kill();
+    const { status } = await cluster.client.result(job);
+    if (status.state !== "COMPLETED") throw new BenchError(`the job ended ${status.state}: ${status.error}`);
+    return (await scannedBytes()) - before;
+  } finally {
+    await victim?.kill();
   }
 }

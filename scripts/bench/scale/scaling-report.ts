@@ -33,9 +33,13 @@ const SERIES_HEADER = [
   "moved",
   "max : mean",
   "busy",
+  "idle",
   "spans",
   "scans",
   "pulls",
+  "merges",
+  "rescanned",
+  "repeated buckets",
 ];
 
 const seconds = (value: number): string => `${value.toFixed(value < 10 ? 2 : 1)} s`;
@@ -44,13 +48,13 @@ const size = (bytes: number | null | undefined): string =>
   typeof bytes === "number" ? formatByteSize(Math.round(bytes)) : "";
 const percent = (share: number): string => `${(100 * share).toFixed(0)}%`;
 
-function seriesTable({ title, figures, baseline, control }: Series): Table {
+function seriesTable({ title, figures, control }: Series): Table {
   const first = figures.find(({ nodes }) => nodes === 1);
-  const rows = [...figures, baseline ?? [], control ?? []].flat().map((figure) => {
+  const rows = [...figures, control ?? []].flat().map((figure) => {
     const efficiency = first === undefined ? Number.NaN : efficiencyOf(figure, first);
     const cpu = figure.cpuSeconds / (first?.cpuSeconds ?? Number.NaN);
     return [
-      `${figure.nodes}${figure === control ? ", control" : figure === baseline ? ", baseline" : ""}`,
+      `${figure.nodes}${figure === control ? ", control" : ""}`,
       seconds(figure.seconds) + spreadText(figure.trialSeconds ?? []),
       ratio(efficiency * figure.nodes),
       ratio(efficiency),
@@ -60,7 +64,10 @@ function seriesTable({ title, figures, baseline, control }: Series): Table {
       size(figure.movedBytes),
       ratio(figure.mostReceived),
       `${percent(figure.leastBusy)} to ${percent(figure.mostBusy)}`,
-      ...(["spans", "scans", "pulls"] as const).map((name) => `${figure.events?.[name] ?? ""}`),
+      figure.idle === undefined ? "" : percent(figure.idle),
+      ...(["spans", "scans", "pulls", "merges"] as const).map((name) => `${figure.events?.[name] ?? ""}`),
+      figure.events?.rescanned === undefined ? "" : percent(figure.events.rescanned),
+      `${figure.events?.repeatedBuckets ?? ""}`,
     ];
   });
   return { title, header: SERIES_HEADER, rows };
@@ -90,7 +97,7 @@ function tablesOf({ series, bars, cost }: ScalingReport): readonly Table[] {
     {
       title: "Targets",
       header: ["", "target", "measured", ""],
-      rows: bars.map(({ name, bar, figure, holds }) => [name, bar, figure, holds ? "met" : "missed"]),
+      rows: bars.map(({ name, bar, figure, holds }) => [name, bar, figure, bar === "" ? "" : holds ? "met" : "missed"]),
     },
   ];
 }

@@ -38,7 +38,9 @@ export interface Figure {
   /** Fraction of the CPU quota used by the least busy and the busiest node. */
   readonly leastBusy: number;
   readonly mostBusy: number;
-  /** Those of the trial with the most scans. */
+  /** Fraction of the CPU quota of all nodes that was not used. Missing in older reports. */
+  readonly idle?: number;
+  /** Those of the trial with the most repeated work. */
   readonly events?: Events | undefined;
 }
 
@@ -60,7 +62,7 @@ export async function makeReady(
 }
 
 export async function startCluster(machine: Machine, source: Source, nodes: number): Promise<LimitedCluster> {
-  const cluster = new LimitedCluster(machine, source);
+  const cluster = await LimitedCluster.open(machine, source);
   for (let node = 0; node < nodes; node += 1) await cluster.start();
   await cluster.settle();
   return cluster;
@@ -81,10 +83,10 @@ export type Cohort = readonly number[];
  * Returns one cohort with a cluster of each smaller size, padded with single nodes, and one with the full-size cluster.
  * `sizes` must be ascending and start with 1.
  */
-export function cohortsOf(sizes: readonly number[]): readonly Cohort[] {
-  const smallSizes = sizes.filter((nodes) => nodes > 1 && nodes < NODES);
-  const singles = Array.from({ length: NODES - sum(smallSizes) }, () => 1);
-  return [[...singles, ...smallSizes], ...(sizes.includes(NODES) ? [[NODES]] : [])];
+export function cohortsOf(sizes: readonly number[], active = NODES): readonly Cohort[] {
+  const smallSizes = sizes.filter((nodes) => nodes > 1 && nodes < active);
+  const singles = Array.from({ length: active - sum(smallSizes) }, () => 1);
+  return [[...singles, ...smallSizes], ...(sizes.includes(active) ? [[active]] : [])];
 }
 
 /** Clusters that run concurrently, and how to measure one turn of them. */
@@ -180,7 +182,10 @@ export function meanOf(jobs: readonly Trial[], mean = meanOfValues): Trial {
 }
 
 const busiestOf = (trials: readonly Trial[]): Events | undefined =>
-  trials.flatMap(({ events }) => events ?? []).sort((left, right) => right.scans - left.scans)[0];
+  trials.flatMap(({ events }) => events ?? []).sort(byRepeatedWork)[0];
+
+const byRepeatedWork = (left: Events, right: Events): number =>
+  (right.repeatedBuckets ?? 0) - (left.repeatedBuckets ?? 0) || right.rescanned - left.rescanned;
 
 export function answerOfAll(trials: readonly Trial[]): string {
   const [first] = trials;
@@ -205,6 +210,7 @@ export function figureOf(nodes: number, trials: readonly Trial[], share: number)
     movedBytes: isTrafficKnown ? medianOf(({ receivedBytes = [] }) => sum(receivedBytes)) : null,
     mostReceived: isTrafficKnown && nodes > 1 ? medianOf(mostReceivedOf) : null,
     events: busiestOf(trials),
+    idle: medianOf((trial) => Math.max(0, 1 - sum(busy(trial)) / trial.cpuSeconds.length)),
     leastBusy: medianOf((trial) => Math.min(...busy(trial))),
     mostBusy: medianOf((trial) => Math.max(...busy(trial))),
   };

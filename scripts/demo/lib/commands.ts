@@ -2,7 +2,7 @@
 
 import { execFile } from "node:child_process";
 import { mkdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { builtFile } from "../../../src/base/package-root.js";
 import { freeListeners, nodeFile, spawnNode } from "../../../test/support/spawn-node.js";
 import { ScriptError } from "../../command-line.js";
@@ -43,6 +43,8 @@ export async function startNode(
     readonly host?: string;
     /** Another built checkout to run. */
     readonly build?: string | undefined;
+    /** Start the node as its packages do, with their settings for memory. */
+    readonly isPackaged?: boolean;
     /** Additional flags. */
     readonly flags?: readonly string[];
   },
@@ -56,8 +58,11 @@ export async function startNode(
   flags.push("--threads", `${options.threads ?? 1}`);
   if (options.join !== undefined) flags.push("--join", options.join);
   const logPath = join(workspace.directory, `${options.name}.stderr`);
-  const command = [process.execPath, nodeFile(options.build)];
-  const { process: child, ready, ended } = spawnNode(flags, { command, logPath, env: process.env });
+  // The file is also a shell script, which applies those settings and runs the first `node` on the path.
+  const command = [options.isPackaged ? "sh" : process.execPath, nodeFile(options.build)];
+  const PATH = [dirname(process.execPath), process.env.PATH].join(delimiter);
+  const env = options.isPackaged ? { ...process.env, PATH } : process.env;
+  const { process: child, ready, ended } = spawnNode(flags, { command, logPath, env });
   workspace.adopt(child);
   const timeout = setTimeout(() => child.kill("SIGKILL"), READY_TIMEOUT_MS);
   const { listen, grpc, http } = await ready

@@ -42,7 +42,11 @@ export function meteredExecutor(pool: Executor, metrics: NodeMetrics): Executor 
           },
         }),
       ),
-    merge: (map, partials, events, options) => pool.merge(map, partials, timed("merge", events), options),
+    merge: (map, partials, events, options) => {
+      const { bits = 0 } = (options?.first && options.part) ?? {};
+      if (bits > 0) metrics.bucketMerges.inc({ buckets: 2 ** bits });
+      return pool.merge(map, partials, timed("merge", events), options);
+    },
     finish: (plan, root, events, maxBytes) => pool.finish(plan, root, timed("finish", events), maxBytes),
   };
 }

@@ -83,6 +83,11 @@ export class NodeMetrics {
     "Duration of scan, merge and finish tasks, including time in the queue.",
     ["kind"],
   );
+  readonly bucketMerges = this.#counter(
+    "logmr_bucket_merges_total",
+    "Merges of one hash bucket that this node started, by the number of buckets in their job.",
+    ["buckets"],
+  );
   readonly workFailures = this.#counter("logmr_work_failures_total", "Scan, merge and finish tasks that failed.", [
     "kind",
   ]);
